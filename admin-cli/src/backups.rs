@@ -114,7 +114,7 @@ impl Command {
         match self {
             Command::Create => create(target).await,
             Command::List(source) => {
-                let all: Vec<BackupView> = source.read().await?.backups.iter().map(shown).collect();
+                let all: Vec<BackupView> = source.read().await?.backups.iter().map(to_view).collect();
                 Answer::new(&all, table(&all))
             }
             Command::Verify(source) => verify(&source).await,
@@ -123,7 +123,7 @@ impl Command {
                 let now = Timestamp(i64::try_from(now.as_millis()).unwrap_or(i64::MAX));
                 let before = now.plus_ms(-i64::from(keep_days) * DAY_MS);
                 let pruned = backup::prune(&source.read().await?, before).await?;
-                let gone: Vec<BackupView> = pruned.backups.iter().map(shown).collect();
+                let gone: Vec<BackupView> = pruned.backups.iter().map(to_view).collect();
                 let (backups, files) = (gone.len(), pruned.log_files);
                 Answer::new(&gone, format!("removed {backups} backups and {files} files of the archived log"))
             }
@@ -180,7 +180,7 @@ async fn verify(source: &Source) -> Result<Answer, Stop> {
     let there = source.read().await?;
     let found = backup::verify(&there).await?;
     let checked = Checked {
-        sound: found.sound.iter().map(shown).collect(),
+        sound: found.sound.iter().map(to_view).collect(),
         until: found.until.map(Instant),
         damage: found.damage.iter().map(ToString::to_string).collect(),
     };
@@ -227,7 +227,7 @@ pub fn founded_answer(founded: &Founded, config: &std::path::Path, before: &str)
     Answer::new(&restored, text)
 }
 
-fn shown(backup: &Manifest) -> BackupView {
+fn to_view(backup: &Manifest) -> BackupView {
     BackupView {
         index: backup.index,
         time: Instant(backup.at()),

@@ -41,8 +41,8 @@ impl Command {
         let client = target.client()?;
         match self {
             Command::Show => {
-                let shown = client.call(&ClockShow {}).await?;
-                Answer::new(&shown, text(&shown))
+                let reply = client.call(&ClockShow {}).await?;
+                Answer::new(&reply, text(&reply))
             }
             Command::Advance { by } => {
                 let moved = client.call(&ClockAdvance { by }).await?;

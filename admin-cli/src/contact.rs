@@ -73,8 +73,8 @@ impl Command {
         let (client, lock) = (target.client()?, || LOCK.map(str::to_owned).to_vec());
         match self {
             Command::Show { handle, reason } => {
-                let shown = client.call(&ContactShow { handle, reason }).await?;
-                Answer::new(&shown, text(&shown))
+                let reply = client.call(&ContactShow { handle, reason }).await?;
+                Answer::new(&reply, text(&reply))
             }
             Command::Lock(One { handle, why }) => {
                 update(&client, Update { handle, why, add: lock(), remove: Vec::new() }, "locked").await

@@ -220,7 +220,7 @@ impl Account {
 
 /// The token is shown also if somebody must approve the account first.
 fn with_token(account: &str, token: &Secret, came: Result<Written, CallError>) -> Result<Answer, Stop> {
-    let shown = format!("{account}.{}", token.expose());
+    let full_token = format!("{account}.{}", token.expose());
     let (written, waits) = match came {
         Ok(written) => (Some(written), None),
         Err(CallError::Failed(failure)) if failure.kind == Kind::Waiting => (None, Some(failure)),
@@ -230,9 +230,9 @@ fn with_token(account: &str, token: &Secret, came: Result<Written, CallError>) -
         (Some(written), _) => format!("account {account} has a new token (svTRID {})", written.svtrid),
         (None, waits) => waits.as_ref().map(ToString::to_string).unwrap_or_default(),
     };
-    let text = format!("{first}\ntoken, shown only now: {shown}\n");
+    let text = format!("{first}\ntoken, shown only now: {full_token}\n");
     let answer =
-        Answer::new(&Made { written: written.as_ref(), token: &shown, waits: waits.as_ref() }, text)?;
+        Answer::new(&Made { written: written.as_ref(), token: &full_token, waits: waits.as_ref() }, text)?;
     Ok(if waits.is_some() { answer.waiting() } else { answer })
 }
 

@@ -146,8 +146,8 @@ impl Command {
                 Answer::new(&created, text)
             }
             Command::Show { name } => {
-                let shown = client.call(&DomainShow { name }).await?;
-                Answer::new(&shown, text(&shown))
+                let reply = client.call(&DomainShow { name }).await?;
+                Answer::new(&reply, text(&reply))
             }
             Command::List(list) => list.run(&client).await,
             Command::Search(search) => search.run(&client).await,
@@ -168,12 +168,12 @@ impl Command {
 
 impl Create {
     fn operation(self) -> DomainCreate {
-        let given = [
+        let by_role = [
             (ContactRole::Admin, self.admin),
             (ContactRole::Billing, self.billing),
             (ContactRole::Tech, self.tech),
         ];
-        let contacts = given
+        let contacts = by_role
             .into_iter()
             .flat_map(|(role, handles)| handles.into_iter().map(move |handle| ContactLink { role, handle }));
         DomainCreate {

@@ -94,11 +94,11 @@ fn entry_text(entry: &HistoryEntry, name: &str) -> String {
 }
 
 fn values(change: &FieldChange, what: What) -> String {
-    let shown = |value: &Option<String>| value.clone().unwrap_or_else(|| "none".to_owned());
+    let or_none = |value: &Option<String>| value.clone().unwrap_or_else(|| "none".to_owned());
     match (what, &change.before, &change.after) {
         (_, None, None) => "changed".to_owned(),
-        (What::Created, _, after) => shown(after),
-        (What::Deleted, before, _) => shown(before),
-        (What::Changed, before, after) => format!("{} -> {}", shown(before), shown(after)),
+        (What::Created, _, after) => or_none(after),
+        (What::Deleted, before, _) => or_none(before),
+        (What::Changed, before, after) => format!("{} -> {}", or_none(before), or_none(after)),
     }
 }

@@ -90,8 +90,8 @@ impl Command {
         let client = target.client()?;
         match self {
             Command::Show { name } => {
-                let shown = client.call(&HostShow { name }).await?;
-                Answer::new(&shown, text(&shown))
+                let reply = client.call(&HostShow { name }).await?;
+                Answer::new(&reply, text(&reply))
             }
             Command::Create(Create { name, registrar, address, why }) => {
                 let create = HostCreate { name, sponsor: registrar, addresses: address, reason: why.text };

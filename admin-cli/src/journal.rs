@@ -77,7 +77,7 @@ fn text(svtrid: &str, view: &OutcomeView) -> String {
         );
     };
     Sheet::default()
-        .with("outcome", &said(row))
+        .with("outcome", &outcome_text(row))
         .with("command", &format!("{} {}", row.verb, row.object))
         .with("by", &author(row))
         .with("issued", &row.issued)
@@ -94,7 +94,7 @@ fn author(row: &Row) -> String {
     [row.by.clone()].into_iter().chain(approver).chain(reason).collect()
 }
 
-fn said(row: &Row) -> String {
+fn outcome_text(row: &Row) -> String {
     match &row.message {
         Some(message) => format!("{}: {message}", row.outcome),
         None => row.outcome.clone(),

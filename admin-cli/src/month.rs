@@ -56,9 +56,9 @@ impl Close {
         let form = || Stop::Usage("a rate is written as USD=0.9217".into());
         let rates = self.rate.iter().map(rate).collect::<Option<_>>().ok_or_else(form)?;
         let closed = client.call(&MonthClose { month: self.month, rates }).await?;
-        let held: String = closed.held.iter().map(|of| format!("waits for a person: {of}\n")).collect();
+        let waiting: String = closed.held.iter().map(|of| format!("waits for a person: {of}\n")).collect();
         let complete = closed.held.is_empty();
-        Ok(Answer::new(&closed, invoices(&closed.invoices) + &held)?.complete(complete))
+        Ok(Answer::new(&closed, invoices(&closed.invoices) + &waiting)?.complete(complete))
     }
 }
 

@@ -51,11 +51,11 @@ pub struct Chosen {
 
 impl Source {
     pub fn choose(&self) -> Result<Chosen, Stop> {
-        let given = |password| Chosen { password, generated: false };
+        let supplied = |password| Chosen { password, generated: false };
         match &self.password {
-            Some(password) => Ok(given(password.clone())),
-            None if self.password_stdin => line(io::stdin().lock()).map(given),
-            None if self.password_prompt => prompt().map(given),
+            Some(password) => Ok(supplied(password.clone())),
+            None if self.password_stdin => line(io::stdin().lock()).map(supplied),
+            None if self.password_prompt => prompt().map(supplied),
             None => Ok(Chosen { password: generate()?, generated: true }),
         }
     }

@@ -267,8 +267,8 @@ impl Command {
                 )
             }
             Command::Show { name } => {
-                let shown = target.client()?.call(&PersonShow { name }).await?;
-                Answer::new(&shown, text(&shown))
+                let reply = target.client()?.call(&PersonShow { name }).await?;
+                Answer::new(&reply, text(&reply))
             }
             Command::Change(Change { name, role, until, no_end, language }) => {
                 let change = PersonUpdate { name, role, until, no_end, language, ..PersonUpdate::default() };

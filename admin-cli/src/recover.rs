@@ -28,7 +28,7 @@ pub struct Recover {
 
 /// What the disk says about the loss, as JSON.
 #[derive(Serialize)]
-struct Told {
+struct LossReport {
     cluster_id: String,
     index: u64,
     time: String,
@@ -56,14 +56,14 @@ impl Recover {
         if !yes {
             let loss = backup::assess(&from)?;
             let more = "Nothing is changed yet. Compare other disks that are left, then repeat the command with --yes.";
-            return Answer::new(&told(&loss), format!("{}{more}", text(&loss)));
+            return Answer::new(&loss_report(&loss), format!("{}{more}", text(&loss)));
         }
         let (loss, founded) = backup::recover(&from, keys.as_deref(), &config)?;
         founded_answer(&founded, &config, &text(&loss))
     }
 }
 
-fn told(loss: &Loss) -> Told {
+fn loss_report(loss: &Loss) -> LossReport {
     let command = |u: &Uncertain| Command {
         index: u.index,
         time: u.at.to_string(),
@@ -72,7 +72,7 @@ fn told(loss: &Loss) -> Told {
         object: u.object.clone(),
         registrar: u.registrar.clone(),
     };
-    Told {
+    LossReport {
         cluster_id: loss.cluster_id.clone(),
         index: loss.index,
         time: loss.time.to_string(),

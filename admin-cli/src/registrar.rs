@@ -254,8 +254,8 @@ impl Command {
             }
             Command::List => list(&client).await,
             Command::Show { handle } => {
-                let shown = client.call(&RegistrarShow { handle }).await?;
-                Answer::new(&shown, text(&shown))
+                let reply = client.call(&RegistrarShow { handle }).await?;
+                Answer::new(&reply, text(&reply))
             }
             Command::SetPassword { handle, source } => {
                 let chosen = source.choose()?;

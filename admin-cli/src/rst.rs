@@ -196,12 +196,12 @@ impl Run {
                 eprintln!("{} {}", finding.case, finding.zone);
             }
         });
-        let is_shown = |finding: &Finding| match frames {
+        let keeps_frames = |finding: &Finding| match frames {
             None => false,
             Some(Frames::All) => true,
             Some(Frames::Failed) => finding.verdict == Verdict::Failed,
         };
-        report.findings.iter_mut().filter(|finding| !is_shown(finding)).for_each(|f| f.exchanges.clear());
+        report.findings.iter_mut().filter(|finding| !keeps_frames(finding)).for_each(|f| f.exchanges.clear());
         let complete = report.count(Verdict::Failed) == 0;
         Ok(Answer::new(&report, text(&report, inputs.seed))?.complete(complete))
     }

@@ -27,7 +27,7 @@ const PART: usize = 500;
 /// The maximum size of a file of labels, in octets.
 const FILE_MAX: u64 = 64 << 20;
 /// How many labels with a remark are shown to people. JSON has all of them.
-const SHOWN: usize = 20;
+const PRINTED_MAX: usize = 20;
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
@@ -171,7 +171,7 @@ impl Command {
 impl Create {
     async fn run(self, client: &Client) -> Result<Answer, Stop> {
         let roid_suffix = match self.roid_suffix {
-            Some(given) => given,
+            Some(explicit) => explicit,
             None => suffix_of(&self.tld)?,
         };
         let create = TldCreate {
@@ -335,7 +335,7 @@ fn done(marked: &Marked, what: &str, zone: &str) -> Result<Answer, Stop> {
 
 /// Prints the first lines, and how many more there are.
 fn some(text: &mut String, mut lines: impl ExactSizeIterator<Item = String>, what: &str) {
-    for line in lines.by_ref().take(SHOWN) {
+    for line in lines.by_ref().take(PRINTED_MAX) {
         // Writing into a String can't fail.
         let _ = writeln!(text, "{line}");
     }

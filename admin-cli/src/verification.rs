@@ -139,8 +139,8 @@ impl Command {
                 Answer::new(&list, table(&list))
             }
             Command::Show { holder } => {
-                let shown = client.call(&VerificationShow { holder }).await?;
-                Answer::new(&shown, sheet(&shown))
+                let reply = client.call(&VerificationShow { holder }).await?;
+                Answer::new(&reply, sheet(&reply))
             }
             Command::Judge(Judge { holder, good, wrong, back, why }) => {
                 let judge = VerificationJudge { holder, good, wrong, back, reason: why.text };
@@ -166,16 +166,16 @@ impl Command {
                 let distrust = VerificationDistrust { registrar, since, reason: why.text };
                 done(&distrust.registrar, "no longer believed", &client.call(&distrust).await?)
             }
-            Command::Rules(given) => {
+            Command::Rules(options) => {
                 let Rules { email_change_hours, mails_a_day, quiet_days, open_requests, mail_domains } =
-                    given;
+                    options;
                 let set =
                     RulesSet { email_change_hours, mails_a_day, quiet_days, open_requests, mail_domains };
                 let rules = match set == RulesSet::default() {
                     true => client.call(&RulesShow {}).await?,
                     false => client.call(&set).await?,
                 };
-                Answer::new(&rules, shown(&rules))
+                Answer::new(&rules, rules_text(&rules))
             }
         }
     }
@@ -222,7 +222,7 @@ fn sheet(holder: &HolderView) -> String {
         .text()
 }
 
-fn shown(rules: &RulesView) -> String {
+fn rules_text(rules: &RulesView) -> String {
     Sheet::default()
         .with("new e-mail address waits", &format!("{} hours", rules.email_change_hours))
         .with("mails a day", &rules.mails_a_day)

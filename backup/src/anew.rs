@@ -111,9 +111,9 @@ fn must_open(view: &View, keys: &SealingKeys) -> Result<(), BackupError> {
 /// # Errors
 /// An epoch's key is missing or different.
 pub(crate) fn must_hold(needed: &BTreeMap<u32, String>, keys: &SealingKeys) -> Result<(), BackupError> {
-    let held = keys.fingerprints();
+    let available = keys.fingerprints();
     for (epoch, fingerprint) in needed {
-        let found = held.get(epoch).map(|octets| crate::digest::hex(octets));
+        let found = available.get(epoch).map(|octets| crate::digest::hex(octets));
         if found.as_ref() != Some(fingerprint) {
             let instead =
                 found.map_or_else(|| "there is none".to_owned(), |found| format!("there is {found}"));

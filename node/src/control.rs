@@ -4,7 +4,7 @@ use crate::{
     backups::Backups, consensus::Peers, drills::Drills, failure::Failure, keys::KeyRing, metrics::NodeMetrics,
 };
 use admin::{
-    BackupKeeper, Control, Driller, Held, KeyHolder, Membership, Postmaster, Server, Site, TlsSocket,
+    BackupKeeper, Control, Driller, NodeKeys, KeyHolder, Membership, Postmaster, Server, Site, TlsSocket,
     UnixSocket,
     wire::{
         BackupStatus, ClusterStatus, DigestReport, DrillKind, DrillReport, Instant, Member, MemberDigest,
@@ -262,8 +262,8 @@ impl Postmaster for Operator {
 }
 
 impl KeyHolder for Operator {
-    async fn held_keys(&self) -> BTreeMap<u64, Held> {
-        self.ring.held_by_node(&self.cluster).await
+    async fn node_keys(&self) -> BTreeMap<u64, NodeKeys> {
+        self.ring.keys_by_node(&self.cluster).await
     }
 
     async fn draw_key(&self, epoch: u32, proposed: Option<Fingerprint>) -> Result<Fingerprint, String> {

@@ -67,8 +67,8 @@ impl Data {
         let log = Arc::new(Log::open_with(disk.clone(), log_options)?);
         let thread = |e: std::io::Error| Failure::at("a thread could not be started", e);
         let writer = log.spawn_writer().map_err(thread)?;
-        let told = faults.clone();
-        let on_fault: OnFault = Arc::new(move |fault| drop(told.send(fault.to_string())));
+        let fault_sender = faults.clone();
+        let on_fault: OnFault = Arc::new(move |fault| drop(fault_sender.send(fault.to_string())));
         let fingerprints = Fingerprinted { tables: tables::FINGERPRINTED, bytes_max: memory.das_bytes };
         let rest: Rest = Arc::new(std::thread::sleep);
         let options = Options {

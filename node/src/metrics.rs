@@ -176,7 +176,7 @@ impl fmt::Debug for RaftCollector {
 impl Collector for RaftCollector {
     fn encode(&self, mut encoder: DescriptorEncoder<'_>) -> Result<(), fmt::Error> {
         let Figures { status: s, led, ready, disk, memory, writes, log_lines_lost } = (self.0)();
-        let held = memory.fingerprints.unwrap_or_default();
+        let das_index = memory.fingerprints.unwrap_or_default();
         let leads = u64::from(led && s.leader == Some(s.id));
         let (disk_free, disk_size) = disk.unwrap_or_default();
         let figures = [
@@ -232,9 +232,9 @@ impl Collector for RaftCollector {
             (
                 "namingo_das_fingerprints",
                 "Names, marked labels and zones that are found in memory, 0 while the state file is read for them",
-                held.keys as u64,
+                das_index.keys as u64,
             ),
-            ("namingo_das_fingerprint_bytes", "The memory that they take", held.bytes as u64),
+            ("namingo_das_fingerprint_bytes", "The memory that they take", das_index.bytes as u64),
         ];
         for (name, help, value) in figures {
             gauge(&mut encoder, name, help, value)?;

@@ -156,8 +156,8 @@ async fn live(
     let sealing = (ring.clone(), trids.clone());
     let endpoint = (section.addresses.admin.listener(), service_metrics.clone());
     let watch = Arc::new(dns::Watch::default());
-    let (kept, shown) = ((backups, drills, letters.clone()), (watch.clone(), node_metrics.clone()));
-    let operator = control::Operator::new(cluster.clone(), bundle, sealing, kept, shown);
+    let (kept, monitoring) = ((backups, drills, letters.clone()), (watch.clone(), node_metrics.clone()));
+    let operator = control::Operator::new(cluster.clone(), bundle, sealing, kept, monitoring);
     tasks.spawn(control::serve(bundle, endpoint, operator.clone(), shutdown.clone()).await?);
     collect(&mut registry, &data.store, &watch);
     if let Some(address) = section.addresses.metrics {

@@ -284,16 +284,16 @@ mod tests {
 
     #[tokio::test]
     async fn a_service_that_ends_is_told_and_a_node_without_any_goes_on() {
-        let told =
+        let wait_for_end =
             async |open: &mut Servers| tokio::time::timeout(Duration::from_millis(50), open.ended()).await;
         let mut open = Servers(JoinSet::new());
-        assert!(told(&mut open).await.is_err());
+        assert!(wait_for_end(&mut open).await.is_err());
         open.0.spawn(std::future::pending());
-        assert!(told(&mut open).await.is_err());
+        assert!(wait_for_end(&mut open).await.is_err());
         open.0.spawn(async { panic!("as a test") });
-        assert!(told(&mut open).await.unwrap().to_string().contains("panicked"));
+        assert!(wait_for_end(&mut open).await.unwrap().to_string().contains("panicked"));
         open.0.spawn(async {});
-        assert!(told(&mut open).await.unwrap().to_string().contains("by itself"));
+        assert!(wait_for_end(&mut open).await.unwrap().to_string().contains("by itself"));
     }
 
     #[test]

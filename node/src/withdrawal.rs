@@ -44,8 +44,8 @@ mod tests {
         fs::create_dir_all(&dir).unwrap();
         assert!(refuse(&dir).is_ok());
         assert!(record(&dir, "after entry 7 its digest is 00").to_string().contains("entry 7"));
-        let said = refuse(&dir).unwrap_err().to_string();
-        assert!(said.contains("entry 7") && said.lines().count() == 1, "{said}");
+        let message = refuse(&dir).unwrap_err().to_string();
+        assert!(message.contains("entry 7") && message.lines().count() == 1, "{message}");
         assert_eq!(fs::read_dir(&dir).unwrap().count(), 1, "nothing beside it is left");
         fs::remove_dir_all(&dir).unwrap();
     }
@@ -54,8 +54,8 @@ mod tests {
     fn where_it_can_not_be_read_whether_a_node_is_withdrawn_it_does_not_start() {
         let dir = std::env::temp_dir().join(format!("namingo-withdrawal-unread-{}", std::process::id()));
         fs::create_dir_all(dir.join(FILE)).unwrap();
-        let said = refuse(&dir).unwrap_err().to_string();
-        assert!(said.contains("can't be read") && said.lines().count() == 1, "{said}");
+        let message = refuse(&dir).unwrap_err().to_string();
+        assert!(message.contains("can't be read") && message.lines().count() == 1, "{message}");
         fs::remove_dir_all(&dir).unwrap();
     }
 }

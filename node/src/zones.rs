@@ -50,10 +50,10 @@ impl Collector for ZoneCollector {
         )?;
         let help = "Whether the operator has frozen a zone (1) or not (0)";
         family(&mut encoder, ("namingo_zone_frozen", help, None), each(|z| f64::from(u8::from(z.frozen))))?;
-        let is_held = hold::since(&self.store.view()).map_err(|_| fmt::Error)?.is_some();
+        let is_on_hold = hold::since(&self.store.view()).map_err(|_| fmt::Error)?.is_some();
         let help = "Whether nothing goes out to the world since a restore (1) or it does (0): namingo-admin jobs status";
-        let held = vec![(Labels::new(), f64::from(u8::from(is_held)))];
-        family(&mut encoder, ("namingo_jobs_held", help, None), held)?;
+        let samples = vec![(Labels::new(), f64::from(u8::from(is_on_hold)))];
+        family(&mut encoder, ("namingo_jobs_held", help, None), samples)?;
         let seen = self.watch.seen();
         let each = |value: fn(&Seen) -> f64| seen.iter().map(|seen| (labels(seen), value(seen))).collect();
         let help = "For how long a provider's server has lacked the newest zone, as this node sees it";

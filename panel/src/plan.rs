@@ -16,7 +16,7 @@ use crate::{
     text::grouped,
 };
 use registry::{
-    Actor, Freshness, Outcome, Refusal, Reply as Said, SvTrid, Timestamp, Verb,
+    Actor, Freshness, Outcome, Refusal, Reply as RegistryReply, SvTrid, Timestamp, Verb,
     approval::ApprovalRequest,
     event::{Payment, Service},
     history::{self, Change, Foreseen, Touched, What},
@@ -303,8 +303,8 @@ pub async fn apply(ask: Ask) -> Answer {
         Ok(view) => view,
         Err(why) => {
             let (seen, _) = try_out(&ask, &ask.view, verb, reason)?;
-            let said = note(Tone::Warn, refuse::unavailable(ask.texts, &why));
-            return Ok(Reply::Mend(Box::new(page(&ask, &ticket, &seen, said)?)));
+            let warning = note(Tone::Warn, refuse::unavailable(ask.texts, &why));
+            return Ok(Reply::Mend(Box::new(page(&ask, &ticket, &seen, warning)?)));
         }
     };
     let mut earlier = earlier(&ask, view.clone(), [ticket.svtrid].into(), ticket.at).await?;
@@ -318,8 +318,8 @@ pub async fn apply(ask: Ask) -> Answer {
     if version(&seen) != ticket.version || asks != ticket.asks || is_too_old(&ask, ticket.at) {
         let fresh =
             Ticket { svtrid: ask.site.svtrids.next(), at: now, version: version(&seen), asks, ..ticket };
-        let said = note(Tone::Warn, ask.say("plan-stale"));
-        return Ok(Reply::Mend(Box::new(page(&ask, &fresh, &seen, said)?)));
+        let warning = note(Tone::Warn, ask.say("plan-stale"));
+        return Ok(Reply::Mend(Box::new(page(&ask, &fresh, &seen, warning)?)));
     }
     drop(view);
     let by = who.person.actor(reason);
@@ -330,8 +330,8 @@ pub async fn apply(ask: Ask) -> Answer {
     match ask.site.state.submit(verb, by, ticket.svtrid).await {
         Ok(outcome) => finish(&ask, &ticket, outcome).await,
         Err(why) => {
-            let said = note(Tone::Warn, refuse::unavailable(ask.texts, &why));
-            Ok(Reply::Mend(Box::new(page(&ask, &ticket, &seen, said)?)))
+            let warning = note(Tone::Warn, refuse::unavailable(ask.texts, &why));
+            Ok(Reply::Mend(Box::new(page(&ask, &ticket, &seen, warning)?)))
         }
     }
 }
@@ -405,8 +405,8 @@ async fn finish(ask: &Ask, ticket: &Ticket, outcome: Outcome) -> Answer {
         Outcome::Refused(refusal) => return failed(refuse::sentence(ask.texts, &refusal)),
         Outcome::Internal => return failed(ask.say("outcome-internal")),
         Outcome::Expired | Outcome::Superseded => return failed(ask.say("outcome-late")),
-        Outcome::Done(Said::ApprovalRequested { number, .. }) => format!("/approvals/{number}"),
-        Outcome::Done(Said::DomainDeleted { pending: false }) => "/domains".to_owned(),
+        Outcome::Done(RegistryReply::ApprovalRequested { number, .. }) => format!("/approvals/{number}"),
+        Outcome::Done(RegistryReply::DomainDeleted { pending: false }) => "/domains".to_owned(),
         Outcome::Done(_) => done.clone(),
     };
     // the next page must show the change

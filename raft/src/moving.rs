@@ -55,9 +55,9 @@ impl<C: Cx, N: Net> Members<C, N> {
         }
         let request = &Request::Moved { raft: raft.to_owned() };
         join_all(asked.iter().map(|(lane, id, member)| async move {
-            let told: Result<Result<(), String>, CallError> =
+            let reply: Result<Result<(), String>, CallError> =
                 self.node.ask_on(*lane, *id, member, request, ANSWER).await;
-            tracing::debug!(peer = id, at = member.raft, ?told, "told of this node's new address");
+            tracing::debug!(peer = id, at = member.raft, ?reply, "told of this node's new address");
         }))
         .await;
     }

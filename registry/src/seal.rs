@@ -125,7 +125,7 @@ impl Keys {
     }
 
     /// How many epochs this node has keys for.
-    pub fn held(&self) -> u64 {
+    pub fn epoch_count(&self) -> u64 {
         self.read().epochs.len() as u64
     }
 
@@ -245,7 +245,7 @@ mod tests {
         let old = keys.seal(&ctx, [1; NONCE], b"Jane Doe").unwrap();
         assert_eq!(keys.seal_with(2), Err(SealFault::NoKey { epoch: 2 }));
         keys.insert(2, &[8; SECRET]);
-        assert_eq!(keys.held(), 2);
+        assert_eq!(keys.epoch_count(), 2);
         assert_eq!(keys.seal(&ctx, [2; NONCE], b"Jane Doe").unwrap().epoch, 1);
         keys.seal_with(2).unwrap();
         let new = keys.seal(&ctx, [3; NONCE], b"Jane Doe").unwrap();

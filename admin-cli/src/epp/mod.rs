@@ -127,9 +127,9 @@ impl Epp {
                 }
             };
             complete &= answer.status == 0 || is_person;
-            let shown = if json { answer.json } else { answer.text };
+            let output = if json { answer.json } else { answer.text };
             let mut out = io::stdout().lock();
-            out.write_all(shown.as_bytes())
+            out.write_all(output.as_bytes())
                 .and_then(|()| out.flush())
                 .map_err(|e| Stop::Failed(e.to_string()))?;
         }

@@ -31,9 +31,9 @@ pub struct Place {
 
 impl Service {
     pub fn place(&self, target: &Target) -> Result<Place, Stop> {
-        let given = self.ca.clone().map(Trust::File);
+        let ca_file = self.ca.clone().map(Trust::File);
         if !self.host.is_empty() {
-            let trust = given.unwrap_or(Trust::System);
+            let trust = ca_file.unwrap_or(Trust::System);
             return Ok(Place { hosts: self.host.clone(), trust, data_dir: None });
         }
         let (node_dir, id) = target.directory()?;
@@ -43,7 +43,7 @@ impl Service {
         let file = ClusterFile::load(&path).map_err(|e| unknown(e.to_string()))?;
         let address = file.nodes.get(&id).and_then(|node| node.addresses.epp);
         let address = address.ok_or_else(|| unknown(format!("{}: node {id} has no EPP", path.display())))?;
-        let trust = given.unwrap_or_else(|| Trust::File(node_dir.join(layout::CA_CERTIFICATE)));
+        let trust = ca_file.unwrap_or_else(|| Trust::File(node_dir.join(layout::CA_CERTIFICATE)));
         Ok(Place { hosts: vec![address.to_string()], trust, data_dir: Some(data_dir) })
     }
 }

@@ -19,8 +19,8 @@ impl Reply {
         let root = Element::parse(document)?;
         let result = root.first("result");
         let code = result.and_then(|result| result.attribute("code")?.parse().ok()).unwrap_or(0);
-        let told = [result.and_then(|r| r.text("msg")), result.and_then(|r| r.text("reason"))];
-        let message = told.into_iter().flatten().collect::<Vec<_>>().join(": ");
+        let parts = [result.and_then(|r| r.text("msg")), result.and_then(|r| r.text("reason"))];
+        let message = parts.into_iter().flatten().collect::<Vec<_>>().join(": ");
         let inside = root.children.into_iter().flat_map(|child| child.children);
         Ok(Reply { code, message, data: inside.filter(|element| element.name != "result").collect() })
     }
@@ -60,7 +60,7 @@ mod tests {
         let answer = "<epp><response><result code='1000'><msg>Done</msg></result><resData><chkData><cd>\
                       <name avail='0'>a.test</name><reason>In use</reason></cd></chkData></resData>\
                       <trID><svTRID>1-2</svTRID></trID></response></epp>";
-        let shown = Reply::read(answer).unwrap().to_string();
-        assert_eq!(shown, "1000 Done\n  name    a.test  avail=0\n  reason  In use\n  svTRID  1-2\n");
+        let output = Reply::read(answer).unwrap().to_string();
+        assert_eq!(output, "1000 Done\n  name    a.test  avail=0\n  reason  In use\n  svTRID  1-2\n");
     }
 }

@@ -12,7 +12,7 @@ use std::{
 };
 
 /// How many lines people see. The file has all.
-const SHOWN_MAX: usize = 20;
+const PRINTED_MAX: usize = 20;
 /// How many are kept in memory for the answer.
 const KEPT_MAX: usize = 10_000;
 
@@ -84,10 +84,10 @@ impl Lines {
             return out;
         }
         let _ = writeln!(out, "\n{title}: {}", self.count);
-        for line in self.first.iter().take(SHOWN_MAX) {
+        for line in self.first.iter().take(PRINTED_MAX) {
             let _ = writeln!(out, "  {}: {} {}: {}", line.place, line.kind, line.name, line.what);
         }
-        if self.first.len() > SHOWN_MAX {
+        if self.first.len() > PRINTED_MAX {
             out += "  … and more; --list FILE writes them all\n";
         }
         out

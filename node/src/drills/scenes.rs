@@ -154,8 +154,8 @@ impl Drills {
     async fn until_ready(&self, id: u64, boot: Option<u64>) -> Result<(), String> {
         let until = Instant::now() + PATIENCE;
         loop {
-            let told = self.order(id, Order::Tell).await;
-            if told.is_ok_and(|condition| condition.ready && Some(condition.boot) != boot) {
+            let reply = self.order(id, Order::Tell).await;
+            if reply.is_ok_and(|condition| condition.ready && Some(condition.boot) != boot) {
                 return Ok(());
             }
             if Instant::now() > until {

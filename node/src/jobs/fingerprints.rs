@@ -26,14 +26,14 @@ impl Drop for Wanted {
 /// Runs until the task is dropped.
 pub async fn keep_fingerprints(store: Arc<Store>) {
     let wanted = Wanted::default();
-    let mut told = None;
+    let mut last_logged = None;
     loop {
         if store.stats().fingerprints.is_none() {
             let (store, given_up) = (store.clone(), wanted.0.clone());
             let load = move || store.load_fingerprints(&|| !given_up.load(Ordering::Acquire));
             let came = tokio::task::spawn_blocking(load).await;
             match came {
-                Ok(Ok(loaded)) => tell(loaded, &mut told),
+                Ok(Ok(loaded)) => log_result(loaded, &mut last_logged),
                 Ok(Err(fault)) => tracing::error!(%fault, "fingerprints of names can't be loaded"),
                 Err(error) => tracing::error!(%error, "loading fingerprints of names was broken off"),
             }
@@ -43,12 +43,12 @@ pub async fn keep_fingerprints(store: Arc<Store>) {
 }
 
 /// Logs the result, but not repeatedly.
-fn tell(loaded: Loaded, told: &mut Option<Loaded>) {
+fn log_result(loaded: Loaded, last_logged: &mut Option<Loaded>) {
     match loaded {
-        Loaded::Done(held) => {
-            tracing::info!(keys = held.keys, bytes = held.bytes, "DAS finds names in memory");
+        Loaded::Done(size) => {
+            tracing::info!(keys = size.keys, bytes = size.bytes, "DAS finds names in memory");
         }
-        Loaded::OverLimit { bytes, bytes_max } if !matches!(told, Some(Loaded::OverLimit { .. })) => {
+        Loaded::OverLimit { bytes, bytes_max } if !matches!(last_logged, Some(Loaded::OverLimit { .. })) => {
             tracing::warn!(
                 bytes,
                 bytes_max,
@@ -57,5 +57,5 @@ fn tell(loaded: Loaded, told: &mut Option<Loaded>) {
         }
         Loaded::OverLimit { .. } | Loaded::Later | Loaded::Nothing => {}
     }
-    *told = Some(loaded);
+    *last_logged = Some(loaded);
 }

@@ -50,7 +50,7 @@ impl Drop for Request {
 }
 
 /// The epochs of each node's keys, or why the node did not answer.
-pub type HeldByNode = BTreeMap<u64, Result<BTreeMap<u32, Fingerprint>, String>>;
+pub type KeysByNode = BTreeMap<u64, Result<BTreeMap<u32, Fingerprint>, String>>;
 
 impl KeyRing {
     /// Answers another node.
@@ -69,7 +69,7 @@ impl KeyRing {
         let asked: Request =
             codec::decode_record(&request).map_err(|_| "the request can't be read".to_owned())?;
         let reply = match &asked {
-            Request::Held => Reply::Held(self.held()),
+            Request::Held => Reply::Held(self.key_fingerprints()),
             Request::Take { epoch, secret } => {
                 let secret = Secret::new(secret.as_slice().try_into().map_err(|_| "not a secret")?);
                 let (epoch, ring) = (*epoch, self.clone());
@@ -126,7 +126,7 @@ impl KeyRing {
         let needed = keys::all(&self.store.view()).map_err(|fault| fault.to_string())?;
         let needed: Vec<u32> =
             needed.into_iter().filter(|(_, known)| known.is_needed()).map(|(epoch, _)| epoch).collect();
-        let lacking = lacking(&needed, &self.held_by_node(cluster).await);
+        let lacking = lacking(&needed, &self.keys_by_node(cluster).await);
         if lacking.is_empty() {
             return Ok(());
         }
@@ -141,30 +141,30 @@ impl KeyRing {
     }
 
     /// Asks every voter and standby which keys it has.
-    pub async fn held_by_node(&self, cluster: &Peers) -> HeldByNode {
+    pub async fn keys_by_node(&self, cluster: &Peers) -> KeysByNode {
         let others = sealing_members(cluster);
         let asked = others.iter().map(|id| async move {
             let reply = ask(cluster, *id, &codec::encode_record(&Request::Held)).await;
-            let held = reply.and_then(|reply| match reply {
-                Reply::Held(held) => Ok(held),
+            let node_keys = reply.and_then(|reply| match reply {
+                Reply::Held(node_keys) => Ok(node_keys),
                 other => Err(format!("an answer that does not fit: {other:?}")),
             });
-            (*id, held)
+            (*id, node_keys)
         });
-        let mut all: HeldByNode = join_all(asked).await.into_iter().collect();
+        let mut all: KeysByNode = join_all(asked).await.into_iter().collect();
         if self.seals {
-            all.insert(self.bundle.node, Ok(self.held()));
+            all.insert(self.bundle.node, Ok(self.key_fingerprints()));
         }
         all
     }
 }
 
 /// Returns which members lack which of the necessary epochs.
-fn lacking(needed: &[u32], held: &HeldByNode) -> Vec<(u64, u32)> {
-    let replies = held.iter().filter_map(|(id, reply)| Some((*id, reply.as_ref().ok()?)));
+fn lacking(needed: &[u32], by_node: &KeysByNode) -> Vec<(u64, u32)> {
+    let replies = by_node.iter().filter_map(|(id, reply)| Some((*id, reply.as_ref().ok()?)));
     replies
-        .flat_map(|(id, held)| {
-            needed.iter().filter(|epoch| !held.contains_key(epoch)).map(move |epoch| (id, *epoch))
+        .flat_map(|(id, node_keys)| {
+            needed.iter().filter(|epoch| !node_keys.contains_key(epoch)).map(move |epoch| (id, *epoch))
         })
         .collect()
 }
@@ -204,14 +204,14 @@ mod tests {
     #[test]
     fn who_lacks_a_key_that_is_in_use_is_found_and_the_silent_are_left() {
         let print = |octet| Fingerprint([octet; 8]);
-        let held = HeldByNode::from([
+        let by_node = KeysByNode::from([
             (1, Ok(BTreeMap::from([(1, print(1)), (2, print(2)), (3, print(3))]))),
             (2, Ok(BTreeMap::new())),
             (3, Err("not reachable".into())),
             (4, Ok(BTreeMap::from([(2, print(9))]))),
         ]);
         // A different key is not replaced. The operator must decide what to do.
-        assert_eq!(lacking(&[2, 3], &held), [(2, 2), (2, 3), (4, 3)]);
-        assert_eq!(lacking(&[], &held), []);
+        assert_eq!(lacking(&[2, 3], &by_node), [(2, 2), (2, 3), (4, 3)]);
+        assert_eq!(lacking(&[], &by_node), []);
     }
 }

@@ -44,7 +44,7 @@ pub struct KeyRing {
     bundle: Bundle,
     seals: bool,
     store: Arc<Store>,
-    held: Mutex<BTreeMap<u32, Fingerprint>>,
+    key_fingerprints: Mutex<BTreeMap<u32, Fingerprint>>,
     /// Whether the keys were complete after the node had caught up. While it replays the log, old states may need keys
     /// that were deleted long ago.
     settled: AtomicBool,
@@ -53,7 +53,7 @@ pub struct KeyRing {
 /// Why the node's keys do not match the state.
 enum Misfit {
     Missing { epoch: u32, wanted: Fingerprint },
-    Other { epoch: u32, wanted: Fingerprint, held: Fingerprint },
+    Other { epoch: u32, wanted: Fingerprint, actual: Fingerprint },
     Fault(Fault),
 }
 
@@ -69,7 +69,7 @@ impl KeyRing {
             bundle: bundle.clone(),
             seals,
             store,
-            held: Mutex::new(fingerprints(&bundle.keys)),
+            key_fingerprints: Mutex::new(fingerprints(&bundle.keys)),
             settled: AtomicBool::new(false),
         };
         if let Err(misfit) = ring.adjust() {
@@ -83,12 +83,12 @@ impl KeyRing {
         &self.keys
     }
 
-    pub fn held(&self) -> BTreeMap<u32, Fingerprint> {
+    pub fn key_fingerprints(&self) -> BTreeMap<u32, Fingerprint> {
         self.lock().clone()
     }
 
     fn lock(&self) -> MutexGuard<'_, BTreeMap<u32, Fingerprint>> {
-        self.held.lock().unwrap_or_else(PoisonError::into_inner)
+        self.key_fingerprints.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Checks that the node has all necessary keys. Call this after the node has caught up. A node that joined later
@@ -122,14 +122,14 @@ impl KeyRing {
             return Ok(());
         }
         let view = self.store.view();
-        let held = self.lock().clone();
+        let local = self.lock().clone();
         for (epoch, KeyEpoch { fingerprint, .. }) in
             keys::all(&view).map_err(Misfit::Fault)?.into_iter().filter(|(_, known)| known.is_needed())
         {
-            match held.get(&epoch) {
+            match local.get(&epoch) {
                 None => return Err(Misfit::Missing { epoch, wanted: fingerprint }),
                 Some(other) if *other != fingerprint => {
-                    return Err(Misfit::Other { epoch, wanted: fingerprint, held: *other });
+                    return Err(Misfit::Other { epoch, wanted: fingerprint, actual: *other });
                 }
                 Some(_) => {}
             }
@@ -214,8 +214,8 @@ impl KeyRing {
                 "node {node} holds no sealing key of epoch {epoch} ({wanted}), and records are sealed with it; run \
                  `{import}` with a file that `keys export` wrote at another node"
             ),
-            Misfit::Other { epoch, wanted, held } => format!(
-                "node {node} holds another sealing key of epoch {epoch} ({held}) than the cluster ({wanted}); remove \
+            Misfit::Other { epoch, wanted, actual } => format!(
+                "node {node} holds another sealing key of epoch {epoch} ({actual}) than the cluster ({wanted}); remove \
                  {} and run `{import}`",
                 self.bundle
                     .dir
@@ -230,7 +230,7 @@ impl KeyRing {
 
 impl fmt::Debug for KeyRing {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "KeyRing({:?})", self.held())
+        write!(f, "KeyRing({:?})", self.key_fingerprints())
     }
 }
 

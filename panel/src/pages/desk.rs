@@ -170,13 +170,13 @@ fn papers(ask: &Ask, request: &Request) -> Result<[Sheet; 2], Problem> {
             data.push(Fact::new(field(ask, claim), lines.join("; ")));
         }
     }
-    let held = Sheet::new("data", ask.say("desk-data")).hint(ask.say("desk-data-hint"));
-    let held = if data.is_empty() {
-        held.part(Line::from(ask.say("nothing")))
+    let data_sheet = Sheet::new("data", ask.say("desk-data")).hint(ask.say("desk-data-hint"));
+    let data_sheet = if data.is_empty() {
+        data_sheet.part(Line::from(ask.say("nothing")))
     } else {
-        held.part(Part::Facts(data))
+        data_sheet.part(Part::Facts(data))
     };
-    Ok([Sheet::new("petition", ask.say("desk-petition")).part(Part::Facts(facts)), held])
+    Ok([Sheet::new("petition", ask.say("desk-petition")).part(Part::Facts(facts)), data_sheet])
 }
 
 fn page(ask: &Ask, number: u64, request: &Request, papers: Option<[Sheet; 2]>) -> Result<Page, Problem> {
@@ -302,7 +302,7 @@ fn copy(ask: &Ask, request: &Request, fields: Claims) -> Result<Option<Copy>, Pr
 
 pub async fn propose(ask: Ask) -> Answer {
     let (number, request) = find(&ask)?;
-    let (given, text) = (ticked(&ask), ask.form.get("reason"));
+    let (disclosed, text) = (ticked(&ask), ask.form.get("reason"));
     if text.is_empty() || text.chars().count() > disclosure::WHY_MAX {
         let mut page = page(&ask, number, &request, None)?;
         page.blocks.insert(0, Note::new(Tone::Bad, ask.say("desk-reason-missing")).into());
@@ -312,9 +312,9 @@ pub async fn propose(ask: Ask) -> Answer {
     let reason =
         disclosure::seal(seat(&ask, &repository), (&request.code, Paper::Reason), ask.site.draw(), text);
     let reason = reason.map_err(sealing)?;
-    let copy = if request.needs_two() { None } else { copy(&ask, &request, given)? };
-    let verb = DisclosurePropose { number, fields: given, reason, copy };
-    decide(&ask, number, &request, given, Verb::DisclosurePropose(Box::new(verb))).await
+    let copy = if request.needs_two() { None } else { copy(&ask, &request, disclosed)? };
+    let verb = DisclosurePropose { number, fields: disclosed, reason, copy };
+    decide(&ask, number, &request, disclosed, Verb::DisclosurePropose(Box::new(verb))).await
 }
 
 pub async fn approve(ask: Ask) -> Answer {
@@ -325,18 +325,18 @@ pub async fn approve(ask: Ask) -> Answer {
     decide(&ask, number, &request, proposal.fields, Verb::DisclosureApprove(Box::new(verb))).await
 }
 
-async fn decide(ask: &Ask, number: u64, request: &Request, given: Claims, verb: Verb) -> Answer {
+async fn decide(ask: &Ask, number: u64, request: &Request, disclosed: Claims, verb: Verb) -> Answer {
     let name = unicode(&request.name);
-    let title = match given.is_empty() {
+    let title = match disclosed.is_empty() {
         true => ask.tell("desk-refuse-title", &[("name", name.into())]),
-        false => ask.tell("desk-give-title", &[("name", name.into()), ("fields", fields(ask, given).into())]),
+        false => ask.tell("desk-give-title", &[("name", name.into()), ("fields", fields(ask, disclosed).into())]),
     };
     let proposal = Proposal {
         verb,
         reason: String::new(),
         title: title.clone(),
         button: ask.say("desk-confirm"),
-        stops: given.is_empty(),
+        stops: disclosed.is_empty(),
         back: path(number),
         done: path(number),
     };

@@ -11,7 +11,7 @@ use crate::{
     server::escaped,
 };
 use registry::{
-    Actor, DomainName, Freshness, Outcome, Refusal, Reply as Said, Verb,
+    Actor, DomainName, Freshness, Outcome, Refusal, Reply as RegistryReply, Verb,
     disclosure::{
         self, Code, DisclosureAsk, DisclosureCollect, DisclosureConfirm, Part as Paper, Petition, Request,
         Requested, Requester, State,
@@ -197,7 +197,7 @@ pub async fn ask(ask: Ask) -> Answer {
 }
 
 /// Carries out what a requester or holder does.
-pub async fn submit(ask: &Ask, verb: Verb) -> Result<Result<Said, Refusal>, Problem> {
+pub async fn submit(ask: &Ask, verb: Verb) -> Result<Result<RegistryReply, Refusal>, Problem> {
     match ask.site.state.submit(verb, Actor::System, ask.site.svtrids.next()).await? {
         Outcome::Done(reply) => Ok(Ok(reply)),
         Outcome::Refused(refusal) => Ok(Err(refusal)),
@@ -271,12 +271,12 @@ pub async fn act(ask: Ask) -> Answer {
         disclosure::open(seat(&ask, &repository), (&request.code, Paper::Copy), copy).map_err(sealing)?;
     let code = Code::of(ask.form.get("code"));
     match submit(&ask, Verb::DisclosureCollect(DisclosureCollect { number, code })).await? {
-        Ok(Said::CodeChecked { is_right: true, .. }) => Ok(page(&ask, &request, Some(&data), None)?.into()),
-        Ok(Said::CodeChecked { left: 0, .. }) | Err(Refusal::NotFound { .. }) => {
+        Ok(RegistryReply::CodeChecked { is_right: true, .. }) => Ok(page(&ask, &request, Some(&data), None)?.into()),
+        Ok(RegistryReply::CodeChecked { left: 0, .. }) | Err(Refusal::NotFound { .. }) => {
             let note = Note::new(Tone::Bad, ask.say("copy-closed"));
             Ok(Reply::Mend(Box::new(Page::new("", unicode(&request.name)).wide().block(note))))
         }
-        Ok(Said::CodeChecked { left, .. }) => {
+        Ok(RegistryReply::CodeChecked { left, .. }) => {
             let wrong = ask.tell("copy-code-wrong", &[("n", i64::from(left).into())]);
             Ok(Reply::Mend(Box::new(page(&ask, &request, None, Some(&wrong))?)))
         }

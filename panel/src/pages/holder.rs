@@ -12,7 +12,7 @@ use mail::letter::Language;
 use registry::{
     Actor, Freshness, Outcome, Refusal, Stop, contact, disclosure,
     tables::DOMAIN_CONTACT,
-    verification::{self, Answer as Said, Claim, Claims, Link, Opened, Purpose},
+    verification::{self, Answer as HolderAnswer, Claim, Claims, Link, Opened, Purpose},
 };
 use storage::{Fault, Read};
 
@@ -32,15 +32,15 @@ pub async fn show(ask: Ask) -> Answer {
 /// Carries out what a button says, and shows what is left to do.
 pub async fn answer(ask: Ask) -> Answer {
     let opened = open(&ask).await?;
-    let (said, done) = match ask.form.get("answer") {
+    let (choice, done) = match ask.form.get("answer") {
         "prove" => return prove(&ask, &opened).await,
-        "confirm" => (Said::Confirm, "link-confirmed"),
-        "deny" => (Said::Deny, "link-denied"),
-        "stop" => (Said::Stop, "link-stopped"),
+        "confirm" => (HolderAnswer::Confirm, "link-confirmed"),
+        "deny" => (HolderAnswer::Deny, "link-denied"),
+        "stop" => (HolderAnswer::Stop, "link-stopped"),
         _ => return Err(Problem::Missing),
     };
     for one in &opened {
-        match ask.site.state.submit(one.verb(said), Actor::System, ask.site.svtrids.next()).await? {
+        match ask.site.state.submit(one.verb(choice), Actor::System, ask.site.svtrids.next()).await? {
             Outcome::Done(_) => {}
             Outcome::Refused(Refusal::LinkDead) => return Err(Problem::Dead),
             Outcome::Refused(refusal) => return Err(Problem::Refused(refusal)),
@@ -48,7 +48,7 @@ pub async fn answer(ask: Ask) -> Answer {
         }
     }
     let note = Note::new(Tone::Ok, ask.say(done));
-    if said != Said::Confirm {
+    if choice != HolderAnswer::Confirm {
         return Ok(Page::new("", ask.say("link-thanks")).block(note).into());
     }
     let ask = Ask { view: ask.site.state.view(Freshness::Linearizable).await?, ..ask };

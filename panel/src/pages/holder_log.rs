@@ -73,7 +73,7 @@ fn follow(ask: &Ask, view: &View) -> Result<Option<Opened>, Problem> {
 pub async fn show(ask: Ask) -> Answer {
     let mut page = Page::new("", ask.say("log-page")).wide();
     match open(&ask).await? {
-        Opened::Log(holders) => page = page.lede(ask.say("log-lede")).block(given(&ask, &holders)?),
+        Opened::Log(holders) => page = page.lede(ask.say("log-lede")).block(disclosures(&ask, &holders)?),
         Opened::Objection(requests) => {
             // one after the other, and those first of which the holder has said nothing yet
             let open = requests.iter().filter(|(_, request)| request.answer.is_none());
@@ -120,10 +120,10 @@ fn who(ask: &Ask, request: &Request) -> Result<String, Problem> {
 }
 
 /// Every disclosure that the holder may know of: `holders` are the numbers of its contacts.
-fn given(ask: &Ask, holders: &[u64]) -> Result<Block, Problem> {
+fn disclosures(ask: &Ask, holders: &[u64]) -> Result<Block, Problem> {
     let mut all = Vec::new();
     for holder in holders {
-        all.extend(disclosure::given(&ask.view, *holder, ask.site.state.now())?);
+        all.extend(disclosure::disclosed(&ask.view, *holder, ask.site.state.now())?);
     }
     all.sort_by_key(|(number, _)| Reverse(*number));
     let title = ask.say("log-title");

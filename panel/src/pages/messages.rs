@@ -14,12 +14,12 @@ use registry::{
     poll::{self, PollAck},
 };
 
-const SHOWN: usize = 20;
+const LISTED_MAX: usize = 20;
 
 pub async fn show(ask: Ask) -> Answer {
     let registrar = ask.registrar().ok_or(Problem::Forbidden)?;
     let (waiting, oldest) =
-        (poll::waiting(&ask.view, registrar)?, poll::oldest(&ask.view, registrar, SHOWN)?);
+        (poll::waiting(&ask.view, registrar)?, poll::oldest(&ask.view, registrar, LISTED_MAX)?);
     let mut page = Page::new("messages", ask.say("menu-messages"));
     if oldest.is_empty() {
         return Ok(page.block(Note::new(Tone::Ok, ask.say("messages-none"))).into());
@@ -28,7 +28,7 @@ pub async fn show(ask: Ask) -> Answer {
         page.lede(ask.tell("messages-waiting", &[("n", waiting.into()), ("shown", count(waiting).into())]));
     let may = ask.may(Permission::DomainWrite);
     for (at, (id, message)) in oldest.into_iter().enumerate() {
-        let mut sheet = Sheet::new(ID[at.min(SHOWN - 1)], ask.texts.minute(message.at))
+        let mut sheet = Sheet::new(ID[at.min(LISTED_MAX - 1)], ask.texts.minute(message.at))
             .end(Bit::Mute(ask.tell("message-number", &[("id", id.to_string().into())])))
             .part(Line::from(super::super::plan::in_words(&ask, &message.to_string())));
         // only the oldest message can be acknowledged, as in EPP
@@ -46,7 +46,7 @@ pub async fn show(ask: Ask) -> Answer {
     Ok(page.into())
 }
 
-const ID: [&str; SHOWN] = [
+const ID: [&str; LISTED_MAX] = [
     "m1", "m2", "m3", "m4", "m5", "m6", "m7", "m8", "m9", "m10", "m11", "m12", "m13", "m14", "m15", "m16",
     "m17", "m18", "m19", "m20",
 ];

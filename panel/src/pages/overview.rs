@@ -25,7 +25,7 @@ const DAY_MS: i64 = 86_400_000;
 const MONTH_MS: i64 = 30 * DAY_MS;
 /// About a month.
 const SOON_WEEKS: usize = 4;
-const SHOWN: usize = 5;
+const LISTED_MAX: usize = 5;
 /// Days in a chart.
 const DAYS: i64 = 30;
 
@@ -54,7 +54,7 @@ fn transfers(ask: &Ask) -> Result<Vec<(Timestamp, Todo)>, Problem> {
         return Ok(Vec::new());
     }
     let own = ask.registrar();
-    let all = objects::transfers(&ask.view, own, SHOWN)?;
+    let all = objects::transfers(&ask.view, own, LISTED_MAX)?;
     let to_answer = all.into_iter().filter(|(_, domain)| own.is_none_or(|own| domain.sponsor == own));
     let task = |(name, domain): (registry::DomainName, registry::domain::Domain)| {
         let transfer = *domain.pending_transfer()?;
@@ -72,7 +72,7 @@ async fn staff(ask: &Ask) -> Answer {
     let health = ask.site.cluster.health().await;
     let mut tasks = transfers(ask)?;
     if crate::routes::may_see(ask, "/approvals") {
-        for (number, waits) in approval::waiting(&ask.view, ask.at())?.into_iter().take(SHOWN) {
+        for (number, waits) in approval::waiting(&ask.view, ask.at())?.into_iter().take(LISTED_MAX) {
             let title = ask.tell("task-approval", &[("what", waits.object.as_str().into())]);
             let item = Todo {
                 tone: Tone::Warn,

@@ -8,7 +8,7 @@ use crate::{
     reply::{Answer, Reply},
 };
 use registry::{
-    DomainName, Refusal, Reply as Said, Verb,
+    DomainName, Refusal, Reply as RegistryReply, Verb,
     disclosure::{self, Account, Code, DisclosureAsk, Part as Paper, Petition, Requester, WHY_MAX},
     person,
     verification::{Claim, Claims},
@@ -105,7 +105,7 @@ async fn carry_out(ask: &Ask, name: &str, account: &Account, asked: &Asked) -> A
     let text = Code::text(ask.site.draw());
     let (code, fields): (_, Claims) = (Code::of(&text), asked.fields.iter().copied().collect());
     let needed = match DomainName::parse(&asked.name) {
-        Ok(name) => disclosure::given_at_once(&view, &name, (account.kind, &asked.ground, fields))?,
+        Ok(name) => disclosure::disclosed_at_once(&view, &name, (account.kind, &asked.ground, fields))?,
         Err(_) => None,
     };
     let copy = needed.map(|(holder, fields)| disclosure::copy(seat, &code, ask.site.draw(), &holder, fields));
@@ -123,7 +123,7 @@ async fn carry_out(ask: &Ask, name: &str, account: &Account, asked: &Asked) -> A
         copy: copy.transpose().map_err(sealing)?,
     };
     match submit(ask, Verb::DisclosureAsk(Box::new(verb))).await? {
-        Ok(Said::Request { number, state, due }) => {
+        Ok(RegistryReply::Request { number, state, due }) => {
             let link = disclosure::link(&ask.site.keys, number, &petition).map_err(sealing)?;
             let taken = Taken {
                 number,

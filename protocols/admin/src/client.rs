@@ -141,9 +141,9 @@ impl Client {
                 let tcp = TcpStream::connect(address).await.map_err(|e| e.to_string())?;
                 let connector = TlsConnector::from(config.clone());
                 let stream = connector.connect(name.clone(), tcp).await.map_err(|e| e.to_string())?;
-                let shown = stream.get_ref().1.peer_certificates().and_then(|chain| chain.first());
+                let peer_cert = stream.get_ref().1.peer_certificates().and_then(|chain| chain.first());
                 // The authority also issues certificates for EPP servers, which are not nodes.
-                match shown.and_then(tls::identity_of) {
+                match peer_cert.and_then(tls::identity_of) {
                     Some(Identity::Node(_)) => Ok(Box::new(stream)),
                     _ => Err("the server showed a certificate that is not a node's".to_owned()),
                 }

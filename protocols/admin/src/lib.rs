@@ -15,7 +15,7 @@ pub mod wire;
 pub use client::{CallError, Client};
 pub use drill_page::drill_page;
 pub use server::{
-    BackupKeeper, BindError, Control, Driller, Held, KeyHolder, Membership, PolicyFile, Postmaster, Server,
+    BackupKeeper, BindError, Control, Driller, NodeKeys, KeyHolder, Membership, PolicyFile, Postmaster, Server,
     Site, TlsSocket, UnixSocket, read_policy,
 };
 

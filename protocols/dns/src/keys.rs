@@ -26,8 +26,8 @@ impl TsigKeys {
     /// A storage fault.
     pub fn ring(&self, view: &View) -> Result<Arc<Ring>, Fault> {
         // anybody can send requests, so a secret that can't be decrypted is tried and logged only once
-        let held = self.sealing.held();
-        if let Some(known) = self.opened.find(view, held)? {
+        let epoch_count = self.sealing.epoch_count();
+        if let Some(known) = self.opened.find(view, epoch_count)? {
             return Ok(known);
         }
         let mut ring = Ring::new();
@@ -39,7 +39,7 @@ impl TsigKeys {
             }
         }
         let ring = Arc::new(ring);
-        self.opened.keep(view, held, ring.clone())?;
+        self.opened.keep(view, epoch_count, ring.clone())?;
         Ok(ring)
     }
 }

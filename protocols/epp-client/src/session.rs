@@ -94,8 +94,8 @@ impl Session {
 
     /// The certificate that the server showed, in DER.
     pub fn certificate(&self) -> Option<Vec<u8>> {
-        let shown = self.stream.conn.peer_certificates().and_then(|chain| chain.first());
-        shown.map(|certificate| certificate.to_vec())
+        let peer_cert = self.stream.conn.peer_certificates().and_then(|chain| chain.first());
+        peer_cert.map(|certificate| certificate.to_vec())
     }
 
     /// The parsed greeting.

@@ -29,7 +29,7 @@ struct Source {
     /// The last [`FAILURES_MAX`] failures, oldest first, with the clID that each one used.
     failures: VecDeque<(Instant, String)>,
     /// When a refusal was last logged.
-    told: Option<Instant>,
+    reported: Option<Instant>,
 }
 
 /// Whether to check the password of a login.
@@ -55,9 +55,9 @@ impl Attempts {
         if source.failures.iter().filter(|(at, _)| is_recent(*at, now)).count() < FAILURES_MAX {
             return Unseen::LookAt;
         }
-        let tell = !source.told.is_some_and(|at| is_recent(at, now));
+        let tell = !source.reported.is_some_and(|at| is_recent(at, now));
         if tell {
-            source.told = Some(now);
+            source.reported = Some(now);
         }
         Unseen::Refuse { tell }
     }
@@ -135,13 +135,13 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_flood_of_logins_is_told_once_a_minute() {
         let (attempts, source) = (Attempts::default(), ip("192.0.2.1"));
-        let mut told = 0;
+        let mut reported = 0;
         for _ in 0..180 {
             attempts.failed(source, "alpha");
-            told += usize::from(attempts.judge(source) == Unseen::Refuse { tell: true });
+            reported += usize::from(attempts.judge(source) == Unseen::Refuse { tell: true });
             advance(Duration::from_secs(1)).await;
         }
-        assert_eq!(told, 3);
+        assert_eq!(reported, 3);
     }
 
     #[tokio::test(start_paused = true)]

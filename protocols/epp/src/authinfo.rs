@@ -19,7 +19,7 @@ pub enum AuthInfo {
 }
 
 /// The value from the client, and the ROID of the object that it belongs to.
-type Given<'a> = (&'a str, Option<&'a str>);
+type Credentials<'a> = (&'a str, Option<&'a str>);
 
 impl AuthInfo {
     /// Hashes the value for storage.
@@ -38,7 +38,7 @@ impl AuthInfo {
     /// # Errors
     /// The scheme is not supported.
     // DEVIATION: an empty one counts as not given, since some clients always send the element.
-    pub(crate) fn given(&self) -> Result<Option<Given<'_>>, Denial> {
+    pub(crate) fn credentials(&self) -> Result<Option<Credentials<'_>>, Denial> {
         match self {
             AuthInfo::Password { secret, .. } if secret.reveal().is_empty() => Ok(None),
             AuthInfo::Password { secret, roid } => Ok(Some((secret.reveal(), roid.as_deref()))),
@@ -54,11 +54,11 @@ fn unsupported() -> Denial {
 /// Parses `authInfoType`: `pw` or `ext`.
 pub fn parse(element: &El<'_>) -> Result<AuthInfo, Syntax> {
     element.seq(|s| {
-        if let Some(given) = s.opt("pw", password)? {
-            return Ok(given);
+        if let Some(parsed) = s.opt("pw", password)? {
+            return Ok(parsed);
         }
         match s.opt("ext", extended)? {
-            Some(given) => Ok(given),
+            Some(parsed) => Ok(parsed),
             None => Err(s.expected("pw")),
         }
     })
@@ -74,7 +74,7 @@ pub fn parse_change(element: &El<'_>) -> Result<Option<AuthInfo>, Syntax> {
 
 fn password(element: &El<'_>) -> Result<AuthInfo, Syntax> {
     element.leaf(|s, text| {
-        let roid = s.attr("roid").map(|given| roid(element, &given)).transpose()?;
+        let roid = s.attr("roid").map(|raw| roid(element, &raw)).transpose()?;
         Ok(AuthInfo::Password { secret: Secret::new(replace(text)), roid })
     })
 }

@@ -96,7 +96,7 @@ impl Passwords {
         }
     }
 
-    /// Checks whether `given` is the password behind `sealed`. Without `sealed` the result is false, and takes just as
+    /// Checks whether `cleartext` is the password behind `sealed`. Without `sealed` the result is false, and takes just as
     /// long.
     pub async fn check(
         &self,
@@ -104,12 +104,12 @@ impl Passwords {
         keys: Arc<Keys>,
         owner: Owner,
         sealed: Option<Sealed>,
-        given: Secret,
+        cleartext: Secret,
     ) -> Result<bool, Unchecked> {
         self.run(place, move || match sealed {
-            Some(sealed) => verify(&keys, &owner.repository, &owner.handle, &sealed, given.reveal()),
+            Some(sealed) => verify(&keys, &owner.repository, &owner.handle, &sealed, cleartext.reveal()),
             None => {
-                verify_nobody(given.reveal());
+                verify_nobody(cleartext.reveal());
                 Ok(false)
             }
         })
@@ -123,9 +123,9 @@ impl Passwords {
         keys: Arc<Keys>,
         owner: Owner,
         random: ([u8; SALT], [u8; NONCE]),
-        given: Secret,
+        cleartext: Secret,
     ) -> Result<Sealed, Unchecked> {
-        self.run(place, move || seal(&keys, &owner.repository, &owner.handle, random, given.reveal())).await
+        self.run(place, move || seal(&keys, &owner.repository, &owner.handle, random, cleartext.reveal())).await
     }
 
     async fn run<T: Send + 'static>(
@@ -175,7 +175,7 @@ mod tests {
         let random = ([1; SALT], [2; NONCE]);
         let sealed = pool.seal(place().await, keys(), owner(), random, secret("alpha-secret")).await.unwrap();
         let check =
-            async |given, of| pool.check(place().await, keys(), owner(), of, secret(given)).await.unwrap();
+            async |cleartext, of| pool.check(place().await, keys(), owner(), of, secret(cleartext)).await.unwrap();
         assert!(check("alpha-secret", Some(sealed.clone())).await);
         assert!(!check("beta-secret", Some(sealed)).await);
         assert!(!check("alpha-secret", None).await);
@@ -194,11 +194,11 @@ mod tests {
     }
 
     /// Starts a task that waits for a place, sends `nth` when it has one, and keeps the place for a minute.
-    fn ask(pool: &Passwords, source: IpAddr, nth: u8, told: &mpsc::UnboundedSender<u8>) {
-        let (pool, told) = (pool.clone(), told.clone());
+    fn ask(pool: &Passwords, source: IpAddr, nth: u8, served_tx: &mpsc::UnboundedSender<u8>) {
+        let (pool, served_tx) = (pool.clone(), served_tx.clone());
         tokio::spawn(async move {
             let _place = pool.place(source).await.unwrap();
-            told.send(nth).unwrap();
+            served_tx.send(nth).unwrap();
             sleep(Duration::from_secs(60)).await;
         });
     }
@@ -207,9 +207,9 @@ mod tests {
     async fn who_came_first_has_a_place_first() {
         let pool = Passwords::new(1);
         let mut taken = Arc::clone(&pool.places).acquire_many_owned(65).await.unwrap();
-        let (told, mut served) = mpsc::unbounded_channel();
+        let (served_tx, mut served) = mpsc::unbounded_channel();
         for nth in 0..4 {
-            ask(&pool, IpAddr::V4(Ipv4Addr::new(192, 0, 2, nth)), nth, &told);
+            ask(&pool, IpAddr::V4(Ipv4Addr::new(192, 0, 2, nth)), nth, &served_tx);
             sleep(Duration::from_millis(1)).await;
             // Whenever a place is free, a newcomer asks for it too.
             if nth > 1 {
@@ -229,10 +229,10 @@ mod tests {
             taken.push(pool.place(SOURCE).await.unwrap());
         }
         assert!(matches!(pool.place(SOURCE).await, Err(Unchecked::Busy)));
-        let (told, mut served) = mpsc::unbounded_channel();
-        ask(&pool, SOURCE, 0, &told);
+        let (served_tx, mut served) = mpsc::unbounded_channel();
+        ask(&pool, SOURCE, 0, &served_tx);
         sleep(Duration::from_millis(1)).await;
-        ask(&pool, IpAddr::V4(Ipv4Addr::new(192, 0, 2, 8)), 1, &told);
+        ask(&pool, IpAddr::V4(Ipv4Addr::new(192, 0, 2, 8)), 1, &served_tx);
         assert_eq!(served.recv().await, Some(1));
         taken.pop();
         assert_eq!(served.recv().await, Some(0));

@@ -297,7 +297,7 @@ impl<B: Backend> Session<B> {
     }
 
     pub(crate) fn visitor(&self) -> Visitor {
-        let certificate = self.peer.shown.certificate.map(|fingerprint| fingerprint.0);
+        let certificate = self.peer.tls_info.certificate.map(|fingerprint| fingerprint.0);
         Visitor { address: self.peer.address.ip(), certificate }
     }
 

@@ -27,11 +27,11 @@ pub struct Sessions(Arc<Mutex<Register>>);
 #[derive(Debug, Default)]
 struct Register {
     next: u64,
-    of: BTreeMap<u64, BTreeMap<u64, Held>>,
+    of: BTreeMap<u64, BTreeMap<u64, OpenSession>>,
 }
 
 #[derive(Debug)]
-struct Held {
+struct OpenSession {
     visitor: Visitor,
     end: Arc<Notify>,
 }
@@ -53,15 +53,15 @@ impl Sessions {
     /// Adds a session of `registrar`, unless it already has `most`.
     pub(crate) fn enter(&self, registrar: u64, visitor: Visitor, most: u32) -> Option<Seat> {
         let mut register = self.lock();
-        let held = register.of.get(&registrar).map_or(0, BTreeMap::len);
-        if held >= usize::try_from(most).unwrap_or(usize::MAX) {
+        let open_count = register.of.get(&registrar).map_or(0, BTreeMap::len);
+        if open_count >= usize::try_from(most).unwrap_or(usize::MAX) {
             return None;
         }
         let number = register.next;
         register.next += 1;
         let end = Arc::new(Notify::new());
-        let held = Held { visitor, end: Arc::clone(&end) };
-        register.of.entry(registrar).or_default().insert(number, held);
+        let session = OpenSession { visitor, end: Arc::clone(&end) };
+        register.of.entry(registrar).or_default().insert(number, session);
         drop(register);
         Some(Seat { sessions: self.clone(), registrar, number, end })
     }
@@ -92,10 +92,10 @@ impl Sessions {
     /// Asks a registrar's sessions to finish if `reason` returns one.
     fn end(&self, registrar: u64, reason: impl Fn(&Visitor) -> Option<&'static str>) {
         let register = self.lock();
-        for held in register.of.get(&registrar).into_iter().flat_map(BTreeMap::values) {
-            if let Some(why) = reason(&held.visitor) {
-                info!(registrar, address = %held.visitor.address, why, "a session ends");
-                held.end.notify_one();
+        for session in register.of.get(&registrar).into_iter().flat_map(BTreeMap::values) {
+            if let Some(why) = reason(&session.visitor) {
+                info!(registrar, address = %session.visitor.address, why, "a session ends");
+                session.end.notify_one();
             }
         }
     }

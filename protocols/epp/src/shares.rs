@@ -96,10 +96,10 @@ mod tests {
             (here.take(1).await, here)
         };
         let within = Duration::from_millis(1);
-        let held = one(ip("2001:db8::1")).await;
+        let guard = one(ip("2001:db8::1")).await;
         assert!(timeout(within, one(ip("2001:db8::2"))).await.is_err(), "the same /64");
         assert!(timeout(within, one(ip("192.0.2.1"))).await.is_ok());
-        drop(held);
+        drop(guard);
         assert!(timeout(within, one(ip("2001:db8::2"))).await.is_ok());
         assert!(locked(&shares.holders).is_empty(), "nothing is kept of who gave up or left");
     }

@@ -90,7 +90,7 @@ impl Site {
     ///
     /// # Errors
     /// This node has no keys.
-    pub fn authinfo(&self, given: &str) -> Result<NewAuthInfo, SealFault> {
-        NewAuthInfo::make(&self.keys, self.draw(), given)
+    pub fn authinfo(&self, secret: &str) -> Result<NewAuthInfo, SealFault> {
+        NewAuthInfo::make(&self.keys, self.draw(), secret)
     }
 }

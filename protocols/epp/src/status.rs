@@ -6,11 +6,11 @@ use crate::xml::{El, Syntax};
 /// Parses `statusType`. Each kind of object has its own `words`.
 pub fn parse(element: &El<'_>, words: &[&'static str]) -> Result<&'static str, Syntax> {
     element.leaf(|s, _comment| {
-        let given = s.required_attr("s")?;
+        let raw = s.required_attr("s")?;
         if let Some(tag) = s.attr("lang") {
             language(element, &tag)?;
         }
         let known: Vec<_> = words.iter().map(|word| (*word, *word)).collect();
-        word(element, "the status", &given, &known)
+        word(element, "the status", &raw, &known)
     })
 }

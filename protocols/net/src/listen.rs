@@ -62,12 +62,12 @@ pub struct Patience {
 #[derive(Clone, Copy, Debug)]
 pub struct Peer {
     pub address: SocketAddr,
-    pub shown: Shown,
+    pub tls_info: TlsInfo,
 }
 
 /// What is known about a client after the handshake.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Shown {
+pub struct TlsInfo {
     /// The fingerprint of its certificate, if it presented one (TLS only).
     pub certificate: Option<Fingerprint>,
     /// It uses TLS 1.2 instead of 1.3.
@@ -79,7 +79,7 @@ pub trait Transport: Send + Sync + 'static {
     type Wire: AsyncRead + AsyncWrite + Unpin + Send + 'static;
 
     /// Does the handshake. Returns the stream and what is known about the client.
-    fn greet(&self, tcp: TcpStream) -> impl Future<Output = io::Result<(Self::Wire, Shown)>> + Send;
+    fn greet(&self, tcp: TcpStream) -> impl Future<Output = io::Result<(Self::Wire, TlsInfo)>> + Send;
 }
 
 /// Plain TCP (WHOIS, DAS).
@@ -89,8 +89,8 @@ pub struct Plain;
 impl Transport for Plain {
     type Wire = TcpStream;
 
-    async fn greet(&self, tcp: TcpStream) -> io::Result<(TcpStream, Shown)> {
-        Ok((tcp, Shown::default()))
+    async fn greet(&self, tcp: TcpStream) -> io::Result<(TcpStream, TlsInfo)> {
+        Ok((tcp, TlsInfo::default()))
     }
 }
 
@@ -112,16 +112,16 @@ impl Tls {
 impl Transport for Tls {
     type Wire = TlsStream<TcpStream>;
 
-    async fn greet(&self, tcp: TcpStream) -> io::Result<(Self::Wire, Shown)> {
+    async fn greet(&self, tcp: TcpStream) -> io::Result<(Self::Wire, TlsInfo)> {
         notice_its_end(&tcp)?;
         let stream = TlsAcceptor::from(self.0.load_full()).accept(tcp).await?;
         let connection = &stream.get_ref().1;
         let certificate = connection.peer_certificates().and_then(|chain| chain.first());
-        let shown = Shown {
+        let tls_info = TlsInfo {
             certificate: certificate.map(|certificate| Fingerprint::of(certificate)),
             is_tls12: connection.protocol_version() == Some(ProtocolVersion::TLSv1_2),
         };
-        Ok((stream, shown))
+        Ok((stream, tls_info))
     }
 }
 
@@ -251,14 +251,14 @@ impl Listener {
             let Listener { limits: Limits { handshake, .. }, service, ref metrics, .. } = door.listener;
             let (metrics, shutdown, gate) = (metrics.clone(), shutdown.clone(), door.gate.clone());
             sessions.spawn(async move {
-                let _held = (seat, opened);
+                let _guard = (seat, opened);
                 let Some((tcp, address, _places)) = caller.named(&gate, service, &metrics, handshake).await
                 else {
                     return;
                 };
                 let (transport, handler) = &*connection;
                 match greet(transport, tcp, handshake).await {
-                    Ok((wire, shown)) => handler(wire, Peer { address, shown }, shutdown).await,
+                    Ok((wire, tls_info)) => handler(wire, Peer { address, tls_info }, shutdown).await,
                     Err(cause) => {
                         metrics.cut(service, Cut::Handshake);
                         debug!(service = name, %address, %cause, "handshake failed");
@@ -395,7 +395,7 @@ async fn greet<T: Transport>(
     transport: &T,
     tcp: TcpStream,
     within: Duration,
-) -> io::Result<(T::Wire, Shown)> {
+) -> io::Result<(T::Wire, TlsInfo)> {
     // Send small answers at once (no Nagle delay).
     tcp.set_nodelay(true)?;
     timeout(within, transport.greet(tcp)).await?

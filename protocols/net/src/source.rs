@@ -145,7 +145,7 @@ mod tests {
     #[test]
     fn addresses_of_one_ipv6_block_are_one_source_and_mapped_ones_are_ipv4() {
         let sources = Sources::new(1);
-        let _held = sources.admit(ip("2001:db8:1:2::1"));
+        let _guard = sources.admit(ip("2001:db8:1:2::1"));
         assert!(sources.admit(ip("2001:db8:1:2:ffff::9")).is_none());
         assert!(sources.admit(ip("2001:db8:1:3::1")).is_some());
         let _mapped = sources.admit(ip("::ffff:192.0.2.1"));
@@ -155,7 +155,7 @@ mod tests {
     #[test]
     fn sources_of_one_neighbourhood_share_its_limit() {
         let sources = Sources::neighbourhoods(1);
-        let _held = (sources.admit(ip("2001:db8:1:2::1")), sources.admit(ip("192.0.2.1")));
+        let _guard = (sources.admit(ip("2001:db8:1:2::1")), sources.admit(ip("192.0.2.1")));
         for (near, far) in [("2001:db8:1:3::1", "2001:db8:2:2::1"), ("192.0.2.2", "192.0.3.1")] {
             assert!(sources.admit(ip(near)).is_none());
             assert!(sources.admit(ip(far)).is_some());

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use net::tls::{Identity, provider};
-use net::{Fingerprint, Shown, Tls, Transport};
+use net::{Fingerprint, TlsInfo, Tls, Transport};
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer, ServerName, UnixTime};
 use rustls::{CipherSuite, ClientConfig, DigitallySignedStruct, ProtocolVersion, SignatureScheme};
@@ -99,7 +99,7 @@ fn client(
 }
 
 /// Does one handshake. Returns what the client and the server saw.
-async fn handshake(pem: &Pem, config: Arc<ClientConfig>) -> Option<(ProtocolVersion, CipherSuite, Shown)> {
+async fn handshake(pem: &Pem, config: Arc<ClientConfig>) -> Option<(ProtocolVersion, CipherSuite, TlsInfo)> {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap();
     let tls = Tls::new(pem.identity().server_config().unwrap());

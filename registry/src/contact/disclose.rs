@@ -61,20 +61,20 @@ impl PublicContact {
     /// What everybody sees of a holder in a zone that publishes these claims of legal persons.
     #[must_use]
     pub fn in_zone(&self, published: &BTreeSet<Claim>) -> PublicContact {
-        let mut shown = PublicContact { legal: None, ..self.clone() };
-        let Some(legal) = &self.legal else { return shown };
+        let mut visible = PublicContact { legal: None, ..self.clone() };
+        let Some(legal) = &self.legal else { return visible };
         let items = legal.disclose.iter().flat_map(|disclose| &disclose.items);
         let mut added: Vec<Item> = items.filter(|item| published.contains(&item.claim())).copied().collect();
         for item in &added {
-            shown.take(*item, legal);
+            visible.take(*item, legal);
         }
         if !added.is_empty() {
             added.extend(
                 self.disclose.iter().filter(|own| own.show).flat_map(|own| own.items.iter().copied()),
             );
-            shown.disclose = Some(Disclose { show: true, items: added });
+            visible.disclose = Some(Disclose { show: true, items: added });
         }
-        shown
+        visible
     }
 
     /// Copies one element.
@@ -153,27 +153,27 @@ pub fn publish(data: &ContactData) -> PublicContact {
 }
 
 fn publish_as(data: &ContactData, disclose: Option<&Disclose>) -> PublicContact {
-    let shown = |item: Item| disclose.is_some_and(|d| d.show && d.items.contains(&item));
+    let is_public = |item: Item| disclose.is_some_and(|d| d.show && d.items.contains(&item));
     let phone = |p: &super::Phone| match &p.extension {
         Some(x) => format!("{} x{x}", p.number),
         None => p.number.clone(),
     };
     PublicContact {
-        postal: data.postal.iter().map(|p| publish_postal(p, shown)).collect(),
-        voice: data.voice.as_ref().filter(|_| shown(Item::Voice)).map(phone),
-        fax: data.fax.as_ref().filter(|_| shown(Item::Fax)).map(phone),
-        email: shown(Item::Email).then(|| data.email.clone()),
+        postal: data.postal.iter().map(|p| publish_postal(p, is_public)).collect(),
+        voice: data.voice.as_ref().filter(|_| is_public(Item::Voice)).map(phone),
+        fax: data.fax.as_ref().filter(|_| is_public(Item::Fax)).map(phone),
+        email: is_public(Item::Email).then(|| data.email.clone()),
         disclose: disclose.cloned(),
         legal: None,
     }
 }
 
-fn publish_postal(p: &Postal, shown: impl Fn(Item) -> bool) -> PublicPostal {
-    let address = shown(Item::Address(p.kind));
+fn publish_postal(p: &Postal, is_public: impl Fn(Item) -> bool) -> PublicPostal {
+    let address = is_public(Item::Address(p.kind));
     PublicPostal {
         kind: p.kind,
-        name: shown(Item::Name(p.kind)).then(|| p.name.clone()),
-        org: p.org.clone().filter(|_| shown(Item::Org(p.kind))),
+        name: is_public(Item::Name(p.kind)).then(|| p.name.clone()),
+        org: p.org.clone().filter(|_| is_public(Item::Org(p.kind))),
         street: p.street_lines().filter(|_| address).cloned().collect(),
         city: address.then(|| p.city.clone()),
         state: p.state.clone(),
@@ -210,9 +210,9 @@ pub(super) mod tests {
     #[test]
     fn shows_country_and_state_alone_by_default() {
         let public = publish(&jane());
-        let shown = format!("{public:?}");
+        let debug = format!("{public:?}");
         for secret in ["Jane", "Example Inc", "Secret", "Hidden", "20166", "7035555555", "jdoe"] {
-            assert!(!shown.contains(secret), "{secret}");
+            assert!(!debug.contains(secret), "{secret}");
         }
         let postal = public.preferred().unwrap();
         assert_eq!((postal.country.as_str(), postal.state.as_deref()), ("US", Some("VA")));
@@ -244,11 +244,11 @@ pub(super) mod tests {
             assert_eq!(public.in_zone(&zone), public, "{kind}");
         }
         let firm = ContactData { kind: HolderKind::Legal, ..jane() };
-        let shown = publish(&firm).in_zone(&zone);
-        assert_eq!(shown.postal[0].org.as_deref(), Some("Example Inc."));
-        assert_eq!(shown.voice.as_deref(), Some("+1.7035555555 x1234"));
-        assert!(!format!("{shown:?}").contains("Jane") && !format!("{:?}", publish(&firm)).contains("jdoe"));
-        assert_eq!((&shown.email, &shown.postal[0].city), (&None, &None));
+        let visible = publish(&firm).in_zone(&zone);
+        assert_eq!(visible.postal[0].org.as_deref(), Some("Example Inc."));
+        assert_eq!(visible.voice.as_deref(), Some("+1.7035555555 x1234"));
+        assert!(!format!("{visible:?}").contains("Jane") && !format!("{:?}", publish(&firm)).contains("jdoe"));
+        assert_eq!((&visible.email, &visible.postal[0].city), (&None, &None));
         let role = ContactData { email: "Office@example.com".into(), ..firm };
         assert_eq!(publish(&role).in_zone(&zone).email.as_deref(), Some("Office@example.com"));
         assert_eq!(publish(&role).in_zone(&BTreeSet::new()).email, None);

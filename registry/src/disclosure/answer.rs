@@ -75,7 +75,7 @@ pub fn holder(view: &View, name: &DomainName) -> Result<Option<Holder>, Fault> {
 ///
 /// # Errors
 /// A storage fault.
-pub fn given_at_once(
+pub fn disclosed_at_once(
     view: &View,
     name: &DomainName,
     asked: (Who, &str, Claims),

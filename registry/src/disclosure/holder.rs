@@ -64,7 +64,7 @@ fn of_holder(db: &impl Read, holder: u64) -> Result<Vec<(u64, Request)>, Fault> 
 ///
 /// # Errors
 /// A storage fault.
-pub fn given(db: &impl Read, holder: u64, at: Timestamp) -> Result<Vec<(u64, Request)>, Fault> {
+pub fn disclosed(db: &impl Read, holder: u64, at: Timestamp) -> Result<Vec<(u64, Request)>, Fault> {
     let is_known = |request: &Request| {
         let answer = request.answer.as_ref().filter(|answer| answer.holder == Some(holder));
         answer.and_then(|answer| answer.tell).is_some_and(|tell| tell <= at)

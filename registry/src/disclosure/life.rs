@@ -18,9 +18,9 @@ impl Request {
             (Some(received), None) => self.next_warning(received),
             (Some(_), Some(answer)) => {
                 let copy = self.papers.copy.as_ref().map(|_| answer.at.plus_ms(COPY_MS));
-                let told = answer.tell.filter(|_| !answer.is_told);
+                let notice = answer.tell.filter(|_| !answer.is_told);
                 let papers = (!self.papers.is_empty()).then(|| answer.at.plus_years(PAPERS_YEARS));
-                [copy, told, papers].into_iter().flatten().min()
+                [copy, notice, papers].into_iter().flatten().min()
             }
         };
         at.map(|at| Next { at, kind: Kind::Life })

@@ -17,12 +17,12 @@ mod look;
 mod papers;
 
 pub use account::{Account, RequesterClose, RequesterOpen, RequesterToken, account, accounts};
-pub use answer::{Holder, Verdict, given_at_once, holder, judge};
+pub use answer::{Holder, Verdict, disclosed_at_once, holder, judge};
 pub use ask::{DisclosureAsk, DisclosureConfirm};
 pub use collect::DisclosureCollect;
 pub use decide::{DisclosureApprove, DisclosurePropose};
 pub use figures::{FEW, Figures, figures};
-pub use holder::{DisclosureObject, given, heard};
+pub use holder::{DisclosureObject, disclosed, heard};
 pub(crate) use life::turn;
 pub use look::DisclosureLook;
 pub use papers::{
@@ -225,8 +225,8 @@ impl Request {
 
     /// The number of the contact whose data was given, or who is asked first.
     pub fn holder(&self) -> Option<u64> {
-        let given = self.answer.as_ref().and_then(|answer| answer.holder);
-        given.or(self.hearing.map(|hearing| hearing.holder))
+        let of_answer = self.answer.as_ref().and_then(|answer| answer.holder);
+        of_answer.or(self.hearing.map(|hearing| hearing.holder))
     }
 
     /// The fields that can be given.

@@ -38,9 +38,9 @@ impl Rule for DomainMove {
         let zone = tld::of(act, &name)?;
         let mut new = old.clone();
         act.must_sell_renewals(&zone, old.class.as_deref(), gaining)?;
-        let given = new.give(act, &name, &zone, gaining)?;
-        let info = given.info(act, ObjectKind::Domain, &name)?;
-        transfer::tell_end(act, &given, info, Cause::Operator);
+        let handover = new.give(act, &name, &zone, gaining)?;
+        let info = handover.info(act, ObjectKind::Domain, &name)?;
+        transfer::tell_end(act, &handover, info, Cause::Operator);
         verification::transferred(act, &name, &zone, &mut new)?;
         new.touch(act);
         write(act, &name, Some(&old), Some(&mut new))?;

@@ -19,10 +19,10 @@ pub(super) fn add_contacts(
     act: &Act<'_>,
     sponsor: u64,
     list: &mut Vec<(ContactRole, u64)>,
-    given: &[(ContactRole, String)],
+    requested: &[(ContactRole, String)],
 ) -> Result<(), Stop> {
     let before = list.len();
-    for (role, handle) in given {
+    for (role, handle) in requested {
         let item = (*role, own_contact(act, sponsor, About::Contact, handle)?);
         match list.iter().position(|known| *known == item) {
             Some(place) if place < before => return Err(present(About::Contact, handle)),
@@ -42,9 +42,9 @@ pub(super) fn add_contacts(
 pub(super) fn remove_contacts(
     db: &impl Read,
     list: &mut Vec<(ContactRole, u64)>,
-    given: &[(ContactRole, String)],
+    requested: &[(ContactRole, String)],
 ) -> Result<(), Stop> {
-    for (role, handle) in given {
+    for (role, handle) in requested {
         let (id, _) = contact::by_handle(db, handle)?.ok_or_else(|| missing(About::Contact, handle))?;
         remove(list, &(*role, id), || absent(About::Contact, handle))?;
     }

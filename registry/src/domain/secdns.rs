@@ -72,15 +72,15 @@ fn tag(ds: &Ds) -> String {
 /// `look` returns an item's key tag, and what is wrong with it.
 fn add_to<T: Clone + PartialEq>(
     list: &mut Vec<T>,
-    given: &[T],
+    requested: &[T],
     about: About,
     look: impl Fn(&T) -> (u16, Result<(), DsFault>),
 ) -> Result<(), Stop> {
     let before = list.len();
-    if let Some(item) = given.get(usize::from(DS_MAX).saturating_sub(before)) {
+    if let Some(item) = requested.get(usize::from(DS_MAX).saturating_sub(before)) {
         return Err(Refusal::TooManyDs { key_tag: look(item).0, most: DS_MAX }.into());
     }
-    for item in given {
+    for item in requested {
         let (key_tag, checked) = look(item);
         checked.map_err(|fault| Refusal::DsInvalid { key_tag, fault })?;
         match list.iter().position(|known| known == item) {

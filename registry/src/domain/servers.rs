@@ -49,12 +49,12 @@ impl Domain {
         db: &impl Read,
         own: &DomainName,
         policy: &Policy,
-        given: &NameServers,
+        requested: &NameServers,
     ) -> Result<(), Stop> {
-        match (policy.hosts, given) {
+        match (policy.hosts, requested) {
             (HostModel::Objects, NameServers::Objects(names)) => add_objects(db, &mut self.hosts, names),
-            (HostModel::Attributes, NameServers::Attributes(given)) => {
-                add_attributes(db, own, &mut self.attributes, given)
+            (HostModel::Attributes, NameServers::Attributes(requested)) => {
+                add_attributes(db, own, &mut self.attributes, requested)
             }
             (_, other) => Ok(other.must_be_none()?),
         }
@@ -65,12 +65,12 @@ impl Domain {
         &mut self,
         db: &impl Read,
         policy: &Policy,
-        given: &NameServers,
+        requested: &NameServers,
     ) -> Result<(), Stop> {
-        match (policy.hosts, given) {
+        match (policy.hosts, requested) {
             (HostModel::Objects, NameServers::Objects(names)) => remove_objects(db, &mut self.hosts, names),
-            (HostModel::Attributes, NameServers::Attributes(given)) => {
-                given.iter().try_for_each(|(text, _)| remove_attribute(&mut self.attributes, text))
+            (HostModel::Attributes, NameServers::Attributes(requested)) => {
+                requested.iter().try_for_each(|(text, _)| remove_attribute(&mut self.attributes, text))
             }
             (_, other) => Ok(other.must_be_none()?),
         }
@@ -94,10 +94,10 @@ impl NameServers {
 fn check_room<T>(
     about: About,
     before: usize,
-    given: &[T],
+    requested: &[T],
     name: impl Fn(&T) -> &String,
 ) -> Result<(), Refusal> {
-    let beyond = given.get(usize::from(HOSTS_MAX).saturating_sub(before));
+    let beyond = requested.get(usize::from(HOSTS_MAX).saturating_sub(before));
     beyond.map_or(Ok(()), |item| {
         Err(Refusal::TooManyHosts { about, host: name(item).clone(), most: HOSTS_MAX })
     })
@@ -135,11 +135,11 @@ fn add_attributes(
     db: &impl Read,
     own: &DomainName,
     list: &mut Vec<HostAttribute>,
-    given: &[(String, Vec<IpAddr>)],
+    requested: &[(String, Vec<IpAddr>)],
 ) -> Result<(), Stop> {
     let (before, about) = (list.len(), About::HostAttribute);
-    check_room(about, before, given, |(name, _)| name)?;
-    for (text, addresses) in given {
+    check_room(about, before, requested, |(name, _)| name)?;
+    for (text, addresses) in requested {
         let name = host::possible(db, about, text)?;
         match list.iter().position(|known| known.name == name) {
             Some(place) if place < before => return Err(present(about, name.as_str())),

@@ -58,10 +58,10 @@ pub struct Delegation<'d> {
 impl Domain {
     /// `None`: the domain is not in the zone. Its holder's case may keep it out, too ([`verification::is_out`]).
     pub fn delegation(&self) -> Option<Delegation<'_>> {
-        let held = self.statuses.has(Status::ClientHold) || self.statuses.has(Status::ServerHold);
+        let on_hold = self.statuses.has(Status::ClientHold) || self.statuses.has(Status::ServerHold);
         let lives = matches!(self.stage, Stage::Active | Stage::PendingRestore { .. });
         let Domain { hosts, attributes, ds, .. } = self;
-        (lives && !held && self.has_name_servers()).then_some(Delegation { hosts, attributes, ds })
+        (lives && !on_hold && self.has_name_servers()).then_some(Delegation { hosts, attributes, ds })
     }
 
     /// Whether its zone does not allow transfers yet.
@@ -91,7 +91,7 @@ impl Domain {
         ];
         // RFC 5731 section 2.3 forbids pendingDelete beside a prohibition of deletes
         let stored = self.statuses.iter().filter(|status| !(deleted && status.stops_delete()));
-        let computed = computed.into_iter().filter(|(shown, _)| *shown).map(|(_, word)| word);
+        let computed = computed.into_iter().filter(|(applies, _)| *applies).map(|(_, word)| word);
         let words: Vec<_> = stored.map(Status::word).chain(computed).collect();
         if words.is_empty() { vec!["ok"] } else { words }
     }

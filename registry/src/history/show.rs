@@ -20,7 +20,7 @@ use std::{fmt, net::IpAddr};
 use storage::{Fault, Read};
 
 /// A value as text.
-type Shown = Result<Option<String>, Fault>;
+type FieldText = Result<Option<String>, Fault>;
 
 fn list(items: impl IntoIterator<Item = impl fmt::Display>) -> Option<String> {
     let items: Vec<String> = items.into_iter().map(|item| item.to_string()).collect();
@@ -42,28 +42,28 @@ pub fn actor(db: &impl Read, by: &Actor) -> Result<(String, String), Fault> {
     })
 }
 
-pub(crate) fn text(_: &impl Read, value: &impl fmt::Display) -> Shown {
+pub(crate) fn text(_: &impl Read, value: &impl fmt::Display) -> FieldText {
     Ok(Some(value.to_string()))
 }
 
-pub(crate) fn optional(_: &impl Read, value: &Option<impl fmt::Display>) -> Shown {
+pub(crate) fn optional(_: &impl Read, value: &Option<impl fmt::Display>) -> FieldText {
     Ok(value.as_ref().map(ToString::to_string))
 }
 
-pub(crate) fn texts(_: &impl Read, texts: &[String]) -> Shown {
+pub(crate) fn texts(_: &impl Read, texts: &[String]) -> FieldText {
     Ok(list(texts))
 }
 
 /// The registrar that a person works for; `None` if the person works for the registry.
-pub(crate) fn employer(db: &impl Read, registrar: &Option<u64>) -> Shown {
+pub(crate) fn employer(db: &impl Read, registrar: &Option<u64>) -> FieldText {
     registrar.map(|id| registrar::handle_of(db, id)).transpose()
 }
 
-pub(crate) fn role(db: &impl Read, role: &Role) -> Shown {
+pub(crate) fn role(db: &impl Read, role: &Role) -> FieldText {
     person::role_name(db, *role).map(Some)
 }
 
-pub(crate) fn registrar(db: &impl Read, id: &u64) -> Shown {
+pub(crate) fn registrar(db: &impl Read, id: &u64) -> FieldText {
     registrar::handle_of(db, *id).map(Some)
 }
 
@@ -76,47 +76,47 @@ fn handle(db: &impl Read, id: u64) -> Result<String, Fault> {
     db.get(&CONTACT, &id)?.map_or_else(|| former(db, id), |contact| Ok(contact.handle))
 }
 
-pub(crate) fn contact(db: &impl Read, id: &Option<u64>) -> Shown {
+pub(crate) fn contact(db: &impl Read, id: &Option<u64>) -> FieldText {
     id.map(|id| handle(db, id)).transpose()
 }
 
-pub(crate) fn contacts(db: &impl Read, contacts: &[(ContactRole, u64)]) -> Shown {
-    let shown = contacts.iter().map(|(role, id)| Ok(format!("{role} {}", handle(db, *id)?)));
-    Ok(list(shown.collect::<Result<Vec<_>, Fault>>()?))
+pub(crate) fn contacts(db: &impl Read, contacts: &[(ContactRole, u64)]) -> FieldText {
+    let labels = contacts.iter().map(|(role, id)| Ok(format!("{role} {}", handle(db, *id)?)));
+    Ok(list(labels.collect::<Result<Vec<_>, Fault>>()?))
 }
 
-pub(crate) fn hosts(db: &impl Read, hosts: &[u64]) -> Shown {
+pub(crate) fn hosts(db: &impl Read, hosts: &[u64]) -> FieldText {
     let name =
         |id: &u64| db.get(&HOST, id)?.map_or_else(|| former(db, *id), |host| Ok(host.name.to_string()));
     Ok(list(hosts.iter().map(name).collect::<Result<Vec<_>, Fault>>()?))
 }
 
-pub(crate) fn addresses(_: &impl Read, addresses: &[IpAddr]) -> Shown {
+pub(crate) fn addresses(_: &impl Read, addresses: &[IpAddr]) -> FieldText {
     Ok(list(addresses))
 }
 
-pub(crate) fn statuses(_: &impl Read, statuses: &Statuses) -> Shown {
+pub(crate) fn statuses(_: &impl Read, statuses: &Statuses) -> FieldText {
     Ok(list(statuses.iter().map(Status::word)))
 }
 
-pub(crate) fn ds(_: &impl Read, records: &[Ds]) -> Shown {
-    let shown = |ds: &Ds| format!("{} {} {} {}", ds.key_tag, ds.algorithm, ds.digest_type, hex(&ds.digest));
-    Ok(list(records.iter().map(shown)))
+pub(crate) fn ds(_: &impl Read, records: &[Ds]) -> FieldText {
+    let describe = |ds: &Ds| format!("{} {} {} {}", ds.key_tag, ds.algorithm, ds.digest_type, hex(&ds.digest));
+    Ok(list(records.iter().map(describe)))
 }
 
-pub(crate) fn keys(_: &impl Read, keys: &[DnsKey]) -> Shown {
+pub(crate) fn keys(_: &impl Read, keys: &[DnsKey]) -> FieldText {
     Ok(list(keys.iter().map(|key| format!("{} {} {}", key.tag(), key.algorithm, hex(&key.key)))))
 }
 
-pub(crate) fn host_attributes(_: &impl Read, hosts: &[HostAttribute]) -> Shown {
-    let shown = |host: &HostAttribute| {
+pub(crate) fn host_attributes(_: &impl Read, hosts: &[HostAttribute]) -> FieldText {
+    let describe = |host: &HostAttribute| {
         let addresses = host.addresses.iter().map(|address| format!(" {address}"));
         addresses.fold(host.name.to_string(), |text, address| text + &address)
     };
-    Ok(list(hosts.iter().map(shown)))
+    Ok(list(hosts.iter().map(describe)))
 }
 
-pub(crate) fn stage(_: &impl Read, stage: &Stage) -> Shown {
+pub(crate) fn stage(_: &impl Read, stage: &Stage) -> FieldText {
     Ok(Some(match stage {
         Stage::Active => "active".into(),
         Stage::OnHold { until } => format!("expired and out of the zone until {until}"),
@@ -126,7 +126,7 @@ pub(crate) fn stage(_: &impl Read, stage: &Stage) -> Shown {
     }))
 }
 
-pub(crate) fn transfer(db: &impl Read, transfer: &Option<Transfer>) -> Shown {
+pub(crate) fn transfer(db: &impl Read, transfer: &Option<Transfer>) -> FieldText {
     let Some(transfer) = transfer else { return Ok(None) };
     let Transfer { gaining, action, status, .. } = transfer;
     let how = match status {
@@ -140,19 +140,19 @@ pub(crate) fn transfer(db: &impl Read, transfer: &Option<Transfer>) -> Shown {
     Ok(Some(format!("to {}, {how} {action}", registrar::handle_of(db, *gaining)?)))
 }
 
-pub(crate) fn certificates(_: &impl Read, all: &[Certificate]) -> Shown {
-    let shown = |c: &Certificate| match c.until {
+pub(crate) fn certificates(_: &impl Read, all: &[Certificate]) -> FieldText {
+    let describe = |c: &Certificate| match c.until {
         Some(until) => format!("{} until {until}", hex(&c.fingerprint)),
         None => hex(&c.fingerprint),
     };
-    Ok(list(all.iter().map(shown)))
+    Ok(list(all.iter().map(describe)))
 }
 
-pub(crate) fn networks(_: &impl Read, networks: &[IpNet]) -> Shown {
+pub(crate) fn networks(_: &impl Read, networks: &[IpNet]) -> FieldText {
     Ok(list(networks))
 }
 
-pub(crate) fn suspension(_: &impl Read, suspended: &Option<Suspension>) -> Shown {
+pub(crate) fn suspension(_: &impl Read, suspended: &Option<Suspension>) -> FieldText {
     Ok(suspended.as_ref().map(|s| match &*s.note {
         "" => format!("since {}", s.since),
         note => format!("since {}: {note}", s.since),
@@ -171,7 +171,7 @@ pub(crate) fn holder(_: &impl Read, holder: &Holder) -> Result<Fields, Fault> {
     ])
 }
 
-pub(crate) fn concern(_: &impl Read, concern: &Option<Concern>) -> Shown {
+pub(crate) fn concern(_: &impl Read, concern: &Option<Concern>) -> FieldText {
     Ok(concern.map(|concern| match concern {
         Concern::Asked { case, outside: false } => format!("case {case}"),
         Concern::Asked { case, outside: true } => format!("waits outside of the zone, case {case}"),

@@ -1,6 +1,6 @@
 //! Contacts from another registry. Their data is sealed before it gets here.
 
-use super::{Past, past::Clerk};
+use super::{Past, past::Resolver};
 use crate::{
     authinfo::NewAuthInfo,
     contact::{Contact, Prepared, are_taken, by_handle, is_handle, write},
@@ -31,14 +31,14 @@ pub struct ContactArrival {
 
 impl ContactArrival {
     /// A contact that is there already stays as it is, if it is the same one: the deposits of two zones both have it.
-    pub(super) fn enter(&self, act: &mut Act<'_>, clerk: &mut Clerk<'_>) -> Result<(), Stop> {
+    pub(super) fn enter(&self, act: &mut Act<'_>, resolver: &mut Resolver<'_>) -> Result<(), Stop> {
         if !are_taken(act)? {
             return Err(Refusal::ContactsUnsupported.into());
         }
         if !is_handle(&self.handle) {
             return Err(Refusal::HandleSyntax { handle: self.handle.clone() }.into());
         }
-        let known = clerk.know(act, &self.past, &STATUSES)?;
+        let known = resolver.know(act, &self.past, &STATUSES)?;
         if let Some((_, old)) = by_handle(act, &self.handle)? {
             let is_same = old.roid == known.roid && old.created == known.created && known.roid.is_some();
             return if is_same {

@@ -3,7 +3,7 @@
 use super::{
     Past,
     part::invalid,
-    past::{BELIEVED, Clerk, Known},
+    past::{BELIEVED, Resolver, Known},
 };
 use crate::{
     authinfo::NewAuthInfo,
@@ -89,9 +89,9 @@ impl RgpArrival {
 }
 
 impl DomainArrival {
-    pub(super) fn enter(&self, act: &mut Act<'_>, clerk: &mut Clerk<'_>) -> Result<(), Stop> {
-        let (name, tld) = place(act, clerk, &self.name)?;
-        let known = clerk.know(act, &self.past, &STATUSES)?;
+    pub(super) fn enter(&self, act: &mut Act<'_>, resolver: &mut Resolver<'_>) -> Result<(), Stop> {
+        let (name, tld) = place(act, resolver, &self.name)?;
+        let known = resolver.know(act, &self.past, &STATUSES)?;
         if let Some(old) = act.get(&DOMAIN, &name)? {
             let is_same = known.roid.is_some() && old.roid == known.roid && old.created == known.created;
             return if is_same { Ok(()) } else { Err(Refusal::Exists { object: name.to_string() }.into()) };
@@ -99,7 +99,7 @@ impl DomainArrival {
         if self.expiry < known.created {
             return Err(invalid("expiry", format!("{} is before its creation", self.expiry)));
         }
-        let (registrant, contacts) = self.contacts(act, clerk, &tld, known.sponsor)?;
+        let (registrant, contacts) = self.contacts(act, resolver, &tld, known.sponsor)?;
         let mut transfer = known.transfer;
         if let Some(pending) = transfer.as_mut().filter(|it| it.status == TransferStatus::Pending) {
             let to = self.past.transfer.as_ref().and_then(|past| past.expiry).unwrap_or(self.expiry);
@@ -136,7 +136,7 @@ impl DomainArrival {
             authinfo: self.authinfo.kept(tld.policy.authinfo_until(act.at)),
             row: act.row,
         };
-        let servers = known_servers(act, clerk, &tld, &self.name_servers)?;
+        let servers = known_servers(act, resolver, &tld, &self.name_servers)?;
         new.add_name_servers(act, &name, &tld.policy, &servers)?;
         let (old, secdns) = self.old_records(&tld);
         new.change_dnssec(&name, tld.policy.dnssec, &SecDns::default(), &secdns)?;
@@ -147,12 +147,12 @@ impl DomainArrival {
     }
 
     /// Contacts may belong to another registrar, and some may be missing: that was so before.
-    fn contacts(&self, act: &Act<'_>, clerk: &Clerk<'_>, tld: &Tld, sponsor: u64) -> Result<Contacts, Stop> {
+    fn contacts(&self, act: &Act<'_>, resolver: &Resolver<'_>, tld: &Tld, sponsor: u64) -> Result<Contacts, Stop> {
         let find = |about: About, handle: &String| {
             let missing = || Refusal::NotFound { about, object: handle.clone() };
             // its number is enough
             let found = act.get(&CONTACT_HANDLE, &contact::fold(handle))?;
-            Ok::<_, Stop>(found.or(clerk.believes.then_some(BELIEVED)).ok_or_else(missing)?)
+            Ok::<_, Stop>(found.or(resolver.believes.then_some(BELIEVED)).ok_or_else(missing)?)
         };
         if tld.policy.contacts_of(act, sponsor)?.is_none() {
             return match (&self.registrant, self.contacts.first()) {
@@ -254,13 +254,13 @@ impl DomainArrival {
 /// In a rehearsal, name servers that don't exist yet are left out.
 fn known_servers<'s>(
     act: &Act<'_>,
-    clerk: &Clerk<'_>,
+    resolver: &Resolver<'_>,
     tld: &Tld,
-    given: &'s NameServers,
+    imported: &'s NameServers,
 ) -> Result<Cow<'s, NameServers>, Stop> {
-    let NameServers::Objects(hosts) = given else { return Ok(Cow::Borrowed(given)) };
-    if !clerk.believes || tld.policy.hosts != HostModel::Objects {
-        return Ok(Cow::Borrowed(given));
+    let NameServers::Objects(hosts) = imported else { return Ok(Cow::Borrowed(imported)) };
+    if !resolver.believes || tld.policy.hosts != HostModel::Objects {
+        return Ok(Cow::Borrowed(imported));
     }
     let mut known = Vec::new();
     for host in hosts {
@@ -278,7 +278,7 @@ fn years_between(from: Timestamp, to: Timestamp) -> u8 {
 }
 
 /// A name that can be in one of the import's zones. Internationalized names stay, although none can be registered.
-fn place(act: &Act<'_>, clerk: &Clerk<'_>, text: &str) -> Result<(DomainName, Arc<Tld>), Stop> {
+fn place(act: &Act<'_>, resolver: &Resolver<'_>, text: &str) -> Result<(DomainName, Arc<Tld>), Stop> {
     let name: DomainName = About::Object.name(text)?;
     let (zone, tld) = match tld::place(act, &name)? {
         Place::Registrable { zone, tld, .. } => (zone, tld),
@@ -287,7 +287,7 @@ fn place(act: &Act<'_>, clerk: &Clerk<'_>, text: &str) -> Result<(DomainName, Ar
             return Err(Refusal::NotRegistrable { name: name.to_string() }.into());
         }
     };
-    clerk.must_fill(&zone)?;
+    resolver.must_fill(&zone)?;
     match name::label_form(name.label()) {
         LabelForm::Plain | LabelForm::ALabel => Ok((name, tld)),
         LabelForm::ReservedLdh => Err(Refusal::ReservedHyphens { name: name.to_string() }.into()),
@@ -298,11 +298,11 @@ fn place(act: &Act<'_>, clerk: &Clerk<'_>, text: &str) -> Result<(DomainName, Ar
 /// Gives a domain that came before the name servers that it had.
 pub(super) fn delegate(
     act: &mut Act<'_>,
-    clerk: &Clerk<'_>,
+    resolver: &Resolver<'_>,
     text: &str,
     hosts: &[String],
 ) -> Result<(), Stop> {
-    let (name, tld) = place(act, clerk, text)?;
+    let (name, tld) = place(act, resolver, text)?;
     let missing = || Refusal::NotFound { about: About::Object, object: name.to_string() };
     let old = act.get(&DOMAIN, &name)?.ok_or_else(missing)?;
     let mut new = Domain { hosts: Vec::new(), ..old.clone() };

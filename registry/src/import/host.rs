@@ -1,6 +1,6 @@
 //! Hosts from another registry.
 
-use super::{Past, past::Clerk};
+use super::{Past, past::Resolver};
 use crate::{
     domain,
     host::{self, Host, are_taken, check_addresses, check_room, possible, write},
@@ -30,12 +30,12 @@ pub struct HostArrival {
 impl HostArrival {
     /// A host that is there already stays as it is, if it is the same one, or if it lies outside of the zones served
     /// here: then only its name matters.
-    pub(super) fn enter(&self, act: &mut Act<'_>, clerk: &mut Clerk<'_>) -> Result<(), Stop> {
+    pub(super) fn enter(&self, act: &mut Act<'_>, resolver: &mut Resolver<'_>) -> Result<(), Stop> {
         if !are_taken(act)? {
             return Err(Refusal::HostsUnsupported.into());
         }
         let name = possible(act, About::Object, &self.name)?;
-        let known = clerk.know(act, &self.past, &STATUSES)?;
+        let known = resolver.know(act, &self.past, &STATUSES)?;
         let superordinate = tld::place(act, &name)?.domain_above_hosts().cloned();
         if let Some((_, old)) = host::by_name(act, &name)? {
             let is_same = superordinate.is_none()
@@ -44,7 +44,7 @@ impl HostArrival {
         }
         let addresses = if let Some(above) = &superordinate {
             let missing = || Refusal::SuperordinateMissing { domain: above.to_string() };
-            if domain::by_name(act, above)?.is_none() && !clerk.believes {
+            if domain::by_name(act, above)?.is_none() && !resolver.believes {
                 return Err(missing().into());
             }
             check_room(act, above)?;

@@ -1,6 +1,6 @@
 //! Names that another registry withheld or blocked.
 
-use super::past::Clerk;
+use super::past::Resolver;
 use crate::{
     name::DomainName,
     refusal::{About, Refusal, Stop},
@@ -26,12 +26,12 @@ pub struct MarkArrival {
 
 impl MarkArrival {
     /// A label that is marked already keeps its mark.
-    pub(super) fn enter(&self, act: &mut Act<'_>, clerk: &mut Clerk<'_>) -> Result<(), Stop> {
+    pub(super) fn enter(&self, act: &mut Act<'_>, resolver: &mut Resolver<'_>) -> Result<(), Stop> {
         let name: DomainName = About::Object.name(&self.name)?;
         let Place::Registrable { zone, tld, .. } = tld::place(act, &name)? else {
             return Err(Refusal::NotRegistrable { name: name.to_string() }.into());
         };
-        clerk.must_fill(&zone)?;
+        resolver.must_fill(&zone)?;
         let key = (tld.id, name.label().to_owned());
         if act.get(&MARK, &key)?.is_some() || (self.kind.is_none() && self.class.is_none()) {
             return Ok(());

@@ -2,7 +2,7 @@
 
 use super::{
     ContactArrival, Counts, DomainArrival, HostArrival, Import, MarkArrival, RegistrarArrival, domain, open,
-    past::Clerk, state,
+    past::Resolver, state,
 };
 use crate::{
     outcome::Reply,
@@ -65,9 +65,9 @@ impl Rule for ImportPart {
             return Err(state("has data that was sealed with other keys than it says".into()).into());
         }
         let (mut refused, mut counts) = (Vec::new(), old.counts);
-        let mut clerk = Clerk::new(&old);
+        let mut resolver = Resolver::new(&old);
         for (arrival, n) in self.arrivals.iter().zip(0u16..) {
-            match arrival.enter(act, &mut clerk) {
+            match arrival.enter(act, &mut resolver) {
                 Ok(()) => *arrival.count(&mut counts) += 1,
                 // it has written nothing: each kind checks everything first
                 Err(Stop::Refused(why)) => refused.push((n, why)),
@@ -82,14 +82,14 @@ impl Rule for ImportPart {
 }
 
 impl Arrival {
-    pub(super) fn enter(&self, act: &mut Act<'_>, clerk: &mut Clerk<'_>) -> Result<(), Stop> {
+    pub(super) fn enter(&self, act: &mut Act<'_>, resolver: &mut Resolver<'_>) -> Result<(), Stop> {
         match self {
             Arrival::Registrar(registrar) => registrar.enter(act),
-            Arrival::Contact(contact) => contact.enter(act, clerk),
-            Arrival::Host(host) => host.enter(act, clerk),
-            Arrival::Domain(domain) => domain.enter(act, clerk),
-            Arrival::NameServers { domain, hosts } => domain::delegate(act, clerk, domain, hosts),
-            Arrival::Mark(mark) => mark.enter(act, clerk),
+            Arrival::Contact(contact) => contact.enter(act, resolver),
+            Arrival::Host(host) => host.enter(act, resolver),
+            Arrival::Domain(domain) => domain.enter(act, resolver),
+            Arrival::NameServers { domain, hosts } => domain::delegate(act, resolver, domain, hosts),
+            Arrival::Mark(mark) => mark.enter(act, resolver),
         }
     }
 

@@ -68,7 +68,7 @@ pub(super) struct Known {
 }
 
 /// Remembers what many objects of a part refer to.
-pub(super) struct Clerk<'i> {
+pub(super) struct Resolver<'i> {
     import: &'i Import,
     registrars: BTreeMap<String, u64>,
     /// Whether objects that don't exist are believed to come before. Only for rehearsals, whose writes are dropped.
@@ -78,13 +78,13 @@ pub(super) struct Clerk<'i> {
 /// The number of what is only believed to exist.
 pub(super) const BELIEVED: u64 = u64::MAX - 1;
 
-impl Clerk<'_> {
-    pub fn new(import: &Import) -> Clerk<'_> {
-        Clerk { import, registrars: BTreeMap::new(), believes: false }
+impl Resolver<'_> {
+    pub fn new(import: &Import) -> Resolver<'_> {
+        Resolver { import, registrars: BTreeMap::new(), believes: false }
     }
 
-    pub fn believing(import: &Import) -> Clerk<'_> {
-        Clerk { believes: true, ..Clerk::new(import) }
+    pub fn believing(import: &Import) -> Resolver<'_> {
+        Resolver { believes: true, ..Resolver::new(import) }
     }
 
     /// # Errors

@@ -1,7 +1,7 @@
 //! Says what would become of objects, without changing anything. The same rules judge them. Only references to other
 //! objects are believed: those may be among the objects that come before.
 
-use super::{Arrival, Counts, Import, past::Clerk};
+use super::{Arrival, Counts, Import, past::Resolver};
 use crate::{
     Actor, DomainName, Refusal, Stop, Timestamp,
     apply::{Attempt, attempt},
@@ -33,9 +33,9 @@ pub fn rehearse(
     let mut tx = view.draft();
     let pen = Pen::dry(tx.header().index + 1, at);
     let rule = |act: &mut crate::rule::Act<'_>| {
-        let (mut found, mut clerk) = (Rehearsed::default(), Clerk::believing(&import));
+        let (mut found, mut resolver) = (Rehearsed::default(), Resolver::believing(&import));
         for (n, arrival) in arrivals.iter().enumerate() {
-            match arrival.enter(act, &mut clerk) {
+            match arrival.enter(act, &mut resolver) {
                 Ok(()) => found.remarks.extend(remarks(act, arrival, at)?.into_iter().map(|what| (n, what))),
                 Err(Stop::Refused(why)) => found.refused.push((n, why)),
                 Err(stop) => return Err(stop),

@@ -46,7 +46,7 @@ pub struct Asker<'a> {
 
 /// The prices of a name.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Told {
+pub struct NamePrices {
     pub currency: Option<Currency>,
     pub class: Option<String>,
     pub answers: Vec<Answer>,
@@ -67,7 +67,7 @@ pub struct Answer {
     pub reason: Option<String>,
 }
 
-impl Told {
+impl NamePrices {
     /// Whether every request got a price.
     pub fn is_complete(&self) -> bool {
         self.reason.is_none() && self.answers.iter().all(|answer| answer.reason.is_none())
@@ -90,9 +90,9 @@ struct Ware<'a> {
 ///
 /// # Errors
 /// The requested phase is over or was never planned; a storage fault.
-pub fn ask(view: &View, asker: &Asker<'_>, text: &str, asks: &[Ask]) -> Result<Told, Stop> {
+pub fn ask(view: &View, asker: &Asker<'_>, text: &str, asks: &[Ask]) -> Result<NamePrices, Stop> {
     let at = Timestamp(view.header().state_time);
-    let nothing = |reason: String| Ok(Told { reason: Some(reason), ..Told::default() });
+    let nothing = |reason: String| Ok(NamePrices { reason: Some(reason), ..NamePrices::default() });
     let found = match candidate(view, text) {
         Ok(found) => found,
         Err(Stop::Refused(no)) => return nothing(no.to_string()),
@@ -113,7 +113,7 @@ pub fn ask(view: &View, asker: &Asker<'_>, text: &str, asks: &[Ask]) -> Result<T
     };
     if asker.currency.is_some_and(|wanted| wanted != currency.as_str()) {
         let reason = Some(format!("priced in {currency}"));
-        return Ok(Told { currency: Some(currency), reason, ..Told::default() });
+        return Ok(NamePrices { currency: Some(currency), reason, ..NamePrices::default() });
     }
     let ware = Ware {
         zone: &found.tld,
@@ -126,7 +126,7 @@ pub fn ask(view: &View, asker: &Asker<'_>, text: &str, asks: &[Ask]) -> Result<T
         at,
     };
     let answers = asks.iter().map(|ask| ware.answer(view, ask)).collect::<Result<_, _>>()?;
-    Ok(Told { currency: Some(currency), class: Some(ware.class.into()), answers, reason: None })
+    Ok(NamePrices { currency: Some(currency), class: Some(ware.class.into()), answers, reason: None })
 }
 
 /// The instant and the phase whose prices are requested.
@@ -210,7 +210,7 @@ impl Ware<'_> {
             phase,
             discount: token.as_ref().and_then(|token| token.terms.discount.as_ref()),
         };
-        let shown = Some(years).filter(|years| *years > 0);
+        let period = Some(years).filter(|years| *years > 0);
         match order.quote_in(view, self.currency) {
             Ok(quote) => {
                 let policy = &self.zone.policy;
@@ -222,9 +222,9 @@ impl Ware<'_> {
                     Service::Restore => 0,
                 };
                 let lines = vec![line(what.into(), quote.money, grace_days)];
-                Ok(Answer { years: shown, lines, is_standard: quote.is_standard, ..Answer::default() })
+                Ok(Answer { years: period, lines, is_standard: quote.is_standard, ..Answer::default() })
             }
-            Err(Stop::Refused(no)) => Ok(Answer { years: shown, ..refused(&no.to_string()) }),
+            Err(Stop::Refused(no)) => Ok(Answer { years: period, ..refused(&no.to_string()) }),
             Err(stop) => Err(stop),
         }
     }

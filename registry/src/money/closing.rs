@@ -46,7 +46,7 @@ pub type Rates = BTreeMap<Currency, u64>;
 
 /// An account whose invoice waits for a person.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Held {
+pub struct BlockedInvoice {
     pub registrar: u64,
     pub currency: Currency,
     pub lacks: Lacks,
@@ -71,7 +71,7 @@ impl fmt::Display for Lacks {
     }
 }
 
-/// The accounts to close for a month, in the order of the registrars. Left out are those that [`held`] names.
+/// The accounts to close for a month, in the order of the registrars. Left out are those that [`blocked_invoices`] names.
 ///
 /// # Errors
 /// The month is not over, or an earlier one is not closed yet; a storage fault.
@@ -101,14 +101,14 @@ pub fn closings(view: &View, month: Month, rates: &Rates) -> Result<Vec<MonthClo
 ///
 /// # Errors
 /// The seller is not configured; a storage fault.
-pub fn held(view: &View, month: Month, rates: &Rates) -> Result<Vec<Held>, Stop> {
+pub fn blocked_invoices(view: &View, month: Month, rates: &Rates) -> Result<Vec<BlockedInvoice>, Stop> {
     let (seller, mut found) = (seller(view)?, Vec::new());
     for item in open(view) {
         let (registrar, currency, first) = item?;
         if first <= month
             && let Some(lacks) = lacks(view, &seller, registrar, currency, rates)?
         {
-            found.push(Held { registrar, currency, lacks });
+            found.push(BlockedInvoice { registrar, currency, lacks });
         }
     }
     Ok(found)

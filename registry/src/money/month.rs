@@ -3,7 +3,7 @@
 
 use super::{
     Account, AccountKey, Booked, Currency, Entry, Invoice, Kind, Money, Number, Party, Rates, Tax, entries,
-    held,
+    blocked_invoices,
 };
 use crate::{
     event::{Event, EventKey},
@@ -143,11 +143,11 @@ pub fn month_books(view: &View, month: Month) -> Result<MonthBooks, Fault> {
         .collect::<Result<_, _>>()?;
     books.compare_invoices(view, month, &sums, &invoices)?;
     books.compare_numbers(view, month)?;
-    match held(view, month, &Rates::new()) {
-        Ok(held) => {
-            for held in held {
-                let handle = registrar::handle_of(view, held.registrar)?;
-                books.look.push(format!("{handle}: the invoice in {} waits: {}", held.currency, held.lacks));
+    match blocked_invoices(view, month, &Rates::new()) {
+        Ok(blocked) => {
+            for waiting in blocked {
+                let handle = registrar::handle_of(view, waiting.registrar)?;
+                books.look.push(format!("{handle}: the invoice in {} waits: {}", waiting.currency, waiting.lacks));
             }
         }
         Err(Stop::Fault(fault)) => return Err(fault),

@@ -336,14 +336,14 @@ impl Tab {
             None if is_dear => return Err(Refusal::FeeRequired { name: name(), total }.into()),
             None => {}
             Some(fee) => {
-                if let Some(given) = fee.currency.as_deref().filter(|given| *given != currency.as_str()) {
-                    return Err(Refusal::FeeCurrency { given: given.into(), currency }.into());
+                if let Some(offered) = fee.currency.as_deref().filter(|offered| *offered != currency.as_str()) {
+                    return Err(Refusal::FeeCurrency { given: offered.into(), currency }.into());
                 }
-                let given = || fee.amount.to_string();
+                let offered = || fee.amount.to_string();
                 match fee.amount.units_of(currency) {
-                    None => return Err(Refusal::FeeFraction { given: given(), currency }.into()),
+                    None => return Err(Refusal::FeeFraction { given: offered(), currency }.into()),
                     Some(most) if most < units => {
-                        return Err(Refusal::FeeTooLow { given: given(), total }.into());
+                        return Err(Refusal::FeeTooLow { given: offered(), total }.into());
                     }
                     Some(_) => {}
                 }
@@ -382,25 +382,25 @@ impl Tab {
     }
 
     /// The lines in the buyer's reply: fees in their order, then credits. Lines of 0.00 are left out.
-    fn told(&self, buyer: u64, currency: Currency) -> Vec<BillLine> {
-        let is_told = |entry: &Entry| (entry.registrar, entry.money.currency) == (buyer, currency);
-        let lines = self.lines.iter().filter(|line| is_told(&line.entry));
-        let told = |line: &Line| {
+    fn bill_lines(&self, buyer: u64, currency: Currency) -> Vec<BillLine> {
+        let is_for_buyer = |entry: &Entry| (entry.registrar, entry.money.currency) == (buyer, currency);
+        let lines = self.lines.iter().filter(|line| is_for_buyer(&line.entry));
+        let bill_line = |line: &Line| {
             let units = -line.entry.money.units;
-            let is_told = match line.how {
+            let is_on_bill = match line.how {
                 How::Charge | How::Hold => true,
                 How::Refund => units != 0,
                 How::Agreed | How::Release => false,
             };
             let is_delayed = line.how == How::Hold;
-            is_told.then_some(BillLine {
+            is_on_bill.then_some(BillLine {
                 kind: line.entry.kind,
                 units,
                 grace_days: line.grace_days,
                 is_delayed,
             })
         };
-        lines.filter_map(told).collect()
+        lines.filter_map(bill_line).collect()
     }
 }
 
@@ -443,7 +443,7 @@ pub(crate) fn settle(act: &mut Act<'_>, rule: &dyn Rule, reply: Reply) -> Result
     };
     let Some((currency, found)) = found else { return Ok(reply) };
     let account = zone.policy.fee_balance.then_some((found.balance, found.limit));
-    let bill = Bill { currency, lines: tab.told(buyer, currency), account };
+    let bill = Bill { currency, lines: tab.bill_lines(buyer, currency), account };
     Ok(Reply::Billed { reply: Box::new(reply), bill: Box::new(bill) })
 }
 

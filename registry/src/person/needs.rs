@@ -200,7 +200,7 @@ fn is_grave(db: &impl Read, by: &Actor, verb: &Verb, at: Timestamp) -> Result<bo
             let is_large = bid.gift(db, at)?.map_or(Ok(false), |gift| is_above_alone(db, gift))?;
             Ok(is_large || is_unlock && by.registrar().is_none())
         }
-        Verb::DomainMove(given) => is_locked(db, &given.name),
+        Verb::DomainMove(request) => is_locked(db, &request.name),
         Verb::CaseDecide(decide) => decide.is_grave(db),
         // names with a registry lock move with the others; what was begun may go on
         Verb::RegistrarMoveAll(all) => all.begins(db),

@@ -88,9 +88,9 @@ impl Access {
 
     /// # Errors
     /// [`Refusal::CertificateNotAccepted`].
-    pub fn judge_certificate(&self, shown: Option<[u8; 32]>, at: Timestamp) -> Result<(), Refusal> {
+    pub fn judge_certificate(&self, presented: Option<[u8; 32]>, at: Timestamp) -> Result<(), Refusal> {
         let lets_in =
-            |c: &Certificate| Some(c.fingerprint) == shown && c.until.is_none_or(|until| at < until);
+            |c: &Certificate| Some(c.fingerprint) == presented && c.until.is_none_or(|until| at < until);
         if self.certificates.is_empty() || self.certificates.iter().any(lets_in) {
             return Ok(());
         }
@@ -98,8 +98,8 @@ impl Access {
     }
 
     /// When the client's certificate ends, if it is one that the registrar must use.
-    pub fn end_of(&self, shown: Option<[u8; 32]>) -> Option<Timestamp> {
-        self.certificates.iter().find(|c| Some(c.fingerprint) == shown)?.until
+    pub fn end_of(&self, presented: Option<[u8; 32]>) -> Option<Timestamp> {
+        self.certificates.iter().find(|c| Some(c.fingerprint) == presented)?.until
     }
 }
 
@@ -125,14 +125,14 @@ fn canonical(network: &IpNet) -> IpNet {
 ///
 /// # Errors
 /// One is not a valid choice, or there are too many.
-pub(super) fn networks(given: &[IpNet]) -> Result<Vec<IpNet>, Refusal> {
+pub(super) fn networks(requested: &[IpNet]) -> Result<Vec<IpNet>, Refusal> {
     let mut all = Vec::new();
-    allow(&mut all, given)?;
+    allow(&mut all, requested)?;
     Ok(all)
 }
 
-fn allow(all: &mut Vec<IpNet>, given: &[IpNet]) -> Result<(), Refusal> {
-    for network in given.iter().map(canonical) {
+fn allow(all: &mut Vec<IpNet>, requested: &[IpNet]) -> Result<(), Refusal> {
+    for network in requested.iter().map(canonical) {
         if !all.contains(&network) {
             all.push(network);
         }

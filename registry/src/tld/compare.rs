@@ -229,13 +229,13 @@ pub fn early_rise<'c>(
 ///
 /// # Errors
 /// Too much changes at once; a storage fault.
-pub fn told(
+pub fn price_notices(
     db: &impl Read,
     comparison: &mut Comparison<'_>,
 ) -> Result<BTreeMap<Vec<PriceChange>, Vec<u64>>, Stop> {
-    let mut told: BTreeMap<Vec<PriceChange>, Vec<u64>> = BTreeMap::new();
+    let mut notices: BTreeMap<Vec<PriceChange>, Vec<u64>> = BTreeMap::new();
     if comparison.changed.is_empty() {
-        return Ok(told);
+        return Ok(notices);
     }
     let named: BTreeSet<_> = comparison.named().collect();
     let mut known: BTreeMap<Kind, Vec<PriceChange>> = BTreeMap::new();
@@ -267,10 +267,10 @@ pub fn told(
             }
         };
         if !changes.is_empty() {
-            told.entry(changes).or_default().push(id);
+            notices.entry(changes).or_default().push(id);
         }
     }
-    Ok(told)
+    Ok(notices)
 }
 
 /// Tells each registrar which of its prices change.
@@ -279,7 +279,7 @@ pub(super) fn announce(
     zone: &DomainName,
     comparison: &mut Comparison<'_>,
 ) -> Result<(), Stop> {
-    for (mut changes, to) in told(act, comparison)? {
+    for (mut changes, to) in price_notices(act, comparison)? {
         let more = u32::try_from(changes.len().saturating_sub(LISTED_MAX)).unwrap_or(u32::MAX);
         changes.truncate(LISTED_MAX);
         act.tell(Event::Circular { to, news: News::PricesChange { zone: zone.to_string(), changes, more } });

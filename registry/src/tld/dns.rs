@@ -83,8 +83,8 @@ impl Dns {
 
     /// The contact's mailbox, split at the @.
     pub fn mailbox<'d>(&'d self, zone: &'d DomainName) -> (&'d str, &'d str) {
-        let given = self.contact.as_deref().and_then(|contact| contact.rsplit_once('@'));
-        given.unwrap_or(("hostmaster", zone.as_str()))
+        let configured = self.contact.as_deref().and_then(|contact| contact.rsplit_once('@'));
+        configured.unwrap_or(("hostmaster", zone.as_str()))
     }
 }
 

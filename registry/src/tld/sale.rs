@@ -351,12 +351,12 @@ fn quoted_list<'t>(texts: impl IntoIterator<Item = &'t str>) -> String {
     format!("[{}]", texts.into_iter().map(|text| format!("{text:?}")).collect::<Vec<_>>().join(", "))
 }
 
-fn shown(of: Currency, units: i64) -> String {
+fn format_amount(of: Currency, units: i64) -> String {
     format!("\"{}\"", of.show(units))
 }
 
-fn shown_amounts(amounts: &[(Currency, i64)]) -> String {
-    table(amounts.iter().map(|(of, units)| (of.to_string(), shown(*of, *units))))
+fn format_amounts(amounts: &[(Currency, i64)]) -> String {
+    table(amounts.iter().map(|(of, units)| (of.to_string(), format_amount(*of, *units))))
 }
 
 impl Value for Admitted {
@@ -390,7 +390,7 @@ impl Value for Amounts {
     const FORM: &'static str = "have an amount for each currency, as { EUR = \"1000.00\" }";
 
     fn text(&self) -> String {
-        shown_amounts(&self.0)
+        format_amounts(&self.0)
     }
 }
 
@@ -413,19 +413,19 @@ impl Value for Vec<PriceRow> {
             add("from", row.from.map(instant));
             add("until", row.until.map(instant));
             for column in Column::ALL {
-                add(column.word(), row.price(column).map(|price| shown_price(row.currency, price)));
+                add(column.word(), row.price(column).map(|price| format_price(row.currency, price)));
             }
             table(fields)
         }))
     }
 }
 
-fn shown_price(of: Currency, price: &Price) -> String {
+fn format_price(of: Currency, price: &Price) -> String {
     match price {
-        Price::Year(units) => shown(of, *units),
+        Price::Year(units) => format_amount(of, *units),
         Price::Standard => format!("{STANDARD:?}"),
         Price::Periods(periods) => {
-            table(periods.iter().map(|(years, units)| (years.to_string(), shown(of, *units))))
+            table(periods.iter().map(|(years, units)| (years.to_string(), format_amount(of, *units))))
         }
     }
 }
@@ -439,7 +439,7 @@ impl Value for Vec<Promotion> {
                 |service: &Service| SERVICES.iter().find(|(_, known)| known == service).map_or("", |s| s.0);
             let (percent, price) = match &p.discount {
                 Discount::Percent(percent) => (Some(percent.to_string()), None),
-                Discount::Price(prices) => (None, Some(shown_amounts(prices))),
+                Discount::Price(prices) => (None, Some(format_amounts(prices))),
             };
             let registrars: Vec<&str> = p
                 .whom
@@ -486,7 +486,7 @@ impl Value for Option<EarlyAccess> {
         let Some(early) = self else { return "{}".into() };
         let own = [("from", instant(early.from)), ("hours", early.hours.to_string())];
         let fees = early.steps.iter().map(|(of, fees)| {
-            let fees: Vec<_> = fees.iter().map(|units| shown(*of, *units)).collect();
+            let fees: Vec<_> = fees.iter().map(|units| format_amount(*of, *units)).collect();
             (of.to_string(), format!("[{}]", fees.join(", ")))
         });
         table(own.into_iter().map(|(key, value)| (key.to_owned(), value)).chain(fees))

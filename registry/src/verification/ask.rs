@@ -124,8 +124,8 @@ pub(crate) fn ask(
         let object = of.handle.clone();
         Err(Refusal::NotVerified { about: About::Registrant, object, claims }.into())
     };
-    if let Some(held) = old.as_ref().filter(|old| is_further && old.is_out()) {
-        return refuse(held.wanted);
+    if let Some(suspended) = old.as_ref().filter(|old| is_further && old.is_out()) {
+        return refuse(suspended.wanted);
     }
     let inherited = if let Occasion::Taken { before } = occasion { before.as_ref() } else { None };
     let (on, reason) = occasion.reason();

@@ -42,7 +42,7 @@ impl Names {
 }
 
 /// The registered names of a holder in a zone after the name `after`, except deleted ones.
-fn held<'d>(
+fn domains_of<'d>(
     db: &'d impl Read,
     contact: u64,
     zone: &'d DomainName,
@@ -74,7 +74,7 @@ pub(super) fn concerned(
     case: Option<&Case>,
 ) -> Result<Names, Fault> {
     let mut names = Names::default();
-    for item in held(db, contact, zone, None) {
+    for item in domains_of(db, contact, zone, None) {
         let (name, domain) = item?;
         if case.is_none_or(|case| case.concerns(&domain)) {
             names.add(&name, domain.sponsor, !case.is_some_and(|case| case.keeps_out(&domain)));
@@ -88,7 +88,7 @@ pub(super) fn concerned(
 /// # Errors
 /// [`Stop::Due`] if an overdue step of a name must be done first; a storage fault.
 pub(super) fn settled(act: &Act<'_>, of: &Of, case: Option<&Case>) -> Result<Names, Stop> {
-    for item in held(act, of.contact, &of.zone, None) {
+    for item in domains_of(act, of.contact, &of.zone, None) {
         let (name, domain) = item?;
         domain::must_be_current(act, &name, &domain)?;
     }
@@ -133,7 +133,7 @@ pub(super) fn zones(act: &Act<'_>, contact: u64) -> Result<Vec<(DomainName, Arc<
     let zones = act.whole(TLD.meta(), Zones::of)?;
     let mut found = Vec::new();
     for (zone, tld) in zones.names().filter(|(_, tld)| !tld.policy.verify.is_empty()) {
-        if held(act, contact, &zone, None).next().transpose()?.is_some() {
+        if domains_of(act, contact, &zone, None).next().transpose()?.is_some() {
             found.push((zone, Arc::new(tld.clone())));
         }
     }

@@ -111,9 +111,9 @@ mod tests {
 
     #[test]
     fn shows_u_labels_only_where_there_are_any() {
-        let shown = |text| unicode(&name(text).unwrap());
-        assert_eq!(shown("xn--mnchen-3ya.test").as_deref(), Some("münchen.test"));
-        assert_eq!(shown("example.test"), None);
-        assert_eq!(shown("xn--zzzzzzzzzzz99999.test"), None);
+        let decode = |text| unicode(&name(text).unwrap());
+        assert_eq!(decode("xn--mnchen-3ya.test").as_deref(), Some("münchen.test"));
+        assert_eq!(decode("example.test"), None);
+        assert_eq!(decode("xn--zzzzzzzzzzz99999.test"), None);
     }
 }

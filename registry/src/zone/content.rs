@@ -56,8 +56,8 @@ pub(super) fn addresses(
 /// The addresses of a zone's own server, if its policy states them.
 pub(super) fn set_by_policy<'z>(zones: &'z Zones, server: &DomainName) -> Option<&'z [IpAddr]> {
     let own = |above: DomainName| zones.zone(&above)?.policy.dns.server(server);
-    let given = server.suffixes().find_map(own);
-    given.map(|server| &*server.addresses).filter(|addresses| !addresses.is_empty())
+    let configured = server.suffixes().find_map(own);
+    configured.map(|server| &*server.addresses).filter(|addresses| !addresses.is_empty())
 }
 
 /// The addresses that a registrar set.

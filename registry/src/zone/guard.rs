@@ -112,10 +112,10 @@ pub(super) fn apex<D: Read>(draft: &mut Draft<'_, D>, dns: &Dns) -> Result<Optio
             return Ok(Some(Concern::NoAddress { server: server.clone() }));
         }
         let registered = content::registered(draft.db, &draft.zones, server)?.unwrap_or_default();
-        let given = content::set_by_policy(&draft.zones, server).unwrap_or_default();
-        let differs = !given.is_empty()
+        let configured = content::set_by_policy(&draft.zones, server).unwrap_or_default();
+        let differs = !configured.is_empty()
             && !registered.is_empty()
-            && (given.len() != registered.len() || given.iter().any(|address| !registered.contains(address)));
+            && (configured.len() != registered.len() || configured.iter().any(|address| !registered.contains(address)));
         if differs {
             contradiction.get_or_insert(Concern::Contradiction { server: server.clone() });
         }

@@ -60,7 +60,7 @@ pub fn ask(who: &str, name: &str, ground: &str, fields: Claims) -> Verb {
 fn ask_as(view: &View, (account, kind): (&str, Who), domain: &str, ground: &str, fields: Claims) -> Verb {
     let Verb::DisclosureAsk(mut new) = ask(account, domain, ground, fields) else { unreachable!() };
     new.requester = Requester::Account(account.into());
-    let needed = disclosure::given_at_once(view, &name(domain), (kind, ground, fields)).unwrap();
+    let needed = disclosure::disclosed_at_once(view, &name(domain), (kind, ground, fields)).unwrap();
     new.copy = needed.map(|(holder, fields)| {
         disclosure::copy((&keys(), "main"), &new.code, [8; NONCE], &holder, fields).unwrap()
     });
@@ -356,7 +356,7 @@ fn log(kit: &Kit, holder: &str) -> Vec<String> {
         let fields: Vec<_> = request.answer.as_ref().unwrap().fields.iter().map(Claim::word).collect();
         format!("{} {} {}", who(&request), request.ground, fields.join("+"))
     };
-    sorted(disclosure::given(&kit.view(), id, kit.now()).unwrap().into_iter().map(line).collect())
+    sorted(disclosure::disclosed(&kit.view(), id, kit.now()).unwrap().into_iter().map(line).collect())
 }
 
 /// The requester's own name.

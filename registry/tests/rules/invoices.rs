@@ -10,7 +10,7 @@ use registry::{
     Reply, Timestamp, Verb,
     money::{
         Book, Books, Currency, Invoice, Lacks, Money, MonthBooks, Number, Pay, Rates, Seller, SellerSet,
-        VatAt, account, closings, held, invoice, month_books, next_to_close,
+        VatAt, account, closings, blocked_invoices, invoice, month_books, next_to_close,
     },
     registrar::RegistrarUpdate,
     time::Month,
@@ -148,7 +148,7 @@ fn an_invoice_in_a_foreign_currency_states_its_tax_at_home() {
     kit.beat();
     let dollar = Money::parse("1.00 USD").unwrap().currency;
     assert_eq!(close(&kit, "2026-01", &Rates::new()).len(), 0);
-    let waiting = held(&kit.view(), month("2026-01"), &Rates::new()).unwrap();
+    let waiting = blocked_invoices(&kit.view(), month("2026-01"), &Rates::new()).unwrap();
     assert_eq!(waiting[0].lacks, Lacks::Rate(dollar));
     let [invoice] = &close(&kit, "2026-01", &Rates::from([(dollar, 921_700)]))[..] else {
         panic!("one invoice")

@@ -19,8 +19,8 @@ use registry::{
     money::{
         AccountSet, Bill, Book, Books, Currency, Decimal, Discount, Entry, Invoice, Kind, Money, Offer, Pay,
         Rates, Seller, SellerSet, Terms, TokenCreate, TokenHash, TokenTerms, VatAt, account,
-        ask::{Ask, Asker, Command, Told, ask},
-        closings, held, invoice,
+        ask::{Ask, Asker, Command, NamePrices, ask},
+        closings, blocked_invoices, invoice,
     },
     news::News,
     person::Role,
@@ -257,7 +257,7 @@ impl Play<'_> {
         }
         let view = self.kit.view();
         let shown = issued.into_iter().map(|number| issued_as(&invoice(&view, number).unwrap().unwrap()));
-        let waits = held(&view, month, &Rates::new()).unwrap();
+        let waits = blocked_invoices(&view, month, &Rates::new()).unwrap();
         let waits = waits.into_iter().map(|held| format!("{} held", handle(held.registrar)));
         assert_eq!(
             sorted(shown.chain(waits).collect()),
@@ -476,7 +476,7 @@ fn read_ask(text: &str, phase: Option<&str>) -> Ask {
 }
 
 /// The price of each command, with all its fees added up.
-fn fees(told: &Told, asks: &[String]) -> Vec<String> {
+fn fees(told: &NamePrices, asks: &[String]) -> Vec<String> {
     let Some(currency) = told.currency.filter(|_| told.reason.is_none()) else { return Vec::new() };
     let price = |(ask, answer): (&String, &registry::money::ask::Answer)| {
         let sum = answer.lines.iter().map(|line| line.units).sum();

@@ -3,7 +3,7 @@
 //! their names with `-secret`.
 
 use epp::{Passwords, SessionLimits, Site, frame::Wire, session};
-use net::{Fingerprint, Metrics, Peer, Shown, Trigger, metrics, shutdown};
+use net::{Fingerprint, Metrics, Peer, TlsInfo, Trigger, metrics, shutdown};
 use prometheus_client::registry::Registry as Families;
 use registry::{
     Actor, DomainName, Outcome, Refusal, Reply, Solo, SvTrid, SvTrids, Timestamp, Verb,
@@ -186,8 +186,8 @@ impl World {
     /// Opens a connection, optionally with a client certificate, and reads the greeting.
     pub async fn connect(&self, certificate: Option<Fingerprint>) -> Client {
         let (near, far) = duplex(PIPE);
-        let shown = Shown { certificate, is_tls12: false };
-        let peer = Peer { address: ([192, 0, 2, 7], 4242).into(), shown };
+        let tls_info = TlsInfo { certificate, is_tls12: false };
+        let peer = Peer { address: ([192, 0, 2, 7], 4242).into(), tls_info };
         let (trigger, shutdown) = shutdown();
         let served = session::serve(far, peer, shutdown, self.solo.clone(), Arc::clone(&self.site));
         let wire = Wire::new(near, SessionLimits::default().frame_bytes_max, LONG);

@@ -86,9 +86,9 @@ impl Lab {
     }
 
     fn run(&self, verb: Verb) {
-        let shown = format!("{verb:?}");
+        let description = format!("{verb:?}");
         let outcome = self.solo.run(verb, Actor::operator("test"), self.trid()).unwrap();
-        assert!(matches!(outcome, Outcome::Done(_)), "{shown}: {outcome:?}");
+        assert!(matches!(outcome, Outcome::Done(_)), "{description}: {outcome:?}");
     }
 
     fn activate(&self, epoch: u32) {

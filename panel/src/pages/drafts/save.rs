@@ -9,7 +9,7 @@ use crate::{
     reply::{Answer, Reply},
 };
 use registry::{
-    DomainName, Outcome, Reply as Said, Verb,
+    DomainName, Outcome, Reply as RegistryReply, Verb,
     tld::{self, Draft, DraftKey, DraftSave, Policy, Tld},
 };
 
@@ -99,7 +99,7 @@ impl Base {
         let save = DraftSave { of, zone: self.zone.to_string(), title: ask.form.get("title").into(), keys };
         let by = ask.who()?.person.actor("");
         match ask.site.state.submit(Verb::DraftSave(Box::new(save)), by, ask.site.svtrids.next()).await? {
-            Outcome::Done(Said::DraftSaved { number }) => {
+            Outcome::Done(RegistryReply::DraftSaved { number }) => {
                 ask.freshest().await;
                 Ok(Reply::To(path(number)))
             }

@@ -38,7 +38,7 @@ pub(super) fn certificate(text: &str) -> Result<Certificate, Failure> {
 }
 
 /// The form of a certificate in answers.
-pub(super) fn shown(c: &Certificate) -> RegistrarCertificate {
+pub(super) fn to_view(c: &Certificate) -> RegistrarCertificate {
     let fingerprint = net::Fingerprint(c.fingerprint).to_string();
     RegistrarCertificate { fingerprint, expires: c.until.map(Instant) }
 }

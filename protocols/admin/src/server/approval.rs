@@ -20,8 +20,8 @@ impl<B: Backend, C: Control> Handle<B, C> for ApprovalList {
         let (view, at) = (context.view().await?, context.site().backend.now());
         let mut plans = approval::newest(&view, None, LIST_MAX)?;
         plans.retain(|(_, plan)| self.all || plan.waits(at));
-        let shown = plans.into_iter().map(|(number, plan)| shown(&view, number, plan, at));
-        Ok(shown.collect::<Result<_, _>>()?)
+        let views = plans.into_iter().map(|(number, plan)| to_view(&view, number, plan, at));
+        Ok(views.collect::<Result<_, _>>()?)
     }
 }
 
@@ -31,7 +31,7 @@ impl<B: Backend, C: Control> Handle<B, C> for ApprovalShow {
         scan(context.view().await?, move |view| {
             let plan = approval::by_number(view, number)?;
             let is_open = plan.waits(at);
-            let approval = shown(view, number, plan, at)?;
+            let approval = to_view(view, number, plan, at)?;
             if !is_open {
                 return Ok(ApprovalPlan { approval, objects: Vec::new(), obstacle: None });
             }
@@ -67,7 +67,7 @@ impl<B: Backend, C: Control> Handle<B, C> for ApprovalRefuse {
     }
 }
 
-fn shown(view: &View, number: u64, plan: Approval, at: Timestamp) -> Result<ApprovalView, Fault> {
+fn to_view(view: &View, number: u64, plan: Approval, at: Timestamp) -> Result<ApprovalView, Fault> {
     let (by, reason) = show::actor(view, &plan.author)?;
     let state = match &plan.decision {
         Some(decision) if decision.is_approved => "approved",

@@ -23,7 +23,7 @@ impl<B: Backend, C: Control> Handle<B, C> for ContactShow {
             (found, data)
         };
         context.act(&self.reason, Verb::ContactLook(ContactLook { handle: self.handle })).await?;
-        Ok(shown(found, data))
+        Ok(to_view(found, data))
     }
 }
 
@@ -51,7 +51,7 @@ fn closed(fault: SealFault) -> Failure {
     }
 }
 
-fn shown(info: info::Info, data: ContactData) -> ContactView {
+fn to_view(info: info::Info, data: ContactData) -> ContactView {
     let phone = |phone: Phone| match phone.extension {
         Some(extension) => format!("{} ext. {extension}", phone.number),
         None => phone.number,

@@ -43,7 +43,7 @@ fn find(view: &View, number: u64) -> Result<Request, Failure> {
     Ok(found.ok_or_else(missing)?)
 }
 
-fn shown(number: u64, request: &Request, context_at: registry::Timestamp) -> RequestView {
+fn to_view(number: u64, request: &Request, context_at: registry::Timestamp) -> RequestView {
     let (proposal, answer) = (request.proposal.as_ref(), request.answer.as_ref());
     let received = request.received.unwrap_or(request.asked);
     let proposer = proposal.map(|proposal| proposal.by.to_string());
@@ -130,7 +130,7 @@ impl<B: Backend, C: Control> Handle<B, C> for DisclosureList {
             true => disclosure::answered(&view, None, LIST_MAX)?,
             false => disclosure::waiting(&view, LIST_MAX)?,
         };
-        Ok(found.iter().map(|(number, request)| shown(*number, request, at)).collect())
+        Ok(found.iter().map(|(number, request)| to_view(*number, request, at)).collect())
     }
 }
 
@@ -142,7 +142,7 @@ impl<B: Backend, C: Control> Handle<B, C> for DisclosureShow {
             let view = context.view().await?;
             let request = find(&view, number)?;
             let papers = self.reason.as_ref().map(|_| context.papers(&view, &request)).transpose()?;
-            (shown(number, &request, at), papers)
+            (to_view(number, &request, at), papers)
         };
         if let Some(reason) = &self.reason {
             context.act(reason, Verb::DisclosureLook(disclosure::DisclosureLook { number })).await?;
@@ -228,13 +228,13 @@ impl<B: Backend, C: Control> Handle<B, C> for RequesterClose {
 impl<B: Backend, C: Control> Handle<B, C> for RequesterList {
     async fn handle(self, context: &Context<B, C>) -> Result<Vec<RequesterView>, Failure> {
         let all = disclosure::accounts(&context.view().await?)?;
-        let shown = |(name, account): (String, disclosure::Account)| RequesterView {
+        let account_view = |(name, account): (String, disclosure::Account)| RequesterView {
             name,
             kind: account.kind.to_string(),
             organisation: account.organisation,
             opened: Instant(account.opened),
             closed: account.closed.map(Instant),
         };
-        Ok(all.into_iter().map(shown).collect())
+        Ok(all.into_iter().map(account_view).collect())
     }
 }

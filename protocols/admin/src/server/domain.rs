@@ -21,8 +21,8 @@ impl<B: Backend, C: Control> Handle<B, C> for DomainCreate {
     async fn handle(self, context: &Context<B, C>) -> Result<DomainCreated, Failure> {
         let authinfo = match &self.authinfo {
             None => NewAuthInfo { strength: Strength::Empty, stored: None },
-            Some(given) => {
-                NewAuthInfo::make(&context.site().keys, random()?, given.expose()).map_err(|_| keyless())?
+            Some(secret) => {
+                NewAuthInfo::make(&context.site().keys, random()?, secret.expose()).map_err(|_| keyless())?
             }
         };
         let name_servers = name_servers(&context.view().await?, &self.name, self.name_servers)?;
@@ -50,11 +50,11 @@ impl<B: Backend, C: Control> Handle<B, C> for DomainCreate {
 
 /// Converts name servers to the form that the domain's zone accepts. Host attributes may have addresses after the name,
 /// separated by commas.
-pub(super) fn name_servers(view: &View, domain: &str, given: Vec<String>) -> Result<NameServers, Failure> {
+pub(super) fn name_servers(view: &View, domain: &str, servers: Vec<String>) -> Result<NameServers, Failure> {
     let place = DomainName::parse(domain).ok().map(|name| tld::place(view, &name)).transpose()?;
-    let Some(tld::Place::Registrable { tld, .. }) = place else { return Ok(NameServers::Objects(given)) };
+    let Some(tld::Place::Registrable { tld, .. }) = place else { return Ok(NameServers::Objects(servers)) };
     if tld.policy.hosts == HostModel::Objects {
-        return Ok(NameServers::Objects(given));
+        return Ok(NameServers::Objects(servers));
     }
     let attribute = |text: &String| {
         let mut parts = text.split(',');
@@ -63,7 +63,7 @@ pub(super) fn name_servers(view: &View, domain: &str, given: Vec<String>) -> Res
         let addresses = parts.map(|part| part.parse().map_err(|_| bad())).collect::<Result<_, _>>()?;
         Ok((name, addresses))
     };
-    Ok(NameServers::Attributes(given.iter().map(attribute).collect::<Result<_, Failure>>()?))
+    Ok(NameServers::Attributes(servers.iter().map(attribute).collect::<Result<_, Failure>>()?))
 }
 
 /// Converts contacts to roles and handles.
@@ -140,13 +140,13 @@ pub(super) fn view_of(view: &View, by: &Actor, name: &str) -> Result<DomainView,
             .collect(),
         name_servers: [names(info.hosts), domain.attributes.iter().map(attribute).collect()].concat(),
         subordinate_hosts: names(info.subordinates),
-        ds: domain.ds.iter().map(shown_ds).collect(),
+        ds: domain.ds.iter().map(ds_view).collect(),
         authinfo_set: domain.authinfo.is_some(),
         life,
     })
 }
 
-fn shown_ds(ds: &dnssec::Ds) -> Ds {
+fn ds_view(ds: &dnssec::Ds) -> Ds {
     Ds {
         key_tag: ds.key_tag,
         algorithm: ds.algorithm,

@@ -29,14 +29,14 @@ impl<B: Backend, C: Control> Handle<B, C> for MonthClose {
         scan(context.view().await?, move |view| {
             let found = numbers.iter().map(|number| money::invoice(view, *number).map_err(Failure::from));
             let found: Vec<Option<Invoice>> = found.collect::<Result<_, _>>()?;
-            let held = money::held(view, month, &rates)?.into_iter();
-            let held = held.map(|held| {
-                let handle = registrar::handle_of(view, held.registrar)?;
-                Ok::<_, Failure>(format!("{handle}: {}", held.lacks))
+            let blocked = money::blocked_invoices(view, month, &rates)?.into_iter();
+            let blocked = blocked.map(|account| {
+                let handle = registrar::handle_of(view, account.registrar)?;
+                Ok::<_, Failure>(format!("{handle}: {}", account.lacks))
             });
             Ok(Closed {
-                invoices: found.into_iter().flatten().map(|invoice| shown(&invoice)).collect(),
-                held: held.collect::<Result<_, _>>()?,
+                invoices: found.into_iter().flatten().map(|invoice| to_view(&invoice)).collect(),
+                held: blocked.collect::<Result<_, _>>()?,
             })
         })
         .await
@@ -60,7 +60,7 @@ fn rates(texts: &BTreeMap<String, String>) -> Result<Rates, Failure> {
     texts.iter().map(rate).collect()
 }
 
-fn shown(invoice: &Invoice) -> InvoiceView {
+fn to_view(invoice: &Invoice) -> InvoiceView {
     let sign = if invoice.number.is_credit { -1 } else { 1 };
     let money = |units: i64| Money { units: sign * units, currency: invoice.currency }.to_string();
     let (net, tax) = (invoice.net(), invoice.tax_amount());
@@ -85,7 +85,7 @@ impl<B: Backend, C: Control> Handle<B, C> for InvoiceList {
     async fn handle(self, context: &Context<B, C>) -> Result<Vec<InvoiceView>, Failure> {
         let before = self.before.as_deref().map(number).transpose()?;
         scan(context.view().await?, move |view| {
-            Ok(money::invoices(view, self.credit_notes, before, PAGE)?.iter().map(shown).collect())
+            Ok(money::invoices(view, self.credit_notes, before, PAGE)?.iter().map(to_view).collect())
         })
         .await
     }
@@ -95,6 +95,6 @@ impl<B: Backend, C: Control> Handle<B, C> for InvoiceShow {
     async fn handle(self, context: &Context<B, C>) -> Result<InvoiceDocument, Failure> {
         let missing = || Refusal::NotFound { about: About::Object, object: self.number.clone() };
         let found = money::invoice(&context.view().await?, number(&self.number)?)?.ok_or_else(missing)?;
-        Ok(InvoiceDocument { invoice: shown(&found), xml: ubl::document(&found) })
+        Ok(InvoiceDocument { invoice: to_view(&found), xml: ubl::document(&found) })
     }
 }

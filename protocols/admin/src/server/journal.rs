@@ -47,9 +47,9 @@ impl Searches {
         work: impl FnOnce(&View, &dyn Fn() -> bool) -> Result<T, Failure> + Send + 'static,
     ) -> Result<T, Failure> {
         let place = Arc::clone(&self.0).try_acquire_owned().map_err(|_| {
-            let told =
+            let message =
                 "this node is searching the journal for somebody else; ask again later, or another node";
-            Failure::new(Kind::Unavailable, "busy", told)
+            Failure::new(Kind::Unavailable, "busy", message)
         })?;
         let gone = Arc::new(AtomicBool::new(false));
         let _asker = Asker(gone.clone());
@@ -74,7 +74,7 @@ impl<B: Backend, C: Control> Handle<B, C> for OutcomeQuery {
         };
         let answer = move |view: &View, row: Option<JournalRow>| {
             Ok(OutcomeView {
-                row: row.map(|row| shown(view, row)).transpose()?,
+                row: row.map(|row| to_view(view, row)).transpose()?,
                 since: Instant(since),
                 settled_before: Instant(state_time.plus_ms(-EXPIRES_MS)),
                 state_time: Instant(state_time),
@@ -115,7 +115,7 @@ impl<B: Backend, C: Control> Handle<B, C> for JournalQuery {
             let rows = page
                 .rows
                 .into_iter()
-                .map(|((index, step), row)| Ok(Placed { index, step, row: shown(view, row)? }));
+                .map(|((index, step), row)| Ok(Placed { index, step, row: to_view(view, row)? }));
             let next = page.next.map(|(index, step)| format!("{index}-{step}"));
             Ok(JournalView { rows: rows.collect::<Result<_, Failure>>()?, next })
         })
@@ -131,7 +131,7 @@ fn place(text: &str) -> Result<JournalKey, Failure> {
     read().ok_or_else(|| Failure::bad_request("before", form))
 }
 
-fn shown(view: &View, row: JournalRow) -> Result<Row, Failure> {
+fn to_view(view: &View, row: JournalRow) -> Result<Row, Failure> {
     let changes = row.fields(view)?.into_iter().map(|(field, old)| wire::Change { field, old }).collect();
     let (by, reason) = show::actor(view, &row.by)?;
     let approver = row.approver.as_ref().map(|by| show::actor(view, by)).transpose()?.map(|(name, _)| name);
@@ -188,8 +188,8 @@ mod tests {
             }
         });
         tokio::task::spawn_blocking(move || runs.recv().unwrap()).await.unwrap();
-        let told = searches.run(view(), |_, _| Ok(())).await.unwrap_err();
-        assert_eq!((told.kind, told.reason.as_str()), (Kind::Unavailable, "busy"));
+        let failure = searches.run(view(), |_, _| Ok(())).await.unwrap_err();
+        assert_eq!((failure.kind, failure.reason.as_str()), (Kind::Unavailable, "busy"));
         first.abort();
         assert!(first.await.unwrap_err().is_cancelled());
         let over = async {

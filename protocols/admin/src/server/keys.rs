@@ -16,12 +16,12 @@ use std::{collections::BTreeMap, future::Future};
 use storage::{Fault, Read, View};
 
 /// The epochs that a node has, or why it did not answer.
-pub type Held = Result<BTreeMap<u32, Fingerprint>, String>;
+pub type NodeKeys = Result<BTreeMap<u32, Fingerprint>, String>;
 
 /// What the node provides for the sealing keys. The secrets never leave the nodes.
 pub trait KeyHolder {
     /// The keys of every voter and standby, by node.
-    fn held_keys(&self) -> impl Future<Output = BTreeMap<u64, Held>> + Send;
+    fn node_keys(&self) -> impl Future<Output = BTreeMap<u64, NodeKeys>> + Send;
 
     /// Generates a secret for a new epoch and stores it on this node. If the secret that was `proposed` is already
     /// here, it is used again. Returns the fingerprint, or the reason for a failure.
@@ -38,8 +38,8 @@ pub trait KeyHolder {
 
 impl<B: Backend, C: Control> Handle<B, C> for KeysQuery {
     async fn handle(self, context: &Context<B, C>) -> Result<KeysView, Failure> {
-        let held = context.site().control.held_keys().await;
-        scan(context.view().await?, move |view| Ok(overview(view, &held)?)).await
+        let by_node = context.site().control.node_keys().await;
+        scan(context.view().await?, move |view| Ok(overview(view, &by_node)?)).await
     }
 }
 
@@ -82,12 +82,12 @@ fn next(view: &View) -> Result<(u32, Option<Fingerprint>), Failure> {
     Ok((epoch, view.get(&KEY_EPOCH, &epoch)?.map(|known| known.fingerprint)))
 }
 
-fn overview(view: &View, held: &BTreeMap<u64, Held>) -> Result<KeysView, Fault> {
+fn overview(view: &View, by_node: &BTreeMap<u64, NodeKeys>) -> Result<KeysView, Fault> {
     let mut epochs: BTreeMap<u32, EpochView> =
-        keys::all(view)?.into_iter().map(|(number, known)| (number, shown(number, &known, held))).collect();
+        keys::all(view)?.into_iter().map(|(number, known)| (number, to_view(number, &known, by_node))).collect();
     count(view, &mut epochs)?;
-    let silent = held.iter().filter_map(|(id, told)| {
-        let why = told.as_ref().err()?.clone();
+    let silent = by_node.iter().filter_map(|(id, reply)| {
+        let why = reply.as_ref().err()?.clone();
         Some(SilentNode { id: *id, why })
     });
     Ok(KeysView {
@@ -97,10 +97,10 @@ fn overview(view: &View, held: &BTreeMap<u64, Held>) -> Result<KeysView, Fault> 
     })
 }
 
-fn shown(number: u32, known: &KeyEpoch, held: &BTreeMap<u64, Held>) -> EpochView {
-    let told = || held.iter().filter_map(|(id, told)| Some((*id, told.as_ref().ok()?.get(&number).copied())));
+fn to_view(number: u32, known: &KeyEpoch, by_node: &BTreeMap<u64, NodeKeys>) -> EpochView {
+    let replies = || by_node.iter().filter_map(|(id, reply)| Some((*id, reply.as_ref().ok()?.get(&number).copied())));
     let nodes = |wanted: fn(Option<Fingerprint>, Fingerprint) -> bool| -> Vec<u64> {
-        told().filter(|(_, found)| wanted(*found, known.fingerprint)).map(|(id, _)| id).collect()
+        replies().filter(|(_, found)| wanted(*found, known.fingerprint)).map(|(id, _)| id).collect()
     };
     let (stage, since, ends) = match known.stage {
         Stage::Proposed => ("proposed", None, None),

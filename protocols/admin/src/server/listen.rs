@@ -296,9 +296,9 @@ impl Greet<TcpStream, TlsStream<TcpStream>> for Certified {
     async fn greet(self, tcp: TcpStream) -> io::Result<(TlsStream<TcpStream>, Caller)> {
         tcp.set_nodelay(true)?;
         let stream = self.0.accept(tcp).await?;
-        let shown = stream.get_ref().1.peer_certificates().and_then(|chain| chain.first());
-        let fingerprint = shown.map_or([0; 32], |certificate| net::Fingerprint::of(certificate).0);
-        let caller = match shown.and_then(identity_of) {
+        let peer_cert = stream.get_ref().1.peer_certificates().and_then(|chain| chain.first());
+        let fingerprint = peer_cert.map_or([0; 32], |certificate| net::Fingerprint::of(certificate).0);
+        let caller = match peer_cert.and_then(identity_of) {
             Some(Identity::Admin(name)) => Caller::Certificate { name: name.into(), fingerprint },
             Some(Identity::Node(id)) => Caller::Node(id),
             None => return Err(io::Error::other("the certificate names no administrator")),

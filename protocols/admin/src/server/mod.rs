@@ -42,7 +42,7 @@ mod zone;
 
 pub use backup::BackupKeeper;
 pub use drill::Driller;
-pub use keys::{Held, KeyHolder};
+pub use keys::{NodeKeys, KeyHolder};
 pub use listen::{BindError, TlsSocket, UnixSocket};
 pub use mail::Postmaster;
 pub use nodes::Membership;
@@ -286,11 +286,11 @@ impl<B: Backend, C: Control> Context<B, C> {
 }
 
 fn waiting(number: u64, until: Timestamp) -> Failure {
-    let told = format!(
+    let message = format!(
         "nobody does this alone: it waits as approval {number}, until {until}, for another person to say: namingo-admin \
          approval approve {number}"
     );
-    Failure::new(Kind::Waiting, "waits_for_approval", told)
+    Failure::new(Kind::Waiting, "waits_for_approval", message)
 }
 
 /// The implementation of an operation. Its future doesn't keep a view while it waits.

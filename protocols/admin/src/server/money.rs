@@ -44,14 +44,14 @@ impl<B: Backend, C: Control> Handle<B, C> for AccountList {
                 if kind != 0 || own.is_some_and(|own| own != id) {
                     continue;
                 }
-                let shown = |units| Money { units, currency }.to_string();
+                let format_units = |units| Money { units, currency }.to_string();
                 all.push(AccountView {
                     registrar: registrar::handle_of(view, id)?,
-                    balance: shown(account.balance),
-                    held: shown(account.held),
-                    limit: shown(account.limit),
-                    available: shown(account.available()),
-                    warn: account.warn.map(shown),
+                    balance: format_units(account.balance),
+                    held: format_units(account.held),
+                    limit: format_units(account.limit),
+                    available: format_units(account.available()),
+                    warn: account.warn.map(format_units),
                     entries: account.entries,
                 });
             }
@@ -111,7 +111,7 @@ impl<B: Backend, C: Control> Handle<B, C> for BookAll {
 }
 
 /// `123.0.4`: log index, step, event.
-pub(super) fn shown(key: EventKey) -> String {
+pub(super) fn entry_id(key: EventKey) -> String {
     format!("{}.{}.{}", key.row.0, key.row.1, key.n)
 }
 
@@ -137,7 +137,7 @@ impl<B: Backend, C: Control> Handle<B, C> for Statement {
                 if booked.entry.registrar != registrar || booked.entry.money.currency != currency {
                     return Err(Failure::bad_request("entry", "the page begins in another account"));
                 }
-                page.next = booked.entry.before.map(shown);
+                page.next = booked.entry.before.map(entry_id);
                 page.entries.push(view_of(view, booked)?);
             }
             Ok(page)
@@ -154,7 +154,7 @@ fn view_of(view: &View, booked: money::Booked) -> Result<EntryView, Failure> {
     let money::Booked { key, entry, row } = booked;
     let currency = entry.money.currency;
     Ok(EntryView {
-        entry: shown(key),
+        entry: entry_id(key),
         at,
         kind: entry.kind.word().into(),
         object: row.object.into(),
@@ -165,7 +165,7 @@ fn view_of(view: &View, booked: money::Booked) -> Result<EntryView, Failure> {
         balance: currency.show(entry.balance),
         list_price: currency.show(entry.list),
         price_rule: rule(&entry.by),
-        charge: entry.charge.map(shown),
+        charge: entry.charge.map(entry_id),
         reference: entry.reference.into(),
         invoice: invoice.map(|number| number.to_string()),
         reason,

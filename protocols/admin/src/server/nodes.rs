@@ -166,10 +166,10 @@ mod tests {
         for voters in 2..=5 {
             assert_eq!(reason(voters, 2, true), None);
         }
-        let said = admissible(&of(3), 2, false).unwrap_err().message;
+        let message = admissible(&of(3), 2, false).unwrap_err().message;
         assert!(
-            said.starts_with("that leaves 2 voters, of which 2 must run") && said.contains("--yes"),
-            "{said}"
+            message.starts_with("that leaves 2 voters, of which 2 must run") && message.contains("--yes"),
+            "{message}"
         );
     }
 }

@@ -117,7 +117,7 @@ impl<B: Backend, C: Control> Handle<B, C> for PersonList {
             None => None,
         };
         let people = person::of_tenant(&view, employer)?;
-        Ok(people.into_iter().map(|person| shown(&view, person, at)).collect::<Result<_, _>>()?)
+        Ok(people.into_iter().map(|person| to_view(&view, person, at)).collect::<Result<_, _>>()?)
     }
 }
 
@@ -126,11 +126,11 @@ impl<B: Backend, C: Control> Handle<B, C> for PersonShow {
         let (view, at) = (context.view().await?, context.site().backend.now());
         let found = person::by_name(&view, &self.name)?;
         let person = found.ok_or(Refusal::NotFound { about: About::Object, object: self.name })?;
-        Ok(shown(&view, person, at)?)
+        Ok(to_view(&view, person, at)?)
     }
 }
 
-fn shown(view: &View, person: Person, at: Timestamp) -> Result<PersonView, Fault> {
+fn to_view(view: &View, person: Person, at: Timestamp) -> Result<PersonView, Fault> {
     let mut sessions = 0;
     for (token, _) in person::sessions(view, &person.name)? {
         sessions += usize::from(person::session(view, &token, at)?.is_some());
@@ -142,7 +142,7 @@ fn shown(view: &View, person: Person, at: Timestamp) -> Result<PersonView, Fault
         created: Instant(person.created),
         until: person.until.map(Instant),
         removed: person.removed.map(Instant),
-        certificates: person.certificates.iter().map(access::shown).collect(),
+        certificates: person.certificates.iter().map(access::to_view).collect(),
         unix_users: person.unix_users,
         language: person.language,
         uses_panel: person.password.is_some() && person.code_secret.is_some(),

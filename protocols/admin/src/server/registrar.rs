@@ -113,7 +113,7 @@ impl<B: Backend, C: Control> Handle<B, C> for RegistrarList {
     async fn handle(self, context: &Context<B, C>) -> Result<Vec<RegistrarView>, Failure> {
         let mut all = registrar::all(&context.view().await?)?;
         all.sort_by_cached_key(|(_, registrar)| registrar::fold(&registrar.handle));
-        Ok(all.into_iter().map(|(_, registrar)| shown(registrar)).collect())
+        Ok(all.into_iter().map(|(_, registrar)| to_view(registrar)).collect())
     }
 }
 
@@ -121,11 +121,11 @@ impl<B: Backend, C: Control> Handle<B, C> for RegistrarShow {
     async fn handle(self, context: &Context<B, C>) -> Result<RegistrarView, Failure> {
         let found = registrar::by_handle(&context.view().await?, &self.handle)?;
         let (_, registrar) = found.ok_or(Refusal::NotFound { about: About::Object, object: self.handle })?;
-        Ok(shown(registrar))
+        Ok(to_view(registrar))
     }
 }
 
-fn shown(registrar: Registrar) -> RegistrarView {
+fn to_view(registrar: Registrar) -> RegistrarView {
     let profile = registrar.profile;
     RegistrarView {
         handle: registrar.handle,
@@ -140,7 +140,7 @@ fn shown(registrar: Registrar) -> RegistrarView {
         phone: profile.phone,
         fax: profile.fax,
         email: profile.email,
-        certificates: registrar.certificates.iter().map(access::shown).collect(),
+        certificates: registrar.certificates.iter().map(access::to_view).collect(),
         allow_from: registrar.allow_from.iter().map(ToString::to_string).collect(),
         created: Instant(registrar.created),
         updated: registrar.updated.map(Instant),

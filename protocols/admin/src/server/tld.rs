@@ -35,7 +35,7 @@ impl<B: Backend, C: Control> Handle<B, C> for TldCreate {
 impl<B: Backend, C: Control> Handle<B, C> for TldList {
     async fn handle(self, context: &Context<B, C>) -> Result<Vec<TldView>, Failure> {
         scan(context.view().await?, |view| {
-            tld::all(view)?.into_iter().map(|(name, tld)| shown(view, &name, tld)).collect()
+            tld::all(view)?.into_iter().map(|(name, tld)| to_view(view, &name, tld)).collect()
         })
         .await
     }
@@ -45,7 +45,7 @@ impl<B: Backend, C: Control> Handle<B, C> for TldShow {
     async fn handle(self, context: &Context<B, C>) -> Result<TldView, Failure> {
         scan(context.view().await?, move |view| {
             let (name, tld) = find(view, &self.name)?;
-            shown(view, &name, tld)
+            to_view(view, &name, tld)
         })
         .await
     }
@@ -62,7 +62,7 @@ pub(super) fn find(view: &View, text: &str) -> Result<(DomainName, Tld), Failure
     Ok((name, tld))
 }
 
-fn shown(view: &View, name: &DomainName, tld: Tld) -> Result<TldView, Failure> {
+fn to_view(view: &View, name: &DomainName, tld: Tld) -> Result<TldView, Failure> {
     let (mut reserved, mut blocked) = (0, 0);
     for item in view.range(&tables::MARK, marks_after(tld.id, None)) {
         match item?.1.kind {

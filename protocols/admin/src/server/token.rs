@@ -51,7 +51,7 @@ impl<B: Backend, C: Control> Handle<B, C> for TokenList {
             for item in view.range(&TOKEN, ..) {
                 let (_, token) = item?;
                 if token.zone == zone.id {
-                    all.push(shown(view, token)?);
+                    all.push(to_view(view, token)?);
                 }
             }
             all.sort_by_key(|token| token.id);
@@ -61,7 +61,7 @@ impl<B: Backend, C: Control> Handle<B, C> for TokenList {
     }
 }
 
-fn shown(view: &View, token: Token) -> Result<TokenView, Failure> {
+fn to_view(view: &View, token: Token) -> Result<TokenView, Failure> {
     let price =
         |(currency, units): &(Currency, i64)| Money { units: *units, currency: *currency }.to_string();
     let discount = token.terms.discount.map(|discount| match discount {

@@ -368,7 +368,7 @@ mod tests {
             .output();
         let judged = judged.unwrap();
         fs::remove_dir_all(&directory).unwrap();
-        let said = String::from_utf8_lossy(&judged.stdout);
-        assert!(judged.status.success(), "{said}{}", String::from_utf8_lossy(&judged.stderr));
+        let output = String::from_utf8_lossy(&judged.stdout);
+        assert!(judged.status.success(), "{output}{}", String::from_utf8_lossy(&judged.stderr));
     }
 }

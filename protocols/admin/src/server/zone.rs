@@ -30,13 +30,13 @@ impl<B: Backend, C: Control> Handle<B, C> for ZoneStatus {
         let secondaries = context.site().control.secondaries();
         scan(context.view().await?, move |view| {
             let zones = zone::all(view)?.into_iter();
-            Ok(zones.map(|(name, zone)| shown(view, &name, zone, &secondaries)).collect::<Result<_, _>>()?)
+            Ok(zones.map(|(name, zone)| to_view(view, &name, zone, &secondaries)).collect::<Result<_, _>>()?)
         })
         .await
     }
 }
 
-fn shown(
+fn to_view(
     view: &View,
     name: &DomainName,
     zone: Option<Zone>,
@@ -44,9 +44,9 @@ fn shown(
 ) -> Result<ZoneView, Fault> {
     let text = name.to_string();
     let secondaries = secondaries.iter().filter(|secondary| secondary.zone == text).cloned().collect();
-    let held = zone.as_ref().and_then(|zone| zone.held.as_ref()).map(|Held { concern, .. }| concern.clone());
+    let stopped_by = zone.as_ref().and_then(|zone| zone.held.as_ref()).map(|Held { concern, .. }| concern.clone());
     let is_open = zone.as_ref().is_some_and(|zone| zone.serial.is_some());
-    let concern = if is_open || held.is_some() { held.clone() } else { zone::waits_for(view, name)? };
+    let concern = if is_open || stopped_by.is_some() { stopped_by.clone() } else { zone::waits_for(view, name)? };
     Ok(ZoneView {
         state: match &zone {
             Some(zone) if zone.held.is_some() => ZoneState::Held,
@@ -58,7 +58,7 @@ fn shown(
         serial: zone.as_ref().and_then(|zone| zone.serial),
         published: zone.as_ref().filter(|_| is_open).map(|zone| Instant(zone.at)),
         delegations: zone.map_or(0, |zone| zone.delegations),
-        approvable: held.is_some_and(|concern| concern.is_for_a_person()),
+        approvable: stopped_by.is_some_and(|concern| concern.is_for_a_person()),
         concern: concern.map(|concern| concern.to_string()),
         secondaries,
     })

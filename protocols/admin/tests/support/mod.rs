@@ -8,7 +8,7 @@ use admin::wire::{
     Member, MemberDigest, Moment, Operation, RegistrarCreate, SecondaryView,
 };
 use admin::{
-    BackupKeeper, Client, Control, Driller, Held, KeyHolder, Membership, Postmaster, Server, Site, TlsSocket,
+    BackupKeeper, Client, Control, Driller, NodeKeys, KeyHolder, Membership, Postmaster, Server, Site, TlsSocket,
     UnixSocket,
 };
 use cluster::{Bundle, ClusterFile, Credentials, Issue, init, layout};
@@ -46,7 +46,7 @@ pub struct TwoNodes;
 
 /// Node 1 stores generated secrets, node 2 does not answer, and the key of epoch 3 can't be distributed.
 impl KeyHolder for TwoNodes {
-    async fn held_keys(&self) -> BTreeMap<u64, Held> {
+    async fn node_keys(&self) -> BTreeMap<u64, NodeKeys> {
         let held = BTreeMap::from([(1, secret_of(1)), (2, secret_of(7))]);
         BTreeMap::from([(1, Ok(held)), (2, Err("not reachable".to_owned()))])
     }

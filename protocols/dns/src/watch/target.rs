@@ -49,7 +49,7 @@ pub(super) struct State {
     /// The serial that it had when the new one was published.
     before: Option<u32>,
     error: Option<String>,
-    told: u32,
+    notifies_sent: u32,
     next_tell: Instant,
     asked: u32,
     next_ask: Instant,
@@ -64,7 +64,7 @@ impl State {
             serial: None,
             before: None,
             error: None,
-            told: 0,
+            notifies_sent: 0,
             next_tell: now,
             asked: 0,
             next_ask: now,
@@ -81,13 +81,13 @@ impl State {
         }
         let is_first = self.wanted.replace(serial).is_none();
         self.before = self.serial;
-        (self.told, self.asked) = (0, 0);
+        (self.notifies_sent, self.asked) = (0, 0);
         self.next_tell = if self.behind_signer && !is_first { now + TELL_BEHIND[0] } else { now };
         self.next_ask = if is_first { now } else { now + ASK[0] };
     }
 
     pub fn tell_anew(&mut self, now: Instant) {
-        (self.told, self.next_tell) = (0, now);
+        (self.notifies_sent, self.next_tell) = (0, now);
     }
 
     /// Whether the server has the newest version. Behind a signer, any new serial counts, because the signer chooses
@@ -103,12 +103,12 @@ impl State {
     pub fn due(&mut self, is_catalog: bool, leads: bool, now: Instant) -> Vec<Question> {
         let mut due = Vec::new();
         let is_current = self.is_current();
-        let wants_telling = if is_catalog { self.told < CATALOG_TELLS } else { !is_current };
+        let wants_telling = if is_catalog { self.notifies_sent < CATALOG_TELLS } else { !is_current };
         if leads && wants_telling && self.next_tell <= now {
             due.push(if self.behind_signer { Question::TellBlind } else { Question::Tell });
             let steps = if self.behind_signer { &TELL_BEHIND[1..] } else { &TELL[..] };
-            self.next_tell = now + pause(steps, self.told);
-            self.told += 1;
+            self.next_tell = now + pause(steps, self.notifies_sent);
+            self.notifies_sent += 1;
         }
         if !is_catalog && self.next_ask <= now {
             due.push(Question::Ask);

@@ -21,9 +21,9 @@ pub fn parse(element: &El<'_>) -> Result<Read, Syntax> {
     Ok(Read::new("contact:info", subject, move |scene| look(scene, &handle, authinfo.as_ref())))
 }
 
-fn look(scene: &Scene<'_>, handle: &str, given: Option<&AuthInfo>) -> Result<Answer, Trouble> {
+fn look(scene: &Scene<'_>, handle: &str, supplied: Option<&AuthInfo>) -> Result<Answer, Trouble> {
     let (id, found, mut standing) = info::find(scene.view, &scene.by(), handle)?;
-    if let Some((secret, _)) = given.map(AuthInfo::given).transpose()?.flatten() {
+    if let Some((secret, _)) = supplied.map(AuthInfo::credentials).transpose()?.flatten() {
         scene.must_match(found.authinfo.as_ref(), secret)?;
         standing = Standing::Full;
     }

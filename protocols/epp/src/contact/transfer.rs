@@ -43,8 +43,8 @@ fn query(scene: &Scene<'_>, handle: &str, authinfo: Option<&AuthInfo>) -> Result
 
 /// Checks an authInfo for the registry's rule. It must be that of the contact itself, so `roid` is ignored.
 fn proof(scene: &Scene<'_>, handle: &str, authinfo: Option<&AuthInfo>) -> Result<AuthProof, Trouble> {
-    let given = authinfo.map(AuthInfo::given).transpose()?.flatten();
-    let Some((secret, _)) = given else { return Ok(AuthProof::Missing) };
+    let supplied = authinfo.map(AuthInfo::credentials).transpose()?.flatten();
+    let Some((secret, _)) = supplied else { return Ok(AuthProof::Missing) };
     let (_, contact, _) = info::find(scene.view, &scene.by(), handle)?;
     scene.proof(contact.authinfo, secret)
 }

@@ -67,11 +67,11 @@ async fn look(
             .await?;
     let asker = Asker { registrar: scene.client.id, currency: currency.as_deref(), token };
     let price = |name: String| {
-        let told = ask(scene.view, &asker, &name, &asks)?;
-        Ok::<_, Stop>((name, told))
+        let prices = ask(scene.view, &asker, &name, &asks)?;
+        Ok::<_, Stop>((name, prices))
     };
-    let told = in_pieces(names, price).await?;
-    Ok(fee::tell_check(asks, told, answer))
+    let prices = in_pieces(names, price).await?;
+    Ok(fee::tell_check(asks, prices, answer))
 }
 
 fn available(

@@ -30,7 +30,7 @@ fn name(element: &El<'_>) -> Result<(String, Hosts), Syntax> {
         [("all", Hosts::All), ("del", Hosts::Delegated), ("none", Hosts::None), ("sub", Hosts::Subordinate)];
     element.leaf(|s, text| {
         let hosts = match s.attr("hosts") {
-            Some(given) => word(element, "the attribute hosts", &given, &WORDS)?,
+            Some(supplied) => word(element, "the attribute hosts", &supplied, &WORDS)?,
             None => Hosts::All,
         };
         Ok((sized(element, collapse(text).into_owned(), 1, 255)?, hosts))
@@ -41,10 +41,10 @@ async fn look(
     scene: &Scene<'_>,
     name: String,
     hosts: Hosts,
-    given: Option<AuthInfo>,
+    supplied: Option<AuthInfo>,
 ) -> Result<Answer, Trouble> {
     let (name, domain, mut standing) = info::find(scene.view, &scene.by(), &name)?;
-    if let Some((secret, roid)) = given.as_ref().map(AuthInfo::given).transpose()?.flatten() {
+    if let Some((secret, roid)) = supplied.as_ref().map(AuthInfo::credentials).transpose()?.flatten() {
         scene.must_match(info::authinfo_of(scene.view, &domain, roid)?.as_ref(), secret)?;
         standing = Standing::Full;
     }

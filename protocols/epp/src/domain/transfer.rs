@@ -56,8 +56,8 @@ fn query(scene: &Scene<'_>, name: &str, authinfo: Option<&AuthInfo>) -> Result<A
 
 /// Checks an authInfo for the registry's rule.
 fn proof(scene: &Scene<'_>, name: &str, authinfo: Option<&AuthInfo>) -> Result<AuthProof, Trouble> {
-    let given = authinfo.map(AuthInfo::given).transpose()?.flatten();
-    let Some((secret, roid)) = given else { return Ok(AuthProof::Missing) };
+    let supplied = authinfo.map(AuthInfo::credentials).transpose()?.flatten();
+    let Some((secret, roid)) = supplied else { return Ok(AuthProof::Missing) };
     let (_, domain, _) = info::find(scene.view, &scene.by(), name)?;
     scene.proof(info::authinfo_of(scene.view, &domain, roid)?, secret)
 }

@@ -105,7 +105,7 @@ impl Update {
         let authinfo = match &self.change.authinfo {
             None => None,
             Some(None) => Some(site.authinfo("")?),
-            Some(Some(given)) => Some(given.hashed(site)?),
+            Some(Some(secret)) => Some(secret.hashed(site)?),
         };
         Ok(DomainUpdate {
             name: self.name,

@@ -1,7 +1,7 @@
 //! The extension `fee-1.0` (RFC 8748): the highest fee that a client accepts, its price requests, and the answers.
 
 use registry::domain::Period;
-use registry::money::ask::{Answer as Price, Ask, Command, Told};
+use registry::money::ask::{Answer as Price, Ask, Command, NamePrices};
 use registry::money::{Bill, BillLine, Currency, Decimal, Offer};
 
 use crate::domain::period;
@@ -133,29 +133,29 @@ fn write_lines(w: &mut Writer, currency: Currency, lines: &[BillLine]) {
 }
 
 /// Adds `chkDataType` for names with the same questions. Adds nothing if no name has a currency.
-pub(crate) fn tell_check(asks: Vec<Ask>, names: Vec<(String, Told)>, answer: Answer) -> Answer {
-    let Some(currency) = names.iter().find_map(|(_, told)| told.currency) else { return answer };
+pub(crate) fn tell_check(asks: Vec<Ask>, names: Vec<(String, NamePrices)>, answer: Answer) -> Answer {
+    let Some(currency) = names.iter().find_map(|(_, prices)| prices.currency) else { return answer };
     answer.extended(Ns::Fee, move |w| {
         w.element("fee:chkData", &[("xmlns:fee", Ns::Fee.uri())], |w| {
             w.leaf("fee:currency", currency.as_str());
-            names.iter().for_each(|(name, told)| write_name(w, currency, name, told, &asks));
+            names.iter().for_each(|(name, prices)| write_name(w, currency, name, prices, &asks));
         });
     })
 }
 
-fn write_name(w: &mut Writer, currency: Currency, name: &str, told: &Told, asks: &[Ask]) {
-    let elsewhere = told.currency.filter(|own| *own != currency).map(|own| format!("priced in {own}"));
-    let reason = elsewhere.or_else(|| told.reason.clone());
-    let attributes: &[_] = if reason.is_none() && told.is_complete() { &[] } else { &[("avail", "0")] };
+fn write_name(w: &mut Writer, currency: Currency, name: &str, prices: &NamePrices, asks: &[Ask]) {
+    let elsewhere = prices.currency.filter(|own| *own != currency).map(|own| format!("priced in {own}"));
+    let reason = elsewhere.or_else(|| prices.reason.clone());
+    let attributes: &[_] = if reason.is_none() && prices.is_complete() { &[] } else { &[("avail", "0")] };
     w.element("fee:cd", attributes, |w| {
         w.leaf("fee:objID", name);
         if let Some(reason) = reason {
             return w.leaf("fee:reason", &reason);
         }
-        if let Some(class) = &told.class {
+        if let Some(class) = &prices.class {
             w.leaf("fee:class", class);
         }
-        asks.iter().zip(&told.answers).for_each(|(ask, price)| write_price(w, currency, ask, price));
+        asks.iter().zip(&prices.answers).for_each(|(ask, price)| write_price(w, currency, ask, price));
     });
 }
 

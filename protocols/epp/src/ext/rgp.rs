@@ -37,7 +37,7 @@ fn report(element: &El<'_>) -> Result<String, Syntax> {
         s.one("resReason", text)?;
         s.many("statement", 1..=2, text)?;
         s.opt("other", mixed)?;
-        Ok(element.children.iter().map(|part| format!("{}:{}\n", part.local, said(part))).collect())
+        Ok(element.children.iter().map(|part| format!("{}:{}\n", part.local, inner_text(part))).collect())
     })
 }
 
@@ -52,10 +52,10 @@ fn text(element: &El<'_>) -> Result<(), Syntax> {
 }
 
 /// Returns all text in an element, with that of its children at the end.
-fn said(element: &El<'_>) -> String {
+fn inner_text(element: &El<'_>) -> String {
     let own = collapse(&element.text);
     let own = if own.is_empty() { String::new() } else { format!(" {own}") };
-    element.children.iter().map(said).fold(own, |all, inner| all + &inner)
+    element.children.iter().map(inner_text).fold(own, |all, inner| all + &inner)
 }
 
 /// Adds `infData` or `upData` to an answer, if there is a status.

@@ -13,7 +13,7 @@ use crate::xml::{El, Ns, Seq, Syntax, Writer};
 pub fn create(element: &El<'_>) -> Result<SecDns, Syntax> {
     element.seq(|s| {
         let max_sig_life = s.opt("maxSigLife", max_sig_life)?.is_some();
-        records(s)?.map(|given| SecDns { max_sig_life, ..given }).ok_or_else(|| s.expected("dsData"))
+        records(s)?.map(|parsed| SecDns { max_sig_life, ..parsed }).ok_or_else(|| s.expected("dsData"))
     })
 }
 
@@ -34,7 +34,7 @@ pub fn update(element: &El<'_>) -> Result<SecDnsUpdate, Syntax> {
 fn remove(element: &El<'_>) -> Result<(bool, SecDns), Syntax> {
     element.seq(|s| match s.opt("all", |all| all.leaf(|_, text| boolean(all, text)))? {
         Some(all) => Ok((all, SecDns::default())),
-        None => records(s)?.map(|given| (false, given)).ok_or_else(|| s.expected("dsData")),
+        None => records(s)?.map(|parsed| (false, parsed)).ok_or_else(|| s.expected("dsData")),
     })
 }
 

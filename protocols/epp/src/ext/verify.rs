@@ -19,12 +19,12 @@ use registry::seal::SealFault;
 #[derive(Clone, Debug, Default)]
 pub struct Holder {
     pub kind: Option<HolderKind>,
-    proofs: Vec<Given>,
+    proofs: Vec<ParsedProof>,
 }
 
 /// A proof as the client sent it.
 #[derive(Clone, Debug)]
-struct Given {
+struct ParsedProof {
     claims: Claims,
     method: Method,
     means: String,
@@ -44,7 +44,7 @@ pub fn holder(element: &El<'_>) -> Result<Holder, Syntax> {
     })
 }
 
-fn proof(element: &El<'_>) -> Result<Given, Syntax> {
+fn proof(element: &El<'_>) -> Result<ParsedProof, Syntax> {
     element.empty(|s| {
         let claims = s.required_attr("claims")?;
         let known = Claim::ALL.map(|claim| (claim.word(), claim));
@@ -61,21 +61,21 @@ fn proof(element: &El<'_>) -> Result<Given, Syntax> {
         if reference.as_ref().is_some_and(|text| text.chars().count() > REFERENCE_MAX) {
             return Err(Syntax::schema(element, format!("'ref' has more than {REFERENCE_MAX} characters")));
         }
-        Ok(Given { claims, method, means, at, reference })
+        Ok(ParsedProof { claims, method, means, at, reference })
     })
 }
 
 impl Holder {
     /// The proofs with their references sealed.
     pub fn proofs(&self, site: &Site, repository: &str, handle: &str) -> Result<Vec<Proof>, SealFault> {
-        let proof = |given: &Given| {
+        let proof = |parsed: &ParsedProof| {
             let seal = |text: &String| seal_reference(&site.keys, repository, handle, site.draw(), text);
             Ok(Proof {
-                claims: given.claims,
-                method: given.method,
-                means: given.means.as_str().into(),
-                at: given.at,
-                reference: given.reference.as_ref().map(seal).transpose()?,
+                claims: parsed.claims,
+                method: parsed.method,
+                means: parsed.means.as_str().into(),
+                at: parsed.at,
+                reference: parsed.reference.as_ref().map(seal).transpose()?,
             })
         };
         self.proofs.iter().map(proof).collect()

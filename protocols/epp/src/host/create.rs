@@ -16,10 +16,10 @@ use crate::xml::{El, Ns, Syntax, Writer};
 pub fn parse(element: &El<'_>) -> Result<Write, Syntax> {
     element.seq(|s| {
         let name = s.one("name", label)?;
-        let given = s.many("addr", 0..=usize::MAX, address)?;
+        let parsed = s.many("addr", 0..=usize::MAX, address)?;
         let subject = Subject::new(Ns::Host, &*name);
         let make = move |_: &Site, _: &Client| {
-            let create = HostCreate { name, addresses: addresses(&given, &ADDR)?, sponsor: None };
+            let create = HostCreate { name, addresses: addresses(&parsed, &ADDR)?, sponsor: None };
             Ok(Verb::HostCreate(Box::new(create)))
         };
         Ok(Write::sealed("host:create", subject, make, answer))

@@ -45,8 +45,8 @@ impl Address {
 pub fn address(element: &El<'_>) -> Result<Address, Syntax> {
     element.leaf(|s, text| {
         let version = match s.attr("ip") {
-            Some(given) => {
-                word(element, "the attribute ip", &given, &[("v4", IpVersion::V4), ("v6", IpVersion::V6)])?
+            Some(raw) => {
+                word(element, "the attribute ip", &raw, &[("v4", IpVersion::V4), ("v6", IpVersion::V6)])?
             }
             None => IpVersion::V4,
         };
@@ -58,14 +58,14 @@ pub fn address(element: &El<'_>) -> Result<Address, Syntax> {
 ///
 /// # Errors
 /// A text is not an address of its version.
-pub(crate) fn addresses(given: &[Address], element: &(Ns, &str)) -> Result<Vec<IpAddr>, Denial> {
+pub(crate) fn addresses(parsed: &[Address], element: &(Ns, &str)) -> Result<Vec<IpAddr>, Denial> {
     let of_its_version = |address: &Address| {
         let (text, (ns, local)) = (&address.text, element);
         let reason = format!("'{text}' is not an IP address of the given version");
         let offender = || Offender::new(ns.clone(), local, text);
         address.parse().ok_or_else(|| Denial::new(ResultCode::ParameterSyntax, reason).at(offender()))
     };
-    given.iter().map(of_its_version).collect()
+    parsed.iter().map(of_its_version).collect()
 }
 
 /// Writes `addrType`.

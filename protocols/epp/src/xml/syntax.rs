@@ -37,23 +37,23 @@ pub struct Offender {
 
 /// Longest text, name or namespace that is sent back, in characters. Otherwise an answer could be much longer than the
 /// frame.
-const SHOWN_CHARS: usize = 255;
+const QUOTED_CHARS: usize = 255;
 
 impl Offender {
     /// Creates an element from its name and text. Neither may be a secret.
     pub fn new(ns: Ns, local: &str, text: &str) -> Offender {
-        let shown = |text: &str| text.chars().take(SHOWN_CHARS).collect::<String>();
+        let truncate = |text: &str| text.chars().take(QUOTED_CHARS).collect::<String>();
         let ns = match ns {
-            Ns::Other(uri) if uri.len() > SHOWN_CHARS => Ns::Other(shown(&uri).into()),
+            Ns::Other(uri) if uri.len() > QUOTED_CHARS => Ns::Other(truncate(&uri).into()),
             ns => ns,
         };
-        Offender { ns, local: shown(local), text: shown(text) }
+        Offender { ns, local: truncate(local), text: truncate(text) }
     }
 
     pub fn of(element: &El<'_>) -> Offender {
         let secret = matches!(element.local, "pw" | "newPW");
-        let shown = if secret || !element.children.is_empty() { "" } else { element.text.trim() };
-        Offender::new(element.ns.clone(), element.local, shown)
+        let quoted = if secret || !element.children.is_empty() { "" } else { element.text.trim() };
+        Offender::new(element.ns.clone(), element.local, quoted)
     }
 }
 

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use epp::frame::Wire;
 use epp::{Passwords, SessionLimits, Site, session};
-use net::{Fingerprint, Metrics, Peer, Shown, Trigger, shutdown};
+use net::{Fingerprint, Metrics, Peer, TlsInfo, Trigger, shutdown};
 use prometheus_client::registry::Registry;
 use registry::contact::ContactRole;
 use registry::password;
@@ -140,8 +140,8 @@ impl<B: Backend> Kit<B> {
 
     fn pipe_from(&self, address: &str, certificate: Option<Fingerprint>) -> Pipe {
         let (near, far) = duplex(1 << 16);
-        let shown = Shown { certificate, is_tls12: false };
-        let peer = Peer { address: (address.parse::<IpAddr>().unwrap(), 4242).into(), shown };
+        let tls_info = TlsInfo { certificate, is_tls12: false };
+        let peer = Peer { address: (address.parse::<IpAddr>().unwrap(), 4242).into(), tls_info };
         let (trigger, shutdown) = shutdown();
         let served = session::serve(far, peer, shutdown, self.backend.clone(), Arc::clone(&self.site));
         (near, trigger, tokio::spawn(served))

@@ -252,7 +252,7 @@ fn rgp(rgp: &Rgp) -> Result<RgpArrival, String> {
     })
 }
 
-fn disclose(given: &escrow::Disclose) -> Result<Disclose, String> {
+fn disclose(preference: &escrow::Disclose) -> Result<Disclose, String> {
     let item = |item: &String| {
         Ok(match item.as_str() {
             "name_int" => Item::Name(PostalKind::Int),
@@ -267,7 +267,7 @@ fn disclose(given: &escrow::Disclose) -> Result<Disclose, String> {
             other => return Err(format!("an element {other:?} can't be shown or hidden")),
         })
     };
-    Ok(Disclose { show: given.show, items: given.items.iter().map(item).collect::<Result<_, String>>()? })
+    Ok(Disclose { show: preference.show, items: preference.items.iter().map(item).collect::<Result<_, String>>()? })
 }
 
 fn addresses(texts: &[String]) -> Result<Vec<IpAddr>, String> {

@@ -322,9 +322,9 @@ fn leaving_contact(id: String, past: Past, data: ContactData) -> Contact {
         },
     };
     let phone = |phone: contact::Phone| Phone { number: phone.number, extension: phone.extension };
-    let disclose = |given: contact::Disclose| escrow::Disclose {
-        show: given.show,
-        items: given.items.into_iter().map(|item| word(item).to_owned()).collect(),
+    let disclose = |preference: contact::Disclose| escrow::Disclose {
+        show: preference.show,
+        items: preference.items.into_iter().map(|item| word(item).to_owned()).collect(),
     };
     Contact {
         id,

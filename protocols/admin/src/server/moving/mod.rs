@@ -150,7 +150,7 @@ impl<B: Backend, C: Control> Handle<B, C> for ImportEnd {
 
 impl<B: Backend, C: Control> Handle<B, C> for ImportList {
     async fn handle(self, context: &Context<B, C>) -> Result<Vec<ImportView>, Failure> {
-        let shown = |(number, found): (u64, import::Import)| ImportView {
+        let to_view = |(number, found): (u64, import::Import)| ImportView {
             import: number,
             zones: found.zones.iter().map(ToString::to_string).collect(),
             source: hex(&found.source),
@@ -164,7 +164,7 @@ impl<B: Backend, C: Control> Handle<B, C> for ImportList {
             domains: found.counts.domains,
             refused: found.counts.refused,
         };
-        Ok(import::all(&context.view().await?, LISTED_MAX)?.into_iter().map(shown).collect())
+        Ok(import::all(&context.view().await?, LISTED_MAX)?.into_iter().map(to_view).collect())
     }
 }
 

@@ -70,11 +70,11 @@ pub fn prices(view: &View, old: &Policy, new: &Policy) -> Result<(u64, Option<Re
         registry::Stop::Fault(fault) => Err(fault),
         _ => Ok(Default::default()),
     };
-    let told = tld::told(view, &mut comparison).or_else(fault)?;
+    let notices = tld::price_notices(view, &mut comparison).or_else(fault)?;
     let changes = comparison.all(view).or_else(|stop| match stop {
         registry::Stop::Fault(fault) => Err(fault),
         _ => Ok(Vec::new()),
     })?;
     let early = early_rise(old, now, changes.iter().flat_map(|(_, changes)| changes));
-    Ok((told.values().map(|to| to.len() as u64).sum(), early))
+    Ok((notices.values().map(|to| to.len() as u64).sum(), early))
 }

@@ -139,11 +139,11 @@ fn compare(
         Outcome::Refused(no) => return Ok(Err(vec![refused(file, &no)])),
         _ => {}
     }
-    let (mut thoughts, mut told) = (Vec::new(), 0);
+    let (mut thoughts, mut notified) = (Vec::new(), 0);
     if let Some(before) = before {
         let (registrars, early) = advice::prices(view, before, &file.policy)?;
         needs.extend(early.map(|early| format!("--reason, because {early}")));
-        (thoughts, told) =
+        (thoughts, notified) =
             (advice::thoughts(view, &name, before, &file.policy, marks_of(&verb))?, registrars);
     }
     let plan = Plan {
@@ -157,7 +157,7 @@ fn compare(
             .chain(lists_changed(listed))
             .collect(),
         thoughts,
-        told,
+        told: notified,
         needs,
     };
     Ok(Ok(Draft { plan, verb }))
@@ -250,14 +250,14 @@ fn prices(view: &View, old: &Policy, new: &Policy, at: Timestamp) -> Result<Vec<
     let all = Comparison::new(old, new, at).all(view)?;
     let general =
         |currency| all.iter().find(|(kind, _)| *kind == BuyerKind { currency, ..BuyerKind::default() });
-    let mut shown = Vec::new();
+    let mut price_changes = Vec::new();
     for (kind, changes) in &all {
         let is_own = kind.registrar.is_some() || kind.group.is_some();
         let known = general(kind.currency).filter(|_| is_own).map_or(&[][..], |(_, changes)| changes);
         let new = changes.iter().filter(|change| !known.contains(change));
-        shown.extend(new.map(|change| price_change(kind, change, old, at)));
+        price_changes.extend(new.map(|change| price_change(kind, change, old, at)));
     }
-    Ok(shown)
+    Ok(price_changes)
 }
 
 fn price_change(kind: &BuyerKind, change: &PriceChange, old: &Policy, now: Timestamp) -> PolicyChange {

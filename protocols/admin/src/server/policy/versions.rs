@@ -18,7 +18,7 @@ impl<B: Backend, C: Control> Handle<B, C> for TldHistory {
             let (name, now) = find(view, &self.name)?;
             let all = history::versions::<Tld>(view, name.as_str(), Some(now), VERSIONS_MAX + 1)?;
             let policy = |n: usize| all.get(n).and_then(|version| version.values.as_ref()?.policy.as_ref());
-            let mut shown = Vec::new();
+            let mut views = Vec::new();
             for (n, version) in all.iter().enumerate().take(VERSIONS_MAX) {
                 let keys = match (policy(n + 1), policy(n)) {
                     (Some(old), Some(new)) => changed(old, new),
@@ -26,7 +26,7 @@ impl<B: Backend, C: Control> Handle<B, C> for TldHistory {
                 };
                 let (by, reason) = show::actor(view, &version.row.by)?;
                 let approver = version.row.approver.as_ref().map(|by| show::actor(view, by)).transpose()?;
-                shown.push(PolicyVersion {
+                views.push(PolicyVersion {
                     from: Instant(version.row.at),
                     by,
                     approver: approver.map(|(name, _)| name),
@@ -35,7 +35,7 @@ impl<B: Backend, C: Control> Handle<B, C> for TldHistory {
                     keys,
                 });
             }
-            Ok(shown)
+            Ok(views)
         })
         .await
     }
