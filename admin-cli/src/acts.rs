@@ -22,7 +22,7 @@ const HOLD: &str = "serverHold";
 
 #[derive(Debug, Args)]
 pub struct Reason {
-    /// Why: kept in the journal, and sent to the registrar. Begin with "URS NUMBER" or "UDRP NUMBER" in such a case
+    /// The reason, kept in the journal and sent to the registrar. For a dispute, begin with "URS NUMBER" or "UDRP NUMBER"
     #[arg(long = "reason", value_name = "TEXT")]
     pub text: String,
 }
@@ -84,7 +84,7 @@ struct Change {
 pub struct Transfer {
     /// The domain
     name: String,
-    /// Let the registrar that asked for the domain have it
+    /// Transfer the domain to the registrar that requested it
     #[arg(long)]
     approve: bool,
     /// Keep the domain at its registrar

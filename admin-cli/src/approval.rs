@@ -12,7 +12,7 @@ use clap::Subcommand;
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// The plans that wait for a second person.
+    /// List the plans that need a second person's approval.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin approval list\n  \
         namingo-admin approval list --all")]

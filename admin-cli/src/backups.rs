@@ -28,7 +28,7 @@ pub enum Command {
     /// [backup] in cluster.toml says where it goes. Registrars can go on working meanwhile.
     #[command(after_long_help = "Example:\n  namingo-admin --data-dir data/cluster backup create")]
     Create,
-    /// The backups of a cluster (works without a node).
+    /// List the backups of a cluster (works without a node).
     #[command(after_long_help = "Examples:\n  \
         namingo-admin backup list\n  \
         namingo-admin backup list --from s3://namingo/backup")]
@@ -36,7 +36,7 @@ pub enum Command {
     /// Read every file of the backups and of the archived log, and name those that are damaged (works without a node).
     #[command(after_long_help = "Example:\n  namingo-admin backup verify --from /media/backup")]
     Verify(Source),
-    /// Remove old backups, but never the newest, and the log that only they need (works without a node).
+    /// Remove old backups and their part of the log. The newest backup always stays (works without a node).
     ///
     /// The cluster does the same by itself, after each backup.
     #[command(after_long_help = "Example:\n  namingo-admin backup prune --keep-days 30")]
@@ -47,10 +47,10 @@ pub enum Command {
         #[arg(long, value_name = "N")]
         keep_days: u32,
     },
-    /// Found a new cluster on a backup (works without a node).
+    /// Create a new cluster from a backup (works without a node).
     ///
-    /// Describe the new cluster in a file like cluster.toml, with its own data_dir and addresses. Its nodes get new numbers,
-    /// there too. Zones are not published until you run `namingo-admin jobs resume`.
+    /// Describe the new cluster in a file like cluster.toml, with its own data_dir and addresses. Its nodes get new
+    /// numbers, which are written to that file. Zones are not published until you run `namingo-admin jobs resume`.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin backup restore --from /media/backup --keys namingo.keys --config new.toml\n  \
         namingo-admin backup restore --from /media/backup --keys namingo.keys --config new.toml \\\n    \
@@ -63,7 +63,7 @@ pub struct Source {
     /// A directory or s3://BUCKET/PREFIX [default: what [backup] in the cluster's file says]
     #[arg(long, value_name = "PLACE")]
     from: Option<String>,
-    /// The cluster's file, for where its backups are
+    /// The cluster's configuration file, which says where the backups are
     #[arg(long, value_name = "FILE", default_value = "cluster.toml")]
     config: PathBuf,
     /// Which cluster's backups, if the place holds several

@@ -51,14 +51,15 @@ pub enum Command {
         /// The voter to make leader [default: the most up-to-date one]
         #[arg(value_name = "N", conflicts_with = "to")]
         voter: Option<u64>,
-        /// The same as an option
+        /// The voter to make leader, as an option instead of an argument
         #[arg(long, value_name = "N")]
         to: Option<u64>,
     },
-    /// Add a node: its number from the cluster, its directory and its section in cluster.toml.
+    /// Add a node: assign its number, and create its directory and its section in cluster.toml.
     ///
-    /// Works where the authority is, data_dir/ca. A voter or standby also gets the sealing keys. Copy the directory to
-    /// its machine and start it; it joins by itself, and a voter votes once it has caught up.
+    /// Run this on the machine with the certificate authority (data_dir/ca). Then copy the new directory to the node's
+    /// machine and start the node. It joins automatically. A voter votes once it has caught up. Voters and standbys also
+    /// get the sealing keys.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin cluster add-node --config cluster.toml --role voter \\\n    \
         --raft 192.0.2.4:7001 --admin 192.0.2.4:7091 --epp 0.0.0.0:700\n  \
@@ -75,13 +76,14 @@ pub enum Command {
     RemoveNode(nodes::Remove),
     /// Give a node a new certificate and withdraw its old ones, for example after its key was copied.
     ///
-    /// Works where the authority is, data_dir/ca. Every node refuses the old certificate within a second, on open
-    /// connections too. The node is cut off until it runs with the new one. If it leads, move leadership first.
+    /// Run this on the machine with the certificate authority (data_dir/ca). Every node refuses the old certificate within
+    /// a second, on open connections too. The node is cut off until it runs with the new one. If it leads, move leadership
+    /// first.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin cluster renew-certificate 4 --config cluster.toml\n  \
         namingo-admin --endpoint https://192.0.2.1:7091 cluster renew-certificate 4")]
     RenewCertificate(nodes::Renew),
-    /// Use what a new version brings, once every node runs it.
+    /// Enable the features of a new version, once every node runs it.
     ///
     /// Raises the cluster's feature level, which never falls. Until then, each node can go back to the version before.
     /// Without --yes, the command only shows the version of each node, and what it would do.

@@ -34,11 +34,11 @@ pub enum Command {
     #[command(after_long_help = "Example:\n  \
         namingo-admin contact unlock sh8013 --reason \"case 1207 is closed\"")]
     Unlock(One),
-    /// Set or remove single statuses of the registry.
+    /// Set or remove server statuses.
     #[command(after_long_help = "Example:\n  \
         namingo-admin contact update sh8013 --add serverDeleteProhibited --reason \"case 1207\"")]
     Update(Update),
-    /// Delete a contact that no domain has.
+    /// Delete a contact that no domain uses.
     #[command(after_long_help = "Example:\n  \
         namingo-admin contact delete sh8013 --reason \"asked for by the person, ticket 916\"")]
     Delete(One),

@@ -24,11 +24,11 @@ pub enum Command {
         namingo-admin disclosure list\n  \
         namingo-admin disclosure list --answered")]
     List {
-        /// Show those that have their answer, newest first
+        /// List answered requests instead, newest first
         #[arg(long)]
         answered: bool,
     },
-    /// Show a request. With a reason also who asks and why, and the data that was asked for.
+    /// Show a request. With --reason, also show the requester, their grounds, and the requested data.
     ///
     /// Without --reason no personal data is shown. The journal keeps who read it, and why.
     #[command(after_long_help = "Example:\n  \
@@ -40,20 +40,20 @@ pub enum Command {
         #[arg(long, value_name = "TEXT")]
         reason: Option<String>,
     },
-    /// Give some of the data. Where the policy wants two people, another one must approve it.
+    /// Disclose some of the data. The policy may require a second person's approval.
     #[command(after_long_help = "Example:\n  \
         namingo-admin disclosure propose 1042 --give name,address --reason \"the trademark is registered\"")]
     Propose {
         /// The number of the request
         number: u64,
-        /// What to give: name, address, email, phone
+        /// The fields to disclose: name, address, email, phone
         #[arg(long, value_name = "FIELDS", required = true, value_delimiter = ',')]
         give: Vec<String>,
         /// Why; the requester reads it
         #[arg(long, value_name = "TEXT")]
         reason: String,
     },
-    /// Refuse a request. Where the policy wants two people, another one must approve it.
+    /// Refuse a request. The policy may require a second person's approval.
     #[command(after_long_help = "Example:\n  \
         namingo-admin disclosure refuse 1042 --reason \"the request names no right that the name breaks\"")]
     Refuse {
@@ -69,7 +69,7 @@ pub enum Command {
         /// The number of the request
         number: u64,
     },
-    /// Accounts of authorities, teams against attacks, and providers of dispute resolution.
+    /// Manage the accounts of authorities, incident response teams (CSIRTs), and dispute resolution providers.
     #[command(subcommand)]
     Account(Account),
 }
@@ -78,13 +78,13 @@ pub enum Command {
 pub enum Account {
     /// Open an account. Its token is shown once.
     ///
-    /// First call back a number that you found in a public source, never one from the request. The reason says how you
-    /// checked. Another person must approve the account.
+    /// First verify the applicant by phone. Take the number from a public source, never from the request. Describe your
+    /// check in --reason. Another person must approve the account.
     #[command(after_long_help = "Example:\n  \
         namingo-admin disclosure account open police-nl --kind authority --organisation \"National police\" \\\n    \
         --person \"J. Jansen\" --email desk@police.example --reason \"called back the number on its site\"")]
     Open(Open),
-    /// Make a new token for an account. The old one ends.
+    /// Generate a new token for an account. The old one stops working.
     #[command(after_long_help = "Example:\n  \
         namingo-admin disclosure account token police-nl --reason \"lost; called back\"")]
     Token(One),
@@ -108,19 +108,19 @@ enum AccountKind {
 pub struct Open {
     /// The name of the account: 2 to 32 lower-case letters, digits and hyphens
     name: String,
-    /// Who that is; the zone's policy says what each kind can get
+    /// The kind of requester; the zone's policy says which data each kind can get
     #[arg(long)]
     kind: AccountKind,
     /// The public body or company
     #[arg(long, value_name = "NAME")]
     organisation: String,
-    /// Who answers for the account there
+    /// The person responsible for the account
     #[arg(long, value_name = "NAME")]
     person: String,
-    /// Where answers are announced
+    /// The e-mail address to notify of answers
     #[arg(long, value_name = "ADDRESS")]
     email: String,
-    /// How you checked who that is: kept in the journal
+    /// How you verified the applicant, for the journal
     #[arg(long, value_name = "TEXT")]
     reason: String,
 }

@@ -15,7 +15,7 @@ use clap::{Args, Subcommand};
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Register a domain for a registrar; a reserved name, too.
+    /// Register a domain for a registrar, even if the name is reserved.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin domain create nic.example --registrar alpha --years 10\n  \
         namingo-admin domain create shop.test --registrar alpha --registrant sh8013 --admin sh8013 \\\n      \
@@ -88,7 +88,7 @@ pub enum Command {
     #[command(after_long_help = "Example:\n  \
         namingo-admin domain transfer shop.example --approve --reason \"alpha does not answer, ticket 913\"")]
     Transfer(acts::Transfer),
-    /// Give a domain to another registrar, without a year and without a charge.
+    /// Move a domain to another registrar, free of charge and without renewing it.
     ///
     /// The expiry stays. The authInfo is unset, hosts below the domain go with it, and a pending transfer is cancelled.
     #[command(after_long_help = "Example:\n  \

@@ -31,7 +31,7 @@ const LOOK: Duration = Duration::from_millis(500);
     rolling-restart  every node but the one that is asked is stopped and started, one after the other\n  \
     restore          the newest backup is restored beside the registry, and its digest compared")]
 pub struct Drill {
-    /// kill-leader, partition, full-disk, clock-jump, rolling-restart, restore; or status, for the last one
+    /// kill-leader, partition, full-disk, clock-jump, rolling-restart or restore; status shows the last drill
     #[arg(value_name = "DRILL")]
     what: String,
     /// Also write the result as a page with a drawing

@@ -30,14 +30,14 @@ pub enum Command {
     /// A zone, and its policy.
     #[command(after_long_help = "Example:\n  namingo-admin history tld example")]
     Tld(Of),
-    /// A person: its rights and how it gets in.
+    /// A person's permissions and credentials.
     #[command(after_long_help = "Example:\n  namingo-admin history person ada")]
     Person(Of),
 }
 
 #[derive(Debug, Args)]
 pub struct Of {
-    /// The name, handle or clID; it may be gone
+    /// The name, handle or clID; deleted objects work, too
     name: String,
     /// How many changes at most, the newest first
     #[arg(long, value_name = "N", default_value_t = 20, value_parser = clap::value_parser!(u16).range(1..=10_000))]

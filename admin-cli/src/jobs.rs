@@ -9,10 +9,10 @@ use clap::Subcommand;
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Show whether zones wait since a restore.
+    /// Show whether zone publishing is on hold after a restore.
     #[command(after_long_help = "Example:\n  namingo-admin jobs status")]
     Status,
-    /// Publish zones again: this registry is the live one.
+    /// Resume publishing zones. Run this only on the live registry.
     #[command(after_long_help = "Example:\n  namingo-admin jobs resume")]
     Resume,
     /// Drop the waiting changes: zones stay as last published until you thaw them.

@@ -29,9 +29,9 @@ pub enum Command {
         #[arg(value_name = "FILE")]
         file: PathBuf,
     },
-    /// Bring the keys of an exported file to a node of this machine (works without a node).
+    /// Import exported keys into a node of this machine (works without a node).
     ///
-    /// A running node takes them up by itself. A key that the node holds is never replaced.
+    /// A running node loads them automatically. Existing keys are never replaced.
     #[command(after_long_help = "Example:\n  \
         namingo-admin --data-dir data --node 2 keys import /media/safe/namingo.keys")]
     Import {
@@ -47,8 +47,8 @@ pub enum Command {
     Rotate,
     /// Announce when an old key will be retired.
     ///
-    /// Old authInfo can't be encrypted again. What is left of it is unset at the announced
-    /// time, so tell the registrars before. Then you can remove the key from the nodes.
+    /// An authInfo can't be moved to a new key. Any authInfo that still uses the old key is unset at the announced time, so
+    /// warn the registrars first. After that time you can remove the key from the nodes.
     #[command(after_long_help = "Example:\n  namingo-admin keys retire 1 --at 2027-03-01")]
     Retire {
         /// The epoch's number

@@ -43,7 +43,7 @@ pub struct Page {
     /// How many domains at most
     #[arg(long, value_name = "N", default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..))]
     limit: u32,
-    /// Begin at this name: the end of a list says which
+    /// Start at this name; the previous page prints it at its end
     #[arg(long, value_name = "NAME")]
     from: Option<String>,
 }
@@ -58,7 +58,7 @@ pub struct List {
 
 #[derive(Debug, Args)]
 pub struct Search {
-    /// A part of the name; with a * at its end how the name begins, which is found faster
+    /// A part of the name. End it with * to search by prefix, which is faster
     text: String,
     #[command(flatten)]
     list: List,

@@ -31,7 +31,7 @@ pub enum Command {
         /// The address that gets it
         address: String,
     },
-    /// Report a mail that came back, so that its holder is asked for another address.
+    /// Report a bounced mail, so that the holder is asked for another address.
     ///
     /// Reads the returned message from standard input, as a mail server delivers it to a program. With --message-id it needs
     /// no message. Only reports that a mailbox or domain does not exist have an effect.

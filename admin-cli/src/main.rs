@@ -50,9 +50,8 @@ use target::Target;
 
 /// Operate a Namingo registry.
 ///
-/// Without options it talks to the node of this machine: one of `namingo-node dev`, which keeps its data in ./data/dev,
-/// else the installed one, in /var/lib/namingo. Choose another one with --node and --data-dir, and one elsewhere with
-/// --endpoint.
+/// Without options it talks to a node on this machine. It looks in ./data/dev (from `namingo-node dev`), then in
+/// /var/lib/namingo. Use --node and --data-dir for another local node, or --endpoint for a remote one.
 #[derive(Debug, Parser)]
 #[command(
     name = "namingo-admin",
@@ -84,16 +83,16 @@ struct Cli {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// The nodes: found a cluster, see its state, move its leader.
+    /// Nodes: create a cluster, see its state, change its leader.
     #[command(subcommand)]
     Cluster(cluster::Command),
-    /// Backups: make, list, check and remove them, and found a new cluster on one.
+    /// Backups: create, list, check, remove and restore them.
     #[command(subcommand)]
     Backup(backups::Command),
-    /// What goes out to the world: held after a restore, until you release it.
+    /// Zone publishing after a restore: it is on hold until you resume it.
     #[command(subcommand)]
     Jobs(jobs::Command),
-    /// Mail to holders: what waits, a test, and mails that came back.
+    /// Mail to holders: see the queue, send a test, report bounces.
     #[command(subcommand)]
     Mail(mail::Command),
     Drill(drill::Drill),
@@ -103,56 +102,56 @@ enum Command {
     /// Zones, their policy, their reserved and blocked names.
     #[command(subcommand)]
     Tld(tld::Command),
-    /// The zones as name servers get them: how they stand, who takes them, and what a check has stopped.
+    /// DNS publishing: the status of each zone, name server providers, and changes that a check stopped.
     #[command(subcommand)]
     Zone(zone::Command),
-    /// Accounts, payments, entries by hand, statements and invoices.
+    /// Accounts, payments, manual entries, statements and invoices.
     #[command(subcommand)]
     Money(money::Command),
-    /// Allocation tokens: what opens reserved names, or makes names cheaper.
+    /// Allocation tokens, which unlock reserved names or give a discount.
     #[command(subcommand)]
     Token(token::Command),
     /// Registrars and their passwords.
     #[command(subcommand)]
     Registrar(registrar::Command),
-    /// People: who works here, what they may do, how they prove who they are.
+    /// People: their roles, permissions and credentials.
     #[command(subcommand)]
     Person(person::Command),
-    /// The plans that wait for a second person.
+    /// Plans that need a second person's approval.
     #[command(subcommand)]
     Approval(approval::Command),
     /// The sealing keys: back them up, replace them, retire old ones.
     #[command(subcommand)]
     Keys(keys::Command),
-    /// Domains: find them, see all that is known of one, register, change, delete, restore, move.
+    /// Domains: find, show, register, change, delete, restore or move them.
     #[command(subcommand)]
     Domain(domain::Command),
-    /// Hosts: see them, and change what a registrar can't or does not.
+    /// Hosts: show, create, change or delete them.
     #[command(subcommand)]
     Host(host::Command),
     /// Contacts: read, lock or delete them.
     #[command(subcommand)]
     Contact(contact::Command),
-    /// What holders have to prove, and what happens otherwise.
+    /// Verification of holders: open cases, deadlines and decisions.
     #[command(subcommand)]
     Verification(verification::Command),
-    /// The disclosure desk: who asks for data that is not public, and who gets it.
+    /// The disclosure desk: requests for data that is not public.
     #[command(subcommand)]
     Disclosure(disclosure::Command),
-    /// Who changed an object, when and why, and what stood there before; also when it is gone.
+    /// Show who changed an object, when, why, and its earlier values. Works for deleted objects, too.
     #[command(subcommand)]
     History(history::Command),
-    /// Move in: bring the names of another registry, from an escrow deposit or CSV files.
+    /// Import the names of another registry from an escrow deposit or CSV files.
     #[command(subcommand)]
     Import(moving::Command),
     Export(moving::Export),
     /// Find the outcome of a command whose answer was lost.
     Outcome(journal::Outcome),
-    /// Who did what: the last commands, or those that are searched for.
+    /// Show the latest commands and who ran them, or search for commands.
     Journal(journal::Journal),
     /// Speak EPP with a server, as a registrar does.
     Epp(Box<epp::Epp>),
-    /// ICANN's tests of registries: try them on an EPP server.
+    /// Run ICANN's registry tests against an EPP server.
     #[command(subcommand)]
     Rst(rst::Command),
     /// Write the manual pages of all commands.

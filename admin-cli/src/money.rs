@@ -19,7 +19,7 @@ use std::path::PathBuf;
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// What registrars have, and what they may spend.
+    /// List the registrars' balances and available credit.
     #[command(
         after_long_help = "Examples:\n  namingo-admin money accounts\n  namingo-admin money accounts alpha"
     )]
@@ -34,20 +34,20 @@ pub enum Command {
         namingo-admin money account alpha EUR\n  \
         namingo-admin money account alpha EUR --limit 500.00 --warn 100.00")]
     Account(Account),
-    /// A registrar's price group, and its number for value added tax.
+    /// Set a registrar's price group and VAT number.
     #[command(
         after_long_help = "Example:\n  namingo-admin money billing alpha --vat-id NL001234567B01 --group volume"
     )]
     Billing(Billing),
-    /// Book a payment by its bank's reference. The same one is booked once.
+    /// Book a payment. Each bank reference is booked only once.
     ///
-    /// A payment that the bank took back has a minus. With a file, each line is REGISTRAR,AMOUNT,CURRENCY,REFERENCE; lines that
-    /// were booked already change nothing.
+    /// Use a negative amount for a payment that the bank reversed. In a file, each line is
+    /// REGISTRAR,AMOUNT,CURRENCY,REFERENCE. Lines that were booked already are skipped.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin money pay alpha \"250.00 EUR\" --reference NL91-2027-03-01-77\n  \
         namingo-admin money pay --file payments.csv")]
     Pay(Payment),
-    /// Book an entry by hand, for a reason. A larger one waits for a second person.
+    /// Book a manual entry. Large amounts need a second person's approval.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin money book alpha \"50.00 EUR\" --reason \"outage of 12 February\"\n  \
         namingo-admin money book alpha \"2.00 EUR\" --of 1042.0.3 --reason \"agreed by telephone\"")]
@@ -60,7 +60,7 @@ pub enum Command {
         /// The currency of the account
         currency: String,
     },
-    /// Say who sells, as invoices have it.
+    /// Set the seller's details for invoices.
     #[command(after_long_help = "Example:\n  \
         namingo-admin money seller --name \"Example Registry\" --street \"1 Quay\" --postal-code \"1011 AB\" \\\n    \
         --city Amsterdam --country NL --vat-id NL001234567B01 --rate 2027-01-01=21 --alone \"50.00 EUR\"")]
@@ -88,9 +88,9 @@ pub enum Command {
         /// Its number
         number: String,
     },
-    /// Work the books out from the journal, and say what does not agree.
+    /// Recalculate the books from the journal, and report any differences.
     ///
-    /// With a month it shows what each account had and got, compares that with the invoices, and lists what deserves a look.
+    /// For a month, it also compares each account's balance and entries with the invoices, and lists anything unusual.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin money check\n  \
         namingo-admin money check 2027-03")]
@@ -109,7 +109,7 @@ pub struct Account {
     /// How far below zero purchases may take the balance
     #[arg(long, value_name = "AMOUNT")]
     limit: Option<String>,
-    /// Tell the registrar when no more than this is available
+    /// Warn the registrar when its available credit falls to this amount
     #[arg(long, value_name = "AMOUNT")]
     warn: Option<String>,
 }
@@ -118,7 +118,7 @@ pub struct Account {
 pub struct Billing {
     /// The registrar
     registrar: String,
-    /// Its number for value added tax, with the prefix of the country; "" removes it
+    /// Its VAT number, with the country prefix; "" removes it
     #[arg(long, value_name = "NUMBER")]
     vat_id: Option<String>,
     /// Its price group; "" removes it
@@ -134,7 +134,7 @@ pub struct Payment {
     /// The amount, as "250.00 EUR"
     #[arg(requires = "reference")]
     amount: Option<String>,
-    /// What the bank calls the payment
+    /// The bank's reference for the payment
     #[arg(long, value_name = "TEXT")]
     reference: Option<String>,
     /// Payments as lines of a file, "-" for standard input
@@ -147,10 +147,10 @@ pub struct Booking {
     /// The registrar
     #[arg(required_unless_present = "file", requires = "amount")]
     registrar: Option<String>,
-    /// The amount, as "50.00 EUR"; with a minus it is taken from the registrar
+    /// The amount, as "50.00 EUR"; a negative amount debits the registrar
     #[arg(allow_hyphen_values = true)]
     amount: Option<String>,
-    /// Give back a part of this charge: "charge" in a statement
+    /// The charge to refund in part, from the "charge" column of a statement
     #[arg(long, value_name = "ENTRY")]
     of: Option<String>,
     /// Many entries as lines of a file, "-" for standard input: all are booked, or none
@@ -178,16 +178,16 @@ pub struct Seller {
     /// Country, as NL
     #[arg(long)]
     country: String,
-    /// Its number for value added tax
+    /// Its VAT number
     #[arg(long)]
     vat_id: Option<String>,
-    /// Tax in percent from a day on, as 2027-01-01=21; may be repeated
+    /// A start date and a tax rate in percent, as 2027-01-01=21; may be repeated
     #[arg(long, value_name = "DAY=PERCENT")]
     rate: Vec<String>,
-    /// What one person may book by hand alone, as "50.00 EUR"; may be repeated
+    /// The largest manual entry that needs no approval, as "50.00 EUR"; may be repeated
     #[arg(long, value_name = "AMOUNT")]
     alone: Vec<String>,
-    /// The day on which the month before is closed by itself, 1 to 28; 0: never
+    /// The day on which the previous month is closed automatically, 1 to 28; 0 for never
     #[arg(long, value_name = "DAY", default_value_t = 2)]
     invoice_day: u8,
     /// Tax is due when money comes in: each payment gets an invoice of its own

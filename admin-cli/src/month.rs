@@ -37,7 +37,7 @@ pub struct Report {
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
 enum On {
-    /// Uses and discounts, by registrar and day, and what went back
+    /// Uses, discounts and refunds, by registrar and day
     Promotions,
     /// Tokens that were made or used
     Tokens,
@@ -45,7 +45,7 @@ enum On {
     EarlyAccess,
     /// Names with a price class
     Premium,
-    /// Own prices of registrars and groups beside the general ones
+    /// Special prices of registrars and groups, next to the list prices
     OwnPrices,
 }
 

@@ -13,9 +13,9 @@ use std::io::{self, IsTerminal, Write};
 
 #[derive(Debug, Args)]
 pub struct MoveAll {
-    /// The registrar that has them, by clID
+    /// The current registrar, by clID
     from: String,
-    /// The registrar that will have them, by clID
+    /// The new registrar, by clID
     #[arg(long, value_name = "CLID")]
     to: String,
     #[command(flatten)]

@@ -43,7 +43,7 @@ pub struct Add {
     das: Option<SocketAddr>,
     #[arg(long, value_name = "ADDR")]
     rdap: Option<SocketAddr>,
-    /// Where name servers take the zones
+    /// The address for zone transfers to name servers
     #[arg(long, value_name = "ADDRESS:PORT")]
     dns: Option<SocketAddr>,
     #[arg(long, value_name = "ADDR", help = "The control panel over HTTPS; not for an edge")]
@@ -61,7 +61,7 @@ pub struct Remove {
     /// The node
     #[arg(value_name = "N")]
     id: u64,
-    /// Also where it leaves a single voter, or an even number of them
+    /// Remove it even if that leaves one voter, or an even number of voters
     #[arg(long)]
     yes: bool,
 }

@@ -30,10 +30,10 @@ use std::{
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Add a person, of the registry or of a registrar.
+    /// Add a person who works for the registry or for a registrar.
     ///
-    /// The name stands in the journal and is never used again. A password and a secret for one-time codes are made for the
-    /// control panel, and shown once.
+    /// The name appears in the journal and can never be reused. A password and a secret for one-time codes are generated
+    /// for the control panel, and shown once.
     #[command(
         after_long_help = "Roles of the registry's people: read-only, operator, administrator, finance, support, abuse, \
         auditor.\nRoles of registrars' people: owner, engineer, accountant, reader.\n\nExamples:\n  \
@@ -57,20 +57,20 @@ pub enum Command {
         /// The person
         name: String,
     },
-    /// Change a person's role, its end, or its language.
+    /// Change a person's role, end date or language.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin person change max --role abuse\n  \
         namingo-admin person change max --until 2027-12-31")]
     Change(Change),
-    /// Take every right from a person, at once and for ever.
+    /// Revoke all of a person's access, immediately and permanently.
     ///
-    /// Its certificates are refused and its sessions end, on all nodes.
+    /// Their certificates are refused and their sessions end, on all nodes.
     #[command(after_long_help = "Example:\n  namingo-admin person remove max")]
     Remove {
         /// The person
         name: String,
     },
-    /// Give a person a new password, and new one-time codes if asked. Its sessions end.
+    /// Reset a person's password, and optionally their one-time codes. Their sessions end.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin person password ada\n  \
         namingo-admin person password ada --new-codes")]
@@ -83,17 +83,17 @@ pub enum Command {
         #[command(flatten)]
         source: Source,
     },
-    /// Print the one-time code of this moment, for those without a phone (works without a node).
+    /// Print the current one-time code, for people without a phone (works without a node).
     #[command(after_long_help = "Example:\n  namingo-admin person code GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ")]
     Code {
-        /// What `person add` showed; other users of this machine can see it in the list of processes
+        /// The secret from `person add`; other users of this machine can see it in the list of processes
         #[arg(value_parser = code_secret)]
         secret: std::sync::Arc<CodeSecret>,
     },
-    /// Certificates, with which a person uses this program from other machines.
+    /// Manage the certificates that let a person use this program from other machines.
     #[command(subcommand)]
     Certificate(Certificate),
-    /// Unix users, as which a person uses this program on a node's machine.
+    /// Manage the Unix users that let a person use this program on a node's machine.
     #[command(subcommand)]
     UnixUser(UnixUser),
 }
@@ -102,19 +102,19 @@ pub enum Command {
 pub struct Add {
     /// Lower-case letters, digits and inner hyphens
     name: String,
-    /// What it may do
+    /// The role, which sets the person's permissions
     #[arg(long)]
     role: String,
-    /// The clID of the registrar that it works for [default: the registry]
+    /// The clID of the registrar that the person works for [default: the registry]
     #[arg(long, value_name = "CLID")]
     registrar: Option<String>,
-    /// From when on it may do nothing: a date or an instant
+    /// When the person's access ends: a date or an instant
     #[arg(long, value_name = "TIME")]
     until: Option<Instant>,
     /// The language of the control panel
     #[arg(long, value_name = "CODE")]
     language: Option<String>,
-    /// No password and no codes: it will use certificates or Unix users alone
+    /// Generate no password or codes: the person will only use certificates or Unix users
     #[arg(long, conflicts_with_all = ["password_stdin", "password_prompt", "password"])]
     no_panel: bool,
     #[command(flatten)]
@@ -129,10 +129,10 @@ pub struct Change {
     /// Another role
     #[arg(long)]
     role: Option<String>,
-    /// From when on it may do nothing: a date or an instant
+    /// When the person's access ends: a date or an instant
     #[arg(long, value_name = "TIME", conflicts_with = "no_end")]
     until: Option<Instant>,
-    /// Take the end away
+    /// Remove the end date
     #[arg(long)]
     no_end: bool,
     /// The language of the control panel
@@ -144,8 +144,8 @@ pub struct Change {
 pub enum Certificate {
     /// Make a certificate and its key, and have the cluster accept it.
     ///
-    /// Works where the authority is, data_dir/ca. Give the person the new directory admin-NAME, for --admin-cert-dir. Two
-    /// are accepted at a time.
+    /// Run this on the machine with the certificate authority (data_dir/ca). Give the person the new directory admin-NAME,
+    /// for --admin-cert-dir. A person can have two certificates at a time.
     #[command(after_long_help = "Example:\n  \
         namingo-admin person certificate issue ada --config cluster.toml")]
     Issue {
@@ -160,16 +160,16 @@ pub enum Certificate {
     Withdraw {
         /// The person
         name: String,
-        /// As `person show` names it
+        /// The certificate, as `person show` lists it
         fingerprint: String,
     },
 }
 
 #[derive(Debug, Subcommand)]
 pub enum UnixUser {
-    /// Whoever is this user of a node's machine acts as the person.
+    /// Let a Unix user on the nodes' machines act as this person.
     ///
-    /// Other users than the node's own reach its socket only if they may enter its directory: chmod 711.
+    /// The user must be able to enter the node's directory to reach its socket: chmod 711.
     #[command(after_long_help = "Example:\n  namingo-admin person unix-user add ada ada")]
     Add {
         /// The person
@@ -177,7 +177,7 @@ pub enum UnixUser {
         /// The user's name on the machines
         user: String,
     },
-    /// This user is nobody any more.
+    /// Stop a Unix user from acting as this person.
     #[command(after_long_help = "Example:\n  namingo-admin person unix-user remove ada ada")]
     Remove {
         /// The person

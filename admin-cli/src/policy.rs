@@ -24,7 +24,7 @@ use std::{
 pub struct Export {
     /// The zone
     tld: String,
-    /// As it was then: a date, or an instant as 2027-11-24T12:00:00Z
+    /// Export the policy in force at this time: a date, or an instant as 2027-11-24T12:00:00Z
     #[arg(long, value_name = "TIME")]
     at: Option<Instant>,
     /// Write it to this directory, with its lists of premium and reserved names beside it

@@ -12,7 +12,7 @@ use std::path::PathBuf;
 
 #[derive(Debug, Args)]
 pub struct Recover {
-    /// The directory of the node whose disk is left, for example data/cluster/node-1
+    /// The directory of the surviving node, for example data/cluster/node-1
     #[arg(long, value_name = "DIR")]
     from: PathBuf,
     /// The file of the new cluster: like cluster.toml, with another data_dir
@@ -21,7 +21,7 @@ pub struct Recover {
     /// What `keys export` wrote, if the directory is that of an edge
     #[arg(long, value_name = "FILE")]
     keys: Option<PathBuf>,
-    /// Do it; without this, only what would be lost is told
+    /// Carry out the recovery. Without this, the command only shows what would be lost
     #[arg(long)]
     yes: bool,
 }

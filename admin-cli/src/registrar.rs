@@ -213,7 +213,7 @@ struct Fields {
     /// Whether its new names have contacts, in zones that leave this to registrars (data = "registrar")
     #[arg(long, value_name = "true|false")]
     maximum_data: Option<bool>,
-    /// Whether the registry takes its word for what it has verified of holders; agree on that in a contract
+    /// Whether the registry trusts this registrar's verification of holders; agree on that in a contract
     #[arg(long, value_name = "true|false")]
     attests: Option<bool>,
     /// A line of its street address; up to three. The address is replaced as a whole

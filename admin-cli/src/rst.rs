@@ -16,9 +16,9 @@ use std::{fmt::Write, fs, path::PathBuf};
 pub enum Command {
     /// Run every case against a server and report the results.
     ///
-    /// The tests register names, hosts and contacts and leave most of them there: use a server for tests, and two
-    /// registrars of it. What you don't declare is found out: which data model, host model and DNSSEC interface a
-    /// zone has. With several addresses, commands take turns between them.
+    /// The tests create domains, hosts and contacts and leave most of them behind, so use a test server. They need two
+    /// registrars. They detect each zone's data model, host model and DNSSEC interface unless you declare them. With
+    /// several addresses, commands take turns between them.
     ///
     /// Exit status 1 means that something failed.
     #[command(after_long_help = "Examples:\n  \
@@ -26,7 +26,7 @@ pub enum Command {
         namingo-admin rst run --host epp.example --clid01 clid-01 --pwd01-file 01.password --clid02 clid-02 \\\n      \
         --pwd02-file 02.password --tld example --case epp-14 --json > report.json")]
     Run(Box<Run>),
-    /// The cases.
+    /// List the test cases.
     #[command(after_long_help = "Example:\n  namingo-admin rst cases")]
     Cases,
 }
@@ -155,7 +155,7 @@ struct Registry {
     /// An optional element of contacts that the registry does not take
     #[arg(long, value_name = "ELEMENT", value_parser = CONTACT_ELEMENTS)]
     without_contact_element: Vec<String>,
-    /// The form of postal data that the registry takes, int or loc; both if it is not said
+    /// The form of postal data that the registry accepts, int or loc [default: both]
     #[arg(long, value_name = "TYPE", value_parser = ["int", "loc"])]
     postal_info: Option<String>,
     /// Which glue the zone holds

@@ -33,7 +33,7 @@ const PRINTED_MAX: usize = 20;
 pub enum Command {
     /// Add a zone to the repository, with the usual policy of a gTLD.
     ///
-    /// For another policy from the first day write a file and use `tld plan`.
+    /// To start with a different policy, write a policy file and use `tld plan`.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin tld create example --minimum-data\n  \
         namingo-admin tld create test --require admin,tech --roid-suffix TEST")]
@@ -114,7 +114,7 @@ pub struct Create {
     /// Contact types that every domain needs: admin, billing, tech
     #[arg(long, value_name = "TYPE", value_delimiter = ',', conflicts_with = "minimum_data")]
     require: Vec<ContactRole>,
-    /// Ends the ROIDs of its domains: 1 to 8 letters, digits, underscores [default: the zone's last label, if it is such]
+    /// The suffix of its domains' ROIDs: 1 to 8 letters, digits, underscores [default: the zone's last label, if it fits]
     #[arg(long, value_name = "SUFFIX")]
     roid_suffix: Option<String>,
 }

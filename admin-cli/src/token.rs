@@ -15,14 +15,14 @@ use clap::{Args, Subcommand};
 pub enum Command {
     /// Make an allocation token. It is shown once.
     ///
-    /// A token opens names that are reserved for tokens, or it makes the first year cheaper. The zone's policy says how much one
-    /// person alone may give away (`token_alone`). A token that gives more works once another person has approved it.
+    /// A token unlocks names that are reserved for tokens, or gives a discount on the first year. A discount above the
+    /// limit in the zone's policy (`token_alone`) needs a second person's approval.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin token add example --label bank\n  \
         namingo-admin token add example --percent 25 --uses 100 --registrar alpha --until 2027-12-31\n  \
         namingo-admin token add example --class gold --price \"200.00 EUR\"")]
     Add(Add),
-    /// The tokens of a zone, without the tokens themselves.
+    /// List the tokens of a zone, without their secret values.
     #[command(after_long_help = "Example:\n  namingo-admin token list example")]
     List {
         /// The zone
@@ -61,10 +61,10 @@ pub struct Add {
     /// For transfers, not for registrations
     #[arg(long)]
     for_transfer: bool,
-    /// From when on
+    /// When the token becomes valid
     #[arg(long, value_name = "TIME")]
     from: Option<Instant>,
-    /// Until when
+    /// When the token expires
     #[arg(long, value_name = "TIME")]
     until: Option<Instant>,
 }

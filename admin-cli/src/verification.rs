@@ -15,20 +15,20 @@ use clap::{Args, Subcommand};
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// List what holders still have to prove: first what waits for a person, then by date.
+    /// List the open cases: first those that need a decision by staff, then the rest by date.
     #[command(after_long_help = "Example:\n  namingo-admin verification list --zone example")]
     List {
         /// Only cases of this zone
         #[arg(long, value_name = "ZONE")]
         zone: Option<String>,
     },
-    /// Show how a holder stands. This shows no personal data.
+    /// Show a holder's verification status, without personal data.
     #[command(after_long_help = "Example:\n  namingo-admin verification show sh8013")]
     Show {
         /// The contact's handle
         holder: String,
     },
-    /// Say whether claims of a holder are true: name, address, email, phone.
+    /// Record whether a holder's name, address, email and phone are correct.
     ///
     /// Names of a holder with a false claim leave the zone soon.
     #[command(after_long_help = "Example:\n  \
@@ -40,7 +40,7 @@ pub enum Command {
     Open {
         /// The domain
         name: String,
-        /// A level of the zone's policy: it says what is wanted
+        /// The verification level from the zone's policy, which sets what the holder must prove
         #[arg(long, value_name = "LEVEL")]
         level: String,
         #[command(flatten)]
@@ -60,11 +60,11 @@ pub enum Command {
     #[command(after_long_help = "Example:\n  \
         namingo-admin verification hold sh8013 --reason \"the brake stopped it; the list is right\"")]
     Hold(Whose),
-    /// Want nothing more from a holder: its names are back in the zone.
+    /// Close a holder's case without proof. The names return to the zone.
     #[command(after_long_help = "Example:\n  \
         namingo-admin verification withdraw sh8013 --reason \"asked by mistake\"")]
     Withdraw(Whose),
-    /// Believe no more what a registrar has verified, from a day on. Its holders are asked, some each day.
+    /// Stop trusting a registrar's verifications from a given date. Its holders are asked for proof in daily batches.
     #[command(after_long_help = "Example:\n  \
         namingo-admin verification distrust alpha --since 2027-03-01 --reason \"the samples were forged\"")]
     Distrust {
@@ -76,7 +76,7 @@ pub enum Command {
         #[command(flatten)]
         why: Reason,
     },
-    /// Show or change what holds for the holders of all zones.
+    /// Show or change the verification rules that apply to all zones.
     #[command(after_long_help = "Example:\n  namingo-admin verification rules --mails-a-day 2")]
     Rules(Rules),
 }
@@ -86,7 +86,7 @@ pub enum Command {
 pub struct Whose {
     /// The contact's handle
     holder: String,
-    /// Only in this zone; without it in all
+    /// Only in this zone [default: all zones]
     #[arg(long, value_name = "ZONE")]
     zone: Option<String>,
     #[command(flatten)]
@@ -104,7 +104,7 @@ pub struct Judge {
     /// Claims that are false
     #[arg(long = "false", value_name = "CLAIM", num_args = 1..)]
     wrong: Vec<String>,
-    /// Claims for which the holder sent too little: it is asked again
+    /// Claims with too little evidence; the holder is asked again
     #[arg(long, value_name = "CLAIM", num_args = 1..)]
     back: Vec<String>,
     #[command(flatten)]
@@ -119,7 +119,7 @@ pub struct Rules {
     /// How many mails one address gets in a day
     #[arg(long, value_name = "N")]
     mails_a_day: Option<u8>,
-    /// How many days a holder may not learn of a disclosure, if an authority asked for silence
+    /// How many days a disclosure is hidden from the holder, if an authority asks for secrecy
     #[arg(long, value_name = "DAYS")]
     quiet_days: Option<u16>,
     /// How many requests for disclosure one person can have under way

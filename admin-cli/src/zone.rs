@@ -20,12 +20,12 @@ use std::{
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// How each zone is published, what stops it, and which serial the providers' servers have.
+    /// Show whether each zone is published, what blocks it, and the serials at the providers' servers.
     ///
     /// The node you ask says which serial it has seen at each server.
     #[command(after_long_help = "Example:\n  namingo-admin zone status")]
     Status,
-    /// Write the zone in service as a zone file.
+    /// Write the published zone as a zone file.
     ///
     /// The file has a fixed order: the same serial gives the same file at every node.
     #[command(after_long_help = "Example:\n  namingo-admin zone export example > example.zone")]
@@ -33,13 +33,13 @@ pub enum Command {
         /// The zone
         zone: String,
     },
-    /// Publish a zone that a check has stopped, because it is right.
+    /// Confirm that the changes which a check stopped are correct, and publish them.
     ///
     /// This approves all changes in the registry until now.
     #[command(after_long_help = "Example:\n  \
         namingo-admin zone approve example --reason \"the holder gave up 3000 names\"")]
     Approve(Decide),
-    /// Drop the changes that a check has stopped. After you have corrected the registry, it is checked again.
+    /// Drop the changes that a check stopped. The zone is checked again after you correct the registry.
     #[command(after_long_help = "Example:\n  \
         namingo-admin zone discard example --reason \"the names were restored\"")]
     Discard(Decide),
@@ -48,10 +48,10 @@ pub enum Command {
         after_long_help = "Example:\n  namingo-admin zone freeze example --reason \"change of provider\""
     )]
     Freeze(Decide),
-    /// Let a frozen zone follow the registry again.
+    /// Resume publishing changes of a frozen zone.
     #[command(after_long_help = "Example:\n  namingo-admin zone thaw example")]
     Thaw(Decide),
-    /// Go on with serials above one that a server has from before a restore.
+    /// Raise a zone's serial after a restore, so that it exceeds the serials at the name servers.
     #[command(after_long_help = "Example:\n  namingo-admin zone raise-serial example --above 1800000417")]
     RaiseSerial {
         #[command(flatten)]
@@ -100,12 +100,12 @@ pub enum Provider {
 
 #[derive(Debug, Args)]
 pub struct Servers {
-    /// The provider, and its key: 1 to 32 lower-case letters, digits and hyphens
+    /// The name of the provider and of its key: 1 to 32 lower-case letters, digits and hyphens
     name: String,
     /// A server that takes the zones from here, with its port; may be repeated
     #[arg(long, value_name = "ADDRESS:PORT")]
     server: Vec<String>,
-    /// A server behind a signer. It is notified, too, and so follows sooner; may be repeated
+    /// A server behind a signer. It is also notified, so that it updates sooner; may be repeated
     #[arg(long, value_name = "ADDRESS:PORT")]
     behind_signer: Vec<String>,
 }

@@ -1,4 +1,4 @@
-//! What the formats have in common: limits, statuses, and lists in one text.
+//! Shared by all formats: limits, statuses, and lists stored in a single string.
 
 use crate::{Attribute, Ds, Key, Past, Rgp, Time};
 use std::{

@@ -1,4 +1,4 @@
-//! The objects of a registry, as all files have them. Registrars and contacts are named by their identifiers.
+//! The objects of a registry, independent of the file format. Registrars and contacts are named by their identifiers.
 
 use crate::Time;
 use serde::{Deserialize, Serialize};

@@ -4,7 +4,7 @@ use crate::{
     backups::Backups, consensus::Peers, drills::Drills, failure::Failure, keys::KeyRing, metrics::NodeMetrics,
 };
 use admin::{
-    BackupKeeper, Control, Driller, NodeKeys, KeyHolder, Membership, Postmaster, Server, Site, TlsSocket,
+    BackupKeeper, Control, Driller, KeyHolder, Membership, NodeKeys, Postmaster, Server, Site, TlsSocket,
     UnixSocket,
     wire::{
         BackupStatus, ClusterStatus, DigestReport, DrillKind, DrillReport, Instant, Member, MemberDigest,

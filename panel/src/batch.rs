@@ -1,5 +1,5 @@
-//! One plan for many names. Each name gets a command of its own with its own identifier. So some may be refused while
-//! others are done, and whoever repeats the plan, after a failure or by a second click, repeats nothing that was done.
+//! One plan for many names. Each name gets its own command and identifier, so some can be refused while others succeed.
+//! Repeating the plan, after a failure or a second click, skips the commands that were done.
 
 use crate::{
     ask::Ask,

@@ -1,4 +1,4 @@
-//! Wrong links: whoever opens too many must wait. Only the source is slowed down, never the holder of a right link.
+//! Slows down sources that open too many invalid links. Holders with a valid link are not affected.
 
 use std::{
     collections::HashMap,

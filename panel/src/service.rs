@@ -1,5 +1,4 @@
-//! Takes the results of the outside service that verifies holders. It is a program, so it signs its messages and has no
-//! session.
+//! Receives results from the external service that verifies holders. The service signs its messages instead of logging in.
 
 use crate::{server::plain, site::Site};
 use axum::{

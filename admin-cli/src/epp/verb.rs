@@ -32,7 +32,7 @@ pub enum Verb {
     Check {
         #[arg(required = true)]
         names: Vec<String>,
-        /// What the names are names of
+        /// The kind of object to check
         #[arg(long, value_enum, default_value_t)]
         kind: Kind,
     },
@@ -62,7 +62,7 @@ pub enum Verb {
         #[arg(long, value_enum, default_value_t)]
         kind: Kind,
     },
-    /// Ask for a domain of another registrar, or answer such a request.
+    /// Request the transfer of a domain, or answer such a request.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin epp --as beta transfer request tour.example --authinfo-file tour.authinfo\n  \
         namingo-admin epp --as alpha transfer approve tour.example")]

@@ -33,10 +33,10 @@ const PAUSE: Duration = Duration::from_secs(2);
 pub struct Run {
     #[command(flatten)]
     files: Files,
-    /// Create the registrars of the files that don't exist here. They can log in once you give them a password
+    /// Create any missing registrars. They can log in once you give them a password
     #[arg(long)]
     add_registrars: bool,
-    /// Bring the rest if some objects are refused
+    /// If some objects are refused, import the rest
     #[arg(long)]
     without_refused: bool,
     /// Why, for the journal

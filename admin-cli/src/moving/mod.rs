@@ -29,14 +29,14 @@ use std::{collections::BTreeMap, path::PathBuf};
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Say what would become of the files, and change nothing.
+    /// Show what an import of the files would do, without changing anything.
     ///
     /// The files are an escrow deposit (RFC 8909 and RFC 9022, XML or CSV) or a folder with plain CSV files.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin import try deposit.xml\n  \
         namingo-admin import try files --zone example --list refused.txt")]
     Try(Files),
-    /// Bring what the files have. After an interruption, the same command goes on where it was.
+    /// Import the files. After an interruption, run the same command to continue.
     ///
     /// Until `import end`, nobody can register names in the zones, and they are not published.
     #[command(after_long_help = "Example:\n  \
@@ -67,13 +67,13 @@ pub struct Files {
     /// Only take this zone; may be repeated [default: all zones that the files have]
     #[arg(long, value_name = "ZONE")]
     zone: Vec<String>,
-    /// Give what the registrar OLD has to the registrar NEW; may be repeated
+    /// Assign the objects of registrar OLD to registrar NEW; may be repeated
     #[arg(long, value_name = "OLD=NEW", value_parser = renamed)]
     registrar: Vec<(String, String)>,
     /// Leave out contacts, for zones that keep none
     #[arg(long)]
     without_contacts: bool,
-    /// Mend contacts where nothing has to be guessed: addresses in the wrong place, telephone numbers in other forms
+    /// Fix obvious mistakes in contacts: misplaced addresses and badly formatted telephone numbers
     #[arg(long)]
     mend: bool,
     /// Write every refused object to this file, one on each line

@@ -1,5 +1,5 @@
-//! Puts the objects of a deposit together from its CSV files. Statuses, contacts and the like of one kind of object are
-//! kept in memory, since nothing says in which order they come.
+//! Assembles the objects of a deposit from its CSV files. Rows can come in any order, so details such as statuses and
+//! contacts are kept in memory, for one kind of object at a time.
 
 use super::{objects::state, tables::Table};
 use crate::{

@@ -329,7 +329,9 @@ async fn decide(ask: &Ask, number: u64, request: &Request, disclosed: Claims, ve
     let name = unicode(&request.name);
     let title = match disclosed.is_empty() {
         true => ask.tell("desk-refuse-title", &[("name", name.into())]),
-        false => ask.tell("desk-give-title", &[("name", name.into()), ("fields", fields(ask, disclosed).into())]),
+        false => {
+            ask.tell("desk-give-title", &[("name", name.into()), ("fields", fields(ask, disclosed).into())])
+        }
     };
     let proposal = Proposal {
         verb,

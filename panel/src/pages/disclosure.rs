@@ -1,5 +1,5 @@
-//! Asking for data that is not public: the form for everybody, and the page of a request with its answer. Only a link from
-//! a mail leads there, and only the code that the form showed opens what was given.
+//! Requests for data that is not public: the public form, and the page with a request's answer. Requesters reach that page
+//! through a mailed link. To see the disclosed data, they also need the code that the form showed.
 
 use super::domains::unicode;
 use crate::{
@@ -271,7 +271,9 @@ pub async fn act(ask: Ask) -> Answer {
         disclosure::open(seat(&ask, &repository), (&request.code, Paper::Copy), copy).map_err(sealing)?;
     let code = Code::of(ask.form.get("code"));
     match submit(&ask, Verb::DisclosureCollect(DisclosureCollect { number, code })).await? {
-        Ok(RegistryReply::CodeChecked { is_right: true, .. }) => Ok(page(&ask, &request, Some(&data), None)?.into()),
+        Ok(RegistryReply::CodeChecked { is_right: true, .. }) => {
+            Ok(page(&ask, &request, Some(&data), None)?.into())
+        }
         Ok(RegistryReply::CodeChecked { left: 0, .. }) | Err(Refusal::NotFound { .. }) => {
             let note = Note::new(Tone::Bad, ask.say("copy-closed"));
             Ok(Reply::Mend(Box::new(Page::new("", unicode(&request.name)).wide().block(note))))

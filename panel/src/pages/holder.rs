@@ -1,4 +1,4 @@
-//! What opens from a link in a mail: holders confirm their e-mail address, or say that it is not theirs.
+//! The pages behind mailed links: holders confirm their e-mail address, or say that it is not theirs.
 //!
 //! Nobody logs in. Opening a page changes nothing, because mail filters open links, too. The buttons do.
 

@@ -1,4 +1,4 @@
-//! What a holder reads about its data, behind a link to its verified address: who got it and why, and who asks for it now.
+//! Shows holders who received their data and why, and who is requesting it now. The link goes to their verified address.
 
 use super::disclosure::{fields, ground, sealing, seat, submit};
 use crate::{

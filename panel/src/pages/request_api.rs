@@ -1,5 +1,5 @@
-//! `POST /disclosure`: requests of accounts as JSON. The answer has the number, the deadline, and the link and the code
-//! that open what is given.
+//! `POST /disclosure`: requesters with an account submit requests as JSON. The reply has the request's number and deadline,
+//! and the link and code for collecting the data.
 
 use super::disclosure::{sealing, seat, submit};
 use crate::{

@@ -1,5 +1,5 @@
-//! What holders of names still have to prove: the list of open cases, and the part about it on the pages of contacts and
-//! names. If no zone verifies holders, there is nothing of this in the panel.
+//! Verification of holders: the list of open cases, and a section on the pages of contacts and domains. Both are hidden if
+//! no zone verifies holders.
 
 use super::contacts;
 use crate::{

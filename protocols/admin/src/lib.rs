@@ -15,8 +15,8 @@ pub mod wire;
 pub use client::{CallError, Client};
 pub use drill_page::drill_page;
 pub use server::{
-    BackupKeeper, BindError, Control, Driller, NodeKeys, KeyHolder, Membership, PolicyFile, Postmaster, Server,
-    Site, TlsSocket, UnixSocket, read_policy,
+    BackupKeeper, BindError, Control, Driller, KeyHolder, Membership, NodeKeys, PolicyFile, Postmaster,
+    Server, Site, TlsSocket, UnixSocket, read_policy,
 };
 
 /// The prefix of every operation's path.

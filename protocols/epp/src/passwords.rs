@@ -125,7 +125,8 @@ impl Passwords {
         random: ([u8; SALT], [u8; NONCE]),
         cleartext: Secret,
     ) -> Result<Sealed, Unchecked> {
-        self.run(place, move || seal(&keys, &owner.repository, &owner.handle, random, cleartext.reveal())).await
+        self.run(place, move || seal(&keys, &owner.repository, &owner.handle, random, cleartext.reveal()))
+            .await
     }
 
     async fn run<T: Send + 'static>(
@@ -174,8 +175,9 @@ mod tests {
         let place = async || pool.place(SOURCE).await.unwrap();
         let random = ([1; SALT], [2; NONCE]);
         let sealed = pool.seal(place().await, keys(), owner(), random, secret("alpha-secret")).await.unwrap();
-        let check =
-            async |cleartext, of| pool.check(place().await, keys(), owner(), of, secret(cleartext)).await.unwrap();
+        let check = async |cleartext, of| {
+            pool.check(place().await, keys(), owner(), of, secret(cleartext)).await.unwrap()
+        };
         assert!(check("alpha-secret", Some(sealed.clone())).await);
         assert!(!check("beta-secret", Some(sealed)).await);
         assert!(!check("alpha-secret", None).await);

@@ -1,8 +1,8 @@
 //! Mail from the registry to holders of domain names, to people who ask for data, and to its own staff.
 //!
-//! Rules decide who gets which letter, and leave it in the journal. [`Queue`] follows the journal on the leader, `write`
-//! opens the address and writes the text with the words of [`letter`], and [`post`] gives it to a mail server. [`report`]
-//! reads mail that came back.
+//! Rules decide who gets which letter, and record that in the journal. [`Queue`] follows the journal on the leader. `write`
+//! decrypts the address and composes the text from [`letter`]. [`post`] sends it to a mail server. [`report`] reads
+//! bounces.
 //!
 //! Addresses and links are only in the mails: never in a log, nor in an error.
 

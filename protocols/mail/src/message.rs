@@ -1,4 +1,4 @@
-//! Makes the octets of a mail (RFC 5322, 2047, 2045).
+//! Encodes a mail (RFC 5322, 2047, 2045).
 
 use lettre::Address;
 use mail_builder::{MessageBuilder, headers::text::Text};

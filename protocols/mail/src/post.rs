@@ -1,4 +1,4 @@
-//! Gives mail to a server (RFC 5321). Errors say what the server refused, and never repeat its words: they often contain
+//! Sends mail over SMTP (RFC 5321). Errors say what the server refused. They never quote its reply, which often contains
 //! the address.
 
 use crate::Mail;

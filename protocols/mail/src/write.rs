@@ -1,5 +1,5 @@
-//! Turns a mail of the journal into text: opens the address, and says what is true now. A letter whose matter was settled
-//! meanwhile is left out.
+//! Composes a mail from its journal entry and the current state, and decrypts the address. Letters that are no longer
+//! needed are skipped.
 
 use crate::{
     Headers, Mail, Sender, Settings, compose,

@@ -24,7 +24,7 @@ mod waiting;
 pub use access::Access;
 pub use client_cert::Fingerprint;
 pub use line::{LineError, Lines};
-pub use listen::{BindError, Limits, Listener, Patience, Peer, Plain, TlsInfo, Tls, Transport};
+pub use listen::{BindError, Limits, Listener, Patience, Peer, Plain, Tls, TlsInfo, Transport};
 pub use metrics::{Answers, Commands, Cut, Metrics, Service};
 pub use patient::Patient;
 pub use rate::{Allowance, Queries, Rates};

@@ -247,7 +247,9 @@ pub(super) mod tests {
         let visible = publish(&firm).in_zone(&zone);
         assert_eq!(visible.postal[0].org.as_deref(), Some("Example Inc."));
         assert_eq!(visible.voice.as_deref(), Some("+1.7035555555 x1234"));
-        assert!(!format!("{visible:?}").contains("Jane") && !format!("{:?}", publish(&firm)).contains("jdoe"));
+        assert!(
+            !format!("{visible:?}").contains("Jane") && !format!("{:?}", publish(&firm)).contains("jdoe")
+        );
         assert_eq!((&visible.email, &visible.postal[0].city), (&None, &None));
         let role = ContactData { email: "Office@example.com".into(), ..firm };
         assert_eq!(publish(&role).in_zone(&zone).email.as_deref(), Some("Office@example.com"));

@@ -1,5 +1,5 @@
-//! Accounts of those who ask often: authorities, teams against attacks, providers of dispute resolution. Staff open one
-//! after they called back a number from a public source.
+//! Accounts of frequent requesters: authorities, incident response teams, and dispute resolution providers. Before staff
+//! open one, they verify the applicant by calling a publicly listed number.
 
 use crate::{
     actor::Actor,

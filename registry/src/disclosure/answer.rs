@@ -1,5 +1,5 @@
-//! What needs no judgement is answered at once: a name that is free, data that everybody sees, a ground that the policy
-//! does not know, and requests that the policy leaves to no person.
+//! Automatic answers. A request needs no staff if the name is not registered, the data is public, the ground is unknown, or
+//! the policy requires no review.
 
 use super::{Answer, Copy, HOUR_MS, Hearing, Request, State, send};
 use crate::{

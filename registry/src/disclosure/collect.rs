@@ -1,4 +1,4 @@
-//! Opens the copy of what was given.
+//! Lets the requester collect the disclosed data.
 
 use super::{Code, TRIES, ask::must_be_node, find, missing, object, write};
 use crate::{

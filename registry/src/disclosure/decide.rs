@@ -1,5 +1,5 @@
-//! Staff decide: they give some of what was asked for and is allowed, or refuse. Where the policy wants two people, the
-//! second one is never the first.
+//! Decisions by staff: disclose requested fields that the policy allows, or refuse. The policy may require approval by a
+//! second person.
 
 use super::{
     Copy, Proposal, Request, State,

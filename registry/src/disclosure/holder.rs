@@ -1,4 +1,4 @@
-//! The holder's side: who got its data, and its answer before a decision.
+//! The holder's side: who received their data, and their response before staff decide.
 
 use super::{Request, ask::must_be_node, by_number, find, missing, object, write};
 use crate::{

@@ -1,4 +1,4 @@
-//! What happens to a request by time alone: warnings, and the end of what was kept. No step decides anything.
+//! The timed steps of a request: warnings, and the deletion of stored data. None of them decides the request.
 
 use super::{CONFIRM_MS, COPY_MS, PAPERS_YEARS, Papers, Request, WARNINGS, by_number, send, write};
 use crate::{

@@ -2,8 +2,8 @@
 //! 72 hours. Article 28 of the NIS2 directive asks for this.
 //!
 //! The policy of a zone says who can get what on which ground, and how many people decide ([`crate::tld::Ground`]).
-//! Time never discloses and never refuses: a late answer stays a person's decision. Whatever requesters, staff and
-//! holders write is sealed ([`papers`]); rules see only fields, dates and the ground.
+//! A missed deadline neither discloses nor refuses: a person must still decide. Everything that requesters, staff and
+//! holders write is sealed ([`papers`]). Rules see only fields, dates and the ground.
 
 mod account;
 mod answer;

@@ -1,5 +1,5 @@
-//! What requesters, holders and staff write, and the copy of what was given. All of it is sealed before a command exists,
-//! and only nodes with keys can read it.
+//! The texts of requesters, holders and staff, and the copy of the disclosed data. They are sealed before they enter a
+//! command, so only nodes with keys can read them.
 
 use super::{Holder, Request, by_number};
 use crate::{

@@ -100,7 +100,8 @@ pub(crate) fn statuses(_: &impl Read, statuses: &Statuses) -> FieldText {
 }
 
 pub(crate) fn ds(_: &impl Read, records: &[Ds]) -> FieldText {
-    let describe = |ds: &Ds| format!("{} {} {} {}", ds.key_tag, ds.algorithm, ds.digest_type, hex(&ds.digest));
+    let describe =
+        |ds: &Ds| format!("{} {} {} {}", ds.key_tag, ds.algorithm, ds.digest_type, hex(&ds.digest));
     Ok(list(records.iter().map(describe)))
 }
 

@@ -3,7 +3,7 @@
 use super::{
     Past,
     part::invalid,
-    past::{BELIEVED, Resolver, Known},
+    past::{BELIEVED, Known, Resolver},
 };
 use crate::{
     authinfo::NewAuthInfo,
@@ -147,7 +147,13 @@ impl DomainArrival {
     }
 
     /// Contacts may belong to another registrar, and some may be missing: that was so before.
-    fn contacts(&self, act: &Act<'_>, resolver: &Resolver<'_>, tld: &Tld, sponsor: u64) -> Result<Contacts, Stop> {
+    fn contacts(
+        &self,
+        act: &Act<'_>,
+        resolver: &Resolver<'_>,
+        tld: &Tld,
+        sponsor: u64,
+    ) -> Result<Contacts, Stop> {
         let find = |about: About, handle: &String| {
             let missing = || Refusal::NotFound { about, object: handle.clone() };
             // its number is enough

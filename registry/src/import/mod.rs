@@ -1,13 +1,13 @@
 //! Moves objects from another registry into this one, with their dates, states and identifiers.
 //!
-//! An import fills one or more zones. [`ImportBegin`] opens it, [`ImportPart`] brings some hundred objects at a time,
-//! and [`ImportEnd`] closes it. The number of parts is part of the state. So whoever was interrupted continues where
-//! the registry is, and no part is done twice. Nothing is charged and nobody gets a message.
+//! An import fills one or more zones. [`ImportBegin`] opens it, [`ImportPart`] adds a few hundred objects at a time, and
+//! [`ImportEnd`] closes it. The registry counts the finished parts, so an interrupted import can continue without repeating
+//! any. Nothing is charged and nobody gets a message.
 //!
 //! While an import is open, nobody can register names in its zones, since a name that looks free may be among those
 //! that are still to come. The zones are not published either.
 //!
-//! An object is written exactly as it was. The zone's policy only matters where the state could not hold the object.
+//! Objects are stored unchanged. The zone's policy rejects an object only if the registry could not represent it.
 
 mod contact;
 mod domain;

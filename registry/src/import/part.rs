@@ -1,4 +1,4 @@
-//! Brings some objects. Those that can't come are listed in the reply, and the others come all the same.
+//! Imports a batch of objects. Refused objects are listed in the reply and don't stop the others.
 
 use super::{
     ContactArrival, Counts, DomainArrival, HostArrival, Import, MarkArrival, RegistrarArrival, domain, open,

@@ -1,5 +1,5 @@
-//! Says what would become of objects, without changing anything. The same rules judge them. Only references to other
-//! objects are believed: those may be among the objects that come before.
+//! A dry run of an import. It applies the same rules, but assumes that referenced objects exist, because an earlier part
+//! may import them.
 
 use super::{Arrival, Counts, Import, past::Resolver};
 use crate::{

@@ -1,4 +1,4 @@
-//! Manual entries: they need a reason, above a certain sum a second person, and never refund more than was paid.
+//! Manual entries. Each needs a reason, and large ones need a second person. A refund never exceeds the charge.
 
 use super::{
     Entry, Kind, Money, Seller,

@@ -34,7 +34,7 @@ pub use amount::{Currency, Decimal, Money};
 pub(crate) use book::is_above_alone;
 pub use book::{BOOKED_MAX, Book, BookAll};
 pub use books::Books;
-pub use closing::{BlockedInvoice, Lacks, MonthClose, Rates, closings, blocked_invoices, next_to_close};
+pub use closing::{BlockedInvoice, Lacks, MonthClose, Rates, blocked_invoices, closings, next_to_close};
 pub use entry::{Booked, Entry, Kind, charge_of, entries, read};
 pub use invoice::{BilledTo, Invoice, Item, Items, Number, Tax, by_number as invoice, newest as invoices};
 pub use month::{AccountMonth, MonthBooks, UnionSale, booked_since, month_books, rows_of};

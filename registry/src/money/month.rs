@@ -2,8 +2,8 @@
 //! deserves a look.
 
 use super::{
-    Account, AccountKey, Booked, Currency, Entry, Invoice, Kind, Money, Number, Party, Rates, Tax, entries,
-    blocked_invoices,
+    Account, AccountKey, Booked, Currency, Entry, Invoice, Kind, Money, Number, Party, Rates, Tax,
+    blocked_invoices, entries,
 };
 use crate::{
     event::{Event, EventKey},
@@ -147,7 +147,9 @@ pub fn month_books(view: &View, month: Month) -> Result<MonthBooks, Fault> {
         Ok(blocked) => {
             for waiting in blocked {
                 let handle = registrar::handle_of(view, waiting.registrar)?;
-                books.look.push(format!("{handle}: the invoice in {} waits: {}", waiting.currency, waiting.lacks));
+                books
+                    .look
+                    .push(format!("{handle}: the invoice in {} waits: {}", waiting.currency, waiting.lacks));
             }
         }
         Err(Stop::Fault(fault)) => return Err(fault),

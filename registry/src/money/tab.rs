@@ -1,5 +1,5 @@
-//! What a rule charges and refunds. Nothing is refused for money while the rule runs. Once the rule has found no other
-//! reason to refuse, the sum, the client's fee and the funds are checked once, and then everything is booked.
+//! Collects a rule's charges and refunds. Money is checked last: once the rule has succeeded, the total is compared with
+//! the client's fee and the available funds. Then everything is booked.
 
 use super::{
     Currency, Discount, Entry, Kind, Money, Party, PricedBy, Quote, STANDARD,
@@ -336,7 +336,8 @@ impl Tab {
             None if is_dear => return Err(Refusal::FeeRequired { name: name(), total }.into()),
             None => {}
             Some(fee) => {
-                if let Some(offered) = fee.currency.as_deref().filter(|offered| *offered != currency.as_str()) {
+                if let Some(offered) = fee.currency.as_deref().filter(|offered| *offered != currency.as_str())
+                {
                     return Err(Refusal::FeeCurrency { given: offered.into(), currency }.into());
                 }
                 let offered = || fee.amount.to_string();

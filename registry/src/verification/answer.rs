@@ -1,4 +1,4 @@
-//! Answers: proofs of registrars, links that holders follow, mails that come back, and what the service or staff found.
+//! Handles verification results: proofs from registrars, followed links, bounces, and findings of the service or staff.
 
 use super::{
     Claim, Claims, Mark, Method, Proof, Step, Verifier,

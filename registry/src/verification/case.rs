@@ -1,5 +1,5 @@
-//! What a holder still has to prove in a zone, and by when. One row answers for all its names there, so one answer brings
-//! all of them back at once.
+//! What a holder still has to prove in a zone, and by when. One case covers all the holder's names there, so one answer
+//! restores them all.
 
 use super::Claims;
 use crate::{

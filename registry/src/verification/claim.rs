@@ -1,4 +1,4 @@
-//! What a holder says of itself and can be asked to prove, and what kind of holder it is.
+//! The details that a holder can be asked to prove, and the kinds of holder.
 
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, fmt, str::FromStr};

@@ -1,5 +1,5 @@
-//! The registry no longer believes what a registrar has verified. Its marks end, and their holders are asked, in daily
-//! portions: otherwise one decision could take very many names out of the zones on one day.
+//! Revokes trust in a registrar's verifications. Its marks are removed and the holders are asked for proof. This runs in
+//! daily batches, so that one decision can't take a great many names out of the zones on the same day.
 
 use super::{
     Claim, Claims, Verifier,

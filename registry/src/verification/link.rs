@@ -1,5 +1,5 @@
-//! Links in mails. The state holds none that could be stolen: a link proves itself with an HMAC over its purpose, the
-//! object and the value that it was sent for. So it is dead as soon as that value changes.
+//! Links in mails. They are not stored, so they can't be stolen from the state. Each carries an HMAC over its purpose, the
+//! object, and the value to confirm. A link stops working when that value changes.
 
 use crate::{
     dnssec::hex,

@@ -1,8 +1,8 @@
 //! Verified holders (NIS2, Article 28): what the holder of a name must prove, by when, and what happens otherwise.
 //!
-//! A contact keeps a [`Mark`] for each verified claim. A [`Case`] is what a zone still wants from a holder; it answers
-//! for all names that it concerns. `ask` decides when one is opened, `turn` what time does to it, `answer` how it ends,
-//! and `decide` what staff can do.
+//! A contact keeps a [`Mark`] for each verified claim. A [`Case`] lists what a holder must still prove in a zone, and
+//! covers all affected names. `ask` opens cases, `turn` handles their deadlines, `answer` closes them, and `decide` has the
+//! actions of staff.
 
 mod answer;
 mod ask;

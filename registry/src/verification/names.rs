@@ -1,4 +1,4 @@
-//! The names of a holder in a zone, and whether they are in it.
+//! A holder's names in a zone, and whether they are published.
 
 use super::{
     Case, Concern,

@@ -1,4 +1,4 @@
-//! How a holder stands, as registrars see it, and the messages about it.
+//! A holder's verification status as registrars see it, and the messages about it.
 
 use super::{
     Case, Claim, Claims, HolderKind,

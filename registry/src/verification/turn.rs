@@ -1,4 +1,4 @@
-//! What time does to a case: reminders, then its names leave the zone, then they are deleted.
+//! The deadlines of a case: first reminders, then its names leave the zone, then they are deleted.
 
 use super::{
     Case, Concern, HolderEvent, Step,

@@ -115,7 +115,8 @@ pub(super) fn apex<D: Read>(draft: &mut Draft<'_, D>, dns: &Dns) -> Result<Optio
         let configured = content::set_by_policy(&draft.zones, server).unwrap_or_default();
         let differs = !configured.is_empty()
             && !registered.is_empty()
-            && (configured.len() != registered.len() || configured.iter().any(|address| !registered.contains(address)));
+            && (configured.len() != registered.len()
+                || configured.iter().any(|address| !registered.contains(address)));
         if differs {
             contradiction.get_or_insert(Concern::Contradiction { server: server.clone() });
         }

@@ -10,7 +10,7 @@ use registry::{
     Reply, Timestamp, Verb,
     money::{
         Book, Books, Currency, Invoice, Lacks, Money, MonthBooks, Number, Pay, Rates, Seller, SellerSet,
-        VatAt, account, closings, blocked_invoices, invoice, month_books, next_to_close,
+        VatAt, account, blocked_invoices, closings, invoice, month_books, next_to_close,
     },
     registrar::RegistrarUpdate,
     time::Month,

@@ -20,7 +20,7 @@ use registry::{
         AccountSet, Bill, Book, Books, Currency, Decimal, Discount, Entry, Invoice, Kind, Money, Offer, Pay,
         Rates, Seller, SellerSet, Terms, TokenCreate, TokenHash, TokenTerms, VatAt, account,
         ask::{Ask, Asker, Command, NamePrices, ask},
-        closings, blocked_invoices, invoice,
+        blocked_invoices, closings, invoice,
     },
     news::News,
     person::Role,

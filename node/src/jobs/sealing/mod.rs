@@ -95,7 +95,8 @@ impl Jobs {
             let view = self.cluster.store().view();
             repository::load(&view).is_ok() && matches!(keys::current(&view), Ok(None))
         };
-        let Some(fingerprint) = self.ring.key_fingerprints().get(&FIRST).copied().filter(|_| is_wanted) else {
+        let Some(fingerprint) = self.ring.key_fingerprints().get(&FIRST).copied().filter(|_| is_wanted)
+        else {
             return Ok(());
         };
         self.carry_out(Verb::KeyPropose(KeyPropose { epoch: FIRST, fingerprint })).await?;

@@ -1,4 +1,4 @@
-//! Registering names, one or many: first an answer and a price for each, then the details, a plan, and the names.
+//! Registers one or many names in steps: availability and prices, details, plan, result.
 
 use super::{acts, path, unicode};
 use crate::{

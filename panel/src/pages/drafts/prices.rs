@@ -1,4 +1,4 @@
-//! The form for new prices. It adds a row to the zone's price list, which starts to count on a day of its own.
+//! The form for new prices. It adds a row with its own start date to the zone's price list.
 
 use super::save::Base;
 use crate::{

@@ -83,8 +83,10 @@ fn next(view: &View) -> Result<(u32, Option<Fingerprint>), Failure> {
 }
 
 fn overview(view: &View, by_node: &BTreeMap<u64, NodeKeys>) -> Result<KeysView, Fault> {
-    let mut epochs: BTreeMap<u32, EpochView> =
-        keys::all(view)?.into_iter().map(|(number, known)| (number, to_view(number, &known, by_node))).collect();
+    let mut epochs: BTreeMap<u32, EpochView> = keys::all(view)?
+        .into_iter()
+        .map(|(number, known)| (number, to_view(number, &known, by_node)))
+        .collect();
     count(view, &mut epochs)?;
     let silent = by_node.iter().filter_map(|(id, reply)| {
         let why = reply.as_ref().err()?.clone();
@@ -98,7 +100,8 @@ fn overview(view: &View, by_node: &BTreeMap<u64, NodeKeys>) -> Result<KeysView, 
 }
 
 fn to_view(number: u32, known: &KeyEpoch, by_node: &BTreeMap<u64, NodeKeys>) -> EpochView {
-    let replies = || by_node.iter().filter_map(|(id, reply)| Some((*id, reply.as_ref().ok()?.get(&number).copied())));
+    let replies =
+        || by_node.iter().filter_map(|(id, reply)| Some((*id, reply.as_ref().ok()?.get(&number).copied())));
     let nodes = |wanted: fn(Option<Fingerprint>, Fingerprint) -> bool| -> Vec<u64> {
         replies().filter(|(_, found)| wanted(*found, known.fingerprint)).map(|(id, _)| id).collect()
     };

@@ -42,7 +42,7 @@ mod zone;
 
 pub use backup::BackupKeeper;
 pub use drill::Driller;
-pub use keys::{NodeKeys, KeyHolder};
+pub use keys::{KeyHolder, NodeKeys};
 pub use listen::{BindError, TlsSocket, UnixSocket};
 pub use mail::Postmaster;
 pub use nodes::Membership;

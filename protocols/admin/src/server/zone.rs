@@ -30,7 +30,9 @@ impl<B: Backend, C: Control> Handle<B, C> for ZoneStatus {
         let secondaries = context.site().control.secondaries();
         scan(context.view().await?, move |view| {
             let zones = zone::all(view)?.into_iter();
-            Ok(zones.map(|(name, zone)| to_view(view, &name, zone, &secondaries)).collect::<Result<_, _>>()?)
+            Ok(zones
+                .map(|(name, zone)| to_view(view, &name, zone, &secondaries))
+                .collect::<Result<_, _>>()?)
         })
         .await
     }
@@ -44,9 +46,11 @@ fn to_view(
 ) -> Result<ZoneView, Fault> {
     let text = name.to_string();
     let secondaries = secondaries.iter().filter(|secondary| secondary.zone == text).cloned().collect();
-    let stopped_by = zone.as_ref().and_then(|zone| zone.held.as_ref()).map(|Held { concern, .. }| concern.clone());
+    let stopped_by =
+        zone.as_ref().and_then(|zone| zone.held.as_ref()).map(|Held { concern, .. }| concern.clone());
     let is_open = zone.as_ref().is_some_and(|zone| zone.serial.is_some());
-    let concern = if is_open || stopped_by.is_some() { stopped_by.clone() } else { zone::waits_for(view, name)? };
+    let concern =
+        if is_open || stopped_by.is_some() { stopped_by.clone() } else { zone::waits_for(view, name)? };
     Ok(ZoneView {
         state: match &zone {
             Some(zone) if zone.held.is_some() => ZoneState::Held,

@@ -8,8 +8,8 @@ use admin::wire::{
     Member, MemberDigest, Moment, Operation, RegistrarCreate, SecondaryView,
 };
 use admin::{
-    BackupKeeper, Client, Control, Driller, NodeKeys, KeyHolder, Membership, Postmaster, Server, Site, TlsSocket,
-    UnixSocket,
+    BackupKeeper, Client, Control, Driller, KeyHolder, Membership, NodeKeys, Postmaster, Server, Site,
+    TlsSocket, UnixSocket,
 };
 use cluster::{Bundle, ClusterFile, Credentials, Issue, init, layout};
 use net::Trigger;

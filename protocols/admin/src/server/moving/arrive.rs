@@ -267,7 +267,10 @@ fn disclose(preference: &escrow::Disclose) -> Result<Disclose, String> {
             other => return Err(format!("an element {other:?} can't be shown or hidden")),
         })
     };
-    Ok(Disclose { show: preference.show, items: preference.items.iter().map(item).collect::<Result<_, String>>()? })
+    Ok(Disclose {
+        show: preference.show,
+        items: preference.items.iter().map(item).collect::<Result<_, String>>()?,
+    })
 }
 
 fn addresses(texts: &[String]) -> Result<Vec<IpAddr>, String> {
