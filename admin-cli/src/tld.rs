@@ -191,7 +191,9 @@ fn suffix_of(zone: &str) -> Result<String, Stop> {
     if (1..=8).contains(&last.len()) && last.bytes().all(|b| b.is_ascii_alphanumeric()) {
         return Ok(last.to_ascii_uppercase());
     }
-    let why = format!("{last:?} can't end ROIDs; give --roid-suffix, 1 to 8 letters, digits and underscores");
+    let why = format!(
+        "{last:?} is not a valid ROID suffix; give --roid-suffix, 1 to 8 letters, digits and underscores"
+    );
     Err(Stop::Usage(why))
 }
 

@@ -347,7 +347,7 @@ fn hostile_deposits_are_refused() {
         (deposit("", "").replace("</deposit>", ""), ""),
         (deposit("", "<x"), "not well-formed"),
         (deposit("", "").replace("FULL", "INCR"), "only has changes"),
-        ("<html></html>".into(), "this is no escrow deposit"),
+        ("<html></html>".into(), "this is not an escrow deposit"),
         (String::new(), "the file is empty"),
     ];
     for (text, expected) in cases {

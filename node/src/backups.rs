@@ -161,7 +161,7 @@ impl Backups {
             let kept = self.keep_state(plan, &mut last).await;
             self.metrics.backup_fails("state", kept.is_err());
             if let Err(why) = kept {
-                tracing::warn!(why, "the cluster has no new backup; it is tried again");
+                tracing::warn!(why, "the cluster has no new backup; will retry");
                 sleep(AGAIN).await;
             }
         }
@@ -220,7 +220,7 @@ impl Backups {
             let archived = self.archive(&mut archive).await;
             self.metrics.backup_fails("log", archived.is_err());
             if let Err(why) = archived {
-                tracing::warn!(why, "the log could not be archived; it is tried again");
+                tracing::warn!(why, "the log could not be archived; will retry");
                 // The next leader reads from the place what has been saved.
                 archive = None;
             }

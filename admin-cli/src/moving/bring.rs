@@ -130,7 +130,7 @@ impl Run {
         }
         if found.refused.count > 0 && !self.without_refused {
             let why = format!(
-                "nothing was done: {} objects would be refused. Mend the files, or bring the rest with --without-refused\n{}",
+                "nothing was done: {} objects would be refused. Fix the files, or import the rest with --without-refused\n{}",
                 found.refused.count,
                 found.refused.text("Refused")
             );

@@ -30,7 +30,7 @@ fn time(element: &Element, name: &str) -> Result<Option<Time>, String> {
 
 fn number<T: std::str::FromStr>(element: &Element, name: &str) -> Result<T, String> {
     let text = needed(element, name)?;
-    text.parse().map_err(|_| format!("{name} {text:?} is not a number that fits"))
+    text.parse().map_err(|_| format!("{name} {text:?} is not a number in the allowed range"))
 }
 
 fn past(element: &Element) -> Result<Past, String> {

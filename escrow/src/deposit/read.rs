@@ -100,7 +100,7 @@ fn enter(elements: &mut Elements, path: &Path) -> Result<Option<Time>, Trouble> 
     if (root.space.as_str(), root.name.as_str()) != ("rde", "deposit") {
         return Err(wrong(
             &place,
-            "this is no escrow deposit: its first element is not rde:deposit (RFC 8909)",
+            "this is not an escrow deposit: its first element is not rde:deposit (RFC 8909)",
         ));
     }
     if root.attribute("type") != Some("FULL") {

@@ -34,7 +34,7 @@ impl Row<'_> {
 
     fn number<T: std::str::FromStr>(&self, field: &str) -> Result<T, String> {
         let text = self.needed(field)?;
-        text.parse().map_err(|_| format!("{field} {text:?} is not a number that fits"))
+        text.parse().map_err(|_| format!("{field} {text:?} is not a number in the allowed range"))
     }
 
     fn is_set(&self, field: &str) -> bool {

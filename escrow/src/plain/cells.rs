@@ -33,7 +33,7 @@ impl<'r> Cells<'r> {
 
     pub fn number<T: FromStr>(&self, column: &str) -> Result<Option<T>, String> {
         let Some(text) = self.get(column) else { return Ok(None) };
-        text.parse().map(Some).map_err(|_| format!("{column}: {text:?} is not a number that fits"))
+        text.parse().map(Some).map_err(|_| format!("{column}: {text:?} is not a number in the allowed range"))
     }
 
     /// Words with spaces or commas between them.

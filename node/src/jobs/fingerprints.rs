@@ -35,7 +35,7 @@ pub async fn keep_fingerprints(store: Arc<Store>) {
             match came {
                 Ok(Ok(loaded)) => log_result(loaded, &mut last_logged),
                 Ok(Err(fault)) => tracing::error!(%fault, "fingerprints of names can't be loaded"),
-                Err(error) => tracing::error!(%error, "loading fingerprints of names was broken off"),
+                Err(error) => tracing::error!(%error, "loading fingerprints of names was aborted"),
             }
         }
         tokio::time::sleep(LOOK).await;

@@ -44,7 +44,7 @@ impl Jobs {
                     step
                 }
                 Err(error) => {
-                    tracing::error!(%error, "looking for changes of the zones was broken off");
+                    tracing::error!(%error, "looking for changes of the zones was aborted");
                     follower = Follower::default();
                     Ok(Step::default())
                 }
@@ -56,7 +56,7 @@ impl Jobs {
                     LOOK
                 }
                 Err(why) => {
-                    tracing::warn!(why, "the zones could not be published; it is tried again");
+                    tracing::warn!(why, "the zones could not be published; will retry");
                     AGAIN
                 }
             };

@@ -99,7 +99,7 @@ impl<B: Backend> Queue<B> {
             }
             Ok(Task::Wait) => return LOOK_AGAIN,
             Err(why) => {
-                tracing::error!(%why, "mails can't be read; it is tried again");
+                tracing::error!(%why, "mails can't be read; will retry");
                 return LOOK_AGAIN;
             }
         };

@@ -48,14 +48,14 @@ impl Jobs {
             if hand_over.is_none_or(|last: Instant| last.elapsed() >= AGAIN) {
                 hand_over = Some(Instant::now());
                 if let Err(why) = self.ring.hand_over(&self.cluster).await {
-                    tracing::warn!(why, "a sealing key could not be handed over; it is tried again");
+                    tracing::warn!(why, "a sealing key could not be handed over; will retry");
                 }
             }
             match self.pursue(&mut reached).await {
                 Ok(true) => sleep(AGAIN).await,
                 Ok(false) => {}
                 Err(why) => {
-                    tracing::warn!(why, "the sealing keys could not be worked on; it is tried again");
+                    tracing::warn!(why, "the sealing keys could not be worked on; will retry");
                     sleep(AGAIN).await;
                 }
             }

@@ -36,7 +36,7 @@ pub(super) fn identify(view: &View, caller: &Caller, at: Timestamp) -> Result<Op
         Caller::User(user) => {
             let why = || {
                 nobody(format!(
-                    "the Unix user {user} is nobody here; an administrator changes that with: namingo-admin person \
+                    "the Unix user {user} is not linked to a person; an administrator can run: namingo-admin person \
                      unix-user add NAME {user}"
                 ))
             };

@@ -189,11 +189,11 @@ impl<B: Backend, C: Control> Handle<B, C> for DisclosureApprove {
 
 impl<B: Backend, C: Control> Handle<B, C> for RequesterOpen {
     async fn handle(self, context: &Context<B, C>) -> Result<Written, Failure> {
-        let why = format!("{:?} is no kind of account; there are authority, csirt and dispute", self.kind);
+        let why = format!("{:?} is not a kind of account; use authority, csirt or dispute", self.kind);
         let kind = Who::parse(&self.kind).ok_or_else(|| Failure::bad_request("kind", why))?;
         let owner = Petition { name: self.person, email: self.email, why: "-".into(), language: "en".into() };
         if let Some(field) = owner.fault() {
-            return Err(Failure::bad_request(field, format!("this is no {field} that can be used")));
+            return Err(Failure::bad_request(field, format!("the {field} is not valid")));
         }
         let seat = (&*context.site().keys, context.site().repository.as_str());
         let open = disclosure::RequesterOpen {

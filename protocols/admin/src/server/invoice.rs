@@ -53,7 +53,7 @@ fn rates(texts: &BTreeMap<String, String>) -> Result<Rates, Failure> {
     let rate = |(code, text): (&String, &String)| {
         let millionths = Decimal::parse(text).and_then(|rate| rate.millionths()).filter(|rate| *rate > 0);
         let form = || {
-            Failure::bad_request("rates", format!("{code}={text} is no exchange rate, such as USD=0.9217"))
+            Failure::bad_request("rates", format!("{code}={text} is not an exchange rate such as USD=0.9217"))
         };
         Ok((Currency::parse(code).ok_or_else(form)?, millionths.ok_or_else(form)?))
     };
@@ -77,7 +77,7 @@ fn to_view(invoice: &Invoice) -> InvoiceView {
 }
 
 fn number(text: &str) -> Result<Number, Failure> {
-    let form = || Failure::bad_request("number", format!("{text:?} is no number of an invoice"));
+    let form = || Failure::bad_request("number", format!("{text:?} is not an invoice number"));
     Number::parse(text).ok_or_else(form)
 }
 

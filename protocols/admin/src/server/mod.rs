@@ -287,7 +287,7 @@ impl<B: Backend, C: Control> Context<B, C> {
 
 fn waiting(number: u64, until: Timestamp) -> Failure {
     let message = format!(
-        "nobody does this alone: it waits as approval {number}, until {until}, for another person to say: namingo-admin \
+        "this needs a second person: it waits as approval {number}, until {until}. To approve it, they run: namingo-admin \
          approval approve {number}"
     );
     Failure::new(Kind::Waiting, "waits_for_approval", message)
@@ -304,6 +304,10 @@ async fn scan<T: Send + 'static>(
     work: impl FnOnce(&View) -> Result<T, Failure> + Send + 'static,
 ) -> Result<T, Failure> {
     tokio::task::spawn_blocking(move || work(&view)).await.unwrap_or_else(|_| {
-        Err(Failure::new(Kind::Internal, "internal", "the operation met a defect; the node's log tells more"))
+        Err(Failure::new(
+            Kind::Internal,
+            "internal",
+            "the operation hit an internal error; see the node's log",
+        ))
     })
 }

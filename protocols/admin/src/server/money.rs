@@ -20,8 +20,9 @@ use storage::{Read, View};
 const PAGE: usize = 500;
 
 pub(super) fn amount(text: &str) -> Result<Money, Failure> {
-    let form =
-        || format!("{text:?} is no amount; write it with all decimals and its currency, as \"12.00 EUR\"");
+    let form = || {
+        format!("{text:?} is not an amount; write it with all decimals and its currency, as \"12.00 EUR\"")
+    };
     Money::parse(text).ok_or_else(|| Failure::bad_request("amount", form()))
 }
 
@@ -123,7 +124,7 @@ fn place(text: &str) -> Result<EventKey, Failure> {
         Some(EventKey { row: (index, step.try_into().ok()?), n: n.try_into().ok()? })
     };
     let mut key = key;
-    key().ok_or_else(|| Failure::bad_request("entry", format!("{text:?} is no entry of a statement")))
+    key().ok_or_else(|| Failure::bad_request("entry", format!("{text:?} is not a statement entry")))
 }
 
 impl<B: Backend, C: Control> Handle<B, C> for Statement {
@@ -213,7 +214,7 @@ impl<B: Backend, C: Control> Handle<B, C> for SellerSet {
             let hundredths = Decimal::parse(&percent).and_then(|n| n.units_of(Currency::parse("EUR")?));
             let rate = hundredths.and_then(|n| u16::try_from(n).ok());
             let form =
-                || Failure::bad_request("rates", format!("{percent:?} is no rate; write it as 21 or 8.1"));
+                || Failure::bad_request("rates", format!("{percent:?} is not a rate; write it as 21 or 8.1"));
             Ok::<_, Failure>((from.0, rate.ok_or_else(form)?))
         };
         let alone = self.alone.iter().map(|text| amount(text).map(|money| (money.currency, money.units)));

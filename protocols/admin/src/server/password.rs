@@ -63,7 +63,7 @@ pub(super) fn keyless() -> Failure {
 }
 
 fn broken() -> Failure {
-    Failure::new(Kind::Internal, "internal", "the password could not be hashed; the node's log tells more")
+    Failure::new(Kind::Internal, "internal", "the password could not be hashed; see the node's log")
 }
 
 pub(super) fn random<const N: usize>() -> Result<[u8; N], Failure> {
@@ -80,7 +80,9 @@ fn usable(password: &str, handle: &str) -> Result<(), Failure> {
     let collapsed = !password.starts_with(' ') && !password.ends_with(' ') && !password.contains("  ");
     let bad = |why| Failure::bad_request("password_unusable", why);
     if !collapsed || password.contains(char::is_control) {
-        return Err(bad("a password has no spaces at its ends or side by side, since EPP takes them away"));
+        return Err(bad(
+            "a password can't have leading, trailing or repeated spaces, since EPP removes them",
+        ));
     }
     password::judge(password, handle).map_err(bad)
 }

@@ -137,7 +137,7 @@ impl<B: Backend, C: Control> Handle<B, C> for ImportPart {
 }
 
 fn broken() -> Failure {
-    Failure::new(Kind::Internal, "internal", "the import met a defect; the node's log tells more")
+    Failure::new(Kind::Internal, "internal", "the import hit an internal error; see the node's log")
 }
 
 impl<B: Backend, C: Control> Handle<B, C> for ImportEnd {
