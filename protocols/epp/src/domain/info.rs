@@ -57,7 +57,7 @@ async fn look(
         found.subordinates.sort_unstable();
     }
     let state = match &found.registrant {
-        Some(handle) => verify::of_contact(scene.view, scene.client, handle).map_err(Stop::from)?,
+        Some(handle) => verify::of_registrant(scene.view, scene.client, handle)?,
         None => None,
     };
     let answer = answer(found, scene);

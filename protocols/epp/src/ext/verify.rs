@@ -2,6 +2,7 @@
 //! `schema/verify-0.1.xsd`. No client needs it, because the texts of the messages say everything.
 
 use registry::contact::{self, seal_reference};
+use registry::domain::info::Standing;
 use registry::verification::{
     Claim, ClaimState, Claims, HolderKind, HolderState, Method, Proof, state as state_of,
 };
@@ -108,13 +109,22 @@ fn render(w: &mut Writer, state: &HolderState, event: Option<&'static str>) {
     });
 }
 
-/// How a contact stands, if it is a client's business and the client knows the extension.
+/// How a contact stands, if the client knows the extension. The caller has checked that it may see the contact.
 pub(crate) fn of_contact(view: &View, client: &Client, handle: &str) -> Result<Option<HolderState>, Fault> {
     if !client.announced.contains(&Ns::Verify) {
         return Ok(None);
     }
     let found = contact::settled(view, handle)?;
     found.map(|(id, contact)| state_of(view, id, &contact)).transpose()
+}
+
+/// The same for the holder of a domain, if the client may see that contact. A domain's authInfo does not open it.
+pub(crate) fn of_registrant(view: &View, client: &Client, handle: &str) -> Result<Option<HolderState>, Stop> {
+    if !client.announced.contains(&Ns::Verify) {
+        return Ok(None);
+    }
+    let (id, contact, standing) = contact::info::find(view, &client.actor(), handle)?;
+    Ok((standing == Standing::Full).then(|| state_of(view, id, &contact)).transpose()?)
 }
 
 impl<B: Backend> Session<B> {
@@ -126,15 +136,15 @@ impl<B: Backend> Session<B> {
         client: &Client,
         answer: Answer,
     ) -> Answer {
-        if !client.announced.contains(&Ns::Verify) {
+        let has_holder = matches!(command, "contact:create" | "contact:update" | "domain:create");
+        if !has_holder || !client.announced.contains(&Ns::Verify) {
             return answer;
         }
         // the command is done; a missing extension must not turn it into a failure
         let Ok(view) = self.backend.view(Freshness::Linearizable).await else { return answer };
         let handle = match command {
-            "contact:create" | "contact:update" => Some(object.to_owned()),
             "domain:create" => holder_of(&view, object).ok().flatten(),
-            _ => None,
+            _ => Some(object.to_owned()),
         };
         match handle.map(|handle| of_contact(&view, client, &handle)) {
             Some(Ok(Some(state))) => tell(state, None, answer),
