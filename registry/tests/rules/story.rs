@@ -1,11 +1,17 @@
-//! Reads the stories about the life of names in `shared/data/lifecycle/scenarios.toml`. The README there explains the
-//! format. Two tests use them: one plays them through the rules, the other over EPP.
+//! Reads the stories about the life of names in `shared/data/lifecycle`, and those about holders in
+//! `shared/data/verification`. The READMEs there explain the format. Each is played through the rules, and over EPP.
 
 use registry::Timestamp;
-use std::fmt;
+use std::{
+    cell::RefCell,
+    collections::BTreeSet,
+    fmt,
+    panic::{AssertUnwindSafe, catch_unwind},
+};
 use toml::{Table, Value};
 
 const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../shared/data/lifecycle/scenarios.toml");
+const STORY_KEYS: [&str; 7] = ["id", "story", "profile", "start", "choice", "with", "steps"];
 
 pub struct Story {
     pub id: String,
@@ -13,6 +19,8 @@ pub struct Story {
     pub profile: String,
     /// The policy of that zone.
     pub policy: Table,
+    /// What holds for all zones.
+    pub registry: Table,
     pub steps: Vec<Step>,
 }
 
@@ -20,6 +28,8 @@ pub struct Story {
 pub struct Step {
     pub at: Timestamp,
     keys: Table,
+    /// The keys whose value nobody has asked for.
+    unread: RefCell<BTreeSet<String>>,
 }
 
 impl fmt::Display for Step {
@@ -30,7 +40,18 @@ impl fmt::Display for Step {
 
 impl Step {
     pub fn new(at: Timestamp, keys: Table) -> Step {
-        Step { at, keys }
+        let unread = RefCell::new(keys.keys().filter(|key| *key != "at").cloned().collect());
+        Step { at, keys, unread }
+    }
+
+    fn get(&self, key: &str) -> Option<&Value> {
+        self.unread.borrow_mut().remove(key);
+        self.keys.get(key)
+    }
+
+    /// The keys that were neither used nor compared so far.
+    pub fn unread(&self) -> Vec<String> {
+        self.unread.borrow().iter().cloned().collect()
     }
 
     pub fn has(&self, key: &str) -> bool {
@@ -38,27 +59,26 @@ impl Step {
     }
 
     pub fn text(&self, key: &str) -> Option<&str> {
-        self.keys.get(key).map(|value| value.as_str().expect("a text"))
+        self.get(key).map(|value| value.as_str().expect("a text"))
     }
 
     pub fn number(&self, key: &str) -> Option<u16> {
-        let number = self.keys.get(key)?.as_integer().and_then(|number| number.try_into().ok());
+        let number = self.get(key)?.as_integer().and_then(|number| number.try_into().ok());
         Some(number.expect("a small number"))
     }
 
     /// Whether a flag is set. A missing one is false.
     pub fn is(&self, key: &str) -> bool {
-        self.keys.get(key).is_some_and(|value| value.as_bool().expect("true or false"))
+        self.get(key).is_some_and(|value| value.as_bool().expect("true or false"))
     }
 
     pub fn list(&self, key: &str) -> Option<Vec<String>> {
-        let list = self.keys.get(key)?.as_array().expect("a list");
+        let list = self.get(key)?.as_array().expect("a list");
         Some(list.iter().map(|item| item.as_str().expect("a text").to_owned()).collect())
     }
 
-    #[allow(dead_code, reason = "only the stories of holders have tables")]
     pub fn table(&self, key: &str) -> Option<&Table> {
-        self.keys.get(key).map(|value| value.as_table().expect("a table"))
+        self.get(key).map(|value| value.as_table().expect("a table"))
     }
 
     pub fn sorted(&self, key: &str) -> Option<Vec<String>> {
@@ -84,13 +104,24 @@ pub fn of_file(path: &str) -> Option<Vec<Story>> {
     };
     let file: Table = text.parse().expect("TOML");
     let stories = file["scenario"].as_array().expect("a list of stories");
-    Some(stories.iter().map(|story| read(story, &file["profile"])).collect())
+    Some(stories.iter().map(|story| read(story, &file)).collect())
 }
 
-fn read(story: &Value, profiles: &Value) -> Story {
+/// Plays all stories, also after one has failed.
+pub fn play_each(stories: &[Story], mut play: impl FnMut(&Story)) {
+    let fails = |story: &&Story| catch_unwind(AssertUnwindSafe(|| play(story))).is_err();
+    let failed: Vec<_> = stories.iter().filter(fails).map(|story| &story.id).collect();
+    println!("{} stories were played", stories.len());
+    assert!(failed.is_empty() && !stories.is_empty(), "{} stories failed: {failed:?}", failed.len());
+}
+
+fn read(story: &Value, file: &Table) -> Story {
+    for key in story.as_table().expect("a story").keys() {
+        assert!(STORY_KEYS.contains(&key.as_str()), "a story has no key {key}");
+    }
     let text = |key: &str| story[key].as_str().expect("a text").to_owned();
     let profile = text("profile");
-    let mut policy = profiles[&profile].as_table().expect("a policy").clone();
+    let mut policy = file["profile"][&profile].as_table().expect("a policy").clone();
     policy.extend(story.get("with").and_then(Value::as_table).cloned().unwrap_or_default());
     let start = Timestamp::parse(&text("start")).expect("an instant");
     let mut at = start;
@@ -100,7 +131,8 @@ fn read(story: &Value, profiles: &Value) -> Story {
         Step::new(at, keys)
     });
     let steps = steps.collect();
-    Story { id: text("id"), profile, policy, steps }
+    let registry = file.get("registry").and_then(Value::as_table).cloned().unwrap_or_default();
+    Story { id: text("id"), profile, policy, registry, steps }
 }
 
 /// Adds an offset such as `+1y45d` or `+1y-1s`, part by part from left to right.

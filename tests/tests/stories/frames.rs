@@ -46,6 +46,14 @@ pub fn info(name: &str) -> String {
     domain("info", &named(name))
 }
 
+pub fn info_with(name: &str, authinfo: &str) -> String {
+    domain("info", &(named(name) + &secret(authinfo)))
+}
+
+pub fn check(name: &str) -> String {
+    domain("check", &named(name))
+}
+
 pub fn create(name: &str, step: &Step, hosts: &[String], contact: Option<&str>, authinfo: &str) -> String {
     let years = Some(step.number("years").unwrap_or(1));
     domain(
@@ -132,6 +140,10 @@ pub fn host_delete(name: &str) -> String {
 pub fn host_rename(name: &str, to: &str) -> String {
     let new = format!("<host:chg><host:name>{to}</host:name></host:chg>");
     host("update", &format!("<host:name>{name}</host:name>{new}"))
+}
+
+pub fn contact_info(id: &str) -> String {
+    contact("info", &format!("<contact:id>{id}</contact:id>"))
 }
 
 pub fn contact_create(id: &str) -> String {

@@ -1,10 +1,12 @@
 //! Plays the stories about verified holders in `shared/data/verification` through the rules. Every fact in a step is
 //! compared. Messages, mails, alerts and refunds are always compared, even if a step doesn't list them.
 
+use super::{
+    desk::{self, Accounts, claims},
+    names::{self, Play, actor},
+};
 use crate::{
-    desk,
     kit::*,
-    scenarios::{Play, actor, begin},
     story::{self, Step, Story, sorted},
 };
 use registry::{
@@ -12,47 +14,64 @@ use registry::{
     contact::{self, Contact, ContactCreate, ContactData, ContactUpdate, NewData, Phone},
     mail::{LetterKind, To},
     registrar::RegistrarUpdate,
-    repository::{Repository, Rules, RulesSet},
+    repository::{self, Repository, Rules, RulesSet},
     tld,
     verification::{
         Answer, Case, CaseDecide, Claim, Claims, Decision, HolderJudge, HolderKind, Link, MailBounced,
         Method, Proof, Purpose, Verifier, of_holder, open,
     },
 };
-use std::{
-    collections::BTreeMap,
-    panic::{AssertUnwindSafe, catch_unwind},
-};
+use std::collections::BTreeMap;
 use storage::verify_digest;
 use toml::Table;
 
 const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../shared/data/verification/scenarios.toml");
 const THROWAWAY: &str = "throwaway.example";
+/// What a story can say about the data of a contact.
+const FACTS: [&str; 5] = ["phone_elsewhere", "no_phone", "mail_throwaway", "role_mailbox", "implausible"];
 
 /// A story and what a runner has to remember besides the registry's state.
-struct Holders<'s> {
-    play: Play<'s>,
+pub struct Holders<'s> {
+    pub play: Play<'s>,
+    accounts: Accounts,
     /// The e-mail addresses that were ever sent, by handle.
-    emails: BTreeMap<String, Vec<String>>,
+    pub emails: BTreeMap<String, Vec<String>>,
     /// The links in mails, by handle, oldest first; and how many mails were read for them.
     links: BTreeMap<String, Vec<Link>>,
     read: usize,
 }
 
-fn rules() -> Rules {
-    Rules { mail_domains: vec![THROWAWAY.into()], ..Rules::default() }
+/// `None` if their file is missing.
+pub fn stories() -> Option<Vec<Story>> {
+    story::of_file(FILE)
 }
 
-fn known() -> Repository {
-    Repository { rules: rules(), ..repository() }
+/// Applies what holds for all zones, and returns the accounts of requesters.
+fn configure(kit: &Kit, keys: &Table) -> Accounts {
+    let mut rules = Rules { mail_domains: vec![THROWAWAY.into()], ..Rules::default() };
+    let (mut accounts, mut trusted) = (Accounts::new(), Vec::<String>::new());
+    for (key, value) in keys.clone() {
+        match key.as_str() {
+            "email_change_hours" => rules.email_change_hours = value.try_into().unwrap(),
+            "mails_a_day" => rules.mails_a_day = value.try_into().unwrap(),
+            "quiet_days" => rules.quiet_days = value.try_into().unwrap(),
+            "open_requests" => rules.open_requests = value.try_into().unwrap(),
+            "attests" => trusted = value.try_into().unwrap(),
+            "accounts" => accounts = value.try_into().unwrap(),
+            other => panic!("the registry has no key {other}"),
+        }
+    }
+    kit.done(&operator(), Verb::RulesSet(Box::new(RulesSet { rules })));
+    for handle in trusted {
+        let update = RegistrarUpdate { handle, attests: Some(true), ..Default::default() };
+        kit.done(&operator(), update_registrar(update));
+    }
+    desk::open(kit, &accounts);
+    accounts
 }
 
-fn claims(words: Option<Vec<String>>) -> Claims {
-    words.unwrap_or_default().iter().map(|word| word.parse::<Claim>().unwrap()).collect()
-}
-
-/// Proofs that fit: one for each claim.
-fn proofs(claims: Claims, at: Timestamp) -> Vec<Proof> {
+/// Proofs that fit: one for each claim that the step attests.
+pub fn proofs(step: &Step, at: Timestamp) -> Vec<Proof> {
     let proof = |claim| {
         let (method, means) = match claim {
             Claim::Name => (Method::Document, "passport"),
@@ -62,7 +81,7 @@ fn proofs(claims: Claims, at: Timestamp) -> Vec<Proof> {
         };
         Proof { claims: Claims::only(claim), method, means: means.into(), at, reference: None }
     };
-    claims.iter().map(proof).collect()
+    claims(step.list("attest")).iter().map(proof).collect()
 }
 
 /// Gives a claim a value that no contact had before.
@@ -75,7 +94,18 @@ fn change(data: &mut ContactData, claim: Claim, n: usize) {
     }
 }
 
-impl Holders<'_> {
+impl<'s> Holders<'s> {
+    /// Prepares a story in a registry that has its registrars.
+    pub fn begin(kit: Kit, story: &'s Story) -> Holders<'s> {
+        let play = names::begin(kit, story);
+        let accounts = configure(&play.kit, &story.registry);
+        Holders { play, accounts, emails: BTreeMap::new(), links: BTreeMap::new(), read: 0 }
+    }
+
+    fn repository(&self) -> Repository {
+        repository::load(&self.play.kit.view()).unwrap()
+    }
+
     fn contact(&self, handle: &str) -> (u64, Contact) {
         contact::settled(&self.play.kit.view(), handle)
             .unwrap()
@@ -86,15 +116,16 @@ impl Holders<'_> {
         contact::open(&keys(), "main", handle, &self.contact(handle).1.sealed).unwrap()
     }
 
-    fn step(&mut self, step: &Step) {
+    /// Plays a step whose time has come. `carry_out` runs its command, and returns the code.
+    pub fn step(&mut self, step: &Step, carry_out: impl FnOnce(&mut Self) -> u16) {
         let place = format!("{}: {step}", self.play.id);
-        self.play.kit.set(step.at);
+        assert_eq!(self.play.kit.now(), step.at, "the clock, {place}");
         let tick = |kit: &Kit| while kit.tick(500).1 {};
         if !step.is("down") {
             tick(&self.play.kit);
         }
         if step.text("do").is_some() {
-            assert_eq!(Some(self.carry_out(step)), step.number("code"), "code, {place}");
+            assert_eq!(Some(carry_out(self)), step.number("code"), "code, {place}");
         }
         // what falls due in this very instant belongs to it
         tick(&self.play.kit);
@@ -108,11 +139,12 @@ impl Holders<'_> {
             self.compare_holder(step, holder, &place);
         }
         desk::compare(&self.play.kit, step, &place);
+        assert!(step.unread().is_empty(), "unknown or not compared: {:?}, {place}", step.unread());
         verify_digest(&self.play.kit.view()).unwrap();
     }
 
-    fn carry_out(&mut self, step: &Step) -> u16 {
-        if let Some(code) = desk::carry_out(&self.play.kit, step) {
+    pub fn carry_out(&mut self, step: &Step) -> u16 {
+        if let Some(code) = desk::carry_out(&self.play.kit, &self.accounts, step) {
             return code;
         }
         let (by, name) = (step.text("by").unwrap(), step.text("name").unwrap_or_default().to_owned());
@@ -158,9 +190,11 @@ impl Holders<'_> {
         set_policy(&self.play.kit, zone, policy)
     }
 
-    fn create(&mut self, step: &Step, handle: &str) -> Verb {
-        let has =
-            |fact: &str| step.list("facts").is_some_and(|facts| facts.iter().any(|known| known == fact));
+    /// Makes up the data of a new contact.
+    pub fn new_data(&mut self, step: &Step, handle: &str) -> ContactData {
+        let facts = step.list("facts").unwrap_or_default();
+        assert!(facts.iter().all(|fact| FACTS.contains(&fact.as_str())), "an unknown fact in {facts:?}");
+        let has = |fact: &str| facts.iter().any(|known| known == fact);
         let mut data = match step.text("like") {
             Some(other) => self.data(other),
             None => {
@@ -189,17 +223,21 @@ impl Holders<'_> {
             data.postal[0].name = "xxx".into();
         }
         self.emails.insert(handle.into(), vec![data.email.clone()]);
-        let prepared = contact::Prepared::new(&keys(), &known(), handle, [3; 12], &data).unwrap();
-        let proofs = proofs(claims(step.list("attest")), self.play.kit.now());
+        data
+    }
+
+    fn create(&mut self, step: &Step, handle: &str) -> Verb {
+        let data = self.new_data(step, handle);
+        let prepared = contact::Prepared::new(&keys(), &self.repository(), handle, [3; 12], &data).unwrap();
+        let proofs = proofs(step, self.play.kit.now());
         let create = ContactCreate { proofs, ..ContactCreate::new(handle.into(), prepared, unset()) };
         Verb::ContactCreate(Box::new(create))
     }
 
-    fn update(&mut self, step: &Step, handle: &str) -> Verb {
+    /// Makes up the data after an update. Also returns the claims that the update sends.
+    pub fn changed_data(&mut self, step: &Step, handle: &str) -> (ContactData, Claims) {
         let (changed, same) = (claims(step.list("change")), claims(step.list("same")));
-        let (_, known_contact) = self.contact(handle);
-        let old = self.data(handle);
-        let mut new = old.clone();
+        let mut new = self.data(handle);
         let n = self.emails.get(handle).map_or(0, Vec::len);
         changed.iter().for_each(|claim| change(&mut new, claim, n));
         if step.is("again") {
@@ -207,13 +245,19 @@ impl Holders<'_> {
         } else if changed.has(Claim::Email) {
             self.emails.get_mut(handle).unwrap().push(new.email.clone());
         }
-        let sent = changed.and(same);
+        (new, changed.and(same))
+    }
+
+    fn update(&mut self, step: &Step, handle: &str) -> Verb {
+        let (_, known_contact) = self.contact(handle);
+        let old = self.data(handle);
+        let (new, sent) = self.changed_data(step, handle);
         let data = (!sent.is_empty()).then(|| {
             let draw = || [5; 12];
             let email = sent.has(Claim::Email);
-            NewData::new(&keys(), &known(), &known_contact, (&old, new), email, draw).unwrap()
+            NewData::new(&keys(), &self.repository(), &known_contact, (&old, new), email, draw).unwrap()
         });
-        let proofs = proofs(claims(step.list("attest")), self.play.kit.now());
+        let proofs = proofs(step, self.play.kit.now());
         let handle = handle.into();
         Verb::ContactUpdate(Box::new(ContactUpdate { handle, data, proofs, ..ContactUpdate::default() }))
     }
@@ -228,7 +272,8 @@ impl Holders<'_> {
                 Some(rest) => format!("{rest}1"),
                 None => format!("{}0", &link[..link.len() - 1]),
             }),
-            _ => links.next_back(),
+            Some(other) => panic!("there is no link {other}"),
+            None => links.next_back(),
         };
         match open(&self.play.kit.view(), &keys(), &link.unwrap()) {
             Ok(opened) => answer.map_or(1000, |answer| self.play.run(&Actor::System, opened.verb(answer))),
@@ -310,27 +355,4 @@ impl Holders<'_> {
             assert_eq!(words(shown), expected, "public, {place}");
         }
     }
-}
-
-fn play(story: &Story) {
-    let play = begin(story);
-    play.kit.done(&operator(), Verb::RulesSet(Box::new(RulesSet { rules: rules() })));
-    for handle in ["alpha", "beta"] {
-        let (handle, attests) = (handle.into(), Some(true));
-        play.kit
-            .done(&operator(), update_registrar(RegistrarUpdate { handle, attests, ..Default::default() }));
-    }
-    desk::open(&play.kit);
-    let (emails, links) = (BTreeMap::new(), BTreeMap::new());
-    let mut holders = Holders { play, emails, links, read: 0 };
-    story.steps.iter().for_each(|step| holders.step(step));
-}
-
-#[test]
-fn holders_are_verified() {
-    let Some(stories) = story::of_file(FILE) else { return };
-    let fails = |story: &&Story| catch_unwind(AssertUnwindSafe(|| play(story))).is_err();
-    let failed: Vec<_> = stories.iter().filter(fails).map(|story| &story.id).collect();
-    println!("{} stories were played", stories.len());
-    assert!(failed.is_empty() && !stories.is_empty(), "{} stories failed: {failed:?}", failed.len());
 }
