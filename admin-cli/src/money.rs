@@ -181,6 +181,9 @@ pub struct Seller {
     /// Its VAT number
     #[arg(long)]
     vat_id: Option<String>,
+    /// Its number in the company register
+    #[arg(long, value_name = "NUMBER")]
+    company_id: Option<String>,
     /// A start date and a tax rate in percent, as 2027-01-01=21; may be repeated
     #[arg(long, value_name = "DAY=PERCENT")]
     rate: Vec<String>,
@@ -366,6 +369,7 @@ impl Seller {
             city: self.city,
             country: self.country,
             vat_id: self.vat_id,
+            company_id: self.company_id,
             rates: self.rate.iter().map(rate).collect::<Option<_>>().ok_or_else(form)?,
             alone: self.alone,
             invoice_day: self.invoice_day,

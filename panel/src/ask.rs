@@ -3,9 +3,10 @@
 use crate::{problem::Problem, site::Site, text::Texts};
 use registry::{
     Freshness, Timestamp,
+    money::{Currency, Decimal},
     person::{Permission, Person, Session, Tenant, Token},
 };
-use std::{net::IpAddr, sync::Arc};
+use std::{net::IpAddr, str::FromStr, sync::Arc};
 use storage::{Read, View};
 
 /// The fields of a form or of a query, or the parts of a path, as they were sent.
@@ -41,6 +42,16 @@ impl Fields {
     pub fn words(&self, name: &str) -> Vec<String> {
         let is_between = |c: char| c.is_whitespace() || c == ',' || c == ';';
         self.get(name).split(is_between).filter(|word| !word.is_empty()).map(str::to_owned).collect()
+    }
+
+    /// An amount in the smallest units of a currency. Commas may only separate thousands, so `9,50` is never read as 950.
+    pub fn amount(&self, name: &str, currency: Currency) -> Option<i64> {
+        let text = self.get(name);
+        let units = Decimal::parse(&text.replace(',', ""))?.units_of(currency)?;
+        let is_grouped = text.split_once('.').is_some_and(|(whole, fraction)| {
+            !fraction.contains(',') && whole.split(',').skip(1).all(|group| group.len() == 3)
+        });
+        (is_grouped || !text.contains(',')).then_some(units)
     }
 
     /// The lines of a field, without empty ones.
@@ -111,6 +122,15 @@ impl Ask {
 
     pub fn is_staff(&self) -> bool {
         self.who.is_some() && self.registrar().is_none()
+    }
+
+    /// A whole number of the form. `None`: the field is empty.
+    ///
+    /// # Errors
+    /// A sentence that names the field by `label`, the id of its text.
+    pub fn number<N: FromStr>(&self, name: &str, label: &str) -> Result<Option<N>, String> {
+        let number = self.form.filled(name).map(|text| text.parse()).transpose();
+        number.map_err(|_| self.tell("number-unreadable", &[("field", self.say(label).into())]))
     }
 
     /// The newest state; without a leader, this node's own state.

@@ -62,7 +62,6 @@ pub async fn stream(
     head: &'static [&'static str],
     read: impl FnOnce(&Ask, &mut Rows) -> Result<(), Problem> + Send + 'static,
 ) -> Answer {
-    let place = ask.site.memory.exports.0.clone().try_acquire_owned().map_err(|_| Problem::Busy)?;
     let verb = Verb::ListExport(ListExport { list: name.to_owned(), filter: filter.to_owned() });
     let by = ask.who()?.person.actor("");
     match ask.site.state.submit(verb, by, ask.site.svtrids.next()).await? {
@@ -70,6 +69,20 @@ pub async fn stream(
         Outcome::Refused(refusal) => return Err(Problem::Refused(refusal)),
         Outcome::Internal | Outcome::Expired | Outcome::Superseded => return Err(Problem::Busy),
     }
+    unrecorded(ask, name, head, read)
+}
+
+/// Like [`stream`], without a row in the journal. So it also works while there is no leader.
+///
+/// # Errors
+/// Too many exports at a time.
+pub fn unrecorded(
+    ask: Ask,
+    name: &str,
+    head: &'static [&'static str],
+    read: impl FnOnce(&Ask, &mut Rows) -> Result<(), Problem> + Send + 'static,
+) -> Answer {
+    let place = ask.site.memory.exports.0.clone().try_acquire_owned().map_err(|_| Problem::Busy)?;
     let (parts, mut waiting) = mpsc::channel(PARTS);
     tokio::task::spawn_blocking(move || {
         let _place = place;

@@ -1,6 +1,9 @@
 //! What a handler returns.
 
-use crate::{part::Page, problem::Problem};
+use crate::{
+    part::{Line, Note, Page, Tone},
+    problem::Problem,
+};
 use axum::body::Body;
 
 /// An answer that is not a problem.
@@ -35,6 +38,19 @@ pub enum Reply {
         name: String,
         body: Body,
     },
+    /// A document that the browser saves as a file.
+    Xml {
+        name: String,
+        text: String,
+    },
+}
+
+impl Reply {
+    /// Shows a form again, below a note that says what is wrong.
+    pub fn mistake(mut page: Page, why: impl Into<Line>) -> Reply {
+        page.blocks.insert(0, Note::new(Tone::Bad, why).into());
+        Reply::Mend(Box::new(page))
+    }
 }
 
 pub type Answer = Result<Reply, Problem>;

@@ -230,8 +230,9 @@ fn respond(ask: &Ask, answer: Answer) -> Response<Body> {
                 .insert(header::CONTENT_TYPE, HeaderValue::from_static("application/json; charset=utf-8"));
             response
         }
-        Ok(Reply::Csv { name, text }) => table(&name, Body::from(text)),
-        Ok(Reply::Stream { name, body }) => table(&name, body),
+        Ok(Reply::Csv { name, text }) => download(&name, "csv", Body::from(text)),
+        Ok(Reply::Xml { name, text }) => download(&name, "xml", Body::from(text)),
+        Ok(Reply::Stream { name, body }) => download(&name, "csv", body),
         Err(Problem::LogIn) => see(&format!("/login?to={}", escaped(&ask.here))),
         Err(problem) => html(problem.status(), &problem.page(ask)),
     };
@@ -239,12 +240,13 @@ fn respond(ask: &Ask, answer: Answer) -> Response<Body> {
     response
 }
 
-/// A table that the browser saves as a file.
-fn table(name: &str, body: Body) -> Response<Body> {
+/// A text that the browser saves as a file. `format` is both its media subtype and the ending of its name.
+fn download(name: &str, format: &str, body: Body) -> Response<Body> {
     let mut response = Response::new(body);
-    let name = format!("attachment; filename=\"{name}.csv\"");
+    let name = format!("attachment; filename=\"{name}.{format}\"");
     let headers = response.headers_mut();
-    headers.insert(header::CONTENT_TYPE, HeaderValue::from_static("text/csv; charset=utf-8"));
+    let media_type = format!("text/{format}; charset=utf-8");
+    headers.extend(HeaderValue::from_str(&media_type).map(|value| (header::CONTENT_TYPE, value)));
     headers.extend(HeaderValue::from_str(&name).map(|name| (header::CONTENT_DISPOSITION, name)));
     response
 }

@@ -176,6 +176,7 @@ fn found(registry: &mut Registry) -> Done {
         name: "Fjord Registry Foundation".into(),
         address: address("Bergen"),
         vat_id: Some("NO987654321MVA".into()),
+        company_id: None,
         rates: vec![(Timestamp(0), 2500)],
         alone: Amounts::default(),
         // the history below closes months itself

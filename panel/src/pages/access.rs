@@ -3,7 +3,7 @@
 use super::{profile, registrars};
 use crate::{
     ask::Ask,
-    part::{Act, Block, Field, Form, Kind, Note, Page, Part, Sheet, Tone},
+    part::{Act, Block, Field, Form, Kind, Page, Part, Sheet},
     plan::{self, Proposal},
     problem::Problem,
     reply::{Answer, Reply},
@@ -73,13 +73,10 @@ fn page(ask: &Ask, registrar: &Registrar) -> Page {
 
 pub async fn password(ask: Ask) -> Answer {
     let registrar = own(&ask)?;
-    let mut page = page(&ask, &registrar);
+    let page = page(&ask, &registrar);
     match profile::new_password(&ask, &registrar.handle).await? {
         Ok(verb) => propose(&ask, verb, page).await,
-        Err(why) => {
-            page.blocks.insert(0, Note::new(Tone::Bad, why).into());
-            Ok(Reply::Mend(Box::new(page)))
-        }
+        Err(why) => Ok(Reply::mistake(page, why)),
     }
 }
 
@@ -121,12 +118,11 @@ fn asked(ask: &Ask, registrar: &Registrar) -> Result<AccessChange, &'static str>
 
 pub async fn change(ask: Ask) -> Answer {
     let registrar = own(&ask)?;
-    let mut page = page(&ask, &registrar);
+    let page = page(&ask, &registrar);
     let access = match asked(&ask, &registrar) {
         Ok(access) => access,
         Err(id) => {
-            page.blocks.insert(0, Note::new(Tone::Bad, ask.say(id)).into());
-            return Ok(Reply::Mend(Box::new(page)));
+            return Ok(Reply::mistake(page, ask.say(id)));
         }
     };
     let update = RegistrarUpdate { handle: registrar.handle.clone(), access, ..RegistrarUpdate::default() };

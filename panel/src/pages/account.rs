@@ -3,11 +3,12 @@
 use super::{domains::unicode, invoices, registrars};
 use crate::{
     ask::Ask,
+    export::{self, Cells},
     part::{Act, Bit, Block, Cell, Column, Field, Figure, Form, Line, Note, Page, Part, Row, Sheet},
     part::{Tab, Table, Tone},
     plan::{self, Proposal},
     problem::Problem,
-    reply::{Answer, Reply, csv},
+    reply::{Answer, Reply},
     text::{count, grouped},
 };
 use registry::{
@@ -63,8 +64,13 @@ struct Statement {
     is_whole: bool,
 }
 
+/// The newest entry that the link asks for. `None`: the newest of all.
+fn start(ask: &Ask) -> Result<Option<EventKey>, Problem> {
+    ask.query.filled("from").map(|text| place(&text).ok_or(Problem::Missing)).transpose()
+}
+
 fn read(ask: &Ask, id: u64, currency: Currency) -> Result<Option<Statement>, Problem> {
-    let from = ask.query.filled("from").map(|text| place(&text).ok_or(Problem::Missing)).transpose()?;
+    let from = start(ask)?;
     let mut entries = Vec::new();
     let mut month = None;
     for booked in money::entries(&ask.view, id, currency, from) {
@@ -127,10 +133,10 @@ fn statement(ask: &Ask, owner: &Owner) -> Answer {
         return Ok(by_hand(ask, owner, None, page).into());
     };
     let currency = *currency;
-    let found = read(ask, owner.id, currency)?;
     if ask.query.get("as") == "csv" {
-        return export(ask, owner, currency, found);
+        return export(ask, owner, currency);
     }
+    let found = read(ask, owner.id, currency)?;
     let limit = ask.tell("account-limit", &[("amount", amount(currency, account.limit).into())]);
     page = page
         .lede(ask.tell("account-of", &[("name", owner.registrar.profile.name.as_str().into())]))
@@ -167,8 +173,7 @@ fn statement(ask: &Ask, owner: &Owner) -> Answer {
 /// The letterhead of the printed statement.
 fn letterhead(ask: &Ask, owner: &Owner, currency: Currency, month: &str) -> Result<Block, Problem> {
     let seller = ask.view.get(&SELLER, &0)?;
-    let from =
-        seller.map(|seller| invoices::address(ask, &seller.name, &seller.address, seller.vat_id.as_ref()));
+    let from = seller.map(|seller| invoices::letterhead(ask, &seller));
     let args = [("month", month.into()), ("currency", currency.to_string().into())];
     let Registrar { profile, handle, .. } = &owner.registrar;
     let about = vec![
@@ -297,30 +302,59 @@ fn sums(ask: &Ask, currency: Currency, found: &Statement, caption: String) -> Ta
     table.total(line(ask.say("balance-after"), String::new(), amount(currency, last)))
 }
 
-/// The entries of the month as CSV.
-fn export(ask: &Ask, owner: &Owner, currency: Currency, found: Option<Statement>) -> Result<Reply, Problem> {
-    let month = found.as_ref().map(|found| format!("-{}", found.month)).unwrap_or_default();
-    let zones = zones(ask)?;
-    let head =
-        ["time", "entry", "object", "zone", "years", "amount", "balance", "currency", "reference", "svtrid"];
-    let mut rows = vec![head.map(Into::into).to_vec()];
-    for booked in found.map(|found| found.entries).unwrap_or_default() {
-        let entry = &booked.entry;
-        rows.push(vec![
-            booked.at().to_string().into(),
-            kind(ask, entry).into(),
-            booked.row.object.to_string().into(),
-            zones.get(&entry.zone).map(ToString::to_string).unwrap_or_default().into(),
-            entry.years.to_string().into(),
-            currency.show(entry.money.units).into(),
-            currency.show(entry.balance).into(),
-            currency.to_string().into(),
-            entry.reference.to_string().into(),
-            booked.row.svtrid.to_string().into(),
-        ]);
+/// All entries of the month as CSV, also those that don't fit on a page.
+fn export(ask: &Ask, owner: &Owner, currency: Currency) -> Answer {
+    const HEAD: [&str; 12] = [
+        "time",
+        "entry",
+        "object",
+        "zone",
+        "years",
+        "from",
+        "until",
+        "amount",
+        "balance",
+        "currency",
+        "reference",
+        "svtrid",
+    ];
+    let (id, from, zones) = (owner.id, start(ask)?, zones(ask)?);
+    let newest = money::entries(&ask.view, id, currency, from).next().transpose()?;
+    if newest.as_ref().is_some_and(|booked| booked.entry.registrar != id) {
+        return Err(Problem::Missing);
     }
-    let name = format!("account-{}-{currency}{month}", owner.registrar.handle);
-    Ok(Reply::Csv { name, text: csv(rows) })
+    let month = Month::of(newest.map_or(ask.at(), |booked| booked.at()));
+    let name = format!("account-{}-{currency}-{month}", owner.registrar.handle);
+    export::unrecorded(ask.clone(), &name, &HEAD, move |ask, rows| {
+        for booked in money::entries(&ask.view, id, currency, from) {
+            let booked = booked?;
+            if Month::of(booked.at()) != month || !rows.add(cells(ask, &zones, &booked)) {
+                break;
+            }
+        }
+        Ok(())
+    })
+}
+
+fn cells(ask: &Ask, zones: &BTreeMap<u64, DomainName>, booked: &Booked) -> Cells {
+    let entry = &booked.entry;
+    let currency = entry.money.currency;
+    let (from, until) = entry.period.map(|(from, until)| (from.date(), until.date())).unwrap_or_default();
+    let cells = [
+        booked.at().to_string(),
+        kind(ask, entry),
+        booked.row.object.to_string(),
+        zones.get(&entry.zone).map(ToString::to_string).unwrap_or_default(),
+        entry.years.to_string(),
+        from,
+        until,
+        currency.show(entry.money.units),
+        currency.show(entry.balance),
+        currency.to_string(),
+        entry.reference.to_string(),
+        booked.row.svtrid.to_string(),
+    ];
+    cells.map(Into::into).to_vec()
 }
 
 /// Forms for payments and for the credit limit, for people who may enter money.
@@ -363,10 +397,7 @@ fn by_hand(ask: &Ask, owner: &Owner, currency: Option<Currency>, page: Page) -> 
 /// The command that the form asks for. `None`: an amount or the currency is not readable.
 fn asked(ask: &Ask, handle: &str) -> Option<(Verb, &'static str)> {
     let currency = Currency::parse(&ask.form.get("currency").to_uppercase())?;
-    let read = |name: &str| {
-        let text = ask.form.get(name).replace(',', "");
-        money::Decimal::parse(&text).and_then(|decimal| decimal.units_of(currency))
-    };
+    let read = |name: &str| ask.form.amount(name, currency);
     let registrar = handle.to_owned();
     if ask.form.has("amount") {
         let money = Money { units: read("amount")?, currency };
@@ -385,8 +416,7 @@ pub async fn change(ask: Ask) -> Answer {
     let owner = named(&ask)?;
     let Reply::Page(mut page) = statement(&ask, &owner)? else { return Err(Problem::Missing) };
     let Some((verb, word)) = asked(&ask, &owner.registrar.handle) else {
-        page.blocks.insert(0, Note::new(Tone::Bad, ask.say("amount-unreadable")).into());
-        return Ok(Reply::Mend(page));
+        return Ok(Reply::mistake(*page, ask.say("amount-unreadable")));
     };
     let name = owner.registrar.profile.name.as_str();
     let proposal = Proposal {

@@ -304,9 +304,8 @@ pub async fn propose(ask: Ask) -> Answer {
     let (number, request) = find(&ask)?;
     let (disclosed, text) = (ticked(&ask), ask.form.get("reason"));
     if text.is_empty() || text.chars().count() > disclosure::WHY_MAX {
-        let mut page = page(&ask, number, &request, None)?;
-        page.blocks.insert(0, Note::new(Tone::Bad, ask.say("desk-reason-missing")).into());
-        return Ok(Reply::Mend(Box::new(page)));
+        let page = page(&ask, number, &request, None)?;
+        return Ok(Reply::mistake(page, ask.say("desk-reason-missing")));
     }
     let repository = ask.site.repository(&ask.view)?;
     let reason =

@@ -10,7 +10,7 @@ use crate::{
     text::count,
 };
 use registry::{
-    money::{self, Currency, Invoice, Number, STANDARD, Tax},
+    money::{self, Currency, Invoice, Number, STANDARD, Seller, Tax},
     registrar::{self, PostalAddress},
     tables::BILLED,
     time::Month,
@@ -150,8 +150,12 @@ pub async fn show(ask: Ask) -> Answer {
     let tenant = ask.tenant()?;
     let found = money::invoice(&ask.view, number)?.filter(|invoice| tenant.covers(invoice.registrar));
     let invoice = found.ok_or(Problem::Missing)?;
-    if ask.query.get("as") == "csv" {
-        return Ok(export(&ask, &invoice));
+    match ask.query.get("as") {
+        "csv" => return Ok(export(&ask, &invoice)),
+        "xml" => {
+            return Ok(Reply::Xml { name: format!("invoice-{number}"), text: admin::invoice_xml(&invoice) });
+        }
+        _ => {}
     }
     let id = if number.is_credit { "credit-note-title" } else { "invoice-title" };
     let month = account::month_name(&ask, invoice.month);
@@ -160,18 +164,20 @@ pub async fn show(ask: Ask) -> Answer {
         .lede(ask.tell("invoice-issued-on", &[("date", ask.texts.day(invoice.issued).into())]))
         .lede(ask.tell("invoice-for", &[("month", month.into())]))
         .act(Act::new(format!("{}?as=csv", path(number)), ask.say("export")).icon("down"))
+        .act(Act::new(format!("{}?as=xml", path(number)), ask.say("invoice-xml")).icon("down"))
         .act(Act::print(ask.say("print")));
     if let Some(of) = invoice.of {
         page = page.lede(Line::from(ask.say("invoice-corrects")).and(Bit::link(path(of), of.to_string())));
     }
     let (seller, buyer) = (&invoice.seller, &invoice.buyer);
-    let party = |id, title: &str, name: &str, at: &PostalAddress, vat: Option<&String>| {
-        let lines = address(&ask, name, at, vat).into_iter().enumerate();
+    let party = |id, title: &str, lines: Vec<String>| {
+        let lines = lines.into_iter().enumerate();
         let line = |(at, text)| if at == 0 { Bit::Strong(text).into() } else { Line::from(text) };
         Sheet::new(id, ask.say(title)).part(Part::Words(lines.map(line).collect()))
     };
-    let from = party("seller", "invoice-seller", &seller.name, &seller.address, seller.vat_id.as_ref());
-    let to = party("buyer", "invoice-buyer", &buyer.name, &buyer.address, buyer.vat_id.as_ref());
+    let from = party("seller", "invoice-seller", letterhead(&ask, seller));
+    let to =
+        party("buyer", "invoice-buyer", address(&ask, &buyer.name, &buyer.address, buyer.vat_id.as_ref()));
     let mut list = Sheet::new("items", ask.say("invoice-items"))
         .hint(ask.tell("invoice-currency", &[("currency", invoice.currency.to_string().into())]))
         .part(items(&ask, &invoice))
@@ -182,14 +188,25 @@ pub async fn show(ask: Ask) -> Answer {
         Tax::Outside => list.part(Line::from(ask.say("tax-outside"))),
     };
     page = page.block(Block::Columns("even", vec![from.into()], vec![to.into()])).block(list);
-    if !number.is_credit {
+    if invoice.payable > 0 {
+        let amount = format!("{} {}", account::amount(invoice.currency, invoice.payable), invoice.currency);
+        let args = [("amount", amount.into()), ("date", ask.texts.day(invoice.due()).into())];
+        page = page.block(Note::new(Tone::Info, ask.tell("invoice-payable", &args)));
+    } else if !number.is_credit && !invoice.is_advance() {
         page = page.block(Note::new(Tone::Info, ask.say("invoice-settled")));
     }
     Ok(page.into())
 }
 
+/// The seller's name, address and numbers.
+pub fn letterhead(ask: &Ask, seller: &Seller) -> Vec<String> {
+    let mut lines = address(ask, &seller.name, &seller.address, seller.vat_id.as_ref());
+    lines.extend(seller.company_id.as_deref().map(|id| ask.tell("company-id", &[("id", id.into())])));
+    lines
+}
+
 /// A name and an address, as on a letter.
-pub fn address(ask: &Ask, name: &str, at: &PostalAddress, vat_id: Option<&String>) -> Vec<String> {
+fn address(ask: &Ask, name: &str, at: &PostalAddress, vat_id: Option<&String>) -> Vec<String> {
     let city = [at.postal_code.as_deref(), Some(&at.city), at.state.as_deref(), Some(&at.country)];
     let mut lines = vec![name.to_owned()];
     lines.extend(at.street.iter().cloned());
@@ -247,6 +264,10 @@ fn sums(ask: &Ask, invoice: &Invoice) -> Vec<Fact> {
     }
     let total = format!("{} {}", amount(invoice.net() + invoice.tax_amount()), invoice.currency);
     facts.push(Fact::new(ask.say("invoice-total"), Bit::Strong(total)).begins());
+    if let Some(tax) = invoice.tax_here() {
+        let term = ask.tell("invoice-tax-in", &[("currency", tax.currency.to_string().into())]);
+        facts.push(Fact::new(term, account::amount(tax.currency, tax.units)));
+    }
     facts
 }
 

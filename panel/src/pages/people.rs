@@ -178,12 +178,11 @@ pub async fn new(ask: Ask) -> Answer {
 
 pub async fn add(ask: Ask) -> Answer {
     let name = ask.form.get("name").to_owned();
-    let mut page = new_page(&ask)?;
+    let page = new_page(&ask)?;
     let (password, codes) = match sealed(&ask, &name).await? {
         Ok(sealed) => sealed,
         Err(why) => {
-            page.blocks.insert(0, Note::new(Tone::Bad, why).into());
-            return Ok(Reply::Mend(Box::new(page)));
+            return Ok(Reply::mistake(page, why));
         }
     };
     let add = PersonAdd {

@@ -111,7 +111,10 @@ fn edit_of(ask: &Ask, name: &str, old: &Option<String>) -> Edit<String> {
 pub async fn update(ask: Ask) -> Answer {
     let registrar = find(&ask)?;
     let (form, old) = (&ask.form, &registrar.profile);
-    let iana = form.get("iana").parse().ok();
+    let (iana, sessions) = match (ask.number("iana", "iana-id"), ask.number("sessions", "epp-sessions")) {
+        (Ok(iana), Ok(sessions)) => (iana, sessions),
+        (Err(why), _) | (_, Err(why)) => return Ok(Reply::mistake(page(&ask, &registrar), why)),
+    };
     let address = form.filled("city").map(|city| PostalAddress {
         street: form.lines("street"),
         city,
@@ -119,7 +122,6 @@ pub async fn update(ask: Ask) -> Answer {
         postal_code: form.filled("postal_code"),
         country: form.get("country").to_ascii_uppercase(),
     });
-    let sessions = form.get("sessions").parse().ok();
     let update = RegistrarUpdate {
         handle: registrar.handle.clone(),
         name: form.filled("name").filter(|name| *name != old.name),

@@ -9,7 +9,7 @@ use crate::{
     },
     plan::{self, Proposal},
     problem::Problem,
-    reply::Answer,
+    reply::{Answer, Reply},
     text::count,
 };
 use registry::{
@@ -248,9 +248,12 @@ pub async fn new(ask: Ask) -> Answer {
 pub async fn create(ask: Ask) -> Answer {
     let (form, handle) = (&ask.form, ask.form.get("handle").to_owned());
     let mut page = new_page(&ask);
+    let iana_id = match ask.number("iana", "iana-id") {
+        Ok(number) => number,
+        Err(why) => return Ok(Reply::mistake(page, why)),
+    };
     if let Err(why) = password::judge(form.get("password"), &handle) {
-        page.blocks.insert(0, Note::new(Tone::Bad, why).into());
-        return Ok(crate::reply::Reply::Mend(Box::new(page)));
+        return Ok(Reply::mistake(page, why));
     }
     let (site, repository) = (ask.site.clone(), ask.site.repository(&ask.view)?);
     let (folded, secret) = (registrar::fold(&handle), form.get("password").to_owned());
@@ -260,7 +263,7 @@ pub async fn create(ask: Ask) -> Answer {
     let sealed = sealed.await.map_err(|why| Problem::Fault(why.to_string()))?;
     let profile = Profile {
         name: form.get("name").into(),
-        iana_id: form.get("iana").parse().ok(),
+        iana_id,
         url: form.filled("url"),
         email: form.filled("email"),
         abuse_email: form.filled("abuse_email"),

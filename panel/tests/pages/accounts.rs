@@ -3,7 +3,7 @@
 use crate::kit::{Kit, hidden};
 use registry::{
     Actor, Verb,
-    money::{Currency, Price, PriceRow, Whom},
+    money::{Currency, Money, Pay, Price, PriceRow, Whom},
     tld::{DataModel, Policy, TldCreate},
 };
 
@@ -88,4 +88,26 @@ async fn a_domain_shows_what_was_paid_and_what_a_delete_gives_back() {
     }
     let page = kit.get("alpha-engineer", "/domains/salt.shop").await;
     assert!(page.status == 200 && !page.text.contains("21.00"), "{}", page.text);
+}
+
+#[tokio::test]
+async fn an_invoice_says_what_is_left_to_pay_and_comes_as_xml() {
+    let kit = Kit::new();
+    let page = kit.get("alpha-accountant", "/invoices/2026-000001").await;
+    assert!(page.text.contains("Please pay 1,493.75 EUR by"), "{}", page.text);
+    let xml = kit.get("alpha-accountant", "/invoices/2026-000001?as=xml").await;
+    assert!(xml.text.contains(">1493.75</cbc:PayableAmount>"), "{}", xml.text);
+    assert_eq!(kit.get("alpha-accountant", "/invoices/2026-000002?as=xml").await.status, 404);
+}
+
+#[tokio::test]
+async fn a_statement_as_csv_has_more_entries_than_fit_on_a_page() {
+    const PAYMENTS: usize = 20_001;
+    let (kit, money) = (Kit::new(), Money::parse("1.00 EUR").unwrap());
+    for n in 0..PAYMENTS {
+        let pay = Pay { registrar: "alpha".into(), money, reference: format!("bank-{n}") };
+        kit.done(&Actor::operator("test"), Verb::Pay(pay));
+    }
+    let statement = kit.get("alpha-accountant", "/account?as=csv").await;
+    assert_eq!(statement.text.matches(",bank-").count(), PAYMENTS);
 }

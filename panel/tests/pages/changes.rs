@@ -82,3 +82,27 @@ async fn what_is_grave_needs_a_fresh_code_and_a_second_person() {
     let proof = kit.post("administrator", "/apply", &[("ticket", &hidden(&plan, "ticket"))]).await;
     assert!(proof.text.contains("action=\"/prove\""), "{}", proof.text);
 }
+
+#[tokio::test]
+async fn a_typo_is_named_and_never_read_as_something_else() {
+    let kit = Kit::new();
+    let others = [
+        ("currency", "EUR"),
+        ("from", "2030-01-01"),
+        ("until", "2030-02-01"),
+        ("percent", "10"),
+        ("reason", "test"),
+    ];
+    for (who, path, field, text, expected) in [
+        ("finance", "/registrars/alpha/account", "amount", "9,50", "1250.00 and EUR"),
+        ("administrator", "/zones/test/prices", "renew", "1.250,00", "1250.00 and EUR"),
+        ("administrator", "/zones/test/promotion", "limit", "1,000", "not a whole number"),
+        ("administrator", "/registrars/alpha/update", "iana", "99x", "not a whole number"),
+        ("administrator", "/registrars/new", "iana", "99x", "not a whole number"),
+        ("alpha-engineer", "/domains/alpha-name.test/update", "ds", "1 13 2 ABC", "not a DS record"),
+    ] {
+        let page = kit.post(who, path, &[&[(field, text)], &others[..]].concat()).await;
+        assert!(page.status == 422 && page.text.contains(expected), "{path}: {}", page.text);
+        assert!(page.text.contains(text), "{path} lost {text}");
+    }
+}

@@ -176,6 +176,7 @@ impl Kit {
             name: "Registry of .test".into(),
             address: address("Amsterdam"),
             vat_id: None,
+            company_id: None,
             rates: vec![(Timestamp(0), 2100)],
             alone: Amounts::default(),
             invoice_day: 2,

@@ -142,6 +142,12 @@ impl Invoice {
         Some(Money { units: i64::try_from(units).ok()?, currency })
     }
 
+    /// When the payable amount is due. If there is none, the time of issue.
+    pub fn due(&self) -> Timestamp {
+        let days = if self.payable > 0 { self.seller.payment_days } else { 0 };
+        self.issued.plus_ms(i64::from(days) * 86_400_000)
+    }
+
     /// The net sum of what was sold, without advances that were deducted.
     pub fn sold(&self) -> i64 {
         let sold = self.items.iter().filter(|(item, _)| item.kind != Kind::Payment);

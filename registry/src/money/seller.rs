@@ -20,6 +20,8 @@ pub struct Seller {
     pub address: PostalAddress,
     /// With the country prefix.
     pub vat_id: Option<String>,
+    /// Its number in the company register (EN 16931, BT-30).
+    pub company_id: Option<String>,
     /// Tax rates in hundredths of a percent, each with the instant from which it applies.
     pub rates: Vec<(Timestamp, u16)>,
     /// Manual entries above these sums need a second person. In a currency without a sum, all of them do.

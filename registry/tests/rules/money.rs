@@ -436,6 +436,7 @@ pub fn seller() -> Seller {
             country: "NL".into(),
         },
         vat_id: Some("NL001234567B01".into()),
+        company_id: None,
         rates: vec![(Timestamp(0), 2100)],
         alone: Amounts(vec![(money("50.00 EUR").currency, 5000)]),
         invoice_day: 2,

@@ -7,7 +7,7 @@ use crate::{
     part::{Act, Field, Form, Kind, Page},
     plan::{self, Proposal},
     problem::Problem,
-    reply::Answer,
+    reply::{Answer, Reply},
 };
 use registry::{
     DomainName, Verb,
@@ -21,6 +21,7 @@ use registry::{
     host,
     seal::Context,
 };
+use std::net::IpAddr;
 
 /// The length of a new transfer code, and its characters, which are easy to tell apart.
 const CODE: usize = 24;
@@ -241,6 +242,17 @@ pub(super) fn servers(lines: &[String], are_objects: bool) -> NameServers {
     NameServers::Attributes(lines.iter().map(server).collect())
 }
 
+/// Says which DS record or address of a name server in the form can't be read, if any.
+pub(super) fn typo(ask: &Ask, are_objects: bool) -> Option<String> {
+    if let Some(line) = ask.form.lines("ds").into_iter().find(|line| ds_of(line).is_none()) {
+        return Some(ask.tell("ds-unreadable", &[("text", line.into())]));
+    }
+    let lines = if are_objects { Vec::new() } else { ask.form.lines("servers") };
+    let mut addresses = lines.iter().flat_map(|line| line.split_whitespace().skip(1));
+    let unreadable = addresses.find(|word| word.parse::<IpAddr>().is_err())?;
+    Some(ask.tell("glue-unreadable", &[("text", unreadable.into())]))
+}
+
 /// The differences between the domain and the form.
 fn update(ask: &Ask, name: &DomainName, domain: &Domain) -> Result<DomainUpdate, Problem> {
     let old = shape(ask, domain)?;
@@ -392,6 +404,9 @@ pub async fn act(ask: Ask) -> Answer {
         done: to,
     };
     let again = page(&ask, (doing, word), &name, &domain)?;
+    if let Some(why) = typo(&ask, domain.attributes.is_empty() && takes_objects(&ask, &name)?) {
+        return Ok(Reply::mistake(again, why));
+    }
     plan::or_form(&ask, proposal, |refusal| {
         let mut page = again;
         page.blocks.insert(0, plan::refused(&ask, refusal).into());

@@ -4,7 +4,7 @@ use super::acts::{self, ALL, Doing};
 use crate::{
     ask::Ask,
     batch::{self, Batch},
-    part::{Act, Field, Form, Kind, Note, Page, Tone},
+    part::{Act, Field, Form, Kind, Page},
     plan,
     problem::Problem,
     reply::{Answer, Reply},
@@ -71,9 +71,8 @@ pub async fn form(ask: Ask) -> Answer {
 
 pub async fn act(ask: Ask) -> Answer {
     let refused = |why| {
-        let mut page = page(&ask);
-        page.blocks.insert(0, Note::new(Tone::Bad, why).into());
-        Ok(Reply::Mend(Box::new(page)))
+        let page = page(&ask);
+        Ok(Reply::mistake(page, why))
     };
     let Some((doing, word)) = words(&ask).find(|(_, word)| *word == ask.form.get("act")) else {
         return refused(ask.say("many-what").into());

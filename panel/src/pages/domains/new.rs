@@ -214,6 +214,10 @@ pub async fn register(ask: Ask) -> Answer {
         Ok(names) => names,
         Err(why) => return Ok(Reply::Mend(Box::new(page(&ask, &[], Some(Note::new(Tone::Bad, why)))?))),
     };
+    let mut parsed = names.iter().filter_map(|(_, stored)| view::name(stored).ok());
+    if let Some(why) = acts::typo(&ask, parsed.all(|name| acts::takes_objects(&ask, &name).unwrap_or(true))) {
+        return Ok(Reply::mistake(page(&ask, &names, None)?, why));
+    }
     let back =
         format!("/domains/new?names={}", names.iter().map(|(_, name)| &**name).collect::<Vec<_>>().join("+"));
     let button = ask.tell("register-button", &[("n", (names.len() as u64).into())]);

@@ -3,7 +3,7 @@
 use super::save::Base;
 use crate::{
     ask::Ask,
-    part::{Act, Field, Form, Kind, Note, Page, Tone},
+    part::{Act, Field, Form, Kind, Page},
     plan,
     reply::{Answer, Reply},
 };
@@ -58,11 +58,6 @@ fn page(ask: &Ask, base: &Base, word: &str, mut fields: Vec<Field>) -> Page {
         .block(plan::form_sheet(form))
 }
 
-fn wrong(mut page: Page, why: String) -> Answer {
-    page.blocks.insert(0, Note::new(Tone::Bad, why).into());
-    Ok(Reply::Mend(Box::new(page)))
-}
-
 fn promotion_page(ask: &Ask, base: &Base) -> Page {
     let last = base.policy.promotion.last();
     let percent = match last.map(|last| &last.discount) {
@@ -110,12 +105,19 @@ fn read_days(ask: &Ask) -> Option<(Timestamp, Timestamp)> {
 pub async fn add_promotion(ask: Ask) -> Answer {
     let base = Base::of(&ask)?;
     let page = promotion_page(&ask, &base);
-    let Some((from, until)) = read_days(&ask) else { return wrong(page, ask.say("days-unreadable")) };
+    let Some((from, until)) = read_days(&ask) else {
+        return Ok(Reply::mistake(page, ask.say("days-unreadable")));
+    };
     let percent =
         ask.form.get("percent").trim_end_matches('%').trim().parse().ok().filter(|p| (1..=100).contains(p));
-    let Some(percent) = percent else { return wrong(page, ask.say("percent-unreadable")) };
+    let Some(percent) = percent else { return Ok(Reply::mistake(page, ask.say("percent-unreadable"))) };
     let on =
         SERVICES.iter().find(|(word, _)| *word == ask.form.get("on")).map_or(Service::Create, |(_, s)| *s);
+    let (years, limit) =
+        match (ask.number("years", "promotion-years"), ask.number("limit", "promotion-limit")) {
+            (Ok(years), Ok(limit)) => (years.unwrap_or(1), limit),
+            (Err(why), _) | (_, Err(why)) => return Ok(Reply::mistake(page, why)),
+        };
     let classes = ask.form.words("classes").into_iter().map(Into::into).collect::<Vec<Box<str>>>();
     let mut policy = base.policy.clone();
     policy.promotion.push(Promotion {
@@ -124,10 +126,10 @@ pub async fn add_promotion(ask: Ask) -> Answer {
         until,
         on: vec![on],
         discount: Discount::Percent(percent),
-        years: ask.form.get("years").parse().unwrap_or(1),
+        years,
         classes: if classes.is_empty() { vec![STANDARD.into()] } else { classes },
         whom: ask.form.filled("group").map(|group| Whom::Group(group.into())).into_iter().collect(),
-        limit: ask.form.get("limit").parse().ok(),
+        limit,
         limit_each: None,
     });
     base.save(&ask, &policy, page).await
@@ -148,7 +150,9 @@ pub async fn phase(ask: Ask) -> Answer {
 pub async fn add_phase(ask: Ask) -> Answer {
     let base = Base::of(&ask)?;
     let page = phase_page(&ask, &base);
-    let Some((from, until)) = read_days(&ask) else { return wrong(page, ask.say("days-unreadable")) };
+    let Some((from, until)) = read_days(&ask) else {
+        return Ok(Reply::mistake(page, ask.say("days-unreadable")));
+    };
     let mut policy = base.policy.clone();
     policy.phases.push(Phase { phase: ask.form.get("phase").into(), from, until });
     policy.phases.sort_by_key(|phase| phase.from);

@@ -3,13 +3,13 @@
 use super::save::Base;
 use crate::{
     ask::Ask,
-    part::{Act, Field, Form, Kind, Note, Page, Tone},
+    part::{Act, Field, Form, Kind, Page},
     plan,
     reply::{Answer, Reply},
 };
 use registry::{
     Timestamp,
-    money::{Buyer, Column, Currency, Decimal, Money, Price, PriceRow, STANDARD, Whom},
+    money::{Buyer, Column, Currency, Money, Price, PriceRow, STANDARD, Whom},
 };
 
 const DAY_MS: i64 = 86_400_000;
@@ -124,12 +124,12 @@ fn row(ask: &Ask, base: &Base) -> Result<PriceRow, String> {
     let now = present(base, currency, class, &whom, from);
     let mut prices = [const { None }; 4];
     for (at, column) in Column::ALL.into_iter().enumerate() {
-        let text = ask.form.get(column.word()).replace(',', "");
-        if text.is_empty() {
+        if ask.form.get(column.word()).is_empty() {
             continue;
         }
-        let units = Decimal::parse(&text).and_then(|amount| amount.units_of(currency));
-        let units = units
+        let units = ask
+            .form
+            .amount(column.word(), currency)
             .filter(|units| (0..=Money::MAX).contains(units))
             .ok_or_else(|| ask.say("amount-unreadable"))?;
         // prices that stay the same need no row of their own
@@ -158,7 +158,7 @@ fn row(ask: &Ask, base: &Base) -> Result<PriceRow, String> {
 
 pub async fn save(ask: Ask) -> Answer {
     let base = Base::of(&ask)?;
-    let mut page = page(&ask, &base);
+    let page = page(&ask, &base);
     match row(&ask, &base) {
         Ok(row) => {
             let mut policy = base.policy.clone();
@@ -168,9 +168,6 @@ pub async fn save(ask: Ask) -> Answer {
             policy.price.push(row);
             base.save(&ask, &policy, page).await
         }
-        Err(why) => {
-            page.blocks.insert(0, Note::new(Tone::Bad, why).into());
-            Ok(Reply::Mend(Box::new(page)))
-        }
+        Err(why) => Ok(Reply::mistake(page, why)),
     }
 }

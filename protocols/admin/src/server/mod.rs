@@ -47,6 +47,7 @@ pub use listen::{BindError, TlsSocket, UnixSocket};
 pub use mail::Postmaster;
 pub use nodes::Membership;
 pub use policy::{PolicyFile, read as read_policy};
+pub use ubl::document as invoice_xml;
 
 use crate::wire::{ClusterStatus, DigestReport, Failure, Kind, Operation, SecondaryView};
 use author::{Caller, identify, permit};

@@ -228,6 +228,7 @@ impl<B: Backend, C: Control> Handle<B, C> for SellerSet {
                 country: self.country,
             },
             vat_id: self.vat_id,
+            company_id: self.company_id,
             rates: self.rates.into_iter().map(rate).collect::<Result<_, _>>()?,
             alone: Amounts(alone.collect::<Result<_, _>>()?),
             invoice_day: self.invoice_day,

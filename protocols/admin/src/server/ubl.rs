@@ -27,6 +27,21 @@ fn amount(name: &str, Money { units, currency }: Money) -> String {
     format!("<cbc:{name} currencyID=\"{currency}\">{}</cbc:{name}>", currency.show(units))
 }
 
+fn optional(name: &str, text: Option<&String>) -> String {
+    text.map(|text| leaf(name, text)).unwrap_or_default()
+}
+
+fn postal_address(address: &PostalAddress) -> String {
+    let parts = [
+        optional("StreetName", address.street.first()),
+        optional("AdditionalStreetName", address.street.get(1)),
+        leaf("CityName", &address.city),
+        optional("PostalZone", address.postal_code.as_ref()),
+        group("Country", &leaf("IdentificationCode", &address.country)),
+    ];
+    group("PostalAddress", &parts.concat())
+}
+
 /// What a line is for.
 fn name(item: &Item) -> String {
     let is_standard = item.class == STANDARD;
@@ -50,6 +65,7 @@ struct Document<'i> {
     invoice: &'i Invoice,
 }
 
+/// An invoice or credit note as XML (EN 16931, UBL 2.1).
 pub fn document(invoice: &Invoice) -> String {
     Document { invoice }.text()
 }
@@ -77,8 +93,6 @@ impl Document<'_> {
         let refer = |number: String| {
             group("BillingReference", &group("InvoiceDocumentReference", &leaf("ID", &number)))
         };
-        let due = invoice.issued.plus_ms(i64::from(invoice.seller.payment_days) * 86_400_000);
-        let due = if invoice.payable > 0 { due } else { invoice.issued };
         let own_currency = invoice.tax_here().map(|tax| leaf("TaxCurrencyCode", tax.currency.as_str()));
         let mut out = format!(
             "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<{root} xmlns=\"urn:oasis:names:specification:ubl:schema:xsd:{root}-2\" \
@@ -89,24 +103,14 @@ impl Document<'_> {
             leaf("ID", &invoice.number.to_string()),
             leaf("IssueDate", &invoice.issued.date()),
             // a credit note has no due date
-            if is_credit { String::new() } else { leaf("DueDate", &due.date()) },
+            if is_credit { String::new() } else { leaf("DueDate", &invoice.due().date()) },
             leaf(code, kind),
             leaf("DocumentCurrencyCode", invoice.currency.as_str()),
             own_currency.unwrap_or_default(),
             group("InvoicePeriod", &period),
             earlier.map(refer).collect(),
-            self.party(
-                "AccountingSupplierParty",
-                &invoice.seller.name,
-                &invoice.seller.address,
-                invoice.seller.vat_id.as_deref(),
-            ),
-            self.party(
-                "AccountingCustomerParty",
-                &invoice.buyer.name,
-                &invoice.buyer.address,
-                invoice.buyer.vat_id.as_deref(),
-            ),
+            group("AccountingSupplierParty", &group("Party", &self.seller())),
+            group("AccountingCustomerParty", &group("Party", &self.buyer())),
             self.tax(),
             self.totals(),
         ];
@@ -119,29 +123,29 @@ impl Document<'_> {
         out
     }
 
+    /// A seller needs an identifier (BR-CO-26). If the document has no number of it, its name serves as one.
+    fn seller(&self) -> String {
+        let seller = &self.invoice.seller;
+        let vat_id = self.vat_id(seller.vat_id.as_deref());
+        let company_id = optional("CompanyID", seller.company_id.as_ref());
+        let identifier = match vat_id.is_empty() && company_id.is_empty() {
+            true => group("PartyIdentification", &leaf("ID", &seller.name)),
+            false => String::new(),
+        };
+        let entity = group("PartyLegalEntity", &(leaf("RegistrationName", &seller.name) + &company_id));
+        [identifier, postal_address(&seller.address), vat_id, entity].concat()
+    }
+
+    fn buyer(&self) -> String {
+        let buyer = &self.invoice.buyer;
+        let entity = group("PartyLegalEntity", &leaf("RegistrationName", &buyer.name));
+        [postal_address(&buyer.address), self.vat_id(buyer.vat_id.as_deref()), entity].concat()
+    }
+
     /// If the sale is not taxable, neither party's VAT number is shown (BR-O-02).
-    fn party(&self, name: &str, party: &str, address: &PostalAddress, vat_id: Option<&str>) -> String {
-        let mut lines = address.street.iter();
-        let optional =
-            |name: &str, text: Option<&String>| text.map(|text| leaf(name, text)).unwrap_or_default();
-        let place = [
-            optional("StreetName", lines.next()),
-            optional("AdditionalStreetName", lines.next()),
-            leaf("CityName", &address.city),
-            optional("PostalZone", address.postal_code.as_ref()),
-            group("Country", &leaf("IdentificationCode", &address.country)),
-        ];
-        let vat_id = vat_id.filter(|_| self.invoice.tax != Tax::Outside).map(|number| {
-            group("PartyTaxScheme", &(leaf("CompanyID", number) + &group("TaxScheme", &leaf("ID", "VAT"))))
-        });
-        let legal = group("PartyLegalEntity", &leaf("RegistrationName", party));
-        group(
-            name,
-            &group(
-                "Party",
-                &[group("PostalAddress", &place.concat()), vat_id.unwrap_or_default(), legal].concat(),
-            ),
-        )
+    fn vat_id(&self, number: Option<&str>) -> String {
+        let Some(number) = number.filter(|_| self.invoice.tax != Tax::Outside) else { return String::new() };
+        group("PartyTaxScheme", &(leaf("CompanyID", number) + &group("TaxScheme", &leaf("ID", "VAT"))))
     }
 
     /// The tax category with its rate. If the sale is not taxable, there is no rate (BR-O-05).
@@ -252,6 +256,7 @@ mod tests {
                 name: "Registry".into(),
                 address: address("NL"),
                 vat_id: Some("NL001234567B01".into()),
+                company_id: None,
                 rates: Vec::new(),
                 alone: Amounts::default(),
                 invoice_day: 2,
@@ -327,7 +332,10 @@ mod tests {
         deducts.items.insert(paid("2027-000003", -3000), 1);
         let mut foreign = Invoice { currency: dollar, rate: Some(921_700), ..standard.clone() };
         foreign.seller.currency = Some(euro);
+        let mut registered = invoice(Tax::Outside, false);
+        registered.seller.company_id = Some("12345678".into());
         vec![
+            ("registered", registered),
             ("standard", standard.clone()),
             ("reverse", invoice(Tax::Reverse, false)),
             ("outside", invoice(Tax::Outside, false)),

@@ -176,6 +176,9 @@ pub struct SellerSet {
     pub country: String,
     #[serde(default)]
     pub vat_id: Option<String>,
+    /// Its number in the company register.
+    #[serde(default)]
+    pub company_id: Option<String>,
     /// Tax rates in percent, such as `21.00`, each with the instant from which it applies.
     pub rates: Vec<(Instant, String)>,
     /// The largest amounts that one person may book alone, such as `50.00 EUR`.
