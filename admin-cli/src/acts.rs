@@ -27,6 +27,25 @@ pub struct Reason {
     pub text: String,
 }
 
+/// The reason for a command that has a price.
+#[derive(Debug, Args)]
+#[group(required = true, multiple = false)]
+struct Charge {
+    /// The reason, kept in the journal and sent to the registrar
+    #[arg(long, value_name = "TEXT")]
+    reason: Option<String>,
+    /// Charge nothing, for this reason. A large gift needs a second person
+    #[arg(long, value_name = "REASON")]
+    free: Option<String>,
+}
+
+impl Charge {
+    /// Whether the command is free, and its reason.
+    fn apart(self) -> (bool, String) {
+        (self.free.is_some(), self.free.or(self.reason).unwrap_or_default())
+    }
+}
+
 /// A domain, and why something is done with it.
 #[derive(Debug, Args)]
 pub struct One {
@@ -102,7 +121,15 @@ pub struct Renew {
     #[arg(long, value_name = "N")]
     years: Option<u16>,
     #[command(flatten)]
-    why: Reason,
+    why: Charge,
+}
+
+#[derive(Debug, Args)]
+pub struct Restore {
+    /// The domain
+    name: String,
+    #[command(flatten)]
+    why: Charge,
 }
 
 #[derive(Debug, Args)]
@@ -144,9 +171,12 @@ impl One {
         let delete = DomainDelete { name: self.name, reason: self.why.text };
         done(&delete.name, "deleted", &client.call(&delete).await?)
     }
+}
 
-    pub async fn restore(self, client: &Client) -> Result<Answer, Stop> {
-        let restore = DomainRestore { name: self.name, reason: self.why.text };
+impl Restore {
+    pub async fn run(self, client: &Client) -> Result<Answer, Stop> {
+        let (free, reason) = self.why.apart();
+        let restore = DomainRestore { name: self.name, free, reason };
         done(&restore.name, "restored", &client.call(&restore).await?)
     }
 }
@@ -181,7 +211,8 @@ impl Transfer {
 
 impl Renew {
     pub async fn run(self, client: &Client) -> Result<Answer, Stop> {
-        let renew = DomainRenew { name: self.name, years: self.years, reason: self.why.text };
+        let (free, reason) = self.why.apart();
+        let renew = DomainRenew { name: self.name, years: self.years, free, reason };
         done(&renew.name, "renewed", &client.call(&renew).await?)
     }
 }

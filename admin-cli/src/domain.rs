@@ -20,7 +20,7 @@ pub enum Command {
         namingo-admin domain create nic.example --registrar alpha --years 10\n  \
         namingo-admin domain create shop.test --registrar alpha --registrant sh8013 --admin sh8013 \\\n      \
         --tech sh8014 --ns ns1.example.net --ns ns2.example.net")]
-    Create(Create),
+    Create(Box<Create>),
     /// Show everything about a domain: its state, and what happens next.
     #[command(after_long_help = "Example:\n  namingo-admin domain show example.test")]
     Show {
@@ -83,7 +83,7 @@ pub enum Command {
     /// Works until the end of the redemption period. No report is needed.
     #[command(after_long_help = "Example:\n  \
         namingo-admin domain restore shop.example --reason \"deleted by mistake, ticket 881\"")]
-    Restore(acts::One),
+    Restore(acts::Restore),
     /// Approve or reject a pending transfer for the registrar.
     #[command(after_long_help = "Example:\n  \
         namingo-admin domain transfer shop.example --approve --reason \"alpha does not answer, ticket 913\"")]
@@ -130,6 +130,9 @@ pub struct Create {
     /// Why: kept in the journal, and sent to the registrar
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     reason: String,
+    /// Charge nothing, for this reason. A large gift needs a second person
+    #[arg(long, value_name = "REASON", conflicts_with = "reason")]
+    free: Option<String>,
 }
 
 impl Command {
@@ -159,7 +162,7 @@ impl Command {
             Command::Unlock(one) => one.unlock(&client).await,
             Command::Delete(one) => one.delete(&client).await,
             Command::Renew(renew) => renew.run(&client).await,
-            Command::Restore(one) => one.restore(&client).await,
+            Command::Restore(restore) => restore.run(&client).await,
             Command::Transfer(transfer) => transfer.run(&client).await,
             Command::Move(to_another) => to_another.run(&client).await,
         }
@@ -185,7 +188,8 @@ impl Create {
             name_servers: self.ns,
             ds: self.ds,
             authinfo: self.authinfo,
-            reason: self.reason,
+            free: self.free.is_some(),
+            reason: self.free.unwrap_or(self.reason),
         }
     }
 }

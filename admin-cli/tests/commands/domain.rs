@@ -4,6 +4,8 @@ use crate::{
     program::{ask, done, page},
     support::Node,
 };
+use admin::wire::{Planned, Statement, TldApply, TldPlan};
+use serde_json::json;
 
 #[tokio::test]
 async fn a_name_is_seen_and_acted_on() {
@@ -86,4 +88,27 @@ async fn names_are_found_and_what_hangs_on_them_is_changed() {
     assert_eq!((ran.status, ran.err.contains("--reason <TEXT>")), (2, true), "{}", ran.err);
     let ran = ask(&node, &["domain", "transfer", "shop.example", "--reject", "--reason", why]).await;
     assert_eq!((ran.status, ran.err.contains("(not_pending_transfer)")), (1, true), "{}", ran.err);
+}
+
+#[tokio::test]
+async fn a_free_command_books_nothing_beside_its_list_price() {
+    let node = Node::start().await;
+    node.accredit(&["alpha"]).await;
+    let file = r#"zone = "example"
+        currencies = ["EUR"]
+        price = [{ currency = "EUR", create = "12.00", renew = "9.50", transfer = "9.50", restore = "60.00" }]"#;
+    let Planned::Plan(plan) = node.ask::<TldPlan>(json!({"file": file, "lists": {}})).await else { panic!() };
+    node.ask::<TldApply>(json!({"file": file, "lists": {}, "plan": plan.number, "reason": ""})).await;
+    let ran = ask(&node, &["domain", "create", "a.example", "--registrar", "alpha", "--free", ""]).await;
+    assert!(ran.err.contains("say why"), "{}", ran.err);
+    done(&node, &["domain", "create", "a.example", "--registrar", "alpha", "--free", "prize"]).await;
+    done(&node, &["domain", "renew", "a.example", "--free", "outage"]).await;
+    done(&node, &["domain", "renew", "a.example", "--reason", "order"]).await;
+    node.advance_ms(6 * 86_400_000);
+    done(&node, &["domain", "delete", "a.example", "--reason", "abuse"]).await;
+    done(&node, &["domain", "restore", "a.example", "--free", "mistake"]).await;
+    let entries = node.ask::<Statement>(json!({"registrar": "alpha", "currency": "EUR"})).await.entries;
+    let output: Vec<_> =
+        entries.iter().map(|e| format!("{} {} {}", e.amount, e.list_price, e.reason)).collect();
+    assert_eq!(output, ["0.00 60.00 mistake", "-9.50 9.50 order", "0.00 9.50 outage", "0.00 12.00 prize"]);
 }

@@ -1,9 +1,10 @@
 //! The operator moves a domain to another registrar. This adds no year, costs nothing, and works in any state.
 
-use super::{find_alone, own, write};
+use super::{Domain, find_alone, own, settled, write};
 use crate::{
     due::{self, Object},
     history::ObjectKind,
+    money::renewal_obstacle,
     name::DomainName,
     news::Cause,
     outcome::Reply,
@@ -11,10 +12,11 @@ use crate::{
     registrar,
     rule::{Act, Rule},
     tables::DOMAIN_SPONSOR,
+    time::Timestamp,
     tld, transfer, verification,
 };
 use serde::{Deserialize, Serialize};
-use storage::Read;
+use storage::{Read, View};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DomainMove {
@@ -52,7 +54,7 @@ impl Rule for DomainMove {
 /// step failed because of a bug stays, so that it does not block the others.
 ///
 /// # Errors
-/// [`Stop::Due`], before anything is moved; a storage fault.
+/// [`Stop::Due`], before anything is moved; a domain has no price for the new sponsor; a storage fault.
 pub(crate) fn move_some(act: &mut Act<'_>, from: u64, to: u64, most: usize) -> Result<usize, Stop> {
     let own = act.keys(&DOMAIN_SPONSOR, (from, DomainName::lowest())..(from + 1, DomainName::lowest()));
     let mut names = Vec::new();
@@ -69,10 +71,29 @@ pub(crate) fn move_some(act: &mut Act<'_>, from: u64, to: u64, most: usize) -> R
     for (name, old) in names.iter().zip(&domains) {
         let Some(old) = old else { continue };
         let (mut new, tld) = (old.clone(), tld::of(act, name)?);
-        act.must_sell_renewals(&tld, old.class.as_deref(), to)?;
+        must_take(act, name, old, to, act.at)?;
         new.give(act, name, &tld, to)?;
         new.touch(act);
         write(act, name, Some(old), Some(&mut new))?;
     }
     Ok(names.len())
+}
+
+/// Checks that every domain of a registrar has a renewal price for another one.
+pub(crate) fn must_take_all(view: &View, from: u64, to: u64) -> Result<(), Stop> {
+    let at = Timestamp(view.header().state_time);
+    for key in view.keys(&DOMAIN_SPONSOR, (from, DomainName::lowest())..(from + 1, DomainName::lowest())) {
+        let name = key?.1;
+        if let Some(domain) = settled(view, &name)? {
+            must_take(view, &name, &domain, to, at)?;
+        }
+    }
+    Ok(())
+}
+
+fn must_take(db: &impl Read, name: &DomainName, domain: &Domain, to: u64, at: Timestamp) -> Result<(), Stop> {
+    let zone = tld::of(db, name)?;
+    let Some(no) = renewal_obstacle(db, &zone, domain.class.as_deref(), to, at)? else { return Ok(()) };
+    let why = format!("can't renew {name}: {no}. Add the price, or move this domain elsewhere first");
+    Err(Refusal::RegistrarInvalid { field: registrar::handle_of(db, to)?, why }.into())
 }

@@ -1,13 +1,14 @@
 //! What a command would cost (RFC 8748 section 3.9), for fee checks and for showing prices.
 
 use super::{
-    BillLine, Currency, Kind, Money, OPEN, Order, STANDARD, TokenHash, Use, account_in, phase_at,
+    Bill, BillLine, Currency, Kind, Money, OPEN, Order, STANDARD, TokenHash, Use, account_in, phase_at,
     quote::no_account,
 };
 use crate::{
     domain::{self, Domain, Period, Unit, check::candidate},
     event::Service,
-    refusal::{Refusal, Stop},
+    refusal::{About, Refusal, Stop},
+    tables::TOKEN,
     time::Timestamp,
     tld::{self, Mark, MarkKind, Policy, Tld},
 };
@@ -109,7 +110,8 @@ pub fn ask(view: &View, asker: &Asker<'_>, text: &str, asks: &[Ask]) -> Result<N
         return nothing("nothing costs anything in this zone".into());
     }
     let Some((currency, _)) = account_in(view, policy, asker.registrar)? else {
-        return nothing(no_account(policy).to_string());
+        let (currency, reason) = (policy.currencies.first().copied(), Some(no_account(policy).to_string()));
+        return Ok(NamePrices { currency, reason, ..NamePrices::default() });
     };
     if asker.currency.is_some_and(|wanted| wanted != currency.as_str()) {
         let reason = Some(format!("priced in {currency}"));
@@ -129,6 +131,40 @@ pub fn ask(view: &View, asker: &Asker<'_>, text: &str, asks: &[Ask]) -> Result<N
     Ok(NamePrices { currency: Some(currency), class: Some(ware.class.into()), answers, reason: None })
 }
 
+/// The years of a pending transfer, and what it means for a registrar (RFC 8748 section 5.1.2): the fee for the gaining one,
+/// and for the losing one the credit that completion would bring now. `None`: no money moves, or it is no party.
+///
+/// # Errors
+/// The name is malformed; a storage fault.
+pub fn pending_transfer(view: &View, registrar: u64, text: &str) -> Result<Option<(u8, Bill)>, Stop> {
+    let name = About::Object.name(text)?;
+    let Some(domain) = domain::settled(view, &name)? else { return Ok(None) };
+    let Some(transfer) = domain.pending_transfer().filter(|transfer| transfer.years > 0) else {
+        return Ok(None);
+    };
+    let zone = tld::of(view, &name)?;
+    let bill = |currency, lines| (transfer.years, Bill { currency, lines, account: None });
+    if registrar == transfer.gaining {
+        return Ok(domain.held.as_ref().map(|held| {
+            let fee = line(Kind::Transfer, held.money, zone.policy.transfer_grace_days);
+            bill(held.money.currency, vec![BillLine { is_delayed: true, ..fee }])
+        }));
+    }
+    if registrar != transfer.losing {
+        return Ok(None);
+    }
+    // a grace period is shorter than a year, so only one automatic renewal can be refunded
+    let renewal = domain
+        .open_graces(Timestamp(view.header().state_time))
+        .find(|grace| grace.what == Service::AutoRenew);
+    Ok(match renewal.and_then(|grace| grace.back).filter(|back| back.units > 0) {
+        Some(back) => {
+            Some(bill(back.currency, vec![line(Kind::AutoRenew, Money { units: -back.units, ..back }, 0)]))
+        }
+        None => account_in(view, &zone.policy, registrar)?.map(|(currency, _)| bill(currency, Vec::new())),
+    })
+}
+
 /// The instant and the phase whose prices are requested.
 fn market(
     policy: &Policy,
@@ -139,7 +175,11 @@ fn market(
         return Ok((now, phase_at(&policy.phases, now).map(|phase| phase.phase.to_string())));
     };
     if wanted == OPEN {
-        return Ok((now, Some(wanted.into())));
+        let mut opens = now;
+        while let Some(phase) = phase_at(&policy.phases, opens).filter(|phase| *phase.phase != *OPEN) {
+            opens = phase.until;
+        }
+        return Ok((opens, Some(wanted.into())));
     }
     let known = policy.phases.iter().find(|phase| *phase.phase == *wanted && now < phase.until);
     let phase = known.ok_or_else(|| Refusal::PhaseUnknown { phase: wanted.into() })?;
@@ -148,13 +188,18 @@ fn market(
 
 impl Ware<'_> {
     fn answer(&self, view: &View, ask: &Ask) -> Result<Answer, Stop> {
-        let (at, phase) = market(&self.zone.policy, ask.phase.as_deref(), self.at)?;
+        let policy = &self.zone.policy;
+        let (at, phase) = market(policy, ask.phase.as_deref(), self.at)?;
         let answer = match ask.command {
             Command::Create => self.create(view, ask, at, phase.as_deref())?,
-            Command::Renew => {
-                self.priced(view, Service::Renew, years(ask.period, 1), at, phase.as_deref())?
-            }
-            Command::Transfer => match years(ask.period, self.zone.policy.transfer_years) {
+            Command::Renew => self.priced(
+                view,
+                Service::Renew,
+                years(ask.period, 1, policy.max_years),
+                at,
+                phase.as_deref(),
+            )?,
+            Command::Transfer => match years(ask.period, policy.transfer_years, policy.transfer_years_max) {
                 Ok(0) => Answer::default(),
                 years => self.priced(view, Service::Transfer, years, at, phase.as_deref())?,
             },
@@ -194,7 +239,18 @@ impl Ware<'_> {
                 };
                 match wanted.judge(view, token) {
                     Ok(token) => Some(token),
-                    Err(Stop::Refused(no)) => return Ok(refused(&no.to_string())),
+                    // a token for the create says nothing about a later transfer
+                    Err(Stop::Refused(_))
+                        if what == Service::Transfer
+                            && view
+                                .get(&TOKEN, &token.0)?
+                                .is_some_and(|token| !token.terms.is_for_transfer) =>
+                    {
+                        None
+                    }
+                    Err(Stop::Refused(no)) => {
+                        return Ok(Answer { years: Some(years), ..refused(&no.to_string()) });
+                    }
                     Err(stop) => return Err(stop),
                 }
             }
@@ -231,7 +287,7 @@ impl Ware<'_> {
 
     fn create(&self, view: &View, ask: &Ask, at: Timestamp, phase: Option<&str>) -> Result<Answer, Stop> {
         let (least, most) = self.zone.policy.create_years;
-        let years = years(ask.period, least.max(1));
+        let years = years(ask.period, least.max(1), u8::MAX);
         let taken = match self.mark.and_then(|mark| mark.kind) {
             Some(MarkKind::Blocked) => Some("blocked"),
             Some(MarkKind::Reserved) => Some("reserved"),
@@ -288,10 +344,13 @@ fn refused(reason: &str) -> Answer {
     Answer { reason: Some(reason.into()), ..Answer::default() }
 }
 
-fn years(period: Option<Period>, usual: u8) -> Result<u8, String> {
+fn years(period: Option<Period>, usual: u8, most: u8) -> Result<u8, String> {
     match period {
         None => Ok(usual),
         Some(Period { unit: Unit::Month, .. }) => Err("periods are whole years".into()),
-        Some(Period { number, .. }) => u8::try_from(number).map_err(|_| "too many years".into()),
+        Some(Period { number, .. }) => u8::try_from(number)
+            .ok()
+            .filter(|years| *years <= most)
+            .ok_or_else(|| format!("too many years: {most} at most")),
     }
 }

@@ -236,8 +236,11 @@ fn add_up(
         let Some(booked) = charge_of(db, charge)? else { continue };
         match db.get(&BILLED, &(registrar, currency, booked.entry.month))? {
             Some(number) => {
+                // the rate that was charged, whatever has changed since
+                let old = super::invoice::by_number(db, number)?.filter(|old| old.tax == Tax::Standard);
+                let rate = old.map_or(0, |old| old.seller.rate(booked.at()));
                 let items = sums.credits.entry(number).or_default();
-                *items.entry(item(&booked, units)?).or_default() += 1;
+                *items.entry(Item { rate, ..item(&booked, units)? }).or_default() += 1;
             }
             None => *sums.items.entry(item(&booked, -units)?).or_default() += 1,
         }
@@ -293,9 +296,10 @@ impl Rule for MonthClose {
             numbers.push(number);
         }
         for (of, items) in &self.credits {
-            // taxed like the old invoice
+            // taxed like the old invoice: between the same parties, and at the same exchange rate
             let old = super::invoice::by_number(act, *of)?.ok_or(Stop::Superseded)?;
             (invoice.of, invoice.items, invoice.tax) = (Some(*of), items.clone(), old.tax);
+            (invoice.seller, invoice.buyer, invoice.rate) = (old.seller, old.buyer, old.rate);
             invoice.number.is_credit = true;
             numbers.push(issue(act, &mut accounts, &mut invoice)?);
         }

@@ -41,10 +41,12 @@ pub use month::{AccountMonth, MonthBooks, UnionSale, booked_since, month_books, 
 pub use pay::{AccountSet, Pay};
 pub use price::{Buyer, Column, Market, Part, Price, PriceRow, STANDARD, Whom};
 pub use promotion::{Discount, EarlyAccess, OPEN, Phase, Promotion, SUNRISE, phase_at};
+pub(crate) use quote::renewal_obstacle;
 pub use quote::{Order, PricedBy, Quote, account_in};
 pub use seller::{Seller, SellerSet, VatAt};
 pub use tab::{Bill, BillLine};
 pub(crate) use tab::{Bought, Charged, Returned, Tab, settle, settle_due};
+pub(crate) use terms::gift;
 pub use terms::{Bid, Offer, Purchase, Terms};
 pub use token::{Token, TokenCreate, TokenHash, TokenRemove, TokenTerms, Use};
 pub(crate) use token::{is_above_alone as is_token_above_alone, spend};

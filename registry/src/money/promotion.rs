@@ -103,6 +103,13 @@ impl EarlyAccess {
         steps.get(usize::try_from(passed).ok()?).copied()
     }
 
+    /// When the last step ends.
+    pub fn until(&self) -> Timestamp {
+        let steps = self.steps.iter().map(|(_, steps)| steps.len()).max().unwrap_or_default();
+        let steps = i64::from(u16::try_from(steps).unwrap_or(u16::MAX));
+        self.from.plus_ms(steps * i64::from(self.hours.max(1)) * 3_600_000)
+    }
+
     /// Whether a fee applies now, but has no amount in this currency.
     pub fn lacks(&self, currency: Currency, at: Timestamp) -> bool {
         self.fee(currency, at).is_none() && self.steps.iter().any(|(other, _)| self.fee(*other, at).is_some())

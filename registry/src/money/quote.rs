@@ -11,7 +11,7 @@ use crate::{
     registrar,
     tables::PROMOTION_USE,
     time::Timestamp,
-    tld::{Policy, Tld},
+    tld::{AtExpiry, Policy, Tld},
 };
 use serde::{Deserialize, Serialize};
 use storage::{Fault, Read};
@@ -156,6 +156,28 @@ impl Order<'_> {
             && promotion.on.contains(&self.what)
             && promotion.classes.iter().any(|known| **known == *class)
             && (promotion.whom.is_empty() || promotion.whom.iter().any(|whom| buyer.is(whom)))
+    }
+}
+
+/// Why a registrar could not be charged for the automatic renewal of a name in this class.
+pub(crate) fn renewal_obstacle(
+    db: &impl Read,
+    zone: &Tld,
+    class: Option<&str>,
+    registrar: u64,
+    at: Timestamp,
+) -> Result<Option<Refusal>, Fault> {
+    let policy = &zone.policy;
+    let Some(first) = policy.currencies.first().filter(|_| policy.at_expiry == AtExpiry::Renew) else {
+        return Ok(None);
+    };
+    let currency = account_in(db, policy, registrar)?.map_or(*first, |(currency, _)| currency);
+    let (class, what) = (class.unwrap_or(STANDARD), Service::AutoRenew);
+    let order = Order { zone, class, registrar, what, years: 1, at, phase: None, discount: None };
+    match order.quote_in(db, currency) {
+        Err(Stop::Fault(fault)) => Err(fault),
+        Err(Stop::Refused(no)) => Ok(Some(no)),
+        _ => Ok(None),
     }
 }
 

@@ -5,7 +5,7 @@ use super::{
     Currency, Discount, Entry, Kind, Money, Party, PricedBy, Quote, STANDARD,
     account::{Accounts, account},
     add_grace,
-    quote::{Order, account_in, count_use, no_account},
+    quote::{Order, account_in, count_use, no_account, renewal_obstacle},
     token::unspend,
 };
 use crate::{
@@ -16,7 +16,7 @@ use crate::{
     rule::{Act, Rule},
     tables::GIVEN_BACK,
     time::{Month, Timestamp},
-    tld::{self, AtExpiry, Tld},
+    tld::{self, Tld},
 };
 use serde::{Deserialize, Serialize};
 use storage::{Fault, Read};
@@ -145,19 +145,8 @@ impl Act<'_> {
         class: Option<&str>,
         registrar: u64,
     ) -> Result<(), Fault> {
-        let policy = &zone.policy;
-        let Some(first) = policy.currencies.first().filter(|_| policy.at_expiry == AtExpiry::Renew) else {
-            return Ok(());
-        };
-        let currency = account_in(self, policy, registrar)?.map_or(*first, |(currency, _)| currency);
-        let (class, what, at) = (class.unwrap_or(STANDARD), Service::AutoRenew, self.at);
-        let order = Order { zone, class, registrar, what, years: 1, at, phase: None, discount: None };
-        match order.quote_in(self, currency) {
-            Err(Stop::Fault(fault)) => return Err(fault),
-            Err(Stop::Refused(no)) => {
-                self.tab.obstacle.get_or_insert(no);
-            }
-            _ => {}
+        if let Some(no) = renewal_obstacle(self, zone, class, registrar, self.at)? {
+            self.tab.obstacle.get_or_insert(no);
         }
         Ok(())
     }

@@ -1,18 +1,15 @@
 //! The client's terms for a command: the most that it will pay, and its allocation token.
 
-use super::{Buyer, Column, Decimal, Money, STANDARD, TokenHash};
+use super::{Decimal, Money, TokenHash};
 use crate::{
-    domain::{self, DomainCreate, DomainRenew, DomainRestore, DomainTransfer, DomainUpdate},
-    name::DomainName,
+    domain::{DomainCreate, DomainRenew, DomainRestore, DomainTransfer, DomainUpdate},
+    event::Event,
     outcome::Reply,
     refusal::Stop,
     rule::{Act, Rule},
-    time::Timestamp,
-    tld::{self, Place},
     verb::Verb,
 };
 use serde::{Deserialize, Serialize};
-use storage::{Fault, Read};
 
 /// Sent with a command. The command's own rule doesn't look at it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -90,30 +87,16 @@ impl Verb {
     }
 }
 
-impl Bid {
-    /// What the operator gives away with a free command, at the general price; `None`: nothing.
-    ///
-    /// # Errors
-    /// A storage fault.
-    pub(crate) fn gift(&self, db: &impl Read, at: Timestamp) -> Result<Option<Money>, Fault> {
-        let (name, column, period) = match &self.on {
-            _ if !self.terms.is_gift => return Ok(None),
-            Purchase::Create(create) => (&create.name, Column::Create, create.period),
-            Purchase::Renew(renew) => (&renew.name, Column::Renew, renew.period),
-            Purchase::Restore(restore) => (&restore.name, Column::Restore, None),
-            Purchase::Transfer(_) | Purchase::Update(_) => return Ok(None),
-        };
-        let Ok(name) = DomainName::parse(name) else { return Ok(None) };
-        let Place::Registrable { tld, .. } = tld::place(db, &name)? else { return Ok(None) };
-        let Some(currency) = tld.policy.currencies.first() else { return Ok(None) };
-        let class = match domain::by_name(db, &name)? {
-            Some(domain) => domain.class,
-            None => tld::mark_of(db, &tld, &name)?.and_then(|mark| mark.class),
-        };
-        let years = period.map_or(1, |period| u8::try_from(period.number).unwrap_or(u8::MAX));
-        let (class, buyer) = (class.as_deref().unwrap_or(STANDARD), Buyer::default());
-        Ok(tld.policy.market(*currency, &buyer, at).total(class, column, years))
+/// What the operator gave away with a command: the list prices of all that it booked. `None`: nothing.
+pub(crate) fn gift(verb: &Verb, events: &[Event]) -> Option<Money> {
+    if !matches!(verb, Verb::Bid(bid) if bid.terms.is_gift) {
+        return None;
     }
+    let prices = events.iter().filter_map(|event| match event {
+        Event::Entry(entry) if entry.money.units == 0 => Some(Money { units: entry.list, ..entry.money }),
+        _ => None,
+    });
+    prices.reduce(|sum, price| Money { units: sum.units + price.units, ..sum })
 }
 
 impl Rule for Bid {

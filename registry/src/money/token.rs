@@ -6,7 +6,9 @@
 
 use super::{Buyer, Column, Discount, STANDARD};
 use crate::{
+    domain,
     event::{Event, Service},
+    name::DomainName,
     outcome::Reply,
     refusal::{About, Refusal, Stop},
     registrar,
@@ -17,7 +19,7 @@ use crate::{
 };
 use ring::digest::{SHA256, digest};
 use serde::{Deserialize, Serialize};
-use std::fmt;
+use std::{collections::BTreeSet, fmt};
 use storage::{Fault, Read, Record};
 
 /// The hash that is stored instead of the token.
@@ -150,10 +152,32 @@ pub(crate) fn is_above_alone(db: &impl Read, create: &TokenCreate, at: Timestamp
     };
     Ok(match discount {
         Discount::Percent(percent) => i64::from(*percent) > most,
-        Discount::Price(prices) => prices.iter().any(|(currency, price)| {
-            create.terms.classes.iter().any(|class| is_above(class, *currency, *price))
-        }),
+        Discount::Price(prices) => classes(db, &name, &zone, &create.terms)?
+            .iter()
+            .any(|class| prices.iter().any(|(currency, price)| is_above(class, *currency, *price))),
     })
+}
+
+/// The classes of the names that a token is valid for. A listed label counts whatever its class is.
+fn classes(
+    db: &impl Read,
+    name: &DomainName,
+    zone: &Tld,
+    terms: &TokenTerms,
+) -> Result<BTreeSet<Box<str>>, Fault> {
+    if terms.labels.is_empty() {
+        return Ok(terms.classes.iter().cloned().collect());
+    }
+    let mut all = BTreeSet::new();
+    for label in terms.labels.iter().take(LABELS_MAX) {
+        let Ok(name) = DomainName::parse(&format!("{label}.{name}")) else { continue };
+        let class = match domain::by_name(db, &name)? {
+            Some(domain) if terms.is_for_transfer => domain.class,
+            _ => tld::mark_of(db, zone, &name)?.and_then(|mark| mark.class),
+        };
+        all.insert(class.unwrap_or_else(|| STANDARD.into()));
+    }
+    Ok(all)
 }
 
 /// Registers a new token.

@@ -18,7 +18,7 @@ mod update;
 
 pub use add::PersonAdd;
 pub use needs::needs;
-pub(crate) use needs::{may_act, may_act_alone};
+pub(crate) use needs::{may_act, may_act_alone, may_give_alone};
 pub use permission::{Permission, Role, Tenant};
 pub use proof::{
     CODE_SECRET, CodeSecret, Proof, check_code, judge, prove, reseal, seal_code_secret, seal_password,

@@ -7,7 +7,8 @@ use super::{Permission, PersonUpdate, living, of_tenant, roles};
 use crate::{
     actor::Actor,
     domain::{self, DomainUpdate},
-    money::{Purchase, is_above_alone, is_token_above_alone},
+    event::Event,
+    money::{Money, Purchase, gift, is_above_alone, is_token_above_alone},
     refusal::{About, Refusal, Stop},
     status::Status,
     time::Timestamp,
@@ -161,10 +162,34 @@ pub(crate) fn may_act(db: &impl Read, by: &Actor, verb: &Verb, at: Timestamp) ->
 /// # Errors
 /// [`Refusal::SecondPersonNeeded`]; a storage fault.
 pub(crate) fn may_act_alone(db: &impl Read, by: &Actor, verb: &Verb, at: Timestamp) -> Result<(), Stop> {
-    let Some(name) = by.person() else { return Ok(()) };
-    if !is_grave(db, by, verb, at)? {
-        return Ok(());
+    if by.person().is_some() && is_grave(db, by, verb, at)? {
+        must_be_only_one(db, by, verb, at)
+    } else {
+        Ok(())
     }
+}
+
+/// The same for a free command, whose worth is known from its events. Otherwise a gift would be a way around the limit on
+/// manual entries.
+///
+/// # Errors
+/// [`Refusal::SecondPersonNeeded`]; a storage fault.
+pub(crate) fn may_give_alone(
+    db: &impl Read,
+    by: &Actor,
+    verb: &Verb,
+    at: Timestamp,
+    events: &[Event],
+) -> Result<(), Stop> {
+    match gift(verb, events) {
+        Some(worth) if is_above_alone(db, worth)? => must_be_only_one(db, by, verb, at),
+        _ => Ok(()),
+    }
+}
+
+/// Refuses a person's command if somebody else could approve it.
+fn must_be_only_one(db: &impl Read, by: &Actor, verb: &Verb, at: Timestamp) -> Result<(), Stop> {
+    let Some(name) = by.person() else { return Ok(()) };
     let needed = needs(verb, by);
     for other in of_tenant(db, None)?.iter().filter(|other| other.name != name && other.lives(at)) {
         if needed.map_or(Ok(true), |what| other.may(db, what))? {
@@ -184,6 +209,10 @@ fn is_grave(db: &impl Read, by: &Actor, verb: &Verb, at: Timestamp) -> Result<bo
         Verb::BookAll(all) => {
             all.totals().into_iter().try_fold(false, |is, total| Ok(is || is_above_alone(db, total)?))
         }
+        // otherwise somebody could lift their own limit
+        Verb::SellerSet(set) => set.seller.alone.0.iter().try_fold(false, |is, &(currency, units)| {
+            Ok(is || is_above_alone(db, Money { units, currency })?)
+        }),
         Verb::TokenCreate(create) => is_token_above_alone(db, create, at),
         Verb::ImportBegin(_)
         | Verb::PolicyApply(_)
@@ -196,9 +225,7 @@ fn is_grave(db: &impl Read, by: &Actor, verb: &Verb, at: Timestamp) -> Result<bo
         // an unlock is just as serious if it comes with terms
         Verb::Bid(bid) => {
             let is_unlock = matches!(&bid.on, Purchase::Update(update) if unlocks(update));
-            // otherwise a gift would be a way around the limit on manual entries
-            let is_large = bid.gift(db, at)?.map_or(Ok(false), |gift| is_above_alone(db, gift))?;
-            Ok(is_large || is_unlock && by.registrar().is_none())
+            Ok(is_unlock && by.registrar().is_none())
         }
         Verb::DomainMove(request) => is_locked(db, &request.name),
         Verb::CaseDecide(decide) => decide.is_grave(db),

@@ -13,10 +13,11 @@ use crate::{
     refusal::{Refusal, Stop},
     rule::{Act, Rule},
     tables::{BULK_MOVE, CONTACT, HOST},
+    tld,
 };
 use serde::{Deserialize, Serialize};
 use std::ops::Bound;
-use storage::{Fault, Read, Record, Table};
+use storage::{Fault, Read, Record, Table, View};
 
 /// How many domains one command moves at most; this takes some milliseconds.
 const DOMAINS_MAX: usize = 100;
@@ -47,6 +48,20 @@ pub struct BulkMove {
 impl Record for BulkMove {}
 
 impl RegistrarMoveAll {
+    /// Checks before the first command that the move won't stop halfway. This reads all domains of the registrar, which
+    /// takes too long for a rule.
+    ///
+    /// # Errors
+    /// A domain has no renewal price for the new registrar; a storage fault.
+    pub fn check_prices(&self, view: &View) -> Result<(), Stop> {
+        match (by_handle(view, &self.from)?, by_handle(view, &self.to)?) {
+            (Some((from, _)), Some((to, _))) if self.begins(view)? && tld::has_prices(view)? => {
+                domain::must_take_all(view, from, to)
+            }
+            _ => Ok(()),
+        }
+    }
+
     /// Whether this is the first command of the move.
     pub(crate) fn begins(&self, db: &impl Read) -> Result<bool, Fault> {
         let number = |handle: &str| by_handle(db, handle).map(|found| found.map(|(id, _)| id));

@@ -102,16 +102,26 @@ pub struct Comparison<'p> {
     old: &'p Policy,
     new: &'p Policy,
     now: Timestamp,
+    /// The rows that may cause a difference.
     changed: Vec<&'p PriceRow>,
     looks: usize,
 }
 
 impl<'p> Comparison<'p> {
     pub fn new(old: &'p Policy, new: &'p Policy, now: Timestamp) -> Comparison<'p> {
-        let without = |one: &'p Policy, other: &'p Policy| {
-            one.price.iter().filter(|row| !other.price.contains(row)).collect::<Vec<_>>()
+        let times = |policy: &Policy, name: &str| -> Vec<_> {
+            let named = policy.phases.iter().filter(|phase| *phase.phase == *name);
+            named.map(|phase| (phase.from, phase.until)).collect()
         };
-        let changed = [without(old, new), without(new, old)].concat();
+        let has_moved =
+            |row: &PriceRow| row.phase.as_ref().is_some_and(|name| times(old, name) != times(new, name));
+        let split = |one: &'p Policy, other: &'p Policy| -> (Vec<_>, Vec<_>) {
+            one.price.iter().partition(|row| other.price.contains(row) && !has_moved(row))
+        };
+        let ((before, removed), (after, added)) = (split(old, new), split(new, old));
+        // the last one of equal rows counts, so another order can change a price, too
+        let same = before.iter().zip(&after).take_while(|(before, after)| before == after).count();
+        let changed = [&removed[..], &added[..], &before[same..], &after[same..]].concat();
         Comparison { old, new, now, changed, looks: 0 }
     }
 
@@ -154,6 +164,18 @@ impl<'p> Comparison<'p> {
         Ok(kinds.map(|kind| Ok((kind.clone(), self.of(&kind)?))).collect::<Result<_, Refusal>>()?)
     }
 
+    /// Now, and each later instant at which one of these rows begins or ends to count. An unchanged row matters, too: it
+    /// can hide a changed one.
+    fn turns(&self, lists: &[Vec<PriceRow>; 2]) -> BTreeSet<Timestamp> {
+        let rows = || lists.iter().flatten();
+        let named: BTreeSet<_> = rows().filter_map(|row| row.phase.as_ref()).collect();
+        let phases =
+            self.old.phases.iter().chain(&self.new.phases).filter(|phase| named.contains(&phase.phase));
+        let of_rows = rows().flat_map(|row| [row.from, row.until]).flatten();
+        let all = of_rows.chain(phases.flat_map(|phase| [phase.from, phase.until]));
+        all.filter(|at| self.now < *at).chain([self.now]).collect()
+    }
+
     /// What changes for some buyers. Prices that follow those of the class `standard` are not listed again.
     fn of(&mut self, kind: &Kind) -> Result<Vec<PriceChange>, Refusal> {
         let (buyer, currency) = (kind.buyer(), kind.currency);
@@ -166,9 +188,7 @@ impl<'p> Comparison<'p> {
                 let fits = |row: &&PriceRow| own(&row) && [class, STANDARD].contains(&&*row.class);
                 policy.price.iter().filter(fits).cloned().collect::<Vec<_>>()
             });
-            let turns =
-                changed.iter().filter(|row| *row.class == *class).flat_map(|row| [row.from, row.until]);
-            let turns: BTreeSet<_> = turns.flatten().filter(|at| self.now < *at).chain([self.now]).collect();
+            let turns = self.turns(&lists);
             let looks = turns.len() * YEARS.count() * 8 * (lists[0].len() + lists[1].len());
             self.looks += looks + self.old.price.len() + self.new.price.len();
             if self.looks > LOOKS_MAX {

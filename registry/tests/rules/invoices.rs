@@ -12,7 +12,7 @@ use registry::{
         Book, Books, Currency, Invoice, Lacks, Money, MonthBooks, Number, Pay, Rates, Seller, SellerSet,
         VatAt, account, blocked_invoices, closings, invoice, month_books, next_to_close,
     },
-    registrar::RegistrarUpdate,
+    registrar::{PostalAddress, RegistrarUpdate},
     time::Month,
 };
 
@@ -183,4 +183,34 @@ fn an_accountant_finds_a_missing_cent() {
     assert_eq!((after.accounts, after.look), (books.accounts, Vec::<String>::new()));
     let february = sound(&kit, "2026-02");
     assert_eq!(february.accounts[0].opening, euro("88.01"));
+}
+
+#[test]
+fn a_credit_note_refunds_the_tax_of_its_invoice() {
+    let dollar = Money::parse("1.00 USD").unwrap().currency;
+    for (before, after, tax) in [("NL", "NL", 273), ("NL", "CH", 273), ("CH", "NL", 0)] {
+        let seller = Seller { currency: Some(euro("1.00").currency), ..seller() };
+        let kit = start(seller.clone());
+        let move_to = |country: &str| {
+            let address = Some(Some(PostalAddress { country: country.into(), ..seller.address.clone() }));
+            let update = RegistrarUpdate { handle: "alpha".into(), address, ..Default::default() };
+            kit.run(&operator(), update_registrar(update));
+        };
+        move_to(before);
+        open(&kit, "alpha", "USD");
+        kit.pass(30 * DAY);
+        kit.done(&ALPHA, create(domain("a.example")));
+        kit.pass(2 * DAY);
+        let old = close(&kit, "2026-01", &Rates::from([(dollar, 900_000)])).remove(0);
+        kit.done(&ALPHA, delete("a.example"));
+        move_to(after);
+        let seller = Seller { rates: vec![(Timestamp(0), 2500)], ..seller };
+        kit.done(&operator(), Verb::SellerSet(Box::new(SellerSet { seller })));
+        kit.pass(30 * DAY);
+        let credit = close(&kit, "2026-02", &Rates::from([(dollar, 500_000)])).remove(0);
+        assert_eq!((credit.of, credit.tax_amount()), (Some(old.number), tax));
+        assert_eq!((credit.tax_here(), credit.buyer), (old.tax_here(), old.buyer));
+        assert_eq!(balance(&kit, dollar), "100.00");
+        sound(&kit, "2026-02");
+    }
 }

@@ -12,11 +12,15 @@ use registry::{
     approval::newest,
     authinfo::AuthProof,
     domain::{DomainCreate, DomainMove, TransferOp},
-    money::{AccountSet, Book, BookAll, Discount, Money, Terms, TokenCreate, TokenHash, TokenTerms, account},
+    money::{
+        AccountSet, Book, BookAll, Discount, Money, Seller, SellerSet, Terms, TokenCreate, TokenHash,
+        TokenTerms, account, ask as fees,
+    },
     person::Role,
     poll,
+    registrar::RegistrarMoveAll,
     tables::TOKEN,
-    tld::NameClass,
+    tld::{Amounts, NameClass},
 };
 use storage::Read;
 
@@ -91,8 +95,11 @@ fn a_name_moves_only_to_a_registrar_that_can_renew_it() {
     let currency = Money::parse("1.00 USD").unwrap().currency;
     let not_sold = Refusal::NotForSale { class: "gold".into(), years: 1, currency };
     assert_eq!(kit.refused(&because("sold"), to_beta()), not_sold);
+    let all = RegistrarMoveAll { from: "alpha".into(), to: "beta".into() };
+    let early = refusal_of(all.check_prices(&kit.view()));
+    assert!(early.to_string().contains(&format!("can't renew ruby.example: {not_sold}")), "{early}");
     kit.done(&because("sold"), move_all("alpha", "beta"));
-    assert_eq!(kit.refused(&because("sold"), move_all("alpha", "beta")), not_sold);
+    assert_eq!(kit.refused(&because("sold"), move_all("alpha", "beta")), early);
     open(&kit, "beta", "EUR");
     kit.done(&because("sold"), to_beta());
 }
@@ -210,10 +217,7 @@ fn nobody_alone_gives_much_away() {
 
     // many small entries are one large one, and a gift is no way around
     kit.done(&operator(), class("ruby", "gold"));
-    kit.done(
-        &operator(),
-        Verb::SellerSet(Box::new(registry::money::SellerSet { seller: crate::money::seller() })),
-    );
+    kit.done(&operator(), Verb::SellerSet(Box::new(SellerSet { seller: crate::money::seller() })));
     let entry = |units| Book { registrar: "alpha".into(), money: Money { units, currency: euro }, of: None };
     let rebates = |count: usize| Verb::BookAll(BookAll { entries: vec![entry(1000); count] });
     assert_eq!(kit.refused(&staff("ada"), rebates(6)), Refusal::SecondPersonNeeded);
@@ -255,4 +259,108 @@ fn a_comparison_of_prices_has_an_end() {
     let rows: Vec<_> = (1..1900).map(row).collect();
     let refusal = kit.refused(&operator(), sell(&kit, &with(&rows.join(",\n"))));
     assert!(refusal.to_string().contains("must change less at a time"), "{refusal}");
+}
+
+/// Sets how much one person may book.
+fn alone(amounts: &[&str]) -> Verb {
+    let amounts = amounts.iter().map(|text| Money::parse(text).unwrap());
+    let alone = Amounts(amounts.map(|money| (money.currency, money.units)).collect());
+    Verb::SellerSet(Box::new(SellerSet { seller: Seller { alone, ..crate::money::seller() } }))
+}
+
+#[test]
+fn nobody_alone_lifts_the_limit() {
+    let kit = staffed();
+    assert_eq!(kit.refused(&staff("ada"), alone(&["50.00 EUR"])), Refusal::SecondPersonNeeded);
+    kit.done(&staff("ada"), request(alone(&["50.00 EUR"])));
+    kit.done(&staff("bob"), grant(1));
+    for higher in [alone(&["50.01 EUR"]), alone(&["50.00 EUR", "1.00 USD"])] {
+        assert_eq!(kit.refused(&staff("ada"), higher), Refusal::SecondPersonNeeded);
+    }
+    kit.done(&staff("ada"), alone(&["50.00 EUR"]));
+    kit.done(&staff("ada"), alone(&["20.00 EUR"]));
+}
+
+#[test]
+fn a_token_is_compared_with_the_prices_of_its_labels() {
+    let kit = staffed();
+    kit.done(&operator(), class("ruby", "gold"));
+    let ruby_for = |text: &str| {
+        let Money { units, currency } = Money::parse(text).unwrap();
+        let discount = Some(Discount::Price(vec![(currency, units)]));
+        token(TokenTerms { labels: vec!["shop".into(), "ruby".into()], discount, ..TokenTerms::default() })
+    };
+    assert_eq!(kit.refused(&staff("ada"), ruby_for("12.00 EUR")), Refusal::SecondPersonNeeded);
+    kit.done(&staff("ada"), ruby_for("250.00 EUR"));
+}
+
+#[test]
+fn a_gift_is_worth_all_that_its_registrar_would_pay() {
+    let early = r#"early_access = { from = 2026-01-01T00:00:00Z, hours = 24, USD = ["40.00"] }"#;
+    let only_dollars = PRICES.replace(r#""EUR", class"#, r#""USD", class"#);
+    for (prices, name) in [(format!("{PRICES}{early}"), "a.example"), (only_dollars, "ruby.example")] {
+        let kit = Kit::new();
+        kit.done(&operator(), sell(&kit, &prices));
+        open(&kit, "alpha", "USD");
+        let [ada, bob] = ["ada", "bob"].map(|name| add(name, Role::Administrator));
+        for verb in [class("ruby", "gold"), alone(&["50.00 EUR", "50.00 USD"]), ada, bob] {
+            kit.done(&operator(), verb);
+        }
+        let terms = Terms { is_gift: true, ..Terms::default() };
+        let free = create(DomainCreate { sponsor: Some("alpha".into()), ..domain(name) }).with_terms(terms);
+        assert_eq!(kit.refused(&staff("ada"), free.clone()), Refusal::SecondPersonNeeded);
+        kit.done(&staff("ada"), request(free));
+        kit.done(&staff("bob"), grant(1));
+    }
+}
+
+#[test]
+fn no_phase_and_no_other_row_hides_a_rise() {
+    let landrush = |from: &str| {
+        format!(
+            r#"phases = [{{ phase = "landrush", from = {from}T00:00:00Z, until = 2027-01-01T00:00:00Z }}]"#
+        )
+    };
+    let (soon, late) = (landrush("2026-01-02"), landrush("2026-12-01"));
+    let dear = with(r#"{ currency = "EUR", phase = "landrush", renew = "99.00" }"#);
+    let cover =
+        r#"{ currency = "EUR", from = 2025-12-01T00:00:00Z, until = 2026-01-02T00:00:00Z, renew = "9.50" }"#;
+    let hidden = r#"{ currency = "EUR", from = 2025-11-01T00:00:00Z, renew = "99.00" }"#;
+    let twin = hidden.replace("99.00", "9.50");
+    for (old, new) in [
+        (format!("{PRICES}{soon}"), format!("{dear}{soon}")),
+        (format!("{dear}{late}"), format!("{dear}{soon}")),
+        (with(cover), with(&format!("{cover}, {hidden}"))),
+        (with(&format!("{hidden}, {twin}")), with(&format!("{twin}, {hidden}"))),
+    ] {
+        let kit = Kit::new();
+        kit.done(&operator(), sell(&kit, &old));
+        let refusal = kit.refused(&operator(), sell(&kit, &new));
+        assert!(matches!(refusal, Refusal::PriceNotice { .. }), "{new}: {refusal}");
+    }
+    let kit = staffed();
+    kit.done(&operator(), sell(&kit, &format!("{dear}{late}")));
+    assert!(texts(&kit, &ALPHA)[0].contains("renew: 99.00 EUR in place of 9.50 EUR from 2026-12-01"));
+}
+
+#[test]
+fn a_check_has_the_fees_of_the_opening_day_and_uses_a_token_for_its_command_only() {
+    let kit = Kit::new();
+    let launch = r#"phases = [{ phase = "sunrise", from = 2026-01-01T00:00:00Z, until = 2026-02-01T00:00:00Z }]
+        early_access = { from = 2026-02-01T00:00:00Z, hours = 24, EUR = ["500.00"] }"#;
+    kit.done(&operator(), sell(&kit, &format!("{PRICES}{launch}")));
+    open(&kit, "alpha", "EUR");
+    kit.done(
+        &operator(),
+        token(TokenTerms { discount: Some(Discount::Percent(50)), ..TokenTerms::default() }),
+    );
+    let asker = fees::Asker { registrar: 3, currency: None, token: Some(TokenHash::of("open")) };
+    let asks = [fees::Command::Create, fees::Command::Transfer].map(|command| fees::Ask {
+        command,
+        period: None,
+        phase: Some("open".into()),
+    });
+    let prices = fees::ask(&kit.view(), &asker, "a.example", &asks).unwrap();
+    let lines = prices.answers.iter().flat_map(|answer| &answer.lines);
+    assert_eq!(lines.map(|line| line.units).collect::<Vec<_>>(), [600, 50_000, 950]);
 }

@@ -101,7 +101,8 @@ pub fn verb(world: &World, words: &[&str]) -> Result<Verb, String> {
 /// The same for prices, accounts and tokens.
 fn of_money(world: &World, words: &[&str]) -> Result<Verb, String> {
     Ok(match words {
-        ["prices", zone] => prices(world, zone)?,
+        ["prices", zone] => prices(world, zone, "EUR")?,
+        ["prices", zone, currency] => prices(world, zone, currency)?,
         ["account", handle, currency] => Verb::AccountSet(AccountSet {
             registrar: (*handle).to_owned(),
             currency: Currency::parse(currency).ok_or("a currency is written as EUR")?,
@@ -161,11 +162,11 @@ fn policy(world: &World, zone: &str, settings: &[&str]) -> Result<Verb, String> 
 }
 
 /// Adds the prices in `frames/prices.toml` to a zone's policy.
-fn prices(world: &World, zone: &str) -> Result<Verb, String> {
+fn prices(world: &World, zone: &str, currency: &str) -> Result<Verb, String> {
     let old = world.zone(zone).ok_or_else(|| format!("there is no zone {zone}"))?;
     let file = Path::new(FOLDER).join("frames/prices.toml");
     let text = fs::read_to_string(&file).map_err(|e| format!("{}: {e}", file.display()))?;
-    let keys = text.parse().map_err(|e| format!("{}: {e}", file.display()))?;
+    let keys = text.replace("EUR", currency).parse().map_err(|e| format!("{}: {e}", file.display()))?;
     let policy = written::policy(old.policy, &keys, &|_| None);
     let set = PolicySet { zone: zone.to_owned(), revision: old.row, policy, complete: None };
     Ok(Verb::PolicySet(Box::new(set)))

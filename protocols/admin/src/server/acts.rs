@@ -2,7 +2,7 @@
 
 use super::{
     Context, Control, Handle,
-    domain::{links, name_servers, records, view_of},
+    domain::{links, name_servers, records, terms, view_of},
     password::{keyless, random},
 };
 use crate::wire::{
@@ -57,7 +57,7 @@ impl<B: Backend, C: Control> Handle<B, C> for DomainRenew {
         let (_, found, _) = info::find(&context.view().await?, &context.by, &self.name)?;
         let period = self.years.map(|number| Period { number, unit: Unit::Year });
         let renew = domain::DomainRenew { name: self.name.clone(), from: found.expiry.date(), period };
-        act(context, &self.name, &self.reason, Verb::DomainRenew(renew)).await
+        act(context, &self.name, &self.reason, Verb::DomainRenew(renew).with_terms(terms(self.free))).await
     }
 }
 
@@ -73,7 +73,8 @@ impl<B: Backend, C: Control> Handle<B, C> for DomainRestore {
             report: Some(report),
             change: None,
         };
-        act(context, &self.name, &self.reason, Verb::DomainRestore(restore)).await
+        act(context, &self.name, &self.reason, Verb::DomainRestore(restore).with_terms(terms(self.free)))
+            .await
     }
 }
 

@@ -12,6 +12,7 @@ use registry::{
     contact::ContactRole,
     dnssec,
     domain::{self, HostAttribute, NameServers, Period, SecDns, Unit, info},
+    money::Terms,
     tld::{self, HostModel},
     view::Kept,
 };
@@ -36,7 +37,13 @@ impl<B: Backend, C: Control> Handle<B, C> for DomainCreate {
             secdns: records(&self.ds)?,
             sponsor: Some(self.sponsor),
         };
-        match context.because(&self.reason)?.write(Verb::DomainCreate(Box::new(create))).await? {
+        let verb = Verb::DomainCreate(Box::new(create)).with_terms(terms(self.free));
+        let written = if self.free {
+            context.act(&self.reason, verb).await?
+        } else {
+            context.because(&self.reason)?.write(verb).await?
+        };
+        match written {
             (svtrid, Reply::DomainCreated { name, created, expiry }) => Ok(DomainCreated {
                 svtrid: svtrid.to_string(),
                 name,
@@ -46,6 +53,11 @@ impl<B: Backend, C: Control> Handle<B, C> for DomainCreate {
             (svtrid, other) => Err(Failure::of_another_command(svtrid, &other)),
         }
     }
+}
+
+/// The terms of a purchase that the operator makes for a registrar.
+pub(super) fn terms(is_gift: bool) -> Terms {
+    Terms { is_gift, ..Terms::default() }
 }
 
 /// Converts name servers to the form that the domain's zone accepts. Host attributes may have addresses after the name,

@@ -1,6 +1,6 @@
 //! Registrars and their credentials.
 
-use super::{Context, Control, Handle, access};
+use super::{Context, Control, Handle, access, scan};
 use crate::wire::{
     Failure, Instant, RegistrarCreate, RegistrarList, RegistrarMoveAll, RegistrarMoved, RegistrarPassword,
     RegistrarResume, RegistrarShow, RegistrarSuspend, RegistrarUpdate, RegistrarView, Seat, Suspension,
@@ -100,6 +100,8 @@ impl<B: Backend, C: Control> Handle<B, C> for RegistrarResume {
 impl<B: Backend, C: Control> Handle<B, C> for RegistrarMoveAll {
     async fn handle(self, context: &Context<B, C>) -> Result<RegistrarMoved, Failure> {
         let step = registrar::RegistrarMoveAll { from: self.from, to: self.to };
+        let checked = step.clone();
+        scan(context.view().await?, move |view| Ok(checked.check_prices(view)?)).await?;
         match context.act(&self.reason, Verb::RegistrarMoveAll(step)).await? {
             (_, Reply::RegistrarMoved { domains, contacts, hosts, more }) => {
                 Ok(RegistrarMoved { domains, contacts, hosts, more })

@@ -40,6 +40,9 @@ pub struct DomainRenew {
     /// The default is one year.
     #[serde(default)]
     pub years: Option<u16>,
+    /// Whether the sponsor pays nothing.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub free: bool,
     pub reason: String,
 }
 
@@ -48,6 +51,9 @@ pub struct DomainRenew {
 #[serde(deny_unknown_fields)]
 pub struct DomainRestore {
     pub name: String,
+    /// Whether the sponsor pays nothing.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub free: bool,
     pub reason: String,
 }
 

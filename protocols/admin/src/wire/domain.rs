@@ -54,6 +54,9 @@ pub struct DomainCreate {
     /// `None`: unset, which prevents transfers (RFC 9154).
     #[serde(default)]
     pub authinfo: Option<Secret>,
+    /// Whether the sponsor pays nothing. This needs a reason.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub free: bool,
     /// For the journal and the registrar; may be empty.
     #[serde(default)]
     pub reason: String,

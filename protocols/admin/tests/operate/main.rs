@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
 
 mod acts;
+mod lives;
 mod money;
 mod objects;
 mod policy;

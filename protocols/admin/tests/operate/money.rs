@@ -3,8 +3,8 @@
 use crate::support::Node;
 use admin::wire::{
     AccountList, AccountSet, Applied, BillingSet, Book, BookAll, BooksCheck, DomainCreate, DomainRenew,
-    InvoiceList, InvoiceShow, MoneyReport, MonthCheck, MonthClose, Pay, Planned, RegistrarUpdate, SellerSet,
-    Statement, TldApply, TldPlan, TokenCreate, TokenList, TokenRemove,
+    InvoiceList, InvoiceShow, MoneyReport, MonthCheck, MonthClose, Pay, Planned, RegistrarMoveAll,
+    RegistrarUpdate, SellerSet, Statement, TldApply, TldPlan, TokenCreate, TokenList, TokenRemove,
 };
 use serde_json::json;
 use std::collections::BTreeMap;
@@ -130,4 +130,27 @@ async fn tokens_are_shown_once() {
     assert_eq!((all.len(), all[0].id, all[0].left), (1, made.id.unwrap(), 2));
     node.ask::<TokenRemove>(json!({"id": made.id})).await;
     assert!(node.ask::<TokenList>(json!({"zone": "example"})).await.is_empty());
+}
+
+#[tokio::test]
+async fn a_move_that_would_stop_halfway_does_not_begin() {
+    let node = Node::start().await;
+    node.accredit(&["alpha", "beta"]).await;
+    let prices = r#"create = "9.00", renew = "9.00", transfer = "9.00", restore = "9.00""#;
+    let rows = format!(
+        r#"price = [{{ currency = "USD", {prices} }}, {{ currency = "EUR", class = "gold", {prices} }},"#
+    );
+    let file = FILE.replace(r#"["EUR"]"#, r#"["EUR", "USD"]"#).replace("price = [", &rows)
+        + "premium = \"premium.csv\"";
+    let lists = json!({"premium.csv": "label,class\nruby,gold\n"});
+    let planned = node.ask::<TldPlan>(json!({"file": file, "lists": lists})).await;
+    let Planned::Plan(plan) = planned else { panic!("{planned:?}") };
+    node.ask::<TldApply>(json!({"file": file, "lists": lists, "plan": plan.number, "reason": ""})).await;
+    for (registrar, currency) in [("alpha", "EUR"), ("beta", "USD")] {
+        node.ask::<AccountSet>(json!({"registrar": registrar, "currency": currency})).await;
+    }
+    node.register("ruby.example").await;
+    let all = RegistrarMoveAll { from: "alpha".into(), to: "beta".into(), reason: "sold".into() };
+    let error = node.client.call(&all).await.unwrap_err().to_string();
+    assert!(error.contains("can't renew ruby.example: there is no price in USD"), "{error}");
 }

@@ -8,6 +8,7 @@ use admin::{
         TldExport, TldHistory, TldPlan,
     },
 };
+use registry::{domain::check::availability, view::Kept};
 use std::collections::BTreeMap;
 
 const DAY_MS: i64 = 86_400_000;
@@ -291,6 +292,7 @@ async fn the_files_of_the_reference_found_zones_with_prices_and_lists() {
             Planned::Mistakes(mistakes) => panic!("{mistakes:?} in {}", exported.file),
         }
     }
+    crate::lives::in_each_zone(&node).await;
     let bad = "zone = \"gtld\"\ncurrencies = [\"EUR\"]\npremium = \"bad.csv\"\n";
     let lists = BTreeMap::from([("bad.csv".to_owned(), "saltmarsh,gld\n".to_owned())]);
     match node.client.call(&TldPlan { file: bad.into(), lists }).await.unwrap() {
@@ -301,4 +303,26 @@ async fn the_files_of_the_reference_found_zones_with_prices_and_lists() {
             assert!(named, "{mistakes:?}");
         }
     }
+}
+
+#[tokio::test]
+async fn a_plan_warns_of_open_times_in_a_launch_and_says_how_to_close_them() {
+    let node = start().await;
+    let file = r#"zone = "launch"
+        phases = [
+          { phase = "landrush", from = 2027-04-01T00:00:00Z, until = 2027-05-01T00:00:00Z },
+          { phase = "sunrise", from = 2027-02-01T00:00:00Z, until = 2027-03-01T00:00:00Z },
+        ]"#;
+    let thoughts = plan(&node, file).await.thoughts;
+    let [before, between] = &thoughts[..] else { panic!("{thoughts:?}") };
+    assert!(before.starts_with("The zone is open from now until sunrise begins"), "{before}");
+    assert!(between.starts_with("The zone is open from 2027-03-01T00:00:00Z until landrush"), "{between}");
+    let rows = [before, between].map(|thought| thought.split_once("phases: ").unwrap().1).join(", ");
+    let file = file.replace('[', &format!("[{rows},"));
+    let closed = plan(&node, &file).await;
+    assert_eq!(closed.thoughts, [""; 0]);
+    apply(&node, &file, &closed.number).await.unwrap();
+    let (view, alpha) = (node.solo.store().view(), crate::lives::actor(&node, "alpha"));
+    let refusal = availability(&view, &Kept::default(), &alpha, "a.launch").unwrap().unwrap();
+    assert!(refusal.to_string().contains("open to everybody from 2027-04-01"), "{refusal}");
 }

@@ -46,7 +46,7 @@ async fn look(
     fees: Option<fee::Check>,
     token: Option<TokenHash>,
 ) -> Result<Answer, Trouble> {
-    let Some(fee::Check { currency, asks, subphase }) = fees else {
+    let Some(fee::Check { currency, asks, custom_names, subphase }) = fees else {
         return check::look(scene, KIND, names, move |scene, name| available(scene, name, token, false))
             .await;
     };
@@ -71,7 +71,7 @@ async fn look(
         Ok::<_, Stop>((name, prices))
     };
     let prices = in_pieces(names, price).await?;
-    Ok(fee::tell_check(asks, prices, answer))
+    Ok(fee::tell_check(asks.into_iter().zip(custom_names).collect(), prices, answer))
 }
 
 fn available(

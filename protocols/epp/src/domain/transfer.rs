@@ -3,10 +3,12 @@
 use registry::Reply;
 use registry::authinfo::AuthProof;
 use registry::domain::{DomainTransfer, TransferInfo, TransferOp, TransferStatus, info, transfer};
+use registry::money::ask::pending_transfer;
 
 use super::{label, period};
 use crate::authinfo::{self, AuthInfo};
 use crate::denial::Trouble;
+use crate::ext::fee;
 use crate::read::{Read, Scene};
 use crate::request::Verb;
 use crate::response::Answer;
@@ -51,7 +53,11 @@ pub fn parse(element: &El<'_>, op: Option<TransferOp>) -> Result<Verb, Syntax> {
 fn query(scene: &Scene<'_>, name: &str, authinfo: Option<&AuthInfo>) -> Result<Answer, Trouble> {
     let proof = proof(scene, name, authinfo)?;
     let found = transfer::query(scene.view, &scene.by(), name, &proof)?;
-    Ok(Answer::with(move |w| render(w, &found)))
+    let answer = Answer::with(move |w| render(w, &found));
+    Ok(match pending_transfer(scene.view, scene.client.id, name)? {
+        Some((years, bill)) => fee::tell("domain:transfer", Some(years), bill, answer),
+        None => answer,
+    })
 }
 
 /// Checks an authInfo for the registry's rule.

@@ -1,6 +1,6 @@
 //! The extension `fee-1.0` (RFC 8748): the highest fee that a client accepts, its price requests, and the answers.
 
-use registry::domain::Period;
+use registry::domain::{Period, Unit};
 use registry::money::ask::{Answer as Price, Ask, Command, NamePrices};
 use registry::money::{Bill, BillLine, Currency, Decimal, Offer};
 
@@ -14,9 +14,17 @@ use crate::xml::{El, Ns, Syntax, Writer};
 pub struct Check {
     pub currency: Option<String>,
     pub asks: Vec<Ask>,
+    /// The attribute `customName` of each request.
+    pub custom_names: Vec<Option<String>>,
     /// A subphase without a phase, or an unknown one.
     pub subphase: Option<(bool, String)>,
 }
+
+/// How many characters of a `customName` an answer repeats.
+const CUSTOM_NAME_MAX: usize = 64;
+
+/// A price request with its `customName`.
+type Question = (Ask, Option<String>);
 
 /// The values of `commandEnum`.
 const COMMANDS: [(&str, Command); 7] = [
@@ -73,26 +81,28 @@ pub fn check(element: &El<'_>) -> Result<Check, Syntax> {
     element.seq(|s| {
         let currency = s.opt("currency", currency)?;
         let commands = s.many("command", 1..=usize::MAX, command)?;
-        let subphase = commands
-            .iter()
-            .find_map(|(ask, subphase)| subphase.clone().map(|subphase| (ask.phase.is_some(), subphase)));
-        Ok(Check { currency, asks: commands.into_iter().map(|(ask, _)| ask).collect(), subphase })
+        let subphase = commands.iter().find_map(|((ask, _), subphase)| {
+            subphase.clone().map(|subphase| (ask.phase.is_some(), subphase))
+        });
+        let (asks, custom_names) = commands.into_iter().map(|(question, _)| question).unzip();
+        Ok(Check { currency, asks, custom_names, subphase })
     })
 }
 
-fn command(element: &El<'_>) -> Result<(Ask, Option<String>), Syntax> {
+fn command(element: &El<'_>) -> Result<(Question, Option<String>), Syntax> {
     element.seq(|s| {
         let name = s.required_attr("name")?;
         let command = word(element, "the command", &name, &COMMANDS)?;
-        s.attr("customName");
+        // the answer repeats it for each name, so its length has a limit
+        let custom_name = s.attr("customName").map(|name| name.chars().take(CUSTOM_NAME_MAX).collect());
         let phase = s.attr("phase").map(std::borrow::Cow::into_owned);
         let subphase = s.attr("subphase").map(std::borrow::Cow::into_owned);
-        Ok((Ask { command, period: s.opt("period", period)?, phase }, subphase))
+        Ok(((Ask { command, period: s.opt("period", period)?, phase }, custom_name), subphase))
     })
 }
 
-/// Adds the price of a command to its answer.
-pub(crate) fn tell(command: &'static str, bill: Bill, answer: Answer) -> Answer {
+/// Adds the price of a command to its answer. Only a transfer query states its years.
+pub(crate) fn tell(command: &'static str, years: Option<u8>, bill: Bill, answer: Answer) -> Answer {
     let local = match command {
         "domain:create" => "fee:creData",
         "domain:renew" => "fee:renData",
@@ -103,6 +113,7 @@ pub(crate) fn tell(command: &'static str, bill: Bill, answer: Answer) -> Answer 
     answer.extended(Ns::Fee, move |w| {
         w.element(local, &[("xmlns:fee", Ns::Fee.uri())], |w| {
             w.leaf("fee:currency", bill.currency.as_str());
+            write_period(w, years.map(in_years));
             write_lines(w, bill.currency, &bill.lines);
             if let Some((balance, limit)) = bill.account {
                 w.leaf("fee:balance", &bill.currency.show(balance));
@@ -110,6 +121,16 @@ pub(crate) fn tell(command: &'static str, bill: Bill, answer: Answer) -> Answer 
             }
         });
     })
+}
+
+fn in_years(years: u8) -> Period {
+    Period { number: years.into(), unit: Unit::Year }
+}
+
+fn write_period(w: &mut Writer, period: Option<Period>) {
+    let Some(Period { number, unit }) = period else { return };
+    let unit = if unit == Unit::Year { "y" } else { "m" };
+    w.leaf_with("fee:period", &[("unit", unit)], &number.to_string());
 }
 
 /// Writes fees first, then credits.
@@ -133,8 +154,10 @@ fn write_lines(w: &mut Writer, currency: Currency, lines: &[BillLine]) {
 }
 
 /// Adds `chkDataType` for names with the same questions. Adds nothing if no name has a currency.
-pub(crate) fn tell_check(asks: Vec<Ask>, names: Vec<(String, NamePrices)>, answer: Answer) -> Answer {
-    let Some(currency) = names.iter().find_map(|(_, prices)| prices.currency) else { return answer };
+pub(crate) fn tell_check(asks: Vec<Question>, names: Vec<(String, NamePrices)>, answer: Answer) -> Answer {
+    // a name without prices must not hide those of the others
+    let priced = names.iter().filter(|(_, prices)| prices.reason.is_none());
+    let Some(currency) = priced.chain(&names).find_map(|(_, prices)| prices.currency) else { return answer };
     answer.extended(Ns::Fee, move |w| {
         w.element("fee:chkData", &[("xmlns:fee", Ns::Fee.uri())], |w| {
             w.leaf("fee:currency", currency.as_str());
@@ -143,9 +166,9 @@ pub(crate) fn tell_check(asks: Vec<Ask>, names: Vec<(String, NamePrices)>, answe
     })
 }
 
-fn write_name(w: &mut Writer, currency: Currency, name: &str, prices: &NamePrices, asks: &[Ask]) {
+fn write_name(w: &mut Writer, currency: Currency, name: &str, prices: &NamePrices, asks: &[Question]) {
     let elsewhere = prices.currency.filter(|own| *own != currency).map(|own| format!("priced in {own}"));
-    let reason = elsewhere.or_else(|| prices.reason.clone());
+    let reason = prices.reason.clone().or(elsewhere);
     let attributes: &[_] = if reason.is_none() && prices.is_complete() { &[] } else { &[("avail", "0")] };
     w.element("fee:cd", attributes, |w| {
         w.leaf("fee:objID", name);
@@ -159,10 +182,11 @@ fn write_name(w: &mut Writer, currency: Currency, name: &str, prices: &NamePrice
     });
 }
 
-fn write_price(w: &mut Writer, currency: Currency, ask: &Ask, price: &Price) {
+fn write_price(w: &mut Writer, currency: Currency, (ask, custom_name): &Question, price: &Price) {
     let name =
         COMMANDS.iter().find(|(_, command)| *command == ask.command).map_or("custom", |(name, _)| name);
     let mut attributes = vec![("name", name)];
+    attributes.extend(custom_name.as_deref().map(|name| ("customName", name)));
     if let Some(phase) = &price.phase {
         attributes.push(("phase", phase));
     }
@@ -170,10 +194,14 @@ fn write_price(w: &mut Writer, currency: Currency, ask: &Ask, price: &Price) {
         attributes.push(("standard", "1"));
     }
     w.element("fee:command", &attributes, |w| {
-        let years = price.years.map(u16::from).or(ask.period.map(|Period { number, .. }| number));
-        if let Some(years) = years {
-            w.leaf_with("fee:period", &[("unit", "y")], &years.to_string());
-        }
+        let period = price.years.map(in_years).or(ask.period);
+        let period = match ask.command {
+            Command::Restore => None,
+            // DEVIATION: RFC 8748 section 5.1.1 wants a period even if a transfer adds no year.
+            Command::Transfer => period,
+            _ => period.or(Some(in_years(1))),
+        };
+        write_period(w, period);
         write_lines(w, currency, &price.lines);
         if let Some(reason) = &price.reason {
             w.leaf("fee:reason", reason);

@@ -3,7 +3,7 @@
 
 use registry::{
     DomainName, Refusal, Timestamp, domain,
-    money::Whom,
+    money::{SUNRISE, Whom},
     tld::{self, AtExpiry, Comparison, Listed, Policy, early_rise},
 };
 use storage::{Fault, Read, View};
@@ -57,6 +57,27 @@ pub fn thoughts(
         thoughts.push(format!("Registered names keep their class: {}{more}.", registered.join(", ")));
     }
     Ok(thoughts)
+}
+
+/// Warns of the times before and between the steps of a launch. The zone is open then, which is easy to overlook.
+pub fn open_times(policy: &Policy, now: Timestamp) -> Vec<String> {
+    let phases = policy.phases.iter().map(|phase| (phase.from, phase.until, &*phase.phase));
+    let early = policy.early_access.iter().map(|early| (early.from, early.until(), "early access"));
+    let mut steps: Vec<_> = phases.chain(early).collect();
+    steps.sort_unstable();
+    let (mut warnings, mut covered) = (Vec::new(), Timestamp(now.0 - now.0 % 1000));
+    for (begins, ends, name) in steps {
+        if covered < begins {
+            let [from, until] = [covered, begins].map(|at| at.to_string().replace(".000", ""));
+            let since = if covered <= now { "now" } else { &from };
+            warnings.push(format!(
+                "The zone is open from {since} until {name} begins: registrars can take any free name at its list price. \
+                 To close it, add to phases: {{ phase = \"{SUNRISE}\", from = {from}, until = {until} }}"
+            ));
+        }
+        covered = covered.max(ends);
+    }
+    warnings
 }
 
 /// How many registrars get a message, and what the price changes need.

@@ -146,6 +146,7 @@ fn compare(
         (thoughts, notified) =
             (advice::thoughts(view, &name, before, &file.policy, marks_of(&verb))?, registrars);
     }
+    thoughts.extend(advice::open_times(&file.policy, at));
     let plan = Plan {
         zone: name.to_string(),
         number,
