@@ -1,6 +1,7 @@
 //! A real mail server: Debian's Exim, on loopback, with a configuration and files of its own. It puts every mail into one
 //! file. Addresses that begin with `gone`, `spam` or `busy` are refused.
 
+use crate::process::Registry;
 use std::{
     fmt::Write,
     fs,
@@ -13,6 +14,8 @@ use std::{
 };
 use tempfile::TempDir;
 
+/// What all links in mails begin with.
+pub const PAGES: &str = "https://registry.example/";
 const PROGRAM: &str = "/usr/sbin/exim4";
 /// How long the server may take for anything on a busy machine.
 const LIMIT: Duration = Duration::from_secs(60);
@@ -43,6 +46,20 @@ impl MailServer {
         Some(server)
     }
 
+    /// Starts the server, and restarts a registry without edges so that it sends its mail there.
+    pub fn serve(registry: &mut Registry) -> Option<MailServer> {
+        let server = MailServer::start(registry.ports.offset + 925)?;
+        assert!(registry.stop());
+        let section = format!(
+            "[mail]\nserver = \"127.0.0.1\"\nport = {}\ntls = \"none\"\nfrom = \"Registry <noreply@registry.example>\"\n\
+             pages = \"{PAGES}\"\n\n[repository]",
+            server.port
+        );
+        registry.configure("[repository]", &section);
+        registry.restart(registry.nodes().count() as u64, 0);
+        Some(server)
+    }
+
     fn config(&self) -> PathBuf {
         self.dir.path().join("exim.conf")
     }
@@ -61,9 +78,9 @@ impl MailServer {
             transport.is_empty()
         );
         for (who, verdict, answer) in [
-            ("gone*", "deny", "5.1.1 <$local_part@$domain>: no such mailbox"),
-            ("spam*", "deny", "5.7.1 <$local_part@$domain>: not from you"),
-            ("busy*", "defer", "4.2.1 <$local_part@$domain>: come back later"),
+            ("^gone", "deny", "5.1.1 <$local_part@$domain>: no such mailbox"),
+            ("^spam", "deny", "5.7.1 <$local_part@$domain>: not from you"),
+            ("^busy", "defer", "4.2.1 <$local_part@$domain>: come back later"),
         ] {
             let _ = write!(out, "  {verdict} local_parts = {who}\n    message = {answer}\n");
         }

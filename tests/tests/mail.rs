@@ -10,7 +10,7 @@ use std::{
     time::{Duration, Instant},
 };
 use tests::{
-    mail_server::{MailServer, header},
+    mail_server::{MailServer, PAGES, header},
     process::Registry,
 };
 
@@ -43,17 +43,6 @@ fn create(registry: &Registry, node: u64, name: &str, email: &str) {
     assert_eq!(answer.code, 1000, "{}", answer.xml);
 }
 
-/// Adds the section `[mail]` to a registry.
-fn with_mail(registry: &mut Registry, voters: u64, port: u16) {
-    assert!(registry.stop());
-    let mail = format!(
-        "[mail]\nserver = \"127.0.0.1\"\nport = {port}\ntls = \"none\"\nfrom = \"Registry <noreply@registry.example>\"\n\
-         pages = \"https://registry.example/\"\n\n[repository]"
-    );
-    registry.configure("[repository]", &mail);
-    registry.restart(voters, 0);
-}
-
 /// Opens a page of the panel as a browser without scripts and cookies. Returns its status and text.
 fn page(registry: &Registry, node: u64, path: &str, form: Option<&str>) -> (String, String) {
     let mut curl = Command::new("curl");
@@ -68,8 +57,7 @@ fn page(registry: &Registry, node: u64, path: &str, form: Option<&str>) -> (Stri
 }
 
 fn link(mail: &str) -> String {
-    let links: Vec<&str> =
-        mail.lines().filter_map(|line| line.strip_prefix("https://registry.example/")).collect();
+    let links: Vec<&str> = mail.lines().filter_map(|line| line.strip_prefix(PAGES)).collect();
     assert_eq!((links.len(), mail.matches("://").count()), (1, 1), "one link: {mail}");
     links[0].to_owned()
 }
@@ -77,8 +65,7 @@ fn link(mail: &str) -> String {
 #[test]
 fn each_mail_arrives_once_while_leaders_are_killed() {
     let mut registry = Registry::start(3, 0);
-    let Some(mut server) = MailServer::start(registry.ports.offset + 925) else { return };
-    with_mail(&mut registry, 3, server.port);
+    let Some(mut server) = MailServer::serve(&mut registry) else { return };
     registry.set_policy("test", &POLICY);
 
     // one after the other, with a kill in the midst of it

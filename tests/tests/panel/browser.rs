@@ -6,7 +6,7 @@ use ring::hmac;
 use serde_json::{Value, json};
 use std::{
     cell::Cell,
-    env,
+    env, fs,
     io::{BufRead, BufReader, Read, Write},
     process::{Child, Command, Stdio},
     time::{Duration, Instant, SystemTime},
@@ -140,11 +140,14 @@ impl Browser {
         self.until("the end of the page", async || self.client.find(Locator::Id("said")).await.is_ok()).await;
     }
 
+    async fn link(&self, text: &str) -> Element {
+        let path = format!("//a[contains(normalize-space(.), '{text}')]");
+        self.find(Locator::XPath(&path)).await
+    }
+
     /// Clicks a link on the page or in the menu.
     pub async fn follow(&self, text: &str) {
-        let path = format!("//a[contains(normalize-space(.), '{text}')]");
-        let link = self.find(Locator::XPath(&path)).await;
-        self.leave(link, None).await;
+        self.leave(self.link(text).await, None).await;
     }
 
     /// Clicks a button that submits a form.
@@ -169,6 +172,45 @@ impl Browser {
         }
         field.clear().await.expect("a field to clear");
         field.send_keys(text).await.expect("a field to write in");
+    }
+
+    /// Clicks a link to a file, and returns the file's text.
+    pub async fn download(&self, text: &str, file: &str) -> String {
+        self.steps.set(self.steps.get() + 1);
+        let folder = tempfile::tempdir().expect("a temporary folder");
+        let settings = json!({ "behavior": "allow", "downloadPath": folder.path() });
+        self.chrome("Browser.setDownloadBehavior", &settings).await;
+        self.link(text).await.click().await.expect("something to click on");
+        let content = || fs::read_to_string(folder.path().join(file)).unwrap_or_default();
+        self.until(file, async || !content().is_empty()).await;
+        content()
+    }
+
+    /// Goes one page back. If that page came from a form, the form is sent again.
+    pub async fn back_and_resend(&self) {
+        self.client.back().await.expect("an earlier page");
+        self.client.refresh().await.expect("a page to reload");
+    }
+
+    /// Does something in another tab, and returns to this one.
+    pub async fn in_new_tab(&self, work: impl AsyncFnOnce()) {
+        let first = self.client.window().await.expect("a tab");
+        let second = self.client.new_window(true).await.expect("a new tab").handle;
+        self.client.switch_to_window(second).await.expect("the new tab");
+        work().await;
+        self.client.close_window().await.expect("the new tab");
+        self.client.switch_to_window(first).await.expect("the first tab");
+    }
+
+    /// Ticks a box.
+    pub async fn tick(&self, name: &str) {
+        let path = format!("main [name='{name}']");
+        self.find(Locator::Css(&path)).await.click().await.expect("a box to tick");
+    }
+
+    /// Returns the first text on the page that is to be copied.
+    pub async fn code_to_copy(&self) -> String {
+        self.find(Locator::Css("main code")).await.text().await.expect("its text")
     }
 
     /// Returns the next unused one-time code, as an authenticator app would.
@@ -200,6 +242,16 @@ impl Browser {
         self.press("Sign in").await;
         self.see(name).await;
         self.steps.set(0);
+    }
+
+    /// Approves the waiting request that has this text in its link.
+    pub async fn approve(&self, request: &str) {
+        self.open("/approvals").await;
+        self.follow(request).await;
+        self.press("Approve").await;
+        self.see("Nothing has changed yet").await;
+        self.press("Approve").await;
+        self.see("The number of this change is").await;
     }
 
     pub async fn log_out(&self) {

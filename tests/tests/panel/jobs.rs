@@ -127,12 +127,7 @@ async fn two_people_change_a_rule(browser: &Browser) {
     browser.log_out().await;
 
     browser.log_in("colleague").await;
-    browser.open("/approvals").await;
-    browser.follow("Rules changed").await;
-    browser.press("Approve").await;
-    browser.see("Nothing has changed yet").await;
-    browser.press("Approve").await;
-    browser.see("approved").await;
+    browser.approve("Rules changed").await;
     browser.open("/zones/example").await;
     browser.see("The old registrar has 7 days to answer").await;
 }
@@ -147,6 +142,12 @@ async fn a_name_is_registered(browser: &Browser) {
     browser.press("Register it").await;
     browser.see("The number of this change is").await;
     browser.see("saltworks").await;
+    // several names with one plan
+    browser.open("/domains/new?names=saltpan.example,saltmarsh.example").await;
+    browser.press("See the plan").await;
+    browser.see("Nothing has changed yet").await;
+    browser.press("Register").await;
+    browser.see("2 of 2 names are done").await;
 }
 
 async fn a_refusal_is_explained(browser: &Browser, registry: &Registry) {
@@ -157,7 +158,6 @@ async fn a_refusal_is_explained(browser: &Browser, registry: &Registry) {
     browser.steps();
     // The node that answered writes its file within a second.
     browser.search(&number).await;
-    // the node that answered writes its file within a second
     browser.see_at(&format!("/epp?q={number}"), "What to do").await;
     browser.see("If it has moved already, the name is renewed").await;
     assert!(browser.steps() <= 2);

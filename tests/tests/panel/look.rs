@@ -1,11 +1,10 @@
 //! Saves a picture of every page in `target/pictures`, on a large light screen and on a small dark one. Checks them with
 //! axe-core: contrast, names, order, landmarks.
 
-use crate::browser::Browser;
+use crate::{browser::Browser, money};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use serde_json::json;
 use std::{env, fs, path::Path};
-use tests::process::Registry;
 
 const PAGES: [(&str, &[&str]); 2] = [
     (
@@ -50,6 +49,8 @@ const PAGES: [(&str, &[&str]); 2] = [
             "/people/staff",
             "/disclosure",
             "/disclosure/new",
+            "/requesters",
+            "/requesters/new",
             "/policy/test",
             "/me",
             "/search?q=demo",
@@ -71,6 +72,9 @@ const PAGES: [(&str, &[&str]); 2] = [
             "/messages",
             "/account",
             "/invoices",
+            "/invoices/2027-000001",
+            "/prices",
+            "/domains/salt.example",
             "/access",
             "/epp",
             "/transfers",
@@ -81,7 +85,7 @@ const SIZES: [(&str, u32, bool); 2] = [("desktop", 1440, false), ("phone", 390, 
 
 #[tokio::test]
 async fn every_page_can_be_read_by_everybody() {
-    let registry = Registry::start(1, 0);
+    let registry = money::after_a_month();
     let Some(browser) = Browser::start(&registry, true).await else { return };
     let target = Path::new(env!("CARGO_MANIFEST_DIR")).join("../target");
     let axe = fs::read_to_string(target.join("axe-core/package/axe.min.js"));

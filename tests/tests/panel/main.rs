@@ -4,5 +4,8 @@
 //! `tests/run` installs the browser and axe-core. If one is missing, the test prints SKIPPED.
 
 mod browser;
+mod desk;
+mod failover;
 mod jobs;
 mod look;
+mod money;

@@ -46,8 +46,13 @@ fn a_lost_node_a_copied_key_a_wrong_clock_and_a_drill() {
     // The leader can't be removed.
     site.run("namingo-admin --data-dir data/cluster cluster transfer-leader 1");
     site.destroy(2);
-    let said = site.follow("Replace a node");
-    assert!(said.last().unwrap().contains("4     voter  yes"), "{said:?}");
+    let status = site.follow("Replace a node").pop().unwrap();
+    let row = ["4", "voter", env!("CARGO_PKG_VERSION"), "yes"];
+    assert!(status.lines().any(|line| line.split_whitespace().take(4).eq(row)), "{status}");
+    // An older node knows all addresses of the added one, too.
+    let status = site.run("namingo-admin --data-dir data/cluster --node 1 cluster status");
+    let addresses = status.lines().find(|line| line.starts_with("node 4: ")).unwrap();
+    assert!(["raft ", "admin ", "epp "].iter().all(|service| addresses.contains(service)), "{status}");
     site.run("namingo-admin --data-dir data/cluster cluster transfer-leader 1");
     site.follow("A node's key was copied");
     site.kill(4);

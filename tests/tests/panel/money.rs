@@ -1,0 +1,101 @@
+//! Typical tasks about money, in a registry that has sold names for a month.
+
+use crate::browser::Browser;
+use tests::process::Registry;
+
+const PRICES: [(&str, &str); 2] = [
+    ("currencies", r#"["EUR"]"#),
+    (
+        "price",
+        r#"[{ currency = "EUR", create = "12.00", renew = "9.50", transfer = "9.50", restore = "60.00" }]"#,
+    ),
+];
+
+/// Starts a registry in which alpha bought three names in March 2027, and has the invoice.
+pub fn after_a_month() -> Registry {
+    let registry = Registry::start_still(1, "2027-03-10T12:00:00Z");
+    let admin = |line: &str| {
+        let words: Vec<String> = line.split(' ').map(|word| word.replace('_', " ")).collect();
+        let (is_done, output) = registry.admin(1, &words.iter().map(String::as_str).collect::<Vec<_>>());
+        assert!(is_done, "{line}: {output}");
+    };
+    admin(
+        "money seller --name Example_Registry --street 1_Quay --city Amsterdam --country NL --vat-id NL001234567B01 \
+         --company-id 12345678 --rate 2027-01-01=21 --invoice-day 0",
+    );
+    admin("money account alpha EUR");
+    admin("money pay alpha 250.00_EUR --reference bank-1");
+    registry.set_policy("example", &PRICES);
+    for name in ["salt.example", "pepper.example", "thyme.example"] {
+        assert_eq!(registry.session(1, "alpha").create(name).expect("an answer").code, 1000);
+        admin("clock advance 8d");
+    }
+    admin("money close 2027-03");
+    registry
+}
+
+#[tokio::test]
+async fn people_handle_money_with_scripts() {
+    work(true).await;
+}
+
+#[tokio::test]
+async fn people_handle_money_without_scripts() {
+    work(false).await;
+}
+
+async fn work(has_scripts: bool) {
+    let registry = after_a_month();
+    let Some(browser) = Browser::start(&registry, has_scripts).await else { return };
+    let Some(colleague) = Browser::start(&registry, has_scripts).await else { return };
+    browser.log_in("staff").await;
+    colleague.log_in("colleague").await;
+    a_renewal_price_rises_with_notice(&browser, &colleague).await;
+    a_promotion_is_launched(&browser, &colleague).await;
+    browser.log_out().await;
+    browser.log_in("alpha").await;
+    the_invoice_agrees_with_the_statement(&browser).await;
+    browser.follow("Prices").await;
+    for text in ["11.00", "1 Oct 2027", "spring", "25 %"] {
+        browser.see(text).await;
+    }
+}
+
+async fn a_renewal_price_rises_with_notice(browser: &Browser, colleague: &Browser) {
+    browser.follow("Prices").await;
+    browser.follow("Change prices").await;
+    browser.fill("renew", "11.00").await;
+    browser.fill("title", "costs have risen").await;
+    browser.press("See what changes").await;
+    // the first day after the notice of 180 days
+    browser.see("1 Oct 2027").await;
+    browser.press("Send for approval").await;
+    assert!(browser.steps() <= 5);
+    colleague.approve("Rules changed").await;
+}
+
+async fn a_promotion_is_launched(browser: &Browser, colleague: &Browser) {
+    browser.follow("Prices").await;
+    browser.follow("Promotion").await;
+    browser.fill("name", "spring").await;
+    browser.fill("percent", "25").await;
+    browser.fill("title", "for the fair").await;
+    browser.press("See what changes").await;
+    browser.press("Send for approval").await;
+    assert!(browser.steps() <= 4);
+    colleague.approve("Rules changed").await;
+}
+
+async fn the_invoice_agrees_with_the_statement(browser: &Browser) {
+    browser.follow("Account").await;
+    browser.follow("Older").await;
+    browser.see("−36.00").await;
+    let statement = browser.download("Export as CSV", "account-alpha-EUR-2027-03.csv").await;
+    assert!(browser.steps() <= 3);
+    assert_eq!(statement.matches(",-12.00,").count(), 3, "{statement}");
+    browser.follow("Invoices").await;
+    browser.follow("2027-000001").await;
+    browser.see("21 % of 36.00").await;
+    let xml = browser.download("XML", "invoice-2027-000001.xml").await;
+    assert!(xml.contains(">43.56</cbc:TaxInclusiveAmount>"), "{xml}");
+}
