@@ -1,5 +1,5 @@
 //! After random commands, the zone must be the same by AXFR, by a chain of IXFRs, as a file, and in the registry's
-//! tables. Independent zone checkers must accept it.
+//! tables, on every node. Independent zone checkers must accept it.
 
 #![allow(clippy::unwrap_used, reason = "a test may end at any line")]
 
@@ -13,7 +13,7 @@ use std::{collections::BTreeSet, process::Command};
 
 /// How many random commands are sent. `NAMINGO_ZONE_COMMANDS` sets another number.
 fn commands() -> usize {
-    std::env::var("NAMINGO_ZONE_COMMANDS").ok().and_then(|n| n.parse().ok()).unwrap_or(1_500)
+    std::env::var("NAMINGO_ZONE_COMMANDS").ok().and_then(|n| n.parse().ok()).unwrap_or(10_000)
 }
 
 fn file(registrar: &Registrar) -> String {
@@ -43,9 +43,13 @@ fn check(program: &str, arguments: &[&str], text: &str) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_way_to_the_zone_gives_the_same() {
     let mut registrar = Registrar::new();
-    let mut client = Client::start(&registrar).await;
+    let mut clients = Vec::new();
+    for _ in 0..registrar.nodes.len() {
+        clients.push(Client::start(&registrar).await);
+        registrar.change_leader();
+    }
     registrar.publish();
-    let (mut serial, mut copy) = client.axfr("example").await;
+    let (mut serial, mut copy) = clients[0].axfr("example").await;
     let mut chained = 0;
     for n in 0..commands() {
         registrar.act();
@@ -53,20 +57,25 @@ async fn every_way_to_the_zone_gives_the_same() {
             registrar.publish();
         }
         if n % 101 == 0 {
-            chained += client.ixfr("example", &mut serial, &mut copy).await;
+            // each link of the chain comes from another node
+            chained += clients[n % 3].ixfr("example", &mut serial, &mut copy).await;
+            registrar.change_leader();
         }
     }
     registrar.publish();
-    chained += client.ixfr("example", &mut serial, &mut copy).await;
+    chained += clients[0].ixfr("example", &mut serial, &mut copy).await;
     assert!(chained > 10, "only {chained} differences were sent");
-    let whole = client.axfr("example").await;
-    assert_eq!((serial, &copy), (whole.0, &whole.1));
     let text = file(&registrar);
     let of_file: Lines = text.lines().map(str::to_owned).collect();
     assert_eq!(of_file, copy);
     assert_eq!(of_file.len(), text.lines().count(), "no record stands twice");
     let delegated: BTreeSet<_> = copy.iter().filter(|line| !is_apex(line)).cloned().collect();
-    assert_eq!(delegated, registrar.expected());
+    for client in &mut clients {
+        assert_eq!(client.axfr("example").await, (serial, copy.clone()));
+        registrar.change_leader();
+        assert_eq!(file(&registrar), text);
+        assert_eq!(registrar.expected(), delegated);
+    }
     assert!(delegated.len() > 20, "{delegated:?}");
     check("named-checkzone", &["-i", "local", "example"], &text);
     check("kzonecheck", &["-o", "example"], &text);

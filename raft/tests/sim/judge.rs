@@ -49,7 +49,13 @@ fn journal(view: &View) -> Result<Journal, String> {
 fn outcomes(history: &History, journal: &Journal) -> Result<(), String> {
     for (svtrid, sent) in history.sent.iter().filter(|(_, sent)| sent.verb.is_journalled()) {
         match (&sent.ended, journal.get(svtrid)) {
-            (Some((_, Outcome::Expired | Outcome::Refused(Refusal::LevelNeeded { .. }))), None)
+            (
+                Some((
+                    _,
+                    Outcome::Expired | Outcome::Superseded | Outcome::Refused(Refusal::LevelNeeded { .. }),
+                )),
+                None,
+            )
             | (None, _) => {}
             (Some((_, reported)), Some((_, is))) if reported == is => {}
             (Some((_, reported)), found) => {
@@ -67,10 +73,14 @@ fn outcomes(history: &History, journal: &Journal) -> Result<(), String> {
 
 fn one_owner(history: &History, journal: &Journal) -> Result<(), String> {
     let mut owners = BTreeMap::new();
-    for (svtrid, (index, outcome)) in journal {
-        if let (Some(Sent { verb: Verb::DomainCreate(create), by, .. }), Outcome::Done(_)) =
-            (history.sent.get(svtrid), outcome)
-            && let Some((other, _)) = owners.insert(create.name.clone(), (by.clone(), *index))
+    let done = journal.iter().filter(|(_, (_, outcome))| matches!(outcome, Outcome::Done(_)));
+    let in_order: BTreeMap<u64, &Sent> =
+        done.filter_map(|(svtrid, (index, _))| Some((*index, history.sent.get(svtrid)?))).collect();
+    for Sent { verb, by, .. } in in_order.into_values() {
+        if let Verb::DomainDelete(delete) = verb {
+            owners.remove(&delete.name);
+        } else if let Verb::DomainCreate(create) = verb
+            && let Some(other) = owners.insert(&create.name, by)
         {
             return Err(format!("{} was registered by {other:?} and by {by:?}", create.name));
         }

@@ -7,6 +7,7 @@
 
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
+mod books;
 mod client;
 mod judge;
 #[path = "../lies/mod.rs"]

@@ -8,6 +8,7 @@ use super::{
 use openraft::{EntryPayload, RaftTypeConfig};
 use registry::{
     apply::{Step, apply_batch},
+    money::Books,
     tables,
 };
 use std::{collections::BTreeMap, sync::Arc};
@@ -81,20 +82,24 @@ impl Truth {
     }
 
     /// Applies the whole log again in one store, with batches chosen by `size` and some drains between them. The
-    /// digests must equal those of the nodes.
+    /// digests must equal those of the nodes, and the books must balance after each batch.
     pub fn replay(&mut self, mut size: impl FnMut() -> u64) -> Result<Arc<Store>, String> {
         let store = Arc::new(Store::memory(tables::ALL));
         let mut steps = Vec::new();
         for (index, bytes) in &self.committed {
             steps.push(step(*index, bytes)?);
         }
-        let mut rest = steps.as_slice();
+        let (mut rest, mut books) = (steps.as_slice(), Books::default());
         while !rest.is_empty() {
             let n = size();
             let (batch, after) = rest.split_at(usize::try_from(n).unwrap().clamp(1, rest.len()));
             apply_batch(&store, batch).map_err(|fault| format!("replay: {fault}"))?;
             let header = store.view().header().clone();
             self.state("a replay with other batches", header.index, Fingerprint::of(&header))?;
+            let mismatches = books.follow(&store.view()).map_err(|fault| format!("replay: {fault}"))?;
+            if !mismatches.is_empty() {
+                return Err(format!("the books don't balance at index {}: {mismatches:?}", header.index));
+            }
             if n.is_multiple_of(5) {
                 store.freeze();
                 store.drain(Some(u64::MAX)).map_err(|fault| format!("replay: {fault}"))?;

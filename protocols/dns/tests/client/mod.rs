@@ -32,7 +32,7 @@ fn key(secret: [u8; zone::SECRET]) -> Arc<Key> {
 }
 
 impl Client {
-    /// Serves the registry on its own ports.
+    /// Serves the node that leads now on its own ports.
     pub async fn start(registrar: &Registrar) -> Client {
         let metrics = Metrics::register(&mut prometheus_client::registry::Registry::default());
         let second = Duration::from_secs(1);
@@ -49,7 +49,7 @@ impl Client {
         let (trigger, shutdown) = net::shutdown();
         let at = listener.address();
         let site = Arc::new(dns::Site::new(registrar.keys(), "main", &metrics));
-        tokio::spawn(dns::serve((listener, datagrams), registrar.solo.clone(), site, shutdown));
+        tokio::spawn(dns::serve((listener, datagrams), registrar.nodes[0].clone(), site, shutdown));
         Client { at, key: key(SECRET), _serving: Some(trigger) }
     }
 

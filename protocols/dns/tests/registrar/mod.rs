@@ -1,4 +1,4 @@
-//! A registry in memory, with a registrar that sends random commands.
+//! Three nodes in memory that apply the same log, with a registrar that sends random commands.
 
 use registry::{
     Actor, Outcome, Solo, SvTrids, Timestamp, Verb,
@@ -29,7 +29,8 @@ pub const SECRET: [u8; zone::SECRET] = [9; zone::SECRET];
 const TTL: u32 = 3600;
 
 pub struct Registrar {
-    pub solo: Solo,
+    /// The first one leads.
+    pub nodes: [Solo; 3],
     clock: Arc<AtomicI64>,
     trids: SvTrids,
     follower: Follower,
@@ -44,11 +45,13 @@ fn keys() -> Keys {
 impl Registrar {
     pub fn new() -> Registrar {
         let clock = Arc::new(AtomicI64::new(1_800_000_000_000));
-        let read = clock.clone();
-        let solo = Solo::memory(Arc::new(move || Timestamp(read.load(Ordering::Relaxed))));
+        let nodes = [(); 3].map(|()| {
+            let read = clock.clone();
+            Solo::memory(Arc::new(move || Timestamp(read.load(Ordering::Relaxed))))
+        });
         let (trids, follower) = (SvTrids::new(1, 0xb007), Follower::default());
         let mut new =
-            Registrar { solo, clock, trids, follower, random: 88_172_645_463_325_252, by: Actor::System };
+            Registrar { nodes, clock, trids, follower, random: 88_172_645_463_325_252, by: Actor::System };
         new.found();
         new.by = Actor::Registrar(2);
         new
@@ -94,11 +97,25 @@ impl Registrar {
     }
 
     pub fn view(&self) -> View {
-        self.solo.store().view()
+        self.nodes[0].store().view()
     }
 
     fn run(&mut self, verb: Verb) -> Outcome {
-        self.solo.run(verb, self.by.clone(), self.trids.next()).unwrap()
+        self.replicate(verb, self.by.clone())
+    }
+
+    fn replicate(&self, verb: Verb, by: Actor) -> Outcome {
+        let svtrid = self.trids.next();
+        for follower in &self.nodes[1..] {
+            follower.run(verb.clone(), by.clone(), svtrid).unwrap();
+        }
+        self.nodes[0].run(verb, by, svtrid).unwrap()
+    }
+
+    /// Lets the next node lead. It remembers nothing of what the old leader published.
+    pub fn change_leader(&mut self) {
+        self.nodes.rotate_left(1);
+        self.follower = Follower::default();
     }
 
     pub fn remove_provider(&mut self) {
@@ -114,9 +131,8 @@ impl Registrar {
                 return;
             }
             for publish in step.publish {
-                let outcome =
-                    self.solo.run(Verb::ZonePublish(Box::new(publish)), Actor::System, self.trids.next());
-                assert!(matches!(outcome, Ok(Outcome::Done(_))), "{outcome:?}");
+                let outcome = self.replicate(Verb::ZonePublish(Box::new(publish)), Actor::System);
+                assert!(matches!(outcome, Outcome::Done(_)), "{outcome:?}");
             }
         }
     }
