@@ -4,13 +4,14 @@ use super::domains::unicode;
 use crate::{
     ask::Ask,
     part::{Bit, Cell, Column, Line, Note, Page, Sheet, Table, Tone},
+    plan,
     problem::Problem,
     reply::Answer,
     text::grouped,
 };
 use registry::{
     DomainName,
-    money::{Buyer, Currency, Price, PriceRow, STANDARD, Whom},
+    money::{Buyer, Currency, Discount, Money, Price, PriceRow, Promotion, STANDARD, Whom},
     registrar,
     tld::{self, Policy},
 };
@@ -56,17 +57,12 @@ pub fn sheet(ask: &Ask, zone: &DomainName, policy: &Policy) -> Result<Option<She
     ];
     let row = |row: &&PriceRow| {
         let class = if *row.class == *STANDARD { ask.say("price-standard") } else { row.class.to_string() };
-        let whom = match &row.whom {
-            Whom::Everybody => None,
-            Whom::Group(group) => Some(ask.tell("price-group", &[("name", (&**group).into())])),
-            Whom::Registrar(handle) => Some(ask.tell("price-registrar", &[("name", (&**handle).into())])),
-        };
         let phase = row.phase.as_ref().map(|phase| Bit::Tag(Tone::Plain, phase.to_string()));
         let name = Line::from(Bit::Strong(class)).and(Bit::Mute(row.currency.to_string())).and(phase);
         let cell =
             |price: &Option<Price>| Cell::from(price.as_ref().map(|price| say(ask, row.currency, price)));
         vec![
-            Cell::from(name.and(whom.map(Bit::Mute))),
+            Cell::from(name.and(audience(ask, &row.whom))),
             cell(&row.create),
             cell(&row.renew),
             cell(&row.transfer),
@@ -76,12 +72,62 @@ pub fn sheet(ask: &Ask, zone: &DomainName, policy: &Policy) -> Result<Option<She
     };
     let title = format!(".{}", unicode(zone));
     let table = Table::new(title.clone(), columns).with(rows.iter().map(row));
-    let mut sheet = Sheet::new("prices", title).hint(ask.say("prices-hint"));
+    let mut sheet = Sheet::new(format!("prices-{zone}"), title).hint(ask.say("prices-hint"));
     if crate::routes::may_see(ask, "/zones/{zone}/prices") {
-        let to = format!("{}/prices", super::zones::path(zone));
-        sheet = sheet.end(Bit::link(to, ask.say("change-prices")));
+        let link = |form: &str, id| Bit::link(format!("{}/{form}", super::zones::path(zone)), ask.say(id));
+        sheet = sheet.foot(link("prices", "change-prices")).foot(link("promotion", "draft-add-promotion"));
     }
-    Ok(Some(sheet.part(table)))
+    let tables = [table].into_iter().chain(promotions(ask, policy, buyer.as_ref()));
+    Ok(Some(tables.fold(sheet, Sheet::part)))
+}
+
+/// The promotions that are not over. A registrar sees only those that it can use.
+fn promotions(ask: &Ask, policy: &Policy, buyer: Option<&Buyer>) -> Option<Table> {
+    let is_open = |offer: &&Promotion| {
+        let includes = |buyer| offer.whom.is_empty() || offer.whom.iter().any(|whom| is_for(buyer, whom));
+        offer.until > ask.at() && buyer.is_none_or(includes)
+    };
+    let row = |offer: &Promotion| {
+        let name = Line::from(Bit::Strong(offer.name.to_string()));
+        let visible = offer.whom.iter().filter(|whom| buyer.is_none_or(|buyer| is_for(buyer, whom)));
+        let name = visible.fold(name, |line, whom| line.and(audience(ask, whom)));
+        let years = [("years", i64::from(offer.years).into())];
+        let services = offer.on.iter().map(|on| ask.tell(&format!("service-{}", plan::service(*on)), &years));
+        let classes = offer.classes.iter().filter(|class| ***class != *STANDARD).map(ToString::to_string);
+        let days = [("from", ask.texts.day(offer.from).into()), ("until", ask.texts.day(offer.until).into())];
+        let scope = services.chain(classes).collect::<Vec<_>>().join(", ");
+        vec![
+            Cell::from(name),
+            discount(ask, &offer.discount).into(),
+            scope.into(),
+            ask.tell("from-until", &days).into(),
+        ]
+    };
+    let rows: Vec<_> = policy.promotion.iter().filter(is_open).map(row).collect();
+    let mut columns = vec![Column::key(ask.say("promotion"))];
+    columns.extend(["price-of", "promotion-on", "price-when"].map(|id| Column::new(ask.say(id))));
+    (!rows.is_empty()).then(|| Table::new(ask.say("promotion"), columns).with(rows))
+}
+
+fn discount(ask: &Ask, discount: &Discount) -> String {
+    match discount {
+        Discount::Percent(percent) => ask.tell("percent-off", &[("n", i64::from(*percent).into())]),
+        Discount::Price(prices) => {
+            let price =
+                |&(currency, units): &(Currency, i64)| grouped(&Money { units, currency }.to_string());
+            prices.iter().map(price).collect::<Vec<_>>().join(", ")
+        }
+    }
+}
+
+/// Names who gets a price, unless everybody does.
+fn audience(ask: &Ask, whom: &Whom) -> Option<Bit> {
+    let (id, name) = match whom {
+        Whom::Everybody => return None,
+        Whom::Group(group) => ("price-group", group),
+        Whom::Registrar(handle) => ("price-registrar", handle),
+    };
+    Some(Bit::Mute(ask.tell(id, &[("name", (&**name).into())])))
 }
 
 fn is_for(buyer: &Buyer, whom: &Whom) -> bool {
@@ -109,7 +155,7 @@ fn say(ask: &Ask, currency: Currency, price: &Price) -> String {
 
 fn when(ask: &Ask, row: &PriceRow) -> String {
     let day = |id: &str, at| ask.tell(id, &[("date", ask.texts.day(at).into())]);
-    let from = row.from.filter(|from| *from > ask.at()).map(|from| day("since", from));
+    let from = row.from.filter(|from| *from > ask.at()).map(|from| day("from-day", from));
     let until = row.until.map(|until| day("until", until));
     from.into_iter().chain(until).collect::<Vec<_>>().join(", ")
 }

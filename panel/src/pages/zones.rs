@@ -59,6 +59,9 @@ fn own(ask: &Ask) -> Result<DomainFilter, Problem> {
     Ok(DomainFilter { registrar, ..DomainFilter::default() })
 }
 
+/// Keys of a policy that only staff may read. They name registrars and their deals, or show how to avoid a check.
+const CONFIDENTIAL: [&str; 4] = ["price", "promotion", "registrars", "risk"];
+
 pub async fn show(ask: Ask) -> Answer {
     let (name, tld) = find(&ask)?;
     let mut page = Page::new("zones", format!(".{name}")).below("/zones", ask.say("menu-zones"));
@@ -89,7 +92,9 @@ pub async fn show(ask: Ask) -> Answer {
             Bit::Mute(remark.into()).into(),
         ]
     };
-    let all = Table::new(ask.say("all-rules"), columns).with(tld.policy.pairs().into_iter().map(row));
+    let visible =
+        tld.policy.pairs().into_iter().filter(|(key, _)| ask.is_staff() || !CONFIDENTIAL.contains(key));
+    let all = Table::new(ask.say("all-rules"), columns).with(visible.map(row));
     let all = Sheet::new("rules", ask.say("all-rules")).part(all);
     let prices = prices::sheet(&ask, &name, &tld.policy)?.map(|sheet| sheet.title(ask.say("menu-prices")));
     let mut right = vec![
@@ -106,18 +111,14 @@ pub async fn show(ask: Ask) -> Answer {
         .into())
 }
 
-/// Launch phases and promotions that are not over, the next one first.
+/// Launch phases that are not over, the next one first.
 fn phases(ask: &Ask, policy: &Policy) -> Option<Sheet> {
     let phase = |phase: &registry::money::Phase| {
         let id = format!("phase-{}", phase.phase);
         let name = ask.texts.find(&id, &[]).unwrap_or_else(|| phase.phase.to_string());
         (phase.from, phase.until, name)
     };
-    let promotion = |promotion: &registry::money::Promotion| {
-        let name = ask.tell("promotion-called", &[("name", (&*promotion.name).into())]);
-        (promotion.from, promotion.until, name)
-    };
-    let all = policy.phases.iter().map(phase).chain(policy.promotion.iter().map(promotion));
+    let all = policy.phases.iter().map(phase);
     let mut all: Vec<_> = all.filter(|(_, until, _)| *until > ask.at()).collect();
     all.sort();
     let item = |(from, until, name): (registry::Timestamp, registry::Timestamp, String)| {

@@ -2,12 +2,13 @@
 
 use super::{Act, Chart, Form, Line, Shape, Table, Tone};
 use askama::Template;
+use std::borrow::Cow;
 
 #[derive(Clone, Debug, Default, Template)]
 #[template(path = "sheet.html")]
 pub struct Sheet {
     /// Unique on the page, for links and labels.
-    id: &'static str,
+    id: Cow<'static, str>,
     title: String,
     hint: String,
     /// Text at the end of the title's line.
@@ -17,8 +18,8 @@ pub struct Sheet {
 }
 
 impl Sheet {
-    pub fn new(id: &'static str, title: String) -> Sheet {
-        Sheet { id, title, ..Sheet::default() }
+    pub fn new(id: impl Into<Cow<'static, str>>, title: String) -> Sheet {
+        Sheet { id: id.into(), title, ..Sheet::default() }
     }
 
     /// A sheet without a title, because the page's heading is enough.

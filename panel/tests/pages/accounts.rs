@@ -111,3 +111,28 @@ async fn a_statement_as_csv_has_more_entries_than_fit_on_a_page() {
     let statement = kit.get("alpha-accountant", "/account?as=csv").await;
     assert_eq!(statement.text.matches(",bank-").count(), PAYMENTS);
 }
+
+#[tokio::test]
+async fn a_registrar_never_sees_the_deals_of_another() {
+    let kit = Kit::new();
+    let file = admin::read_policy(
+        r#"zone = "shop"
+        currencies = ["EUR"]
+        price = [
+          { currency = "EUR", create = "12.00", renew = "9.50", transfer = "9.50", restore = "60.00" },
+          { currency = "EUR", registrar = "beta", renew = "7.77" },
+        ]
+        promotion = [{ name = "loyalty", from = 2026-02-01T00:00:00Z, until = 2027-02-01T00:00:00Z, on = ["create"], percent = 33 }]"#,
+    );
+    let mut policy = file.policy;
+    policy.promotion[0].whom = vec![Whom::Registrar("beta".into())];
+    let create = TldCreate { name: "shop".into(), roid_suffix: "SHOP".into(), policy };
+    kit.done(&Actor::operator("test"), Verb::TldCreate(Box::new(create)));
+    for path in ["/prices", "/zones/shop"] {
+        for (who, expected) in [("alpha-owner", false), ("beta-owner", true), ("auditor", true)] {
+            let page = kit.get(who, path).await;
+            let found = ["9.50", "7.77", "loyalty"].map(|text| page.text.contains(text));
+            assert_eq!(found, [true, expected, expected], "{who} {path}: {}", page.text);
+        }
+    }
+}
