@@ -84,15 +84,19 @@ impl Registry {
 
     /// Starts a registry whose clock stands still at `instant` until `clock advance` moves it.
     pub fn start_still(voters: u64, instant: &str) -> Registry {
-        Registry::begin((voters, 0), "", &["--clock", instant])
+        Registry::start_still_with_edges(voters, 0, instant)
+    }
+
+    pub fn start_still_with_edges(voters: u64, edges: u64, instant: &str) -> Registry {
+        Registry::begin((voters, edges), "", &["--clock", instant])
     }
 
     /// Starts a registry with data that `fill` puts into its directory.
-    pub fn unpacked(voters: u64, fill: impl FnOnce(&Path)) -> Registry {
-        let mut registry = Registry::new((voters, 0), "");
+    pub fn unpacked(voters: u64, edges: u64, fill: impl FnOnce(&Path)) -> Registry {
+        let mut registry = Registry::new((voters, edges), "");
         fs::create_dir(&registry.data_dir).expect("a folder");
         fill(&registry.data_dir);
-        registry.restart(voters, 0);
+        registry.restart(voters, edges);
         registry
     }
 

@@ -1,14 +1,17 @@
-//! Tests the Debian package: builds it with `packaging/deb`, and installs and removes it in a directory instead of a
+//! Tests the Debian package: builds it with `packaging/deb`, and installs, starts and removes it in a directory instead of a
 //! system.
 
 #![allow(clippy::unwrap_used, reason = "a test may end at any line")]
 
+use rustix::process::{Pid, Signal, kill_process};
 use std::{
     fs,
     path::{Path, PathBuf},
-    process::Command,
+    process::{Child, Command, Stdio},
+    thread::sleep,
+    time::{Duration, Instant},
 };
-use tests::process::program;
+use tests::process::{Ports, http, program};
 
 fn output(command: &mut Command) -> String {
     let output = command.output().unwrap_or_else(|e| panic!("{command:?}: {e}"));
@@ -33,6 +36,60 @@ fn files(root: &Path) -> Vec<PathBuf> {
     found
 }
 
+/// A process that ends with the test.
+struct Service(Child);
+
+impl Drop for Service {
+    fn drop(&mut self) {
+        drop(self.0.kill());
+        drop(self.0.wait());
+    }
+}
+
+/// Founds a cluster with the first node of the installed example.
+fn found(root: &Path, ports: &Ports) {
+    let example = fs::read_to_string(root.join("usr/share/doc/namingo/cluster.toml")).unwrap();
+    let (first, _) = example.split_once("[node.2]").unwrap();
+    let text = first
+        .replace("\"/var/", &format!("\"{}/var/", root.display()))
+        .replace("127.0.0.1:7", &format!("127.0.0.1:{}", 7 + ports.offset / 1000));
+    let config = root.join("etc/namingo/cluster.toml");
+    fs::write(&config, text).unwrap();
+    output(
+        Command::new(root.join("usr/bin/namingo-admin")).args(["cluster", "init", "--config"]).arg(config),
+    );
+}
+
+/// Runs the unit's command with the unit's environment, with all paths below `root`.
+fn start(root: &Path, unit: &str) -> Service {
+    let setting = |key: &str| unit.lines().find_map(|line| line.strip_prefix(key)).unwrap();
+    let rooted = |word: &str| word.strip_prefix('/').map_or_else(|| word.into(), |path| root.join(path));
+    let environment = fs::read_to_string(rooted(setting("EnvironmentFile=-"))).unwrap();
+    let variables = environment.lines().filter(|line| !line.starts_with('#'));
+    let mut words = setting("ExecStart=").split(' ').map(rooted);
+    let mut command = Command::new(words.next().unwrap());
+    command.args(words).env_clear().envs(variables.filter_map(|line| line.split_once('=')));
+    Service(command.current_dir(root).stdin(Stdio::null()).spawn().unwrap())
+}
+
+/// The installed node starts, takes a write, and stops at systemd's signal.
+fn serves(root: &Path, unit: &str) {
+    let ports = Ports::take();
+    found(root, &ports);
+    let mut node = start(root, unit);
+    let metrics = ([127, 0, 0, 1], 7090 + ports.offset).into();
+    let until = Instant::now() + Duration::from_secs(60);
+    while !http(metrics, "GET", "/readyz").is_ok_and(|(status, _)| status == 200) {
+        assert!(node.0.try_wait().unwrap().is_none() && Instant::now() < until, "the node is not ready");
+        sleep(Duration::from_millis(50));
+    }
+    let mut admin = Command::new(root.join("usr/bin/namingo-admin"));
+    admin.arg("--data-dir").arg(root.join("var/lib/namingo"));
+    output(admin.args(["tld", "create", "example", "--minimum-data"]));
+    kill_process(Pid::from_child(&node.0), Signal::TERM).unwrap();
+    assert!(node.0.wait().unwrap().success());
+}
+
 #[test]
 fn the_package_installs_works_and_is_removed() {
     if Command::new("dpkg-deb").arg("--version").output().is_err() {
@@ -42,7 +99,7 @@ fn the_package_installs_works_and_is_removed() {
     let dir = tempfile::tempdir().unwrap();
     let programs = program("namingo-node").parent().unwrap().to_owned();
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("../packaging/deb");
-    output(Command::new(script).arg(&programs).arg(dir.path()));
+    output(Command::new(script).env("DPKG_DEB_COMPRESSOR_TYPE", "none").arg(&programs).arg(dir.path()));
     let package = files(dir.path()).pop().unwrap();
 
     let root = dir.path().join("root");
@@ -67,7 +124,13 @@ fn the_package_installs_works_and_is_removed() {
         println!("SKIPPED: systemd-analyze is not installed, so nobody looked at the unit; run tests/run");
     }
 
+    serves(&root, &fs::read_to_string(&unit).unwrap());
+
     output(dpkg(&root).args(["--purge", "namingo"]));
+    // Only the operator's own files stay.
+    fs::remove_file(root.join("etc/namingo/cluster.toml")).unwrap();
+    assert!(root.join("var/lib/namingo/node-1/main").exists());
+    fs::remove_dir_all(root.join("var/lib/namingo")).unwrap();
     let left: Vec<PathBuf> =
         files(&root).into_iter().filter(|path| !path.starts_with(root.join("var/lib/dpkg"))).collect();
     assert_eq!(left, Vec::<PathBuf>::new());

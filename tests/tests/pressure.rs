@@ -12,7 +12,7 @@ use rustix::{
 };
 use std::{
     env,
-    io::{self, Read, Write},
+    io::{self, BufRead, BufReader, Read, Write},
     net::{Ipv4Addr, Shutdown, SocketAddr, TcpStream},
     sync::{
         Arc,
@@ -23,7 +23,7 @@ use std::{
 };
 use tests::{
     epp::Session,
-    process::{Registry, connect, das, http, whois},
+    process::{Registry, connect, connect_from, das, http, whois},
 };
 
 const MIB: u64 = 1 << 20;
@@ -435,4 +435,34 @@ fn twenty_sessions_of_one_registrar_and_128_of_32_create_in_parallel_without_a_f
     assert_eq!(reader.info(&names[0]).unwrap().code, 1000);
     let registered = das(registry.at(2, 7044), &names).unwrap();
     assert!(registered.iter().all(|status| status == "registered"));
+}
+
+#[test]
+fn a_flood_from_one_prefix_is_limited_and_a_client_elsewhere_is_served() {
+    let mut registry =
+        with_limits(&QUERIES.map(|(service, _)| (service, "queries_per_minute_of_network = 3")));
+    assert!(registry.stop());
+    registry.configure("[limits.whois]\n", "[access]\nunlimited = []\n[limits.whois]\n");
+    registry.restart(1, 0);
+    let rdap = "GET /domain/example.test HTTP/1.1\r\nHost: localhost\r\n\r\n";
+    for (port, query, served, limited) in [
+        (7043, "example.test\r\n", "Domain Name: example.test", "too many queries from your network"),
+        (7044, "example.test\n", "example.test registered", "example.test limited"),
+        (7080, rdap, "HTTP/1.1 200", "HTTP/1.1 429"),
+    ] {
+        let first_line = |network, host| {
+            let mut stream = connect_from([127, 0, network, host].into(), registry.at(1, port)).unwrap();
+            stream.set_read_timeout(Some(Duration::from_secs(30))).unwrap();
+            stream.write_all(query.as_bytes()).unwrap();
+            BufReader::new(stream).lines().next().unwrap().unwrap()
+        };
+        // Each address asks once, so only the limit of the prefix can apply.
+        let flood: Vec<String> = (1..=30).map(|host| first_line(1, host)).collect();
+        assert!(flood[..3].iter().all(|reply| reply.contains(served)), "{flood:?}");
+        assert!(flood.iter().filter(|reply| reply.contains(limited)).count() >= 15, "{flood:?}");
+        for _ in 0..3 {
+            let reply = first_line(2, 1);
+            assert!(reply.contains(served), "{reply}");
+        }
+    }
 }

@@ -3,6 +3,8 @@
 
 #![allow(clippy::unwrap_used, reason = "a test may end at any line")]
 
+mod kept;
+
 use std::{
     process::{Command, Stdio},
     thread::sleep,
@@ -40,7 +42,8 @@ fn refusal(registry: &Registry, node: u64) -> String {
 
 #[test]
 fn an_upgrade_loses_nothing_and_can_be_taken_back_until_the_level_rises() {
-    let mut registry = Registry::start(3, 1);
+    let _lock = kept::lock();
+    let mut registry = kept::last_release();
     let load = Load::start(&registry, 3, "upgraded");
     for node in 1..=4 {
         registry.change_release(node, NEXT_RELEASE);
@@ -66,6 +69,7 @@ fn an_upgrade_loses_nothing_and_can_be_taken_back_until_the_level_rises() {
     assert!(done, "{said}");
     load.wait_for(20, &registry);
     verify(&registry, &load.stop());
+    assert_eq!(registry.session(3, "alpha").info("full.test").unwrap().code, 1000, "a name of the release");
     assert_equal(&registry, 4);
 
     registry.kill(3);

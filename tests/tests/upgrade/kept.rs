@@ -1,10 +1,8 @@
-//! Opens the files that each released version left: three nodes with every kind of object. Later versions must start
-//! with them, and find what was written.
+//! Opens the files that each released version left: three voters and an edge with every kind of object. Later versions
+//! must start with them, and find what was written.
 //!
 //! `tests/keep` writes the files of a new version, right before its release. Never write those of a released version
 //! again.
-
-#![allow(clippy::unwrap_used, reason = "a test may end at any line")]
 
 use serde_json::Value;
 use std::{
@@ -28,7 +26,10 @@ fn archives() -> Vec<PathBuf> {
     let mut all: Vec<_> =
         fs::read_dir(folder()).into_iter().flatten().map(|file| file.unwrap().path()).collect();
     all.retain(|path| path.extension().is_some_and(|end| end == "gz"));
-    all.sort();
+    all.sort_by_key(|path| {
+        let name = path.file_name().unwrap().to_str().unwrap();
+        name.split('.').map_while(|number| number.parse().ok()).collect::<Vec<u32>>()
+    });
     assert!(!all.is_empty(), "no files are kept in {}", folder().display());
     all
 }
@@ -36,6 +37,23 @@ fn archives() -> Vec<PathBuf> {
 fn tar(arguments: &[&str], file: &Path, dir: &Path) {
     let done = Command::new("tar").args(arguments).arg(file).arg("-C").arg(dir).arg(".").status().unwrap();
     assert!(done.success(), "tar {arguments:?} {}", file.display());
+}
+
+/// Hold this while a kept registry runs. Two copies have the same certificates and remember the same addresses, so their
+/// nodes would take each other for members.
+pub fn lock() -> fs::File {
+    let file = fs::File::create(std::env::temp_dir().join("namingo-test-kept.lock")).unwrap();
+    file.lock().unwrap();
+    file
+}
+
+fn start(archive: &Path) -> Registry {
+    Registry::unpacked(3, 1, |dir| tar(&["xzf"], archive, dir))
+}
+
+/// Starts a registry with the files of the last release.
+pub fn last_release() -> Registry {
+    start(archives().last().unwrap())
 }
 
 /// Questions whose answers must stay. Everything that exists is in one of them.
@@ -100,8 +118,9 @@ fn assert_contains(new: &Value, old: &Value, place: &str) {
 
 #[test]
 fn a_registry_of_each_released_version_runs_on() {
+    let _lock = lock();
     for archive in archives() {
-        let registry = Registry::unpacked(3, |dir| tar(&["xzf"], &archive, dir));
+        let registry = start(&archive);
         let kept = fs::read_to_string(registry.data_dir.join(ANSWERS)).unwrap();
         assert_contains(
             &ask(&registry),
@@ -109,7 +128,7 @@ fn a_registry_of_each_released_version_runs_on() {
             &archive.display().to_string(),
         );
         let (equal, said) = registry.equal_members(1);
-        assert_eq!(equal, 3, "{said}");
+        assert_eq!(equal, 4, "{said}");
         let mut session = registry.session(2, "alpha");
         assert_eq!(session.create("after-the-upgrade.example").unwrap().code, 1000);
     }
@@ -138,7 +157,7 @@ const COMMANDS: &str = r#"
     domain delete gone.example --reason order
     host create ns1.nic.example --registrar alpha --address 192.0.2.1 2001:db8::1 --reason ours
     registrar create delta --name Delta
-    registrar suspend gamma --note unpaid
+    registrar suspend delta --note unpaid
     verification judge demo-holder --true name address --reason passport
     disclosure account open police-nl --kind authority --organisation Police --person Jansen --email desk@police.example --reason known
     keys rotate
@@ -194,7 +213,7 @@ fn register(registry: &Registry) {
 #[test]
 #[ignore = "run by tests/keep"]
 fn keep() {
-    let mut registry = Registry::start_still(3, START);
+    let mut registry = Registry::start_still_with_edges(3, 1, START);
     for command in COMMANDS.lines().map(str::trim).filter(|line| !line.is_empty()) {
         let words: Vec<String> = command.split(' ').map(|word| word.replace('|', " ")).collect();
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
