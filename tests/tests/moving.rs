@@ -4,8 +4,10 @@
 
 use std::{
     collections::BTreeSet,
+    env,
     fmt::Write,
     fs,
+    os::unix::fs::PermissionsExt,
     path::{Path, PathBuf},
     process::{Command, Output, Stdio},
     thread::sleep,
@@ -51,6 +53,23 @@ impl Desk<'_> {
         let Output { status, stdout, stderr } = self.command(line).output().unwrap();
         let said = String::from_utf8_lossy(&stdout).into_owned() + &String::from_utf8_lossy(&stderr);
         (status.success(), said)
+    }
+
+    /// Runs a command that must fail, and returns its output.
+    fn fail(&self, line: &str) -> String {
+        let (done, output) = self.try_run(line);
+        assert!(!done, "{line}\n{output}");
+        output
+    }
+
+    fn write(&self, name: &str, text: &str) {
+        let path = self.path(name);
+        fs::create_dir_all(path.parent().unwrap()).unwrap();
+        fs::write(path, text).unwrap();
+    }
+
+    fn read(&self, name: &str) -> String {
+        fs::read_to_string(self.path(name)).unwrap()
     }
 
     fn run(&self, line: &str) -> String {
@@ -214,4 +233,111 @@ fn an_import_goes_on_after_it_was_killed_and_the_leader_too() {
     let said =
         desk.run(&format!("namingo-admin --node {node} import compare {} --reason test", files.display()));
     assert!(said.contains("Both sides are equal."), "{said}");
+}
+
+#[test]
+fn an_import_leaves_live_delegations_alone() {
+    let registry = Registry::start(1, 0);
+    let desk = Desk::new(&registry);
+    desk.run("namingo-admin domain create live.example --registrar alpha");
+    let mut domains = "name,roid,expiry,registrar,created,name_servers\n".to_owned();
+    let mut hosts = "name,registrar,addresses\nns.outside.invalid,alpha,\n".to_owned();
+    for (label, roid) in [("live", "D1-OLD"), ("changed", "D2-OLD"), ("emptied", "D3-OLD"), ("plain", "")] {
+        let _ = writeln!(domains, "{label}.example,{roid},2121-01-01,alpha,2020-01-01,ns.outside.invalid");
+        let _ = writeln!(hosts, "ns.{label}.example,alpha,192.0.2.1");
+    }
+    // its name server is missing at first
+    domains += "late.example,D4-OLD,2121-01-01,alpha,2020-01-01,ns2.outside.invalid\n";
+    hosts += "ns.late.example,alpha,192.0.2.1\n";
+    desk.write("files/domains.csv", &domains);
+    desk.write("files/hosts.csv", &hosts);
+    let import = || desk.fail("namingo-admin import run files --without-refused --reason test");
+    let as_in_files = || {
+        let show = |label: &str| desk.run(&format!("namingo-admin domain show {label}.example"));
+        let mut labels = vec!["live", "changed", "emptied", "plain", "late"];
+        labels.retain(|label| show(label).contains("outside.invalid"));
+        labels
+    };
+    let output = import();
+    assert_eq!(as_in_files(), ["changed", "emptied", "plain"], "{output}");
+    desk.fail("namingo-admin host show ns.live.example");
+
+    let update = "namingo-admin domain update --remove-ns ns.outside.invalid --reason test";
+    desk.run(&format!("{update} changed.example --add-ns ns.changed.example"));
+    desk.run(&format!("{update} emptied.example"));
+    desk.write("files/hosts.csv", &(hosts + "ns2.outside.invalid,alpha,\n"));
+    let output = import();
+    assert_eq!(as_in_files(), ["plain", "late"], "{output}");
+}
+
+#[test]
+fn unreadable_and_missing_objects_are_reported() {
+    let registry = Registry::start(1, 0);
+    let desk = Desk::new(&registry);
+    desk.run("namingo-admin tld create moved --minimum-data");
+    desk.write("files/domains.csv", "name,expiry,registrar\na.moved,2121-01-01,alpha\nb.moved,never,alpha\n");
+    let check = |files: &str, expected: &str| {
+        for step in
+            ["try", "run --reason test", "run --without-refused --reason test", "compare --reason test"]
+        {
+            let output = desk.fail(&format!("namingo-admin import {step} {files} --without-contacts"));
+            assert!(output.contains(expected), "{step}: {output}");
+        }
+    };
+    check("files", "domains.csv:3");
+
+    desk.run("namingo-admin export short --form deposit --zone moved --reason test");
+    let deposit = desk.read("short/deposit.xml").replace("rdeDomain-1.0\">1<", "rdeDomain-1.0\">2<");
+    desk.write("short/deposit.xml", &deposit);
+    check("short", "announces 2, but the deposit has only 1");
+}
+
+#[test]
+fn a_zone_leaves_with_its_classes_and_its_name_servers_in_other_zones() {
+    let registry = Registry::start(1, 0);
+    let desk = Desk::new(&registry);
+    for line in [
+        "tld create moved --minimum-data",
+        "tld create stays --minimum-data",
+        "domain create a.moved --registrar alpha",
+        "domain create b.stays --registrar alpha",
+        "host create used.b.stays --registrar alpha --address 192.0.2.1 --reason test",
+        "host create idle.b.stays --registrar alpha --address 192.0.2.2 --reason test",
+        "domain update a.moved --add-ns used.b.stays --reason test",
+        "export copy --zone moved --without-contacts --reason test",
+    ] {
+        desk.run(&format!("namingo-admin {line}"));
+    }
+    assert!(!desk.read("copy/hosts.csv").contains("idle.b.stays"));
+    assert!(desk.read("copy/domains.csv").contains(",standard"));
+
+    let second = Registry::start(1, 0);
+    let other = Desk { registry: &second, folder: desk.folder };
+    other.run("namingo-admin tld create moved --minimum-data");
+    other.run("namingo-admin import run copy --reason test");
+    assert!(other.run("namingo-admin domain show a.moved").contains("used.b.stays"));
+}
+
+#[test]
+fn an_export_of_the_php_version_is_complete_only_if_the_database_succeeds() {
+    let dir = TempDir::new().unwrap();
+    let mariadb = dir.path().join("mariadb");
+    // prints the constant lines of the query, which are the names of files and columns
+    fs::write(&mariadb, "#!/bin/sh\nsed -n \"s/^SELECT '\\(.*\\)';$/\\1/p\"\nexit $STATUS\n").unwrap();
+    fs::set_permissions(&mariadb, fs::Permissions::from_mode(0o755)).unwrap();
+    let files = dir.path().join("files");
+    let export = |status: &str| {
+        let mut script = Command::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../packaging/from-php-namingo"));
+        let path = format!("{}:{}", dir.path().display(), env::var("PATH").unwrap());
+        script.arg(&files).arg("XX").env("PATH", path).env("STATUS", status).output().unwrap()
+    };
+    let output = export("1");
+    assert!(!output.status.success() && !files.exists(), "{output:?}");
+    let output = export("0");
+    assert!(output.status.success(), "{output:?}");
+
+    // the import knows all columns
+    let registry = Registry::start(1, 0);
+    let (done, output) = registry.admin(1, &["import", "try", files.to_str().unwrap()]);
+    assert!(done, "{output}");
 }

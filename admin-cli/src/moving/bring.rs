@@ -5,7 +5,7 @@ use super::{
     index::Index,
     parts::{Part, Parts},
     rehearse::rehearse,
-    report::{Line, Lines},
+    report::Line,
 };
 use crate::answer::{Answer, Stop};
 use admin::{
@@ -65,14 +65,13 @@ impl Run {
             }
             None => self.begin(client, &source, digest).await?,
         };
+        let (mut refused, mut brought) = (index.report(&self.files)?, 0);
         let (mut parts, reading) = self.parts(source, index, next);
         let begun = Instant::now();
-        let (mut refused, mut brought) = (Lines::new(self.files.list.as_deref())?, 0);
         let mut number = next;
         while let Some(part) = parts.recv().await {
-            let places = part.places;
-            let request =
-                ImportPart { import, part: number, objects: part.objects, name_servers: part.name_servers };
+            let Part { objects, name_servers, origins, places, .. } = part;
+            let request = ImportPart { import, part: number, objects, name_servers, origins };
             let answer = send(client, &request).await?;
             brought += (places.len() - answer.refused.len()) as u64;
             for (n, why) in answer.refused {

@@ -7,7 +7,7 @@ use super::{
     Files,
     export::{Piece, receive},
     index::Index,
-    report::{Line, Lines},
+    report::Line,
 };
 use crate::answer::{Answer, Stop};
 use admin::{Client, wire::Export};
@@ -61,8 +61,8 @@ impl Compare {
     }
 
     fn judge(&self, source: &Source, index: &Index, mut here: Spool) -> Result<Answer, Stop> {
-        let mut lines = Lines::new(self.files.list.as_deref())?;
-        let (mut equal, mut different, mut missing) = (BTreeMap::new(), 0, 0);
+        let mut lines = index.report(&self.files)?;
+        let (mut equal, mut different, mut missing) = (BTreeMap::new(), 0, lines.count);
         source.read::<Stop>(&Kind::ALL, |found| {
             let object = found.object.ok().and_then(|object| self.files.adapt(object));
             let Some(object) = object.filter(|object| index.takes(&self.files, object)) else {

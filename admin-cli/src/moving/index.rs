@@ -1,9 +1,12 @@
 //! What the files have: names, zones, and what refers to what.
 
-use super::Files;
+use super::{
+    Files,
+    report::{Line, Lines},
+};
 use crate::answer::Stop;
 use admin::{Client, wire::TldList};
-use escrow::{Kind, Object, Past, Source};
+use escrow::{Kind, Object, Past, Place, Source};
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 /// Everything that is needed to know before the objects are sent. It holds names only.
@@ -24,6 +27,8 @@ pub struct Index {
     pub counts: BTreeMap<Kind, u64>,
     /// How many objects the files say that they have.
     pub promised: Vec<(Kind, u64)>,
+    /// Objects that can't be read, or are announced and missing.
+    pub lost: Vec<Line>,
     /// The zones of the registry.
     pub served: BTreeSet<String>,
 }
@@ -32,14 +37,34 @@ impl Index {
     pub async fn of(client: &Client, files: &Files, source: &Source) -> Result<Index, Stop> {
         let served = client.call(&TldList {}).await?.into_iter().map(|tld| tld.name).collect();
         let mut index = Index { served, ..Index::default() };
+        let mut present = BTreeMap::<Kind, u64>::new();
         let summary = source.read::<Stop>(&Kind::ALL, |found| {
-            if let Some(object) = found.object.ok().and_then(|object| files.adapt(object)) {
-                index.add(files, &object);
+            *present.entry(found.kind).or_default() += 1;
+            match found.object.map(|object| files.adapt(object)) {
+                Ok(Some(object)) => index.add(files, &object),
+                Ok(None) => {}
+                Err(why) => index.lost.push(Line::new(&found.place, found.kind, "", why)),
             }
             Ok(())
         })?;
+        let header = Place { file: files.path.display().to_string().into(), line: 0 };
+        for (kind, announced) in &summary.counts {
+            let count = present.get(kind).copied().unwrap_or_default();
+            if count < *announced {
+                let what = format!("the header announces {announced}, but the deposit has only {count}");
+                index.lost.push(Line::new(&header, *kind, "", what));
+            }
+        }
+        index.lost.retain(|line| line.kind != Kind::Contact || !files.without_contacts);
         index.promised = summary.counts;
         Ok(index)
+    }
+
+    /// Begins a list of refusals or differences with what is lost.
+    pub fn report(&self, files: &Files) -> Result<Lines, Stop> {
+        let mut lines = Lines::new(files.list.as_deref())?;
+        self.lost.iter().try_for_each(|line| lines.add(line.clone()))?;
+        Ok(lines)
     }
 
     fn add(&mut self, files: &Files, object: &Object) {

@@ -6,7 +6,9 @@
 
 use super::{Files, index::Index};
 use crate::answer::Stop;
+use admin::wire::ImportOrigin;
 use escrow::{Kind, Object, Place, Source};
+use std::collections::BTreeMap;
 
 /// How many objects a part has.
 const OBJECTS: usize = 500;
@@ -17,7 +19,8 @@ const OCTETS: usize = 700 << 10;
 pub struct Part {
     pub objects: Vec<Object>,
     pub name_servers: Vec<(String, Vec<String>)>,
-    /// Where each of them is in the files.
+    pub origins: BTreeMap<String, ImportOrigin>,
+    /// Where each object and each list of name servers is in the files.
     pub places: Vec<(Place, Kind, String)>,
     octets: usize,
 }
@@ -41,30 +44,41 @@ impl Parts<'_> {
         self.some(first, send, &mut |object| Some(object))?;
         let outside = |object: Object| Some(object).filter(|it| it.kind() == Kind::Contact || !is_inside(it));
         self.some(&[Kind::Contact, Kind::Host], send, &mut { outside })?;
-        let mut later = Vec::new();
+        let (mut later, mut origins) = (Vec::new(), BTreeMap::new());
         if !self.index.parents.is_empty() {
             self.some(&[Kind::Domain], send, &mut |object| match object {
                 Object::Domain(mut domain) if self.index.parents.contains(&domain.name) => {
                     let hosts = std::mem::take(&mut domain.hosts);
-                    if !hosts.is_empty() {
+                    // of two domains with one name, the second is refused
+                    let is_first = !origins.contains_key(&domain.name);
+                    origins.entry(domain.name.clone()).or_insert_with(|| ImportOrigin::from(&domain.past));
+                    if is_first && !hosts.is_empty() {
                         later.push((domain.name.clone(), hosts));
                     }
                     Some(Object::Domain(domain))
                 }
                 _ => None,
             })?;
+            let send = &mut |part| send(self.with_origins(part, &origins));
             self.some(&[Kind::Host], send, &mut |object| Some(object).filter(is_inside))?;
         }
         self.some(&[Kind::Domain], send, &mut |object| Some(object).filter(|object| !is_parent(object)))?;
         let file = Place { file: "name servers".into(), line: 0 };
         for domains in later.chunks(OBJECTS) {
             let places = domains.iter().map(|(name, _)| (file.clone(), Kind::Domain, name.clone())).collect();
-            send(Part { name_servers: domains.to_vec(), places, ..Part::default() })?;
+            let part = Part { name_servers: domains.to_vec(), places, ..Part::default() };
+            send(self.with_origins(part, &origins))?;
         }
         Ok(())
     }
 
-    /// Sends the objects of some kinds that `choose` returns.
+    /// Says which domains the part belongs to. The registry may have others with the same names.
+    fn with_origins(&self, part: Part, all: &BTreeMap<String, ImportOrigin>) -> Part {
+        let origin = |name: &String| Some((name.clone(), all.get(&self.index.above(name)?)?.clone()));
+        Part { origins: part.places.iter().filter_map(|(_, _, name)| origin(name)).collect(), ..part }
+    }
+
+    /// Sends the objects of some kinds that `choose` returns. [`Index::lost`] has those that can't be read.
     fn some(
         &self,
         kinds: &[Kind],

@@ -91,7 +91,7 @@ fn batches(source: &Arc<Source>) -> (mpsc::Receiver<Vec<Found>>, JoinHandle<Resu
 pub async fn rehearse(client: &Client, files: &Files, source: &Arc<Source>) -> Result<Rehearsal, Stop> {
     let index = Index::of(client, files, source).await?;
     let mut rehearsal = Rehearsal {
-        refused: Lines::new(files.list.as_deref())?,
+        refused: index.report(files)?,
         remarks: BTreeMap::new(),
         missing: missing(client, &index).await?,
         index,
@@ -102,13 +102,8 @@ pub async fn rehearse(client: &Client, files: &Files, source: &Arc<Source>) -> R
     while let Some(batch) = batches.recv().await {
         let mut asked = Vec::new();
         for Found { place, kind, object } in batch {
-            let object = match object {
-                Ok(object) => object,
-                Err(why) => {
-                    rehearsal.refused.add(Line::new(&place, kind, "", why))?;
-                    continue;
-                }
-            };
+            // the index has reported what can't be read
+            let Ok(object) = object else { continue };
             rehearsal.remark_mended(files, &object);
             let Some(object) = files.adapt(object).filter(|object| rehearsal.index.takes(files, object))
             else {

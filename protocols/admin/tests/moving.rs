@@ -191,9 +191,11 @@ async fn bring(node: &Node, all: &[Object]) {
     let import = node.client.call(&begin).await.unwrap().import;
     let is_inside = |object: &Object| object.name().ends_with(".test");
     let (mut parts, mut servers) = (vec![Vec::new(); 3], Vec::new());
+    let mut origins = std::collections::BTreeMap::new();
     for object in all {
         let object = match object.clone() {
             Object::Domain(mut domain) => {
+                origins.insert(domain.name.clone(), (&domain.past).into());
                 servers.push((domain.name.clone(), std::mem::take(&mut domain.hosts)));
                 Object::Domain(domain)
             }
@@ -208,7 +210,8 @@ async fn bring(node: &Node, all: &[Object]) {
     }
     let parts = parts.into_iter().map(|objects| (objects, Vec::new())).chain([(Vec::new(), servers)]);
     for (part, (objects, name_servers)) in (0..).zip(parts) {
-        let brought = node.client.call(&ImportPart { import, part, objects, name_servers }).await.unwrap();
+        let request = ImportPart { import, part, objects, name_servers, origins: origins.clone() };
+        let brought = node.client.call(&request).await.unwrap();
         assert_eq!((brought.refused, brought.next), (Vec::new(), part + 1));
     }
     node.client.call(&ImportEnd { import, reason: "test".into() }).await.unwrap();

@@ -1,7 +1,8 @@
 //! Domains from another registry, in whatever state they are.
 
 use super::{
-    Past,
+    Origin, Past,
+    mark::priced_class,
     part::invalid,
     past::{BELIEVED, Known, Resolver},
 };
@@ -106,10 +107,7 @@ impl DomainArrival {
             pending.years = years_between(self.expiry, to);
             pending.unanswered = domain::unanswered(&tld.policy);
         }
-        let class = match &self.class {
-            Some(class) => Some(class.as_str().into()),
-            None => tld::mark_of(act, &tld, &name)?.and_then(|mark| mark.class),
-        };
+        let class = self.class(act, &tld, &name, known.sponsor)?;
         let mut new = Domain {
             id: 0,
             sponsor: known.sponsor,
@@ -144,6 +142,27 @@ impl DomainArrival {
         known.claim(act);
         new.id = act.next_id();
         Ok(write(act, &name, None, Some(&mut new))?)
+    }
+
+    /// Without a price for its renewal, the name could neither be renewed nor expire.
+    fn class(
+        &self,
+        act: &Act<'_>,
+        tld: &Tld,
+        name: &DomainName,
+        sponsor: u64,
+    ) -> Result<Option<Box<str>>, Stop> {
+        let class = match &self.class {
+            Some(class) => priced_class(tld, class)?,
+            None => tld::mark_of(act, tld, name)?.and_then(|mark| mark.class),
+        };
+        if let Some(class) = &class
+            && let Some(currency) = tld.policy.gap_of(act, class, sponsor)?
+        {
+            let why = format!("{class} has no renewal price in {currency}, in which the registrar pays");
+            return Err(invalid("price_class", why));
+        }
+        Ok(class)
     }
 
     /// Contacts may belong to another registrar, and some may be missing: that was so before.
@@ -301,17 +320,23 @@ fn place(act: &Act<'_>, resolver: &Resolver<'_>, text: &str) -> Result<(DomainNa
     }
 }
 
-/// Gives a domain that came before the name servers that it had.
+/// Gives a domain that came before the name servers that it had. Changes that were made here since then stay.
 pub(super) fn delegate(
     act: &mut Act<'_>,
     resolver: &Resolver<'_>,
     text: &str,
+    origin: &Origin,
     hosts: &[String],
 ) -> Result<(), Stop> {
     let (name, tld) = place(act, resolver, text)?;
     let missing = || Refusal::NotFound { about: About::Object, object: name.to_string() };
     let old = act.get(&DOMAIN, &name)?.ok_or_else(missing)?;
-    let mut new = Domain { hosts: Vec::new(), ..old.clone() };
+    resolver.must_match(&name, &old, origin)?;
+    let is_waiting = old.hosts.is_empty() && (resolver.created(&old) || old.updated == origin.updated);
+    if !is_waiting {
+        return Ok(());
+    }
+    let mut new = old.clone();
     new.add_name_servers(act, &name, &tld.policy, &NameServers::Objects(hosts.to_vec()))?;
     if new.hosts != old.hosts {
         write(act, &name, Some(&old), Some(&mut new))?;

@@ -1,6 +1,6 @@
 //! Hosts from another registry.
 
-use super::{Past, past::Resolver};
+use super::{Origin, Past, past::Resolver};
 use crate::{
     domain,
     host::{self, Host, are_taken, check_addresses, check_room, possible, write},
@@ -25,6 +25,8 @@ pub struct HostArrival {
     pub past: Past,
     /// Those of a host outside of the zones served here are dropped, since nothing needs them.
     pub addresses: Vec<IpAddr>,
+    /// The domain above it, if the files have that too.
+    pub above: Option<Origin>,
 }
 
 impl HostArrival {
@@ -44,8 +46,10 @@ impl HostArrival {
         }
         let addresses = if let Some(above) = &superordinate {
             let missing = || Refusal::SuperordinateMissing { domain: above.to_string() };
-            if domain::by_name(act, above)?.is_none() && !resolver.believes {
-                return Err(missing().into());
+            match (domain::by_name(act, above)?, &self.above) {
+                (None, _) if !resolver.believes => return Err(missing().into()),
+                (Some(here), Some(origin)) => resolver.must_match(above, &here, origin)?,
+                _ => {}
             }
             check_room(act, above)?;
             check_addresses(act, &self.addresses)?;

@@ -1,13 +1,14 @@
 //! Names that another registry withheld or blocked.
 
-use super::past::Resolver;
+use super::{part::invalid, past::Resolver};
 use crate::{
+    money::STANDARD,
     name::DomainName,
     refusal::{About, Refusal, Stop},
     rule::Act,
     tables::MARK,
     time::Timestamp,
-    tld::{self, Mark, MarkKind, NOTE_MAX, Place},
+    tld::{self, Mark, MarkKind, NOTE_MAX, Place, Tld},
 };
 use serde::{Deserialize, Serialize};
 use storage::Read;
@@ -33,15 +34,27 @@ impl MarkArrival {
         };
         resolver.must_fill(&zone)?;
         let key = (tld.id, name.label().to_owned());
-        if act.get(&MARK, &key)?.is_some() || (self.kind.is_none() && self.class.is_none()) {
+        let class = self.class.as_ref().map_or(Ok(None), |class| priced_class(&tld, class))?;
+        if act.get(&MARK, &key)?.is_some() || (self.kind.is_none() && class.is_none()) {
             return Ok(());
         }
         let new = Mark {
             kind: self.kind,
             since: self.since.unwrap_or(act.at).min(act.at),
             note: self.note.chars().take(NOTE_MAX).collect(),
-            class: self.class.as_deref().map(Into::into),
+            class,
         };
         Ok(act.insert(&MARK, &key, &new)?)
     }
+}
+
+/// A price class as it is stored: `None` is `standard`. The zone must have prices for any other.
+pub(super) fn priced_class(tld: &Tld, class: &str) -> Result<Option<Box<str>>, Stop> {
+    if class == STANDARD {
+        return Ok(None);
+    }
+    if tld.policy.price.iter().all(|row| *row.class != *class) {
+        return Err(invalid("price_class", format!("{class} has no price: add one to the zone's policy")));
+    }
+    Ok(Some(class.into()))
 }

@@ -25,7 +25,7 @@ pub use export::ExportBegin;
 pub use host::HostArrival;
 pub use mark::MarkArrival;
 pub use part::{Arrival, ImportPart, PART_MAX};
-pub use past::{Past, PastTransfer};
+pub use past::{Origin, Past, PastTransfer};
 pub use registrar::RegistrarArrival;
 pub use rehearse::{Rehearsed, rehearse};
 
@@ -52,6 +52,8 @@ pub struct Import {
     pub source: [u8; 32],
     pub begun: Timestamp,
     pub ended: Option<Timestamp>,
+    /// Objects with a lower number were here before it began.
+    pub first_id: u64,
     /// How many parts were brought. The next part has this number.
     pub parts: u32,
     pub counts: Counts,
@@ -113,6 +115,7 @@ impl Rule for ImportBegin {
             source: self.source,
             begun: act.at,
             ended: None,
+            first_id: act.header().next_id,
             parts: 0,
             counts: Counts::default(),
         };

@@ -1,8 +1,8 @@
 //! Imports a batch of objects. Refused objects are listed in the reply and don't stop the others.
 
 use super::{
-    ContactArrival, Counts, DomainArrival, HostArrival, Import, MarkArrival, RegistrarArrival, domain, open,
-    past::Resolver, state,
+    ContactArrival, Counts, DomainArrival, HostArrival, Import, MarkArrival, Origin, RegistrarArrival,
+    domain, open, past::Resolver, state,
 };
 use crate::{
     outcome::Reply,
@@ -25,6 +25,7 @@ pub enum Arrival {
     /// The name servers of a domain that came without them: one of them lies below a domain that came later.
     NameServers {
         domain: String,
+        origin: Origin,
         hosts: Vec<String>,
     },
     Mark(Box<MarkArrival>),
@@ -88,7 +89,9 @@ impl Arrival {
             Arrival::Contact(contact) => contact.enter(act, resolver),
             Arrival::Host(host) => host.enter(act, resolver),
             Arrival::Domain(domain) => domain.enter(act, resolver),
-            Arrival::NameServers { domain, hosts } => domain::delegate(act, resolver, domain, hosts),
+            Arrival::NameServers { domain, origin, hosts } => {
+                domain::delegate(act, resolver, domain, origin, hosts)
+            }
             Arrival::Mark(mark) => mark.enter(act, resolver),
         }
     }

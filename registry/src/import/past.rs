@@ -2,6 +2,7 @@
 
 use super::{Import, part::invalid};
 use crate::{
+    domain::Domain,
     name::DomainName,
     refusal::{About, Refusal, Stop},
     registrar, roid,
@@ -33,6 +34,14 @@ pub struct Past {
     pub transfer: Option<PastTransfer>,
     /// Those that somebody set.
     pub statuses: Vec<Status>,
+}
+
+/// What the files say of a domain, to distinguish it from another one with the same name.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Origin {
+    pub roid: Option<String>,
+    pub created: Option<Timestamp>,
+    pub updated: Option<Timestamp>,
 }
 
 /// The most recent transfer, as `trnData` has it.
@@ -94,6 +103,21 @@ impl Resolver<'_> {
             true => Ok(()),
             false => Err(super::state(format!("does not fill the zone {zone}"))),
         }
+    }
+
+    /// Whether this import created the domain. Nobody else can create one in its zones.
+    pub fn created(&self, domain: &Domain) -> bool {
+        domain.id >= self.import.first_id
+    }
+
+    /// # Errors
+    /// The domain here is not that of the files: it only has the same name.
+    pub fn must_match(&self, name: &DomainName, here: &Domain, origin: &Origin) -> Result<(), Stop> {
+        let came_before = origin.roid.is_some() && origin.created == Some(here.created);
+        if here.roid.as_deref() == origin.roid.as_deref() && (came_before || self.created(here)) {
+            return Ok(());
+        }
+        Err(invalid("domain", format!("{name} is another registration here than in the files")))
     }
 
     pub fn registrar(&mut self, db: &impl Read, handle: &str) -> Result<u64, Stop> {

@@ -28,8 +28,15 @@ pub fn rehearse(
     arrivals: &[Arrival],
     at: Timestamp,
 ) -> Result<Rehearsed, Stop> {
-    let import =
-        Import { zones, source: [0; 32], begun: at, ended: None, parts: 0, counts: Counts::default() };
+    let import = Import {
+        zones,
+        source: [0; 32],
+        begun: at,
+        ended: None,
+        first_id: view.header().next_id,
+        parts: 0,
+        counts: Counts::default(),
+    };
     let mut tx = view.draft();
     let pen = Pen::dry(tx.header().index + 1, at);
     let rule = |act: &mut crate::rule::Act<'_>| {

@@ -66,7 +66,12 @@ impl Policy {
     }
 
     /// Whether a registered name of a class could not be renewed. Otherwise the currency that lacks a price.
-    fn gap_of(&self, db: &impl Read, class: &str, sponsor: u64) -> Result<Option<Currency>, Fault> {
+    pub(crate) fn gap_of(
+        &self,
+        db: &impl Read,
+        class: &str,
+        sponsor: u64,
+    ) -> Result<Option<Currency>, Fault> {
         let Some(first) = self.currencies.first().filter(|_| self.at_expiry == AtExpiry::Renew) else {
             return Ok(None);
         };

@@ -1,6 +1,11 @@
 //! Names from another registry: they come as they were, nobody pays for them or hears of them, and nothing comes twice.
 
-use crate::{determinism::assert_consistent, kit::*, refusals::Case};
+use crate::{
+    determinism::assert_consistent,
+    kit::*,
+    purchases::{PRICES, sell},
+    refusals::Case,
+};
 use registry::{
     About, Actor, DomainName, Refusal, Reply, Timestamp, Verb,
     authinfo::AuthProof,
@@ -9,8 +14,9 @@ use registry::{
     host,
     import::{
         self, Arrival, ContactArrival, DomainArrival, HostArrival, ImportBegin, ImportEnd, ImportPart,
-        MarkArrival, Past, PastTransfer, RegistrarArrival, RgpArrival,
+        MarkArrival, Origin, Past, PastTransfer, RegistrarArrival, RgpArrival,
     },
+    money::{AccountSet, Money},
     poll,
     registrar::Profile,
     roid,
@@ -46,6 +52,11 @@ fn past(roid: &str) -> Past {
     }
 }
 
+fn origin(roid: &str) -> Origin {
+    let Past { roid, created, updated, .. } = past(roid);
+    Origin { roid, created, updated }
+}
+
 /// Three years old, and paid for another half.
 pub fn arriving(name: &str) -> DomainArrival {
     DomainArrival {
@@ -73,6 +84,7 @@ pub fn arriving_host(name: &str, addresses: &[&str]) -> Arrival {
         name: name.into(),
         past: past(&format!("H_{}-OLD", name.len())),
         addresses,
+        above: None,
     }))
 }
 
@@ -124,7 +136,11 @@ pub fn random(object: usize, view: &View) -> Verb {
     let arrivals = vec![
         domain_of(DomainArrival { name_servers: name_servers(&["ns1.a.example"]), ..arriving(name) }),
         arriving_host(&format!("ns9.{name}"), &["208.77.190.196"]),
-        Arrival::NameServers { domain: name.into(), hosts: vec![format!("ns9.{name}")] },
+        Arrival::NameServers {
+            domain: name.into(),
+            origin: origin("D900-OLD"),
+            hosts: vec![format!("ns9.{name}")],
+        },
         arriving_contact("sh8013"),
     ];
     let part = import::by_number(view, number).unwrap().parts;
@@ -178,7 +194,11 @@ fn a_registry_comes_as_it_was() {
     assert_eq!(bring(&kit, 0, arrivals), []);
     let late = vec![
         arriving_host("ns1.a.test", &["208.77.190.196"]),
-        Arrival::NameServers { domain: "a.test".into(), hosts: vec!["ns1.a.test".into()] },
+        Arrival::NameServers {
+            domain: "a.test".into(),
+            origin: origin("D77_x-OLD"),
+            hosts: vec!["ns1.a.test".into()],
+        },
     ];
     assert_eq!(bring(&kit, 1, late), []);
     assert_consistent(&kit.view());
@@ -332,6 +352,37 @@ fn the_life_of_a_name_goes_on_where_it_was() {
     kit.tick(100);
     assert!(matches!(stored(&kit, "r.example").stage, Stage::PendingDelete { .. }));
     assert_consistent(&kit.view());
+}
+
+#[test]
+fn a_name_comes_only_in_a_class_in_which_it_can_be_renewed() {
+    let kit = open(&["example"]);
+    kit.done(&operator(), sell(&kit, PRICES));
+    // gold has no price in this currency
+    let currency = Money::parse("1.00 USD").unwrap().currency;
+    let account = AccountSet { registrar: "beta".into(), currency, limit: Some(0), warn: None };
+    kit.done(&operator(), Verb::AccountSet(account));
+    let premium = |name: &str, class: &str| {
+        let (name, class) = (name.into(), Some(class.into()));
+        Arrival::Mark(Box::new(MarkArrival { name, kind: None, since: None, note: String::new(), class }))
+    };
+    let bought = |name: &str, class: Option<&str>, sponsor: &str| {
+        let past = Past { sponsor: sponsor.into(), ..past("D1-OLD") };
+        domain_of(DomainArrival { class: class.map(Into::into), past, ..arriving(name) })
+    };
+    let arrivals = vec![
+        premium("a.example", "gold"),
+        premium("b.example", "gold"),
+        premium("c.example", "silver"),
+        bought("a.example", Some("silver"), "alpha"),
+        bought("a.example", None, "beta"),
+        bought("a.example", None, "alpha"),
+        bought("b.example", Some("standard"), "beta"),
+    ];
+    let refused: Vec<_> = bring(&kit, 0, arrivals).iter().map(|(n, why)| (*n, why.reason())).collect();
+    assert_eq!(refused, [2, 3, 4].map(|n| (n, "import_invalid")));
+    assert_eq!(stored(&kit, "a.example").class.as_deref(), Some("gold"));
+    assert_eq!(stored(&kit, "b.example").class, None);
 }
 
 fn life_delete(name: &str) -> Verb {

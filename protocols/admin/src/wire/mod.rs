@@ -66,7 +66,7 @@ pub use money::{
 };
 pub use moving::{
     Export, ExportHead, ImportBegin, ImportBegun, ImportBrought, ImportEnd, ImportFind, ImportList,
-    ImportPart, ImportTried, ImportTry, ImportView,
+    ImportOrigin, ImportPart, ImportTried, ImportTry, ImportView,
 };
 pub use nodes::{NodeAllocate, NodeAllocated, NodeCertified, NodeCertify, NodeRemove, NodeRemoved, Role};
 pub use person::{PersonAdd, PersonList, PersonPassword, PersonRemove, PersonShow, PersonUpdate, PersonView};

@@ -1,8 +1,9 @@
 //! Moving whole registries in and out.
 
 use super::{Instant, Operation, Written};
-use escrow::{Kind, Object};
+use escrow::{Kind, Object, Past, Time};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// Says what would become of some objects. Changes nothing.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -63,6 +64,22 @@ pub struct ImportPart {
     pub objects: Vec<Object>,
     /// The name servers of domains that came before.
     pub name_servers: Vec<(String, Vec<String>)>,
+    /// Which domain is meant: by the name of a host below it, or by its own name in `name_servers`.
+    pub origins: BTreeMap<String, ImportOrigin>,
+}
+
+/// What the files say of a domain, to distinguish it from another one with the same name.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ImportOrigin {
+    pub roid: Option<String>,
+    pub created: Option<Time>,
+    pub updated: Option<Time>,
+}
+
+impl From<&Past> for ImportOrigin {
+    fn from(past: &Past) -> ImportOrigin {
+        ImportOrigin { roid: past.roid.clone(), created: past.created, updated: past.updated }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

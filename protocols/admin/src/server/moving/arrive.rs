@@ -1,7 +1,7 @@
 //! Objects of a file as the registry takes them: names parsed, personal data sealed, authInfo hashed.
 
 use super::super::password::{keyless, random};
-use crate::wire::Failure;
+use crate::wire::{Failure, ImportOrigin, ImportPart};
 use base64::{Engine, prelude::BASE64_STANDARD};
 use escrow::{Address, Contact, Domain, Host, Object, Past, Phone, Registrar, Reserved, Rgp, Time, Transfer};
 use registry::{
@@ -12,7 +12,7 @@ use registry::{
     domain::{NameServers, SecDns},
     event::Service,
     import::{
-        self, Arrival, ContactArrival, DomainArrival, HostArrival, MarkArrival, PastTransfer,
+        self, Arrival, ContactArrival, DomainArrival, HostArrival, MarkArrival, Origin, PastTransfer,
         RegistrarArrival, RgpArrival,
     },
     password,
@@ -47,12 +47,16 @@ impl Reception {
         Ok(Reception { keys: keys.clone(), repository: repository::load(view)?, password: OnceLock::new() })
     }
 
-    pub fn part(&self, objects: Vec<Object>, name_servers: Vec<(String, Vec<String>)>) -> Received {
+    pub fn part(&self, part: ImportPart) -> Received {
+        let ImportPart { objects, name_servers, origins, .. } = part;
         let (mut arrivals, mut places, mut refused) = Received::default();
         let after = objects.len();
         for (n, object) in objects.into_iter().enumerate() {
             match self.object(object) {
-                Ok(arrival) => {
+                Ok(mut arrival) => {
+                    if let Arrival::Host(host) = &mut arrival {
+                        host.above = origins.get(&host.name).map(origin);
+                    }
                     arrivals.push(arrival);
                     places.push(n);
                 }
@@ -60,7 +64,8 @@ impl Reception {
             }
         }
         for (n, (domain, hosts)) in name_servers.into_iter().enumerate() {
-            arrivals.push(Arrival::NameServers { domain, hosts });
+            let origin = origins.get(&domain).map(origin).unwrap_or_default();
+            arrivals.push(Arrival::NameServers { domain, origin, hosts });
             places.push(after + n);
         }
         (arrivals, places, refused)
@@ -201,6 +206,10 @@ fn at(time: Time) -> Timestamp {
     Timestamp(time.0)
 }
 
+fn origin(origin: &ImportOrigin) -> Origin {
+    Origin { roid: origin.roid.clone(), created: origin.created.map(at), updated: origin.updated.map(at) }
+}
+
 fn past(past: Past) -> Result<import::Past, String> {
     let status =
         |word: &String| Status::parse(word).ok_or_else(|| format!("the status {word:?} does not exist"));
@@ -278,7 +287,12 @@ fn addresses(texts: &[String]) -> Result<Vec<IpAddr>, String> {
 }
 
 fn arriving_host(host: Host) -> Result<HostArrival, String> {
-    Ok(HostArrival { name: host.name, addresses: addresses(&host.addresses)?, past: past(host.past)? })
+    Ok(HostArrival {
+        name: host.name,
+        addresses: addresses(&host.addresses)?,
+        past: past(host.past)?,
+        above: None,
+    })
 }
 
 fn mark(reserved: Reserved) -> Result<MarkArrival, String> {

@@ -11,7 +11,9 @@ use registry::{
     DomainName, Timestamp,
     contact::{self, ContactData, Item, PostalKind},
     domain::{self, Stage, TransferInfo},
-    host, registrar, roid,
+    host,
+    money::STANDARD,
+    registrar, roid,
     seal::Keys,
     status::Statuses,
     tables::{CONTACT, DOMAIN, DOMAIN_CONTACT, DOMAIN_HOST, HOST, MARK},
@@ -140,7 +142,9 @@ impl<'v> Departure<'v> {
                 Some(above) => above.parent().is_some_and(|zone| self.zones.contains(&zone)),
                 None => false,
             };
-            if !is_below && (!leaves || found.superordinate.is_some()) {
+            // a host of another zone leaves only as a name server of these
+            let is_needed = leaves && (is_linked || found.superordinate.is_none());
+            if !is_below && !is_needed {
                 continue;
             }
             // a host below a domain belongs to that domain's sponsor, and goes with it
@@ -220,7 +224,8 @@ impl<'v> Departure<'v> {
             ds: found.ds.iter().filter(|_| !is_keyed).map(leaving_ds).collect(),
             keys: found.keys.iter().filter(|_| is_keyed).map(leaving_key).collect(),
             rgp: self.rgp(found),
-            class: found.class.as_deref().map(str::to_owned),
+            // without a class, an import would take that of the premium list
+            class: Some(found.class.as_deref().unwrap_or(STANDARD).to_owned()),
             authinfo: None,
         })
     }

@@ -110,10 +110,10 @@ impl<B: Backend, C: Control> Handle<B, C> for ImportPart {
     /// The command goes straight to the leader: trying it here first would take as long as carrying it out, and it
     /// can't be refused as a whole.
     async fn handle(self, context: &Context<B, C>) -> Result<ImportBrought, Failure> {
-        let ImportPart { import, part, objects, name_servers } = self;
+        let ImportPart { import, part, .. } = self;
         let site = context.site();
         let reception = Reception::new(&site.keys, &site.backend.view(Freshness::Local).await?)?;
-        let sealed = tokio::task::spawn_blocking(move || reception.part(objects, name_servers)).await;
+        let sealed = tokio::task::spawn_blocking(move || reception.part(self)).await;
         let (arrivals, places, mut refused) = sealed.map_err(|_| broken())?;
         let epoch = arrivals.iter().find_map(import::Arrival::epoch);
         let verb = Verb::ImportPart(Box::new(import::ImportPart { import, part, arrivals, epoch }));
