@@ -64,10 +64,13 @@ pub enum Command {
         reason: String,
     },
     /// Approve what another person has proposed: the requester gets the answer.
-    #[command(after_long_help = "Example:\n  namingo-admin disclosure approve 1042")]
+    #[command(after_long_help = "Example:\n  namingo-admin disclosure approve 1042 --proposal 1803902400000")]
     Approve {
         /// The number of the request
         number: u64,
+        /// The proposal that you have read, as `disclosure show` names it
+        #[arg(long, value_name = "ID")]
+        proposal: i64,
     },
     /// Manage the accounts of authorities, incident response teams (CSIRTs), and dispute resolution providers.
     #[command(subcommand)]
@@ -157,8 +160,8 @@ impl Command {
                 let refuse = DisclosurePropose { number, fields: Vec::new(), reason };
                 decided(number, &client.call(&refuse).await?)
             }
-            Command::Approve { number } => {
-                decided(number, &client.call(&DisclosureApprove { number }).await?)
+            Command::Approve { number, proposal } => {
+                decided(number, &client.call(&DisclosureApprove { number, proposal }).await?)
             }
             Command::Account(account) => account.run(target).await,
         }
@@ -238,7 +241,7 @@ fn with_token(account: &str, token: &Secret, came: Result<Written, CallError>) -
 
 fn decided(number: u64, decided: &RequestDecided) -> Result<Answer, Stop> {
     let what = match decided.state.as_str() {
-        "proposed" => "waits for another person to say: namingo-admin disclosure approve",
+        "proposed" => "waits for another person to read and approve it: namingo-admin disclosure show",
         "granted" => "the data is given; the requester gets a mail",
         _ => "refused; the requester gets a mail",
     };
@@ -277,6 +280,7 @@ fn text(RequestPage { request, papers }: &RequestPage) -> String {
         .with("due", &request.due)
         .with_optional("holder can answer until", request.hears_until)
         .with_optional("proposed", request.proposed.as_ref().map(list))
+        .with_optional("proposal", request.proposal)
         .with_each("decided by", &request.decided_by)
         .with_optional("answered", request.answered)
         .with_optional("given", request.answered.map(|_: Instant| list(&request.granted)))

@@ -394,17 +394,7 @@ did-registrar-create = Registrar accredited
 did-registrar-update = Registrar changed
 did-registrar-password = Password changed
 did-registrar-suspend = Registrar suspended
-did-registrar-trust = Accept its proofs
-registrar-trust-title = Accept proofs from { $name }
-registrar-decline = Accept no new proofs
-registrar-decline-title = Accept no new proofs from { $name }
-registrar-distrust = Distrust its proofs
-registrar-distrust-title = Distrust the proofs from { $name }
-attests-yes = This registrar may verify holders. What it has verified is not asked again.
-attests-no = The registry accepts no proofs about holders from this registrar.
-distrust-since = Distrust proofs since
-distrust-hint = They no longer count. Their holders are asked again, some each day.
-registrar-resume = Registrar let in again
+did-registrar-resume = Registrar let in again
 did-tld-create = Zone created
 did-policy-set = Rules changed
 did-mark-name = Name reserved or blocked
@@ -418,10 +408,7 @@ did-session-touch = Still signed in
 did-session-prove = Showed a code again
 did-session-end = Signed out
 did-approval-request = Asked for approval
-did-approval-and-more = { $name } and { $n } more
-approval-all = For all { $n } names with this author and reason; you see them next
-approval-balance = Change of the balance
-approval-grant = Approved
+did-approval-grant = Approved
 did-approval-refuse = Refused
 did-account-set = Account changed
 did-authinfo-unset = Old transfer codes unset
@@ -571,7 +558,7 @@ plan-approval-one = 1 colleague
 plan-approval-one-text = nobody does this alone
 plan-approval-none = Not needed
 plan-approval-none-text = you can do this alone
-plan-told = Told
+plan-told = Notified
 plan-told-text = { $n ->
     [0] no other registrar gets a message
     [one] registrar gets a message
@@ -760,6 +747,16 @@ sessions-max-text = { $n ->
 registrar-suspend = Suspend this registrar…
 registrar-suspend-title = Suspend { $name }
 registrar-suspend-text = This closes its connections. It can’t register or change anything until you let it in again. Its names keep working and are still renewed.
+registrar-trust = Accept its proofs
+registrar-trust-title = Accept proofs from { $name }
+registrar-decline = Accept no new proofs
+registrar-decline-title = Accept no new proofs from { $name }
+registrar-distrust = Distrust its proofs
+registrar-distrust-title = Distrust the proofs from { $name }
+attests-yes = This registrar may verify holders. What it has verified is not asked again.
+attests-no = The registry accepts no proofs about holders from this registrar.
+distrust-since = Distrust proofs since
+distrust-hint = They no longer count. Their holders are asked again, some each day.
 registrar-resume = Let it in again…
 registrar-resume-title = Let { $name } in again
 registrar-resume-text = It can log in, register and change names at once.
@@ -884,7 +881,7 @@ prices-lede = For each year, without tax.
 prices-none = Names cost nothing here.
 prices-hint = for each year, without tax
 price-class = Names
-price-standard = all others
+price-standard = standard
 price-create = Register
 price-renew = Renew
 price-transfer = Transfer
@@ -896,7 +893,7 @@ price-period = { $amount } for { $years ->
     [one] { $years } year
    *[other] { $years } years
 }
-price-as-standard = as all others
+price-as-standard = as standard
 
 ## Cluster
 
@@ -913,9 +910,9 @@ alarm-silent = Node { $node } does not answer.
 alarm-silent-text = Look at its machine and its connection. The others go on without it.
 alarm-disk = The disk of node { $node } is full.
 alarm-disk-text = It can’t write. Make room there; it goes on by itself.
-keeps-working = Keeps working without
+keeps-working = Can lose
 any-nodes = { $n ->
-    [0] none
+    [0] no voter
     [one] any { $n } voter
    *[other] any { $n } voters
 }
@@ -954,10 +951,19 @@ move-leader-ends = The new leader stays. You can move it again at any time.
 leader-moved = Node { $node } leads now.
 leader-not-moved = The leader could not be moved: { $why }
 
-safety = Zones and backups
+safety = Zones and jobs
+jobs = Jobs
+jobs-paused = paused since the restore of { $date }
+job-deadlines = Deadlines
+job-late = catching up
+job-mail = Mail
+job-mail-sent = { $n } sent today
+job-mail-stopped = the server has taken nothing since { $date }
+job-invoices-due = { $month } is being closed
 zone-published = published
 zone-serial = serial { $serial } of { $date }
-zone-begins = is put together for the first time
+zone-begins = The first version is being built.
+zone-no-servers = Not published: the rule “dns” names no name servers.
 zone-stopped = stands still until somebody decides; the last good one stays in service
 backup = Last backup
 backup-made = { $date }, { $n } MiB
@@ -1041,6 +1047,9 @@ refused = refused
 waits = waits
 too-late = too late
 your-decision = Your decision
+approval-and-more = { $name } and { $n } more
+approval-all = For all { $n } names with this author and reason; you see them next
+approval-balance = Change of the balance
 approval-grant = Approve…
 approval-grant-hint = It is carried out at once, exactly as planned.
 approval-refuse = Refuse…
@@ -1163,6 +1172,7 @@ ask-why-hint = Name the right that is at stake, and what you will do with the da
 ask-name = Your name
 ask-name-hint = The holder can read who got its data, and why.
 ask-email-hint = We send you a link to confirm the request. The answer comes there, too.
+ask-field = The holder’s { $field }
 ask-urgent = A life is at stake, or an attack is running now
 ask-button = Send the request
 ask-hint = You get an answer within 72 hours after you have confirmed it.

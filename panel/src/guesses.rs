@@ -8,19 +8,20 @@ use std::{
 };
 use tokio::time::Instant;
 
-/// So many wrong links from one source cost nothing in a minute.
+/// So many wrong links from one source cost nothing in one window.
 const FREE: u32 = 10;
-const WINDOW: Duration = Duration::from_secs(60);
 /// How many sources are remembered at most.
 const REMEMBERED: usize = 10_000;
 
-/// Counts wrong links by IPv4 address and IPv6 /64.
+/// Counts wrong links, or other costly requests, by IPv4 address and IPv6 /64.
 #[derive(Debug, Default)]
-pub struct Guesses {
+pub struct Guesses<const WINDOW_S: u64 = 60> {
     sources: Mutex<HashMap<IpAddr, (u32, Instant)>>,
 }
 
-impl Guesses {
+impl<const WINDOW_S: u64> Guesses<WINDOW_S> {
+    const WINDOW: Duration = Duration::from_secs(WINDOW_S);
+
     fn lock(&self) -> MutexGuard<'_, HashMap<IpAddr, (u32, Instant)>> {
         self.sources.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -28,22 +29,31 @@ impl Guesses {
     /// Whether this source has to wait before another link of it is looked at.
     pub fn must_wait(&self, peer: IpAddr) -> bool {
         let sources = self.lock();
-        sources.get(&source(peer)).is_some_and(|(wrong, begun)| *wrong >= FREE && begun.elapsed() < WINDOW)
+        sources
+            .get(&source(peer))
+            .is_some_and(|(wrong, begun)| *wrong >= FREE && begun.elapsed() < Self::WINDOW)
     }
 
     pub fn wrong(&self, peer: IpAddr) {
+        self.admit(peer);
+    }
+
+    /// Counts a request, and says whether it is within the limit. That is one step, so parallel requests can't pass.
+    pub fn admit(&self, peer: IpAddr) -> bool {
         let mut sources = self.lock();
         if sources.len() >= REMEMBERED {
-            sources.retain(|_, (_, begun)| begun.elapsed() < WINDOW);
+            sources.retain(|_, (_, begun)| begun.elapsed() < Self::WINDOW);
         }
         let source = source(peer);
         if sources.len() < REMEMBERED || sources.contains_key(&source) {
             let (wrong, begun) = sources.entry(source).or_insert((0, Instant::now()));
-            if begun.elapsed() >= WINDOW {
+            if begun.elapsed() >= Self::WINDOW {
                 (*wrong, *begun) = (0, Instant::now());
             }
-            *wrong += 1;
+            *wrong = wrong.saturating_add(1);
+            return *wrong <= FREE;
         }
+        true
     }
 }
 
@@ -61,7 +71,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn ten_wrong_links_cost_a_minute_and_nobody_else_waits() {
-        let guesses = Guesses::default();
+        let guesses: Guesses = Guesses::default();
         let [eve, neighbour, bob] =
             ["2001:db8::1", "2001:db8::2", "2001:db8:0:1::1"].map(|ip| ip.parse().unwrap());
         for _ in 0..10 {
@@ -69,7 +79,7 @@ mod tests {
             guesses.wrong(eve);
         }
         assert!(guesses.must_wait(eve) && guesses.must_wait(neighbour) && !guesses.must_wait(bob));
-        advance(WINDOW).await;
+        advance(Duration::from_secs(60)).await;
         assert!(!guesses.must_wait(eve));
         guesses.wrong(eve);
         assert!(!guesses.must_wait(eve));

@@ -49,6 +49,15 @@ pub struct Member {
     pub is_disk_full: bool,
 }
 
+/// The result of an election.
+#[derive(Clone, Copy, Debug)]
+pub struct Election {
+    /// When this node learned of it.
+    pub at: Timestamp,
+    pub leader: u64,
+    pub term: u64,
+}
+
 /// The cluster as this node sees it.
 #[derive(Clone, Debug, Default)]
 pub struct Health {
@@ -59,6 +68,8 @@ pub struct Health {
     pub leader: Option<u64>,
     pub term: u64,
     pub members: Vec<Member>,
+    /// The last ones since this node started, newest first.
+    pub elections: Vec<Election>,
 }
 
 /// The cluster, which only the node knows and controls.
@@ -99,6 +110,8 @@ pub struct Memory {
     pub(crate) tries: Tries,
     /// Wrong links from mails.
     pub(crate) guesses: Guesses,
+    /// Requests for data from the public form, by the hour.
+    pub(crate) requests: Guesses<3600>,
     pub(crate) exports: Room,
     pub(crate) expiries: Expiries,
 }

@@ -10,9 +10,10 @@ use crate::{
     dnssec::hex,
     event::{Alert, Event},
     journal::{JournalKey, JournalRow},
-    mail::{Mail, To},
+    mail::{Letter, Mail, To},
     outcome::Reply,
     refusal::Stop,
+    registrar::{self, Profile},
     repository,
     rule::{Act, Rule},
     seal::Keys,
@@ -20,7 +21,7 @@ use crate::{
     time::Timestamp,
     usage::day_of,
     verb::Verb,
-    verification::{Claim, MailBounced, is_ours},
+    verification::{MailBounced, is_ours},
 };
 use ring::digest::{SHA256, digest};
 use serde::{Deserialize, Serialize};
@@ -365,27 +366,65 @@ pub struct Queue {
 /// The most mails that [`queue`] counts or lists.
 pub const LISTED_MAX: usize = 1000;
 
+/// Reads the queue, with the whole journal since the last mail that was sent. That can take long.
+///
 /// # Errors
 /// A storage fault.
 pub fn queue(view: &View, now: Timestamp) -> Result<Queue, Fault> {
-    let place = place(view)?;
-    let silence = place.silence.map(|(since, _)| since);
-    let mut queue =
-        Queue { today: place.counts_of(now), trouble: place.trouble, silence, ..Queue::default() };
-    let mut next = place.next;
-    while queue.new < LISTED_MAX {
-        match next_in_journal(view, next)? {
-            Ok(mail) => {
-                queue.new += 1;
-                queue.oldest = queue.oldest.or(Some(mail.at));
-                next = after(mail.key);
+    let mut backlog = Backlog::default();
+    while !backlog.follow(view)? {}
+    backlog.queue(view, now)
+}
+
+/// The mails that nobody has tried yet, for a reader that asks again and again. It reads the journal only once.
+#[derive(Debug, Default)]
+pub struct Backlog {
+    /// The first event that was not read yet.
+    next: MailKey,
+    mails: Vec<(MailKey, Timestamp)>,
+}
+
+impl Backlog {
+    /// Forgets the mails that were tried, and reads a limited number of new rows. Returns whether it is up to date.
+    ///
+    /// # Errors
+    /// A storage fault.
+    pub fn follow(&mut self, view: &View) -> Result<bool, Fault> {
+        let untried = place(view)?.next;
+        self.mails.retain(|(key, _)| *key >= untried);
+        self.next = self.next.max(untried);
+        let last_index = self.next.0 + ROWS_MAX as u64;
+        while self.mails.len() < LISTED_MAX {
+            if self.next.0 > last_index {
+                return Ok(false);
             }
-            Err(end) if end == next => break,
-            Err(end) => next = end,
+            self.next = match next_in_journal(view, self.next)? {
+                Ok(mail) => {
+                    self.mails.push((mail.key, mail.at));
+                    after(mail.key)
+                }
+                Err(end) if end == self.next => break,
+                Err(end) => end,
+            };
         }
+        Ok(true)
     }
-    queue.waiting = view.range(&OUTBOX, ..).take(LISTED_MAX).collect::<Result<_, _>>()?;
-    Ok(queue)
+
+    /// The queue, with the new mails that were found so far.
+    ///
+    /// # Errors
+    /// A storage fault.
+    pub fn queue(&self, view: &View, now: Timestamp) -> Result<Queue, Fault> {
+        let place = place(view)?;
+        Ok(Queue {
+            new: self.mails.len(),
+            oldest: self.mails.first().map(|(_, at)| *at),
+            today: place.counts_of(now),
+            trouble: place.trouble,
+            silence: place.silence.map(|(since, _)| since),
+            waiting: view.range(&OUTBOX, ..).take(LISTED_MAX).collect::<Result<_, _>>()?,
+        })
+    }
 }
 
 /// The part of a mail's `Message-ID` before the `@`. It is always the same for one mail, and nobody can guess it who does
@@ -393,16 +432,8 @@ pub fn queue(view: &View, now: Timestamp) -> Result<Queue, Fault> {
 pub fn message_id(key: MailKey, item: &Item) -> String {
     let mut text = Vec::new();
     key.put(&mut text);
-    match item {
-        Item::Mail(mail) => match &mail.to {
-            To::Holder { contact, address } | To::Waiting { contact, address } => {
-                contact.put(&mut text);
-                address.put(&mut text);
-            }
-            To::Former { handle, .. } => handle.put(&mut text),
-            To::Requester { request } => request.put(&mut text),
-        },
-        Item::Alert(_) => {}
+    if let Item::Mail(mail) = item {
+        mail.address.put(&mut text);
     }
     let digest = digest(&SHA256, &text);
     format!("{}.{}.{}.{}", key.0, key.1, key.2, hex(&digest.as_ref()[..DIGEST]).to_ascii_lowercase())
@@ -428,6 +459,7 @@ pub enum Reader {
     Holder(Box<ContactData>),
     /// Whoever asked for the disclosure of data.
     Requester(Petition),
+    Registrar(Box<Profile>),
 }
 
 impl Reader {
@@ -435,35 +467,63 @@ impl Reader {
         match self {
             Reader::Holder(data) => &data.email,
             Reader::Requester(petition) => &petition.email,
+            Reader::Registrar(profile) => profile.email.as_deref().unwrap_or_default(),
         }
     }
 }
 
-/// Opens the data of whoever a mail goes to. `Ok(None)`: nobody must get it any more.
+/// The reader of a mail, and the letters that are still for that reader.
+pub type Delivery<'m> = (Reader, Vec<&'m Letter>);
+
+/// Opens the data of whoever a mail goes to. Each letter is checked by itself, so that no contact can redirect or stop
+/// the letters of another one. `Ok(None)`: nobody must get it any more.
 ///
 /// # Errors
 /// This node can't open the data; a storage fault.
-pub fn open(view: &impl Read, keys: &Keys, to: &To) -> Result<Result<Option<Reader>, String>, Stop> {
+pub fn open<'m>(
+    view: &impl Read,
+    keys: &Keys,
+    mail: &'m Mail,
+) -> Result<Result<Option<Delivery<'m>>, String>, Stop> {
+    let (mut first, mut error, mut letters) = (None, None, Vec::new());
+    for letter in &mail.letters {
+        let follows = mail.letters.len() == 1 && letter.kind.follows_holder();
+        match reader(view, keys, letter, follows)? {
+            Ok(Some(reader)) => first = first.or(Some(reader)),
+            Ok(None) => continue,
+            // another letter may open the same address
+            Err(why) => error = Some(why),
+        }
+        letters.push(letter);
+    }
+    Ok(match first {
+        Some(reader) => Ok(Some((reader, letters))),
+        None => error.map_or(Ok(None), Err),
+    })
+}
+
+/// Opens the address of a letter, or if it `follows` the holder, the present one.
+fn reader(
+    view: &impl Read,
+    keys: &Keys,
+    letter: &Letter,
+    follows: bool,
+) -> Result<Result<Option<Reader>, String>, Stop> {
     let repository = repository::load(view)?.name;
     let open = |handle: &str, sealed| match contact::open(keys, &repository, handle, sealed) {
         Ok(data) => Ok(Some(Reader::Holder(Box::new(data)))),
         Err(why) => Err(why.to_string()),
     };
-    let holder = |number: &u64| view.get(&CONTACT, number);
-    Ok(match to {
-        // if the address was found false, nobody reads there, or somebody else does
-        To::Holder { contact, .. } => match holder(contact)?.filter(|it| !it.found_false().has(Claim::Email))
-        {
-            Some(contact) => open(&contact.handle, &contact.sealed),
-            None => Ok(None),
-        },
-        To::Waiting { contact, .. } => match holder(contact)? {
-            Some(contact) => match &contact.waiting {
-                Some(waiting) => open(&contact.handle, &waiting.data.sealed),
-                None => Ok(None),
-            },
-            None => Ok(None),
-        },
+    Ok(match &letter.to {
+        To::Holder { .. } | To::Waiting { .. } => {
+            let Some(contact) = view.get(&CONTACT, &letter.contact)? else { return Ok(Ok(None)) };
+            let to = if follows { &To::holder(&contact) } else { &letter.to };
+            to.find(&contact).map_or(Ok(None), |(sealed, _)| open(&contact.handle, sealed))
+        }
+        To::Registrar { id } => {
+            let found = registrar::by_id(view, *id)?.filter(|found| found.profile.email.is_some());
+            Ok(found.map(|found| Reader::Registrar(Box::new(found.profile))))
+        }
         To::Former { handle, data } => open(handle, data),
         To::Requester { request } => {
             let request = disclosure::by_number(view, *request)?;
@@ -482,16 +542,18 @@ pub fn open(view: &impl Read, keys: &Keys, to: &To) -> Result<Result<Option<Read
 /// A storage fault.
 pub fn bounced(view: &View, keys: &Keys, item: &Item) -> Result<Option<Verb>, Stop> {
     let Item::Mail(mail) = item else { return Ok(None) };
-    let (To::Holder { contact, address } | To::Waiting { contact, address }) = &mail.to else {
+    let Ok(Some((reader, letters))) = open(view, keys, mail)? else { return Ok(None) };
+    if is_ours(view, reader.address())? {
         return Ok(None);
-    };
-    let Ok(Some(reader)) = open(view, keys, &mail.to)? else { return Ok(None) };
-    let Some(contact) =
-        view.get(&CONTACT, contact)?.filter(|_| !is_ours(view, reader.address()).unwrap_or(false))
-    else {
-        return Ok(None);
-    };
-    Ok(Some(Verb::MailBounced(MailBounced { handle: contact.handle, address: *address })))
+    }
+    for letter in letters {
+        if let Some(contact) = view.get(&CONTACT, &letter.contact)?
+            && let Some((_, address)) = letter.to.find(&contact)
+        {
+            return Ok(Some(Verb::MailBounced(MailBounced { handle: contact.handle, address })));
+        }
+    }
+    Ok(None)
 }
 
 /// Whether a status (RFC 3463) means that there is no such mailbox or domain. Others may mean that the server dislikes us, or

@@ -10,9 +10,10 @@ use crate::{
     record::Changed,
     refusal::Stop,
     rule::{Act, Rule},
-    tables::{DOMAIN, JOURNAL, USAGE, USAGE_PLACE},
+    tables::{DOMAIN, JOURNAL, USAGE, USAGE_PLACE, VERIFY_COUNT},
     time::Timestamp,
     tld,
+    verification::figures::{self, CountKey},
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -80,6 +81,7 @@ pub struct UsageCount {
     /// For counts from the journal: where the count started, and where it ended.
     pub places: Option<(Place, Place)>,
     pub days: Vec<(DayKey, Usage)>,
+    pub verification: BTreeMap<CountKey, u64>,
 }
 
 impl Rule for UsageCount {
@@ -106,6 +108,12 @@ impl Rule for UsageCount {
                 None => act.insert(&USAGE, key, more)?,
             }
         }
+        for (key, more) in &self.verification {
+            match act.get(&VERIFY_COUNT, key)? {
+                Some(old) => act.replace(&VERIFY_COUNT, key, &old, &old.saturating_add(*more))?,
+                None => act.insert(&VERIFY_COUNT, key, more)?,
+            }
+        }
         Ok(Reply::Ok)
     }
 }
@@ -119,7 +127,7 @@ impl UsageCount {
             *sum = sum.plus(*usage);
         }
         days.extend(together);
-        UsageCount { places, days: days.into_iter().collect() }
+        UsageCount { places, days: days.into_iter().collect(), verification: BTreeMap::new() }
     }
 }
 
@@ -144,17 +152,19 @@ pub fn count(view: &View) -> Result<Option<UsageCount>, Fault> {
     let has_sums = view.has(&USAGE, &(ALL, EVER))?;
     let zones: Vec<_> = tld::all(view)?.into_iter().map(|(name, tld)| (name, tld.id)).collect();
     let (mut days, mut to, mut looks) = (BTreeMap::new(), from, 0);
+    let mut verification = BTreeMap::new();
     for item in view.range(&JOURNAL, from.next..).take(ROWS_MAX) {
         let (key, row) = item?;
         to.next = (key.0, key.1.saturating_add(1));
         looks += 1;
+        figures::count(&row, &zones, &mut verification);
         for event in &row.events {
             look(view, &row, event, &mut days)?;
             if has_sums {
                 sum(view, &row, event, &zones, &mut days)?;
             }
         }
-        if days.len() >= DAYS_MAX {
+        if days.len() + verification.len() >= DAYS_MAX {
             break;
         }
     }
@@ -163,8 +173,8 @@ pub fn count(view: &View) -> Result<Option<UsageCount>, Fault> {
         begin(view, &zones, &mut days)?;
     }
     // each count writes a journal row itself, which alone is no reason for another count
-    let goes_on = !days.is_empty() || looks == ROWS_MAX;
-    Ok(goes_on.then(|| UsageCount::of_days(Some((from, to)), days)))
+    let goes_on = !days.is_empty() || !verification.is_empty() || looks == ROWS_MAX;
+    Ok(goes_on.then(|| UsageCount { verification, ..UsageCount::of_days(Some((from, to)), days) }))
 }
 
 /// Counts all domains. This takes a second for a million, and happens once.

@@ -11,8 +11,15 @@ impl Registry {
             assert!(done, "{arguments:?}: {said}");
             said
         };
+        let mut is_in_old_list = false;
         let change = |line: &str| {
+            if is_in_old_list {
+                is_in_old_list = !line.starts_with(']');
+                return String::new();
+            }
             let key = keys.iter().find(|(key, _)| line.split(' ').next() == Some(key));
+            let value = line.split('#').next().unwrap_or_default();
+            is_in_old_list = key.is_some() && value.trim_end().ends_with('[');
             key.map_or_else(|| format!("{line}\n"), |(key, value)| format!("{key} = {value}\n"))
         };
         let file = self.data_dir.join(format!("{zone}.toml"));

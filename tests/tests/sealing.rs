@@ -114,21 +114,91 @@ fn holds(octets: &[u8], text: &str) -> bool {
     octets.windows(text.len()).any(|window| window == text.as_bytes())
 }
 
+/// What verification and the disclosure desk add: a new address, a requester with address and grounds, and an answer.
+const PAPERS: [&str; 5] = [
+    "moved@quimby.example",
+    "Rufus Qxasker",
+    "rufus@qxasker.example",
+    "Case Qx-33 of fraud",
+    "Warrant Qx-34 seen",
+];
+const POLICY: [(&str, &str); 2] = [
+    ("verify", r#"[{ level = "low", from = 0, want = ["email"], names = "in" }]"#),
+    (
+        "disclosure",
+        r#"[{ who = "authority", ground = "crime", fields = ["name", "address", "email"], people = 2, tell = "after" }]"#,
+    ),
+];
+
+/// Changes a verified address, so that the new one waits, and both get a letter.
+fn change_address(registry: &Registry, session: &mut Session, handle: &str) {
+    done(registry, &["verification", "judge", handle, "--true", "email", "--reason", "called"]);
+    let answer = session.command(&format!(
+        "<update><contact:update xmlns:contact=\"urn:ietf:params:xml:ns:contact-1.0\"><contact:id>{handle}</contact:id>\
+         <contact:chg><contact:email>{}</contact:email></contact:chg></contact:update></update>",
+        PAPERS[0]
+    ));
+    expect(&answer.unwrap(), 1001);
+}
+
+/// An authority asks for a holder's data, and two people grant it. The second can only approve what they have read.
+fn disclose(registry: &Registry, name: &str) {
+    let [_, person, email, why, reason] = PAPERS;
+    let json = |arguments: &[&str]| -> serde_json::Value {
+        serde_json::from_str(&done(registry, &[&["disclosure"], arguments, &["--json"]].concat())).unwrap()
+    };
+    let open = ["account", "open", "police", "--kind", "authority", "--organisation", "Police"];
+    let account = json(&[&open[..], &["--person", person, "--email", email, "--reason", "called"]].concat());
+    let request = serde_json::json!({ "name": name, "ground": "crime", "fields": ["name", "address", "email"], "why": why });
+    let bearer = format!("Authorization: Bearer {}", account["token"].as_str().unwrap());
+    let url = format!("https://{}/disclosure", registry.at(1, 7070));
+    let output = Command::new("curl")
+        .args(["-skf", "-H", &bearer, "-d", &request.to_string(), &url])
+        .output()
+        .unwrap();
+    assert!(output.status.success(), "{output:?}");
+    let config = registry.data_dir.join("cluster.toml");
+    for name in ["ada", "bob"] {
+        done(registry, &["person", "add", name, "--role", "administrator", "--no-panel"]);
+        done(registry, &["person", "certificate", "issue", name, "--config", config.to_str().unwrap()]);
+    }
+    let call = |name: &str, arguments: &[&str]| {
+        registry.admin_from_afar(1, &registry.data_dir.join(format!("admin-{name}")), arguments)
+    };
+    let number = json(&["list"])[0]["number"].to_string();
+    let proposals = ["name", "name,address,email"].map(|fields| {
+        let (is_done, output) =
+            call("ada", &["disclosure", "propose", &number, "--give", fields, "--reason", reason]);
+        assert!(is_done, "{output}");
+        json(&["show", &number])["request"]["proposal"].to_string()
+    });
+    for (proposal, expected) in proposals.iter().zip([false, true]) {
+        let (is_done, output) = call("bob", &["disclosure", "approve", &number, "--proposal", proposal]);
+        assert_eq!(is_done, expected, "{output}");
+    }
+}
+
 #[test]
 fn the_files_of_an_edge_hold_no_personal_datum_and_no_credential() {
     let mut registry = Registry::start(3, 1);
     done(&registry, &["registrar", "create", "quimby", "--name", "Quimby Names", "--password", PASSWORD]);
     let mut session = Session::open(registry.at(2, 7700));
     session.login("quimby", PASSWORD);
+    registry.set_policy("test", &POLICY);
     contact(&mut session, "zq-1");
     domain(&mut session, "sealed-proof.test", "zq-1");
     done(&registry, &["registrar", "set-password", "quimby", "--password", NEW_PASSWORD]);
     Session::open(registry.at(3, 7700)).login("quimby", NEW_PASSWORD);
+    let mut session = Session::open(registry.at(2, 7700));
+    session.login("quimby", NEW_PASSWORD);
+    change_address(&registry, &mut session, "zq-1");
+    disclose(&registry, "sealed-proof.test");
+    domain(&mut session, "last-proof.test", "zq-1");
 
     let edge = 4;
-    let answered = |text: &str| text.starts_with("Domain Name: sealed-proof.test");
+    let answered = |text: &str| text.starts_with("Domain Name: last-proof.test");
     until("the edge's answer", &registry, || {
-        answered(&whois(registry.at(edge, 7043), "sealed-proof.test").unwrap())
+        answered(&whois(registry.at(edge, 7043), "last-proof.test").unwrap())
     });
     for query in ["registrar Quimby Names", "nameserver ns1.demo-dns.example"] {
         let text = whois(registry.at(edge, 7043), query).unwrap();
@@ -147,7 +217,7 @@ fn the_files_of_an_edge_hold_no_personal_datum_and_no_credential() {
     assert!(registry.stop(), "{}", registry.log());
     let dir = |node: u64| registry.data_dir.join(format!("node-{node}"));
     assert!(!dir(edge).join("keys").exists());
-    let secrets = PERSONAL.into_iter().chain([
+    let secrets = PERSONAL.into_iter().chain(PAPERS).chain([
         CONTACT_SECRET,
         DOMAIN_SECRET,
         PASSWORD,

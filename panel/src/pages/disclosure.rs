@@ -50,7 +50,8 @@ fn tick_name(claim: Claim) -> &'static str {
 pub fn ticks(ask: &Ask, of: Claims) -> impl Iterator<Item = Field> {
     of.iter().map(|claim| {
         let value = if ask.form.has(tick_name(claim)) { "yes" } else { "" };
-        Field::new(tick_name(claim), field(ask, claim), value).kind(Kind::Tick)
+        let label = ask.tell("ask-field", &[("field", field(ask, claim).into())]);
+        Field::new(tick_name(claim), label, value).kind(Kind::Tick)
     })
 }
 
@@ -160,9 +161,9 @@ pub async fn ask(ask: Ask) -> Answer {
         return mend("fields", "ask-fields-none");
     }
     // each request costs a mail: one source can't send many
-    let whose = [format!("disclosure {}", ask.peer)];
-    drop(ask.site.memory.tries.turn(&whose).await.ok_or(Problem::Busy)?);
-    ask.site.memory.tries.failed(&whose);
+    if !ask.site.memory.requests.admit(ask.peer) {
+        return Err(Problem::Busy);
+    }
     let repository = ask.site.repository(&ask.view)?;
     let seat = seat(&ask, &repository);
     let text = Code::text(ask.site.draw());

@@ -14,6 +14,7 @@ use registry::{
     tables::DOMAIN_CONTACT,
     verification::{self, Answer as HolderAnswer, Claim, Claims, Link, Opened, Purpose},
 };
+use std::slice::from_ref;
 use storage::{Fault, Read};
 
 /// How many names a page lists.
@@ -32,14 +33,19 @@ pub async fn show(ask: Ask) -> Answer {
 /// Carries out what a button says, and shows what is left to do.
 pub async fn answer(ask: Ask) -> Answer {
     let opened = open(&ask).await?;
+    if let Some(one) = opened.iter().find(|one| ask.form.get("answer") == prove_answer(one)) {
+        return prove(&ask, one).await;
+    }
     let (choice, done) = match ask.form.get("answer") {
-        "prove" => return prove(&ask, &opened).await,
         "confirm" => (HolderAnswer::Confirm, "link-confirmed"),
         "deny" => (HolderAnswer::Deny, "link-denied"),
         "stop" => (HolderAnswer::Stop, "link-stopped"),
         _ => return Err(Problem::Missing),
     };
-    for one in &opened {
+    if !opened.iter().any(|one| one.allows(choice)) {
+        return Err(Problem::Dead);
+    }
+    for one in opened.iter().filter(|one| one.allows(choice)) {
         match ask.site.state.submit(one.verb(choice), Actor::System, ask.site.svtrids.next()).await? {
             Outcome::Done(_) => {}
             Outcome::Refused(Refusal::LinkDead) => return Err(Problem::Dead),
@@ -164,15 +170,20 @@ fn stop(ask: &Ask, opened: &[Opened]) -> Result<Page, Problem> {
         .block(button(ask, "stop", "link-stop-yes", foot)))
 }
 
+/// What the button for the proofs of one holder sends.
+fn prove_answer(one: &Opened) -> String {
+    format!("prove-{}", one.number)
+}
+
 /// Leads to the outside service that verifies holders.
-async fn prove(ask: &Ask, opened: &[Opened]) -> Answer {
-    let ([one], Some(service)) = (opened, &ask.site.service) else { return Err(Problem::Missing) };
+async fn prove(ask: &Ask, one: &Opened) -> Answer {
+    let Some(service) = &ask.site.service else { return Err(Problem::Missing) };
     let repository = ask.site.repository(&ask.view)?;
     let data = contact::open(&ask.site.keys, &repository, &one.contact.handle, &one.contact.sealed);
     let data = data.map_err(|why| Problem::Fault(why.to_string()))?;
     let language = Language::of_country(data.postal.first().map_or("", |postal| &postal.country)).tag();
     let Some(question) = service.question(&ask.view, (one.number, &data), language)? else {
-        return Ok(state(ask, opened)?.into());
+        return Ok(state(ask, from_ref(one))?.into());
     };
     drop(data);
     Ok(match service.ask(&question, ask.site.state.now()).await {
@@ -205,13 +216,12 @@ fn rest(ask: &Ask, opened: &[Opened], page: Page) -> Result<Page, Problem> {
     };
     let claims: Vec<_> = wanted.iter().map(|claim| ask.say(&format!("claim-{claim}"))).collect();
     let args = [("claims", claims.join(", ").into()), ("date", ask.texts.day(until).into())];
-    let page = page.lede(ask.tell("link-rest", &args));
-    let serves = ask.site.service.is_some()
-        && opened.len() == 1
-        && !wanted.without(Claims::only(Claim::Email)).is_empty();
-    Ok(if serves {
-        page.block(button(ask, "prove", "link-prove", ask.say("link-registrar").into()))
-    } else {
-        page.lede(ask.say("link-registrar"))
-    })
+    let mut page = page.lede(ask.tell("link-rest", &args)).lede(ask.say("link-registrar"));
+    for one in opened.iter().filter(|_| ask.site.service.is_some()) {
+        let cases = verification::of_holder(&ask.view, one.number)?;
+        if cases.iter().any(|(_, case)| case.wanted != Claims::only(Claim::Email)) {
+            page = page.block(button(ask, &prove_answer(one), "link-prove", names(ask, from_ref(one))?));
+        }
+    }
+    Ok(page.lede(elsewhere(ask, opened)?))
 }

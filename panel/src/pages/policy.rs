@@ -16,10 +16,10 @@ use registry::{
     DomainName, Timestamp,
     disclosure::{self, FEW, Figures},
     tld::{self, Ground, Level, Policy},
-    verification::{Claim, Claims},
+    verification::{Claim, Claims, figures},
 };
 use serde::Serialize;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// What is published of a policy.
 #[derive(Clone, PartialEq, Serialize)]
@@ -149,6 +149,9 @@ pub async fn show(ask: Ask) -> Answer {
     for (year, figures) in &years {
         page = page.block(year_sheet(&ask, *year, figures));
     }
+    for year in case_years(&ask, &zone)? {
+        page = page.block(cases_sheet(&ask, &year));
+    }
     if versions.len() > 1 {
         let columns = vec![Column::key(ask.say("policy-from")), Column::new(ask.say("policy-until"))];
         let row = |version: &Version| {
@@ -261,11 +264,47 @@ fn year_sheet(ask: &Ask, year: u32, figures: &Figures) -> Sheet {
     Sheet::new("figures", title).part(table).part(Part::Facts(facts))
 }
 
+/// What is published of a year of verification.
+#[derive(Serialize)]
+struct CaseYear {
+    year: u32,
+    /// Each is a number, or `fewer than 5`.
+    counts: BTreeMap<String, String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    median_days: Option<u64>,
+}
+
+/// The years that are over, the newest first.
+fn case_years(ask: &Ask, zone: &DomainName) -> Result<Vec<CaseYear>, Problem> {
+    let tld = tld::by_name(&ask.view, zone)?.ok_or(Problem::Missing)?;
+    let publish = |(year, figures): (u32, figures::Figures)| CaseYear {
+        year,
+        counts: figures.counts.into_iter().map(|(what, n)| (what, few(ask, n).replace(',', ""))).collect(),
+        median_days: figures.median_days,
+    };
+    Ok(figures::years(&ask.view, tld.id, ask.site.state.now())?.into_iter().rev().map(publish).collect())
+}
+
+fn cases_sheet(ask: &Ask, year: &CaseYear) -> Sheet {
+    let fact = |(what, number): (&String, &String)| {
+        let (kind, word) = what.split_once(' ').unwrap_or((what, ""));
+        Fact::new(
+            ask.tell(&format!("policy-count-{kind}"), &[("word", word.to_owned().into())]),
+            number.clone(),
+        )
+    };
+    let median = year.median_days.map(|days| Fact::new(ask.say("policy-median-days"), count(days)));
+    let title = ask.tell("policy-cases", &[("year", year.year.to_string().into())]);
+    Sheet::new("cases", title).part(Part::Facts(year.counts.iter().map(fact).chain(median).collect()))
+}
+
 #[derive(Serialize)]
 struct Everything<'a> {
     zone: &'a str,
     versions: &'a [Version],
     years: Vec<Year>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    verification_years: Vec<CaseYear>,
 }
 
 #[derive(Serialize)]
@@ -300,7 +339,12 @@ fn json(ask: &Ask, zone: &DomainName, versions: &[Version], years: &[(u32, Figur
         median_hours: figures.median_hours,
         late: few(ask, figures.late).replace(',', ""),
     };
-    let all = Everything { zone: zone.as_str(), versions, years: years.iter().map(year).collect() };
+    let all = Everything {
+        zone: zone.as_str(),
+        versions,
+        years: years.iter().map(year).collect(),
+        verification_years: case_years(ask, zone)?,
+    };
     let text = serde_json::to_string_pretty(&all).map_err(|why| Problem::Fault(why.to_string()))?;
     Ok(Reply::Json { status: 200, text: text + "\n" })
 }

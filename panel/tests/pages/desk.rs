@@ -203,6 +203,15 @@ async fn the_form_says_what_is_wrong_and_keeps_its_text() {
     assert_eq!(kit.get("", &forged).await.status, 404);
 }
 
+#[tokio::test]
+async fn one_source_can_send_only_some_requests() {
+    let kit = open_desk();
+    for n in 0..11 {
+        let page = ask(&kit, &[("email", &format!("victim-{n}@example.net"))]).await;
+        assert_eq!(page.status, if n < 10 { 200 } else { 429 });
+    }
+}
+
 async fn link_of(kit: &Kit) -> String {
     ask(kit, &[]).await;
     link(kit)

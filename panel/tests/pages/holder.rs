@@ -1,9 +1,14 @@
 //! Pages that open from a link in a mail, for people without an account.
 
-use crate::kit::{KEY, Kit, SERVICE as SECRET};
+use crate::kit::{KEY, Kit, REPOSITORY, SERVICE as SECRET, service};
 use registry::{
-    contact,
+    Actor, DomainName, Verb,
+    contact::{self, ContactCreate, ContactData, Prepared},
+    domain::DomainCreate,
+    repository,
     seal::Keys,
+    tld::{self, TldCreate},
+    usage,
     verification::{self, Claim, Purpose, join},
 };
 use std::collections::BTreeMap;
@@ -119,4 +124,59 @@ async fn the_service_answers_once_for_what_is_wanted_now() {
     assert_eq!(results(&kit, &body("c", revision, "phone", "true"), (SECRET, now)).await, 200);
     assert!(!verified().1.has(Claim::Phone));
     assert_eq!(results(&kit, "{}", (SECRET, now)).await, 400);
+}
+
+#[tokio::test]
+async fn a_link_to_the_log_answers_nothing() {
+    let kit = Kit::new();
+    let link = link(&kit, Purpose::Log, &["alpha-owner"], "person@alpha.test");
+    for answer in ["confirm", "deny"] {
+        assert_eq!(kit.post("", &link, &[("answer", answer)]).await.status, 404);
+    }
+}
+
+#[tokio::test]
+async fn several_holders_and_several_zones_reach_the_service() {
+    let (kit, operator) = (Kit::new(), Actor::operator("test"));
+    kit.ask_holders(&[Claim::Name]);
+    let (view, keys) = (kit.solo.store().view(), Keys::new(&BTreeMap::from([(1, KEY)])));
+    let mut policy = tld::by_name(&view, &DomainName::parse("test").unwrap()).unwrap().unwrap().policy;
+    policy.contacts.clear();
+    let other = TldCreate { name: "other".into(), roid_suffix: "OTHER".into(), policy };
+    kit.done(&operator, Verb::TldCreate(Box::new(other)));
+    let (id, owner) = contact::by_handle(&view, "alpha-owner").unwrap().unwrap();
+    let data: ContactData = contact::open(&keys, REPOSITORY, &owner.handle, &owner.sealed).unwrap();
+    let twin = Prepared::new(&keys, &repository::load(&view).unwrap(), "twin", [1; 12], &data).unwrap();
+    let Verb::DomainCreate(name) = Kit::name("any.other", "alpha") else { unreachable!() };
+    let twin = ContactCreate::new("twin".into(), twin, name.authinfo.clone());
+    kit.done(&Actor::Registrar(owner.sponsor), Verb::ContactCreate(Box::new(twin)));
+    let both = ["alpha-owner", "twin"];
+    for handle in both {
+        let create = DomainCreate {
+            name: format!("{handle}.other"),
+            registrant: Some(handle.into()),
+            ..*name.clone()
+        };
+        kit.done(&operator, Verb::DomainCreate(Box::new(create)));
+    }
+    let view = kit.solo.store().view();
+    assert!(verification::of_holder(&view, id).unwrap().len() > 1);
+    assert_eq!(service().question(&view, (id, &data), "en").unwrap().unwrap().claims, ["name"]);
+    let link = link(&kit, Purpose::Address, &both, "person@alpha.test");
+    let page = kit.post("", &link, &[("answer", "confirm")]).await;
+    assert_eq!(page.text.matches("value=\"prove-").count(), 2, "{}", page.text);
+    assert_eq!(kit.post("", &link, &[("answer", &format!("prove-{id}"))]).await.status, 200);
+}
+
+#[tokio::test]
+async fn the_published_figures_hide_small_numbers() {
+    let kit = Kit::new();
+    kit.ask_holders(&[Claim::Name]);
+    kit.pass(366 * 86_400_000);
+    let count = usage::count(&kit.solo.store().view()).unwrap().unwrap();
+    kit.done(&Actor::System, Verb::UsageCount(Box::new(count)));
+    let (page, json) =
+        (kit.get("", "/policy/test").await.text, kit.get("", "/policy/test?as=json").await.text);
+    assert!(page.contains("Cases with the reason") && page.contains("fewer than 5"), "{page}");
+    assert!(json.contains("\"reason create\": \"fewer than 5\""), "{json}");
 }

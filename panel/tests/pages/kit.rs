@@ -6,9 +6,9 @@ use axum::{Router, body::to_bytes, http::Request};
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use hyper::service::Service;
 use hyper_util::service::TowerToHyperService;
-use panel::{Cluster, Health, Later, Member, Memory, Site};
+use panel::{Cluster, Election, Health, Later, Member, Memory, Site};
 use registry::{
-    Actor, Backend, Outcome, Solo, SvTrids, Timestamp, Verb,
+    Actor, Backend, Freshness, Outcome, Solo, SvTrid, SvTrids, Timestamp, Unavailable, Verb,
     authinfo::{NewAuthInfo, Strength},
     contact::{ContactCreate, ContactData, ContactRole, Postal, PostalKind, Prepared},
     domain::{DomainCreate, NameServers, SecDns},
@@ -28,10 +28,11 @@ use registry::{
 use std::{
     collections::BTreeMap,
     sync::{
-        Arc, Mutex,
+        Arc, Mutex, OnceLock,
         atomic::{AtomicI64, Ordering},
     },
 };
+use storage::View;
 
 pub const START: Timestamp = Timestamp(1_767_225_600_000);
 pub const REPOSITORY: &str = "main";
@@ -48,6 +49,30 @@ pub struct Kit {
     trids: Arc<SvTrids>,
     keys: Arc<Keys>,
     clock: Arc<AtomicI64>,
+    stale: Arc<OnceLock<View>>,
+}
+
+/// The state of a node that can fall behind.
+struct Replica {
+    solo: Solo,
+    stale: Arc<OnceLock<View>>,
+}
+
+impl panel::State for Replica {
+    fn now(&self) -> Timestamp {
+        Backend::now(&self.solo)
+    }
+
+    fn view(&self, freshness: Freshness) -> Later<'_, Result<View, Unavailable>> {
+        match (freshness, self.stale.get()) {
+            (Freshness::Local, Some(view)) => Box::pin(async { Ok(view.clone()) }),
+            _ => panel::State::view(&self.solo, freshness),
+        }
+    }
+
+    fn submit(&self, verb: Verb, by: Actor, svtrid: SvTrid) -> Later<'_, Result<Outcome, Unavailable>> {
+        panel::State::submit(&self.solo, verb, by, svtrid)
+    }
 }
 
 /// An answer as a test looks at it.
@@ -68,8 +93,18 @@ struct Alone {
 impl Cluster for Alone {
     fn health(&self) -> Later<'_, Health> {
         let member = Member { id: 1, role: "voter".into(), is_reachable: true, ..Member::default() };
-        let health =
-            Health { cluster: "test".into(), node: 1, leader: Some(1), term: 1, members: vec![member] };
+        let elections = vec![
+            Election { at: START, leader: 1, term: 2 },
+            Election { at: START.plus_ms(-5 * 3_600_000), leader: 3, term: 1 },
+        ];
+        let health = Health {
+            cluster: "test".into(),
+            node: 1,
+            leader: Some(1),
+            term: 2,
+            members: vec![member],
+            elections,
+        };
         Box::pin(async { health })
     }
 
@@ -122,9 +157,10 @@ impl Kit {
         let solo = Solo::memory(Arc::new(move || Timestamp(read.load(Ordering::Relaxed))));
         let keys = Arc::new(Keys::new(&BTreeMap::from([(1, KEY)])));
         let trids = Arc::new(SvTrids::new(1, 7));
+        let stale = Arc::new(OnceLock::new());
         let site = Site {
             node: 1,
-            state: Box::new(solo.clone()),
+            state: Box::new(Replica { solo: solo.clone(), stale: stale.clone() }),
             cluster: Box::new(Alone::default()),
             keys: keys.clone(),
             svtrids: trids.clone(),
@@ -133,9 +169,14 @@ impl Kit {
             service: Some(service()),
         };
         let app = TowerToHyperService::new(panel::app(Arc::new(site)));
-        let kit = Kit { solo, app, trids, keys, clock };
+        let kit = Kit { solo, app, trids, keys, clock, stale };
         kit.found();
         kit
+    }
+
+    /// From now on the node's own view stays as it is.
+    pub fn fall_behind(&self) {
+        self.stale.get_or_init(|| self.solo.store().view());
     }
 
     /// Lets time pass, and the registry notice it.
@@ -339,7 +380,7 @@ impl Kit {
     }
 }
 
-fn service() -> mail::Service {
+pub fn service() -> mail::Service {
     let secret =
         std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("service-{}", std::process::id()));
     std::fs::write(&secret, SERVICE).unwrap();
@@ -376,7 +417,7 @@ fn secret(name: &str) -> [u8; 32] {
     person::token(name.as_bytes())
 }
 
-fn add(name: &str, role: Role, registrar: Option<&str>) -> Verb {
+pub fn add(name: &str, role: Role, registrar: Option<&str>) -> Verb {
     Verb::PersonAdd(Box::new(PersonAdd {
         name: name.into(),
         role,

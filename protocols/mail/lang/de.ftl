@@ -99,3 +99,19 @@ answer =
     .subject = { $name }: Ihre Anfrage ist beantwortet
     .text =
         Ihre Anfrage nach Daten des Inhabers der Domain { $name } ist beantwortet. Um die Antwort zu lesen, brauchen Sie den Code, den Sie bei der Anfrage bekommen haben.
+
+## To registrars
+
+details = Einzelheiten stehen in Ihren Nachrichten im Control Panel oder über EPP.
+unverified =
+    .subject = Inhaber Ihrer Domains sind nicht verifiziert
+    .text = Domains Ihrer Kunden sind nicht mehr in der Zone oder werden bald entfernt. { details }
+transfer =
+    .subject = Ein Transfer wartet auf Ihre Antwort
+    .text = Ein anderer Registrar möchte eine oder mehrere Ihrer Domains übernehmen. { details }
+balance =
+    .subject = Ihr Guthaben ist niedrig
+    .text = Ihr Guthaben ist fast oder ganz aufgebraucht. Ohne Zahlung können Registrierungen abgelehnt werden. { details }
+prices =
+    .subject = Ihre Preise ändern sich
+    .text = Die Registry ändert Preise, die Sie zahlen. { details }

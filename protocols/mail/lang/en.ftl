@@ -104,6 +104,22 @@ answer =
     .text =
         There is an answer to your request for data of the holder of { $name }. To read it you need the code that you got when you asked.
 
+## To registrars
+
+details = Your messages in the control panel or over EPP have the details.
+unverified =
+    .subject = Holders of your domain names are not verified
+    .text = Names of your customers are out of the zone, or will leave it soon. { details }
+transfer =
+    .subject = A transfer waits for your answer
+    .text = Another registrar asks for one or more of your domain names. { details }
+balance =
+    .subject = Your account is low
+    .text = Little or no money is left. Without a payment, registrations may be refused. { details }
+prices =
+    .subject = Your prices change
+    .text = The registry changes prices that you pay. { details }
+
 ## To the registry's staff: only in English, like the control panel
 
 request-late =
@@ -118,6 +134,10 @@ alert-locked =
     .subject = { $zone }: locked names of { $holder } could not be deleted
     .text =
         The holder { $holder } did not confirm its data in time. { $names } of its names in { $zone } should be deleted now, but they have the status serverDeleteProhibited. They stay out of the zone. They are deleted as soon as somebody removes the status.
+letters-dropped =
+    .subject = Letters to the holder { $holder } were dropped
+    .text =
+        Too many letters wait for the e-mail address of the holder { $holder }, so further ones are dropped. Somebody may be trying to flood this mailbox: see `namingo-admin verification show { $holder }`.
 service-silent =
     .subject = The verification service has been out of reach since { $date }
     .text =

@@ -99,3 +99,19 @@ answer =
     .subject = { $name } : votre demande a reçu une réponse
     .text =
         Votre demande de données du titulaire de { $name } a reçu une réponse. Pour la lire, il vous faut le code que vous avez reçu lors de votre demande.
+
+## To registrars
+
+details = Les détails figurent dans vos messages, dans le panneau de contrôle ou par EPP.
+unverified =
+    .subject = Des titulaires de vos noms de domaine ne sont pas vérifiés
+    .text = Des noms de vos clients sont retirés de la zone, ou le seront bientôt. { details }
+transfer =
+    .subject = Un transfert attend votre réponse
+    .text = Un autre bureau d'enregistrement demande un ou plusieurs de vos noms de domaine. { details }
+balance =
+    .subject = Votre solde est faible
+    .text = Votre solde est épuisé ou presque. Sans paiement, des enregistrements peuvent être refusés. { details }
+prices =
+    .subject = Vos prix changent
+    .text = Le registre modifie des prix que vous payez. { details }

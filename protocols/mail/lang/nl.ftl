@@ -99,3 +99,19 @@ answer =
     .subject = { $name }: uw verzoek is beantwoord
     .text =
         Uw verzoek om gegevens van de houder van { $name } is beantwoord. Om het antwoord te lezen hebt u de code nodig die u bij uw verzoek kreeg.
+
+## To registrars
+
+details = De details staan in uw berichten in het controlepaneel of via EPP.
+unverified =
+    .subject = Houders van uw domeinnamen zijn niet geverifieerd
+    .text = Namen van uw klanten zijn uit de zone gehaald, of dat gebeurt binnenkort. { details }
+transfer =
+    .subject = Een verhuizing wacht op uw antwoord
+    .text = Een andere registrar vraagt om een of meer van uw domeinnamen. { details }
+balance =
+    .subject = Uw saldo is laag
+    .text = Uw tegoed is bijna of helemaal op. Zonder betaling kunnen registraties worden geweigerd. { details }
+prices =
+    .subject = Uw prijzen veranderen
+    .text = De registry wijzigt prijzen die u betaalt. { details }

@@ -151,7 +151,7 @@ pub fn sign(secret: &str, time: &str, body: &[u8]) -> String {
 
 impl Service {
     /// What the service is asked about a holder. `None` if there is nothing to prove but an e-mail address, which our own
-    /// links do, or if the holder has cases in several zones.
+    /// links do. Of several cases it is the most urgent one; what the service verifies counts for all.
     ///
     /// # Errors
     /// A storage fault.
@@ -162,10 +162,9 @@ impl Service {
         language: &'static str,
     ) -> Result<Option<Question>, Fault> {
         let cases = verification::of_holder(view, contact)?;
-        let [(_, case)] = cases.as_slice() else { return Ok(None) };
-        if case.wanted.without(Claims::only(Claim::Email)).is_empty() {
-            return Ok(None);
-        }
+        let cases = cases.iter().map(|(_, case)| case);
+        let open = cases.filter(|case| !case.wanted.without(Claims::only(Claim::Email)).is_empty());
+        let Some(case) = open.min_by_key(|case| (case.review.is_some(), case.hold)) else { return Ok(None) };
         Ok(Some(Question {
             case: format!("{contact}-{}", case.number),
             revision: case.revision,

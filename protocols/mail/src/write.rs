@@ -9,13 +9,13 @@ use crate::{
 use registry::{
     DomainName, Stop, Timestamp,
     event::Alert,
-    mail::{Letter, LetterKind},
+    mail::{Letter, LetterKind, To},
     outbox::{self, Item, Next, Reader},
     registrar,
     seal::Keys,
     verification::{self, Claims, Purpose},
 };
-use storage::{Fault, View};
+use storage::{Fault, Read, View};
 
 /// A mail that only needs to be put together, or why there is none.
 #[derive(Debug)]
@@ -66,6 +66,7 @@ impl Draft {
 
 pub(crate) fn write(view: &View, keys: &Keys, settings: &Settings, next: &Next) -> Result<Written, Stop> {
     let (to, text, question) = match &next.item {
+        Item::Mail(mail) if is_stale(view, mail, next.at) => return Ok(Written::Outdated),
         Item::Mail(mail) => match letter(view, keys, settings, mail)? {
             Ok(Some(written)) => written,
             Ok(None) => return Ok(Written::Outdated),
@@ -80,6 +81,12 @@ pub(crate) fn write(view: &View, keys: &Keys, settings: &Settings, next: &Next) 
     Ok(Written::Draft(Box::new(Draft { to, message_id, at: next.at, text, question })))
 }
 
+/// Whether a mail to a registrar comes too late. A registry may run for years before it gets a mail server.
+fn is_stale(view: &View, mail: &registry::mail::Mail, written: Timestamp) -> bool {
+    let is_old = written.plus_ms(outbox::GIVE_UP_MS) < Timestamp(view.header().state_time);
+    is_old && mail.letters.iter().all(|letter| matches!(letter.to, To::Registrar { .. }))
+}
+
 /// The address, the words, and what the outside service is asked.
 type Words = (String, Text, Option<Question>);
 
@@ -90,8 +97,8 @@ fn letter(
     settings: &Settings,
     mail: &registry::mail::Mail,
 ) -> Result<Result<Option<Words>, String>, Stop> {
-    let reader = match outbox::open(view, keys, &mail.to)? {
-        Ok(Some(reader)) => reader,
+    let (reader, addressed) = match outbox::open(view, keys, mail)? {
+        Ok(Some(delivery)) => delivery,
         Ok(None) => return Ok(Ok(None)),
         Err(why) => return Ok(Err(why)),
     };
@@ -100,9 +107,12 @@ fn letter(
             Language::of_country(data.postal.first().map_or("", |postal| &postal.country))
         }
         Reader::Requester(petition) => Language::of(&petition.language),
+        Reader::Registrar(profile) => {
+            Language::of_country(profile.address.as_ref().map_or("", |address| &address.country))
+        }
     };
     let mut letters = Vec::new();
-    for letter in &mail.letters {
+    for letter in addressed {
         if is_current(view, letter)? {
             letters.push(letter);
         }
@@ -110,12 +120,12 @@ fn letter(
     if letters.is_empty() {
         return Ok(Ok(None));
     }
-    let link = match link(keys, &letters, reader.address()) {
+    let link = match link(view, keys, &letters, reader.address())? {
         Ok(link) => link.map(|link| format!("{}{link}", settings.pages)),
         Err(why) => return Ok(Err(why)),
     };
     let question = match (&settings.service, letters.as_slice(), &reader) {
-        (Some(service), [letter], Reader::Holder(data)) if is_asking(letter) => {
+        (Some(service), [letter], Reader::Holder(data)) if letter.kind.is_asking() => {
             service.question(view, (letter.contact, data), language.tag())?
         }
         _ => None,
@@ -135,19 +145,15 @@ fn to_staff(alert: &Alert) -> Text {
         Alert::Request { name, due, .. } => {
             ("request-late", vec![("name", name.to_string().into()), ("date", day(*due, language).into())])
         }
+        Alert::LettersDropped { holder } => ("letters-dropped", vec![("holder", holder.as_str().into())]),
         Alert::ServiceSilent { since } => ("service-silent", vec![("date", day(*since, language).into())]),
     };
     Text { language, parts: vec![Part { text, args }], link: None, registrar: None }
 }
 
-/// Whether a letter asks a holder for proofs.
-fn is_asking(letter: &Letter) -> bool {
-    matches!(letter.kind, LetterKind::Ask | LetterKind::Reminder { .. } | LetterKind::Held)
-}
-
 /// Whether a letter still says the truth. Nobody is asked for what was answered meanwhile.
 fn is_current(view: &View, letter: &Letter) -> Result<bool, Fault> {
-    Ok(!is_asking(letter) || !wanted(view, letter.contact)?.is_empty())
+    Ok(!letter.kind.is_asking() || !wanted(view, letter.contact)?.is_empty())
 }
 
 /// What a holder still has to prove, in all zones.
@@ -170,6 +176,9 @@ fn text_of(letter: &Letter) -> &'static str {
         LetterKind::Disclosed { .. } => "disclosed",
         LetterKind::Confirm { .. } => "confirm",
         LetterKind::Answer { .. } => "answer",
+        LetterKind::Unverified | LetterKind::Transfer | LetterKind::Balance | LetterKind::Prices => {
+            letter.kind.word()
+        }
     }
 }
 
@@ -214,17 +223,26 @@ fn one_registrar(view: &View, letters: &[&Letter]) -> Result<Option<String>, Fau
 }
 
 /// The path of the page for a mail. If letters need different pages, the first one wins: it links to the others.
-fn link(keys: &Keys, letters: &[&Letter], address: &str) -> Result<Option<String>, String> {
-    let purposes = letters.iter().filter_map(|letter| purpose(letter));
-    let Some((purpose, path, _)) = purposes.clone().min_by_key(|(purpose, ..)| rank(*purpose)) else {
-        return Ok(None);
+fn link(
+    view: &View,
+    keys: &Keys,
+    letters: &[&Letter],
+    address: &str,
+) -> Result<Result<Option<String>, String>, Fault> {
+    let pages = letters.iter().filter_map(|letter| Some((purpose(letter)?, *letter)));
+    let Some(((purpose, path, _), _)) = pages.clone().min_by_key(|((purpose, ..), _)| rank(*purpose)) else {
+        return Ok(Ok(None));
     };
-    let mut numbers: Vec<u64> =
-        purposes.filter(|(other, ..)| *other == purpose).map(|(.., number)| number).collect();
+    let same = pages.filter(|((other, ..), _)| *other == purpose);
+    let (mut numbers, letters): (Vec<_>, Vec<_>) =
+        same.map(|((.., number), letter)| (number, letter)).unzip();
     numbers.sort_unstable();
     numbers.dedup();
-    let link = verification::join(keys, purpose, &numbers, address).map_err(|why| why.to_string())?;
-    Ok(Some(format!("{path}{link}")))
+    let link = match purpose {
+        Purpose::Address => verification::address_link(view, keys, &letters, address)?,
+        _ => verification::join(keys, purpose, &numbers, address),
+    };
+    Ok(link.map(|link| Some(format!("{path}{link}"))).map_err(|why| why.to_string()))
 }
 
 fn rank(purpose: Purpose) -> u8 {
@@ -244,7 +262,11 @@ fn purpose(letter: &Letter) -> Option<(Purpose, &'static str, u64)> {
             (Purpose::Address, "verify/", letter.contact)
         }
         LetterKind::OldAddress if letter.until.is_some() => (Purpose::Stop, "verify/", letter.contact),
-        LetterKind::OldAddress => return None,
+        LetterKind::OldAddress
+        | LetterKind::Unverified
+        | LetterKind::Transfer
+        | LetterKind::Balance
+        | LetterKind::Prices => return None,
         LetterKind::Objection { request } => (Purpose::Objection, "holder/", request),
         LetterKind::Disclosed { .. } => (Purpose::Log, "holder/", letter.contact),
         LetterKind::Confirm { request } | LetterKind::Answer { request } => {

@@ -47,6 +47,13 @@ impl Prepared {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct ValueHash(u64);
 
+impl ValueHash {
+    /// Stands for the address of a registrar. It has its own limit, which strangers can't use up.
+    pub(crate) fn of_registrar(id: u64) -> ValueHash {
+        ValueHash(id)
+    }
+}
+
 impl Key for ValueHash {
     fn put(&self, out: &mut Vec<u8>) {
         self.0.put(out);
@@ -59,21 +66,31 @@ impl Key for ValueHash {
 
 /// The values of the four claims, hashed with the key of the epoch that sealed the data.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Values([ValueHash; 4]);
+pub struct Values {
+    claims: [ValueHash; 4],
+    /// The hash of the e-mail address's [`mailbox`].
+    mailbox: ValueHash,
+}
 
 impl Values {
     /// # Errors
     /// This node lacks the epoch's key.
     pub(crate) fn of(keys: &Keys, epoch: u32, data: &ContactData) -> Result<Values, SealFault> {
-        let mut values = Values::default();
+        let mailbox = hash_text(keys, epoch, format!("mailbox\0{}", mailbox(&data.email)).as_bytes())?;
+        let mut values = Values { mailbox, ..Values::default() };
         for claim in Claim::ALL {
-            values.0[claim as usize] = hash(keys, epoch, claim, data)?;
+            values.claims[claim as usize] = hash(keys, epoch, claim, data)?;
         }
         Ok(values)
     }
 
     pub fn get(&self, claim: Claim) -> ValueHash {
-        self.0[claim as usize]
+        self.claims[claim as usize]
+    }
+
+    /// The hashes of the mailbox and of the exact e-mail address.
+    pub(crate) fn mail(&self) -> (ValueHash, ValueHash) {
+        (self.mailbox, self.get(Claim::Email))
     }
 
     /// The claims whose values are the same in both.
@@ -98,7 +115,24 @@ pub(super) fn hash(
         text.extend_from_slice(fold(&part).as_bytes());
         text.push(0);
     }
-    let tag = keys.sign(epoch, &text)?;
+    hash_text(keys, epoch, &text)
+}
+
+/// What limits on mails count by. All variants of an address (`ada+1@`, `ada+2@`, at Gmail `a.da@`) share one limit. The
+/// plain address has its own, so that letters to variants can't hold up its letters.
+pub(crate) fn mailbox(address: &str) -> String {
+    let address = fold(address);
+    let Some((local, domain)) = address.rsplit_once('@') else { return address };
+    let local = local.split('+').next().unwrap_or_default();
+    let plain = match domain {
+        "gmail.com" | "googlemail.com" => format!("{}@gmail.com", local.replace('.', "")),
+        _ => format!("{local}@{domain}"),
+    };
+    if plain == address { plain } else { format!("variant of {plain}") }
+}
+
+fn hash_text(keys: &Keys, epoch: u32, text: &[u8]) -> Result<ValueHash, SealFault> {
+    let tag = keys.sign(epoch, text)?;
     let mut octets = [0; 8];
     octets.copy_from_slice(&tag.as_ref()[..8]);
     Ok(ValueHash(u64::from_be_bytes(octets)))

@@ -204,6 +204,7 @@ impl ContactUpdate {
                     Some(before) => Waiting { data, ..*before },
                     None => Waiting {
                         data,
+                        serial: new.holder.serials.draw(),
                         until: act.at.plus_ms(i64::from(hours) * HOUR_MS),
                         cltrid: self.cltrid.clone(),
                         svtrid: act.svtrid,
@@ -213,6 +214,10 @@ impl ContactUpdate {
             }
             None => {
                 new.waiting = None;
+                if data.changed.has(Claim::Email) {
+                    let serial = new.holder.serials.draw();
+                    new.holder.serials.change_to(serial);
+                }
                 new.take(data.data.clone());
                 Claims::NONE
             }
@@ -230,17 +235,18 @@ impl ContactUpdate {
             let until = new.waiting.as_ref().map(|waiting| waiting.until);
             let is_refuted = self.data.as_ref().is_some_and(|data| data.refuted.has(Claim::Email));
             if let Some(waiting) = new.waiting.as_ref().filter(|_| !is_refuted) {
-                let address = waiting.data.values.get(Claim::Email);
-                let to = To::Waiting { contact: id, address };
-                mail::post(act, address, to, letter(id, new, LetterKind::NewAddress, until))?;
+                let to = To::Waiting { serial: waiting.serial };
+                mail::post(
+                    act,
+                    waiting.data.values.mail(),
+                    letter(to, id, new, LetterKind::NewAddress, until),
+                )?;
             }
             let to = To::Former { handle: old.handle.clone(), data: old.sealed.clone() };
-            mail::post(
-                act,
-                old.values.get(Claim::Email),
-                to,
-                letter(id, new, LetterKind::OldAddress, until),
-            )?;
+            mail::post(act, old.values.mail(), letter(to, id, new, LetterKind::OldAddress, until))?;
+        }
+        if let Some(data) = &self.data {
+            verification::revise(act, id, new, data.changed)?;
         }
         verification::answered(act, id, new)?;
         let lost = old.holder.verified().without(new.holder.verified());
@@ -253,6 +259,6 @@ impl ContactUpdate {
     }
 }
 
-fn letter(contact: u64, of: &Contact, kind: LetterKind, until: Option<Timestamp>) -> Letter {
-    Letter { contact, kind, name: None, names: 0, registrar: Some(of.sponsor), until }
+fn letter(to: To, contact: u64, of: &Contact, kind: LetterKind, until: Option<Timestamp>) -> Letter {
+    Letter { to, contact, kind, name: None, names: 0, registrar: Some(of.sponsor), until }
 }

@@ -94,7 +94,7 @@ impl Rule for DisclosureAsk {
         // one entry of the log makes one request, and numbers of requests that lapsed are not used again
         let number = act.row.0;
         match who {
-            Who::Anyone => send(act, number, &request, LetterKind::Confirm { request: number })?,
+            Who::Anyone => send(act, number, &mut request, LetterKind::Confirm { request: number })?,
             _ => receive(act, number, &mut request, self.copy.as_ref())?,
         }
         write(act, number, None, Some(&request))?;

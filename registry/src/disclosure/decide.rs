@@ -86,7 +86,9 @@ impl Rule for DisclosurePropose {
             if act.by.person().is_none() {
                 return Err(Refusal::SecondPerson.into());
             }
-            new.proposal = Some(Proposal { by, at: act.at, fields });
+            // an approval names a proposal by its time, so no two may have the same
+            let at = old.proposal.as_ref().map_or(act.at, |before| act.at.max(before.at.plus_ms(1)));
+            new.proposal = Some(Proposal { by, at, fields });
         } else {
             decide(act, self.number, &mut new, fields, self.copy.as_ref(), vec![by])?;
         }

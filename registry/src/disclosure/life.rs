@@ -49,7 +49,7 @@ pub(crate) fn turn(act: &mut Act<'_>, number: u64) -> Result<&'static str, Stop>
         }
         Some(answer) if answer.tell.is_some_and(|tell| tell <= act.at) && !answer.is_told => {
             answer.is_told = true;
-            send(act, number, &old, LetterKind::Disclosed { request: number })?;
+            send(act, number, &mut new, LetterKind::Disclosed { request: number })?;
             "disclosure_tell"
         }
         Some(answer) if new.papers.copy.is_some() && answer.at.plus_ms(COPY_MS) <= act.at => {

@@ -39,7 +39,7 @@ use crate::{
     tables::{CONTACT, REQUEST, REQUEST_HOLDER, REQUEST_OF, REQUEST_OPEN},
     time::Timestamp,
     tld::{Ground, Who},
-    verification::{Claim, Claims},
+    verification::Claims,
 };
 use serde::{Deserialize, Serialize};
 use storage::{Fault, Read, Record};
@@ -235,24 +235,27 @@ impl Request {
     }
 }
 
-/// Sends a letter about a request, to its requester or to the holder.
-fn send(act: &mut Act<'_>, number: u64, request: &Request, kind: LetterKind) -> Result<(), Stop> {
+/// Sends a letter about a request, to its requester or to the holder. A hearing begins when its mail goes out.
+fn send(act: &mut Act<'_>, number: u64, request: &mut Request, kind: LetterKind) -> Result<(), Stop> {
     let until = match kind {
         LetterKind::Confirm { .. } => Some(request.asked.plus_ms(CONFIRM_MS)),
         LetterKind::Objection { .. } => request.hearing.map(|hearing| hearing.until),
         _ => None,
     };
     let name = Some(request.name.clone());
-    let letter = |contact| Letter { contact, kind, name, names: 1, registrar: None, until };
+    let letter = |to, contact| Letter { to, contact, kind, name, names: 1, registrar: None, until };
     if !matches!(kind, LetterKind::Objection { .. } | LetterKind::Disclosed { .. }) {
-        mail::reply_to(act, number, letter(0));
+        mail::reply(act, letter(To::Requester { request: number }, 0));
         return Ok(());
     }
     // a contact may be gone when a long silence ends
     let Some(contact) = request.holder() else { return Ok(()) };
     let Some(holder) = act.get(&CONTACT, &contact)? else { return Ok(()) };
-    let address = holder.values.get(Claim::Email);
-    mail::post(act, address, To::Holder { contact, address }, letter(contact))
+    let until = mail::post(act, holder.values.mail(), letter(To::holder(&holder), contact))?;
+    if let (Some(hearing), Some(until)) = (&mut request.hearing, until) {
+        hearing.until = until;
+    }
+    Ok(())
 }
 
 /// A request by its number.

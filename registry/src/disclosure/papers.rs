@@ -290,7 +290,7 @@ pub fn extract(data: &ContactData, fields: Claims) -> Requested {
 /// # Errors
 /// This node has no keys.
 pub fn address_hash((keys, repository): (&Keys, &str), address: &str) -> Result<[u8; 32], SealFault> {
-    let text = format!("disclosure requester {repository} {}", address.trim().to_ascii_lowercase());
+    let text = format!("disclosure requester {repository} {}", contact::mailbox(address));
     let mut octets = [0; 32];
     octets.copy_from_slice(keys.sign(keys.current()?, text.as_bytes())?.as_ref());
     Ok(octets)

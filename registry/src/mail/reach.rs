@@ -2,13 +2,12 @@
 
 use super::{Letter, LetterKind, Mail, To};
 use crate::{
-    contact::{Contact, ValueHash},
+    contact::ValueHash,
     due::{self, Kind, Next, Object},
-    event::Event,
+    event::{Alert, Event},
     refusal::Stop,
-    repository,
     rule::Act,
-    tables::{CONTACT, REACH},
+    tables::{CONTACT, REACH, REPOSITORY},
     time::Timestamp,
     verification,
 };
@@ -17,8 +16,10 @@ use std::ops::Bound;
 use storage::{Fault, Read, Record};
 
 const DAY_MS: i64 = 86_400_000;
-/// How many letters wait for one address at most. Whoever gets that many knows enough.
-const WAITING_MAX: usize = 50;
+/// How many letters one mail has at most. If that many wait, further requests for proofs are dropped: reminders repeat them.
+const LETTERS_MAX: usize = 50;
+/// How many letters wait at most, with those that nothing repeats.
+const WAITING_MAX: usize = 200;
 /// How many outdated rows one mail removes. They have random keys, so their number stays small.
 const SWEPT_MAX: usize = 2;
 
@@ -27,8 +28,10 @@ const SWEPT_MAX: usize = 2;
 pub struct Reach {
     /// When the last mails were sent, oldest first.
     sent: Vec<Timestamp>,
-    /// Letters that wait, with the address that they go to.
-    waiting: Option<(To, Vec<Letter>)>,
+    /// Letters that wait, each with the hash of its address: variants of an address share one row.
+    waiting: Vec<(ValueHash, Letter)>,
+    /// Whether staff know that letters were dropped since the last mail.
+    has_overflowed: bool,
     /// When the next mail may be sent; only used while letters wait.
     next: Timestamp,
 }
@@ -38,11 +41,42 @@ impl Record for Reach {}
 impl Reach {
     /// When the letters that wait are sent.
     pub fn next(&self) -> Option<Next> {
-        self.waiting.as_ref().map(|_| Next { at: self.next, kind: Kind::Case })
+        (!self.waiting.is_empty()).then_some(Next { at: self.next, kind: Kind::Case })
+    }
+
+    /// Forgets old mails, and returns when the next one may be sent.
+    fn free_from(&mut self, act: &Act<'_>) -> Result<Timestamp, Fault> {
+        let most = act.get(&REPOSITORY, &0)?.map_or(1, |found| found.rules.mails_a_day.max(1));
+        self.sent.retain(|sent| sent.plus_ms(DAY_MS) > act.at);
+        let first = self.sent.len().checked_sub(most.into());
+        Ok(first.map_or(act.at, |first| self.sent[first].plus_ms(DAY_MS)))
+    }
+
+    fn send(&mut self, act: &mut Act<'_>, mail: Mail) {
+        self.sent.push(act.at);
+        self.has_overflowed = false;
+        act.tell(Event::Mail(Box::new(mail)));
+    }
+
+    /// Lets a letter wait. If there is no room, staff get an alert.
+    fn keep(&mut self, act: &mut Act<'_>, entry: (ValueHash, Letter)) -> Result<(), Fault> {
+        if self.waiting.contains(&entry) {
+            return Ok(());
+        }
+        let room = if Urgency::of(&entry.1) == Urgency::Repeated { LETTERS_MAX } else { WAITING_MAX };
+        if self.waiting.len() < room {
+            self.waiting.push(entry);
+        } else if !self.has_overflowed
+            && let Some(contact) = act.get(&CONTACT, &entry.1.contact)?
+        {
+            self.has_overflowed = true;
+            act.tell(Event::Alert(Box::new(Alert::LettersDropped { holder: contact.handle })));
+        }
+        Ok(())
     }
 
     fn is_outdated(&self, at: Timestamp) -> bool {
-        self.waiting.is_none() && self.sent.iter().all(|sent| sent.plus_ms(DAY_MS) <= at)
+        self.waiting.is_empty() && self.sent.iter().all(|sent| sent.plus_ms(DAY_MS) <= at)
     }
 }
 
@@ -51,62 +85,94 @@ pub(crate) fn next(db: &impl Read, address: ValueHash) -> Result<Option<Next>, F
     Ok(db.get(&REACH, &address)?.and_then(|reach| reach.next()))
 }
 
-/// Sends a letter to an address of a holder, now or as soon as the address may get a mail again. `address` is the hash
-/// of the address.
+/// Which letters go first.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Urgency {
+    Hearing,
+    Once,
+    Repeated,
+}
+
+impl Urgency {
+    fn of(letter: &Letter) -> Urgency {
+        match letter.kind {
+            LetterKind::Objection { .. } => Urgency::Hearing,
+            LetterKind::Disclosed { .. } | LetterKind::OldAddress => Urgency::Once,
+            _ => Urgency::Repeated,
+        }
+    }
+}
+
+/// Sends a letter now, or as soon as its mailbox may get a mail again. The hashes are those of
+/// [`crate::contact::Values::mail`]. Returns the letter's date, which is later if a hearing has to wait for its mail.
 ///
 /// # Errors
 /// A storage fault.
-pub(crate) fn post(act: &mut Act<'_>, address: ValueHash, to: To, letter: Letter) -> Result<(), Stop> {
-    let most = usize::from(repository::load(act)?.rules.mails_a_day);
-    let old = act.get(&REACH, &address)?;
+pub(crate) fn post(
+    act: &mut Act<'_>,
+    (mailbox, address): (ValueHash, ValueHash),
+    mut letter: Letter,
+) -> Result<Option<Timestamp>, Fault> {
+    let old = act.get(&REACH, &mailbox)?;
     let mut new = old.clone().unwrap_or_default();
-    new.sent.retain(|sent| sent.plus_ms(DAY_MS) > act.at);
-    if let Some((_, waiting)) = &mut new.waiting {
-        if waiting.len() < WAITING_MAX {
-            waiting.push(letter);
-        }
-    } else if let Some(first) = new.sent.len().checked_sub(most.max(1)) {
-        new.next = new.sent[first].plus_ms(DAY_MS);
-        new.waiting = Some((to, vec![letter]));
-    } else {
-        new.sent.push(act.at);
-        act.tell(Event::Mail(Box::new(Mail { to, letters: vec![letter] })));
+    if new.waiting.is_empty() {
+        new.next = new.free_from(act)?;
     }
-    write(act, address, old.as_ref(), Some(&new))?;
-    sweep(act, address)
+    if let (LetterKind::Objection { .. }, Some(until)) = (letter.kind, &mut letter.until) {
+        // A hearing takes a third of the time for the answer. Its mail waits for another third at most, so an urgent
+        // request can exceed the limit, once in eight hours.
+        new.next = new.next.min(*until);
+        *until = until.plus_ms((new.next.0 - act.at.0).max(0));
+    }
+    let until = letter.until;
+    if new.waiting.is_empty() && new.next <= act.at {
+        new.send(act, Mail { address, letters: vec![letter] });
+    } else {
+        new.keep(act, (address, letter))?;
+    }
+    write(act, mailbox, old.as_ref(), Some(&new))?;
+    sweep(act, mailbox)?;
+    Ok(until)
 }
 
-/// Sends the letters that waited for an address. Returns the step's name in the journal.
-pub(crate) fn turn(act: &mut Act<'_>, address: ValueHash) -> Result<&'static str, Stop> {
-    let old = act.get(&REACH, &address)?.ok_or(Stop::Superseded)?;
+/// Sends the letters that waited for a mailbox. Returns the step's name in the journal.
+pub(crate) fn turn(act: &mut Act<'_>, mailbox: ValueHash) -> Result<&'static str, Stop> {
+    let old = act.get(&REACH, &mailbox)?.filter(|old| !old.waiting.is_empty()).ok_or(Stop::Superseded)?;
     let mut new = old.clone();
-    let (to, letters) = new.waiting.take().ok_or(Stop::Superseded)?;
-    let mut current = Vec::new();
-    for letter in letters {
+    let mut moved = Vec::new();
+    for (address, letter) in std::mem::take(&mut new.waiting) {
         if is_current(act, &letter)? {
-            current.push(letter);
+            new.waiting.push((address, letter));
+        } else if letter.kind.follows_holder() {
+            moved.push(letter);
         }
     }
-    new.sent.retain(|sent| sent.plus_ms(DAY_MS) > act.at);
-    if !current.is_empty() {
-        new.sent.push(act.at);
-        act.tell(Event::Mail(Box::new(Mail { to, letters: current })));
+    new.waiting.sort_by_key(|(_, letter)| Urgency::of(letter));
+    // variants of an address may have different readers, so they never share a mail
+    while let Some(&(address, _)) = new.waiting.first().filter(|_| new.next <= act.at) {
+        let same = new.waiting.extract_if(.., |(other, _)| *other == address).take(LETTERS_MAX);
+        let letters = same.map(|(_, letter)| letter).collect();
+        new.send(act, Mail { address, letters });
+        new.next = new.free_from(act)?;
     }
-    write(act, address, Some(&old), Some(&new).filter(|new| !new.sent.is_empty()))?;
+    write(act, mailbox, Some(&old), Some(&new).filter(|new| !new.is_outdated(act.at)))?;
+    for letter in moved {
+        if let Some(contact) = act.get(&CONTACT, &letter.contact)?.filter(|it| To::holder(it) != letter.to) {
+            post(act, contact.values.mail(), Letter { to: To::holder(&contact), ..letter })?;
+        }
+    }
     Ok("mail_delayed")
 }
 
-/// Whether a letter that waited still says the truth. Nobody is asked for what was answered meanwhile.
+/// Whether a letter that waited still has its reader, and says the truth. Nobody is asked for what was answered meanwhile.
 fn is_current(act: &Act<'_>, letter: &Letter) -> Result<bool, Fault> {
-    let contact: Option<Contact> = act.get(&CONTACT, &letter.contact)?;
-    Ok(match letter.kind {
-        LetterKind::Ask | LetterKind::Reminder { .. } | LetterKind::Held => {
-            // a case always wants something
-            !verification::of_holder(act, letter.contact)?.is_empty()
-        }
-        LetterKind::NewAddress => contact.is_some_and(|contact| contact.waiting.is_some()),
-        _ => true,
-    })
+    if matches!(letter.to, To::Holder { .. } | To::Waiting { .. })
+        && act.get(&CONTACT, &letter.contact)?.is_none_or(|contact| letter.to.find(&contact).is_none())
+    {
+        return Ok(false);
+    }
+    // a case always wants something
+    Ok(!letter.kind.is_asking() || !verification::of_holder(act, letter.contact)?.is_empty())
 }
 
 fn write(
@@ -126,7 +192,7 @@ fn write(
 }
 
 /// Removes outdated rows behind this one.
-fn sweep(act: &mut Act<'_>, address: ValueHash) -> Result<(), Stop> {
+fn sweep(act: &mut Act<'_>, address: ValueHash) -> Result<(), Fault> {
     let behind = act.range(&REACH, (Bound::Excluded(address), Bound::Unbounded)).take(SWEPT_MAX);
     for (key, reach) in behind.collect::<Result<Vec<_>, _>>()? {
         if reach.is_outdated(act.at) {

@@ -4,6 +4,7 @@
 use super::{Currency, Money};
 use crate::{
     event::{Event, EventKey},
+    mail::{self, LetterKind},
     news::News,
     rule::Act,
     tables::ACCOUNT,
@@ -163,6 +164,7 @@ impl Accounts {
                     is_empty: warning == Warned::Empty,
                 };
                 act.tell(Event::Notice { to, news });
+                mail::to_registrar(act, to, LetterKind::Balance)?;
             }
             let key = party.key(currency);
             match old {

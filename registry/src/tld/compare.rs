@@ -3,6 +3,7 @@
 use super::Policy;
 use crate::{
     event::Event,
+    mail::{self, LetterKind},
     money::{Buyer, Column, Currency, Market, Money, Party, PriceRow, STANDARD, Whom, account_in, phase_at},
     name::DomainName,
     news::News,
@@ -302,6 +303,7 @@ pub(super) fn announce(
     for (mut changes, to) in price_notices(act, comparison)? {
         let more = u32::try_from(changes.len().saturating_sub(LISTED_MAX)).unwrap_or(u32::MAX);
         changes.truncate(LISTED_MAX);
+        to.iter().try_for_each(|id| mail::to_registrar(act, *id, LetterKind::Prices))?;
         act.tell(Event::Circular { to, news: News::PricesChange { zone: zone.to_string(), changes, more } });
     }
     Ok(())

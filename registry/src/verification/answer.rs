@@ -53,6 +53,7 @@ pub(crate) fn attest(act: &Act<'_>, contact: &mut Contact, proofs: &[Proof]) -> 
         for claim in proof.claims.iter() {
             let mark = Mark {
                 since: proof.at.min(act.at),
+                received: act.at,
                 method: proof.method,
                 means: proof.means.clone(),
                 by,
@@ -80,6 +81,20 @@ pub(crate) fn answered(act: &mut Act<'_>, id: u64, contact: &Contact) -> Result<
             let new = Case { wanted, revision: old.revision + 1, ..old.clone() };
             write(act, &of, Some(&old), Some(&new))?;
             act.tell(new.tell(&of, Step::Changed));
+        }
+    }
+    Ok(())
+}
+
+/// Values have changed: what the service was asked about them is outdated.
+///
+/// # Errors
+/// [`Stop::Due`]; a storage fault.
+pub(crate) fn revise(act: &mut Act<'_>, id: u64, contact: &Contact, changed: Claims) -> Result<(), Stop> {
+    for (zone, _) in of_holder(act, id)? {
+        let of = Of::new(id, contact, &zone);
+        if let Some(old) = find(act, &of)?.filter(|case| !case.wanted.common(changed).is_empty()) {
+            write(act, &of, Some(&old), Some(&Case { revision: old.revision + 1, ..old.clone() }))?;
         }
     }
     Ok(())
@@ -140,13 +155,22 @@ impl Rule for HolderAnswer {
             }
             // a second click does no harm
             Answer::Confirm if counts && old.holder.mark(Claim::Email).is_some() => return Ok(Reply::Ok),
-            Answer::Deny if counts => new.refute(Claims::only(Claim::Email)),
+            Answer::Deny if counts && old.holder.mark(Claim::Email).is_none() => {
+                new.refute(Claims::only(Claim::Email));
+            }
             Answer::Confirm if counts => {}
             _ => return Err(Refusal::LinkDead.into()),
         }
         if self.answer == Answer::Confirm {
             let (since, means) = (act.at, "link".into());
-            let mark = Mark { since, method: Method::Reach, means, by: Verifier::Registry, reference: None };
+            let mark = Mark {
+                since,
+                received: since,
+                method: Method::Reach,
+                means,
+                by: Verifier::Registry,
+                reference: None,
+            };
             new.holder.set(Claim::Email, Some(mark));
         }
         contact::write(act, id, Some(&old), Some(&mut new))?;
@@ -166,9 +190,10 @@ impl Contact {
     /// stays as it is.
     pub(crate) fn end_waiting(&mut self, act: &mut Act<'_>, is_confirmed: bool) {
         let Some(waiting) = self.waiting.take() else { return };
-        let Waiting { data, cltrid, svtrid, .. } = *waiting;
+        let Waiting { data, serial, cltrid, svtrid, .. } = *waiting;
         if is_confirmed {
             self.take(data);
+            self.holder.serials.change_to(serial);
             self.updated = Some(act.at);
         }
         let handle = self.handle.clone();
@@ -238,33 +263,41 @@ impl Rule for HolderJudge {
         if self.good.and(self.wrong).and(self.unclear).and(self.back).is_empty() {
             return Err(Refusal::NothingToDo.into());
         }
-        if let Some(of) = self.of
-            && !of_holder(act, id)?.iter().any(|(_, case)| (case.number, case.revision) == of)
-        {
-            return Err(Refusal::CaseMissing { holder: old.handle }.into());
-        }
+        let asked =
+            self.asked(act, id)?.ok_or_else(|| Refusal::CaseMissing { holder: old.handle.clone() })?;
+        let (good, wrong) = (self.good.common(asked), self.wrong.common(asked));
         let mut new = old.clone();
-        new.accept(self.good);
-        new.refute(self.wrong);
+        new.accept(good);
+        new.refute(wrong);
         let (method, means) = self.with.clone().unwrap_or((Method::Document, "seen by the registry".into()));
-        for claim in self.good.iter() {
+        for claim in good.iter() {
             let (since, means) = (act.at, means.clone());
-            new.holder.set(claim, Some(Mark { since, method, means, by: self.by, reference: None }));
+            new.holder.set(
+                claim,
+                Some(Mark { since, received: since, method, means, by: self.by, reference: None }),
+            );
         }
         if new != old {
             contact::write(act, id, Some(&old), Some(&mut new))?;
         }
         self.review(act, id, &new)?;
         answered(act, id, &new)?;
-        if self.wrong.is_empty() {
+        if wrong.is_empty() {
             return Ok(Reply::Ok);
         }
-        ask_about_all(act, id, &new, Doubt::False(self.wrong))?;
+        ask_about_all(act, id, &new, Doubt::False(wrong))?;
         Ok(Reply::Ok)
     }
 }
 
 impl HolderJudge {
+    /// The claims that may be judged: the service has seen only those that its case wants. `None`: its answer is late.
+    fn asked(&self, act: &Act<'_>, id: u64) -> Result<Option<Claims>, Stop> {
+        let Some(of) = self.of else { return Ok(Some(Claims::ALL)) };
+        let found = of_holder(act, id)?.into_iter().find(|(_, case)| (case.number, case.revision) == of);
+        Ok(found.map(|(_, case)| case.wanted))
+    }
+
     /// Stops the clock of the cases while somebody looks, or starts it again.
     fn review(&self, act: &mut Act<'_>, id: u64, contact: &Contact) -> Result<(), Stop> {
         for (zone, _) in of_holder(act, id)? {

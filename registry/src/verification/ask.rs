@@ -168,13 +168,14 @@ pub(crate) fn ask(
     };
     names.add(name, domain.sponsor, !outside);
     // the message is for the sponsor of this name; the others know what they need
-    names.sponsors = [domain.sponsor].into();
+    names.sponsors.retain(|sponsor, _| *sponsor == domain.sponsor);
+    names.sponsors.entry(domain.sponsor).and_modify(|(first, _)| first.clone_from(name));
     names.first = Some(name.clone());
     let (event, letter) = match new.is_out() {
         true => (HolderEvent::Held, LetterKind::Held),
         false => (HolderEvent::Wanted, LetterKind::Ask),
     };
-    notify(act, &of, &contact, Some(&new), &names, event);
+    notify(act, &of, &contact, Some(&new), &names, event)?;
     write_to(act, &of, &contact, &new, &names, letter)
 }
 
@@ -276,7 +277,7 @@ pub(crate) fn transferred(
     let mut names = Names::default();
     names.add(name, domain.sponsor, true);
     let event = if case.keeps_out(domain) { HolderEvent::Held } else { HolderEvent::Wanted };
-    notify(act, &of, &contact, Some(&case), &names, event);
+    notify(act, &of, &contact, Some(&case), &names, event)?;
     Ok(())
 }
 
@@ -322,6 +323,7 @@ fn settled_without(act: &Act<'_>, of: &Of, case: &Case, name: &DomainName) -> Re
         && case.concerns(&own)
     {
         names.count = names.count.saturating_sub(1);
+        names.sponsors.entry(own.sponsor).and_modify(|(_, count)| *count = count.saturating_sub(1));
     }
     Ok(names)
 }
@@ -385,11 +387,11 @@ pub(crate) enum Doubt {
 
 /// Asks a holder about all of its names, in every zone that verifies.
 pub(crate) fn ask_about_all(act: &mut Act<'_>, id: u64, contact: &Contact, doubt: Doubt) -> Result<(), Stop> {
-    for (zone, tld) in zones(act, id)? {
+    for ((zone, tld), n) in zones(act, id)?.into_iter().zip(0u64..) {
         let (of, policy) = (Of::new(id, contact, &zone), &tld.policy);
         let old = find(act, &of)?;
         let names = settled(act, &of, None)?;
-        let sponsor = names.sponsors.first().copied().unwrap_or_default();
+        let sponsor = names.sponsors.keys().next().copied().unwrap_or_default();
         let level = policy.level(act, (id, contact), ("", sponsor), act.at)?;
         let (reason, wanted) = match doubt {
             Doubt::Changed(claims) | Doubt::Unproved(claims) => {
@@ -409,7 +411,11 @@ pub(crate) fn ask_about_all(act: &mut Act<'_>, id: u64, contact: &Contact, doubt
         let level = level.map_or_else(|| "".into(), |level| level.level.clone());
         let mut new = match &old {
             Some(old) => Case { wanted: old.wanted.and(wanted), revision: old.revision + 1, ..old.clone() },
-            None => blank(act, policy, reason, level, wanted),
+            None => {
+                // the service names a case by holder and number, so each zone needs its own
+                let case = blank(act, policy, reason, level, wanted);
+                Case { number: case.number + (n << 10), ..case }
+            }
         };
         let is_false = matches!(doubt, Doubt::False(_));
         // if some names are out already, the others would follow at once, and only false data deserve that
@@ -425,7 +431,7 @@ pub(crate) fn ask_about_all(act: &mut Act<'_>, id: u64, contact: &Contact, doubt
         write(act, &of, old.as_ref(), Some(&new))?;
         act.tell(new.tell(&of, if old.is_some() { Step::Changed } else { Step::Opened }));
         let event = if is_false { HolderEvent::Failed } else { HolderEvent::Wanted };
-        notify(act, &of, contact, Some(&new), &names, event);
+        notify(act, &of, contact, Some(&new), &names, event)?;
         if matches!(doubt, Doubt::Changed(_) | Doubt::Unproved(_)) {
             write_to(act, &of, contact, &new, &names, LetterKind::Ask)?;
         }

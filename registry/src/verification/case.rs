@@ -58,7 +58,7 @@ impl Reason {
 pub struct Case {
     /// Unique for this holder and zone.
     pub number: u64,
-    /// Rises whenever `wanted` changes, so that late answers of a service can be recognized.
+    /// Rises whenever `wanted` or a wanted value changes, so that late answers of a service can be recognized.
     pub revision: u32,
     pub reason: Reason,
     /// The level of risk, as the policy called it; empty if none applied.

@@ -105,7 +105,7 @@ impl Rule for CaseDecide {
                     write(act, &of, Some(&old), Some(&new))?;
                     let names = settled(act, &of, Some(&new))?;
                     let event = if new.is_out() { HolderEvent::Held } else { HolderEvent::Wanted };
-                    notify(act, &of, &contact, Some(&new), &names, event);
+                    notify(act, &of, &contact, Some(&new), &names, event)?;
                 }
             }
         }
@@ -161,7 +161,7 @@ impl Rule for CaseOpen {
         domain::write(act, &name, Some(&domain), Some(&mut changed))?;
         act.tell(new.tell(&of, if old.is_some() { Step::Changed } else { Step::Opened }));
         let names = settled(act, &of, Some(&new))?;
-        notify(act, &of, &contact, Some(&new), &names, HolderEvent::Wanted);
+        notify(act, &of, &contact, Some(&new), &names, HolderEvent::Wanted)?;
         write_to(act, &of, &contact, &new, &names, LetterKind::Ask)?;
         Ok(Reply::Ok)
     }

@@ -24,7 +24,7 @@ const DAY_MS: i64 = 86_400_000;
 /// How many contacts one step examines.
 const LOOKS_MAX: usize = 5_000;
 
-/// Ends a registrar's proofs of a day and all later ones, and takes no more from it.
+/// Ends the proofs that a registrar sent on a day or later, and takes no more from it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RegistrarDistrust {
     pub handle: String,
@@ -119,7 +119,7 @@ pub(crate) fn turn_of_distrust(act: &mut Act<'_>, id: u64) -> Result<&'static st
 fn doubted(contact: &Contact, registrar: u64, since: Timestamp) -> Claims {
     let is_its = |claim: &Claim| {
         let mark = contact.holder.mark(*claim);
-        mark.is_some_and(|mark| mark.by == Verifier::Registrar(registrar) && mark.since >= since)
+        mark.is_some_and(|mark| mark.by == Verifier::Registrar(registrar) && mark.received >= since)
     };
     Claim::ALL.into_iter().filter(is_its).collect()
 }

@@ -12,6 +12,30 @@ pub struct Holder {
     marks: [Option<Mark>; 4],
     /// When a name of this holder was last deleted because it did not answer.
     pub lapsed: Option<Timestamp>,
+    pub serials: Serials,
+}
+
+/// Numbers that tie letters and links to an e-mail address of a contact. Unlike hashes, they stay the same when the
+/// contact is sealed anew, and differ when an earlier address returns.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Serials {
+    last: u32,
+    /// Of the address that counts.
+    pub address: u32,
+    /// Of the links that can confirm it. It also changes when the address loses its mark.
+    pub link: u32,
+}
+
+impl Serials {
+    /// A number that the contact has not used yet.
+    pub(crate) fn draw(&mut self) -> u32 {
+        self.last = self.last.wrapping_add(1);
+        self.last
+    }
+
+    pub(crate) fn change_to(&mut self, serial: u32) {
+        (self.address, self.link) = (serial, serial);
+    }
 }
 
 impl Holder {
@@ -32,6 +56,9 @@ impl Holder {
     }
 
     pub(crate) fn forget(&mut self, claims: Claims) {
+        if claims.common(self.verified()).has(Claim::Email) {
+            self.serials.link = self.serials.draw();
+        }
         claims.iter().for_each(|claim| self.set(claim, None));
     }
 

@@ -101,7 +101,8 @@ fn text(purpose: Purpose, number: u64, value: &str) -> Vec<u8> {
     let mut out = b"link\0".to_vec();
     out.push(purpose.letter() as u8);
     out.extend_from_slice(&number.to_be_bytes());
-    out.extend_from_slice(value.as_bytes());
+    // addresses that differ only in case share their mails
+    out.extend_from_slice(value.to_ascii_lowercase().as_bytes());
     out
 }
 

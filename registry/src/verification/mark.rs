@@ -106,6 +106,8 @@ pub enum Verifier {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Mark {
     pub since: Timestamp,
+    /// When the registry got the proof. `since` is only the verifier's word.
+    pub received: Timestamp,
     pub method: Method,
     pub means: Box<str>,
     pub by: Verifier,

@@ -10,6 +10,7 @@ mod case;
 mod claim;
 mod decide;
 mod distrust;
+pub mod figures;
 mod holder;
 mod link;
 mod list;
@@ -20,7 +21,7 @@ mod state;
 mod turn;
 
 pub use answer::{Answer, HolderAnswer, HolderJudge, MailBounced};
-pub(crate) use answer::{answered, ask_again, attest};
+pub(crate) use answer::{answered, ask_again, attest, revise};
 pub(crate) use ask::{
     Doubt, Occasion, ask, ask_about_all, must_be_proved, renewed, restored, taken, transferred,
 };
@@ -30,13 +31,13 @@ pub use claim::{Claim, Claims, HolderKind};
 pub use decide::{CaseDecide, CaseOpen, Decision};
 pub use distrust::{Distrust, RegistrarDistrust};
 pub(crate) use distrust::{next_of_distrust, turn_of_distrust};
-pub use holder::Holder;
+pub use holder::{Holder, Serials};
 pub use link::{Link, Purpose};
 pub use list::{CaseItem, list};
 pub use mark::{Mark, Method, Proof, Verifier};
 pub use names::is_out;
 pub(crate) use names::{foresee, must_be_settled, next_date, overdue};
-pub use open::{Joined, Opened, is_ours, join, open, open_all};
+pub use open::{Joined, Opened, address_link, is_ours, join, open, open_all};
 pub use state::{CaseState, ClaimState, HolderEvent, HolderState, is_offered, state};
 pub use turn::Brake;
 pub(crate) use turn::{end_all, next_of_zone, turn, turn_of_zone, unlocked};

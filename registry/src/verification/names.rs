@@ -15,7 +15,7 @@ use crate::{
     time::Timestamp,
     tld::{Policy, Tld, Zones},
 };
-use std::{collections::BTreeSet, ops::Bound, sync::Arc};
+use std::{collections::BTreeMap, ops::Bound, sync::Arc};
 use storage::{Fault, Read, Tx, View};
 
 /// How many links of a contact are examined at most; this takes some hundredths of a second.
@@ -28,7 +28,8 @@ pub(super) struct Names {
     /// Of these, how many are in the zone as far as the case is concerned.
     pub inside: u32,
     pub first: Option<DomainName>,
-    pub sponsors: BTreeSet<u64>,
+    /// For each sponsor the first of its own names, and how many it has.
+    pub sponsors: BTreeMap<u64, (DomainName, u32)>,
 }
 
 impl Names {
@@ -37,7 +38,7 @@ impl Names {
         self.count += 1;
         self.inside += u32::from(is_inside);
         self.first.get_or_insert_with(|| name.clone());
-        self.sponsors.insert(sponsor);
+        self.sponsors.entry(sponsor).or_insert_with(|| (name.clone(), 0)).1 += 1;
     }
 }
 

@@ -4,6 +4,7 @@ use super::{Answer, Claim, HolderAnswer, HolderState, Link, Purpose, is_out, sta
 use crate::{
     contact::{self, Contact, ValueHash},
     domain,
+    mail::{Letter, To},
     name::DomainName,
     refusal::{Refusal, Stop},
     repository,
@@ -12,6 +13,7 @@ use crate::{
     tld::{self, Place},
     verb::Verb,
 };
+use std::collections::BTreeMap;
 use storage::{Fault, Read, View};
 
 /// What the page behind a link shows, and what its buttons do.
@@ -28,6 +30,16 @@ pub struct Opened {
 }
 
 impl Opened {
+    /// Whether this link has such a button.
+    pub fn allows(&self, answer: Answer) -> bool {
+        let is_verified = !self.waits && self.contact.holder.verified().has(Claim::Email);
+        match answer {
+            Answer::Stop => self.link.purpose == Purpose::Stop,
+            Answer::Confirm => self.link.purpose == Purpose::Address,
+            Answer::Deny => self.link.purpose == Purpose::Address && !is_verified,
+        }
+    }
+
     /// The command behind a button.
     pub fn verb(&self, answer: Answer) -> Verb {
         Verb::HolderAnswer(HolderAnswer {
@@ -47,8 +59,42 @@ const JOINED_MAX: usize = 50;
 /// # Errors
 /// This node has no keys.
 pub fn join(keys: &Keys, purpose: Purpose, numbers: &[u64], value: &str) -> Result<String, SealFault> {
+    join_with(keys, purpose, numbers, "", value)
+}
+
+/// Makes the link that confirms the address of some letters. It also has a serial for each contact (`a1f.20_0_3-2-…`), so
+/// that it can't be used again when the address has to be confirmed once more.
+///
+/// # Errors
+/// This node has no keys; a storage fault.
+pub fn address_link(
+    db: &impl Read,
+    keys: &Keys,
+    letters: &[&Letter],
+    address: &str,
+) -> Result<Result<String, SealFault>, Fault> {
+    let mut all = BTreeMap::new();
+    for letter in letters.iter().take(JOINED_MAX) {
+        let serial = match letter.to {
+            To::Waiting { serial } => serial,
+            _ => contact::linked(db, letter.contact)?.holder.serials.link,
+        };
+        all.insert(letter.contact, format!("_{serial:x}"));
+    }
+    let (numbers, serials): (Vec<u64>, String) = all.into_iter().unzip();
+    Ok(join_with(keys, Purpose::Address, &numbers, &serials, address))
+}
+
+fn join_with(
+    keys: &Keys,
+    purpose: Purpose,
+    numbers: &[u64],
+    serials: &str,
+    value: &str,
+) -> Result<String, SealFault> {
     let (first, others) = numbers.split_first().unwrap_or((&0, &[]));
     let others: String = others.iter().take(JOINED_MAX - 1).map(|number| format!(".{number:x}")).collect();
+    let others = others + serials;
     let link = Link::make(keys, purpose, *first, &signed(value, &others))?.to_string();
     Ok(link.replacen('-', &format!("{others}-"), 1))
 }
@@ -69,11 +115,18 @@ impl Joined {
     /// Reads the text of a link. It may still be forged: see [`Joined::is_for`].
     pub fn parse(text: &str) -> Option<Joined> {
         let (head, tail) = text.split_once('-')?;
-        let (first, others) = head.split_at(head.find('.').unwrap_or(head.len()));
+        let (first, others) = head.split_at(head.find(['.', '_']).unwrap_or(head.len()));
         let link = Link::parse(&format!("{first}-{tail}"))?;
-        let further = others.split('.').skip(1).map(|number| u64::from_str_radix(number, 16));
+        let further =
+            others.split('_').next()?.split('.').skip(1).map(|number| u64::from_str_radix(number, 16));
         let numbers = [Ok(link.number)].into_iter().chain(further).take(JOINED_MAX).collect::<Result<_, _>>();
         Some(Joined { link, numbers: numbers.ok()?, others: others.into() })
+    }
+
+    /// The serial that the link has for a contact. Without any it is for the contact's first address.
+    fn serial(&self, number: u64) -> Option<u32> {
+        let place = self.numbers.iter().position(|own| *own == number)?;
+        u32::from_str_radix(self.others.split('_').nth(place + 1).unwrap_or("0"), 16).ok()
     }
 
     /// Whether the registry made this link for this value.
@@ -105,13 +158,13 @@ pub fn open_all(db: &View, keys: &Keys, text: &str) -> Result<Vec<Opened>, Stop>
 /// # Errors
 /// [`Refusal::LinkDead`], whatever is wrong with it; a storage fault.
 pub fn open(db: &View, keys: &Keys, text: &str) -> Result<Opened, Stop> {
-    let joined = Joined::parse(text).filter(|joined| is_holders(joined) && joined.others.is_empty());
+    let joined = Joined::parse(text).filter(|joined| is_holders(joined) && joined.numbers.len() == 1);
     let joined = joined.ok_or(Refusal::LinkDead)?;
     open_one(db, keys, &joined, joined.link.number)
 }
 
 fn is_holders(joined: &Joined) -> bool {
-    matches!(joined.link.purpose, Purpose::Address | Purpose::Stop | Purpose::Log)
+    matches!(joined.link.purpose, Purpose::Address | Purpose::Stop)
 }
 
 fn open_one(db: &View, keys: &Keys, joined: &Joined, number: u64) -> Result<Opened, Stop> {
@@ -125,9 +178,11 @@ fn open_one(db: &View, keys: &Keys, joined: &Joined, number: u64) -> Result<Open
         let data = contact::open(keys, &repository, &contact.handle, sealed);
         data.is_ok_and(|data| joined.is_for(keys, &data.email))
     };
-    let waiting = contact.waiting.as_ref().filter(|_| link.purpose == Purpose::Address);
+    let confirms = |serial| link.purpose == Purpose::Address && joined.serial(number) == Some(serial);
+    let waiting = contact.waiting.as_ref().filter(|waiting| confirms(waiting.serial));
     let waiting = waiting.filter(|waiting| is_for(&waiting.data.sealed)).map(|waiting| waiting.data.values);
-    let counting = if is_for(&contact.sealed) { Some(contact.values) } else { None };
+    let is_alive = link.purpose == Purpose::Stop || confirms(contact.holder.serials.link);
+    let counting = (is_alive && is_for(&contact.sealed)).then_some(contact.values);
     let values = waiting.or(counting).ok_or_else(dead)?;
     if link.purpose == Purpose::Stop && contact.waiting.is_none() {
         return Err(dead());

@@ -148,22 +148,25 @@ pub(super) fn notify(
     case: Option<&Case>,
     names: &Names,
     event: HolderEvent,
-) {
-    let cases = case.into_iter().map(|case| (&of.zone, case, names.count));
-    let state = state_with(contact, cases);
-    for to in &names.sponsors {
+) -> Result<(), Fault> {
+    for (to, (first, count)) in &names.sponsors {
+        let state = state_with(contact, case.into_iter().map(|case| (&of.zone, case, *count)));
         let news = News::Holder {
             event,
             zone: of.zone.clone(),
-            name: names.first.clone(),
+            name: Some(first.clone()),
             wanted: case.map_or(Claims::NONE, |case| case.wanted),
-            state: Box::new(state.clone()),
+            state: Box::new(state),
         };
         match event {
             HolderEvent::Wanted | HolderEvent::Held => act.tell(Event::Notice { to: *to, news }),
             _ => act.notify(*to, news),
         }
+        if matches!(event, HolderEvent::Held | HolderEvent::Failed) {
+            mail::to_registrar(act, *to, LetterKind::Unverified)?;
+        }
     }
+    Ok(())
 }
 
 /// Writes to the holder, unless its address was found false. Where registrars verify, the registry writes only at the
@@ -186,14 +189,16 @@ pub(super) fn write_to(
     if !is_due || contact.found_false().has(Claim::Email) {
         return Ok(());
     }
+    let sponsor = names.sponsors.iter().find(|(_, (first, _))| Some(first) == names.first.as_ref());
     let letter = Letter {
+        to: To::holder(contact),
         contact: of.contact,
         kind,
         name: names.first.clone(),
         names: names.count,
-        registrar: names.sponsors.first().copied(),
+        registrar: sponsor.map(|(id, _)| *id),
         until: Some(case.deadline()),
     };
-    let address = contact.values.get(Claim::Email);
-    mail::post(act, address, To::Holder { contact: of.contact, address }, letter)
+    mail::post(act, contact.values.mail(), letter)?;
+    Ok(())
 }

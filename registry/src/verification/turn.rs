@@ -88,7 +88,7 @@ pub(crate) fn turn(act: &mut Act<'_>, handle: &str, zone: &DomainName) -> Result
         let mut new = old.clone();
         new.plan(act.at);
         write(act, &of, Some(&old), Some(&new))?;
-        notify(act, &of, &contact, Some(&new), &names, HolderEvent::Reminder);
+        notify(act, &of, &contact, Some(&new), &names, HolderEvent::Reminder)?;
         write_to(act, &of, &contact, &new, &names, LetterKind::Reminder { out: new.is_out() })?;
         return Ok("verify_reminder");
     }
@@ -135,7 +135,7 @@ pub(super) fn hold(
     new.plan(act.at);
     write(act, of, Some(old), Some(&new))?;
     act.tell(new.tell(of, Step::Held));
-    notify(act, of, contact, Some(&new), names, HolderEvent::Held);
+    notify(act, of, contact, Some(&new), names, HolderEvent::Held)?;
     write_to(act, of, contact, &new, names, LetterKind::Held)
 }
 
@@ -202,7 +202,7 @@ pub(super) fn end(act: &mut Act<'_>, of: &Of, contact: &Contact, old: &Case, ste
     write(act, of, Some(old), None)?;
     act.tell(old.tell(of, step));
     if let Some((event, names)) = event.zip(names) {
-        notify(act, of, contact, None, &names, event);
+        notify(act, of, contact, None, &names, event)?;
     }
     Ok(())
 }

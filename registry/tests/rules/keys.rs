@@ -49,11 +49,11 @@ pub fn retired(epoch: u32) -> Verb {
 }
 
 /// The keys of both epochs. The second is current.
-fn both() -> Keys {
+pub fn both() -> Keys {
     Keys::new(&BTreeMap::from([(1, [7; SECRET]), (2, [8; SECRET])]))
 }
 
-fn make_current(kit: &Kit, epoch: u32) {
+pub fn make_current(kit: &Kit, epoch: u32) {
     let octet = u8::try_from(epoch).unwrap();
     kit.done(&operator(), propose(epoch, octet));
     kit.done(&operator(), activate(epoch, octet));

@@ -5,9 +5,9 @@ use super::{
     password::{keyless, random},
 };
 use crate::wire::{
-    DisclosureApprove, DisclosureList, DisclosurePropose, DisclosureShow, Failure, Instant, RequestDecided,
-    RequestPage, RequestPapers, RequestView, RequesterClose, RequesterList, RequesterOpen, RequesterToken,
-    RequesterView, Written,
+    DisclosureApprove, DisclosureList, DisclosurePropose, DisclosureShow, Failure, Instant, Kind,
+    RequestDecided, RequestPage, RequestPapers, RequestView, RequesterClose, RequesterList, RequesterOpen,
+    RequesterToken, RequesterView, Written,
 };
 use registry::{
     About, Backend, Refusal, Reply, Verb, contact,
@@ -67,6 +67,7 @@ fn to_view(number: u64, request: &Request, context_at: registry::Timestamp) -> R
         people: request.terms.as_ref().map_or(0, |terms| terms.people),
         hears_until: request.hears_until(context_at).map(Instant),
         proposed: proposal.map(|proposal| words(proposal.fields)),
+        proposal: proposal.map(|proposal| proposal.at.0),
         decided_by: people.unwrap_or_else(|| proposer.into_iter().collect()),
         answered: answer.map(|answer| Instant(answer.at)),
         granted: answer.map(|answer| words(answer.fields)).unwrap_or_default(),
@@ -179,6 +180,11 @@ impl<B: Backend, C: Control> Handle<B, C> for DisclosureApprove {
             let view = context.view().await?;
             let request = find(&view, number)?;
             let proposal = request.proposal.as_ref().ok_or(Refusal::NothingToDo)?;
+            if proposal.at.0 != self.proposal {
+                let why =
+                    format!("request {number} has another proposal now; read it with `disclosure show`");
+                return Err(Failure::new(Kind::Refused, "proposal_changed", why));
+            }
             let copy = context.copy(&view, &request, proposal.fields)?;
             let approve = disclosure::DisclosureApprove { number, proposed: proposal.at, copy };
             Verb::DisclosureApprove(Box::new(approve))

@@ -36,6 +36,8 @@ pub struct DisclosurePropose {
 #[serde(deny_unknown_fields)]
 pub struct DisclosureApprove {
     pub number: u64,
+    /// [`RequestView::proposal`] of what this person has read.
+    pub proposal: i64,
 }
 
 /// Opens an account for an authority, a team against attacks, or a provider of dispute resolution.
@@ -101,6 +103,9 @@ pub struct RequestView {
     /// What one person has decided; empty: to refuse.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub proposed: Option<Vec<String>>,
+    /// Identifies that proposal, for its approval.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub proposal: Option<i64>,
     /// Who has decided so far.
     pub decided_by: Vec<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]

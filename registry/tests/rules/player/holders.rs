@@ -12,13 +12,14 @@ use crate::{
 use registry::{
     Actor, Stop, Timestamp, Verb,
     contact::{self, Contact, ContactCreate, ContactData, ContactUpdate, NewData, Phone},
-    mail::{LetterKind, To},
+    mail::LetterKind,
+    outbox::{self, Reader},
     registrar::RegistrarUpdate,
     repository::{self, Repository, Rules, RulesSet},
     tld,
     verification::{
         Answer, Case, CaseDecide, Claim, Claims, Decision, HolderJudge, HolderKind, Link, MailBounced,
-        Method, Proof, Purpose, Verifier, of_holder, open,
+        Method, Proof, Purpose, Verifier, address_link, of_holder, open,
     },
 };
 use std::collections::BTreeMap;
@@ -37,7 +38,7 @@ pub struct Holders<'s> {
     /// The e-mail addresses that were ever sent, by handle.
     pub emails: BTreeMap<String, Vec<String>>,
     /// The links in mails, by handle, oldest first; and how many mails were read for them.
-    links: BTreeMap<String, Vec<Link>>,
+    links: BTreeMap<String, Vec<(Purpose, String)>>,
     read: usize,
 }
 
@@ -265,7 +266,7 @@ impl<'s> Holders<'s> {
     /// Opens a link and presses a button.
     fn follow(&self, step: &Step, holder: &str, purpose: Purpose, answer: Option<Answer>) -> u16 {
         let links = self.links.get(holder).into_iter().flatten();
-        let mut links = links.filter(|link| link.purpose == purpose).map(Link::to_string);
+        let mut links = links.filter(|(own, _)| *own == purpose).map(|(_, link)| link.clone());
         let link = match step.text("link") {
             Some("old") => links.next(),
             Some("forged") => links.next_back().map(|link| match link.strip_suffix('0') {
@@ -284,22 +285,22 @@ impl<'s> Holders<'s> {
 
     /// Makes the links of new mails, as the job that sends them does.
     fn read_mails(&mut self) {
-        let mails = self.play.mails[self.read..].iter();
-        for mail in mails.filter(|mail| !matches!(mail.to, To::Requester { .. })) {
-            for letter in &mail.letters {
-                let handle = contact::handle_of(&self.play.kit.view(), letter.contact).unwrap();
-                let (id, contact) = self.contact(&handle);
-                let sealed = match &mail.to {
-                    To::Holder { .. } => &contact.sealed,
-                    To::Waiting { .. } => &contact.waiting.as_ref().unwrap().data.sealed,
-                    To::Former { data, .. } => data,
-                    To::Requester { .. } => continue,
+        let view = self.play.kit.view();
+        for mail in &self.play.mails[self.read..] {
+            let Some((Reader::Holder(data), letters)) = outbox::open(&view, &keys(), mail).unwrap().unwrap()
+            else {
+                continue;
+            };
+            for letter in letters {
+                let link = if letter.kind == LetterKind::OldAddress {
+                    (
+                        Purpose::Stop,
+                        Link::make(&keys(), Purpose::Stop, letter.contact, &data.email).unwrap().to_string(),
+                    )
+                } else {
+                    (Purpose::Address, address_link(&view, &keys(), &[letter], &data.email).unwrap().unwrap())
                 };
-                let email = contact::open(&keys(), "main", &handle, sealed).unwrap().email;
-                let stops = letter.kind == LetterKind::OldAddress;
-                let purpose = if stops { Purpose::Stop } else { Purpose::Address };
-                let link = Link::make(&keys(), purpose, id, &email).unwrap();
-                self.links.entry(handle).or_default().push(link);
+                self.links.entry(contact::handle_of(&view, letter.contact).unwrap()).or_default().push(link);
             }
         }
         self.read = self.play.mails.len();

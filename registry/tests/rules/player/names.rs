@@ -220,6 +220,7 @@ impl Play<'_> {
                     Event::Alert(alert) => alerts.push(match *alert {
                         Alert::Brake { holder, .. } => format!("{holder} brake"),
                         Alert::Locked { holder, .. } => format!("{holder} locked"),
+                        Alert::LettersDropped { holder } => format!("{holder} dropped"),
                         Alert::ServiceSilent { .. } => "service".to_owned(),
                         Alert::Request { name, due, .. } => {
                             let left = (due.0 - row.due.unwrap_or(row.at).0) / 3_600_000;
