@@ -8,10 +8,10 @@ use crate::{
     target::Target,
 };
 use admin::{
-    Client,
+    CallError, Client,
     wire::{
-        RegistrarCertificate, RegistrarCreate, RegistrarList, RegistrarPassword, RegistrarResume,
-        RegistrarShow, RegistrarSuspend, RegistrarUpdate, RegistrarView, Seat, Written,
+        Failure, Kind, RegistrarCertificate, RegistrarCreate, RegistrarList, RegistrarPassword,
+        RegistrarResume, RegistrarShow, RegistrarSuspend, RegistrarUpdate, RegistrarView, Seat, Written,
     },
 };
 use clap::{Args, Subcommand};
@@ -233,11 +233,13 @@ struct Fields {
     country: Option<String>,
 }
 
-/// A successful write, with the password if it was generated.
+/// A write that is done or waits for a second person, with the password if it was generated.
 #[derive(Serialize)]
 struct WithPassword<'a> {
     #[serde(flatten)]
-    written: &'a Written,
+    written: Option<&'a Written>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    waits: Option<&'a Failure>,
     #[serde(skip_serializing_if = "Option::is_none")]
     password: Option<&'a str>,
 }
@@ -260,8 +262,11 @@ impl Command {
             Command::SetPassword { handle, source } => {
                 let chosen = source.choose()?;
                 let change = RegistrarPassword { handle, password: chosen.password.clone() };
-                let written = client.call(&change).await?;
-                answer(&written, &chosen, &format!("registrar {} has a new password", change.handle))
+                answer(
+                    client.call(&change).await,
+                    &chosen,
+                    &format!("registrar {} has a new password", change.handle),
+                )
             }
             Command::Suspend { handle, note } => {
                 let text = format!("registrar {handle} is suspended");
@@ -356,18 +361,25 @@ impl Create {
             sessions_max: self.max_sessions,
             password: chosen.password.clone(),
         };
-        let written = client.call(&create).await?;
-        answer(&written, &chosen, &format!("registrar {} is accredited", create.handle))
+        answer(client.call(&create).await, &chosen, &format!("registrar {} is accredited", create.handle))
     }
 }
 
-fn answer(written: &Written, chosen: &Chosen, what: &str) -> Result<Answer, Stop> {
+fn answer(reply: Result<Written, CallError>, chosen: &Chosen, what: &str) -> Result<Answer, Stop> {
     let password = chosen.generated.then(|| chosen.password.expose());
-    let mut text = format!("{what} (svTRID {})\n", written.svtrid);
+    let (mut text, written, waits) = match reply {
+        Ok(written) => (format!("{what} (svTRID {})\n", written.svtrid), Some(written), None),
+        Err(CallError::Failed(failure)) if failure.kind == Kind::Waiting => {
+            (format!("{failure}\n"), None, Some(failure))
+        }
+        Err(error) => return Err(error.into()),
+    };
     if let Some(password) = password {
         text.push_str(&format!("password, shown only now: {password}\n"));
     }
-    Answer::new(&WithPassword { written, password }, text)
+    let answer =
+        Answer::new(&WithPassword { written: written.as_ref(), waits: waits.as_ref(), password }, text)?;
+    Ok(if waits.is_some() { answer.waiting() } else { answer })
 }
 
 async fn list(client: &Client) -> Result<Answer, Stop> {

@@ -1,7 +1,7 @@
 //! Answers the control panel's questions to its node: the state of the cluster, and recent commands of registrars at
 //! all nodes.
 
-use crate::{consensus::Peers, control::Operator};
+use crate::{consensus::Peers, control::Operator, jobs::Elections};
 use activity::{Activity, Found, Query};
 use admin::{
     BackupKeeper, Control, Driller,
@@ -25,6 +25,7 @@ pub struct Desk {
     pub operator: Operator,
     pub cluster: Peers,
     pub activity: Option<Activity>,
+    pub elections: Elections,
 }
 
 impl Cluster for Desk {
@@ -46,6 +47,7 @@ impl Cluster for Desk {
                 node: status.node,
                 leader: status.leader,
                 term: status.term,
+                elections: self.elections.borrow().clone(),
                 members: status.members.into_iter().map(member).collect(),
             }
         })

@@ -176,7 +176,7 @@ async fn live(
         }
         let (keys, metrics) = (ring.keys().clone(), service_metrics);
         let service = letters.and_then(|letters| letters.service);
-        let desk = Desk { operator, cluster: cluster.clone(), activity };
+        let desk = Desk { operator, cluster: cluster.clone(), activity, elections: jobs.elections.clone() };
         let parts = servers::Parts { keys, trids, metrics, node_metrics, hangups, watch, desk, service };
         let servers = open.insert(Servers::open(file, bundle.node, &cluster, parts, &shutdown).await?);
         readiness.serving(true);
@@ -211,6 +211,7 @@ fn prepare(
     metrics: &NodeMetrics,
 ) -> Jobs {
     Jobs {
+        elections: crate::jobs::Elections::default(),
         cluster: cluster.clone(),
         trids: trids.clone(),
         ring: ring.clone(),
@@ -222,7 +223,7 @@ fn prepare(
 /// Adds the metrics that are read from the state.
 fn collect(registry: &mut Registry, store: &Arc<Store>, watch: &Arc<dns::Watch>) {
     registry.register_collector(Box::new(ZoneCollector { store: store.clone(), watch: watch.clone() }));
-    registry.register_collector(Box::new(mail::MailCollector { store: store.clone() }));
+    registry.register_collector(Box::new(mail::MailCollector::new(store.clone())));
 }
 
 /// Opens the files with the commands that this node answered, if it has EPP.

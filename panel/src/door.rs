@@ -2,6 +2,7 @@
 
 use crate::{
     ask::{Ask, Who},
+    batch,
     part::{Act, Block, Field, Form, Kind, Note, Page, Tone},
     plan,
     problem::Problem,
@@ -14,6 +15,7 @@ use registry::{
     person::{self, Person, Proof, SessionBegin, SessionEnd, SessionProve},
 };
 use serde::{Deserialize, Serialize};
+use std::time::UNIX_EPOCH;
 
 /// How long the second step of a log-in can take.
 const CODE_MS: i64 = 10 * 60_000;
@@ -28,9 +30,16 @@ struct First {
     at: Timestamp,
 }
 
+/// The time for one-time codes. The registry's clock may stand still or be moved; that of an authenticator is not.
+fn real_time() -> Timestamp {
+    Timestamp(i64::try_from(UNIX_EPOCH.elapsed().unwrap_or_default().as_millis()).unwrap_or(i64::MAX))
+}
+
 /// Accepts only paths of the panel, so that a log-in never leads to another site.
 fn own_path(text: &str) -> &str {
-    let is_own = text.starts_with('/') && !text.starts_with("//") && !text.contains(['\\', '\r', '\n']);
+    // browsers drop tabs and line breaks, and read a backslash as a slash
+    let is_plain = !text.contains(|c: char| c.is_control() || c == '\\');
+    let is_own = text.starts_with('/') && !text.starts_with("//") && is_plain;
     if is_own && !text.starts_with("/login") { text } else { "/" }
 }
 
@@ -118,13 +127,16 @@ async fn proved(ask: &Ask, first: &First, now: Timestamp) -> Result<Option<(Pers
         (first.name.clone(), first.password.clone(), ask.form.get("code").to_owned());
     let proved = tokio::task::spawn_blocking(move || {
         let _turn = turn;
-        let proof = Proof { name: &name, password: &password, code: &code };
-        person::prove(&view, (&site.keys, &repository), proof, now).map_err(|why| format!("{why:?}"))
+        let proof = Proof { name: &name, password: &password, code: &code, entered: real_time() };
+        let proved = person::prove(&view, (&site.keys, &repository), proof, now);
+        if matches!(proved, Ok(None)) {
+            site.memory.tries.failed(&whose);
+        }
+        proved.map_err(|why| format!("{why:?}"))
     });
     let proved = proved.await.map_err(|why| Problem::Fault(why.to_string()))?.map_err(Problem::Fault)?;
     if proved.is_none() {
         tracing::info!(peer = %ask.peer, "a log-in to the panel failed");
-        ask.site.memory.tries.failed(&whose);
     }
     Ok(proved)
 }
@@ -136,7 +148,7 @@ pub async fn leave(ask: Ask) -> Answer {
     Ok(Reply::Enter { to: "/login".into(), cookie: String::new() })
 }
 
-/// What follows after the code: the field `ticket` with a plan, or `to` with a page of the panel.
+/// What follows after the code: the field `ticket` or `batch` with a plan, or `to` with a page of the panel.
 pub type Asked<'a> = (&'static str, &'a str);
 
 /// Asks for a code before a serious change.
@@ -158,18 +170,19 @@ pub async fn prove(ask: Ask) -> Answer {
     let Who { person, token, .. } = ask.who()?;
     let asked = match ask.form.has("to") {
         true => ("to", own_path(ask.form.get("to"))),
+        false if ask.form.has("batch") => ("batch", ask.form.get("batch")),
         false => ("ticket", ask.form.get("ticket")),
     };
-    let whose = [format!("name {}", person.name), format!("address {}", ask.peer)];
+    // counted apart from log-ins, so that strangers can't delay somebody who is logged in
+    let whose = [format!("proof {}", person.name)];
     let turn = ask.site.memory.tries.turn(&whose).await.ok_or(Problem::Busy)?;
     let repository = ask.site.repository(&ask.view)?;
-    let code =
-        person::check_code((&ask.site.keys, &repository), person, ask.form.get("code"), ask.site.state.now());
-    drop(turn);
+    let code = person::check_code((&ask.site.keys, &repository), person, ask.form.get("code"), real_time());
     let Some(code) = code.map_err(|why| Problem::Fault(why.to_string()))? else {
         ask.site.memory.tries.failed(&whose);
         return Ok(Reply::Mend(Box::new(proof_page(&ask, asked, Some("code-wrong")))));
     };
+    drop(turn);
     let secret: [u8; 32] = ask.site.draw();
     let prove =
         SessionProve { person: person.name.clone(), token: *token, new_token: person::token(&secret), code };
@@ -185,6 +198,10 @@ pub async fn prove(ask: Ask) -> Answer {
     let cookie = URL_SAFE_NO_PAD.encode(secret);
     match asked {
         ("to", to) => Ok(Reply::Enter { to: to.into(), cookie }),
+        ("batch", ticket) => {
+            let page = batch::again(&ask, ticket, Note::new(Tone::Ok, ask.say("batch-proved")))?;
+            Ok(Reply::Proved { page: Box::new(page), cookie })
+        }
         (_, ticket) => Ok(Reply::Proved { page: Box::new(plan::again(&ask, ticket).await?), cookie }),
     }
 }
@@ -210,6 +227,7 @@ mod tests {
             "",
             "https://evil.example",
             "//evil.example",
+            "/\t/evil.example",
             "/\\evil.example",
             "/login?to=/login",
             "/a\r\nb: c",

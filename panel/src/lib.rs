@@ -16,6 +16,7 @@ mod guesses;
 mod layout;
 mod pages;
 mod part;
+mod particulars;
 mod plan;
 mod problem;
 mod refuse;
@@ -29,4 +30,4 @@ mod text;
 mod tries;
 
 pub use server::{app, serve};
-pub use site::{Cluster, Health, Later, Member, Memory, Site, State};
+pub use site::{Cluster, Election, Health, Later, Member, Memory, Site, State};

@@ -9,6 +9,7 @@ use crate::{
     door,
     part::{Act, Bit, Block, Field, Figure, Form, Note, Page, Part, Sheet, Table, Tone},
     part::{Cell, Column},
+    particulars,
     problem::Problem,
     refuse,
     reply::{Answer, Reply},
@@ -22,7 +23,7 @@ use registry::{
     history::{self, Change, Foreseen, Touched, What},
     journal,
     money::{Decimal, Entry, Kind, Money, Offer, Terms},
-    person::needs,
+    person::{self, needs},
     tables::JOURNAL,
 };
 use ring::digest::{SHA256, digest};
@@ -112,12 +113,17 @@ pub fn try_out(ask: &Ask, view: &View, verb: &Verb, reason: &str) -> Result<(For
     let by = ask.who()?.person.actor(reason);
     let at = ask.site.state.now();
     let seen = history::foresee(view, &by, verb, at)?;
-    if seen.outcome != Outcome::Refused(Refusal::SecondPersonNeeded) {
+    if !needs_approval(verb, &seen.outcome) {
         return Ok((seen, false));
     }
     // the effects once it is approved
-    let seen = history::foresee(view, &Actor::operator("plan"), verb, at)?;
+    let seen = history::foresee(view, &Actor::operator("plan").because(reason), verb, at)?;
     Ok((seen, true))
+}
+
+/// Whether only a second person is missing. Authors who approve their own plan get the same refusal, but for good.
+fn needs_approval(verb: &Verb, outcome: &Outcome) -> bool {
+    *outcome == Outcome::Refused(Refusal::SecondPersonNeeded) && !matches!(verb, Verb::ApprovalGrant(_))
 }
 
 /// A fingerprint that stays equal until somebody changes one of the objects, or the price.
@@ -146,6 +152,7 @@ fn page(ask: &Ask, ticket: &Ticket, seen: &Foreseen, note: Option<Note>) -> Resu
         here: 1,
     });
     page = page.block(Block::Figures(figures(ask, seen, *asks)));
+    page.blocks.extend(particulars::sheet(ask, &proposal.verb)?.map(Block::Sheet));
     for (at, object) in seen.objects.iter().enumerate() {
         page = page.block(sheet(ask, object, at));
     }
@@ -220,14 +227,13 @@ pub fn service(what: Service) -> &'static str {
 
 /// An object that a plan changes.
 pub fn sheet(ask: &Ask, object: &Touched, at: usize) -> Sheet {
-    const IDS: [&str; 4] = ["change-1", "change-2", "change-3", "change-4"];
     let title = match object.what {
         What::Created => "plan-created",
         What::Changed => "plan-changed",
         What::Deleted => "plan-deleted",
     };
     let title = ask.tell(title, &[("name", object.name.as_str().into())]);
-    Sheet::new(IDS[at.min(IDS.len() - 1)], title.clone())
+    Sheet::new(format!("change-{at}"), title.clone())
         .part(differences(ask, title, &object.changes).difference())
 }
 
@@ -295,7 +301,9 @@ pub async fn apply(ask: Ask) -> Answer {
     let (ticket, who) = (open(&ask, &text)?, ask.who()?);
     let Proposal { verb, reason, .. } = &ticket.proposal;
     let now = ask.site.state.now();
-    if is_grave(&ticket) && !who.session.is_proved(now) {
+    if !who.session.is_proved(now)
+        && (is_grave(&ticket) || person::is_grave(&ask.view, &who.person.actor(reason), verb, now)?)
+    {
         return Ok(door::proof_page(&ask, ("ticket", &text), None).into());
     }
     let note = |tone, text: String| Some(Note::new(tone, text));
@@ -423,11 +431,9 @@ pub fn is_possible(ask: &Ask, verb: &Verb) -> bool {
         return false;
     }
     match registry::apply::plan(&ask.view, &by, verb, ask.site.state.now()) {
-        Ok((
-            Outcome::Done(_) | Outcome::Refused(Refusal::SecondPersonNeeded | Refusal::FeeRequired { .. }),
-            _,
-        )) => true,
-        Ok(_) | Err(_) => false,
+        Ok((Outcome::Done(_) | Outcome::Refused(Refusal::FeeRequired { .. }), _)) => true,
+        Ok((outcome, _)) => needs_approval(verb, &outcome),
+        Err(_) => false,
     }
 }
 

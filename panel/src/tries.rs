@@ -1,5 +1,5 @@
-//! Limits log-ins. Only a few passwords are hashed at a time, and each failure makes the next try slower. Nobody is locked
-//! out.
+//! Limits log-ins. Only a few passwords are hashed at a time, and each failure makes the next try slower. Tries that are
+//! sent together wait one after the other.
 
 use std::{
     collections::HashMap,
@@ -8,13 +8,13 @@ use std::{
 };
 use tokio::{
     sync::{OwnedSemaphorePermit, Semaphore},
-    time::{Instant, sleep, timeout},
+    time::{Instant, sleep_until, timeout},
 };
 
 /// How many passwords are hashed at a time. A flood of log-ins must leave processor time for EPP.
 const WORKERS: usize = 2;
 /// How long a log-in waits for its turn.
-const PATIENCE: Duration = Duration::from_secs(5);
+const PATIENCE: Duration = Duration::from_secs(PAUSE_MAX_S + 5);
 /// How many failures of a name or an address have no effect, and how long they count.
 const FREE: u32 = 5;
 const WINDOW: Duration = Duration::from_secs(60);
@@ -23,9 +23,25 @@ const PAUSE_MAX_S: u64 = 10;
 /// How many names and addresses are remembered.
 const REMEMBERED: usize = 10_000;
 
+/// The recent failures of a name or an address.
+#[derive(Debug)]
+struct Failures {
+    times: u32,
+    last: Instant,
+    /// No try begins before this.
+    next: Instant,
+}
+
+impl Failures {
+    fn pause(&self) -> Duration {
+        let extra = self.times.checked_sub(FREE).filter(|_| self.last.elapsed() < WINDOW);
+        Duration::from_secs(extra.map_or(0, |extra| 2_u64.saturating_pow(extra).min(PAUSE_MAX_S)))
+    }
+}
+
 #[derive(Debug)]
 pub struct Tries {
-    failures: Mutex<HashMap<String, (u32, Instant)>>,
+    failures: Mutex<HashMap<String, Failures>>,
     workers: Arc<Semaphore>,
 }
 
@@ -36,37 +52,52 @@ impl Default for Tries {
 }
 
 impl Tries {
-    fn lock(&self) -> MutexGuard<'_, HashMap<String, (u32, Instant)>> {
+    fn lock(&self) -> MutexGuard<'_, HashMap<String, Failures>> {
         self.failures.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Waits for the pause that earlier failures caused, and then for a turn. `None`: too many others wait.
+    /// Waits for a turn, and for the pause that earlier failures caused. `None`: too many others wait. Report a failure
+    /// before the turn is dropped, so that it counts for the next one.
     pub async fn turn(&self, whose: &[String]) -> Option<OwnedSemaphorePermit> {
-        let pause = whose.iter().map(|key| self.pause(key)).max().unwrap_or_default();
-        sleep(pause).await;
-        timeout(PATIENCE, self.workers.clone().acquire_owned()).await.ok()?.ok()
+        let wait = async {
+            loop {
+                let turn = self.workers.clone().acquire_owned().await.ok()?;
+                let Err(next) = self.begin(whose) else { return Some(turn) };
+                drop(turn);
+                sleep_until(next).await;
+            }
+        };
+        timeout(PATIENCE, wait).await.ok()?
     }
 
-    fn pause(&self, key: &str) -> Duration {
-        let failures = self.lock();
-        let counted = failures.get(key).filter(|(_, last)| last.elapsed() < WINDOW);
-        let extra = counted.and_then(|(times, _)| times.checked_sub(FREE));
-        let seconds =
-            extra.map_or(0, |extra| 1_u64.checked_shl(extra).map_or(PAUSE_MAX_S, |s| s.min(PAUSE_MAX_S)));
-        Duration::from_secs(seconds)
+    /// Begins a try, and with it the next pause. The error says when the present pause ends.
+    fn begin(&self, whose: &[String]) -> Result<(), Instant> {
+        let (mut all, now) = (self.lock(), Instant::now());
+        let next = whose.iter().filter_map(|key| Some(all.get(key)?.next)).max();
+        if let Some(next) = next.filter(|next| *next > now) {
+            return Err(next);
+        }
+        for key in whose {
+            if let Some(failures) = all.get_mut(key) {
+                failures.next = now + failures.pause();
+            }
+        }
+        Ok(())
     }
 
     pub fn failed(&self, whose: &[String]) {
-        let mut failures = self.lock();
-        if failures.len() >= REMEMBERED {
-            failures.retain(|_, (_, last)| last.elapsed() < WINDOW);
-        }
+        let (mut all, now) = (self.lock(), Instant::now());
         for key in whose {
-            if failures.len() < REMEMBERED || failures.contains_key(key) {
-                let (times, last) = failures.entry(key.clone()).or_insert((0, Instant::now()));
-                *times = if last.elapsed() < WINDOW { *times + 1 } else { 1 };
-                *last = Instant::now();
+            // a full table must not make further guesses free
+            if all.len() >= REMEMBERED
+                && let Some(oldest) = all.values().map(|failures| failures.last).min()
+            {
+                all.retain(|_, failures| failures.last > oldest && now - failures.last < WINDOW);
             }
+            let failures = all.entry(key.clone()).or_insert(Failures { times: 0, last: now, next: now });
+            failures.times = if now - failures.last < WINDOW { failures.times + 1 } else { 1 };
+            failures.last = now;
+            failures.next = now + failures.pause();
         }
     }
 }
@@ -75,6 +106,12 @@ impl Tries {
 mod tests {
     use super::*;
     use tokio::time::advance;
+
+    impl Tries {
+        fn pause(&self, key: &str) -> Duration {
+            self.lock().get(key).map(Failures::pause).unwrap_or_default()
+        }
+    }
 
     #[tokio::test(start_paused = true)]
     async fn failures_cost_time_and_are_forgotten() {

@@ -33,6 +33,11 @@ fn a_person_is_known_and_forgotten_at_every_node() {
     assert!(approved, "{said}");
     let journal = done(&registry, &["journal", "--person", "bob", "--verb", "person_add"]);
     assert!(journal.contains("operator (ada), approved by operator (bob)"), "{journal}");
+    let (alone, output) = call("ada", 2, &["registrar", "create", "delta", "--name", "Delta Ltd"]);
+    assert!(
+        !alone && output.contains("waits as approval 2") && output.contains("shown only now"),
+        "{output}"
+    );
 
     let (_, shown) = call("ada", 1, &["person", "show", "ada"]);
     let fingerprint = shown.lines().find_map(|line| line.strip_prefix("certificate")).unwrap();

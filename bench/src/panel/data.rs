@@ -437,7 +437,16 @@ impl Cluster for Alone {
             ..Member::default()
         };
         let members = [1, 2, 3].map(member).into();
-        Box::pin(async { Health { cluster: "bench".into(), node: 1, leader: Some(2), term: 4, members } })
+        Box::pin(async {
+            Health {
+                cluster: "bench".into(),
+                node: 1,
+                leader: Some(2),
+                term: 4,
+                members,
+                elections: Vec::new(),
+            }
+        })
     }
 
     fn move_leader(&self) -> Later<'_, Result<u64, String>> {

@@ -15,6 +15,7 @@ mod usage;
 mod zones;
 
 pub use demo::{PEOPLE, REGISTRARS};
+pub use peers::Elections;
 
 use crate::{consensus::Peers, demo::Demo, keys::KeyRing, metrics::NodeMetrics, status_http::Readiness};
 use cluster::{Bundle, ClusterFile, Founding, OPERATOR, RepositoryPolicy};
@@ -38,6 +39,7 @@ const BEAT: Duration = Duration::from_secs(1);
 #[derive(Clone)]
 pub struct Jobs {
     pub cluster: Peers,
+    pub elections: Elections,
     pub trids: Arc<SvTrids>,
     pub ring: Arc<KeyRing>,
     pub readiness: Arc<Readiness>,
@@ -52,7 +54,7 @@ impl Jobs {
         tasks.spawn(self.clone().lead(bundle.founding.clone(), demo.clock().is_some()));
         tasks.spawn(pulse::pulse(cluster.clone(), readiness.clone()));
         tasks.spawn(self.clone().compare_digests());
-        tasks.spawn(peers::report_peers(cluster.clone(), metrics.clone()));
+        tasks.spawn(peers::report_peers(cluster.clone(), metrics.clone(), self.elections.clone()));
         tasks.spawn(domains::count_domains(store.clone(), metrics.clone()));
         tasks.spawn(fingerprints::keep_fingerprints(store.clone()));
         tasks.spawn(retain::retain(cluster.clone(), u64::from(file.log_keep_mib) << 20));

@@ -1,16 +1,23 @@
 //! Logs who leads and which members do not answer. It writes a line only when something changes.
 
-use crate::{consensus::Peers, metrics::NodeMetrics};
+use crate::{clock, consensus::Peers, metrics::NodeMetrics};
+use panel::Election;
 use raft::Status;
 use std::{
     collections::BTreeSet,
     time::{Duration, Instant},
 };
+use tokio::sync::watch;
 
 /// How often to check. An election takes longer.
 const LOOK: Duration = Duration::from_millis(100);
 /// After a start, members have this long to answer before they are reported as silent.
 const SETTLED: Duration = Duration::from_secs(5);
+/// How many elections are remembered.
+const ELECTIONS_MAX: usize = 10;
+
+/// The last elections that this node saw, newest first.
+pub type Elections = watch::Sender<Vec<Election>>;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Known {
@@ -29,15 +36,28 @@ enum News {
 }
 
 /// Runs until the task is dropped. Also tells the metrics whether this node leads.
-pub async fn report_peers(cluster: Peers, metrics: NodeMetrics) {
+pub async fn report_peers(cluster: Peers, metrics: NodeMetrics, elections: Elections) {
     let (mut known, started) = (Known::default(), Instant::now());
     loop {
         let status = cluster.status();
         let (own, now) = (status.id, Known::of(status, started.elapsed() >= SETTLED));
         metrics.leads(now.leader == Some(own));
-        now.since(&known).iter().for_each(|news| news.tell(own));
+        for news in now.since(&known) {
+            news.tell(own);
+            if let News::Leads { leader, term } = news {
+                elections.send_modify(|all| remember(all, Election { at: clock::now(), leader, term }));
+            }
+        }
         known = now;
         tokio::time::sleep(LOOK).await;
+    }
+}
+
+fn remember(all: &mut Vec<Election>, election: Election) {
+    // a leader that was out of reach for a while was not elected again
+    if all.first().is_none_or(|last| (last.leader, last.term) != (election.leader, election.term)) {
+        all.insert(0, election);
+        all.truncate(ELECTIONS_MAX);
     }
 }
 

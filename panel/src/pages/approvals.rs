@@ -3,16 +3,22 @@
 use super::{domains::who, drafts};
 use crate::{
     ask::Ask,
-    part::{Act, Bit, Block, Cell, Column, Fact, Field, Form, Line, Page, Part, Shape, Sheet, Table, Tone},
+    batch::{self, Batch},
+    part::{
+        Act, Bit, Block, Cell, Column, Fact, Field, Form, Kind, Line, Page, Part, Shape, Sheet, Table, Tone,
+    },
+    particulars,
     plan::{self, Proposal},
     problem::Problem,
     reply::Answer,
+    text::grouped,
 };
 use registry::{
-    Actor, DomainName, Verb,
+    Actor, DomainName, Outcome, Verb,
     approval::{self, Approval, ApprovalGrant, ApprovalRefuse},
     history::{self, show},
-    tld,
+    money::Entry,
+    registrar, tld,
 };
 
 const ROWS: usize = 50;
@@ -32,6 +38,34 @@ pub fn title(ask: &Ask, approval: &Approval) -> String {
     format!("{verb}: {}", approval.object)
 }
 
+/// Whether two plans do the same kind of thing to names, by one author for one reason. A plan for many names makes such.
+fn is_alike(one: &Approval, other: &Approval) -> bool {
+    one.verb.starts_with("domain_") && one.verb == other.verb && one.author == other.author
+}
+
+/// The plans that wait, newest first. One stands for all that are alike, and its object says how many more there are.
+///
+/// # Errors
+/// A storage fault.
+pub fn waiting(ask: &Ask) -> Result<Vec<(u64, Approval)>, Problem> {
+    let all = approval::waiting(&ask.view, ask.at())?;
+    let first = |group: &[(u64, Approval)]| {
+        let (number, mut approval) = group[0].clone();
+        if group.len() > 1 {
+            let args = [("name", approval.object.clone().into()), ("n", (group.len() as u64 - 1).into())];
+            approval.object = ask.tell("approval-and-more", &args);
+        }
+        (number, approval)
+    };
+    Ok(all.chunk_by(|one, other| is_alike(&one.1, &other.1)).map(first).collect())
+}
+
+/// The waiting plans that can be decided on together with this one, oldest first.
+fn alike(ask: &Ask, approval: &Approval) -> Result<Vec<(u64, Approval)>, Problem> {
+    let all = approval::waiting(&ask.view, ask.at())?.into_iter().rev();
+    Ok(all.filter(|(_, other)| is_alike(approval, other)).take(batch::NAMES_MAX).collect())
+}
+
 pub async fn list(ask: Ask) -> Answer {
     let columns = vec![
         Column::key(ask.say("what")),
@@ -48,7 +82,11 @@ pub async fn list(ask: Ask) -> Answer {
             ask.texts.minute(approval.requested).into(),
         ])
     };
-    let rows = approval::newest(&ask.view, None, ROWS)?.iter().map(row).collect::<Result<Vec<_>, _>>()?;
+    let mut all = waiting(&ask)?;
+    all.extend(
+        approval::newest(&ask.view, None, ROWS)?.into_iter().filter(|(_, past)| !past.waits(ask.at())),
+    );
+    let rows = all.iter().map(row).collect::<Result<Vec<_>, _>>()?;
     let text = ask.say("menu-approvals");
     let sheet = Sheet::plain();
     let sheet = match rows.is_empty() {
@@ -68,7 +106,7 @@ pub async fn show(ask: Ask) -> Answer {
     let (by, reason) = show::actor(&ask.view, &approval.author)?;
     let mut facts = vec![
         Fact::new(ask.say("who"), who(&ask, &by)),
-        Fact::new(ask.say("reason"), reason),
+        Fact::new(ask.say("reason"), reason.as_str()),
         Fact::new(ask.say("asked-on"), ask.texts.minute(approval.requested)),
         Fact::new(ask.say("until-when"), ask.texts.minute(approval.until)),
     ];
@@ -81,7 +119,15 @@ pub async fn show(ask: Ask) -> Answer {
         .lede(state(&ask, &approval))
         .block(Sheet::new("about", ask.say("details")).part(Part::Facts(facts)));
     let Some(verb) = &approval.planned else { return Ok(page.into()) };
-    let seen = history::foresee(&ask.view, &Actor::operator("plan"), verb, ask.site.state.now())?;
+    let seen =
+        history::foresee(&ask.view, &Actor::operator("plan").because(&reason), verb, ask.site.state.now())?;
+    if let Outcome::Refused(refusal) = &seen.outcome {
+        page = page.block(plan::refused(&ask, refusal));
+    }
+    page.blocks.extend(particulars::sheet(&ask, verb)?.map(Block::Sheet));
+    if !seen.entries.is_empty() {
+        page = page.block(entries(&ask, &seen.entries)?);
+    }
     if let Verb::PolicySet(set) = &**verb
         && let Ok(zone) = DomainName::parse(&set.zone)
         && let Some(tld) = tld::by_name(&ask.view, &zone)?
@@ -93,14 +139,17 @@ pub async fn show(ask: Ask) -> Answer {
         }
     }
     let mut forms = Vec::new();
-    for (word, verb) in [
-        ("grant", Verb::ApprovalGrant(ApprovalGrant { number })),
-        ("refuse", Verb::ApprovalRefuse(ApprovalRefuse { number })),
-    ] {
-        if plan::is_possible(&ask, &verb) {
+    let together = alike(&ask, &approval)?.len() as u64;
+    for word in ["grant", "refuse"] {
+        if plan::is_possible(&ask, &decision(word, number)) {
+            let mut fields = vec![Field::hidden("say", word)];
+            if together > 1 {
+                let label = ask.tell("approval-all", &[("n", together.into())]);
+                fields.push(Field::new("all", label, "yes").kind(Kind::Tick));
+            }
             let form = Form {
                 action: format!("/approvals/{number}"),
-                fields: vec![Field::hidden("say", word)],
+                fields,
                 button: ask.say(&format!("approval-{word}")),
                 stops: word == "refuse",
                 hint: ask.say(&format!("approval-{word}-hint")),
@@ -116,15 +165,44 @@ pub async fn show(ask: Ask) -> Answer {
     Ok(page.into())
 }
 
+/// What would be booked, from each registrar's point of view.
+fn entries(ask: &Ask, entries: &[Entry]) -> Result<Sheet, Problem> {
+    let columns = vec![Column::key(ask.say("registrar")), Column::number(ask.say("approval-balance"))];
+    let mut table = Table::new(ask.say("entries"), columns);
+    for entry in entries {
+        let handle = registrar::handle_of(&ask.view, entry.registrar)?;
+        table.push(vec![Cell::from(handle), grouped(&entry.money.to_string()).into()]);
+    }
+    Ok(Sheet::new("entries", ask.say("entries")).part(table))
+}
+
+fn decision(word: &str, number: u64) -> Verb {
+    match word {
+        "grant" => Verb::ApprovalGrant(ApprovalGrant { number }),
+        _ => Verb::ApprovalRefuse(ApprovalRefuse { number }),
+    }
+}
+
 pub async fn decide(ask: Ask) -> Answer {
     let (number, approval) = find(&ask)?;
-    let (verb, word) = match ask.form.get("say") {
-        "grant" => (Verb::ApprovalGrant(ApprovalGrant { number }), "grant"),
-        _ => (Verb::ApprovalRefuse(ApprovalRefuse { number }), "refuse"),
-    };
+    let word = if ask.form.get("say") == "grant" { "grant" } else { "refuse" };
     let (title, to) = (title(&ask, &approval), format!("/approvals/{number}"));
+    if ask.form.has("all") {
+        let all = alike(&ask, &approval)?;
+        let object = ask.tell("batch-names", &[("n", (all.len() as u64).into())]);
+        let batch = Batch {
+            title: self::title(&ask, &Approval { object, ..approval }),
+            button: ask.say(&format!("approval-{word}")),
+            reason: String::new(),
+            stops: word == "refuse",
+            back: to,
+            verbs: all.into_iter().map(|(number, one)| (one.object, decision(word, number))).collect(),
+            missing: Vec::new(),
+        };
+        return batch::plan(&ask, batch).await;
+    }
     let proposal = Proposal {
-        verb,
+        verb: decision(word, number),
         reason: String::new(),
         title: title.clone(),
         button: ask.say(&format!("approval-{word}")),

@@ -1,6 +1,6 @@
 //! The cluster: whether it can write, what it can lose, and the state of each node.
 
-use super::drills;
+use super::{account, drills, zones};
 use crate::{
     ask::Ask,
     door,
@@ -11,8 +11,7 @@ use crate::{
     site::{Health, Member},
     text::count,
 };
-use registry::{person::Permission, tables::ZONE};
-use storage::Read;
+use registry::{due, hold, money, outbox, person::Permission, tld};
 
 /// A node that is this far behind is late.
 const LATE_MS: i64 = 3000;
@@ -103,26 +102,64 @@ fn nodes(ask: &Ask, health: &Health) -> Table {
     Table::new(ask.say("nodes"), columns).with(health.members.iter().map(row))
 }
 
-/// The publication of the zones, and the backups.
-async fn safety(ask: &Ask) -> Result<Sheet, Problem> {
-    let minute = |at| ask.texts.minute(at);
-    let mut facts = Vec::new();
-    for item in ask.view.range(&ZONE, ..) {
-        let (name, zone) = item?;
-        let line: Line = match zone.serial {
-            _ if zone.is_stopped() => Bit::warning(ask.say("zone-stopped")).into(),
-            None => Bit::Mute(ask.say("zone-begins")).into(),
-            Some(serial) => {
-                let args = [("serial", serial.to_string().into()), ("date", minute(zone.at).into())];
-                Line::from(Bit::fine(ask.say("zone-published")))
-                    .and(Bit::Mute(ask.tell("zone-serial", &args)))
-            }
+/// Who led when, and for how long.
+fn elections(ask: &Ask, health: &Health) -> Sheet {
+    let columns = vec![
+        Column::key(ask.say("election-winner")),
+        Column::new(ask.say("since-when")),
+        Column::new(ask.say("election-led")),
+        Column::number(ask.say("election-term")).second(),
+    ];
+    let (mut table, mut next) = (Table::new(ask.say("elections"), columns), None::<i64>);
+    for election in &health.elections {
+        let led = match next.replace(election.at.0) {
+            Some(end) => Bit::Text(ask.texts.span(end - election.at.0)),
+            None if health.leader == Some(election.leader) => Bit::fine(ask.say("election-leads")),
+            None => Bit::Mute(ask.say("not-known")),
         };
-        facts.push(Fact::new(format!(".{name}"), line));
+        table.push(vec![
+            Cell::from(ask.tell("node-number", &[("node", election.leader.into())])),
+            ask.texts.minute(election.at).into(),
+            led.into(),
+            count(election.term).into(),
+        ]);
     }
-    let fact = Fact::new(ask.say("backup"), backup(ask).await);
-    facts.push(if facts.is_empty() { fact } else { fact.begins() });
+    Sheet::new("elections", ask.say("elections")).hint(ask.say("elections-hint")).part(table)
+}
+
+/// The publication of the zones, the leader's other jobs, and the backups.
+async fn safety(ask: &Ask) -> Result<Sheet, Problem> {
+    let mut facts = Vec::new();
+    for (name, tld) in tld::all(&ask.view)? {
+        facts.push(Fact::new(format!(".{name}"), zones::publication(ask, &name, &tld.policy)?));
+    }
+    facts.extend(jobs(ask)?);
+    facts.push(Fact::new(ask.say("backup"), backup(ask).await));
     Ok(Sheet::new("safety", ask.say("safety")).part(Part::Facts(facts)))
+}
+
+fn jobs(ask: &Ask) -> Result<Vec<Fact>, Problem> {
+    let since = |id, at| Bit::warning(ask.tell(id, &[("date", ask.texts.minute(at).into())]));
+    let deadlines = match due::is_due(&ask.view, ask.at().plus_ms(-LATE_MS))? {
+        true => Bit::warning(ask.say("job-late")),
+        false => Bit::fine(ask.say("up-to-date")),
+    };
+    let place = outbox::place(&ask.view)?;
+    let mail = match &place.trouble {
+        Some((at, why)) => Line::from(since("job-mail-stopped", *at)).and(Bit::Mute(why.to_string())),
+        None => ask.tell("job-mail-sent", &[("n", place.counts_of(ask.at()).sent.into())]).into(),
+    };
+    let mut facts =
+        vec![Fact::new(ask.say("job-deadlines"), deadlines).begins(), Fact::new(ask.say("job-mail"), mail)];
+    if let Some(month) = money::next_to_close(&ask.view)? {
+        let text = ask.tell("job-invoices-due", &[("month", account::month_name(ask, month).into())]);
+        facts.push(Fact::new(ask.say("menu-invoices"), text));
+    }
+    if let Some(at) = hold::since(&ask.view)? {
+        let line = Line::from(since("jobs-paused", at)).and(Bit::Code("namingo-admin jobs resume".into()));
+        facts.push(Fact::new(ask.say("jobs"), line));
+    }
+    Ok(facts)
 }
 
 /// The newest backup with its age.
@@ -171,6 +208,9 @@ pub async fn show(ask: Ask) -> Answer {
     let pause = Bit::Pause { text: ask.say("pause"), other: ask.say("go-on") };
     let sheet = Sheet::new("nodes", ask.say("nodes")).hint(ask.say("nodes-hint")).end(pause);
     live.push(sheet.part(nodes(&ask, &health)).into());
+    if !health.elections.is_empty() {
+        live.push(elections(&ask, &health).into());
+    }
     live.extend(drills::results(&ask)?.into_iter().map(Block::Sheet));
     let mut page = Page::new("cluster", ask.say("menu-cluster"))
         .lede(summary(&ask, &health))

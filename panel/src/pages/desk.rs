@@ -103,6 +103,7 @@ pub async fn list(ask: Ask) -> Answer {
     let count = ask.tell("desk-lede", &[("n", (waiting.len() as u64).into())]);
     Ok(Page::new("disclosure", ask.say("menu-disclosure"))
         .lede(count)
+        .act(Act::new("/requesters", ask.say("requesters")).icon("key"))
         .block(sheet("waiting", "desk-waiting", "desk-waiting-none", &waiting))
         .block(sheet("answered", "desk-answered", "desk-answered-none", &answered))
         .into())

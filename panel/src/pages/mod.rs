@@ -25,6 +25,7 @@ pub mod prices;
 pub mod profile;
 pub mod registrars;
 pub mod request_api;
+pub mod requesters;
 pub mod reserved;
 pub mod roles;
 pub mod search;

@@ -13,7 +13,7 @@ use crate::{
     text::count,
 };
 use registry::{
-    Timestamp, approval,
+    Timestamp,
     money::{Account, Currency},
     person::Permission,
     registrar,
@@ -72,7 +72,7 @@ async fn staff(ask: &Ask) -> Answer {
     let health = ask.site.cluster.health().await;
     let mut tasks = transfers(ask)?;
     if crate::routes::may_see(ask, "/approvals") {
-        for (number, waits) in approval::waiting(&ask.view, ask.at())?.into_iter().take(LISTED_MAX) {
+        for (number, waits) in super::approvals::waiting(ask)?.into_iter().take(LISTED_MAX) {
             let title = ask.tell("task-approval", &[("what", waits.object.as_str().into())]);
             let item = Todo {
                 tone: Tone::Warn,

@@ -13,14 +13,15 @@ use crate::{
     text::count,
 };
 use registry::{
-    Verb,
+    Timestamp, Verb,
     history::{ObjectKind, history},
     password,
     person::{self, Permission},
     registrar::{
         self, Certificate, Profile, Registrar, RegistrarCreate, RegistrarResume, RegistrarSuspend,
-        SESSIONS_DEFAULT,
+        RegistrarUpdate, SESSIONS_DEFAULT,
     },
+    verification::RegistrarDistrust,
     view::DomainFilter,
 };
 
@@ -114,6 +115,9 @@ pub async fn show(ask: Ask) -> Answer {
         let table = Table::new(ask.say("menu-people"), columns).headless().with(rows);
         right.push(Sheet::new("people", ask.say("menu-people")).part(table).into());
     }
+    if super::verification::is_used(&ask) {
+        right.push(trust(&ask, &registrar).into());
+    }
     right.extend(suspension(&ask, &registrar).map(Block::Sheet));
     Ok(page.block(Block::Columns("aside", left, right)).into())
 }
@@ -186,6 +190,26 @@ fn suspension(ask: &Ask, registrar: &Registrar) -> Option<Sheet> {
     Some(Sheet::new("suspend", ask.say(&format!("registrar-{word}"))).part(text).part(Part::Form(form)))
 }
 
+/// Whether the registrar's proofs about holders count, with the forms that change this.
+fn trust(ask: &Ask, registrar: &Registrar) -> Sheet {
+    let form = |word: &'static str, mut fields: Vec<Field>| {
+        fields.push(Field::new("reason", ask.say("reason"), "").within(word).required());
+        let (action, button) =
+            (format!("{}/{word}", path(&registrar.handle)), ask.say(&format!("registrar-{word}")));
+        Part::Form(Form { action, fields, button, stops: word == "distrust", ..Form::default() })
+    };
+    let (text, word) = if registrar.attests { ("attests-yes", "decline") } else { ("attests-no", "trust") };
+    let mut sheet = Sheet::new("proofs", ask.say("menu-verification")).part(Line::from(ask.say(text)));
+    if ask.is_staff() && ask.may(Permission::RegistrarManage) {
+        sheet = sheet.part(form(word, Vec::new()));
+    }
+    if ask.is_staff() && ask.may(Permission::VerificationHold) {
+        let since = Field::new("since", ask.say("distrust-since"), "").kind(Kind::Input("date"));
+        sheet = sheet.part(form("distrust", vec![since.hint(ask.say("distrust-hint")).required()]));
+    }
+    sheet
+}
+
 async fn change(ask: Ask, word: &str, verb: impl FnOnce(String) -> Verb) -> Answer {
     let found = registrar::by_handle(&ask.view, ask.path.get("handle"))?;
     let (_, registrar) = found.ok_or(Problem::Missing)?;
@@ -197,7 +221,7 @@ async fn change(ask: Ask, word: &str, verb: impl FnOnce(String) -> Verb) -> Answ
         reason: ask.form.get("reason").into(),
         title: title.clone(),
         button: ask.say(&format!("registrar-{word}")),
-        stops: word == "suspend",
+        stops: matches!(word, "suspend" | "distrust"),
         back: to.clone(),
         done: to.clone(),
     };
@@ -214,6 +238,32 @@ pub async fn suspend(ask: Ask) -> Answer {
 
 pub async fn resume(ask: Ask) -> Answer {
     change(ask, "resume", |handle| Verb::RegistrarResume(RegistrarResume { handle })).await
+}
+
+fn attests(handle: String, attests: bool) -> Verb {
+    Verb::RegistrarUpdate(Box::new(RegistrarUpdate {
+        handle,
+        attests: Some(attests),
+        ..RegistrarUpdate::default()
+    }))
+}
+
+pub async fn accept_proofs(ask: Ask) -> Answer {
+    change(ask, "trust", |handle| attests(handle, true)).await
+}
+
+pub async fn decline_proofs(ask: Ask) -> Answer {
+    change(ask, "decline", |handle| attests(handle, false)).await
+}
+
+pub async fn distrust(ask: Ask) -> Answer {
+    let Some(since) = Timestamp::parse(ask.form.get("since")) else {
+        let (_, registrar) =
+            registrar::by_handle(&ask.view, ask.path.get("handle"))?.ok_or(Problem::Missing)?;
+        let page = Page::new("registrars", registrar.profile.name.clone()).block(trust(&ask, &registrar));
+        return Ok(Reply::mistake(page, ask.say("date-unreadable")));
+    };
+    change(ask, "distrust", |handle| Verb::RegistrarDistrust(RegistrarDistrust { handle, since })).await
 }
 
 fn new_page(ask: &Ask) -> Page {

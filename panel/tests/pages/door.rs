@@ -1,14 +1,20 @@
 //! Logging in, and who may not.
 
 use crate::kit::{Kit, Page, REPOSITORY, hidden};
+use futures_util::future::join_all;
 use registry::{
-    Actor, Verb,
+    Actor, Timestamp, Verb,
     person::{self, CodeSecret, PersonSecrets},
     seal::{Keys, SECRET},
 };
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, time::UNIX_EPOCH};
 
 const PASSWORD: &str = "a long pass phrase";
+
+/// The time of an authenticator. The registry's clock stands still at another one.
+fn real_time() -> Timestamp {
+    Timestamp(UNIX_EPOCH.elapsed().unwrap().as_millis().try_into().unwrap())
+}
 
 fn with_password(kit: &Kit, name: &str) {
     let keys = Keys::new(&BTreeMap::from([(1, [7; SECRET])]));
@@ -23,7 +29,7 @@ fn with_password(kit: &Kit, name: &str) {
 async fn name_password_and_code_let_in_and_a_code_counts_once() {
     let kit = Kit::new();
     with_password(&kit, "support");
-    let code = CodeSecret::new([9; 20]).code(kit.now());
+    let code = CodeSecret::new([9; 20]).code(real_time());
     let first = async |password: &str| {
         let page =
             kit.post("", "/login", &[("name", "support"), ("password", password), ("to", "/domains")]).await;
@@ -55,7 +61,7 @@ async fn a_fresh_code_leads_back_to_what_is_guarded() {
         kit.ask("", "POST", path, body, &[("sec-fetch-site", "same-origin"), ("cookie", cookie)]).await
     };
     let first = kit.post("", "/login", &[("name", "operator"), ("password", PASSWORD)]).await;
-    let code = secret.code(kit.now());
+    let code = secret.code(real_time());
     let entered = kit.post("", "/login", &[("first", &hidden(&first, "first")), ("code", &code)]).await;
     let old = cookie(&entered);
     kit.pass(6 * 60_000);
@@ -64,7 +70,8 @@ async fn a_fresh_code_leads_back_to_what_is_guarded() {
     let to = hidden(&asks, "to").replace('/', "%2F").replace('?', "%3F").replace('=', "%3D");
     let wrong = post(&old, "/prove", format!("code=000000&to={to}")).await;
     assert_eq!((wrong.status, hidden(&wrong, "to")), (422, hidden(&asks, "to")));
-    let back = post(&old, "/prove", format!("code={}&to={to}", secret.code(kit.now()))).await;
+    let back =
+        post(&old, "/prove", format!("code={}&to={to}", secret.code(real_time().plus_ms(30_000)))).await;
     assert_eq!((back.status, &*back.to), (303, "/cluster/drill?kind=restore"), "{}", back.text);
     let begun = post(&cookie(&back), "/cluster/drill", "kind=restore".into()).await;
     assert_eq!(begun.to, "/cluster#drill", "{}", begun.text);
@@ -87,4 +94,51 @@ async fn another_site_changes_nothing() {
         assert_eq!(page.status, 403, "{site}");
     }
     assert_eq!(kit.index(), index);
+}
+
+#[tokio::test(start_paused = true)]
+async fn guesses_that_are_sent_together_are_limited() {
+    let kit = Kit::new();
+    with_password(&kit, "operator");
+    let first =
+        hidden(&kit.post("", "/login", &[("name", "operator"), ("password", PASSWORD)]).await, "first");
+    let fields = [("first", &*first), ("code", "wrong"), ("to", "/")];
+    for (who, path) in [("support", "/prove"), ("", "/login")] {
+        let pages = join_all((0..40).map(|_| kit.post(who, path, &fields))).await;
+        let count = |status| pages.iter().filter(|page| page.status == status).count();
+        assert!((5..=10).contains(&count(422)), "{path} checked {} codes", count(422));
+        assert_eq!(count(422) + count(429), pages.len());
+    }
+}
+
+#[tokio::test]
+async fn a_log_in_never_leads_to_another_site() {
+    assert_eq!(Kit::new().get("support", "/login?to=/%09/evil.example").await.to, "/");
+}
+
+#[tokio::test]
+async fn staff_need_a_fresh_code_for_many_names() {
+    let kit = Kit::new();
+    with_password(&kit, "abuse");
+    let abuse = person::by_name(&kit.solo.store().view(), "abuse").unwrap().unwrap();
+    let begin = person::SessionBegin {
+        person: "abuse".into(),
+        token: person::token(&person::token(b"abuse")),
+        code: 99,
+    };
+    kit.done(&abuse.actor(""), Verb::SessionBegin(begin));
+    kit.pass(6 * 60_000);
+    let plan = kit
+        .post("abuse", "/bulk", &[("names", "alpha-name.test"), ("act", "hold"), ("reason", "spam")])
+        .await;
+    let asks = kit.post("abuse", "/apply-all", &[("ticket", &hidden(&plan, "ticket"))]).await;
+    let code = CodeSecret::new([9; 20]).code(real_time());
+    let back = kit.post("abuse", "/prove", &[("batch", &hidden(&asks, "batch")), ("code", &code)]).await;
+    let headers = [
+        ("sec-fetch-site", "same-origin"),
+        ("cookie", back.headers["set-cookie"].split(';').next().unwrap()),
+    ];
+    let done =
+        kit.ask("", "POST", "/apply-all", format!("ticket={}", hidden(&back, "ticket")), &headers).await;
+    assert!(done.text.contains("1 of 1 names are done"), "{}", done.text);
 }

@@ -4,6 +4,7 @@
 
 mod access;
 mod accounts;
+mod approvals;
 mod changes;
 mod desk;
 mod door;

@@ -1,7 +1,7 @@
 //! Longer pieces of work: many names at a time, drafts of rules, roles, exports.
 
 use crate::kit::{Kit, Page, hidden};
-use registry::{DomainName, domain, tld};
+use registry::{Actor, DomainName, Verb, domain, tld};
 
 fn exists(kit: &Kit, name: &str) -> bool {
     let name = DomainName::parse(name).unwrap();
@@ -9,7 +9,7 @@ fn exists(kit: &Kit, name: &str) -> bool {
 }
 
 /// Presses the button at the end of a plan.
-async fn confirm(kit: &Kit, who: &str, plan: &Page) -> Page {
+pub async fn confirm(kit: &Kit, who: &str, plan: &Page) -> Page {
     assert_eq!(plan.status, 200, "{}", plan.text);
     let to = if plan.text.contains("action=\"/apply-all\"") { "/apply-all" } else { "/apply" };
     kit.post(who, to, &[("ticket", &hidden(plan, "ticket"))]).await
@@ -123,7 +123,7 @@ async fn a_role_changes_what_its_people_see() {
 async fn an_export_has_every_row_and_is_journalled() {
     let kit = Kit::new();
     for n in 0..1200 {
-        kit.done(&registry::Actor::operator("test"), Kit::name(&format!("row-{n}.example"), "alpha"));
+        kit.done(&Actor::operator("test"), Kit::name(&format!("row-{n}.example"), "alpha"));
     }
     let table = kit.get("alpha-owner", "/domains?q=&as=csv").await;
     assert_eq!(table.text.lines().count(), 1 + 1200 + 3, "a head and all names");
@@ -159,4 +159,52 @@ async fn staff_decide_what_holders_must_prove() {
     assert!(!kit.get("support", "/domains/alpha-name.test").await.text.contains("proof"));
     let plan = kit.post("alpha-owner", "/contacts/alpha-owner/judge", &judge).await;
     assert_eq!(plan.status, 403);
+}
+
+#[tokio::test]
+async fn a_name_that_this_node_does_not_know_yet_is_renewed_and_not_deleted() {
+    let (kit, who) = (Kit::new(), "alpha-engineer");
+    kit.fall_behind();
+    kit.done(&Actor::operator("test"), Kit::name("young.example", "alpha"));
+    let plan = kit.post(who, "/bulk", &[("names", "young.example nowhere.example"), ("act", "renew")]).await;
+    confirm(&kit, who, &plan).await;
+    let young = domain::by_name(&kit.solo.store().view(), &DomainName::parse("young.example").unwrap());
+    assert_eq!(young.unwrap().unwrap().expiry.date(), "2028-01-01");
+    assert!(plan.text.contains("is not registered"), "{}", plan.text);
+}
+
+#[tokio::test]
+async fn a_name_that_its_case_took_out_is_not_shown_as_in_the_dns() {
+    let kit = Kit::new();
+    let mut update = domain::DomainUpdate { name: "alpha-asked.secure".into(), ..Default::default() };
+    update.add.hosts =
+        domain::NameServers::Objects(vec!["ns1.alpha-dns.example".into(), "ns1.beta-dns.example".into()]);
+    kit.done(&Actor::operator("test").because("test"), Verb::DomainUpdate(Box::new(update)));
+    let is_in = async || kit.get("abuse", "/domains/alpha-asked.secure").await.text.contains(">in the DNS");
+    assert!(is_in().await);
+    let plan =
+        kit.post("abuse", "/contacts/alpha-owner/case", &[("decision", "hold"), ("reason", "fraud")]).await;
+    assert_eq!(confirm(&kit, "abuse", &plan).await.status, 303);
+    assert!(!is_in().await);
+}
+
+#[tokio::test]
+async fn the_cluster_page_says_who_led_for_how_long() {
+    let page = Kit::new().get("operator", "/cluster").await;
+    for text in ["Last elections", "still leads", "5 hours"] {
+        assert!(page.text.contains(text), "{text} is missing in {}", page.text);
+    }
+}
+
+#[tokio::test]
+async fn the_cluster_page_says_what_does_not_run() {
+    let kit = Kit::new();
+    let page = kit.get("administrator", "/cluster").await;
+    assert!(
+        page.text.contains("names no name servers") && !page.text.contains("jobs resume"),
+        "{}",
+        page.text
+    );
+    kit.done(&registry::Actor::System, registry::Verb::Hold(registry::hold::Hold { is_on: true }));
+    assert!(kit.get("administrator", "/cluster").await.text.contains("jobs resume"));
 }

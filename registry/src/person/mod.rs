@@ -17,7 +17,7 @@ mod session;
 mod update;
 
 pub use add::PersonAdd;
-pub use needs::needs;
+pub use needs::{has_approver, is_grave, needs};
 pub(crate) use needs::{may_act, may_act_alone, may_give_alone};
 pub use permission::{Permission, Role, Tenant};
 pub use proof::{

@@ -6,19 +6,15 @@
 use super::{Permission, PersonUpdate, living, of_tenant, roles};
 use crate::{
     actor::Actor,
-    domain::{self, DomainUpdate},
+    domain::DomainUpdate,
     event::Event,
     money::{Money, Purchase, gift, is_above_alone, is_token_above_alone},
-    refusal::{About, Refusal, Stop},
-    status::Status,
+    refusal::{Refusal, Stop},
     time::Timestamp,
     verb::Verb,
     verification::Decision,
 };
 use storage::{Fault, Read};
-
-/// The statuses that make up a registry lock.
-const LOCK: [&str; 3] = ["serverDeleteProhibited", "serverTransferProhibited", "serverUpdateProhibited"];
 
 /// The permission that `by` needs for a command. `None`: every person may issue it, and the rule checks who owns the
 /// object.
@@ -189,19 +185,30 @@ pub(crate) fn may_give_alone(
 
 /// Refuses a person's command if somebody else could approve it.
 fn must_be_only_one(db: &impl Read, by: &Actor, verb: &Verb, at: Timestamp) -> Result<(), Stop> {
-    let Some(name) = by.person() else { return Ok(()) };
+    if has_approver(db, by, verb, at)? { Err(Refusal::SecondPersonNeeded.into()) } else { Ok(()) }
+}
+
+/// Whether another of the registry's people could approve a person's command.
+///
+/// # Errors
+/// A storage fault.
+pub fn has_approver(db: &impl Read, by: &Actor, verb: &Verb, at: Timestamp) -> Result<bool, Fault> {
+    let Some(name) = by.person() else { return Ok(false) };
     let needed = needs(verb, by);
     for other in of_tenant(db, None)?.iter().filter(|other| other.name != name && other.lives(at)) {
         if needed.map_or(Ok(true), |what| other.may(db, what))? {
-            return Err(Refusal::SecondPersonNeeded.into());
+            return Ok(true);
         }
     }
-    Ok(())
+    Ok(false)
 }
 
-/// Commands that can't be undone, or that remove a protection. This includes managing the registry's people: otherwise
-/// somebody could create the second person that they need.
-fn is_grave(db: &impl Read, by: &Actor, verb: &Verb, at: Timestamp) -> Result<bool, Fault> {
+/// Commands that can't be undone, remove a protection, or overrule a registrar. This includes managing the registry's
+/// people: otherwise somebody could create the second person that they need.
+///
+/// # Errors
+/// A storage fault.
+pub fn is_grave(db: &impl Read, by: &Actor, verb: &Verb, at: Timestamp) -> Result<bool, Fault> {
     let is_staff =
         |name: &str| Ok(super::by_name(db, name)?.is_some_and(|person| person.registrar.is_none()));
     match verb {
@@ -221,13 +228,12 @@ fn is_grave(db: &impl Read, by: &Actor, verb: &Verb, at: Timestamp) -> Result<bo
         | Verb::NodeRemove(_)
         | Verb::RoleChange(_)
         | Verb::RegistrarDistrust(_) => Ok(true),
-        Verb::DomainUpdate(update) => Ok(unlocks(update) && by.registrar().is_none()),
-        // an unlock is just as serious if it comes with terms
-        Verb::Bid(bid) => {
-            let is_unlock = matches!(&bid.on, Purchase::Update(update) if unlocks(update));
-            Ok(is_unlock && by.registrar().is_none())
+        Verb::ApprovalRequest(_) => Ok(false),
+        // these take nothing from a registrar; a gift has the limit of `may_give_alone`
+        Verb::PollAck(_) => Ok(false),
+        Verb::Bid(bid) if bid.terms.is_gift => {
+            Ok(!matches!(bid.on, Purchase::Create(_) | Purchase::Renew(_)))
         }
-        Verb::DomainMove(request) => is_locked(db, &request.name),
         Verb::CaseDecide(decide) => decide.is_grave(db),
         // names with a registry lock move with the others; what was begun may go on
         Verb::RegistrarMoveAll(all) => all.begins(db),
@@ -237,19 +243,10 @@ fn is_grave(db: &impl Read, by: &Actor, verb: &Verb, at: Timestamp) -> Result<bo
         Verb::PersonUpdate(update) if gives_power(update) => is_staff(&update.name),
         Verb::PersonSecrets(secrets) if by.person() != Some(&secrets.name) => is_staff(&secrets.name),
         Verb::PersonRemove(remove) => is_staff(&remove.name),
-        _ => Ok(false),
+        // a hold has its own permission: it is urgent, and can be undone
+        _ => Ok(by.is_operator()
+            && matches!(needs(verb, by), Some(Permission::DomainWrite | Permission::RegistrarManage))),
     }
-}
-
-fn unlocks(update: &DomainUpdate) -> bool {
-    update.rem.statuses.iter().any(|word| LOCK.contains(&word.as_str()))
-}
-
-/// Whether a domain has a registry lock, or part of one.
-fn is_locked(db: &impl Read, name: &str) -> Result<bool, Fault> {
-    let Ok(name) = About::Object.name(name) else { return Ok(false) };
-    let Some(domain) = domain::by_name(db, &name)? else { return Ok(false) };
-    Ok(LOCK.into_iter().filter_map(Status::parse).any(|status| domain.statuses.has(status)))
 }
 
 fn gives_power(update: &PersonUpdate) -> bool {

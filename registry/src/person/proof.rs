@@ -128,6 +128,8 @@ pub struct Proof<'a> {
     pub name: &'a str,
     pub password: &'a str,
     pub code: &'a str,
+    /// The real time. Authenticators follow it even while the registry's clock stands still.
+    pub entered: Timestamp,
 }
 
 /// Why a log-in could not be checked.
@@ -157,7 +159,7 @@ pub fn prove(
     if !is_right.map_err(Unproved::Seal)? {
         return Ok(None);
     }
-    let code = check_code((keys, repository), &person, proof.code, at).map_err(Unproved::Seal)?;
+    let code = check_code((keys, repository), &person, proof.code, proof.entered).map_err(Unproved::Seal)?;
     Ok(code.map(|code| (person, code)))
 }
 

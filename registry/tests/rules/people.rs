@@ -100,7 +100,7 @@ pub fn locked() -> Kit {
         kit.done(&operator(), add(name, Role::Administrator));
     }
     kit.done(&ALPHA, create(domain("a.example")));
-    kit.done(&staff("ada"), life::statuses("a.example", &["serverDeleteProhibited"], &[]));
+    kit.done(&operator(), life::statuses("a.example", &["serverDeleteProhibited"], &[]));
     kit
 }
 
@@ -142,7 +142,8 @@ fn a_role_decides_what_a_person_may() {
     );
     kit.done(&staff("max"), life::statuses("a.example", &["serverHold"], &[]));
     assert_eq!((last(&kit).by, last(&kit).approver), (staff("max"), None));
-    kit.done(&staff("bob"), suspend("alpha", ""));
+    assert_eq!(kit.refused(&staff("bob"), suspend("alpha", "")), Refusal::SecondPersonNeeded);
+    kit.done(&staff("bob"), grant(planned(&kit, suspend("alpha", ""))));
 }
 
 #[test]

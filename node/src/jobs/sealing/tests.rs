@@ -190,7 +190,7 @@ fn after_a_rotation_everything_is_sealed_anew_in_batches() {
     let (_, alpha) = registrar::by_handle(&view, "alpha").unwrap().unwrap();
     assert!(password::verify(&only_new, "main", "alpha", &alpha.password, "alpha-secret").unwrap());
     let code = CodeSecret::new([5; CODE_SECRET]).code(Timestamp(START));
-    let proof = Proof { name: "ada", password: "ada-long-secret", code: &code };
+    let proof = Proof { name: "ada", password: "ada-long-secret", code: &code, entered: Timestamp(START) };
     let proved = person::prove(&view, (&only_new, "main"), proof, Timestamp(START)).unwrap();
     assert_eq!(proved.map(|(person, _)| person.name), Some("ada".into()));
 }

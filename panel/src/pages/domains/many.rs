@@ -10,6 +10,7 @@ use crate::{
     reply::{Answer, Reply},
 };
 use registry::{DomainName, Verb, domain, person::Permission};
+use storage::View;
 
 /// What can be done with many names at a time. The rest needs details for each name.
 const MANY: [Doing; 8] = [
@@ -81,9 +82,12 @@ pub async fn act(ask: Ask) -> Answer {
         Ok(names) => names,
         Err(why) => return refused(why),
     };
-    let mut verbs = Vec::new();
+    let (view, mut verbs, mut missing) = (ask.freshest().await, Vec::new(), Vec::new());
     for (name, stored) in &names {
-        verbs.push((name.clone(), command(&ask, doing, stored)?));
+        match command(&ask, &view, doing, stored)? {
+            Some(verb) => verbs.push((name.clone(), verb)),
+            None => missing.push(name.clone()),
+        }
     }
     let n = [("n", (names.len() as u64).into())];
     let batch = Batch {
@@ -93,16 +97,13 @@ pub async fn act(ask: Ask) -> Answer {
         stops: doing.stops(),
         back: "/bulk".into(),
         verbs,
+        missing,
     };
     batch::plan(&ask, batch).await
 }
 
-/// The command for one name. A name that does not exist gets one that says so.
-fn command(ask: &Ask, doing: Doing, stored: &str) -> Result<Verb, Problem> {
-    let name = DomainName::parse(stored).ok();
-    let found = name.as_ref().map(|name| domain::settled(&ask.view, name)).transpose()?.flatten();
-    match name.zip(found) {
-        Some((name, domain)) => acts::command(ask, doing, &name, &domain),
-        None => Ok(Verb::DomainDelete(domain::DomainDelete { name: stored.to_owned(), cltrid: None })),
-    }
+/// The command for one name. `None`: it is not registered.
+fn command(ask: &Ask, view: &View, doing: Doing, stored: &str) -> Result<Option<Verb>, Problem> {
+    let Ok(name) = DomainName::parse(stored) else { return Ok(None) };
+    domain::settled(view, &name)?.map(|domain| acts::command(ask, doing, &name, &domain)).transpose()
 }

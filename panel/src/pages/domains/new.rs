@@ -247,6 +247,7 @@ pub async fn register(ask: Ask) -> Answer {
         stops: false,
         back: if back.len() > 4000 { "/domains/new".into() } else { back },
         verbs: verbs.collect::<Result<_, Problem>>()?,
+        missing: Vec::new(),
     };
     batch::plan(&ask, batch).await
 }

@@ -70,7 +70,7 @@ pub async fn show(ask: Ask) -> Answer {
         past = past.end(Bit::link(format!("{}/history", path(name.as_str())), ask.say("all-entries")));
     }
     let left = vec![details(&ask, &info).into(), past.part(history_table(&ask, latest)).into()];
-    let mut right = vec![world(&ask, &name, &domain, &public.statuses)?.into(), next.into()];
+    let mut right = vec![world(&ask, &name, &domain, &tld, &public.statuses)?.into(), next.into()];
     right.extend(verification::of_domain(&ask, &name, &domain, &tld.policy)?.map(Block::Sheet));
     right.extend(money::sheet(&ask, (&name, &domain), &entries)?.map(Block::Sheet));
     Ok(page.block(life).block(Block::Columns("aside", left, right)).into())
@@ -128,8 +128,15 @@ fn details(ask: &Ask, info: &Info) -> Sheet {
 }
 
 /// The answers of the public services.
-fn world(ask: &Ask, name: &DomainName, domain: &Domain, statuses: &[&str]) -> Result<Sheet, Problem> {
-    let dns = match domain.delegation() {
+fn world(
+    ask: &Ask,
+    name: &DomainName,
+    domain: &Domain,
+    tld: &Tld,
+    statuses: &[&str],
+) -> Result<Sheet, Problem> {
+    let is_out = registry::verification::is_out(&ask.view, name, domain, &tld.policy)?;
+    let dns = match domain.delegation().filter(|_| !is_out) {
         Some(_) => Bit::fine(ask.say("dns-yes")),
         None => Bit::State(Tone::Idle, Shape::Ring, ask.say("dns-no")),
     };
