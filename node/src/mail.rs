@@ -10,7 +10,11 @@ use prometheus_client::{
     registry::Unit,
 };
 use registry::{Timestamp, outbox, tld};
-use std::{fmt, sync::Arc, time::Duration};
+use std::{
+    fmt,
+    sync::{Arc, Mutex, PoisonError},
+    time::Duration,
+};
 use storage::{Read, Store};
 
 /// How often to check whether a zone verifies holders although there is no mail.
@@ -77,7 +81,14 @@ impl Jobs {
 
 /// Reads the state of the mails whenever somebody asks for the metrics.
 pub struct MailCollector {
-    pub store: Arc<Store>,
+    store: Arc<Store>,
+    backlog: Mutex<outbox::Backlog>,
+}
+
+impl MailCollector {
+    pub fn new(store: Arc<Store>) -> MailCollector {
+        MailCollector { store, backlog: Mutex::default() }
+    }
 }
 
 impl fmt::Debug for MailCollector {
@@ -90,7 +101,8 @@ impl Collector for MailCollector {
     fn encode(&self, mut encoder: DescriptorEncoder<'_>) -> Result<(), fmt::Error> {
         let view = self.store.view();
         let now = Timestamp(view.header().state_time);
-        let Ok(queue) = outbox::queue(&view, now) else { return Ok(()) };
+        let mut backlog = self.backlog.lock().unwrap_or_else(PoisonError::into_inner);
+        let Ok(queue) = backlog.follow(&view).and_then(|_| backlog.queue(&view, now)) else { return Ok(()) };
         let since = |at: Option<Timestamp>| at.map_or(0, |at| (now.0 - at.0).max(0) / 1000);
         let number = |count: usize| i64::try_from(count).unwrap_or(i64::MAX);
         let seconds = Some(&Unit::Seconds);

@@ -113,3 +113,18 @@ fn a_closed_server_holds_the_place_and_a_restored_registry_can_drop_its_mails() 
     assert_eq!(next(&kit), None);
     assert_eq!(kit.run(&Actor::System, trouble(None)), Outcome::Superseded);
 }
+
+#[test]
+fn a_backlog_reads_a_long_journal_in_parts_and_only_once() {
+    let kit = with_mails(2);
+    for _ in 0..45_000 {
+        kit.refused(&ALPHA, create(domain("-.example")));
+    }
+    let mut backlog = outbox::Backlog::default();
+    let mut follow =
+        || (backlog.follow(&kit.view()).unwrap(), backlog.queue(&kit.view(), kit.now()).unwrap().new);
+    assert_eq!(follow(), (false, 2));
+    while !follow().0 {}
+    kit.done(&Actor::System, done(next(&kit).unwrap().key, Fate::Sent, None));
+    assert_eq!(follow(), (true, 1));
+}
