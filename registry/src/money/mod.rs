@@ -48,5 +48,5 @@ pub use tab::{Bill, BillLine};
 pub(crate) use tab::{Bought, Charged, Returned, Tab, settle, settle_due};
 pub(crate) use terms::gift;
 pub use terms::{Bid, Offer, Purchase, Terms};
-pub use token::{Token, TokenCreate, TokenHash, TokenRemove, TokenTerms, Use};
+pub use token::{Token, TokenCreate, TokenHash, TokenRemove, TokenTerms, Use, has_tokens};
 pub(crate) use token::{is_above_alone as is_token_above_alone, spend};

@@ -252,3 +252,11 @@ impl Rule for TokenRemove {
         Ok(Reply::Ok)
     }
 }
+
+/// Whether the registry has any token.
+///
+/// # Errors
+/// A storage fault.
+pub fn has_tokens(db: &impl Read) -> Result<bool, Fault> {
+    Ok(db.range(&TOKEN, ..).next().transpose()?.is_some())
+}
