@@ -108,6 +108,7 @@ fn text(plan: &ApprovalPlan) -> String {
         .with_optional("decided by", approval.decided_by.as_ref())
         .with_optional("decided", approval.decided)
         .with_each("would change", plan.objects.iter().flat_map(lines))
+        .with_each("would", plan.effects.iter())
         .with_optional("but", plan.obstacle.as_ref())
         .text()
 }

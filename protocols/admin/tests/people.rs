@@ -137,3 +137,15 @@ async fn the_journal_is_searched_by_time_person_object_and_verb() {
     assert_eq!(all.join(" ").trim(), "three two one");
     assert_eq!(failure::<wire::JournalQuery>(&eve, json!({"rows": 1, "before": "x"})).await.reason, "before");
 }
+
+#[tokio::test]
+async fn the_second_person_reads_the_new_limit() {
+    let (node, eve, ..) = appointed(Role::Administrator).await;
+    node.ask::<wire::PersonAdd>(json!({"name": "bob", "role": "administrator"})).await;
+    let seller = json!({
+        "name": "Registry", "street": ["1 Quay"], "city": "Ede", "country": "NL", "rates": [], "alone": ["900.00 EUR"],
+    });
+    assert_eq!(failure::<wire::SellerSet>(&eve, seller).await.kind, Kind::Waiting);
+    let plan = node.ask::<wire::ApprovalShow>(json!({"number": 1})).await;
+    assert_eq!(plan.effects, ["let one person book up to 900.00 EUR alone"]);
+}

@@ -9,6 +9,8 @@ use registry::{
     Actor, Backend, Outcome, Timestamp, Verb,
     approval::{self, Approval},
     history::{foresee, show},
+    money::{Currency, Discount, Money},
+    registrar,
 };
 use storage::{Fault, View};
 
@@ -31,12 +33,22 @@ impl<B: Backend, C: Control> Handle<B, C> for ApprovalShow {
         scan(context.view().await?, move |view| {
             let plan = approval::by_number(view, number)?;
             let is_open = plan.waits(at);
+            let mut effects = Vec::from_iter(plan.planned.as_deref().and_then(effect));
             let approval = to_view(view, number, plan, at)?;
             if !is_open {
-                return Ok(ApprovalPlan { approval, objects: Vec::new(), obstacle: None });
+                return Ok(ApprovalPlan {
+                    approval,
+                    objects: Vec::new(),
+                    effects: Vec::new(),
+                    obstacle: None,
+                });
             }
             let grant = Verb::ApprovalGrant(approval::ApprovalGrant { number });
             let seen = foresee(view, &Actor::System, &grant, at)?;
+            for entry in &seen.entries {
+                let handle = registrar::handle_of(view, entry.registrar)?;
+                effects.push(format!("book {} for {handle} ({})", entry.money, entry.kind.word()));
+            }
             let obstacle = match seen.outcome {
                 Outcome::Refused(refusal) => Some(refusal.to_string()),
                 _ => None,
@@ -45,7 +57,7 @@ impl<B: Backend, C: Control> Handle<B, C> for ApprovalShow {
                 object: touched.name,
                 changes: touched.changes.into_iter().map(Into::into).collect(),
             });
-            Ok(ApprovalPlan { approval, objects: objects.collect(), obstacle })
+            Ok(ApprovalPlan { approval, objects: objects.collect(), effects, obstacle })
         })
         .await
     }
@@ -65,6 +77,38 @@ impl<B: Backend, C: Control> Handle<B, C> for ApprovalRefuse {
         let (svtrid, _) = context.because(&self.reason)?.write(refuse).await?;
         Ok(Written { svtrid: svtrid.to_string() })
     }
+}
+
+/// What a command does that neither an object nor an entry shows.
+fn effect(verb: &Verb) -> Option<String> {
+    let amounts = |all: &[(Currency, i64)]| {
+        all.iter()
+            .map(|&(currency, units)| Money { units, currency }.to_string())
+            .collect::<Vec<_>>()
+            .join(", ")
+    };
+    Some(match verb {
+        Verb::SellerSet(set) => format!("let one person book up to {} alone", amounts(&set.seller.alone.0)),
+        Verb::Bid(bid) if bid.terms.is_gift => "charge nothing".into(),
+        Verb::TokenCreate(create) => {
+            let price = match &create.terms.discount {
+                None => "the usual price".into(),
+                Some(Discount::Percent(percent)) => format!("{percent} % off"),
+                Some(Discount::Price(prices)) => amounts(prices),
+            };
+            let names = match create.terms.labels.is_empty() {
+                true => format!("class {}", create.terms.classes.join(", ")),
+                false => create.terms.labels.join(", "),
+            };
+            format!("make a token for {names} at {price}; uses: {}", create.uses)
+        }
+        Verb::RequesterOpen(open) => {
+            format!("let {} ask for data as {}", open.organisation, open.kind.word())
+        }
+        Verb::RegistrarMoveAll(all) => format!("move all objects of {} to {}", all.from, all.to),
+        Verb::RegistrarDistrust(distrust) => format!("void its proofs since {}", distrust.since),
+        _ => return None,
+    })
 }
 
 fn to_view(view: &View, number: u64, plan: Approval, at: Timestamp) -> Result<ApprovalView, Fault> {

@@ -63,6 +63,9 @@ pub struct ApprovalPlan {
     pub approval: ApprovalView,
     /// The changes, by object.
     pub objects: Vec<ObjectChange>,
+    /// What else it does, in words: amounts, limits and rights.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub effects: Vec<String>,
     /// Why it can't be carried out as planned.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub obstacle: Option<String>,
