@@ -84,6 +84,7 @@ pub async fn list(ask: Ask) -> Answer {
         Column::key(ask.say("what")),
         Column::new(ask.say("who")).second(),
         Column::new(ask.say("outcome")).second(),
+        Column::number(ask.say("entry")).third(),
     ];
     let row = |(key, row): &(JournalKey, JournalRow)| {
         let (by, reason) = show::actor(&ask.view, &row.by)?;
@@ -103,8 +104,9 @@ pub async fn list(ask: Ask) -> Answer {
         Ok::<_, Problem>(vec![
             ask.texts.minute(row.at).into(),
             what,
-            Line::from(by).and(number).into(),
+            by.into(),
             outcome.into(),
+            number.into(),
         ])
     };
     let rows = found.items.iter().map(row).collect::<Result<Vec<_>, _>>()?;

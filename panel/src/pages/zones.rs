@@ -102,7 +102,9 @@ pub async fn show(ask: Ask) -> Answer {
     ];
     right.extend(phases(&ask, &tld.policy).map(Block::Sheet));
     if ask.is_staff() {
-        right.push(published(&ask, &name)?.into());
+        right.push(
+            Sheet::new("published", ask.say("zone-dns")).part(publication(&ask, &name, &tld.policy)?).into(),
+        );
         let past = history(&ask.view, ObjectKind::Tld, name.as_str(), None, 8)?;
         right.push(Sheet::new("history", ask.say("history")).part(history_table(&ask, &past.entries)).into());
     }
@@ -132,16 +134,16 @@ fn phases(ask: &Ask, policy: &Policy) -> Option<Sheet> {
 }
 
 /// Whether the newest names are in the DNS.
-fn published(ask: &Ask, name: &DomainName) -> Result<Sheet, Problem> {
-    let state: Line = match ask.view.get(&ZONE, name)? {
+pub fn publication(ask: &Ask, name: &DomainName, policy: &Policy) -> Result<Line, Problem> {
+    Ok(match ask.view.get(&ZONE, name)? {
         Some(zone) if zone.is_stopped() => Bit::warning(ask.say("zone-stopped")).into(),
         Some(registry::zone::Zone { serial: Some(serial), at, .. }) => {
             let args = [("serial", serial.to_string().into()), ("date", ask.texts.minute(at).into())];
             Line::from(Bit::fine(ask.say("zone-published"))).and(Bit::Mute(ask.tell("zone-serial", &args)))
         }
+        _ if policy.dns.servers.is_empty() => Bit::Mute(ask.say("zone-no-servers")).into(),
         _ => Bit::Mute(ask.say("zone-begins")).into(),
-    };
-    Ok(Sheet::new("published", ask.say("zone-dns")).part(state))
+    })
 }
 
 /// The rules that registrars ask about most often.

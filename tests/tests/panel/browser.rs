@@ -15,6 +15,7 @@ use tests::process::{Registry, connect};
 
 /// How long a page may take on a busy machine.
 const LIMIT: Duration = Duration::from_secs(60);
+const TABS_MAX: usize = 60;
 
 pub struct Browser {
     driver: Child,
@@ -202,6 +203,22 @@ impl Browser {
         self.client.switch_to_window(first).await.expect("the first tab");
     }
 
+    /// Presses Tab until a link or button with this text has the focus, then Enter.
+    pub async fn tab_to(&self, text: &str) {
+        for _ in 0..TABS_MAX {
+            let focused = self.client.active_element().await.expect("something with the focus");
+            let is_control = focused.tag_name().await.is_ok_and(|tag| tag == "a" || tag == "button");
+            if is_control && focused.text().await.is_ok_and(|own| own.contains(text)) {
+                return self.leave(focused, Some("\u{e007}")).await;
+            }
+            for kind in ["keyDown", "keyUp"] {
+                let event = json!({ "type": kind, "key": "Tab", "windowsVirtualKeyCode": 9 });
+                self.chrome("Input.dispatchKeyEvent", &event).await;
+            }
+        }
+        panic!("the keyboard does not reach {text:?}:\n{}", self.text().await);
+    }
+
     /// Ticks a box.
     pub async fn tick(&self, name: &str) {
         let path = format!("main [name='{name}']");
@@ -266,11 +283,12 @@ impl Browser {
         self.ask("goog/cdp/execute", &json!({ "cmd": command, "params": parameters })).await
     }
 
-    /// Returns the browser's log. It contains violations of the content security policy.
-    pub async fn log(&self) -> Vec<String> {
+    /// Returns the violations of the content security policy in the browser's log.
+    pub async fn violations(&self) -> Vec<String> {
         let entries = self.ask("se/log", &json!({ "type": "browser" })).await;
         let text = |entry: &Value| entry["message"].as_str().unwrap_or_default().to_owned();
-        entries.as_array().map(|all| all.iter().map(text).collect()).unwrap_or_default()
+        let lines = entries.as_array().into_iter().flatten().map(text);
+        lines.filter(|line| line.contains("Content Security Policy")).collect()
     }
 
     async fn ask(&self, path: &str, body: &Value) -> Value {

@@ -50,8 +50,8 @@ async fn work(has_scripts: bool) {
     a_name_is_registered(browser).await;
     a_refusal_is_explained(browser, &registry).await;
     certificates_change_without_a_gap(browser).await;
-    let broken: Vec<_> =
-        browser.log().await.into_iter().filter(|line| line.contains("Content Security Policy")).collect();
+    a_name_is_renewed_by_keyboard(browser).await;
+    let broken = browser.violations().await;
     assert!(broken.is_empty(), "{broken:?}");
 }
 
@@ -91,9 +91,8 @@ async fn a_registrar_is_accredited(browser: &Browser) {
     }
     browser.press("See the plan").await;
     browser.see("Nothing has changed yet").await;
-    browser.press("Accredit it").await;
-    browser.see("The number of this change is").await;
-    browser.see("Names & Sons").await;
+    browser.press("Send for approval").await;
+    browser.see("waits").await;
     assert!(browser.steps() <= 6);
 }
 
@@ -127,6 +126,8 @@ async fn two_people_change_a_rule(browser: &Browser) {
     browser.log_out().await;
 
     browser.log_in("colleague").await;
+    browser.approve("Registrar accredited").await;
+    browser.see_at("/registrars", "Names & Sons").await;
     browser.approve("Rules changed").await;
     browser.open("/zones/example").await;
     browser.see("The old registrar has 7 days to answer").await;
@@ -178,5 +179,12 @@ async fn certificates_change_without_a_gap(browser: &Browser) {
     browser.press("Withdraw").await;
     browser.see("Nothing has changed yet").await;
     browser.press("Save").await;
+    browser.see("The number of this change is").await;
+}
+
+async fn a_name_is_renewed_by_keyboard(browser: &Browser) {
+    for text in ["Domains", "example.test", "Renew", "See the plan", "Renew it"] {
+        browser.tab_to(text).await;
+    }
     browser.see("The number of this change is").await;
 }

@@ -121,6 +121,7 @@ async fn every_page_can_be_read_by_everybody() {
         }
         browser.log_out().await;
     }
+    findings.extend(browser.violations().await);
     assert!(findings.is_empty(), "{}", findings.join("\n"));
 }
 
