@@ -98,7 +98,7 @@ fn show(ask: &Ask, view: &View, mut batch: Batch, note: Option<Note>) -> Result<
         let (effects, needs_approval) = plan::priced(ask, view, &mut verb, &batch.reason)?;
         match &effects.outcome {
             Outcome::Refused(refusal) => {
-                left_out.push(LeftOut { name, why: refuse::sentence(ask.texts, refusal) })
+                left_out.push(LeftOut { name, why: refuse::sentence(ask.texts, refusal) });
             }
             _ => {
                 asks |= needs_approval;

@@ -120,7 +120,7 @@ pub async fn enter(ask: Ask) -> Answer {
 }
 
 async fn proved(ask: &Ask, first: &First, now: Timestamp) -> Result<Option<(Person, u64)>, Problem> {
-    let whose = [format!("name {}", first.name), format!("address {}", ask.peer)];
+    let whose = [format!("address {}", net::block_of(ask.peer)), format!("name {}", first.name)];
     let turn = ask.site.memory.tries.turn(&whose).await.ok_or(Problem::Busy)?;
     let (site, view, repository) = (ask.site.clone(), ask.view.clone(), ask.site.repository(&ask.view)?);
     let (name, password, code) =

@@ -2,7 +2,7 @@
 
 use std::{
     collections::HashMap,
-    net::{IpAddr, Ipv6Addr},
+    net::IpAddr,
     sync::{Mutex, MutexGuard, PoisonError},
     time::Duration,
 };
@@ -30,7 +30,7 @@ impl<const WINDOW_S: u64> Guesses<WINDOW_S> {
     pub fn must_wait(&self, peer: IpAddr) -> bool {
         let sources = self.lock();
         sources
-            .get(&source(peer))
+            .get(&net::block_of(peer))
             .is_some_and(|(wrong, begun)| *wrong >= FREE && begun.elapsed() < Self::WINDOW)
     }
 
@@ -44,7 +44,7 @@ impl<const WINDOW_S: u64> Guesses<WINDOW_S> {
         if sources.len() >= REMEMBERED {
             sources.retain(|_, (_, begun)| begun.elapsed() < Self::WINDOW);
         }
-        let source = source(peer);
+        let source = net::block_of(peer);
         if sources.len() < REMEMBERED || sources.contains_key(&source) {
             let (wrong, begun) = sources.entry(source).or_insert((0, Instant::now()));
             if begun.elapsed() >= Self::WINDOW {
@@ -54,13 +54,6 @@ impl<const WINDOW_S: u64> Guesses<WINDOW_S> {
             return *wrong <= FREE;
         }
         true
-    }
-}
-
-fn source(peer: IpAddr) -> IpAddr {
-    match peer.to_canonical() {
-        IpAddr::V6(address) => Ipv6Addr::from_bits(address.to_bits() >> 64 << 64).into(),
-        v4 => v4,
     }
 }
 

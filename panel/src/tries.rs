@@ -20,6 +20,8 @@ const FREE: u32 = 5;
 const WINDOW: Duration = Duration::from_secs(60);
 /// The longest pause, in seconds.
 const PAUSE_MAX_S: u64 = 10;
+/// The same for a key that strangers can use too. It is shorter, so that one source can't take all turns of a name.
+const SHARED_PAUSE_MAX_S: u64 = 2;
 /// How many names and addresses are remembered.
 const REMEMBERED: usize = 10_000;
 
@@ -30,12 +32,13 @@ struct Failures {
     last: Instant,
     /// No try begins before this.
     next: Instant,
+    pause_max_s: u64,
 }
 
 impl Failures {
     fn pause(&self) -> Duration {
         let extra = self.times.checked_sub(FREE).filter(|_| self.last.elapsed() < WINDOW);
-        Duration::from_secs(extra.map_or(0, |extra| 2_u64.saturating_pow(extra).min(PAUSE_MAX_S)))
+        Duration::from_secs(extra.map_or(0, |extra| 2_u64.saturating_pow(extra).min(self.pause_max_s)))
     }
 }
 
@@ -85,16 +88,19 @@ impl Tries {
         Ok(())
     }
 
+    /// Counts a failure. The first key names who tried; the others are shared, like the user name that was tried.
     pub fn failed(&self, whose: &[String]) {
         let (mut all, now) = (self.lock(), Instant::now());
-        for key in whose {
+        for (position, key) in whose.iter().enumerate() {
+            let pause_max_s = if position == 0 { PAUSE_MAX_S } else { SHARED_PAUSE_MAX_S };
             // a full table must not make further guesses free
             if all.len() >= REMEMBERED
                 && let Some(oldest) = all.values().map(|failures| failures.last).min()
             {
                 all.retain(|_, failures| failures.last > oldest && now - failures.last < WINDOW);
             }
-            let failures = all.entry(key.clone()).or_insert(Failures { times: 0, last: now, next: now });
+            let failures =
+                all.entry(key.clone()).or_insert(Failures { times: 0, last: now, next: now, pause_max_s });
             failures.times = if now - failures.last < WINDOW { failures.times + 1 } else { 1 };
             failures.last = now;
             failures.next = now + failures.pause();
@@ -125,5 +131,15 @@ mod tests {
         assert_eq!(tries.pause("bob").as_secs(), 0);
         advance(WINDOW).await;
         assert_eq!(tries.pause("eve").as_secs(), 0);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_stranger_who_keeps_guessing_locks_nobody_out() {
+        let tries = Tries::default();
+        let [eve, ada] =
+            ["eve's address", "ada's address"].map(|source| [source.to_owned(), "ada".to_owned()]);
+        (0..20).for_each(|_| tries.failed(&eve));
+        advance(Duration::from_secs(SHARED_PAUSE_MAX_S)).await;
+        assert!(tries.begin(&eve).is_err() && tries.begin(&ada).is_ok());
     }
 }

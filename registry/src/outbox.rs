@@ -485,9 +485,25 @@ pub fn open<'m>(
     keys: &Keys,
     mail: &'m Mail,
 ) -> Result<Result<Option<Delivery<'m>>, String>, Stop> {
+    let delivery = open_letters(view, keys, mail.letters.iter(), false)?;
+    let mut following = mail.letters.iter().filter(|letter| letter.kind.follows_holder()).peekable();
+    match (&delivery, following.peek().map(|letter| letter.contact)) {
+        // Nobody has this address any more, but a holder must still learn who asks for its data.
+        (Ok(None), Some(holder)) => {
+            open_letters(view, keys, following.filter(|letter| letter.contact == holder), true)
+        }
+        _ => Ok(delivery),
+    }
+}
+
+fn open_letters<'m>(
+    view: &impl Read,
+    keys: &Keys,
+    candidates: impl Iterator<Item = &'m Letter>,
+    follows: bool,
+) -> Result<Result<Option<Delivery<'m>>, String>, Stop> {
     let (mut first, mut error, mut letters) = (None, None, Vec::new());
-    for letter in &mail.letters {
-        let follows = mail.letters.len() == 1 && letter.kind.follows_holder();
+    for letter in candidates {
         match reader(view, keys, letter, follows)? {
             Ok(Some(reader)) => first = first.or(Some(reader)),
             Ok(None) => continue,

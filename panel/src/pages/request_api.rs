@@ -59,7 +59,7 @@ fn wrong(status: u16, error: &str, why: impl Into<String>) -> Answer {
 }
 
 pub async fn take(ask: Ask) -> Answer {
-    let whose = [format!("disclosure account {}", ask.peer)];
+    let whose = [format!("disclosure account {}", net::block_of(ask.peer))];
     let Some((name, account)) = account(&ask)? else {
         drop(ask.site.memory.tries.turn(&whose).await.ok_or(Problem::Busy)?);
         ask.site.memory.tries.failed(&whose);

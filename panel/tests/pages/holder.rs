@@ -148,7 +148,7 @@ async fn several_holders_and_several_zones_reach_the_service() {
     let data: ContactData = contact::open(&keys, REPOSITORY, &owner.handle, &owner.sealed).unwrap();
     let twin = Prepared::new(&keys, &repository::load(&view).unwrap(), "twin", [1; 12], &data).unwrap();
     let Verb::DomainCreate(name) = Kit::name("any.other", "alpha") else { unreachable!() };
-    let twin = ContactCreate::new("twin".into(), twin, name.authinfo.clone());
+    let twin = ContactCreate::new("twin".into(), twin, name.authinfo);
     kit.done(&Actor::Registrar(owner.sponsor), Verb::ContactCreate(Box::new(twin)));
     let both = ["alpha-owner", "twin"];
     for handle in both {

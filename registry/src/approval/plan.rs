@@ -30,7 +30,8 @@ fn version(event: &Event) -> Option<Vec<u8>> {
         Event::Charge(payment) => Some(encode(payment)),
         Event::Refund { charge, payment } => Some(encode(&(charge, payment))),
         Event::Entry(entry) => Some(encode(&(entry.kind, entry.money))),
-        Event::Case(step) => Some(encode(&(step.number, step.step))),
+        // a new case takes its number from the log, which moves on too
+        Event::Case(step) => Some(encode(&(step.contact, &step.zone, step.step))),
         Event::Delegation { .. }
         | Event::Notice { .. }
         | Event::Circular { .. }

@@ -141,15 +141,19 @@ pub(crate) fn may_act(db: &impl Read, by: &Actor, verb: &Verb, at: Timestamp) ->
     let Some(name) = by.person() else { return Ok(()) };
     let person = living(db, name, at)?.filter(|person| person.registrar == by.registrar());
     let person = person.ok_or_else(|| Refusal::PersonUnknown { name: name.into() })?;
-    // a free command needs both permissions: for money and for the command
-    let is_gift = matches!(verb, Verb::Bid(bid) if bid.terms.is_gift);
-    for what in needs(verb, by).into_iter().chain(is_gift.then_some(Permission::DomainWrite)) {
+    for what in all_needs(verb, by) {
         if !person.may(db, what)? {
             let (role, permission) = (roles::role_name(db, person.role)?, what.to_string());
             return Err(Refusal::NotPermitted { name: person.name, role, permission }.into());
         }
     }
     Ok(())
+}
+
+/// A free command needs two permissions: for money and for the command.
+fn all_needs(verb: &Verb, by: &Actor) -> impl Iterator<Item = Permission> {
+    let is_gift = matches!(verb, Verb::Bid(bid) if bid.terms.is_gift);
+    needs(verb, by).into_iter().chain(is_gift.then_some(Permission::DomainWrite))
 }
 
 /// Checks whether a second person must approve the command first. This is required only if somebody else could approve
@@ -194,9 +198,8 @@ fn must_be_only_one(db: &impl Read, by: &Actor, verb: &Verb, at: Timestamp) -> R
 /// A storage fault.
 pub fn has_approver(db: &impl Read, by: &Actor, verb: &Verb, at: Timestamp) -> Result<bool, Fault> {
     let Some(name) = by.person() else { return Ok(false) };
-    let needed = needs(verb, by);
     for other in of_tenant(db, None)?.iter().filter(|other| other.name != name && other.lives(at)) {
-        if needed.map_or(Ok(true), |what| other.may(db, what))? {
+        if all_needs(verb, by).try_fold(true, |may, what| other.may(db, what).map(|this| may && this))? {
             return Ok(true);
         }
     }

@@ -3,6 +3,7 @@
 use crate::{
     keys::{both, make_current, reseal},
     kit::*,
+    people,
     player::desk,
     refusals::holders::{attest, decide, judge, proof},
 };
@@ -13,9 +14,10 @@ use registry::{
     domain::{DomainCreate, DomainMove},
     event::{Alert, Event},
     keys::ResealedContact,
-    mail::{LetterKind, Mail},
+    mail::{Letter, LetterKind, Mail},
     news::News,
     outbox,
+    person::Role,
     registrar::RegistrarUpdate,
     tables::JOURNAL,
     tld::{self, DataModel, Level, Meanwhile, Policy},
@@ -271,4 +273,27 @@ fn the_figures_of_a_year_appear_when_it_is_over() {
     ];
     assert_eq!(year.counts, expected.map(|(what, number)| (what.to_owned(), number)).into());
     assert_eq!(year.median_days, Some(3));
+}
+
+#[test]
+fn a_plan_that_opens_a_case_can_be_approved() {
+    let kit = wanting(Claim::Email);
+    for name in ["ada", "bob"] {
+        kit.done(&operator(), people::add(name, Role::Administrator));
+    }
+    kit.done(&ALPHA, create_contact(contact_of("eve", &with_email(VICTIM))));
+    let name =
+        DomainCreate { registrant: Some("eve".into()), sponsor: Some("alpha".into()), ..domain("a.test") };
+    kit.done(&people::staff("bob"), people::grant(people::planned(&kit, create(name))));
+    assert_eq!(mails(&kit).len(), 1);
+}
+
+#[test]
+fn a_hearing_follows_its_holder_out_of_a_mail_with_other_letters() {
+    let kit = wanting(Claim::Email);
+    hold(&kit, "ada", VICTIM);
+    let (mut mail, kind) = (mails(&kit).pop().unwrap(), LetterKind::Objection { request: 1 });
+    mail.letters.push(Letter { kind, ..mail.letters[0].clone() });
+    kit.done(&ALPHA, update_contact(&kit, "ada", &with_email("new@example.com")));
+    assert_eq!(delivery(&kit, &mail), ("new@example.com".into(), vec![kind]));
 }

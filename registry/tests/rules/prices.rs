@@ -364,3 +364,15 @@ fn a_check_has_the_fees_of_the_opening_day_and_uses_a_token_for_its_command_only
     let lines = prices.answers.iter().flat_map(|answer| &answer.lines);
     assert_eq!(lines.map(|line| line.units).collect::<Vec<_>>(), [600, 50_000, 950]);
 }
+
+#[test]
+fn a_gift_never_waits_for_somebody_who_may_not_approve_it() {
+    let kit = Kit::new();
+    kit.done(&operator(), sell(&kit, PRICES));
+    open(&kit, "alpha", "EUR");
+    for verb in [add("ada", Role::Administrator), add("fay", Role::Finance)] {
+        kit.done(&operator(), verb);
+    }
+    let name = DomainCreate { sponsor: Some("alpha".into()), ..domain("a.example") };
+    kit.done(&staff("ada"), create(name).with_terms(Terms { is_gift: true, ..Terms::default() }));
+}
