@@ -51,6 +51,9 @@ pub const KINDS: [Kind; 3] = [
 const DIRECTORIES: [&str; 6] =
     ["/var/lib/nsd", "/run/nsd", "/var/cache/bind", "/run/named", "/run/knot", "/var/lib/knot"];
 
+/// The line that the configuration of Knot says to enable from version 3.4.8 on.
+const NEWER_KNOT: &str = "# notify-delay";
+
 /// A running server.
 pub struct NameServer {
     pub name: &'static str,
@@ -91,11 +94,21 @@ impl Kind {
     pub fn start(&self, at: SocketAddr, source: &Source<'_>) -> Result<NameServer, Box<dyn Error>> {
         let dir = tempfile::Builder::new().prefix("namingo-bench").tempdir()?;
         let file = dir.path().join("config");
-        fs::write(&file, self.configuration(at, source, dir.path()))?;
+        let mut text = self.configuration(at, source, dir.path());
+        if text.contains(NEWER_KNOT) && self.version()? >= vec![3, 4, 8] {
+            text = text.replace(NEWER_KNOT, "notify-delay");
+        }
+        fs::write(&file, text)?;
         let mut command = Command::new(self.program);
         command.args(self.arguments).arg(&file);
         let program = Program::start(&mut command, &dir.path().join("log"))?;
         Ok(NameServer { name: self.name, at, program, _dir: dir })
+    }
+
+    /// The numbers that the program prints as its version.
+    fn version(&self) -> Result<Vec<u32>, Box<dyn Error>> {
+        let output = String::from_utf8(Command::new(self.program).arg("-V").output()?.stdout)?;
+        Ok(output.split(|c: char| !c.is_ascii_digit()).filter_map(|part| part.parse().ok()).collect())
     }
 
     /// The documented configuration with other addresses and directories.
