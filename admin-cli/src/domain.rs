@@ -227,6 +227,7 @@ pub fn life(sheet: Sheet, d: &DomainView) -> Sheet {
             life.periods.iter().map(|period| format!("{} until {}", period.status, period.until)),
         )
         .with_optional("transfer", transfer)
+        .with_optional("unverified", life.verification.as_ref())
         .with_optional("next", life.next.as_ref().map(|next| format!("{}: {}", next.at, next.what)))
         .with_optional("if deleted", (!is_deleted).then(|| delete_now(&life.delete_now)))
 }

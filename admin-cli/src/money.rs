@@ -263,6 +263,16 @@ async fn accounts(client: &Client, registrar: Option<String>) -> Result<Answer, 
     )
 }
 
+/// A tax category of EN 16931 in words.
+fn taxed(category: &str) -> &str {
+    match category {
+        "S" => "standard rate",
+        "AE" => "reverse charge",
+        "O" => "not taxable",
+        other => other,
+    }
+}
+
 pub fn invoices(all: &[InvoiceView]) -> String {
     let rows: Vec<_> = all
         .iter()
@@ -273,7 +283,7 @@ pub fn invoices(all: &[InvoiceView]) -> String {
                 text(&i.registrar),
                 text(&i.month),
                 text(&i.net),
-                text(&i.category),
+                taxed(&i.category).to_owned(),
                 text(&i.tax),
                 text(&i.total),
                 or_dash(i.of.as_ref()),

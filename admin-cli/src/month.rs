@@ -58,7 +58,12 @@ impl Close {
         let closed = client.call(&MonthClose { month: self.month, rates }).await?;
         let waiting: String = closed.held.iter().map(|of| format!("waits for a person: {of}\n")).collect();
         let complete = closed.held.is_empty();
-        Ok(Answer::new(&closed, invoices(&closed.invoices) + &waiting)?.complete(complete))
+        let issued = if closed.invoices.is_empty() {
+            "No new invoices. `namingo-admin money invoices` lists the earlier ones.\n".to_owned()
+        } else {
+            invoices(&closed.invoices)
+        };
+        Ok(Answer::new(&closed, issued + &waiting)?.complete(complete))
     }
 }
 

@@ -215,9 +215,13 @@ fn changes(plan: &Plan) -> String {
             [change.key.clone(), change.old.clone(), change.new.clone(), effect]
         })
         .collect();
+    let mut lists = String::new();
+    for change in plan.changes.iter().filter(|change| !change.rows.is_empty()) {
+        let _ = writeln!(lists, "{}:\n  {}", change.key, change.rows.join("\n  "));
+    }
     if plan.is_new {
-        return columns(["KEY", "USUAL", "HERE", ""], &rows);
+        return columns(["KEY", "USUAL", "HERE", ""], &rows) + &lists;
     }
     let table = columns(["KEY", "NOW", "NEW", "TAKES EFFECT"], &rows);
-    format!("{table}Periods and deadlines that run already keep their end.\n")
+    format!("{table}{lists}Periods and deadlines that run already keep their end.\n")
 }

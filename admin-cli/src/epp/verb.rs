@@ -54,6 +54,8 @@ pub enum Verb {
         name: String,
         #[arg(long, default_value_t = 1)]
         years: u8,
+        #[command(flatten)]
+        fee: Fee,
     },
     /// Delete an object.
     #[command(after_long_help = "Example:\n  namingo-admin epp --as alpha delete tour.example")]
@@ -73,6 +75,8 @@ pub enum Verb {
         /// A file whose first line is the authInfo
         #[arg(long, value_name = "FILE")]
         authinfo_file: Option<PathBuf>,
+        #[command(flatten)]
+        fee: Fee,
     },
     /// Read the oldest message, or acknowledge it by its number.
     #[command(after_long_help = "Examples:\n  \
@@ -107,6 +111,32 @@ pub struct Create {
     tech: Option<String>,
     #[arg(long, value_name = "CONTACT")]
     billing: Option<String>,
+    #[command(flatten)]
+    fee: Fee,
+}
+
+#[derive(Debug, Args)]
+pub struct Fee {
+    /// The price that you accept, such as "509.00 EUR"; premium names need it
+    #[arg(long, num_args = 1..=2, value_names = ["AMOUNT", "CURRENCY"])]
+    fee: Vec<String>,
+}
+
+impl Fee {
+    /// The extension of RFC 8748 for a command; empty without a fee.
+    fn extension(&self, verb: &str) -> Result<String, Stop> {
+        // lines of a session are split at spaces and keep their quotes
+        let text = self.fee.join(" ");
+        let words: Vec<&str> = text.trim_matches('"').split_whitespace().collect();
+        let inside = match words[..] {
+            [] => return Ok(String::new()),
+            [amount, currency] => elements("currency", [currency]) + &elements("fee", [amount]),
+            _ => return Err(Stop::Usage("a fee is written as \"509.00 EUR\"".into())),
+        };
+        Ok(format!(
+            "<extension><{verb} xmlns=\"urn:ietf:params:xml:ns:epp:fee-1.0\">{inside}</{verb}></extension>"
+        ))
+    }
 }
 
 impl Kind {
@@ -128,12 +158,13 @@ impl Verb {
             }
             Verb::Info { name, kind } => object("info", kind.word(), &kind.keys([name.as_str()])),
             Verb::Delete { name, kind } => object("delete", kind.word(), &kind.keys([name.as_str()])),
-            Verb::Create(create) => create.inside(),
-            Verb::Renew { name, years } => renew(session, name, *years)?,
-            Verb::Transfer { op, name, authinfo_file } => {
+            Verb::Create(create) => create.inside() + &create.fee.extension("create")?,
+            Verb::Renew { name, years, fee } => renew(session, name, *years)? + &fee.extension("renew")?,
+            Verb::Transfer { op, name, authinfo_file, fee } => {
                 let authinfo = authinfo_file.as_ref().map(first_line).transpose()?.unwrap_or_default();
                 let op = ["request", "query", "approve", "reject", "cancel"][*op as usize];
                 transfer(op, "domain", &(elements("name", [name.as_str()]) + &authinfo))
+                    + &fee.extension("transfer")?
             }
             Verb::Poll { ack: None } => "<poll op=\"req\"/>".to_owned(),
             Verb::Poll { ack: Some(id) } => {

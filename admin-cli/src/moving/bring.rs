@@ -66,6 +66,7 @@ impl Run {
             None => self.begin(client, &source, digest).await?,
         };
         let (mut refused, mut brought) = (index.report(&self.files)?, 0);
+        let holds = index.lifted_holds();
         let (mut parts, reading) = self.parts(source, index, next);
         let begun = Instant::now();
         let mut number = next;
@@ -86,8 +87,9 @@ impl Run {
         let seconds = begun.elapsed().as_secs_f64();
         refused.finish()?;
         let text = format!(
-            "import {import}: {brought} objects came in {seconds:.1} s, {} were refused\n{}\nNext: namingo-admin import compare {}, then \
-             namingo-admin import end {import}\n",
+            "import {import}: {brought} objects came in {seconds:.1} s, {} were refused\n{}{holds}\n\
+             Next: namingo-admin import compare {} --reason \"proof of the move\"\n\
+             Then: namingo-admin import end {import} --reason \"all names are here\"\n",
             refused.count,
             refused.text("Refused"),
             self.files.path.display()

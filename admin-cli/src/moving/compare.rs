@@ -12,7 +12,7 @@ use super::{
 use crate::answer::{Answer, Stop};
 use admin::{Client, wire::Export};
 use clap::Args;
-use escrow::{Kind, Object, Place, Source};
+use escrow::{Kind, Object, Place, Source, Time};
 use serde::Serialize;
 use std::{
     collections::{BTreeMap, HashMap},
@@ -50,17 +50,20 @@ impl Compare {
             return Err(Stop::Failed("the files have no names of a zone that is served here".into()));
         }
         let request = Export { zones, contacts: !self.files.without_contacts, reason: self.reason.clone() };
-        let mut here = Spool::new()?;
+        let (mut here, mut now) = (Spool::new()?, Time(0));
         receive(client, &request, |piece| match piece {
-            Piece::Head(_) => Ok(()),
+            Piece::Head(head) => {
+                now = Time(head.at.0.0);
+                Ok(())
+            }
             Piece::Object(object) => here.add(&object),
         })
         .await?;
         here.finish()?;
-        self.judge(&source, &index, here)
+        self.judge(&source, &index, here, now)
     }
 
-    fn judge(&self, source: &Source, index: &Index, mut here: Spool) -> Result<Answer, Stop> {
+    fn judge(&self, source: &Source, index: &Index, mut here: Spool, now: Time) -> Result<Answer, Stop> {
         let mut lines = index.report(&self.files)?;
         let (mut equal, mut different, mut missing) = (BTreeMap::new(), 0, lines.count);
         source.read::<Stop>(&Kind::ALL, |found| {
@@ -75,7 +78,7 @@ impl Compare {
                     missing += 1;
                     lines.add(line("is not here".into()))
                 }
-                Some(other) => match alike(index, object, &other).differences(&other) {
+                Some(other) => match alike(index, object, &other, now).differences(&other) {
                     list if list.is_empty() => {
                         *equal.entry(found.kind).or_default() += 1;
                         Ok(())
@@ -113,8 +116,14 @@ impl Compare {
 }
 
 /// A host below a domain belongs to that domain's registrar, and others need no addresses. The registry sees to both, so
-/// neither is a difference.
-fn alike(index: &Index, mut object: Object, here: &Object) -> Object {
+/// neither is a difference. Nor is a grace period that has ended.
+fn alike(index: &Index, mut object: Object, here: &Object, now: Time) -> Object {
+    if let Object::Domain(domain) = &mut object {
+        let graces = ["addPeriod", "autoRenewPeriod", "renewPeriod", "transferPeriod"];
+        domain.rgp.retain(|rgp| {
+            !graces.contains(&rgp.status.as_str()) || rgp.until.is_none_or(|until| until.0 > now.0)
+        });
+    }
     if let (Object::Host(host), Object::Host(other)) = (&mut object, here) {
         if index.above(&host.name).is_some() {
             host.past.registrar.clone_from(&other.past.registrar);

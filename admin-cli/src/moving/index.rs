@@ -29,6 +29,8 @@ pub struct Index {
     pub promised: Vec<(Kind, u64)>,
     /// Objects that can't be read, or are announced and missing.
     pub lost: Vec<Line>,
+    /// Domains whose only hold is a computed one, which is not imported.
+    held: Vec<String>,
     /// The zones of the registry.
     pub served: BTreeSet<String>,
 }
@@ -88,6 +90,9 @@ impl Index {
             }
             Object::Domain(domain) => {
                 self.refer(&domain.past);
+                if loses_hold(&domain.past.statuses, &domain.past.computed) {
+                    self.held.push(name.clone());
+                }
                 *self.zones.entry(self.zone(&name)).or_default() += 1;
                 self.domains.insert(name);
             }
@@ -133,10 +138,32 @@ impl Index {
         None
     }
 
+    /// A warning about the holds that the import lifts; empty if there are none.
+    pub fn lifted_holds(&self) -> String {
+        let count = match self.held.len() {
+            0 => return String::new(),
+            1 => "1 name".to_owned(),
+            many => format!("{many} names"),
+        };
+        let first = self.held[..self.held.len().min(10)].join(", ");
+        format!(
+            "\n{count} on hold will return to the zone, unless expired and held by the policy. The first: {first}\n\
+             The files have serverHold as a computed status there, and verification cases are not imported.\n\
+             To keep a name out, before `import end`: namingo-admin domain hold NAME --reason TEXT\n"
+        )
+    }
+
     /// The zones that the import fills.
     pub fn filled(&self) -> Vec<String> {
         self.zones.keys().filter(|zone| self.served.contains(*zone)).cloned().collect()
     }
+}
+
+fn loses_hold(statuses: &[String], computed: &[String]) -> bool {
+    let has = |list: &[String], word: &str| list.iter().any(|status| status == word);
+    let stays_out =
+        has(statuses, "serverHold") || has(statuses, "clientHold") || has(computed, "pendingDelete");
+    has(computed, "serverHold") && !stays_out
 }
 
 /// `a.b.c`, `b.c`, `c`

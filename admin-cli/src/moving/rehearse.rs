@@ -343,6 +343,7 @@ impl Rehearsal {
                 _ => writeln!(out, "  {count} {}, such as {first}: {what}", kind.plural()),
             };
         }
+        out += &index.lifted_holds();
         out += if self.is_clean() {
             "\nNothing was changed. Everything can come.\n"
         } else {

@@ -8,7 +8,8 @@ use super::{
 use crate::{
     event::Service,
     money::{
-        Column, Currency, Decimal, Discount, EarlyAccess, Phase, Price, PriceRow, Promotion, STANDARD, Whom,
+        Column, Currency, Decimal, Discount, EarlyAccess, Phase, Price, PriceRow, Promotion, STANDARD,
+        SUNRISE, Whom,
     },
     refusal::{Refusal, Stop},
     registrar,
@@ -306,6 +307,9 @@ fn phase(fields: &mut Fields<'_>, reader: &mut Reader) -> Option<Phase> {
     let until = fields.need("until", reader).and_then(|value| reader.instant("until", value));
     if from.zip(until).is_some_and(|(from, until)| until <= from) {
         reader.wrong(fields.at, "this phase ends before it begins");
+    }
+    if phase.as_deref().is_some_and(|name| name != SUNRISE && name.trim().eq_ignore_ascii_case(SUNRISE)) {
+        reader.wrong(fields.at, "write \"sunrise\" in lower case: no other phase closes the zone");
     }
     Some(Phase { phase: phase?, from: from?, until: until? })
 }

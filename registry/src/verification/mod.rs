@@ -35,7 +35,7 @@ pub use holder::{Holder, Serials};
 pub use link::{Link, Purpose};
 pub use list::{CaseItem, list};
 pub use mark::{Mark, Method, Proof, Verifier};
-pub use names::is_out;
+pub use names::{case_about, is_out};
 pub(crate) use names::{foresee, must_be_settled, next_date, overdue};
 pub use open::{Joined, Opened, address_link, is_ours, join, open, open_all};
 pub use state::{CaseState, ClaimState, HolderEvent, HolderState, is_offered, state};

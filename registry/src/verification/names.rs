@@ -151,6 +151,19 @@ pub fn is_out(db: &impl Read, name: &DomainName, domain: &Domain, policy: &Polic
         && !matches!(domain.stage, Stage::Redemption { .. } | Stage::PendingDelete { .. }))
 }
 
+/// The open case that concerns a name which is not deleted.
+///
+/// # Errors
+/// A storage fault.
+pub fn case_about(
+    db: &impl Read,
+    name: &DomainName,
+    domain: &Domain,
+    policy: &Policy,
+) -> Result<Option<Case>, Fault> {
+    Ok(case_of(db, name, domain, policy)?.filter(|case| case.concerns(domain) && !domain.stage.is_deleted()))
+}
+
 /// The open case of a name's holder, whether it concerns the name or not.
 fn case_of(
     db: &impl Read,

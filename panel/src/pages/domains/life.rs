@@ -8,6 +8,7 @@ use registry::{
     Timestamp,
     domain::{Domain, Stage},
     tld::{AtExpiry, Policy},
+    verification::Case,
 };
 
 const DAY_MS: i64 = 86_400_000;
@@ -89,7 +90,7 @@ pub fn stages(ask: &Ask, domain: &Domain, policy: &Policy) -> Vec<Drawn> {
 }
 
 /// The events that will happen if nobody does anything.
-pub fn next(ask: &Ask, domain: &Domain, policy: &Policy) -> Vec<Todo> {
+pub fn next(ask: &Ask, domain: &Domain, policy: &Policy, case: Option<&Case>) -> Vec<Todo> {
     let now = ask.at();
     let task = |id: &str, tone, shape, at: Timestamp| Todo {
         tone,
@@ -100,6 +101,10 @@ pub fn next(ask: &Ask, domain: &Domain, policy: &Policy) -> Vec<Todo> {
     };
     let quiet = |id, at| task(id, Tone::Plain, Shape::Ring, at);
     let mut all = Vec::new();
+    if let Some(case) = case.filter(|case| case.review.is_none() && !case.braked) {
+        let id = if case.is_out() { "lapsed" } else { "unverified" };
+        all.push(task(id, Tone::Bad, Shape::Square, case.deadline()));
+    }
     if let Some(transfer) = domain.pending_transfer() {
         let id = if transfer.unanswered.is_approval() { "transferred" } else { "kept" };
         all.push(task(id, Tone::Warn, Shape::Triangle, transfer.action));

@@ -61,8 +61,13 @@ pub async fn show(ask: Ask) -> Answer {
     let life = Sheet::new("life", ask.say("life-cycle"))
         .hint(ask.tell("life-hint", &[("zone", zone.into())]))
         .part(Part::Life(life::stages(&ask, &domain, &tld.policy)));
-    let next =
-        Sheet::new("next", ask.say("next-title")).part(Part::Todo(life::next(&ask, &domain, &tld.policy)));
+    let case = registry::verification::case_about(&ask.view, &name, &domain, &tld.policy)?;
+    let next = Sheet::new("next", ask.say("next-title")).part(Part::Todo(life::next(
+        &ask,
+        &domain,
+        &tld.policy,
+        case.as_ref(),
+    )));
     let (entries, more) = entries(&ask, &name, &domain, None, ENTRIES)?;
     let latest = &entries[..entries.len().min(LATEST)];
     let mut past = Sheet::new("history", ask.say("history")).hint(ask.say("history-hint"));

@@ -8,6 +8,7 @@ use registry::{
     event::{Event, Service},
     registrar,
     tld::{AtExpiry, Policy},
+    verification::{self, Case},
 };
 use storage::{Read, View};
 
@@ -30,14 +31,38 @@ pub(super) fn life(
         status: status.word.to_owned(),
         until: Instant(status.until),
     };
+    let case = verification::case_about(view, name, domain, policy)?;
+    let own =
+        domain.next().map(|next| Upcoming { at: Instant(next.at), what: upcoming(next, domain, policy) });
+    let of_case = case.as_ref().and_then(|case| deadline(case, domain));
     Ok(Life {
         periods: domain.rgp_statuses(at).into_iter().map(period).collect(),
         transfer: transfer.transpose()?,
-        next: domain
-            .next()
-            .map(|next| Upcoming { at: Instant(next.at), what: upcoming(next, domain, policy) }),
+        next: own.into_iter().chain(of_case).min_by_key(|next| next.at.0),
+        verification: case.map(|case| {
+            let wanted: Vec<_> = case.wanted.iter().map(|claim| claim.to_string()).collect();
+            let start = if case.keeps_out(domain) {
+                "serverHold until its holder proves"
+            } else {
+                "its holder must prove"
+            };
+            format!("{start}: {}", wanted.join(", "))
+        }),
         delete_now: delete_now(view, by, name, at)?,
     })
+}
+
+/// The deadline of a case, unless it waits for staff.
+fn deadline(case: &Case, domain: &Domain) -> Option<Upcoming> {
+    let what = if case.is_out() {
+        "it is deleted"
+    } else if case.keeps_out(domain) {
+        "the last period before its deletion begins"
+    } else {
+        "it leaves the zone"
+    };
+    let what = format!("{what}, unless its holder is verified");
+    (case.review.is_none() && !case.braked).then_some(Upcoming { at: Instant(case.deadline()), what })
 }
 
 fn upcoming(next: Next, domain: &Domain, policy: &Policy) -> String {

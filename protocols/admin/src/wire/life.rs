@@ -11,6 +11,9 @@ pub struct Life {
     pub transfer: Option<PendingTransfer>,
     /// The next deadline in the present state.
     pub next: Option<Upcoming>,
+    /// What an open verification case means for the name.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub verification: Option<String>,
     pub delete_now: DeleteNow,
 }
 

@@ -140,6 +140,9 @@ pub struct PolicyChange {
     /// The old value, as in a policy file. For a new zone it is the default.
     pub old: String,
     pub new: String,
+    /// The rows of a list that are removed (`- …`) or added (`+ …`).
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub rows: Vec<String>,
     /// When the new value takes effect, and for which names.
     pub effect: String,
     /// How many names it affects at once.

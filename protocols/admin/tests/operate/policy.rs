@@ -326,3 +326,21 @@ async fn a_plan_warns_of_open_times_in_a_launch_and_says_how_to_close_them() {
     let refusal = availability(&view, &Kept::default(), &alpha, "a.launch").unwrap().unwrap();
     assert!(refusal.to_string().contains("open to everybody from 2027-04-01"), "{refusal}");
 }
+
+#[tokio::test]
+async fn a_plan_shows_rows_and_warns_of_misspelt_phases_and_of_bad_publication() {
+    let node = start().await;
+    let file = r#"zone = "launch"
+        dns = { servers = ["a.nic.launch", "ns.example.net"] }
+        phases = [{ phase = "sunrize", from = 2027-02-01T00:00:00Z, until = 2027-03-01T00:00:00Z }]"#;
+    let first = plan(&node, file).await;
+    for expected in ["can register during the phase \"sunrize\"", "a.nic.launch ADDRESS", "published empty"] {
+        assert!(first.thoughts.concat().contains(expected), "{first:?}");
+    }
+    assert!(mistakes(&node, &file.replace("sunrize", "Sunrise")).await[0].contains("lower case"));
+    apply(&node, file, &first.number).await.unwrap();
+    let change = plan(&node, &file.replace("sunrize", "sunrise")).await.changes.remove(0);
+    let rows: Vec<_> = change.rows.iter().filter_map(|row| row.split(',').next()).collect();
+    assert_eq!(rows, ["- { phase = \"sunrize\"", "+ { phase = \"sunrise\""]);
+    assert_eq!(change.new, "1 row");
+}

@@ -2,7 +2,7 @@
 //! needs.
 
 use registry::{
-    DomainName, Refusal, Timestamp, domain,
+    DomainName, Refusal, Timestamp, domain, host,
     money::{SUNRISE, Whom},
     tld::{self, AtExpiry, Comparison, Listed, Policy, early_rise},
 };
@@ -78,6 +78,44 @@ pub fn open_times(policy: &Policy, now: Timestamp) -> Vec<String> {
         covered = covered.max(ends);
     }
     warnings
+}
+
+/// Warns of phases with unusual names, since a misspelt sunrise leaves the zone open.
+pub fn unknown_phases(policy: &Policy, now: Timestamp) -> Vec<String> {
+    let known = [SUNRISE, "landrush", "claims", "open"];
+    let names = policy.phases.iter().filter(|phase| phase.until > now).map(|phase| &*phase.phase);
+    let warning = |name| {
+        format!("Registrars can register during the phase {name:?}: only {SUNRISE:?} closes the zone.")
+    };
+    names.filter(|name| !known.contains(name)).map(warning).collect()
+}
+
+/// Warns if new name servers would publish an empty zone, or keep the zone from being published.
+pub fn publication(
+    view: &View,
+    zone: &DomainName,
+    old: Option<&Policy>,
+    new: &Policy,
+) -> Result<Vec<String>, Fault> {
+    let (servers, mut warnings) = (&new.dns.servers, Vec::new());
+    if servers.is_empty() || old.is_some_and(|old| old.dns.servers == *servers) {
+        return Ok(warnings);
+    }
+    for server in servers.iter().filter(|server| server.addresses.is_empty()) {
+        let name = &server.name;
+        if name.is_below(zone) && host::by_name(view, name)?.is_none_or(|(_, host)| host.addresses.is_empty())
+        {
+            warnings.push(format!(
+                "The zone can't be published unless its server {name}, which is inside it, has an address. \
+                 Write \"{name} ADDRESS\" in dns."
+            ));
+        }
+    }
+    if tld::names(view, zone).next().transpose()?.is_none() {
+        let warning = "The zone has no names and would be published empty. If you will import names, add dns afterwards.";
+        warnings.push(warning.to_owned());
+    }
+    Ok(warnings)
 }
 
 /// How many registrars get a message, and what the price changes need.

@@ -147,6 +147,8 @@ fn compare(
             (advice::thoughts(view, &name, before, &file.policy, marks_of(&verb))?, registrars);
     }
     thoughts.extend(advice::open_times(&file.policy, at));
+    thoughts.extend(advice::unknown_phases(&file.policy, at));
+    thoughts.extend(advice::publication(view, &name, before, &file.policy)?);
     let plan = Plan {
         zone: name.to_string(),
         number,
@@ -231,6 +233,7 @@ fn lists_changed(counts: [usize; 2]) -> impl Iterator<Item = PolicyChange> {
     let changed = ["premium", "reserved"].into_iter().zip(counts).filter(|(_, count)| *count > 0);
     changed.map(|(key, count)| PolicyChange {
         key: key.to_owned(),
+        rows: Vec::new(),
         old: "as it is".to_owned(),
         new: if count == 1 { "1 label differs".into() } else { format!("{count} labels differ") },
         effect: "at once, for who registers them next".to_owned(),
@@ -242,8 +245,21 @@ fn lists_changed(counts: [usize; 2]) -> impl Iterator<Item = PolicyChange> {
 fn brief(value: String) -> String {
     match value.lines().count() {
         0 | 1 => value,
+        3 => "1 row".to_owned(),
         lines => format!("{} rows", lines - 2),
     }
+}
+
+/// The rows that leave a list, then those that join it.
+fn changed_rows(old: &str, new: &str) -> Vec<String> {
+    let [old, new] = [old, new].map(|value| {
+        let mut rows: Vec<_> = value.lines().skip(1).map(|row| row.trim().trim_end_matches(',')).collect();
+        rows.pop();
+        rows
+    });
+    let removed = old.iter().filter(|row| !new.contains(row)).map(|row| format!("- {row}"));
+    let added = new.iter().filter(|row| !old.contains(row)).map(|row| format!("+ {row}"));
+    removed.chain(added).collect()
 }
 
 /// Lists price changes one by one, since whole lists are hard to compare.
@@ -280,6 +296,7 @@ fn price_change(kind: &BuyerKind, change: &PriceChange, old: &Policy, now: Times
     });
     PolicyChange {
         key: format!("{column} {}{rest}{who}", kind.currency),
+        rows: Vec::new(),
         old: price(change.was),
         new: price(change.is),
         effect: percent.unwrap_or_default() + &when,
@@ -293,6 +310,7 @@ fn differences(view: &View, old: &Policy, new: &Policy, at: Timestamp) -> Result
     let changed = pairs.filter(|((_, old), (_, new))| old != new);
     let change = |((key, old), (_, new)): ((&str, String), (_, String))| PolicyChange {
         key: key.to_owned(),
+        rows: changed_rows(&old, &new),
         old: brief(old),
         new: brief(new),
         effect: String::new(),
@@ -323,13 +341,17 @@ fn changes(
             }
         }
     }
-    let change = |((key, ((_, old), (_, new))), names): ((&tld::PolicyKey, _), u64)| PolicyChange {
-        key: key.name.to_owned(),
-        old: brief(old),
-        new: brief(new),
-        effect: effect(key.touches, names),
-        names,
-    };
+    let change =
+        |((key, ((_, old), (_, new))), names): ((&tld::PolicyKey, ((_, String), (_, String))), u64)| {
+            PolicyChange {
+                key: key.name.to_owned(),
+                rows: changed_rows(&old, &new),
+                old: brief(old),
+                new: brief(new),
+                effect: effect(key.touches, names),
+                names,
+            }
+        };
     let prices = before.map_or(Ok(Vec::new()), |old| prices(view, old, new, at))?;
     Ok(changed.into_iter().zip(counts).map(change).chain(prices).collect())
 }
