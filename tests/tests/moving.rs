@@ -341,3 +341,19 @@ fn an_export_of_the_php_version_is_complete_only_if_the_database_succeeds() {
     let (done, output) = registry.admin(1, &["import", "try", files.to_str().unwrap()]);
     assert!(done, "{output}");
 }
+
+#[test]
+fn an_import_warns_of_lifted_holds_and_names_its_next_steps() {
+    let registry = Registry::start(1, 0);
+    let desk = Desk::new(&registry);
+    desk.run("namingo-admin tld create moved --minimum-data");
+    let domains = "name,created,expiry,registrar,computed_statuses,rgp\n\
+        a.moved,2020-01-01,2121-01-01,alpha,serverHold,addPeriod until 2020-01-06T00:00:00Z\n";
+    desk.write("files/domains.csv", domains);
+    let output = desk.run("namingo-admin import run files --reason test");
+    assert!(output.contains("1 name on hold will return"), "{output}");
+    // the comparison passes, although the grace period is over
+    for step in ["Next: ", "Then: "] {
+        desk.run(output.lines().find_map(|line| line.strip_prefix(step)).unwrap());
+    }
+}

@@ -100,3 +100,19 @@ fn a_clock_that_runs_can_not_be_moved() {
     registry.wait_node(1);
     refused(&registry);
 }
+
+#[test]
+fn the_epp_client_accepts_an_early_access_fee() {
+    let registry = Registry::start_still(1, "2027-03-01T12:00:00Z");
+    assert!(registry.admin(1, &["money", "account", "alpha", "EUR", "--limit", "1000.00"]).0);
+    let price =
+        r#"[{ currency = "EUR", create = "9.00", renew = "9.00", transfer = "9.00", restore = "9.00" }]"#;
+    let early = r#"{ from = 2027-03-01T12:00:00Z, hours = 24, EUR = ["500.00"] }"#;
+    registry
+        .set_policy("example", &[("currencies", r#"["EUR"]"#), ("price", price), ("early_access", early)]);
+    for (fee, expected) in [("9.00 EUR", false), ("509.00 EUR", true)] {
+        let (is_done, output) =
+            registry.admin(1, &["epp", "--as", "alpha", "create", "first.example", "--fee", fee]);
+        assert_eq!(is_done, expected, "{output}");
+    }
+}

@@ -30,6 +30,9 @@ impl Policy {
                 must,
             });
         };
+        if !self.is_priced() && !self.price.is_empty() {
+            add("price", Some(0), "come with the key currencies: without it, all names are free".into());
+        }
         let buyer = Buyer::default();
         for currency in &self.currencies {
             let market = self.market(*currency, &buyer, Timestamp::LAST);

@@ -344,3 +344,9 @@ async fn a_plan_shows_rows_and_warns_of_misspelt_phases_and_of_bad_publication()
     assert_eq!(rows, ["- { phase = \"sunrize\"", "+ { phase = \"sunrise\""]);
     assert_eq!(change.new, "1 row");
 }
+
+#[tokio::test]
+async fn prices_without_currencies_are_a_mistake() {
+    let file = "zone = \"shop\"\nprice = [{ currency = \"EUR\", create = \"12.00\" }]";
+    assert!(mistakes(&start().await, file).await[0].contains("all names are free"));
+}

@@ -341,16 +341,15 @@ fn changes(
             }
         }
     }
+    type Pair = (&'static str, String);
     let change =
-        |((key, ((_, old), (_, new))), names): ((&tld::PolicyKey, ((_, String), (_, String))), u64)| {
-            PolicyChange {
-                key: key.name.to_owned(),
-                rows: changed_rows(&old, &new),
-                old: brief(old),
-                new: brief(new),
-                effect: effect(key.touches, names),
-                names,
-            }
+        |((key, ((_, old), (_, new))), names): ((&tld::PolicyKey, (Pair, Pair)), u64)| PolicyChange {
+            key: key.name.to_owned(),
+            rows: changed_rows(&old, &new),
+            old: brief(old),
+            new: brief(new),
+            effect: effect(key.touches, names),
+            names,
         };
     let prices = before.map_or(Ok(Vec::new()), |old| prices(view, old, new, at))?;
     Ok(changed.into_iter().zip(counts).map(change).chain(prices).collect())
