@@ -100,7 +100,7 @@ impl Settings {
         let mut hosts = file("hosts.csv")?;
         writeln!(
             hosts,
-            "name,registrar,roid\nns1.hoster.example,alpha,H1-OLD\nns2.hoster.example,alpha,H2-OLD"
+            "name,registrar,roid\nns1.hoster.invalid,alpha,H1-OLD\nns2.hoster.invalid,alpha,H2-OLD"
         )?;
         let contact = |id: u64| {
             format!(
@@ -115,8 +115,8 @@ impl Settings {
             }
             writeln!(
                 domains,
-                "n{n}.moved,2100-01-01,alpha,D{n}-OLD,2020-01-01,c-{holder},c-0,c-0,ns1.hoster.example \
-                 ns2.hoster.example"
+                "n{n}.moved,2100-01-01,alpha,D{n}-OLD,2020-01-01,c-{holder},c-0,c-0,ns1.hoster.invalid \
+                 ns2.hoster.invalid"
             )?;
         }
         Ok([domains, contacts, hosts].into_iter().try_for_each(|mut file| file.flush())?)
