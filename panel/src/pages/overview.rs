@@ -54,8 +54,10 @@ fn transfers(ask: &Ask) -> Result<Vec<(Timestamp, Todo)>, Problem> {
         return Ok(Vec::new());
     }
     let own = ask.registrar();
-    let all = objects::transfers(&ask.view, own, LISTED_MAX)?;
-    let to_answer = all.into_iter().filter(|(_, domain)| own.is_none_or(|own| domain.sponsor == own));
+    let all = objects::transfers(&ask.view, own);
+    let to_answer = all
+        .filter(|item| !item.as_ref().is_ok_and(|(_, domain)| own.is_some_and(|own| domain.sponsor != own)));
+    let to_answer = to_answer.take(LISTED_MAX).collect::<Result<Vec<_>, _>>()?;
     let task = |(name, domain): (registry::DomainName, registry::domain::Domain)| {
         let transfer = *domain.pending_transfer()?;
         let (readable, at) = (domains::unicode(&name), transfer.action);
@@ -65,7 +67,7 @@ fn transfers(ask: &Ask) -> Result<Vec<(Timestamp, Todo)>, Problem> {
         let when = ask.texts.distance(ask.at(), at).into();
         Some((at, Todo { tone: Tone::Warn, shape: Shape::Triangle, title, text: ask.say(id), when }))
     };
-    Ok(to_answer.filter_map(task).collect())
+    Ok(to_answer.into_iter().filter_map(task).collect())
 }
 
 async fn staff(ask: &Ask) -> Answer {

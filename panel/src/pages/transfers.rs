@@ -25,7 +25,7 @@ pub async fn list(ask: Ask) -> Answer {
 }
 
 fn page(ask: &Ask, refusal: Option<&Refusal>) -> Result<Page, Problem> {
-    let all = objects::transfers(&ask.view, ask.registrar(), ROWS)?;
+    let all = objects::transfers(&ask.view, ask.registrar()).take(ROWS).collect::<Result<Vec<_>, _>>()?;
     let columns = vec![
         Column::key(ask.say("name")),
         Column::new(ask.say("from")).second(),

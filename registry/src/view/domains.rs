@@ -124,17 +124,17 @@ pub fn count_domains(
     Ok((count, next))
 }
 
-/// How many domains match a filter, up to `most`. Cheap for pages that only need a figure.
+/// How many domains match a filter, up to `most`, and whether these are all. Cheap for pages that only need a figure.
 ///
 /// # Errors
 /// As [`domains`].
-pub fn count_few(db: &View, kept: &Kept, filter: &DomainFilter, most: usize) -> Result<Option<u64>, Stop> {
+pub fn count_few(db: &View, kept: &Kept, filter: &DomainFilter, most: usize) -> Result<(u64, bool), Stop> {
     let mut count = 0;
     let next = Search::new(db, kept, filter)?.run(None, most, |_, _| {
         count += 1;
         Ok(())
     })?;
-    Ok(next.is_none().then_some(count))
+    Ok((count, next.is_none()))
 }
 
 /// A filter with its references resolved.

@@ -3,14 +3,13 @@
 //! own objects.
 
 use crate::{
-    DomainName, Timestamp,
+    DomainName,
     contact::{self, Contact},
     domain::{Domain, settled},
-    due::{Kind, Object},
     host::{Host, info},
     journal::{JournalKey, JournalRow},
     money::{Account, AccountKey, Currency, Party},
-    tables::{ACCOUNT, CONTACT_HANDLE, DUE, HOST_NAME, JOURNAL},
+    tables::{ACCOUNT, CONTACT_HANDLE, DOMAIN_TRANSFER, HOST_NAME, JOURNAL},
 };
 use storage::{Fault, Read, View};
 
@@ -103,27 +102,18 @@ pub fn hosts(
 ///
 /// # Errors
 /// A storage fault.
-pub fn transfers(db: &View, registrar: Option<u64>, most: usize) -> Result<Vec<(DomainName, Domain)>, Fault> {
-    let now = Timestamp(db.header().state_time);
-    let mut all = Vec::new();
-    for row in db.keys(&DUE, ..).take(LOOKS_MAX) {
-        let (at, kind, object) = row?;
-        let Object::Domain(name) = object else { continue };
-        if kind != Kind::Transfer as u8 || at < now.0 {
-            continue;
-        }
-        let Some(domain) = settled(db, &name)? else { continue };
-        let is_party = domain.pending_transfer().is_some_and(|transfer| {
-            registrar.is_none_or(|own| [transfer.gaining, transfer.losing].contains(&own))
-        });
-        if is_party {
-            all.push((name, domain));
-            if all.len() == most {
-                break;
-            }
-        }
-    }
-    Ok(all)
+pub fn transfers(
+    db: &View,
+    registrar: Option<u64>,
+) -> impl Iterator<Item = Result<(DomainName, Domain), Fault>> {
+    let first = |id| (id, i64::MIN, DomainName::lowest());
+    let id = registrar.unwrap_or(0);
+    let pending = move |(_, _, name): (u64, i64, DomainName)| {
+        let domain = settled(db, &name)?.filter(|domain| domain.pending_transfer().is_some());
+        Ok(domain.map(|domain| (name, domain)))
+    };
+    let keys = db.keys(&DOMAIN_TRANSFER, first(id)..first(id + 1)).take(LOOKS_MAX);
+    keys.filter_map(move |key| key.and_then(pending).transpose())
 }
 
 /// Journal rows before a key, newest first: all rows, or a registrar's own commands. Only rows that `wanted` accepts

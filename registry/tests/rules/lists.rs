@@ -3,7 +3,8 @@
 use crate::{kit::*, refusals::life};
 use registry::{
     Refusal,
-    domain::DomainCreate,
+    authinfo::AuthProof,
+    domain::{DomainCreate, TransferOp},
     refusal::About,
     view::{self, DomainFilter, DomainPage, Kept},
 };
@@ -146,4 +147,19 @@ fn name_servers_that_are_no_objects_are_found_too() {
     assert_eq!(names(&kit, &filter), ["own.shop"]);
     let none = DomainFilter { name_server: Some("ns2.own.shop".into()), ..DomainFilter::default() };
     assert!(names(&kit, &none).is_empty());
+}
+
+#[test]
+fn a_pending_transfer_is_listed_although_its_name_expires_first() {
+    let kit = Kit::new();
+    let policy = registry::tld::Policy { authinfo_days: 0, ..Default::default() };
+    kit.done(&operator(), set_policy(&kit, "example", policy));
+    kit.done(&ALPHA, create(DomainCreate { authinfo: strong(), ..domain("a.example") }));
+    kit.pass(363 * DAY);
+    let readers = [None, ALPHA.registrar(), BETA.registrar(), Some(99)];
+    let listed = || readers.map(|reader| view::objects::transfers(&kit.view(), reader).count());
+    kit.done(&BETA, life::ask("a.example", TransferOp::Request, life::right(), None));
+    assert_eq!(listed(), [1, 1, 1, 0]);
+    kit.done(&ALPHA, life::ask("a.example", TransferOp::Approve, AuthProof::Missing, None));
+    assert_eq!(listed(), [0; 4]);
 }

@@ -30,7 +30,7 @@ fn counts(view: &View) -> Counts {
         REQUESTER VERIFY_COUNT ROLE DRAFT DRILL);
     count!(keys: DOMAIN_SPONSOR DOMAIN_CONTACT DOMAIN_HOST HOST_SUPERORDINATE DUE REGISTRAR_NAME
         REGISTRAR_SUSPENDED OUTCOME_UNTIL ENDED PERSON_OF SESSION_OF SESSION_END REQUEST_OF REQUEST_OPEN
-        REQUEST_HOLDER);
+        REQUEST_HOLDER DOMAIN_TRANSFER);
     assert_eq!(counts.len(), ALL.len(), "a table is not counted");
     counts
 }
@@ -138,11 +138,11 @@ fn the_life_of_a_domain() {
     assert_eq!(written(life::renew("a.example", &year(1), 1), &ALPHA), 4);
     assert_eq!(written(life::statuses("a.example", &["clientHold"], &[]), &ALPHA), 2);
     assert_eq!(written(life::statuses("a.example", &[], &["clientHold"]), &ALPHA), 2);
-    // includes a message to the other registrar, and the start of its queue
+    // includes a message to the other registrar, the start of its queue, and three keys of the pending transfer
     let ask = |op| life::ask("a.example", op, life::right(), None);
-    assert_eq!(written(ask(TransferOp::Request), &BETA), 6);
+    assert_eq!(written(ask(TransferOp::Request), &BETA), 9);
     // the index by sponsor changes, too
-    assert_eq!(written(ask(TransferOp::Approve), &ALPHA), 8);
+    assert_eq!(written(ask(TransferOp::Approve), &ALPHA), 11);
     assert_eq!(written(life::delete("a.example"), &BETA), 4);
     assert_eq!(written(life::restore("a.example", RestoreOp::Report), &BETA), 5);
     kit.done(&ALPHA, create(domain("b.example")));

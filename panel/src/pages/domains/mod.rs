@@ -228,9 +228,6 @@ async fn export(ask: Ask, text: String, filter: DomainFilter) -> Answer {
 /// How many names match a filter. Few are counted. For many there is a sum for each registrar and each zone, which is a
 /// minute old.
 pub fn counted(ask: &Ask, filter: &DomainFilter) -> Result<String, Problem> {
-    if let Some(number) = view::count_few(&ask.view, &ask.site.kept, filter, COUNTED)? {
-        return Ok(count(number));
-    }
     let of = match (&filter.registrar, &filter.zone) {
         (None, None) => Some(None),
         (Some(handle), None) => registrar::by_handle(&ask.view, handle)?.map(|(id, _)| Some(id)),
@@ -241,5 +238,11 @@ pub fn counted(ask: &Ask, filter: &DomainFilter) -> Result<String, Problem> {
         (Some(_), Some(_)) => None,
     };
     let sum = of.map_or(Ok(None), |of| usage::names(&ask.view, of))?;
-    Ok(sum.map_or_else(|| ask.tell("more-than", &[("n", count(COUNTED as u64).into())]), count))
+    if let Some(many) = sum.filter(|sum| *sum > COUNTED as u64) {
+        return Ok(count(many));
+    }
+    Ok(match (view::count_few(&ask.view, &ask.site.kept, filter, COUNTED)?, sum) {
+        ((all, true), _) | (_, Some(all)) => count(all),
+        ((some, false), None) => ask.tell("at-least", &[("n", count(some).into())]),
+    })
 }
