@@ -20,6 +20,10 @@ pub(super) fn touched(db: &impl Read, event: &Event) -> Result<Option<Vec<Domain
     match event {
         Event::Delegation { name } => names.push(name.clone()),
         Event::Domain { name, change: Changed::From { was, .. } | Changed::Gone { was, .. } } => {
+            // its holder's case may take it out of the zone now, or let it back in
+            if was.registrant.is_some() || was.concern.is_some() {
+                names.push(name.clone());
+            }
             // even if the domain is not in the zone: others may use its servers
             let Some(old) = &was.attributes else { return Ok(Some(names)) };
             let new = db.get(&DOMAIN, name)?.map(|domain| domain.attributes).unwrap_or_default();

@@ -6,12 +6,13 @@ use crate::{
     people,
     player::desk,
     refusals::holders::{attest, decide, judge, proof},
+    zones,
 };
 use registry::{
-    Actor, Refusal, Verb,
+    Actor, DomainName, Refusal, Verb,
     contact::{self, ContactData},
     disclosure::DisclosureConfirm,
-    domain::{DomainCreate, DomainMove},
+    domain::{DomainCreate, DomainMove, DomainUpdate},
     event::{Alert, Event},
     keys::ResealedContact,
     mail::{Letter, LetterKind, Mail},
@@ -296,4 +297,33 @@ fn a_hearing_follows_its_holder_out_of_a_mail_with_other_letters() {
     mail.letters.push(Letter { kind, ..mail.letters[0].clone() });
     kit.done(&ALPHA, update_contact(&kit, "ada", &with_email("new@example.com")));
     assert_eq!(delivery(&kit, &mail), ("new@example.com".into(), vec![kind]));
+}
+
+#[test]
+fn a_held_name_returns_to_the_zone_with_a_verified_holder() {
+    let kit = wanting(Claim::Email);
+    let [zone, name] = ["test", "a.test"].map(|text| DomainName::parse(text).unwrap());
+    let policy = tld::by_name(&kit.view(), &zone).unwrap().unwrap().policy;
+    let policy = Policy { dns: zones::dns("test"), dns_shrink_max: tld::Percent(100), ..policy };
+    kit.done(&operator(), set_policy(&kit, "test", policy));
+    kit.done(&ALPHA, create_host("ns.x.invalid", &[]));
+    hold(&kit, "eve", "eve@example.com");
+    hold(&kit, "ada", VICTIM);
+    kit.done(&ALPHA, attest("ada", vec![proof(Claim::Email, "link", &kit)]));
+    let name_servers = name_servers(&["ns.x.invalid"]);
+    kit.done(
+        &ALPHA,
+        create(DomainCreate { registrant: Some("eve".into()), name_servers, ..domain("a.test") }),
+    );
+    let mut follower = registry::zone::Follower::default();
+    let mut is_published = || {
+        zones::publish(&kit, &mut follower);
+        zones::published(&kit.view(), &zone).contains_key(&name)
+    };
+    assert!(is_published());
+    wait(&kit, 27 * DAY);
+    assert!(!is_published());
+    let update = DomainUpdate { name: "a.test".into(), registrant: Some("ada".into()), ..Default::default() };
+    kit.done(&ALPHA, Verb::DomainUpdate(Box::new(update)));
+    assert!(is_published());
 }

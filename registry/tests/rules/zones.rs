@@ -46,7 +46,7 @@ pub fn decide(zone: &str, decision: Decision) -> Verb {
 }
 
 /// Publishes until there is nothing left to publish.
-fn publish(kit: &Kit, follower: &mut Follower) {
+pub fn publish(kit: &Kit, follower: &mut Follower) {
     loop {
         let step = follower.step(&kit.view()).unwrap();
         let ends = step.publish.is_empty() && !step.more;
@@ -59,7 +59,7 @@ fn publish(kit: &Kit, follower: &mut Follower) {
     }
 }
 
-fn published(view: &View, zone: &DomainName) -> Content {
+pub fn published(view: &View, zone: &DomainName) -> Content {
     let found = zone::by_name(view, zone).unwrap().unwrap();
     let nodes = zone::nodes(view, zone, &found).map(Result::unwrap);
     nodes.filter(|(_, records)| *records != Records::default()).collect()
