@@ -3,7 +3,7 @@
 use crate::process::Registry;
 use std::{
     fs,
-    net::{SocketAddr, UdpSocket},
+    net::SocketAddr,
     path::{Path, PathBuf},
     process::{Child, Command, Stdio},
     thread::sleep,
@@ -19,21 +19,19 @@ const PLACES: [&str; 5] = ["192.0.2.21", "192.0.2.22", "192.0.2.23", "192.0.2.31
 const CHAIN: &str = "Y2hhaW5jaGFpbmNoYWluY2hhaW5jaGFpbmNoYWluY2g=";
 
 /// Ports for a set of servers, by the addresses that they have in the configuration files.
-#[derive(Clone, Debug)]
-pub struct Ports(Vec<(&'static str, u16)>);
+pub struct Ports(crate::process::Ports);
 
 impl Default for Ports {
     fn default() -> Ports {
-        // all at once, so that no port is given twice
-        let sockets = PLACES.map(|place| (place, UdpSocket::bind("127.0.0.1:0").expect("a free port")));
-        let port = |socket: &UdpSocket| socket.local_addr().expect("an address").port();
-        Ports(sockets.iter().map(|(place, socket)| (*place, port(socket))).collect())
+        // not ports that the kernel picks: an outgoing connection can take those first
+        Ports(crate::process::Ports::take())
     }
 }
 
 impl Ports {
     pub fn of(&self, place: &str) -> SocketAddr {
-        let port = self.0.iter().find(|(of, _)| *of == place).expect("a place of the configuration files").1;
+        let mut ports = (7500 + self.0.offset..).zip(PLACES);
+        let (port, _) = ports.find(|(_, of)| *of == place).expect("a place of the configuration files");
         ([127, 0, 0, 1], port).into()
     }
 }
