@@ -327,3 +327,19 @@ fn a_held_name_returns_to_the_zone_with_a_verified_holder() {
     kit.done(&ALPHA, Verb::DomainUpdate(Box::new(update)));
     assert!(is_published());
 }
+
+#[test]
+fn after_a_downtime_the_earliest_renewal_asks_the_holder() {
+    let kit = wanting(Claim::Email);
+    let policy = tld::by_name(&kit.view(), &DomainName::parse("test").unwrap()).unwrap().unwrap().policy;
+    kit.done(
+        &operator(),
+        set_policy(&kit, "test", Policy { verify_on: [tld::AskedOn::Renew].into(), ..policy }),
+    );
+    hold(&kit, "early", VICTIM);
+    kit.pass(DAY);
+    register(&kit, "early", "late");
+    kit.pass(366 * DAY);
+    kit.run(&ALPHA, crate::refusals::life::renew("late.test", "", 1));
+    assert_eq!(mails(&kit)[0].letters[0].name, DomainName::parse("early.test").ok());
+}
