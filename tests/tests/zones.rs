@@ -111,9 +111,10 @@ fn a_transfer_that_a_death_cuts_in_half_leaves_the_old_zone_until_another_node_h
     for (file, place) in [("knot-secondary.conf", "192.0.2.23"), ("bind-secondary.conf", "192.0.2.22")] {
         let mut registry = Registry::start(3, 0);
         let leader = registry.leader();
-        let gates = [1, 2, 3].map(|node| Gate::before(registry.at(node, 7053)));
-        let (only, others): (Vec<_>, Vec<_>) = (1..).zip(&gates).partition(|(node, _)| *node == leader);
-        let only = only[0].1;
+        // The leader comes first in the server's list. BIND would wait for minutes at a closed gate before it.
+        let order = [leader, leader % 3 + 1, (leader + 1) % 3 + 1];
+        let gates = order.map(|node| Gate::before(registry.at(node, 7053)));
+        let [only, others @ ..] = &gates;
         only.open();
         let ports = Ports::default();
         let secret = registry.provider("quay", &[ports.of(place)], &[]);
@@ -138,7 +139,7 @@ fn a_transfer_that_a_death_cuts_in_half_leaves_the_old_zone_until_another_node_h
         assert!(!names.iter().any(has) && server.serial() == Some(before));
         resolves(&server, "old.example");
 
-        others.iter().for_each(|(_, gate)| gate.open());
+        others.iter().for_each(Gate::open);
         let (until, mut serial) = (Instant::now() + Duration::from_secs(90), before);
         while !has(&names[99]) {
             let now = server.serial().unwrap();
