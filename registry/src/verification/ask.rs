@@ -10,6 +10,7 @@ use super::{
 use crate::{
     contact::{self, Contact},
     domain::{self, Domain},
+    due::{self, Kind, Object},
     mail::LetterKind,
     name::DomainName,
     refusal::{About, Refusal, Stop},
@@ -247,13 +248,10 @@ pub(crate) fn renewed(
             && mark.is_some_and(|mark| mark.since.plus_years(policy.verify_years) <= act.at)
     };
     let ended: Claims = wanted.into_iter().flat_map(|level| &level.want).copied().filter(is_old).collect();
-    if let Some((level, zone)) = wanted.zip(name.parent()) {
-        let of = Of::new(id, &old, &zone);
-        let is_unproved = !Claims::from(&level.want).without(old.holder.verified()).is_empty();
-        // after a downtime, an earlier renewal of another of its names must ask the holder first
-        if !ended.is_empty() || is_unproved && find(act, &of)?.is_none() {
-            settled(act, &of, None)?;
-        }
+    let proved = old.holder.verified().without(ended);
+    if wanted.is_some_and(|level| !Claims::from(&level.want).without(proved).is_empty()) {
+        // names share their holder, and holders sometimes a mailbox, so the order matters
+        due::nothing_before(act, Kind::Life, &Object::Domain(name.clone()))?;
     }
     if !ended.is_empty() {
         let mut new = old.clone();
