@@ -10,7 +10,7 @@ use crate::{
 use axum::body::{Body, Bytes};
 use registry::{Outcome, Verb, export::ListExport};
 use std::{borrow::Cow, convert::Infallible, sync::Arc};
-use tokio::sync::{Semaphore, mpsc};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
 
 /// Exports at a time. Each keeps an old view alive, which costs memory.
 const EXPORTS: usize = 4;
@@ -62,6 +62,7 @@ pub async fn stream(
     head: &'static [&'static str],
     read: impl FnOnce(&Ask, &mut Rows) -> Result<(), Problem> + Send + 'static,
 ) -> Answer {
+    let place = reserve(&ask)?;
     let verb = Verb::ListExport(ListExport { list: name.to_owned(), filter: filter.to_owned() });
     let by = ask.who()?.person.actor("");
     match ask.site.state.submit(verb, by, ask.site.svtrids.next()).await? {
@@ -69,7 +70,7 @@ pub async fn stream(
         Outcome::Refused(refusal) => return Err(Problem::Refused(refusal)),
         Outcome::Internal | Outcome::Expired | Outcome::Superseded => return Err(Problem::Busy),
     }
-    unrecorded(ask, name, head, read)
+    Ok(send(ask, place, name, head, read))
 }
 
 /// Like [`stream`], without a row in the journal. So it also works while there is no leader.
@@ -82,7 +83,21 @@ pub fn unrecorded(
     head: &'static [&'static str],
     read: impl FnOnce(&Ask, &mut Rows) -> Result<(), Problem> + Send + 'static,
 ) -> Answer {
-    let place = ask.site.memory.exports.0.clone().try_acquire_owned().map_err(|_| Problem::Busy)?;
+    let place = reserve(&ask)?;
+    Ok(send(ask, place, name, head, read))
+}
+
+fn reserve(ask: &Ask) -> Result<OwnedSemaphorePermit, Problem> {
+    ask.site.memory.exports.0.clone().try_acquire_owned().map_err(|_| Problem::Busy)
+}
+
+fn send(
+    ask: Ask,
+    place: OwnedSemaphorePermit,
+    name: &str,
+    head: &'static [&'static str],
+    read: impl FnOnce(&Ask, &mut Rows) -> Result<(), Problem> + Send + 'static,
+) -> Reply {
     let (parts, mut waiting) = mpsc::channel(PARTS);
     tokio::task::spawn_blocking(move || {
         let _place = place;
@@ -103,5 +118,5 @@ pub fn unrecorded(
     let parts = futures_util::stream::poll_fn(move |context| {
         waiting.poll_recv(context).map(|part| part.map(Ok::<Bytes, Infallible>))
     });
-    Ok(Reply::Stream { name: name.to_owned(), body: Body::from_stream(parts) })
+    Reply::Stream { name: name.to_owned(), body: Body::from_stream(parts) }
 }
