@@ -90,7 +90,8 @@ fn list(items: impl Iterator<Item = String>) -> String {
     items.collect::<Vec<_>>().join(", ")
 }
 
-fn amounts(all: &[(Currency, i64)]) -> String {
+/// `1,200.00 EUR, 9.50 USD`
+pub fn amounts(all: &[(Currency, i64)]) -> String {
     list(all.iter().map(|&(currency, units)| grouped(&Money { units, currency }.to_string())))
 }
 

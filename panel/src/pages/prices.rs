@@ -4,6 +4,7 @@ use super::domains::unicode;
 use crate::{
     ask::Ask,
     part::{Bit, Cell, Column, Line, Note, Page, Sheet, Table, Tone},
+    particulars::amounts,
     plan,
     problem::Problem,
     reply::Answer,
@@ -11,7 +12,7 @@ use crate::{
 };
 use registry::{
     DomainName,
-    money::{Buyer, Currency, Discount, Money, Price, PriceRow, Promotion, STANDARD, Whom},
+    money::{Buyer, Currency, Discount, Price, PriceRow, Promotion, STANDARD, Whom},
     registrar,
     tld::{self, Policy},
 };
@@ -112,11 +113,7 @@ fn promotions(ask: &Ask, policy: &Policy, buyer: Option<&Buyer>) -> Option<Table
 fn discount(ask: &Ask, discount: &Discount) -> String {
     match discount {
         Discount::Percent(percent) => ask.tell("percent-off", &[("n", i64::from(*percent).into())]),
-        Discount::Price(prices) => {
-            let price =
-                |&(currency, units): &(Currency, i64)| grouped(&Money { units, currency }.to_string());
-            prices.iter().map(price).collect::<Vec<_>>().join(", ")
-        }
+        Discount::Price(prices) => amounts(prices),
     }
 }
 
