@@ -117,7 +117,7 @@ enum What {
     #[command(after_help = "Example:\n  bench panel --names 1000000")]
     Panel(panel::Settings),
     /// The processor time of a create in a zone with prices, compared with one without
-    #[command(after_help = "Example:\n  bench prices --slices 7")]
+    #[command(after_help = "Example:\n  bench prices --with fees")]
     Prices(prices::Settings),
 }
 

@@ -1,101 +1,196 @@
-//! Compares the processor time of a create in a zone with prices with that of one in a zone without. The zones differ in
-//! nothing else.
+//! Compares the processor time of a create with prices with that of one without.
+//!
+//! A node does part of a create's work seconds later, when it writes its state file. So time slices of one registry would
+//! charge one side for the other's work. Instead, each side has its own registry, and both register the same names. All
+//! processor time counts, from the first create until the nodes have written everything and stopped. The sides take short
+//! turns, so that disturbances on the machine affect both.
 
 use crate::{
     commands::Outcome,
     dev::{Dev, Home},
-    drive::epp::{self, Account, Accounts, Epp, Work},
-    load::Plan,
-    pair::{Contestant, take_turns},
+    drive::epp::{self, Accounts, Epp, Frame, Session, Work},
+    names::label,
     place::EPP,
-    policy,
+    policy, process,
     registrars::{self, admin},
-    report::{self, Table},
+    report::grouped,
 };
-use std::{error::Error, path::Path};
+use serde_json::json;
+use std::{
+    error::Error,
+    io,
+    ops::Range,
+    sync::{
+        Arc,
+        atomic::{AtomicU64, Ordering},
+    },
+    time::Duration,
+};
+use tempfile::TempDir;
+use tokio::task::JoinSet;
 
-/// The zone with prices.
-const PRICED: &str = "priced";
-const POLICY: [(&str, &str); 4] = [
-    ("zone", r#""priced""#),
-    ("roid_suffix", r#""PRICED""#),
-    ("currencies", r#"["EUR"]"#),
-    (
-        "price",
-        r#"[{ currency = "EUR", create = "12.00", renew = "9.50", transfer = "9.50", restore = "60.00" }]"#,
-    ),
-];
+const ZONE: &str = "shop";
+/// The price of a create in EUR.
+const PRICE: &str = "12.00";
 /// How much a registrar may spend: enough for any run.
 const LIMIT: &str = "10000000000.00";
+/// Creates in one turn.
+const TURN: u64 = 2500;
+/// Turns between two progress messages.
+const TURNS_PER_MESSAGE: u64 = 20;
+/// Distance between the ports of the two registries.
+const PORT_STEP: u16 = 2000;
+
+/// What a registry has that the one without prices lacks.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+enum With {
+    /// Prices and accounts
+    Prices,
+    /// Also fee-1.0: each create states its fee, and each answer has the fee and the balance
+    Fees,
+    /// Nothing; shows how exact the measurement is
+    Nothing,
+}
+
+impl With {
+    fn title(self) -> &'static str {
+        match self {
+            With::Prices => "with prices",
+            With::Fees => "with prices and fee-1.0",
+            With::Nothing => "without prices",
+        }
+    }
+}
 
 #[derive(Debug, clap::Args)]
 pub struct Settings {
-    #[command(flatten)]
-    home: Home,
-    #[command(flatten)]
-    accounts: Accounts,
-    /// Voters
+    /// What the second registry has that the first lacks
+    #[arg(long, value_enum, default_value = "prices")]
+    with: With,
+    /// Creates in each registry
+    #[arg(long, default_value_t = 300_000, value_parser = clap::value_parser!(u64).range(TURN..=100_000_000))]
+    creates: u64,
+    /// Voters of each registry
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u16).range(1..=5))]
     nodes: u16,
     /// Sessions that create names, spread over all nodes
-    #[arg(long, default_value_t = 32)]
-    connections: u32,
-    /// Creates per second in both zones [default: as fast as connections become free]
-    #[arg(long)]
-    rate: Option<f64>,
-    /// Slices of each kind
-    #[arg(long, default_value_t = 7, value_parser = clap::value_parser!(u16).range(1..=1000))]
-    slices: u16,
-    /// Seconds of a slice
-    #[arg(long, default_value_t = 5.0)]
-    seconds: f64,
+    #[arg(long, default_value_t = 32, value_parser = clap::value_parser!(u16).range(1..))]
+    connections: u16,
+    #[command(flatten)]
+    accounts: Accounts,
+    /// Added to every port; the second registry adds 2000 more
+    #[arg(long, default_value_t = 20_000, value_parser = clap::value_parser!(u16).range(..=50_000))]
+    port_offset: u16,
     /// Print JSON instead of a table
     #[arg(long)]
     json: bool,
 }
 
 impl Settings {
-    /// Starts a registry, creates names in both zones in turns, and stops it.
+    /// Starts both registries, creates names in turns, and stops them.
     ///
     /// # Errors
-    /// It doesn't start, or the zone with prices can't be made.
+    /// A registry doesn't start, or refuses a create.
     pub async fn run(self) -> Outcome {
-        let (folder, _temporary) = self.home.folder()?;
-        let dev = Dev::start(&folder, self.nodes, self.home.port_offset).await?;
-        let accounts = registrars::ensure(&self.accounts, &folder)?;
-        sell(&folder, &accounts)?;
-        let addresses = dev.place.addresses(EPP).await?;
-        let creates = |what, zone| -> Result<Contestant, Box<dyn Error>> {
-            let epp = Epp::new(addresses.clone(), accounts.clone(), false, &Work::Create)?.in_zone(zone);
-            Ok(Contestant::new(what, epp, dev.processes()))
-        };
-        let contestants = [creates("without prices", epp::zone(false))?, creates("with prices", PRICED)?];
-        let plan = Plan {
-            connections: self.connections,
-            seconds: self.seconds,
-            warm_up: 1.0,
-            rate: self.rate,
-            threads: None,
-        };
-        let rows = take_turns(&contestants, &plan, self.slices).await?;
-        let title = format!(
-            "EPP create, {} voters, {} connections, {} slices of {} s each",
-            self.nodes, self.connections, self.slices, self.seconds
-        );
-        let mut table = Table::compared(title, rows);
-        if let Some(ratio) = table.ratios.first().and_then(|ratio| ratio.server_cpu) {
-            table.notes.push(format!("a create with prices takes {ratio:.3} times the processor time"));
+        let mut first = Side::start(&self, With::Nothing, self.port_offset).await?;
+        let mut second = Side::start(&self, self.with, self.port_offset + PORT_STEP).await?;
+        let setup = [first.time()?, second.time()?];
+        for turn in 0..self.creates.div_ceil(TURN) {
+            let names = turn * TURN..self.creates.min((turn + 1) * TURN);
+            first.create(names.clone()).await?;
+            second.create(names.clone()).await?;
+            if (turn + 1).is_multiple_of(TURNS_PER_MESSAGE) {
+                eprintln!("{} of {} creates", grouped(names.end), grouped(self.creates));
+            }
         }
-        report::print(&[table], self.json)?;
-        dev.stop()
+        let used = [first.stop()?.saturating_sub(setup[0]), second.stop()?.saturating_sub(setup[1])];
+        self.print(used.map(|time| time.as_secs_f64() * 1e6 / self.creates as f64));
+        Ok(())
+    }
+
+    /// Prints the microseconds of processor time for one create in each registry.
+    fn print(&self, cpu_us: [f64; 2]) {
+        let rows = [(With::Nothing.title(), cpu_us[0]), (self.with.title(), cpu_us[1])];
+        let ratio = cpu_us[1] / cpu_us[0];
+        let (creates, nodes, connections) = (grouped(self.creates), self.nodes, self.connections);
+        let title = format!("{creates} EPP creates on each side, {nodes} voters, {connections} connections");
+        if self.json {
+            let rows = rows.map(|(what, us)| json!({ "what": what, "server_cpu_us": us }));
+            return println!("{:#}", json!({ "title": title, "rows": rows, "ratio": ratio }));
+        }
+        println!("{title}\n\n{:<24} {:>9}", "", "CPU us/op");
+        for (what, us) in rows {
+            println!("{what:<24} {us:>9.1}");
+        }
+        println!("\na create {} takes {ratio:.3} times the processor time", self.with.title());
     }
 }
 
-/// Makes the zone with prices, and gives each registrar an account.
-fn sell(data_dir: &Path, accounts: &[Account]) -> Outcome {
-    policy::change(data_dir, epp::zone(false), &POLICY)?;
-    for account in accounts {
-        admin(data_dir, &["money", "account", &account.registrar, "EUR", "--limit", LIMIT], "")?;
+/// A registry and its sessions. They stay logged in, because a login costs as much as many creates.
+struct Side {
+    sessions: Vec<(Session, Frame)>,
+    dev: Dev,
+    _folder: Option<TempDir>,
+}
+
+impl Side {
+    async fn start(settings: &Settings, with: With, port_offset: u16) -> Result<Side, Box<dyn Error>> {
+        let (folder, temporary) = Home { data_dir: None, port_offset }.folder()?;
+        let dev = Dev::start(&folder, settings.nodes, port_offset).await?;
+        let accounts = registrars::ensure(&settings.accounts, &folder)?;
+        let zone = format!("{ZONE:?}");
+        let price = format!(
+            r#"[{{ currency = "EUR", create = "{PRICE}", renew = "9.50", transfer = "9.50", restore = "60.00" }}]"#
+        );
+        let mut keys = vec![("zone", &*zone), ("roid_suffix", r#""SHOP""#)];
+        if with != With::Nothing {
+            keys.extend([("currencies", r#"["EUR"]"#), ("price", &*price)]);
+            for account in &accounts {
+                admin(&folder, &["money", "account", &account.registrar, "EUR", "--limit", LIMIT], "")?;
+            }
+        }
+        policy::change(&folder, epp::zone(false), &keys)?;
+        let epp = Epp::new(dev.place.addresses(EPP).await?, accounts, false, &Work::Create)?;
+        let epp = epp.in_zone(ZONE, (with == With::Fees).then_some(PRICE));
+        let mut sessions = Vec::new();
+        for number in 0..usize::from(settings.connections) {
+            sessions.push((epp.session(number).await?, epp.creation(number)));
+        }
+        Ok(Side { sessions, dev, _folder: temporary })
     }
-    Ok(())
+
+    /// Registers the names with these numbers, as fast as the sessions can.
+    async fn create(&mut self, names: Range<u64>) -> Outcome {
+        let next = Arc::new(AtomicU64::new(names.start));
+        let mut running = JoinSet::new();
+        for (mut session, mut frame) in self.sessions.drain(..) {
+            let next = next.clone();
+            let numbers = std::iter::repeat_with(move || next.fetch_add(1, Ordering::Relaxed));
+            running.spawn(async move {
+                for number in numbers.take_while(|number| *number < names.end) {
+                    let code = session.command(frame.naming(&label(number))).await?;
+                    if code != 1000 {
+                        return Err(io::Error::other(format!("a create was answered {code}")));
+                    }
+                }
+                Ok((session, frame))
+            });
+        }
+        self.sessions = running.join_all().await.into_iter().collect::<io::Result<_>>()?;
+        Ok(())
+    }
+
+    /// The nodes' processor time so far.
+    fn time(&self) -> Result<Duration, Box<dyn Error>> {
+        Ok(self.dev.processes().time().ok_or("a node has ended")?)
+    }
+
+    /// Stops the nodes, and returns all the processor time that they used.
+    fn stop(self) -> Result<Duration, Box<dyn Error>> {
+        let ended = || process::time_of_ended_children().ok_or("/proc can't be read");
+        drop(self.sessions);
+        let before = ended()?;
+        self.dev.stop()?;
+        Ok(ended()?.saturating_sub(before))
+    }
 }

@@ -12,6 +12,9 @@ use tokio::time::sleep;
 
 /// Pause between two looks at a process's memory.
 const LOOK: Duration = Duration::from_millis(20);
+/// The numbers of `utime` and `stime` in proc(5), and of `cutime` and `cstime`.
+const OWN_TIME: [usize; 2] = [14, 15];
+const CHILDREN_TIME: [usize; 2] = [16, 17];
 
 /// Processes to measure together.
 #[derive(Clone, Debug, Default)]
@@ -57,10 +60,13 @@ impl Processes {
         if self.0.is_empty() {
             return None;
         }
-        let per_second = rustix::param::clock_ticks_per_second();
-        let ticks = self.0.iter().map(|id| ticks(*id)).sum::<Option<u64>>()?;
-        Some(Duration::from_secs_f64(ticks as f64 / per_second as f64))
+        self.0.iter().map(|id| time(*id, OWN_TIME)).sum()
     }
+}
+
+/// The total user and system time of this process's children that have ended, and of their children.
+pub fn time_of_ended_children() -> Option<Duration> {
+    time(std::process::id(), CHILDREN_TIME)
 }
 
 /// The process that listens on a port.
@@ -128,11 +134,11 @@ fn program(id: u32) -> Option<PathBuf> {
     fs::read_link(format!("/proc/{id}/exe")).ok()
 }
 
-/// `utime` and `stime`, fields 14 and 15 of proc(5).
-fn ticks(id: u32) -> Option<u64> {
+/// The sum of two times in `/proc/ID/stat`.
+fn time(id: u32, fields: [usize; 2]) -> Option<Duration> {
     let stat = stat(id)?;
-    let field = |n: usize| stat.get(n - 3)?.parse::<u64>().ok();
-    Some(field(14)? + field(15)?)
+    let ticks = fields.iter().map(|n| stat.get(n - 3)?.parse::<u64>().ok()).sum::<Option<u64>>()?;
+    Some(Duration::from_secs_f64(ticks as f64 / rustix::param::clock_ticks_per_second() as f64))
 }
 
 /// Inodes of the sockets that listen on a port.

@@ -172,7 +172,7 @@ impl Contestant {
 }
 
 /// The median row of each contestant.
-pub async fn take_turns(
+async fn take_turns(
     contestants: &[Contestant],
     plan: &Plan,
     slices: u16,

@@ -9,6 +9,7 @@ const CLOSE: &str = "<clTRID>bench</clTRID></command></epp>";
 pub(super) const DOMAIN: &str = "urn:ietf:params:xml:ns:domain-1.0";
 pub(super) const CONTACT: &str = "urn:ietf:params:xml:ns:contact-1.0";
 pub(super) const HOST: &str = "urn:ietf:params:xml:ns:host-1.0";
+const FEE: &str = "urn:ietf:params:xml:ns:epp:fee-1.0";
 
 /// The zone without contacts, and the one that requires them.
 pub const THIN_ZONE: &str = "example";
@@ -53,10 +54,15 @@ pub(super) fn frame(command: &str) -> Vec<u8> {
     [&length.to_be_bytes(), document.as_bytes()].concat()
 }
 
-pub fn login(registrar: &str, password: &str) -> Vec<u8> {
+pub fn login(registrar: &str, password: &str, uses_fees: bool) -> Vec<u8> {
+    let extensions = if uses_fees {
+        format!("<svcExtension><extURI>{FEE}</extURI></svcExtension>")
+    } else {
+        String::new()
+    };
     frame(&format!(
         "<login><clID>{registrar}</clID><pw>{password}</pw><options><version>1.0</version><lang>en</lang></options>\
-         <svcs><objURI>{DOMAIN}</objURI><objURI>{CONTACT}</objURI><objURI>{HOST}</objURI></svcs></login>"
+         <svcs><objURI>{DOMAIN}</objURI><objURI>{CONTACT}</objURI><objURI>{HOST}</objURI>{extensions}</svcs></login>"
     ))
 }
 
@@ -72,9 +78,14 @@ pub fn info(zone: &str) -> Frame {
     ))
 }
 
-/// A create without contacts and name servers.
-pub fn create_thin(zone: &str) -> Frame {
-    create(zone, "", "")
+/// A create without contacts and name servers. `fee`: the amount in EUR that it agrees to (RFC 8748).
+pub fn create_thin(zone: &str, fee: Option<&str>) -> Frame {
+    let extension = fee.map_or_else(String::new, |fee| {
+        format!(
+            r#"<extension><fee:create xmlns:fee="{FEE}"><fee:currency>EUR</fee:currency><fee:fee>{fee}</fee:fee></fee:create></extension>"#
+        )
+    });
+    Frame::new(&(create(zone, "", "") + &extension))
 }
 
 /// A create with the registrar's three contacts, see [`contacts`], and two name servers, see [`hosts`].
@@ -97,13 +108,13 @@ fn thick([registrant, admin, tech]: &[String; 3], servers: &[&str]) -> Frame {
     let contacts = format!(
         r#"<domain:registrant>{registrant}</domain:registrant><domain:contact type="admin">{admin}</domain:contact><domain:contact type="tech">{tech}</domain:contact>"#
     );
-    create(THICK_ZONE, &format!("<domain:ns>{servers}</domain:ns>"), &contacts)
+    Frame::new(&create(THICK_ZONE, &format!("<domain:ns>{servers}</domain:ns>"), &contacts))
 }
 
-fn create(zone: &str, name_servers: &str, contacts: &str) -> Frame {
-    Frame::new(&format!(
+fn create(zone: &str, name_servers: &str, contacts: &str) -> String {
+    format!(
         r#"<create><domain:create xmlns:domain="{DOMAIN}"><domain:name>{{}}.{zone}</domain:name>{name_servers}{contacts}<domain:authInfo><domain:pw/></domain:authInfo></domain:create></create>"#
-    ))
+    )
 }
 
 fn contact_ids(registrar: &str) -> [String; 3] {
@@ -147,7 +158,8 @@ mod tests {
 
     #[test]
     fn a_frame_counts_itself_and_holds_the_name() {
-        let frames = [check("example"), info("test"), create_thin(THIN_ZONE), create_thick("alpha")];
+        let frames =
+            [check("example"), info("test"), create_thin(THIN_ZONE, Some("1.00")), create_thick("alpha")];
         let [contact, host, domain] = create_own(98);
         let domains = frames.into_iter().chain([domain]).map(|frame| (frame, "<domain:name>LABEL."));
         let others = [(contact, "<contact:id>LABEL-98<"), (host, "<host:name>ns.LABEL.bench-dns.net<")];

@@ -66,6 +66,8 @@ pub struct Epp {
     accounts: Vec<Account>,
     thick: bool,
     zone: &'static str,
+    /// The fee in EUR that creates state; `None`: the sessions don't use fee-1.0.
+    fee: Option<&'static str>,
     kind: Kind,
     logins: Semaphore,
 }
@@ -94,13 +96,22 @@ impl Epp {
             Work::Create => Kind::Create { run: run(), created: Arc::default() },
         };
         let logins = Semaphore::new(LOGINS);
-        Ok(Epp { tls: Connector::new()?, addresses, accounts, thick, zone: zone(thick), kind, logins })
+        Ok(Epp {
+            tls: Connector::new()?,
+            addresses,
+            accounts,
+            thick,
+            zone: zone(thick),
+            fee: None,
+            kind,
+            logins,
+        })
     }
 
-    /// Uses another zone for names without contacts.
+    /// Uses another zone for names without contacts. Creates state `fee`, in EUR.
     #[must_use]
-    pub fn in_zone(self, zone: &'static str) -> Epp {
-        Epp { thick: false, zone, ..self }
+    pub fn in_zone(self, zone: &'static str, fee: Option<&'static str>) -> Epp {
+        Epp { thick: false, zone, fee, ..self }
     }
 
     /// Opens a session outside of a load. As the number grows, the address changes first, then the registrar.
@@ -110,7 +121,7 @@ impl Epp {
     pub async fn session(&self, number: usize) -> io::Result<Session> {
         let at = self.addresses[number % self.addresses.len()];
         let _login = self.logins.acquire().await.map_err(io::Error::other)?;
-        Session::open(&self.tls, at, self.account(number)).await
+        Session::open(&self.tls, at, self.account(number), self.fee.is_some()).await
     }
 
     fn account(&self, number: usize) -> &Account {
@@ -131,7 +142,7 @@ impl Epp {
             return Ok(());
         }
         for account in &self.accounts {
-            let mut session = Session::open(&self.tls, self.addresses[0], account).await?;
+            let mut session = Session::open(&self.tls, self.addresses[0], account, false).await?;
             for create in frames::contacts(&account.registrar).into_iter().chain(frames::hosts()) {
                 match session.command(&create).await? {
                     1000 | 2302 => {}
@@ -150,7 +161,7 @@ impl Epp {
         if self.thick {
             frames::create_thick(&self.account(number).registrar)
         } else {
-            frames::create_thin(self.zone)
+            frames::create_thin(self.zone, self.fee)
         }
     }
 

@@ -33,11 +33,16 @@ impl Session {
     ///
     /// # Errors
     /// The connection fails or the login is refused.
-    pub async fn open(tls: &Connector, at: SocketAddr, account: &Account) -> io::Result<Session> {
+    pub async fn open(
+        tls: &Connector,
+        at: SocketAddr,
+        account: &Account,
+        uses_fees: bool,
+    ) -> io::Result<Session> {
         let stream = tls.open(at).await?;
         let mut session = Session { stream, buffer: vec![0; READ] };
         session.receive().await?;
-        let code = session.command(&frames::login(&account.registrar, &account.password)).await?;
+        let code = session.command(&frames::login(&account.registrar, &account.password, uses_fees)).await?;
         if code == 1000 {
             Ok(session)
         } else {
