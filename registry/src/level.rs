@@ -2,7 +2,7 @@
 //!
 //! Nodes of two neighbouring releases run together. What a release adds has the next level, and waits until every node
 //! runs that release and the operator raises the level. So no node meets a log entry that it can't read. The level never
-//! falls. A release reads all earlier levels.
+//! falls. A release reads all earlier levels. A new cluster begins at the newest one.
 //!
 //! A rule that behaves differently from a later level on compares it with [`of`].
 

@@ -21,6 +21,7 @@ use crate::{consensus::Peers, demo::Demo, keys::KeyRing, metrics::NodeMetrics, s
 use cluster::{Bundle, ClusterFile, Founding, OPERATOR, RepositoryPolicy};
 use registry::{
     Actor, Backend, Freshness, Outcome, Refusal, Reply, SvTrids, Unavailable, Verb, due,
+    level::{self, LevelRaise},
     person::{PersonAdd, PersonUpdate, Role},
     registrar::Certificate,
     repository::RepositoryFound,
@@ -91,13 +92,19 @@ impl Jobs {
         self.cluster.submit(verb, by, self.trids.next()).await
     }
 
-    /// Founds the repository with the first command of the log. Returns `true` once it exists.
+    /// Founds the repository at the newest feature level. Returns `true` once it exists.
     async fn found_repository(&self, policy: &RepositoryPolicy, still_clock: bool) -> bool {
         let Ok(view) = self.cluster.view(Freshness::Linearizable).await else { return false };
         if registry::repository::load(&view).is_ok() {
             return true;
         }
         drop(view);
+        // the level comes first, so that a leader that dies in between leaves both steps to the next one
+        let raised = self.submit(Verb::LevelRaise(LevelRaise { to: level::NEWEST }), Actor::System).await;
+        if !matches!(raised, Ok(Outcome::Done(_) | Outcome::Refused(Refusal::LevelNotHigher { .. }))) {
+            tracing::warn!(?raised, "the feature level could not be set yet");
+            return false;
+        }
         let found = RepositoryFound {
             name: policy.name.clone(),
             roid_suffix: policy.roid_suffix.clone(),

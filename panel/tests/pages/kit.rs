@@ -13,6 +13,7 @@ use registry::{
     contact::{ContactCreate, ContactData, ContactRole, Postal, PostalKind, Prepared},
     domain::{DomainCreate, NameServers, SecDns},
     host::HostCreate,
+    level::{self, LevelRaise},
     money::{AccountSet, Book, Currency, Money, Rates, Seller, SellerSet, VatAt, closings},
     password,
     person::{self, PersonAdd, Role, SessionBegin},
@@ -203,6 +204,7 @@ impl Kit {
             documentation_addresses: true,
             still_clock: false,
         };
+        self.done(&operator, Verb::LevelRaise(LevelRaise { to: level::NEWEST }));
         self.done(&operator, Verb::RepositoryFound(repository));
         let level = Level { level: "low".into(), from: 0, want: [Claim::Email].into(), names: Meanwhile::In };
         let zones =

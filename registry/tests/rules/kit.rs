@@ -18,6 +18,7 @@ use registry::{
     dnssec::{DnsKey, Ds},
     domain::{DomainCreate, NameServers, Period, SecDns, Unit},
     host::HostCreate,
+    level::{self, LevelRaise},
     poll::PollAck,
     registrar::{
         Profile, RegistrarCreate, RegistrarMoveAll, RegistrarResume, RegistrarSuspend, RegistrarUpdate,
@@ -70,6 +71,15 @@ impl Kit {
     pub fn new() -> Kit {
         let kit = Kit::empty();
         for (by, verb) in founding() {
+            kit.done(&by, verb);
+        }
+        kit
+    }
+
+    /// The same at feature level 1: a cluster of version 0.1.0 whose operator has not run `cluster upgrade` yet.
+    pub fn at_first_level() -> Kit {
+        let kit = Kit::empty();
+        for (by, verb) in founding().into_iter().filter(|(_, verb)| !matches!(verb, Verb::LevelRaise(_))) {
             kit.done(&by, verb);
         }
         kit
@@ -207,6 +217,7 @@ pub fn open(disk: &SimDisk) -> Store {
 pub fn founding() -> Vec<(Actor, Verb)> {
     let mut verbs = vec![
         found("main", "NAMINGO"),
+        Verb::LevelRaise(LevelRaise { to: level::NEWEST }),
         create_tld(zone("test", DataModel::Maximum, &[ContactRole::Admin, ContactRole::Tech], "TEST")),
         create_tld(zone("example", DataModel::Minimum, &[], "EXAMPLE")),
     ];

@@ -77,7 +77,7 @@ fn the_newest_certificate_of_a_node_stands_for_it_alone() {
 
 #[test]
 fn the_feature_level_only_rises() {
-    let kit = Kit::new();
+    let kit = Kit::empty();
     assert_eq!(level::of(&kit.view()).unwrap(), level::FIRST);
     for to in [2, 4] {
         kit.done(&operator(), raise(to));

@@ -10,6 +10,7 @@ use registry::{
     backend::Clock,
     contact::ContactRole,
     journal::{JournalKey, JournalRow},
+    level::{self, LevelRaise},
     password,
     registrar::{Certificate, Profile, RegistrarCreate, SESSIONS_DEFAULT},
     repository::RepositoryFound,
@@ -226,6 +227,7 @@ fn founding() -> &'static [Verb] {
         };
         let contacts = [ContactRole::Admin, ContactRole::Tech].into();
         let mut verbs = vec![
+            Verb::LevelRaise(LevelRaise { to: level::NEWEST }),
             Verb::RepositoryFound(RepositoryFound {
                 name: "main".to_owned(),
                 roid_suffix: "NAMINGO".to_owned(),

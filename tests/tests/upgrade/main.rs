@@ -5,6 +5,7 @@
 
 mod kept;
 
+use registry::level::NEWEST;
 use std::{
     process::{Command, Stdio},
     thread::sleep,
@@ -14,6 +15,9 @@ use tests::{
     load::{Load, verify},
     process::{NEXT_RELEASE, Registry, THIS_RELEASE, program},
 };
+
+/// The feature level of the next release.
+const NEXT: u8 = NEWEST + 1;
 
 /// Asks a node of the next release for something that came with it.
 fn use_news(registry: &Registry, node: u64) -> (bool, String) {
@@ -50,12 +54,15 @@ fn an_upgrade_loses_nothing_and_can_be_taken_back_until_the_level_rises() {
         load.wait_for(20, &registry);
         assert_equal(&registry, 4);
         let (done, said) = use_news(&registry, node.min(3));
-        assert!(!done && said.contains("needs feature level 2, but the cluster is at level 1"), "{said}");
+        assert!(
+            !done && said.contains(&format!("needs feature level {NEXT}, but the cluster is at level")),
+            "{said}"
+        );
         let (raised, said) = registry.admin(1, &["cluster", "upgrade", "--yes"]);
         if node < 4 {
-            assert!(!raised && said.contains("Level 2 waits for these nodes"), "{said}");
+            assert!(!raised && said.contains(&format!("Level {NEXT} waits for these nodes")), "{said}");
         } else {
-            assert!(raised && said.contains("uses feature level 2"), "{said}");
+            assert!(raised && said.contains(&format!("uses feature level {NEXT}")), "{said}");
         }
         if node == 3 {
             // back, and forward again
@@ -74,9 +81,18 @@ fn an_upgrade_loses_nothing_and_can_be_taken_back_until_the_level_rises() {
 
     registry.kill(3);
     let said = refusal(&registry, 3);
-    assert!(said.lines().count() == 1 && said.contains("reads only up to level 1"), "{said}");
+    assert!(
+        said.lines().count() == 1 && said.contains(&format!("reads only up to level {NEWEST}")),
+        "{said}"
+    );
     registry.start_by_hand(3);
     assert_equal(&registry, 4);
+}
+
+#[test]
+fn a_new_cluster_needs_no_upgrade() {
+    let (done, output) = Registry::start(1, 0).admin(1, &["cluster", "upgrade"]);
+    assert!(done && output.contains(&format!("uses feature level {NEWEST}.")), "{output}");
 }
 
 #[test]

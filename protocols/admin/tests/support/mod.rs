@@ -18,6 +18,7 @@ use registry::{
     authinfo::{NewAuthInfo, Strength},
     contact::{ContactCreate, ContactData, Phone, Postal, PostalKind, Prepared},
     keys::Fingerprint,
+    level::{self, LevelRaise},
     node::NodeRole,
     person::{PersonAdd, Role},
     registrar::Certificate,
@@ -224,6 +225,7 @@ impl Node {
             documentation_addresses: true,
             still_clock: false,
         };
+        solo.run(Verb::LevelRaise(LevelRaise { to: level::NEWEST }), Actor::System, svtrids.next()).unwrap();
         solo.run(Verb::RepositoryFound(found), Actor::System, svtrids.next()).unwrap();
         let server = Server::new(Site {
             backend: solo.clone(),
