@@ -15,6 +15,18 @@ pub struct PolicyFault {
     pub must: String,
 }
 
+impl PolicyFault {
+    /// A fault in one key, or in one of its rows.
+    pub fn of(key: &'static str, nth: Option<usize>, must: String) -> PolicyFault {
+        PolicyFault { key, beside: key, nth, must }
+    }
+}
+
+/// A rule answers with the first fault, while a plan shows them all.
+pub(super) fn refuse_first(faults: Vec<PolicyFault>) -> Result<(), Refusal> {
+    faults.into_iter().next().map_or(Ok(()), |fault| Err(fault.into()))
+}
+
 impl From<PolicyFault> for Refusal {
     fn from(fault: PolicyFault) -> Refusal {
         Refusal::TldInvalid { field: fault.key.into(), why: format!("must {}", fault.must) }
@@ -39,7 +51,7 @@ impl Policy {
     /// # Errors
     /// [`Refusal::TldInvalid`], for the first fault.
     pub(super) fn check(&self) -> Result<(), Refusal> {
-        self.faults().into_iter().next().map_or(Ok(()), |fault| Err(fault.into()))
+        refuse_first(self.faults())
     }
 
     /// For each rule: whether it is broken, the key at fault, the key that it conflicts with, and what it must be.
