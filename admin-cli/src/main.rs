@@ -35,6 +35,7 @@ mod policy;
 mod recover;
 mod registrar;
 mod rst;
+mod seller;
 mod table;
 mod target;
 mod tld;

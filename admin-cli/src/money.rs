@@ -3,6 +3,7 @@
 use crate::{
     answer::{Answer, Stop},
     month,
+    seller::Seller,
     table::{columns, or_dash},
     target::Target,
     tld::read,
@@ -11,7 +12,7 @@ use admin::{
     Client,
     wire::{
         AccountList, AccountSet, BillingSet, Book, BookAll, EntryView, Instant, InvoiceList, InvoiceShow,
-        InvoiceView, ManualEntry, Pay, SellerSet, Statement,
+        InvoiceView, ManualEntry, Pay, Statement,
     },
 };
 use clap::{Args, Subcommand};
@@ -35,6 +36,9 @@ pub enum Command {
         namingo-admin money account alpha EUR --limit 500.00 --warn 100.00")]
     Account(Account),
     /// Set a registrar's price group and VAT number.
+    ///
+    /// An invoice waits if the VAT number lacks the prefix or the form of the registrar's country. The registry does not
+    /// look numbers up in VIES: do that yourself, and keep the result.
     #[command(
         after_long_help = "Example:\n  namingo-admin money billing alpha --vat-id NL001234567B01 --group volume"
     )]
@@ -42,17 +46,27 @@ pub enum Command {
     /// Book a payment. Each bank reference is booked only once.
     ///
     /// Use a negative amount for a payment that the bank reversed. In a file, each line is
-    /// REGISTRAR,AMOUNT,CURRENCY,REFERENCE. Lines that were booked already are skipped.
+    /// REGISTRAR,AMOUNT,CURRENCY,REFERENCE. Lines that were booked already are skipped. A known reference with another
+    /// amount or registrar is an error.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin money pay alpha \"250.00 EUR\" --reference NL91-2027-03-01-77\n  \
         namingo-admin money pay --file payments.csv")]
     Pay(Payment),
     /// Book a manual entry. Large amounts need a second person's approval.
+    ///
+    /// To take back a wrong manual entry, book the opposite amount and name the entry with --of.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin money book alpha \"50.00 EUR\" --reason \"outage of 12 February\"\n  \
-        namingo-admin money book alpha \"2.00 EUR\" --of 1042.0.3 --reason \"agreed by telephone\"")]
+        namingo-admin money book alpha \"2.00 EUR\" --of 1042.0.3 --reason \"agreed by telephone\"\n  \
+        namingo-admin money book alpha \"-2.00 EUR\" --of 1057.0.0 --reason \"wrong name\"")]
     Book(Booking),
     /// The entries of an account as CSV, the newest first.
+    ///
+    /// The column "invoice" has the invoice or credit note of an entry. There is no column for the clTRID, because the
+    /// journal does not keep it: match commands by their svTRID.
+    ///
+    /// The price rule "price 3" means the third row of the zone's price list at that time. Rows can change later. To see the
+    /// list as it was, run `tld export ZONE --at TIME` with the time of the entry. For a transfer, use the time of its request.
     #[command(after_long_help = "Example:\n  namingo-admin money statement alpha EUR > alpha.csv")]
     Statement {
         /// The registrar
@@ -60,13 +74,21 @@ pub enum Command {
         /// The currency of the account
         currency: String,
     },
-    /// Set the seller's details for invoices.
-    #[command(after_long_help = "Example:\n  \
+    /// Show or change the seller's details for invoices.
+    ///
+    /// Only what you give changes. The first time, give at least the name and the address.
+    ///
+    /// Invoices within your country wait until a tax rate covers their entries. If you charge no VAT, set the rate 0.
+    /// Invoices with tax or reverse charge wait until you have a VAT number.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin money seller\n  \
+        namingo-admin money seller --rate 2028-01-01=22\n  \
         namingo-admin money seller --name \"Example Registry\" --street \"1 Quay\" --postal-code \"1011 AB\" \\\n    \
         --city Amsterdam --country NL --vat-id NL001234567B01 --rate 2027-01-01=21 --alone \"50.00 EUR\"")]
     Seller(Seller),
     /// Close a month: issue its invoices and credit notes. On the seller's invoice day this happens by itself.
     #[command(after_long_help = "Examples:\n  \
+        namingo-admin money close 2027-03 --dry-run\n  \
         namingo-admin money close 2027-03\n  \
         namingo-admin money close 2027-03 --rate USD=0.9217")]
     Close(month::Close),
@@ -132,7 +154,7 @@ pub struct Payment {
     #[arg(required_unless_present = "file", requires = "amount")]
     registrar: Option<String>,
     /// The amount, as "250.00 EUR"
-    #[arg(requires = "reference")]
+    #[arg(requires = "reference", allow_hyphen_values = true)]
     amount: Option<String>,
     /// The bank's reference for the payment
     #[arg(long, value_name = "TEXT")]
@@ -150,7 +172,8 @@ pub struct Booking {
     /// The amount, as "50.00 EUR"; a negative amount debits the registrar
     #[arg(allow_hyphen_values = true)]
     amount: Option<String>,
-    /// The charge to refund in part, from the "charge" column of a statement
+    /// The charge to refund in part, from the "charge" column of a statement; or the manual entry to take back, from
+    /// the "entry" column
     #[arg(long, value_name = "ENTRY")]
     of: Option<String>,
     /// Many entries as lines of a file, "-" for standard input: all are booked, or none
@@ -159,49 +182,6 @@ pub struct Booking {
     /// Why: kept in the journal and shown in the statement
     #[arg(long, value_name = "TEXT")]
     reason: String,
-}
-
-#[derive(Debug, Args)]
-pub struct Seller {
-    /// The registry's name
-    #[arg(long)]
-    name: String,
-    /// A line of its address; may be repeated
-    #[arg(long, required = true)]
-    street: Vec<String>,
-    /// Postal code
-    #[arg(long)]
-    postal_code: Option<String>,
-    /// City
-    #[arg(long)]
-    city: String,
-    /// Country, as NL
-    #[arg(long)]
-    country: String,
-    /// Its VAT number
-    #[arg(long)]
-    vat_id: Option<String>,
-    /// Its number in the company register
-    #[arg(long, value_name = "NUMBER")]
-    company_id: Option<String>,
-    /// A start date and a tax rate in percent, as 2027-01-01=21; may be repeated
-    #[arg(long, value_name = "DAY=PERCENT")]
-    rate: Vec<String>,
-    /// The largest manual entry that needs no approval, as "50.00 EUR"; may be repeated
-    #[arg(long, value_name = "AMOUNT")]
-    alone: Vec<String>,
-    /// The day on which the previous month is closed automatically, 1 to 28; 0 for never
-    #[arg(long, value_name = "DAY", default_value_t = 2)]
-    invoice_day: u8,
-    /// Tax is due when money comes in: each payment gets an invoice of its own
-    #[arg(long)]
-    vat_at_payment: bool,
-    /// How many days a registrar has to pay what its balance did not cover
-    #[arg(long, value_name = "DAYS", default_value_t = 14)]
-    payment_days: u8,
-    /// The currency of its tax returns: invoices in other currencies state their tax in this one, too
-    #[arg(long, value_name = "CURRENCY")]
-    currency: Option<String>,
 }
 
 impl Command {
@@ -362,33 +342,6 @@ impl Payment {
             }
         }
         Answer::new(&(booked, known), format!("{booked} payments are booked, {known} were there already"))
-    }
-}
-
-impl Seller {
-    async fn run(self, client: &Client) -> Result<Answer, Stop> {
-        let rate = |text: &String| {
-            let (day, percent) = text.split_once('=')?;
-            Some((day.parse::<Instant>().ok()?, percent.to_owned()))
-        };
-        let form = || Stop::Usage("a rate is written as 2027-01-01=21".into());
-        let seller = SellerSet {
-            name: self.name,
-            street: self.street,
-            postal_code: self.postal_code,
-            city: self.city,
-            country: self.country,
-            vat_id: self.vat_id,
-            company_id: self.company_id,
-            rates: self.rate.iter().map(rate).collect::<Option<_>>().ok_or_else(form)?,
-            alone: self.alone,
-            invoice_day: self.invoice_day,
-            vat_at_payment: self.vat_at_payment,
-            payment_days: self.payment_days,
-            currency: self.currency,
-        };
-        let written = client.call(&seller).await?;
-        Answer::new(&written, format!("invoices will say {} (svTRID {})", seller.name, written.svtrid))
     }
 }
 

@@ -19,6 +19,9 @@ pub struct Close {
     /// What one unit of a currency costs in the seller's currency, as USD=0.9217; may be repeated
     #[arg(long, value_name = "CURRENCY=RATE")]
     rate: Vec<String>,
+    /// Only print what would be issued
+    #[arg(long)]
+    dry_run: bool,
 }
 
 #[derive(Debug, Args)]
@@ -55,11 +58,14 @@ impl Close {
             |text: &String| text.split_once('=').map(|(code, rate)| (code.to_owned(), rate.to_owned()));
         let form = || Stop::Usage("a rate is written as USD=0.9217".into());
         let rates = self.rate.iter().map(rate).collect::<Option<_>>().ok_or_else(form)?;
-        let closed = client.call(&MonthClose { month: self.month, rates }).await?;
+        let closed = client.call(&MonthClose { month: self.month, rates, dry_run: self.dry_run }).await?;
         let waiting: String = closed.held.iter().map(|of| format!("waits for a person: {of}\n")).collect();
         let complete = closed.held.is_empty();
         let issued = if closed.invoices.is_empty() {
             "No new invoices. `namingo-admin money invoices` lists the earlier ones.\n".to_owned()
+        } else if self.dry_run {
+            invoices(&closed.invoices)
+                + "This is a draft. Nothing was issued, and the numbers can still change.\n"
         } else {
             invoices(&closed.invoices)
         };

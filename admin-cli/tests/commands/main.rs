@@ -3,7 +3,9 @@
 #![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
 
 mod domain;
+mod money;
 mod policy;
+mod prices;
 mod program;
 #[path = "../../../protocols/admin/tests/support/mod.rs"]
 mod support;

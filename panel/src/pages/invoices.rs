@@ -10,16 +10,13 @@ use crate::{
     text::count,
 };
 use registry::{
-    money::{self, Currency, Invoice, Number, STANDARD, Seller, Tax},
+    money::{self, Invoice, Number, STANDARD, Seller, Tax},
     registrar::{self, PostalAddress},
-    tables::BILLED,
-    time::Month,
 };
-use storage::Read;
 
 const ROWS: usize = 50;
-/// How many credit notes a page searches for those of one registrar.
-const SEARCHED: usize = 1000;
+/// How many documents a page searches for those of one registrar: a year of invoices to 400 registrars.
+const SEARCHED: usize = 5000;
 
 pub fn path(number: Number) -> String {
     format!("/invoices/{number}")
@@ -37,45 +34,19 @@ fn find(
     is_credit: bool,
     before: Option<Number>,
 ) -> Result<Found, Problem> {
-    let (mut invoices, is_more) = match registrar {
-        Some(id) if !is_credit => billed(ask, id, before)?,
-        Some(id) => {
-            let mut all = money::invoices(&ask.view, true, before, SEARCHED)?;
-            let last = all.last().map(|last| last.number).filter(|_| all.len() == SEARCHED);
-            all.retain(|invoice| invoice.registrar == id);
-            if all.len() <= ROWS {
-                return Ok(Found { invoices: all, after: last });
-            }
-            (all, true)
+    let (mut invoices, mut after) = (Vec::new(), None);
+    for (searched, invoice) in money::invoices(&ask.view, is_credit, before).enumerate() {
+        let invoice = invoice?;
+        let is_wanted = registrar.is_none_or(|id| id == invoice.registrar);
+        if searched == SEARCHED || is_wanted && invoices.len() == ROWS {
+            return Ok(Found { invoices, after });
         }
-        None => {
-            let all = money::invoices(&ask.view, is_credit, before, ROWS + 1)?;
-            let is_more = all.len() > ROWS;
-            (all, is_more)
-        }
-    };
-    invoices.truncate(ROWS);
-    let after = invoices.last().map(|last| last.number).filter(|_| is_more);
-    Ok(Found { invoices, after })
-}
-
-/// The invoices of one registrar, and whether there are older ones.
-fn billed(ask: &Ask, registrar: u64, before: Option<Number>) -> Result<(Vec<Invoice>, bool), Problem> {
-    let first = |registrar| (registrar, Currency::default(), Month::default());
-    let mut numbers = Vec::new();
-    for item in ask.view.range(&BILLED, first(registrar)..first(registrar + 1)) {
-        let (_, number) = item?;
-        if !number.is_credit && before.is_none_or(|before| number < before) {
-            numbers.push(number);
+        after = Some(invoice.number);
+        if is_wanted {
+            invoices.push(invoice);
         }
     }
-    numbers.sort_unstable_by(|a, b| b.cmp(a));
-    let is_more = numbers.len() > ROWS;
-    let mut invoices = Vec::new();
-    for number in numbers.into_iter().take(ROWS) {
-        invoices.extend(money::invoice(&ask.view, number)?);
-    }
-    Ok((invoices, is_more))
+    Ok(Found { invoices, after: None })
 }
 
 pub async fn list(ask: Ask) -> Answer {

@@ -3,9 +3,11 @@
 use crate::kit::{Kit, hidden};
 use registry::{
     Actor, Verb,
-    money::{Currency, Money, Pay, Price, PriceRow, Whom},
+    money::{Currency, Money, Pay, Price, PriceRow, Seller, SellerSet, VatAt, Whom},
+    tables::SELLER,
     tld::{DataModel, Policy, TldCreate},
 };
+use storage::Read;
 
 #[tokio::test]
 async fn an_invoice_is_for_its_registrar_and_for_finance() {
@@ -37,6 +39,19 @@ async fn lists_hold_what_is_ones_own() {
     ] {
         let page = kit.get(who, path).await;
         assert_eq!([has(&page.text, 1), has(&page.text, 2)], expected, "{who} {path}: {}", page.text);
+    }
+}
+
+#[tokio::test]
+async fn a_registrar_finds_its_advance_invoices() {
+    let (kit, operator) = (Kit::new(), Actor::operator("test"));
+    let seller = kit.solo.store().view().get(&SELLER, &0).unwrap().unwrap();
+    let seller = Seller { vat_at: VatAt::Payment, ..seller };
+    kit.done(&operator, Verb::SellerSet(Box::new(SellerSet { seller })));
+    let money = Money::parse("2000.00 EUR").unwrap();
+    kit.done(&operator, Verb::Pay(Pay { registrar: "alpha".into(), money, reference: "bank-1".into() }));
+    for (who, expected) in [("alpha-owner", true), ("beta-owner", false)] {
+        assert_eq!(kit.get(who, "/invoices").await.text.contains("/invoices/2026-000003"), expected);
     }
 }
 

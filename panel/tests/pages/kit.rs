@@ -218,7 +218,7 @@ impl Kit {
         let seller = Seller {
             name: "Registry of .test".into(),
             address: address("Amsterdam"),
-            vat_id: None,
+            vat_id: Some("NL001234567B01".into()),
             company_id: None,
             rates: vec![(Timestamp(0), 2100)],
             alone: Amounts::default(),

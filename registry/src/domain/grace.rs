@@ -46,7 +46,7 @@ impl Grace {
     }
 }
 
-/// Part of a charge was refunded by hand, so a delete refunds only the rest.
+/// Part of a charge was refunded by hand, so a delete refunds only the rest. Negative `units` take that back.
 pub(crate) fn correct(act: &mut Act<'_>, object: &str, charge: EventKey, units: i64) -> Result<(), Stop> {
     let Ok(name) = DomainName::parse(object) else { return Ok(()) };
     let Some(old) = find(act, &name)? else { return Ok(()) };

@@ -81,6 +81,11 @@ impl Account {
         self.balance + self.limit - self.held
     }
 
+    /// The balance without the entries that wait for their invoice.
+    pub(super) fn invoiced_balance(&self) -> i64 {
+        self.balance - self.open.iter().map(|(_, sum, _)| sum).sum::<i64>()
+    }
+
     fn warning(&self) -> Warned {
         match self.available() {
             ..=0 => Warned::Empty,
@@ -125,14 +130,24 @@ struct Touched {
 }
 
 impl Accounts {
+    fn position(&self, party: Party, currency: Currency) -> Option<usize> {
+        self.0.iter().position(|known| (known.party, known.currency) == (party, currency))
+    }
+
+    /// Keeps an account that the command has just read, so that it is not read again.
+    pub(super) fn keep(&mut self, party: Party, currency: Currency, stored: Account) {
+        if self.position(party, currency).is_none() {
+            self.0.push(Touched { party, currency, new: stored.clone(), old: Some(stored) });
+        }
+    }
+
     pub(super) fn of(
         &mut self,
         db: &impl Read,
         party: Party,
         currency: Currency,
     ) -> Result<&mut Account, Fault> {
-        let is_it = |known: &Touched| (known.party, known.currency) == (party, currency);
-        let at = match self.0.iter().position(is_it) {
+        let at = match self.position(party, currency) {
             Some(at) => at,
             None => {
                 let old = db.get(&ACCOUNT, &party.key(currency))?;

@@ -2,12 +2,14 @@
 //! monthly invoice deducts what was taxed already. A payment that the bank takes back gets a credit note.
 
 use super::{
-    Currency, Kind, Money, Number, STANDARD, Tax, VatAt,
+    Currency, Invoice, Kind, Money, Number, Party, STANDARD, Tax, VatAt,
     account::Accounts,
     closing::{issue, new_invoice, tax},
     invoice::{Item, Items, tax_on},
+    vat_id,
 };
 use crate::{
+    level,
     refusal::Stop,
     registrar,
     rule::Act,
@@ -64,7 +66,7 @@ pub(super) fn follow_payment(
     {
         return Ok(());
     }
-    let rate = seller.rate(act.at);
+    let rate = seller.rate(act.at).unwrap_or_default();
     let Some(mut invoice) = new_invoice(act.at, seller, (registrar, buyer), paid.currency) else {
         return Ok(());
     };
@@ -84,15 +86,28 @@ pub(super) fn follow_payment(
         }
         return Ok(());
     }
-    // what only pays a debt was taxed with a monthly invoice, or will be
-    let balance = accounts.of(act, super::Party::Registrar(registrar), paid.currency)?.balance;
-    let net = without_tax(paid.units.min(balance).max(0), rate);
+    let net = without_tax(to_tax(act, accounts, &invoice, paid.units)?, rate);
     if net > 0 && rate > 0 {
         invoice.items = Items::from([(item(net, rate), 1)]);
         let Number { year, nth, .. } = issue(act, accounts, &mut invoice)?;
         act.insert(&ADVANCE, &(registrar, paid.currency, year, nth), &Advance { left: net, rate })?;
     }
     Ok(())
+}
+
+/// The part of a payment that its advance invoice covers. What pays an earlier invoice was taxed there.
+fn to_tax(act: &Act<'_>, accounts: &mut Accounts, invoice: &Invoice, paid: i64) -> Result<i64, Fault> {
+    let account = accounts.of(act, Party::Registrar(invoice.registrar), invoice.currency)?;
+    let is_well_formed = |number: &str| vat_id::is_well_formed(number, &invoice.buyer.address.country);
+    let most = if level::of(act)? < 2 {
+        account.balance
+    } else if invoice.seller.has_vat_id() && invoice.buyer.vat_id.as_deref().is_none_or(is_well_formed) {
+        account.invoiced_balance()
+    } else {
+        // a payment can't wait for a VAT number, so the tax is left to the monthly invoice, which can
+        0
+    };
+    Ok(paid.min(most).max(0))
 }
 
 fn payment_item(price: i64) -> Item {

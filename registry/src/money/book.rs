@@ -1,9 +1,10 @@
 //! Manual entries. Each needs a reason, and large ones need a second person. A refund never exceeds the charge.
 
 use super::{
-    Entry, Kind, Money, Seller,
+    Booked, Entry, Kind, Money, Seller,
     account::Accounts,
-    entry::charge_of,
+    books::key,
+    entry::{charge_of, find},
     pay::{invalid, must_be_possible, owner},
     tab::{entry, give_back, post},
 };
@@ -11,6 +12,7 @@ use crate::{
     actor::Actor,
     domain,
     event::EventKey,
+    level,
     outcome::Reply,
     refusal::{Refusal, Stop},
     rule::{Act, Rule},
@@ -27,7 +29,7 @@ pub struct Book {
     pub registrar: String,
     /// From the registrar's point of view: a positive amount raises its balance.
     pub money: Money,
-    /// The charge that this entry partly refunds.
+    /// The charge that this entry partly refunds, or the manual entry that it takes back.
     pub of: Option<EventKey>,
 }
 
@@ -55,11 +57,16 @@ impl Rule for Book {
         if self.money.units == 0 {
             return Err(invalid("amount", "an entry moves something"));
         }
-        if let Some(charge) = self.of {
-            self.correct(act, registrar, charge)?;
+        let mut booked = Entry { charge: self.of, ..entry(registrar, Kind::Manual, self.money) };
+        match self.of.map(|of| self.named(act, registrar, of)).transpose()? {
+            Some(Named::Charge(charge, found)) => self.refund(act, charge, &found)?,
+            Some(Named::Mistake(mistake)) => {
+                self.take_back(act, &mistake)?;
+                (booked.charge, booked.reference) = (mistake.entry.charge, mistake.key.to_string().into());
+            }
+            None => {}
         }
         let mut accounts = Accounts::default();
-        let booked = Entry { charge: self.of, ..entry(registrar, Kind::Manual, self.money) };
         post(act, &mut accounts, booked)?;
         accounts.write(act)?;
         Ok(Reply::Ok)
@@ -101,16 +108,51 @@ impl Rule for BookAll {
     }
 }
 
+/// What [`Book::of`] names.
+enum Named {
+    Charge(EventKey, Booked),
+    /// A manual entry.
+    Mistake(Booked),
+}
+
 impl Book {
-    /// Records the refund, so that a later delete refunds only the rest.
-    fn correct(&self, act: &mut Act<'_>, registrar: u64, charge: EventKey) -> Result<(), Stop> {
-        let found = charge_of(act, charge)?;
-        let Some(found) = found.filter(|found| {
-            found.entry.registrar == registrar && found.entry.money.currency == self.money.currency
-        }) else {
-            return Err(invalid("of", "no charge of this registrar in this currency"));
+    fn named(&self, act: &Act<'_>, registrar: u64, of: EventKey) -> Result<Named, Stop> {
+        let is_own = |Booked { entry, .. }: &Booked| {
+            (entry.registrar, entry.money.currency) == (registrar, self.money.currency)
         };
-        let back = act.get(&GIVEN_BACK, &(charge.row.0, charge.row.1, charge.n))?.unwrap_or_default();
+        let missing = || invalid("of", "no charge of this registrar in this currency");
+        match find(act, of)?.filter(is_own) {
+            // at level 1, only the event of a purchase can be named
+            Some(_) if level::of(act)? < 2 => Err(missing()),
+            Some(found) if found.entry.kind == Kind::Manual => Ok(Named::Mistake(found)),
+            _ => Ok(Named::Charge(of, charge_of(act, of)?.filter(is_own).ok_or_else(missing)?)),
+        }
+    }
+
+    /// Undoes a manual entry, once and as a whole. What it refunded of a charge can be refunded again.
+    fn take_back(&self, act: &mut Act<'_>, mistake: &Booked) -> Result<(), Stop> {
+        if mistake.entry.takes_back().is_some() {
+            return Err(invalid("of", "this entry takes back another one; book that one again"));
+        }
+        if act.has(&GIVEN_BACK, &key(mistake.key))? {
+            return Err(invalid("of", "this entry was taken back already"));
+        }
+        let opposite = Money { units: -mistake.entry.money.units, ..self.money };
+        if self.money != opposite {
+            return Err(invalid("amount", &format!("an entry is taken back as a whole, with {opposite}")));
+        }
+        let units = opposite.units.unsigned_abs();
+        act.insert(&GIVEN_BACK, &key(mistake.key), &units)?;
+        let Some(charge) = mistake.entry.charge else { return Ok(()) };
+        let found = charge_of(act, charge)?.ok_or(Stop::Superseded)?;
+        let back = act.get(&GIVEN_BACK, &key(charge))?.ok_or(Stop::Superseded)?;
+        act.replace(&GIVEN_BACK, &key(charge), &back, &(back - units))?;
+        domain::correct(act, &found.row.object, charge, opposite.units)
+    }
+
+    /// Records the refund, so that a later delete refunds only the rest.
+    fn refund(&self, act: &mut Act<'_>, charge: EventKey, found: &Booked) -> Result<(), Stop> {
+        let back = act.get(&GIVEN_BACK, &key(charge))?.unwrap_or_default();
         let left = -found.entry.money.units - i64::try_from(back).unwrap_or(i64::MAX);
         if self.money.units < 0 || self.money.units > left {
             let left = Money { units: left, ..self.money };

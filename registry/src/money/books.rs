@@ -34,7 +34,8 @@ struct Charge {
     back: i64,
 }
 
-fn key(charge: EventKey) -> (u64, u16, u16) {
+/// The key in [`GIVEN_BACK`].
+pub(super) fn key(charge: EventKey) -> (u64, u16, u16) {
     (charge.row.0, charge.row.1, charge.n)
 }
 
@@ -69,13 +70,16 @@ impl Books {
         }
         own.last = Some(at);
         self.accounts.entry(entry.other().key(currency)).or_default().balance -= units;
-        let Some(charge) = entry.charge else { return };
+        let Some(charge) = entry.charge_at(at) else { return };
         let known = self.charges.entry(key(charge)).or_default();
         if units <= 0 && entry.kind != Kind::Manual {
             known.paid -= units;
         } else {
             known.back += units;
             self.touched.push(key(charge));
+        }
+        if known.back < 0 {
+            wrong.push(format!("more refunds of the charge {charge:?} were taken back than were made"));
         }
         if known.back > known.paid {
             wrong.push(format!("more was given back of the charge {charge:?} than was paid"));

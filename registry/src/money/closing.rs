@@ -3,26 +3,27 @@
 //! assigns invoice numbers.
 
 use super::{
-    Currency, Invoice, Kind, Money, Party, Seller,
+    Currency, Invoice, Kind, Lacks, Money, Party, Seller,
     account::Accounts,
-    advance::{deduct, deductible},
-    entries,
-    entry::{Booked, charge_of},
-    invoice::{BilledTo, Item, Items, Number, Tax, tax_of},
-    tab::{entry, post},
+    advance::deduct,
+    invoice::{BilledTo, Item, Items, Number, Tax, by_number, tax_of},
+    sums::add_up,
+    tab::{entry, post, settle},
 };
 use crate::{
-    due,
-    outcome::Reply,
+    actor::Actor,
+    apply::{carry_out, dry_run},
+    due, level,
+    outcome::{Outcome, Reply},
     refusal::{Refusal, Stop},
     registrar::{self, Registrar},
     rule::{Act, Rule},
     tables::{ACCOUNT, BILLED, INVOICE, SELLER},
     time::{Month, Timestamp},
-    tld,
+    verb::Verb,
 };
 use serde::{Deserialize, Serialize};
-use std::{collections::BTreeMap, fmt};
+use std::collections::BTreeMap;
 use storage::{Fault, Read, View};
 
 /// Closes a month of one account.
@@ -52,25 +53,6 @@ pub struct BlockedInvoice {
     pub lacks: Lacks,
 }
 
-/// What an invoice lacks.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Lacks {
-    Address,
-    /// The buyer is in the European Union, where the tax depends on it.
-    VatId,
-    Rate(Currency),
-}
-
-impl fmt::Display for Lacks {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Lacks::Address => f.write_str("the registrar's address is missing"),
-            Lacks::VatId => f.write_str("the registrar's VAT number is missing"),
-            Lacks::Rate(currency) => write!(f, "the exchange rate of {currency} is missing"),
-        }
-    }
-}
-
 /// The accounts to close for a month, in the order of the registrars. Left out are those that [`blocked_invoices`] names.
 ///
 /// # Errors
@@ -80,19 +62,39 @@ pub fn closings(view: &View, month: Month, rates: &Rates) -> Result<Vec<MonthClo
     let mut all = Vec::new();
     for item in open(view) {
         let (registrar, currency, first) = item?;
-        if lacks(view, &seller, registrar, currency, rates)?.is_some() {
+        if first > month {
             continue;
         }
-        if first < month {
-            return Err(Refusal::MonthOpen { month: first.to_string() }.into());
-        }
-        if first == month {
-            let sums = add_up(view, &seller, registrar, currency, month)?;
-            all.push(MonthClose { rate: rates.get(&currency).copied(), ..sums });
+        match add_up(view, &seller, (registrar, currency, first), rates)? {
+            Ok(_) if first < month => return Err(Refusal::MonthOpen { month: first.to_string() }.into()),
+            Ok(sums) => all.push(sums),
+            Err(_) => {}
         }
     }
     if month.next().begins() > Timestamp(view.header().state_time) {
         return Err(Refusal::MonthOpen { month: month.to_string() }.into());
+    }
+    Ok(all)
+}
+
+/// The invoices and credit notes that these commands would issue at `at`. Nothing is changed.
+///
+/// # Errors
+/// A command would not be carried out; a storage fault.
+pub fn draft_invoices(view: &View, closings: Vec<MonthClose>, at: Timestamp) -> Result<Vec<Invoice>, Stop> {
+    let (mut tx, mut pen) = dry_run(view, at);
+    let mut all = Vec::new();
+    for closing in closings {
+        let verb = Verb::MonthClose(Box::new(closing));
+        let numbers = match carry_out(&mut tx, &mut pen, &Actor::System, &verb, settle)?.0 {
+            Outcome::Done(Reply::Invoiced { numbers }) => numbers,
+            Outcome::Refused(no) => return Err(no.into()),
+            _ => return Err(Stop::Superseded),
+        };
+        tx.keep();
+        for number in numbers {
+            all.extend(by_number(&tx, number)?);
+        }
     }
     Ok(all)
 }
@@ -106,7 +108,7 @@ pub fn blocked_invoices(view: &View, month: Month, rates: &Rates) -> Result<Vec<
     for item in open(view) {
         let (registrar, currency, first) = item?;
         if first <= month
-            && let Some(lacks) = lacks(view, &seller, registrar, currency, rates)?
+            && let Err(lacks) = add_up(view, &seller, (registrar, currency, first), rates)?
         {
             found.push(BlockedInvoice { registrar, currency, lacks });
         }
@@ -129,7 +131,7 @@ pub fn next_to_close(view: &View) -> Result<Option<Month>, Fault> {
         let closes = first.next().begins().plus_ms(i64::from(seller.invoice_day - 1) * DAY_MS);
         if closes <= now
             && oldest.is_none_or(|oldest| first < oldest)
-            && lacks(view, &seller, registrar, currency, &Rates::new())?.is_none()
+            && add_up(view, &seller, (registrar, currency, first), &Rates::new())?.is_ok()
         {
             oldest = Some(first);
         }
@@ -160,98 +162,7 @@ pub(super) fn tax(seller: &Seller, buyer: &Registrar) -> Option<Tax> {
     tax_of(seller, country, buyer.billing.vat_id.as_deref())
 }
 
-fn lacks(
-    db: &impl Read,
-    seller: &Seller,
-    registrar: u64,
-    currency: Currency,
-    rates: &Rates,
-) -> Result<Option<Lacks>, Fault> {
-    let buyer = registrar::by_id(db, registrar)?;
-    let Some(buyer) = buyer.filter(|buyer| buyer.profile.address.is_some()) else {
-        return Ok(Some(Lacks::Address));
-    };
-    let tax = tax(seller, &buyer);
-    let is_foreign = seller.currency.is_some_and(|own| own != currency);
-    Ok(match tax {
-        None => Some(Lacks::VatId),
-        Some(Tax::Standard) if is_foreign && !rates.contains_key(&currency) => Some(Lacks::Rate(currency)),
-        Some(_) => None,
-    })
-}
-
-/// The totals of a month. A charge and its refund in the same month cancel out.
-fn add_up(
-    db: &impl Read,
-    seller: &Seller,
-    registrar: u64,
-    currency: Currency,
-    month: Month,
-) -> Result<MonthClose, Fault> {
-    let (items, credits, advances) = (Items::new(), BTreeMap::new(), BTreeMap::new());
-    let mut sums = MonthClose { registrar, currency, month, items, credits, advances, rate: None };
-    let mut back = BTreeMap::<(u64, u16, u16), i64>::new();
-    let mut zones = BTreeMap::new();
-    let buyer = registrar::by_id(db, registrar)?;
-    let taxed = buyer.and_then(|buyer| tax(seller, &buyer)) == Some(Tax::Standard);
-    let mut item = |booked: &Booked, price: i64| -> Result<Item, Fault> {
-        let entry = &booked.entry;
-        if let std::collections::btree_map::Entry::Vacant(place) = zones.entry(entry.zone) {
-            let name = tld::by_number(db, entry.zone)?.map(|(name, _)| name.to_string());
-            place.insert(name.unwrap_or_default());
-        }
-        Ok(Item {
-            zone: zones[&entry.zone].clone(),
-            kind: entry.kind,
-            class: entry.class.as_deref().unwrap_or(super::STANDARD).into(),
-            years: entry.years,
-            price,
-            rate: if taxed { seller.rate(booked.at()) } else { 0 },
-        })
-    };
-    for booked in entries(db, registrar, currency, None) {
-        let booked = booked?;
-        if booked.row.at < month.begins() {
-            break;
-        }
-        let entry = &booked.entry;
-        if !entry.kind.is_invoiced() || entry.month != month {
-            continue;
-        }
-        let charge = entry.charge.map(|charge| (charge.row.0, charge.row.1, charge.n));
-        let units = entry.money.units;
-        // the newest entries come first, so a refund is known before its charge
-        match charge {
-            Some(charge) if units > 0 => *back.entry(charge).or_default() += units,
-            _ => {
-                let price = -units - charge.and_then(|charge| back.remove(&charge)).unwrap_or_default();
-                if price != 0 {
-                    *sums.items.entry(item(&booked, price)?).or_default() += 1;
-                }
-            }
-        }
-    }
-    for ((index, step, n), units) in back {
-        let charge = crate::event::EventKey { row: (index, step), n };
-        let Some(booked) = charge_of(db, charge)? else { continue };
-        match db.get(&BILLED, &(registrar, currency, booked.entry.month))? {
-            Some(number) => {
-                // the rate that was charged, whatever has changed since
-                let old = super::invoice::by_number(db, number)?.filter(|old| old.tax == Tax::Standard);
-                let rate = old.map_or(0, |old| old.seller.rate(booked.at()));
-                let items = sums.credits.entry(number).or_default();
-                *items.entry(Item { rate, ..item(&booked, units)? }).or_default() += 1;
-            }
-            None => *sums.items.entry(item(&booked, -units)?).or_default() += 1,
-        }
-    }
-    if taxed {
-        sums.advances = deductible(db, registrar, currency, net(&sums.items))?;
-    }
-    Ok(sums)
-}
-
-fn net(items: &Items) -> i64 {
+pub(super) fn net(items: &Items) -> i64 {
     items.iter().map(|(item, count)| item.price * i64::from(*count)).sum()
 }
 
@@ -277,34 +188,58 @@ impl Rule for MonthClose {
             _ => return Err(Stop::Superseded),
         };
         account.closed = Some(self.month);
-        let mut invoice =
-            new_invoice(act.at, seller, (self.registrar, buyer), self.currency).ok_or(Stop::Superseded)?;
+        let blank = new_invoice(act.at, seller, (self.registrar, buyer), self.currency);
+        let blank = Invoice { month: self.month, rate: self.rate, ..blank.ok_or(Stop::Superseded)? };
+        let mut documents = self.documents(act, &blank)?;
+        if level::of(act)? >= 2 {
+            // credit notes first: the tax that they give back lowers what the invoice demands
+            documents.sort_by_key(|document| !document.number.is_credit);
+            // the standard rate is never 0 (EN 16931, BR-S-05)
+            let untaxed = documents.iter_mut().filter(|new| new.of.is_none() && new.is_untaxed_at_home());
+            untaxed.for_each(|document| document.tax = Tax::Outside);
+        }
         let mut numbers = Vec::new();
-        (invoice.month, invoice.rate) = (self.month, self.rate);
-        if !self.items.is_empty() {
-            invoice.items.clone_from(&self.items);
-            // refunds that belong to no older invoice
-            if net(&self.items) < 0 {
-                invoice.number.is_credit = true;
-                invoice.items =
-                    self.items.iter().map(|(i, n)| (Item { price: -i.price, ..i.clone() }, *n)).collect();
-            } else {
-                invoice.items.extend(deduct(act, self.registrar, self.currency, &self.advances)?);
+        for mut document in documents {
+            let number = issue(act, &mut accounts, &mut document)?;
+            if document.of.is_none() {
+                act.insert(&BILLED, &(self.registrar, self.currency, self.month), &number)?;
             }
-            let number = issue(act, &mut accounts, &mut invoice)?;
-            act.insert(&BILLED, &(self.registrar, self.currency, self.month), &number)?;
             numbers.push(number);
+        }
+        numbers.sort_unstable();
+        accounts.write(act)?;
+        Ok(Reply::Invoiced { numbers })
+    }
+}
+
+impl MonthClose {
+    /// The month's invoice and its credit notes, without numbers. Uses up the advances that the invoice deducts.
+    fn documents(&self, act: &mut Act<'_>, blank: &Invoice) -> Result<Vec<Invoice>, Stop> {
+        let credit_note = || Invoice { number: Number { is_credit: true, ..blank.number }, ..blank.clone() };
+        let mut all = Vec::new();
+        if net(&self.items) < 0 {
+            // refunds that belong to no older invoice
+            let items = self.items.iter().map(|(item, n)| (Item { price: -item.price, ..item.clone() }, *n));
+            all.push(Invoice { items: items.collect(), ..credit_note() });
+        } else if !self.items.is_empty() {
+            let mut items = self.items.clone();
+            items.extend(deduct(act, self.registrar, self.currency, &self.advances)?);
+            all.push(Invoice { items, ..blank.clone() });
         }
         for (of, items) in &self.credits {
             // taxed like the old invoice: between the same parties, and at the same exchange rate
-            let old = super::invoice::by_number(act, *of)?.ok_or(Stop::Superseded)?;
-            (invoice.of, invoice.items, invoice.tax) = (Some(*of), items.clone(), old.tax);
-            (invoice.seller, invoice.buyer, invoice.rate) = (old.seller, old.buyer, old.rate);
-            invoice.number.is_credit = true;
-            numbers.push(issue(act, &mut accounts, &mut invoice)?);
+            let Invoice { tax, seller, buyer, rate, .. } = by_number(act, *of)?.ok_or(Stop::Superseded)?;
+            all.push(Invoice {
+                of: Some(*of),
+                items: items.clone(),
+                tax,
+                seller,
+                buyer,
+                rate,
+                ..credit_note()
+            });
         }
-        accounts.write(act)?;
-        Ok(Reply::Invoiced { numbers })
+        Ok(all)
     }
 }
 
@@ -356,8 +291,7 @@ pub(super) fn issue(
         post(act, accounts, super::Entry { reference, ..entry(invoice.registrar, Kind::Vat, money) })?;
     }
     let account = accounts.of(act, Party::Registrar(invoice.registrar), invoice.currency)?;
-    // what was bought since then is for later invoices
-    let balance = account.balance - account.open.iter().map(|(_, sum, _)| sum).sum::<i64>();
+    let balance = account.invoiced_balance();
     let is_settled = is_credit || invoice.is_advance();
     invoice.payable = if is_settled { 0 } else { (-balance).clamp(0, (invoice.net() + tax).max(0)) };
     act.insert(&INVOICE, &invoice.number.key(), invoice)?;

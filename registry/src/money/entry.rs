@@ -108,13 +108,23 @@ pub struct Entry {
     pub period: Option<(Timestamp, Timestamp)>,
     pub list: i64,
     pub by: PricedBy,
-    /// The bank's reference, or the number of an invoice.
+    /// The bank's reference, the number of an invoice, or the manual entry that this one takes back.
     pub reference: Box<str>,
     /// The month whose invoice includes it.
     pub month: Month,
 }
 
 impl Entry {
+    /// The charge of the entry at `key`. A fee that buys no service has no event of its own, and goes by its entry.
+    pub fn charge_at(&self, key: EventKey) -> Option<EventKey> {
+        self.charge.or(matches!(self.kind, Kind::EarlyAccess | Kind::AddGrace).then_some(key))
+    }
+
+    /// The manual entry that this one takes back.
+    pub fn takes_back(&self) -> Option<EventKey> {
+        if self.kind == Kind::Manual { EventKey::parse(&self.reference) } else { None }
+    }
+
     /// The account on the other side.
     pub fn other(&self) -> Party {
         match self.kind {
@@ -172,7 +182,9 @@ pub fn entries<'d>(
 pub fn charge_of(db: &impl Read, charge: EventKey) -> Result<Option<Booked>, Fault> {
     let Some(row) = db.get(&JOURNAL, &charge.row)? else { return Ok(None) };
     let found = (0..).zip(&row.events).find_map(|(n, event)| match event {
-        Event::Entry(entry) if entry.charge == Some(charge) && entry.money.units <= 0 => {
+        Event::Entry(entry)
+            if entry.charge_at(EventKey { n, ..charge }) == Some(charge) && entry.money.units <= 0 =>
+        {
             Some((EventKey { row: charge.row, n }, (**entry).clone()))
         }
         _ => None,
@@ -190,9 +202,14 @@ pub fn read(db: &impl Read, key: EventKey) -> Result<Booked, Fault> {
         key: key.row.0.to_be_bytes().to_vec(),
         why: "an account points to an entry that is none".into(),
     };
-    let row = db.get(&JOURNAL, &key.row)?.ok_or_else(corrupt)?;
-    match row.events.get(usize::from(key.n)) {
-        Some(Event::Entry(entry)) => Ok(Booked { key, entry: (**entry).clone(), row }),
-        _ => Err(corrupt()),
-    }
+    find(db, key)?.ok_or_else(corrupt)
+}
+
+/// Like [`read`], for a position that a person has named.
+pub(super) fn find(db: &impl Read, key: EventKey) -> Result<Option<Booked>, Fault> {
+    let Some(row) = db.get(&JOURNAL, &key.row)? else { return Ok(None) };
+    Ok(match row.events.get(usize::from(key.n)) {
+        Some(Event::Entry(entry)) => Some(Booked { key, entry: (**entry).clone(), row }),
+        _ => None,
+    })
 }

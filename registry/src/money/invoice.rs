@@ -1,6 +1,6 @@
 //! Invoices and credit notes as issued: they never change.
 
-use super::{Currency, Kind, Money, STANDARD, Seller};
+use super::{Currency, Kind, Money, STANDARD, Seller, vat_id::is_in_union};
 use crate::{
     registrar::PostalAddress,
     tables::INVOICE,
@@ -63,7 +63,7 @@ pub enum Tax {
     Standard,
     /// Elsewhere in the European Union: the buyer owes the tax (VAT directive, articles 44 and 196).
     Reverse,
-    /// Outside the European Union: not taxable here.
+    /// Not taxable here: the buyer is outside the European Union, or the seller charges no VAT.
     Outside,
 }
 
@@ -78,15 +78,11 @@ impl Tax {
     }
 }
 
-/// The countries of the European Union.
-const UNION: &str = "AT BE BG CY CZ DE DK EE ES FI FR GR HR HU IE IT LT LU LV MT NL PL PT RO SE SI SK";
-
 /// `None`: a person must decide, because the buyer is in the European Union but has no VAT number.
 pub fn tax_of(seller: &Seller, country: &str, vat_id: Option<&str>) -> Option<Tax> {
-    let is_member = |country: &str| country.len() == 2 && UNION.contains(country);
     if country == seller.address.country {
         Some(Tax::Standard)
-    } else if !is_member(country) || !is_member(&seller.address.country) {
+    } else if !is_in_union(country) || !is_in_union(&seller.address.country) {
         Some(Tax::Outside)
     } else {
         vat_id.map(|_| Tax::Reverse)
@@ -159,6 +155,19 @@ impl Invoice {
         self.items.keys().all(|item| item.kind == Kind::Payment)
     }
 
+    /// Whether the buyer is in the seller's country, and the rate of everything is 0.
+    pub(super) fn is_untaxed_at_home(&self) -> bool {
+        self.tax == Tax::Standard && self.items.keys().all(|item| item.rate == 0)
+    }
+
+    /// The tax category of the items with this rate. In a month in which the seller begins or ceases to charge VAT, those
+    /// without it are zero rated: EN 16931 allows neither `S` (BR-S-05) nor `O` (BR-O-11) for them.
+    pub fn category(&self, rate: u16) -> &'static str {
+        let rates = || self.seller.rates.iter().map(|(_, rate)| *rate);
+        let has_changed = rates().any(|rate| rate == 0) && rates().any(|rate| rate > 0);
+        if self.tax == Tax::Standard && rate == 0 && has_changed { "Z" } else { self.tax.code() }
+    }
+
     /// The advance invoices that it deducts.
     pub fn deducts(&self) -> impl Iterator<Item = &str> {
         let deducted =
@@ -187,16 +196,12 @@ pub fn by_number(db: &impl Read, number: Number) -> Result<Option<Invoice>, Faul
 }
 
 /// Invoices or credit notes before `before`, newest first.
-///
-/// # Errors
-/// A storage fault.
 pub fn newest(
     db: &impl Read,
     is_credit: bool,
     before: Option<Number>,
-    limit: usize,
-) -> Result<Vec<Invoice>, Fault> {
+) -> impl Iterator<Item = Result<Invoice, Fault>> {
     let first = Number { is_credit, year: 0, nth: 0 }.key();
     let end = before.map_or((first.0, u32::MAX, u64::MAX), Number::key);
-    db.range_rev(&INVOICE, first..end).take(limit).map(|item| item.map(|(_, invoice)| invoice)).collect()
+    db.range_rev(&INVOICE, first..end).map(|item| item.map(|(_, invoice)| invoice))
 }

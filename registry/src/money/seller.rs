@@ -1,14 +1,14 @@
 //! The seller: the registry's details on invoices, its tax rates, when it invoices, and how much one person may book
 //! alone.
 
-use super::{Currency, pay::invalid};
+use super::{Currency, pay::invalid, vat_id};
 use crate::{
     outcome::Reply,
     refusal::Stop,
     registrar::PostalAddress,
     rule::{Act, Rule},
     tables::SELLER,
-    time::Timestamp,
+    time::{Month, Timestamp},
     tld::Amounts,
 };
 use serde::{Deserialize, Serialize};
@@ -22,7 +22,7 @@ pub struct Seller {
     pub vat_id: Option<String>,
     /// Its number in the company register (EN 16931, BT-30).
     pub company_id: Option<String>,
-    /// Tax rates in hundredths of a percent, each with the instant from which it applies.
+    /// Tax rates in hundredths of a percent, each with the instant from which it applies. 0: it charges no VAT.
     pub rates: Vec<(Timestamp, u16)>,
     /// Manual entries above these sums need a second person. In a currency without a sum, all of them do.
     pub alone: Amounts,
@@ -52,10 +52,20 @@ pub enum VatAt {
 const DAY_MAX: u8 = 28;
 
 impl Seller {
-    /// In hundredths of a percent.
-    pub fn rate(&self, at: Timestamp) -> u16 {
+    /// In hundredths of a percent. `None`: no rate has begun.
+    pub fn rate(&self, at: Timestamp) -> Option<u16> {
         let begun = self.rates.iter().filter(|(from, _)| *from <= at);
-        begun.max_by_key(|(from, _)| *from).map_or(0, |(_, rate)| *rate)
+        begun.max_by_key(|(from, _)| *from).map(|(_, rate)| *rate)
+    }
+
+    pub(super) fn highest_rate(&self, month: Month) -> Option<u16> {
+        let new = self.rates.iter().filter(|(from, _)| Month::of(*from) == month);
+        new.map(|(_, rate)| *rate).chain(self.rate(month.begins())).max()
+    }
+
+    /// Whether it has a VAT number that an invoice can show.
+    pub(super) fn has_vat_id(&self) -> bool {
+        self.vat_id.as_deref().is_some_and(|number| vat_id::is_well_formed(number, &self.address.country))
     }
 }
 

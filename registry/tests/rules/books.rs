@@ -13,11 +13,12 @@ use registry::{
     Actor, DomainName, Entry, Outcome, Verb,
     apply::{Step, apply_batch},
     authinfo::AuthProof,
-    domain::{self, DomainCreate, DomainMove, RestoreOp, TransferOp},
+    domain::{self, DomainClass, DomainCreate, DomainMove, RestoreOp, TransferOp},
     journal,
     money::{
-        AccountSet, Book, BookAll, Books, Currency, Decimal, Discount, Money, Offer, Pay, Rates, Seller,
-        SellerSet, Terms, TokenCreate, TokenHash, TokenTerms, VatAt, closings, month_books, next_to_close,
+        AccountSet, Book, BookAll, Books, Currency, Decimal, Discount, Kind, Money, Offer, Pay, Rates,
+        Seller, SellerSet, Terms, TokenCreate, TokenHash, TokenTerms, VatAt, closings, entries, month_books,
+        next_to_close,
     },
     registrar::RegistrarUpdate,
     tld::NameClass,
@@ -29,6 +30,7 @@ use toml::Table;
 const PRICES: &str = r#"
 currencies = ["EUR", "USD"]
 agp_free = 1
+early_access = { from = 2026-01-01T00:00:00Z, hours = 8760, EUR = ["3.00", "2.00"], USD = ["3.00", "2.00"] }
 notice_days = { create = 0, renew = 0 }
 price = [
   { currency = "EUR", create = "12.00", renew = "9.50", transfer = "9.50", restore = "60.00" },
@@ -79,7 +81,7 @@ fn next(kit: &Kit, chance: &mut Chance, nth: usize) -> (Actor, Verb) {
         fee: Some(Offer { amount: Decimal::parse("500").unwrap(), currency: None }),
         ..Terms::default()
     };
-    match chance.below(34) {
+    match chance.below(38) {
         0..6 => {
             let period = years(1 + u16::try_from(chance.below(3)).unwrap());
             (other, create(DomainCreate { period, authinfo: strong(), ..domain(&name) }).with_terms(fee))
@@ -116,6 +118,9 @@ fn next(kit: &Kit, chance: &mut Chance, nth: usize) -> (Actor, Verb) {
             let pay = Pay { registrar: handle, money: euro(-5000), reference: format!("back-{nth}") };
             (operator(), Verb::Pay(pay))
         }
+        27 if known.as_ref().is_some_and(|domain| domain.class.is_some()) && handle == "alpha" => {
+            (operator().because("agreed"), Verb::DomainClass(DomainClass { name, class: "standard".into() }))
+        }
         27 => (operator().because("sold"), Verb::DomainMove(DomainMove { name, to: handle })),
         28 => {
             let entry = |units| Book { registrar: handle.clone(), money: euro(units), of: None };
@@ -137,12 +142,36 @@ fn next(kit: &Kit, chance: &mut Chance, nth: usize) -> (Actor, Verb) {
             let proof = known.and_then(|domain| domain.authinfo).map_or(AuthProof::Wrong, AuthProof::Matches);
             (other, life::ask(&name, TransferOp::Request, proof, None).with_terms(terms))
         }
+        33..37 => (operator().because("case 8"), correction(kit, chance)),
         _ => {
             let terms = Terms { is_gift: true, ..Terms::default() };
             let free = DomainCreate { sponsor: Some(handle), authinfo: strong(), ..domain(&name) };
             (operator(), create(free).with_terms(terms))
         }
     }
+}
+
+/// Takes back a recent manual entry of beta, or refunds a part of a recent charge of any kind.
+fn correction(kit: &Kit, chance: &mut Chance) -> Verb {
+    let (view, age) = (kit.view(), usize::try_from(chance.below(8)).unwrap());
+    let mut all = entries(&view, 4, euro(0).currency, None).map(Result::unwrap);
+    let found = match age {
+        // these fees are too rare to be met by chance
+        7 => all.take(200).find(|booked| matches!(booked.entry.kind, Kind::EarlyAccess | Kind::AddGrace)),
+        _ => all.nth(age),
+    };
+    let (units, of) = match found {
+        Some(found) if found.entry.kind == Kind::Manual => (-found.entry.money.units, Some(found.key)),
+        other => (200, other.and_then(|found| found.entry.charge_at(found.key))),
+    };
+    Verb::Book(Book { registrar: "beta".into(), money: euro(units), of })
+}
+
+/// Checks that the history has refunded a fee without a service, and has taken back a refund.
+fn assert_corrected(kit: &Kit) {
+    let all: Vec<_> = entries(&kit.view(), 4, euro(0).currency, None).map(Result::unwrap).collect();
+    assert!(all.iter().any(|fee| all.iter().any(|refund| refund.entry.charge == Some(fee.key))));
+    assert!(all.iter().any(|booked| booked.entry.takes_back().is_some() && booked.entry.charge.is_some()));
 }
 
 /// One of four tokens; it can be there already.
@@ -201,6 +230,7 @@ impl History {
         for closing in closings(&self.kit.view(), month, &Rates::new()).unwrap() {
             self.run(&Actor::System, Verb::MonthClose(Box::new(closing)));
         }
+        assert_ne!(next_to_close(&self.kit.view()).unwrap(), Some(month), "the sums were refused");
         let books = month_books(&self.kit.view(), month).unwrap();
         assert!(books.wrong.is_empty(), "{month}: {:?}", books.wrong);
     }
@@ -242,9 +272,11 @@ fn the_books_balance_after_every_command() {
         "month_close",
         "book_all",
         "domain_move",
+        "domain_class",
         "token_create",
     ];
     assert!(verbs.iter().all(|verb| history.done.contains_key(verb)), "{:?}", history.done);
+    assert_corrected(&history.kit);
     assert_eq!(elsewhere(&history.log, &mut chance), history.kit.view().header().digest);
 }
 

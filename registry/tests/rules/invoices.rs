@@ -8,11 +8,15 @@ use crate::{
 };
 use registry::{
     Reply, Timestamp, Verb,
+    domain::DomainCreate,
+    event::EventKey,
+    level::LevelRaise,
     money::{
-        Book, Books, Currency, Invoice, Lacks, Money, MonthBooks, Number, Pay, Rates, Seller, SellerSet,
-        VatAt, account, blocked_invoices, closings, invoice, month_books, next_to_close,
+        AccountSet, Book, Booked, Books, Currency, Invoice, InvoiceFinder, Kind, Lacks, Money, MonthBooks,
+        Number, Pay, Rates, Seller, SellerSet, Tax, VatAt, account, blocked_invoices, closings, entries,
+        invoice, month_books, next_to_close,
     },
-    registrar::{PostalAddress, RegistrarUpdate},
+    registrar::{BillingSet, PostalAddress, RegistrarUpdate},
     time::Month,
 };
 
@@ -26,7 +30,10 @@ fn euro(text: &str) -> Money {
 
 /// Alpha is in the registry's country, and the zone `example` has prices.
 fn start(seller: Seller) -> Kit {
-    let kit = Kit::new();
+    start_in(Kit::new(), seller)
+}
+
+fn start_in(kit: Kit, seller: Seller) -> Kit {
     let address = Some(Some(seller.address.clone()));
     kit.done(&operator(), Verb::SellerSet(Box::new(SellerSet { seller })));
     for handle in ["alpha", "beta"] {
@@ -123,8 +130,7 @@ fn a_month_closes_by_itself_on_its_day() {
 fn what_the_balance_did_not_cover_is_to_be_paid() {
     let kit = start(seller());
     let currency = euro("1.00").currency;
-    let limit =
-        registry::money::AccountSet { registrar: "alpha".into(), currency, limit: Some(100_000), warn: None };
+    let limit = AccountSet { registrar: "alpha".into(), currency, limit: Some(100_000), warn: None };
     kit.done(&operator(), Verb::AccountSet(limit));
     kit.done(&ALPHA, create(domain("a.example")));
     kit.pass(31 * DAY);
@@ -213,4 +219,179 @@ fn a_credit_note_refunds_the_tax_of_its_invoice() {
         assert_eq!(balance(&kit, dollar), "100.00");
         sound(&kit, "2026-02");
     }
+}
+
+/// Alpha may buy on credit.
+fn on_credit(kit: Kit, seller: Seller) -> Kit {
+    let (kit, currency) = (start_in(kit, seller), euro("1.00").currency);
+    let set = AccountSet { registrar: "alpha".into(), currency, limit: Some(100_000), warn: None };
+    kit.done(&operator(), Verb::AccountSet(set));
+    kit
+}
+
+fn newest_entry(kit: &Kit) -> Booked {
+    entries(&kit.view(), 3, euro("1.00").currency, None).next().unwrap().unwrap()
+}
+
+/// Registers a name for alpha. Returns its last entry.
+fn buy(kit: &Kit, name: &str) -> Booked {
+    kit.done(&operator(), create(DomainCreate { sponsor: Some("alpha".into()), ..domain(name) }));
+    newest_entry(kit)
+}
+
+fn pay(kit: &Kit, amount: &str) {
+    let pay = Pay { registrar: "alpha".into(), money: euro(amount), reference: amount.into() };
+    kit.done(&operator(), Verb::Pay(pay));
+}
+
+/// The manual entry, or the word of its refusal.
+fn book(kit: &Kit, amount: &str, of: Option<EventKey>) -> Result<Booked, &'static str> {
+    let book = Book { registrar: "alpha".into(), money: euro(amount), of };
+    match kit.run(&operator().because("agreed"), Verb::Book(book)) {
+        registry::Outcome::Done(_) => Ok(newest_entry(kit)),
+        registry::Outcome::Refused(no) => Err(no.reason()),
+        other => panic!("{other:?}"),
+    }
+}
+
+/// Goes to the invoice day of this month, closes it, and checks its books.
+fn end_month(kit: &Kit) -> Vec<Invoice> {
+    let month = Month::of(kit.now());
+    kit.set(month.next().begins().plus_ms(DAY));
+    let all = close(kit, &month.to_string(), &Rates::new());
+    sound(kit, &month.to_string());
+    all
+}
+
+/// How a purchase in January is taxed, or why its invoice waits.
+fn taxed(kit: &Kit) -> Result<Tax, Lacks> {
+    buy(kit, "a.example");
+    let issued = end_month(kit);
+    assert_eq!(next_to_close(&kit.view()).unwrap(), None);
+    let waiting = blocked_invoices(&kit.view(), month("2026-01"), &Rates::new()).unwrap();
+    issued.first().map(|invoice| invoice.tax).ok_or_else(|| waiting[0].lacks)
+}
+
+#[test]
+fn an_invoice_waits_for_the_rate_and_the_number_of_the_seller() {
+    let without_vat = Seller { vat_id: None, rates: vec![(Timestamp(0), 0)], ..seller() };
+    let from_day = |day: i64| Seller { rates: vec![(START.plus_ms(day * DAY), 2100)], ..seller() };
+    for (seller, expected) in [
+        (Seller { rates: Vec::new(), ..seller() }, Err(Lacks::TaxRate(month("2026-01").begins()))),
+        (from_day(6), Err(Lacks::TaxRate(START.plus_ms(5 * DAY)))),
+        (from_day(5), Ok(Tax::Standard)),
+        (Seller { vat_id: None, vat_at: VatAt::Payment, ..seller() }, Err(Lacks::SellerVatId)),
+        (without_vat.clone(), Ok(Tax::Outside)),
+    ] {
+        let kit = on_credit(Kit::new(), seller);
+        kit.pass(5 * DAY);
+        pay(&kit, "100.00");
+        assert_eq!(newest_entry(&kit).entry.kind, Kind::Payment, "no advance invoice");
+        assert_eq!(taxed(&kit), expected);
+    }
+    assert_eq!(taxed(&on_credit(Kit::at_first_level(), without_vat)), Err(Lacks::Level));
+}
+
+#[test]
+fn a_vat_number_has_the_form_of_its_country() {
+    let (reverse, waits) = (Ok(Tax::Reverse), Err(Lacks::WellFormedVatId));
+    for (country, number, expected) in [
+        ("DE", "DE123456789", reverse),
+        ("GR", "EL123456789", reverse),
+        ("AT", "ATU12345678", reverse),
+        ("BE", "BE0123.456.789", reverse),
+        ("IE", "IE1234567WA", reverse),
+        ("DE", "pending", waits),
+        ("DE", "DE12345678", waits),
+        ("DE", "EE123456789", waits),
+        ("NL", "pending", waits),
+        ("US", "pending", Ok(Tax::Outside)),
+    ] {
+        let kit = on_credit(Kit::new(), seller());
+        let address = Some(Some(PostalAddress { country: country.into(), ..seller().address }));
+        let update = RegistrarUpdate { handle: "alpha".into(), address, ..Default::default() };
+        kit.run(&operator(), update_registrar(update));
+        let set = BillingSet { handle: "alpha".into(), vat_id: Some(Some(number.into())), group: None };
+        kit.done(&operator(), Verb::BillingSet(set));
+        assert_eq!(taxed(&kit), expected, "{number} in {country}");
+    }
+}
+
+#[test]
+fn a_credit_note_has_the_refund_and_lowers_what_is_to_be_paid() {
+    for (kit, payable) in [(Kit::new(), 726), (Kit::at_first_level(), 852)] {
+        let kit = on_credit(kit, seller());
+        let old = buy(&kit, "a.example");
+        end_month(&kit);
+        pay(&kit, "14.52");
+        let (new, refund) = (buy(&kit, "b.example"), book(&kit, "6.00", old.entry.charge).unwrap());
+        let [invoice, note] = &end_month(&kit)[..] else { panic!("two documents") };
+        assert_eq!((invoice.payable, balance(&kit, invoice.currency)), (payable, "-7.26".into()));
+        let found = [new, refund].map(|booked| InvoiceFinder::default().find(&kit.view(), &booked).unwrap());
+        assert_eq!(found, [Some(invoice.number), Some(note.number)]);
+    }
+}
+
+#[test]
+fn a_payment_for_what_is_not_invoiced_yet_is_taxed() {
+    for (kit, left) in [(Kit::new(), "88.00"), (Kit::at_first_level(), "90.08")] {
+        let kit = on_credit(kit, Seller { vat_at: VatAt::Payment, ..seller() });
+        buy(&kit, "a.example");
+        pay(&kit, "121.00");
+        assert_eq!(totals(&end_month(&kit)[0]), ["0.00"; 3]);
+        assert_eq!(balance(&kit, euro("1.00").currency), left);
+    }
+}
+
+#[test]
+fn fees_without_a_service_are_refunded_by_hand() {
+    let kit = on_credit(Kit::at_first_level(), seller());
+    let fees = r#"agp_free = 0
+        early_access = { from = 2026-01-01T00:00:00Z, hours = 24, EUR = ["30.00"], USD = ["30.00"] }"#;
+    kit.done(&operator(), sell(&kit, &format!("{PRICES}{fees}")));
+    let early = buy(&kit, "a.example");
+    kit.done(&ALPHA, delete("a.example"));
+    assert_eq!(book(&kit, "10.00", Some(early.key)).err(), Some("money_invalid"));
+    kit.done(&operator(), Verb::LevelRaise(LevelRaise { to: 2 }));
+    book(&kit, "10.00", Some(early.key)).unwrap();
+    let january = end_month(&kit).remove(0);
+    assert_eq!((january.net(), january.items.len()), (2000, 1));
+    // the add grace fee, before the tax of January
+    let again = newest_entry(&kit).entry.before;
+    for (amount, of) in [("20.00", Some(early.key)), ("12.00", again)] {
+        book(&kit, amount, of).unwrap();
+        assert_eq!(book(&kit, "0.01", of).err(), Some("more_than_paid"));
+    }
+    let [note] = &end_month(&kit)[..] else { panic!("one credit note") };
+    assert_eq!((note.of, note.net()), (Some(january.number), 2000));
+}
+
+#[test]
+fn a_wrong_refund_is_taken_back_once() {
+    let kit = on_credit(Kit::at_first_level(), seller());
+    let charge = buy(&kit, "a.example").entry.charge;
+    let mistake = Some(book(&kit, "5.00", charge).unwrap().key);
+    assert_eq!(book(&kit, "-5.00", mistake).err(), Some("money_invalid"));
+    kit.done(&operator(), Verb::LevelRaise(LevelRaise { to: 2 }));
+    assert_eq!(book(&kit, "-4.00", mistake).err(), Some("money_invalid"));
+    let second = book(&kit, "-5.00", mistake).unwrap();
+    assert_eq!(second.entry.takes_back(), mistake);
+    assert_eq!(book(&kit, "-5.00", mistake).err(), Some("money_invalid"));
+    assert_eq!(book(&kit, "5.00", Some(second.key)).err(), Some("money_invalid"));
+    kit.done(&ALPHA, delete("a.example"));
+    assert_eq!(newest_entry(&kit).entry.money, euro("12.00"));
+    assert_eq!(end_month(&kit), []);
+}
+
+#[test]
+fn a_refund_that_is_taken_back_after_its_credit_note_is_invoiced() {
+    let kit = on_credit(Kit::new(), seller());
+    let charge = buy(&kit, "a.example").entry.charge;
+    end_month(&kit);
+    let mistake = book(&kit, "12.00", charge).unwrap();
+    end_month(&kit);
+    book(&kit, "-12.00", Some(mistake.key)).unwrap();
+    book(&kit, "2.00", charge).unwrap();
+    let [invoice, note] = &end_month(&kit)[..] else { panic!("two documents") };
+    assert_eq!([totals(invoice), totals(note)], [["12.00", "2.52", "12.10"], ["2.00", "0.42", "0.00"]]);
 }

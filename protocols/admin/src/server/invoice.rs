@@ -18,29 +18,44 @@ impl<B: Backend, C: Control> Handle<B, C> for MonthClose {
         let (month, rates) = (month(&self.month)?, rates(&self.rates)?);
         let known = rates.clone();
         let all = scan(context.view().await?, move |view| Ok(money::closings(view, month, &known)?)).await?;
-        let mut numbers = Vec::new();
-        for closing in all {
-            if let (_, Reply::Invoiced { numbers: new }) =
-                context.write(Verb::MonthClose(Box::new(closing))).await?
-            {
-                numbers.extend(new);
-            }
-        }
+        let invoices = if self.dry_run {
+            let now = context.site().backend.now();
+            scan(context.view().await?, move |view| Ok(money::draft_invoices(view, all, now)?)).await?
+        } else {
+            issue(context, all).await?
+        };
         scan(context.view().await?, move |view| {
-            let found = numbers.iter().map(|number| money::invoice(view, *number).map_err(Failure::from));
-            let found: Vec<Option<Invoice>> = found.collect::<Result<_, _>>()?;
             let blocked = money::blocked_invoices(view, month, &rates)?.into_iter();
             let blocked = blocked.map(|account| {
                 let handle = registrar::handle_of(view, account.registrar)?;
                 Ok::<_, Failure>(format!("{handle}: {}", account.lacks))
             });
             Ok(Closed {
-                invoices: found.into_iter().flatten().map(|invoice| to_view(&invoice)).collect(),
+                invoices: invoices.iter().map(to_view).collect(),
                 held: blocked.collect::<Result<_, _>>()?,
             })
         })
         .await
     }
+}
+
+async fn issue<B: Backend, C: Control>(
+    context: &Context<B, C>,
+    closings: Vec<money::MonthClose>,
+) -> Result<Vec<Invoice>, Failure> {
+    let mut numbers = Vec::new();
+    for closing in closings {
+        if let (_, Reply::Invoiced { numbers: new }) =
+            context.write(Verb::MonthClose(Box::new(closing))).await?
+        {
+            numbers.extend(new);
+        }
+    }
+    scan(context.view().await?, move |view| {
+        let found = numbers.iter().filter_map(|number| money::invoice(view, *number).transpose());
+        Ok(found.collect::<Result<Vec<_>, _>>()?)
+    })
+    .await
 }
 
 pub(super) fn month(text: &str) -> Result<Month, Failure> {
@@ -85,7 +100,10 @@ impl<B: Backend, C: Control> Handle<B, C> for InvoiceList {
     async fn handle(self, context: &Context<B, C>) -> Result<Vec<InvoiceView>, Failure> {
         let before = self.before.as_deref().map(number).transpose()?;
         scan(context.view().await?, move |view| {
-            Ok(money::invoices(view, self.credit_notes, before, PAGE)?.iter().map(to_view).collect())
+            money::invoices(view, self.credit_notes, before)
+                .take(PAGE)
+                .map(|found| Ok(to_view(&found?)))
+                .collect()
         })
         .await
     }

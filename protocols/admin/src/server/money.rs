@@ -3,15 +3,16 @@
 use super::{Context, Control, Handle, invoice::month, scan};
 use crate::wire::{
     AccountList, AccountMonth, AccountSet, AccountView, BillingSet, Book, BookAll, Booked, BooksCheck,
-    EntryView, Failure, Instant, MonthCheck, MonthReport, Pay, SellerSet, Statement, StatementPage, Written,
+    EntryView, Failure, Instant, MonthCheck, MonthReport, Pay, SellerSet, SellerShow, Statement,
+    StatementPage, Written,
 };
 use registry::{
     About, Backend, Refusal, Verb,
     event::EventKey,
     history::show,
-    money::{self, Books, Currency, Decimal, Money, PricedBy, VatAt, entries},
+    money::{self, Books, Currency, Decimal, InvoiceFinder, Money, PricedBy, VatAt, entries},
     registrar::{self, PostalAddress},
-    tables::{ACCOUNT, BILLED},
+    tables::{ACCOUNT, PAYMENT, SELLER},
     tld::Amounts,
 };
 use storage::{Read, View};
@@ -85,8 +86,26 @@ impl<B: Backend, C: Control> Handle<B, C> for Pay {
     async fn handle(self, context: &Context<B, C>) -> Result<Written, Failure> {
         let money = amount(&self.amount)?;
         let pay = money::Pay { registrar: self.registrar, money, reference: self.reference };
-        context.written(Verb::Pay(pay)).await
+        let written = context.written(Verb::Pay(pay.clone())).await;
+        if written.as_ref().is_err_and(|failure| failure.reason == "exists") {
+            must_be_repeated(&context.view().await?, &pay)?;
+        }
+        written
     }
+}
+
+/// Checks that the payment that has this reference is the same one. Callers take `exists` to mean that nothing is missing.
+fn must_be_repeated(view: &View, pay: &money::Pay) -> Result<(), Failure> {
+    let reference = pay.reference.trim();
+    let Some(key) = view.get(&PAYMENT, &(pay.money.currency, reference.to_owned()))? else { return Ok(()) };
+    let known = money::read(view, key)?.entry;
+    if (known.registrar, known.money) == (number(view, &pay.registrar)?, pay.money) {
+        return Ok(());
+    }
+    let (money, handle) = (known.money, registrar::handle_of(view, known.registrar)?);
+    let why =
+        format!("{reference} is booked as {money} from {handle}; another payment needs another reference");
+    Err(Failure::bad_request("reference_taken", why))
 }
 
 impl<B: Backend, C: Control> Handle<B, C> for Book {
@@ -111,20 +130,9 @@ impl<B: Backend, C: Control> Handle<B, C> for BookAll {
     }
 }
 
-/// `123.0.4`: log index, step, event.
-pub(super) fn entry_id(key: EventKey) -> String {
-    format!("{}.{}.{}", key.row.0, key.row.1, key.n)
-}
-
 fn place(text: &str) -> Result<EventKey, Failure> {
-    let mut parts = text.split('.');
-    let mut next = || parts.next()?.parse::<u64>().ok();
-    let key = || {
-        let (index, step, n) = (next()?, next()?, next()?);
-        Some(EventKey { row: (index, step.try_into().ok()?), n: n.try_into().ok()? })
-    };
-    let mut key = key;
-    key().ok_or_else(|| Failure::bad_request("entry", format!("{text:?} is not a statement entry")))
+    EventKey::parse(text)
+        .ok_or_else(|| Failure::bad_request("entry", format!("{text:?} is not a statement entry")))
 }
 
 impl<B: Backend, C: Control> Handle<B, C> for Statement {
@@ -133,13 +141,14 @@ impl<B: Backend, C: Control> Handle<B, C> for Statement {
             let (registrar, currency) = (number(view, &self.registrar)?, currency(&self.currency)?);
             let from = self.from.as_deref().map(place).transpose()?;
             let mut page = StatementPage { entries: Vec::new(), next: None };
+            let mut invoices = InvoiceFinder::default();
             for booked in entries(view, registrar, currency, from).take(PAGE) {
                 let booked = booked?;
                 if booked.entry.registrar != registrar || booked.entry.money.currency != currency {
                     return Err(Failure::bad_request("entry", "the page begins in another account"));
                 }
-                page.next = booked.entry.before.map(entry_id);
-                page.entries.push(view_of(view, booked)?);
+                page.next = booked.entry.before.map(|key| key.to_string());
+                page.entries.push(view_of(view, &mut invoices, booked)?);
             }
             Ok(page)
         })
@@ -147,15 +156,14 @@ impl<B: Backend, C: Control> Handle<B, C> for Statement {
     }
 }
 
-fn view_of(view: &View, booked: money::Booked) -> Result<EntryView, Failure> {
+fn view_of(view: &View, invoices: &mut InvoiceFinder, booked: money::Booked) -> Result<EntryView, Failure> {
     let (_, reason) = show::actor(view, &booked.row.by)?;
     let at = Instant(booked.at());
-    let month = (booked.entry.registrar, booked.entry.money.currency, booked.entry.month);
-    let invoice = if booked.entry.kind.is_invoiced() { view.get(&BILLED, &month)? } else { None };
+    let invoice = invoices.find(view, &booked)?;
     let money::Booked { key, entry, row } = booked;
     let currency = entry.money.currency;
     Ok(EntryView {
-        entry: entry_id(key),
+        entry: key.to_string(),
         at,
         kind: entry.kind.word().into(),
         object: row.object.into(),
@@ -166,7 +174,7 @@ fn view_of(view: &View, booked: money::Booked) -> Result<EntryView, Failure> {
         balance: currency.show(entry.balance),
         list_price: currency.show(entry.list),
         price_rule: rule(&entry.by),
-        charge: entry.charge.map(entry_id),
+        charge: entry.charge_at(key).map(|key| key.to_string()),
         reference: entry.reference.into(),
         invoice: invoice.map(|number| number.to_string()),
         reason,
@@ -205,6 +213,28 @@ impl<B: Backend, C: Control> Handle<B, C> for MonthCheck {
             })
         })
         .await
+    }
+}
+
+impl<B: Backend, C: Control> Handle<B, C> for SellerShow {
+    async fn handle(self, context: &Context<B, C>) -> Result<Option<SellerSet>, Failure> {
+        let rate = |(from, rate): (_, u16)| (Instant(from), format!("{}.{:02}", rate / 100, rate % 100));
+        let alone = |(currency, units)| Money { units, currency }.to_string();
+        Ok(context.view().await?.get(&SELLER, &0)?.map(|seller| SellerSet {
+            name: seller.name,
+            street: seller.address.street,
+            postal_code: seller.address.postal_code,
+            city: seller.address.city,
+            country: seller.address.country,
+            vat_id: seller.vat_id,
+            company_id: seller.company_id,
+            rates: seller.rates.into_iter().map(rate).collect(),
+            alone: seller.alone.0.into_iter().map(alone).collect(),
+            invoice_day: seller.invoice_day,
+            vat_at_payment: seller.vat_at == VatAt::Payment,
+            payment_days: seller.payment_days,
+            currency: seller.currency.map(|currency| currency.to_string()),
+        }))
     }
 }
 

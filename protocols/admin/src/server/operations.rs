@@ -7,6 +7,11 @@ use crate::{
     wire::{self, Failure, Kind, Operation},
 };
 use registry::{Backend, person::Permission};
+use std::pin::Pin;
+
+/// Starts one operation. Awaiting each in its own arm would overflow the stack of a build without optimization.
+type Start<B, C> = for<'r> fn(&'r Context<B, C>, &'r [u8]) -> Running<'r>;
+type Running<'r> = Pin<Box<dyn Future<Output = Result<Vec<u8>, Failure>> + Send + 'r>>;
 
 macro_rules! operations {
     ($($operation:ident $($needs:ident)?,)*) => {
@@ -16,16 +21,16 @@ macro_rules! operations {
             name: &str,
             body: &[u8],
         ) -> Result<Vec<u8>, Failure> {
-            match name {
+            let (needs, start): (&[Permission], Start<B, C>) = match name {
                 $(wire::$operation::NAME => {
-                    let needs: &[Permission] = &[$(Permission::$needs)?];
-                    run::<wire::$operation, B, C>(&context.needing(needs.first().copied()).await?, body).await
+                    (&[$(Permission::$needs)?], |context, body| Box::pin(run::<wire::$operation, B, C>(context, body)))
                 })*
                 _ => {
                     let why = format!("there is no operation {PREFIX}{name}");
-                    Err(Failure::bad_request("no_such_operation", why))
+                    return Err(Failure::bad_request("no_such_operation", why));
                 }
-            }
+            };
+            start(&context.needing(needs.first().copied()).await?, body).await
         }
     };
 }
@@ -89,6 +94,7 @@ operations! {
     DomainRenew DomainWrite,
     DomainRestore DomainWrite,
     DomainMove DomainWrite,
+    DomainClass AccountCredit,
     DomainTransfer DomainWrite,
     HostShow DomainRead,
     HostCreate DomainWrite,
@@ -104,6 +110,7 @@ operations! {
     Book AccountCredit,
     BookAll AccountCredit,
     Statement AccountRead,
+    SellerShow AccountRead,
     SellerSet AccountCredit,
     MonthClose AccountCredit,
     InvoiceList AccountRead,

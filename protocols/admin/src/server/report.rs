@@ -57,7 +57,7 @@ fn promotions(
     for item in booked {
         let booked = item?;
         let money = booked.entry.money;
-        let is_refund = money.units > 0;
+        let is_refund = money.units > 0 || booked.entry.takes_back().is_some();
         let charge = if is_refund {
             booked.entry.charge.map(|charge| charge_of(view, charge)).transpose()?
         } else {

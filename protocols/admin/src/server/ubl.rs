@@ -165,7 +165,7 @@ impl Document<'_> {
             _ => String::new(),
         };
         let scheme = group("TaxScheme", &leaf("ID", "VAT"));
-        group(element, &[leaf("ID", self.invoice.tax.code()), percent, reason, scheme].concat())
+        group(element, &[leaf("ID", self.invoice.category(rate)), percent, reason, scheme].concat())
     }
 
     fn tax(&self) -> String {
@@ -334,7 +334,11 @@ mod tests {
         foreign.seller.currency = Some(euro);
         let mut registered = invoice(Tax::Outside, false);
         registered.seller.company_id = Some("12345678".into());
+        let mut begins = standard.clone();
+        begins.seller.rates = vec![(Timestamp(0), 0), (Timestamp::parse("2027-03-15").unwrap(), 2100)];
+        begins.items.insert(Item { kind: Kind::Renew, rate: 0, ..paid(STANDARD, 950) }, 1);
         vec![
+            ("tax-begins", begins),
             ("registered", registered),
             ("standard", standard.clone()),
             ("reverse", invoice(Tax::Reverse, false)),

@@ -29,7 +29,9 @@ mod tld;
 mod verification;
 mod zone;
 
-pub use acts::{Acted, DomainDelete, DomainMove, DomainRenew, DomainRestore, DomainTransfer, DomainUpdate};
+pub use acts::{
+    Acted, DomainClass, DomainDelete, DomainMove, DomainRenew, DomainRestore, DomainTransfer, DomainUpdate,
+};
 pub use approval::{
     ApprovalGrant, ApprovalList, ApprovalPlan, ApprovalRefuse, ApprovalShow, ApprovalView, ObjectChange,
 };
@@ -61,8 +63,8 @@ pub use mail::{
 pub use money::{
     AccountList, AccountMonth, AccountSet, AccountView, BillingSet, Book, BookAll, Booked, BooksCheck,
     Closed, EntryView, InvoiceDocument, InvoiceList, InvoiceShow, InvoiceView, ManualEntry, MoneyReport,
-    MonthCheck, MonthClose, MonthReport, Pay, Report, ReportOn, SellerSet, Statement, StatementPage,
-    TokenCreate, TokenCreated, TokenList, TokenRemove, TokenView,
+    MonthCheck, MonthClose, MonthReport, Pay, Report, ReportOn, SellerSet, SellerShow, Statement,
+    StatementPage, TokenCreate, TokenCreated, TokenList, TokenRemove, TokenView,
 };
 pub use moving::{
     Export, ExportHead, ImportBegin, ImportBegun, ImportBrought, ImportEnd, ImportFind, ImportList,

@@ -21,6 +21,7 @@ operations! {
     Book "money/book" Booked,
     BookAll "money/book-all" Booked,
     Statement "money/statement" StatementPage,
+    SellerShow "money/show-seller" Option<SellerSet>,
     SellerSet "money/seller" Written,
     MonthClose "money/close" Closed,
     InvoiceList "money/invoices" Vec<InvoiceView>,
@@ -91,7 +92,8 @@ pub struct Pay {
 pub struct Book {
     pub registrar: String,
     pub amount: String,
-    /// The charge that the entry partly refunds: [`EntryView::charge`].
+    /// The charge that the entry partly refunds ([`EntryView::charge`]), or the manual entry that it takes back
+    /// ([`EntryView::entry`]).
     #[serde(default)]
     pub of: Option<String>,
     pub reason: String,
@@ -158,14 +160,19 @@ pub struct EntryView {
     /// The charge itself, or the charge that this entry refunds.
     pub charge: Option<String>,
     pub reference: String,
-    /// The invoice that it is on.
+    /// The invoice or credit note that it is on.
     #[serde(default)]
     pub invoice: Option<String>,
     pub reason: String,
     pub svtrid: String,
 }
 
-/// Sets the seller's details for invoices.
+/// Requests the seller's details. The answer is `None` until they are set.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct SellerShow {}
+
+/// Sets all of the seller's details for invoices.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SellerSet {
@@ -198,6 +205,26 @@ pub struct SellerSet {
     pub currency: Option<String>,
 }
 
+impl Default for SellerSet {
+    fn default() -> SellerSet {
+        SellerSet {
+            name: String::new(),
+            street: Vec::new(),
+            postal_code: None,
+            city: String::new(),
+            country: String::new(),
+            vat_id: None,
+            company_id: None,
+            rates: Vec::new(),
+            alone: Vec::new(),
+            invoice_day: second(),
+            vat_at_payment: false,
+            payment_days: two_weeks(),
+            currency: None,
+        }
+    }
+}
+
 fn second() -> u8 {
     2
 }
@@ -215,6 +242,9 @@ pub struct MonthClose {
     /// What one unit of a currency costs in the seller's currency: `USD` → `0.9217`.
     #[serde(default)]
     pub rates: BTreeMap<String, String>,
+    /// Only tells what would be issued.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub dry_run: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -53,7 +53,7 @@ async fn a_month_from_the_payment_to_the_invoice() {
     assert_eq!((accounts.len(), accounts[0].available.as_str()), (1, "90.00 EUR"));
 
     let seller = json!({"name": "Registry", "street": ["1 Quay"], "postal_code": null, "city": "Amsterdam", "country": "NL",
-        "rates": [["2020-01-01T00:00:00Z", "21"]], "alone": ["50.00 EUR"]});
+        "vat_id": "NL001234567B01", "rates": [["2020-01-01T00:00:00Z", "21"]], "alone": ["50.00 EUR"]});
     node.ask::<SellerSet>(seller).await;
     node.ask::<BillingSet>(json!({"registrar": "alpha", "vat_id": "NL123456789B01"})).await;
     node.advance_ms(31 * 86_400_000);

@@ -1,0 +1,68 @@
+//! The seller, payments and the end of a month.
+
+use crate::{
+    program::{ask, done},
+    support::Node,
+};
+use std::fs;
+
+/// Runs a command that must succeed. An underscore is a space inside a word.
+async fn say(node: &Node, line: &str) -> String {
+    let words: Vec<_> = line.split(' ').map(|word| word.replace('_', " ")).collect();
+    done(node, &words.iter().map(String::as_str).collect::<Vec<_>>()).await
+}
+
+async fn start() -> Node {
+    let node = Node::start().await;
+    let seat = "--street Quay --city Amsterdam --country NL";
+    say(&node, &format!("money seller --name Registry {seat} --vat-id NL001234567B01 --rate 2027-01-01=21"))
+        .await;
+    for handle in ["alpha", "beta"] {
+        say(&node, &format!("registrar create {handle} --name {handle}")).await;
+        say(&node, &format!("registrar update {handle} {seat}")).await;
+        say(&node, &format!("money account {handle} EUR")).await;
+    }
+    node
+}
+
+#[tokio::test]
+async fn the_seller_keeps_what_is_not_given() {
+    let node = start().await;
+    say(&node, "money seller --alone 50.00_EUR --alone 60.00_USD --invoice-day 5").await;
+    let before = say(&node, "money seller").await;
+    say(&node, "money seller --rate 2028-01-01=22.5 --vat-at-payment --company-id 77 --alone 9.00_USD").await;
+    let after = say(&node, "money seller").await;
+    for text in
+        ["NL001234567B01", "21.00 % from 2027-01-01", "22.50 %", "with the payment", "50.00 EUR", "9.00 USD"]
+    {
+        assert!(after.contains(text), "no {text} in {after}");
+    }
+    say(&node, "money seller --rate 2028-01-01= --vat-at-payment false --company-id= --alone 60.00_USD")
+        .await;
+    assert_eq!(say(&node, "money seller").await, before);
+}
+
+#[tokio::test]
+async fn only_the_same_payment_is_there_already() {
+    let node = start().await;
+    say(&node, "money pay alpha -5.00_EUR --reference bank-1").await;
+    for (line, is_same) in [("ALPHA,-5.00", true), ("alpha,5.00", false), ("beta,-5.00", false)] {
+        fs::write(node.data_dir().join("paid.csv"), format!("{line},EUR,bank-1")).unwrap();
+        let ran = ask(&node, &["money", "pay", "--file", "paid.csv"]).await;
+        let is_explained = ran.err.contains("paid.csv:1: bank-1 is booked as -5.00 EUR from alpha");
+        assert_eq!((ran.status == 0, is_explained), (is_same, !is_same), "{}", ran.err);
+    }
+}
+
+#[tokio::test]
+async fn a_dry_run_shows_the_invoices_and_issues_none() {
+    let node = start().await;
+    say(&node, "money book alpha -10.00_EUR --reason fee").await;
+    say(&node, "money book beta -20.00_EUR --reason fee").await;
+    node.advance_ms(31 * 86_400_000);
+    say(&node, "money account alpha EUR").await;
+    let draft = say(&node, "money close 2027-01 --dry-run").await;
+    assert!(draft.contains("2027-000002") && draft.contains("Nothing was issued"), "{draft}");
+    assert!(!say(&node, "money invoices").await.contains("2027-"));
+    assert!(draft.starts_with(&say(&node, "money close 2027-01").await));
+}
