@@ -21,6 +21,9 @@ pub const NEWEST: u8 = 2;
 /// The most memory, in bytes, that decoding one value may take.
 pub const DECODE_LIMIT: usize = 16 << 20;
 
+/// Most records fit into this many bytes, so their buffer never has to grow.
+const USUAL_RECORD: usize = 256;
+
 static READABLE: AtomicU8 = AtomicU8::new(NEWEST);
 
 thread_local! {
@@ -139,7 +142,8 @@ fn decode_at<T: DeserializeOwned>(level: u8, b: &[u8]) -> Result<T, Fault> {
 pub fn encode_record<T: Serialize + ?Sized>(v: &T) -> Vec<u8> {
     let mut level = FIRST;
     loop {
-        let mut out = vec![level];
+        let mut out = Vec::with_capacity(USUAL_RECORD);
+        out.push(level);
         let ((), needed) = at(level, || write(v, &mut out));
         if needed <= level {
             return out;

@@ -16,6 +16,7 @@ use registry::{
     Actor, DomainName, Outcome, Timestamp, Verb,
     domain::{self, DomainDelete, DomainRenew},
     event::{Event, Service},
+    level::{self, LevelRaise},
     money::{AccountSet, Currency, Discount, Money, Pay, Price, PriceRow, Promotion, STANDARD, Whom},
     tables::JOURNAL,
     tld::{self, NoticeDays, Policy, PolicySet, TldCreate},
@@ -77,7 +78,8 @@ async fn open_shop(world: &World) {
             warn: None,
         })
     };
-    for verb in REGISTRARS.map(account).into_iter().chain([Verb::TldCreate(Box::new(zone))]) {
+    let raise = Verb::LevelRaise(LevelRaise { to: level::NEWEST });
+    for verb in REGISTRARS.map(account).into_iter().chain([raise, Verb::TldCreate(Box::new(zone))]) {
         let outcome = client::submit(world, 1, Actor::operator("simulation"), verb).await;
         assert!(matches!(outcome, Some(Outcome::Done(_))), "{outcome:?}");
     }

@@ -32,20 +32,27 @@ impl Currency {
 
     /// Digits after the point.
     pub fn decimals(self) -> u8 {
-        match self.as_str() {
-            code if WITHOUT_DECIMALS.contains(code) => 0,
-            code if WITH_THREE.contains(code) => 3,
-            _ => 2,
+        let is_in = |list: &str| list.as_bytes().chunks(4).any(|code| code.starts_with(&self.0));
+        if is_in(WITHOUT_DECIMALS) {
+            0
+        } else if is_in(WITH_THREE) {
+            3
+        } else {
+            2
         }
     }
 
     /// An amount with all its decimals: `12.00`, `-0.50`, `1200` yen.
     pub fn show(self, units: i64) -> String {
-        let decimals = usize::from(self.decimals());
-        let digits = format!("{:0>width$}", units.unsigned_abs(), width = decimals + 1);
-        let (whole, part) = digits.split_at(digits.len() - decimals);
-        let (sign, point) = (if units < 0 { "-" } else { "" }, if part.is_empty() { "" } else { "." });
-        format!("{sign}{whole}{point}{part}")
+        let (mut text, decimals) = (units.to_string(), usize::from(self.decimals()));
+        let sign = usize::from(units < 0);
+        while text.len() - sign <= decimals {
+            text.insert(sign, '0');
+        }
+        if decimals > 0 {
+            text.insert(text.len() - decimals, '.');
+        }
+        text
     }
 
     /// Reads an amount exactly as [`Currency::show`] writes it. Any other form is probably a typing error.

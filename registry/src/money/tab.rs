@@ -3,7 +3,7 @@
 
 use super::{
     Currency, Discount, Entry, Kind, Money, Party, PricedBy, Quote, STANDARD,
-    account::{Accounts, account},
+    account::Accounts,
     add_grace,
     quote::{Order, account_in, count_use, no_account, renewal_obstacle},
     token::unspend,
@@ -19,18 +19,22 @@ use crate::{
     tld::{self, Tld},
 };
 use serde::{Deserialize, Serialize};
+use std::sync::Arc;
 use storage::{Fault, Read};
 
 /// The charges and refunds of a command.
 #[derive(Debug, Default)]
 pub(crate) struct Tab {
     lines: Vec<Line>,
+    accounts: Accounts,
     /// Why something can't be bought.
     obstacle: Option<Refusal>,
     /// The discount of the command's token.
     pub(super) discount: Option<Discount>,
     /// Above this sum, the client must state its fee.
     fee_over: Option<i64>,
+    /// Whether the zone tells balances in its replies; `None`: no price was looked up.
+    fee_balance: Option<bool>,
 }
 
 #[derive(Debug)]
@@ -122,10 +126,6 @@ impl Act<'_> {
         self.put_on_tab(how, bought, quote, Some(charge));
         if what == Service::Create {
             self.charge_early_access(bought, money);
-            if bought.grace_days > 0 {
-                let ends = self.at.plus_ms(i64::from(bought.grace_days) * 86_400_000);
-                add_grace::count(self, registrar, bought.zone.id, Month::of(ends), 1)?;
-            }
         }
         Ok(Charged { charge, back: (bought.grace_days > 0).then_some(money) })
     }
@@ -199,7 +199,12 @@ impl Act<'_> {
         let account = account_in(self, policy, bought.registrar)?;
         let is_time = *self.by == crate::Actor::System;
         let currency = match account {
-            Some((currency, _)) => currency,
+            Some((currency, stored)) => {
+                if self.by.registrar() == Some(bought.registrar) {
+                    self.tab.accounts.keep(Party::Registrar(bought.registrar), currency, stored);
+                }
+                currency
+            }
             // a missing account must not cost anybody a name
             None if is_time || self.terms.is_gift => *first,
             None => {
@@ -219,6 +224,7 @@ impl Act<'_> {
             discount: discount.as_ref(),
         };
         self.tab.fee_over = policy.fee_over.get(currency);
+        self.tab.fee_balance = Some(policy.fee_balance);
         match order.quote_in(self, currency) {
             Ok(quote) if self.terms.is_gift => {
                 let money = Money { units: 0, currency };
@@ -306,14 +312,12 @@ impl Tab {
         self.lines.iter().filter(move |line| line.entry.registrar == buyer).filter(asks)
     }
 
-    /// Checks the client's fee first, then the funds.
-    fn must_be_paid(
-        &self,
-        act: &Act<'_>,
-        accounts: &mut Accounts,
-        buyer: u64,
-        name: &dyn Fn() -> String,
-    ) -> Result<(), Stop> {
+    /// Checks that everything is for sale, then the client's fee, then the funds.
+    fn must_be_paid(&mut self, act: &Act<'_>, name: &dyn Fn() -> String) -> Result<(), Stop> {
+        if let Some(no) = self.obstacle.take() {
+            return Err(no.into());
+        }
+        let Some(buyer) = act.by.registrar() else { return Ok(()) };
         let Some(currency) = self.bought(buyer).next().map(|line| line.entry.money.currency) else {
             return Ok(());
         };
@@ -339,7 +343,7 @@ impl Tab {
                 }
             }
         }
-        let available = accounts.of(act, Party::Registrar(buyer), currency)?.available();
+        let available = self.accounts.of(act, Party::Registrar(buyer), currency)?.available();
         if units > 0 && units > available {
             let available = Money { units: available, currency };
             return Err(Refusal::NoFunds { name: name(), available, total }.into());
@@ -347,17 +351,11 @@ impl Tab {
         Ok(())
     }
 
-    /// Checks the payment, and books every line.
-    fn book(&mut self, act: &mut Act<'_>, name: &dyn Fn() -> String) -> Result<(), Stop> {
-        if let Some(no) = self.obstacle.take() {
-            return Err(no.into());
-        }
-        let mut accounts = Accounts::default();
-        if let Some(buyer) = act.by.registrar() {
-            self.must_be_paid(act, &mut accounts, buyer, name)?;
-        }
+    /// Books every line. The caller writes the accounts.
+    fn book(&mut self, act: &mut Act<'_>) -> Result<(), Fault> {
+        let accounts = &mut self.accounts;
         for line in &self.lines {
-            let Entry { registrar, money, .. } = line.entry;
+            let Entry { registrar, kind, zone, money, .. } = line.entry;
             match line.how {
                 How::Hold => {
                     accounts.of(act, Party::Registrar(registrar), money.currency)?.held -= money.units;
@@ -365,10 +363,31 @@ impl Tab {
                 How::Release => {
                     accounts.of(act, Party::Registrar(registrar), money.currency)?.held += money.units;
                 }
-                How::Charge | How::Agreed | How::Refund => post(act, &mut accounts, line.entry.clone())?,
+                How::Charge | How::Agreed | How::Refund => post(act, accounts, line.entry.clone())?,
+            }
+            if (line.how, kind) == (How::Charge, Kind::Create) && line.grace_days > 0 {
+                let ends = act.at.plus_ms(i64::from(line.grace_days) * 86_400_000);
+                add_grace::count(act, registrar, zone, Month::of(ends), 1)?;
             }
         }
-        Ok(accounts.write(act)?)
+        Ok(())
+    }
+
+    /// What the booked command cost its registrar, and what is left. `None`: the reply says nothing about money.
+    fn bill(&mut self, act: &Act<'_>, rule: &dyn Rule) -> Result<Option<Bill>, Stop> {
+        let Some(buyer) = act.by.registrar().filter(|_| rule.tells_fees()) else { return Ok(None) };
+        // a refund goes to the account that paid, which may differ from the one that pays now
+        let own = self.lines.iter().find(|line| line.entry.registrar == buyer);
+        let mut currency = own.map(|line| line.entry.money.currency);
+        if currency.is_none() || self.fee_balance.is_none() {
+            let Some(zone) = zone_of(act, rule)? else { return Ok(None) };
+            self.fee_balance = Some(zone.policy.fee_balance);
+            currency = currency.or(account_in(act, &zone.policy, buyer)?.map(|(currency, _)| currency));
+        }
+        let Some(currency) = currency else { return Ok(None) };
+        let found = self.accounts.of(act, Party::Registrar(buyer), currency)?;
+        let account = (self.fee_balance == Some(true)).then_some((found.balance, found.limit));
+        Ok(Some(Bill { currency, lines: self.bill_lines(buyer, currency), account }))
     }
 
     /// The lines in the buyer's reply: fees in their order, then credits. Lines of 0.00 are left out.
@@ -394,6 +413,14 @@ impl Tab {
     }
 }
 
+/// The zone of a command's name. `None` if no zone at all has prices.
+fn zone_of(act: &Act<'_>, rule: &dyn Rule) -> Result<Option<Arc<Tld>>, Stop> {
+    if !tld::has_prices(act)? {
+        return Ok(None);
+    }
+    DomainName::parse(&rule.object()).ok().map(|name| tld::of(act, &name)).transpose()
+}
+
 /// Moves the amount of an entry between the accounts, and records the entry.
 pub(super) fn post(act: &mut Act<'_>, accounts: &mut Accounts, mut entry: Entry) -> Result<(), Fault> {
     let currency = entry.money.currency;
@@ -414,31 +441,30 @@ pub(super) fn post(act: &mut Act<'_>, accounts: &mut Accounts, mut entry: Entry)
 /// command cost and what is left.
 pub(crate) fn settle(act: &mut Act<'_>, rule: &dyn Rule, reply: Reply) -> Result<Reply, Stop> {
     let mut tab = std::mem::take(&mut act.tab);
-    if !tab.lines.is_empty() || tab.obstacle.is_some() {
-        tab.book(act, &|| rule.object())?;
-    }
-    let Some(buyer) = act.by.registrar().filter(|_| rule.tells_fees()) else { return Ok(reply) };
-    if !tld::has_prices(act)? {
-        return Ok(reply);
-    }
-    let Ok(name) = DomainName::parse(&rule.object()) else { return Ok(reply) };
-    let zone = tld::of(act, &name)?;
-    // a refund goes to the account that paid, which may differ from the one that pays now
-    let found = match tab.lines.iter().find(|line| line.entry.registrar == buyer) {
-        Some(Line { entry, .. }) => {
-            let currency = entry.money.currency;
-            account(act, buyer, currency)?.map(|found| (currency, found))
-        }
-        None => account_in(act, &zone.policy, buyer)?,
-    };
-    let Some((currency, found)) = found else { return Ok(reply) };
-    let account = zone.policy.fee_balance.then_some((found.balance, found.limit));
-    let bill = Bill { currency, lines: tab.bill_lines(buyer, currency), account };
-    Ok(Reply::Billed { reply: Box::new(reply), bill: Box::new(bill) })
+    tab.must_be_paid(act, &|| rule.object())?;
+    tab.book(act)?;
+    let bill = tab.bill(act, rule)?;
+    tab.accounts.write(act)?;
+    Ok(match bill {
+        Some(bill) => Reply::Billed { reply: Box::new(reply), bill: Box::new(bill) },
+        None => reply,
+    })
 }
 
 /// The same for steps with a deadline. These are always booked.
 pub(crate) fn settle_due(act: &mut Act<'_>) -> Result<(), Stop> {
     let mut tab = std::mem::take(&mut act.tab);
-    if tab.lines.is_empty() && tab.obstacle.is_none() { Ok(()) } else { tab.book(act, &String::new) }
+    tab.must_be_paid(act, &String::new)?;
+    tab.book(act)?;
+    Ok(tab.accounts.write(act)?)
+}
+
+/// Refuses what [`settle`] would refuse, but saves the work of booking. Only for drafts that are dropped.
+pub(crate) fn check_payment(act: &mut Act<'_>, rule: &dyn Rule, reply: Reply) -> Result<Reply, Stop> {
+    if act.terms.is_gift {
+        // its entries decide whether it needs a second person
+        return settle(act, rule, reply);
+    }
+    std::mem::take(&mut act.tab).must_be_paid(act, &|| rule.object())?;
+    Ok(reply)
 }

@@ -173,7 +173,8 @@ impl Kit {
 
     /// The refusal of a command. The early check must give the same one.
     pub fn refused(&self, by: &Actor, verb: Verb) -> Refusal {
-        let early = apply::early_refusal(&self.view(), by, &verb).expect("storage in memory does not fail");
+        let early = apply::early_refusal(&self.view(), by, &verb, self.now())
+            .expect("storage in memory does not fail");
         let shown = format!("{verb:?}");
         match self.run(by, verb) {
             Outcome::Refused(refusal) => {
