@@ -25,11 +25,14 @@ fn the_commands_of_the_readme_work() {
     fs::create_dir_all(place.path().join("target")).unwrap();
     symlink(&registry.data_dir, place.path().join("data/dev")).unwrap();
     symlink(program("namingo-admin").parent().unwrap(), place.path().join("target/release")).unwrap();
-    let readme = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../README.md")).unwrap();
+    let project = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
+    symlink(project.join("docs"), place.path().join("docs")).unwrap();
+    let readme = fs::read_to_string(project.join("README.md")).unwrap();
     let commands = commands(&readme);
     assert!(commands.len() > 8, "{commands:?}");
+    let mut plan = String::new();
     for command in commands {
-        let shell = PORTS.iter().fold(command.to_owned(), |text, port| {
+        let shell = PORTS.iter().fold(command.replace("NUMBER", &plan), |text, port| {
             text.replace(&port.to_string(), &(port + registry.ports.offset).to_string())
         });
         let name = shell.split(' ').next().unwrap();
@@ -39,9 +42,12 @@ fn the_commands_of_the_readme_work() {
             continue;
         }
         let ran = Command::new("sh").args(["-c", &shell]).current_dir(place.path()).output().unwrap();
-        let said = String::from_utf8_lossy(&ran.stdout) + String::from_utf8_lossy(&ran.stderr);
+        let output = String::from_utf8_lossy(&ran.stdout) + String::from_utf8_lossy(&ran.stderr);
         // curl ends its connection to DAS by a timeout, as the tour intends.
         let is_done = ran.status.success() || shell.contains("--max-time");
-        assert!(is_done && !said.is_empty(), "$ {shell}\n{said}");
+        assert!(is_done && !output.is_empty(), "$ {shell}\n{output}");
+        if let Some((_, rest)) = output.split_once("--plan ") {
+            plan = rest.split_whitespace().next().unwrap().to_owned();
+        }
     }
 }
