@@ -9,8 +9,8 @@ use crate::{
 use admin::{
     Client,
     wire::{
-        Acted, ContactLink, DomainDelete, DomainMove, DomainRenew, DomainRestore, DomainTransfer,
-        DomainUpdate, Ds,
+        Acted, ContactLink, DomainClass, DomainDelete, DomainMove, DomainRenew, DomainRestore,
+        DomainTransfer, DomainUpdate, Ds,
     },
 };
 use clap::Args;
@@ -143,6 +143,17 @@ pub struct Move {
     why: Reason,
 }
 
+#[derive(Debug, Args)]
+pub struct Class {
+    /// The domain
+    name: String,
+    /// A class of the zone's price list, such as standard
+    #[arg(long, value_name = "CLASS")]
+    to: String,
+    #[command(flatten)]
+    why: Reason,
+}
+
 impl One {
     pub async fn hold(self, client: &Client) -> Result<Answer, Stop> {
         self.set(client, &[HOLD], &[], "out of the zone").await
@@ -221,6 +232,13 @@ impl Move {
     pub async fn run(self, client: &Client) -> Result<Answer, Stop> {
         let to_another = DomainMove { name: self.name, to: self.to, reason: self.why.text };
         done(&to_another.name, "moved", &client.call(&to_another).await?)
+    }
+}
+
+impl Class {
+    pub async fn run(self, client: &Client) -> Result<Answer, Stop> {
+        let cheaper = DomainClass { name: self.name, class: self.to, reason: self.why.text };
+        done(&cheaper.name, &format!("in the price class {}", cheaper.class), &client.call(&cheaper).await?)
     }
 }
 

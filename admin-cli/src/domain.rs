@@ -94,6 +94,13 @@ pub enum Command {
     #[command(after_long_help = "Example:\n  \
         namingo-admin domain move shop.example --to beta --reason \"alpha lost its accreditation\"")]
     Move(acts::Move),
+    /// Move a domain to a cheaper price class.
+    ///
+    /// No renewal, transfer or restore may cost its registrar more than before, so you can't undo this. It needs a second
+    /// person. Nothing is refunded. The premium list stays as it is, and counts again once the name is free.
+    #[command(after_long_help = "Example:\n  \
+        namingo-admin domain class shop.example --to standard --reason \"listed as premium by mistake\"")]
+    Class(acts::Class),
 }
 
 #[derive(Debug, Args)]
@@ -164,6 +171,7 @@ impl Command {
             Command::Renew(renew) => renew.run(&client).await,
             Command::Restore(restore) => restore.run(&client).await,
             Command::Transfer(transfer) => transfer.run(&client).await,
+            Command::Class(class) => class.run(&client).await,
             Command::Move(to_another) => to_another.run(&client).await,
         }
     }

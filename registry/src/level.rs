@@ -24,7 +24,7 @@ pub use storage::codec::{FIRST, NEWEST, readable};
 /// [`storage::Since`]. Sealed data and new variants of an enum inside a command can't, so they belong here too.
 fn since(verb: &Verb) -> u8 {
     match verb {
-        // Verb::DomainLease(_) => 2,
+        Verb::DomainClass(_) => 2,
         Verb::ApprovalRequest(request) => since(&request.verb),
         other => REHEARSED.get().map_or(FIRST, |since| since(other)),
     }

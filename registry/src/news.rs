@@ -101,6 +101,10 @@ pub enum News {
         /// How many changes are not listed.
         more: u32,
     },
+    /// Only text: from now on, a command that costs more than `sum` must state its fee.
+    FeeOverLowered { zone: String, sum: Money },
+    /// `infData`, changePoll `update`: the operator moved the domain to a cheaper price class.
+    DomainClassChanged { domain: Box<DomainState>, class: String },
 }
 
 /// What the operator did with a registrar's object. The order is replicated: append only.
@@ -231,14 +235,12 @@ impl fmt::Display for News {
                      at {warn}"
                 )
             }
-            News::PricesChange { zone, changes, more } => {
-                write!(f, "prices in {zone} change")?;
-                let mut before = ": ";
-                for change in changes {
-                    write!(f, "{before}{change}")?;
-                    before = "; ";
-                }
-                if *more > 0 { write!(f, "; and {more} more: a fee check tells them") } else { Ok(()) }
+            News::PricesChange { zone, changes, more } => prices(f, zone, changes, *more),
+            News::FeeOverLowered { zone, sum } => {
+                write!(f, "from now on, a command in {zone} that costs more than {sum} must state its fee")
+            }
+            News::DomainClassChanged { domain, class } => {
+                write!(f, "the registry moved {} to the price class {class}", domain.name)
             }
             News::Holder { event, zone, name, wanted, state } => {
                 let names = Concerned { zone, name: name.as_ref(), state };
@@ -316,6 +318,16 @@ impl fmt::Display for Concerned<'_> {
             None => write!(f, "names in {}", self.zone),
         }
     }
+}
+
+fn prices(f: &mut fmt::Formatter<'_>, zone: &str, changes: &[PriceChange], more: u32) -> fmt::Result {
+    write!(f, "prices in {zone} change")?;
+    let mut before = ": ";
+    for change in changes {
+        write!(f, "{before}{change}")?;
+        before = "; ";
+    }
+    if more > 0 { write!(f, "; and {more} more: a fee check tells them") } else { Ok(()) }
 }
 
 fn ended(f: &mut fmt::Formatter<'_>, t: &TransferInfo, cause: Cause) -> fmt::Result {

@@ -11,7 +11,7 @@ use crate::{
     registrar::{self, Edit},
     rule::{Act, Rule},
     tables::{ACCOUNT, PAYMENT},
-    tld::{self, AtExpiry},
+    tld,
 };
 use serde::{Deserialize, Serialize};
 use storage::Read;
@@ -132,7 +132,7 @@ fn must_renew_in(act: &Act<'_>, registrar: u64, currency: Currency) -> Result<()
         let policy = &zone.policy;
         let Some((was, _)) = account_in(act, policy, registrar)? else { continue };
         let place = |wanted: Currency| policy.currencies.iter().position(|known| *known == wanted);
-        if policy.at_expiry != AtExpiry::Renew || place(currency).is_none_or(|new| Some(new) >= place(was)) {
+        if !policy.needs_renewal_prices(act)? || place(currency).is_none_or(|new| Some(new) >= place(was)) {
             continue;
         }
         let market = policy.market(currency, &buyer, act.at);

@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 /// The class of every name that has no other class.
 pub const STANDARD: &str = "standard";
 
-/// A row of a price list. Rows that have taken effect are never changed, only ended, so every past price can be
-/// explained.
+/// A row of a price list. The operator can edit, move or remove it. Every version of a policy is kept, so the one in force
+/// at the time of a charge explains its price.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PriceRow {
     pub currency: Currency,

@@ -33,6 +33,12 @@ pub enum Discount {
 
 impl Record for Promotion {}
 
+impl Promotion {
+    pub(super) fn is_for(&self, class: &str) -> bool {
+        self.classes.iter().any(|known| **known == *class)
+    }
+}
+
 impl Discount {
     /// Whether the resulting price can't be negative or too large.
     pub fn is_possible(&self) -> bool {

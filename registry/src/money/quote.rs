@@ -2,16 +2,17 @@
 //! automatic charges.
 
 use super::{
-    Account, Buyer, Column, Currency, Discount, Market, Money, OPEN, STANDARD, TokenHash, Whom,
+    Account, Buyer, Column, Currency, Discount, Market, Money, OPEN, Part, STANDARD, TokenHash, Whom,
     account::account, phase_at, promotion::Promotion,
 };
 use crate::{
     event::Service,
+    level,
     refusal::{Refusal, Stop},
     registrar,
     tables::PROMOTION_USE,
     time::Timestamp,
-    tld::{AtExpiry, Policy, Tld},
+    tld::{Policy, Tld},
 };
 use serde::{Deserialize, Serialize};
 use storage::{Fault, Read};
@@ -118,7 +119,7 @@ impl Order<'_> {
             return Err(none().into());
         }
         let parts = market.parts(self.class, Column::from(self.what), self.years).ok_or_else(none)?;
-        let list = parts.iter().map(super::Part::total).sum();
+        let list = parts.iter().map(Part::total).sum();
         let first = parts.first().map_or(0, |part| part.row);
         let mut best = (list, PricedBy::List(first));
         if let Some(discount) = self.discount {
@@ -128,7 +129,8 @@ impl Order<'_> {
         } else {
             let class = parts.first().map_or(STANDARD, |part| part.class);
             for promotion in policy.promotion.iter().filter(|p| self.is_offered(p, &buyer, class)) {
-                let Some(units) = promotion.discount.reduced(&parts, currency, promotion.years) else {
+                let years = discounted_years(db, promotion, &parts)?;
+                let Some(units) = promotion.discount.reduced(&parts, currency, years) else {
                     continue;
                 };
                 // promotions are not combined, and one never raises the price
@@ -154,12 +156,22 @@ impl Order<'_> {
         promotion.from <= self.at
             && self.at < promotion.until
             && promotion.on.contains(&self.what)
-            && promotion.classes.iter().any(|known| **known == *class)
+            && promotion.is_for(class)
             && (promotion.whom.is_empty() || promotion.whom.iter().any(|whom| buyer.is(whom)))
     }
 }
 
-/// Why a registrar could not be charged for the automatic renewal of a name in this class.
+/// How many years a promotion discounts. It stops before the years of a premium class that it doesn't name.
+fn discounted_years(db: &impl Read, promotion: &Promotion, parts: &[Part<'_>]) -> Result<u8, Fault> {
+    match parts {
+        [first, rest] if rest.class != STANDARD && !promotion.is_for(rest.class) && level::of(db)? >= 2 => {
+            Ok(promotion.years.min(first.years))
+        }
+        _ => Ok(promotion.years),
+    }
+}
+
+/// Why a registrar could not be charged for the renewal of a name in this class.
 pub(crate) fn renewal_obstacle(
     db: &impl Read,
     zone: &Tld,
@@ -168,9 +180,10 @@ pub(crate) fn renewal_obstacle(
     at: Timestamp,
 ) -> Result<Option<Refusal>, Fault> {
     let policy = &zone.policy;
-    let Some(first) = policy.currencies.first().filter(|_| policy.at_expiry == AtExpiry::Renew) else {
+    let Some(first) = policy.currencies.first() else { return Ok(None) };
+    if !policy.needs_renewal_prices(db)? {
         return Ok(None);
-    };
+    }
     let currency = account_in(db, policy, registrar)?.map_or(*first, |(currency, _)| currency);
     let (class, what) = (class.unwrap_or(STANDARD), Service::AutoRenew);
     let order = Order { zone, class, registrar, what, years: 1, at, phase: None, discount: None };

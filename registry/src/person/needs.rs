@@ -61,6 +61,7 @@ pub fn needs(verb: &Verb, by: &Actor) -> Option<Permission> {
         | Verb::DraftDrop(_) => Some(RulesDraft),
         Verb::Bid(bid) if !bid.terms.is_gift => Some(DomainWrite),
         Verb::Bid(_)
+        | Verb::DomainClass(_)
         | Verb::AccountSet(_)
         | Verb::Pay(_)
         | Verb::Book(_)
@@ -150,9 +151,9 @@ pub(crate) fn may_act(db: &impl Read, by: &Actor, verb: &Verb, at: Timestamp) ->
     Ok(())
 }
 
-/// A free command needs two permissions: for money and for the command.
+/// A free command or a cheaper class needs two permissions: for money and for the command.
 fn all_needs(verb: &Verb, by: &Actor) -> impl Iterator<Item = Permission> {
-    let is_gift = matches!(verb, Verb::Bid(bid) if bid.terms.is_gift);
+    let is_gift = matches!(verb, Verb::Bid(bid) if bid.terms.is_gift) || matches!(verb, Verb::DomainClass(_));
     needs(verb, by).into_iter().chain(is_gift.then_some(Permission::DomainWrite))
 }
 
@@ -231,6 +232,8 @@ pub fn is_grave(db: &impl Read, by: &Actor, verb: &Verb, at: Timestamp) -> Resul
         | Verb::NodeRemove(_)
         | Verb::RoleChange(_)
         | Verb::RegistrarDistrust(_) => Ok(true),
+        // it lowers every later renewal, so its worth has no limit
+        Verb::DomainClass(_) => Ok(true),
         Verb::ApprovalRequest(_) => Ok(false),
         // these take nothing from a registrar; a gift has the limit of `may_give_alone`
         Verb::PollAck(_) => Ok(false),

@@ -1,9 +1,9 @@
 //! Changes the policy of an existing zone.
 
 use super::{
-    Admitted, Policy, Tld, by_name,
+    Admitted, Policy, PriceChange, Tld, by_name,
     compare::{Comparison, announce, early_rise},
-    write,
+    fee_over, write,
 };
 use crate::{
     actor::Actor,
@@ -12,6 +12,7 @@ use crate::{
     event::Event,
     host,
     journal::JournalKey,
+    level,
     money::Whom,
     name::DomainName,
     outcome::Reply,
@@ -54,11 +55,16 @@ impl Rule for PolicySet {
             return Err(Stop::Superseded);
         }
         self.policy.check()?;
-        self.policy.must_renew_always(act.at)?;
+        self.policy.must_leave_no_gap(act, Some(&old.policy))?;
         self.policy.must_keep_buyers(act, &old.policy)?;
         check_registrars(act, &self.policy)?;
         let mut prices = Comparison::new(&old.policy, &self.policy, act.at);
-        self.must_give_notice(act, &old.policy, &mut prices)?;
+        let changes: Vec<_> = prices.all(act)?.into_iter().flat_map(|(_, changes)| changes).collect();
+        self.must_give_notice(act, &old.policy, &changes)?;
+        if level::of(act)? >= 2 {
+            self.policy.must_keep_contract(Some(&old.policy), act.at)?;
+            self.policy.must_keep_prices(&old.policy, act.at, &changes)?;
+        }
         self.policy.must_name_anew(act, old.id, &old.policy)?;
         due::nothing(act)?;
         if let Some(key) = self.policy.asks_names(&old.policy) {
@@ -69,6 +75,7 @@ impl Rule for PolicySet {
             verification::end_all(act, &name)?;
         }
         announce(act, &name, &mut prices)?;
+        fee_over::announce(act, &name, &old.policy, &self.policy)?;
         Ok(Reply::Ok)
     }
 }
@@ -98,9 +105,7 @@ pub(super) fn check_registrars(db: &impl Read, policy: &Policy) -> Result<(), St
 impl PolicySet {
     /// Checks that no price rises too soon. Without a contract with ICANN, a reason is enough; like every change of a
     /// policy it needs a second person.
-    fn must_give_notice(&self, act: &Act<'_>, old: &Policy, prices: &mut Comparison<'_>) -> Result<(), Stop> {
-        let all = prices.all(act)?;
-        let changes = all.iter().flat_map(|(_, changes)| changes);
+    fn must_give_notice(&self, act: &Act<'_>, old: &Policy, changes: &[PriceChange]) -> Result<(), Stop> {
         let has_reason = matches!(act.by, Actor::Operator { reason, .. } if !reason.is_empty());
         match early_rise(old, act.at, changes) {
             Some(no) if old.icann || self.policy.icann || !has_reason => Err(no.into()),

@@ -1,6 +1,6 @@
 //! Compares two price lists: which prices change, for whom and when; and whether one rises with too little notice.
 
-use super::Policy;
+use super::{NoticeDays, Policy};
 use crate::{
     event::Event,
     mail::{self, LetterKind},
@@ -20,7 +20,6 @@ use std::{
 };
 use storage::{Fault, Read};
 
-const DAY_MS: i64 = 86_400_000;
 /// How many rows of price lists one comparison looks at; this takes some hundredths of a second, in which nothing else is
 /// written.
 const LOOKS_MAX: usize = 20_000_000;
@@ -28,6 +27,15 @@ const LOOKS_MAX: usize = 20_000_000;
 const YEARS: std::ops::RangeInclusive<u8> = 1..=10;
 /// How many changes a message lists.
 const LISTED_MAX: usize = 20;
+
+impl NoticeDays {
+    pub(super) fn of(self, column: Column) -> u16 {
+        match column {
+            Column::Create | Column::Restore => self.create,
+            Column::Renew | Column::Transfer => self.renew,
+        }
+    }
+}
 
 /// A price that differs in another policy.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -49,11 +57,7 @@ impl PriceChange {
 
     /// How many days before a rise registrars must know it; `None`: it is no rise.
     pub fn notice_days(&self, policy: &Policy) -> Option<u16> {
-        let days = match self.column {
-            Column::Create | Column::Restore => policy.notice_days.create,
-            Column::Renew | Column::Transfer => policy.notice_days.renew,
-        };
-        self.is_rise().then_some(days)
+        self.is_rise().then_some(policy.notice_days.of(self.column))
     }
 
     /// How much the price changes; `None`: there was none, or there is none any more.
@@ -236,14 +240,26 @@ pub fn early_rise<'c>(
     now: Timestamp,
     changes: impl IntoIterator<Item = &'c PriceChange>,
 ) -> Option<Refusal> {
-    let first =
-        |change: &PriceChange| change.notice_days(old).map(|days| now.plus_ms(i64::from(days) * DAY_MS));
+    let first = |change: &PriceChange| change.notice_days(old).map(|days| now.plus_days(days));
     let early = |change: &&PriceChange| first(change).is_some_and(|first| change.from < first);
     let change = changes.into_iter().filter(|_| old.is_priced()).find(early)?;
     let ((was, is), first) = (change.was.zip(change.is)?, first(change)?);
     let years = if change.years == 1 { String::new() } else { format!(", {} years", change.years) };
     let what = format!("{}, class {}{years}", change.column.word(), change.class);
     Some(Refusal::PriceNotice { what, was, is, at: change.from, first })
+}
+
+/// The registrars that can pay in a zone, each with its currency.
+pub(super) fn payers(db: &impl Read, policy: &Policy) -> Result<Vec<(u64, Currency)>, Fault> {
+    let (mut payers, mut last) = (Vec::new(), None);
+    for item in db.range(&ACCOUNT, ..Party::Zone(0).key(Currency::default())) {
+        let ((_, id, _), _) = item?;
+        // a registrar can have several accounts
+        if last.replace(id) != Some(id) {
+            payers.extend(account_in(db, policy, id)?.map(|(currency, _)| (id, currency)));
+        }
+    }
+    Ok(payers)
 }
 
 /// The registrars that pay in a zone, by what changes for them.
@@ -260,14 +276,7 @@ pub fn price_notices(
     }
     let named: BTreeSet<_> = comparison.named().collect();
     let mut known: BTreeMap<Kind, Vec<PriceChange>> = BTreeMap::new();
-    let mut last = None;
-    for item in db.range(&ACCOUNT, ..Party::Zone(0).key(Currency::default())) {
-        let ((_, id, _), _) = item?;
-        // a registrar can have several accounts
-        if last.replace(id) == Some(id) {
-            continue;
-        }
-        let Some((currency, _)) = account_in(db, comparison.new, id)? else { continue };
+    for (id, currency) in payers(db, comparison.new)? {
         let mut kind = Kind { currency, ..Kind::default() };
         if !named.is_empty()
             && let Some(found) = registrar::by_id(db, id)?

@@ -1,9 +1,8 @@
 //! The forms in which a zone accepts contacts, name servers and DNSSEC data, and what prevents a change of form. Names
 //! keep the data that they have, so a form can change only if no name has data in the old one. The same goes for price
 //! classes.
-//! classes.
 
-use super::{AtExpiry, DataModel, DnssecForm, HostModel, Policy};
+use super::{DataModel, DnssecForm, HostModel, Policy};
 use crate::{
     contact::ContactRole,
     domain::Domain,
@@ -54,13 +53,10 @@ impl Policy {
 
     /// Whether a class could lack a price in the currency in which a registrar pays from now on.
     fn leaves_gaps(&self, old: &Policy) -> bool {
-        let has = |policy: &Policy, class: &str, currency: Currency| {
-            policy.price.iter().any(|row| (&*row.class, row.currency) == (class, currency))
-        };
         let moves = self.currencies != old.currencies;
         let gap = |class: &str| {
             let mut currencies = self.currencies.iter();
-            currencies.any(|at| !has(self, class, *at) && (moves || has(old, class, *at)))
+            currencies.any(|at| !self.has_class(class, *at) && (moves || old.has_class(class, *at)))
         };
         old.is_priced() && old.price.iter().any(|row| *row.class != *STANDARD && gap(&row.class))
     }
@@ -72,9 +68,10 @@ impl Policy {
         class: &str,
         sponsor: u64,
     ) -> Result<Option<Currency>, Fault> {
-        let Some(first) = self.currencies.first().filter(|_| self.at_expiry == AtExpiry::Renew) else {
+        let Some(first) = self.currencies.first() else { return Ok(None) };
+        if !self.needs_renewal_prices(db)? {
             return Ok(None);
-        };
+        }
         let currency = account_in(db, self, sponsor)?.map_or(*first, |(currency, _)| currency);
         let (buyer, now) = (Buyer::default(), Timestamp(db.header().state_time));
         let price = self.market(currency, &buyer, now).total(class, Column::Renew, 1);

@@ -1,48 +1,94 @@
-//! Checks what a new price list must not leave behind: times at which names have no price for their renewal, registrars
+//! Checks what a new price list must not leave behind: times at which names lack a price that they need, registrars
 //! that can't pay, and uses of a promotion that count for another one.
 
 use super::{AtExpiry, Policy};
 use crate::{
-    money::{Buyer, Column, Currency, Party, Price, STANDARD, account_in},
+    level,
+    money::{Buyer, Column, Currency, Party, Price, PriceRow, STANDARD, account_in},
     refusal::{Refusal, Stop},
     registrar,
     rule::Act,
     tables::{ACCOUNT, PROMOTION_ENDED},
     time::Timestamp,
 };
-use storage::Read;
+use std::collections::BTreeSet;
+use storage::{Fault, Read};
+
+/// A currency, a class, and an instant at which a gap in their prices could begin.
+type Edge<'p> = (Currency, &'p str, Timestamp);
 
 impl Policy {
-    /// Checks that there is always a renewal price. A name that expires at a time without a price could never be
-    /// renewed, because later attempts also use the price at its expiry.
+    /// Whether every name must have a renewal price. At feature level 1, only names that renew themselves must.
+    pub(crate) fn needs_renewal_prices(&self, db: &impl Read) -> Result<bool, Fault> {
+        Ok(self.at_expiry == AtExpiry::Renew || level::of(db)? >= 2)
+    }
+
+    /// Checks that names can always be renewed, transferred and restored. Otherwise their holders could lose them. A
+    /// missed automatic renewal would never happen, because later attempts also use the price at the expiry.
     ///
     /// # Errors
-    /// [`Refusal::TldInvalid`]: there is such a time in the future.
-    pub(super) fn must_renew_always(&self, now: Timestamp) -> Result<(), Refusal> {
-        if self.at_expiry != AtExpiry::Renew {
+    /// [`Refusal::TldInvalid`]: a price is missing now or later; a storage fault.
+    pub(super) fn must_leave_no_gap(&self, act: &Act<'_>, old: Option<&Policy>) -> Result<(), Stop> {
+        if !self.needs_renewal_prices(act)? {
             return Ok(());
         }
-        let refuse = |why| Err(Refusal::TldInvalid { field: "price".into(), why });
-        for row in self.price.iter().filter(|row| row.until.is_none_or(|until| now < until)) {
-            if let Some(Price::Periods(periods)) = &row.renew
-                && periods.iter().all(|(years, _)| *years != 1)
-            {
-                let class = &row.class;
-                return refuse(format!("must have 1 year in every table for renew: class {class} lacks it"));
-            }
-        }
+        let begins = self.currencies.iter().map(|currency| (*currency, STANDARD, act.at));
         let ends = self.price.iter().filter_map(|row| Some((row.currency, &*row.class, row.until?)));
-        let begin = self.currencies.iter().map(|currency| (*currency, STANDARD, now));
-        let is_gap = |(currency, class, at): &(Currency, &str, Timestamp)| {
-            let counts = *at >= now && self.currencies.contains(currency);
-            counts && self.market(*currency, &Buyer::default(), *at).parts(class, Column::Renew, 1).is_none()
-        };
-        match begin.chain(ends).find(is_gap) {
-            Some((currency, class, at)) => refuse(format!(
-                "must have one for renew in {currency}, class {class}, at {at}: names expire then"
-            )),
+        let mut edges: Vec<Edge<'_>> = begins.chain(ends).collect();
+        let mut columns = vec![Column::Renew];
+        if level::of(act)? >= 2 {
+            edges.extend(self.class_begins(old, act.at));
+            edges.extend(self.phase_ends());
+            columns = self.needed_after_create().collect();
+        }
+        edges.retain(|(currency, _, at)| *at >= act.at && self.currencies.contains(currency));
+        match columns.into_iter().find_map(|column| self.gap_in(column, &edges, act.at)) {
+            Some(why) => Err(Refusal::TldInvalid { field: "price".into(), why }.into()),
             None => Ok(()),
         }
+    }
+
+    /// From when each class can have names. One that has begun under `old` may have some already.
+    fn class_begins(&self, old: Option<&Policy>, now: Timestamp) -> Vec<Edge<'_>> {
+        let begin = |row: &PriceRow| row.from.map_or(now, |from| from.max(now));
+        let before = old.into_iter().flat_map(|old| &old.price).filter(|row| begin(row) == now);
+        let begun: BTreeSet<_> = before.map(|row| &*row.class).collect();
+        let edges = self.price.iter().map(|row| {
+            (row.currency, &*row.class, if begun.contains(&*row.class) { now } else { begin(row) })
+        });
+        let mut edges: Vec<_> = edges.collect();
+        edges.sort_unstable();
+        edges.dedup_by_key(|(currency, class, _)| (*currency, *class));
+        edges
+    }
+
+    /// When the prices of launch phases end.
+    fn phase_ends(&self) -> BTreeSet<Edge<'_>> {
+        let ends = self.phases.iter().flat_map(|phase| {
+            let rows = self.price.iter().filter(|row| row.phase.as_ref() == Some(&phase.phase));
+            rows.map(|row| (row.currency, &*row.class, phase.until))
+        });
+        ends.collect()
+    }
+
+    /// What the price list lacks in a column, as words for the operator.
+    fn gap_in(&self, column: Column, edges: &[Edge<'_>], now: Timestamp) -> Option<String> {
+        let (word, buyer) = (column.word(), Buyer::default());
+        for row in self.price.iter().filter(|row| row.until.is_none_or(|until| now < until)) {
+            if let Some(Price::Periods(periods)) = row.price(column)
+                && periods.iter().all(|(years, _)| *years != 1)
+            {
+                return Some(format!(
+                    "must have 1 year in every table for {word}: class {} lacks it",
+                    row.class
+                ));
+            }
+        }
+        let (currency, class, at) = edges.iter().find(|(currency, class, at)| {
+            self.market(*currency, &buyer, *at).parts(class, column, 1).is_none()
+        })?;
+        let need = if column == Column::Renew { "names expire then" } else { "names can need it then" };
+        Some(format!("must have one for {word} in {currency}, class {class}, at {at}: {need}"))
     }
 
     /// # Errors

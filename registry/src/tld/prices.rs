@@ -65,6 +65,16 @@ impl Policy {
         faults
     }
 
+    /// Whether the price list has a row for a class in a currency.
+    pub(super) fn has_class(&self, class: &str, currency: Currency) -> bool {
+        self.price.iter().any(|row| (&*row.class, row.currency) == (class, currency))
+    }
+
+    /// The prices that a registered name can come to need.
+    pub(crate) fn needed_after_create(&self) -> impl Iterator<Item = Column> + '_ {
+        self.needed().filter(|column| *column != Column::Create)
+    }
+
     fn needed(&self) -> impl Iterator<Item = Column> + '_ {
         Column::ALL.into_iter().filter(|column| match column {
             Column::Create | Column::Renew => true,

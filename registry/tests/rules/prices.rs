@@ -24,17 +24,17 @@ use registry::{
 };
 use storage::Read;
 
-fn texts(kit: &Kit, registrar: &Actor) -> Vec<String> {
+pub fn texts(kit: &Kit, registrar: &Actor) -> Vec<String> {
     let all = poll::oldest(&kit.view(), registrar.registrar().unwrap(), 100).unwrap();
     all.into_iter().map(|(_, message)| message.to_string()).collect()
 }
 
 /// The usual prices with another row.
-fn with(row: &str) -> String {
+pub fn with(row: &str) -> String {
     PRICES.replace("price = [", &format!("price = [\n  {row},"))
 }
 
-fn class(label: &str, class: &str) -> Verb {
+pub fn class(label: &str, class: &str) -> Verb {
     Verb::NameClass(NameClass { tld: "example".into(), label: label.into(), class: Some(class.into()) })
 }
 

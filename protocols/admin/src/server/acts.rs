@@ -6,7 +6,8 @@ use super::{
     password::{keyless, random},
 };
 use crate::wire::{
-    Acted, DomainDelete, DomainMove, DomainRenew, DomainRestore, DomainTransfer, DomainUpdate, Failure, Kind,
+    Acted, DomainClass, DomainDelete, DomainMove, DomainRenew, DomainRestore, DomainTransfer, DomainUpdate,
+    Failure, Kind,
 };
 use registry::{
     About, Backend, Verb,
@@ -91,6 +92,13 @@ impl<B: Backend, C: Control> Handle<B, C> for DomainMove {
     async fn handle(self, context: &Context<B, C>) -> Result<Acted, Failure> {
         let to_another = domain::DomainMove { name: self.name.clone(), to: self.to };
         act(context, &self.name, &self.reason, Verb::DomainMove(to_another)).await
+    }
+}
+
+impl<B: Backend, C: Control> Handle<B, C> for DomainClass {
+    async fn handle(self, context: &Context<B, C>) -> Result<Acted, Failure> {
+        let cheaper = domain::DomainClass { name: self.name.clone(), class: self.class };
+        act(context, &self.name, &self.reason, Verb::DomainClass(cheaper)).await
     }
 }
 

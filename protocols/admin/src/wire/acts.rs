@@ -77,6 +77,15 @@ pub struct DomainMove {
     pub reason: String,
 }
 
+/// Moves a domain to a price class that costs its sponsor no more than the present one.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct DomainClass {
+    pub name: String,
+    pub class: String,
+    pub reason: String,
+}
+
 /// The command was carried out.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Acted {
@@ -107,6 +116,11 @@ impl Operation for DomainRestore {
 
 impl Operation for DomainTransfer {
     const NAME: &'static str = "domain/transfer";
+    type Reply = Acted;
+}
+
+impl Operation for DomainClass {
+    const NAME: &'static str = "domain/class";
     type Reply = Acted;
 }
 

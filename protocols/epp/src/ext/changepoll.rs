@@ -23,7 +23,9 @@ fn change(news: &News) -> Option<Change> {
         News::DomainExpired { .. } => (false, "custom", Some("expire")),
         News::DomainAutoDeleted { gone, .. } => (*gone, "autoDelete", gone.then_some("purge")),
         News::DomainAutoPurged { .. } => (true, "autoPurge", None),
-        News::NameServerLost { .. } | News::HostRenamed { .. } => (false, "update", None),
+        News::NameServerLost { .. } | News::HostRenamed { .. } | News::DomainClassChanged { .. } => {
+            (false, "update", None)
+        }
         News::DomainOperated { operation, .. } | News::HostOperated { operation, .. } => match operation {
             Operation::Create => (false, "create", None),
             Operation::Update => (false, "update", None),
@@ -42,7 +44,8 @@ fn change(news: &News) -> Option<Change> {
         | News::BalanceLow { .. }
         | News::Holder { .. }
         | News::ContactChanged { .. }
-        | News::PricesChange { .. } => return None,
+        | News::PricesChange { .. }
+        | News::FeeOverLowered { .. } => return None,
     };
     Some(Change { before, operation, op })
 }

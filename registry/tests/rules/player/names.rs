@@ -326,8 +326,11 @@ fn element(news: &News) -> String {
         News::DomainExpired { .. } => "expire",
         News::DomainAutoDeleted { .. } => "autoDelete",
         News::DomainAutoPurged { .. } => "autoPurge",
-        News::NameServerLost { .. } | News::HostRenamed { .. } => "update",
-        News::ContactOperated { .. } | News::RegistrarMoved { .. } | News::PricesChange { .. } => {
+        News::NameServerLost { .. } | News::HostRenamed { .. } | News::DomainClassChanged { .. } => "update",
+        News::ContactOperated { .. }
+        | News::RegistrarMoved { .. }
+        | News::PricesChange { .. }
+        | News::FeeOverLowered { .. } => {
             return "text".into();
         }
         News::DomainOperated { operation, .. } | News::HostOperated { operation, .. } => match operation {

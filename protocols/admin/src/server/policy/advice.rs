@@ -2,10 +2,11 @@
 //! needs.
 
 use registry::{
-    DomainName, Refusal, Timestamp, domain, host,
+    DomainName, Timestamp, domain, host,
     money::{SUNRISE, Whom},
     tld::{self, AtExpiry, Comparison, Listed, Policy, early_rise},
 };
+use std::collections::BTreeSet;
 use storage::{Fault, Read, View};
 
 /// How many names a remark lists.
@@ -118,11 +119,11 @@ pub fn publication(
     Ok(warnings)
 }
 
-/// How many registrars get a message, and what the price changes need.
+/// How many registrars get a message, and why the change needs a reason, if it does.
 ///
 /// # Errors
 /// A storage fault.
-pub fn prices(view: &View, old: &Policy, new: &Policy) -> Result<(u64, Option<Refusal>), Fault> {
+pub fn prices(view: &View, old: &Policy, new: &Policy) -> Result<(u64, Option<String>), Fault> {
     let now = Timestamp(view.header().state_time);
     let mut comparison = Comparison::new(old, new, now);
     let fault = |stop| match stop {
@@ -135,5 +136,8 @@ pub fn prices(view: &View, old: &Policy, new: &Policy) -> Result<(u64, Option<Re
         _ => Ok(Vec::new()),
     })?;
     let early = early_rise(old, now, changes.iter().flat_map(|(_, changes)| changes));
-    Ok((notices.values().map(|to| to.len() as u64).sum(), early))
+    let lowered = tld::fee_over_notices(view, old, new)?;
+    let told: BTreeSet<_> = notices.values().chain(lowered.iter().map(|(_, to)| to)).flatten().collect();
+    let falls = lowered.first().map(|(sum, _)| format!("fee_over falls to {sum} without notice"));
+    Ok((told.len() as u64, early.map(|early| early.to_string()).or(falls)))
 }
