@@ -2,6 +2,7 @@
 
 use crate::{
     answer::{Answer, Stop},
+    policy,
     table::{Sheet, columns},
     target::Target,
 };
@@ -96,9 +97,10 @@ fn text(plan: &ApprovalPlan) -> String {
                 format!("{name}: {} {before} -> {after}", change.field)
             }
         };
-        object.changes.iter().map(line).collect::<Vec<_>>()
+        let is_below = |field: &str| plan.policy.iter().any(|change| change.key == field);
+        object.changes.iter().filter(|change| !is_below(&change.field)).map(line).collect::<Vec<_>>()
     };
-    Sheet::default()
+    let sheet = Sheet::default()
         .with("approval", &approval.number)
         .with("command", &format!("{} {}", approval.verb, approval.object))
         .with("by", &author(approval))
@@ -110,5 +112,9 @@ fn text(plan: &ApprovalPlan) -> String {
         .with_each("would change", plan.objects.iter().flat_map(lines))
         .with_each("would", plan.effects.iter())
         .with_optional("but", plan.obstacle.as_ref())
-        .text()
+        .text();
+    if plan.policy.is_empty() {
+        return sheet;
+    }
+    format!("{sheet}\n{}{}", policy::coming(&plan.policy), policy::look_at(&plan.thoughts))
 }

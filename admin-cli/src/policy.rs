@@ -20,6 +20,9 @@ use std::{
     path::{Path, PathBuf},
 };
 
+/// How many removed, changed and added rows of a list are printed, each.
+const ROWS_MAX: usize = 50;
+
 #[derive(Debug, Args)]
 pub struct Export {
     /// The zone
@@ -68,11 +71,7 @@ impl Diff {
         if changes.is_empty() {
             return Answer::new(&changes, "The policy is the same.");
         }
-        let row = |change: &PolicyChange| {
-            [change.key.clone(), change.old.clone(), change.new.clone(), change.effect.clone()]
-        };
-        let rows: Vec<_> = changes.iter().map(row).collect();
-        Answer::new(&changes, columns(["KEY", "THEN", "LATER", ""], &rows))
+        Answer::new(&changes, table(["KEY", "THEN", "LATER", ""], &changes))
     }
 }
 
@@ -114,7 +113,7 @@ fn lists(file: &Path, text: &str) -> BTreeMap<String, String> {
         Some(value.split('"').nth(1)?.to_owned()).filter(|_| is_list)
     };
     let beside = |name: String| {
-        let content = read(&file.parent().unwrap_or(Path::new("")).join(&name)).ok()?;
+        let content = read(&file.with_file_name(&name)).ok()?;
         Some((name, content))
     };
     text.lines().filter_map(named).filter_map(beside).collect()
@@ -165,6 +164,7 @@ fn text(file: &Path) -> Result<String, Stop> {
 fn faulty(reply: &impl serde::Serialize, file: &Path, mistakes: &[Mistake]) -> Result<Answer, Stop> {
     let mut text = String::new();
     for mistake in mistakes {
+        let file = mistake.list.as_ref().map_or_else(|| file.to_owned(), |list| file.with_file_name(list));
         // Writing into a String can't fail.
         let _ = writeln!(text, "{}:{}: {}", file.display(), mistake.line, mistake.message);
     }
@@ -184,13 +184,11 @@ fn to_do(plan: &Plan, file: &Path) -> String {
     if plan.changes.is_empty() && !plan.is_new {
         return "\nThe file says what holds already: there is nothing to apply.\n".to_owned();
     }
-    let mut about = String::new();
-    for thought in &plan.thoughts {
-        // Writing into a String can't fail.
-        let _ = writeln!(about, "Look at: {thought}");
-    }
+    let mut about = look_at(&plan.thoughts);
     if plan.told > 0 {
-        let _ = writeln!(about, "Told: {} registrars, by message, when it is applied.", plan.told);
+        let whom = if plan.told == 1 { "registrar" } else { "registrars" };
+        // Writing into a String can't fail.
+        let _ = writeln!(about, "Told: {} {whom}, by message and mail, when it is applied.", plan.told);
     }
     if !plan.needs.is_empty() {
         let _ = writeln!(about, "Needed: {}.", plan.needs.join("; "));
@@ -207,21 +205,36 @@ fn changes(plan: &Plan) -> String {
     if plan.changes.is_empty() {
         return "Its policy is the usual one of a gTLD.\n".to_owned();
     }
-    let rows: Vec<_> = plan
-        .changes
-        .iter()
-        .map(|change| {
-            let effect = if plan.is_new { String::new() } else { change.effect.clone() };
-            [change.key.clone(), change.old.clone(), change.new.clone(), effect]
-        })
-        .collect();
-    let mut lists = String::new();
-    for change in plan.changes.iter().filter(|change| !change.rows.is_empty()) {
-        let _ = writeln!(lists, "{}:\n  {}", change.key, change.rows.join("\n  "));
-    }
     if plan.is_new {
-        return columns(["KEY", "USUAL", "HERE", ""], &rows) + &lists;
+        let bare = |change: &PolicyChange| PolicyChange { effect: String::new(), ..change.clone() };
+        return table(["KEY", "USUAL", "HERE", ""], &Vec::from_iter(plan.changes.iter().map(bare)));
     }
-    let table = columns(["KEY", "NOW", "NEW", "TAKES EFFECT"], &rows);
-    format!("{table}{lists}Periods and deadlines that run already keep their end.\n")
+    coming(&plan.changes)
+}
+
+/// Changes to the present policy.
+pub fn coming(changes: &[PolicyChange]) -> String {
+    table(["KEY", "NOW", "NEW", "TAKES EFFECT"], changes)
+        + "Periods and deadlines that run already keep their end.\n"
+}
+
+pub fn look_at(thoughts: &[String]) -> String {
+    thoughts.iter().map(|thought| format!("Look at: {thought}\n")).collect()
+}
+
+/// One line for each change, then the rows that differ in each list.
+fn table(heading: [&str; 4], changes: &[PolicyChange]) -> String {
+    let line =
+        |change: &PolicyChange| [&change.key, &change.old, &change.new, &change.effect].map(String::clone);
+    let mut text = columns(heading, &Vec::from_iter(changes.iter().map(line)));
+    for change in changes.iter().filter(|change| !change.rows.is_empty()) {
+        text += &format!("{}:\n", change.key);
+        for alike in change.rows.chunk_by(|one, next| one.get(..1) == next.get(..1)) {
+            text.extend(alike.iter().take(ROWS_MAX).map(|row| format!("  {row}\n")));
+            if alike.len() > ROWS_MAX {
+                text += &format!("    and {} more; --json shows all\n", alike.len() - ROWS_MAX);
+            }
+        }
+    }
+    text
 }

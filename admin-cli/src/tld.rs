@@ -78,6 +78,8 @@ pub enum Command {
         tld: String,
     },
     /// What changed in a zone's policy between two dates, or since a date.
+    ///
+    /// The lists of premium and reserved names are not compared.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin tld diff example 2027-03-01\n  \
         namingo-admin tld diff example 2027-03-01 2027-06-01")]

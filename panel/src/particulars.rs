@@ -15,7 +15,6 @@ use registry::{
     dnssec::hex,
     money::{Currency, Discount, Money, Seller, TokenCreate, VatAt},
     person::Permission,
-    tld::Listed,
     verification::Decision,
 };
 
@@ -60,7 +59,8 @@ fn rows(ask: &Ask, verb: &Verb) -> Result<Rows, Problem> {
             vec![("menu-zones", begin.zones.join(", ")), ("import-source", hex(&begin.source))]
         }
         Verb::PolicyApply(apply) => {
-            apply.marks.iter().map(|(label, listed)| ("listed-name", mark(ask, label, listed))).collect()
+            let lists = admin::list_changes(&ask.view, apply)?.into_iter();
+            lists.flat_map(|list| list.rows).map(|row| ("listed-name", row)).collect()
         }
         Verb::KeyRetire(retire) => {
             vec![("key-epoch", retire.epoch.to_string()), ("time", ask.texts.minute(retire.at))]
@@ -93,11 +93,6 @@ fn list(items: impl Iterator<Item = String>) -> String {
 /// `1,200.00 EUR, 9.50 USD`
 pub fn amounts(all: &[(Currency, i64)]) -> String {
     list(all.iter().map(|&(currency, units)| grouped(&Money { units, currency }.to_string())))
-}
-
-fn mark(ask: &Ask, label: &str, listed: &Listed) -> String {
-    let kind = listed.kind.map_or_else(|| ask.say("available"), |kind| kind.to_string());
-    format!("{label}: {}", list([kind].into_iter().chain(listed.class.as_deref().map(str::to_owned))))
 }
 
 fn seller(ask: &Ask, seller: &Seller) -> Rows {

@@ -6,6 +6,31 @@ use crate::{
 };
 use std::fs;
 
+const GTLD: &str = include_str!("gtld.toml");
+const PLAN: &[&str] = &["tld", "plan", "gtld.toml"];
+
+fn write(node: &Node, policy: &str, premium: &str, reserved: &str) {
+    for (name, text) in
+        [("gtld.toml", policy), ("gtld-premium.csv", premium), ("gtld-reserved.csv", reserved)]
+    {
+        fs::write(node.data_dir().join(name), text).unwrap();
+    }
+}
+
+/// Applies the files, and returns their plan.
+async fn apply(node: &Node) -> String {
+    let plan = done(node, PLAN).await;
+    done(node, &["tld", "apply", "gtld.toml", "--plan", plan.trim_end().rsplit(' ').next().unwrap()]).await;
+    plan
+}
+
+fn assert_says(text: &str, parts: &[&str]) {
+    let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    for part in parts {
+        assert!(words.contains(part), "{part:?} is not in:\n{text}");
+    }
+}
+
 #[tokio::test]
 async fn a_policy_is_exported_planned_and_applied() {
     let node = Node::start().await;
@@ -44,4 +69,60 @@ async fn mistakes_name_file_and_line() {
     assert_eq!((ran.status, ran.out.as_str()), (1, expected));
     let ran = ask(&node, &["tld", "plan", "missing.toml"]).await;
     assert_eq!((ran.status, ran.err.contains("missing.toml: No such file")), (2, true), "{}", ran.err);
+}
+
+#[tokio::test]
+async fn the_five_errors_of_the_reference_come_at_once() {
+    let node = Node::start().await;
+    let policy = GTLD
+        .replace("= 30", "= 40")
+        .replace("renew = \"10.50\"", "renew = \"10.5\"")
+        .replace("transfer = \"standard\", ", "")
+        .replace("2027-07-01", "2027-02-01");
+    let names: String = (2..812).map(|line| format!("name{line},gold\n")).collect();
+    write(&node, &policy, &format!("label,class\n{names}saltmarsh,gld\n"), "");
+    let expected = r#"gtld.toml:3: redemption_days = 40: must be 30 under the contract with ICANN
+gtld.toml:7: renew = "10.5": USD has 2 decimals; write it as "10.50"
+gtld.toml:9: price: must have one for transfer in EUR, class silver: every name can come to need it
+gtld.toml:12: promotion spring ends on 2027-02-01, before it begins on 2027-03-01
+gtld-premium.csv:812: saltmarsh has the class gld, for which there is no price. There are: gold, silver
+5 errors; nothing was changed.
+"#;
+    assert_eq!(ask(&node, PLAN).await.out, expected);
+}
+
+#[tokio::test]
+async fn plans_and_diffs_show_what_changes_in_lists() {
+    let node = Node::start().await;
+    write(&node, GTLD, "opal,silver\nrubin,gold\n", "");
+    apply(&node).await;
+    done(&node, &["tld", "block", "gtld", "hate", "--note", "court order"]).await;
+    node.advance_ms(2 * 86_400_000);
+    let names: String = (0..214).map(|n| format!("name{n},gold\n")).collect();
+    write(&node, &GTLD.replace("percent = 10", "percent = 90"), &(names + "opal,gold"), "");
+    let promotion = "promotion spring 10 % off 90 % off 2027-03-01 to 2027-06-30";
+    let expected = [
+        promotion,
+        "premium +214 names, -1, 1 to another class",
+        "- rubin: no longer class gold ~ opal: class silver -> class gold + name0: class gold",
+        "and 164 more",
+        "- hate: no longer blocked, \"court order\"",
+        "Look at: This frees names that are reserved or blocked now: hate.",
+    ];
+    assert_says(&apply(&node).await, &expected);
+    assert_says(&done(&node, &["tld", "diff", "gtld", "2027-01-16"]).await, &[promotion, "percent = 90"]);
+}
+
+#[tokio::test]
+async fn lists_lose_no_row_and_gain_none() {
+    let node = Node::start().await;
+    write(&node, GTLD, "label,gold\n", "\u{feff}Label,Kind,Note\r\n\r\nlabel,operator,ours, for now\r\n");
+    assert_says(&apply(&node).await, &["+ label: class gold", "+ label: reserved, \"ours, for now\""]);
+    done(&node, &["tld", "block", "gtld", "hate", "--note", "\"a\" note\nbank,token, "]).await;
+    done(&node, &["tld", "export", "gtld", "--to", "."]).await;
+    assert_says(&done(&node, PLAN).await, &["there is nothing to apply"]);
+
+    write(&node, GTLD, "", "# ours\na,token,\"two\nlines\"\nb,token,\"open\na,token\n");
+    let expected = ["reserved.csv:4: the quotes don't match", "reserved.csv:5: a is there twice 2 errors"];
+    assert_says(&ask(&node, PLAN).await.out, &expected);
 }

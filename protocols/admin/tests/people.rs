@@ -149,3 +149,19 @@ async fn the_second_person_reads_the_new_limit() {
     let plan = node.ask::<wire::ApprovalShow>(json!({"number": 1})).await;
     assert_eq!(plan.effects, ["let one person book up to 900.00 EUR alone"]);
 }
+
+#[tokio::test]
+async fn the_second_person_reads_the_same_plan_as_its_author() {
+    let (node, eve, ..) = appointed(Role::Administrator).await;
+    node.ask::<wire::TldCreate>(json!({"name": "example", "model": "minimum", "roid_suffix": "X"})).await;
+    node.ask::<wire::TldMark>(json!({"name": "example", "kind": "blocked", "labels": ["hate"]})).await;
+    node.ask::<wire::PersonAdd>(json!({"name": "bob", "role": "administrator"})).await;
+    let mut files =
+        json!({"file": "zone = 'example'\nreserved = 'r.csv'", "lists": {"r.csv": "nic,operator"}});
+    let wire::Planned::Plan(plan) = node.ask::<wire::TldPlan>(files.clone()).await else { panic!() };
+    files["plan"] = json!(plan.number);
+    assert_eq!(failure::<wire::TldApply>(&eve, files).await.kind, Kind::Waiting);
+    let shown = node.ask::<wire::ApprovalShow>(json!({"number": 1})).await;
+    assert_eq!(shown.policy[0].rows, ["- hate: no longer blocked", "+ nic: reserved"]);
+    assert_eq!((shown.policy, shown.thoughts), (plan.changes, plan.thoughts));
+}

@@ -1,7 +1,7 @@
 //! Applies a zone's policy and its lists in one command, so that either everything takes effect or nothing.
 
 use super::{
-    Mark, MarkKind, PolicySet, TldCreate, by_name,
+    Mark, MarkKind, Policy, PolicySet, TldCreate, by_name,
     mark::{NOTE_MAX, put},
 };
 use crate::{
@@ -39,7 +39,21 @@ pub struct Listed {
 /// How many labels one command can have; this takes some tenths of a second.
 pub const LISTED_MAX: usize = 20_000;
 
+impl From<Mark> for Listed {
+    fn from(mark: Mark) -> Listed {
+        Listed { kind: mark.kind, class: mark.class, note: mark.note }
+    }
+}
+
 impl NewPolicy {
+    /// The name of the zone, and its new policy.
+    pub fn parts(&self) -> (&str, &Policy) {
+        match self {
+            NewPolicy::Create(create) => (&create.name, &create.policy),
+            NewPolicy::Set(set) => (&set.zone, &set.policy),
+        }
+    }
+
     fn rule(&self) -> &dyn Rule {
         match self {
             NewPolicy::Create(create) => create,

@@ -68,12 +68,10 @@ const ROWS_MAX: usize = 2000;
 impl Policy {
     /// Reads the value of a key about money; `false`: it is not such a key.
     pub fn read(&mut self, key: &str, value: &Written, reader: &mut Reader) -> bool {
-        fn set<T>(into: &mut T, new: Option<T>) {
-            if let Some(new) = new {
-                *into = new;
-            }
+        fn set<T>(into: &mut T, new: Option<T>) -> bool {
+            new.map(|new| *into = new).is_some()
         }
-        match key {
+        let is_set = match key {
             "registrars" => set(&mut self.registrars, admitted(value, reader)),
             "currencies" => set(&mut self.currencies, currencies(value, reader)),
             "notice_days" => set(&mut self.notice_days, notice_days(value, reader)),
@@ -83,7 +81,8 @@ impl Policy {
             "phases" => set(&mut self.phases, rows("phases", value, reader, phase)),
             "early_access" => set(&mut self.early_access, early_access(value, reader)),
             _ => return false,
-        }
+        };
+        reader.gave_up |= !is_set;
         true
     }
 }
@@ -126,7 +125,7 @@ fn currency(key: &str, value: &Written, reader: &mut Reader) -> Option<Currency>
 
 fn currencies(value: &Written, reader: &mut Reader) -> Option<Vec<Currency>> {
     let list = reader.list("currencies", value)?;
-    list.iter().map(|item| currency("currencies", item, reader)).collect()
+    every(list.iter().map(|item| currency("currencies", item, reader)))
 }
 
 fn notice_days(value: &Written, reader: &mut Reader) -> Option<NoticeDays> {
@@ -165,7 +164,7 @@ fn amounts(key: &str, value: &Written, reader: &mut Reader) -> Option<Vec<(Curre
         };
         Some((currency, amount(code, units, currency, reader)?))
     };
-    fields.left.iter().map(amount).collect()
+    every(fields.left.iter().map(amount))
 }
 
 /// Reads a list of tables. Each one is read separately, so that all mistakes are found at once.
@@ -186,8 +185,13 @@ fn rows<T>(
         fields.finish(reader);
         read
     };
-    let read: Vec<Option<T>> = list.iter().map(read).collect();
-    read.into_iter().collect()
+    every(list.iter().map(read))
+}
+
+/// All values, if each one is valid. It reads on after a mistake, to find the others.
+fn every<T>(values: impl Iterator<Item = Option<T>>) -> Option<Vec<T>> {
+    let values: Vec<_> = values.collect();
+    values.into_iter().collect()
 }
 
 /// The value of an optional field, if it is there and valid.
@@ -207,6 +211,9 @@ fn price_row(fields: &mut Fields<'_>, reader: &mut Reader) -> Option<PriceRow> {
         optional(fields, "registrar", reader, Reader::text),
         optional(fields, "group", reader, Reader::text),
     );
+    if own.is_some() && group.is_some() {
+        reader.wrong(fields.at, "a price is for a registrar or for a group: write one row for each");
+    }
     let whom = match (own, group) {
         (Some(handle), _) => Whom::Registrar(handle),
         (None, Some(group)) => Whom::Group(group),
@@ -220,7 +227,8 @@ fn price_row(fields: &mut Fields<'_>, reader: &mut Reader) -> Option<PriceRow> {
     }
     let prices = Column::ALL.map(|column| {
         let value = fields.take(column.word())?;
-        price(column.word(), value, of?, reader)
+        // a malformed price is reported already, and must not count as missing, too
+        Some(price(column.word(), value, of?, reader).unwrap_or(Price::Year(0)))
     });
     let [create, renew, transfer, restore] = prices;
     Some(PriceRow { currency: of?, class, whom, phase, from, until, create, renew, transfer, restore })
@@ -237,7 +245,7 @@ fn price(key: &str, value: &Written, of: Currency, reader: &mut Reader) -> Optio
                 }
                 Some((number?, amount(key, units, of, reader)?))
             };
-            periods.iter().map(period).collect::<Option<Vec<(u8, i64)>>>().map(Price::Periods)
+            every(periods.iter().map(period)).map(Price::Periods)
         }
         _ => amount(key, value, of, reader).map(Price::Year),
     }
@@ -247,9 +255,9 @@ fn promotion(fields: &mut Fields<'_>, reader: &mut Reader) -> Option<Promotion> 
     let name = fields.need("name", reader).and_then(|value| reader.text("name", value));
     let from = fields.need("from", reader).and_then(|value| reader.instant("from", value));
     let until = fields.need("until", reader).and_then(|value| reader.instant("until", value));
-    if from.zip(until).is_some_and(|(from, until)| until <= from) {
-        let name = name.as_deref().unwrap_or_default();
-        reader.wrong(fields.at, format!("promotion {name} ends before it begins"));
+    if let Some((from, until)) = from.zip(until).filter(|(from, until)| until <= from) {
+        let (name, from, until) = (name.as_deref().unwrap_or_default(), from.date(), until.date());
+        reader.wrong(fields.at, format!("promotion {name} ends on {until}, before it begins on {from}"));
     }
     let on = match fields.take("on") {
         Some(value) => services(value, reader),
@@ -327,9 +335,9 @@ fn early_access(value: &Written, reader: &mut Reader) -> Option<Option<EarlyAcce
             return None;
         };
         let fees = reader.list(code, value)?;
-        Some((of, fees.iter().map(|fee| amount(code, fee, of, reader)).collect::<Option<Vec<_>>>()?))
+        Some((of, every(fees.iter().map(|fee| amount(code, fee, of, reader)))?))
     });
-    let steps = steps.collect::<Vec<_>>().into_iter().collect::<Option<Vec<_>>>();
+    let steps = every(steps);
     let hours = hours.and_then(|hours| u16::try_from(hours).ok());
     Some(Some(EarlyAccess { from: from?, hours: hours?, steps: steps? }))
 }

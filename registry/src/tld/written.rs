@@ -34,6 +34,8 @@ pub struct Slip {
 #[derive(Debug, Default)]
 pub struct Reader {
     pub slips: Vec<Slip>,
+    /// Whether a key got no value at all. After smaller mistakes it has one that is good enough for further checks.
+    pub gave_up: bool,
 }
 
 impl Reader {

@@ -77,8 +77,7 @@ fn table(ask: &Ask, title: String, prices: &[(BuyerKind, PriceChange)]) -> Table
         let whom = kind.registrar.as_deref().or(kind.group.as_deref());
         let what = Line::from(change.what()).and(Bit::Mute(kind.currency.to_string()));
         let from = if change.from <= ask.at() { ask.say("at-once") } else { ask.texts.day(change.from) };
-        let difference =
-            change.was.zip(change.is).map_or_else(String::new, |(was, is)| percent(was.units, is.units));
+        let difference = change.tenths_of_percent().map(percent).unwrap_or_default();
         let tone = if difference.starts_with('+') { Tone::Warn } else { Tone::Ok };
         vec![
             Cell::from(what.and(whom.map(|whom| Bit::Mute(whom.to_owned())))),
@@ -92,13 +91,7 @@ fn table(ask: &Ask, title: String, prices: &[(BuyerKind, PriceChange)]) -> Table
 }
 
 /// `+7.4 %`
-fn percent(was: i64, is: i64) -> String {
-    if was == 0 || was == is {
-        return String::new();
-    }
-    let tenths = (i128::from(is - was) * 1000
-        + i128::from(was.signum() * (is - was).signum()) * i128::from(was) / 2)
-        / i128::from(was);
+fn percent(tenths: i64) -> String {
     let sign = if tenths < 0 { "−" } else { "+" };
     format!("{sign}{}.{} %", tenths.abs() / 10, tenths.abs() % 10)
 }
@@ -109,9 +102,8 @@ mod tests {
 
     #[test]
     fn differences_read_as_people_write_them() {
-        assert_eq!(percent(950, 1020), "+7.4 %");
-        assert_eq!(percent(1000, 500), "−50.0 %");
-        assert_eq!((percent(0, 5), percent(5, 5)), (String::new(), String::new()));
+        assert_eq!(percent(74), "+7.4 %");
+        assert_eq!(percent(-500), "−50.0 %");
         assert_eq!(lines("[\n  a,\n  b,\n]", "[\n  a,\n]"), "b,");
         assert_eq!(lines("5", "10"), "5");
     }

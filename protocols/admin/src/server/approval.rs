@@ -1,6 +1,10 @@
 //! Lists the commands that wait for a second person, and carries out that person's decisions.
 
-use super::{Context, Control, Handle, scan};
+use super::{
+    Context, Control, Handle,
+    policy::{self, amounts},
+    scan,
+};
 use crate::wire::{
     ApprovalGrant, ApprovalList, ApprovalPlan, ApprovalRefuse, ApprovalShow, ApprovalView, Failure, Instant,
     ObjectChange, Written,
@@ -9,7 +13,7 @@ use registry::{
     Actor, Backend, Outcome, Timestamp, Verb,
     approval::{self, Approval},
     history::{foresee, show},
-    money::{Currency, Discount, Money},
+    money::Discount,
     registrar,
 };
 use storage::{Fault, View};
@@ -34,11 +38,16 @@ impl<B: Backend, C: Control> Handle<B, C> for ApprovalShow {
             let plan = approval::by_number(view, number)?;
             let is_open = plan.waits(at);
             let mut effects = Vec::from_iter(plan.planned.as_deref().and_then(effect));
+            let planned = plan.planned.as_deref().filter(|_| is_open);
+            let described = planned.map(|verb| policy::describe(view, verb, at)).transpose()?;
+            let policy::Description { changes: policy, thoughts } = described.unwrap_or_default();
             let approval = to_view(view, number, plan, at)?;
             if !is_open {
                 return Ok(ApprovalPlan {
                     approval,
                     objects: Vec::new(),
+                    policy,
+                    thoughts,
                     effects: Vec::new(),
                     obstacle: None,
                 });
@@ -57,7 +66,7 @@ impl<B: Backend, C: Control> Handle<B, C> for ApprovalShow {
                 object: touched.name,
                 changes: touched.changes.into_iter().map(Into::into).collect(),
             });
-            Ok(ApprovalPlan { approval, objects: objects.collect(), effects, obstacle })
+            Ok(ApprovalPlan { approval, objects: objects.collect(), policy, thoughts, effects, obstacle })
         })
         .await
     }
@@ -81,12 +90,6 @@ impl<B: Backend, C: Control> Handle<B, C> for ApprovalRefuse {
 
 /// What a command does that neither an object nor an entry shows.
 fn effect(verb: &Verb) -> Option<String> {
-    let amounts = |all: &[(Currency, i64)]| {
-        all.iter()
-            .map(|&(currency, units)| Money { units, currency }.to_string())
-            .collect::<Vec<_>>()
-            .join(", ")
-    };
     Some(match verb {
         Verb::SellerSet(set) => format!("let one person book up to {} alone", amounts(&set.seller.alone.0)),
         Verb::Bid(bid) if bid.terms.is_gift => "charge nothing".into(),

@@ -1,6 +1,6 @@
 //! Commands that wait for a second person.
 
-use super::{FieldChange, Instant, Operation, Written};
+use super::{FieldChange, Instant, Operation, PolicyChange, Written};
 use serde::{Deserialize, Serialize};
 
 /// Lists the plans that wait now or, with `all`, also earlier ones, newest first.
@@ -63,6 +63,12 @@ pub struct ApprovalPlan {
     pub approval: ApprovalView,
     /// The changes, by object.
     pub objects: Vec<ObjectChange>,
+    /// What changes in a zone's policy and lists, as `tld/plan` says it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub policy: Vec<PolicyChange>,
+    /// Consequences of that which are easy to miss.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub thoughts: Vec<String>,
     /// What else it does, in words: amounts, limits and rights.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub effects: Vec<String>,

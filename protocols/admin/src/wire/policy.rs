@@ -105,9 +105,19 @@ pub enum Applied {
 /// A mistake in a file, and how to correct it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Mistake {
+    /// The list that has the mistake, as the policy file names it; `None`: the policy file itself.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub list: Option<String>,
     /// The line number, counted from 1.
     pub line: usize,
     pub message: String,
+}
+
+impl Mistake {
+    /// A mistake in the policy file itself.
+    pub fn at(line: usize, message: String) -> Mistake {
+        Mistake { list: None, line, message }
+    }
 }
 
 /// The changes that a policy file would make.
@@ -140,7 +150,7 @@ pub struct PolicyChange {
     /// The old value, as in a policy file. For a new zone it is the default.
     pub old: String,
     pub new: String,
-    /// The rows of a list that are removed (`- …`) or added (`+ …`).
+    /// The rows of a list that are removed (`- …`), changed (`~ …`) or added (`+ …`).
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub rows: Vec<String>,
     /// When the new value takes effect, and for which names.

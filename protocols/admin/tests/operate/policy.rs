@@ -142,7 +142,7 @@ async fn a_plan_says_whom_new_prices_reach_and_what_they_need() {
     node.client.call(&account).await.unwrap();
     let planned = plan(&node, &price("10.20")).await;
     let change = planned.changes.iter().find(|change| change.key == "renew EUR").unwrap();
-    assert_eq!([&*change.old, &*change.new, &*change.effect], ["9.50", "10.20", "+7.3 %, at once"]);
+    assert_eq!([&*change.old, &*change.new, &*change.effect], ["9.50", "10.20", "+7.4 %, at once"]);
     assert_eq!((planned.told, planned.needs.len()), (1, 1));
     assert!(
         planned.needs[0].starts_with("--reason, because create, class standard, 2 years gets dearer"),
@@ -156,7 +156,7 @@ async fn a_plan_says_whom_new_prices_reach_and_what_they_need() {
     };
     let Ok(Applied::Mistakes(found)) = node.client.call(&quiet).await else { panic!() };
     assert!(
-        (found[0].line, found[0].message.ends_with("; sooner only with --reason")) == (3, true),
+        (found[0].line, found[0].message.ends_with("; sooner only with --reason")) == (4, true),
         "{found:?}"
     );
     assert!(matches!(
@@ -211,7 +211,8 @@ async fn all_mistakes_come_at_once_with_their_lines() {
     );
     assert_eq!(mistakes(&node, "zone = \"example\"\ncontacts = [\n").await.len(), 1);
     let missing = "1: zone is missing: say which zone this policy is for, as in zone = \"example\"";
-    assert_eq!(mistakes(&node, "max_years = 5").await, [missing]);
+    let years = "1: create_years is left out, and so [1, 10]: must end with max_years or less";
+    assert_eq!(mistakes(&node, "max_years = 5").await, [missing, years]);
     let new = mistakes(&node, "\nzone = \"swift-names\"").await;
     assert!(new[0].starts_with("2: roid_suffix is missing: the new zone swift-names"), "{new:?}");
     let suffix = mistakes(&node, "zone = \"swift\"\nroid_suffix = \"A-B\"").await;
@@ -233,7 +234,7 @@ async fn mistakes_in_a_price_list_name_its_rows() {
             "4: create = \"12.5\": EUR has 2 decimals; write it as \"12.50\"",
             "5: currency: \"EURO\" is no currency that can be used; write it as \"EUR\"",
             "6: cost: there is no such key here",
-            "9: promotion spring ends before it begins",
+            "9: promotion spring ends on 2027-02-01, before it begins on 2027-03-01",
         ]
     );
     let lacks = "zone = \"example\"\ncurrencies = [\"EUR\"]\nprice = [\n  { currency = \"EUR\", create = \"12.00\", renew = \
@@ -293,16 +294,6 @@ async fn the_files_of_the_reference_found_zones_with_prices_and_lists() {
         }
     }
     crate::lives::in_each_zone(&node).await;
-    let bad = "zone = \"gtld\"\ncurrencies = [\"EUR\"]\npremium = \"bad.csv\"\n";
-    let lists = BTreeMap::from([("bad.csv".to_owned(), "saltmarsh,gld\n".to_owned())]);
-    match node.client.call(&TldPlan { file: bad.into(), lists }).await.unwrap() {
-        Planned::Plan(plan) => panic!("{plan:?}"),
-        Planned::Mistakes(mistakes) => {
-            let named =
-                mistakes.iter().any(|m| m.message.starts_with("bad.csv:1: saltmarsh has the class gld"));
-            assert!(named, "{mistakes:?}");
-        }
-    }
 }
 
 #[tokio::test]
@@ -342,11 +333,49 @@ async fn a_plan_shows_rows_and_warns_of_misspelt_phases_and_of_bad_publication()
     let change = plan(&node, &file.replace("sunrize", "sunrise")).await.changes.remove(0);
     let rows: Vec<_> = change.rows.iter().filter_map(|row| row.split(',').next()).collect();
     assert_eq!(rows, ["- { phase = \"sunrize\"", "+ { phase = \"sunrise\""]);
-    assert_eq!(change.new, "1 row");
+    assert_eq!(change.new, "1 changed");
 }
 
 #[tokio::test]
 async fn prices_without_currencies_are_a_mistake() {
     let file = "zone = \"shop\"\nprice = [{ currency = \"EUR\", create = \"12.00\" }]";
     assert!(mistakes(&start().await, file).await[0].contains("all names are free"));
+}
+
+#[tokio::test]
+async fn conflicts_with_the_state_come_at_once_at_their_rows() {
+    let node = start().await;
+    let file = r#"zone = "example"
+        icann = true
+        currencies = ["EUR"]
+        price = [
+          { currency = "EUR", create = "12.00", renew = "9.50", transfer = "9.50", restore = "60.00" },
+        ]"#;
+    apply(&node, file, &plan(&node, file).await.number).await.unwrap();
+    let rows = r#"},
+        { currency = "EUR", registrar = "alfa", create = "1.00" },
+        { currency = "EUR", registrar = "bravo", create = "1.0" },
+        { currency = "EUR", registrar = "alpha", group = "big", create = "1.00" },
+        { currency = "EUR", phase = "landrash", create = "80.00" },
+        { currency = "EUR", from = 2027-02-01T00:00:00Z, renew = "10.00" },
+        { currency = "EUR", from = 2027-02-01T00:00:00Z, restore = "70.00" },
+        { currency = "EUR", class = "gold", create = "90.00", restore = "90.00" },
+        { currency = "EUR", class = "gold", until = 2028-01-01T00:00:00Z, renew = "90.00", transfer = "90.00" },
+        { currency = "EUR", class = "gold", from = 2028-02-01T00:00:00Z, renew = "90.00", transfer = "90.00" },"#;
+    let file = file.replace("},", rows) + "\nnotice_days = { create = 1, renew = 1 }";
+    let expected = [
+        "6: price: must name registrars that are there: alfa is not",
+        "7: create = \"1.0\"",
+        "7: price: must name registrars that are there: bravo is not",
+        "8: a price is for a registrar or for a group",
+        "9: price: must name a phase that is in phases: landrash is not",
+        "10: renew, class standard gets dearer",
+        "11: restore, class standard gets dearer",
+        "13: price: must have one for renew in EUR, class gold, at 2028-01-01",
+        "13: price: must have one for transfer in EUR, class gold, at 2028-01-01",
+        "16: notice_days",
+    ];
+    let found = mistakes(&node, &file).await;
+    assert_eq!(found.len(), expected.len(), "{found:#?}");
+    assert!(found.iter().zip(expected).all(|(found, begin)| found.starts_with(begin)), "{found:#?}");
 }

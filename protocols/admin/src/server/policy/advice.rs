@@ -1,10 +1,11 @@
 //! What a person should know before carrying out a plan: consequences that are easy to miss, who is told, and what the plan
 //! needs.
 
+use super::labels::LabelChange;
 use registry::{
     DomainName, Timestamp, domain, host,
     money::{SUNRISE, Whom},
-    tld::{self, AtExpiry, Comparison, Listed, Policy, early_rise},
+    tld::{self, AtExpiry, Comparison, Policy, early_rise},
 };
 use std::collections::BTreeSet;
 use storage::{Fault, Read, View};
@@ -13,13 +14,7 @@ use storage::{Fault, Read, View};
 const NAMED: usize = 5;
 
 /// Remarks about a change from `old` to `new`.
-pub fn thoughts(
-    view: &View,
-    zone: &DomainName,
-    old: &Policy,
-    new: &Policy,
-    marks: &[(String, Listed)],
-) -> Result<Vec<String>, Fault> {
+pub fn thoughts(old: &Policy, new: &Policy) -> Vec<String> {
     let has_own =
         |policy: &Policy| policy.price.iter().any(|row| row.whom != Whom::Everybody && row.renew.is_some());
     let lowers = |(currency, most): &(registry::money::Currency, i64)| {
@@ -40,24 +35,33 @@ pub fn thoughts(
             "Ask the parent zone for a delegation to the new name servers.",
         ),
     ];
-    let mut thoughts: Vec<String> =
-        all.into_iter().filter(|(is, _)| *is).map(|(_, thought)| thought.to_owned()).collect();
-    let mut registered = Vec::new();
-    for (label, listed) in marks {
+    all.into_iter().filter(|(is, _)| *is).map(|(_, thought)| thought.to_owned()).collect()
+}
+
+/// Remarks about changes in the lists. An old list undoes what `tld reserve` and `tld block` did since.
+pub fn lists(view: &View, zone: &DomainName, labels: &[LabelChange<'_>]) -> Result<Vec<String>, Fault> {
+    let (mut freed, mut registered) = (Vec::new(), Vec::new());
+    for LabelChange { label, was, is } in labels {
+        if was.kind.is_some() && is.kind.is_none() {
+            freed.push(*label);
+        }
         let Ok(name) = DomainName::parse(&format!("{label}.{zone}")) else { continue };
-        if let Some(found) = domain::by_name(view, &name)?
-            && found.class != listed.class
-        {
-            registered.push(label.as_str());
+        if domain::by_name(view, &name)?.is_some_and(|found| found.class != is.class) {
+            registered.push(*label);
         }
     }
-    if !registered.is_empty() {
-        let more = registered.len().saturating_sub(NAMED);
-        let more = if more > 0 { format!(" and {more} more") } else { String::new() };
-        registered.truncate(NAMED);
-        thoughts.push(format!("Registered names keep their class: {}{more}.", registered.join(", ")));
-    }
-    Ok(thoughts)
+    let remarks = [
+        naming("This frees names that are reserved or blocked now", &freed),
+        naming("Registered names keep their class", &registered),
+    ];
+    Ok(remarks.into_iter().flatten().collect())
+}
+
+/// A remark with the first few labels, if there are any.
+fn naming(remark: &str, labels: &[&str]) -> Option<String> {
+    let (named, more) = labels.split_at(labels.len().min(NAMED));
+    let more = if more.is_empty() { String::new() } else { format!(" and {} more", more.len()) };
+    (!named.is_empty()).then(|| format!("{remark}: {}{more}.", named.join(", ")))
 }
 
 /// Warns of the times before and between the steps of a launch. The zone is open then, which is easy to overlook.

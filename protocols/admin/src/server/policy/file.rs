@@ -38,8 +38,10 @@ pub struct PolicyFile {
     places: BTreeMap<String, (usize, String)>,
     /// The lines of a list's rows.
     rows: BTreeMap<String, Vec<usize>>,
-    /// Keys whose value could not be read completely.
+    /// Keys whose value could not be read.
     unread: Vec<String>,
+    /// Whether the parser found every key.
+    is_toml: bool,
 }
 
 pub fn read(text: &str) -> PolicyFile {
@@ -50,13 +52,16 @@ pub fn read(text: &str) -> PolicyFile {
     for (key, value) in table.into_inner() {
         let line = line_at(text, key.span().start);
         // a broken line is only reported once
-        if !malformed.contains(&line) {
+        if malformed.contains(&line) {
+            file.unread.push(key.get_ref().to_string());
+        } else {
             file.places.insert(key.get_ref().to_string(), (line, quoted(text, value.span())));
             file.take(text, key.get_ref(), value);
         }
     }
     // otherwise a key on a broken line would count as missing
-    if errors.iter().all(|error| error.message() == TWICE) {
+    file.is_toml = errors.iter().all(|error| error.message() == TWICE);
+    if file.is_toml {
         file.check();
     }
     file.mistakes.sort_by_key(|mistake| mistake.line);
@@ -68,12 +73,11 @@ impl PolicyFile {
     fn take(&mut self, text: &str, key: &str, value: Spanned<DeValue<'_>>) {
         let (read, mut reader) = (written(&value), Reader::default());
         if self.policy.read(key, &read, &mut reader) {
-            if !reader.slips.is_empty() {
+            if reader.gave_up {
                 self.unread.push(key.to_owned());
             }
             let mistakes = reader.slips.into_iter();
-            let mistakes =
-                mistakes.map(|slip| Mistake { line: line_at(text, slip.at), message: slip.message });
+            let mistakes = mistakes.map(|slip| Mistake::at(line_at(text, slip.at), slip.message));
             self.mistakes.extend(mistakes);
             if let Plain::List(rows) = &read.value {
                 let lines = rows.iter().map(|row| line_at(text, row.at)).collect();
@@ -90,10 +94,11 @@ impl PolicyFile {
             (_, Some(known)) => (self.policy.set(key, ValueDeserializer::from(value)), known.form),
             (_, None) => {
                 let message = format!("{key}: there is no such key; `namingo-admin tld export` shows all");
-                return self.mistakes.push(Mistake { line: self.line(key), message });
+                return self.mistakes.push(Mistake::at(self.line(key), message));
             }
         };
         if !is_right {
+            self.unread.push(key.to_owned());
             self.mistakes.push(self.mistake(key, form));
         }
     }
@@ -102,22 +107,32 @@ impl PolicyFile {
     fn check(&mut self) {
         if !self.has("zone") {
             let message = "zone is missing: say which zone this policy is for, as in zone = \"example\"";
-            self.mistakes.push(Mistake { line: 1, message: message.to_owned() });
+            self.mistakes.push(Mistake::at(1, message.to_owned()));
         }
-        let unread: Vec<_> = self.mistakes.iter().map(|mistake| mistake.line).collect();
-        let is_broken = |key: &str| unread.contains(&self.line(key)) || self.unread.iter().any(|k| k == key);
-        let is_read = |key: &str| !self.has(key) || !is_broken(key);
-        let faults = self.policy.faults().into_iter();
-        let faults = faults.filter(|fault| is_read(fault.key) && is_read(fault.beside));
-        let faults: Vec<_> = faults.map(|fault| self.fault(&fault)).collect();
-        self.mistakes.extend(faults);
+        self.mistakes.extend(self.locate(&self.policy.faults()));
+    }
+
+    /// Whether the policy has what the file says about a key. Prices mean nothing without their currencies.
+    pub(super) fn is_read(&self, key: &str) -> bool {
+        let spoils = |unread: &String| unread == key || (key == "price" && unread == "currencies");
+        self.is_toml && !self.unread.iter().any(spoils)
+    }
+
+    /// Finds the line of each fault. Those of values that could not be read are left out.
+    pub(super) fn locate(&self, faults: &[PolicyFault]) -> Vec<Mistake> {
+        let real = faults.iter().filter(|fault| self.is_read(fault.key) && self.is_read(fault.beside));
+        real.map(|fault| self.fault(fault)).collect()
+    }
+
+    /// The line of a list's row.
+    pub(super) fn row_line(&self, key: &str, nth: usize) -> Option<usize> {
+        self.rows.get(key)?.get(nth).copied()
     }
 
     /// If a missing key is at fault, the mistake is shown at the other key that it conflicts with.
     fn fault(&self, fault: &PolicyFault) -> Mistake {
-        let row = fault.nth.and_then(|nth| self.rows.get(fault.key)?.get(nth).copied());
-        if let Some(line) = row {
-            return Mistake { line, message: format!("{}: must {}", fault.key, fault.must) };
+        if let Some(line) = fault.nth.and_then(|nth| self.row_line(fault.key, nth)) {
+            return Mistake::at(line, format!("{}: must {}", fault.key, fault.must));
         }
         if self.has(fault.key) {
             return self.mistake(fault.key, &fault.must);
@@ -125,13 +140,13 @@ impl PolicyFile {
         let usual = Policy::default().pairs().into_iter().find(|(key, _)| *key == fault.key);
         let usual = usual.map(|(_, value)| value).unwrap_or_default();
         let message = format!("{} is left out, and so {usual}: must {}", fault.key, fault.must);
-        Mistake { line: self.line(fault.beside), message }
+        Mistake::at(self.line(fault.beside), message)
     }
 
     /// A mistake in a key, with its value.
     pub fn mistake(&self, key: &str, must: &str) -> Mistake {
         let value = self.places.get(key).map_or("", |(_, value)| value);
-        Mistake { line: self.line(key), message: format!("{key} = {value}: must {must}") }
+        Mistake::at(self.line(key), format!("{key} = {value}: must {must}"))
     }
 
     pub fn has(&self, key: &str) -> bool {
@@ -178,7 +193,7 @@ fn malformed(text: &str, error: &toml::de::Error) -> Mistake {
         TWICE => format!("{} is there twice: leave one of them", quoted(text, span)),
         other => format!("this is not TOML: {other}"),
     };
-    Mistake { line, message }
+    Mistake::at(line, message)
 }
 
 /// The text of a value, shortened to fit on a line.

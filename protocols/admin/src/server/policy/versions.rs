@@ -52,7 +52,7 @@ impl<B: Backend, C: Control> Handle<B, C> for TldDiff {
             let old = policy_at(view, &self.name, self.from)?;
             let to = self.to.unwrap_or(Instant(Timestamp(view.header().state_time)));
             let new = policy_at(view, &self.name, to)?;
-            super::differences(view, &old, &new, to.0)
+            super::changes::between(view, &old, &new, to.0)
         })
         .await
     }

@@ -1,0 +1,177 @@
+//! Says what differs between two policies: before and after, from when, and for how many names.
+
+use crate::wire::{Failure, PolicyChange};
+use registry::{
+    DomainName, Timestamp,
+    money::{Currency, Discount, Money, Promotion},
+    tld::{self, BuyerKind, Comparison, KEYS, Policy, PolicyKey, PriceChange, Touches},
+};
+use std::collections::BTreeSet;
+use storage::View;
+
+/// The differences between two policies.
+pub fn between(view: &View, old: &Policy, new: &Policy, at: Timestamp) -> Result<Vec<PolicyChange>, Failure> {
+    let keys = keys(old, new).into_iter().map(|(_, change)| change);
+    Ok(keys.chain(promotions(old, new)).chain(prices(view, old, new, at)?).collect())
+}
+
+/// The differences, and how many names each one affects at once. Names are counted only if some may be affected, since
+/// that reads all domains.
+pub fn planned(
+    view: &View,
+    zone: &DomainName,
+    before: Option<&Policy>,
+    new: &Policy,
+    at: Timestamp,
+) -> Result<Vec<PolicyChange>, Failure> {
+    let usual = Policy::default();
+    let old = before.unwrap_or(&usual);
+    let mut changed = keys(old, new);
+    if changed.iter().any(|(key, _)| !matches!(key.touches, Touches::Nobody | Touches::Later)) {
+        let alone: Vec<_> = changed.iter().map(|(key, _)| old.with(key.name, new)).collect();
+        for item in tld::names(view, zone) {
+            let (_, domain) = item?;
+            for ((key, change), after) in changed.iter_mut().zip(&alone) {
+                change.names += u64::from(key.touches.touches(&domain, old, after, at));
+            }
+        }
+    }
+    let keys = changed
+        .into_iter()
+        .map(|(key, change)| PolicyChange { effect: effect(key.touches, change.names), ..change });
+    let prices = before.map_or(Ok(Vec::new()), |old| prices(view, old, new, at))?;
+    Ok(keys.chain(promotions(old, new)).chain(prices).collect())
+}
+
+/// The keys whose values differ.
+fn keys(old: &Policy, new: &Policy) -> Vec<(&'static PolicyKey, PolicyChange)> {
+    let mut changes = Vec::new();
+    for (key, ((_, old), (_, new))) in KEYS.iter().zip(old.pairs().into_iter().zip(new.pairs())) {
+        if old != new {
+            let (rows, old, new) = (changed_rows(&old, &new), brief(old), brief(new));
+            let new = match rows.len().div_ceil(2) {
+                _ if old != new => new,
+                0 => "in another order".to_owned(),
+                changed => format!("{changed} changed"),
+            };
+            changes.push((
+                key,
+                PolicyChange { key: key.name.to_owned(), rows, old, new, effect: String::new(), names: 0 },
+            ));
+        }
+    }
+    changes
+}
+
+/// The discount and the time of each promotion that comes, changes or goes.
+fn promotions(old: &Policy, new: &Policy) -> Vec<PolicyChange> {
+    let names: BTreeSet<&str> =
+        old.promotion.iter().chain(&new.promotion).map(|known| &*known.name).collect();
+    let change = |name: &str| {
+        let [was, is] = [old, new].map(|policy| policy.promotion.iter().find(|known| *known.name == *name));
+        (was != is).then(|| PolicyChange {
+            key: format!("promotion {name}"),
+            rows: Vec::new(),
+            old: discount(was),
+            new: discount(is),
+            effect: is.map_or_else(
+                || "at once".to_owned(),
+                |is| format!("{} to {}", is.from.date(), is.until.plus_ms(-1).date()),
+            ),
+            names: 0,
+        })
+    };
+    names.into_iter().filter_map(change).collect()
+}
+
+fn discount(promotion: Option<&Promotion>) -> String {
+    match promotion.map(|promotion| &promotion.discount) {
+        None => "none".to_owned(),
+        Some(Discount::Percent(percent)) => format!("{percent} % off"),
+        Some(Discount::Price(prices)) => amounts(prices),
+    }
+}
+
+/// `12.00 EUR, 13.00 USD`
+pub fn amounts(all: &[(Currency, i64)]) -> String {
+    let all: Vec<_> = all.iter().map(|&(currency, units)| Money { units, currency }.to_string()).collect();
+    all.join(", ")
+}
+
+/// `1 name`, `2 names`
+pub fn count(number: u64, noun: &str) -> String {
+    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
+}
+
+/// Shortens a value of several lines to the number of its rows.
+fn brief(value: String) -> String {
+    match value.lines().count() {
+        0 | 1 => value,
+        lines => count(lines as u64 - 2, "row"),
+    }
+}
+
+/// The rows that leave a list, then those that join it.
+fn changed_rows(old: &str, new: &str) -> Vec<String> {
+    let [old, new] = [old, new].map(|value| {
+        let mut rows: Vec<_> = value.lines().skip(1).map(|row| row.trim().trim_end_matches(',')).collect();
+        rows.pop();
+        rows
+    });
+    let removed = old.iter().filter(|row| !new.contains(row)).map(|row| format!("- {row}"));
+    let added = new.iter().filter(|row| !old.contains(row)).map(|row| format!("+ {row}"));
+    removed.chain(added).collect()
+}
+
+/// Lists price changes one by one, since whole lists are hard to compare.
+fn prices(view: &View, old: &Policy, new: &Policy, at: Timestamp) -> Result<Vec<PolicyChange>, Failure> {
+    let all = Comparison::new(old, new, at).all(view)?;
+    let general =
+        |currency| all.iter().find(|(kind, _)| *kind == BuyerKind { currency, ..BuyerKind::default() });
+    let mut price_changes = Vec::new();
+    for (kind, changes) in &all {
+        let is_own = kind.registrar.is_some() || kind.group.is_some();
+        let known = general(kind.currency).filter(|_| is_own).map_or(&[][..], |(_, changes)| changes);
+        let new = changes.iter().filter(|change| !known.contains(change));
+        price_changes.extend(new.map(|change| price_change(kind, change, old, at)));
+    }
+    Ok(price_changes)
+}
+
+fn price_change(kind: &BuyerKind, change: &PriceChange, old: &Policy, now: Timestamp) -> PolicyChange {
+    let price = |price: Option<Money>| {
+        price.map_or_else(|| "none".to_owned(), |money| money.currency.show(money.units))
+    };
+    let who = kind.registrar.as_deref().or(kind.group.as_deref());
+    let (what, who) = (change.what(), who.map(|who| format!(", {who}")).unwrap_or_default());
+    let (column, rest) = what.split_at(change.column.word().len());
+    let days = (change.from.0 - now.0) / 86_400_000;
+    let from = change.from.to_string().replace(".000Z", "Z");
+    let when = match (change.from == now, change.notice_days(old)) {
+        (true, _) => "at once".to_owned(),
+        (false, Some(needed)) => format!("from {from}, in {days} days ({needed} needed)"),
+        (false, None) => format!("from {from}, in {days} days"),
+    };
+    let percent = change.tenths_of_percent().map(|tenths| {
+        let sign = if tenths < 0 { "-" } else { "+" };
+        format!("{sign}{}.{} %, ", tenths.abs() / 10, tenths.abs() % 10)
+    });
+    PolicyChange {
+        key: format!("{column} {}{rest}{who}", kind.currency),
+        rows: Vec::new(),
+        old: price(change.was),
+        new: price(change.is),
+        effect: percent.unwrap_or_default() + &when,
+        names: 0,
+    }
+}
+
+fn effect(touches: Touches, names: u64) -> String {
+    let names = count(names, "name");
+    match touches {
+        Touches::Nobody => "at once".to_owned(),
+        Touches::Later => "for what begins later".to_owned(),
+        Touches::NextExpiry => format!("at once: the next expiry of {names}"),
+        Touches::Locks => format!("at once: {names} locked or free again"),
+    }
+}
