@@ -1,9 +1,11 @@
 //! Changes the policy of an existing zone.
 
 use super::{
-    Admitted, Policy, PriceChange, Tld, by_name,
+    Admitted, Policy, PolicyFault, PriceChange, Tld, by_name,
     compare::{Comparison, announce, early_rise},
-    fee_over, write,
+    fee_over,
+    limits::refuse_first,
+    write,
 };
 use crate::{
     actor::Actor,
@@ -20,6 +22,7 @@ use crate::{
     registrar,
     rule::{Act, Rule},
     tables::{DOMAIN, HOST_NAME, JOURNAL},
+    time::Timestamp,
     verification,
 };
 use serde::{Deserialize, Serialize};
@@ -82,24 +85,55 @@ impl Rule for PolicySet {
 
 /// Checks that every registrar in a policy exists.
 pub(super) fn check_registrars(db: &impl Read, policy: &Policy) -> Result<(), Stop> {
+    Ok(refuse_first(unknown_registrars(db, policy)?)?)
+}
+
+fn unknown_registrars(db: &impl Read, policy: &Policy) -> Result<Vec<PolicyFault>, Fault> {
     let admitted = match &policy.registrars {
         Admitted::All => &[],
         Admitted::These(handles) => handles.as_slice(),
     };
-    let admitted = admitted.iter().map(|handle| ("registrars", handle));
-    let prices = policy.price.iter().map(|row| ("price", &row.whom));
-    let promotions = policy.promotion.iter().flat_map(|p| p.whom.iter().map(|whom| ("promotion", whom)));
-    let priced = prices.chain(promotions).filter_map(|(key, whom)| match whom {
-        Whom::Registrar(handle) => Some((key, handle)),
+    let admitted = admitted.iter().enumerate().map(|(n, handle)| ("registrars", n, handle));
+    let prices = policy.price.iter().enumerate().map(|(n, row)| ("price", n, &row.whom));
+    let promotions = policy.promotion.iter().enumerate();
+    let promotions = promotions.flat_map(|(n, p)| p.whom.iter().map(move |whom| ("promotion", n, whom)));
+    let priced = prices.chain(promotions).filter_map(|(key, n, whom)| match whom {
+        Whom::Registrar(handle) => Some((key, n, handle)),
         Whom::Everybody | Whom::Group(_) => None,
     });
-    for (key, handle) in admitted.chain(priced) {
+    let mut faults = Vec::new();
+    for (key, n, handle) in admitted.chain(priced) {
         if registrar::by_handle(db, handle)?.is_none() {
-            let why = format!("must name registrars that are there: {handle} is not");
-            return Err(Refusal::TldInvalid { field: key.into(), why }.into());
+            faults.push(PolicyFault::of(
+                key,
+                Some(n),
+                format!("name registrars that are there: {handle} is not"),
+            ));
         }
     }
-    Ok(())
+    Ok(faults)
+}
+
+impl Policy {
+    /// The faults that depend on the state or the time, all at once. `old` is `None` for a new zone.
+    ///
+    /// # Errors
+    /// A storage fault.
+    pub fn conflicts(
+        &self,
+        db: &impl Read,
+        old: Option<&Policy>,
+        now: Timestamp,
+    ) -> Result<Vec<PolicyFault>, Fault> {
+        let (mut faults, level) = (unknown_registrars(db, self)?, level::of(db)?);
+        if old.is_some() || level >= 2 {
+            faults.extend(self.gaps(db, old, now)?);
+        }
+        if level >= 2 {
+            faults.extend(self.contract_faults(old, now));
+        }
+        Ok(faults)
+    }
 }
 
 impl PolicySet {

@@ -60,10 +60,12 @@ impl PriceChange {
         self.is_rise().then_some(policy.notice_days.of(self.column))
     }
 
-    /// How much the price changes; `None`: there was none, or there is none any more.
+    /// How much the price changes, rounded; `None`: there was none, or there is none any more.
     pub fn tenths_of_percent(&self) -> Option<i64> {
         let (was, is) = self.was.zip(self.is).filter(|(was, _)| was.units > 0)?;
-        Some((is.units - was.units) * 1000 / was.units)
+        let difference = i128::from(is.units - was.units);
+        let half = difference.signum() * i128::from(was.units) / 2;
+        i64::try_from((difference * 1000 + half) / i128::from(was.units)).ok()
     }
 
     /// `create, class gold, 3 years`.
@@ -96,7 +98,7 @@ pub struct Kind {
 }
 
 impl Kind {
-    fn buyer(&self) -> Buyer {
+    pub fn buyer(&self) -> Buyer {
         let handle = self.registrar.as_deref().unwrap_or_default().to_owned();
         Buyer { handle, group: self.group.as_deref().map(str::to_owned) }
     }

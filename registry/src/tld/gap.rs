@@ -1,7 +1,7 @@
 //! Checks what a new price list must not leave behind: times at which names lack a price that they need, registrars
 //! that can't pay, and uses of a promotion that count for another one.
 
-use super::{AtExpiry, Policy};
+use super::{AtExpiry, Policy, PolicyFault, limits::refuse_first};
 use crate::{
     level,
     money::{Buyer, Column, Currency, Party, Price, PriceRow, STANDARD, account_in},
@@ -29,23 +29,29 @@ impl Policy {
     /// # Errors
     /// [`Refusal::TldInvalid`]: a price is missing now or later; a storage fault.
     pub(super) fn must_leave_no_gap(&self, act: &Act<'_>, old: Option<&Policy>) -> Result<(), Stop> {
-        if !self.needs_renewal_prices(act)? {
-            return Ok(());
+        Ok(refuse_first(self.gaps(act, old, act.at)?)?)
+    }
+
+    pub(super) fn gaps(
+        &self,
+        db: &impl Read,
+        old: Option<&Policy>,
+        now: Timestamp,
+    ) -> Result<Vec<PolicyFault>, Fault> {
+        if !self.needs_renewal_prices(db)? {
+            return Ok(Vec::new());
         }
-        let begins = self.currencies.iter().map(|currency| (*currency, STANDARD, act.at));
+        let begins = self.currencies.iter().map(|currency| (*currency, STANDARD, now));
         let ends = self.price.iter().filter_map(|row| Some((row.currency, &*row.class, row.until?)));
         let mut edges: Vec<Edge<'_>> = begins.chain(ends).collect();
         let mut columns = vec![Column::Renew];
-        if level::of(act)? >= 2 {
-            edges.extend(self.class_begins(old, act.at));
+        if level::of(db)? >= 2 {
+            edges.extend(self.class_begins(old, now));
             edges.extend(self.phase_ends());
             columns = self.needed_after_create().collect();
         }
-        edges.retain(|(currency, _, at)| *at >= act.at && self.currencies.contains(currency));
-        match columns.into_iter().find_map(|column| self.gap_in(column, &edges, act.at)) {
-            Some(why) => Err(Refusal::TldInvalid { field: "price".into(), why }.into()),
-            None => Ok(()),
-        }
+        edges.retain(|(currency, _, at)| *at >= now && self.currencies.contains(currency));
+        Ok(columns.into_iter().flat_map(|column| self.gaps_in(column, &edges, now)).collect())
     }
 
     /// From when each class can have names. One that has begun under `old` may have some already.
@@ -71,24 +77,36 @@ impl Policy {
         ends.collect()
     }
 
-    /// What the price list lacks in a column, as words for the operator.
-    fn gap_in(&self, column: Column, edges: &[Edge<'_>], now: Timestamp) -> Option<String> {
-        let (word, buyer) = (column.word(), Buyer::default());
-        for row in self.price.iter().filter(|row| row.until.is_none_or(|until| now < until)) {
+    /// What the price list lacks in a column.
+    fn gaps_in(&self, column: Column, edges: &[Edge<'_>], now: Timestamp) -> Vec<PolicyFault> {
+        let (word, buyer, mut gaps) = (column.word(), Buyer::default(), Vec::new());
+        for (n, row) in
+            self.price.iter().enumerate().filter(|(_, row)| row.until.is_none_or(|until| now < until))
+        {
             if let Some(Price::Periods(periods)) = row.price(column)
                 && periods.iter().all(|(years, _)| *years != 1)
             {
-                return Some(format!(
-                    "must have 1 year in every table for {word}: class {} lacks it",
-                    row.class
-                ));
+                let must = format!("have 1 year in every table for {word}: class {} lacks it", row.class);
+                gaps.push(PolicyFault::of("price", Some(n), must));
             }
         }
-        let (currency, class, at) = edges.iter().find(|(currency, class, at)| {
-            self.market(*currency, &buyer, *at).parts(class, column, 1).is_none()
-        })?;
         let need = if column == Column::Renew { "names expire then" } else { "names can need it then" };
-        Some(format!("must have one for {word} in {currency}, class {class}, at {at}: {need}"))
+        for &(currency, class, at) in edges {
+            let has = |at| self.market(currency, &buyer, at).parts(class, column, 1).is_some();
+            // `price_faults` reports a price that never comes
+            if !has(at) && has(Timestamp::LAST) {
+                let must = format!("have one for {word} in {currency}, class {class}, at {at}: {need}");
+                gaps.push(PolicyFault::of("price", self.row_at((currency, class, at)), must));
+            }
+        }
+        gaps
+    }
+
+    /// The row that ends at an edge, or else the first one of its class.
+    fn row_at(&self, (currency, class, at): Edge<'_>) -> Option<usize> {
+        let rows =
+            self.price.iter().enumerate().filter(|(_, row)| (row.currency, &*row.class) == (currency, class));
+        rows.min_by_key(|(_, row)| row.until != Some(at)).map(|(n, _)| n)
     }
 
     /// # Errors
