@@ -4,6 +4,7 @@ use super::{Case, agree};
 use crate::{kit::*, nodes::*};
 use registry::{
     Refusal,
+    level::NEWEST,
     node::{ID_MAX, NodeRole},
 };
 
@@ -24,7 +25,7 @@ pub fn nodes() -> Vec<Case> {
         (kit.refused(&operator(), allocate(NodeRole::Edge, ID_MAX)), invalid(ID_MAX + 1, beyond)),
         (kit.refused(&ALPHA, remove(1)), Refusal::NotOperator),
         (kit.refused(&ALPHA, raise(2)), Refusal::NotOperator),
-        (kit.refused(&operator(), raise(1)), Refusal::LevelNotHigher { level: 1, to: 1 }),
+        (kit.refused(&operator(), raise(1)), Refusal::LevelNotHigher { level: NEWEST, to: 1 }),
         (kit.refused(&operator(), remove(0)), invalid(0, "is not the number of a node")),
     ];
     kit.done(&operator(), remove(1));
