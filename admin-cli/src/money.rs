@@ -9,14 +9,15 @@ use crate::{
     tld::read,
 };
 use admin::{
-    Client,
+    Client, csv,
     wire::{
         AccountList, AccountSet, BillingSet, Book, BookAll, EntryView, Instant, InvoiceList, InvoiceShow,
         InvoiceView, ManualEntry, Pay, Statement,
     },
 };
 use clap::{Args, Subcommand};
-use std::path::PathBuf;
+use registry::money::Money;
+use std::path::{Path, PathBuf};
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
@@ -45,7 +46,7 @@ pub enum Command {
     Billing(Billing),
     /// Book a payment. Each bank reference is booked only once.
     ///
-    /// Use a negative amount for a payment that the bank reversed. In a file, each line is
+    /// Use a negative amount for a payment that the bank reversed. A file is CSV with the columns
     /// REGISTRAR,AMOUNT,CURRENCY,REFERENCE. Lines that were booked already are skipped. A known reference with another
     /// amount or registrar is an error.
     #[command(after_long_help = "Examples:\n  \
@@ -131,7 +132,7 @@ pub struct Account {
     /// How far below zero purchases may take the balance
     #[arg(long, value_name = "AMOUNT")]
     limit: Option<String>,
-    /// Warn the registrar when its available credit falls to this amount
+    /// Warn the registrar when its available credit falls to this amount; "" removes it
     #[arg(long, value_name = "AMOUNT")]
     warn: Option<String>,
 }
@@ -172,11 +173,11 @@ pub struct Booking {
     /// The amount, as "50.00 EUR"; a negative amount debits the registrar
     #[arg(allow_hyphen_values = true)]
     amount: Option<String>,
-    /// The charge to refund in part, from the "charge" column of a statement; or the manual entry to take back, from
-    /// the "entry" column
+    /// The charge to refund in part, or the manual entry to take back, from the "entry" column of a statement
     #[arg(long, value_name = "ENTRY")]
     of: Option<String>,
-    /// Many entries as lines of a file, "-" for standard input: all are booked, or none
+    /// A CSV file with the columns REGISTRAR,AMOUNT,CURRENCY and optionally ENTRY, "-" for standard input: all are booked,
+    /// or none
     #[arg(long, value_name = "FILE", conflicts_with_all = ["registrar", "of"])]
     file: Option<PathBuf>,
     /// Why: kept in the journal and shown in the statement
@@ -282,33 +283,59 @@ impl Booking {
             }
             _ => {
                 let file = self.file.unwrap_or_else(|| "-".into());
-                let text = read(&file).map_err(|e| Stop::Usage(format!("{}: {e}", file.display())))?;
-                let lines = (1..).zip(text.lines()).filter(|(_, line)| !line.trim().is_empty());
-                let entry = |(n, line): (usize, &str)| {
-                    let parts: Vec<&str> = line.split(',').map(str::trim).collect();
-                    let (registrar, amount, of) = match parts.as_slice() {
-                        [registrar, amount, currency] => (registrar, format!("{amount} {currency}"), None),
-                        [registrar, amount, currency, of] => {
-                            (registrar, format!("{amount} {currency}"), Some((*of).to_owned()))
-                        }
-                        _ => {
-                            let form =
-                                "a line is REGISTRAR,AMOUNT,CURRENCY or REGISTRAR,AMOUNT,CURRENCY,ENTRY";
-                            return Err(Stop::Usage(format!("{}:{n}: {form}", file.display())));
-                        }
-                    };
-                    Ok(ManualEntry { registrar: (*registrar).to_owned(), amount, of })
+                let entry = |Line { registrar, amount, last, .. }| ManualEntry {
+                    registrar,
+                    amount,
+                    of: Some(last).filter(|of| !of.is_empty()),
                 };
-                let entries = lines.map(entry).collect::<Result<_, _>>()?;
+                let entries = lines(&file, "entry", false)?.into_iter().map(entry).collect();
                 client.call(&BookAll { entries, reason }).await?
             }
         };
-        let text = match booked.waits {
-            Some(number) => format!("waits for a second person as approval {number}"),
-            None => format!("booked (svTRID {})", booked.svtrid),
-        };
-        Answer::new(&booked, text)
+        match booked.waits {
+            Some(number) => {
+                Ok(Answer::new(&booked, format!("waits for a second person as approval {number}"))?.waiting())
+            }
+            None => Answer::new(&booked, format!("booked (svTRID {})", booked.svtrid)),
+        }
     }
+}
+
+/// A line in a file of payments or manual entries.
+struct Line {
+    number: usize,
+    registrar: String,
+    /// With its currency.
+    amount: String,
+    /// The reference of a payment, or the entry that a manual one corrects.
+    last: String,
+}
+
+/// Reads a whole file before anything is booked, and reports all malformed lines. `last` is the name of the fourth column.
+fn lines(file: &Path, last: &str, needs_last: bool) -> Result<Vec<Line>, Stop> {
+    let text = read(file).map_err(|e| Stop::Usage(format!("{}: {e}", file.display())))?;
+    let form = format!("a line is REGISTRAR,AMOUNT,CURRENCY,{}", last.to_uppercase());
+    let parse = |number, row: csv::Row<5>| {
+        let [registrar, amount, currency, last, more] = row?;
+        let amount = format!("{amount} {currency}");
+        if more.contains(|c| c != ',') {
+            Err(format!("{form}; put quotes around a value with a comma"))
+        } else if registrar.is_empty() || currency.is_empty() || needs_last && last.is_empty() {
+            Err(form.clone())
+        } else if Money::parse(&amount).is_none() {
+            Err(format!("{amount:?} is not an amount; write it with all decimals, as in alpha,12.00,EUR"))
+        } else {
+            Ok(Line { number, registrar, amount, last })
+        }
+    };
+    let (mut all, mut mistakes) = (Vec::new(), String::new());
+    for (number, row) in csv::rows(&text, ["registrar", "amount", "currency", last, ""]) {
+        match parse(number, row) {
+            Ok(line) => all.push(line),
+            Err(why) => mistakes += &format!("{}:{number}: {why}\n", file.display()),
+        }
+    }
+    if mistakes.is_empty() { Ok(all) } else { Err(Stop::Usage(mistakes + "Nothing was booked.")) }
 }
 
 impl Payment {
@@ -320,16 +347,9 @@ impl Payment {
             return Answer::new(&written, format!("booked (svTRID {})", written.svtrid));
         }
         let file = self.file.unwrap_or_else(|| "-".into());
-        let text = read(&file).map_err(|e| Stop::Usage(format!("{}: {e}", file.display())))?;
         let (mut booked, mut known) = (0, 0);
-        for (n, line) in (1..).zip(text.lines()).filter(|(_, line)| !line.trim().is_empty()) {
-            let parts: Vec<&str> = line.splitn(4, ',').map(str::trim).collect();
-            let [registrar, amount, currency, reference] = parts.as_slice() else {
-                let form = "a line is REGISTRAR,AMOUNT,CURRENCY,REFERENCE";
-                return Err(Stop::Usage(format!("{}:{n}: {form}; {booked} were booked", file.display())));
-            };
-            let amount = format!("{amount} {currency}");
-            let pay = Pay { registrar: (*registrar).to_owned(), amount, reference: (*reference).to_owned() };
+        for Line { number: n, registrar, amount, last } in lines(&file, "reference", true)? {
+            let pay = Pay { registrar, amount, reference: last };
             match client.call(&pay).await {
                 Ok(_) => booked += 1,
                 Err(admin::CallError::Failed(failure)) if failure.reason == "exists" => known += 1,

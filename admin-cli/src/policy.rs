@@ -6,7 +6,7 @@ use crate::{
     tld::read,
 };
 use admin::{
-    Client,
+    Client, read_policy,
     wire::{
         Applied, Instant, Mistake, Plan, Planned, PolicyChange, PolicyVersion, TldApply, TldDiff, TldExport,
         TldHistory, TldPlan,
@@ -31,7 +31,7 @@ pub struct Export {
     #[arg(long, value_name = "TIME")]
     at: Option<Instant>,
     /// Write it to this directory, with its lists of premium and reserved names beside it
-    #[arg(long, value_name = "DIR", conflicts_with = "at")]
+    #[arg(long, value_name = "DIR")]
     to: Option<PathBuf>,
 }
 
@@ -77,15 +77,19 @@ impl Diff {
 
 pub async fn history(client: &Client, name: String) -> Result<Answer, Stop> {
     let all = client.call(&TldHistory { name }).await?;
-    let row = |version: &PolicyVersion| {
+    let row = |(n, version): (usize, &PolicyVersion)| {
         let by = match &version.approver {
             Some(second) => format!("{} and {second}", version.by),
             None => version.by.clone(),
         };
-        let keys = if version.keys.is_empty() { "the first version".into() } else { version.keys.join(", ") };
+        let keys = match &version.keys[..] {
+            [] if n + 1 == all.len() => "the first version".into(),
+            [] => "-".into(),
+            keys => keys.join(", "),
+        };
         [version.from.to_string(), by, keys, version.reason.clone()]
     };
-    let rows: Vec<_> = all.iter().map(row).collect();
+    let rows: Vec<_> = all.iter().enumerate().map(row).collect();
     Answer::new(&all, columns(["SINCE", "BY", "CHANGED", "REASON"], &rows))
 }
 
@@ -106,23 +110,17 @@ impl Export {
 }
 
 /// The lists that a policy file refers to, from the file's directory. The node reports missing ones.
-fn lists(file: &Path, text: &str) -> BTreeMap<String, String> {
-    let named = |line: &str| {
-        let (key, value) = line.split_once('=')?;
-        let is_list = ["premium", "reserved"].contains(&key.trim());
-        Some(value.split('"').nth(1)?.to_owned()).filter(|_| is_list)
-    };
-    let beside = |name: String| {
-        let content = read(&file.with_file_name(&name)).ok()?;
-        Some((name, content))
-    };
-    text.lines().filter_map(named).filter_map(beside).collect()
+fn lists(file: &Path, policy: &str) -> Result<BTreeMap<String, String>, Stop> {
+    let policy = read_policy(policy);
+    let named = [policy.premium, policy.reserved].into_iter().flatten();
+    let found = named.map(|name| (file.with_file_name(&name), name)).filter(|(path, _)| path.exists());
+    found.map(|(path, name)| Ok((name, text(&path)?))).collect()
 }
 
 impl Look {
     pub async fn run(self, client: &Client) -> Result<Answer, Stop> {
         let file = text(&self.file)?;
-        let planned = client.call(&TldPlan { lists: lists(&self.file, &file), file }).await?;
+        let planned = client.call(&TldPlan { lists: lists(&self.file, &file)?, file }).await?;
         match &planned {
             Planned::Mistakes(mistakes) => faulty(&planned, &self.file, mistakes),
             Planned::Plan(plan) => Answer::new(
@@ -136,7 +134,7 @@ impl Look {
 impl Apply {
     pub async fn run(self, client: &Client) -> Result<Answer, Stop> {
         let file = text(&self.file)?;
-        let apply = TldApply { lists: lists(&self.file, &file), file, plan: self.plan, reason: self.reason };
+        let apply = TldApply { lists: lists(&self.file, &file)?, file, plan: self.plan, reason: self.reason };
         let applied = client.call(&apply).await?;
         match &applied {
             Applied::Mistakes(mistakes) => faulty(&applied, &self.file, mistakes),

@@ -43,7 +43,8 @@ pub struct Seller {
     /// The day on which the previous month is closed automatically, 1 to 28; 0 for never [at first: 2]
     #[arg(long, value_name = "DAY")]
     invoice_day: Option<u8>,
-    /// Tax is due when money comes in: each payment gets an invoice of its own
+    /// Tax is due when money comes in: each payment gets an invoice of its own. Payments in a currency other than
+    /// --currency are taxed with the monthly invoice
     #[arg(long, value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
     vat_at_payment: Option<bool>,
     /// How many days a registrar has to pay what its balance did not cover [at first: 14]

@@ -77,9 +77,7 @@ pub enum Command {
         /// The zone
         tld: String,
     },
-    /// What changed in a zone's policy between two dates, or since a date.
-    ///
-    /// The lists of premium and reserved names are not compared.
+    /// What changed in a zone's policy and its lists between two dates, or since a date.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin tld diff example 2027-03-01\n  \
         namingo-admin tld diff example 2027-03-01 2027-06-01")]
@@ -291,13 +289,14 @@ impl Names {
 
 /// Reads a file, or standard input.
 pub fn read(path: &Path) -> io::Result<String> {
-    let mut text = String::new();
+    let mut octets = Vec::new();
     let from: Box<dyn Read> =
         if path == Path::new("-") { Box::new(io::stdin()) } else { Box::new(File::open(path)?) };
-    if from.take(FILE_MAX).read_to_string(&mut text)? as u64 == FILE_MAX {
+    if from.take(FILE_MAX).read_to_end(&mut octets)? as u64 == FILE_MAX {
         return Err(io::Error::other("more than 64 MiB"));
     }
-    Ok(text)
+    String::from_utf8(octets)
+        .map_err(|_| io::Error::other("this is not UTF-8; save the file in that encoding"))
 }
 
 /// Sends a list in parts and adds up the answers.

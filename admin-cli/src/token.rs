@@ -92,7 +92,8 @@ impl Add {
             ),
             (None, None) => "It is shown now and never again.".to_owned(),
         };
-        Answer::new(&made, format!("{}\n{text}", made.token))
+        let answer = Answer::new(&made, format!("{}\n{text}", made.token))?;
+        Ok(if made.waits.is_some() { answer.waiting() } else { answer })
     }
 }
 

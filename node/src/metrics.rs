@@ -29,6 +29,7 @@ pub struct NodeMetrics {
     rows: Counter,
     differing: Gauge,
     internal: Counter,
+    invoices_waiting: Gauge,
     certificates: Family<Label, Gauge>,
     domains: Family<Label, Gauge>,
     backups: Family<Label, Gauge>,
@@ -50,52 +51,62 @@ impl NodeMetrics {
             rows: Counter::default(),
             differing: Gauge::default(),
             internal: Counter::default(),
+            invoices_waiting: Gauge::default(),
             certificates: Family::default(),
             domains: Family::default(),
             backups: Family::default(),
             backups_failing: Family::default(),
         };
+        metrics.describe(registry);
+        metrics
+    }
+
+    fn describe(&self, registry: &mut Registry) {
         let mut timed = |name, help, histogram: &Histogram| {
             registry.register_with_unit(name, help, Unit::Seconds, histogram.clone());
         };
-        timed("namingo_log_fsync", "Time of one durable write of the log", &metrics.fsync);
-        timed("namingo_apply", "Time to apply one batch of entries", &metrics.apply);
-        timed("namingo_drain", "Time to make one generation of the state durable", &metrics.drain);
-        registry.register("namingo_applied_entries", "Log entries applied", metrics.entries.clone());
-        registry.register("namingo_drained_rows", "Rows made durable", metrics.rows.clone());
+        timed("namingo_log_fsync", "Time of one durable write of the log", &self.fsync);
+        timed("namingo_apply", "Time to apply one batch of entries", &self.apply);
+        timed("namingo_drain", "Time to make one generation of the state durable", &self.drain);
+        registry.register("namingo_applied_entries", "Log entries applied", self.entries.clone());
+        registry.register("namingo_drained_rows", "Rows made durable", self.rows.clone());
         registry.register(
             "namingo_internal_outcomes",
             "Commands that met a defect of the registry: look into the log",
-            metrics.internal.clone(),
+            self.internal.clone(),
         );
         registry.register(
             "namingo_nodes_differing",
             "Nodes whose state differed from the majority's, or without one from each other's, when this leader compared them last; 0 where this node does not lead",
-            metrics.differing.clone(),
+            self.differing.clone(),
         );
         registry.register_with_unit(
             "namingo_certificate_expiry",
             "When a certificate that this node uses ends, as Unix time",
             Unit::Seconds,
-            metrics.certificates.clone(),
+            self.certificates.clone(),
         );
         registry.register(
             "namingo_domains",
             "Registered domains of a zone, counted now and then",
-            metrics.domains.clone(),
+            self.domains.clone(),
         );
         registry.register_with_unit(
             "namingo_backup_time",
             "Up to when the registry is backed up, as Unix time, by its last whole state or by the log behind it; known to who leads",
             Unit::Seconds,
-            metrics.backups.clone(),
+            self.backups.clone(),
         );
         registry.register(
             "namingo_backup_failing",
             "Whether the last try to back up the whole state or the log failed (1) or not (0); known to who leads",
-            metrics.backups_failing.clone(),
+            self.backups_failing.clone(),
         );
-        metrics
+        registry.register(
+            "namingo_invoices_waiting",
+            "Accounts whose invoice day has come, but whose invoice waits for a person; known to who leads",
+            self.invoices_waiting.clone(),
+        );
     }
 
     /// `ends` is in seconds of Unix time. `None` is ignored.
@@ -123,10 +134,17 @@ impl NodeMetrics {
         self.differing.set(i64::try_from(count).unwrap_or(i64::MAX));
     }
 
+    /// Returns the number before.
+    pub fn invoices_wait(&self, count: usize) -> usize {
+        let before = self.invoices_waiting.set(i64::try_from(count).unwrap_or(i64::MAX));
+        usize::try_from(before).unwrap_or_default()
+    }
+
     /// Forgets what only a leader knows when this node stops leading. The next leader finds it out by itself.
     pub fn leads(&self, leads: bool) {
         if !leads {
             self.differing.set(0);
+            self.invoices_waiting.set(0);
             self.backups_failing.clear();
         }
     }

@@ -185,6 +185,13 @@ groups:
           summary: The mail server has taken nothing for {{ $value | humanizeDuration }}. Holders get no mail.
           docs: Mail to holders
 
+      - alert: InvoicesWait
+        expr: max by (job) (namingo_invoices_waiting) > 0
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $value }} invoices wait for a person. `namingo-admin money check MONTH` says what they lack."
+          docs: Prices and invoices
+
       # --- certificates and backups
 
       - alert: CertificateEnds

@@ -66,3 +66,61 @@ async fn a_dry_run_shows_the_invoices_and_issues_none() {
     assert!(!say(&node, "money invoices").await.contains("2027-"));
     assert!(draft.starts_with(&say(&node, "money close 2027-01").await));
 }
+
+#[tokio::test]
+async fn a_file_of_payments_means_the_same_however_it_is_saved() {
+    let node = start().await;
+    let pay = async |text: &str| {
+        fs::write(node.data_dir().join("paid.csv"), text).unwrap();
+        ask(&node, &["money", "pay", "--file", "paid.csv"]).await
+    };
+    let first = pay("alpha,5.00,EUR,R1\nalpha,6.00,EUR,\"INV 7, March\"").await;
+    assert_eq!(first.out, "2 payments are booked, 0 were there already\n");
+    let saved =
+        "\u{feff}Registrar,Amount,Currency,Reference,\r\n\"alpha\",\"5.00\",\"EUR\",\"R1\",\r\n,,,,\r\n";
+    for text in [saved, "alpha,5.00,EUR,R1,,\r"] {
+        assert_eq!(pay(text).await.out, "0 payments are booked, 1 were there already\n");
+    }
+    let wrong = pay(
+        "alpha,1.00,EUR,R2\nalpha;2,00;EUR;R3\nalpha,6.00,EUR,INV 7, March\nalpha,7,EUR,R4\nalpha,8.00,EUR",
+    )
+    .await;
+    for words in
+        [":2: separate the values with commas", "put quotes around", ":4: \"7 EUR\" is not", ":5: a line is"]
+    {
+        assert!(wrong.err.contains(words), "no {words} in {}", wrong.err);
+    }
+    assert!(say(&node, "money accounts alpha").await.contains("11.00 EUR"), "a bad file books nothing");
+}
+
+#[tokio::test]
+async fn a_refused_file_of_entries_names_the_entry() {
+    let node = start().await;
+    fs::write(node.data_dir().join("rebates.csv"), "alpha,5.00,EUR,\nnobody,5.00,EUR,\n").unwrap();
+    let ran = ask(&node, &["money", "book", "--file", "rebates.csv", "--reason", "spring"]).await;
+    assert!(ran.err.contains("entry 2: nobody does not exist"), "{}", ran.err);
+}
+
+#[tokio::test]
+async fn a_threshold_can_be_removed() {
+    let node = start().await;
+    let before = say(&node, "money accounts alpha").await;
+    say(&node, "money account alpha EUR --warn 7.00").await;
+    assert!(say(&node, "money accounts alpha").await.contains("7.00 EUR"));
+    say(&node, "money account alpha EUR --warn=").await;
+    assert_eq!(say(&node, "money accounts alpha").await, before);
+}
+
+#[tokio::test]
+async fn an_invoice_has_the_whole_address() {
+    let node = start().await;
+    let seat =
+        "--street Suite_5 --street Building_2 --street 100_Main_St --city Portland --state OR --country US";
+    say(&node, &format!("registrar update alpha {seat}")).await;
+    say(&node, "money book alpha -10.00_EUR --reason fee").await;
+    node.advance_ms(31 * 86_400_000);
+    say(&node, "money account alpha EUR").await;
+    say(&node, "money close 2027-01").await;
+    let xml = say(&node, "money invoice 2027-000001").await;
+    assert!(xml.contains(">OR</cbc:CountrySubentity><cac:AddressLine><cbc:Line>100 Main St<"), "{xml}");
+}

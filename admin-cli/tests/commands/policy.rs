@@ -126,3 +126,104 @@ async fn lists_lose_no_row_and_gain_none() {
     let expected = ["reserved.csv:4: the quotes don't match", "reserved.csv:5: a is there twice 2 errors"];
     assert_says(&ask(&node, PLAN).await.out, &expected);
 }
+
+#[tokio::test]
+async fn every_version_of_the_lists_is_kept() {
+    let node = Node::start().await;
+    write(&node, GTLD, "opal,silver\n", "nic,operator\n");
+    apply(&node).await;
+    node.advance_ms(2 * 86_400_000);
+    write(&node, GTLD, "opal,gold\njade,gold\n", "nic,operator\n");
+    apply(&node).await;
+    node.advance_ms(2 * 86_400_000);
+    write(&node, GTLD, "", "");
+    apply(&node).await;
+    done(&node, &["tld", "block", "gtld", "hate"]).await;
+
+    let history = done(&node, &["tld", "history", "gtld"]).await;
+    assert_eq!(
+        ["lists", "the first version"].map(|words| history.matches(words).count()),
+        [2, 1],
+        "{history}"
+    );
+    let diff = done(&node, &["tld", "diff", "gtld", "2027-01-16", "2027-01-18"]).await;
+    assert_says(&diff, &["premium: ~ opal: class silver -> class gold + jade: class gold"]);
+    let diff = done(&node, &["tld", "diff", "gtld", "2027-01-16"]).await;
+    assert_says(
+        &diff,
+        &["- opal: no longer class silver reserved: - nic: no longer reserved + hate: blocked"],
+    );
+    done(&node, &["tld", "export", "gtld", "--at", "2027-01-16", "--to", "."]).await;
+    assert_eq!(
+        fs::read_to_string(node.data_dir().join("gtld-premium.csv")).unwrap(),
+        "label,class\nopal,silver\n"
+    );
+}
+
+#[tokio::test]
+async fn lists_are_read_however_they_are_saved_or_the_plan_says_why_not() {
+    let node = Node::start().await;
+    let policy = GTLD.replace("\"gtld-premium.csv\"", "'gtld-premium.csv'");
+    write(&node, &policy, "opal,gold", "label,kind,note\rnic,operator\rwww,blocked\r");
+    assert_says(&done(&node, PLAN).await, &["+ opal: class gold", "+ nic: reserved + www: blocked"]);
+    write(&node, &policy, "opal;gold", "");
+    assert_says(&ask(&node, PLAN).await.out, &["gtld-premium.csv:1: separate the values with commas"]);
+    fs::write(node.data_dir().join("gtld-reserved.csv"), b"nic,operator,f\xfcr uns").unwrap();
+    assert_says(&ask(&node, PLAN).await.err, &["gtld-reserved.csv: this is not UTF-8"]);
+}
+
+#[tokio::test]
+async fn what_would_have_no_effect_is_a_mistake() {
+    let node = Node::start().await;
+    let row = |row: &str| GTLD.replace("price = [", &format!("price = [{{ {row} }},"));
+    let promotion = |keys: &str| GTLD.replace("percent = 10", keys);
+    let early = "early_access = { from = 2027-02-01T00:00:00Z, hours = 24, USD = [\"50.00\"] }";
+    for (policy, words) in [
+        (row(r#"currency = "CHF", create = "1.00""#), "one of the currencies: CHF is not"),
+        (row(r#"currency = "EUR", create = "1.00""#), "a later row sets create"),
+        (row(r#"currency = "EUR", class = "a\u0000", create = "1.00""#), "class: must be 1 to 64 printable"),
+        (row(r#"currency = "EUR", group = "big", create = "12,00""#), "amounts have no commas"),
+        (row(r#"currency = "EUR", group = "big", create = "-1.00""#), "a price is 0 to"),
+        (promotion("percent = 10, registrars = []"), "leave the key out to offer it to all"),
+        (promotion(r#"percent = 10, classes = ["gld"]"#), "gld of spring has none"),
+        (promotion("percent = 10, classes = []"), "must discount something"),
+        (promotion(r#"price = { CHF = "1.00" }"#), "CHF of spring is none of them"),
+        (format!("{GTLD}{early}"), "EUR lacks some"),
+    ] {
+        write(&node, &policy, "", "");
+        assert_says(&ask(&node, PLAN).await.out, &[words, "nothing was changed"]);
+    }
+    write(&node, GTLD, "opal,silver", "");
+    apply(&node).await;
+    let kept = GTLD.lines().filter(|line| !line.contains("silver") && !line.starts_with("premium"));
+    write(&node, &kept.collect::<Vec<_>>().join("\n"), "", "");
+    assert_says(
+        &ask(&node, PLAN).await.out,
+        &["must keep the class silver, since opal is on the premium list"],
+    );
+}
+
+#[tokio::test]
+async fn a_plan_warns_of_what_costs_registrars_more_without_a_rise() {
+    let node = Node::start().await;
+    node.accredit(&["alpha"]).await;
+    let policy = GTLD.replace("icann = true", "").replace("2027-03-01", "2027-01-01");
+    write(&node, &policy, "", "");
+    apply(&node).await;
+    for currency in ["EUR", "USD"] {
+        done(&node, &["money", "account", "alpha", currency]).await;
+    }
+    let policy = policy.replace("2027-07-01", "2027-02-01").replace(r#""EUR", "USD""#, r#""USD", "EUR""#)
+        + "notice_days = { create = 0, renew = 0 }\n"
+        + r#"early_access = { from = 2027-01-15T00:00:00Z, hours = 24, EUR = ["5.00"], USD = ["5.00"] }"#;
+    write(&node, &policy.replace(r#"renew = "9.50""#, r#"renew = "9.90""#), "", "");
+    let expected = [
+        "will need less notice",
+        "with less than 30 days of notice",
+        "registrars count on it until 2027-06-30",
+        "1 registrar will pay in another currency",
+        "at once (180 days needed)",
+        "--reason, because renew",
+    ];
+    assert_says(&done(&node, PLAN).await, &expected);
+}

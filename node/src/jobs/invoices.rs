@@ -4,7 +4,7 @@
 
 use super::Jobs;
 use crate::consensus::speaks;
-use registry::{Actor, Backend, Freshness, Outcome, Verb, money};
+use registry::{Actor, Backend, Freshness, Outcome, Stop, Verb, money};
 use std::time::Duration;
 use storage::View;
 
@@ -22,8 +22,13 @@ impl Jobs {
             }
             let Ok(view) = self.cluster.view(Freshness::Linearizable).await else { continue };
             match tokio::task::spawn_blocking(move || due(&view)).await {
-                Ok(Ok(closings)) => self.close(closings).await,
-                Ok(Err(why)) => tracing::error!(why, "months can't be closed by themselves"),
+                Ok(Ok((closings, waiting))) => {
+                    if self.metrics.invoices_wait(waiting) < waiting {
+                        tracing::warn!(waiting, "invoices wait for a person; `money check MONTH` says why");
+                    }
+                    self.close(closings).await;
+                }
+                Ok(Err(why)) => tracing::error!(?why, "months can't be closed by themselves"),
                 Err(panic) => tracing::error!(%panic, "months can't be closed by themselves"),
             }
         }
@@ -44,10 +49,9 @@ impl Jobs {
     }
 }
 
-/// The accounts of the oldest month that can be closed now.
-fn due(view: &View) -> Result<Vec<money::MonthClose>, String> {
-    let Some(month) = money::next_to_close(view).map_err(|fault| fault.to_string())? else {
-        return Ok(Vec::new());
-    };
-    money::closings(view, month, &money::Rates::new()).map_err(|stop| format!("{stop:?}"))
+/// The accounts of the oldest month that can be closed now, and how many others wait for a person.
+fn due(view: &View) -> Result<(Vec<money::MonthClose>, usize), Stop> {
+    let month = money::next_to_close(view)?;
+    let closings = month.map(|month| money::closings(view, month, &money::Rates::new())).transpose()?;
+    Ok((closings.unwrap_or_default(), money::overdue_invoices(view)?.len()))
 }

@@ -14,7 +14,7 @@ use crate::{
 use registry::{
     DomainName, Verb,
     event::EventKey,
-    money::{self, Account, AccountSet, Booked, Currency, Entry, Kind, Money, Pay},
+    money::{self, Account, AccountSet, Booked, Currency, Entry, InvoiceFinder, Kind, Money, Number, Pay},
     person::Permission,
     registrar::{self, Registrar},
     tables::SELLER,
@@ -304,7 +304,7 @@ fn sums(ask: &Ask, currency: Currency, found: &Statement, caption: String) -> Ta
 
 /// All entries of the month as CSV, also those that don't fit on a page.
 fn export(ask: &Ask, owner: &Owner, currency: Currency) -> Answer {
-    const HEAD: [&str; 12] = [
+    const HEAD: [&str; 17] = [
         "time",
         "entry",
         "object",
@@ -317,6 +317,11 @@ fn export(ask: &Ask, owner: &Owner, currency: Currency) -> Answer {
         "currency",
         "reference",
         "svtrid",
+        "number",
+        "price rule",
+        "list price",
+        "charge",
+        "invoice",
     ];
     let (id, from, zones) = (owner.id, start(ask)?, zones(ask)?);
     let newest = money::entries(&ask.view, id, currency, from).next().transpose()?;
@@ -326,9 +331,11 @@ fn export(ask: &Ask, owner: &Owner, currency: Currency) -> Answer {
     let month = Month::of(newest.map_or(ask.at(), |booked| booked.at()));
     let name = format!("account-{}-{currency}-{month}", owner.registrar.handle);
     export::unrecorded(ask.clone(), &name, &HEAD, move |ask, rows| {
+        let mut invoices = InvoiceFinder::default();
         for booked in money::entries(&ask.view, id, currency, from) {
             let booked = booked?;
-            if Month::of(booked.at()) != month || !rows.add(cells(ask, &zones, &booked)) {
+            let invoice = invoices.find(&ask.view, &booked)?;
+            if Month::of(booked.at()) != month || !rows.add(cells(ask, &zones, &booked, invoice)) {
                 break;
             }
         }
@@ -336,7 +343,7 @@ fn export(ask: &Ask, owner: &Owner, currency: Currency) -> Answer {
     })
 }
 
-fn cells(ask: &Ask, zones: &BTreeMap<u64, DomainName>, booked: &Booked) -> Cells {
+fn cells(ask: &Ask, zones: &BTreeMap<u64, DomainName>, booked: &Booked, invoice: Option<Number>) -> Cells {
     let entry = &booked.entry;
     let currency = entry.money.currency;
     let (from, until) = entry.period.map(|(from, until)| (from.date(), until.date())).unwrap_or_default();
@@ -353,6 +360,11 @@ fn cells(ask: &Ask, zones: &BTreeMap<u64, DomainName>, booked: &Booked) -> Cells
         currency.to_string(),
         entry.reference.to_string(),
         booked.row.svtrid.to_string(),
+        booked.key.to_string(),
+        entry.by.to_string(),
+        currency.show(entry.list),
+        entry.charge_at(booked.key).map(|key| key.to_string()).unwrap_or_default(),
+        invoice.map(|number| number.to_string()).unwrap_or_default(),
     ];
     cells.map(Into::into).to_vec()
 }

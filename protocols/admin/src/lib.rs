@@ -8,6 +8,7 @@
 //! `namingo-admin` decides how to show results.
 
 pub mod client;
+pub mod csv;
 mod drill_page;
 pub mod server;
 pub mod wire;

@@ -44,7 +44,7 @@ impl MarkArrival {
             note: self.note.chars().take(NOTE_MAX).collect(),
             class,
         };
-        Ok(act.insert(&MARK, &key, &new)?)
+        Ok(tld::put_mark(act, &key, None, &new)?)
     }
 }
 

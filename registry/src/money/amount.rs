@@ -99,7 +99,7 @@ impl fmt::Display for Money {
 }
 
 impl Money {
-    /// The largest amount in a command. It is small enough that sums can't overflow.
+    /// The largest amount in a command. An account has room for 900,000 of them.
     pub const MAX: i64 = 10_000_000_000_000;
 
     /// `12.00 EUR`, with all decimals.
@@ -118,8 +118,10 @@ pub struct Decimal {
     decimals: u8,
 }
 
-/// The largest number of digits.
-const DIGITS_MAX: usize = 15;
+/// The most digits before the point.
+const WHOLE_MAX: usize = 15;
+/// The most digits in all. XML Schema lets every program count on so many.
+const DIGITS_MAX: usize = 18;
 
 impl Decimal {
     /// Reads a `decimal` of XML Schema: `12`, `+12.0`, `-.5`.
@@ -134,7 +136,7 @@ impl Decimal {
             return None;
         }
         let (whole, part) = (whole.trim_start_matches('0'), part.trim_end_matches('0'));
-        if whole.len() + part.len() > DIGITS_MAX {
+        if whole.len() > WHOLE_MAX || whole.len() + part.len() > DIGITS_MAX {
             return None;
         }
         let digits = format!("0{whole}{part}").parse::<i64>().ok()?;
@@ -214,6 +216,8 @@ mod tests {
             assert_eq!(units(text), Some(1200), "{text}");
         }
         assert_eq!((units("12.001"), units(".5"), units("-1.5")), (None, Some(50), Some(-150)));
+        // what a client sends that calculates with floats
+        assert_eq!(Decimal::parse("12.000000000000002").map(|n| n.units_of(currency("EUR"))), Some(None));
         for bad in ["", ".", "-", "1.2.3", "1e3", " 1", "1234567890123456"] {
             assert_eq!(Decimal::parse(bad), None, "{bad}");
         }

@@ -1,7 +1,7 @@
 //! Manual entries. Each needs a reason, and large ones need a second person. A refund never exceeds the charge.
 
 use super::{
-    Booked, Entry, Kind, Money, Seller,
+    Booked, Kind, Money, Seller,
     account::Accounts,
     books::key,
     entry::{charge_of, find},
@@ -57,9 +57,12 @@ impl Rule for Book {
         if self.money.units == 0 {
             return Err(invalid("amount", "an entry moves something"));
         }
-        let mut booked = Entry { charge: self.of, ..entry(registrar, Kind::Manual, self.money) };
+        let mut booked = entry(registrar, Kind::Manual, self.money);
         match self.of.map(|of| self.named(act, registrar, of)).transpose()? {
-            Some(Named::Charge(charge, found)) => self.refund(act, charge, &found)?,
+            Some(Named::Charge(charge, found)) => {
+                self.refund(act, charge, &found)?;
+                booked.charge = Some(charge);
+            }
             Some(Named::Mistake(mistake)) => {
                 self.take_back(act, &mistake)?;
                 (booked.charge, booked.reference) = (mistake.entry.charge, mistake.key.to_string().into());
@@ -103,6 +106,9 @@ impl Rule for BookAll {
         if !(1..=BOOKED_MAX).contains(&self.entries.len()) {
             return Err(invalid("entries", "1 to 1000 at a time"));
         }
+        if level::of(act)? >= 2 {
+            self.totals().iter().try_for_each(|total| must_be_possible(total.units))?;
+        }
         self.entries.iter().try_for_each(|book| book.apply(act).map(drop))?;
         Ok(Reply::Ok)
     }
@@ -125,7 +131,11 @@ impl Book {
             // at level 1, only the event of a purchase can be named
             Some(_) if level::of(act)? < 2 => Err(missing()),
             Some(found) if found.entry.kind == Kind::Manual => Ok(Named::Mistake(found)),
-            _ => Ok(Named::Charge(of, charge_of(act, of)?.filter(is_own).ok_or_else(missing)?)),
+            Some(found) => {
+                let charge = found.entry.charge_at(of).filter(|_| found.entry.money.units <= 0);
+                Ok(Named::Charge(charge.ok_or_else(missing)?, found))
+            }
+            None => Ok(Named::Charge(of, charge_of(act, of)?.filter(is_own).ok_or_else(missing)?)),
         }
     }
 

@@ -7,7 +7,7 @@ use super::{
     account::Accounts,
     advance::deduct,
     invoice::{BilledTo, Item, Items, Number, Tax, by_number, tax_of},
-    sums::add_up,
+    sums::{AccountMonthKey, add_up},
     tab::{entry, post, settle},
 };
 use crate::{
@@ -104,12 +104,20 @@ pub fn draft_invoices(view: &View, closings: Vec<MonthClose>, at: Timestamp) -> 
 /// # Errors
 /// The seller is not configured; a storage fault.
 pub fn blocked_invoices(view: &View, month: Month, rates: &Rates) -> Result<Vec<BlockedInvoice>, Stop> {
-    let (seller, mut found) = (seller(view)?, Vec::new());
-    for item in open(view) {
-        let (registrar, currency, first) = item?;
-        if first <= month
-            && let Err(lacks) = add_up(view, &seller, (registrar, currency, first), rates)?
-        {
+    let mut accounts: Vec<_> = open(view).collect::<Result<_, _>>()?;
+    accounts.retain(|(.., first)| *first <= month);
+    Ok(blocked(view, &seller(view)?, accounts, rates)?)
+}
+
+fn blocked(
+    view: &View,
+    seller: &Seller,
+    accounts: Vec<AccountMonthKey>,
+    rates: &Rates,
+) -> Result<Vec<BlockedInvoice>, Fault> {
+    let mut found = Vec::new();
+    for key @ (registrar, currency, _) in accounts {
+        if let Err(lacks) = add_up(view, seller, key, rates)? {
             found.push(BlockedInvoice { registrar, currency, lacks });
         }
     }
@@ -121,28 +129,39 @@ pub fn blocked_invoices(view: &View, month: Month, rates: &Rates) -> Result<Vec<
 /// # Errors
 /// A storage fault.
 pub fn next_to_close(view: &View) -> Result<Option<Month>, Fault> {
+    let Some((seller, mut accounts)) = past_invoice_day(view)? else { return Ok(None) };
+    accounts.sort_by_key(|(.., month)| *month);
+    for key in accounts {
+        if add_up(view, &seller, key, &Rates::new())?.is_ok() {
+            return Ok(Some(key.2));
+        }
+    }
+    Ok(None)
+}
+
+/// Accounts whose invoice day has come, but whose invoice waits for a person.
+///
+/// # Errors
+/// A storage fault.
+pub fn overdue_invoices(view: &View) -> Result<Vec<BlockedInvoice>, Fault> {
+    let Some((seller, accounts)) = past_invoice_day(view)? else { return Ok(Vec::new()) };
+    blocked(view, &seller, accounts, &Rates::new())
+}
+
+/// The seller, and the open months whose invoice day has come. `None`: months don't close by themselves.
+fn past_invoice_day(view: &View) -> Result<Option<(Seller, Vec<AccountMonthKey>)>, Fault> {
     let now = Timestamp(view.header().state_time);
     let Some(seller) = view.get(&SELLER, &0)?.filter(|seller| seller.invoice_day > 0) else {
         return Ok(None);
     };
-    let mut oldest = None;
-    for item in open(view) {
-        let (registrar, currency, first) = item?;
-        let closes = first.next().begins().plus_ms(i64::from(seller.invoice_day - 1) * DAY_MS);
-        if closes <= now
-            && oldest.is_none_or(|oldest| first < oldest)
-            && add_up(view, &seller, (registrar, currency, first), &Rates::new())?.is_ok()
-        {
-            oldest = Some(first);
-        }
-    }
-    Ok(oldest)
+    let mut accounts: Vec<_> = open(view).collect::<Result<_, _>>()?;
+    let days = u16::from(seller.invoice_day - 1);
+    accounts.retain(|(.., month)| month.next().begins().plus_days(days) <= now);
+    Ok(Some((seller, accounts)))
 }
 
-const DAY_MS: i64 = 86_400_000;
-
 /// The accounts with entries that are not invoiced, and their first month.
-fn open(view: &View) -> impl Iterator<Item = Result<(u64, Currency, Month), Fault>> {
+fn open(view: &View) -> impl Iterator<Item = Result<AccountMonthKey, Fault>> {
     let registrars = view.range(&ACCOUNT, ..(Party::Zone(0).key(Currency::default())));
     registrars.filter_map(|item| match item {
         Ok(((_, registrar, currency), account)) => {
@@ -190,13 +209,11 @@ impl Rule for MonthClose {
         account.closed = Some(self.month);
         let blank = new_invoice(act.at, seller, (self.registrar, buyer), self.currency);
         let blank = Invoice { month: self.month, rate: self.rate, ..blank.ok_or(Stop::Superseded)? };
-        let mut documents = self.documents(act, &blank)?;
+        let mut documents = self.own_documents(act, &blank)?;
+        documents.extend(self.credit_notes(act, &blank)?);
         if level::of(act)? >= 2 {
             // credit notes first: the tax that they give back lowers what the invoice demands
             documents.sort_by_key(|document| !document.number.is_credit);
-            // the standard rate is never 0 (EN 16931, BR-S-05)
-            let untaxed = documents.iter_mut().filter(|new| new.of.is_none() && new.is_untaxed_at_home());
-            untaxed.for_each(|document| document.tax = Tax::Outside);
         }
         let mut numbers = Vec::new();
         for mut document in documents {
@@ -213,19 +230,32 @@ impl Rule for MonthClose {
 }
 
 impl MonthClose {
-    /// The month's invoice and its credit notes, without numbers. Uses up the advances that the invoice deducts.
-    fn documents(&self, act: &mut Act<'_>, blank: &Invoice) -> Result<Vec<Invoice>, Stop> {
-        let credit_note = || Invoice { number: Number { is_credit: true, ..blank.number }, ..blank.clone() };
-        let mut all = Vec::new();
-        if net(&self.items) < 0 {
-            // refunds that belong to no older invoice
-            let items = self.items.iter().map(|(item, n)| (Item { price: -item.price, ..item.clone() }, *n));
-            all.push(Invoice { items: items.collect(), ..credit_note() });
-        } else if !self.items.is_empty() {
-            let mut items = self.items.clone();
+    /// The month's invoice, without a number. Uses up the advances that it deducts. Rebates that exceed the purchases get
+    /// a credit note, which names that invoice.
+    fn own_documents(&self, act: &mut Act<'_>, blank: &Invoice) -> Result<Vec<Invoice>, Stop> {
+        let (level, has_credit) = (level::of(act)?, net(&self.items) < 0);
+        let is_credited = |item: &Item| has_credit && (item.price < 0 || level < 2);
+        let (credited, mut items): (Items, Items) =
+            self.items.clone().into_iter().partition(|(item, _)| is_credited(item));
+        let (mut all, mut of) = (Vec::new(), None);
+        if !items.is_empty() {
             items.extend(deduct(act, self.registrar, self.currency, &self.advances)?);
             all.push(Invoice { items, ..blank.clone() });
+            of = Some(next_number(act, blank.number)?);
         }
+        if has_credit {
+            let items = credited.into_iter().map(|(item, n)| (Item { price: -item.price, ..item }, n));
+            all.push(Invoice { of, items: items.collect(), ..blank.as_credit_note() });
+        }
+        // the standard rate is never 0 (EN 16931, BR-S-05)
+        let untaxed = all.iter_mut().filter(|new| level >= 2 && new.is_untaxed_at_home());
+        untaxed.for_each(|document| document.tax = Tax::Outside);
+        Ok(all)
+    }
+
+    /// The credit notes for older invoices, without numbers.
+    fn credit_notes(&self, act: &Act<'_>, blank: &Invoice) -> Result<Vec<Invoice>, Stop> {
+        let mut all = Vec::new();
         for (of, items) in &self.credits {
             // taxed like the old invoice: between the same parties, and at the same exchange rate
             let Invoice { tax, seller, buyer, rate, .. } = by_number(act, *of)?.ok_or(Stop::Superseded)?;
@@ -236,10 +266,16 @@ impl MonthClose {
                 seller,
                 buyer,
                 rate,
-                ..credit_note()
+                ..blank.as_credit_note()
             });
         }
         Ok(all)
+    }
+}
+
+impl Invoice {
+    fn as_credit_note(&self) -> Invoice {
+        Invoice { number: Number { is_credit: true, ..self.number }, ..self.clone() }
     }
 }
 
@@ -273,17 +309,21 @@ pub(super) fn new_invoice(
     })
 }
 
+/// The first free number in the series and the year of `series`.
+fn next_number(db: &impl Read, series: Number) -> Result<Number, Fault> {
+    let key = |nth| Number { nth, ..series }.key();
+    let last = db.range_rev(&INVOICE, key(0)..=key(u64::MAX)).next().transpose()?;
+    Ok(Number { nth: last.map_or(1, |((.., nth), _)| nth + 1), ..series })
+}
+
 /// Assigns the next number, books the tax and stores the invoice.
 pub(super) fn issue(
     act: &mut Act<'_>,
     accounts: &mut Accounts,
     invoice: &mut Invoice,
 ) -> Result<Number, Fault> {
-    let Number { is_credit, year, .. } = invoice.number;
-    let series = |nth| Number { is_credit, year, nth }.key();
-    let last = act.range_rev(&INVOICE, series(0)..=series(u64::MAX)).next().transpose()?;
-    invoice.number.nth = last.map_or(1, |((.., nth), _)| nth + 1);
-    let tax = invoice.tax_amount();
+    invoice.number = next_number(act, invoice.number)?;
+    let (is_credit, tax) = (invoice.number.is_credit, invoice.tax_amount());
     if tax != 0 {
         let units = if is_credit { tax } else { -tax };
         let money = Money { units, currency: invoice.currency };

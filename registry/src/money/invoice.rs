@@ -186,7 +186,9 @@ impl Invoice {
 
 /// The tax on a sum, half a unit rounded up.
 pub(super) fn tax_on(net: i64, rate: u16) -> i64 {
-    (net * i64::from(rate) + 5000 * net.signum()) / 10_000
+    // in two parts, so that large sums don't overflow
+    let rate = i64::from(rate);
+    net / 10_000 * rate + (net % 10_000 * rate + 5000 * net.signum()) / 10_000
 }
 
 /// # Errors

@@ -39,6 +39,7 @@ pub use book::{BOOKED_MAX, Book, BookAll};
 pub use books::Books;
 pub use closing::{
     BlockedInvoice, MonthClose, Rates, blocked_invoices, closings, draft_invoices, next_to_close,
+    overdue_invoices,
 };
 pub use entry::{Booked, Entry, Kind, charge_of, entries, read};
 pub use invoice::{BilledTo, Invoice, Item, Items, Number, Tax, by_number as invoice, newest as invoices};

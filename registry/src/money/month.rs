@@ -14,7 +14,7 @@ use crate::{
     time::{Month, Timestamp},
     tld,
 };
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use storage::{Fault, Read, View};
 
 /// How many entries are followed back to find out since when a balance is below zero.
@@ -143,6 +143,7 @@ pub fn month_books(view: &View, month: Month) -> Result<MonthBooks, Fault> {
         .collect::<Result<_, _>>()?;
     books.compare_invoices(view, month, &sums, &invoices)?;
     books.compare_numbers(view, month)?;
+    books.look.extend(missing_tax_currency(&invoices));
     match blocked_invoices(view, month, &Rates::new()) {
         Ok(blocked) => {
             for waiting in blocked {
@@ -156,6 +157,14 @@ pub fn month_books(view: &View, month: Month) -> Result<MonthBooks, Fault> {
         Err(_) => books.look.push("nobody said yet who sells: namingo-admin money seller".into()),
     }
     Ok(books)
+}
+
+/// Of several currencies with tax, at least one is not that of the tax office (VAT directive, article 230).
+fn missing_tax_currency(invoices: &[Invoice]) -> Option<String> {
+    let taxed = invoices.iter().filter(|one| one.seller.currency.is_none() && one.tax_amount() != 0);
+    let currencies: BTreeSet<_> = taxed.map(|invoice| invoice.currency).collect();
+    let remark = "invoices charge tax in several currencies; set that of your tax returns with `money seller --currency`";
+    (currencies.len() > 1).then(|| remark.into())
 }
 
 fn name_of(view: &View, (kind, id, _): AccountKey) -> Result<String, Fault> {
@@ -208,7 +217,7 @@ impl MonthBooks {
         invoices: &[Invoice],
     ) -> Result<(), Fault> {
         let (mut tax, mut sold) = (sums.tax.clone(), sums.sold.clone());
-        let mut union = BTreeMap::<(u64, Currency), (String, i64)>::new();
+        let mut union = BTreeMap::<(u64, String, Currency), i64>::new();
         for invoice in invoices {
             let sign = if invoice.number.is_credit { -1 } else { 1 };
             if Month::of(invoice.issued) == month {
@@ -221,7 +230,8 @@ impl MonthBooks {
             *sold.entry(place).or_default() -= sign * invoice.sold();
             if invoice.tax == Tax::Reverse {
                 let vat_id = invoice.buyer.vat_id.clone().unwrap_or_default();
-                union.entry(place).or_insert((vat_id, 0)).1 += sign * invoice.net();
+                *union.entry((invoice.registrar, vat_id, invoice.currency)).or_default() +=
+                    sign * invoice.net();
             }
             if invoice.number.is_credit && invoice.of.is_none() {
                 self.look.push(format!("the credit note {} names no invoice", invoice.number));
@@ -240,7 +250,7 @@ impl MonthBooks {
                 self.wrong.push(format!("{handle}: what was sold and what was invoiced differ by {off}"));
             }
         }
-        for ((id, currency), (vat_id, units)) in union {
+        for ((id, vat_id, currency), units) in union {
             let (registrar, net) = (registrar::handle_of(view, id)?, Money { units, currency });
             self.union_sales.push(UnionSale { registrar, vat_id, net });
         }

@@ -45,6 +45,17 @@ pub enum Price {
     Standard,
 }
 
+impl Price {
+    /// What one year costs, if this price says so itself.
+    pub(super) fn of_one_year(&self) -> Option<i64> {
+        match self {
+            Price::Year(price) => Some(*price),
+            Price::Periods(periods) => periods.iter().find(|(years, _)| *years == 1).map(|(_, price)| *price),
+            Price::Standard => None,
+        }
+    }
+}
+
 /// The service that a price is for. The order is replicated: append only.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Column {

@@ -15,6 +15,7 @@ use crate::{
     tld::{Policy, Tld},
 };
 use serde::{Deserialize, Serialize};
+use std::fmt;
 use storage::{Fault, Read};
 
 /// Something that a registrar could buy.
@@ -58,6 +59,19 @@ pub enum PricedBy {
     Token,
     /// The operator made it free.
     Gift,
+}
+
+/// The words in a statement; rows count from 1.
+impl fmt::Display for PricedBy {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            PricedBy::Nothing => Ok(()),
+            PricedBy::List(row) => write!(f, "price {}", row + 1),
+            PricedBy::Promotion(name) => write!(f, "promotion {name}"),
+            PricedBy::Token => f.write_str("token"),
+            PricedBy::Gift => f.write_str("gift"),
+        }
+    }
 }
 
 /// The account from which a registrar pays in a zone: that of the zone's first currency in which it has one. An account
@@ -107,9 +121,9 @@ impl Order<'_> {
         let policy = &self.zone.policy;
         let buyer = buyer(db, policy, self.registrar)?;
         let phase = match self.phase {
-            Some(OPEN) => None,
+            // a policy can have a phase with this name
+            None | Some(OPEN) => phase_at(&policy.phases, self.at).map(|phase| &*phase.phase),
             Some(phase) => Some(phase),
-            None => phase_at(&policy.phases, self.at).map(|phase| &*phase.phase),
         };
         let market = Market { rows: &policy.price, currency, buyer: &buyer, phase, at: self.at };
         let none = || Refusal::NotForSale { class: self.class.into(), years: self.years, currency };
@@ -123,7 +137,10 @@ impl Order<'_> {
         let first = parts.first().map_or(0, |part| part.row);
         let mut best = (list, PricedBy::List(first));
         if let Some(discount) = self.discount {
-            if let Some(units) = discount.reduced(&parts, currency, 1) {
+            // a token never raises the price
+            if let Some(units) = discount.reduced(&parts, currency, 1)
+                && (units <= list || level::of(db)? < 2)
+            {
                 best = (units, PricedBy::Token);
             }
         } else {

@@ -3,9 +3,11 @@
 
 use super::{Currency, pay::invalid, vat_id};
 use crate::{
+    event::Event,
+    level,
     outcome::Reply,
     refusal::Stop,
-    registrar::PostalAddress,
+    registrar::{PostalAddress, is_address, is_text},
     rule::{Act, Rule},
     tables::SELLER,
     time::{Month, Timestamp},
@@ -63,6 +65,22 @@ impl Seller {
         new.map(|(_, rate)| *rate).chain(self.rate(month.begins())).max()
     }
 
+    /// Checks the texts that invoices show. An invoice can't be mended later.
+    fn must_be_printable(&self) -> Result<(), Stop> {
+        let texts = [
+            ("name", Some(&self.name)),
+            ("vat_id", self.vat_id.as_ref()),
+            ("company_id", self.company_id.as_ref()),
+        ];
+        if let Some((field, _)) = texts.iter().find(|(_, text)| text.is_some_and(|text| !is_text(text))) {
+            return Err(invalid(field, "1 to 255 printable characters"));
+        }
+        if !is_address(&self.address) {
+            return Err(invalid("address", "1 to 3 lines of street and a city, in printable characters"));
+        }
+        Ok(())
+    }
+
     /// Whether it has a VAT number that an invoice can show.
     pub(super) fn has_vat_id(&self) -> bool {
         self.vat_id.as_deref().is_some_and(|number| vat_id::is_well_formed(number, &self.address.country))
@@ -91,9 +109,15 @@ impl Rule for SellerSet {
         if self.seller.invoice_day > DAY_MAX {
             return Err(invalid("invoice_day", "a day that every month has: 1 to 28, or 0 for none"));
         }
-        match act.get(&SELLER, &0)? {
-            Some(old) => act.replace(&SELLER, &0, &old, &self.seller)?,
+        let old = act.get(&SELLER, &0)?;
+        match &old {
+            Some(old) => act.replace(&SELLER, &0, old, &self.seller)?,
             None => act.insert(&SELLER, &0, &self.seller)?,
+        }
+        if level::of(act)? >= 2 {
+            self.seller.must_be_printable()?;
+            // so an approval notices that somebody else has changed the seller
+            act.events.extend(old.map(|old| Event::Seller(Box::new(old))));
         }
         Ok(Reply::Ok)
     }

@@ -32,7 +32,9 @@ pub(super) fn add_up(
     let (mut zones, mut without_rate) = (BTreeMap::new(), None);
     for_each_price(db, key, |booked, price| {
         let item = item(db, &mut zones, booked, price)?;
-        let (items, item) = if let Some(number) = older_invoice(db, booked, month)? {
+        let (items, item) = if price < 0
+            && let Some(number) = older_invoice(db, booked, month)?
+        {
             // the rate that was charged, whatever has changed since
             let old = by_number(db, number)?.filter(|old| old.tax == Tax::Standard);
             let rate = old.and_then(|old| old.seller.rate(booked.at())).unwrap_or_default();
@@ -57,7 +59,7 @@ pub(super) fn add_up(
 }
 
 /// Visits the charges and manual entries of a month, each with what it costs in the end. What was refunded or taken back
-/// within the month cancels out. Then visits older charges, with their refunds as a negative price.
+/// within the month cancels out. A refund or correction of an older entry visits that entry, whose tax rate applies.
 fn for_each_price(
     db: &impl Read,
     (registrar, currency, month): AccountMonthKey,
@@ -76,7 +78,8 @@ fn for_each_price(
         }
         match (entry.takes_back(), entry.charge_at(booked.key)) {
             (Some(mistake), _) if read(db, mistake)?.entry.month == month => _ = taken_back.insert(mistake),
-            (Some(_), _) | (_, None) => visit(&booked, -units)?,
+            (Some(mistake), _) => visit(&origin(db, mistake)?, -units)?,
+            (None, None) => visit(&booked, -units)?,
             (None, Some(charge)) if units > 0 => *refunded.entry(charge).or_default() += units,
             (None, Some(charge)) => match -units - refunded.remove(&charge).unwrap_or_default() {
                 0 => {}
@@ -90,6 +93,12 @@ fn for_each_price(
         }
     }
     Ok(())
+}
+
+/// The charge that a mistaken entry refunded, or else that entry itself.
+fn origin(db: &impl Read, mistake: EventKey) -> Result<Booked, Fault> {
+    let mistake = read(db, mistake)?;
+    Ok(mistake.entry.charge.map_or(Ok(None), |charge| charge_of(db, charge))?.unwrap_or(mistake))
 }
 
 /// An entry as an item without tax. `zones` keeps the names that were looked up.
@@ -114,7 +123,7 @@ fn billed(db: &impl Read, Booked { entry, .. }: &Booked) -> Result<Option<Number
 
 /// The invoice that gets a credit note if this charge is refunded in `month`.
 fn older_invoice(db: &impl Read, charge: &Booked, month: Month) -> Result<Option<Number>, Fault> {
-    if charge.entry.month < month { billed(db, charge) } else { Ok(None) }
+    Ok(if charge.entry.month < month { billed(db, charge)?.filter(|number| !number.is_credit) } else { None })
 }
 
 /// Finds the invoice or credit note of entries.
@@ -131,16 +140,31 @@ impl InvoiceFinder {
     /// A storage fault.
     pub fn find(&mut self, db: &impl Read, booked: &Booked) -> Result<Option<Number>, Fault> {
         let entry = &booked.entry;
-        if let Some(charge) = entry.charge.filter(|_| entry.money.units > 0)
-            && let Some(charge) = charge_of(db, charge)?
-            && let Some(of) = older_invoice(db, &charge, entry.month)?
-        {
-            return Ok(match self.credit_notes.entry((of, entry.month)) {
-                btree_map::Entry::Occupied(known) => *known.get(),
-                btree_map::Entry::Vacant(place) => *place.insert(credit_note(db, of, entry.month)?),
-            });
+        if !entry.kind.is_invoiced() {
+            return Ok(None);
         }
-        if entry.kind.is_invoiced() { billed(db, booked) } else { Ok(None) }
+        let own = billed(db, booked)?;
+        if entry.money.units <= 0 {
+            return Ok(own);
+        }
+        let corrected = match (entry.takes_back(), entry.charge) {
+            (Some(mistake), _) => Some(read(db, mistake)?),
+            (None, Some(charge)) => charge_of(db, charge)?,
+            (None, None) => None,
+        };
+        match (corrected.as_ref().map(|old| older_invoice(db, old, entry.month)).transpose()?, own) {
+            (Some(Some(of)), _) => self.credit_note(db, of, entry.month),
+            // rebates have a credit note if they exceed the month's purchases
+            (None, Some(of)) => Ok(self.credit_note(db, of, entry.month)?.or(own)),
+            _ => Ok(own),
+        }
+    }
+
+    fn credit_note(&mut self, db: &impl Read, of: Number, month: Month) -> Result<Option<Number>, Fault> {
+        Ok(match self.credit_notes.entry((of, month)) {
+            btree_map::Entry::Occupied(known) => *known.get(),
+            btree_map::Entry::Vacant(place) => *place.insert(credit_note(db, of, month)?),
+        })
     }
 }
 

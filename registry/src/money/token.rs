@@ -4,10 +4,11 @@
 //! A token has 128 random bits and is shown once. Only its SHA-256 is stored. Nobody can guess the token from that, and
 //! it doesn't depend on the sealing keys.
 
-use super::{Buyer, Column, Discount, STANDARD};
+use super::{Buyer, Column, Currency, Discount, Price, PriceRow, STANDARD, account_in, pay::invalid};
 use crate::{
     domain,
     event::{Event, Service},
+    level,
     name::DomainName,
     outcome::Reply,
     refusal::{About, Refusal, Stop},
@@ -15,7 +16,7 @@ use crate::{
     rule::{Act, Rule},
     tables::TOKEN,
     time::Timestamp,
-    tld::{self, Tld},
+    tld::{self, Policy, Tld},
 };
 use ring::digest::{SHA256, digest};
 use serde::{Deserialize, Serialize};
@@ -112,8 +113,17 @@ impl Use<'_> {
     /// # Errors
     /// Always [`Refusal::TokenWrong`], whatever is wrong, so that nobody learns anything about the token.
     pub fn judge(&self, db: &impl Read, hash: TokenHash) -> Result<Token, Stop> {
-        let token = db.get(&TOKEN, &hash.0)?.filter(|token| self.is_served_by(token));
-        token.ok_or_else(|| Refusal::TokenWrong.into())
+        match db.get(&TOKEN, &hash.0)? {
+            Some(token) if self.is_served_by(&token) && !self.is_in_other_currency(db, &token)? => Ok(token),
+            _ => Err(Refusal::TokenWrong.into()),
+        }
+    }
+
+    /// Whether all that the token offers is a price in a currency in which the registrar doesn't pay.
+    fn is_in_other_currency(&self, db: &impl Read, token: &Token) -> Result<bool, Fault> {
+        let Some(Discount::Price(prices)) = &token.terms.discount else { return Ok(false) };
+        let Some((own, _)) = account_in(db, &self.zone.policy, self.registrar)? else { return Ok(false) };
+        Ok(!self.is_reserved && prices.iter().all(|(currency, _)| *currency != own) && level::of(db)? >= 2)
     }
 }
 
@@ -145,10 +155,13 @@ pub(crate) fn is_above_alone(db: &impl Read, create: &TokenCreate, at: Timestamp
     let (policy, buyer) = (&zone.policy, Buyer::default());
     let most = i64::from(policy.token_alone.0);
     let column = if create.terms.is_for_transfer { Column::Transfer } else { Column::Create };
+    let looks_ahead = level::of(db)? >= 2;
     let is_above = |class: &str, currency, price: i64| {
         let list = policy.market(currency, &buyer, at).total(class, column, 1);
+        let highest = highest_price(policy, &create.terms, (currency, class, column), at);
+        let is_too_much = |list: i64| (list - price) * 100 > list * most;
         // without a price beside it, nobody can tell how much it gives away
-        list.is_none_or(|list| (list.units - price) * 100 > list.units * most)
+        list.is_none_or(|list| is_too_much(list.units)) || looks_ahead && highest.is_some_and(is_too_much)
     };
     Ok(match discount {
         Discount::Percent(percent) => i64::from(*percent) > most,
@@ -156,6 +169,30 @@ pub(crate) fn is_above_alone(db: &impl Read, create: &TokenCreate, at: Timestamp
             .iter()
             .any(|class| prices.iter().any(|(currency, price)| is_above(class, *currency, *price))),
     })
+}
+
+/// The highest price of a year in any row that can count for anybody while a token is valid.
+fn highest_price(
+    policy: &Policy,
+    terms: &TokenTerms,
+    (currency, class, column): (Currency, &str, Column),
+    now: Timestamp,
+) -> Option<i64> {
+    let first = terms.from.map_or(now, |from| from.max(now));
+    let overlaps = |from: Option<Timestamp>, until: Option<Timestamp>| {
+        until.is_none_or(|until| first < until) && from.zip(terms.until).is_none_or(|(from, end)| from < end)
+    };
+    let phases = policy.phases.iter().filter(|phase| overlaps(Some(phase.from), Some(phase.until)));
+    let phases: BTreeSet<_> = phases.map(|phase| &phase.phase).collect();
+    let can_count = |row: &&PriceRow| {
+        (row.currency, &*row.class) == (currency, class)
+            && overlaps(row.from, row.until)
+            && row.phase.as_ref().is_none_or(|phase| phases.contains(phase))
+    };
+    let prices = || policy.price.iter().filter(can_count).filter_map(|row| row.price(column));
+    let follows_standard = class != STANDARD && prices().any(|price| *price == Price::Standard);
+    let standard = follows_standard.then(|| highest_price(policy, terms, (currency, STANDARD, column), now));
+    prices().filter_map(Price::of_one_year).chain(standard.flatten()).max()
 }
 
 /// The classes of the names that a token is valid for. A listed label counts whatever its class is.
@@ -194,6 +231,30 @@ pub struct TokenCreate {
 /// How many labels a token has at most.
 const LABELS_MAX: usize = 1000;
 
+impl TokenTerms {
+    /// Checks that some command could use the token. A registrar only learns that it doesn't work, never why.
+    fn must_be_usable(&self, zone: &DomainName, policy: &Policy) -> Result<(), Stop> {
+        let is_label = |label: &str| {
+            DomainName::parse(&format!("{label}.{zone}")).is_ok_and(|name| name.label() == label)
+        };
+        if let Some(label) = self.labels.iter().find(|label| !is_label(label)) {
+            return Err(invalid("labels", &format!("{label:?} is not a label; leave out .{zone}")));
+        }
+        let is_known = |class: &str| class == STANDARD || policy.price.iter().any(|row| *row.class == *class);
+        if let Some(class) = self.classes.iter().find(|class| !is_known(class)) {
+            return Err(invalid("classes", &format!("the class {class} has no price in .{zone}")));
+        }
+        if self.from.zip(self.until).is_some_and(|(from, until)| until <= from) {
+            return Err(invalid("until", "the token would end before it begins"));
+        }
+        let prices = if let Some(Discount::Price(prices)) = &self.discount { &prices[..] } else { &[] };
+        match prices.iter().find(|(currency, _)| !policy.currencies.contains(currency)) {
+            Some((currency, _)) => Err(invalid("discount", &format!(".{zone} has no prices in {currency}"))),
+            None => Ok(()),
+        }
+    }
+}
+
 impl Rule for TokenCreate {
     fn object(&self) -> String {
         self.zone.clone()
@@ -204,18 +265,20 @@ impl Rule for TokenCreate {
         let missing = |object: &str| Refusal::NotFound { about: About::Object, object: object.into() };
         let name = About::Object.name(&self.zone)?;
         let zone = tld::by_name(act, &name)?.ok_or_else(|| missing(&self.zone))?;
-        let invalid = |field: &str, why: &str| Refusal::MoneyInvalid { field: field.into(), why: why.into() };
         if self.uses == 0 {
-            return Err(invalid("uses", "one or more").into());
+            return Err(invalid("uses", "one or more"));
         }
         if self.terms.labels.len() + self.registrars.len() > LABELS_MAX {
-            return Err(invalid("labels", "at most 1000 labels and registrars").into());
+            return Err(invalid("labels", "at most 1000 labels and registrars"));
         }
         if self.terms.labels.is_empty() && self.terms.discount.is_none() {
-            return Err(invalid("labels", "a token opens reserved names, or it has a discount").into());
+            return Err(invalid("labels", "a token opens reserved names, or it has a discount"));
         }
         if self.terms.discount.as_ref().is_some_and(|discount| !discount.is_possible()) {
-            return Err(invalid("discount", "100 percent at most, or prices of 0 or more").into());
+            return Err(invalid("discount", "100 percent at most, or prices of 0 or more"));
+        }
+        if level::of(act)? >= 2 {
+            self.terms.must_be_usable(&name, &zone.policy)?;
         }
         let number = |handle: &String| match registrar::by_handle(act, handle) {
             Ok(found) => found.map(|(id, _)| id).ok_or_else(|| missing(handle).into()),

@@ -11,7 +11,7 @@ use crate::{
     tables::MARK,
 };
 use serde::{Deserialize, Serialize};
-use storage::Read;
+use storage::{Read, Record};
 
 /// Sets a policy, together with the marks that differ from the present ones.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -35,6 +35,8 @@ pub struct Listed {
     pub class: Option<Box<str>>,
     pub note: String,
 }
+
+impl Record for Listed {}
 
 /// How many labels one command can have; this takes some tenths of a second.
 pub const LISTED_MAX: usize = 20_000;

@@ -3,6 +3,7 @@
 use super::{NoticeDays, Policy};
 use crate::{
     event::Event,
+    level,
     mail::{self, LetterKind},
     money::{Buyer, Column, Currency, Market, Money, Party, PriceRow, STANDARD, Whom, account_in, phase_at},
     name::DomainName,
@@ -167,8 +168,8 @@ impl<'p> Comparison<'p> {
     /// # Errors
     /// Too much changes at once; a storage fault.
     pub fn all(&mut self, db: &impl Read) -> Result<Vec<(Kind, Vec<PriceChange>)>, Stop> {
-        let kinds = self.kinds(db)?.into_iter();
-        Ok(kinds.map(|kind| Ok((kind.clone(), self.of(&kind)?))).collect::<Result<_, Refusal>>()?)
+        let (kinds, level) = (self.kinds(db)?.into_iter(), level::of(db)?);
+        Ok(kinds.map(|kind| Ok((kind.clone(), self.of(&kind, level)?))).collect::<Result<_, Refusal>>()?)
     }
 
     /// Now, and each later instant at which one of these rows begins or ends to count. An unchanged row matters, too: it
@@ -184,7 +185,7 @@ impl<'p> Comparison<'p> {
     }
 
     /// What changes for some buyers. Prices that follow those of the class `standard` are not listed again.
-    fn of(&mut self, kind: &Kind) -> Result<Vec<PriceChange>, Refusal> {
+    fn of(&mut self, kind: &Kind, level: u8) -> Result<Vec<PriceChange>, Refusal> {
         let (buyer, currency) = (kind.buyer(), kind.currency);
         let own = |row: &&&PriceRow| row.currency == currency && buyer.is(&row.whom);
         let changed: Vec<_> = self.changed.iter().filter(own).copied().collect();
@@ -203,27 +204,27 @@ impl<'p> Comparison<'p> {
                 return Err(Refusal::TldInvalid { field: "price".into(), why });
             }
             for column in Column::ALL {
-                let mut before = None;
+                let mut before = Vec::new();
                 for from in &turns {
                     let price = |policy: &Policy, rows: &[PriceRow], years| {
                         let phase = phase_at(&policy.phases, *from).map(|phase| &*phase.phase);
                         Market { rows, currency, buyer: &buyer, phase, at: *from }.total(class, column, years)
                     };
-                    let mut found = None;
-                    for years in YEARS {
+                    let change = |years| {
                         let (was, is) =
                             (price(self.old, &lists[0], years), price(self.new, &lists[1], years));
-                        let change = PriceChange { column, class: class.into(), years, was, is, from: *from };
-                        // a rise counts more than a price that falls
-                        if was != is && (found.is_none() || change.is_rise()) {
-                            let is_rise = change.is_rise();
-                            found = Some(change);
-                            if is_rise {
-                                break;
-                            }
-                        }
-                    }
-                    let prices = found.as_ref().map(|change| (change.years, change.was, change.is));
+                        (was != is).then(|| PriceChange {
+                            column,
+                            class: class.into(),
+                            years,
+                            was,
+                            is,
+                            from: *from,
+                        })
+                    };
+                    let found = most_important(YEARS.filter_map(change).collect(), level);
+                    let prices: Vec<_> =
+                        found.iter().map(|change| (change.years, change.was, change.is)).collect();
                     if prices != before {
                         all.extend(found);
                     }
@@ -233,6 +234,15 @@ impl<'p> Comparison<'p> {
         }
         Ok(all)
     }
+}
+
+/// Of the periods whose price changes, the shortest that gets dearer, or else the shortest. From feature level 2 on, also the
+/// shortest that is withdrawn: otherwise a price cut would hide it, and it could come back dearer.
+fn most_important(changes: Vec<PriceChange>, level: u8) -> Vec<PriceChange> {
+    let first = changes.iter().position(PriceChange::is_rise).unwrap_or_default();
+    let withdrawn = changes.iter().position(|change| change.is.is_none()).filter(|_| level >= 2);
+    let changes = changes.into_iter().enumerate();
+    changes.filter(|(n, _)| *n == first || Some(*n) == withdrawn).map(|(_, change)| change).collect()
 }
 
 /// The first price that rises before its notice period is over, as a refusal. A zone without prices can introduce them at
@@ -252,7 +262,10 @@ pub fn early_rise<'c>(
 }
 
 /// The registrars that can pay in a zone, each with its currency.
-pub(super) fn payers(db: &impl Read, policy: &Policy) -> Result<Vec<(u64, Currency)>, Fault> {
+///
+/// # Errors
+/// A storage fault.
+pub fn payers(db: &impl Read, policy: &Policy) -> Result<Vec<(u64, Currency)>, Fault> {
     let (mut payers, mut last) = (Vec::new(), None);
     for item in db.range(&ACCOUNT, ..Party::Zone(0).key(Currency::default())) {
         let ((_, id, _), _) = item?;
@@ -293,7 +306,7 @@ pub fn price_notices(
         let changes = match known.get(&kind) {
             Some(changes) => changes.clone(),
             None => {
-                let changes = comparison.of(&kind)?;
+                let changes = comparison.of(&kind, level::of(db)?)?;
                 known.insert(kind, changes.clone());
                 changes
             }

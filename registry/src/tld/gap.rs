@@ -44,14 +44,29 @@ impl Policy {
         let begins = self.currencies.iter().map(|currency| (*currency, STANDARD, now));
         let ends = self.price.iter().filter_map(|row| Some((row.currency, &*row.class, row.until?)));
         let mut edges: Vec<Edge<'_>> = begins.chain(ends).collect();
-        let mut columns = vec![Column::Renew];
+        let (mut columns, mut gaps) = (vec![Column::Renew], Vec::new());
         if level::of(db)? >= 2 {
+            gaps.extend(self.circular_prices(now));
             edges.extend(self.class_begins(old, now));
             edges.extend(self.phase_ends());
             columns = self.needed_after_create().collect();
         }
         edges.retain(|(currency, _, at)| *at >= now && self.currencies.contains(currency));
-        Ok(columns.into_iter().flat_map(|column| self.gaps_in(column, &edges, now)).collect())
+        gaps.extend(columns.into_iter().flat_map(|column| self.gaps_in(column, &edges, now)));
+        Ok(gaps)
+    }
+
+    /// Rows of the class `standard` that refer to that class. Such a row hides the general price, and leaves none.
+    fn circular_prices(&self, now: Timestamp) -> impl Iterator<Item = PolicyFault> + '_ {
+        self.price.iter().enumerate().filter_map(move |(n, row)| {
+            let column =
+                Column::ALL.into_iter().find(|column| row.price(*column) == Some(&Price::Standard))?;
+            let word = column.word();
+            let must =
+                format!("leave out {word} to get the general price: \"standard\" is for premium classes");
+            let counts = *row.class == *STANDARD && row.until.is_none_or(|until| now < until);
+            counts.then(|| PolicyFault::of("price", Some(n), must))
+        })
     }
 
     /// From when each class can have names. One that has begun under `old` may have some already.

@@ -8,7 +8,7 @@ use super::{
 use crate::{
     event::Service,
     money::{
-        Column, Currency, Decimal, Discount, EarlyAccess, Phase, Price, PriceRow, Promotion, STANDARD,
+        Column, Currency, Decimal, Discount, EarlyAccess, Money, Phase, Price, PriceRow, Promotion, STANDARD,
         SUNRISE, Whom,
     },
     refusal::{Refusal, Stop},
@@ -141,15 +141,20 @@ fn notice_days(value: &Written, reader: &mut Reader) -> Option<NoticeDays> {
 
 fn amount(key: &str, value: &Written, of: Currency, reader: &mut Reader) -> Option<i64> {
     let text = reader.text(key, value)?;
-    let units = of.read(&text).filter(|units| (0..=crate::money::Money::MAX).contains(units));
+    let units = of.read(&text).filter(|units| (0..=Money::MAX).contains(units));
     if units.is_none() {
         let decimals = match of.decimals() {
             0 => "no decimals".to_owned(),
             some => format!("{some} decimals"),
         };
-        let right = Decimal::parse(&text).and_then(|number| number.units_of(of)).unwrap_or(1000);
-        let right = of.show(right.max(0));
-        reader.wrong(value.at, format!("{key} = {text:?}: {of} has {decimals}; write it as {right:?}"));
+        let advice = match Decimal::parse(&text).and_then(|number| number.units_of(of)) {
+            Some(meant @ 0..=Money::MAX) => format!("{of} has {decimals}; write it as {:?}", of.show(meant)),
+            Some(_) => format!("a price is 0 to {}", of.show(Money::MAX)),
+            None => {
+                format!("{of} has {decimals}, and amounts have no commas, such as {:?}", of.show(123_450))
+            }
+        };
+        reader.wrong(value.at, format!("{key} = {text:?}: {advice}"));
     }
     units
 }
@@ -206,10 +211,10 @@ fn optional<T>(
 
 fn price_row(fields: &mut Fields<'_>, reader: &mut Reader) -> Option<PriceRow> {
     let of = fields.need("currency", reader).and_then(|value| currency("currency", value, reader));
-    let class = optional(fields, "class", reader, Reader::text).unwrap_or_else(|| STANDARD.into());
+    let class = optional(fields, "class", reader, Reader::name).unwrap_or_else(|| STANDARD.into());
     let (own, group) = (
         optional(fields, "registrar", reader, Reader::text),
-        optional(fields, "group", reader, Reader::text),
+        optional(fields, "group", reader, Reader::name),
     );
     if own.is_some() && group.is_some() {
         reader.wrong(fields.at, "a price is for a registrar or for a group: write one row for each");
@@ -219,7 +224,7 @@ fn price_row(fields: &mut Fields<'_>, reader: &mut Reader) -> Option<PriceRow> {
         (None, Some(group)) => Whom::Group(group),
         (None, None) => Whom::Everybody,
     };
-    let phase = optional(fields, "phase", reader, Reader::text);
+    let phase = optional(fields, "phase", reader, Reader::name);
     let from = optional(fields, "from", reader, Reader::instant);
     let until = optional(fields, "until", reader, Reader::instant);
     if from.zip(until).is_some_and(|(from, until)| until <= from) {
@@ -252,7 +257,7 @@ fn price(key: &str, value: &Written, of: Currency, reader: &mut Reader) -> Optio
 }
 
 fn promotion(fields: &mut Fields<'_>, reader: &mut Reader) -> Option<Promotion> {
-    let name = fields.need("name", reader).and_then(|value| reader.text("name", value));
+    let name = fields.need("name", reader).and_then(|value| reader.name("name", value));
     let from = fields.need("from", reader).and_then(|value| reader.instant("from", value));
     let until = fields.need("until", reader).and_then(|value| reader.instant("until", value));
     if let Some((from, until)) = from.zip(until).filter(|(from, until)| until <= from) {
@@ -280,7 +285,10 @@ fn promotion(fields: &mut Fields<'_>, reader: &mut Reader) -> Option<Promotion> 
     let years = fields.take("years").and_then(|value| reader.number("years", value, 99));
     let classes = fields.take("classes").and_then(|value| reader.texts("classes", value));
     let handles = fields.take("registrars").and_then(|value| reader.texts("registrars", value));
-    let group = optional(fields, "group", reader, Reader::text);
+    let group = optional(fields, "group", reader, Reader::name);
+    if handles.as_ref().is_some_and(Vec::is_empty) && group.is_none() {
+        reader.wrong(fields.at, "registrars = []: name a registrar, or leave the key out to offer it to all");
+    }
     let whom = handles.unwrap_or_default().into_iter().map(Whom::Registrar).chain(group.map(Whom::Group));
     Some(Promotion {
         limit: number(fields, reader, "limit"),
@@ -310,7 +318,7 @@ fn services(value: &Written, reader: &mut Reader) -> Option<Vec<Service>> {
 }
 
 fn phase(fields: &mut Fields<'_>, reader: &mut Reader) -> Option<Phase> {
-    let phase = fields.need("phase", reader).and_then(|value| reader.text("phase", value));
+    let phase = fields.need("phase", reader).and_then(|value| reader.name("phase", value));
     let from = fields.need("from", reader).and_then(|value| reader.instant("from", value));
     let until = fields.need("until", reader).and_then(|value| reader.instant("until", value));
     if from.zip(until).is_some_and(|(from, until)| until <= from) {

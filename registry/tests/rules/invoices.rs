@@ -12,9 +12,9 @@ use registry::{
     event::EventKey,
     level::LevelRaise,
     money::{
-        AccountSet, Book, Booked, Books, Currency, Invoice, InvoiceFinder, Kind, Lacks, Money, MonthBooks,
-        Number, Pay, Rates, Seller, SellerSet, Tax, VatAt, account, blocked_invoices, closings, entries,
-        invoice, month_books, next_to_close,
+        AccountSet, Book, BookAll, Booked, Books, Currency, Invoice, InvoiceFinder, Kind, Lacks, Money,
+        MonthBooks, Number, Pay, Rates, Seller, SellerSet, Tax, VatAt, account, blocked_invoices, closings,
+        entries, invoice, month_books, next_to_close,
     },
     registrar::{BillingSet, PostalAddress, RegistrarUpdate},
     time::Month,
@@ -394,4 +394,96 @@ fn a_refund_that_is_taken_back_after_its_credit_note_is_invoiced() {
     book(&kit, "2.00", charge).unwrap();
     let [invoice, note] = &end_month(&kit)[..] else { panic!("two documents") };
     assert_eq!([totals(invoice), totals(note)], [["12.00", "2.52", "12.10"], ["2.00", "0.42", "0.00"]]);
+}
+
+/// The rate falls from 21 % to 9 % in February.
+fn falling_rate() -> Seller {
+    Seller { rates: vec![(Timestamp(0), 2100), (month("2026-02").begins(), 900)], ..seller() }
+}
+
+fn document_of(kit: &Kit, booked: &Booked) -> Option<Number> {
+    InvoiceFinder::default().find(&kit.view(), booked).unwrap()
+}
+
+#[test]
+fn an_entry_is_taken_back_with_the_tax_of_its_month() {
+    for (amount, back) in [("-40.00", "40.00"), ("10.00", "-10.00")] {
+        let kit = on_credit(Kit::new(), falling_rate());
+        buy(&kit, "a.example");
+        let mistake = book(&kit, amount, None).unwrap();
+        let january = end_month(&kit).remove(0);
+        let second = book(&kit, back, Some(mistake.key)).unwrap();
+        let [february] = &end_month(&kit)[..] else { panic!("one document") };
+        assert_eq!(february.of, february.number.is_credit.then_some(january.number));
+        assert_eq!(document_of(&kit, &second), Some(february.number));
+        assert_eq!(balance(&kit, january.currency), "-14.52", "only the name and its tax are left");
+    }
+}
+
+#[test]
+fn a_large_rebate_leaves_the_purchases_on_an_invoice() {
+    let kit = on_credit(Kit::new(), seller());
+    let (bought, rebate) = (buy(&kit, "a.example"), book(&kit, "30.00", None).unwrap());
+    let [invoice, note] = &end_month(&kit)[..] else { panic!("two documents") };
+    assert_eq!([totals(invoice), totals(note)], [["12.00", "2.52", "0.00"], ["30.00", "6.30", "0.00"]]);
+    assert_eq!(note.of, Some(invoice.number));
+    assert_eq!(
+        [&bought, &rebate].map(|booked| document_of(&kit, booked)),
+        [invoice, note].map(|one| Some(one.number))
+    );
+    // the entry of a charge names it as well as the charge does
+    assert_eq!(book(&kit, "12.00", Some(bought.key)).unwrap().entry.charge, bought.entry.charge);
+    assert_eq!(book(&kit, "0.01", bought.entry.charge).err(), Some("more_than_paid"));
+    assert_eq!(end_month(&kit)[0].of, Some(invoice.number));
+}
+
+#[test]
+fn the_sales_list_has_the_vat_number_of_each_document() {
+    let kit = on_credit(Kit::new(), seller());
+    let settle_in = |number: &str| {
+        let address = Some(Some(PostalAddress { country: number[..2].into(), ..seller().address }));
+        let update = RegistrarUpdate { handle: "alpha".into(), address, ..Default::default() };
+        kit.done(&operator(), update_registrar(update));
+        let set = BillingSet { handle: "alpha".into(), vat_id: Some(Some(number.into())), group: None };
+        kit.done(&operator(), Verb::BillingSet(set));
+    };
+    settle_in("DE123456789");
+    let charge = buy(&kit, "a.example").entry.charge;
+    end_month(&kit);
+    settle_in("ATU12345678");
+    book(&kit, "5.00", charge).unwrap();
+    buy(&kit, "b.example");
+    end_month(&kit);
+    let sales =
+        sound(&kit, "2026-02").union_sales.into_iter().map(|sale| format!("{} {}", sale.vat_id, sale.net));
+    assert_eq!(sales.collect::<Vec<_>>(), ["ATU12345678 12.00 EUR", "DE123456789 -5.00 EUR"]);
+}
+
+#[test]
+fn an_accountant_hears_of_tax_in_two_currencies() {
+    let kit = on_credit(Kit::new(), seller());
+    open(&kit, "beta", "USD");
+    buy(&kit, "a.example");
+    kit.done(&BETA, create(domain("b.example")));
+    end_month(&kit);
+    assert!(sound(&kit, "2026-01").look.iter().any(|line| line.contains("money seller --currency")));
+}
+
+#[test]
+fn the_largest_amounts_get_the_right_tax() {
+    let kit = on_credit(Kit::new(), seller());
+    let most = Book { registrar: "alpha".into(), money: euro("-100000000000.00"), of: None };
+    let twice = Verb::BookAll(BookAll { entries: vec![most.clone(); 2] });
+    assert_eq!(kit.refused(&operator().because("fee"), twice).reason(), "money_invalid");
+    (0..500).for_each(|_| drop(kit.done(&operator().because("fee"), Verb::Book(most.clone()))));
+    assert_eq!(end_month(&kit)[0].tax_amount(), 500 * Money::MAX / 100 * 21);
+}
+
+#[test]
+fn a_seller_has_only_texts_that_an_invoice_can_show() {
+    let address = PostalAddress { city: " ".into(), ..seller().address };
+    for seller in [Seller { name: "Reg\u{1}istry".into(), ..seller() }, Seller { address, ..seller() }] {
+        let set = Verb::SellerSet(Box::new(SellerSet { seller }));
+        assert_eq!(Kit::new().refused(&operator(), set).reason(), "money_invalid");
+    }
 }

@@ -376,3 +376,77 @@ fn a_gift_never_waits_for_somebody_who_may_not_approve_it() {
     let name = DomainCreate { sponsor: Some("alpha".into()), ..domain("a.example") };
     kit.done(&staff("ada"), create(name).with_terms(Terms { is_gift: true, ..Terms::default() }));
 }
+
+#[test]
+fn an_approval_does_not_undo_a_later_change_of_the_seller() {
+    let kit = staffed();
+    kit.done(&operator(), alone(&[]));
+    kit.done(&staff("ada"), request(alone(&["50.00 EUR"])));
+    let seller = Seller { rates: vec![(START, 2200)], alone: Amounts::default(), ..crate::money::seller() };
+    kit.done(&staff("bob"), Verb::SellerSet(Box::new(SellerSet { seller })));
+    assert!(kit.refused(&staff("bob"), grant(1)).to_string().contains("has changed since"));
+}
+
+fn priced_token(price: &str) -> TokenTerms {
+    let Money { units, currency } = Money::parse(price).unwrap();
+    TokenTerms { discount: Some(Discount::Price(vec![(currency, units)])), ..TokenTerms::default() }
+}
+
+#[test]
+fn a_token_is_compared_with_the_prices_of_its_whole_life() {
+    let kit = staffed();
+    let later = r#"{ currency = "EUR", from = 2026-06-01T00:00:00Z, create = "900.00" }"#;
+    kit.done(&operator(), sell(&kit, &with(later)));
+    assert_eq!(kit.refused(&staff("ada"), token(priced_token("6.00 EUR"))), Refusal::SecondPersonNeeded);
+    let until = Timestamp::parse("2026-06-01");
+    kit.done(&staff("ada"), token(TokenTerms { until, ..priced_token("6.00 EUR") }));
+}
+
+#[test]
+fn no_token_is_made_that_nobody_could_use() {
+    let (kit, usual) = (staffed(), || priced_token("9.00 EUR"));
+    for (terms, words) in [
+        (TokenTerms { labels: vec!["bank.example".into()], ..usual() }, "is not a label"),
+        (TokenTerms { classes: vec!["gld".into()], ..usual() }, "gld has no price"),
+        (TokenTerms { from: Some(START), until: Some(START), ..usual() }, "end before it begins"),
+        (priced_token("9.00 CHF"), "no prices in CHF"),
+    ] {
+        let refusal = kit.refused(&operator(), token(terms));
+        assert!(refusal.to_string().contains(words), "{refusal}");
+    }
+}
+
+#[test]
+fn a_token_never_costs_its_user_anything() {
+    let buy = create(domain("a.example"))
+        .with_terms(Terms { token: Some(TokenHash::of("open")), ..Terms::default() });
+    let kit = staffed();
+    kit.done(&operator(), token(priced_token("5.00 USD")));
+    assert_eq!(kit.refused(&ALPHA, buy.clone()), Refusal::TokenWrong);
+    let kit = staffed();
+    kit.done(&operator(), token(priced_token("50.00 EUR")));
+    assert_eq!(kit.done(&ALPHA, buy).apart().1.unwrap().lines[0].units, 1200);
+}
+
+#[test]
+fn a_check_has_the_prices_of_a_phase_named_open_while_it_lasts() {
+    let kit = Kit::new();
+    let phase = r#"phases = [{ phase = "open", from = 2026-01-01T00:00:00Z, until = 2026-01-02T00:00:00Z }]"#;
+    kit.done(
+        &operator(),
+        sell(&kit, &(with(r#"{ currency = "EUR", phase = "open", create = "80.00" }"#) + phase)),
+    );
+    open(&kit, "alpha", "EUR");
+    let asker = fees::Asker { registrar: 3, currency: None, token: None };
+    let asks = [None, Some("open".into())].map(|phase| fees::Ask {
+        command: fees::Command::Create,
+        period: None,
+        phase,
+    });
+    for expected in [8000, 1200] {
+        let answers = fees::ask(&kit.view(), &asker, "a.example", &asks).unwrap().answers;
+        assert_eq!(answers.iter().map(|answer| answer.lines[0].units).collect::<Vec<_>>(), [expected; 2]);
+        kit.pass(DAY);
+        kit.beat();
+    }
+}

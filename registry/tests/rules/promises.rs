@@ -161,3 +161,15 @@ fn a_lower_fee_over_needs_a_reason_and_is_told() {
     assert_eq!(texts(&kit, &ALPHA), [said]);
     assert_eq!(texts(&kit, &BETA), [""; 0]);
 }
+
+#[test]
+fn a_row_of_the_class_standard_can_not_refer_to_that_class() {
+    let own = with(r#"{ currency = "EUR", registrar = "alpha", create = "10.00", renew = "standard" }"#);
+    assert_policy_refused(&own, "leave out renew to get the general price");
+}
+
+#[test]
+fn under_contract_a_price_cut_hides_no_withdrawn_period() {
+    let one_year = icann(&PRICES.replace(r#"renew = "9.50""#, r#"renew = { 1 = "9.49" }"#));
+    assert_change_refused(&icann(PRICES), &one_year, "keep one in EUR for create, 3 years until");
+}

@@ -92,6 +92,25 @@ fn trouble_with_the_outside_is_noticed() {
     prometheus.fires("BackupOld");
 }
 
+#[test]
+fn an_invoice_that_waits_is_noticed() {
+    let registry = Registry::start_still(1, "2027-03-20T12:00:00Z");
+    let Some(prometheus) = Prometheus::watch(&registry) else { return };
+    // the seller has no tax rate
+    let seat = ["--street", "Quay", "--city", "Amsterdam", "--country", "NL"];
+    admin(&registry, &[&["money", "seller", "--name", "Registry"][..], &seat].concat());
+    admin(&registry, &["money", "account", "alpha", "EUR"]);
+    admin(&registry, &["money", "book", "alpha", "-10.00 EUR", "--reason", "fee"]);
+    admin(&registry, &["clock", "advance", "14d"]);
+    prometheus.fires("InvoicesWait");
+    registry.wait_logged("invoices wait for a person");
+}
+
+fn admin(registry: &Registry, arguments: &[&str]) {
+    let (done, output) = registry.admin(1, arguments);
+    assert!(done, "{arguments:?}: {output}");
+}
+
 /// Registers a name whose holder has to confirm an e-mail address.
 fn mail_to_nobody(registry: &Registry) {
     let verify = "[{ level = \"low\", from = 0, want = [\"email\"], names = \"in\" }]";
@@ -112,10 +131,6 @@ fn mail_to_nobody(registry: &Registry) {
 
 /// Restores the registry's backup beside it, and starts the copy instead.
 fn restore(registry: &mut Registry, prometheus: &Prometheus) {
-    fn admin(registry: &Registry, arguments: &[&str]) {
-        let (done, said) = registry.admin(1, arguments);
-        assert!(done, "{arguments:?}: {said}");
-    }
     let keys = registry.data_dir.with_extension("keys").display().to_string();
     admin(registry, &["keys", "export", &keys]);
     admin(registry, &["backup", "create"]);

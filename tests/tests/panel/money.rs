@@ -92,7 +92,10 @@ async fn the_invoice_agrees_with_the_statement(browser: &Browser) {
     browser.see("−36.00").await;
     let statement = browser.download("Export as CSV", "account-alpha-EUR-2027-03.csv").await;
     assert!(browser.steps() <= 3);
-    assert_eq!(statement.matches(",-12.00,").count(), 3, "{statement}");
+    let charges: Vec<_> = statement.lines().filter(|line| line.contains(",-12.00,")).collect();
+    assert_eq!(charges.len(), 3, "{statement}");
+    let is_explained = |line: &&str| line.contains(",price 1,12.00,") && line.ends_with(",2027-000001");
+    assert!(charges.iter().all(is_explained), "{statement}");
     browser.follow("Invoices").await;
     browser.follow("2027-000001").await;
     browser.see("21 % of 36.00").await;

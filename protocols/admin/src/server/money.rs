@@ -3,19 +3,19 @@
 use super::{Context, Control, Handle, invoice::month, scan};
 use crate::wire::{
     AccountList, AccountMonth, AccountSet, AccountView, BillingSet, Book, BookAll, Booked, BooksCheck,
-    EntryView, Failure, Instant, MonthCheck, MonthReport, Pay, SellerSet, SellerShow, Statement,
+    EntryView, Failure, Instant, Kind, MonthCheck, MonthReport, Pay, SellerSet, SellerShow, Statement,
     StatementPage, Written,
 };
 use registry::{
-    About, Backend, Refusal, Verb,
+    About, Actor, Backend, Outcome, Refusal, Timestamp, Verb, apply,
     event::EventKey,
     history::show,
-    money::{self, Books, Currency, Decimal, InvoiceFinder, Money, PricedBy, VatAt, entries},
+    money::{self, Books, Currency, Decimal, InvoiceFinder, Money, VatAt, entries},
     registrar::{self, PostalAddress},
     tables::{ACCOUNT, PAYMENT, SELLER},
     tld::Amounts,
 };
-use storage::{Read, View};
+use storage::{Fault, Read, View};
 
 /// How many entries a page has.
 const PAGE: usize = 500;
@@ -67,8 +67,9 @@ impl<B: Backend, C: Control> Handle<B, C> for AccountSet {
     async fn handle(self, context: &Context<B, C>) -> Result<Written, Failure> {
         let currency = currency(&self.currency)?;
         let units = |text: String| amount(&format!("{text} {currency}")).map(|money| money.units);
-        let (limit, warn) = (self.limit.map(units).transpose()?, self.warn.map(units).transpose()?);
-        let set = money::AccountSet { registrar: self.registrar, currency, limit, warn: warn.map(Some) };
+        let edit = |text: String| (!text.is_empty()).then(|| units(text)).transpose();
+        let (limit, warn) = (self.limit.map(units).transpose()?, self.warn.map(edit).transpose()?);
+        let set = money::AccountSet { registrar: self.registrar, currency, limit, warn };
         context.written(Verb::AccountSet(set)).await
     }
 }
@@ -123,11 +124,35 @@ impl<B: Backend, C: Control> Handle<B, C> for BookAll {
             let of = entry.of.as_deref().map(place).transpose()?;
             Ok::<_, Failure>(money::Book { registrar: entry.registrar, money: amount(&entry.amount)?, of })
         };
-        let entries = self.entries.into_iter().map(read).collect::<Result<_, _>>()?;
-        let verb = Verb::BookAll(money::BookAll { entries });
-        let (svtrid, _, waits) = context.because(&self.reason)?.write_or_wait(verb).await?;
-        Ok(Booked { svtrid: svtrid.to_string(), waits })
+        let numbered = (1..).zip(self.entries).map(|(n, entry)| read(entry).map_err(|no| in_entry(n, no)));
+        let entries: Vec<_> = numbered.collect::<Result<_, _>>()?;
+        let context = context.because(&self.reason)?;
+        match context.write_or_wait(Verb::BookAll(money::BookAll { entries: entries.clone() })).await {
+            Ok((svtrid, _, waits)) => Ok(Booked { svtrid: svtrid.to_string(), waits }),
+            Err(no) if no.kind == Kind::Refused => {
+                let by = context.by.clone();
+                scan(context.view().await?, move |view| Err(locate(view, &by, entries, no)?)).await
+            }
+            Err(other) => Err(other),
+        }
     }
+}
+
+fn in_entry(number: usize, failure: Failure) -> Failure {
+    Failure { message: format!("entry {number}: {}", failure.message), ..failure }
+}
+
+/// Names the first entry that would be refused with the same words by itself, if there is one.
+fn locate(view: &View, by: &Actor, entries: Vec<money::Book>, failure: Failure) -> Result<Failure, Fault> {
+    let now = Timestamp(view.header().state_time);
+    for (number, book) in (1..=money::BOOKED_MAX).zip(entries) {
+        if let (Outcome::Refused(no), _) = apply::plan(view, by, &Verb::Book(book), now)?
+            && no.to_string() == failure.message
+        {
+            return Ok(in_entry(number, failure));
+        }
+    }
+    Ok(failure)
 }
 
 fn place(text: &str) -> Result<EventKey, Failure> {
@@ -173,24 +198,13 @@ fn view_of(view: &View, invoices: &mut InvoiceFinder, booked: money::Booked) -> 
         amount: currency.show(entry.money.units),
         balance: currency.show(entry.balance),
         list_price: currency.show(entry.list),
-        price_rule: rule(&entry.by),
+        price_rule: entry.by.to_string(),
         charge: entry.charge_at(key).map(|key| key.to_string()),
         reference: entry.reference.into(),
         invoice: invoice.map(|number| number.to_string()),
         reason,
         svtrid: row.svtrid.to_string(),
     })
-}
-
-/// The rule that set a price, in words.
-fn rule(by: &PricedBy) -> String {
-    match by {
-        PricedBy::Nothing => String::new(),
-        PricedBy::List(row) => format!("price {}", row + 1),
-        PricedBy::Promotion(name) => format!("promotion {name}"),
-        PricedBy::Token => "token".into(),
-        PricedBy::Gift => "gift".into(),
-    }
 }
 
 impl<B: Backend, C: Control> Handle<B, C> for MonthCheck {

@@ -28,7 +28,7 @@ impl<B: Backend, C: Control> Handle<B, C> for TokenCreate {
             }
         };
         let terms = TokenTerms {
-            labels: self.labels,
+            labels: self.labels.iter().map(|label| label.to_ascii_lowercase()).collect(),
             classes: classes.into_iter().map(Into::into).collect(),
             from: self.from.map(|from| from.0),
             until: self.until.map(|until| until.0),

@@ -37,6 +37,8 @@ fn postal_address(address: &PostalAddress) -> String {
         optional("AdditionalStreetName", address.street.get(1)),
         leaf("CityName", &address.city),
         optional("PostalZone", address.postal_code.as_ref()),
+        optional("CountrySubentity", address.state.as_ref()),
+        address.street.get(2).map(|line| group("AddressLine", &leaf("Line", line))).unwrap_or_default(),
         group("Country", &leaf("IdentificationCode", &address.country)),
     ];
     group("PostalAddress", &parts.concat())

@@ -62,6 +62,7 @@ pub struct AccountSet {
     pub currency: String,
     #[serde(default)]
     pub limit: Option<String>,
+    /// An empty text removes it.
     #[serde(default)]
     pub warn: Option<String>,
 }

@@ -32,7 +32,7 @@ pub struct PolicyVersion {
     pub approver: Option<String>,
     pub reason: String,
     pub svtrid: String,
-    /// The keys that differ from the version before.
+    /// The keys that differ from the version before, and `lists` if those changed with it.
     pub keys: Vec<String>,
 }
 

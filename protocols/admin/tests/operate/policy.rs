@@ -142,10 +142,13 @@ async fn a_plan_says_whom_new_prices_reach_and_what_they_need() {
     node.client.call(&account).await.unwrap();
     let planned = plan(&node, &price("10.20")).await;
     let change = planned.changes.iter().find(|change| change.key == "renew EUR").unwrap();
-    assert_eq!([&*change.old, &*change.new, &*change.effect], ["9.50", "10.20", "+7.4 %, at once"]);
+    assert_eq!(
+        [&*change.old, &*change.new, &*change.effect],
+        ["9.50", "10.20", "+7.4 %, at once (180 days needed)"]
+    );
     assert_eq!((planned.told, planned.needs.len()), (1, 1));
     assert!(
-        planned.needs[0].starts_with("--reason, because create, class standard, 2 years gets dearer"),
+        planned.needs[0].starts_with("--reason, because renew, class standard gets dearer"),
         "{planned:?}"
     );
     let quiet = TldApply {

@@ -1,13 +1,13 @@
 //! What a person should know before carrying out a plan: consequences that are easy to miss, who is told, and what the plan
 //! needs.
 
-use super::labels::LabelChange;
+use super::{changes::count, labels::LabelChange};
 use registry::{
     DomainName, Timestamp, domain, host,
-    money::{SUNRISE, Whom},
+    money::{Currency, Promotion, SUNRISE, Whom},
     tld::{self, AtExpiry, Comparison, Policy, early_rise},
 };
-use std::collections::BTreeSet;
+use std::{cmp::Reverse, collections::BTreeSet};
 use storage::{Fault, Read, View};
 
 /// How many names a remark lists.
@@ -17,9 +17,8 @@ const NAMED: usize = 5;
 pub fn thoughts(old: &Policy, new: &Policy) -> Vec<String> {
     let has_own =
         |policy: &Policy| policy.price.iter().any(|row| row.whom != Whom::Everybody && row.renew.is_some());
-    let lowers = |(currency, most): &(registry::money::Currency, i64)| {
-        old.fee_over.get(*currency).is_none_or(|before| *most < before)
-    };
+    let lowers =
+        |(currency, most): &(Currency, i64)| old.fee_over.get(*currency).is_none_or(|before| *most < before);
     let all = [
         (new.icann && has_own(new), "The contract with ICANN wants one renewal price for all registrars."),
         (
@@ -36,6 +35,45 @@ pub fn thoughts(old: &Policy, new: &Policy) -> Vec<String> {
         ),
     ];
     all.into_iter().filter(|(is, _)| *is).map(|(_, thought)| thought.to_owned()).collect()
+}
+
+/// Remarks about changes that let registrars pay more, although no price rises. They get no message about these.
+pub fn dearer(view: &View, old: &Policy, new: &Policy, now: Timestamp) -> Result<Vec<String>, Fault> {
+    let (before, mut remarks) = (tld::payers(view, old)?, Vec::new());
+    if before.is_empty() {
+        return Ok(remarks);
+    }
+    let (was, is) = (old.notice_days, new.notice_days);
+    if is.create < was.create || is.renew < was.renew {
+        remarks.push("Later price increases will need less notice than registrars can count on now.".into());
+    }
+    if let Some(early) = new.early_access.as_ref().filter(|_| new.early_access != old.early_access)
+        && now < early.until()
+        && early.from < now.plus_days(was.create)
+    {
+        let days = was.create;
+        remarks
+            .push(format!("Early access changes what a create costs with less than {days} days of notice."));
+    }
+    for running in old.promotion.iter().filter(|one| one.from <= now && now < one.until) {
+        let is_kept = |one: &Promotion| {
+            Promotion { until: running.until, ..one.clone() } == *running && one.until >= running.until
+        };
+        if !new.promotion.iter().any(is_kept) {
+            let (name, last) = (&running.name, running.until.plus_ms(-1).date());
+            remarks
+                .push(format!("The promotion {name} is running, and registrars count on it until {last}."));
+        }
+    }
+    let has_moved = |(id, is): &&(u64, Currency)| before.iter().any(|(known, was)| known == id && was != is);
+    let moved = tld::payers(view, new)?.iter().filter(has_moved).count();
+    if moved > 0 {
+        let whom = count(moved as u64, "registrar");
+        remarks.push(format!(
+            "At once, {whom} will pay in another currency, at its prices and from its account."
+        ));
+    }
+    Ok(remarks)
 }
 
 /// Remarks about changes in the lists. An old list undoes what `tld reserve` and `tld block` did since.
@@ -135,11 +173,13 @@ pub fn prices(view: &View, old: &Policy, new: &Policy) -> Result<(u64, Option<St
         _ => Ok(Default::default()),
     };
     let notices = tld::price_notices(view, &mut comparison).or_else(fault)?;
-    let changes = comparison.all(view).or_else(|stop| match stop {
+    let all = comparison.all(view).or_else(|stop| match stop {
         registry::Stop::Fault(fault) => Err(fault),
         _ => Ok(Vec::new()),
     })?;
-    let early = early_rise(old, now, changes.iter().flat_map(|(_, changes)| changes));
+    let mut changes: Vec<_> = all.iter().flat_map(|(_, changes)| changes).collect();
+    changes.sort_by_key(|change| (Reverse(change.notice_days(old)), change.years));
+    let early = early_rise(old, now, changes);
     let lowered = tld::fee_over_notices(view, old, new)?;
     let told: BTreeSet<_> = notices.values().chain(lowered.iter().map(|(_, to)| to)).flatten().collect();
     let falls = lowered.first().map(|(sum, _)| format!("fee_over falls to {sum} without notice"));

@@ -148,6 +148,7 @@ fn price_change(kind: &BuyerKind, change: &PriceChange, old: &Policy, now: Times
     let days = (change.from.0 - now.0) / 86_400_000;
     let from = change.from.to_string().replace(".000Z", "Z");
     let when = match (change.from == now, change.notice_days(old)) {
+        (true, Some(needed @ 1..)) => format!("at once ({needed} days needed)"),
         (true, _) => "at once".to_owned(),
         (false, Some(needed)) => format!("from {from}, in {days} days ({needed} needed)"),
         (false, None) => format!("from {from}, in {days} days"),

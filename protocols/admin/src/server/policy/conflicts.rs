@@ -1,10 +1,10 @@
 //! Finds the mistakes in a file that depend on the registry's state. A rule would stop at the first one, and knows no lines.
 
-use super::file::PolicyFile;
+use super::{file::PolicyFile, idle};
 use crate::wire::{Failure, Mistake};
 use registry::{
     Actor, DomainName, Refusal, Stop, Timestamp,
-    tld::{self, Comparison, Policy, PolicyFault, early_rise},
+    tld::{self, Comparison, Policy, early_rise},
 };
 use std::cmp::Reverse;
 use storage::{Read, View};
@@ -18,7 +18,7 @@ pub fn all(
     file: &PolicyFile,
 ) -> Result<Vec<Mistake>, Failure> {
     let (new, now) = (&file.policy, Timestamp(view.header().state_time));
-    let mut mistakes = file.locate(&[new.conflicts(view, old, now)?, missing_phases(old, new)].concat());
+    let mut mistakes = file.locate(&[new.conflicts(view, old, now)?, idle::faults(old, new, now)].concat());
     let Some(old) = old else { return Ok(mistakes) };
     if (old.icann || new.icann || by.must_say_why().is_err())
         && file.is_read("price")
@@ -30,22 +30,6 @@ pub fn all(
         mistakes.extend(tld::first_obstacle(view, zone, old, new)?.map(|no| refused(file, &no)));
     }
     Ok(mistakes)
-}
-
-/// New prices that would never count, since the zone doesn't have their phase. Old ones may outlive it.
-fn missing_phases(old: Option<&Policy>, new: &Policy) -> Vec<PolicyFault> {
-    let known: Vec<&str> = new.phases.iter().map(|phase| &*phase.phase).collect();
-    let names = if known.is_empty() { "none".to_owned() } else { known.join(", ") };
-    let mut faults = Vec::new();
-    for (n, row) in new.price.iter().enumerate() {
-        if let Some(phase) = row.phase.as_deref().filter(|phase| !known.contains(phase))
-            && old.is_none_or(|old| !old.price.contains(row))
-        {
-            let must = format!("name a phase that is in phases: {phase} is not. There are: {names}");
-            faults.push(PolicyFault { key: "price", beside: "phases", nth: Some(n), must });
-        }
-    }
-    faults
 }
 
 /// One mistake for each row that raises a price too soon. It names the price that needs the longest notice.

@@ -7,6 +7,7 @@ use registry::{
     tables::MARK,
     tld::{self, Listed, PolicyApply},
 };
+use std::collections::BTreeSet;
 use storage::{Fault, Read, View};
 
 /// A label before and after a command.
@@ -33,6 +34,17 @@ pub fn compare<'c>(view: &View, apply: &'c PolicyApply) -> Result<Vec<LabelChang
         changes.push(LabelChange { label, was: mark.map(Listed::from).unwrap_or_default(), is });
     }
     Ok(changes)
+}
+
+/// The differences between two versions of a zone's lists.
+pub fn between(old: &tld::Lists, new: &tld::Lists) -> Vec<PolicyChange> {
+    let (labels, unlisted) = (BTreeSet::from_iter(old.keys().chain(new.keys())), Listed::default());
+    let change = |label| {
+        let [was, is] = [old, new].map(|lists| lists.get(label).unwrap_or(&unlisted));
+        LabelChange { label, was: was.clone(), is }
+    };
+    let changes = by_list(&Vec::from_iter(labels.into_iter().map(String::as_str).map(change)));
+    changes.into_iter().map(|change| PolicyChange { effect: String::new(), ..change }).collect()
 }
 
 pub fn by_list(labels: &[LabelChange<'_>]) -> Vec<PolicyChange> {

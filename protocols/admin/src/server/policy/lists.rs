@@ -1,20 +1,17 @@
 //! The lists that belong to a policy file: premium names with their classes, and names with restricted registration.
 
-use super::{csv, file::PolicyFile};
-use crate::wire::Mistake;
+use super::file::PolicyFile;
+use crate::{csv, wire::Mistake};
 use registry::{
     DomainName,
     money::STANDARD,
-    tables::MARK,
-    tld::{LISTED_MAX, Listed, MarkKind, NOTE_MAX, Tld},
+    tld::{self, LISTED_MAX, Listed, MarkKind, NOTE_MAX},
 };
 use std::collections::{BTreeMap, BTreeSet};
-use storage::{Fault, Read, View};
 
 /// The columns of the two lists.
 const PREMIUM: [&str; 2] = ["label", "class"];
 const RESERVED: [&str; 3] = ["label", "kind", "note"];
-const QUOTES: &str = "the quotes don't match: put them around a whole value, and double those inside it";
 /// The words in a list of reserved names.
 const KINDS: [(&str, MarkKind); 3] =
     [("operator", MarkKind::Reserved), ("blocked", MarkKind::Blocked), ("token", MarkKind::Token)];
@@ -59,7 +56,7 @@ impl Lists {
         &mut self,
         zone: &str,
         list: &str,
-        rows: Vec<(usize, Option<[String; N]>)>,
+        rows: Vec<(usize, csv::Row<N>)>,
         value: impl Fn([String; N]) -> Result<T, String>,
     ) -> BTreeMap<String, T> {
         let mut found = BTreeMap::new();
@@ -73,7 +70,7 @@ impl Lists {
                 .map_or(Ok(()), |_| Err(format!("{label} is there twice")))
         };
         for (line, row) in rows {
-            if let Err(message) = row.ok_or_else(|| QUOTES.to_owned()).and_then(&mut add) {
+            if let Err(message) = row.map_err(str::to_owned).and_then(&mut add) {
                 self.mistakes.push(Mistake { list: Some(list.to_owned()), line, message });
             }
         }
@@ -81,8 +78,7 @@ impl Lists {
     }
 
     /// The differences from a zone's marks.
-    pub fn differences(&self, view: &View, zone: Option<&Tld>) -> Result<Marks, Fault> {
-        let old = zone.map_or(Ok(BTreeMap::new()), |zone| marks(view, zone))?;
+    pub fn differences(&self, old: &tld::Lists) -> Marks {
         let listed = self.premium.iter().flat_map(|list| list.keys());
         let listed = listed.chain(self.reserved.iter().flat_map(|list| list.keys()));
         let labels: BTreeSet<&String> = old.keys().chain(listed).collect();
@@ -104,7 +100,26 @@ impl Lists {
                 all.push((label.clone(), is));
             }
         }
-        Ok(all)
+        all
+    }
+
+    /// The mistake if a file without a premium list leaves a name of the present one without a price.
+    pub fn unpriced(&self, file: &PolicyFile, old: &tld::Lists) -> Option<Mistake> {
+        if self.premium.is_some()
+            || file.premium.is_some()
+            || !file.is_read("price")
+            || !file.policy.is_priced()
+        {
+            return None;
+        }
+        let priced: BTreeSet<_> = file.policy.price.iter().map(|row| &row.class).collect();
+        let mut classes = old.iter().filter_map(|(label, listed)| Some((label, listed.class.as_ref()?)));
+        let (label, class) = classes.find(|(_, class)| !priced.contains(class))?;
+        let message = format!(
+            "price: must keep the class {class}, since {label} is on the premium list. `tld export --to DIR` writes that \
+             list, so that you can change it too"
+        );
+        Some(Mistake::at(file.line("price"), message))
     }
 
     /// The mistake if there are too many differences for one command.
@@ -112,11 +127,6 @@ impl Lists {
         let message = format!("the lists differ in {count} names; at most {LISTED_MAX} can change at once");
         (count > LISTED_MAX).then(|| Mistake::at(file.line("premium"), message))
     }
-}
-
-fn marks(view: &View, zone: &Tld) -> Result<BTreeMap<String, Listed>, Fault> {
-    let of_zone = view.range(&MARK, (zone.id, String::new())..(zone.id + 1, String::new()));
-    of_zone.map(|item| item.map(|((_, label), mark)| (label, mark.into()))).collect()
 }
 
 /// Reads a row of premium names.
@@ -148,13 +158,10 @@ fn is_label(label: &str, zone: &str) -> bool {
 }
 
 /// The lists of a zone as files, by name. Empty lists are left out.
-///
-/// # Errors
-/// A storage fault.
-pub fn write(view: &View, name: &str, zone: &Tld) -> Result<BTreeMap<String, String>, Fault> {
+pub fn write(name: &str, lists: tld::Lists) -> BTreeMap<String, String> {
     let (mut premium, mut reserved) = (csv::line(PREMIUM), csv::line(RESERVED));
     let empty = (premium.len(), reserved.len());
-    for (label, listed) in marks(view, zone)? {
+    for (label, listed) in lists {
         if let Some(class) = &listed.class {
             premium += &csv::line([&label, class]);
         }
@@ -164,5 +171,5 @@ pub fn write(view: &View, name: &str, zone: &Tld) -> Result<BTreeMap<String, Str
     }
     let files = [("premium", premium, empty.0), ("reserved", reserved, empty.1)];
     let filled = files.into_iter().filter(|(_, text, empty)| text.len() > *empty);
-    Ok(filled.map(|(list, text, _)| (format!("{name}-{list}.csv"), text)).collect())
+    filled.map(|(list, text, _)| (format!("{name}-{list}.csv"), text)).collect()
 }

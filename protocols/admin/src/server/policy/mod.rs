@@ -3,8 +3,8 @@
 mod advice;
 mod changes;
 mod conflicts;
-mod csv;
 mod file;
+mod idle;
 mod labels;
 mod lists;
 mod versions;
@@ -37,16 +37,16 @@ impl<B: Backend, C: Control> Handle<B, C> for TldExport {
     async fn handle(self, context: &Context<B, C>) -> Result<PolicyText, Failure> {
         scan(context.view().await?, move |view| {
             let (name, now) = find(view, &self.name)?;
-            let Some(at) = self.at else {
-                let lists =
-                    if self.lists { lists::write(view, name.as_str(), &now)? } else { BTreeMap::new() };
-                let file = file::write(name.as_str(), "as it is", &now, lists.keys());
-                return Ok(PolicyText { file, lists });
+            let marks = self.lists.then(|| tld::lists(view, now.id, self.at.map(|at| at.0))).transpose()?;
+            let lists = lists::write(name.as_str(), marks.unwrap_or_default());
+            let (when, zone) = match self.at {
+                Some(at) => {
+                    let policy = versions::policy_at(view, name.as_str(), at)?;
+                    (format!("as it was on {at}"), Tld { policy, ..now })
+                }
+                None => ("as it is".to_owned(), now),
             };
-            let policy = versions::policy_at(view, name.as_str(), at)?;
-            let was = format!("as it was on {at}");
-            let file = file::write(name.as_str(), &was, &Tld { policy, ..now }, std::iter::empty());
-            Ok(PolicyText { file, lists: BTreeMap::new() })
+            Ok(PolicyText { file: file::write(name.as_str(), &when, &zone, lists.keys()), lists })
         })
         .await
     }
@@ -119,7 +119,9 @@ fn compare(
     };
     let old = tld::by_name(view, &name)?;
     mistakes.extend(suffix(&name, file, old.as_ref()));
-    let marks = lists.differences(view, old.as_ref())?;
+    let listed = old.as_ref().map(|old| tld::lists(view, old.id, None)).transpose()?.unwrap_or_default();
+    let marks = lists.differences(&listed);
+    mistakes.extend(lists.unpriced(file, &listed));
     mistakes.extend(Lists::too_many(file, marks.len()));
     let (before, at) = (old.as_ref().map(|old| &old.policy), Timestamp(view.header().state_time));
     mistakes.extend(conflicts::all(view, by, &name, before, file)?);
@@ -176,6 +178,7 @@ pub fn describe(view: &View, verb: &Verb, at: Timestamp) -> Result<Description, 
     let thoughts = [
         advice::lists(view, &zone, &labels)?,
         old.map(|old| advice::thoughts(old, new)).unwrap_or_default(),
+        old.map(|old| advice::dearer(view, old, new, at)).transpose()?.unwrap_or_default(),
         advice::open_times(new, at),
         advice::unknown_phases(new, at),
         advice::publication(view, &zone, old, new)?,

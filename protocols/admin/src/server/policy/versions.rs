@@ -1,11 +1,11 @@
 //! Earlier versions of a zone's policy, and what changed between two of them.
 
-use super::{Context, Control, Handle, find, scan};
+use super::{Context, Control, Handle, changes, find, labels, scan};
 use crate::wire::{Failure, Instant, Kind, PolicyChange, PolicyVersion, TldDiff, TldHistory};
 use registry::{
     Backend, Timestamp,
     history::{self, show},
-    tld::{Policy, Tld},
+    tld::{self, Policy, Tld},
 };
 use storage::{Read, View};
 
@@ -16,12 +16,19 @@ impl<B: Backend, C: Control> Handle<B, C> for TldHistory {
     async fn handle(self, context: &Context<B, C>) -> Result<Vec<PolicyVersion>, Failure> {
         scan(context.view().await?, move |view| {
             let (name, now) = find(view, &self.name)?;
+            let zone = now.id;
             let all = history::versions::<Tld>(view, name.as_str(), Some(now), VERSIONS_MAX + 1)?;
             let policy = |n: usize| all.get(n).and_then(|version| version.values.as_ref()?.policy.as_ref());
             let mut views = Vec::new();
             for (n, version) in all.iter().enumerate().take(VERSIONS_MAX) {
                 let keys = match (policy(n + 1), policy(n)) {
-                    (Some(old), Some(new)) => changed(old, new),
+                    (Some(old), Some(new)) => {
+                        let mut keys = changed(old, new);
+                        if tld::has_changed_lists(view, zone, version.row.at, version.key.0)? {
+                            keys.push("lists".to_owned());
+                        }
+                        keys
+                    }
                     _ => Vec::new(),
                 };
                 let (by, reason) = show::actor(view, &version.row.by)?;
@@ -52,7 +59,9 @@ impl<B: Backend, C: Control> Handle<B, C> for TldDiff {
             let old = policy_at(view, &self.name, self.from)?;
             let to = self.to.unwrap_or(Instant(Timestamp(view.header().state_time)));
             let new = policy_at(view, &self.name, to)?;
-            super::changes::between(view, &old, &new, to.0)
+            let zone = find(view, &self.name)?.1.id;
+            let [was, is] = [self.from, to].map(|at| tld::lists(view, zone, Some(at.0)));
+            Ok([changes::between(view, &old, &new, to.0)?, labels::between(&was?, &is?)].concat())
         })
         .await
     }

@@ -1,25 +1,35 @@
-//! The CSV of lists: RFC 4180, with comments, empty lines and an optional heading. People edit these files, so each row
-//! keeps its line, and a stray quote is a mistake instead of swallowing the rows after it.
+//! The CSV of lists, payments and manual entries: RFC 4180, with comments, empty lines and an optional heading. People
+//! edit these files, so each row keeps its line, and a stray quote is a mistake instead of swallowing the rows after it.
 
-/// The line of each row, and its cells; `None`: its quotes don't match.
-pub fn rows<const N: usize>(text: &str, heading: [&str; N]) -> Vec<(usize, Option<[String; N]>)> {
-    // spreadsheets begin with a byte order mark
+const QUOTES: &str = "the quotes don't match: put them around a whole value, and double those inside it";
+const SEPARATOR: &str = "separate the values with commas, not with semicolons or tabs";
+
+/// The cells of a row, or what is wrong with it.
+pub type Row<const N: usize> = Result<[String; N], &'static str>;
+
+/// Each row with its line, counted from 1. Missing cells are empty, and the last cell takes the rest of its line.
+pub fn rows<const N: usize>(text: &str, heading: [&str; N]) -> Vec<(usize, Row<N>)> {
+    // spreadsheets begin with a byte order mark, and some end their lines with CR alone
+    let text = if text.contains('\n') { text.to_owned() } else { text.replace('\r', "\n") };
     let (mut left, mut line, mut rows) = (text.trim_start_matches('\u{feff}'), 1, Vec::new());
     while !left.is_empty() {
         let (first, mut rest) = left.split_once('\n').unwrap_or((left, ""));
-        if !first.trim().is_empty() && !first.starts_with('#') {
+        if !first.trim().trim_matches(',').is_empty() && !first.starts_with('#') {
             let found = row::<N>(left);
             rest = found.as_ref().map_or(rest, |(_, after)| *after);
-            rows.push((line, found.map(|(cells, _)| cells)));
+            let cells = found.map(|(cells, _)| cells).ok_or(QUOTES);
+            let has_other_separator =
+                first.split(',').next().is_some_and(|cell| cell.trim().contains([';', '\t']));
+            rows.push((line, if has_other_separator { Err(SEPARATOR) } else { cells }));
         }
         line += left[..left.len() - rest.len()].matches('\n').count();
         left = rest;
     }
     // "label" can be a label, so it takes two cells to tell a heading
-    if let Some((_, Some(first))) = rows.first()
+    if let Some((_, Ok(first))) = rows.first()
         && first.iter().zip(heading).take(2).all(|(cell, name)| cell.eq_ignore_ascii_case(name))
     {
-        rows.remove(0);
+        drop(rows.remove(0));
     }
     rows
 }
