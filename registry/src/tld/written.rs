@@ -3,9 +3,6 @@
 
 use crate::time::Timestamp;
 
-/// The most characters in a name.
-const NAME_MAX: usize = 64;
-
 /// A value as written in the file.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Written {
@@ -56,14 +53,6 @@ impl Reader {
     pub(super) fn text(&mut self, key: &str, of: &Written) -> Option<Box<str>> {
         let text = if let Plain::Text(text) = &of.value { Some(text.as_str().into()) } else { None };
         self.must(text, of, key, "a text in quotes")
-    }
-
-    /// The name of a class, a group, a promotion or a phase. It is shown in replies, statements and invoices.
-    pub(super) fn name(&mut self, key: &str, of: &Written) -> Option<Box<str>> {
-        let name = self.text(key, of)?;
-        let is_printable = |c: char| !c.is_control() && c.escape_debug().len() <= 2;
-        let is_name = (1..=NAME_MAX).contains(&name.chars().count()) && name.chars().all(is_printable);
-        self.must(is_name.then_some(name), of, key, &format!("1 to {NAME_MAX} printable characters"))
     }
 
     pub(super) fn number(&mut self, key: &str, of: &Written, most: u32) -> Option<u32> {
