@@ -81,6 +81,9 @@ async fn a_file_of_payments_means_the_same_however_it_is_saved() {
     for text in [saved, "alpha,5.00,EUR,R1,,\r"] {
         assert_eq!(pay(text).await.out, "0 payments are booked, 1 were there already\n");
     }
+    // as version 0.1.0 booked the line that follows
+    say(&node, "money pay beta 9.00_EUR --reference \"R5,_R6\"").await;
+    assert_eq!(pay("beta,9.00,EUR,\"R5, R6\"").await.out, "0 payments are booked, 1 were there already\n");
     let wrong = pay(
         "alpha,1.00,EUR,R2\nalpha;2,00;EUR;R3\nalpha,6.00,EUR,INV 7, March\nalpha,7,EUR,R4\nalpha,8.00,EUR",
     )

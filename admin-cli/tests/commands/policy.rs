@@ -181,7 +181,10 @@ async fn what_would_have_no_effect_is_a_mistake() {
     for (policy, words) in [
         (row(r#"currency = "CHF", create = "1.00""#), "one of the currencies: CHF is not"),
         (row(r#"currency = "EUR", create = "1.00""#), "a later row sets create"),
-        (row(r#"currency = "EUR", class = "a\u0000", create = "1.00""#), "class: must be 1 to 64 printable"),
+        (
+            row(r#"currency = "EUR", class = "a\u0000", create = "1.00""#),
+            "must have names of 1 to 64 printable",
+        ),
         (row(r#"currency = "EUR", group = "big", create = "12,00""#), "amounts have no commas"),
         (row(r#"currency = "EUR", group = "big", create = "-1.00""#), "a price is 0 to"),
         (promotion("percent = 10, registrars = []"), "leave the key out to offer it to all"),
@@ -226,4 +229,13 @@ async fn a_plan_warns_of_what_costs_registrars_more_without_a_rise() {
         "--reason, because renew",
     ];
     assert_says(&done(&node, PLAN).await, &expected);
+}
+
+#[tokio::test]
+async fn names_in_any_script_survive_an_export() {
+    let node = Node::start().await;
+    write(&node, &GTLD.replace("spring", r#"ปีใหม่ \"क्रिसमस\" \\"#), "", "");
+    apply(&node).await;
+    done(&node, &["tld", "export", "gtld", "--to", "."]).await;
+    assert_says(&done(&node, PLAN).await, &["there is nothing to apply"]);
 }

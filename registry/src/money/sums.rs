@@ -59,7 +59,7 @@ pub(super) fn add_up(
 }
 
 /// Visits the charges and manual entries of a month, each with what it costs in the end. What was refunded or taken back
-/// within the month cancels out. A refund or correction of an older entry visits that entry, whose tax rate applies.
+/// within the month cancels out. A refund or correction of an older entry visits that entry, since rates go by its date.
 fn for_each_price(
     db: &impl Read,
     (registrar, currency, month): AccountMonthKey,

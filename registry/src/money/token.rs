@@ -20,7 +20,10 @@ use crate::{
 };
 use ring::digest::{SHA256, digest};
 use serde::{Deserialize, Serialize};
-use std::{collections::BTreeSet, fmt};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fmt,
+};
 use storage::{Fault, Read, Record};
 
 /// The hash that is stored instead of the token.
@@ -189,7 +192,16 @@ fn highest_price(
             && overlaps(row.from, row.until)
             && row.phase.as_ref().is_none_or(|phase| phases.contains(phase))
     };
-    let prices = || policy.price.iter().filter(can_count).filter_map(|row| row.price(column));
+    let rows = || policy.price.iter().filter(can_count).filter(|row| row.price(column).is_some());
+    // a row that has begun and never ends replaces the older ones for the same buyers
+    let mut newest = BTreeMap::<_, Option<Timestamp>>::new();
+    for row in rows().filter(|row| row.until.is_none() && row.from <= Some(first)) {
+        let known = newest.entry((&row.whom, &row.phase)).or_default();
+        *known = row.from.max(*known);
+    }
+    let is_current =
+        |row: &&PriceRow| newest.get(&(&row.whom, &row.phase)).is_none_or(|from| *from <= row.from);
+    let prices = || rows().filter(is_current).filter_map(|row| row.price(column));
     let follows_standard = class != STANDARD && prices().any(|price| *price == Price::Standard);
     let standard = follows_standard.then(|| highest_price(policy, terms, (currency, STANDARD, column), now));
     prices().filter_map(Price::of_one_year).chain(standard.flatten()).max()

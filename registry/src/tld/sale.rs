@@ -211,10 +211,10 @@ fn optional<T>(
 
 fn price_row(fields: &mut Fields<'_>, reader: &mut Reader) -> Option<PriceRow> {
     let of = fields.need("currency", reader).and_then(|value| currency("currency", value, reader));
-    let class = optional(fields, "class", reader, Reader::name).unwrap_or_else(|| STANDARD.into());
+    let class = optional(fields, "class", reader, Reader::text).unwrap_or_else(|| STANDARD.into());
     let (own, group) = (
         optional(fields, "registrar", reader, Reader::text),
-        optional(fields, "group", reader, Reader::name),
+        optional(fields, "group", reader, Reader::text),
     );
     if own.is_some() && group.is_some() {
         reader.wrong(fields.at, "a price is for a registrar or for a group: write one row for each");
@@ -224,7 +224,7 @@ fn price_row(fields: &mut Fields<'_>, reader: &mut Reader) -> Option<PriceRow> {
         (None, Some(group)) => Whom::Group(group),
         (None, None) => Whom::Everybody,
     };
-    let phase = optional(fields, "phase", reader, Reader::name);
+    let phase = optional(fields, "phase", reader, Reader::text);
     let from = optional(fields, "from", reader, Reader::instant);
     let until = optional(fields, "until", reader, Reader::instant);
     if from.zip(until).is_some_and(|(from, until)| until <= from) {
@@ -257,7 +257,7 @@ fn price(key: &str, value: &Written, of: Currency, reader: &mut Reader) -> Optio
 }
 
 fn promotion(fields: &mut Fields<'_>, reader: &mut Reader) -> Option<Promotion> {
-    let name = fields.need("name", reader).and_then(|value| reader.name("name", value));
+    let name = fields.need("name", reader).and_then(|value| reader.text("name", value));
     let from = fields.need("from", reader).and_then(|value| reader.instant("from", value));
     let until = fields.need("until", reader).and_then(|value| reader.instant("until", value));
     if let Some((from, until)) = from.zip(until).filter(|(from, until)| until <= from) {
@@ -285,7 +285,7 @@ fn promotion(fields: &mut Fields<'_>, reader: &mut Reader) -> Option<Promotion> 
     let years = fields.take("years").and_then(|value| reader.number("years", value, 99));
     let classes = fields.take("classes").and_then(|value| reader.texts("classes", value));
     let handles = fields.take("registrars").and_then(|value| reader.texts("registrars", value));
-    let group = optional(fields, "group", reader, Reader::name);
+    let group = optional(fields, "group", reader, Reader::text);
     if handles.as_ref().is_some_and(Vec::is_empty) && group.is_none() {
         reader.wrong(fields.at, "registrars = []: name a registrar, or leave the key out to offer it to all");
     }
@@ -318,7 +318,7 @@ fn services(value: &Written, reader: &mut Reader) -> Option<Vec<Service>> {
 }
 
 fn phase(fields: &mut Fields<'_>, reader: &mut Reader) -> Option<Phase> {
-    let phase = fields.need("phase", reader).and_then(|value| reader.name("phase", value));
+    let phase = fields.need("phase", reader).and_then(|value| reader.text("phase", value));
     let from = fields.need("from", reader).and_then(|value| reader.instant("from", value));
     let until = fields.need("until", reader).and_then(|value| reader.instant("until", value));
     if from.zip(until).is_some_and(|(from, until)| until <= from) {
@@ -367,8 +367,18 @@ fn lines(rows: impl IntoIterator<Item = String>) -> String {
     if rows.is_empty() { "[]".into() } else { format!("[\n{rows}]") }
 }
 
+/// A text as TOML writes it. Rust's own escapes differ, and it escapes the vowels of many scripts.
+fn quoted(text: &str) -> String {
+    let escape = |c: char| match c {
+        '"' | '\\' => format!("\\{c}"),
+        _ if c.is_control() => format!("\\u{:04X}", u32::from(c)),
+        _ => c.to_string(),
+    };
+    format!("\"{}\"", text.chars().map(escape).collect::<String>())
+}
+
 fn quoted_list<'t>(texts: impl IntoIterator<Item = &'t str>) -> String {
-    format!("[{}]", texts.into_iter().map(|text| format!("{text:?}")).collect::<Vec<_>>().join(", "))
+    format!("[{}]", texts.into_iter().map(quoted).collect::<Vec<_>>().join(", "))
 }
 
 fn format_amount(of: Currency, units: i64) -> String {
@@ -423,13 +433,13 @@ impl Value for Vec<PriceRow> {
             let mut add = |key: &str, value: Option<String>| {
                 fields.extend(value.map(|value| (key.to_owned(), value)));
             };
-            add("class", (*row.class != *STANDARD).then(|| format!("{:?}", row.class)));
+            add("class", (*row.class != *STANDARD).then(|| quoted(&row.class)));
             match &row.whom {
                 Whom::Everybody => {}
-                Whom::Group(group) => add("group", Some(format!("{group:?}"))),
-                Whom::Registrar(handle) => add("registrar", Some(format!("{handle:?}"))),
+                Whom::Group(group) => add("group", Some(quoted(group))),
+                Whom::Registrar(handle) => add("registrar", Some(quoted(handle))),
             }
-            add("phase", row.phase.as_ref().map(|phase| format!("{phase:?}")));
+            add("phase", row.phase.as_deref().map(quoted));
             add("from", row.from.map(instant));
             add("until", row.until.map(instant));
             for column in Column::ALL {
@@ -466,12 +476,10 @@ impl Value for Vec<Promotion> {
                 .iter()
                 .filter_map(|whom| if let Whom::Registrar(handle) = whom { Some(&**handle) } else { None })
                 .collect();
-            let group = p
-                .whom
-                .iter()
-                .find_map(|w| if let Whom::Group(g) = w { Some(format!("{g:?}")) } else { None });
+            let group =
+                p.whom.iter().find_map(|w| if let Whom::Group(g) = w { Some(quoted(g)) } else { None });
             let all = [
-                ("name", Some(format!("{:?}", p.name))),
+                ("name", Some(quoted(&p.name))),
                 ("from", Some(instant(p.from))),
                 ("until", Some(instant(p.until))),
                 ("on", Some(quoted_list(p.on.iter().map(word)))),
@@ -494,7 +502,12 @@ impl Value for Vec<Phase> {
 
     fn text(&self) -> String {
         lines(self.iter().map(|p| {
-            format!("{{ phase = {:?}, from = {}, until = {} }}", p.phase, instant(p.from), instant(p.until))
+            format!(
+                "{{ phase = {}, from = {}, until = {} }}",
+                quoted(&p.phase),
+                instant(p.from),
+                instant(p.until)
+            )
         }))
     }
 }

@@ -400,6 +400,13 @@ fn a_token_is_compared_with_the_prices_of_its_whole_life() {
     assert_eq!(kit.refused(&staff("ada"), token(priced_token("6.00 EUR"))), Refusal::SecondPersonNeeded);
     let until = Timestamp::parse("2026-06-01");
     kit.done(&staff("ada"), token(TokenTerms { until, ..priced_token("6.00 EUR") }));
+    // a price that was replaced doesn't count
+    let kit = staffed();
+    kit.done(
+        &operator(),
+        sell(&kit, &with(r#"{ currency = "EUR", from = 2026-01-01T00:00:00Z, create = "4.00" }"#)),
+    );
+    kit.done(&staff("ada"), token(priced_token("3.90 EUR")));
 }
 
 #[test]

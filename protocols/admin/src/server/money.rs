@@ -86,7 +86,12 @@ impl<B: Backend, C: Control> Handle<B, C> for BillingSet {
 impl<B: Backend, C: Control> Handle<B, C> for Pay {
     async fn handle(self, context: &Context<B, C>) -> Result<Written, Failure> {
         let money = amount(&self.amount)?;
-        let pay = money::Pay { registrar: self.registrar, money, reference: self.reference };
+        let mut pay = money::Pay { registrar: self.registrar, money, reference: self.reference };
+        // version 0.1.0 took the quotes in a file for a part of the reference
+        let quoted = format!("\"{}\"", pay.reference.trim().replace('"', "\"\""));
+        if context.view().await?.has(&PAYMENT, &(money.currency, quoted.clone()))? {
+            pay.reference = quoted;
+        }
         let written = context.written(Verb::Pay(pay.clone())).await;
         if written.as_ref().is_err_and(|failure| failure.reason == "exists") {
             must_be_repeated(&context.view().await?, &pay)?;

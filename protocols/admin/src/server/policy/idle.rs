@@ -7,6 +7,9 @@ use registry::{
     tld::{Policy, PolicyFault},
 };
 
+/// The most characters in the name of a class, a promotion or a phase.
+const NAME_MAX: usize = 64;
+
 /// `old` is `None` for a new zone.
 pub fn faults(old: Option<&Policy>, new: &Policy, now: Timestamp) -> Vec<PolicyFault> {
     let mut faults = Vec::new();
@@ -15,12 +18,21 @@ pub fn faults(old: Option<&Policy>, new: &Policy, now: Timestamp) -> Vec<PolicyF
     };
     for (n, row) in new.price.iter().enumerate() {
         if old.is_none_or(|old| !old.price.contains(row)) {
-            add("price", Some(n), in_price(new, n, row));
+            add("price", Some(n), in_name("price", &row.class).or_else(|| in_price(new, n, row)));
         }
     }
     for (n, promotion) in new.promotion.iter().enumerate() {
         if old.is_none_or(|old| !old.promotion.contains(promotion)) {
-            add("promotion", Some(n), in_promotion(new, promotion));
+            add(
+                "promotion",
+                Some(n),
+                in_name("promotion", &promotion.name).or_else(|| in_promotion(new, promotion)),
+            );
+        }
+    }
+    for (n, phase) in new.phases.iter().enumerate() {
+        if old.is_none_or(|old| !old.phases.contains(phase)) {
+            add("phases", Some(n), in_name("phases", &phase.phase));
         }
     }
     if old.is_none_or(|old| (&old.early_access, &old.currencies) != (&new.early_access, &new.currencies)) {
@@ -31,6 +43,12 @@ pub fn faults(old: Option<&Policy>, new: &Policy, now: Timestamp) -> Vec<PolicyF
 
 /// The key that a value conflicts with, and the words after "must".
 type Found = Option<(&'static str, String)>;
+
+/// Names are shown in replies, statements and invoices.
+fn in_name(key: &'static str, name: &str) -> Found {
+    let is_name = (1..=NAME_MAX).contains(&name.chars().count()) && !name.contains(char::is_control);
+    (!is_name).then(|| (key, format!("have names of 1 to {NAME_MAX} printable characters")))
+}
 
 fn in_price(policy: &Policy, nth: usize, row: &PriceRow) -> Found {
     let phases: Vec<&str> = policy.phases.iter().map(|phase| &*phase.phase).collect();
