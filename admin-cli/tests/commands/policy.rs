@@ -116,8 +116,8 @@ async fn plans_and_diffs_show_what_changes_in_lists() {
 #[tokio::test]
 async fn lists_lose_no_row_and_gain_none() {
     let node = Node::start().await;
-    write(&node, GTLD, "label,gold\n", "\u{feff}Label,Kind,Note\r\n\r\nlabel,operator,ours, for now\r\n");
-    assert_says(&apply(&node).await, &["+ label: class gold", "+ label: reserved, \"ours, for now\""]);
+    write(&node, GTLD, "label,gold\n", "\u{feff}Label,Kind,Note\r\n\r\nlabel,operator,ours, by contract\r\n");
+    assert_says(&apply(&node).await, &["+ label: class gold", "+ label: reserved, \"ours, by contract\""]);
     done(&node, &["tld", "block", "gtld", "hate", "--note", "\"a\" note\nbank,token, "]).await;
     done(&node, &["tld", "export", "gtld", "--to", "."]).await;
     assert_says(&done(&node, PLAN).await, &["there is nothing to apply"]);
