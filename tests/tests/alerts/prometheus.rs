@@ -1,6 +1,7 @@
 //! Debian's Prometheus, with the project's own rules, watching real nodes.
 
 use std::{
+    collections::BTreeSet,
     fs,
     io::{Read, Write},
     net::SocketAddr,
@@ -100,14 +101,22 @@ impl Prometheus {
         Some(prometheus)
     }
 
-    /// Waits until Prometheus knows all nodes. Before that, no node seems to answer.
+    /// Waits until Prometheus has judged all nodes. Before that, no node may seem to answer, or none to lead.
     fn begins(&self, nodes: usize) {
         let until = Instant::now() + LIMIT;
         while self.ask("up == 1").len() < nodes {
             assert!(Instant::now() < until, "Prometheus does not see all nodes:\n{}", self.log());
             sleep(Duration::from_millis(200));
         }
-        self.ends("NoNodeAnswers");
+        // the first evaluation that ends now may have begun before the last node was seen
+        let evaluated =
+            || Some(self.get("/api/v1/rules")?["data"]["groups"][0]["lastEvaluation"].to_string());
+        let mut times = BTreeSet::new();
+        while times.len() < 3 {
+            assert!(Instant::now() < until, "Prometheus does not evaluate the rules:\n{}", self.log());
+            times.extend(evaluated());
+            sleep(Duration::from_millis(200));
+        }
     }
 
     /// The values of an expression with their labels. Empty while Prometheus does not answer.
