@@ -13,10 +13,12 @@ const STILL_MAX: Duration = Duration::from_secs(4);
 
 /// Runs until the task is dropped.
 pub async fn pulse(cluster: Peers, readiness: Arc<Readiness>) {
-    let mut moved = (cluster.store().applied(), None);
+    let (mut moved, mut is_founded) = ((cluster.store().applied(), None), false);
     loop {
         let applied = cluster.store().applied();
-        if applied != moved.0 {
+        // a new cluster has a leader a moment before it has a repository, without which nobody can log in
+        is_founded = is_founded || registry::repository::load(&cluster.store().view()).is_ok();
+        if is_founded && applied != moved.0 {
             moved = (applied, Some(Instant::now()));
         }
         readiness.led(moved.1.is_some_and(|at: Instant| at.elapsed() < STILL_MAX));
