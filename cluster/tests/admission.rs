@@ -1,7 +1,5 @@
 //! Tests `add-node`: the node can start from its bundle, the file has the new section, and a failure changes nothing.
 
-#![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
-
 use cluster::{
     Address, Addresses, Admission, Bundle, ClusterFile, Role, SealingKeys, export_keys, init, layout,
 };

@@ -1,7 +1,5 @@
 //! Tests `init` and loading bundles: round trip, file modes, and everything that can be wrong with a bundle.
 
-#![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
-
 use cluster::{Bundle, ClusterFile, Credentials, Identity, Role, init, layout};
 use std::{
     fs,

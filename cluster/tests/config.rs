@@ -1,7 +1,5 @@
 //! Tests `cluster.toml`: the shipped example, round trips, and the exact message for each kind of mistake.
 
-#![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
-
 use cluster::{
     Access, Address, Addresses, BackupPlan, ClusterFile, Limits, MailPlan, MailTls, NodeSection, Profile,
     RepositoryPolicy, Role, ServicePlan, Terms,

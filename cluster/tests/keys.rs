@@ -1,7 +1,5 @@
 //! Tests sealing keys in files: export, import, replacement, and everything that can be wrong with a key file.
 
-#![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
-
 use cluster::{ClusterFile, Imported, SealingKeys, export_keys, fingerprint, import_keys, init, layout};
 use std::{
     fs,

@@ -1,7 +1,5 @@
 //! Tests mutual TLS between bundles: who is accepted, and whom the server sees.
 
-#![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
-
 use cluster::{Bundle, ClusterFile, Credentials, Identity, init, layout, tls};
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName, pem::PemObject};
 use rustls::{ClientConfig, ProtocolVersion, RootCertStore};

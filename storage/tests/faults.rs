@@ -1,11 +1,7 @@
 //! Power failures after every step of every operation, and full disks. Afterwards the files must open, contain the old
 //! or the new state, and have everything that was acknowledged.
 
-#![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
-
-mod kit;
-
-use kit::{BY_NUMBER, NAMES, TABLES, options, text, write_names};
+use crate::kit::{BY_NUMBER, NAMES, TABLES, options, text, write_names};
 use std::sync::{
     Arc,
     atomic::{AtomicBool, AtomicUsize, Ordering},

@@ -1,11 +1,7 @@
 //! Compares fingerprints with the rows. Whatever was written, drained, restarted, installed or loaded, in any order,
 //! both must give the same answer.
 
-#![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
-
-mod kit;
-
-use kit::{BY_NUMBER, NAMES, TABLES, Text, options, text};
+use crate::kit::{BY_NUMBER, NAMES, TABLES, Text, options, text};
 use proptest::prelude::*;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -214,7 +210,7 @@ proptest! {
 }
 
 fn grown(store: &Store, n: u8) {
-    kit::write_names(store, store.applied() + 1, &format!("n{}", store.applied()), n);
+    crate::kit::write_names(store, store.applied() + 1, &format!("n{}", store.applied()), n);
     drain(store);
 }
 
@@ -295,7 +291,7 @@ fn an_install_ends_loading() {
 
 #[test]
 fn a_table_without_fingerprints_is_looked_up_and_a_foreign_one_is_refused() {
-    const OWN: Table<u64, Text> = kit::OWN;
+    const OWN: Table<u64, Text> = crate::kit::OWN;
     const FOREIGN: Table<u64, Text> = Table::new(99, "foreign");
     struct Number(u64);
     impl KeyLike<u64> for Number {

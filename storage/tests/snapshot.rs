@@ -1,10 +1,6 @@
 //! Export and install: equal content, refusals, readers during an install, and every crash point.
 
-#![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
-
-mod kit;
-
-use kit::{BY_NUMBER, CACHE, NAMES, OWN, TABLES, options, text, write_names};
+use crate::kit::{BY_NUMBER, CACHE, NAMES, OWN, TABLES, options, text, write_names};
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
@@ -45,7 +41,7 @@ fn export(store: &Store) -> (Header, Vec<u8>) {
     (snapshot.header().clone(), stream)
 }
 
-type Replicated = (Vec<((String, u8), kit::Text)>, Vec<(u16, u64)>);
+type Replicated = (Vec<((String, u8), crate::kit::Text)>, Vec<(u16, u64)>);
 
 fn replicated(db: &View) -> Replicated {
     (
@@ -205,7 +201,7 @@ fn only_a_newer_and_announced_snapshot_is_installed() {
 
 #[test]
 fn releases_with_other_tables_exchange_snapshots_while_these_are_empty() {
-    const MORE: Table<u8, kit::Text> = Table::new(2, "more");
+    const MORE: Table<u8, crate::kit::Text> = Table::new(2, "more");
     let newer = [&[MORE.meta()], &TABLES[..]].concat();
     let (header, stream) = export(&source(10));
     let store = Store::memory(&newer);

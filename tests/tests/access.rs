@@ -1,7 +1,5 @@
 //! Tests on a real cluster which certificates and networks a registrar may use. Changes apply at every node at once.
 
-#![allow(clippy::unwrap_used, reason = "a test may end at any line")]
-
 use rcgen::{CertificateParams, KeyPair};
 use std::{fs, net::Ipv4Addr};
 use tests::{epp::Session, process::Registry};

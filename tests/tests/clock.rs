@@ -1,8 +1,6 @@
 //! Tests a node whose machine has the wrong time, with real processes. libfaketime (Debian's `faketime`) sets the time.
 //! `tests/run` installs it. If it is missing, the test prints SKIPPED.
 
-#![allow(clippy::unwrap_used, reason = "a test may end at any line")]
-
 use registry::Timestamp;
 use std::{
     thread,

@@ -1,7 +1,5 @@
 //! Tests a three-node cluster with real processes: every node knows what was written at any of them.
 
-#![allow(clippy::unwrap_used, reason = "a test may end at any line")]
-
 use std::{
     net::{SocketAddr, TcpListener},
     thread::sleep,

@@ -3,8 +3,6 @@
 //!
 //! By default there are a few kills. `NAMINGO_CYCLES=200` does 200, and starts with 100,000 names.
 
-#![allow(clippy::unwrap_used, reason = "a test may end at any line")]
-
 use std::{
     collections::BTreeSet,
     path::PathBuf,

@@ -1,8 +1,6 @@
 //! Compares the documentation with the code: functions and tests exist, and lists are complete. `walls` checks the
 //! links.
 
-#![allow(clippy::unwrap_used, reason = "a test may end at any line")]
-
 use registry::{Refusal, tables};
 use std::{
     collections::{BTreeMap, BTreeSet},

@@ -1,8 +1,6 @@
 //! Tests a full disk. Nothing is acknowledged that is not on disk, queries still work, and another node takes over the
 //! lead. When there is space again, everything recovers by itself.
 
-#![allow(clippy::unwrap_used, reason = "a test may end at any line")]
-
 use std::{
     thread::sleep,
     time::{Duration, Instant},

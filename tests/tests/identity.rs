@@ -1,8 +1,6 @@
 //! A voter loses its disk and is replaced, and a node's stolen key is revoked. The test uses the operator's programs
 //! and commands.
 
-#![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
-
 use cluster::{Bundle, tls};
 use raft::{
     NodeInfo,

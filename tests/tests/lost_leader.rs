@@ -1,8 +1,6 @@
 //! Tests what an operator sees when a cluster loses one leader after the other, and when a node returns with another
 //! address.
 
-#![allow(clippy::unwrap_used, reason = "a test may end at any line")]
-
 use tests::process::Registry;
 
 #[test]

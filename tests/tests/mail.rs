@@ -1,8 +1,6 @@
 //! Mail to holders, through a real mail server: each mail arrives once, also while leaders are killed; the link in it does
 //! what the page says; and no address or link is in any log.
 
-#![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
-
 use std::{
     collections::BTreeSet,
     process::Command,

@@ -1,7 +1,5 @@
 //! Tests metrics and logs of a running node: what they must contain, and what they must never contain.
 
-#![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
-
 use std::{
     collections::BTreeSet,
     io::Write,

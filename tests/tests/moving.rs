@@ -1,7 +1,5 @@
 //! Moves registries in and out, with the commands of `docs/MOVING.md`.
 
-#![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
-
 use std::{
     collections::BTreeSet,
     env,

@@ -3,8 +3,6 @@
 //!
 //! `NAMINGO_NAMES=all` uses all 100,607 labels. By default only some of them are used, including every A-label.
 
-#![allow(clippy::unwrap_used, reason = "a test may end at any line")]
-
 use std::{
     collections::BTreeMap,
     io,

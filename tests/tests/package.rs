@@ -1,8 +1,6 @@
 //! Tests the Debian package: builds it with `packaging/deb`, and installs, starts and removes it in a directory instead of a
 //! system.
 
-#![allow(clippy::unwrap_used, reason = "a test may end at any line")]
-
 use rustix::process::{Pid, Signal, kill_process};
 use std::{
     fs,

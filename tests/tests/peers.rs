@@ -1,8 +1,6 @@
 //! Tests connections between nodes over real sockets: connections that die silently, peers that reconnect, and
 //! certificates that are no longer valid.
 
-#![allow(clippy::unwrap_used, reason = "a test may end at any line")]
-
 use cluster::{Bundle, ClusterFile, Identity, init, tls};
 use raft::{
     NodeInfo,

@@ -1,8 +1,6 @@
 //! Tests people and their certificates on a real cluster. A certificate works at every node until it is revoked, and
 //! one person can carry out what another has planned.
 
-#![allow(clippy::unwrap_used, reason = "a test may end at any line")]
-
 use tests::process::Registry;
 
 fn done(registry: &Registry, arguments: &[&str]) -> String {

@@ -4,8 +4,6 @@
 //!
 //! By default the numbers are small. `NAMINGO_IDLE` and `NAMINGO_SESSIONS` set those of a real attack.
 
-#![allow(clippy::unwrap_used, reason = "a test may end at any line")]
-
 use rustix::{
     net::sockopt::set_socket_recv_buffer_size,
     process::{Resource, Rlimit, getrlimit, setrlimit},

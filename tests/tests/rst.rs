@@ -1,8 +1,6 @@
 //! Runs ICANN's Registry System Testing, version 2, on three nodes: every EPP case of the crate `rst`, for each kind of
 //! registry that ICANN knows. The commands go to the nodes in turn. The schemas check all frames.
 
-#![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
-
 use epp_client::{Identity, Login, Server, Trust, tls};
 use ring::digest::{SHA256, digest};
 use rst::{Data, Finding, Inputs, Registrar, Verdict};

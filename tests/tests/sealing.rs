@@ -1,8 +1,6 @@
 //! Tests keys, credentials and sessions in a cluster: what a stolen edge reveals, a rotation of the sealing keys, a
 //! suspension at every node, and a new certificate while sessions are open.
 
-#![allow(clippy::unwrap_used, reason = "a test may end at any line")]
-
 use registry::Timestamp;
 use std::{
     fs,

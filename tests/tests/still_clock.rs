@@ -1,8 +1,6 @@
 //! Tests `dev --clock` with real processes: the clock stands still, moves on all nodes together, and keeps its time
 //! after restarts and elections. Other registries do not have such a clock.
 
-#![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
-
 use std::process::Command;
 use tests::{
     epp::Session,

@@ -1,7 +1,5 @@
 //! Checks that the commands in the README's "Five minutes" work as written.
 
-#![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
-
 use std::{fs, os::unix::fs::symlink, path::Path, process::Command};
 use tests::process::{Registry, program};
 

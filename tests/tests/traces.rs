@@ -1,8 +1,6 @@
 //! Traces of commands over OTLP, from a node that was built with the feature `otlp`. That takes minutes, so the test only
 //! runs with `NAMINGO_OTLP=1`.
 
-#![allow(clippy::unwrap_used, reason = "a test may end at any line")]
-
 use serde_json::Value;
 use std::{
     collections::{BTreeMap, BTreeSet},

@@ -2,8 +2,6 @@
 //! instead of comparing. A changed transcript means that registrars see a change. Commit it only if you can say why it
 //! is right.
 
-#![allow(clippy::unwrap_used, reason = "a test may end at any line")]
-
 use registry::Refusal;
 use std::{
     collections::BTreeSet,

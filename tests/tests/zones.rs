@@ -1,7 +1,5 @@
 //! Names resolve: name servers of other authors take the zones from a registry of several nodes.
 
-#![allow(clippy::unwrap_used, reason = "a test may end at any line")]
-
 use std::{
     thread::sleep,
     time::{Duration, Instant},

@@ -1,14 +1,10 @@
 //! Tests the operator's API on a registry without consensus, over a Unix socket and over mutual TLS.
 
-#![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
-
-mod support;
-
+use crate::support::{Certificates, KEYS, Node, secret_of};
 use admin::wire::{self, ClusterQuery, ContactRole, DataModel, Kind, MarkKind, Secret, TldMark};
 use admin::{BindError, CallError, Client, TlsSocket, UnixSocket};
 use registry::{Actor, SvTrid, Verb, keys, password, person::Role, registrar};
 use std::{fs, os::unix::fs::PermissionsExt, path::Path, time::Duration};
-use support::{Certificates, KEYS, Node, secret_of};
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
     net::{TcpSocket, UnixStream},

@@ -1,9 +1,6 @@
 //! Whatever state a registry is in, another one can take it over completely.
 
-#![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
-
-mod support;
-
+use crate::support::Node;
 use admin::wire::{Export, ImportBegin, ImportEnd, ImportPart, ImportTry, TldCreate};
 use escrow::{Kind, Object};
 use registry::{
@@ -19,7 +16,6 @@ use registry::{
     tld::{MarkKind, MarkName},
 };
 use serde_json::json;
-use support::Node;
 
 const DAY: i64 = 86_400_000;
 const SECRET: &str = "aB3$aB3$aB3$aB3$aB3$";
@@ -49,7 +45,7 @@ impl History {
     }
 
     fn authinfo() -> NewAuthInfo {
-        NewAuthInfo::make(&support::KEYS, [1; 16], SECRET).unwrap()
+        NewAuthInfo::make(&crate::support::KEYS, [1; 16], SECRET).unwrap()
     }
 
     /// Leaves names in the states that seldom last: deleted, restored without a report, and between two registrars.

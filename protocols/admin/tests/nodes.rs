@@ -1,14 +1,10 @@
 //! Tests adding and removing nodes through the operator's API.
 
-#![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
-
-mod support;
-
+use crate::support::Node;
 use admin::{
     CallError,
     wire::{Failure, Kind, NodeAllocate, NodeCertify, NodeRemove, Role},
 };
-use support::Node;
 
 const CLUSTER: &str = "00112233445566778899aabbccddeeff";
 

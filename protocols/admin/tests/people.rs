@@ -1,9 +1,6 @@
 //! Tests permissions in the operator's API, and approval by a second person.
 
-#![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
-
-mod support;
-
+use crate::support::{Certificates, Node};
 use admin::{
     CallError, Client,
     wire::{self, Kind, Operation},
@@ -12,7 +9,6 @@ use cluster::Credentials;
 use registry::person::{CodeSecret, Role};
 use serde_json::json;
 use std::net::SocketAddr;
-use support::{Certificates, Node};
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
     net::TcpStream,

@@ -1,7 +1,5 @@
 //! TLS as a client sees it: versions, suites, client certificates, and certificate files that do not match their key.
 
-#![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
-
 use std::fs;
 use std::path::PathBuf;
 use std::sync::Arc;

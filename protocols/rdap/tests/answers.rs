@@ -1,13 +1,9 @@
 //! Tests the content of answers: golden documents (`tests/golden`, indented, rewritten with `UPDATE_GOLDEN=1`) and
 //! rules for every answer.
 
-#![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
-
-mod client;
-
 use std::path::Path;
 
-use client::{BASE, seed, server, server_of};
+use crate::client::{BASE, seed, server, server_of};
 use serde_json::Value;
 
 /// A query for every kind of object and for every kind of error.

@@ -1,10 +1,6 @@
 //! Tests HTTP itself: methods, keep-alive, limits, closing.
 
-#![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
-
-mod client;
-
-use client::{Server, limited_server, parse, seed, server};
+use crate::client::{Server, limited_server, parse, seed, server};
 use net::{Queries, metrics::exposition};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 

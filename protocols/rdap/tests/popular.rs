@@ -1,11 +1,7 @@
 //! Tests that cached answers stay correct: a server that was asked repeatedly answers like a new one, whatever is
 //! written in between.
 
-#![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
-
-mod client;
-
-use client::{Server, seed, server_of};
+use crate::client::{Server, seed, server_of};
 use registry::registrar::RegistrarUpdate;
 use registry::{Actor, Command, Entry, Outcome, Solo, SvTrids, Timestamp, Verb};
 

@@ -1,4 +1,4 @@
-//! Plays the stories about money in `shared/data/money` through the rules. Entries and messages are always compared,
+//! Plays the stories about money in `tests/scenarios/money` through the rules. Entries and messages are always compared,
 //! even if a step doesn't list them. After every step, the books are recalculated from the journal.
 
 use crate::{
@@ -34,7 +34,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use storage::{Read, verify_digest};
 use toml::{Table, Value};
 
-const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../shared/data/money/scenarios.toml");
+const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/scenarios/money/scenarios.toml");
 const REGISTRARS: [&str; 3] = ["alpha", "beta", "gamma"];
 
 fn actor(by: &str) -> Actor {
@@ -530,9 +530,7 @@ fn play(story: &Value, profiles: &Value) {
 
 #[test]
 fn every_story_of_money_is_true() {
-    let Ok(text) = std::fs::read_to_string(FILE) else {
-        return println!("SKIPPED: {FILE} is absent, so no story of money was played");
-    };
+    let text = std::fs::read_to_string(FILE).unwrap();
     let file: Table = text.parse().unwrap();
     let stories = file["scenario"].as_array().unwrap();
     let mut failed = Vec::new();

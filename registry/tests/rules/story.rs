@@ -1,5 +1,5 @@
-//! Reads the stories about the life of names in `shared/data/lifecycle`, and those about holders in
-//! `shared/data/verification`. The READMEs there explain the format. Each is played through the rules, and over EPP.
+//! Reads the stories about the life of names in `tests/scenarios/lifecycle`, and those about holders in
+//! `tests/scenarios/verification`. The READMEs there explain the format. Each is played through the rules, and over EPP.
 
 use registry::Timestamp;
 use std::{
@@ -10,7 +10,7 @@ use std::{
 };
 use toml::{Table, Value};
 
-const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../shared/data/lifecycle/scenarios.toml");
+const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/scenarios/lifecycle/scenarios.toml");
 const STORY_KEYS: [&str; 7] = ["id", "story", "profile", "start", "choice", "with", "steps"];
 
 pub struct Story {
@@ -91,20 +91,17 @@ pub fn sorted(mut list: Vec<String>) -> Vec<String> {
     list
 }
 
-/// `None` if the file is missing. Then a message is printed, too.
-pub fn all() -> Option<Vec<Story>> {
+/// The scenarios of the life cycle.
+pub fn all() -> Vec<Story> {
     of_file(FILE)
 }
 
 /// The stories of another file of the same family.
-pub fn of_file(path: &str) -> Option<Vec<Story>> {
-    let Ok(text) = std::fs::read_to_string(path) else {
-        println!("SKIPPED: {path} is absent, so no story was played");
-        return None;
-    };
+pub fn of_file(path: &str) -> Vec<Story> {
+    let text = std::fs::read_to_string(path).expect("the scenarios are part of the project");
     let file: Table = text.parse().expect("TOML");
     let stories = file["scenario"].as_array().expect("a list of stories");
-    Some(stories.iter().map(|story| read(story, &file)).collect())
+    stories.iter().map(|story| read(story, &file)).collect()
 }
 
 /// Plays all stories, also after one has failed.

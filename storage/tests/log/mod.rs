@@ -1,7 +1,5 @@
 //! The log: order, bounds, acknowledgements, crashes, failures.
 
-#![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 mod model;
 mod segments;
 

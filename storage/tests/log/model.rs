@@ -1,6 +1,6 @@
 //! Compares the log with a simple list, including crashes in the middle of writes.
 
-use crate::{unchecked, write_all};
+use crate::log::{unchecked, write_all};
 use proptest::prelude::*;
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -1,6 +1,6 @@
 //! The log's files: reused, damaged, missing, copied, truncated.
 
-use crate::{bytes, entry, ignore, texts, unchecked, write_all};
+use crate::log::{bytes, entry, ignore, texts, unchecked, write_all};
 use std::io;
 use std::sync::Arc;
 use storage::{Disk, DiskFile, Fault, Log, LogOptions, SimDisk};

@@ -1,6 +1,6 @@
 //! Disks that are full or slow, and a log that nobody reads.
 
-use crate::prometheus::Prometheus;
+use crate::alerts::prometheus::Prometheus;
 use std::{fs, process::Command, thread};
 use tests::{process::Registry, small_disk::SmallDisk};
 

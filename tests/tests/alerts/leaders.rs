@@ -1,6 +1,6 @@
 //! Faults among three voters: of leadership, clocks, states, and whole nodes.
 
-use crate::{damage::alter, prometheus::Prometheus};
+use crate::alerts::{damage::alter, prometheus::Prometheus};
 use registry::tables::REGISTRAR_IANA;
 use std::{thread, time::Duration};
 use tests::process::{Registry, faketime};

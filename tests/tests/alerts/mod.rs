@@ -2,8 +2,6 @@
 //!
 //! The rules are the project's own, only without their waiting times.
 
-#![allow(clippy::unwrap_used, reason = "a test may end at any line")]
-
 mod damage;
 mod dashboard;
 mod disks;

@@ -1,6 +1,6 @@
 //! The EPP client instant-epp takes a domain through its whole life.
 
-use crate::registry;
+use crate::clients::registry;
 use async_trait::async_trait;
 use epp_client::{Trust, tls};
 use instant_epp::{

@@ -2,8 +2,6 @@
 //! curl, OpenSSL. `tests/run` installs them. If one is missing, its test prints SKIPPED. The module `instant` tests the
 //! crate instant-epp.
 
-#![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
-
 mod haproxy;
 mod instant;
 

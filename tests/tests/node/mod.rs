@@ -1,7 +1,5 @@
 //! Tests a node from the operator's point of view: one line for each mistake, graceful stop, the example configuration.
 
-#![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
-
 mod example;
 
 use example::{Example, Node, moved, refusal};

@@ -1,6 +1,6 @@
 //! A request for data that is not public, from the form to the answer: with mails, two people, and no scripts.
 
-use crate::browser::Browser;
+use crate::panel::browser::Browser;
 use std::time::{Duration, Instant};
 use tests::{
     mail_server::{MailServer, PAGES, header},

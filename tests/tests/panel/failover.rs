@@ -1,6 +1,6 @@
 //! Nobody loses work, or does it twice, when the leader dies while a form is being filled in.
 
-use crate::browser::Browser;
+use crate::panel::browser::Browser;
 use tests::process::{Registry, whois};
 
 const DONE: &str = "The number of this change is";

@@ -1,6 +1,6 @@
 //! Typical tasks of users. Each has a maximum number of steps: clicks and submitted texts.
 
-use crate::browser::Browser;
+use crate::panel::browser::Browser;
 use std::time::{Duration, Instant};
 use tests::process::Registry;
 

@@ -1,7 +1,7 @@
 //! Saves a picture of every page in `target/pictures`, on a large light screen and on a small dark one. Checks them with
 //! axe-core: contrast, names, order, landmarks.
 
-use crate::{browser::Browser, money};
+use crate::panel::{browser::Browser, money};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use serde_json::json;
 use std::{env, fs, path::Path};

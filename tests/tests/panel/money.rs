@@ -1,6 +1,6 @@
 //! Typical tasks about money, in a registry that has sold names for a month.
 
-use crate::browser::Browser;
+use crate::panel::browser::Browser;
 use tests::process::Registry;
 
 const PRICES: [(&str, &str); 2] = [

@@ -1,6 +1,6 @@
 //! Compares a story's facts with what registrars and the public see.
 
-use crate::{frames, story::Step, world::World};
+use crate::stories::{frames, story::Step, world::World};
 use registry::Timestamp;
 use tests::{epp::Answer, process::das};
 

@@ -1,6 +1,6 @@
 //! Builds the commands of the stories.
 
-use crate::story::Step;
+use crate::stories::story::Step;
 
 const DOMAIN: &str = "urn:ietf:params:xml:ns:domain-1.0";
 const CONTACT: &str = "urn:ietf:params:xml:ns:contact-1.0";

@@ -1,29 +1,22 @@
-//! Plays every story in `shared/data/lifecycle/scenarios.toml` over real EPP, against a registry whose clock stands
+//! Plays every story in `tests/scenarios/lifecycle/scenarios.toml` over real EPP, against a registry whose clock stands
 //! still. Each story has its own zone and policy. All stories are played together, sorted by time. So one registry is
 //! enough, and its clock only moves forward. The stories about holders are in [`verification`].
 
-#![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
-
 mod facts;
 mod frames;
-#[allow(dead_code, reason = "the tests of the rules use the rest")]
-#[path = "../../../registry/tests/rules/kit.rs"]
-mod kit;
-#[allow(dead_code, reason = "the tests of the rules use the rest")]
-#[path = "../../../registry/tests/rules/player/mod.rs"]
-mod player;
-#[path = "../../../registry/tests/rules/story.rs"]
-mod story;
 mod verification;
 mod world;
 
+use crate::{
+    kit, player,
+    story::{self, Step},
+};
 use std::collections::BTreeMap;
-use story::Step;
 use world::World;
 
 #[test]
 fn every_story_is_true_over_epp() {
-    let Some(stories) = story::all() else { return };
+    let stories = story::all();
     let mut steps: Vec<(usize, &Step, Option<&Step>)> = Vec::new();
     for (n, story) in stories.iter().enumerate() {
         let next = story.steps.iter().skip(1).map(Some).chain([None]);

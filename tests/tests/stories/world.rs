@@ -1,6 +1,6 @@
 //! The registry of the stories, with sessions of three registrars and the operator's client.
 
-use crate::{
+use crate::stories::{
     facts, frames,
     story::{Step, Story},
 };

@@ -1,8 +1,6 @@
 //! Tests upgrades of a running registry, and nodes that move to other addresses. The next release is this one with one
 //! more feature level: see `node/examples/next_release.rs`.
 
-#![allow(clippy::unwrap_used, reason = "a test may end at any line")]
-
 mod kept;
 
 use registry::level::NEWEST;

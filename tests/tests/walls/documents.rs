@@ -1,6 +1,6 @@
 //! Checks that the required documents exist, and that their links and paths are valid.
 
-use crate::{
+use crate::walls::{
     none,
     source::{files, is_word, root},
 };

@@ -2,8 +2,6 @@
 //!
 //! Most checks ignore comments. This folder is not searched, because it has to name what it forbids.
 
-#![allow(clippy::unwrap_used, reason = "a test may end at any line")]
-
 mod documents;
 mod modules;
 mod source;

@@ -2,7 +2,7 @@
 //!
 //! This finds only names of modules. It does not see a method whose `impl` block is in another module.
 
-use crate::source::{Source, is_word, rust};
+use crate::walls::source::{Source, is_word, rust};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// The crates to check, by their source folder.
@@ -20,7 +20,7 @@ fn no_modules_use_each_other() {
         let files = files.iter().map(|source| (&source.path[folder.len() + 1..], source.code()));
         knots(&uses(&files.collect::<Vec<_>>())).into_iter().map(move |knot| format!("{folder}: {knot}"))
     });
-    crate::none(&found.collect::<Vec<_>>(), "modules use only what is below them");
+    crate::walls::none(&found.collect::<Vec<_>>(), "modules use only what is below them");
 }
 
 /// Finds which modules use which. `files` has the paths below the crate's source folder, and their code.
@@ -53,8 +53,8 @@ fn module(path: &str) -> &str {
 /// Returns the names directly below the crate's root that this code uses.
 fn named(path: &str, code: &str) -> BTreeSet<String> {
     let depth = path.trim_end_matches("/mod.rs").split('/').count();
-    let code = code.replace(&"super::".repeat(depth), "crate::");
-    let paths = code.match_indices("crate::").map(|(at, root)| &code[at + root.len()..]);
+    let code = code.replace(&"super::".repeat(depth), "crate::walls::");
+    let paths = code.match_indices("crate::walls::").map(|(at, root)| &code[at + root.len()..]);
     paths.flat_map(first_names).map(str::to_owned).collect()
 }
 
@@ -144,17 +144,17 @@ fn a_way_round_is_found_through_groups_folders_and_what_the_root_passes_on() {
     let files = |d: &str| {
         vec![
             ("lib.rs", "mod a;\npub use d::{Deep, Flat};\n".to_owned()),
-            ("a.rs", "use crate::{\n    b::{self, c},\n    e,\n};\n".to_owned()),
+            ("a.rs", "use crate::walls::{\n    b::{self, c},\n    e,\n};\n".to_owned()),
             ("b/mod.rs", "use super::e::E;\nmod inner;\n".to_owned()),
-            ("b/inner.rs", "fn f() { crate::Flat::new(super::c) }\n".to_owned()),
+            ("b/inner.rs", "fn f() { crate::walls::Flat::new(super::c) }\n".to_owned()),
             ("d.rs", d.to_owned()),
             ("e.rs", "use std::fmt;\n".to_owned()),
         ]
     };
-    let in_tests = "use crate::e;\n#[cfg(test)]\nmod tests {\n    use crate::a;\n}\n";
+    let in_tests = "use crate::walls::e;\n#[cfg(test)]\nmod tests {\n    use crate::walls::a;\n}\n";
     assert_eq!(knots(&uses(&files(in_tests))), Vec::<String>::new());
-    let knot = knots(&uses(&files("fn f() -> crate::a::A {}\n")));
+    let knot = knots(&uses(&files("fn f() -> crate::walls::a::A {}\n")));
     assert_eq!(knot, ["3 modules hang together: a → b → d → a"]);
-    let knot = knots(&uses(&files("fn f() { crate::start() }\n")));
+    let knot = knots(&uses(&files("fn f() { crate::walls::start() }\n")));
     assert_eq!(knot, ["4 modules hang together: a → b → d → lib → a"]);
 }

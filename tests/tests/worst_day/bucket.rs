@@ -30,7 +30,7 @@ impl Bucket {
         let server =
             command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
         let bucket = Bucket { server, port };
-        let until = Instant::now() + crate::site::LIMIT;
+        let until = Instant::now() + crate::worst_day::site::LIMIT;
         while !bucket.make().is_ok_and(|answer| answer.starts_with("HTTP/1.1 200")) {
             assert!(Instant::now() < until, "the store does not answer");
             sleep(Duration::from_millis(100));

@@ -1,6 +1,6 @@
 //! A registrar that creates names continuously and records when each was acknowledged.
 
-use crate::site::Site;
+use crate::worst_day::site::Site;
 use std::{
     net::SocketAddr,
     sync::{
@@ -41,7 +41,8 @@ impl Load {
 
     /// Waits until `more` names were acknowledged.
     pub fn wait_for(&self, more: usize) {
-        let (from, until) = (self.names.lock().unwrap().len(), Instant::now() + crate::site::LIMIT);
+        let (from, until) =
+            (self.names.lock().unwrap().len(), Instant::now() + crate::worst_day::site::LIMIT);
         while self.names.lock().unwrap().len() < from + more {
             assert!(Instant::now() < until, "nobody can write");
             sleep(Duration::from_millis(5));

@@ -1,7 +1,5 @@
 //! Tests the emergencies in `docs/OPERATIONS.md` with exactly the commands on that page.
 
-#![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
-
 mod bucket;
 mod load;
 mod site;

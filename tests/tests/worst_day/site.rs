@@ -1,6 +1,6 @@
 //! Runs the project's example cluster on separate ports, with the commands in the documentation.
 
-use crate::bucket::{Bucket, PLACE};
+use crate::worst_day::bucket::{Bucket, PLACE};
 use cluster::ClusterFile;
 use std::{
     fs::{self, File, OpenOptions},

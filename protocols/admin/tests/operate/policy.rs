@@ -296,7 +296,7 @@ async fn the_files_of_the_reference_found_zones_with_prices_and_lists() {
             Planned::Mistakes(mistakes) => panic!("{mistakes:?} in {}", exported.file),
         }
     }
-    crate::lives::in_each_zone(&node).await;
+    crate::operate::lives::in_each_zone(&node).await;
 }
 
 #[tokio::test]
@@ -316,7 +316,7 @@ async fn a_plan_warns_of_open_times_in_a_launch_and_says_how_to_close_them() {
     let closed = plan(&node, &file).await;
     assert_eq!(closed.thoughts, [""; 0]);
     apply(&node, &file, &closed.number).await.unwrap();
-    let (view, alpha) = (node.solo.store().view(), crate::lives::actor(&node, "alpha"));
+    let (view, alpha) = (node.solo.store().view(), crate::operate::lives::actor(&node, "alpha"));
     let refusal = availability(&view, &Kept::default(), &alpha, "a.launch").unwrap().unwrap();
     assert!(refusal.to_string().contains("open to everybody from 2027-04-01"), "{refusal}");
 }

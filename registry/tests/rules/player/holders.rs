@@ -1,4 +1,4 @@
-//! Plays the stories about verified holders in `shared/data/verification` through the rules. Every fact in a step is
+//! Plays the stories about verified holders in `tests/scenarios/verification` through the rules. Every fact in a step is
 //! compared. Messages, mails, alerts and refunds are always compared, even if a step doesn't list them.
 
 use super::{
@@ -26,7 +26,7 @@ use std::collections::BTreeMap;
 use storage::verify_digest;
 use toml::Table;
 
-const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../shared/data/verification/scenarios.toml");
+const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/scenarios/verification/scenarios.toml");
 const THROWAWAY: &str = "throwaway.example";
 /// What a story can say about the data of a contact.
 const FACTS: [&str; 5] = ["phone_elsewhere", "no_phone", "mail_throwaway", "role_mailbox", "implausible"];
@@ -42,8 +42,8 @@ pub struct Holders<'s> {
     read: usize,
 }
 
-/// `None` if their file is missing.
-pub fn stories() -> Option<Vec<Story>> {
+/// The scenarios of verification and disclosure.
+pub fn stories() -> Vec<Story> {
     story::of_file(FILE)
 }
 

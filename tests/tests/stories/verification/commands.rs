@@ -1,7 +1,7 @@
 //! Builds the commands of registrars, with the extension `verify-0.1`.
 
 use super::{AUTHINFO, VERIFY, server::Server};
-use crate::{
+use crate::stories::{
     frames,
     player::holders::{Holders, proofs},
     story::Step,

@@ -1,7 +1,7 @@
 //! Compares a step's facts with what registrars see of names and holders.
 
 use super::{AUTHINFO, server::Server};
-use crate::{
+use crate::stories::{
     frames,
     player::holders::Holders,
     story::{Step, sorted},

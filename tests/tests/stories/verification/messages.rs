@@ -1,7 +1,7 @@
 //! Compares a step's `polls` with the queues of the registrars.
 
 use super::server::{CLTRID, Server};
-use crate::{
+use crate::stories::{
     story::{Step, sorted},
     world::REGISTRARS,
 };

@@ -1,4 +1,4 @@
-//! Plays every story in `shared/data/verification/scenarios.toml` over EPP. Each has its own registry, whose clock
+//! Plays every story in `tests/scenarios/verification/scenarios.toml` over EPP. Each has its own registry, whose clock
 //! stands still until the operator moves it.
 //!
 //! Registrars send frames, and all that they can see is compared with the frames that they get. Staff, holders and
@@ -10,7 +10,7 @@ mod facts;
 mod messages;
 mod server;
 
-use crate::{
+use crate::stories::{
     player::holders::{self, Holders},
     story::{self, Story},
     world::REGISTRARS,
@@ -47,7 +47,7 @@ fn play(story: &Story) -> Vec<Document> {
 
 #[test]
 fn holders_are_verified_over_epp() {
-    let Some(stories) = holders::stories() else { return };
+    let stories = holders::stories();
     let mut documents = Vec::new();
     story::play_each(&stories, |story| documents.extend(play(story)));
     schema::must_agree(&documents);

@@ -1,7 +1,7 @@
 //! A registry whose clock stands still, and its EPP server with a session for each registrar.
 
 use super::VERIFY;
-use crate::{
+use crate::stories::{
     kit::{self, Kit},
     world::REGISTRARS,
 };

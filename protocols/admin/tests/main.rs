@@ -1,0 +1,10 @@
+//! Tests of the operator's API. They are one program, because each further one is linked again.
+
+#![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
+
+mod api;
+mod moving;
+mod nodes;
+mod operate;
+mod people;
+mod support;

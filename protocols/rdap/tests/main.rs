@@ -1,0 +1,8 @@
+//! Tests of RDAP. They are one program, because each further one is linked again.
+
+#![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
+
+mod answers;
+mod client;
+mod http;
+mod popular;
