@@ -16,7 +16,7 @@ use std::sync::atomic::{AtomicU8, Ordering};
 /// The feature level of the first release.
 pub const FIRST: u8 = 1;
 /// The newest feature level that this release can read and write.
-pub const NEWEST: u8 = 2;
+pub const NEWEST: u8 = 3;
 
 /// The most memory, in bytes, that decoding one value may take.
 pub const DECODE_LIMIT: usize = 16 << 20;
