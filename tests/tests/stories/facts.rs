@@ -26,7 +26,7 @@ pub fn kind(message: &Answer) -> String {
             format!("panData:{}", attributes(&message.xml, "domain:name", "paResult").concat())
         }
         () if is("renData") => "renData".into(),
-        () if is("infData") => "infData".into(),
+        () if is("infData") || message.xml.contains("<host:infData") => "infData".into(),
         () => format!("nothing but {:?}", message.text("msg")),
     }
 }

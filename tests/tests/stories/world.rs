@@ -227,9 +227,7 @@ impl World {
                     break;
                 }
                 let id = facts::attributes(&answer.xml, "msgQ", "id").concat();
-                // A message about a host names no domain.
-                let name = answer.text("name").filter(|_| answer.xml.contains("<domain:name"));
-                let name = name.unwrap_or_default();
+                let name = answer.text("name").unwrap_or_default();
                 let zone = name.rsplit('.').next().unwrap_or_default().to_owned();
                 let message = format!("{registrar} {}", facts::kind(&answer));
                 self.messages.entry(zone).or_default().push(message);

@@ -210,8 +210,6 @@ impl Play<'_> {
                 match event {
                     Event::Charge(payment) => charges.push(paid(&payment)),
                     Event::Refund { payment, .. } => refunds.push(paid(&payment)),
-                    // the stories only cover domains
-                    Event::Notice { news: News::HostRenamed { .. }, .. } => {}
                     Event::Notice { to, news } => polls.push(format!("{} {}", handle(to), element(&news))),
                     Event::Mail(mail) => {
                         mails.push(self.words(&mail));
