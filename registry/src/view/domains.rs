@@ -46,7 +46,7 @@ pub struct DomainFilter {
     pub zone: Option<String>,
     /// The clID of the sponsor.
     pub registrar: Option<String>,
-    /// A status of RFC 5731 or RFC 3915, including computed ones.
+    /// A status of RFC 5731 or RFC 3915, including computed ones. Of several with commas between them, any one matches.
     pub status: Option<String>,
     /// The earliest expiry, inclusive.
     pub expires_from: Option<Timestamp>,
@@ -148,7 +148,7 @@ struct Search<'s> {
     part: String,
     zone: Option<DomainName>,
     sponsor: Option<u64>,
-    status: Option<&'s str>,
+    statuses: Vec<&'s str>,
     expiry: Range<Timestamp>,
     contact: Option<u64>,
     name_server: Option<NameServer>,
@@ -191,7 +191,12 @@ impl<'s> Search<'s> {
             part,
             zone: filter.zone.as_ref().map(zone).transpose()?,
             sponsor: filter.registrar.as_ref().map(sponsor).transpose()?,
-            status: filter.status.as_deref().map(status).transpose()?,
+            statuses: filter
+                .status
+                .iter()
+                .flat_map(|words| words.split(','))
+                .map(status)
+                .collect::<Result<_, _>>()?,
             expiry: filter.expires_from.unwrap_or(Timestamp(i64::MIN))
                 ..filter.expires_before.unwrap_or(Timestamp(i64::MAX)),
             contact: filter.contact.as_ref().map(contact).transpose()?,
@@ -211,7 +216,7 @@ impl<'s> Search<'s> {
     fn needs_names_only(&self) -> bool {
         let filters = [self.contact.is_some(), self.name_server.is_some(), self.sponsor.is_some()];
         let indexed = filters.into_iter().filter(|is| *is).count() <= usize::from(self.index().is_some());
-        indexed && self.status.is_none() && self.expiry == (Timestamp(i64::MIN)..Timestamp(i64::MAX))
+        indexed && self.statuses.is_empty() && self.expiry == (Timestamp(i64::MIN)..Timestamp(i64::MAX))
     }
 
     fn names(&self, from: DomainName) -> Box<dyn Iterator<Item = Result<DomainName, Fault>> + '_> {
@@ -273,9 +278,11 @@ impl<'s> Search<'s> {
     }
 
     fn has_status(&self, name: &DomainName, domain: &Domain) -> Result<bool, Fault> {
-        let Some(status) = self.status else { return Ok(true) };
+        if self.statuses.is_empty() {
+            return Ok(true);
+        }
         let Place::Registrable { tld, .. } = self.kept.zones(self.db)?.place(name) else { return Ok(false) };
-        Ok(statuses(self.db, name, domain, &tld.policy)?.contains(&status))
+        Ok(statuses(self.db, name, domain, &tld.policy)?.iter().any(|status| self.statuses.contains(status)))
     }
 }
 

@@ -39,11 +39,13 @@ const ROWS: usize = 50;
 const COUNTED: usize = 1000;
 /// Names that an export reads at a time.
 const EXPORT_STEP: usize = 1000;
+/// Either hold takes a domain out of the zone.
+const ON_HOLD: &str = "status:clientHold,serverHold";
 /// Lists that people often need: their filters, and the ids of their names.
 const STAFF_LISTS: &[(&str, &str)] = &[
     ("", "list-all"),
     ("expires<30d", "list-expiring"),
-    ("status:serverHold", "list-held"),
+    (ON_HOLD, "list-held"),
     ("status:serverUpdateProhibited", "list-locked"),
     ("status:redemptionPeriod", "list-restorable"),
 ];
@@ -51,7 +53,7 @@ const PORTAL_LISTS: &[(&str, &str)] = &[
     ("", "list-all"),
     ("expires<30d", "list-expiring"),
     ("status:inactive", "list-unused"),
-    ("status:clientHold", "list-held"),
+    (ON_HOLD, "list-held"),
     ("status:redemptionPeriod", "list-restorable"),
 ];
 
