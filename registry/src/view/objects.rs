@@ -8,8 +8,10 @@ use crate::{
     domain::{Domain, settled},
     host::{Host, info},
     journal::{JournalKey, JournalRow},
+    money::account_in,
     money::{Account, AccountKey, Currency, Party},
     tables::{ACCOUNT, CONTACT_HANDLE, DOMAIN_TRANSFER, HOST_NAME, JOURNAL},
+    tld::Zones,
 };
 use storage::{Fault, Read, View};
 
@@ -27,6 +29,16 @@ pub fn accounts(db: &View, registrar: u64) -> Result<Vec<(Currency, Account)>, F
     };
     let all = db.range(&ACCOUNT, first..).take_while(own);
     all.map(|item| item.map(|(key, account)| (key.2, account))).collect()
+}
+
+/// The account for clients that know only one: the first by currency from which the registrar pays in some TLD, or
+/// else its first.
+pub fn primary_account(db: &View, registrar: u64) -> Result<Option<(Currency, Account)>, Fault> {
+    let mut in_use = Vec::new();
+    for (_, tld) in Zones::of(db)?.names() {
+        in_use.extend(account_in(db, &tld.policy, registrar)?.map(|(currency, _)| currency));
+    }
+    Ok(accounts(db, registrar)?.into_iter().min_by_key(|(currency, _)| !in_use.contains(currency)))
 }
 
 /// Part of a list, and the key at which it continues; `None`: this is the last part.

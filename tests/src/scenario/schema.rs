@@ -21,8 +21,8 @@ pub struct Document {
     pub valid: bool,
 }
 
-/// The schema of our own extension.
-const OWN: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../protocols/epp/schema/verify-0.1.xsd");
+/// The folder with the schemas of private extensions.
+const OWN: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../protocols/epp/schema");
 /// Most files for one run of xmllint.
 const BATCH: usize = 1_000;
 
@@ -37,13 +37,14 @@ fn driver() -> Option<PathBuf> {
     usable.then_some(driver)
 }
 
-/// Adds the schema of our own extension to those of the RFCs.
+/// Adds the schemas of private extensions to those of the RFCs.
 fn with_own(driver: &Path, dir: &TempDir) -> PathBuf {
     let text = fs::read_to_string(driver).expect("the driver can be read");
     let folder = driver.parent().and_then(|folder| folder.canonicalize().ok()).expect("a folder");
     let text = text.replace("schemaLocation=\"", &format!("schemaLocation=\"{}/", folder.display()));
     let own = format!(
-        "<import namespace=\"urn:namingo:params:xml:ns:verify-0.1\" schemaLocation=\"{OWN}\"/></schema>"
+        "<import namespace=\"urn:namingo:params:xml:ns:verify-0.1\" schemaLocation=\"{OWN}/verify-0.1.xsd\"/>\
+         <import namespace=\"https://namingo.org/epp/funds-1.0\" schemaLocation=\"{OWN}/funds-1.0.xsd\"/></schema>"
     );
     let path = dir.path().join("driver.xsd");
     fs::write(&path, text.replace("</schema>", &own)).expect("a temporary file");
