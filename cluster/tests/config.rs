@@ -101,6 +101,7 @@ fn a_written_file_reads_back() {
         profile: Profile::Continent,
         log_keep_mib: 64,
         das_memory_mib: 0,
+        das_single_digit: true,
         state_cache_mib: 16,
         drills: true,
         repository: RepositoryPolicy {

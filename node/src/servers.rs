@@ -84,7 +84,8 @@ impl Servers {
         }
         if let Some(address) = addresses.das {
             let (listener, metrics) = (bind(Service::Das, address).await?, parts.metrics.clone());
-            open.spawn(das::serve(listener, cluster.clone(), metrics, shutdown.clone()));
+            let format = if file.das_single_digit { das::Format::SingleDigit } else { das::Format::Lines };
+            open.spawn(das::serve(listener, cluster.clone(), format, metrics, shutdown.clone()));
         }
         if let Some(address) = addresses.rdap {
             let base = addresses.rdap_url.clone().unwrap_or_else(|| format!("http://{address}/"));

@@ -48,6 +48,8 @@ pub struct ClusterFile {
     /// Memory for the fingerprints that DAS answers from, in MiB. Each name takes about 8 octets. If they don't fit, or
     /// with 0, DAS reads the state file.
     pub das_memory_mib: u32,
+    /// Whether DAS answers one digit and closes the connection, as that of PHP Namingo.
+    pub das_single_digit: bool,
     /// Page cache of the state file, in MiB.
     pub state_cache_mib: u32,
     /// Whether `namingo-admin drill` may cause faults here.

@@ -21,8 +21,16 @@ const SECTIONS: &[&str] = &["cluster", "repository", "access", "limits", "backup
 /// With a smaller cache, each query would read the same pages again. The maximum is 1 TiB.
 const STATE_CACHE_MIB: RangeInclusive<u32> = 16..=1_048_576;
 
-const CLUSTER: &[&str] =
-    &["name", "data_dir", "profile", "log_keep_mib", "das_memory_mib", "state_cache_mib", "drills"];
+const CLUSTER: &[&str] = &[
+    "name",
+    "data_dir",
+    "profile",
+    "log_keep_mib",
+    "das_memory_mib",
+    "das_single_digit",
+    "state_cache_mib",
+    "drills",
+];
 const REPOSITORY: &[&str] = &["name", "roid_suffix", "documentation_addresses", "terms", "terms_url"];
 const NODE: &[&str] = &[
     "role",
@@ -100,6 +108,7 @@ fn file(path: &Path, root: &Section<'_>) -> Result<ClusterFile, ConfigError> {
         profile: cluster.parsed::<Profile>("profile")?.unwrap_or_default(),
         log_keep_mib: cluster.whole("log_keep_mib")?.unwrap_or(DEFAULT_LOG_KEEP_MIB),
         das_memory_mib: cluster.whole("das_memory_mib")?.unwrap_or(DEFAULT_DAS_MEMORY_MIB),
+        das_single_digit: cluster.flag("das_single_digit")?.unwrap_or(false),
         state_cache_mib: cluster
             .within("state_cache_mib", &STATE_CACHE_MIB)?
             .unwrap_or(DEFAULT_STATE_CACHE_MIB),

@@ -23,6 +23,9 @@ impl Display for ClusterFile {
         key(f, "log_keep_mib", &keep, "log kept for nodes that were away, in MiB")?;
         let memory = self.das_memory_mib.to_string();
         key(f, "das_memory_mib", &memory, "memory for DAS, in MiB; if it is too small, DAS reads from disk")?;
+        if self.das_single_digit {
+            key(f, "das_single_digit", "true", "DAS answers one digit and closes, as in PHP Namingo")?;
+        }
         let cache = self.state_cache_mib.to_string();
         key(f, "state_cache_mib", &cache, "page cache of the state file, in MiB")?;
         if self.drills {

@@ -128,6 +128,7 @@ fn cluster_file(shape: &Shape) -> Result<ClusterFile, Failure> {
         profile: Profile::Region,
         log_keep_mib: DEFAULT_LOG_KEEP_MIB,
         das_memory_mib: DEFAULT_DAS_MEMORY_MIB,
+        das_single_digit: false,
         state_cache_mib: DEFAULT_STATE_CACHE_MIB,
         drills: true,
         repository: RepositoryPolicy {

@@ -34,6 +34,17 @@ pub(crate) fn write<E>(
     Ok(())
 }
 
+/// The whole answer in [`crate::Format::SingleDigit`]. Its clients take anything but a digit as an error.
+pub(crate) fn digit(status: DasStatus) -> &'static str {
+    match status {
+        DasStatus::Free => "0",
+        DasStatus::Registered => "1",
+        DasStatus::Invalid => "2",
+        DasStatus::Reserved | DasStatus::Blocked => "3",
+        DasStatus::Limited => "rate limit exceeded; try again later",
+    }
+}
+
 /// Converts a name with U-labels to its ASCII form in lower case.
 fn spelled(line: &[u8]) -> Option<String> {
     let text = std::str::from_utf8(line).ok().filter(|text| text.len() <= LINE_MAX)?;

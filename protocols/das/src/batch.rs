@@ -38,6 +38,13 @@ impl Inbox {
         self.is_too_long() || self.line_end().is_some()
     }
 
+    /// Drops everything after the first line.
+    pub(crate) fn keep_first_line(&mut self) {
+        if let Some(end) = self.line_end() {
+            self.octets.truncate(end + 1);
+        }
+    }
+
     /// The number of lines in the next batch.
     pub(crate) fn lines(&self) -> u32 {
         let complete = memchr_iter(b'\n', &self.octets).take(BATCH_MAX).count();

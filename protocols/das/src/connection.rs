@@ -14,6 +14,7 @@ use tracing::{debug, error, warn};
 
 use crate::batch::Inbox;
 use crate::site::{Counts, Site};
+use crate::{Format, answer};
 
 /// Free space in the buffer before each read. It keeps a connection's memory at a few times this size.
 const READ_OCTETS: usize = 8 * 1024;
@@ -61,6 +62,11 @@ impl<W: AsyncRead + AsyncWrite + Unpin, B: Backend> Conversation<'_, W, B> {
     async fn run(&mut self, shutdown: Shutdown) -> io::Result<()> {
         let mut waiting = Waiting::new(shutdown, self.patience.idle);
         loop {
+            if self.site.format == Format::SingleDigit && self.inbox.is_ready() {
+                self.inbox.keep_first_line();
+                self.answer(Part::Ready, &mut waiting).await?;
+                return self.wire.shutdown().await;
+            }
             while self.inbox.is_ready() {
                 self.answer(Part::Ready, &mut waiting).await?;
                 waiting.allow(self.patience.idle);
@@ -108,20 +114,26 @@ impl<W: AsyncRead + AsyncWrite + Unpin, B: Backend> Conversation<'_, W, B> {
         let Conversation { site, allowance, inbox, out, room, .. } = self;
         let is_limited = allowance.is_limited() && allowance.take(inbox.lines()).is_err();
         let das = Das::new(view, &site.kept)?;
-        let mut counts = Counts::default();
+        let (mut counts, mut last) = (Counts::default(), None);
         let ask = |name: Option<&[u8]>| {
             let status = match name {
                 _ if is_limited => Ok(DasStatus::Limited),
                 Some(name) => das.status(name, room),
                 None => Ok(DasStatus::Invalid),
             };
-            status.inspect(|status| counts.one(*status))
+            status.inspect(|status| {
+                counts.one(*status);
+                last = Some(*status);
+            })
         };
         out.clear();
         match part {
             Part::Ready => inbox.answer(out, ask),
             Part::Last => inbox.finish(out, ask),
         }?;
+        if let (Format::SingleDigit, Some(status)) = (site.format, last) {
+            *out = answer::digit(status).into();
+        }
         site.answered(&counts);
         Ok(())
     }

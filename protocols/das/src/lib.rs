@@ -19,9 +19,24 @@ use std::sync::Arc;
 use net::{Listener, Metrics, Peer, Plain, Shutdown};
 use registry::Backend;
 
+/// The form of answers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Format {
+    /// `NAME STATUS` for each line.
+    Lines,
+    /// As PHP Namingo: one digit for the first line, and then the connection closes.
+    SingleDigit,
+}
+
 /// Answers queries until `shutdown` is requested.
-pub async fn serve<B: Backend>(listener: Listener, backend: B, metrics: Metrics, shutdown: Shutdown) {
-    let site = Arc::new(site::Site::new(backend, metrics));
+pub async fn serve<B: Backend>(
+    listener: Listener,
+    backend: B,
+    format: Format,
+    metrics: Metrics,
+    shutdown: Shutdown,
+) {
+    let site = Arc::new(site::Site::new(backend, format, metrics));
     let (patience, rates) = (listener.patience(), listener.rates());
     let connection = move |wire, peer: Peer, shutdown| {
         let (site, allowance) = (Arc::clone(&site), rates.allowance(peer.address.ip()));

@@ -1,6 +1,7 @@
 //! What the connections of a listener share: the source of views, the zones in memory, the counters. None of it needs a
 //! lock.
 
+use crate::Format;
 use net::{Answers, Cut, Metrics, Service};
 use registry::{
     Backend, Freshness, Unavailable,
@@ -24,15 +25,22 @@ impl Counts {
 
 pub(crate) struct Site<B> {
     backend: B,
+    pub(crate) format: Format,
     pub(crate) kept: Kept,
     answers: Answers,
     metrics: Metrics,
 }
 
 impl<B: Backend> Site<B> {
-    pub(crate) fn new(backend: B, metrics: Metrics) -> Site<B> {
+    pub(crate) fn new(backend: B, format: Format, metrics: Metrics) -> Site<B> {
         let words: Vec<_> = DasStatus::ALL.iter().map(|s| s.word()).chain([ERROR]).collect();
-        Site { backend, kept: Kept::default(), answers: metrics.answers(Service::Das, &words), metrics }
+        Site {
+            backend,
+            format,
+            kept: Kept::default(),
+            answers: metrics.answers(Service::Das, &words),
+            metrics,
+        }
     }
 
     /// Returns this node's own state, without asking the leader.

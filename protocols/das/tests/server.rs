@@ -47,7 +47,7 @@ async fn limited_server(repository: Solo, queries: Queries) -> Server {
     let listener = listener.guarded(Arc::default(), queries);
     let address = listener.address();
     let (trigger, shutdown) = shutdown();
-    let task = tokio::spawn(das::serve(listener, repository, metrics, shutdown));
+    let task = tokio::spawn(das::serve(listener, repository, das::Format::Lines, metrics, shutdown));
     Server { address, registry, trigger, task }
 }
 

@@ -2,6 +2,7 @@
 //! curl, OpenSSL. `tests/run` installs them. If one is missing, its test prints SKIPPED. The module `instant` tests the
 //! crate instant-epp.
 
+mod das_digit;
 mod haproxy;
 mod instant;
 
