@@ -20,7 +20,8 @@ pub struct Filter {
     /// Of this registrar, by clID
     #[arg(long, value_name = "CLID")]
     registrar: Option<String>,
-    /// With this status: serverHold, clientTransferProhibited, inactive, redemptionPeriod and the like
+    /// With this status: serverHold, clientTransferProhibited, inactive, redemptionPeriod and the like. Of several
+    /// with commas between them, any one
     #[arg(long, value_name = "STATUS")]
     status: Option<String>,
     /// That expire on this day or later

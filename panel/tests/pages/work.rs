@@ -208,3 +208,20 @@ async fn the_cluster_page_says_what_does_not_run() {
     kit.done(&registry::Actor::System, registry::Verb::Hold(registry::hold::Hold { is_on: true }));
     assert!(kit.get("administrator", "/cluster").await.text.contains("jobs resume"));
 }
+
+#[tokio::test]
+async fn the_list_of_names_on_hold_has_both_holds() {
+    let kit = Kit::new();
+    for (who, name) in [("alpha-engineer", "alpha-name.test"), ("administrator", "alpha-dns.example")] {
+        let plan = kit.post(who, "/bulk", &[("names", name), ("act", "hold"), ("reason", "abuse")]).await;
+        assert!(confirm(&kit, who, &plan).await.text.contains("1 of 1"), "{who}");
+    }
+    for who in ["alpha-engineer", "administrator"] {
+        let all = kit.get(who, "/domains").await.text;
+        let link =
+            all.split("href=\"").map(|rest| rest.split('"').next().unwrap()).find(|to| to.contains("Hold"));
+        let held = kit.get(who, link.unwrap()).await.text;
+        assert!(held.contains("alpha-name.test") && held.contains("alpha-dns.example"), "{who}: {held}");
+        assert!(!held.contains("beta-dns.example"), "{who}: {held}");
+    }
+}
