@@ -5,6 +5,8 @@
 mod das_digit;
 mod haproxy;
 mod instant;
+mod registrars_page;
+mod shop_module;
 
 use std::{
     env,
