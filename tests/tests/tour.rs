@@ -6,7 +6,7 @@ use tests::process::{Registry, program};
 /// The ports of a node without `--port-offset`.
 const PORTS: [u16; 3] = [7043, 7044, 7080];
 /// Commands that build, start or stop the registry. Other tests cover them.
-const LEFT_OUT: [&str; 5] = ["cargo ", "kill ", "data/time", "data/three", "target/release/namingo-node"];
+const LEFT_OUT: [&str; 5] = ["cargo ", "kill ", "data/time", "data/three", "target/debug/namingo-node"];
 
 /// Returns the commands in that section.
 fn commands(readme: &str) -> Vec<&str> {
@@ -22,7 +22,7 @@ fn the_commands_of_the_readme_work() {
     fs::create_dir_all(place.path().join("data")).unwrap();
     fs::create_dir_all(place.path().join("target")).unwrap();
     symlink(&registry.data_dir, place.path().join("data/dev")).unwrap();
-    symlink(program("namingo-admin").parent().unwrap(), place.path().join("target/release")).unwrap();
+    symlink(program("namingo-admin").parent().unwrap(), place.path().join("target/debug")).unwrap();
     let project = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     symlink(project.join("docs"), place.path().join("docs")).unwrap();
     let readme = fs::read_to_string(project.join("README.md")).unwrap();
