@@ -49,14 +49,53 @@ fn all() -> Vec<(String, Kept)> {
     files.map(|file| (file.file_name().into_string().unwrap(), read(&file))).collect()
 }
 
+/// Enums and variants that have another name than in a released version: `("Old", "New")` or
+/// `("Enum::Old", "New")`, with the names of that version on the left.
+const RENAMED: &[(&str, &str)] = &[];
+
+/// Today's name of an enum, or of a variant given as `Enum::Variant`.
+fn current_name(released: &str) -> &str {
+    let renamed = RENAMED.iter().find(|(old, _)| *old == released);
+    renamed.map_or_else(|| released.rsplit("::").next().unwrap(), |(_, new)| new)
+}
+
+/// [`assert_formats`] sees only the enums that call it, so one that was renamed or dropped would go unchecked.
+#[test]
+fn every_enum_of_a_released_version_is_still_compared() {
+    let rules = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/rules");
+    let more = fs::read_dir(rules.join("order")).unwrap().map(|file| file.unwrap().path());
+    let source: String =
+        more.chain([rules.join("order.rs")]).map(|path| fs::read_to_string(path).unwrap()).collect();
+    let pinned: BTreeSet<&str> =
+        source.lines().filter_map(|line| line.strip_prefix("pinned! {")?.split_whitespace().nth(1)).collect();
+    for (version, kept) in all() {
+        assert!(!kept.formats.is_empty(), "version {version} has no formats");
+        for kind in kept.formats.keys() {
+            let advice = "pin it in order.rs, or add its new name to RENAMED";
+            assert!(
+                pinned.contains(current_name(kind)),
+                "nothing checks {kind} of version {version}: {advice}"
+            );
+        }
+    }
+}
+
 /// Compares one value of each variant of an enum with those of released versions.
 pub fn assert_formats(kind: &str, values: &[(&str, Vec<u8>)]) {
     let own: BTreeMap<String, u64> =
         values.iter().map(|(name, octets)| ((*name).to_owned(), sum(octets))).collect();
     for (version, kept) in all() {
-        for (variant, hash) in kept.formats.get(kind).into_iter().flatten() {
-            let change = "has another format, or another value in order.rs";
-            assert_eq!(own.get(variant), Some(hash), "{kind}::{variant} {change} than in version {version}");
+        for (released, variants) in kept.formats.iter().filter(|(released, _)| current_name(released) == kind)
+        {
+            for (variant, hash) in variants {
+                let path = format!("{released}::{variant}");
+                let change = "has another name, another format, or another value in order.rs";
+                assert_eq!(
+                    own.get(current_name(&path)),
+                    Some(hash),
+                    "{path} {change} than in version {version}"
+                );
+            }
         }
     }
     if let Some(folder) = std::env::var_os(KEEP) {
