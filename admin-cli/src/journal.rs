@@ -5,7 +5,9 @@ use crate::{
     table::{Sheet, columns},
     target::Target,
 };
-use admin::wire::{Instant, JournalQuery, JournalView, OutcomeQuery, OutcomeView, Placed, Row, Since};
+use admin::wire::{
+    Instant, JournalCursor, JournalQuery, JournalView, OutcomeQuery, OutcomeView, Placed, Row, Since,
+};
 use clap::Args;
 
 /// Find the outcome of a command whose answer was lost.
@@ -106,7 +108,7 @@ impl Journal {
         let (client, wanted) = (target.client()?, usize::from(self.rows));
         let mut query = JournalQuery {
             rows: self.rows,
-            before: self.before,
+            before: self.before.map(JournalCursor::Text),
             since: self.since,
             until: self.until,
             person: self.person,
@@ -119,7 +121,7 @@ impl Journal {
             && let Some(next) = view.next.take()
         {
             query.rows = u16::try_from(wanted - view.rows.len()).unwrap_or(self.rows);
-            query.before = Some(next);
+            query.before = Some(JournalCursor::Text(next));
             let page = client.call(&query).await?;
             view.rows.extend(page.rows);
             view.next = page.next;

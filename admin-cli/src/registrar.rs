@@ -189,6 +189,10 @@ struct Fields {
     /// Its public e-mail address
     #[arg(long, value_name = "ADDRESS")]
     email: Option<String>,
+    /// Accept only the client certificate with this SHA-256 fingerprint; "" for the password alone
+    #[arg(long, value_name = "FINGERPRINT")]
+    #[arg(conflicts_with_all = ["add_certificate", "withdraw_certificate", "no_certificate"])]
+    certificate: Option<String>,
     /// Accept one more client certificate, at most two: a PEM file, or its SHA-256 fingerprint
     #[arg(long, value_name = "FILE|FINGERPRINT", value_parser = certificate)]
     add_certificate: Option<String>,
@@ -320,9 +324,11 @@ impl Update {
             phone: f.phone,
             fax: f.fax,
             email: f.email,
-            add_certificate: f.add_certificate,
+            // Nodes of 0.2.0 don't know this field, so --certificate is sent as "remove all, add one".
+            certificate: None,
+            no_certificate: f.no_certificate || f.certificate.is_some(),
+            add_certificate: f.certificate.filter(|text| !text.is_empty()).or(f.add_certificate),
             withdraw_certificate: f.withdraw_certificate,
-            no_certificate: f.no_certificate,
             allow_from: f.allow_from,
             disallow_from: f.disallow_from,
             allow_from_anywhere: f.allow_from_anywhere,

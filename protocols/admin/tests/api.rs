@@ -321,8 +321,11 @@ async fn an_outcome_is_found_or_ruled_out() {
     let tail = client.call(&wire::JournalQuery { rows: 2, ..Default::default() }).await.unwrap();
     let outcomes: Vec<_> = tail.rows.iter().map(|placed| placed.row.outcome.as_str()).collect();
     assert_eq!(outcomes, ["exists", "done"]);
-    let earlier =
-        wire::JournalQuery { rows: 1, before: Some(tail.rows[0].index.to_string()), ..Default::default() };
+    let earlier = wire::JournalQuery {
+        rows: 1,
+        before: Some(wire::JournalCursor::Index(tail.rows[0].index)),
+        ..Default::default()
+    };
     assert_eq!(client.call(&earlier).await.unwrap().rows[..], tail.rows[1..]);
 }
 

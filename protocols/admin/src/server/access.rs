@@ -15,10 +15,18 @@ use std::net::IpAddr;
 const PEM: &str = "-----BEGIN";
 
 pub(super) fn change(update: &RegistrarUpdate) -> Result<AccessChange, Failure> {
+    let replaces = update.certificate.is_some();
+    let edits = update.add_certificate.is_some() || update.withdraw_certificate.is_some();
+    if replaces && (edits || update.no_certificate) {
+        let why = "certificate replaces all certificates: send it without add_certificate, withdraw_certificate \
+                   and no_certificate";
+        return Err(Failure::bad_request("certificate", why));
+    }
+    let replacement = update.certificate.as_deref().filter(|text| !text.is_empty());
     Ok(AccessChange {
-        add_certificate: update.add_certificate.as_deref().map(certificate).transpose()?,
+        add_certificate: replacement.or(update.add_certificate.as_deref()).map(certificate).transpose()?,
         withdraw_certificate: update.withdraw_certificate.as_deref().map(fingerprint).transpose()?,
-        no_certificate: update.no_certificate,
+        no_certificate: replaces || update.no_certificate,
         allow_from: networks(&update.allow_from)?,
         disallow_from: networks(&update.disallow_from)?,
         allow_from_anywhere: update.allow_from_anywhere,

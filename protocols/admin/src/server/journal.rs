@@ -2,7 +2,8 @@
 
 use super::{Context, Control, Handle, scan};
 use crate::wire::{
-    self, Failure, Instant, JournalQuery, JournalView, Kind, OutcomeQuery, OutcomeView, Placed, Row, Since,
+    self, Failure, Instant, JournalCursor, JournalQuery, JournalView, Kind, OutcomeQuery, OutcomeView,
+    Placed, Row, Since,
 };
 use registry::{
     Backend, Outcome, SvTrid, Timestamp, Verb,
@@ -102,7 +103,11 @@ impl<B: Backend, C: Control> Handle<B, C> for JournalQuery {
             let most = JournalQuery::ROWS_MAX;
             return Err(Failure::bad_request("too_many_rows", format!("at most {most} rows at a time")));
         }
-        let before = self.before.as_deref().map(place).transpose()?;
+        let before = match &self.before {
+            None => None,
+            Some(JournalCursor::Index(index)) => Some((*index, 0)),
+            Some(JournalCursor::Text(text)) => Some(place(text)?),
+        };
         let wanted = Wanted {
             since: self.since.map(|at| at.0),
             until: self.until.map(|at| at.0),

@@ -142,6 +142,7 @@ fn to_view(registrar: Registrar) -> RegistrarView {
         phone: profile.phone,
         fax: profile.fax,
         email: profile.email,
+        certificate: registrar.certificates.last().map(|newest| access::to_view(newest).fingerprint),
         certificates: registrar.certificates.iter().map(access::to_view).collect(),
         allow_from: registrar.allow_from.iter().map(ToString::to_string).collect(),
         created: Instant(registrar.created),

@@ -59,7 +59,7 @@ pub struct JournalQuery {
     pub rows: u16,
     /// Only rows before this position: a log index, or [`JournalView::next`] of the previous page.
     #[serde(default)]
-    pub before: Option<String>,
+    pub before: Option<JournalCursor>,
     #[serde(default)]
     pub since: Option<Instant>,
     #[serde(default)]
@@ -71,6 +71,16 @@ pub struct JournalQuery {
     pub object: Option<String>,
     #[serde(default)]
     pub verb: Option<String>,
+}
+
+/// A position in the journal.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(untagged, expecting = "expected a position in the journal, such as 51234 or \"51234-1\"")]
+pub enum JournalCursor {
+    /// A log index.
+    Index(u64),
+    /// A log index, optionally followed by a hyphen and a step.
+    Text(String),
 }
 
 impl JournalQuery {

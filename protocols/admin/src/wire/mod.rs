@@ -53,7 +53,9 @@ pub use failure::{Failure, Kind};
 pub use history::{FieldChange, HistoryEntry, HistoryQuery, HistoryView, ObjectKind, What};
 pub use host::{HostActed, HostCreate, HostDelete, HostShow, HostUpdate, HostView};
 pub use jobs::{JobsDiscard, JobsDiscarded, JobsQuery, JobsResume, JobsStatus};
-pub use journal::{Change, JournalQuery, JournalView, OutcomeQuery, OutcomeView, Placed, Row, Since};
+pub use journal::{
+    Change, JournalCursor, JournalQuery, JournalView, OutcomeQuery, OutcomeView, Placed, Row, Since,
+};
 pub use keys::{EpochView, KeyRetire, KeyRotate, KeyRotated, KeysQuery, KeysView, SilentNode};
 pub use life::{DeleteNow, Life, PendingTransfer, Period, Refund, Upcoming};
 pub use lists::{DomainCount, DomainCounted, DomainFilter, DomainItem, DomainList, DomainPage};

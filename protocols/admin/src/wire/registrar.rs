@@ -62,6 +62,9 @@ pub struct RegistrarUpdate {
     pub phone: Option<String>,
     pub fax: Option<String>,
     pub email: Option<String>,
+    /// Makes this the only accepted certificate, as in [`RegistrarCreate`]; empty: none is required any more.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub certificate: Option<String>,
     /// Adds an accepted certificate, as in [`RegistrarCreate`].
     pub add_certificate: Option<String>,
     /// Revokes a certificate: its sessions end on all nodes.
@@ -181,6 +184,9 @@ pub struct RegistrarView {
     pub phone: Option<String>,
     pub fax: Option<String>,
     pub email: Option<String>,
+    /// The fingerprint of the certificate that was added last; `None`: none is required.
+    #[serde(default)]
+    pub certificate: Option<String>,
     /// It must use one of these at login; empty: none is required.
     pub certificates: Vec<RegistrarCertificate>,
     /// Networks that it may connect from; empty: anywhere.
