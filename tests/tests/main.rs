@@ -10,6 +10,7 @@ mod cluster;
 mod crash;
 mod docs;
 mod full_disk;
+mod hints;
 mod identity;
 mod lost_leader;
 mod mail;

@@ -10,6 +10,7 @@ macro_rules! say {
 
 mod children;
 mod directory;
+mod shell;
 
 use crate::{
     demo::Demo,
@@ -57,14 +58,19 @@ fn announce(file: &ClusterFile, shape: &Shape, program: Option<&Path>) {
             node.addresses.named().map(|(service, address)| format!("{service} {address}")).collect();
         say!("  node {id} ({}): {}", node.role, services.join(", "));
         if let Some(program) = program {
-            say!("    {} run --config {} --id {id}", program.display(), file.path.display());
+            say!("    {} run --config {} --id {id}", shell::quote(program), shell::quote(&file.path));
         }
     }
     let names: Vec<&str> = REGISTRARS.iter().map(|(handle, _)| *handle).collect();
     say!("Zones: .test (registrant, admin and tech required) and .example (no contacts)");
     say!("Registrars: {} with passwords NAME-secret", names.join(", "));
+    let admin = shell::admin_command().unwrap_or_else(|| {
+        say!("The commands below need {}: install it beside this program", shell::ADMIN);
+        shell::ADMIN.to_owned()
+    });
+    let admin = format!("{admin} --data-dir {}", shell::quote(&shape.data_dir));
     if let Some(clock) = shape.clock {
-        say!("The clock stands still at {clock}; it is moved by: namingo-admin clock advance 45d");
+        say!("The clock stands still at {clock}; it is moved by: {admin} clock advance 45d");
     }
     let Some(first) = file.nodes.values().next() else { return };
     if let Some(panel) = first.addresses.panel {
@@ -78,7 +84,6 @@ fn announce(file: &ClusterFile, shape: &Shape, program: Option<&Path>) {
     if let Some(rdap) = at.rdap {
         say!("  curl http://{rdap}/domain/example.test");
     }
-    let admin = format!("cargo run --release -p namingo-admin -- --data-dir {}", shape.data_dir.display());
     say!("  {admin} epp --as alpha create tour.example");
     say!("  {admin} cluster status");
     say!("People of the control panel, with passwords NAME-secret, and what shows their one-time codes:");
