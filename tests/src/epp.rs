@@ -16,7 +16,7 @@ use std::{
 };
 
 /// A client's certificate chain and its key.
-type Shown = (Vec<CertificateDer<'static>>, PrivateKeyDer<'static>);
+pub type Shown = (Vec<CertificateDer<'static>>, PrivateKeyDer<'static>);
 
 /// An answer with its result code, its text and its elements.
 #[derive(Clone, Debug)]
@@ -137,7 +137,7 @@ fn server(address: SocketAddr, shown: Option<Shown>) -> io::Result<Server> {
 }
 
 /// Accepts any server certificate, because the tests know where they connect.
-fn trusting(shown: Option<Shown>) -> io::Result<Arc<ClientConfig>> {
+pub fn trusting(shown: Option<Shown>) -> io::Result<Arc<ClientConfig>> {
     let config = ClientConfig::builder_with_provider(Arc::new(default_provider()))
         .with_safe_default_protocol_versions()
         .expect("ring supports the default versions")

@@ -17,7 +17,7 @@ pub use client::{CallError, Client};
 pub use drill_page::drill_page;
 pub use server::{
     BackupKeeper, BindError, Control, Driller, KeyHolder, Membership, NodeKeys, PolicyFile, Postmaster,
-    Server, Site, TlsSocket, UnixSocket, invoice_xml, list_changes, read_policy,
+    Server, Site, TlsSocket, UnixSocket, each_operation, invoice_xml, list_changes, read_policy,
 };
 
 /// The prefix of every operation's path.

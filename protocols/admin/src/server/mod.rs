@@ -46,6 +46,7 @@ pub use keys::{KeyHolder, NodeKeys};
 pub use listen::{BindError, TlsSocket, UnixSocket};
 pub use mail::Postmaster;
 pub use nodes::Membership;
+pub use operations::each_operation;
 pub use policy::{PolicyFile, list_changes, read as read_policy};
 pub use ubl::document as invoice_xml;
 

@@ -4,7 +4,7 @@
 use super::{Context, Control, Handle};
 use crate::{
     PREFIX,
-    wire::{self, Failure, Kind, Operation},
+    wire::{self, Failure, Kind, Operation, OperationVisitor},
 };
 use registry::{Backend, person::Permission};
 use std::pin::Pin;
@@ -15,6 +15,13 @@ type Running<'r> = Pin<Box<dyn Future<Output = Result<Vec<u8>, Failure>> + Send 
 
 macro_rules! operations {
     ($($operation:ident $($needs:ident)?,)*) => {
+        /// Shows every operation of the API to `visitor`.
+        pub fn each_operation(visitor: &mut impl OperationVisitor) {
+            $(visitor.operation::<wire::$operation>();)*
+            visitor.operation::<wire::ZoneExport>();
+            visitor.operation::<wire::Export>();
+        }
+
         /// Carries out the operation with this name and body.
         pub(super) async fn dispatch<B: Backend, C: Control>(
             context: Context<B, C>,

@@ -109,6 +109,11 @@ pub trait Operation: Serialize + DeserializeOwned + Send + 'static {
     type Reply: Serialize + DeserializeOwned + Send;
 }
 
+/// Is called for each operation by [`crate::each_operation`].
+pub trait OperationVisitor {
+    fn operation<O: Operation>(&mut self);
+}
+
 /// The answer to a write without further data.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Written {
