@@ -220,6 +220,9 @@ struct Fields {
     /// Whether the registry trusts this registrar's verification of holders; agree on that in a contract
     #[arg(long, value_name = "true|false")]
     attests: Option<bool>,
+    /// Whether it may add a status that is set, and remove one that is not; for software that can't handle the error
+    #[arg(long, value_name = "true|false")]
+    status_tolerance: Option<bool>,
     /// A line of its street address; up to three. The address is replaced as a whole
     #[arg(long, value_name = "LINE", requires_all = ["city", "country"])]
     street: Vec<String>,
@@ -335,6 +338,7 @@ impl Update {
             sessions_max: f.max_sessions,
             maximum_data: f.maximum_data,
             attests: f.attests,
+            status_tolerance: f.status_tolerance,
         }
     }
 }
@@ -436,6 +440,7 @@ fn text(r: &RegistrarView) -> String {
         .with("sessions", &format!("at most {}", r.sessions_max))
         .with("data", if r.maximum_data { "maximum, where registrars choose" } else { "minimum" })
         .with("holders", if r.attests { "its proofs count" } else { "its proofs do not count" })
+        .with("status tolerance", if r.status_tolerance { "on" } else { "off" })
         .with("created", &r.created)
         .with_optional("updated", r.updated)
         .with_optional("suspended since", r.suspended.as_ref().map(|s| s.since))

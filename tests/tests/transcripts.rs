@@ -112,7 +112,7 @@ fn each_of_the_fourteen_malformed_frames_is_2001() {
 }
 
 /// Refusals that no transcript shows, and why. All but the last four are answers to the operator's API.
-const NOT_SHOWN: [(&str, &str); 48] = [
+const NOT_SHOWN: [(&str, &str); 49] = [
     ("role_invalid", "people use the operator's API and the control panel"),
     ("draft_invalid", "policies are changed by the operator"),
     ("person_invalid", "people use the operator's API and the control panel"),
@@ -132,6 +132,7 @@ const NOT_SHOWN: [(&str, &str); 48] = [
     ("marked", "names are reserved and blocked by the operator"),
     ("key_epoch_invalid", "key epochs are changed by the operator and the nodes"),
     ("level_needed", "nothing came after the first release yet"),
+    ("urgent_unsupported", "only below feature level 3; registry/tests/rules/tolerance.rs shows it"),
     ("level_not_higher", "the operator raises the feature level"),
     ("node_invalid", "nodes are added and removed by the operator"),
     ("not_suspended", "registrars are suspended and let act again by the operator"),

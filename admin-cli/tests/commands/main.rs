@@ -283,6 +283,11 @@ async fn a_registrar_is_changed() {
     for expected in ["Alpha and Sons\n", "1 Square, Exampleton, NL\n", "at most 9\n"] {
         assert!(out.contains(expected), "{expected} in {out}");
     }
+    for (value, shown) in [("true", "on"), ("false", "off")] {
+        done(&node, &["registrar", "update", "alpha", "--status-tolerance", value]).await;
+        let out = done(&node, &["registrar", "show", "alpha"]).await;
+        assert!(out.lines().any(|line| line.contains("status tolerance") && line.ends_with(shown)), "{out}");
+    }
     let ran = ask(&node, &["registrar", "update", "alpha", "--max-sessions", "0"]).await;
     assert_eq!((ran.status, ran.err.contains("sessions_max: 1 to 10000 sessions")), (1, true), "{}", ran.err);
     assert_eq!(ask(&node, &["registrar", "update", "alpha"]).await.status, 2);

@@ -127,6 +127,9 @@ impl Rule for ContactUpdate {
     /// contact.
     fn apply(&self, act: &mut Act<'_>) -> Result<Reply, Stop> {
         let (id, old) = if self.is_proof() { self.attested(act)? } else { own(act, &self.handle)? };
+        if self.has_only_statuses() && old.statuses.is_tolerated_repeat(act, &self.add, &self.rem)? {
+            return Ok(Reply::Ok);
+        }
         if !self.is_proof() {
             old.statuses.allow_update(act.by, &old.handle, &self.rem)?;
         }
@@ -138,7 +141,7 @@ impl Rule for ContactUpdate {
         if old.pending_transfer().is_some() && self.add.iter().any(|word| word == lock) {
             return Err(Refusal::StatusConflict { status: lock.into() }.into());
         }
-        new.statuses = old.statuses.change(act.by, &self.add, &self.rem)?;
+        new.statuses = old.statuses.change(act, &self.add, &self.rem)?;
         if let Some(data) = &self.data {
             must_serve_alone(act, &DOMAIN_CONTACT, id, old.sponsor, &old.handle)?;
             if data.built_on != old.row {
@@ -167,8 +170,11 @@ impl Rule for ContactUpdate {
 
 impl ContactUpdate {
     fn is_empty(&self) -> bool {
-        let statuses = self.add.is_empty() && self.rem.is_empty();
-        statuses && self.data.is_none() && self.authinfo.is_none() && self.proofs.is_empty()
+        self.add.is_empty() && self.rem.is_empty() && self.has_only_statuses()
+    }
+
+    fn has_only_statuses(&self) -> bool {
+        self.data.is_none() && self.authinfo.is_none() && self.proofs.is_empty()
     }
 
     /// Whether it has proofs and nothing else.

@@ -41,6 +41,13 @@ impl Rule for HostUpdate {
 
     fn apply(&self, act: &mut Act<'_>) -> Result<Reply, Stop> {
         let (id, old, sponsor) = own(act, &self.name)?;
+        let has_only_statuses =
+            self.new_name.is_none() && self.add.addresses.is_empty() && self.rem.addresses.is_empty();
+        if has_only_statuses
+            && old.statuses.is_tolerated_repeat(act, &self.add.statuses, &self.rem.statuses)?
+        {
+            return Ok(Reply::Ok);
+        }
         old.statuses.allow_update(act.by, old.name.as_str(), &self.rem.statuses)?;
         if self.new_name.is_none() && self.add == HostPart::default() && self.rem == HostPart::default() {
             return Err(Refusal::NothingToDo.into());
@@ -55,7 +62,7 @@ impl Rule for HostUpdate {
         if new.lacks_glue() && is_used(act, &DOMAIN_HOST, id)? {
             return Err(Refusal::GlueMissing { about: About::Object, host: new.name.to_string() }.into());
         }
-        new.statuses = old.statuses.change(act.by, &self.add.statuses, &self.rem.statuses)?;
+        new.statuses = old.statuses.change(act, &self.add.statuses, &self.rem.statuses)?;
         new.updater = act.by.registrar().or(old.updater);
         new.updated = Some(act.at);
         write(act, id, Some(&old), Some(&mut new))?;

@@ -51,6 +51,7 @@ impl RegistrarArrival {
             maximum_data: false,
             billing: Billing::default(),
             attests: false,
+            status_tolerance: false,
             row: act.row,
         };
         let id = act.next_id();

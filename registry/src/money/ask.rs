@@ -5,7 +5,7 @@ use super::{
     quote::no_account,
 };
 use crate::{
-    domain::{self, Domain, Period, Unit, check::candidate},
+    domain::{self, Domain, Period, check::candidate, transfer},
     event::Service,
     refusal::{About, Refusal, Stop},
     tables::TOKEN,
@@ -195,11 +195,11 @@ impl Ware<'_> {
             Command::Renew => self.priced(
                 view,
                 Service::Renew,
-                years(ask.period, 1, policy.max_years),
+                years(view, ask.period, 1, policy.max_years)?,
                 at,
                 phase.as_deref(),
             )?,
-            Command::Transfer => match years(ask.period, policy.transfer_years, policy.transfer_years_max) {
+            Command::Transfer => match told(transfer::years(view, ask.period, policy))? {
                 Ok(0) => Answer::default(),
                 years => self.priced(view, Service::Transfer, years, at, phase.as_deref())?,
             },
@@ -215,7 +215,7 @@ impl Ware<'_> {
         &self,
         view: &View,
         what: Service,
-        years: Result<u8, String>,
+        years: Years,
         at: Timestamp,
         phase: Option<&str>,
     ) -> Result<Answer, Stop> {
@@ -287,7 +287,7 @@ impl Ware<'_> {
 
     fn create(&self, view: &View, ask: &Ask, at: Timestamp, phase: Option<&str>) -> Result<Answer, Stop> {
         let (least, most) = self.zone.policy.create_years;
-        let years = years(ask.period, least.max(1), u8::MAX);
+        let years = years(view, ask.period, least.max(1), u8::MAX)?;
         let taken = match self.mark.and_then(|mark| mark.kind) {
             Some(MarkKind::Blocked) => Some("blocked"),
             Some(MarkKind::Reserved) => Some("reserved"),
@@ -344,13 +344,24 @@ fn refused(reason: &str) -> Answer {
     Answer { reason: Some(reason.into()), ..Answer::default() }
 }
 
-fn years(period: Option<Period>, usual: u8, most: u8) -> Result<u8, String> {
-    match period {
-        None => Ok(usual),
-        Some(Period { unit: Unit::Month, .. }) => Err("periods are whole years".into()),
-        Some(Period { number, .. }) => u8::try_from(number)
-            .ok()
-            .filter(|years| *years <= most)
-            .ok_or_else(|| format!("too many years: {most} at most")),
+/// The years of a request, or why there is no price for its period.
+type Years = Result<u8, String>;
+
+fn years(view: &View, period: Option<Period>, usual: u8, most: u8) -> Result<Years, Stop> {
+    let Some(period) = period else { return Ok(Ok(usual)) };
+    let at_most = |number| u8::try_from(number).ok().filter(|years| *years <= most);
+    let years = told(period.years(view))?;
+    Ok(years.and_then(|number| at_most(number).ok_or_else(|| format!("too many years: {most} at most"))))
+}
+
+/// Turns the refusal of a period into the reason for a missing price.
+fn told<T>(years: Result<T, Stop>) -> Result<Result<T, String>, Stop> {
+    match years {
+        Ok(years) => Ok(Ok(years)),
+        Err(Stop::Refused(Refusal::TransferPeriod { most, .. })) => {
+            Ok(Err(format!("too many years: {most} at most")))
+        }
+        Err(Stop::Refused(_)) => Ok(Err("periods are whole years".into())),
+        Err(stop) => Err(stop),
     }
 }

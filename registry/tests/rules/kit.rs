@@ -85,6 +85,13 @@ impl Kit {
         kit
     }
 
+    /// The same at feature level 2, that of version 0.2.0.
+    pub fn at_second_level() -> Kit {
+        let kit = Kit::at_first_level();
+        kit.done(&operator(), Verb::LevelRaise(LevelRaise { to: 2 }));
+        kit
+    }
+
     /// Has the zones `shop` and `empty` with the other forms: host attributes, DNSSEC keys, and a data model that each
     /// registrar chooses. Only beta's names have contacts.
     pub fn other_forms() -> Kit {

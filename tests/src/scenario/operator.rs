@@ -67,6 +67,14 @@ pub fn verb(world: &World, words: &[&str]) -> Result<Verb, String> {
             let (handle, attests) = ((*handle).to_owned(), Some(true));
             Verb::RegistrarUpdate(Box::new(RegistrarUpdate { handle, attests, ..Default::default() }))
         }
+        ["tolerate", "statuses", "of", handle] => {
+            let (handle, status_tolerance) = ((*handle).to_owned(), Some(true));
+            Verb::RegistrarUpdate(Box::new(RegistrarUpdate {
+                handle,
+                status_tolerance,
+                ..Default::default()
+            }))
+        }
         ["hold", name] => set(name, &["serverHold"]),
         ["lock", name] => set(name, &LOCK),
         ["lock", "host", name] => Verb::HostUpdate(Box::new(HostUpdate {

@@ -61,6 +61,7 @@ impl<B: Backend, C: Control> Handle<B, C> for RegistrarUpdate {
             sessions_max: self.sessions_max,
             maximum_data: self.maximum_data,
             attests: self.attests,
+            status_tolerance: self.status_tolerance,
         };
         let (svtrid, _) = context.write(Verb::RegistrarUpdate(Box::new(update))).await?;
         Ok(Written { svtrid: svtrid.to_string() })
@@ -151,6 +152,7 @@ fn to_view(registrar: Registrar) -> RegistrarView {
         sessions_max: registrar.sessions_max,
         maximum_data: registrar.maximum_data,
         attests: registrar.attests,
+        status_tolerance: registrar.status_tolerance,
     }
 }
 

@@ -82,6 +82,9 @@ pub struct RegistrarUpdate {
     pub maximum_data: Option<bool>,
     /// Whether the registry takes its word for what it has verified of holders.
     pub attests: Option<bool>,
+    /// Whether it may add a status that is set, and remove one that is not.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub status_tolerance: Option<bool>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -203,6 +206,9 @@ pub struct RegistrarView {
     /// Whether the registry takes its word for what it has verified of holders.
     #[serde(default)]
     pub attests: bool,
+    /// Whether it may add a status that is set, and remove one that is not.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub status_tolerance: bool,
 }
 
 impl Operation for RegistrarCreate {

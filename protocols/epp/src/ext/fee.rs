@@ -194,11 +194,11 @@ fn write_price(w: &mut Writer, currency: Currency, (ask, custom_name): &Question
         attributes.push(("standard", "1"));
     }
     w.element("fee:command", &attributes, |w| {
-        let period = price.years.map(in_years).or(ask.period);
+        let period = ask.period.or(price.years.map(in_years));
         let period = match ask.command {
             Command::Restore => None,
             // DEVIATION: RFC 8748 section 5.1.1 wants a period even if a transfer adds no year.
-            Command::Transfer => period,
+            Command::Transfer => period.filter(|_| price.years.is_some() || price.reason.is_some()),
             _ => period.or(Some(in_years(1))),
         };
         write_period(w, period);

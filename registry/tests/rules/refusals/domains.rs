@@ -73,7 +73,7 @@ pub fn model() -> Vec<Case> {
         DomainCreate { contacts: [base.contacts.as_slice(), more].concat(), ..base }
     };
     vec![
-        (no(period(12, Unit::Month)), Refusal::PeriodUnit { months: 12 }),
+        (no(period(18, Unit::Month)), Refusal::PeriodUnit { months: 18 }),
         (no(period(11, Unit::Year)), Refusal::PeriodOutOfRange { years: 11, least: 1, most: 10 }),
         (no(period(0, Unit::Year)), Refusal::PeriodOutOfRange { years: 0, least: 1, most: 10 }),
         (no(period(257, Unit::Year)), Refusal::PeriodOutOfRange { years: 257, least: 1, most: 10 }),
