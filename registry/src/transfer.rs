@@ -144,6 +144,42 @@ impl Transfer {
     }
 }
 
+/// How many changes of an object a query searches for an earlier transfer.
+const CHANGES_SEARCHED: usize = 100;
+
+impl Transfer {
+    fn has_party(&self, registrar: u64) -> bool {
+        self.gaining == registrar || self.losing == registrar
+    }
+
+    /// Whether `by` may query this transfer, the latest of an object, without its authInfo.
+    pub(crate) fn is_open_to(&self, by: &Actor, sponsor: u64) -> bool {
+        by.registrar().is_none_or(|id| id == sponsor || self.has_party(id))
+    }
+
+    /// The last transfer before this one to which `by` was a party. `earlier` has the transfers in the object's history,
+    /// newest first.
+    pub(crate) fn earlier_of(
+        self,
+        by: &Actor,
+        earlier: impl Iterator<Item = Result<Option<Transfer>, Fault>>,
+    ) -> Result<Option<Transfer>, Fault> {
+        let mut next = self;
+        for transfer in earlier.take(CHANGES_SEARCHED) {
+            let Some(mut transfer) = transfer? else { break };
+            if by.registrar().is_some_and(|id| transfer.has_party(id)) {
+                // the operator's move cancels a pending transfer and replaces it in the same step
+                if transfer.status == TransferStatus::Pending {
+                    (transfer.status, transfer.action) = (TransferStatus::ServerCancelled, next.requested);
+                }
+                return Ok(Some(transfer));
+            }
+            next = transfer;
+        }
+        Ok(None)
+    }
+}
+
 /// Notifies both registrars of how a transfer ended.
 pub(crate) fn tell_end(act: &mut Act<'_>, ended: &Transfer, transfer: TransferInfo, cause: Cause) {
     act.notify(ended.losing, News::TransferEnded { transfer: transfer.clone(), cause });

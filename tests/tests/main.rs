@@ -9,6 +9,7 @@ mod clock;
 mod cluster;
 mod crash;
 mod docs;
+mod emptied;
 mod full_disk;
 mod hints;
 mod identity;

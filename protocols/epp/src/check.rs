@@ -86,6 +86,8 @@ fn short_reason(refusal: &Refusal) -> &'static str {
         Refusal::IdnUnsupported { .. } => "No IDN in this zone",
         Refusal::FeeRequired { .. } => "Premium: ask with fee extension",
         Refusal::NotForSale { .. } => "Not for sale",
+        Refusal::NoAccount { .. } => "No account for this zone",
+        Refusal::NotAdmitted { .. } => "Not admitted to this zone",
         Refusal::PhaseClosed { .. } => "Not open yet",
         Refusal::TokenWrong => "Not with this token",
         Refusal::HandleSyntax { .. } => "Invalid identifier",

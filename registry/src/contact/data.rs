@@ -54,7 +54,7 @@ pub struct Postal {
 
 impl Postal {
     /// The street lines that are not blank.
-    pub(super) fn street_lines(&self) -> impl Iterator<Item = &String> {
+    pub fn street_lines(&self) -> impl Iterator<Item = &String> {
         self.street.iter().filter(|line| !line.trim().is_empty())
     }
 }

@@ -77,6 +77,18 @@ impl PublicContact {
         visible
     }
 
+    /// Leaves out an empty organization and empty phone extensions, which earlier versions stored.
+    #[must_use]
+    pub(crate) fn without_blanks(mut self) -> PublicContact {
+        for postal in &mut self.postal {
+            postal.org.take_if(|org| org.trim().is_empty());
+        }
+        for phone in [&mut self.voice, &mut self.fax].into_iter().flatten() {
+            phone.truncate(phone.strip_suffix(" x").map_or(phone.len(), str::len));
+        }
+        self
+    }
+
     /// Copies one element.
     fn take(&mut self, item: Item, from: &PublicContact) {
         for (own, other) in self.postal.iter_mut().zip(&from.postal) {
@@ -234,6 +246,17 @@ pub(super) mod tests {
         assert_eq!(publish(&data).postal[0].street, ["1 Secret Lane"]);
         data.disclose = Some(Disclose { show: false, items });
         assert_eq!(publish(&data).email, None);
+    }
+
+    #[test]
+    fn stored_blanks_are_not_shown() {
+        let mut data = jane();
+        data.disclose = Some(Disclose { show: true, items: vec![Item::Org(PostalKind::Int), Item::Voice] });
+        assert_eq!(publish(&data).without_blanks(), publish(&data));
+        data.postal[0].org = Some(String::new());
+        data.voice = Some(Phone { number: "+1.7035555555".into(), extension: Some(String::new()) });
+        let shown = publish(&data).without_blanks();
+        assert_eq!((&shown.postal[0].org, shown.voice.as_deref()), (&None, Some("+1.7035555555")));
     }
 
     #[test]

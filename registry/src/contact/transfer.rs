@@ -6,7 +6,7 @@ use crate::{
     actor::Actor,
     authinfo::{AuthInfo, AuthProof},
     due::{Kind, Next},
-    history::ObjectKind,
+    history::{self, ObjectKind},
     news::{Cause, News},
     outcome::Reply,
     refusal::{About, Refusal, Stop},
@@ -168,20 +168,24 @@ pub(crate) fn turn(act: &mut Act<'_>, handle: &str) -> Result<&'static str, Stop
 }
 
 /// The last transfer of a contact (RFC 5733 section 3.1.3). Visible to its sponsor, both parties, and whoever proves
+/// the authInfo. A party to an earlier transfer gets that one. The proof of a party is ignored, since a transfer clears
 /// the authInfo.
 ///
 /// # Errors
-/// There is no such contact, it was never transferred, the authInfo is wrong, or the asker is no party and has no
-/// proof; a storage fault.
+/// There is no such contact, it was never transferred, or the asker is no party and its proof is missing or wrong; a
+/// storage fault.
 pub fn query(db: &View, by: &Actor, handle: &str, proof: &AuthProof) -> Result<TransferInfo, Stop> {
     let missing = || Refusal::NotFound { about: About::Object, object: handle.into() };
     let (_, contact) = settled(db, handle)?.ok_or_else(missing)?;
     let found = contact.transfer_info(db)?;
-    let parties = contact.transfer.map(|transfer| [contact.sponsor, transfer.gaining, transfer.losing]);
-    if *proof != AuthProof::Missing {
+    if let Some(last) = contact.transfer.filter(|last| !last.is_open_to(by, contact.sponsor)) {
+        let past = history::earlier(db, handle, by_handle(db, handle)?.ok_or_else(missing)?.1)?;
+        if let Some(own) = last.earlier_of(by, past.map(|was| Ok(was?.transfer.flatten())))? {
+            return Ok(own.info(db, ObjectKind::Contact, &contact.handle)?);
+        } else if *proof == AuthProof::Missing {
+            return Err(Refusal::NotParty { name: contact.handle }.into());
+        }
         contact.check_proof(proof, Timestamp(db.header().state_time))?;
-    } else if by.registrar().is_some_and(|id| !parties.is_some_and(|parties| parties.contains(&id))) {
-        return Err(Refusal::NotParty { name: contact.handle }.into());
     }
     Ok(found)
 }

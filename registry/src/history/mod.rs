@@ -8,6 +8,7 @@ pub mod show;
 mod trail;
 
 pub use foresight::{Foreseen, Touched, foresee};
+pub(crate) use trail::earlier;
 pub use trail::{Version, at, versions};
 
 use crate::{

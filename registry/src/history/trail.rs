@@ -152,3 +152,12 @@ pub fn versions<R: Recorded>(
     let trail = Trail::begin(view, name, now)?.take(most);
     trail.map(|past| past.map(|Past { key, row, after, .. }| Version { key, row, values: after })).collect()
 }
+
+/// The values that an object had before each of its changes, newest first, back to its creation. `now` is its record.
+pub(crate) fn earlier<'v, R: Recorded + 'v>(
+    view: &'v View,
+    name: &str,
+    now: R,
+) -> Result<impl Iterator<Item = Result<R::Was, Fault>> + use<'v, R>, Fault> {
+    Ok(Trail::begin(view, name, Some(now))?.map_while(|past| past.map(|past| past.before).transpose()))
+}

@@ -161,12 +161,16 @@ impl Order<'_> {
     }
 
     /// Whether a client must state the fee of a create: the price is not an ordinary one, or it is large.
-    pub fn must_be_named(&self, quote: &Quote) -> bool {
-        let (policy, currency) = (&self.zone.policy, quote.money.currency);
+    ///
+    /// # Errors
+    /// A storage fault.
+    pub fn must_be_named(&self, db: &impl Read, quote: &Quote) -> Result<bool, Fault> {
+        let (policy, Money { units, currency }) = (&self.zone.policy, quote.money);
         let early = policy.early_access.as_ref().and_then(|early| early.fee(currency, self.at));
-        !quote.is_standard
+        let is_dear = !quote.is_standard
             || early.is_some()
-            || policy.fee_over.get(currency).is_some_and(|most| quote.money.units > most)
+            || policy.fee_over.get(currency).is_some_and(|most| units > most);
+        Ok(is_dear && !needs_no_fee(db, units + early.unwrap_or(0))?)
     }
 
     fn is_offered(&self, promotion: &Promotion, buyer: &Buyer, class: &str) -> bool {
@@ -176,6 +180,11 @@ impl Order<'_> {
             && promotion.is_for(class)
             && (promotion.whom.is_empty() || promotion.whom.iter().any(|whom| buyer.is(whom)))
     }
+}
+
+/// From feature level 3 on, a command that costs nothing in total need not state its fee.
+pub(super) fn needs_no_fee(db: &impl Read, total: i64) -> Result<bool, Fault> {
+    Ok(total == 0 && level::of(db)? >= 3)
 }
 
 /// How many years a promotion discounts. It stops before the years of a premium class that it doesn't name.

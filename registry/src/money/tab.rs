@@ -5,7 +5,7 @@ use super::{
     Currency, Discount, Entry, Kind, Money, Party, PricedBy, Quote, STANDARD,
     account::Accounts,
     add_grace,
-    quote::{Order, account_in, count_use, no_account, renewal_obstacle},
+    quote::{Order, account_in, count_use, needs_no_fee, no_account, renewal_obstacle},
     token::unspend,
 };
 use crate::{
@@ -326,7 +326,9 @@ impl Tab {
         let is_dear = self.bought(buyer).any(|line| !line.is_standard)
             || self.fee_over.is_some_and(|most| units > most);
         match &act.terms.fee {
-            None if is_dear => return Err(Refusal::FeeRequired { name: name(), total }.into()),
+            None if is_dear && !needs_no_fee(act, units)? => {
+                return Err(Refusal::FeeRequired { name: name(), total }.into());
+            }
             None => {}
             Some(fee) => {
                 if let Some(offered) = fee.currency.as_deref().filter(|offered| *offered != currency.as_str())

@@ -10,6 +10,7 @@ use registry::{
     DomainName, Refusal, Verb,
     authinfo::AuthProof,
     domain::{DomainCreate, TransferOp, check::availability_with},
+    level::LevelRaise,
     money::{
         AccountSet, Books, Decimal, Discount, Money, Offer, Pay, Terms, TokenCreate, TokenHash, TokenTerms,
         account,
@@ -272,4 +273,53 @@ fn nobody_gets_a_name_whose_renewals_it_could_not_pay() {
     assert_eq!(kit.refused(&BETA, request()), not_sold);
     open(&kit, "beta", "EUR");
     kit.done(&BETA, request());
+}
+
+#[test]
+fn a_check_predicts_a_create_that_is_not_sold() {
+    let kit = Kit::new();
+    kit.done(&operator(), sell(&kit, &format!("registrars = [\"alpha\", \"beta\"]{PRICES}")));
+    open(&kit, "alpha", "USD");
+    open(&kit, "gamma", "EUR");
+    let class = Some("gold".into());
+    kit.done(&operator(), Verb::NameClass(NameClass { tld: "example".into(), label: "ruby".into(), class }));
+    let cases = [
+        (ALPHA, "ruby.example", "not_for_sale"),
+        (BETA, "a.example", "no_account"),
+        (GAMMA, "a.example", "not_admitted"),
+    ];
+    for (by, name, reason) in cases {
+        assert_eq!(kit.refused(&by, create(domain(name))).reason(), reason);
+        for asks_fees in [false, true] {
+            let taken = availability_with(&kit.view(), &Kept::default(), &by, name, None, asks_fees).unwrap();
+            assert_eq!(taken.map(|refusal| refusal.reason()), Some(reason));
+        }
+    }
+}
+
+#[test]
+fn a_premium_name_that_costs_nothing_needs_no_fee_from_level_3_on() {
+    let kit = Kit::at_second_level();
+    let free = r#"{ currency = "EUR", class = "gift", create = "0.00", renew = "standard", transfer = "standard", restore = "standard" },"#;
+    kit.done(&operator(), sell(&kit, &PRICES.replace("price = [", &format!("price = [{free}"))));
+    open(&kit, "alpha", "EUR");
+    for (label, class) in [("ruby", "gold"), ("opal", "gift")] {
+        let (tld, label, class) = ("example".into(), label.into(), Some(class.into()));
+        kit.done(&operator(), Verb::NameClass(NameClass { tld, label, class }));
+    }
+    let (labels, discount) = (vec!["ruby".into()], Some(Discount::Percent(100)));
+    kit.done(&operator(), token(TokenTerms { labels, discount, ..TokenTerms::default() }));
+    let cases = [("ruby.example", Some(TokenHash::of("open"))), ("opal.example", None)];
+    let check =
+        |name, token| availability_with(&kit.view(), &Kept::default(), &ALPHA, name, token, false).unwrap();
+    let buy = |name, token| create(domain(name)).with_terms(Terms { token, ..Terms::default() });
+    for (name, token) in cases {
+        assert_eq!(check(name, token).map(|refusal| refusal.reason()), Some("fee_required"));
+        assert_eq!(kit.refused(&ALPHA, buy(name, token)).reason(), "fee_required");
+    }
+    kit.done(&operator(), Verb::LevelRaise(LevelRaise { to: 3 }));
+    for (name, token) in cases {
+        assert_eq!(check(name, token), None);
+        kit.done(&ALPHA, buy(name, token));
+    }
 }

@@ -55,9 +55,10 @@ fn render(w: &mut Writer, info: &Info, data: &ContactData) {
     });
 }
 
+/// Leaves out empty values, which earlier versions stored.
 fn write_postal(w: &mut Writer, postal: &Postal) {
     let optional = |w: &mut Writer, name: &str, text: &Option<String>| {
-        if let Some(text) = text {
+        if let Some(text) = text.as_ref().filter(|text| !text.trim().is_empty()) {
             w.leaf(name, text);
         }
     };
@@ -65,7 +66,7 @@ fn write_postal(w: &mut Writer, postal: &Postal) {
         w.leaf("contact:name", &postal.name);
         optional(w, "contact:org", &postal.org);
         w.element("contact:addr", &[], |w| {
-            postal.street.iter().for_each(|street| w.leaf("contact:street", street));
+            postal.street_lines().for_each(|street| w.leaf("contact:street", street));
             w.leaf("contact:city", &postal.city);
             optional(w, "contact:sp", &postal.state);
             optional(w, "contact:pc", &postal.postal_code);
@@ -77,8 +78,8 @@ fn write_postal(w: &mut Writer, postal: &Postal) {
 fn write_phone(w: &mut Writer, name: &str, phone: Option<&Phone>) {
     match phone {
         None => {}
-        Some(Phone { number, extension: None }) => w.leaf(name, number),
-        Some(Phone { number, extension: Some(x) }) => w.leaf_with(name, &[("x", x)], number),
+        Some(Phone { number, extension: Some(x) }) if !x.is_empty() => w.leaf_with(name, &[("x", x)], number),
+        Some(Phone { number, .. }) => w.leaf(name, number),
     }
 }
 

@@ -53,15 +53,15 @@ fn filled(text: Option<String>) -> Option<String> {
     text.filter(|text| !text.trim().is_empty())
 }
 
-/// Drops the street if all its lines are empty. Otherwise keeps every line.
+/// Drops the empty lines.
 fn street(lines: Vec<String>) -> Vec<String> {
-    if lines.iter().all(|line| line.trim().is_empty()) { Vec::new() } else { lines }
+    lines.into_iter().filter(|line| !line.trim().is_empty()).collect()
 }
 
 /// Parses `e164Type`.
 fn phone(element: &El<'_>) -> Result<Phone, Syntax> {
     element.leaf(|s, text| {
-        let extension = s.attr("x").map(|x| x.into_owned());
+        let extension = filled(s.attr("x").map(|x| x.into_owned()));
         Ok(Phone { number: e164(element, text)?, extension })
     })
 }

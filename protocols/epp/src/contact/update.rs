@@ -2,14 +2,14 @@
 //! here.
 
 use registry::contact::{
-    self, ContactData, ContactUpdate, Disclose, NewData, Phone, Postal, PostalKind, info,
+    self, ContactData, ContactFault, ContactUpdate, Disclose, NewData, Phone, Postal, PostalKind, info,
 };
 use registry::domain::info::Standing;
 use registry::verification::HolderKind;
-use registry::{Reply, SvTrid, Timestamp, Verb};
+use registry::{Refusal, Reply, SvTrid, Timestamp, Verb};
 
 use super::create::{check_extensions, email};
-use super::{disclose, handle, kind, phone, postal_address};
+use super::{disclose, filled, handle, kind, phone, postal_address};
 use crate::authinfo::{self, AuthInfo};
 use crate::denial::Trouble;
 use crate::ext::{Extensions, verify};
@@ -125,6 +125,9 @@ impl Change {
         if !self.touches_data() || standing != Standing::Full {
             return Ok(None);
         }
+        if matches!(&self.postal[..], [first, second] if first.kind == second.kind) {
+            return Err(Refusal::ContactInvalid { fault: ContactFault::PostalRepeated }.into());
+        }
         let (keys, repository) = (&scene.site.keys, &scene.client.repository);
         let old = contact::open(keys, repository, &found.handle, &found.sealed)?;
         let (mut new, names_email) = (old.clone(), self.email.is_some());
@@ -158,15 +161,18 @@ impl Change {
 
 impl PostalChange {
     /// Applies the changes. Elements that are missing stay as they were. A new kind of address needs all of them, and
-    /// the registry refuses empty ones.
+    /// the registry refuses empty ones. A `postalInfo` without content removes that kind of address.
     fn apply(self, all: &mut Vec<Postal>) {
+        if self.name.is_none() && self.org.is_none() && self.address.is_none() {
+            return all.retain(|postal| postal.kind != self.kind);
+        }
         let place = all.iter().position(|postal| postal.kind == self.kind).unwrap_or(all.len());
         if place == all.len() {
             all.push(blank(self.kind));
         }
         let postal = &mut all[place];
         let name = self.name.unwrap_or_else(|| std::mem::take(&mut postal.name));
-        let org = self.org.or(postal.org.take());
+        let org = filled(self.org.or(postal.org.take()));
         let address = self.address.unwrap_or_else(|| postal.clone());
         *postal = Postal { name, org, ..address };
     }

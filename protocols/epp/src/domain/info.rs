@@ -70,7 +70,10 @@ async fn look(
 /// Creates the answer, with the data of extensions.
 fn answer(mut found: Info, scene: &Scene<'_>) -> Answer {
     let (ds, keys) = (std::mem::take(&mut found.domain.ds), std::mem::take(&mut found.domain.keys));
-    let rgp = found.domain.rgp_statuses(scene.at()).into_iter().map(|status| status.word).collect();
+    // the sponsor of a deleted name needs its deadlines
+    let is_deleted = found.domain.stage.is_deleted();
+    let rgp = found.domain.rgp_statuses(scene.at()).into_iter();
+    let rgp = rgp.map(|status| (status.word, is_deleted.then_some(status.until))).collect();
     let answer = Answer::with(move |w| render(w, &found));
     rgp::tell("infData", rgp, secdns::tell(ds, keys, answer))
 }
@@ -137,7 +140,7 @@ fn write_end(w: &mut Writer, expiry: Timestamp, transferred: Option<Timestamp>) 
 
 /// Writes the domain as it was at the time of a message. Also `infDataType`.
 pub(crate) fn state(mut domain: DomainState) -> Answer {
-    let rgp = std::mem::take(&mut domain.rgp);
+    let rgp = std::mem::take(&mut domain.rgp).into_iter().map(|word| (word, None)).collect();
     let answer = Answer::with(move |w| {
         w.element("domain:infData", &[("xmlns:domain", Ns::Domain.uri())], |w| {
             w.leaf("domain:name", domain.name.as_str());

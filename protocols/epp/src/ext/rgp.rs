@@ -1,5 +1,6 @@
 //! The extension `rgp-1.0` (RFC 3915): restores deleted names and shows grace period statuses.
 
+use registry::Timestamp;
 use registry::domain::RestoreOp;
 
 use crate::response::Answer;
@@ -58,17 +59,23 @@ fn inner_text(element: &El<'_>) -> String {
     element.children.iter().map(inner_text).fold(own, |all, inner| all + &inner)
 }
 
-/// Adds `infData` or `upData` to an answer, if there is a status.
-pub(crate) fn tell<W>(local: &'static str, words: Vec<W>, answer: Answer) -> Answer
+/// Adds `infData` or `upData` to an answer, if there is a status. A status's text says when it ends, if that is given.
+pub(crate) fn tell<W>(local: &'static str, statuses: Vec<(W, Option<Timestamp>)>, answer: Answer) -> Answer
 where
     W: AsRef<str> + Send + Sync + 'static,
 {
-    if words.is_empty() {
+    if statuses.is_empty() {
         return answer;
     }
     answer.extended(Ns::Rgp, move |w| {
         w.element(&format!("rgp:{local}"), &[("xmlns:rgp", Ns::Rgp.uri())], |w| {
-            words.iter().for_each(|word| w.empty("rgp:rgpStatus", &[("s", word.as_ref())]));
+            for (word, until) in &statuses {
+                let attributes = [("s", word.as_ref())];
+                match until {
+                    Some(until) => w.leaf_with("rgp:rgpStatus", &attributes, &format!("until {until}")),
+                    None => w.empty("rgp:rgpStatus", &attributes),
+                }
+            }
         });
     })
 }
