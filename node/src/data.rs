@@ -2,6 +2,7 @@
 
 use crate::{failure::Failure, metrics::NodeMetrics};
 use cluster::{Bundle, ClusterFile};
+use migrate::Readable;
 use raft::Drain;
 use registry::tables;
 use std::{
@@ -54,8 +55,11 @@ impl Data {
         metrics: &NodeMetrics,
         faults: mpsc::UnboundedSender<String>,
     ) -> Result<Data, Failure> {
-        let disk = Arc::new(DirDisk::open(bundle.dir.join(&bundle.founding.repository.name))?);
-        owned_by(disk.path(), &format!("cluster {}, node {}\n", bundle.cluster_id(), bundle.node))?;
+        let dir = bundle.dir.join(&bundle.founding.repository.name);
+        run_migration(bundle.node, check(bundle)?)?;
+        let disk = Arc::new(DirDisk::open(&dir)?);
+        label(&dir, OWNER_FILE, &owner(bundle))?;
+        label(&dir, migrate::VERSION_FILE, &format!("{}\n", migrate::VERSION))?;
         // Log and state are on the same disk, so they share this.
         let space = Space::default();
         let synced = metrics.clone();
@@ -110,6 +114,40 @@ impl Data {
     }
 }
 
+/// Checks that the files belong to the bundle's node, and that this version can read them. Writes nothing.
+///
+/// # Errors
+/// As [`Data::open`].
+pub fn check(bundle: &Bundle) -> Result<Readable, Failure> {
+    let dir = bundle.dir.join(&bundle.founding.repository.name);
+    owned_by(&dir, &owner(bundle))?;
+    Ok(migrate::check(&dir, bundle.node)?)
+}
+
+/// Migrates the files of a node if they need that, and unlocks them.
+///
+/// # Errors
+/// The disk failed or is full, or the files are damaged.
+pub fn run_migration(node: u64, files: Readable) -> Result<(), Failure> {
+    if files.needs_migration() {
+        tracing::info!(node, "the data is from before feature levels, and is migrated now");
+    }
+    Ok(files.migrate(&mut |step| tracing::info!(node, "migration: {step}"))?)
+}
+
+fn owner(bundle: &Bundle) -> String {
+    format!("cluster {}, node {}\n", bundle.cluster_id(), bundle.node)
+}
+
+/// Makes sure that a small file has this text.
+fn label(dir: &Path, name: &str, text: &str) -> Result<(), Failure> {
+    let path = dir.join(name);
+    if fs::read_to_string(&path).is_ok_and(|found| found == text) {
+        return Ok(());
+    }
+    write_durably(dir, &path, text).map_err(|e| Failure::at(path.display(), e))
+}
+
 /// Checks that the files belong to this cluster and node. With another node's log, this node would vote wrongly.
 fn owned_by(dir: &Path, owner: &str) -> Result<(), Failure> {
     let path = dir.join(OWNER_FILE);
@@ -123,9 +161,7 @@ fn owned_by(dir: &Path, owner: &str) -> Result<(), Failure> {
                 owner.trim_end()
             ),
         )),
-        Err(e) if e.kind() == io::ErrorKind::NotFound => {
-            write_durably(dir, &path, owner).map_err(|e| Failure::at(path.display(), e))
-        }
+        Err(e) if e.kind() == io::ErrorKind::NotFound => Ok(()),
         Err(e) => Err(Failure::at(path.display(), e)),
     }
 }

@@ -52,6 +52,7 @@ worded!(
     cluster::ConfigError,
     cluster::BundleError,
     cluster::InitError,
+    migrate::Error,
     raft::StartError,
     storage::Fault,
     net::BindError,

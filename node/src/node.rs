@@ -171,6 +171,7 @@ async fn live(
         take_place(&cluster, bundle, &section.addresses.raft).await?;
         caught_up(&cluster, section.role).await;
         ring.fits_soon().await?;
+        jobs.reseal_migrated().await?;
         if demo != Demo::No {
             jobs.demonstrated().await;
         }

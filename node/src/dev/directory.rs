@@ -1,10 +1,10 @@
 //! The data directory of `dev`: a `cluster.toml` and the files of `cluster init`. The next start uses them again.
 
 use super::Shape;
-use crate::{failure::Failure, jobs::REGISTRARS};
+use crate::{data, failure::Failure, jobs::REGISTRARS};
 use cluster::{
-    Addresses, ClusterFile, DEFAULT_DAS_MEMORY_MIB, DEFAULT_LOG_KEEP_MIB, DEFAULT_STATE_CACHE_MIB, Limits,
-    NodeSection, Profile, RepositoryPolicy, Role, Terms, layout,
+    Addresses, Bundle, ClusterFile, DEFAULT_DAS_MEMORY_MIB, DEFAULT_LOG_KEEP_MIB, DEFAULT_STATE_CACHE_MIB,
+    Limits, NodeSection, Profile, RepositoryPolicy, Role, Terms, layout,
 };
 use std::{
     collections::BTreeMap,
@@ -59,6 +59,7 @@ pub fn prepare(shape: &Shape) -> Result<ClusterFile, Failure> {
             ),
         ));
     }
+    migrate_all(&found, &shape.data_dir)?;
     if found.nodes != wanted.nodes {
         // another --port-offset: the nodes tell each other
         for (id, node) in &mut found.nodes {
@@ -67,6 +68,20 @@ pub fn prepare(shape: &Shape) -> Result<ClusterFile, Failure> {
         found.write().map_err(|e| Failure::at(found.path.display(), e))?;
     }
     Ok(found)
+}
+
+/// Checks the data of all nodes before it changes any, then migrates what needs it. Until that has succeeded, the
+/// version that wrote the directory can still use it.
+fn migrate_all(file: &ClusterFile, data_dir: &Path) -> Result<(), Failure> {
+    let mut checked = Vec::new();
+    // A node whose bundle can't be loaded says so itself, and the others run without it.
+    for bundle in file.nodes.keys().filter_map(|id| Bundle::load(&file.node_dir(*id), *id).ok()) {
+        checked.push((bundle.node, data::check(&bundle)?));
+    }
+    if checked.iter().any(|(_, files)| files.needs_migration()) {
+        leave_passwords(data_dir)?;
+    }
+    checked.into_iter().try_for_each(|(node, files)| data::run_migration(node, files))
 }
 
 /// Saves the registrars' passwords for `namingo-admin epp`, so that users need not type them.

@@ -7,6 +7,7 @@ mod digest;
 mod domains;
 mod fingerprints;
 mod invoices;
+mod migration;
 mod peers;
 mod pulse;
 mod retain;
@@ -52,7 +53,8 @@ impl Jobs {
     pub fn start(&self, tasks: &mut JoinSet<()>, file: &ClusterFile, bundle: &Bundle, demo: Demo) {
         let Jobs { cluster, ring, readiness, metrics, .. } = self;
         let store = cluster.store();
-        tasks.spawn(self.clone().lead(bundle.founding.clone(), demo.clock().is_some()));
+        let operator = migration::operator_certificate(bundle);
+        tasks.spawn(self.clone().lead(bundle.founding.clone(), operator, demo.clock().is_some()));
         tasks.spawn(pulse::pulse(cluster.clone(), readiness.clone()));
         tasks.spawn(self.clone().compare_digests());
         tasks.spawn(peers::report_peers(cluster.clone(), metrics.clone(), self.elections.clone()));
@@ -69,7 +71,7 @@ impl Jobs {
     }
 
     /// Runs until the task is dropped. With `still_clock`, a new repository is for tests, and its clock stands still.
-    async fn lead(self, founding: Founding, still_clock: bool) {
+    async fn lead(self, founding: Founding, operator: Option<[u8; 32]>, still_clock: bool) {
         let mut founded = false;
         let mut moved = (self.cluster.store().applied(), Instant::now());
         loop {
@@ -80,7 +82,7 @@ impl Jobs {
             if self.cluster.is_leader() {
                 founded = founded
                     || self.found_repository(&founding.repository, still_clock).await
-                        && self.appoint_first(founding.operator_certificate()).await;
+                        && self.appoint_first(operator).await;
                 self.cluster.settle_membership().await;
                 self.let_time_pass(moved.1.elapsed() >= BEAT).await;
             }

@@ -34,7 +34,7 @@ fn archives() -> Vec<PathBuf> {
     all
 }
 
-fn tar(arguments: &[&str], file: &Path, dir: &Path) {
+pub fn tar(arguments: &[&str], file: &Path, dir: &Path) {
     let done = Command::new("tar").args(arguments).arg(file).arg("-C").arg(dir).arg(".").status().unwrap();
     assert!(done.success(), "tar {arguments:?} {}", file.display());
 }
@@ -97,7 +97,7 @@ fn ask(registry: &Registry) -> Value {
 }
 
 /// Whether everything in `old` is in `new`. Later versions may say more.
-fn assert_contains(new: &Value, old: &Value, place: &str) {
+pub fn assert_contains(new: &Value, old: &Value, place: &str) {
     match (new, old) {
         (Value::Object(new), Value::Object(old)) => {
             for (key, value) in old {

@@ -1,7 +1,9 @@
 //! Tests upgrades of a running registry, and nodes that move to other addresses. The next release is this one with one
 //! more feature level: see `node/examples/next_release.rs`.
 
+mod formats;
 mod kept;
+mod pre_levels;
 
 use registry::level::NEWEST;
 use std::{

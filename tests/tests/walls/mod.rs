@@ -40,11 +40,12 @@ const KEPT: [(&str, &[&str]); 4] = [
 ];
 
 /// Which crates of this workspace each crate may use. `tests`, `bench` and `node` may use all.
-const MAY_USE: [(&str, &[&str]); 19] = [
+const MAY_USE: [(&str, &[&str]); 20] = [
     ("storage", &[]),
     ("registry", &["storage"]),
     ("cluster", &[]),
     ("raft", &["storage", "registry"]),
+    ("migrate", &["storage", "registry"]),
     ("net", &[]),
     ("activity", &[]),
     ("epp", &["activity", "net", "registry", "storage"]),

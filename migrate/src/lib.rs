@@ -1,0 +1,115 @@
+//! Decides whether this version can read a node's log and state, without writing to them, and migrates those that were
+//! written before feature levels existed.
+//!
+//! Data of every feature level opens as it is; see `storage::codec`. Only [`legacy`] knows the older format.
+
+mod consensus;
+mod error;
+pub mod legacy;
+mod overlay;
+
+pub use error::Error;
+
+use consensus::Payload;
+use overlay::Overlay;
+use registry::{Verb, level, tables};
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    sync::Arc,
+};
+use storage::{DirDisk, Fault, Log, Options, Read, Store};
+
+/// This file names the version that last opened the directory, so that an older one can say which is needed.
+pub const VERSION_FILE: &str = "version";
+pub const VERSION: &str = env!("CARGO_PKG_VERSION");
+
+const STATE_FILE: &str = "state.redb";
+const LOCK_FILE: &str = "lock";
+/// The page cache of each state file that is open here.
+const CACHE_BYTES: usize = 128 << 20;
+
+/// A directory that this version can use. No other process can open it while this value exists.
+pub struct Readable {
+    dir: PathBuf,
+    work: Work,
+    _lock: Option<DirDisk>,
+}
+
+enum Work {
+    Nothing,
+    Migrate(Box<legacy::Source>),
+    /// A migration was interrupted after its files were complete.
+    Switch,
+}
+
+/// Checks that this version can read the directory with the log and the state of `node`. Changes nothing. A directory
+/// that doesn't exist is readable.
+///
+/// # Errors
+/// The directory is in use, needs another version, or is damaged.
+pub fn check(dir: &Path, node: u64) -> Result<Readable, Error> {
+    let lock = dir.join(LOCK_FILE).exists().then(|| DirDisk::open(dir)).transpose()?;
+    let work = if !dir.is_dir() {
+        Work::Nothing
+    } else if legacy::switch::is_interrupted(dir) {
+        Work::Switch
+    } else {
+        inspect(dir, node).map_err(|error| error.explain(dir, written_by(dir).as_deref()))?
+    };
+    Ok(Readable { dir: dir.to_owned(), work, _lock: lock })
+}
+
+impl Readable {
+    pub fn needs_migration(&self) -> bool {
+        !matches!(self.work, Work::Nothing)
+    }
+
+    /// Migrates the directory if it needs that. Calls `progress` after each step. The process may be killed at any
+    /// time: the next migration starts again or continues.
+    ///
+    /// # Errors
+    /// The disk failed or is full, or the old data is damaged. The old files are unchanged.
+    pub fn migrate(self, progress: &mut dyn FnMut(&str)) -> Result<(), Error> {
+        let migrated = match self.work {
+            Work::Nothing => Ok(()),
+            Work::Migrate(source) => legacy::migrate(&self.dir, *source, progress),
+            Work::Switch => legacy::switch::switch(&self.dir, progress),
+        };
+        migrated.map_err(|error| {
+            let dir = self.dir.display();
+            Error::Refused(format!(
+                "{dir}: the migration stopped: {error}; no data is lost, start again to retry"
+            ))
+        })
+    }
+}
+
+fn written_by(dir: &Path) -> Option<String> {
+    fs::read_to_string(dir.join(VERSION_FILE)).ok().map(|text| text.trim().to_owned())
+}
+
+fn inspect(dir: &Path, node: u64) -> Result<Work, Error> {
+    // Opening repairs the files after a crash and adds missing tables. The overlay keeps that in memory.
+    let disk = Arc::new(Overlay::of(dir)?);
+    let options = Options { cache_bytes: CACHE_BYTES, ..Options::default() };
+    let store = Store::open(disk.clone(), tables::ALL, options).map_err(Error::of_state_file)?;
+    let log = Log::open(disk)?;
+    if legacy::is_legacy(&store, &log)? {
+        legacy::switch::ensure_possible(dir)?;
+        return Ok(Work::Migrate(Box::new(legacy::Source::read(store, &log, node)?)));
+    }
+    ensure_known(level::of(&store.view())?)?;
+    for entry in consensus::entries::<registry::Entry, String>(&log, store.view().header().index + 1)? {
+        if let Payload::Normal(entry) = entry?.payload
+            && let Verb::LevelRaise(raise) = entry.command.verb
+        {
+            ensure_known(raise.to)?;
+        }
+    }
+    Ok(Work::Nothing)
+}
+
+fn ensure_known(level: u8) -> Result<(), Fault> {
+    if level > level::readable() { Err(Fault::Newer { level }) } else { Ok(()) }
+}
