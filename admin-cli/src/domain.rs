@@ -149,8 +149,10 @@ impl Command {
             Command::Create(create) => {
                 let sponsor = create.registrar.clone();
                 let created = client.call(&create.operation()).await?;
+                let warning =
+                    created.warning.as_ref().map(|text| format!("\nWarning: {text}")).unwrap_or_default();
                 let text = format!(
-                    "{} is registered for {sponsor} until {} (svTRID {})",
+                    "{} is registered for {sponsor} until {} (svTRID {}){warning}",
                     created.name, created.expiry, created.svtrid
                 );
                 Answer::new(&created, text)

@@ -13,7 +13,8 @@ use tests::{
 
 /// Keys of a policy, with their values.
 type Changes = &'static [(&'static str, &'static str)];
-/// The kinds of registries, each as a zone: the options for creating it, and later changes to its policy.
+/// The kinds of registries, each as a zone: the options for creating it, and later changes to its policy. All get
+/// `icann = true`.
 const PROFILES: [(&str, &str, Changes); 5] = [
     ("minimum", "--minimum-data", &[]),
     ("maximum", "--require=admin,tech", &[]),
@@ -100,9 +101,7 @@ fn every_case_passes_on_three_nodes_for_every_kind_of_registry() {
         let create = ["tld", "create", zone, option, "--roid-suffix", "ICANNRST"];
         let (done, said) = registry.admin(1, &create);
         assert!(done, "{said}");
-        if !changes.is_empty() {
-            registry.set_policy(zone, changes);
-        }
+        registry.set_policy(zone, &[changes, &[("icann", "true")]].concat());
     }
     let (done, said) = registry.admin(1, &["registrar", "update", "beta", "--maximum-data", "true"]);
     assert!(done, "{said}");

@@ -64,9 +64,10 @@ impl Jobs {
         let view = self.cluster.view(Freshness::Linearizable).await.map_err(|e| e.to_string())?;
         let all = registry::repository::load(&view).map_err(|_| "the repository is not founded yet")?;
         let repository = all.name.clone();
+        let level = registry::level::of(&view).map_err(|fault| fault.to_string())?;
         drop(view);
         let sealed = |e: SealFault| e.to_string();
-        let mut steps = zones();
+        let mut steps = zones(Policy::for_new_tld(level));
         for (handle, iana_id) in REGISTRARS {
             let secret = format!("{handle}-secret");
             let password =
@@ -117,7 +118,7 @@ impl Jobs {
     }
 }
 
-fn zones() -> Vec<Verb> {
+fn zones(defaults: Policy) -> Vec<Verb> {
     let zone = |name: &str, roid_suffix: &str, policy| {
         Verb::TldCreate(Box::new(TldCreate { name: name.into(), roid_suffix: roid_suffix.into(), policy }))
     };
@@ -134,8 +135,8 @@ fn zones() -> Vec<Verb> {
         ground(Who::Anyone, "rights", &[Claim::Name, Claim::Address], 2, Tell::After),
     ];
     vec![
-        zone("test", "TEST", Policy { data: DataModel::Maximum, contacts, disclosure, ..Policy::default() }),
-        zone("example", "EXAMPLE", Policy::default()),
+        zone("test", "TEST", Policy { data: DataModel::Maximum, contacts, disclosure, ..defaults.clone() }),
+        zone("example", "EXAMPLE", defaults),
     ]
 }
 

@@ -1,8 +1,9 @@
 //! Parses `authInfo` for domains and contacts (RFC 5731 and 5733, types of `eppcom-1.0`).
 
-use registry::authinfo::NewAuthInfo;
+use registry::authinfo::{MinStrength, NewAuthInfo};
 
 use crate::denial::{Denial, Trouble};
+use crate::response::Answer;
 use crate::result::ResultCode;
 use crate::secret::Secret;
 use crate::site::Site;
@@ -22,13 +23,13 @@ pub enum AuthInfo {
 type Credentials<'a> = (&'a str, Option<&'a str>);
 
 impl AuthInfo {
-    /// Hashes the value for storage.
+    /// Hashes the value for storage in a cluster at this feature level.
     ///
     /// # Errors
     /// The scheme is not supported, or this node has no keys.
-    pub(crate) fn hashed(&self, site: &Site) -> Result<NewAuthInfo, Trouble> {
+    pub(crate) fn hashed(&self, site: &Site, level: u8) -> Result<NewAuthInfo, Trouble> {
         match self {
-            AuthInfo::Password { secret, .. } => Ok(site.authinfo(secret.reveal())?),
+            AuthInfo::Password { secret, .. } => Ok(site.authinfo(level, secret.reveal())?),
             AuthInfo::Extended => Err(unsupported().into()),
         }
     }
@@ -45,6 +46,12 @@ impl AuthInfo {
             AuthInfo::Extended => Err(unsupported()),
         }
     }
+}
+
+/// Adds to the response to a create that its authInfo was too weak to be stored, if it was.
+pub(crate) fn note_dropped(answer: Answer, needed: Option<MinStrength>) -> Answer {
+    let note = |needed| format!("the authInfo is too easy to guess and was not stored; to set one, {needed}");
+    Answer { note: needed.map(note), ..answer }
 }
 
 fn unsupported() -> Denial {

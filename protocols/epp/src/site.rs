@@ -86,11 +86,11 @@ impl Site {
             .expose()
     }
 
-    /// Hashes an authInfo for storage.
+    /// Hashes an authInfo for storage in a cluster at this feature level.
     ///
     /// # Errors
     /// This node has no keys.
-    pub fn authinfo(&self, secret: &str) -> Result<NewAuthInfo, SealFault> {
-        NewAuthInfo::make(&self.keys, self.draw(), secret)
+    pub fn authinfo(&self, level: u8, secret: &str) -> Result<NewAuthInfo, SealFault> {
+        NewAuthInfo::new(&self.keys, level, self.draw(), secret)
     }
 }

@@ -151,7 +151,8 @@ impl Rule for ContactUpdate {
         }
         verification::attest(act, &mut new, &self.proofs)?;
         if let Some(authinfo) = &self.authinfo {
-            new.authinfo = authinfo.accepted(tld::authinfo_until(act, act.at)?)?;
+            new.authinfo =
+                authinfo.accepted(&tld::contact_strengths(act)?, tld::authinfo_until(act, act.at)?)?;
         }
         if new.statuses.has(Status::ServerTransferProhibited) {
             new.end_transfer(act, TransferStatus::ServerCancelled, Cause::Lock)?;

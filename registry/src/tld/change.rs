@@ -126,6 +126,7 @@ impl Policy {
         now: Timestamp,
     ) -> Result<Vec<PolicyFault>, Fault> {
         let (mut faults, level) = (unknown_registrars(db, self)?, level::of(db)?);
+        faults.extend(self.level_faults(level));
         if old.is_some() || level >= 2 {
             faults.extend(self.gaps(db, old, now)?);
         }

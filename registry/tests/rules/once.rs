@@ -22,7 +22,7 @@ fn journalled(kit: &Kit) -> usize {
 
 fn created(name: &str) -> Outcome {
     let expiry = START.plus_years(1);
-    Outcome::Done(Reply::DomainCreated { name: name.into(), created: START, expiry })
+    Outcome::Done(Reply::DomainCreated { name: name.into(), created: START, expiry, weak_authinfo: None })
 }
 
 /// The registry after a restart: its memory is empty, and is rebuilt from the journal.

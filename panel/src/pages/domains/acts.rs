@@ -23,8 +23,9 @@ use registry::{
 };
 use std::net::IpAddr;
 
-/// The length of a new transfer code, and its characters, which are easy to tell apart.
-const CODE: usize = 24;
+/// The length of a new transfer code, and its characters, which are easy to tell apart. It passes the strictest policy
+/// even if it happens to have a pattern, or only one case.
+const CODE: usize = 28;
 const LETTERS: &[u8] = b"abcdefghjkmnpqrstuvwxyzABCDEFGHJKLMNPQRSTUVWXYZ23456789";
 /// The longest report of a restore, in octets.
 const REPORT_MAX: usize = 16 * 1024;
@@ -160,7 +161,8 @@ pub(super) fn command(ask: &Ask, doing: Doing, name: &DomainName, domain: &Domai
         Doing::Lock => of(lock(ask), Part::default()),
         Doing::Unlock => of(Part::default(), lock(ask)),
         Doing::Code => {
-            let made = NewAuthInfo::make(&ask.site.keys, ask.site.draw(), ask.form.get("code"));
+            let level = registry::level::of(&ask.view)?;
+            let made = NewAuthInfo::new(&ask.site.keys, level, ask.site.draw(), ask.form.get("code"));
             let authinfo = Some(made.map_err(|why| Problem::Fault(why.to_string()))?);
             Verb::DomainUpdate(Box::new(DomainUpdate {
                 name: name.to_string(),

@@ -23,7 +23,9 @@ impl<B: Backend, C: Control> Handle<B, C> for DomainCreate {
         let authinfo = match &self.authinfo {
             None => NewAuthInfo { strength: Strength::Empty, stored: None },
             Some(secret) => {
-                NewAuthInfo::make(&context.site().keys, random()?, secret.expose()).map_err(|_| keyless())?
+                let level = registry::level::of(&context.view().await?)?;
+                NewAuthInfo::new(&context.site().keys, level, random()?, secret.expose())
+                    .map_err(|_| keyless())?
             }
         };
         let name_servers = name_servers(&context.view().await?, &self.name, self.name_servers)?;
@@ -44,11 +46,14 @@ impl<B: Backend, C: Control> Handle<B, C> for DomainCreate {
             context.because(&self.reason)?.write(verb).await?
         };
         match written {
-            (svtrid, Reply::DomainCreated { name, created, expiry }) => Ok(DomainCreated {
+            (svtrid, Reply::DomainCreated { name, created, expiry, weak_authinfo }) => Ok(DomainCreated {
                 svtrid: svtrid.to_string(),
                 name,
                 created: Instant(created),
                 expiry: Instant(expiry),
+                warning: weak_authinfo.map(|needed| {
+                    format!("the authInfo is too easy to guess and was not stored; to set one, {needed}")
+                }),
             }),
             (svtrid, other) => Err(Failure::of_another_command(svtrid, &other)),
         }

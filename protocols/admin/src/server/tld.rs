@@ -21,10 +21,11 @@ const PAGE: usize = 1000;
 
 impl<B: Backend, C: Control> Handle<B, C> for TldCreate {
     async fn handle(self, context: &Context<B, C>) -> Result<Written, Failure> {
+        let level = registry::level::of(&context.view().await?)?;
         let policy = tld::Policy {
             data: self.model.into(),
             contacts: self.contacts_required.into_iter().map(Into::into).collect(),
-            ..tld::Policy::default()
+            ..tld::Policy::for_new_tld(level)
         };
         let create = tld::TldCreate { name: self.name, roid_suffix: self.roid_suffix, policy };
         let (svtrid, _) = context.write(Verb::TldCreate(Box::new(create))).await?;

@@ -68,6 +68,9 @@ pub struct DomainCreated {
     pub name: String,
     pub created: Instant,
     pub expiry: Instant,
+    /// Set if the authInfo was too weak to be stored.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub warning: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -382,3 +382,28 @@ async fn conflicts_with_the_state_come_at_once_at_their_rows() {
     assert_eq!(found.len(), expected.len(), "{found:#?}");
     assert!(found.iter().zip(expected).all(|(found, begin)| found.starts_with(begin)), "{found:#?}");
 }
+
+#[tokio::test]
+async fn a_file_without_the_keys_of_level_3_changes_none_of_them() {
+    let node = start().await;
+    let value = |file: &str| {
+        let line = file.lines().find(|line| line.starts_with("authinfo_bits")).unwrap();
+        line.split_whitespace().nth(2).unwrap().to_owned()
+    };
+    assert_eq!(value(&export(&node).await), "50", "by `tld create`");
+    let old = "zone = \"example\"\n";
+    assert!(plan(&node, old).await.changes.is_empty());
+    let legacy = format!("{old}authinfo_bits = \"legacy\"\n");
+    apply(&node, &legacy, &plan(&node, &legacy).await.number).await.unwrap();
+    assert_eq!(value(&export(&node).await), "\"legacy\"");
+    assert!(plan(&node, old).await.changes.is_empty());
+    let new = "zone = \"shop\"\n";
+    apply(&node, new, &plan(&node, new).await.number).await.unwrap();
+    let shop = node.client.call(&TldExport { name: "shop".into(), at: None, lists: false }).await.unwrap();
+    assert_eq!(value(&shop.file), "50", "by a file");
+    for wrong in ["19", "129", "300", "\"weak\"", "true"] {
+        let must = "must be a whole number of bits, 20 to 128, or \"legacy\"";
+        let found = mistakes(&node, &format!("{old}authinfo_bits = {wrong}\n")).await;
+        assert_eq!(found, [format!("2: authinfo_bits = {wrong}: {must}")]);
+    }
+}

@@ -31,8 +31,8 @@ pub fn parse(element: &El<'_>, extensions: &mut Extensions<'_, '_>) -> Result<Wr
         let disclose = s.opt("disclose", disclose)?;
         let data = ContactData { postal, voice, fax, email, disclose, kind: holder.kind.unwrap_or_default() };
         let subject = Subject::contact(handle.clone(), data.clone());
-        let make = move |site: &Site, client: &Client, repository: &Repository| {
-            let authinfo = authinfo.hashed(site)?;
+        let make = move |site: &Site, client: &Client, repository: &Repository, level: u8| {
+            let authinfo = authinfo.hashed(site, level)?;
             check_extensions(&data)?;
             let prepared = Prepared::new(&site.keys, repository, &handle, site.draw(), &data)?;
             let proofs = holder.proofs(site, &client.repository, &handle)?;
@@ -67,7 +67,9 @@ pub(super) fn check_extensions(data: &ContactData) -> Result<(), Denial> {
 
 fn answer(reply: Reply) -> Answer {
     match reply {
-        Reply::ContactCreated { handle, created } => Answer::with(move |w| render(w, &handle, created)),
+        Reply::ContactCreated { handle, created, weak_authinfo } => {
+            authinfo::note_dropped(Answer::with(move |w| render(w, &handle, created)), weak_authinfo)
+        }
         _ => Answer::default(),
     }
 }

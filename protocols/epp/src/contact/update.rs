@@ -75,7 +75,9 @@ pub fn parse(
         let change = Change { holder: holder.kind, ..s.opt("chg", change)?.unwrap_or_default() };
         let subject = Subject::new(Ns::Contact, &*handle);
         let make = move |scene: &Scene<'_>| {
-            let authinfo = change.authinfo.as_ref().map(|secret| secret.hashed(scene.site)).transpose()?;
+            let level = registry::level::of(scene.view).map_err(registry::Stop::Fault)?;
+            let authinfo =
+                change.authinfo.as_ref().map(|secret| secret.hashed(scene.site, level)).transpose()?;
             let data = change.data(scene, &handle)?;
             let proofs = holder.proofs(scene.site, &scene.client.repository, &handle)?;
             let update = ContactUpdate { handle, add, rem, data, authinfo, proofs, cltrid };

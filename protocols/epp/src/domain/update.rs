@@ -2,6 +2,7 @@
 
 use registry::contact::ContactRole;
 use registry::domain::{self, DomainUpdate, SecDnsUpdate};
+use registry::repository::Repository;
 use registry::{About, Verb};
 
 use super::{Servers, contact, label, linked, restore, servers};
@@ -79,8 +80,10 @@ pub fn parse(element: &El<'_>, extensions: &mut Extensions<'_, '_>) -> Result<Wr
         return Ok(restore::write(update, restores));
     }
     let subject = Subject::new(Ns::Domain, &*update.name);
-    let make = |site: &Site, _: &Client| Ok(Verb::DomainUpdate(Box::new(update.command(site)?)));
-    Ok(Write::sealed("domain:update", subject, make, |_| Answer::default()))
+    let make = |site: &Site, _: &Client, _: &Repository, level: u8| {
+        Ok(Verb::DomainUpdate(Box::new(update.command(site, level)?)))
+    };
+    Ok(Write::judged("domain:update", subject, make, |_| Answer::default()))
 }
 
 fn add_or_remove(element: &El<'_>) -> Result<Part, Syntax> {
@@ -101,11 +104,11 @@ fn change(element: &El<'_>) -> Result<Change, Syntax> {
 }
 
 impl Update {
-    fn command(self, site: &Site) -> Result<DomainUpdate, Trouble> {
+    fn command(self, site: &Site, level: u8) -> Result<DomainUpdate, Trouble> {
         let authinfo = match &self.change.authinfo {
             None => None,
-            Some(None) => Some(site.authinfo("")?),
-            Some(Some(secret)) => Some(secret.hashed(site)?),
+            Some(None) => Some(site.authinfo(level, "")?),
+            Some(Some(secret)) => Some(secret.hashed(site, level)?),
         };
         Ok(DomainUpdate {
             name: self.name,

@@ -24,7 +24,7 @@ pub fn planned(
     new: &Policy,
     at: Timestamp,
 ) -> Result<Vec<PolicyChange>, Failure> {
-    let usual = Policy::default();
+    let usual = Policy::for_new_tld(registry::level::of(view)?);
     let old = before.unwrap_or(&usual);
     let mut changed = keys(old, new);
     if changed.iter().any(|(key, _)| !matches!(key.touches, Touches::Nobody | Touches::Later)) {

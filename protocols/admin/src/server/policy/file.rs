@@ -112,6 +112,15 @@ impl PolicyFile {
         self.mistakes.extend(self.locate(&self.policy.faults()));
     }
 
+    /// Takes the keys of feature level 3 that the file leaves out from another policy.
+    pub(super) fn fill_in(&mut self, other: &Policy) {
+        for key in Policy::LEVEL_3_KEYS {
+            if !self.has(key) {
+                self.policy = self.policy.with(key, other);
+            }
+        }
+    }
+
     /// Whether the policy has what the file says about a key. Prices mean nothing without their currencies.
     pub(super) fn is_read(&self, key: &str) -> bool {
         let spoils = |unread: &String| unread == key || (key == "price" && unread == "currencies");
@@ -209,7 +218,9 @@ pub fn write<'l>(zone: &str, when: &str, tld: &Tld, lists: impl Iterator<Item = 
         "# The policy of .{zone}, {when}. To change it, edit this file and see what would change:\n\
          #     namingo-admin tld plan FILE\n\
          # A key that you leave out gets its default, not the value that holds now.\n\
-         zone = \"{zone}\"\n"
+         # Only these keep their value: {}.\n\
+         zone = \"{zone}\"\n",
+        Policy::LEVEL_3_KEYS.join(", ")
     );
     let suffix = ("roid_suffix", format!("\"{}\"", tld.roid_suffix), ROID_SUFFIX);
     let remarks = KEYS.iter().map(|key| key.remark.trim());

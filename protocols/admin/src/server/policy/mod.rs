@@ -21,7 +21,8 @@ use lists::Lists;
 use registry::{
     Actor, Backend, DomainName, Outcome, Refusal, Timestamp, Verb, apply,
     journal::JournalKey,
-    tld::{self, Listed, NewPolicy, PolicyApply, PolicySet, Tld, TldCreate},
+    level,
+    tld::{self, Listed, NewPolicy, Policy, PolicyApply, PolicySet, Tld, TldCreate},
 };
 use ring::digest::{SHA256, digest};
 use std::collections::BTreeMap;
@@ -90,7 +91,7 @@ async fn draft<B: Backend, C: Control>(
     let (file, by) = (file::read(text), context.by.clone());
     let lists = Lists::read(&file, lists);
     let lacks_mail = !file.policy.verify.is_empty() && context.site().control.mail_server().is_none();
-    let mut draft = scan(context.view().await?, move |view| compare(view, &by, &file, &lists)).await?;
+    let mut draft = scan(context.view().await?, move |view| compare(view, &by, file, &lists)).await?;
     if let Ok(draft) = &mut draft
         && lacks_mail
     {
@@ -104,7 +105,7 @@ async fn draft<B: Backend, C: Control>(
 fn compare(
     view: &View,
     by: &Actor,
-    file: &PolicyFile,
+    mut file: PolicyFile,
     lists: &Lists,
 ) -> Result<Result<Draft, Vec<Mistake>>, Failure> {
     let mut mistakes = file.mistakes.clone();
@@ -118,6 +119,9 @@ fn compare(
         }
     };
     let old = tld::by_name(view, &name)?;
+    let defaults = Policy::for_new_tld(level::of(view)?);
+    file.fill_in(old.as_ref().map_or(&defaults, |old| &old.policy));
+    let file = &file;
     mistakes.extend(suffix(&name, file, old.as_ref()));
     let listed = old.as_ref().map(|old| tld::lists(view, old.id, None)).transpose()?.unwrap_or_default();
     let marks = lists.differences(&listed);

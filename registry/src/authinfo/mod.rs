@@ -1,7 +1,13 @@
 //! Authorization information (RFC 5731 `authInfo`, RFC 9154): stored as a salted HMAC or not at all, and never
 //! returned.
 
+mod estimate;
+mod strength;
+
+pub use strength::{MinStrength, Strength};
+
 use crate::{
+    level,
     refusal::Refusal,
     seal::{Keys, SealFault},
     time::Timestamp,
@@ -39,16 +45,6 @@ impl fmt::Debug for AuthInfo {
     }
 }
 
-/// How hard a value is to guess. The order is replicated: append only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Strength {
-    /// The empty value: unset.
-    Empty,
-    Weak,
-    /// At least 128 bits if chosen at random (RFC 9154 section 4.1).
-    Rfc9154,
-}
-
 /// What a command that sets authInfo carries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NewAuthInfo {
@@ -82,15 +78,37 @@ impl AuthProof {
 }
 
 impl NewAuthInfo {
-    /// What the object stores.
+    /// What an update stores.
     ///
     /// # Errors
     /// [`Refusal::AuthInfoWeak`].
-    pub(crate) fn accepted(&self, until: Timestamp) -> Result<Option<AuthInfo>, Refusal> {
-        if self.strength == Strength::Weak {
-            return Err(Refusal::AuthInfoWeak);
+    pub(crate) fn accepted(
+        &self,
+        required: &[MinStrength],
+        until: Timestamp,
+    ) -> Result<Option<AuthInfo>, Refusal> {
+        match self.strength.unmet(required) {
+            Some(needed) => Err(Refusal::AuthInfoWeak { needed }),
+            None => Ok(self.kept(until)),
         }
-        Ok(self.stored.map(|stored| AuthInfo { until, ..stored }))
+    }
+
+    /// What a create stores, and the requirement that made it drop the value. Many clients put a code of their own
+    /// into every create, and no setting changes that.
+    ///
+    /// # Errors
+    /// [`Refusal::AuthInfoWeak`], only for [`MinStrength::LEGACY`].
+    pub(crate) fn accepted_or_dropped(
+        &self,
+        required: &[MinStrength],
+        until: Timestamp,
+    ) -> Result<(Option<AuthInfo>, Option<MinStrength>), Refusal> {
+        match self.accepted(required, until) {
+            Err(Refusal::AuthInfoWeak { needed }) if needed != MinStrength::LEGACY => {
+                Ok((None, Some(needed)))
+            }
+            other => other.map(|stored| (stored, None)),
+        }
     }
 
     /// What an object from another registry stores: its registrar knows the value, however weak it is.
@@ -102,12 +120,20 @@ impl NewAuthInfo {
         self.stored.map(|stored| stored.epoch)
     }
 
-    /// Turns a plain value into its stored form; `salt` must be random.
+    /// Like [`NewAuthInfo::new`], in the form that every feature level takes. For imports, which keep weak values.
     ///
     /// # Errors
     /// This node has no keys.
     pub fn make(keys: &Keys, salt: [u8; SALT], secret: &str) -> Result<NewAuthInfo, SealFault> {
-        let strength = strength(secret);
+        NewAuthInfo::new(keys, level::FIRST, salt, secret)
+    }
+
+    /// Turns a plain value into its stored form, for a cluster at this feature level; `salt` must be random.
+    ///
+    /// # Errors
+    /// This node has no keys.
+    pub fn new(keys: &Keys, level: u8, salt: [u8; SALT], secret: &str) -> Result<NewAuthInfo, SealFault> {
+        let strength = Strength::of(secret, level);
         if strength == Strength::Empty {
             return Ok(NewAuthInfo { strength, stored: None });
         }
@@ -132,30 +158,6 @@ fn salted(salt: &[u8; SALT], secret: &str) -> Vec<u8> {
     [salt.as_slice(), secret.as_bytes()].concat()
 }
 
-/// RFC 9154 wants 128 bits: 20 characters of the 94 printable ones. A value that uses fewer kinds of characters
-/// needs more of them.
-fn strength(secret: &str) -> Strength {
-    if secret.is_empty() {
-        return Strength::Empty;
-    }
-    let size = |kind: fn(&u8) -> bool, size: u32| if secret.bytes().any(|b| kind(&b)) { size } else { 0 };
-    let alphabet = size(u8::is_ascii_lowercase, 26)
-        + size(u8::is_ascii_uppercase, 26)
-        + size(u8::is_ascii_digit, 10)
-        + size(|b| !b.is_ascii_alphanumeric(), 32);
-    // bits per character, rounded down to hundredths: log2 of the alphabets that can occur
-    let centibits = match alphabet {
-        0..=10 => 332,
-        11..=26 => 470,
-        27..=36 => 516,
-        37..=52 => 570,
-        53..=62 => 595,
-        63..=84 => 614,
-        _ => 655,
-    };
-    if secret.chars().count() * centibits >= 12_800 { Strength::Rfc9154 } else { Strength::Weak }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -175,6 +177,7 @@ mod tests {
 
     #[test]
     fn strength_by_length_and_alphabet() {
+        let strength = |code: &str| Strength::of(code, 2);
         assert_eq!(strength("aB3$aB3$aB3$aB3$aB3$"), Strength::Rfc9154);
         assert_eq!(strength("aB3$aB3$aB3$aB3$aB3"), Strength::Weak);
         assert_eq!(strength(&"a".repeat(27)), Strength::Weak);
