@@ -373,6 +373,7 @@ did-domain-update = Changed
 did-domain-delete = Deleted
 did-domain-restore = Restored
 did-domain-transfer = Transfer
+did-contacts-copy = Contacts copied for the new registrar
 did-domain-class = Moved to a cheaper price class
 did-domain-move = Moved by the registry
 did-auto-renew = Renewed automatically

@@ -105,6 +105,12 @@ pub enum News {
     FeeOverLowered { zone: String, sum: Money },
     /// `infData`, changePoll `update`: the operator moved the domain to a cheaper price class.
     DomainClassChanged { domain: Box<DomainState>, class: String },
+    /// `infData`, changePoll `update`: a transferred domain got copies of its contacts.
+    ContactsCopied {
+        domain: Box<DomainState>,
+        /// Each original with its copy.
+        handles: Vec<(String, String)>,
+    },
 }
 
 /// What the operator did with a registrar's object. The order is replicated: append only.
@@ -241,6 +247,11 @@ impl fmt::Display for News {
             }
             News::DomainClassChanged { domain, class } => {
                 write!(f, "the registry moved {} to the price class {class}", domain.name)
+            }
+            News::ContactsCopied { domain, handles } => {
+                let pairs: Vec<_> =
+                    handles.iter().map(|(original, copy)| format!("{copy} replaces {original}")).collect();
+                write!(f, "{} now has your own copies of its contacts: {}", domain.name, pairs.join(", "))
             }
             News::Holder { event, zone, name, wanted, state } => {
                 let names = Concerned { zone, name: name.as_ref(), state };

@@ -7,6 +7,7 @@ mod alerts;
 mod clients;
 mod clock;
 mod cluster;
+mod contact_copies;
 mod crash;
 mod docs;
 mod full_disk;

@@ -2,6 +2,7 @@
 //! repository, completing changes of the membership, closing months, and encrypting data again after a key rotation.
 //! Every node runs all jobs, so that any of them can lead.
 
+mod copies;
 mod demo;
 mod digest;
 mod domains;
@@ -63,6 +64,7 @@ impl Jobs {
         tasks.spawn(self.clone().keep_sealed());
         tasks.spawn(self.clone().publish_zones());
         tasks.spawn(self.clone().close_months());
+        tasks.spawn(self.clone().copy_contacts());
         if demo != Demo::No {
             tasks.spawn(self.clone().demonstrate());
         }

@@ -8,6 +8,7 @@ use registry::authinfo::{self, AuthInfo, AuthProof};
 use registry::{Actor, Backend, Refusal, Timestamp};
 use storage::{Read as _, View};
 
+use crate::copies;
 use crate::denial::{Denial, Trouble};
 use crate::response::Answer;
 use crate::result::ResultCode;
@@ -114,7 +115,15 @@ impl Scene<'_> {
 
 impl<B: Backend> Session<B> {
     pub(crate) async fn read(&self, asked: Read, client: &Client) -> Result<Answer, Denial> {
-        self.look(asked.look, &asked.subject, client).await?.map_err(|trouble| trouble.about(&asked.subject))
+        let Read { name, subject, look } = asked;
+        let mut view = self.view().await?;
+        if name == "domain:info" && copies::are_pending(&view, subject.name()) {
+            drop(view);
+            self.wait_for_copies(subject.name()).await;
+            view = self.view().await?;
+        }
+        let answer = look(&Scene { view: &view, site: &self.site, client, subject: &subject }).await;
+        answer.map_err(|trouble| trouble.about(&subject))
     }
 
     /// Reads from a view that includes every write acknowledged before, on any node.

@@ -13,7 +13,7 @@ use crate::{
     rule::{Act, Rule},
     tables::DOMAIN_SPONSOR,
     time::Timestamp,
-    tld, transfer, verification,
+    tld, transfer,
 };
 use serde::{Deserialize, Serialize};
 use storage::{Read, View};
@@ -43,7 +43,7 @@ impl Rule for DomainMove {
         let handover = new.give(act, &name, &zone, gaining)?;
         let info = handover.info(act, ObjectKind::Domain, &name)?;
         transfer::tell_end(act, &handover, info, Cause::Operator);
-        verification::transferred(act, &name, &zone, &mut new)?;
+        new.follow_transfer(act, &name, &zone)?;
         new.touch(act);
         write(act, &name, Some(&old), Some(&mut new))?;
         Ok(Reply::Ok)

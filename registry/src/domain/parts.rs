@@ -14,16 +14,18 @@ use storage::Read;
 /// The types of contacts that a domain needs besides its registrant; `None`: it has neither contacts nor registrant.
 pub(super) type Wanted<'p> = Option<&'p BTreeSet<ContactRole>>;
 
-/// Adds contacts to a list; they must have the same sponsor as the domain.
+/// Adds contacts to a list; they must have the same sponsor as the domain, unless they are in `repeatable`.
 pub(super) fn add_contacts(
     act: &Act<'_>,
     sponsor: u64,
+    repeatable: &[(ContactRole, u64)],
     list: &mut Vec<(ContactRole, u64)>,
     requested: &[(ContactRole, String)],
 ) -> Result<(), Stop> {
     let before = list.len();
     for (role, handle) in requested {
-        let item = (*role, own_contact(act, sponsor, About::Contact, handle)?);
+        let linked = repeatable.iter().filter(|(known, _)| known == role).map(|(_, id)| *id);
+        let item = (*role, linked_or_own(act, sponsor, linked, About::Contact, handle)?);
         match list.iter().position(|known| *known == item) {
             Some(place) if place < before => return Err(present(About::Contact, handle)),
             Some(_) => {
@@ -52,8 +54,19 @@ pub(super) fn remove_contacts(
 }
 
 pub(super) fn own_contact(act: &Act<'_>, sponsor: u64, about: About, handle: &str) -> Result<u64, Stop> {
+    linked_or_own(act, sponsor, None, about, handle)
+}
+
+/// Finds a contact of `sponsor`, or one of `linked`: repeating a link that exists is no new use of a contact.
+pub(super) fn linked_or_own(
+    act: &Act<'_>,
+    sponsor: u64,
+    linked: impl IntoIterator<Item = u64>,
+    about: About,
+    handle: &str,
+) -> Result<u64, Stop> {
     let (id, contact) = contact::find(act, handle)?.ok_or_else(|| missing(about, handle))?;
-    if contact.sponsor != sponsor {
+    if contact.sponsor != sponsor && !linked.into_iter().any(|known| known == id) {
         return Err(Refusal::NotSponsor { about, object: handle.into() }.into());
     }
     Ok(id)

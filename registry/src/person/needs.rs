@@ -76,6 +76,7 @@ pub fn needs(verb: &Verb, by: &Actor) -> Option<Permission> {
         | Verb::KeyPropose(_)
         | Verb::KeyActivate(_)
         | Verb::Reseal(_)
+        | Verb::ContactsCopy(_)
         | Verb::KeyRetire(_)
         | Verb::AuthInfoUnset(_)
         | Verb::KeyRetired(_)

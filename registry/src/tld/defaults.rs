@@ -1,19 +1,23 @@
 //! The keys that came with feature level 3. Their stored default is the behaviour before that level, so existing TLDs
 //! don't change. New TLDs get another value.
 
-use super::{Policy, PolicyFault};
+use super::{Policy, PolicyFault, TransferContacts};
 use crate::authinfo::MinStrength;
 
 impl Policy {
     /// A policy file that leaves one of these out keeps the TLD's present value. The file may be older than the key.
-    pub const LEVEL_3_KEYS: [&str; 1] = ["authinfo_bits"];
+    pub const LEVEL_3_KEYS: [&str; 2] = ["authinfo_bits", "transfer_contacts"];
 
     /// The defaults of a TLD that is created in a cluster at this feature level.
     pub fn for_new_tld(level: u8) -> Policy {
         if level < 3 {
             return Policy::default();
         }
-        Policy { authinfo_bits: MinStrength::DEFAULT, ..Policy::default() }
+        Policy {
+            authinfo_bits: MinStrength::DEFAULT,
+            transfer_contacts: TransferContacts::Copy,
+            ..Policy::default()
+        }
     }
 
     /// The keys whose values a cluster at this feature level can't store.

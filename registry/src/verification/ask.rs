@@ -287,6 +287,43 @@ pub(crate) fn transferred(
     Ok(())
 }
 
+/// A domain's registrant is replaced by its copy. The copy gets the case that concerns the domain, with the same number
+/// and dates, so a transfer gains no time. The registrant gets a new mail, since earlier links confirm the original.
+///
+/// # Errors
+/// [`Stop::Due`]; a storage fault.
+pub(crate) fn copied(
+    act: &mut Act<'_>,
+    name: &DomainName,
+    tld: &Tld,
+    old: &Domain,
+    new: &Domain,
+) -> Result<(), Stop> {
+    let (Some(original), Some(id), Some(zone)) = (old.registrant, new.registrant, name.parent()) else {
+        return Ok(());
+    };
+    if original == id || tld.policy.verify.is_empty() {
+        return Ok(());
+    }
+    let before = find(act, &Of::new(original, &contact::linked(act, original)?, &zone))?;
+    let Some(case) = before.filter(|case| case.concerns(old)) else { return Ok(()) };
+    let case = Case { after: None, ..case };
+    let contact = contact::linked(act, id)?;
+    let of = Of::new(id, &contact, &zone);
+    write(act, &of, None, Some(&case))?;
+    act.tell(case.tell(&of, Step::Opened));
+    let mut names = Names::default();
+    names.add(name, new.sponsor, !case.keeps_out(new));
+    write_to(
+        act,
+        &of,
+        &contact,
+        &case,
+        &names,
+        if case.is_out() { LetterKind::Held } else { LetterKind::Ask },
+    )
+}
+
 /// Checks that what was missing when a name was deleted is there now.
 ///
 /// # Errors

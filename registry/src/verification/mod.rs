@@ -23,7 +23,7 @@ mod turn;
 pub use answer::{Answer, HolderAnswer, HolderJudge, MailBounced};
 pub(crate) use answer::{answered, ask_again, attest, revise};
 pub(crate) use ask::{
-    Doubt, Occasion, ask, ask_about_all, must_be_proved, renewed, restored, taken, transferred,
+    Doubt, Occasion, ask, ask_about_all, copied, must_be_proved, renewed, restored, taken, transferred,
 };
 pub use case::{Case, CaseStep, Concern, Reason, Step, of_holder};
 pub(crate) use case::{next, remove_all};

@@ -146,3 +146,12 @@ fn an_update_waits_only_for_what_can_change_its_answer() {
     kit.pass(35 * DAY);
     kit.done(&ALPHA, update_contact(&kit, "reg-1", &person()));
 }
+
+/// A transfer request with the right authInfo, or an answer, for random histories.
+pub fn random_transfer(object: usize, view: &storage::View) -> Verb {
+    let handle = ["reg-1", "other-1"][object % 2];
+    let known = contact::by_handle(view, handle).unwrap().and_then(|(_, contact)| contact.authinfo);
+    let proof = known.map_or(AuthProof::Missing, AuthProof::Matches);
+    let ops = [TransferOp::Request, TransferOp::Request, TransferOp::Approve, TransferOp::Cancel];
+    Verb::ContactTransfer(ContactTransfer { handle: handle.into(), op: ops[object / 2], proof })
+}

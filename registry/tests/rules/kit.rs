@@ -38,7 +38,7 @@ use std::{
         atomic::{AtomicI64, AtomicU64, Ordering},
     },
 };
-use storage::{Options, SimDisk, Store, View};
+use storage::{Options, Read, SimDisk, Store, View};
 
 /// 2026-01-01T00:00:00Z, the start of every test.
 pub const START: Timestamp = Timestamp(1_767_225_600_000);
@@ -192,6 +192,13 @@ impl Kit {
         }
     }
 
+    /// Does what the leader does after transfers.
+    pub fn copy_contacts(&self) {
+        while let Some(verb) = next_copy(&self.view()) {
+            self.done(&Actor::System, verb);
+        }
+    }
+
     pub fn beat(&self) {
         self.done(&Actor::System, Verb::Beat);
     }
@@ -203,6 +210,19 @@ impl Kit {
         }
         self
     }
+}
+
+/// The leader's command for the first domain that waits for copies. The copy of `ada` is `ada-copy`, or has a number.
+pub fn next_copy(view: &View) -> Option<Verb> {
+    let name = registry::domain::copy::queued(view, None, 1).unwrap().pop()?;
+    let mut count = 0;
+    let fresh = |original: &str| {
+        count += 1;
+        let handle = format!("{original}-copy");
+        let is_free = registry::contact::availability(view, &handle).unwrap().is_none();
+        (if is_free { handle } else { format!("copy-{}-{count}", view.header().index) }, [6; 12])
+    };
+    Some(Verb::ContactsCopy(registry::domain::copy::prepare(view, &keys(), name, fresh).unwrap().unwrap()))
 }
 
 pub fn svtrid(seq: u64) -> SvTrid {

@@ -36,6 +36,8 @@ pub struct World {
     zones: Vec<Zone>,
     /// The last authInfo of each name.
     secrets: BTreeMap<String, String>,
+    /// The handles that the registry chose for copies, by those in the stories.
+    copies: BTreeMap<String, String>,
     /// Messages that were not compared yet, by zone.
     messages: BTreeMap<String, Vec<String>>,
     /// Facts that registrars can't see, and how often they occurred.
@@ -54,9 +56,9 @@ impl World {
             name: format!("{}{n}", story.profile),
         };
         let zones = stories.iter().enumerate().map(zone).collect();
-        let (secrets, messages, unseen) = Default::default();
+        let (secrets, copies, messages, unseen) = Default::default();
         let mut world =
-            World { registry, sessions, operator, runtime, now, zones, secrets, messages, unseen };
+            World { registry, sessions, operator, runtime, now, zones, secrets, copies, messages, unseen };
         for (n, story) in stories.iter().enumerate() {
             world.create_zone(n, story);
         }
@@ -102,7 +104,8 @@ impl World {
     /// Converts a name in a story to its name in this registry. Names without a dot are contacts.
     pub fn own(&self, n: usize, name: &str) -> String {
         if !name.contains('.') {
-            return format!("{name}-{n}");
+            let handle = format!("{name}-{n}");
+            return self.copies.get(&handle).cloned().unwrap_or(handle);
         }
         let Zone { profile, name: zone } = &self.zones[n];
         let inside = name.strip_suffix(profile.as_str()).filter(|rest| rest.ends_with('.'));
@@ -124,6 +127,9 @@ impl World {
                 }
             }
         }
+        if let Some(copy) = step.text("registrant_is") {
+            self.find_copy(n, step, copy)?;
+        }
         self.collect_messages();
         let zone = self.zones[n].name.clone();
         let early = facts::unexpected(self.messages.remove(&zone).unwrap_or_default(), step)?;
@@ -135,6 +141,21 @@ impl World {
         }
         self.messages.insert(zone, early);
         facts::compare(self, n, step)
+    }
+
+    /// Checks that the domain's registrant is a new contact of its sponsor, and remembers it under the story's handle.
+    fn find_copy(&mut self, n: usize, step: &Step, copy: &str) -> Result<(), String> {
+        let name = self.own(n, step.text("see").or(step.text("name")).unwrap());
+        let sponsor = step.text("sponsor").expect("registrant_is comes with sponsor");
+        let domain = self.send(sponsor, &frames::info(&name));
+        let handle = domain.text("registrant").ok_or_else(|| domain.xml.clone())?;
+        let contact = self.send(sponsor, &frames::contact_info(handle));
+        let original = self.own(n, copy.strip_suffix("-copy").expect("the handle of a copy"));
+        if handle == original || contact.text("clID") != Some(sponsor) {
+            return Err(format!("the registrant is no copy for {sponsor}: {}", contact.xml));
+        }
+        self.copies.insert(format!("{copy}-{n}"), handle.to_owned());
+        Ok(())
     }
 
     /// Runs an operator's command on a domain and checks whether it succeeds or is refused.

@@ -23,9 +23,10 @@ fn change(news: &News) -> Option<Change> {
         News::DomainExpired { .. } => (false, "custom", Some("expire")),
         News::DomainAutoDeleted { gone, .. } => (*gone, "autoDelete", gone.then_some("purge")),
         News::DomainAutoPurged { .. } => (true, "autoPurge", None),
-        News::NameServerLost { .. } | News::HostRenamed { .. } | News::DomainClassChanged { .. } => {
-            (false, "update", None)
-        }
+        News::NameServerLost { .. }
+        | News::HostRenamed { .. }
+        | News::DomainClassChanged { .. }
+        | News::ContactsCopied { .. } => (false, "update", None),
         News::DomainOperated { operation, .. } | News::HostOperated { operation, .. } => match operation {
             Operation::Create => (false, "create", None),
             Operation::Update => (false, "update", None),

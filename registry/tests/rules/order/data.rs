@@ -5,6 +5,7 @@ use registry::{
     contact::{ContactFault, ContactRole, Item, PostalKind},
     dnssec::DsFault,
     name::NameFault,
+    tld::TransferContacts,
 };
 use storage::codec::{encode, encode_record};
 
@@ -56,4 +57,9 @@ pinned! { disclosed_items Item {
     Voice = Item::Voice,
     Fax = Item::Fax,
     Email = Item::Email,
+} }
+
+pinned! { transfer_contacts TransferContacts {
+    Keep = TransferContacts::Keep,
+    Copy = TransferContacts::Copy,
 } }

@@ -130,6 +130,7 @@ impl<'s> Holders<'s> {
         }
         // what falls due in this very instant belongs to it
         tick(&self.play.kit);
+        self.play.kit.copy_contacts();
         self.play.compare_events(step, &place);
         self.read_mails();
         if step.text("see").or_else(|| step.text("name")).is_some_and(|name| name.contains('.')) {

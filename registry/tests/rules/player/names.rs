@@ -74,6 +74,7 @@ impl Play<'_> {
         let tick = |kit: &Kit| while kit.tick(500).1 {};
         if !step.is("down") {
             tick(&self.kit);
+            self.kit.copy_contacts();
         }
         if step.text("do").is_some() {
             assert_eq!(Some(self.carry_out(step)), step.number("code"), "code, {place}");
@@ -81,6 +82,7 @@ impl Play<'_> {
         if step.is("down") {
             tick(&self.kit);
         }
+        self.kit.copy_contacts();
         self.compare_events(step, &place);
         match step.text("host") {
             Some(host) => self.compare_host(step, host, &place),
@@ -258,7 +260,7 @@ impl Play<'_> {
         if let Some(expected) = step.text("das") {
             assert_eq!(das(&view, text).unwrap().word(), expected, "das, {place}");
         }
-        let facts = ["expiry", "sponsor", "epp", "rgp", "zone"];
+        let facts = ["expiry", "sponsor", "registrant_is", "epp", "rgp", "zone"];
         if !facts.iter().any(|fact| step.has(fact)) {
             return;
         }
@@ -270,6 +272,14 @@ impl Play<'_> {
         }
         if let Some(expected) = step.text("sponsor") {
             assert_eq!(handle(found.sponsor), expected, "sponsor, {place}");
+        }
+        if let Some(expected) = step.text("registrant_is") {
+            let registrant = contact::linked(&view, found.registrant.unwrap()).unwrap();
+            assert_eq!(
+                (registrant.handle.as_str(), registrant.sponsor),
+                (expected, found.sponsor),
+                "registrant, {place}"
+            );
         }
         if let Some(expected) = step.sorted("epp") {
             let is_out = is_out(&view, &name(text), &found, &policy).unwrap();
@@ -326,7 +336,10 @@ fn element(news: &News) -> String {
         News::DomainExpired { .. } => "expire",
         News::DomainAutoDeleted { .. } => "autoDelete",
         News::DomainAutoPurged { .. } => "autoPurge",
-        News::NameServerLost { .. } | News::HostRenamed { .. } | News::DomainClassChanged { .. } => "update",
+        News::NameServerLost { .. }
+        | News::HostRenamed { .. }
+        | News::DomainClassChanged { .. }
+        | News::ContactsCopied { .. } => "update",
         News::ContactOperated { .. }
         | News::RegistrarMoved { .. }
         | News::PricesChange { .. }

@@ -10,7 +10,7 @@ use crate::stories::{
 use epp_client::{Answer, Element};
 use registry::Timestamp;
 
-const OF_DOMAIN: [&str; 5] = ["expiry", "sponsor", "epp", "rgp", "zone"];
+const OF_DOMAIN: [&str; 6] = ["expiry", "sponsor", "registrant_is", "epp", "rgp", "zone"];
 const OF_HOLDER: [&str; 6] = ["case", "wanted", "hold", "delete", "verified", "address"];
 /// A name with one of these statuses is not in the zone.
 const OUT_OF_ZONE: [&str; 4] = ["serverHold", "clientHold", "pendingDelete", "inactive"];
@@ -82,6 +82,9 @@ fn compare_domain(domain: &Element, step: &Step, place: &str) {
     compare_date(domain.text("exDate"), "expiry", step, place);
     if let Some(expected) = step.text("sponsor") {
         assert_eq!(domain.text("clID"), Some(expected), "sponsor, {place}");
+    }
+    if let Some(expected) = step.text("registrant_is") {
+        assert_eq!(domain.text("registrant"), Some(expected), "registrant, {place}");
     }
     let statuses = domain.attributes("status", "s");
     compare_words(&statuses, "epp", step, place);

@@ -1,0 +1,63 @@
+//! The leader copies the contacts of transferred domains for their new registrars.
+
+use super::Jobs;
+use crate::random::{random, random_u64};
+use futures_util::future::join_all;
+use registry::{Actor, DomainName, Outcome, Verb, domain::copy};
+use std::time::Duration;
+use tokio::time::sleep;
+
+/// How often to check the queue. EPP sessions wait for the copies.
+const POLL: Duration = Duration::from_millis(25);
+/// Pause after a failure, which would otherwise fill the log.
+const RETRY: Duration = Duration::from_secs(1);
+/// How many commands are under way at a time.
+const BATCH: usize = 16;
+
+impl Jobs {
+    /// Runs until the task is dropped.
+    pub async fn copy_contacts(self) {
+        loop {
+            sleep(POLL).await;
+            if let Err(why) = self.copy_queued().await {
+                tracing::warn!(why, "contacts could not be copied after a transfer; will retry");
+                sleep(RETRY).await;
+            }
+        }
+    }
+
+    /// Goes through the queue once. A domain that fails doesn't hold up the others.
+    async fn copy_queued(&self) -> Result<(), String> {
+        let (mut after, mut result) = (None, Ok(()));
+        while self.cluster.is_leader() {
+            let names = copy::queued(&self.cluster.store().view(), after, BATCH);
+            let names = names.map_err(|fault| fault.to_string())?;
+            after = names.last().cloned();
+            if after.is_none() {
+                break;
+            }
+            let results = join_all(names.iter().map(|name| async move {
+                self.copy_for(name).await.map_err(|why| format!("{name}: {why}"))
+            }));
+            result = results.await.into_iter().fold(result, Result::and);
+        }
+        result
+    }
+
+    async fn copy_for(&self, name: &DomainName) -> Result<(), String> {
+        let fresh = |_: &str| (new_handle(), random());
+        let prepared = copy::prepare(&self.cluster.store().view(), self.ring.keys(), name.clone(), fresh);
+        let command = prepared.map_err(|stop| format!("{stop:?}"))?.map_err(|fault| fault.to_string())?;
+        match self.submit(Verb::ContactsCopy(command), Actor::System).await {
+            // a superseded command is prepared again in the next pass
+            Ok(Outcome::Done(_) | Outcome::Superseded) => Ok(()),
+            Ok(other) => Err(format!("{other:?}")),
+            Err(why) => Err(why.to_string()),
+        }
+    }
+}
+
+/// A random handle, so that no registrar can take it first.
+fn new_handle() -> String {
+    format!("C{:015X}", random_u64() >> 4)
+}
