@@ -5,6 +5,7 @@
 mod documents;
 mod modules;
 mod source;
+mod test_files;
 
 use source::{files, functions, lines_with, root, rust};
 
