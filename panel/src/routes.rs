@@ -192,6 +192,8 @@ fn routes() -> Vec<Route> {
         post("/registrars/{handle}/resume", Staff(RegistrarManage), registrars::resume),
         post("/registrars/{handle}/trust", Staff(RegistrarManage), registrars::accept_proofs),
         post("/registrars/{handle}/decline", Staff(RegistrarManage), registrars::decline_proofs),
+        post("/registrars/{handle}/tolerant", Staff(RegistrarManage), registrars::tolerant),
+        post("/registrars/{handle}/strict", Staff(RegistrarManage), registrars::strict),
         post("/registrars/{handle}/distrust", Staff(VerificationHold), registrars::distrust),
 
         get("/zones", RulesRead, zones::list),

@@ -118,6 +118,7 @@ pub async fn show(ask: Ask) -> Answer {
     if super::verification::is_used(&ask) {
         right.push(trust(&ask, &registrar).into());
     }
+    right.push(tolerance(&ask, &registrar).into());
     right.extend(suspension(&ask, &registrar).map(Block::Sheet));
     Ok(page.block(Block::Columns("aside", left, right)).into())
 }
@@ -210,6 +211,22 @@ fn trust(ask: &Ask, registrar: &Registrar) -> Sheet {
     sheet
 }
 
+/// Whether the registrar has status tolerance, with the form that changes this.
+fn tolerance(ask: &Ask, registrar: &Registrar) -> Sheet {
+    let (text, word) =
+        if registrar.status_tolerance { ("tolerance-on", "strict") } else { ("tolerance-off", "tolerant") };
+    let sheet = Sheet::new("tolerance", ask.say("status-tolerance")).part(Line::from(ask.say(text)));
+    if !ask.is_staff() || !ask.may(Permission::RegistrarManage) {
+        return sheet;
+    }
+    sheet.part(Part::Form(Form {
+        action: format!("{}/{word}", path(&registrar.handle)),
+        fields: vec![Field::new("reason", ask.say("reason"), "").within(word).required()],
+        button: ask.say(&format!("registrar-{word}")),
+        ..Form::default()
+    }))
+}
+
 async fn change(ask: Ask, word: &str, verb: impl FnOnce(String) -> Verb) -> Answer {
     let found = registrar::by_handle(&ask.view, ask.path.get("handle"))?;
     let (_, registrar) = found.ok_or(Problem::Missing)?;
@@ -254,6 +271,19 @@ pub async fn accept_proofs(ask: Ask) -> Answer {
 
 pub async fn decline_proofs(ask: Ask) -> Answer {
     change(ask, "decline", |handle| attests(handle, false)).await
+}
+
+fn set_tolerance(handle: String, is_on: bool) -> Verb {
+    let update = RegistrarUpdate { handle, status_tolerance: Some(is_on), ..RegistrarUpdate::default() };
+    Verb::RegistrarUpdate(Box::new(update))
+}
+
+pub async fn tolerant(ask: Ask) -> Answer {
+    change(ask, "tolerant", |handle| set_tolerance(handle, true)).await
+}
+
+pub async fn strict(ask: Ask) -> Answer {
+    change(ask, "strict", |handle| set_tolerance(handle, false)).await
 }
 
 pub async fn distrust(ask: Ask) -> Answer {

@@ -155,3 +155,19 @@ async fn a_registrar_is_trusted_and_distrusted() {
     send(&kit, "administrator", &sent.to, &[("say", "grant")]).await;
     assert!(!attests());
 }
+
+#[tokio::test]
+async fn status_tolerance_is_turned_on_and_off() {
+    let kit = Kit::new();
+    for (word, is_on, text) in [("tolerant", true, "may add a status"), ("strict", false, "gets an error")] {
+        let action = format!("/registrars/alpha/{word}");
+        shows(
+            &kit.get("administrator", "/registrars/alpha").await,
+            &[if is_on { "Turn tolerance on" } else { "Turn tolerance off" }],
+        );
+        send(&kit, "administrator", &action, &[]).await;
+        let (_, alpha) = registrar::by_handle(&kit.solo.store().view(), "alpha").unwrap().unwrap();
+        assert_eq!(alpha.status_tolerance, is_on);
+        shows(&kit.get("alpha-owner", "/registrars/alpha").await, &[text]);
+    }
+}
