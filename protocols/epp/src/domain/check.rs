@@ -8,6 +8,7 @@ use registry::{Refusal, Stop};
 use super::label;
 use crate::check::{self, Kind};
 use crate::denial::{Denial, Trouble};
+use crate::dispatch::unknown_extension;
 use crate::ext::{Extensions, fee};
 use crate::pieces::in_pieces;
 use crate::read::{Read, Scene};
@@ -71,7 +72,11 @@ async fn look(
         Ok::<_, Stop>((name, prices))
     };
     let prices = in_pieces(names, price).await?;
-    Ok(fee::tell_check(asks.into_iter().zip(custom_names).collect(), prices, answer))
+    // without any currency, the extension has left the greeting since the login
+    let usual = scene.site.kept.zones(scene.view).map_err(Stop::from)?.first_currency();
+    let fallback =
+        currency.or(usual.map(|usual| usual.to_string())).ok_or_else(|| unknown_extension(Ns::Fee.uri()))?;
+    Ok(fee::tell_check(fallback, asks.into_iter().zip(custom_names).collect(), prices, answer))
 }
 
 fn available(

@@ -153,21 +153,33 @@ fn write_lines(w: &mut Writer, currency: Currency, lines: &[BillLine]) {
     }
 }
 
-/// Adds `chkDataType` for names with the same questions. Adds nothing if no name has a currency.
-pub(crate) fn tell_check(asks: Vec<Question>, names: Vec<(String, NamePrices)>, answer: Answer) -> Answer {
+/// Adds `chkDataType` for names with the same questions. If no name has a currency, it states `fallback`.
+pub(crate) fn tell_check(
+    fallback: String,
+    asks: Vec<Question>,
+    names: Vec<(String, NamePrices)>,
+    answer: Answer,
+) -> Answer {
     // a name without prices must not hide those of the others
     let priced = names.iter().filter(|(_, prices)| prices.reason.is_none());
-    let Some(currency) = priced.chain(&names).find_map(|(_, prices)| prices.currency) else { return answer };
+    let currency = priced.chain(&names).find_map(|(_, prices)| prices.currency);
     answer.extended(Ns::Fee, move |w| {
         w.element("fee:chkData", &[("xmlns:fee", Ns::Fee.uri())], |w| {
-            w.leaf("fee:currency", currency.as_str());
+            w.leaf("fee:currency", currency.as_ref().map_or(fallback.as_str(), Currency::as_str));
             names.iter().for_each(|(name, prices)| write_name(w, currency, name, prices, &asks));
         });
     })
 }
 
-fn write_name(w: &mut Writer, currency: Currency, name: &str, prices: &NamePrices, asks: &[Question]) {
-    let elsewhere = prices.currency.filter(|own| *own != currency).map(|own| format!("priced in {own}"));
+fn write_name(
+    w: &mut Writer,
+    currency: Option<Currency>,
+    name: &str,
+    prices: &NamePrices,
+    asks: &[Question],
+) {
+    let elsewhere =
+        prices.currency.filter(|own| Some(*own) != currency).map(|own| format!("priced in {own}"));
     let reason = prices.reason.clone().or(elsewhere);
     let attributes: &[_] = if reason.is_none() && prices.is_complete() { &[] } else { &[("avail", "0")] };
     w.element("fee:cd", attributes, |w| {
@@ -178,7 +190,9 @@ fn write_name(w: &mut Writer, currency: Currency, name: &str, prices: &NamePrice
         if let Some(class) = &prices.class {
             w.leaf("fee:class", class);
         }
-        asks.iter().zip(&prices.answers).for_each(|(ask, price)| write_price(w, currency, ask, price));
+        if let Some(currency) = currency {
+            asks.iter().zip(&prices.answers).for_each(|(ask, price)| write_price(w, currency, ask, price));
+        }
     });
 }
 
