@@ -7,6 +7,8 @@
 const EXAMINED_MAX: usize = 128;
 /// The length of the shortest pattern. Shorter ones are common in random codes.
 const PATTERN_MIN: usize = 4;
+/// The shortest length that a refusal advises by default. In a shorter code, every pattern counts.
+const RANDOM_MIN: usize = 9;
 
 /// Sequences, forwards or backwards: alphabet, digits and keyboard rows.
 const SEQUENCES: [&str; 9] = [
@@ -40,7 +42,7 @@ pub(super) fn bits(code: &str) -> u8 {
         choices += 1;
     }
     // One of the shortest patterns occurs by chance in about one random code in a thousand, which must not be refused.
-    if chars.len() - choices < PATTERN_MIN {
+    if chars.len() >= RANDOM_MIN && chars.len() - choices < PATTERN_MIN {
         choices = chars.len();
     }
     u8::try_from(choices * centibits_per_char(code) / 100).unwrap_or(u8::MAX)

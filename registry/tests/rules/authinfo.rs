@@ -94,6 +94,7 @@ fn patterns_are_weak_whatever_their_length() {
         "password123",
         "P@ssw0rd2024!",
         "Transfer1234!",
+        "Test123!",
         "2fooBAR",
         "4711081542",
     ] {
@@ -159,6 +160,16 @@ fn contacts_follow_the_strictest_tld_that_takes_contacts() {
     let update =
         ContactUpdate { handle: "c-2".into(), authinfo: Some(code(OF_A_SHOP)), ..Default::default() };
     assert_eq!(kit.refused(&ALPHA, Verb::ContactUpdate(Box::new(update))), Refusal::AuthInfoWeak { needed });
+}
+
+#[test]
+fn a_contact_that_outlasts_its_tlds_takes_no_weak_code() {
+    let kit = Kit::new();
+    kit.done(&ALPHA, create_contact(contact("c-1")));
+    kit.done(&operator(), set_policy(&kit, "test", zone("test", DataModel::Minimum, &[], "TEST").policy));
+    let update = ContactUpdate { handle: "c-1".into(), authinfo: Some(code("abc")), ..Default::default() };
+    let weak = Refusal::AuthInfoWeak { needed: MinStrength::LEGACY };
+    assert_eq!(kit.refused(&ALPHA, Verb::ContactUpdate(Box::new(update))), weak);
 }
 
 #[test]
