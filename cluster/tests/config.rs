@@ -186,7 +186,7 @@ fn each_mistake_is_named_by_file_line_and_key() {
         (
             "name = \"example\"",
             "colour = \"a\"",
-            ":2: cluster.colour: unknown key; valid keys are name, data_dir, profile, log_keep_mib, das_memory_mib, state_cache_mib, drills",
+            ":2: cluster.colour: unknown key; valid keys are name, data_dir, profile, log_keep_mib, das_memory_mib, das_single_digit, state_cache_mib, drills",
         ),
         (
             "data_dir = \"data\"",
