@@ -15,7 +15,12 @@ pub enum Error {
 impl Error {
     /// A state file that doesn't open at all may as well have a format that came later.
     pub(crate) fn of_state_file(fault: Fault) -> Error {
-        let Fault::Corrupt { why, .. } = fault else { return fault.into() };
+        let why = match fault {
+            Fault::Corrupt { why, .. } => why.to_string(),
+            // redb reports a foreign file in this way.
+            Fault::Io(error) if error.kind() == io::ErrorKind::InvalidData => error.to_string(),
+            other => return other.into(),
+        };
         let why = why.strip_prefix(STATE_FILE).map_or(&*why, |rest| rest.trim_start_matches([':', ' ']));
         Error::Refused(format!(
             "{STATE_FILE} has no format of feature level {} or below ({why}): run the version that wrote it. If that \
