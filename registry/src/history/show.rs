@@ -46,6 +46,11 @@ pub(crate) fn text(_: &impl Read, value: &impl fmt::Display) -> FieldText {
     Ok(Some(value.to_string()))
 }
 
+/// A switch that is shown only while it is on, so that it doesn't appear in histories that are older than it.
+pub(crate) fn if_on(_: &impl Read, is_on: &bool) -> FieldText {
+    Ok(is_on.then(|| "on".into()))
+}
+
 pub(crate) fn optional(_: &impl Read, value: &Option<impl fmt::Display>) -> FieldText {
     Ok(value.as_ref().map(ToString::to_string))
 }
