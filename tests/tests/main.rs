@@ -14,6 +14,7 @@ mod emptied;
 mod full_disk;
 mod hints;
 mod identity;
+mod interfaces;
 mod lost_leader;
 mod mail;
 mod metrics;

@@ -1,0 +1,136 @@
+//! Checks that programs written against a release keep working: everything in `tests/interfaces/RELEASE/` must still be
+//! there. Additions are fine. Each module describes its file, checks it and records it.
+//!
+//! The checks ask the programs, so they depend neither on help texts nor on names in the code.
+
+mod api;
+mod commands;
+mod config;
+mod example;
+mod fields;
+mod metrics;
+mod old_names;
+mod reasons;
+mod routes;
+mod session;
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fs,
+    path::{Path, PathBuf},
+};
+
+type Lines = BTreeSet<String>;
+
+/// The files that a release may have. Each has a test.
+const FILES: [&str; 9] = [
+    api::FILE,
+    commands::FILE,
+    config::CLUSTER,
+    config::POLICY,
+    metrics::FILE,
+    reasons::FILE,
+    routes::FILE,
+    session::JSON,
+    session::SCRIPT,
+];
+/// The first release had no policy files.
+const FIRST: &str = "19076b0";
+
+fn root() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("interfaces")
+}
+
+fn names_in(dir: &Path) -> Lines {
+    let entries = fs::read_dir(dir).unwrap_or_else(|e| panic!("{}: {e}", dir.display()));
+    entries.map(|entry| entry.unwrap().file_name().into_string().unwrap()).collect()
+}
+
+/// The recorded releases, the oldest first.
+fn releases() -> Vec<String> {
+    let mut all = Vec::from_iter(names_in(&root()));
+    all.sort_by_key(|name| name.split('.').map(|part| part.parse::<u32>().ok()).collect::<Vec<_>>());
+    all
+}
+
+/// The lines of a release's file, without comments.
+fn read(release: &str, file: &str) -> Vec<String> {
+    if (release, file) == (FIRST, config::POLICY) {
+        return Vec::new();
+    }
+    let path = root().join(release).join(file);
+    let text = fs::read_to_string(&path).unwrap_or_else(|e| panic!("{}: {e}", path.display()));
+    let lines: Vec<_> =
+        text.lines().filter(|line| !line.is_empty() && !line.starts_with('#')).map(str::to_owned).collect();
+    assert!(!lines.is_empty(), "{} is empty", path.display());
+    lines
+}
+
+/// The lines of this file in any release, each with the first release that has it.
+fn released(file: &str) -> BTreeMap<String, String> {
+    let mut all = BTreeMap::new();
+    for release in releases() {
+        for line in read(&release, file) {
+            all.entry(line).or_insert_with(|| release.clone());
+        }
+    }
+    all
+}
+
+/// Probes each released line of a file, and fails with all those that no longer hold.
+fn check(file: &str, mut probe: impl FnMut(&str) -> Result<(), String>) {
+    let broken = released(file).into_iter().filter_map(|(line, release)| {
+        probe(&line).err().map(|why| format!("{release}/{file}: {line}: {why}"))
+    });
+    assert_none(&broken.collect::<Vec<_>>());
+}
+
+fn assert_none(broken: &[String]) {
+    assert!(broken.is_empty(), "released interfaces are broken:\n  {}", broken.join("\n  "));
+}
+
+fn is_in(found: &Lines, line: &str) -> Result<(), String> {
+    if found.contains(line) { Ok(()) } else { Err("gone".to_owned()) }
+}
+
+#[test]
+fn every_release_has_the_files_that_are_checked_and_no_other() {
+    let all = releases();
+    assert_eq!(all[..2], [FIRST, "0.2.0"]);
+    for release in all {
+        let expected = FILES.into_iter().filter(|file| (&*release, *file) != (FIRST, config::POLICY));
+        assert_eq!(names_in(&root().join(&release)), expected.map(str::to_owned).collect(), "{release}");
+    }
+}
+
+/// Records the version of `Cargo.toml`, or `NAMINGO_RELEASE`. The files that people write begin as copies of the last
+/// release's. If they leave something out, this fails and names it: add it, and run this again.
+#[test]
+#[ignore = "writes the files of a release: see tests/keep"]
+fn record() {
+    let release = std::env::var("NAMINGO_RELEASE").unwrap_or_else(|_| env!("CARGO_PKG_VERSION").to_owned());
+    let (last, dir) = (root().join(releases().last().unwrap()), root().join(&release));
+    fs::create_dir_all(&dir).unwrap();
+    for file in [config::CLUSTER, config::POLICY, session::SCRIPT] {
+        if !dir.join(file).exists() {
+            fs::copy(last.join(file), dir.join(file)).unwrap();
+        }
+    }
+    let write = |file: &str, lines: Lines| {
+        assert!(!lines.is_empty(), "nothing was found for {file}");
+        fs::write(dir.join(file), lines.into_iter().map(|line| line + "\n").collect::<String>()).unwrap();
+    };
+    write(commands::FILE, commands::record());
+    write(api::FILE, api::record());
+    write(routes::FILE, routes::record());
+    write(reasons::FILE, reasons::record());
+    write(metrics::FILE, metrics::record());
+    write(session::JSON, session::record(&release));
+    let lacking = [config::left_out(&release), session::left_out(&release)].concat();
+    assert!(
+        lacking.is_empty(),
+        "add these to {}, and run the last line of tests/keep again:\n  {}",
+        dir.display(),
+        lacking.join("\n  ")
+    );
+}
