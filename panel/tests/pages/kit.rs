@@ -48,7 +48,7 @@ pub struct Kit {
     pub solo: Solo,
     app: TowerToHyperService<Router>,
     trids: Arc<SvTrids>,
-    keys: Arc<Keys>,
+    pub keys: Arc<Keys>,
     clock: Arc<AtomicI64>,
     stale: Arc<OnceLock<View>>,
 }

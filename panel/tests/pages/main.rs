@@ -5,6 +5,7 @@
 mod access;
 mod accounts;
 mod approvals;
+mod authinfo;
 mod changes;
 mod desk;
 mod door;

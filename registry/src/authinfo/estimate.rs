@@ -74,9 +74,9 @@ fn pattern_at(chars: &[char], at: usize) -> usize {
     let repetitions = (0..at).map(|from| common_prefix(rest, chars[from..].iter().copied()));
     let run = rest.iter().take_while(|c| **c == rest[0]).count();
     let sequences = SEQUENCES.iter().flat_map(|sequence| {
-        (0..sequence.len()).map(move |skipped| {
-            let forwards = common_prefix(rest, sequence.chars().skip(skipped));
-            forwards.max(common_prefix(rest, sequence.chars().rev().skip(skipped)))
+        sequence.match_indices(rest[0]).map(move |(start, _)| {
+            let forwards = common_prefix(rest, sequence[start..].chars());
+            forwards.max(common_prefix(rest, sequence[..=start].chars().rev()))
         })
     });
     let words = WORDS.split(' ').filter(|word| {

@@ -69,11 +69,12 @@ fn random_codes_of_the_advised_length_pass() {
         let passes = |text: &String| Some(bits(text)) >= min.0;
         for (length, alphabet) in [(one_case, &MIXED[..36]), (one_case, MIXED), (both_cases, MIXED)] {
             let has_both = |text: &String| *text != text.to_lowercase() && *text != text.to_uppercase();
-            let codes = (0..2000)
+            let codes = (0..20_000)
                 .map(|_| random(length, alphabet))
                 .filter(|text| length == one_case || has_both(text));
             let refused: Vec<_> = codes.filter(|text| !passes(text)).collect();
-            assert!(refused.len() <= 1, "{refused:?}");
+            // about one in 25,000 has a pattern of five characters
+            assert!(refused.len() <= 4, "{refused:?}");
         }
         assert!(!passes(&random(one_case - 1, &MIXED[..36])) && !passes(&random(both_cases - 1, MIXED)));
     }
