@@ -178,16 +178,14 @@ pub fn query(db: &View, by: &Actor, handle: &str, proof: &AuthProof) -> Result<T
     let missing = || Refusal::NotFound { about: About::Object, object: handle.into() };
     let (_, contact) = settled(db, handle)?.ok_or_else(missing)?;
     let found = contact.transfer_info(db)?;
-    if let Some(last) = contact.transfer.filter(|last| !last.is_open_to(by, contact.sponsor))
-        && let Err(unproved) = contact.check_proof(proof, Timestamp(db.header().state_time))
-    {
+    if let Some(last) = contact.transfer.filter(|last| !last.is_open_to(by, contact.sponsor)) {
         let past = history::earlier(db, handle, by_handle(db, handle)?.ok_or_else(missing)?.1)?;
         if let Some(own) = last.earlier_of(by, past.map(|was| Ok(was?.transfer.flatten())))? {
             return Ok(own.info(db, ObjectKind::Contact, &contact.handle)?);
         } else if *proof == AuthProof::Missing {
             return Err(Refusal::NotParty { name: contact.handle }.into());
         }
-        return Err(unproved.into());
+        contact.check_proof(proof, Timestamp(db.header().state_time))?;
     }
     Ok(found)
 }
