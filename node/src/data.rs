@@ -184,6 +184,7 @@ mod tests {
         let dir = std::env::temp_dir().join(format!("namingo-owner-{}", std::process::id()));
         fs::create_dir_all(&dir).unwrap();
         owned_by(&dir, "cluster a, node 1\n").unwrap();
+        label(&dir, OWNER_FILE, "cluster a, node 1\n").unwrap();
         owned_by(&dir, "cluster a, node 1\n").unwrap();
         let refused = owned_by(&dir, "cluster b, node 1\n").unwrap_err().to_string();
         assert!(

@@ -153,9 +153,8 @@ async fn live(
     tasks.spawn(jobs.clone().count_usage(activity.clone()));
     tasks.spawn(jobs.clone().send_mail(letters.clone()));
     let (trigger, shutdown) = net::shutdown();
-    let sealing = (ring.clone(), trids.clone());
     let endpoint = (section.addresses.admin.listener(), service_metrics.clone());
-    let watch = Arc::new(dns::Watch::default());
+    let (sealing, watch) = ((ring.clone(), trids.clone()), Arc::new(dns::Watch::default()));
     let (kept, monitoring) = ((backups, drills, letters.clone()), (watch.clone(), node_metrics.clone()));
     let operator = control::Operator::new(cluster.clone(), bundle, sealing, kept, monitoring);
     tasks.spawn(control::serve(bundle, endpoint, operator.clone(), shutdown.clone()).await?);

@@ -108,7 +108,7 @@ async fn registrars_and_their_passwords() {
     assert!(json.contains("\"password\": \"") && json.contains("\"svtrid\": \"1-"), "{json}");
 
     let out = done(&node, &["registrar", "show", "ALPHA"]).await;
-    assert!(out.contains("name         Alpha Ltd\nIANA id      9995\n"), "{out}");
+    assert!(out.contains("name              Alpha Ltd\nIANA id           9995\n"), "{out}");
     assert!(out.contains("none is demanded"), "{out}");
     let out = done(&node, &["registrar", "list"]).await;
     assert!(out.lines().nth(1).unwrap().starts_with("alpha      9995     Alpha Ltd  -"), "{out}");
@@ -332,8 +332,8 @@ async fn a_registrar_is_suspended_and_resumed() {
     let out = done(&node, &["registrar", "suspend", "alpha", "--note", "unpaid"]).await;
     assert!(out.starts_with("registrar alpha is suspended (svTRID "), "{out}");
     let out = done(&node, &["registrar", "show", "alpha"]).await;
-    assert!(out.contains("suspended since  2027-01-15T08:00:00.000Z\n"), "{out}");
-    assert!(out.contains("note             unpaid\n"), "{out}");
+    assert!(out.contains("suspended since   2027-01-15T08:00:00.000Z\n"), "{out}");
+    assert!(out.contains("note              unpaid\n"), "{out}");
     let out = done(&node, &["registrar", "list"]).await;
     assert!(out.contains("suspended"), "{out}");
     done(&node, &["registrar", "resume", "alpha"]).await;

@@ -239,7 +239,7 @@ async fn the_operator_registers_reserved_names_and_nobody_blocked_ones() {
         ds: vec![
             "12345 13 2 49FD46E6C4B45C55D4AC49FD46E6C4B45C55D4AC49FD46E6C4B45C55D4ACD4AC".parse().unwrap(),
         ],
-        authinfo: Some(Secret::new("aB3$aB3$aB3$aB3$aB3$".into())),
+        authinfo: Some(Secret::new("aB3$k9Lq7xWz2Rt5Vn8Ye".into())),
         free: false,
         reason: String::new(),
     };

@@ -130,7 +130,10 @@ fn foreign_crates_are_named_where_they_are_wrapped() {
         }
         let outside = rust().into_iter().filter(|source| !homes.iter().any(|home| source.in_crate(home)));
         let found = outside.flat_map(|source| {
-            lines_with(&source.code(), foreign).into_iter().map(move |line| format!("{}:{line}", source.path))
+            // A file such as `state.redb` is not the crate.
+            lines_with(&source.code().replace(&format!(".{foreign}"), ""), foreign)
+                .into_iter()
+                .map(move |line| format!("{}:{line}", source.path))
         });
         none(&found.collect::<Vec<_>>(), &format!("{foreign} is named only in {homes:?}"));
     }
