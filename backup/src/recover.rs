@@ -78,6 +78,13 @@ impl Old {
         if !data.is_dir() {
             return Err(BackupError::Refused(format!("{} is missing: this node never ran", data.display())));
         }
+        // Opening adds this version's tables, and then the version that wrote older data could no longer read it.
+        if migrate::check(&data, id).map_err(BackupError::state)?.needs_migration() {
+            return Err(BackupError::Refused(format!(
+                "{} is from before feature levels: start this node once, which migrates it, then stop it and try again",
+                data.display()
+            )));
+        }
         let disk = Arc::new(DirDisk::open(data)?);
         let log = Log::open(disk.clone())?;
         let store = Store::open(disk, tables::ALL, Options::default())?;

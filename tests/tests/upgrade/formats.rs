@@ -210,7 +210,7 @@ fn newer_data_is_refused_with_the_level_or_version_that_it_needs() {
     });
     assert_altered_is_refused(&["run Namingo 12.0.0 or newer"], |data| {
         change(&open(data, &[tables::ALL, &[LATER.meta()]].concat()), |tx| {
-            tx.insert(&LATER, &0, &1).unwrap()
+            tx.insert(&LATER, &0, &1).unwrap();
         });
         fs::write(data.join(migrate::VERSION_FILE), "12.0.0\n").unwrap();
     });
@@ -223,6 +223,21 @@ fn an_unknown_format_is_refused_with_the_levels_that_this_version_reads() {
         fs::write(data.join("state.redb"), "another database\n".repeat(1000)).unwrap();
     });
     assert_altered_is_refused(&[&known, "namingo log 2"], |data| {
-        fs::write(data.join("log.redb"), "").unwrap()
+        fs::write(data.join("log.redb"), "").unwrap();
     });
+}
+
+#[test]
+fn recover_changes_no_data_that_needs_a_migration() {
+    let dir = unpacked("single");
+    let config = fs::read_to_string(dir.path().join("cluster.toml")).unwrap();
+    fs::write(dir.path().join("new.toml"), config.replacen("data_dir = \".\"", "data_dir = \"new\"", 1))
+        .unwrap();
+    let before = files(dir.path());
+    let mut recover = Command::new(program("namingo-admin"));
+    recover.args(["cluster", "recover", "--from", "node-1", "--config", "new.toml", "--yes"]);
+    let output = recover.current_dir(dir.path()).output().unwrap();
+    let message = String::from_utf8_lossy(&output.stderr);
+    assert!(!output.status.success() && message.contains("start this node once"), "{message}");
+    assert!(files(dir.path()) == before);
 }

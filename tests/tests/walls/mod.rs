@@ -54,7 +54,7 @@ const MAY_USE: [(&str, &[&str]); 20] = [
     ("rdap", &["net", "registry", "storage"]),
     ("das", &["net", "registry", "storage"]),
     ("dns", &["net", "registry", "storage"]),
-    ("backup", &["cluster", "raft", "registry", "storage"]),
+    ("backup", &["cluster", "migrate", "raft", "registry", "storage"]),
     ("panel", &["activity", "admin", "mail", "net", "registry", "storage"]),
     ("admin", &["cluster", "escrow", "net", "registry", "storage"]),
     ("escrow", &[]),
