@@ -41,6 +41,13 @@ impl Overlay {
             let entry = entry?;
             let path = entry.path();
             if let (true, Ok(name)) = (path.is_file(), entry.file_name().into_string()) {
+                let is_segment =
+                    name.strip_prefix("log-").is_some_and(|number| number.parse::<u64>().is_ok());
+                if name != crate::STATE_FILE && !is_segment {
+                    // Only its name matters. It may be an operator's copy that this user can't read.
+                    files.insert(name, Arc::default());
+                    continue;
+                }
                 let real = File::open(&path).map_err(|e| at(&path, e))?;
                 let size = real.metadata()?.len();
                 let content = Content { real: Some(real), real_bytes: size, size, pages: BTreeMap::new() };

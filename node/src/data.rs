@@ -59,7 +59,10 @@ impl Data {
         run_migration(bundle.node, check(bundle)?)?;
         let disk = Arc::new(DirDisk::open(&dir)?);
         label(&dir, OWNER_FILE, &owner(bundle))?;
-        label(&dir, migrate::VERSION_FILE, &format!("{}\n", migrate::VERSION))?;
+        // It only improves an error message, so a full disk must not end the node here.
+        if let Err(error) = label(&dir, migrate::VERSION_FILE, &format!("{}\n", migrate::VERSION)) {
+            tracing::warn!(%error, "the version could not be recorded");
+        }
         // Log and state are on the same disk, so they share this.
         let space = Space::default();
         let synced = metrics.clone();

@@ -24,12 +24,22 @@ pub use switch::OLD_FILES;
 
 use crate::{CACHE_BYTES, Error};
 use registry::tables;
-use std::{path::Path, sync::Arc};
+use std::{fs, path::Path, sync::Arc};
 use storage::{DirDisk, Log, LogOptions, Options, Space, Store};
 
 pub(crate) fn migrate(dir: &Path, source: Source, progress: &mut dyn FnMut(&str)) -> Result<(), Error> {
     storage::verify_digest(&source.state())?;
-    let disk = Arc::new(DirDisk::open(switch::empty_draft(dir)?)?);
+    let draft = switch::empty_draft(dir)?;
+    if let Err(error) = write_draft(&draft, source, progress) {
+        // It may have filled the disk. If it can't be removed now, the next migration does that.
+        let _ = fs::remove_dir_all(&draft);
+        return Err(error);
+    }
+    switch::switch(dir, progress)
+}
+
+fn write_draft(draft: &Path, source: Source, progress: &mut dyn FnMut(&str)) -> Result<(), Error> {
+    let disk = Arc::new(DirDisk::open(draft)?);
     // A full disk ends the migration. A running node would wait for space.
     let space = Space::default();
     space.give_up();
@@ -45,5 +55,5 @@ pub(crate) fn migrate(dir: &Path, source: Source, progress: &mut dyn FnMut(&str)
     source.write_log(&Log::open_with(disk, LogOptions { space, ..LogOptions::default() })?)?;
     drop((store, source));
     progress("wrote the log");
-    switch::switch(dir, progress)
+    Ok(())
 }
