@@ -112,6 +112,11 @@ pub fn assert_contains(new: &Value, old: &Value, place: &str) {
                 .enumerate()
                 .for_each(|(n, (a, b))| assert_contains(a, b, &format!("{place}[{n}]")));
         }
+        // A policy file may have more keys and other comments.
+        (Value::String(new), Value::String(old)) if place.ends_with("tld export example.file") => {
+            let [new, old] = [new, old].map(|file| toml::from_str::<Value>(file).unwrap());
+            assert_contains(&new, &old, &format!("{place} as TOML"));
+        }
         _ => assert_eq!(new, old, "{place}"),
     }
 }
