@@ -160,6 +160,7 @@ fn a_socket_path_that_is_too_long_is_named() {
 fn a_node_that_waits_for_its_founders_stops_on_request() {
     let example = Example::new();
     let mut alone = example.start(1);
+    alone.until("opens its status page", || http(example.at(1, 7090), "GET", "/healthz").is_ok());
     let ready = http(example.at(1, 7090), "GET", "/readyz").unwrap();
     assert_eq!(ready, (503, "not serving yet\n".to_owned()));
     assert_eq!(http(example.at(1, 7090), "GET", "/healthz").unwrap().0, 200);
