@@ -3,8 +3,8 @@
 
 use crate::{
     answer::{Answer, Stop},
+    columns::Sheet,
     domain::life,
-    table::Sheet,
 };
 use admin::{
     Client,

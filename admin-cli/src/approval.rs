@@ -2,8 +2,8 @@
 
 use crate::{
     answer::{Answer, Stop},
+    columns::{Sheet, columns},
     policy,
-    table::{Sheet, columns},
     target::Target,
 };
 use admin::wire::{

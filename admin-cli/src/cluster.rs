@@ -2,9 +2,9 @@
 
 use crate::{
     answer::{Answer, Stop},
+    columns::{columns, or_dash},
     nodes,
     recover::Recover,
-    table::{columns, or_dash},
     target::{Target, cluster_file},
     upgrade::Upgrade,
 };

@@ -3,7 +3,7 @@
 use crate::{
     acts::{LOCK, Reason},
     answer::{Answer, Stop},
-    table::Sheet,
+    columns::Sheet,
     target::Target,
 };
 use admin::{

@@ -2,8 +2,8 @@
 
 use crate::{
     answer::{Answer, Stop},
+    columns::{Sheet, columns, or_dash},
     password::generate,
-    table::{Sheet, columns, or_dash},
     target::Target,
 };
 use admin::{

@@ -3,9 +3,9 @@
 use crate::{
     acts,
     answer::{Answer, Stop},
+    columns::Sheet,
     lists,
     password::secret,
-    table::Sheet,
     target::Target,
 };
 use admin::wire::{

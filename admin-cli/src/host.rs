@@ -3,7 +3,7 @@
 use crate::{
     acts::Reason,
     answer::{Answer, Stop},
-    table::Sheet,
+    columns::Sheet,
     target::Target,
 };
 use admin::wire::{HostActed, HostCreate, HostDelete, HostShow, HostUpdate, HostView};

@@ -2,7 +2,7 @@
 
 use crate::{
     answer::{Answer, Stop},
-    table::columns,
+    columns::columns,
 };
 use admin::{
     Client,

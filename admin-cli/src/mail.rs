@@ -2,7 +2,7 @@
 
 use crate::{
     answer::{Answer, Stop},
-    table::{Sheet, columns},
+    columns::{Sheet, columns},
     target::Target,
 };
 use admin::{

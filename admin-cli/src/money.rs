@@ -2,9 +2,9 @@
 
 use crate::{
     answer::{Answer, Stop},
+    columns::{columns, or_dash},
     month,
     seller::Seller,
-    table::{columns, or_dash},
     target::Target,
     tld::read,
 };

@@ -2,8 +2,8 @@
 
 use crate::{
     answer::{Answer, Stop},
+    columns::columns,
     money::{cell, invoices},
-    table::columns,
 };
 use admin::{
     Client,

@@ -2,10 +2,10 @@
 
 use crate::{
     answer::{Answer, Stop},
+    columns::{Sheet, columns, or_dash},
     nodes,
     password::Source,
     registrar,
-    table::{Sheet, columns, or_dash},
     target::{Target, cluster_file},
 };
 use admin::{

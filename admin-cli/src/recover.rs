@@ -3,7 +3,7 @@
 use crate::{
     answer::{Answer, Stop},
     backups::founded_answer,
-    table::{columns, or_dash},
+    columns::{columns, or_dash},
 };
 use backup::{Loss, Uncertain};
 use clap::Args;

@@ -2,9 +2,9 @@
 
 use crate::{
     answer::{Answer, Stop},
+    columns::{Sheet, columns, or_dash},
     move_all::MoveAll,
     password::{Chosen, Source},
-    table::{Sheet, columns, or_dash},
     target::Target,
 };
 use admin::{

@@ -2,8 +2,8 @@
 
 use crate::{
     answer::{Answer, Stop},
+    columns::columns,
     epp::service::{Place, Service, identity},
-    table::columns,
     target::Target,
 };
 use clap::{Args, Subcommand, ValueEnum};

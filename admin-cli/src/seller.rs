@@ -2,7 +2,7 @@
 
 use crate::{
     answer::{Answer, Stop},
-    table::{Sheet, or_dash},
+    columns::{Sheet, or_dash},
 };
 use admin::{
     Client,

@@ -2,7 +2,7 @@
 
 use crate::{
     answer::{Answer, Stop},
-    table::{columns, or_dash},
+    columns::{columns, or_dash},
     target::Target,
 };
 use admin::{

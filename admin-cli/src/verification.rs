@@ -3,7 +3,7 @@
 use crate::{
     acts::Reason,
     answer::{Answer, Stop},
-    table::{Sheet, columns},
+    columns::{Sheet, columns},
     target::Target,
 };
 use admin::wire::{

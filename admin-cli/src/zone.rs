@@ -2,7 +2,7 @@
 
 use crate::{
     answer::{Answer, Stop},
-    table::{Sheet, columns, or_dash},
+    columns::{Sheet, columns, or_dash},
     target::Target,
 };
 use admin::{

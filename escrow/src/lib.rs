@@ -9,11 +9,11 @@
 
 mod common;
 mod compare;
+mod csv_rows;
 mod deposit;
 mod object;
 mod plain;
 mod source;
-mod table;
 mod target;
 mod time;
 mod trouble;

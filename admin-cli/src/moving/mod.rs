@@ -16,7 +16,7 @@ pub use export::Export;
 
 use crate::{
     answer::{Answer, Stop},
-    table::{columns, or_dash},
+    columns::{columns, or_dash},
     target::Target,
 };
 use admin::{

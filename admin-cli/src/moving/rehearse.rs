@@ -8,7 +8,7 @@ use super::{
 };
 use crate::{
     answer::{Answer, Stop},
-    table::columns,
+    columns::columns,
 };
 use admin::{
     Client,

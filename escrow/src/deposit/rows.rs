@@ -4,7 +4,7 @@
 use super::{objects::state, tables::Table};
 use crate::{
     Address, Attribute, Contact, Disclose, Domain, Ds, Host, Key, Kind, Object, Past, Phone, Postal,
-    Registrar, Reserved, Rgp, Time, Transfer, source::Found, table::Rows, trouble::Trouble,
+    Registrar, Reserved, Rgp, Time, Transfer, csv_rows::Rows, source::Found, trouble::Trouble,
 };
 use csv::StringRecord;
 use std::collections::HashMap;

@@ -12,8 +12,8 @@ pub(crate) use write::{Files, row};
 
 use crate::{
     Kind,
+    csv_rows::Rows,
     source::Found,
-    table::Rows,
     trouble::{Trouble, name},
 };
 use cells::Cells;

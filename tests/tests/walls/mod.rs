@@ -41,7 +41,7 @@ const KEPT: [(&str, &[&str]); 4] = [
 ];
 
 /// Which crates of this workspace each crate may use. `tests`, `bench` and `node` may use all.
-const MAY_USE: [(&str, &[&str]); 20] = [
+const MAY_USE: [(&str, &[&str]); 21] = [
     ("storage", &[]),
     ("registry", &["storage"]),
     ("cluster", &[]),
@@ -55,15 +55,28 @@ const MAY_USE: [(&str, &[&str]); 20] = [
     ("das", &["net", "registry", "storage"]),
     ("dns", &["net", "registry", "storage"]),
     ("backup", &["cluster", "migrate", "raft", "registry", "storage"]),
-    ("panel", &["activity", "admin", "mail", "net", "registry", "storage"]),
-    ("admin", &["cluster", "escrow", "net", "registry", "storage"]),
-    ("escrow", &[]),
+    ("panel", &["activity", "admin", "mail", "net", "registry", "storage", "table"]),
+    ("admin", &["cluster", "escrow", "net", "registry", "storage", "table"]),
+    ("table", &[]),
+    ("escrow", &["table"]),
     ("mail", &["registry", "storage"]),
     ("epp-client", &[]),
     ("rst", &["epp-client"]),
     (
         "namingo-admin",
-        &["admin", "backup", "cluster", "epp-client", "escrow", "mail", "net", "registry", "rst", "storage"],
+        &[
+            "admin",
+            "backup",
+            "cluster",
+            "epp-client",
+            "escrow",
+            "mail",
+            "net",
+            "registry",
+            "rst",
+            "storage",
+            "table",
+        ],
     ),
 ];
 
