@@ -117,6 +117,9 @@ pub struct Create {
     /// The suffix of its domains' ROIDs: 1 to 8 letters, digits, underscores [default: the zone's last label, if it fits]
     #[arg(long, value_name = "SUFFIX")]
     roid_suffix: Option<String>,
+    /// Create it although hosts lie below it. It stays closed until an import has adopted them and has ended
+    #[arg(long)]
+    adopt_hosts: bool,
 }
 
 #[derive(Debug, Args)]
@@ -179,8 +182,16 @@ impl Create {
             contacts_required: self.require,
             roid_suffix,
             name: self.tld,
+            adopt_hosts: self.adopt_hosts,
         };
         let written = client.call(&create).await?;
+        if self.adopt_hosts {
+            let text = format!(
+                "the zone {} is created (svTRID {}). It stays closed until its import ends: see `namingo-admin import list`",
+                create.name, written.svtrid
+            );
+            return Answer::new(&written, text);
+        }
         Answer::new(&written, format!("the zone {} is served (svTRID {})", create.name, written.svtrid))
     }
 }

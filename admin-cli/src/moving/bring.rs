@@ -72,7 +72,8 @@ impl Run {
         let mut number = next;
         while let Some(part) = parts.recv().await {
             let Part { objects, name_servers, origins, places, .. } = part;
-            let request = ImportPart { import, part: number, objects, name_servers, origins };
+            let request =
+                ImportPart { import, part: number, objects, name_servers, origins, watermark: None };
             let answer = send(client, &request).await?;
             brought += (places.len() - answer.refused.len()) as u64;
             for (n, why) in answer.refused {

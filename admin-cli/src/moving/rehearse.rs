@@ -136,7 +136,8 @@ async fn ask(
     }
     let (places, objects): (Vec<_>, Vec<_>) =
         batch.into_iter().map(|(place, object)| ((place, object.kind(), object.name()), object)).unzip();
-    let tried = client.call(&ImportTry { zones: zones.to_vec(), objects }).await?;
+    let tried =
+        client.call(&ImportTry { zones: zones.to_vec(), objects, import: None, watermark: None }).await?;
     for (n, why) in tried.refused {
         let Some((place, kind, name)) = places.get(n) else { continue };
         to.refused.add(Line::new(place, *kind, name, why))?;
@@ -207,7 +208,13 @@ async fn settle(client: &Client, doubts: Vec<Doubt>, refused: &mut Lines) -> Res
         let names: Vec<&String> = names.into_iter().collect();
         for names in names.chunks(ASKED) {
             let names = names.iter().map(|name| (*name).clone()).collect();
-            here.extend(client.call(&ImportFind { kind, names }).await?.into_iter().map(|name| (kind, name)));
+            here.extend(
+                client
+                    .call(&ImportFind { kind, names, registrar: None, before_import: None })
+                    .await?
+                    .into_iter()
+                    .map(|name| (kind, name)),
+            );
         }
     }
     for doubt in doubts {
@@ -266,7 +273,16 @@ async fn missing(client: &Client, index: &Index) -> Result<Vec<(String, u64, Opt
     let names: Vec<String> = index.used.keys().cloned().collect();
     let mut here = HashSet::new();
     for names in names.chunks(ASKED) {
-        here.extend(client.call(&ImportFind { kind: Kind::Registrar, names: names.to_vec() }).await?);
+        here.extend(
+            client
+                .call(&ImportFind {
+                    kind: Kind::Registrar,
+                    names: names.to_vec(),
+                    registrar: None,
+                    before_import: None,
+                })
+                .await?,
+        );
     }
     let missing = index.used.iter().filter(|(id, _)| !here.contains(*id));
     let name = |id: &String| {

@@ -19,7 +19,13 @@ fn failure<T: std::fmt::Debug>(result: Result<T, CallError>) -> wire::Failure {
 }
 
 fn tld(name: &str, model: DataModel) -> wire::TldCreate {
-    wire::TldCreate { name: name.into(), model, contacts_required: vec![], roid_suffix: "TEST".into() }
+    wire::TldCreate {
+        name: name.into(),
+        model,
+        contacts_required: vec![],
+        roid_suffix: "TEST".into(),
+        adopt_hosts: false,
+    }
 }
 
 fn alpha(password: &str) -> wire::RegistrarCreate {

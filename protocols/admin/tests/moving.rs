@@ -181,7 +181,11 @@ async fn objects(node: &Node) -> Vec<Object> {
 
 /// Brings everything, in an order in which it can come.
 async fn bring(node: &Node, all: &[Object]) {
-    let tried = node.client.call(&ImportTry { zones: Vec::new(), objects: all.to_vec() }).await.unwrap();
+    let tried = node
+        .client
+        .call(&ImportTry { zones: Vec::new(), objects: all.to_vec(), import: None, watermark: None })
+        .await
+        .unwrap();
     assert_eq!(tried.refused, [], "the dry run");
     let begin = ImportBegin { zones: vec!["test".into()], source: "00".repeat(32), reason: "test".into() };
     let import = node.client.call(&begin).await.unwrap().import;
@@ -206,7 +210,8 @@ async fn bring(node: &Node, all: &[Object]) {
     }
     let parts = parts.into_iter().map(|objects| (objects, Vec::new())).chain([(Vec::new(), servers)]);
     for (part, (objects, name_servers)) in (0..).zip(parts) {
-        let request = ImportPart { import, part, objects, name_servers, origins: origins.clone() };
+        let request =
+            ImportPart { import, part, objects, name_servers, origins: origins.clone(), watermark: None };
         let brought = node.client.call(&request).await.unwrap();
         assert_eq!((brought.refused, brought.next), (Vec::new(), part + 1));
     }

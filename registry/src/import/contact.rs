@@ -4,6 +4,7 @@ use super::{Past, past::Resolver};
 use crate::{
     authinfo::NewAuthInfo,
     contact::{Contact, Prepared, are_taken, by_handle, is_handle, write},
+    level,
     refusal::{Refusal, Stop},
     rule::Act,
     status::Status,
@@ -40,7 +41,13 @@ impl ContactArrival {
         }
         let known = resolver.know(act, &self.past, &STATUSES)?;
         if let Some((_, old)) = by_handle(act, &self.handle)? {
-            let is_same = old.roid == known.roid && old.created == known.created && known.roid.is_some();
+            let has_same_origin = old.roid == known.roid && old.created == known.created;
+            // If the files lack the ROID or the creation date, the sponsor and the data decide.
+            let has_same_data = old.roid == known.roid
+                && self.past.created.is_none_or(|created| created == old.created)
+                && (old.sponsor, old.values) == (known.sponsor, self.data.values);
+            let is_same = has_same_origin && known.roid.is_some()
+                || has_same_data && (resolver.believes || level::of(act)? >= 3);
             return if is_same {
                 Ok(())
             } else {

@@ -12,14 +12,14 @@ use crate::{
     dnssec::Ds,
     domain::{self, Begun, Domain, Grace, NameServers, SecDns, Stage, write},
     event::{EventKey, Service},
-    host,
+    host, level,
     name::{self, DomainName, LabelForm},
     refusal::{About, Refusal, Stop},
     rule::Act,
     status::Status,
     tables::{CONTACT_HANDLE, DOMAIN},
     time::Timestamp,
-    tld::{self, AtExpiry, CONTACTS_MAX, DnssecForm, HostModel, Place, Tld, YEARS_MAX},
+    tld::{self, AtExpiry, CONTACTS_MAX, DnssecForm, HOSTS_MAX, HostModel, Place, Tld, YEARS_MAX},
     transfer::TransferStatus,
 };
 use serde::{Deserialize, Serialize};
@@ -58,8 +58,8 @@ pub struct DomainArrival {
     pub authinfo: NewAuthInfo,
 }
 
-/// A period of RFC 3915. If its end is unknown, it follows from the object's dates and the zone's policy. The order is
-/// replicated: append only.
+/// A period of RFC 3915. If its end is unknown, that of a grace period follows from the object's dates and the zone's
+/// policy, and a stage of deletion begins again. The order is replicated: append only.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum RgpArrival {
     /// Years that a delete takes back. No money goes back with them, since none was paid here.
@@ -81,13 +81,6 @@ pub enum RgpArrival {
 
 /// The registrant, and the other contacts with their roles.
 type Contacts = (Option<u64>, Vec<(ContactRole, u64)>);
-
-impl RgpArrival {
-    /// Whether the domain is deleted, and not only in a grace period.
-    pub(super) fn is_stage(&self) -> bool {
-        !matches!(self, RgpArrival::Grace { .. })
-    }
-}
 
 impl DomainArrival {
     pub(super) fn enter(&self, act: &mut Act<'_>, resolver: &mut Resolver<'_>) -> Result<(), Stop> {
@@ -123,7 +116,7 @@ impl DomainArrival {
             statuses: known.statuses,
             ds: Vec::new(),
             keys: Vec::new(),
-            stage: self.stage(&tld, &known, act.at),
+            stage: self.stage(&tld, &known, act.at, level::of(act)?),
             graces: self.graces(&tld, &known, act),
             transfer,
             transferred: known.transferred,
@@ -216,10 +209,12 @@ impl DomainArrival {
         (old, rest)
     }
 
-    fn stage(&self, tld: &Tld, known: &Known, at: Timestamp) -> Stage {
+    fn stage(&self, tld: &Tld, known: &Known, at: Timestamp, level: u8) -> Stage {
         let (policy, begun) = (&tld.policy, Begun::ByTime);
         let end = |until: Option<Timestamp>, days: u16| {
-            until.unwrap_or_else(|| known.updated.unwrap_or(at).plus_ms(i64::from(days) * DAY_MS))
+            // The last update may be long before the delete, so from level 3 on the period begins again.
+            let since = known.updated.filter(|_| level < 3).unwrap_or(at);
+            until.unwrap_or_else(|| since.plus_ms(i64::from(days) * DAY_MS))
         };
         for rgp in &self.rgp {
             return match *rgp {
@@ -235,14 +230,18 @@ impl DomainArrival {
                 }
             };
         }
+        if self.is_deleted && level >= 3 && policy.redemption_days > 0 {
+            return Stage::Redemption { until: end(None, policy.redemption_days), begun };
+        }
         if self.is_deleted {
             return Stage::PendingDelete { until: end(None, policy.pending_delete_days), begun };
         }
         if self.expiry <= at && policy.at_expiry == AtExpiry::Hold && policy.expired_hold_days > 0 {
             // nobody needs a message that it expired: that was some time ago
-            return Stage::OnHold {
-                until: self.expiry.plus_ms(i64::from(policy.expired_hold_days) * DAY_MS),
-            };
+            let until = self.expiry.plus_ms(i64::from(policy.expired_hold_days) * DAY_MS);
+            // The old registry has not deleted it, so its hold isn't over.
+            let until = Some(until).filter(|until| level < 3 || *until > at);
+            return Stage::OnHold { until: end(until, policy.expired_hold_days) };
         }
         Stage::Active
     }
@@ -286,6 +285,10 @@ fn known_servers<'s>(
     let NameServers::Objects(hosts) = imported else { return Ok(Cow::Borrowed(imported)) };
     if !resolver.believes || tld.policy.hosts != HostModel::Objects {
         return Ok(Cow::Borrowed(imported));
+    }
+    if let Some(host) = hosts.get(usize::from(HOSTS_MAX)) {
+        let (about, host) = (About::NameServer, host.clone());
+        return Err(Refusal::TooManyHosts { about, host, most: HOSTS_MAX }.into());
     }
     let mut known = Vec::new();
     for host in hosts {

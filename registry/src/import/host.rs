@@ -4,6 +4,8 @@ use super::{Origin, Past, past::Resolver};
 use crate::{
     domain,
     host::{self, Host, are_taken, check_addresses, check_room, possible, write},
+    level,
+    name::DomainName,
     refusal::{About, Refusal, Stop},
     rule::Act,
     status::Status,
@@ -30,8 +32,8 @@ pub struct HostArrival {
 }
 
 impl HostArrival {
-    /// A host that is there already stays as it is, if it is the same one, or if it lies outside of the zones served
-    /// here: then only its name matters.
+    /// A host that is there already stays as it is, if it is the same one, or if it lies outside of the import's
+    /// zones: then only its name matters. One that was external until its zone moved here takes the values of the files.
     pub(super) fn enter(&self, act: &mut Act<'_>, resolver: &mut Resolver<'_>) -> Result<(), Stop> {
         if !are_taken(act)? {
             return Err(Refusal::HostsUnsupported.into());
@@ -39,8 +41,13 @@ impl HostArrival {
         let name = possible(act, About::Object, &self.name)?;
         let known = resolver.know(act, &self.past, &STATUSES)?;
         let superordinate = tld::place(act, &name)?.domain_above_hosts().cloned();
-        if let Some((_, old)) = host::by_name(act, &name)? {
+        let (old, is_level_3) = (host::by_name(act, &name)?, level::of(act)? >= 3);
+        let is_adopted = |old: &Host| is_level_3 && old.superordinate.is_none() && superordinate.is_some();
+        if let Some((_, old)) = old.as_ref().filter(|(_, old)| !is_adopted(old)) {
+            let zone = superordinate.as_ref().and_then(DomainName::parent);
+            let is_elsewhere = zone.is_some_and(|zone| resolver.must_fill(&zone).is_err());
             let is_same = superordinate.is_none()
+                || is_elsewhere && (is_level_3 || resolver.believes)
                 || known.roid.is_some() && old.roid == known.roid && old.created == known.created;
             return if is_same { Ok(()) } else { Err(Refusal::Exists { object: name.to_string() }.into()) };
         }
@@ -71,7 +78,7 @@ impl HostArrival {
             roid: known.roid,
             row: act.row,
         };
-        let id = act.next_id();
-        Ok(write(act, id, None, Some(&mut new))?)
+        let id = old.as_ref().map_or_else(|| act.next_id(), |(id, _)| *id);
+        Ok(write(act, id, old.as_ref().map(|(_, old)| old), Some(&mut new))?)
     }
 }

@@ -2,6 +2,7 @@
 
 use super::{part::invalid, past::Resolver};
 use crate::{
+    level,
     money::STANDARD,
     name::DomainName,
     refusal::{About, Refusal, Stop},
@@ -26,7 +27,7 @@ pub struct MarkArrival {
 }
 
 impl MarkArrival {
-    /// A label that is marked already keeps its mark.
+    /// A label that is marked already keeps its state and its price class, and gets the one that it lacks.
     pub(super) fn enter(&self, act: &mut Act<'_>, resolver: &mut Resolver<'_>) -> Result<(), Stop> {
         let name: DomainName = About::Object.name(&self.name)?;
         let Place::Registrable { zone, tld, .. } = tld::place(act, &name)? else {
@@ -35,7 +36,7 @@ impl MarkArrival {
         resolver.must_fill(&zone)?;
         let key = (tld.id, name.label().to_owned());
         let class = self.class.as_ref().map_or(Ok(None), |class| priced_class(&tld, class))?;
-        if act.get(&MARK, &key)?.is_some() || (self.kind.is_none() && class.is_none()) {
+        if self.kind.is_none() && class.is_none() {
             return Ok(());
         }
         let new = Mark {
@@ -44,7 +45,17 @@ impl MarkArrival {
             note: self.note.chars().take(NOTE_MAX).collect(),
             class,
         };
-        Ok(tld::put_mark(act, &key, None, &new)?)
+        let Some(old) = act.get(&MARK, &key)? else { return Ok(tld::put_mark(act, &key, None, &new)?) };
+        if level::of(act)? < 3 {
+            return Ok(());
+        }
+        let merged = Mark {
+            kind: old.kind.or(new.kind),
+            since: old.since,
+            note: if old.note.is_empty() { new.note } else { old.note.clone() },
+            class: old.class.clone().or(new.class),
+        };
+        Ok(tld::put_mark(act, &key, Some(old), &merged)?)
     }
 }
 

@@ -9,6 +9,7 @@
 //!
 //! Objects are stored unchanged. The zone's policy rejects an object only if the registry could not represent it.
 
+mod adopt;
 mod contact;
 mod domain;
 mod export;
@@ -19,6 +20,7 @@ mod past;
 mod registrar;
 mod rehearse;
 
+pub use adopt::{ADOPTED_MAX, WaitingHost, waiting_hosts};
 pub use contact::ContactArrival;
 pub use domain::{DomainArrival, RgpArrival};
 pub use export::ExportBegin;
@@ -36,7 +38,7 @@ use crate::{
     rule::{Act, Rule},
     tables::{IMPORT, TLD},
     time::Timestamp,
-    tld::{self, Tld},
+    tld::{self, Tld, TldCreate},
 };
 use serde::{Deserialize, Serialize};
 use storage::{Fault, Read, Record};
@@ -57,6 +59,9 @@ pub struct Import {
     /// How many parts were brought. The next part has this number.
     pub parts: u32,
     pub counts: Counts,
+    /// The hosts that were below one of its zones before that zone was created.
+    #[serde(with = "storage::Since::<3>")]
+    pub adopted: Vec<u64>,
 }
 
 impl Record for Import {}
@@ -81,6 +86,9 @@ pub struct ImportBegin {
     pub zones: Vec<String>,
     /// [`Import::source`].
     pub source: [u8; 32],
+    /// Creates one of the zones first, although hosts may lie below it. The import adopts them.
+    #[serde(with = "storage::Since::<3>")]
+    pub new_tld: Option<Box<TldCreate>>,
 }
 
 /// Closes an import. Then names can be registered again, and the zones are published.
@@ -101,15 +109,22 @@ impl Rule for ImportBegin {
         }
         let last = newest(act)?;
         let number = last.map_or(1, |(number, _)| number + 1);
-        let mut zones = Vec::new();
+        let (mut zones, mut adopted) = (Vec::new(), Vec::new());
+        if let Some(new_tld) = &self.new_tld {
+            adopted = new_tld.create_above_hosts(act)?;
+        }
         for text in &self.zones {
             if let Some(other) = zone(act, text)?.1.import.filter(|other| *other != number) {
-                close(act, other)?;
+                adopted.extend(close(act, other)?);
             }
             let (name, old) = zone(act, text)?;
             tld::write(act, &name, Some(&old), &mut Tld { import: Some(number), ..old.clone() })?;
             zones.push(name);
         }
+        let (kept, others): (Vec<_>, Vec<_>) = waiting_hosts(act, &adopted)?
+            .into_iter()
+            .partition(|host| host.domain.parent().is_some_and(|zone| zones.contains(&zone)));
+        others.iter().try_for_each(|host| host.settle(act))?;
         let new = Import {
             zones,
             source: self.source,
@@ -118,6 +133,7 @@ impl Rule for ImportBegin {
             first_id: act.header().next_id,
             parts: 0,
             counts: Counts::default(),
+            adopted: kept.iter().map(|host| host.id).collect(),
         };
         act.insert(&IMPORT, &number, &new)?;
         Ok(Reply::ImportBegun { number })
@@ -131,12 +147,14 @@ impl Rule for ImportEnd {
 
     fn apply(&self, act: &mut Act<'_>) -> Result<Reply, Stop> {
         act.by.must_operate()?;
-        close(act, self.import)?;
+        let adopted = close(act, self.import)?;
+        waiting_hosts(act, &adopted)?.iter().try_for_each(|host| host.settle(act))?;
         Ok(Reply::Ok)
     }
 }
 
-fn close(act: &mut Act<'_>, number: u64) -> Result<(), Stop> {
+/// Returns [`Import::adopted`].
+fn close(act: &mut Act<'_>, number: u64) -> Result<Vec<u64>, Stop> {
     let old = open(act, number)?;
     for name in &old.zones {
         if let Some(tld) = act.get(&TLD, name)?.filter(|tld| tld.import == Some(number)) {
@@ -144,7 +162,8 @@ fn close(act: &mut Act<'_>, number: u64) -> Result<(), Stop> {
         }
     }
     let new = Import { ended: Some(act.at), ..old.clone() };
-    Ok(act.replace(&IMPORT, &number, &old, &new)?)
+    act.replace(&IMPORT, &number, &old, &new)?;
+    Ok(old.adopted)
 }
 
 /// An import by its number.

@@ -57,12 +57,6 @@ pub struct PastTransfer {
     pub expiry: Option<Timestamp>,
 }
 
-impl PastTransfer {
-    pub(super) fn is_pending(&self) -> bool {
-        self.status == TransferStatus::Pending
-    }
-}
-
 /// [`Past`] with numbers instead of names.
 pub(super) struct Known {
     pub roid: Option<Box<str>>,

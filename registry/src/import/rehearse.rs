@@ -5,50 +5,55 @@ use super::{Arrival, Counts, Import, past::Resolver};
 use crate::{
     Actor, DomainName, Refusal, Stop, Timestamp,
     apply::{Attempt, attempt},
-    domain::NameServers,
+    contact,
+    domain::{self, Domain},
+    host,
     journal::Pen,
-    name::{LabelForm, label_form},
-    tld::{self, AtExpiry, Place},
+    registrar,
+    rule::Act,
 };
-use storage::{Read, View};
+use storage::{Fault, Read, View};
 
-/// What was found, by the place of the arrival.
-#[derive(Debug, Default)]
-pub struct Rehearsed {
-    pub refused: Vec<(usize, Refusal)>,
-    /// What differs from the zone's policy, and comes all the same.
-    pub remarks: Vec<(usize, &'static str)>,
+/// What would become of an arrival.
+#[derive(Debug)]
+pub enum Rehearsed {
+    /// It would be stored. A domain comes with its record.
+    New(Option<Box<Domain>>),
+    /// The registry has this object already, and keeps it as it is.
+    Existing,
+    Refused(Refusal),
 }
 
+/// One result for each arrival. `resumed`: the open import that would continue.
+///
 /// # Errors
-/// A storage fault.
+/// There is no such import; a storage fault.
 pub fn rehearse(
     view: &View,
     zones: Vec<DomainName>,
+    resumed: Option<u64>,
     arrivals: &[Arrival],
     at: Timestamp,
-) -> Result<Rehearsed, Stop> {
+) -> Result<Vec<Rehearsed>, Stop> {
+    let first_id = match resumed {
+        Some(number) => super::by_number(view, number)?.first_id,
+        None => view.header().next_id,
+    };
     let import = Import {
         zones,
         source: [0; 32],
         begun: at,
         ended: None,
-        first_id: view.header().next_id,
+        first_id,
         parts: 0,
         counts: Counts::default(),
+        adopted: Vec::new(),
     };
     let mut tx = view.draft();
     let pen = Pen::dry(tx.header().index + 1, at);
-    let rule = |act: &mut crate::rule::Act<'_>| {
-        let (mut found, mut resolver) = (Rehearsed::default(), Resolver::believing(&import));
-        for (n, arrival) in arrivals.iter().enumerate() {
-            match arrival.enter(act, &mut resolver) {
-                Ok(()) => found.remarks.extend(remarks(act, arrival, at)?.into_iter().map(|what| (n, what))),
-                Err(Stop::Refused(why)) => found.refused.push((n, why)),
-                Err(stop) => return Err(stop),
-            }
-        }
-        Ok(found)
+    let rule = |act: &mut Act<'_>| {
+        let mut resolver = Resolver::believing(&import);
+        arrivals.iter().map(|arrival| one(view, act, &mut resolver, arrival)).collect::<Result<Vec<_>, _>>()
     };
     match attempt(&mut tx, &Actor::System, at, &pen, None, rule)? {
         Attempt::Done(found, _) => Ok(found),
@@ -57,65 +62,50 @@ pub fn rehearse(
     }
 }
 
-fn remarks(db: &impl Read, arrival: &Arrival, at: Timestamp) -> Result<Vec<&'static str>, Stop> {
-    let mut found = Vec::new();
-    match arrival {
-        Arrival::Host(host) if !host.addresses.is_empty() => {
-            let is_outside = DomainName::parse(&host.name).map_or(Ok(false), |name| {
-                tld::place(db, &name).map(|place| place.domain_above_hosts().is_none())
-            })?;
-            if is_outside {
-                found.push("lies outside of the zones served here: its addresses are left out, since nobody needs them");
-            }
+fn one(
+    view: &View,
+    act: &mut Act<'_>,
+    resolver: &mut Resolver<'_>,
+    arrival: &Arrival,
+) -> Result<Rehearsed, Stop> {
+    let name = match arrival {
+        Arrival::Domain(domain) => DomainName::parse(&domain.name).ok(),
+        Arrival::Host(host) => DomainName::parse(&host.name).ok(),
+        _ => None,
+    };
+    // The domain that is here: the arrival's, or that above it.
+    let (exists, domain) = match (arrival, &name) {
+        (Arrival::Registrar(new), _) => (registrar::by_handle(view, &new.handle)?.is_some(), None),
+        (Arrival::Contact(new), _) => (contact::by_handle(view, &new.handle)?.is_some(), None),
+        (Arrival::Host(_), Some(name)) => host_here(view, name)?,
+        (Arrival::Domain(_), Some(name)) => {
+            let domain = domain::by_name(view, name)?;
+            (domain.is_some(), domain)
         }
-        Arrival::Domain(domain) => {
-            let Ok(name) = DomainName::parse(&domain.name) else { return Ok(found) };
-            let Place::Registrable { tld, .. } = tld::place(db, &name)? else { return Ok(found) };
-            let policy = &tld.policy;
-            let wanted = policy.contacts_of(db, u64::MAX)?;
-            let lacks = |roles: &std::collections::BTreeSet<_>| {
-                domain.registrant.is_none()
-                    || !roles.iter().all(|role| domain.contacts.iter().any(|(is, _)| is == role))
-            };
-            let is_deleted = domain.is_deleted || domain.rgp.iter().any(super::RgpArrival::is_stage);
-            let is_expired = domain.expiry <= at && !is_deleted;
-            let is_pending = domain.past.transfer.as_ref().is_some_and(super::PastTransfer::is_pending);
-            let has_servers = |servers: &NameServers| match servers {
-                NameServers::Objects(hosts) => !hosts.is_empty(),
-                NameServers::Attributes(hosts) => !hosts.is_empty(),
-            };
-            for (holds, what) in [
-                (
-                    wanted.is_some_and(lacks),
-                    "has fewer contacts than the zone wants: its next update must add them",
-                ),
-                (
-                    domain.expiry > at.plus_years(policy.max_years),
-                    "expires later than the zone allows: the date stays",
-                ),
-                (
-                    is_expired && policy.at_expiry == AtExpiry::Renew,
-                    "has expired: the zone renews it at once, and charges its registrar if there are prices",
-                ),
-                (
-                    is_expired && policy.at_expiry == AtExpiry::Hold,
-                    "has expired: it is held and then deleted, as the zone's policy says",
-                ),
-                (is_pending, "has a pending transfer: it ends as the zone's policy says, free of charge"),
-                (
-                    label_form(name.label()) == LabelForm::ALabel,
-                    "is an internationalized name: it stays, but nobody can register another one yet",
-                ),
-                (
-                    domain.secdns.ds.iter().any(crate::dnssec::Ds::is_outdated),
-                    "has DS records of an outdated kind: they stay until its registrar changes them",
-                ),
-                (!has_servers(&domain.name_servers) && !is_deleted, "has no name servers"),
-            ] {
-                found.extend(holds.then_some(what));
-            }
-        }
-        _ => {}
+        _ => (false, None),
+    };
+    // An earlier part brought it. Without a ROID, only its number shows that.
+    if domain.is_some_and(|domain| resolver.created(&domain) && is_filled(resolver, name.as_ref())) {
+        return Ok(Rehearsed::Existing);
     }
-    Ok(found)
+    Ok(match (arrival.enter(act, resolver), arrival, &name) {
+        (Err(Stop::Refused(why)), ..) => Rehearsed::Refused(why),
+        (Err(stop), ..) => return Err(stop),
+        (Ok(()), ..) if exists => Rehearsed::Existing,
+        (Ok(()), Arrival::Domain(_), Some(name)) => Rehearsed::New(domain::by_name(act, name)?.map(Box::new)),
+        (Ok(()), ..) => Rehearsed::New(None),
+    })
+}
+
+fn is_filled(resolver: &Resolver<'_>, name: Option<&DomainName>) -> bool {
+    name.is_some_and(|name| name.suffixes().any(|zone| resolver.must_fill(&zone).is_ok()))
+}
+
+/// Whether the host is here and doesn't wait for adoption, and its superordinate domain.
+fn host_here(view: &View, name: &DomainName) -> Result<(bool, Option<Domain>), Fault> {
+    let Some((_, host)) = host::by_name(view, name)? else { return Ok((false, None)) };
+    Ok(match &host.superordinate {
+        Some(above) => (true, domain::by_name(view, above)?),
+        None => (crate::tld::place(view, name)?.domain_above_hosts().is_none(), None),
+    })
 }

@@ -17,7 +17,7 @@ use storage::{Fault, Read};
 
 impl Policy {
     /// The types of contacts that a registrar's domains need besides the registrant; `None`: they have neither.
-    pub(crate) fn contacts_of(
+    pub fn contacts_of(
         &self,
         db: &impl Read,
         registrar: u64,

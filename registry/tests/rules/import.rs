@@ -29,7 +29,11 @@ use registry::{
 use storage::{Read, View};
 
 fn begin(zones: &[&str]) -> Verb {
-    Verb::ImportBegin(ImportBegin { zones: zones.iter().map(ToString::to_string).collect(), source: [7; 32] })
+    Verb::ImportBegin(ImportBegin {
+        zones: zones.iter().map(ToString::to_string).collect(),
+        source: [7; 32],
+        new_tld: None,
+    })
 }
 
 fn end(import: u64) -> Verb {
@@ -398,6 +402,71 @@ fn a_zone_is_not_published_while_names_move_into_it() {
     assert!(follower.step(&kit.view()).unwrap().publish.is_empty());
     kit.done(&operator(), end(1));
     let _ = follower.step(&kit.view()).unwrap();
+}
+
+#[test]
+fn a_deleted_name_without_a_stage_or_an_end_gets_a_whole_redemption_period_from_level_3_on() {
+    let stages = |kit: Kit| {
+        kit.done(&operator(), begin(&["example"]));
+        let unknown = DomainArrival { is_deleted: true, ..arriving("a.example") };
+        let endless =
+            DomainArrival { rgp: vec![RgpArrival::Redemption { until: None }], ..arriving("b.example") };
+        assert_eq!(bring(&kit, 0, vec![domain_of(unknown), domain_of(endless)]), []);
+        ["a.example", "b.example"].map(|name| stored(&kit, name).stage)
+    };
+    let begun = || domain::Begun::ByTime;
+    let whole = Stage::Redemption { until: START.plus_ms(30 * DAY), begun: begun() };
+    assert_eq!(stages(Kit::new()), [whole.clone(), whole]);
+    let updated = START.minus_years(1);
+    let before = [
+        Stage::PendingDelete { until: updated.plus_ms(5 * DAY), begun: begun() },
+        Stage::Redemption { until: updated.plus_ms(30 * DAY), begun: begun() },
+    ];
+    assert_eq!(stages(Kit::at_second_level()), before);
+}
+
+#[test]
+fn a_new_tld_adopts_the_hosts_below_it() {
+    let kit = Kit::new();
+    let names = ["ns1.a.shop", "ns2.a.shop", "ns1.nobody.shop"];
+    for name in names {
+        kit.done(&ALPHA, create_host(name, &[]));
+    }
+    let user = domain::DomainCreate { name_servers: name_servers(&names), ..domain("user.example") };
+    kit.done(&BETA, create(user));
+    let links = stored(&kit, "user.example").hosts;
+    let new_tld = Some(Box::new(zone("shop", tld::DataModel::Minimum, &[], "SHOP")));
+    kit.done(
+        &operator(),
+        Verb::ImportBegin(ImportBegin { zones: vec!["shop".into()], source: [0; 32], new_tld }),
+    );
+    assert_eq!(kit.refused(&ALPHA, create(domain("a.shop"))).reason(), "moving_in");
+
+    kit.done(&operator(), begin(&["shop"]));
+    let arrivals = vec![domain_of(arriving("a.shop")), arriving_host("ns1.a.shop", &["208.77.190.196"])];
+    let part = Verb::ImportPart(Box::new(ImportPart { import: 2, part: 0, arrivals, epoch: None }));
+    assert_eq!(kit.done(&operator(), part), Reply::ImportPart { refused: Vec::new(), next: 1 });
+    kit.done(&operator(), end(2));
+
+    let found = names.map(|name| {
+        let (_, host) = host::by_name(&kit.view(), &DomainName::parse(name).unwrap()).unwrap().unwrap();
+        (host.superordinate.map(|domain| domain.to_string()), host.addresses.len())
+    });
+    assert_eq!(found, [(Some("a.shop".into()), 1), (Some("a.shop".into()), 0), (None, 0)]);
+    assert_eq!(stored(&kit, "user.example").hosts, links);
+    assert_eq!(das(&kit.view(), "nobody.shop").unwrap(), DasStatus::Reserved);
+    assert_eq!(das(&kit.view(), "free.shop").unwrap(), DasStatus::Free);
+}
+
+#[test]
+fn a_premium_name_that_the_files_reserve_is_reserved() {
+    let kit = open(&["example"]);
+    kit.done(&operator(), sell(&kit, PRICES));
+    let (name, class) = ("a.example".into(), Some("gold".into()));
+    let premium =
+        Arrival::Mark(Box::new(MarkArrival { name, kind: None, since: None, note: String::new(), class }));
+    assert_eq!(bring(&kit, 0, vec![premium, arriving_mark("a.example", Some(MarkKind::Reserved))]), []);
+    assert_eq!(das(&kit.view(), "a.example").unwrap(), DasStatus::Reserved);
 }
 
 pub fn refusals() -> Vec<Case> {

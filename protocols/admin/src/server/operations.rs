@@ -149,6 +149,7 @@ operations! {
     PersonShow PersonRead,
     ImportTry RegistryMove,
     ImportFind RegistryMove,
+    ImportZones RegistryMove,
     ImportBegin RegistryMove,
     ImportPart RegistryMove,
     ImportEnd RegistryMove,

@@ -28,7 +28,25 @@ impl<B: Backend, C: Control> Handle<B, C> for TldCreate {
             ..tld::Policy::for_new_tld(level)
         };
         let create = tld::TldCreate { name: self.name, roid_suffix: self.roid_suffix, policy };
-        let (svtrid, _) = context.write(Verb::TldCreate(Box::new(create))).await?;
+        let (name, create) = (create.name.clone(), Box::new(create));
+        let verb = if self.adopt_hosts {
+            let (zones, new_tld) = (vec![name.clone()], Some(create));
+            Verb::ImportBegin(registry::import::ImportBegin { zones, source: [0; 32], new_tld })
+        } else {
+            Verb::TldCreate(create)
+        };
+        let written = match self.adopt_hosts {
+            true => context.act("a new TLD adopts the hosts below it", verb).await,
+            false => context.write(verb).await,
+        };
+        let (svtrid, _) = match written {
+            Err(mut failure) if failure.reason == "names_below_tld" => {
+                let hint = scan(context.view().await?, move |view| super::moving::adoption_hint(view, &name));
+                failure.message += &hint.await?;
+                return Err(failure);
+            }
+            written => written?,
+        };
         Ok(Written { svtrid: svtrid.to_string() })
     }
 }

@@ -69,8 +69,9 @@ pub use money::{
     StatementPage, TokenCreate, TokenCreated, TokenList, TokenRemove, TokenView,
 };
 pub use moving::{
-    Export, ExportHead, ImportBegin, ImportBegun, ImportBrought, ImportEnd, ImportFind, ImportList,
-    ImportOrigin, ImportPart, ImportTried, ImportTry, ImportView,
+    Export, ExportHead, ImportBegin, ImportBegun, ImportBrought, ImportEffect, ImportEnd, ImportFind,
+    ImportList, ImportNote, ImportOrigin, ImportPart, ImportTried, ImportTry, ImportView, ImportZone,
+    ImportZones,
 };
 pub use nodes::{NodeAllocate, NodeAllocated, NodeCertified, NodeCertify, NodeRemove, NodeRemoved, Role};
 pub use person::{PersonAdd, PersonList, PersonPassword, PersonRemove, PersonShow, PersonUpdate, PersonView};

@@ -10,6 +10,12 @@ use std::collections::BTreeMap;
 pub struct ImportTry {
     pub zones: Vec<String>,
     pub objects: Vec<Object>,
+    /// The open import that would continue.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub import: Option<u64>,
+    /// When the old registry was in this state.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub watermark: Option<Time>,
 }
 
 /// What would be refused, and what differs from the zone's policy but would come. The numbers are places in the request.
@@ -17,6 +23,58 @@ pub struct ImportTry {
 pub struct ImportTried {
     pub refused: Vec<(usize, String)>,
     pub remarks: Vec<(usize, String)>,
+    /// The remarks with their effects.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub notes: Vec<ImportNote>,
+    /// Objects that the registry has already.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub existing: Vec<usize>,
+    /// Refused objects whose names belong to other objects here.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub taken: Vec<usize>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ImportNote {
+    /// The object's place in the request.
+    pub object: usize,
+    pub effect: ImportEffect,
+    pub what: String,
+}
+
+/// What an import does to an object or to one of its values. The gravest comes first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum ImportEffect {
+    /// The name is free at once.
+    Purged,
+    /// The name is deleted at once, or can't be restored any more.
+    Deleted,
+    Renewed,
+    Changed,
+    Ignored,
+    Assumed,
+    /// It stays as it is, but is worth knowing.
+    Kept,
+}
+
+/// What a client must know of the zones to prepare an import.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ImportZones {}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ImportZone {
+    pub name: String,
+    pub has_host_attributes: bool,
+    pub renews_at_expiry: bool,
+    pub has_redemption: bool,
+    /// Hosts that were here before the zone, and that its open import has yet to adopt.
+    pub waiting_hosts: Vec<String>,
+}
+
+impl Operation for ImportZones {
+    const NAME: &'static str = "import/zones";
+    type Reply = Vec<ImportZone>;
 }
 
 impl Operation for ImportTry {
@@ -29,6 +87,12 @@ impl Operation for ImportTry {
 pub struct ImportFind {
     pub kind: Kind,
     pub names: Vec<String>,
+    /// Only contacts and domains of this registrar.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub registrar: Option<String>,
+    /// Only objects that were here before this import began.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub before_import: Option<u64>,
 }
 
 impl Operation for ImportFind {
@@ -66,6 +130,9 @@ pub struct ImportPart {
     pub name_servers: Vec<(String, Vec<String>)>,
     /// Which domain is meant: by the name of a host below it, or by its own name in `name_servers`.
     pub origins: BTreeMap<String, ImportOrigin>,
+    /// When the old registry was in this state.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub watermark: Option<Time>,
 }
 
 /// What the files say of a domain, to distinguish it from another one with the same name.

@@ -34,6 +34,9 @@ pub struct TldCreate {
     pub contacts_required: Vec<ContactRole>,
     /// The suffix of its domains' ROIDs.
     pub roid_suffix: String,
+    /// Create it although hosts lie below it, and open an import that adopts them.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub adopt_hosts: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -17,7 +17,13 @@ const DAY_MS: i64 = 86_400_000;
 async fn start() -> Node {
     let node = Node::start().await;
     let (name, roid_suffix) = ("example".into(), "EXAMPLE".into());
-    let create = TldCreate { name, model: DataModel::Minimum, contacts_required: vec![], roid_suffix };
+    let create = TldCreate {
+        name,
+        model: DataModel::Minimum,
+        contacts_required: vec![],
+        roid_suffix,
+        adopt_hosts: false,
+    };
     node.client.call(&create).await.unwrap();
     node.accredit(&["alpha"]).await;
     node

@@ -36,15 +36,21 @@ pub(super) struct Reception {
     repository: Repository,
     /// The hash of a password that nobody knows, for registrars that come.
     password: OnceLock<String>,
+    watermark: Option<Time>,
 }
 
 /// The objects that can go on, their places in the request, and why others can't.
 pub(super) type Received = (Vec<Arrival>, Vec<usize>, Vec<(usize, String)>);
 
 impl Reception {
-    pub fn new(keys: &Arc<Keys>, view: &View) -> Result<Reception, Failure> {
+    pub fn new(keys: &Arc<Keys>, view: &View, watermark: Option<Time>) -> Result<Reception, Failure> {
         keys.current().map_err(|_| keyless())?;
-        Ok(Reception { keys: keys.clone(), repository: repository::load(view)?, password: OnceLock::new() })
+        Ok(Reception {
+            keys: keys.clone(),
+            repository: repository::load(view)?,
+            password: OnceLock::new(),
+            watermark,
+        })
     }
 
     pub fn part(&self, part: ImportPart) -> Received {
@@ -179,7 +185,9 @@ impl Reception {
             NameServers::Objects(domain.hosts)
         } else {
             let server = |server: escrow::Attribute| Ok((server.name, addresses(&server.addresses)?));
-            NameServers::Attributes(domain.attributes.into_iter().map(server).collect::<Result<_, String>>()?)
+            let bare = domain.hosts.into_iter().map(|name| Ok((name, Vec::new())));
+            let all = domain.attributes.into_iter().map(server).chain(bare);
+            NameServers::Attributes(all.collect::<Result<_, String>>()?)
         };
         let secdns = SecDns {
             ds: domain.ds.iter().map(ds).collect::<Result<_, _>>()?,
@@ -194,7 +202,7 @@ impl Reception {
             contacts: domain.contacts.into_iter().map(contact).collect::<Result<_, _>>()?,
             name_servers,
             secdns,
-            rgp: domain.rgp.iter().map(rgp).collect::<Result<_, _>>()?,
+            rgp: domain.rgp.iter().map(|period| rgp(period, self.watermark)).collect::<Result<_, _>>()?,
             class: domain.class,
             authinfo: self.authinfo(domain.authinfo.as_ref())?,
             name: domain.name,
@@ -246,9 +254,10 @@ fn transfer(transfer: Transfer) -> Result<PastTransfer, String> {
     })
 }
 
-fn rgp(rgp: &Rgp) -> Result<RgpArrival, String> {
-    let (until, years) = (rgp.until.map(at), rgp.years);
-    let grace = |what| RgpArrival::Grace { what, until, years };
+fn rgp(rgp: &Rgp, watermark: Option<Time>) -> Result<RgpArrival, String> {
+    let grace = |what| RgpArrival::Grace { what, until: rgp.until.map(at), years: rgp.years };
+    // A stage that ran at the watermark has not ended before it: such an end counts as unknown.
+    let until = rgp.until.filter(|until| Some(*until) > watermark).map(at);
     Ok(match rgp.status.as_str() {
         "addPeriod" => grace(Service::Create),
         "autoRenewPeriod" => grace(Service::AutoRenew),

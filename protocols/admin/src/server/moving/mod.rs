@@ -1,19 +1,23 @@
 //! Moves whole registries in and out. [`arrive`] turns objects of a file into those of the registry, with personal data
-//! sealed; [`leave`] does the reverse.
+//! sealed; [`leave`] does the reverse. [`dry_run`] answers the questions before an import.
 
 mod arrive;
+mod dry_run;
 mod leave;
+mod notes;
 
-use super::{Context, Control, Handle, http::Text, password::keyless, permit, scan, tld::find};
+pub(super) use dry_run::adoption_hint;
+
+use super::{Context, Control, Handle, http::Text, password::keyless, permit, tld::find};
 use crate::wire::{
-    Export, ExportHead, Failure, ImportBegin, ImportBegun, ImportBrought, ImportEnd, ImportFind, ImportList,
-    ImportPart, ImportTried, ImportTry, ImportView, Instant, Kind, Written,
+    Export, ExportHead, Failure, ImportBegin, ImportBegun, ImportBrought, ImportEnd, ImportList, ImportPart,
+    ImportView, Instant, Kind, Written,
 };
 use arrive::Reception;
 use bytes::Bytes;
 use registry::{
-    Backend, DomainName, Freshness, Outcome, Reply, Stop, Timestamp, Verb, dnssec::hex, domain, host, import,
-    person::Permission, registrar, seal::SealFault, tables::TLD, tld,
+    Backend, DomainName, Freshness, Outcome, Reply, Stop, Timestamp, Verb, dnssec::hex, import,
+    person::Permission, seal::SealFault, tables::TLD, tld,
 };
 use std::io;
 use storage::{Read, View};
@@ -24,34 +28,6 @@ const AHEAD: usize = 8;
 /// How many imports a list has.
 const LISTED_MAX: usize = 100;
 
-impl<B: Backend, C: Control> Handle<B, C> for ImportTry {
-    async fn handle(self, context: &Context<B, C>) -> Result<ImportTried, Failure> {
-        let zones = zones(&context.view().await?, &self.zones)?;
-        let (site, at) = (context.site(), context.site().backend.now());
-        // what this node knows is enough for a rehearsal
-        let view = site.backend.view(Freshness::Local).await?;
-        let reception = Reception::new(&site.keys, &view)?;
-        scan(view, move |view| {
-            let (mut tried, mut arrivals, mut places) = (ImportTried::default(), Vec::new(), Vec::new());
-            for (n, object) in self.objects.into_iter().enumerate() {
-                match reception.object(object) {
-                    Ok(arrival) => {
-                        arrivals.push(arrival);
-                        places.push(n);
-                    }
-                    Err(why) => tried.refused.push((n, why)),
-                }
-            }
-            let found = import::rehearse(view, zones, &arrivals, at)?;
-            tried.refused.extend(found.refused.into_iter().map(|(n, why)| (places[n], why.to_string())));
-            tried.remarks.extend(found.remarks.into_iter().map(|(n, what)| (places[n], what.to_owned())));
-            tried.refused.sort();
-            Ok(tried)
-        })
-        .await
-    }
-}
-
 /// The zones with these names; all if there are none.
 fn zones(view: &View, names: &[String]) -> Result<Vec<DomainName>, Failure> {
     if names.is_empty() {
@@ -61,36 +37,6 @@ fn zones(view: &View, names: &[String]) -> Result<Vec<DomainName>, Failure> {
     names.iter().map(|name| find(view, name).map(|(name, _)| name)).collect()
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for ImportFind {
-    async fn handle(self, context: &Context<B, C>) -> Result<Vec<String>, Failure> {
-        scan(context.view().await?, move |view| {
-            let exists = |name: &String| {
-                let parsed = || DomainName::parse(name).ok();
-                Ok::<_, Failure>(match self.kind {
-                    escrow::Kind::Registrar => registrar::by_handle(view, name)?.is_some(),
-                    escrow::Kind::Contact => registry::contact::by_handle(view, name)?.is_some(),
-                    escrow::Kind::Host => match parsed() {
-                        Some(name) => host::by_name(view, &name)?.is_some(),
-                        None => false,
-                    },
-                    escrow::Kind::Domain | escrow::Kind::Reserved => match parsed() {
-                        Some(name) => domain::by_name(view, &name)?.is_some(),
-                        None => false,
-                    },
-                })
-            };
-            let mut found = Vec::new();
-            for name in self.names {
-                if exists(&name)? {
-                    found.push(name);
-                }
-            }
-            Ok(found)
-        })
-        .await
-    }
-}
-
 impl<B: Backend, C: Control> Handle<B, C> for ImportBegin {
     async fn handle(self, context: &Context<B, C>) -> Result<ImportBegun, Failure> {
         let octet =
@@ -98,7 +44,7 @@ impl<B: Backend, C: Control> Handle<B, C> for ImportBegin {
         let octets: Option<Vec<u8>> = (0..32).map(octet).collect();
         let source = octets.and_then(|octets| octets.try_into().ok());
         let bad = || Failure::bad_request("source", "a SHA-256 has 64 hexadecimal digits");
-        let begin = import::ImportBegin { zones: self.zones, source: source.ok_or_else(bad)? };
+        let begin = import::ImportBegin { zones: self.zones, source: source.ok_or_else(bad)?, new_tld: None };
         match context.act(&self.reason, Verb::ImportBegin(begin)).await? {
             (_, Reply::ImportBegun { number }) => Ok(ImportBegun { import: number }),
             (svtrid, other) => Err(Failure::of_another_command(svtrid, &other)),
@@ -112,7 +58,8 @@ impl<B: Backend, C: Control> Handle<B, C> for ImportPart {
     async fn handle(self, context: &Context<B, C>) -> Result<ImportBrought, Failure> {
         let ImportPart { import, part, .. } = self;
         let site = context.site();
-        let reception = Reception::new(&site.keys, &site.backend.view(Freshness::Local).await?)?;
+        let reception =
+            Reception::new(&site.keys, &site.backend.view(Freshness::Local).await?, self.watermark)?;
         let sealed = tokio::task::spawn_blocking(move || reception.part(self)).await;
         let (arrivals, places, mut refused) = sealed.map_err(|_| broken())?;
         let epoch = arrivals.iter().find_map(import::Arrival::epoch);

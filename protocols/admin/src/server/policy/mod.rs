@@ -140,6 +140,10 @@ fn compare(
     let mut needs = Vec::new();
     match apply::plan(view, by, &verb, at)?.0 {
         Outcome::Refused(Refusal::SecondPersonNeeded) => needs.push("a second person".to_owned()),
+        Outcome::Refused(no @ Refusal::NamesBelowTld { .. }) => {
+            let hint = super::moving::adoption_hint(view, name.as_str())?;
+            return Ok(Err(vec![Mistake::at(file.line("zone"), format!("{no}{hint}"))]));
+        }
         Outcome::Refused(no) => return Ok(Err(vec![conflicts::refused(file, &no)])),
         _ => {}
     }
