@@ -1,6 +1,9 @@
 //! Faults that a drill causes in this node. Each ends automatically, because the node that asked for it may be gone by
 //! then.
 
+use crate::failure::Failure;
+use cluster::ClusterFile;
+use job::Speedup;
 use raft::{
     NodeInfo,
     net::{CallError, Lane, Net, Service},
@@ -18,6 +21,24 @@ use tokio::time::sleep;
 
 /// The longest fault.
 pub const LONGEST: Duration = Duration::from_secs(60);
+
+/// The environment variable with which tests shorten the deadlines of jobs.
+const JOB_SPEEDUP: &str = "NAMINGO_JOB_SPEEDUP";
+
+/// Reads [`JOB_SPEEDUP`]. Short deadlines cause failures, so it needs the same permission as drills.
+///
+/// # Errors
+/// It is malformed, or drills are not allowed.
+pub fn job_speedup(file: &ClusterFile) -> Result<Speedup, Failure> {
+    let text = std::env::var(JOB_SPEEDUP).unwrap_or_default();
+    if !text.is_empty() && !file.drills {
+        return Err(Failure::at(
+            JOB_SPEEDUP,
+            "this is for tests; unset it, or set drills = true in [cluster]",
+        ));
+    }
+    text.parse().map_err(|why: String| Failure::at(JOB_SPEEDUP, why))
+}
 
 /// The current faults of a node. Clones share them.
 #[derive(Clone, Debug)]

@@ -105,12 +105,6 @@ fn same_address(file: &ClusterFile, bundle: &Bundle) -> Result<(), Failure> {
     }
 }
 
-/// Tells the cluster if this node has moved. `cluster.toml` says where others may be, if they moved too.
-async fn announce(cluster: Peers, file: ClusterFile, own: u64) {
-    let listed = file.nodes.iter().map(|(id, node)| (*id, node.addresses.raft.to_string())).collect();
-    cluster.moved_to(&file.nodes[&own].addresses.raft.to_string(), &listed).await;
-}
-
 async fn live(
     file: &ClusterFile,
     bundle: &Bundle,
@@ -139,13 +133,12 @@ async fn live(
     introduce(&cluster, section, bundle, &node_metrics);
     let mut tasks = JoinSet::new();
     tasks.spawn(cluster.serve_reads());
-    tasks.spawn(announce(cluster.clone(), file.clone(), bundle.node));
     let for_peers = (&service_metrics, raft_threads);
     consensus::serve_peers(&mut tasks, peers_at, bundle, &cluster, &staged, for_peers)?;
     let activity = commands(bundle, section.addresses.epp.is_some());
     let readiness = Arc::new(Readiness::default());
     let trids = Arc::new(SvTrids::new(bundle.node, random_u64()));
-    let jobs = prepare(&cluster, &ring, &trids, &readiness, &node_metrics);
+    let jobs = prepare(file, &cluster, &ring, &trids, &readiness, &node_metrics)?;
     jobs.start(&mut tasks, file, bundle, demo);
     let backups = Backups::start(&mut tasks, file, bundle, &jobs);
     let (drills, mut restarts) = Drills::prepare(file, bundle, &jobs, staged, &backups)?;
@@ -159,6 +152,7 @@ async fn live(
     let operator = control::Operator::new(cluster.clone(), bundle, sealing, kept, monitoring);
     tasks.spawn(control::serve(bundle, endpoint, operator.clone(), shutdown.clone()).await?);
     collect(&mut registry, &data.store, &watch);
+    registry.register_collector(Box::new(jobs.frame.clone()));
     if let Some(address) = section.addresses.metrics {
         let (readiness, metrics) = (readiness.clone(), service_metrics.clone());
         let page = StatusPage { registry, readiness, metrics, dir: bundle.dir.join(&file.repository.name) };
@@ -204,20 +198,22 @@ async fn live(
 
 /// The background jobs, before they start.
 fn prepare(
+    file: &ClusterFile,
     cluster: &Peers,
     ring: &Arc<KeyRing>,
     trids: &Arc<SvTrids>,
     readiness: &Arc<Readiness>,
     metrics: &NodeMetrics,
-) -> Jobs {
-    Jobs {
+) -> Result<Jobs, Failure> {
+    Ok(Jobs {
+        frame: job::Frame::new(crate::faults::job_speedup(file)?),
         elections: crate::jobs::Elections::default(),
         cluster: cluster.clone(),
         trids: trids.clone(),
         ring: ring.clone(),
         readiness: readiness.clone(),
         metrics: metrics.clone(),
-    }
+    })
 }
 
 /// Adds the metrics that are read from the state.

@@ -136,6 +136,14 @@ groups:
           summary: Lines of the log of {{ $labels.instance }} are lost, because nobody reads it fast enough.
           docs: The log has gaps
 
+      - alert: JobOverdue
+        expr: namingo_job_overdue == 1
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: The job {{ $labels.name }} on {{ $labels.instance }} fails or hangs. `namingo-admin jobs status` shows its last error.
+          docs: A job is overdue
+
       # --- zones
 
       - alert: ZoneStopped

@@ -59,6 +59,8 @@ impl Ports {
 pub struct Registry {
     pub data_dir: PathBuf,
     pub ports: Ports,
+    /// Shortens the deadlines of jobs at the next start of a node, as in `mail=100`. See `job::Speedup`.
+    pub speedup: &'static str,
     dev: Option<Child>,
     /// Nodes that were started by hand, by ID.
     by_hand: Vec<(u64, Child)>,
@@ -113,6 +115,7 @@ impl Registry {
         Registry {
             data_dir,
             ports: Ports::take(),
+            speedup: "",
             dev: None,
             by_hand: Vec::new(),
             voters,
@@ -138,6 +141,7 @@ impl Registry {
             .arg(&self.data_dir)
             .args(["--port-offset", &self.ports.offset.to_string()])
             .args(more)
+            .env("NAMINGO_JOB_SPEEDUP", self.speedup)
             .stdin(Stdio::null())
             .stdout(log.try_clone().expect("the log file"))
             .stderr(log)
@@ -302,6 +306,7 @@ impl Registry {
             .arg("--config")
             .arg(self.data_dir.join("cluster.toml"))
             .args(["--id", &node.to_string()])
+            .env("NAMINGO_JOB_SPEEDUP", self.speedup)
             .envs(environment.iter().copied())
             .stdin(Stdio::null())
             .stdout(Stdio::null())

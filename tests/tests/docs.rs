@@ -163,9 +163,13 @@ fn every_promise_has_its_test() {
 /// Returns the names of all metrics in the code.
 fn metrics() -> BTreeMap<String, &'static str> {
     let mut names = BTreeMap::new();
-    for file in
-        ["node/src/mail.rs", "node/src/metrics.rs", "node/src/zones.rs", "protocols/net/src/metrics.rs"]
-    {
+    for file in [
+        "job/src/metrics.rs",
+        "node/src/mail.rs",
+        "node/src/metrics.rs",
+        "node/src/zones.rs",
+        "protocols/net/src/metrics.rs",
+    ] {
         let source = read(file);
         // Leave out the tests of the file.
         let code = source.split("#[cfg(test)]").next().unwrap_or(&source);

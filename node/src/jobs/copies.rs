@@ -3,31 +3,29 @@
 use super::Jobs;
 use crate::random::{random, random_u64};
 use futures_util::future::join_all;
+use job::{Progress, Spec};
 use registry::{Actor, DomainName, Outcome, Verb, domain::copy};
 use std::time::Duration;
-use tokio::time::sleep;
 
-/// How often to check the queue. EPP sessions wait for the copies.
-const POLL: Duration = Duration::from_millis(25);
-/// Pause after a failure, which would otherwise fill the log.
-const RETRY: Duration = Duration::from_secs(1);
+/// EPP sessions wait for the copies, so the pauses are short.
+const SPEC: Spec =
+    Spec { every: Duration::from_millis(25), retry_max: Duration::from_secs(1), ..Spec::DEFAULT };
 /// How many commands are under way at a time.
 const BATCH: usize = 16;
 
 impl Jobs {
     /// Runs until the task is dropped.
     pub async fn copy_contacts(self) {
+        let mut job = self.leader_job("contact-copies", SPEC);
+        let progress = job.progress();
         loop {
-            sleep(POLL).await;
-            if let Err(why) = self.copy_queued().await {
-                tracing::warn!(why, "contacts could not be copied after a transfer; will retry");
-                sleep(RETRY).await;
-            }
+            job.wait().await;
+            job.run(self.copy_queued(&progress)).await;
         }
     }
 
     /// Goes through the queue once. A domain that fails doesn't hold up the others.
-    async fn copy_queued(&self) -> Result<(), String> {
+    async fn copy_queued(&self, progress: &Progress) -> Result<(), String> {
         let (mut after, mut result) = (None, Ok(()));
         while self.cluster.is_leader() {
             let names = copy::queued(&self.cluster.store().view(), after, BATCH);
@@ -40,6 +38,7 @@ impl Jobs {
                 self.copy_for(name).await.map_err(|why| format!("{name}: {why}"))
             }));
             result = results.await.into_iter().fold(result, Result::and);
+            progress.report();
         }
         result
     }

@@ -3,6 +3,7 @@
 
 use super::Jobs;
 use crate::random::random;
+use job::Spec;
 use registry::{
     Actor, Backend, DomainName, Freshness, Outcome, Refusal, Unavailable, Verb,
     authinfo::{NewAuthInfo, Strength},
@@ -38,13 +39,18 @@ const LOOK: Duration = Duration::from_millis(50);
 impl Jobs {
     /// Creates the data. Works only on the leader, and ends when the data is complete.
     pub async fn demonstrate(self) {
-        while !self.is_demonstrated().await {
-            if self.cluster.is_leader()
-                && let Err(why) = self.fill(self.ring.keys()).await
-            {
-                tracing::debug!(%why, "the demonstration data is not complete yet");
+        let cluster = self.cluster.clone();
+        let can_fill =
+            move || cluster.is_leader() && registry::repository::load(&cluster.store().view()).is_ok();
+        let spec = Spec { every: LOOK, retry: LOOK, retry_max: Duration::from_secs(1), ..Spec::DEFAULT };
+        let mut job = self.frame.register("demo-data", spec).only_while(can_fill);
+        loop {
+            tokio::select! {
+                biased;
+                () = self.demonstrated() => return,
+                _ = job.wait() => {}
             }
-            tokio::time::sleep(LOOK).await;
+            job.run(self.fill(self.ring.keys())).await;
         }
     }
 

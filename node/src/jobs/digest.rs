@@ -1,22 +1,26 @@
 //! Regularly compares the state of all nodes by their digests. A node that differs is taken out of service.
 
 use super::Jobs;
+use job::Spec;
 use std::time::Duration;
 
-/// Time between comparisons. Each needs one log entry and a request to each node.
-const EVERY: Duration = Duration::from_secs(600);
+/// Each comparison needs one log entry and a request to each node.
+const SPEC: Spec = Spec {
+    every: Duration::from_mins(10),
+    deadline: Duration::from_mins(5),
+    retry: Duration::from_mins(1),
+    retry_max: Duration::from_mins(10),
+    grace: Duration::from_mins(20),
+};
 
 impl Jobs {
     /// Runs until the task is dropped.
     pub async fn compare_digests(self) {
+        let mut job = self.leader_job("digests", SPEC);
         loop {
-            tokio::time::sleep(EVERY).await;
-            if !self.cluster.is_leader() {
-                continue;
-            }
-            match self.cluster.compare_digests(self.trids.next(), false).await {
-                Ok(found) => self.metrics.nodes_differ(found.differing().len()),
-                Err(why) => tracing::warn!(%why, "the digests could not be compared"),
+            job.wait().await;
+            if let Some(found) = job.run(self.cluster.compare_digests(self.trids.next(), false)).await {
+                self.metrics.nodes_differ(found.differing().len());
             }
         }
     }

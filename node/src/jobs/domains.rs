@@ -2,7 +2,8 @@
 //! step. So even in a large registry it costs little and keeps no old data in memory. Changes during a count may only
 //! appear in the next one.
 
-use crate::metrics::NodeMetrics;
+use super::Jobs;
+use job::{Progress, Spec};
 use registry::{
     DomainName,
     tables::{DOMAIN, TLD},
@@ -10,7 +11,6 @@ use registry::{
 use std::{
     collections::BTreeMap,
     ops::Bound,
-    sync::Arc,
     time::{Duration, Instant},
 };
 use storage::{Fault, Read, Store, View};
@@ -20,8 +20,8 @@ use tokio::time::sleep;
 const STEP: usize = 500;
 /// Each pause is this many times as long as the step before it.
 const REST: u32 = 20;
-/// Shortest time between two counts.
-const PAUSE: Duration = Duration::from_secs(10);
+/// The pause is at least as long as the last count took.
+const SPEC: Spec = Spec { every: Duration::from_secs(10), grace: Duration::from_hours(1), ..Spec::DEFAULT };
 
 #[derive(Default)]
 struct Count {
@@ -29,25 +29,31 @@ struct Count {
     last: Option<DomainName>,
 }
 
-/// Runs until the task is dropped.
-pub async fn count_domains(store: Arc<Store>, metrics: NodeMetrics) {
-    loop {
-        let begun = Instant::now();
-        match count(&store).await {
-            Ok(zones) => zones.iter().for_each(|(zone, domains)| metrics.domains(zone, *domains)),
-            Err(fault) => tracing::error!(%fault, "the domains can't be counted"),
+impl Jobs {
+    /// Runs until the task is dropped.
+    pub async fn count_domains(self) {
+        let mut job = self.frame.register("domain-count", SPEC);
+        let progress = job.progress();
+        job.next_in(Duration::ZERO);
+        loop {
+            job.wait().await;
+            let begun = Instant::now();
+            if let Some(zones) = job.run(count(self.cluster.store(), &progress)).await {
+                zones.iter().for_each(|(zone, domains)| self.metrics.domains(zone, *domains));
+                job.next_in(SPEC.every.max(begun.elapsed()));
+            }
         }
-        sleep(PAUSE.max(begun.elapsed())).await;
     }
 }
 
-async fn count(store: &Store) -> Result<BTreeMap<String, i64>, Fault> {
+async fn count(store: &Store, progress: &Progress) -> Result<BTreeMap<String, i64>, Fault> {
     let mut count = Count::default();
     loop {
         let begun = Instant::now();
         if count.step(&store.view())? {
             return Ok(count.zones);
         }
+        progress.report();
         sleep(begun.elapsed() * REST).await;
     }
 }

@@ -1,6 +1,8 @@
 //! Loads the names' fingerprints into memory for DAS: after a start, after a snapshot, and when there is enough memory
 //! again.
 
+use super::Jobs;
+use job::Spec;
 use std::{
     sync::{
         Arc,
@@ -8,10 +10,7 @@ use std::{
     },
     time::Duration,
 };
-use storage::{Loaded, Store};
-
-/// How often to check whether fingerprints are missing.
-const LOOK: Duration = Duration::from_secs(1);
+use storage::Loaded;
 
 /// Dropping this stops the loading. That happens when the node stops.
 #[derive(Default)]
@@ -23,22 +22,33 @@ impl Drop for Wanted {
     }
 }
 
-/// Runs until the task is dropped.
-pub async fn keep_fingerprints(store: Arc<Store>) {
-    let wanted = Wanted::default();
-    let mut last_logged = None;
-    loop {
-        if store.stats().fingerprints.is_none() {
-            let (store, given_up) = (store.clone(), wanted.0.clone());
-            let load = move || store.load_fingerprints(&|| !given_up.load(Ordering::Acquire));
-            let came = tokio::task::spawn_blocking(load).await;
-            match came {
-                Ok(Ok(loaded)) => log_result(loaded, &mut last_logged),
-                Ok(Err(fault)) => tracing::error!(%fault, "fingerprints of names can't be loaded"),
-                Err(error) => tracing::error!(%error, "loading fingerprints of names was aborted"),
-            }
+impl Jobs {
+    /// Runs until the task is dropped.
+    pub async fn keep_fingerprints(self) {
+        let mut job = self.frame.register("das-index", Spec::DEFAULT);
+        let (store, wanted, progress) = (self.cluster.store(), Wanted::default(), job.progress());
+        // A thread that misses the deadline goes on, so the next run waits for the same one.
+        let (mut loading, mut last_logged) = (None, None);
+        job.next_in(Duration::ZERO);
+        loop {
+            job.wait().await;
+            let work = async {
+                if loading.is_none() && store.stats().fingerprints.is_none() {
+                    let (store, given_up, progress) = (store.clone(), wanted.0.clone(), progress.clone());
+                    let go_on = move || {
+                        progress.report();
+                        !given_up.load(Ordering::Acquire)
+                    };
+                    loading = Some(tokio::task::spawn_blocking(move || store.load_fingerprints(&go_on)));
+                }
+                let Some(thread) = &mut loading else { return Ok(()) };
+                let loaded = thread.await;
+                loading = None;
+                log_result(loaded.map_err(|e| e.to_string())?.map_err(|e| e.to_string())?, &mut last_logged);
+                Ok::<(), String>(())
+            };
+            job.run(work).await;
         }
-        tokio::time::sleep(LOOK).await;
     }
 }
 

@@ -3,49 +3,47 @@
 //! issues no invoice twice.
 
 use super::Jobs;
-use crate::consensus::speaks;
+use job::{Progress, Spec};
 use registry::{Actor, Backend, Freshness, Outcome, Stop, Verb, money};
 use std::time::Duration;
 use storage::View;
 
-/// How often the leader looks whether a month can be closed.
-const LOOK: Duration = Duration::from_secs(60);
+/// Adding up a month is one step, which takes long in a large registry.
+const SPEC: Spec = Spec {
+    every: Duration::from_mins(1),
+    deadline: Duration::from_mins(30),
+    retry: Duration::from_mins(1),
+    retry_max: Duration::from_mins(10),
+    grace: Duration::from_hours(1),
+};
 
 impl Jobs {
     /// Runs until the task is dropped.
     pub(super) async fn close_months(self) {
+        let mut job = self.outgoing_job("invoices", SPEC);
+        let progress = job.progress();
         loop {
-            tokio::time::sleep(LOOK).await;
-            // a restored copy issues nothing until a person allows it
-            if !speaks(&self.cluster) {
-                continue;
-            }
-            let Ok(view) = self.cluster.view(Freshness::Linearizable).await else { continue };
-            match tokio::task::spawn_blocking(move || due(&view)).await {
-                Ok(Ok((closings, waiting))) => {
-                    if self.metrics.invoices_wait(waiting) < waiting {
-                        tracing::warn!(waiting, "invoices wait for a person; `money check MONTH` says why");
-                    }
-                    self.close(closings).await;
-                }
-                Ok(Err(why)) => tracing::error!(?why, "months can't be closed by themselves"),
-                Err(panic) => tracing::error!(%panic, "months can't be closed by themselves"),
-            }
+            job.wait().await;
+            job.run(self.close_due(&progress)).await;
         }
     }
 
-    async fn close(&self, closings: Vec<money::MonthClose>) {
+    async fn close_due(&self, progress: &Progress) -> Result<(), String> {
+        let view = self.cluster.view(Freshness::Linearizable).await.map_err(|why| why.to_string())?;
+        let found = tokio::task::spawn_blocking(move || due(&view)).await.map_err(|e| e.to_string())?;
+        let (closings, waiting) = found.map_err(|why| format!("{why:?}"))?;
+        if self.metrics.invoices_wait(waiting) < waiting {
+            tracing::warn!(waiting, "invoices wait for a person; `money check MONTH` says why");
+        }
         for closing in closings {
             let month = closing.month;
             match self.submit(Verb::MonthClose(Box::new(closing)), Actor::System).await {
-                Ok(Outcome::Done(_)) => {}
+                Ok(Outcome::Done(_)) => progress.report(),
                 // it is tried again with new sums
-                other => {
-                    tracing::warn!(%month, ?other, "an account could not be closed yet");
-                    return;
-                }
+                other => return Err(format!("an account could not be closed for {month}: {other:?}")),
             }
         }
+        Ok(())
     }
 }
 

@@ -1,6 +1,6 @@
 //! The background jobs of a node. Most of them work only on the leader: advancing the state's time, founding the
 //! repository, completing changes of the membership, closing months, and encrypting data again after a key rotation.
-//! Every node runs all jobs, so that any of them can lead.
+//! Every node runs all jobs, so that any of them can lead. The crate `job` gives each its deadline and back-off.
 
 mod copies;
 mod demo;
@@ -19,8 +19,16 @@ mod zones;
 pub use demo::{PEOPLE, REGISTRARS};
 pub use peers::Elections;
 
-use crate::{consensus::Peers, demo::Demo, keys::KeyRing, metrics::NodeMetrics, status_http::Readiness};
+use crate::{
+    consensus::{Peers, speaks},
+    demo::Demo,
+    keys::KeyRing,
+    metrics::NodeMetrics,
+    status_http::Readiness,
+};
 use cluster::{Bundle, ClusterFile, Founding, OPERATOR, RepositoryPolicy};
+use futures_util::FutureExt;
+use job::{Frame, Job, Progress, Spec};
 use registry::{
     Actor, Backend, Freshness, Outcome, Refusal, Reply, SvTrids, Unavailable, Verb, due,
     level::{self, LevelRaise},
@@ -34,13 +42,16 @@ use std::{
 };
 use tokio::task::JoinSet;
 
-/// How often the leader checks whether it must advance the time or something is due.
-const LOOK: Duration = Duration::from_millis(250);
+/// How often the leader checks whether it must advance the time or something is due. It does not back off, because the
+/// other nodes are ready only while it commits.
+const POLL: Duration = Duration::from_millis(250);
+const SCHEDULER: Spec = Spec { every: POLL, retry: POLL, retry_max: POLL, ..Spec::DEFAULT };
 /// Longest time without a commit. Regular commits advance the state's time and show the nodes that the cluster works.
 const BEAT: Duration = Duration::from_secs(1);
 
 #[derive(Clone)]
 pub struct Jobs {
+    pub frame: Frame,
     pub cluster: Peers,
     pub elections: Elections,
     pub trids: Arc<SvTrids>,
@@ -52,17 +63,17 @@ pub struct Jobs {
 impl Jobs {
     /// Starts all jobs. They run until `tasks` is dropped.
     pub fn start(&self, tasks: &mut JoinSet<()>, file: &ClusterFile, bundle: &Bundle, demo: Demo) {
-        let Jobs { cluster, ring, readiness, metrics, .. } = self;
-        let store = cluster.store();
         let operator = migration::operator_certificate(bundle);
         tasks.spawn(self.clone().lead(bundle.founding.clone(), operator, demo.clock().is_some()));
-        tasks.spawn(pulse::pulse(cluster.clone(), readiness.clone()));
+        tasks.spawn(self.clone().announce(file.clone()));
+        tasks.spawn(self.clone().check_readiness());
         tasks.spawn(self.clone().compare_digests());
-        tasks.spawn(peers::report_peers(cluster.clone(), metrics.clone(), self.elections.clone()));
-        tasks.spawn(domains::count_domains(store.clone(), metrics.clone()));
-        tasks.spawn(fingerprints::keep_fingerprints(store.clone()));
-        tasks.spawn(retain::retain(cluster.clone(), u64::from(file.log_keep_mib) << 20));
-        tasks.spawn(ring.clone().follow());
+        tasks.spawn(self.clone().report_peers());
+        tasks.spawn(self.clone().count_domains());
+        tasks.spawn(self.clone().keep_fingerprints());
+        tasks.spawn(self.clone().purge_log(u64::from(file.log_keep_mib) << 20));
+        tasks.spawn(self.ring.clone().follow(self.frame.clone()));
+        tasks.spawn(self.clone().hand_over_keys());
         tasks.spawn(self.clone().keep_sealed());
         tasks.spawn(self.clone().publish_zones());
         tasks.spawn(self.clone().close_months());
@@ -72,23 +83,50 @@ impl Jobs {
         }
     }
 
+    /// Registers a job that only the leader does.
+    pub fn leader_job(&self, name: &str, spec: Spec) -> Job {
+        let cluster = self.cluster.clone();
+        self.frame.register(name, spec).only_while(move || cluster.is_leader())
+    }
+
+    /// Registers a leader's job that acts on the outside world, and so waits while a restored cluster is on hold.
+    pub fn outgoing_job(&self, name: &str, spec: Spec) -> Job {
+        let cluster = self.cluster.clone();
+        self.frame.register(name, spec).only_while(move || speaks(&cluster))
+    }
+
+    /// Tells the cluster if this node has moved, and then ends. `cluster.toml` says where others may be, if they moved too.
+    async fn announce(self, file: ClusterFile) {
+        let listed = file.nodes.iter().map(|(id, node)| (*id, node.addresses.raft.to_string())).collect();
+        let address = file.nodes[&self.cluster.id()].addresses.raft.to_string();
+        let mut job =
+            self.frame.register("announce", Spec { retry_max: Spec::DEFAULT.retry, ..Spec::DEFAULT });
+        while job.run(self.cluster.moved_to(&address, &listed).map(Ok::<(), String>)).await.is_none() {
+            job.wait().await;
+        }
+    }
+
     /// Runs until the task is dropped. With `still_clock`, a new repository is for tests, and its clock stands still.
     async fn lead(self, founding: Founding, operator: Option<[u8; 32]>, still_clock: bool) {
-        let mut founded = false;
+        let mut job = self.leader_job("scheduler", SCHEDULER);
+        let (progress, mut founded) = (job.progress(), false);
         let mut moved = (self.cluster.store().applied(), Instant::now());
+        job.next_in(Duration::ZERO);
         loop {
+            job.wait().await;
             let applied = self.cluster.store().applied();
             if applied != moved.0 {
                 moved = (applied, Instant::now());
             }
-            if self.cluster.is_leader() {
+            let work = async {
                 founded = founded
                     || self.found_repository(&founding.repository, still_clock).await
                         && self.appoint_first(operator).await;
                 self.cluster.settle_membership().await;
-                self.let_time_pass(moved.1.elapsed() >= BEAT).await;
-            }
-            tokio::time::sleep(LOOK).await;
+                self.let_time_pass(moved.1.elapsed() >= BEAT, &progress).await?;
+                if founded { Ok(()) } else { Err("the repository could not be set up yet".to_owned()) }
+            };
+            job.run(work).await;
         }
     }
 
@@ -160,26 +198,17 @@ impl Jobs {
 
     /// Carries out everything that is due. If there is nothing, and nothing was applied for a while, only advances the
     /// state's time.
-    async fn let_time_pass(&self, quiet: bool) {
+    async fn let_time_pass(&self, quiet: bool, progress: &Progress) -> Result<(), String> {
         loop {
-            let view = self.cluster.store().view();
-            let verb = match due::is_due(&view, self.cluster.now()) {
-                Ok(true) => Verb::Tick { limit: due::TICK_MAX },
-                Ok(false) if quiet => Verb::Beat,
-                Ok(false) => return,
-                Err(fault) => {
-                    tracing::error!(%fault, "what is due can't be read");
-                    return;
-                }
+            let is_due = due::is_due(&self.cluster.store().view(), self.cluster.now());
+            let verb = match is_due.map_err(|fault| fault.to_string())? {
+                true => Verb::Tick { limit: due::TICK_MAX },
+                false if quiet => Verb::Beat,
+                false => return Ok(()),
             };
-            drop(view);
-            match self.submit(verb, Actor::System).await {
-                Ok(Outcome::Done(Reply::Ticked { more: true, .. })) => {}
-                Ok(_) => return,
-                Err(why) => {
-                    tracing::debug!(%why, "time could not be moved");
-                    return;
-                }
+            match self.submit(verb, Actor::System).await.map_err(|why| why.to_string())? {
+                Outcome::Done(Reply::Ticked { more: true, .. }) => progress.report(),
+                _ => return Ok(()),
             }
         }
     }

@@ -1,16 +1,19 @@
 //! Logs who leads and which members do not answer. It writes a line only when something changes.
 
-use crate::{clock, consensus::Peers, metrics::NodeMetrics};
+use super::Jobs;
+use crate::clock;
+use job::Spec;
 use panel::Election;
 use raft::Status;
 use std::{
     collections::BTreeSet,
+    convert::Infallible,
     time::{Duration, Instant},
 };
 use tokio::sync::watch;
 
-/// How often to check. An election takes longer.
-const LOOK: Duration = Duration::from_millis(100);
+/// An election takes longer than the pause.
+const SPEC: Spec = Spec { every: Duration::from_millis(100), ..Spec::DEFAULT };
 /// After a start, members have this long to answer before they are reported as silent.
 const SETTLED: Duration = Duration::from_secs(5);
 /// How many elections are remembered.
@@ -35,21 +38,29 @@ enum News {
     Answers(u64),
 }
 
-/// Runs until the task is dropped. Also tells the metrics whether this node leads.
-pub async fn report_peers(cluster: Peers, metrics: NodeMetrics, elections: Elections) {
-    let (mut known, started) = (Known::default(), Instant::now());
-    loop {
-        let status = cluster.status();
-        let (own, now) = (status.id, Known::of(status, started.elapsed() >= SETTLED));
-        metrics.leads(now.leader == Some(own));
-        for news in now.since(&known) {
-            news.tell(own);
-            if let News::Leads { leader, term } = news {
-                elections.send_modify(|all| remember(all, Election { at: clock::now(), leader, term }));
-            }
+impl Jobs {
+    /// Runs until the task is dropped. Also tells the metrics whether this node leads.
+    pub async fn report_peers(self) {
+        let mut job = self.frame.register("peers", SPEC);
+        let (mut known, started) = (Known::default(), Instant::now());
+        loop {
+            let work = async {
+                let status = self.cluster.status();
+                let (own, now) = (status.id, Known::of(status, started.elapsed() >= SETTLED));
+                self.metrics.leads(now.leader == Some(own));
+                for news in now.since(&known) {
+                    news.tell(own);
+                    if let News::Leads { leader, term } = news {
+                        self.elections
+                            .send_modify(|all| remember(all, Election { at: clock::now(), leader, term }));
+                    }
+                }
+                known = now;
+                Ok::<(), Infallible>(())
+            };
+            job.run(work).await;
+            job.wait().await;
         }
-        known = now;
-        tokio::time::sleep(LOOK).await;
     }
 }
 

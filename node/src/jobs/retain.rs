@@ -1,17 +1,18 @@
 //! Purges old entries from the log. Every node does this for its own log.
 
-use crate::consensus::Peers;
+use super::Jobs;
+use job::Spec;
 use std::time::Duration;
 
-/// How often to check.
-const LOOK: Duration = Duration::from_secs(2);
+const SPEC: Spec = Spec { every: Duration::from_secs(2), ..Spec::DEFAULT };
 
-/// Runs until the task is dropped.
-pub async fn retain(cluster: Peers, keep_octets: u64) {
-    loop {
-        tokio::time::sleep(LOOK).await;
-        if let Err(error) = cluster.retain(keep_octets).await {
-            tracing::warn!(%error, "the log could not be purged");
+impl Jobs {
+    /// Runs until the task is dropped.
+    pub async fn purge_log(self, keep_bytes: u64) {
+        let mut job = self.frame.register("log-purge", SPEC);
+        loop {
+            job.wait().await;
+            job.run(self.cluster.retain(keep_bytes)).await;
         }
     }
 }

@@ -3,52 +3,69 @@
 
 use super::Jobs;
 use activity::Activity;
+use job::{Progress, Spec};
 use registry::{
     Actor, Outcome, Verb,
     usage::{self, DayKey, Usage, UsageCount},
 };
 use std::{collections::BTreeMap, time::Duration};
 
-const EVERY: Duration = Duration::from_secs(60);
+const SPEC: Spec = Spec {
+    every: Duration::from_mins(1),
+    deadline: Duration::from_mins(5),
+    retry: Duration::from_mins(1),
+    retry_max: Duration::from_mins(5),
+    grace: Duration::from_mins(30),
+};
 
 impl Jobs {
     /// Runs until the task is dropped.
     pub async fn count_usage(self, activity: Option<Activity>) {
-        let mut commands = Vec::new();
+        let mut job = self.frame.register("usage", SPEC);
+        let (progress, mut days) = (job.progress(), BTreeMap::<DayKey, Usage>::new());
         loop {
-            tokio::time::sleep(EVERY).await;
-            if self.cluster.is_leader() {
-                self.count_names().await;
-            }
-            commands.extend(activity.as_ref().map(Activity::take_counts).unwrap_or_default());
-            if commands.is_empty() {
-                continue;
-            }
-            let mut days = BTreeMap::<DayKey, Usage>::new();
-            for count in &commands {
-                let sum = days.entry((count.registrar, count.day)).or_default();
-                (sum.commands, sum.refused) = (sum.commands + count.commands, sum.refused + count.refused);
-            }
-            let count = UsageCount::of_days(None, days);
-            match self.submit(Verb::UsageCount(Box::new(count)), Actor::System).await {
-                // Don't repeat a report with an unknown outcome. A chart may miss a minute, but must not count it
-                // twice.
-                Ok(_) | Err(registry::Unavailable::Unknown { .. }) => commands.clear(),
-                Err(why) => tracing::debug!(%why, "counts of commands wait"),
-            }
+            job.wait().await;
+            let work = async {
+                for count in activity.as_ref().map(Activity::take_counts).unwrap_or_default() {
+                    let sum = days.entry((count.registrar, count.day)).or_default();
+                    (sum.commands, sum.refused) =
+                        (sum.commands + count.commands, sum.refused + count.refused);
+                }
+                self.count_names(&progress).await.and(self.report_commands(&mut days).await)
+            };
+            job.run(work).await;
         }
     }
 
-    async fn count_names(&self) {
-        loop {
+    /// Never repeats a report with an unknown outcome. A chart may miss a minute, but must not count it twice.
+    async fn report_commands(&self, days: &mut BTreeMap<DayKey, Usage>) -> Result<(), String> {
+        if days.is_empty() {
+            return Ok(());
+        }
+        let reported = std::mem::take(days);
+        let count = UsageCount::of_days(None, reported.clone());
+        let Err(why) = self.submit(Verb::UsageCount(Box::new(count)), Actor::System).await else {
+            return Ok(());
+        };
+        if !matches!(why, registry::Unavailable::Unknown { .. }) {
+            *days = reported;
+        }
+        Err(why.to_string())
+    }
+
+    async fn count_names(&self, progress: &Progress) -> Result<(), String> {
+        while self.cluster.is_leader() {
             let view = self.cluster.store().view();
             let counted = tokio::task::spawn_blocking(move || usage::count(&view)).await;
-            let Ok(Ok(Some(count))) = counted else { return };
+            let counted = counted.map_err(|e| e.to_string())?.map_err(|why| format!("{why:?}"))?;
+            let Some(count) = counted else { break };
             match self.submit(Verb::UsageCount(Box::new(count)), Actor::System).await {
-                Ok(Outcome::Done(_)) => {}
-                Ok(_) => return,
-                Err(why) => return tracing::debug!(%why, "names are counted later"),
+                Ok(Outcome::Done(_)) => progress.report(),
+                Ok(Outcome::Superseded) => break,
+                Ok(other) => return Err(format!("{other:?}")),
+                Err(why) => return Err(why.to_string()),
             }
         }
+        Ok(())
     }
 }

@@ -1,80 +1,64 @@
 //! Keeps the published zones up to date. The leader reads changes from the journal and submits what must be published.
 
 use super::Jobs;
-use crate::consensus::speaks;
+use job::{Progress, Spec};
 use registry::{
     Actor, Outcome, Verb,
     zone::{Follower, Step},
 };
 use std::time::Duration;
-use storage::Fault;
-use tokio::time::sleep;
 
-/// Time between two publications. Changes in between are published together.
-const LOOK: Duration = Duration::from_millis(50);
+/// Changes during a pause are published together. A single step may read a whole zone.
+const SPEC: Spec = Spec {
+    every: Duration::from_millis(50),
+    deadline: Duration::from_mins(5),
+    retry_max: Duration::from_secs(5),
+    ..Spec::DEFAULT
+};
 /// Pause while a whole zone is checked, so that registrars' commands come first.
 const BREATH: Duration = Duration::from_millis(10);
-/// Pause after a failure.
-const AGAIN: Duration = Duration::from_secs(1);
 
 impl Jobs {
     /// Runs until the task is dropped. Works only on the leader.
     pub async fn publish_zones(self) {
-        let (mut follower, mut idle_at) = (Follower::default(), None);
-        let mut pause = LOOK;
+        let mut job = self.outgoing_job("zones", SPEC);
+        let (progress, mut follower, mut idle_at) = (job.progress(), Follower::default(), None);
         loop {
-            sleep(pause).await;
-            pause = LOOK;
-            if !speaks(&self.cluster) {
+            if job.wait().await.was_interrupted {
                 (follower, idle_at) = (Follower::default(), None);
-                continue;
             }
             let applied = self.cluster.store().applied();
-            if idle_at == Some(applied) {
-                continue;
+            let is_idle = idle_at == Some(applied);
+            let work =
+                async { if is_idle { Ok(None) } else { self.publish(&mut follower, &progress).await } };
+            match job.run(work).await {
+                Some(Some(pause)) => job.next_in(pause),
+                Some(None) => idle_at = Some(applied),
+                None => {}
             }
-            let store = self.cluster.store().clone();
-            let looked = tokio::task::spawn_blocking(move || {
-                let step = follower.step(&store.view());
-                (follower, step)
-            });
-            let step = match looked.await {
-                Ok((back, step)) => {
-                    follower = back;
-                    step
-                }
-                Err(error) => {
-                    tracing::error!(%error, "looking for changes of the zones was aborted");
-                    follower = Follower::default();
-                    Ok(Step::default())
-                }
-            };
-            pause = match self.publish(step).await {
-                Ok(Some(more)) => more,
-                Ok(None) => {
-                    idle_at = Some(applied);
-                    LOOK
-                }
-                Err(why) => {
-                    tracing::warn!(why, "the zones could not be published; will retry");
-                    AGAIN
-                }
-            };
         }
     }
 
     /// Returns how long to wait before the next check. `None` means until something happens.
-    async fn publish(&self, step: Result<Step, Fault>) -> Result<Option<Duration>, String> {
+    async fn publish(
+        &self,
+        follower: &mut Follower,
+        progress: &Progress,
+    ) -> Result<Option<Duration>, String> {
+        let (store, mut own) = (self.cluster.store().clone(), std::mem::take(follower));
+        let stepped = tokio::task::spawn_blocking(move || (own.step(&store.view()), own));
+        let (step, own) = stepped.await.map_err(|e| e.to_string())?;
+        *follower = own;
         let Step { publish, more } = step.map_err(|fault| fault.to_string())?;
         let is_idle = publish.is_empty() && !more;
         for publish in publish {
             match self.submit(Verb::ZonePublish(Box::new(publish)), Actor::System).await {
                 // Somebody froze the zone in the meantime.
-                Ok(Outcome::Done(_) | Outcome::Superseded) => {}
+                Ok(Outcome::Done(_) | Outcome::Superseded) => progress.report(),
                 Ok(other) => return Err(format!("{other:?}")),
                 Err(why) => return Err(why.to_string()),
             }
         }
-        Ok((!is_idle).then_some(if more { BREATH } else { LOOK }))
+        Ok((!is_idle).then_some(if more { BREATH } else { SPEC.every }))
     }
 }

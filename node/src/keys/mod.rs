@@ -8,6 +8,7 @@ mod exchange;
 
 use crate::{failure::Failure, random::random};
 use cluster::{Bundle, SealingKeys};
+use job::{Frame, Spec};
 use registry::{
     keys::{self, Fingerprint, KeyEpoch, Stage},
     seal::{Keys, SECRET},
@@ -145,20 +146,22 @@ impl KeyRing {
 
     /// Follows the replicated state until the task is dropped. If a key is missing, looks for it on disk, where
     /// `namingo-admin keys import` puts it.
-    pub async fn follow(self: Arc<KeyRing>) {
-        let mut is_logged = false;
+    pub async fn follow(self: Arc<KeyRing>, frame: Frame) {
+        let mut job =
+            frame.register("keys", Spec { every: LOOK, retry: LOOK, retry_max: LOOK, ..Spec::DEFAULT });
         loop {
-            tokio::time::sleep(LOOK).await;
-            let ring = self.clone();
-            let looked = tokio::task::spawn_blocking(move || ring.adjust().or_else(|_| ring.reload())).await;
-            match looked {
-                Ok(Err(misfit)) if !is_logged && self.settled.load(Ordering::Acquire) => {
-                    tracing::error!("{}", self.advice(&misfit));
-                    is_logged = true;
+            job.wait().await;
+            let work = async {
+                let ring = self.clone();
+                let adjusted =
+                    tokio::task::spawn_blocking(move || ring.adjust().or_else(|_| ring.reload())).await;
+                match adjusted.map_err(|e| e.to_string())? {
+                    Err(misfit) if self.settled.load(Ordering::Acquire) => Err(self.advice(&misfit)),
+                    // While the node starts, `fits_soon` reports a missing key.
+                    _ => Ok(()),
                 }
-                Ok(Ok(())) => is_logged = false,
-                Ok(Err(_)) | Err(_) => {}
-            }
+            };
+            job.run(work).await;
         }
     }
 

@@ -41,13 +41,14 @@ const KEPT: [(&str, &[&str]); 4] = [
 ];
 
 /// Which crates of this workspace each crate may use. `tests`, `bench` and `node` may use all.
-const MAY_USE: [(&str, &[&str]); 21] = [
+const MAY_USE: [(&str, &[&str]); 22] = [
     ("storage", &[]),
     ("registry", &["storage"]),
     ("cluster", &[]),
     ("raft", &["storage", "registry"]),
     ("migrate", &["storage", "registry"]),
     ("net", &[]),
+    ("job", &[]),
     ("activity", &[]),
     ("epp", &["activity", "net", "registry", "storage"]),
     ("whois", &["net", "registry", "storage"]),

@@ -11,6 +11,7 @@ mod tests;
 
 use super::Jobs;
 use crate::{consensus::Peers, keys::FIRST};
+use job::{Progress, Spec};
 use look::{Batch, Goal, Place, look};
 use registry::{
     Actor, Outcome, Verb,
@@ -20,13 +21,12 @@ use registry::{
 };
 use std::{sync::Arc, time::Duration};
 use storage::Read;
-use tokio::time::{Instant, sleep};
+use tokio::time::sleep;
 
-/// How often to check for work.
-const LOOK: Duration = Duration::from_millis(250);
+const SPEC: Spec = Spec { every: Duration::from_millis(250), retry: AGAIN, ..Spec::DEFAULT };
 /// Pause between two batches, so that registrars' commands come first.
 const BREATH: Duration = Duration::from_millis(20);
-/// Pause between two passes with the same goal.
+/// Pause between two passes with the same goal, and between two checks for missing keys.
 const AGAIN: Duration = Duration::from_secs(5);
 /// The result of a pass.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -38,45 +38,44 @@ struct Tally {
 impl Jobs {
     /// Runs until the task is dropped. Works only on the leader.
     pub async fn keep_sealed(self) {
-        let (mut reached, mut hand_over): (Option<Goal>, Option<Instant>) = (None, None);
+        let mut job = self.leader_job("reencryption", SPEC);
+        let (progress, mut reached) = (job.progress(), None);
         loop {
-            sleep(LOOK).await;
-            if !self.cluster.is_leader() {
+            if job.wait().await.was_interrupted {
                 reached = None;
-                continue;
             }
-            if hand_over.is_none_or(|last: Instant| last.elapsed() >= AGAIN) {
-                hand_over = Some(Instant::now());
-                if let Err(why) = self.ring.hand_over(&self.cluster).await {
-                    tracing::warn!(why, "a sealing key could not be handed over; will retry");
-                }
+            if job.run(self.pursue(&mut reached, &progress)).await == Some(true) {
+                job.next_in(AGAIN);
             }
-            match self.pursue(&mut reached).await {
-                Ok(true) => sleep(AGAIN).await,
-                Ok(false) => {}
-                Err(why) => {
-                    tracing::warn!(why, "the sealing keys could not be worked on; will retry");
-                    sleep(AGAIN).await;
-                }
+        }
+    }
+
+    /// Sends keys to members that lack them, until the task is dropped. Works only on the leader.
+    pub async fn hand_over_keys(self) {
+        let mut job = self.leader_job("key-handover", Spec { retry_max: AGAIN, ..SPEC });
+        loop {
+            job.wait().await;
+            if job.run(self.ring.hand_over(&self.cluster)).await.is_some() {
+                job.next_in(AGAIN);
             }
         }
     }
 
     /// Does what is necessary now. Returns whether to repeat it later.
-    async fn pursue(&self, reached: &mut Option<Goal>) -> Result<bool, String> {
+    async fn pursue(&self, reached: &mut Option<Goal>, progress: &Progress) -> Result<bool, String> {
         self.register_first().await?;
         let view = self.cluster.store().view();
         let begun = view.header().state_time;
         let goal = Goal::of(&view).map_err(|fault| fault.to_string())?;
         drop(view);
         let Some(goal) = goal.filter(|goal| reached.as_ref() != Some(goal)) else { return Ok(false) };
-        let tally = self.pass(&goal).await?;
+        let tally = self.pass(&goal, progress).await?;
         if tally.changed > 0 {
             tracing::info!(epoch = goal.current, objects = tally.changed, "sealed anew or unset");
             return Ok(false);
         }
         if tally.stuck > 0 {
-            return Ok(true);
+            return Err(format!("{} records can't be decrypted; the log names them", tally.stuck));
         }
         for epoch in &goal.over {
             self.carry_out(Verb::KeyRetired(KeyRetired { epoch: *epoch })).await?;
@@ -104,7 +103,7 @@ impl Jobs {
     }
 
     /// Goes through all objects once.
-    async fn pass(&self, goal: &Goal) -> Result<Tally, String> {
+    async fn pass(&self, goal: &Goal, progress: &Progress) -> Result<Tally, String> {
         let mut tally = Tally::default();
         let mut place = Some(Place::Contacts { after: None });
         while let Some(at) = place {
@@ -116,6 +115,7 @@ impl Jobs {
             tally.changed += batch.objects();
             tally.stuck += batch.stuck;
             self.send(goal, batch).await?;
+            progress.report();
             sleep(BREATH).await;
         }
         Ok(tally)

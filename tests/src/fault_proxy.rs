@@ -1,0 +1,177 @@
+//! A proxy on loopback that makes an outside service refuse, fall silent, stall halfway and come back.
+//!
+//! A connection that fell silent or stalled stays open and dead, whatever the mode is later. So a client recovers only
+//! if it has a deadline of its own.
+
+use std::{
+    io::{Read, Write},
+    net::{Ipv4Addr, Shutdown, SocketAddr, TcpListener, TcpStream, UdpSocket},
+    sync::{
+        Arc, Mutex,
+        atomic::{AtomicBool, AtomicUsize, Ordering},
+    },
+    thread::{self, sleep},
+    time::{Duration, Instant},
+};
+
+/// How long a test waits for a fault to hit, on a busy machine.
+const LIMIT: Duration = Duration::from_secs(90);
+
+/// What happens to new connections, and to the next bytes on open ones.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Mode {
+    Pass,
+    /// Closes the connection at once. Datagrams are lost.
+    Refuse,
+    /// Accepts, but passes nothing on in either direction. Datagrams are lost.
+    Silent,
+    /// Passes requests on, and responses up to this text. Of what comes next, only the first half arrives.
+    /// `"\r\n\r\n"` stalls in an HTTP body, `""` in the first response. Datagrams are answered by half.
+    StallAfter(&'static str),
+}
+
+pub struct FaultProxy {
+    /// Where clients connect, by TCP or UDP.
+    pub at: SocketAddr,
+    shared: Arc<Shared>,
+}
+
+struct Shared {
+    service: SocketAddr,
+    mode: Mutex<Mode>,
+    /// Connections and datagrams that the current mode has hit.
+    hits: AtomicUsize,
+}
+
+impl FaultProxy {
+    /// Starts a proxy in front of a service, in the mode [`Mode::Pass`].
+    ///
+    /// # Panics
+    /// No port is free.
+    pub fn start(service: SocketAddr) -> FaultProxy {
+        let bind = || {
+            let tcp = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).ok()?;
+            let udp = UdpSocket::bind(tcp.local_addr().ok()?).ok()?;
+            Some((tcp, udp))
+        };
+        let (tcp, udp) = (0..100).find_map(|_| bind()).expect("a port that is free for TCP and UDP");
+        let at = tcp.local_addr().expect("an address");
+        let shared = Arc::new(Shared { service, mode: Mutex::new(Mode::Pass), hits: AtomicUsize::new(0) });
+        let (for_tcp, for_udp) = (shared.clone(), shared.clone());
+        thread::spawn(move || {
+            for client in tcp.incoming().flatten() {
+                let shared = for_tcp.clone();
+                thread::spawn(move || shared.serve(&client));
+            }
+        });
+        thread::spawn(move || for_udp.relay(&udp));
+        FaultProxy { at, shared }
+    }
+
+    pub fn set(&self, mode: Mode) {
+        *self.shared.mode.lock().expect("the mode") = mode;
+        self.shared.hits.store(0, Ordering::Release);
+    }
+
+    /// Waits until the current mode has hit a connection or a datagram.
+    ///
+    /// # Panics
+    /// Nothing came.
+    pub fn wait_hit(&self) {
+        let until = Instant::now() + LIMIT;
+        while self.shared.hits.load(Ordering::Acquire) == 0 {
+            assert!(Instant::now() < until, "{:?} hit nothing", self.shared.mode());
+            sleep(Duration::from_millis(10));
+        }
+    }
+}
+
+impl Shared {
+    fn mode(&self) -> Mode {
+        *self.mode.lock().expect("the mode")
+    }
+
+    fn hit(&self) {
+        self.hits.fetch_add(1, Ordering::AcqRel);
+    }
+
+    fn serve(&self, client: &TcpStream) {
+        match self.mode() {
+            Mode::Refuse => return self.hit(),
+            Mode::Silent => {
+                self.hit();
+                return drop(std::io::copy(&mut &*client, &mut std::io::sink()));
+            }
+            Mode::Pass | Mode::StallAfter(_) => {}
+        }
+        let Ok(service) = TcpStream::connect(self.service) else { return };
+        drop((client.set_nodelay(true), service.set_nodelay(true)));
+        let is_dead = AtomicBool::new(false);
+        thread::scope(|scope| {
+            scope.spawn(|| {
+                self.copy((client, &service), &is_dead, false);
+                drop(service.shutdown(Shutdown::Write));
+            });
+            self.copy((&service, client), &is_dead, true);
+            if !is_dead.load(Ordering::Acquire) {
+                drop(client.shutdown(Shutdown::Both));
+            }
+        });
+    }
+
+    /// Copies one direction until it ends.
+    fn copy(&self, (mut from, mut to): (&TcpStream, &TcpStream), is_dead: &AtomicBool, is_response: bool) {
+        let (mut buffer, mut saw_text) = (vec![0; 64 << 10], false);
+        while let Ok(length @ 1..) = from.read(&mut buffer) {
+            if is_dead.load(Ordering::Acquire) {
+                continue;
+            }
+            let passed = match self.mode() {
+                Mode::Refuse => {
+                    self.hit();
+                    return drop((from.shutdown(Shutdown::Both), to.shutdown(Shutdown::Both)));
+                }
+                Mode::Silent => 0,
+                Mode::StallAfter(text) if is_response => {
+                    let start = if saw_text { Some(0) } else { end_of(text, &buffer[..length]) };
+                    saw_text = start.is_some();
+                    start.map_or(length, |start| start.midpoint(length))
+                }
+                Mode::Pass | Mode::StallAfter(_) => length,
+            };
+            if passed < length {
+                is_dead.store(true, Ordering::Release);
+                self.hit();
+            }
+            if to.write_all(&buffer[..passed]).is_err() {
+                return;
+            }
+        }
+    }
+
+    fn relay(&self, proxy: &UdpSocket) {
+        let mut buffer = [0; 4096];
+        while let Ok((length, client)) = proxy.recv_from(&mut buffer) {
+            let mode = self.mode();
+            if mode != Mode::Pass {
+                self.hit();
+            }
+            let mut exchange = || -> std::io::Result<usize> {
+                let socket = UdpSocket::bind((Ipv4Addr::LOCALHOST, 0))?;
+                socket.set_read_timeout(Some(Duration::from_secs(1)))?;
+                socket.send_to(&buffer[..length], self.service)?;
+                let length = socket.recv(&mut buffer)?;
+                proxy.send_to(&buffer[..if mode == Mode::Pass { length } else { length / 2 }], client)
+            };
+            if !matches!(mode, Mode::Refuse | Mode::Silent) {
+                // The client repeats what gets lost.
+                drop(exchange());
+            }
+        }
+    }
+}
+
+/// Where the first occurrence of `text` ends.
+fn end_of(text: &str, bytes: &[u8]) -> Option<usize> {
+    (text.len()..=bytes.len()).find(|end| bytes[..*end].ends_with(text.as_bytes()))
+}
