@@ -55,7 +55,7 @@ impl Admission {
     ) -> Result<Admission, AdmissionError> {
         let file = ClusterFile::load(config)?;
         let section = NodeSection { role, addresses, epp_certificate: None, epp_key: None };
-        let text = fs::read_to_string(config).map_err(|e| InitError::io(config, e))?;
+        let text = crate::small_file::text(config).map_err(|e| InitError::io(config, e))?;
         // Check the file with a provisional number. Mistakes such as a used address don't depend on it.
         let provisional = file.nodes.keys().max().map_or(1, |last| last + 1);
         ClusterFile::parse(config, &with_section(&text, provisional, &section))?;
@@ -113,7 +113,7 @@ impl Admission {
         let joining = Joining { node: node.clone(), contact };
         put(&dir.join(layout::JOINING), joining.to_toml().map_err(internal)?.as_bytes(), PUBLIC)?;
         let ca = layout::ca_dir(&self.file.data_dir()).join(layout::CA_CERTIFICATE);
-        let ca = fs::read(&ca).map_err(|e| BundleError::unreadable(&ca, &e))?;
+        let ca = crate::small_file::bytes(&ca).map_err(|e| BundleError::unreadable(&ca, &e))?;
         put(&dir.join(layout::CA_CERTIFICATE), &ca, PUBLIC)?;
         let cluster_id = self.founding.cluster_id.clone();
         certificates(&dir, &self.authority, &Subject { cluster_id, identity: Identity::Node(id) }, &node)?;
@@ -133,7 +133,8 @@ pub(crate) fn authority(file: &ClusterFile) -> Result<(Founding, Authority), Bun
     let founding = Founding::load(&dir.join(layout::FOUNDING))?;
     let key = dir.join(layout::CA_KEY);
     private(&key)?;
-    let pem = fs::read_to_string(&key).map(Zeroizing::new).map_err(|e| BundleError::unreadable(&key, &e))?;
+    let pem =
+        crate::small_file::text(&key).map(Zeroizing::new).map_err(|e| BundleError::unreadable(&key, &e))?;
     let authority = Authority::load(&founding.cluster_name, &founding.cluster_id, &pem)
         .map_err(|e| BundleError::new(&key, format!("is not the key of a certificate authority: {e}")))?;
     Ok((founding, authority))

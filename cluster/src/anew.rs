@@ -35,7 +35,7 @@ impl Anew {
     pub fn prepare(config: &Path) -> Result<Anew, AdmissionError> {
         let file = ClusterFile::load(config)?;
         file.founds()?;
-        let text = fs::read_to_string(config).map_err(|e| InitError::io(config, e))?;
+        let text = crate::small_file::text(config).map_err(|e| InitError::io(config, e))?;
         let data_dir = file.data_dir();
         free(&data_dir, ["ca".to_owned(), "admin".to_owned()].iter())?;
         let work = Workshop::open(&data_dir, &hex(&random::<8>()?))?;

@@ -38,7 +38,8 @@ impl Credentials {
     /// A file is missing, readable by other users, malformed, or does not belong to the others. The error names it.
     pub fn load(certificate: &Path, key: &Path, authority: &Path) -> Result<Credentials, BundleError> {
         private(key)?;
-        let key_der = PrivateKeyDer::from_pem_file(key).map_err(|e| pem(key, "private key", &e))?;
+        let text = zeroize::Zeroizing::new(read(key)?);
+        let key_der = PrivateKeyDer::from_pem_slice(&text).map_err(|e| pem(key, "private key", &e))?;
         let credentials = Credentials {
             subject: subject(certificate)?,
             certificate: read_certificate(certificate)?,
@@ -78,8 +79,12 @@ impl Credentials {
     }
 }
 
+fn read(path: &Path) -> Result<Vec<u8>, BundleError> {
+    crate::small_file::bytes(path).map_err(|e| BundleError::unreadable(path, &e))
+}
+
 fn read_certificate(path: &Path) -> Result<CertificateDer<'static>, BundleError> {
-    CertificateDer::from_pem_file(path).map_err(|e| pem(path, "certificate", &e))
+    CertificateDer::from_pem_slice(&read(path)?).map_err(|e| pem(path, "certificate", &e))
 }
 
 fn subject(path: &Path) -> Result<Subject, BundleError> {
@@ -90,7 +95,6 @@ fn subject(path: &Path) -> Result<Subject, BundleError> {
 
 fn pem(path: &Path, what: &str, e: &PemError) -> BundleError {
     match e {
-        PemError::Io(e) => BundleError::unreadable(path, e),
         PemError::NoItemsFound => BundleError::new(path, format!("has no PEM {what}")),
         other => BundleError::new(path, format!("has no valid PEM {what}: {other}")),
     }

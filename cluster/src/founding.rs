@@ -5,7 +5,7 @@
 
 use crate::{Address, BundleError, Role, identity::is_cluster_id};
 use serde::{Deserialize, Serialize};
-use std::{collections::BTreeMap, fs, net::SocketAddr, path::Path};
+use std::{collections::BTreeMap, net::SocketAddr, path::Path};
 
 /// What `cluster init` decided.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -107,7 +107,7 @@ impl Founding {
     }
 
     pub(crate) fn load(path: &Path) -> Result<Founding, BundleError> {
-        let text = fs::read_to_string(path).map_err(|e| BundleError::unreadable(path, &e))?;
+        let text = crate::small_file::text(path).map_err(|e| BundleError::unreadable(path, &e))?;
         let founding: Founding = toml::from_str(&text).map_err(|e| {
             BundleError::new(path, format!("{}; copy it again from where cluster init ran", e.message()))
         })?;

@@ -13,10 +13,7 @@ use crate::{
     layout,
     workshop::{PUBLIC, Workshop, directory, put, sync},
 };
-use std::{
-    fs,
-    path::{Path, PathBuf},
-};
+use std::path::{Path, PathBuf};
 
 /// A new certificate that is not delivered yet.
 pub struct Issue {
@@ -52,7 +49,7 @@ impl Issue {
         let pem = authority.issue(&Purpose::Admin(&subject)).map_err(InitError::from)?;
         pair(&dir, (layout::ADMIN_CERTIFICATE, layout::ADMIN_KEY), &pem)?;
         let ca = layout::ca_dir(&file.data_dir()).join(layout::CA_CERTIFICATE);
-        let ca = fs::read(&ca).map_err(|e| BundleError::unreadable(&ca, &e))?;
+        let ca = crate::small_file::bytes(&ca).map_err(|e| BundleError::unreadable(&ca, &e))?;
         put(&dir.join(layout::CA_CERTIFICATE), &ca, PUBLIC)?;
         sync(&dir)?;
         // Find mistakes now.

@@ -4,7 +4,7 @@
 
 use crate::{Address, BundleError, Founder};
 use serde::{Deserialize, Serialize};
-use std::{collections::BTreeMap, fs, path::Path};
+use std::{collections::BTreeMap, path::Path};
 
 /// The node's role and addresses, and whom it asks to join.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -23,7 +23,7 @@ impl Joining {
     }
 
     pub(crate) fn load(path: &Path) -> Result<Joining, BundleError> {
-        let text = fs::read_to_string(path).map_err(|e| BundleError::unreadable(path, &e))?;
+        let text = crate::small_file::text(path).map_err(|e| BundleError::unreadable(path, &e))?;
         toml::from_str(&text).map_err(|e| {
             let why = e.message();
             BundleError::new(path, format!("{why}; copy it again from where cluster add-node ran"))

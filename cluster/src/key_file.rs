@@ -8,11 +8,9 @@ use crate::{
     workshop::{PRIVATE, put},
 };
 use serde::{Deserialize, Serialize};
-use std::{collections::BTreeMap, fmt::Write, fs, path::Path};
+use std::{collections::BTreeMap, fmt::Write, path::Path};
 use zeroize::{Zeroize, Zeroizing};
 
-/// Largest key file in octets. More than a thousand epochs fit.
-const FILE_MAX: u64 = 1 << 20;
 const HEAD: &str =
     "# Sealing keys. Anyone with this file can read every contact. Keep it in a safe, separate place.\n";
 
@@ -121,11 +119,7 @@ pub fn load_keys(file: &Path) -> Result<SealingKeys, BundleError> {
 
 fn read(file: &Path) -> Result<KeyFile, BundleError> {
     private(file)?;
-    let length = fs::metadata(file).map_err(|e| BundleError::unreadable(file, &e))?.len();
-    if length > FILE_MAX {
-        return Err(BundleError::new(file, "is too long for a key file"));
-    }
-    let text = fs::read_to_string(file).map(Zeroizing::new);
+    let text = crate::small_file::text(file).map(Zeroizing::new);
     let text = text.map_err(|e| BundleError::new(file, format!("cannot be read: {e}")))?;
     // Drop the parser's message: it would quote the line with the secret.
     toml::from_str(&text).map_err(|_| BundleError::new(file, "is not a file that `keys export` wrote"))

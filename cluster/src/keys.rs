@@ -92,7 +92,7 @@ impl SealingKeys {
 
 fn secret(path: &Path) -> Result<[u8; SECRET], BundleError> {
     private(path)?;
-    let mut octets = fs::read(path).map_err(|e| BundleError::unreadable(path, &e))?;
+    let mut octets = crate::small_file::bytes(path).map_err(|e| BundleError::unreadable(path, &e))?;
     let secret = <[u8; SECRET]>::try_from(octets.as_slice());
     let length = octets.len();
     octets.zeroize();

@@ -13,6 +13,7 @@ mod anew;
 mod authority;
 mod backups;
 mod bundle;
+mod client_certificate;
 mod credentials;
 mod file;
 mod founding;
@@ -28,6 +29,7 @@ mod mail;
 mod pem;
 mod renewal;
 mod role;
+mod small_file;
 pub mod tls;
 mod workshop;
 
@@ -37,6 +39,7 @@ pub use admission::{Admission, AdmissionError, Admitted};
 pub use anew::Anew;
 pub use backups::BackupPlan;
 pub use bundle::{Bundle, BundleError};
+pub use client_certificate::{CertificateError, ClientCertificate};
 pub use credentials::Credentials;
 pub use file::{
     ClusterFile, ConfigError, DEFAULT_DAS_MEMORY_MIB, DEFAULT_LOG_KEEP_MIB, DEFAULT_STATE_CACHE_MIB,

@@ -12,7 +12,7 @@ use crate::{
 };
 use ring::digest::{SHA256, digest};
 use std::{
-    fmt, fs,
+    fmt,
     path::{Path, PathBuf},
 };
 
@@ -52,7 +52,7 @@ impl Renewal {
         let subject = Subject { cluster_id: founding.cluster_id.clone(), identity: Identity::Node(id) };
         node_certificate(&dir, &authority, &subject, &section.addresses)?;
         let ca = layout::ca_dir(&file.data_dir()).join(layout::CA_CERTIFICATE);
-        let ca = fs::read(&ca).map_err(|e| BundleError::unreadable(&ca, &e))?;
+        let ca = crate::small_file::bytes(&ca).map_err(|e| BundleError::unreadable(&ca, &e))?;
         put(&dir.join(layout::CA_CERTIFICATE), &ca, PUBLIC)?;
         sync(&dir)?;
         // Find mistakes now instead of when the node starts.

@@ -31,9 +31,6 @@ pub const DEFAULT_DAS_MEMORY_MIB: u32 = 256;
 
 pub const DEFAULT_STATE_CACHE_MIB: u32 = 1024;
 
-/// Longer files are refused.
-const MAX_OCTETS: u64 = 1 << 20;
-
 /// The contents of `cluster.toml`. Paths are relative to the file, as written there.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ClusterFile {
@@ -92,15 +89,10 @@ impl ClusterFile {
     /// The first mistake, with file, line and key.
     pub fn load(path: &Path) -> Result<ClusterFile, ConfigError> {
         let whole = |why: String| ConfigError::new(path, None, "", why);
-        let text = fs::metadata(path)
-            .and_then(|meta| match meta.len() {
-                length if length > MAX_OCTETS => Err(io::Error::other("longer than 1 MiB")),
-                _ => fs::read_to_string(path),
-            })
-            .map_err(|e| match e.kind() {
-                io::ErrorKind::NotFound => whole("no such file; select one with --config".into()),
-                _ => whole(format!("cannot be read: {e}")),
-            })?;
+        let text = crate::small_file::text(path).map_err(|e| match e.kind() {
+            io::ErrorKind::NotFound => whole("no such file; select one with --config".into()),
+            _ => whole(format!("cannot be read: {e}")),
+        })?;
         ClusterFile::parse(path, &text)
     }
 

@@ -8,15 +8,14 @@ use crate::{
     problem::Problem,
     reply::{Answer, Reply},
 };
+use admin::{CertificateError, ClientCertificate};
 use ipnet::IpNet;
 use registry::{
-    Timestamp, Verb,
+    Verb,
     person::Permission,
     registrar::{self, AccessChange, Certificate, Registrar, RegistrarUpdate},
 };
-use ring::digest::{SHA256, digest};
 use std::net::IpAddr;
-use x509_parser::{pem::parse_x509_pem, prelude::Pem};
 
 fn own(ask: &Ask) -> Result<Registrar, Problem> {
     let id = ask.registrar().ok_or(Problem::Forbidden)?;
@@ -80,21 +79,20 @@ pub async fn password(ask: Ask) -> Answer {
     }
 }
 
-/// Reads a certificate in PEM.
-fn read(text: &str) -> Option<Certificate> {
-    let (_, Pem { contents, .. }) = parse_x509_pem(text.as_bytes()).ok()?;
-    let (_, parsed) = x509_parser::parse_x509_certificate(&contents).ok()?;
-    let mut fingerprint = [0; 32];
-    fingerprint.copy_from_slice(digest(&SHA256, &contents).as_ref());
-    let until = parsed.validity().not_after.timestamp().checked_mul(1000).map(Timestamp);
-    Some(Certificate { fingerprint, until })
+/// Reads a certificate in PEM, which may come with its chain. The error is the id of a text.
+fn read(text: &str) -> Result<Certificate, &'static str> {
+    match ClientCertificate::find(text.as_bytes()) {
+        Ok(found) => Ok(admin::pinned_certificate(&found)),
+        Err(CertificateError::Missing) => Err("certificate-unreadable"),
+        Err(CertificateError::Ambiguous) => Err("certificate-ambiguous"),
+    }
 }
 
 /// The change that the form asks for, or the id of the text that says what is wrong.
 fn asked(ask: &Ask, registrar: &Registrar) -> Result<AccessChange, &'static str> {
     let mut change = AccessChange::default();
     if ask.form.has("certificate") {
-        change.add_certificate = Some(read(ask.form.get("certificate")).ok_or("certificate-unreadable")?);
+        change.add_certificate = Some(read(ask.form.get("certificate"))?);
     } else if ask.form.has("withdraw") {
         let wanted = ask.form.get("withdraw");
         let found = registrar.certificates.iter().find(|c| registry::dnssec::hex(&c.fingerprint) == wanted);

@@ -6,6 +6,7 @@ mod access;
 mod accounts;
 mod approvals;
 mod authinfo;
+mod certificates;
 mod changes;
 mod desk;
 mod door;

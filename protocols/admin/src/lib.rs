@@ -14,10 +14,12 @@ pub mod server;
 pub mod wire;
 
 pub use client::{CallError, Client};
+pub use cluster::{CertificateError, ClientCertificate};
 pub use drill_page::drill_page;
 pub use server::{
     BackupKeeper, BindError, Control, Driller, KeyHolder, Membership, NodeKeys, PolicyFile, Postmaster,
-    Server, Site, TlsSocket, UnixSocket, each_operation, invoice_xml, list_changes, read_policy,
+    Server, Site, TlsSocket, UnixSocket, each_operation, invoice_xml, list_changes, pinned_certificate,
+    read_policy,
 };
 
 /// The prefix of every operation's path.

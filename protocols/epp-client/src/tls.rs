@@ -4,12 +4,18 @@ use rustls::{
     ClientConfig, RootCertStore, SupportedProtocolVersion,
     crypto::ring::default_provider,
     pki_types::{CertificateDer, PrivateKeyDer, pem::PemObject},
+    sign::CertifiedKey,
 };
 use std::{
     fmt,
+    fs::File,
+    io::Read,
     path::{Path, PathBuf},
     sync::Arc,
 };
+
+/// The maximum size of a file of certificates or of a key, in bytes.
+const FILE_MAX: u64 = 1 << 20;
 
 /// Who must have signed the server's certificate.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -20,7 +26,7 @@ pub enum Trust {
     File(PathBuf),
 }
 
-/// A client certificate and its key, both PEM. The certificate's file may contain its chain.
+/// A client certificate and its key, in PEM or DER. The certificate's file may contain its chain, in any order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Identity {
     pub certificate: PathBuf,
@@ -43,8 +49,17 @@ pub fn tls(
     let Some(Identity { certificate, key }) = identity else {
         return Ok(Arc::new(config.with_no_client_auth()));
     };
-    let chain = certificates(certificate)?;
-    let secret = PrivateKeyDer::from_pem_file(key).map_err(|e| about(key, e))?;
+    let mut chain = certificates(certificate)?;
+    let file = read(key)?;
+    let secret = PrivateKeyDer::from_pem_slice(&file)
+        .or_else(|e| PrivateKeyDer::try_from(file.clone()).map_err(|_| about(key, e)))?;
+    // TLS sends the client's own certificate first
+    let has_key = |own: &CertificateDer<'static>| {
+        CertifiedKey::from_der(vec![own.clone()], secret.clone_key(), &default_provider()).is_ok()
+    };
+    if let Some(own) = chain.iter().position(has_key) {
+        chain[..=own].rotate_right(1);
+    }
     config.with_client_auth_cert(chain, secret).map(Arc::new).map_err(|e| about(certificate, e))
 }
 
@@ -59,8 +74,21 @@ fn roots(trust: &Trust) -> Result<RootCertStore, String> {
 }
 
 fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, String> {
-    let all = CertificateDer::pem_file_iter(path).map_err(|e| about(path, e))?;
-    all.collect::<Result<_, _>>().map_err(|e| about(path, e))
+    let file = read(path)?;
+    let all: Vec<_> =
+        CertificateDer::pem_slice_iter(&file).collect::<Result<_, _>>().map_err(|e| about(path, e))?;
+    // DER begins with a SEQUENCE of more than 127 bytes
+    let is_der = all.is_empty() && matches!(file[..], [0x30, 0x81 | 0x82, ..]);
+    Ok(if is_der { vec![file.into()] } else { all })
+}
+
+fn read(path: &Path) -> Result<Vec<u8>, String> {
+    let mut bytes = Vec::new();
+    let length = File::open(path).and_then(|file| file.take(FILE_MAX + 1).read_to_end(&mut bytes));
+    if length.map_err(|e| about(path, e))? as u64 > FILE_MAX {
+        return Err(about(path, "the file is larger than the limit of 1 MiB"));
+    }
+    Ok(bytes)
 }
 
 fn about(path: &Path, why: impl fmt::Display) -> String {

@@ -2,13 +2,12 @@
 
 use super::domain::octets;
 use crate::wire::{Failure, Instant, RegistrarCertificate, RegistrarUpdate};
-use cluster::expiry_of;
+use cluster::ClientCertificate;
 use ipnet::IpNet;
 use registry::{
     Timestamp,
     registrar::{AccessChange, Certificate},
 };
-use rustls::pki_types::{CertificateDer, pem::PemObject};
 use std::net::IpAddr;
 
 /// The beginning of a certificate in PEM.
@@ -38,11 +37,14 @@ pub(super) fn certificate(text: &str) -> Result<Certificate, Failure> {
     if !text.contains(PEM) {
         return fingerprint(text).map(|fingerprint| Certificate { fingerprint, until: None });
     }
-    let bad = || Failure::bad_request("certificate", "the text holds no X.509 certificate in PEM");
-    let der = CertificateDer::from_pem_slice(text.as_bytes()).map_err(|_| bad())?;
-    let seconds = expiry_of(&der).ok_or_else(bad)?;
-    let until = Some(Timestamp(seconds.saturating_mul(1000)));
-    Ok(Certificate { fingerprint: net::Fingerprint::of(&der).0, until })
+    let found = ClientCertificate::find(text.as_bytes());
+    found.map(|found| pinned(&found)).map_err(|e| Failure::bad_request("certificate", e.to_string()))
+}
+
+/// What the registry stores of a certificate.
+pub fn pinned(certificate: &ClientCertificate) -> Certificate {
+    let until = Some(Timestamp(certificate.not_after_s.saturating_mul(1000)));
+    Certificate { fingerprint: net::Fingerprint::of(&certificate.der).0, until }
 }
 
 /// The form of a certificate in answers.

@@ -40,6 +40,7 @@ mod ubl;
 mod verification;
 mod zone;
 
+pub use access::pinned as pinned_certificate;
 pub use backup::BackupKeeper;
 pub use drill::Driller;
 pub use keys::{KeyHolder, NodeKeys};
