@@ -148,6 +148,11 @@ problem-foreign = This didn’t come from the control panel
 problem-foreign-text = For your safety nothing was changed. Open the page here and try again.
 problem-busy = Too much at once
 problem-busy-text = Nothing was changed. Please try again in a moment.
+problem-too-many = Too many requests
+problem-too-many-text = Your address has reached the limit. Nothing was changed. Please try again in { $n ->
+    [one] { $n } minute
+   *[other] { $n } minutes
+}.
 problem-refused = This is not possible
 problem-unavailable = This can’t be done now
 problem-fault = Something went wrong here
@@ -714,6 +719,7 @@ certificate-pem = Certificate (PEM)
 certificate-hint = Two are valid at a time, so nothing stops while you change them.
 certificate-add = See the plan…
 certificate-withdraw = Withdraw…
+certificate-ambiguous = These certificates are not one chain. Paste only the certificate of your client.
 certificate-unreadable = This is no certificate. Paste the text from “BEGIN CERTIFICATE” to “END CERTIFICATE”.
 no-certificates = None is asked for: the password alone lets in.
 expires = Expires

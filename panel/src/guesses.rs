@@ -34,6 +34,13 @@ impl<const WINDOW_S: u64> Guesses<WINDOW_S> {
             .is_some_and(|(wrong, begun)| *wrong >= FREE && begun.elapsed() < Self::WINDOW)
     }
 
+    /// The seconds until the limit of this source ends; at least 1.
+    pub fn wait_s(&self, peer: IpAddr) -> u64 {
+        let elapsed_s =
+            self.lock().get(&net::block_of(peer)).map_or(WINDOW_S, |(_, begun)| begun.elapsed().as_secs());
+        WINDOW_S.saturating_sub(elapsed_s).max(1)
+    }
+
     pub fn wrong(&self, peer: IpAddr) {
         self.admit(peer);
     }

@@ -22,6 +22,8 @@ pub enum Problem {
     Foreign,
     /// Too many requests at a time.
     Busy,
+    /// The source has reached a rate limit, which ends in so many seconds.
+    TooMany(u64),
     Refused(Refusal),
     Unavailable(Unavailable),
     Fault(String),
@@ -67,7 +69,7 @@ impl Problem {
             Problem::Forbidden | Problem::Foreign => 403,
             Problem::Missing | Problem::Dead => 404,
             Problem::Refused(_) => 422,
-            Problem::Busy => 429,
+            Problem::Busy | Problem::TooMany(_) => 429,
             Problem::Fault(_) => 500,
             Problem::Unavailable(_) => 503,
         }
@@ -82,6 +84,7 @@ impl Problem {
             Problem::Forbidden => "problem-forbidden",
             Problem::Foreign => "problem-foreign",
             Problem::Busy => "problem-busy",
+            Problem::TooMany(_) => "problem-too-many",
             Problem::Refused(_) => "problem-refused",
             Problem::Unavailable(_) => "problem-unavailable",
             Problem::Fault(why) => {
@@ -92,6 +95,9 @@ impl Problem {
         let text = match self {
             Problem::Refused(refusal) => refuse::sentence(ask.texts, refusal),
             Problem::Unavailable(why) => refuse::unavailable(ask.texts, why),
+            Problem::TooMany(wait_s) => {
+                ask.tell("problem-too-many-text", &[("n", wait_s.div_ceil(60).into())])
+            }
             _ => ask.say(&format!("{id}-text")),
         };
         let page = Page::new("", ask.say(id)).block(Note::new(Tone::Bad, text));

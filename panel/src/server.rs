@@ -234,7 +234,13 @@ fn respond(ask: &Ask, answer: Answer) -> Response<Body> {
         Ok(Reply::Xml { name, text }) => download(&name, "xml", Body::from(text)),
         Ok(Reply::Stream { name, body }) => download(&name, "csv", body),
         Err(Problem::LogIn) => see(&format!("/login?to={}", escaped(&ask.here))),
-        Err(problem) => html(problem.status(), &problem.page(ask)),
+        Err(problem) => {
+            let mut response = html(problem.status(), &problem.page(ask));
+            if let Problem::TooMany(wait_s) = problem {
+                response.headers_mut().insert(header::RETRY_AFTER, wait_s.into());
+            }
+            response
+        }
     };
     guard::protect(response.headers_mut(), false);
     response

@@ -162,7 +162,7 @@ pub async fn ask(ask: Ask) -> Answer {
     }
     // each request costs a mail: one source can't send many
     if !ask.site.memory.requests.admit(ask.peer) {
-        return Err(Problem::Busy);
+        return Err(Problem::TooMany(ask.site.memory.requests.wait_s(ask.peer)));
     }
     let repository = ask.site.repository(&ask.view)?;
     let seat = seat(&ask, &repository);
@@ -232,7 +232,7 @@ fn registrar_facts(ask: &Ask, sponsor: u64) -> Result<Vec<Fact>, Problem> {
 /// The request that the link of the path opens, in the newest state.
 async fn find(ask: &Ask) -> Result<(u64, Request, Petition), Problem> {
     if ask.site.memory.guesses.must_wait(ask.peer) {
-        return Err(Problem::Busy);
+        return Err(Problem::TooMany(ask.site.memory.guesses.wait_s(ask.peer)));
     }
     let view = ask.site.state.view(Freshness::Linearizable).await?;
     let repository = ask.site.repository(&view)?;

@@ -67,7 +67,7 @@ pub async fn answer(ask: Ask) -> Answer {
 async fn open(ask: &Ask) -> Result<Vec<Opened>, Problem> {
     let guesses = &ask.site.memory.guesses;
     if guesses.must_wait(ask.peer) {
-        return Err(Problem::Busy);
+        return Err(Problem::TooMany(guesses.wait_s(ask.peer)));
     }
     let view = ask.freshest().await;
     match verification::open_all(&view, &ask.site.keys, ask.path.get("link")) {

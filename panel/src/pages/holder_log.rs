@@ -28,7 +28,7 @@ enum Opened {
 /// Reads the link of the path. Whatever is wrong with it, the answer is the same.
 async fn open(ask: &Ask) -> Result<Opened, Problem> {
     if ask.site.memory.guesses.must_wait(ask.peer) {
-        return Err(Problem::Busy);
+        return Err(Problem::TooMany(ask.site.memory.guesses.wait_s(ask.peer)));
     }
     let view = ask.site.state.view(Freshness::Linearizable).await?;
     if let Some(opened) = follow(ask, &view)? {

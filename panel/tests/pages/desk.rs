@@ -209,6 +209,15 @@ async fn one_source_can_send_only_some_requests() {
     for n in 0..11 {
         let page = ask(&kit, &[("email", &format!("victim-{n}@example.net"))]).await;
         assert_eq!(page.status, if n < 10 { 200 } else { 429 });
+        if n >= 10 {
+            let wait_s: u64 = page.headers["retry-after"].parse().unwrap();
+            let sentence = format!("try again in {} minutes.", wait_s.div_ceil(60));
+            assert!(
+                (61..=3600).contains(&wait_s) && page.text.contains(&sentence),
+                "{wait_s}: {}",
+                page.text
+            );
+        }
     }
 }
 
