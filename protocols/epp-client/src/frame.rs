@@ -7,7 +7,7 @@ pub fn namespace(object: &str) -> String {
     format!("urn:ietf:params:xml:ns:{object}-1.0")
 }
 
-/// Escapes text for an element or an attribute.
+/// Escapes text for an element or an attribute. Characters that XML can't contain become U+FFFD.
 pub fn escape(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
     for letter in text.chars() {
@@ -16,7 +16,8 @@ pub fn escape(text: &str) -> String {
             '<' => escaped.push_str("&lt;"),
             '>' => escaped.push_str("&gt;"),
             '"' => escaped.push_str("&quot;"),
-            other => escaped.push(other),
+            '\t' | '\n' | '\r' | ' '..='\u{fffd}' | '\u{10000}'.. => escaped.push(letter),
+            _ => escaped.push(char::REPLACEMENT_CHARACTER),
         }
     }
     escaped

@@ -82,14 +82,19 @@ pub fn compose(sender: &Sender, headers: Headers<'_>, text: &str) -> Result<Mail
         // no out-of-office replies (RFC 3834)
         .header("Auto-Submitted", Text::new("auto-generated"))
         .header("Content-Language", Text::new(headers.language))
-        .text_body(text);
+        .text_body(printable(text));
     let octets = builder.write_to_vec().map_err(|e| e.to_string())?;
     Ok(Mail { sender: sender.returns.clone(), to: to.to_string(), octets })
 }
 
 /// Whatever is in a header stays there.
 fn one_line(text: &str) -> String {
-    text.chars().map(|c| if c.is_control() { ' ' } else { c }).collect()
+    text.replace(registry::text::is_unprintable, " ")
+}
+
+/// A body quotes what strangers typed, and some mail programs run in a terminal.
+fn printable(text: &str) -> String {
+    text.replace("\r\n", "\n").replace(|c| registry::text::is_unprintable(c) && c != '\n' && c != '\t', " ")
 }
 
 #[cfg(test)]
@@ -102,6 +107,12 @@ mod tests {
         let at = Timestamp(1_803_902_400_000);
         let headers = Headers { to, subject, message_id: "1.0.0.a@registry.example", language: "en", at };
         compose(&sender, headers, text).map(|mail| String::from_utf8(mail.octets).unwrap())
+    }
+
+    #[test]
+    fn a_body_carries_no_control_characters() {
+        let mail = mail("a@example.net", "s", "one\u{1b}[2J\u{202e}two\nthree").unwrap();
+        assert!(mail.contains("one [2J two\r\nthree"), "{mail}");
     }
 
     #[test]

@@ -46,14 +46,14 @@ impl Text {
         self.end(self.out.len(), line);
     }
 
-    /// Writes the value and ends the line that began at `begin`. Control characters become spaces, so that no value can
-    /// forge a line.
+    /// Writes the value and ends the line that began at `begin`. Control characters, line separators and
+    /// directional overrides become spaces, so that no value can forge or reorder a line.
     fn end(&mut self, begin: usize, value: impl Display) {
         // Writing to a String can't fail.
         let _ = write!(self.out, "{value}");
         if self.out[begin..].bytes().any(may_be_control) {
             let line = self.out.split_off(begin);
-            self.out.extend(line.chars().map(|c| if c.is_control() { ' ' } else { c }));
+            self.out.extend(line.chars().map(|c| if registry::text::is_unprintable(c) { ' ' } else { c }));
         }
         self.out.push_str("\r\n");
     }
@@ -76,9 +76,9 @@ pub(crate) fn error(why: &impl Display) -> String {
     text.out
 }
 
-/// Matches ASCII control characters, and the first octet of U+0080 to U+009F.
+/// Matches ASCII control characters, and the first byte of every other unprintable character.
 fn may_be_control(octet: u8) -> bool {
-    octet < b' ' || octet == 0x7f || octet == 0xc2
+    octet < b' ' || matches!(octet, 0x7f | 0xc2 | 0xd8 | 0xe2)
 }
 
 #[cfg(test)]
@@ -93,6 +93,18 @@ mod tests {
         let mut text = Text::new();
         text.part("Admin", "Name", Some("\u{c2}\u{a0}a\nb\u{7f}é"));
         assert_eq!(text.out, "Admin Name: \u{c2}\u{a0}a b é\r\n");
+    }
+
+    #[test]
+    fn line_separators_and_directional_controls_become_spaces() {
+        for c in "\u{85}\u{61c}\u{200e}\u{200f}\u{2028}\u{2029}\u{202a}\u{202e}\u{2066}\u{2069}".chars() {
+            let mut text = Text::new();
+            text.part("Admin", "Name", Some(format!("a{c}b").as_str()));
+            assert_eq!(text.out, "Admin Name: a b\r\n", "{c:?}");
+        }
+        let mut text = Text::new();
+        text.part("Admin", "Name", Some("\u{645}\u{6cc}\u{200c}\u{631} \u{20ac}"));
+        assert_eq!(text.out, "Admin Name: \u{645}\u{6cc}\u{200c}\u{631} \u{20ac}\r\n");
     }
 
     #[test]

@@ -81,6 +81,25 @@ impl Seller {
         Ok(())
     }
 
+    /// Invoices are XML, and never change.
+    fn must_fit_xml(&self) -> Result<(), Stop> {
+        let address = &self.address;
+        let lines =
+            address.street.iter().chain([&address.city]).chain(&address.state).chain(&address.postal_code);
+        let texts = [("name", &self.name)]
+            .into_iter()
+            .chain(self.vat_id.iter().map(|text| ("vat_id", text)))
+            .chain(self.company_id.iter().map(|text| ("company_id", text)))
+            .chain(lines.map(|text| ("address", text)));
+        for (field, text) in texts {
+            if let Some(c) = text.chars().find(|c| !crate::text::is_xml_char(*c)) {
+                let why = format!("an invoice can't contain the character U+{:04X}; remove it", u32::from(c));
+                return Err(invalid(field, &why));
+            }
+        }
+        Ok(())
+    }
+
     /// Whether it has a VAT number that an invoice can show.
     pub(super) fn has_vat_id(&self) -> bool {
         self.vat_id.as_deref().is_some_and(|number| vat_id::is_well_formed(number, &self.address.country))
@@ -118,6 +137,9 @@ impl Rule for SellerSet {
             self.seller.must_be_printable()?;
             // so an approval notices that somebody else has changed the seller
             act.events.extend(old.map(|old| Event::Seller(Box::new(old))));
+        }
+        if level::of(act)? >= 3 {
+            self.seller.must_fit_xml()?;
         }
         Ok(Reply::Ok)
     }

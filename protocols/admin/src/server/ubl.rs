@@ -3,6 +3,7 @@
 use registry::{
     money::{Invoice, Item, Kind, Money, STANDARD, Tax},
     registrar::PostalAddress,
+    text::is_xml_char,
 };
 use std::fmt::Write;
 
@@ -10,8 +11,9 @@ const CUSTOMIZATION: &str = "urn:cen.eu:en16931:2017";
 const COMMON: &str = "xmlns:cac=\"urn:oasis:names:specification:ubl:schema:xsd:CommonAggregateComponents-2\" \
     xmlns:cbc=\"urn:oasis:names:specification:ubl:schema:xsd:CommonBasicComponents-2\"";
 
-/// Escapes text for XML.
+/// Escapes text for XML. Characters that XML can't contain become U+FFFD: old invoices may have them.
 fn escaped(text: &str) -> String {
+    let text = text.replace(|c| !is_xml_char(c), "\u{fffd}");
     text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
 }
 
@@ -276,6 +278,18 @@ mod tests {
             items: Items::from([(item(999, 1), 3), (item(2150, 2), 1), (item(back, 1), 1)]),
             payable: 0,
             rate: None,
+        }
+    }
+
+    #[test]
+    fn stored_characters_that_xml_forbids_are_replaced() {
+        let mut invoice = invoice(Tax::Standard, false);
+        invoice.seller.company_id = Some("12\u{ffff}34".into());
+        invoice.buyer.name = "a\u{fffe}\u{1}b".into();
+        let text = document(&invoice);
+        let tree = Tree::parse(&text).unwrap();
+        for expected in ["12\u{fffd}34", "a\u{fffd}\u{fffd}b"] {
+            assert!(tree.descendants().any(|node| node.text() == Some(expected)), "{text}");
         }
     }
 
