@@ -1,12 +1,13 @@
 //! The result of a command: an answer to print, or the reason for a failure. Both have an exit status.
 
+use crate::output;
 use admin::{
     CallError,
     wire::{Failure, Kind},
 };
 use backup::BackupError;
 use serde::Serialize;
-use std::fmt;
+use std::{fmt, io};
 
 /// The exit status of a command that waits for a second person.
 const WAITS: u8 = 4;
@@ -18,16 +19,38 @@ pub struct Answer {
     pub text: String,
     /// The exit status: 0 if everything was done.
     pub status: u8,
+    /// Whether the text is the content of a file.
+    pub is_data: bool,
 }
 
 impl Answer {
+    /// An answer with a text for people.
     pub fn new<T: Serialize>(reply: &T, text: impl Into<String>) -> Result<Answer, Stop> {
+        let Answer { json, text, status, .. } = Answer::data(reply, text)?;
+        Ok(Answer { text: output::confine_values(text, &json), json, status, is_data: false })
+    }
+
+    /// An answer whose text is meant for a file, such as CSV, XML or TOML. It is not escaped, except at a terminal.
+    pub fn data<T: Serialize>(reply: &T, text: impl Into<String>) -> Result<Answer, Stop> {
         let json = serde_json::to_string_pretty(reply).map_err(|e| Stop::Failed(e.to_string()))?;
         let mut text = text.into();
         if !text.ends_with('\n') {
             text.push('\n');
         }
-        Ok(Answer { json: json + "\n", text, status: 0 })
+        Ok(Answer { json: json + "\n", text, status: 0, is_data: true })
+    }
+
+    /// The answer of a command that has printed everything already.
+    pub fn empty() -> Answer {
+        Answer { json: String::new(), text: String::new(), status: 0, is_data: false }
+    }
+
+    pub fn print(&self, as_json: bool) -> io::Result<()> {
+        match (as_json, self.is_data) {
+            (true, _) => output::json(&self.json),
+            (false, true) => output::data(self.text.as_bytes()),
+            (false, false) => output::text(&self.text),
+        }
     }
 
     #[must_use]

@@ -1,12 +1,13 @@
 //! Prints aligned columns for people.
 
+use crate::output::one_line;
 use std::fmt::Write;
 
 /// Rows below a heading. Each column is as wide as its widest cell.
 pub fn columns<const N: usize>(heading: [&str; N], rows: &[[String; N]]) -> String {
     let widths: [usize; N] = std::array::from_fn(|i| {
         let cells = rows.iter().map(|row| row[i].as_str());
-        cells.chain([heading[i]]).map(|cell| cell.chars().count()).max().unwrap_or(0)
+        cells.chain([heading[i]]).map(|cell| one_line(cell).chars().count()).max().unwrap_or(0)
     });
     let mut out = String::new();
     line(&mut out, &heading, &widths);
@@ -20,7 +21,7 @@ fn line<const N: usize>(out: &mut String, cells: &[&str; N], widths: &[usize; N]
     let start = out.len();
     for (cell, width) in cells.iter().zip(widths) {
         // Writing into a String can't fail.
-        let _ = write!(out, "{cell:<width$}  ");
+        let _ = write!(out, "{:<width$}  ", one_line(cell));
     }
     out.truncate(start + out[start..].trim_end().len());
     out.push('\n');
@@ -59,7 +60,7 @@ impl Sheet {
     pub fn text(&self) -> String {
         let width = self.lines.iter().map(|(name, _)| name.len()).max().unwrap_or(0);
         self.lines.iter().fold(String::new(), |mut out, (name, value)| {
-            let _ = writeln!(out, "{name:<width$}  {value}");
+            let _ = writeln!(out, "{name:<width$}  {}", one_line(value));
             out
         })
     }

@@ -19,6 +19,7 @@ mod drill;
 mod epp;
 mod history;
 mod host;
+mod input;
 mod jobs;
 mod journal;
 mod keys;
@@ -30,6 +31,7 @@ mod month;
 mod move_all;
 mod moving;
 mod nodes;
+mod output;
 mod password;
 mod person;
 mod policy;
@@ -46,7 +48,7 @@ mod zone;
 
 use answer::{Answer, Stop};
 use clap::{CommandFactory, Parser, Subcommand};
-use std::{io::Write, process::ExitCode};
+use std::process::ExitCode;
 use target::Target;
 
 /// Operate a Namingo registry.
@@ -63,6 +65,9 @@ use target::Target;
         namingo-admin tld create example --minimum-data\n  \
         namingo-admin registrar create alpha --name \"Alpha Ltd\"\n  \
         namingo-admin --endpoint https://192.0.2.1:7091 --admin-cert-dir admin tld list --json\n\n\
+        Limits:\n  \
+        A file can have 64 MiB; a policy file, a certificate or a key 1 MiB. A request to a node can have\n  \
+        1 MiB. `tld plan --help` has the limits of lists, and docs/LIMITS.md has all limits.\n\n\
         Exit status:\n  \
         0  done\n  \
         1  refused, failed, or not found\n  \
@@ -137,6 +142,8 @@ enum Command {
     #[command(subcommand)]
     Verification(verification::Command),
     /// The disclosure desk: requests for data that is not public.
+    ///
+    /// The public form takes 10 requests an hour from one address, each of at most 256 KiB.
     #[command(subcommand)]
     Disclosure(disclosure::Command),
     /// Show who changed an object, when, why, and its earlier values. Works for deleted objects, too.
@@ -163,15 +170,27 @@ enum Command {
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> ExitCode {
-    let cli = Cli::parse();
+    let cli = match Cli::try_parse() {
+        Ok(cli) => cli,
+        Err(error) => {
+            output::usage(&error);
+            return ExitCode::from(if error.use_stderr() { 2 } else { 0 });
+        }
+    };
     let json = cli.json;
+    output::set_json(json);
     match run(cli).await {
         Ok(answer) => {
-            print(&if json { answer.json } else { answer.text });
+            // a reader that stops early (`| head`) is fine
+            let _ = answer.print(json);
             ExitCode::from(answer.status)
         }
         Err(stop) => {
-            eprintln!("{}", if json { stop.json() } else { format!("namingo-admin: {stop}") });
+            if json {
+                output::json_error(&stop.json());
+            } else {
+                output::note(&format!("namingo-admin: {stop}"));
+            }
             ExitCode::from(stop.status())
         }
     }
@@ -209,12 +228,6 @@ async fn run(cli: Cli) -> Result<Answer, Stop> {
         Command::Manual(command) => command.run(Cli::command()),
         Command::Completion(command) => command.run(Cli::command()),
     }
-}
-
-/// Ignores errors: a reader that stops early (`| head`) is fine.
-fn print(text: &str) {
-    let mut out = std::io::stdout().lock();
-    let _ = out.write_all(text.as_bytes()).and_then(|()| out.flush());
 }
 
 #[cfg(test)]

@@ -27,7 +27,7 @@ impl Completion {
         let mut script = Vec::new();
         clap_complete::generate(self.shell, &mut program, name, &mut script);
         let script = String::from_utf8_lossy(&script).into_owned();
-        Answer::new(&script, script.clone())
+        Answer::data(&script, script.clone())
     }
 }
 

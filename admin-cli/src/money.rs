@@ -3,10 +3,9 @@
 use crate::{
     answer::{Answer, Stop},
     columns::{columns, or_dash},
-    month,
+    input, month,
     seller::Seller,
     target::Target,
-    tld::read,
 };
 use admin::{
     Client, csv,
@@ -55,7 +54,8 @@ pub enum Command {
     Pay(Payment),
     /// Book a manual entry. Large amounts need a second person's approval.
     ///
-    /// To take back a wrong manual entry, book the opposite amount and name the entry with --of.
+    /// To take back a wrong manual entry, book the opposite amount and name the entry with --of. A file can have 1,000
+    /// entries.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin money book alpha \"50.00 EUR\" --reason \"outage of 12 February\"\n  \
         namingo-admin money book alpha \"2.00 EUR\" --of 1042.0.3 --reason \"agreed by telephone\"\n  \
@@ -214,7 +214,7 @@ impl Command {
             }
             Command::Invoice { number } => {
                 let found = client.call(&InvoiceShow { number }).await?;
-                Answer::new(&found, found.xml.clone())
+                Answer::data(&found, found.xml.clone())
             }
             Command::Check(check) => check.run(&client).await,
             Command::Report(report) => report.run(&client).await,
@@ -313,7 +313,7 @@ struct Line {
 
 /// Reads a whole file before anything is booked, and reports all malformed lines. `last` is the name of the fourth column.
 fn lines(file: &Path, last: &str, needs_last: bool) -> Result<Vec<Line>, Stop> {
-    let text = read(file).map_err(|e| Stop::Usage(format!("{}: {e}", file.display())))?;
+    let text = input::text(file, input::FILE_MAX)?;
     let form = format!("a line is REGISTRAR,AMOUNT,CURRENCY,{}", last.to_uppercase());
     let parse = |number, row: csv::Row<5>| {
         let [registrar, amount, currency, last, more] = row?;
@@ -380,7 +380,7 @@ async fn statement(client: &Client, registrar: String, currency: String) -> Resu
     let heading = "entry,at,account,currency,kind,object,years,from,until,amount,balance,price rule,list price,charge,\
                    reference,invoice,reason,svTRID\n";
     let text = all.iter().fold(heading.to_owned(), |text, entry| text + &line(&registrar, &currency, entry));
-    Answer::new(&all, text)
+    Answer::data(&all, text)
 }
 
 fn line(registrar: &str, currency: &str, e: &EntryView) -> String {

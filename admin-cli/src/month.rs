@@ -123,6 +123,6 @@ impl Report {
         let line =
             |cells: &Vec<String>| cells.iter().map(|text| cell(text)).collect::<Vec<_>>().join(",") + "\n";
         let text: String = std::iter::once(&report.heading).chain(&report.rows).map(line).collect();
-        Answer::new(&report, text)
+        Answer::data(&report, text)
     }
 }

@@ -3,13 +3,13 @@
 use crate::{
     acts::Reason,
     answer::{Answer, Stop},
+    output::{self, Progress},
 };
 use admin::{
     Client,
     wire::{DomainCount, DomainFilter, RegistrarMoveAll, RegistrarMoved},
 };
 use clap::Args;
-use std::io::{self, IsTerminal, Write};
 
 #[derive(Debug, Args)]
 pub struct MoveAll {
@@ -24,13 +24,14 @@ pub struct MoveAll {
 
 impl MoveAll {
     pub async fn run(self, client: &Client) -> Result<Answer, Stop> {
-        if io::stderr().is_terminal() {
-            eprintln!("{} has {} domains", self.from, domains(client, &self.from).await?);
+        if output::is_watched() {
+            output::note(&format!("{} has {} domains", self.from, domains(client, &self.from).await?));
         }
         let step = RegistrarMoveAll { from: self.from, to: self.to, reason: self.why.text };
+        let mut progress = Progress::default();
         loop {
             let moved = client.call(&step).await?;
-            progress(&moved);
+            progress.show(&status(&moved));
             if !moved.more {
                 let left = domains(client, &step.from).await?;
                 return Answer::new(&moved, text(&step, &moved, left))
@@ -66,12 +67,6 @@ async fn domains(client: &Client, registrar: &str) -> Result<u64, Stop> {
     }
 }
 
-/// Shows progress at a terminal. Programs read the final answer.
-fn progress(moved: &RegistrarMoved) {
-    let mut err = io::stderr();
-    if err.is_terminal() {
-        let RegistrarMoved { domains, contacts, hosts, more } = moved;
-        let end = if *more { "" } else { "\n" };
-        let _ = write!(err, "\rmoved: {domains} domains, {contacts} contacts, {hosts} hosts{end}");
-    }
+fn status(RegistrarMoved { domains, contacts, hosts, .. }: &RegistrarMoved) -> String {
+    format!("moved: {domains} domains, {contacts} contacts, {hosts} hosts")
 }

@@ -3,7 +3,8 @@
 use crate::{
     answer::{Answer, Stop},
     columns::columns,
-    tld::read,
+    input,
+    output::quote,
 };
 use admin::{
     Client, read_policy,
@@ -97,7 +98,7 @@ impl Export {
     pub async fn run(self, client: &Client) -> Result<Answer, Stop> {
         let lists = self.to.is_some();
         let text = client.call(&TldExport { name: self.tld.clone(), at: self.at, lists }).await?;
-        let Some(directory) = self.to else { return Answer::new(&text, text.file.clone()) };
+        let Some(directory) = self.to else { return Answer::data(&text, text.file.clone()) };
         let policy = (format!("{}.toml", self.tld), text.file.clone());
         let mut written = String::new();
         for (name, content) in text.lists.clone().into_iter().chain([policy]) {
@@ -156,7 +157,7 @@ impl Apply {
 }
 
 fn text(file: &Path) -> Result<String, Stop> {
-    read(file).map_err(|e| Stop::Usage(format!("{}: {e}", file.display())))
+    input::text(file, input::FILE_MAX)
 }
 
 fn faulty(reply: &impl serde::Serialize, file: &Path, mistakes: &[Mistake]) -> Result<Answer, Stop> {
@@ -194,7 +195,7 @@ fn to_do(plan: &Plan, file: &Path) -> String {
     format!(
         "\n{}{about}\nTo do exactly this: namingo-admin tld apply {} --plan {}\n",
         changes(plan),
-        file.display(),
+        quote(file.display()),
         plan.number
     )
 }

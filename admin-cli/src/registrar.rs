@@ -3,6 +3,7 @@
 use crate::{
     answer::{Answer, Stop},
     columns::{Sheet, columns, or_dash},
+    input,
     move_all::MoveAll,
     password::{Chosen, Source},
     target::Target,
@@ -16,7 +17,7 @@ use admin::{
 };
 use clap::{Args, Subcommand};
 use serde::Serialize;
-use std::fs;
+use std::path::Path;
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
@@ -134,7 +135,7 @@ pub struct Create {
     /// Its public e-mail address
     #[arg(long, value_name = "ADDRESS")]
     email: Option<String>,
-    /// The client certificate that it must use to log in: a PEM file, or its SHA-256 fingerprint
+    /// The client certificate that it must use to log in: a PEM or DER file, or its SHA-256 fingerprint
     #[arg(long, value_name = "FILE|FINGERPRINT", value_parser = certificate)]
     certificate: Option<String>,
     /// A network or address that it may connect from; may be repeated [default: anywhere]
@@ -189,11 +190,11 @@ struct Fields {
     /// Its public e-mail address
     #[arg(long, value_name = "ADDRESS")]
     email: Option<String>,
-    /// Accept only the client certificate with this SHA-256 fingerprint; "" for the password alone
-    #[arg(long, value_name = "FINGERPRINT")]
+    /// Accept only this client certificate: a PEM or DER file, or its SHA-256 fingerprint; "" for the password alone
+    #[arg(long, value_name = "FILE|FINGERPRINT", value_parser = only_certificate)]
     #[arg(conflicts_with_all = ["add_certificate", "withdraw_certificate", "no_certificate"])]
     certificate: Option<String>,
-    /// Accept one more client certificate, at most two: a PEM file, or its SHA-256 fingerprint
+    /// Accept one more client certificate, at most two: a PEM or DER file, or its SHA-256 fingerprint
     #[arg(long, value_name = "FILE|FINGERPRINT", value_parser = certificate)]
     add_certificate: Option<String>,
     /// Stop accepting a certificate: its sessions end on every node
@@ -290,19 +291,23 @@ impl Command {
     }
 }
 
-/// The certificate in a file, without anything else in it, such as a key. An argument that is not a file counts as a
-/// fingerprint.
+/// The client's certificate in a file, as PEM, without anything else in it, such as a key or the issuer's certificate.
+/// A fingerprint, or PEM in the argument itself, goes to the node as it is.
 fn certificate(text: &str) -> Result<String, String> {
-    const BOUNDS: [&str; 2] = ["-----BEGIN CERTIFICATE-----", "-----END CERTIFICATE-----"];
-    let is_fingerprint = text.bytes().all(|octet| octet.is_ascii_hexdigit() || octet == b':');
-    if is_fingerprint {
+    let is_fingerprint = text.bytes().all(|byte| byte.is_ascii_hexdigit() || byte == b':');
+    if (is_fingerprint && !Path::new(text).is_file()) || text.contains("-----BEGIN") {
         return Ok(text.to_owned());
     }
-    let file = fs::read_to_string(text).map_err(|e| format!("neither a fingerprint nor a file: {e}"))?;
-    let begin = file.find(BOUNDS[0]);
-    let found =
-        begin.and_then(|begin| Some(&file[begin..begin + file[begin..].find(BOUNDS[1])? + BOUNDS[1].len()]));
-    found.map(|pem| format!("{pem}\n")).ok_or_else(|| "the file holds no certificate in PEM".to_owned())
+    if text != "-" && !Path::new(text).exists() {
+        return Err("neither a fingerprint nor a file".to_owned());
+    }
+    let file = input::bytes(Path::new(text), input::SMALL_FILE_MAX).map_err(|stop| stop.to_string())?;
+    ::cluster::ClientCertificate::find(&file).map(|found| found.to_pem()).map_err(|e| e.to_string())
+}
+
+/// Like [`certificate`], but the node judges an argument that is not a file: scripts rely on its refusal.
+fn only_certificate(text: &str) -> Result<String, String> {
+    if Path::new(text).exists() { certificate(text) } else { Ok(text.to_owned()) }
 }
 
 impl Update {

@@ -4,13 +4,14 @@ use crate::{
     answer::{Answer, Stop},
     columns::columns,
     epp::service::{Place, Service, identity},
+    input, output,
     target::Target,
 };
 use clap::{Args, Subcommand, ValueEnum};
 use epp_client::frame::indented;
 use ring::rand::{SecureRandom, SystemRandom};
 use rst::{CONTACT_ELEMENTS, Finding, Inputs, Registrar, Report, Verdict};
-use std::{fmt::Write, fs, path::PathBuf};
+use std::{fmt::Write, path::PathBuf};
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
@@ -193,7 +194,7 @@ impl Run {
         let mut report = rst::run(&inputs, &mut |finding: &Finding| {
             if (last.0, &last.1) != (finding.case, &finding.zone) {
                 last = (finding.case, finding.zone.clone());
-                eprintln!("{} {}", finding.case, finding.zone);
+                output::note(&format!("{} {}", finding.case, finding.zone));
             }
         });
         let keeps_frames = |finding: &Finding| match frames {
@@ -208,9 +209,8 @@ impl Run {
 
     fn inputs(&self, place: &Place) -> Result<Inputs, Stop> {
         let (one, two, registry) = (&self.one, &self.two, &self.registry);
-        let extension = registry.login_extension.as_ref().map(|path| {
-            fs::read_to_string(path).map_err(|e| Stop::Usage(format!("{}: {e}", path.display())))
-        });
+        let extension =
+            registry.login_extension.as_ref().map(|path| input::text(path, input::SMALL_FILE_MAX));
         let extension = extension.transpose()?;
         let registrar = |clid: &str, password: &Option<PathBuf>, identity: Option<_>, data: Option<Data>| {
             let mut login = place.login(clid, password.as_deref())?;
@@ -266,6 +266,11 @@ fn random() -> Result<u64, Stop> {
     Ok(u64::from_be_bytes(octets) >> 16)
 }
 
+/// A frame with a margin, so that none of its lines passes for one of the report.
+fn frame(xml: &str) -> String {
+    Vec::from_iter(indented(xml).lines().map(|line| format!("  {}", line.replace('\t', "  ")))).join("\n")
+}
+
 fn text(report: &Report, seed: u64) -> String {
     let row = |f: &Finding| {
         let place = if f.zone.is_empty() { f.case.to_owned() } else { format!("{} .{}", f.case, f.zone) };
@@ -289,8 +294,8 @@ fn text(report: &Report, seed: u64) -> String {
                 "\n{} to {}:\n{}\n\nanswer:\n{}",
                 exchange.registrar,
                 exchange.server,
-                indented(&exchange.command),
-                indented(&exchange.answer)
+                frame(&exchange.command),
+                frame(&exchange.answer)
             );
         }
     }

@@ -3,7 +3,7 @@
 use crate::{
     answer::{Answer, Stop},
     columns::{Sheet, columns},
-    policy,
+    input, policy,
     target::Target,
 };
 use admin::{
@@ -15,17 +15,10 @@ use admin::{
 };
 use clap::{Args, Subcommand};
 use serde::Serialize;
-use std::{
-    fmt::Write,
-    fs::File,
-    io::{self, Read},
-    path::{Path, PathBuf},
-};
+use std::{fmt::Write, path::PathBuf};
 
 /// How many labels one request has. The node accepts up to [`TldMark::LABELS_MAX`].
 const PART: usize = 500;
-/// The maximum size of a file of labels, in octets.
-const FILE_MAX: u64 = 64 << 20;
 /// How many labels with a remark are shown to people. JSON has all of them.
 const PRINTED_MAX: usize = 20;
 
@@ -290,24 +283,12 @@ impl Names {
     fn labels(&self) -> Result<Vec<String>, Stop> {
         let mut labels = self.labels.clone();
         if let Some(file) = &self.file {
-            let text = read(file).map_err(|e| Stop::Usage(format!("{}: {e}", file.display())))?;
+            let text = input::text(file, input::FILE_MAX)?;
             let lines = text.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#'));
             labels.extend(lines.map(str::to_owned));
         }
         Ok(labels)
     }
-}
-
-/// Reads a file, or standard input.
-pub fn read(path: &Path) -> io::Result<String> {
-    let mut octets = Vec::new();
-    let from: Box<dyn Read> =
-        if path == Path::new("-") { Box::new(io::stdin()) } else { Box::new(File::open(path)?) };
-    if from.take(FILE_MAX).read_to_end(&mut octets)? as u64 == FILE_MAX {
-        return Err(io::Error::other("more than 64 MiB"));
-    }
-    String::from_utf8(octets)
-        .map_err(|_| io::Error::other("this is not UTF-8; save the file in that encoding"))
 }
 
 /// Sends a list in parts and adds up the answers.

@@ -3,6 +3,7 @@
 use crate::{
     answer::{Answer, Stop},
     columns::{Sheet, columns, or_dash},
+    output,
     target::Target,
 };
 use admin::{
@@ -13,10 +14,7 @@ use admin::{
     },
 };
 use clap::{Args, Subcommand};
-use std::{
-    fmt::Write as _,
-    io::{self, Write},
-};
+use std::fmt::Write as _;
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
@@ -203,10 +201,8 @@ fn advise(text: &mut String, zone: &ZoneView) {
 }
 
 async fn export(client: &Client, zone: String) -> Result<Answer, Stop> {
-    let mut out = io::stdout().lock();
-    client.stream(&ZoneExport { zone }, |piece| out.write_all(piece)).await?;
-    out.flush().map_err(|e| Stop::Failed(e.to_string()))?;
-    Ok(Answer { json: String::new(), text: String::new(), status: 0 })
+    client.stream(&ZoneExport { zone }, output::data).await?;
+    Ok(Answer::empty())
 }
 
 impl Servers {

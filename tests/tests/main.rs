@@ -15,6 +15,7 @@ mod full_disk;
 mod hints;
 mod identity;
 mod interfaces;
+mod limits;
 mod lost_leader;
 mod mail;
 mod metrics;

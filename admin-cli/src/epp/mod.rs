@@ -8,13 +8,14 @@ mod verb;
 
 use crate::{
     answer::{Answer, Stop},
+    input, output,
     target::Target,
 };
 use clap::{Args, Parser};
 use epp_client::{Session, frame};
 use service::{Service, identity};
 use std::{
-    io::{self, BufRead, IsTerminal, Write},
+    io::{self, IsTerminal},
     path::PathBuf,
 };
 use verb::Verb;
@@ -40,10 +41,10 @@ pub struct Epp {
     /// A file whose first line is the password [default: ask at the terminal]
     #[arg(long, value_name = "FILE")]
     password_file: Option<PathBuf>,
-    /// The registrar's certificate, PEM
+    /// The registrar's certificate, PEM or DER
     #[arg(long, value_name = "FILE", requires = "key")]
     certificate: Option<PathBuf>,
-    /// The certificate's key, PEM
+    /// The certificate's key, PEM or DER
     #[arg(long, value_name = "FILE", requires = "certificate")]
     key: Option<PathBuf>,
     /// Show the frames that are sent and received
@@ -98,19 +99,19 @@ impl Epp {
             }
             replies.push(reply);
         }
-        Ok(Answer::new(&replies, text)?.complete(complete))
+        let answer = if self.xml { Answer::data(&replies, text) } else { Answer::new(&replies, text) };
+        Ok(answer?.complete(complete))
     }
 
     /// Reads commands until the input ends.
     fn converse(&self, session: &mut Session, json: bool) -> Result<Answer, Stop> {
         let is_person = io::stdin().is_terminal();
-        let (mut complete, mut lines) = (true, io::stdin().lock().lines());
+        let mut complete = true;
         loop {
             if is_person {
-                eprint!("{}> ", self.registrar);
+                output::prompt(&format!("{}> ", self.registrar));
             }
-            let Some(line) = lines.next() else { break };
-            let line = line.map_err(|e| Stop::Failed(format!("standard input: {e}")))?;
+            let Some(line) = input::line()? else { break };
             let words: Vec<&str> = line.split_whitespace().collect();
             if words.is_empty() || words[0].starts_with('#') {
                 continue;
@@ -121,19 +122,15 @@ impl Epp {
             let answer = match Line::try_parse_from(&words) {
                 Ok(line) => self.carry_out(session, &line.verb)?,
                 Err(wrong) => {
-                    eprintln!("{}", wrong.render());
+                    output::note(&wrong.render().to_string());
                     complete &= is_person || wrong.exit_code() == 0;
                     continue;
                 }
             };
             complete &= answer.status == 0 || is_person;
-            let output = if json { answer.json } else { answer.text };
-            let mut out = io::stdout().lock();
-            out.write_all(output.as_bytes())
-                .and_then(|()| out.flush())
-                .map_err(|e| Stop::Failed(e.to_string()))?;
+            answer.print(json).map_err(|e| Stop::Failed(e.to_string()))?;
         }
-        Ok(Answer { json: String::new(), text: String::new(), status: u8::from(!complete) })
+        Ok(Answer::empty().complete(complete))
     }
 }
 

@@ -1,5 +1,6 @@
 //! Prints a reply as lines for people, or as JSON.
 
+use crate::output::one_line;
 use epp_client::Element;
 use serde::Serialize;
 use std::fmt;
@@ -29,7 +30,7 @@ impl Reply {
 impl fmt::Display for Reply {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.code > 0 {
-            writeln!(f, "{} {}", self.code, self.message)?;
+            writeln!(f, "{} {}", self.code, one_line(&self.message))?;
         }
         let mut lines = Vec::new();
         self.data.iter().for_each(|element| read(element, &mut lines));
@@ -46,7 +47,7 @@ fn read(element: &Element, lines: &mut Vec<(String, String)>) {
     let text = Some(element.text.trim().to_owned()).filter(|text| !text.is_empty());
     let words: Vec<String> = text.into_iter().chain(element.attributes.iter().map(attribute)).collect();
     if !words.is_empty() {
-        lines.push((element.name.clone(), words.join("  ")));
+        lines.push((element.name.clone(), one_line(&words.join("  "))));
     }
     element.children.iter().for_each(|child| read(child, lines));
 }

@@ -1,12 +1,12 @@
 //! The EPP client's commands, and the frames that they send.
 
-use crate::answer::Stop;
+use crate::{answer::Stop, input};
 use clap::{Args, Subcommand, ValueEnum};
 use epp_client::{
     Answer, Session,
     frame::{command, elements, hello, object, transfer},
 };
-use std::{fs, io::Read, path::PathBuf};
+use std::path::{Path, PathBuf};
 
 #[derive(Clone, Copy, Debug, Default, ValueEnum)]
 pub enum Kind {
@@ -89,7 +89,7 @@ pub enum Verb {
     /// Ask for the greeting.
     #[command(after_long_help = "Example:\n  namingo-admin epp --as alpha --xml hello")]
     Hello,
-    /// Send frames as they are: a file with one or more <epp> documents, or - for standard input.
+    /// Send frames as they are: a file with one or more <epp> documents, or - for standard input. At most 64 MiB.
     #[command(after_long_help = "Example:\n  namingo-admin epp --as alpha send update.xml")]
     Send { file: PathBuf },
 }
@@ -161,7 +161,7 @@ impl Verb {
             Verb::Create(create) => create.inside() + &create.fee.extension("create")?,
             Verb::Renew { name, years, fee } => renew(session, name, *years)? + &fee.extension("renew")?,
             Verb::Transfer { op, name, authinfo_file, fee } => {
-                let authinfo = authinfo_file.as_ref().map(first_line).transpose()?.unwrap_or_default();
+                let authinfo = authinfo_file.as_deref().map(first_line).transpose()?.unwrap_or_default();
                 let op = ["request", "query", "approve", "reject", "cancel"][*op as usize];
                 transfer(op, "domain", &(elements("name", [name.as_str()]) + &authinfo))
                     + &fee.extension("transfer")?
@@ -210,22 +210,16 @@ fn renew(session: &mut Session, name: &str, years: u8) -> Result<String, Stop> {
     Ok(object("renew", "domain", &inside))
 }
 
-fn first_line(file: &PathBuf) -> Result<String, Stop> {
-    let text = fs::read_to_string(file).map_err(|e| Stop::Usage(format!("{}: {e}", file.display())))?;
+fn first_line(file: &Path) -> Result<String, Stop> {
+    let text = input::text(file, input::SMALL_FILE_MAX)?;
     let secret = text.lines().next().unwrap_or_default();
     Ok(format!("<authInfo>{}</authInfo>", elements("pw", [secret])))
 }
 
 /// Splits a file into its documents.
-fn documents(file: &PathBuf) -> Result<Vec<String>, Stop> {
+fn documents(file: &Path) -> Result<Vec<String>, Stop> {
     const END: &str = "</epp>";
-    let mut text = String::new();
-    let read = if file.as_os_str() == "-" {
-        std::io::stdin().lock().read_to_string(&mut text).map(drop)
-    } else {
-        fs::read_to_string(file).map(|read| text = read)
-    };
-    read.map_err(|e| Stop::Usage(format!("{}: {e}", file.display())))?;
+    let text = input::text(file, input::FILE_MAX)?;
     let parts = text.split_inclusive(END).map(str::trim).filter(|part| !part.is_empty());
     let all: Vec<String> = parts.map(str::to_owned).collect();
     if all.is_empty() || !all.iter().all(|part| part.ends_with(END)) {

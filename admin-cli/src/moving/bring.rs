@@ -17,7 +17,6 @@ use escrow::Source;
 use ring::digest::{Context, SHA256};
 use serde::Serialize;
 use std::{
-    io::{self, IsTerminal, Write},
     sync::Arc,
     time::{Duration, Instant},
 };
@@ -60,7 +59,7 @@ impl Run {
         let digest = self.digest(&source)?;
         let (import, next, index) = match self.interrupted(client, &digest).await? {
             Some((import, next)) => {
-                eprintln!("import {import} goes on with part {next}");
+                crate::output::note(&format!("import {import} goes on with part {next}"));
                 (import, next, Index::of(client, &self.files, &source).await?)
             }
             None => self.begin(client, &source, digest).await?,
@@ -70,6 +69,7 @@ impl Run {
         let (mut parts, reading) = self.parts(source, index, next);
         let begun = Instant::now();
         let mut number = next;
+        let mut progress = crate::output::Progress::default();
         while let Some(part) = parts.recv().await {
             let Part { objects, name_servers, origins, places, .. } = part;
             let request =
@@ -81,10 +81,10 @@ impl Run {
                 refused.add(Line::new(place, *kind, name, why))?;
             }
             number += 1;
-            progress(brought, false);
+            progress.show(&format!("{brought} objects came"));
         }
         reading.await.map_err(|cause| Stop::Failed(cause.to_string()))??;
-        progress(brought, true);
+        drop(progress);
         let seconds = begun.elapsed().as_secs_f64();
         refused.finish()?;
         let text = format!(
@@ -183,12 +183,4 @@ async fn send(client: &Client, part: &ImportPart) -> Result<ImportBrought, Stop>
         }
     }
     Ok(client.call(part).await?)
-}
-
-/// Shows progress at a terminal.
-fn progress(brought: u64, is_last: bool) {
-    let mut err = io::stderr();
-    if err.is_terminal() {
-        let _ = write!(err, "\r{brought} objects came{}", if is_last { "\n" } else { "" });
-    }
 }

@@ -3,12 +3,14 @@
 #![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
 
 mod domain;
+mod files;
 mod money;
 mod policy;
 mod prices;
 mod program;
 #[path = "../../../protocols/admin/tests/support/mod.rs"]
 mod support;
+mod text;
 mod zone;
 
 use admin::TlsSocket;

@@ -3,6 +3,7 @@
 //! Most checks ignore comments. This folder is not searched, because it has to name what it forbids.
 
 mod documents;
+mod input_output;
 mod modules;
 mod source;
 mod test_files;

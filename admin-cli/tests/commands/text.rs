@@ -1,0 +1,82 @@
+//! Text stays text: what others typed neither steers the terminal nor forges a line, and files stay exact.
+
+use crate::{
+    program::{ask, done},
+    support::Node,
+};
+use serde_json::Value;
+use std::{fs, process::Command};
+
+const HOSTILE: &str = "a\u{1b}[2J\u{7}\u{9b}\u{7f}\u{202e}\u{2028}\r\nforged";
+const ESCAPED: &str = r"a\u{1b}[2J\u{7}\u{9b}\u{7f}\u{202e}\u{2028}\r\nforged";
+
+#[track_caller]
+fn assert_harmless(text: &str) {
+    assert!(text.chars().all(|c| c == '\n' || matches!(c, ' '..='~')), "{text:?}");
+    assert!(!text.lines().any(|line| line.starts_with("forged")), "{text}");
+}
+
+#[tokio::test]
+async fn control_characters_are_escaped_in_text_json_and_errors() {
+    let node = Node::start().await;
+    done(&node, &["tld", "create", "example", "--minimum-data"]).await;
+    done(&node, &["tld", "block", "example", "hate", "--note", HOSTILE]).await;
+    let table = done(&node, &["tld", "show", "example", "--names"]).await;
+    assert_harmless(&table);
+    assert!(table.ends_with(&format!("{ESCAPED}\n")), "{table}");
+
+    let json = done(&node, &["tld", "show", "example", "--names", "--json"]).await;
+    assert_harmless(&json);
+    assert_eq!(serde_json::from_str::<Value>(&json).unwrap()["names"][0]["note"], HOSTILE);
+
+    // this line is neither in a table nor in a sheet
+    let refused = ask(&node, &["tld", "block", "example", HOSTILE]).await.out;
+    assert_harmless(&refused);
+    assert!(refused.contains(&format!("refused: {ESCAPED}: ")), "{refused}");
+
+    for command in
+        [&["registrar", "show", HOSTILE][..], &["tld", "plan", HOSTILE], &["tld", "plan", HOSTILE, "--json"]]
+    {
+        let error = ask(&node, command).await.err;
+        assert_harmless(&error);
+        assert!(error.contains("[2J"), "{error}");
+    }
+    let usage = ask(&node, &["journal", "--rows", "\u{9b}\u{202e}"]).await;
+    assert_harmless(&usage.err);
+    assert_eq!((usage.status, usage.err.contains(r"\u{9b}\u{202e}")), (2, true), "{}", usage.err);
+}
+
+#[tokio::test]
+async fn data_for_files_stays_exact() {
+    let node = Node::start().await;
+    node.accredit(&["alpha"]).await;
+    done(&node, &["money", "account", "alpha", "EUR"]).await;
+    done(&node, &["money", "pay", "alpha", "5.00 EUR", "--reference", "a\u{200f}b\u{2028}c"]).await;
+    let statement = done(&node, &["money", "statement", "alpha", "EUR"]).await;
+    assert!(statement.contains("a\u{200f}b\u{2028}c"), "{statement}");
+}
+
+#[tokio::test]
+async fn the_suggested_command_survives_a_shell() {
+    let node = Node::start().await;
+    let name = "it's $(echo 5) `echo 6` *.toml";
+    fs::write(node.data_dir().join(name), "zone = \"shop\"\n").unwrap();
+    let plan = done(&node, &["tld", "plan", name]).await;
+    let (_, arguments) = plan.trim_end().rsplit_once("namingo-admin ").unwrap();
+    let words = Command::new("sh").arg("-c").arg(format!("printf '%s\\n' {arguments}")).output().unwrap();
+    let words = String::from_utf8(words.stdout).unwrap();
+    assert!(words.contains(&format!("tld\napply\n{name}\n--plan\n")), "{words}");
+}
+
+#[tokio::test]
+async fn a_seller_can_not_have_characters_that_xml_forbids() {
+    let node = Node::start().await;
+    let seller =
+        ["money", "seller", "--name", "Registry", "--street", "Quay", "--city", "Delft", "--country", "NL"];
+    done(&node, &seller).await;
+    for (flag, field) in [("--company-id", "company_id"), ("--name", "name"), ("--city", "address")] {
+        let ran = ask(&node, &["money", "seller", flag, "12\u{ffff}34"]).await;
+        assert!(ran.status == 1 && ran.err.contains(field) && ran.err.contains("U+FFFF"), "{}", ran.err);
+    }
+    assert!(!done(&node, &["money", "seller"]).await.contains('\u{ffff}'));
+}
