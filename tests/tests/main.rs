@@ -29,6 +29,7 @@ mod people;
 mod pressure;
 mod rst;
 mod sealing;
+mod sources;
 mod still_clock;
 mod stories;
 mod tour;

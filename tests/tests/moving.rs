@@ -2,10 +2,8 @@
 
 use std::{
     collections::BTreeSet,
-    env,
     fmt::Write,
     fs,
-    os::unix::fs::PermissionsExt,
     path::{Path, PathBuf},
     process::{Command, Output, Stdio},
     thread::sleep,
@@ -314,30 +312,6 @@ fn a_zone_leaves_with_its_classes_and_its_name_servers_in_other_zones() {
     other.run("namingo-admin tld create moved --minimum-data");
     other.run("namingo-admin import run copy --reason test");
     assert!(other.run("namingo-admin domain show a.moved").contains("used.b.stays"));
-}
-
-#[test]
-fn an_export_of_the_php_version_is_complete_only_if_the_database_succeeds() {
-    let dir = TempDir::new().unwrap();
-    let mariadb = dir.path().join("mariadb");
-    // prints the constant lines of the query, which are the names of files and columns
-    fs::write(&mariadb, "#!/bin/sh\nsed -n \"s/^SELECT '\\(.*\\)';$/\\1/p\"\nexit $STATUS\n").unwrap();
-    fs::set_permissions(&mariadb, fs::Permissions::from_mode(0o755)).unwrap();
-    let files = dir.path().join("files");
-    let export = |status: &str| {
-        let mut script = Command::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../packaging/from-php-namingo"));
-        let path = format!("{}:{}", dir.path().display(), env::var("PATH").unwrap());
-        script.arg(&files).arg("XX").env("PATH", path).env("STATUS", status).output().unwrap()
-    };
-    let output = export("1");
-    assert!(!output.status.success() && !files.exists(), "{output:?}");
-    let output = export("0");
-    assert!(output.status.success(), "{output:?}");
-
-    // the import knows all columns
-    let registry = Registry::start(1, 0);
-    let (done, output) = registry.admin(1, &["import", "try", files.to_str().unwrap()]);
-    assert!(done, "{output}");
 }
 
 #[test]
