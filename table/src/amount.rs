@@ -1,0 +1,72 @@
+//! Amounts of money as people and spreadsheets write them.
+
+use crate::{error::quoted, layout::narrow, records::trim};
+
+/// An amount in minor units, for a currency with that many decimals. It is never rounded.
+///
+/// The error is a sentence with the value and the remedy. `1.250` is one, since it can mean 1250 or 1.25.
+pub fn parse_amount(text: &str, decimals: u32) -> Result<i64, String> {
+    let (shown, places) = (quoted(text), decimals as usize);
+    let example = if places == 0 { "1250".to_owned() } else { format!("1250.{:0<places$}", 5) };
+    let invalid = || format!("{shown} is not an amount: write it as {example}");
+    let plain: String = trim(text).chars().map(ascii).collect();
+    let (is_negative, number) = signed(&plain);
+    let (whole, point, fraction) = match number.rfind(['.', ',']).map(|at| number.split_at(at)) {
+        // a mark that comes twice stands between thousands
+        Some((whole, rest)) if !whole.contains(&rest[..1]) => (whole, &rest[..1], &rest[1..]),
+        _ => (number, "", ""),
+    };
+    let digits = ungrouped(whole).filter(|_| is_digits(fraction) || point.is_empty() && !whole.is_empty());
+    let digits = digits.ok_or_else(invalid)?;
+    let can_be_thousands = fraction.len() == 3 && (1..=3).contains(&whole.len()) && !whole.starts_with('0');
+    let is_usual_form = places == 3 && point == ".";
+    if can_be_thousands && !is_usual_form {
+        return Err(format!(
+            "{shown} is ambiguous, since {point:?} can mark thousands or decimals: write the amount as {example}"
+        ));
+    }
+    let fraction = fraction.trim_end_matches('0');
+    if fraction.len() > places {
+        return Err(format!("{shown} has more decimals than the currency, which has {places}: round it"));
+    }
+    let units: i64 =
+        format!("0{digits}{fraction:0<places$}").parse().map_err(|_| format!("{shown} is too large"))?;
+    Ok(if is_negative { -units } else { units })
+}
+
+fn ascii(c: char) -> char {
+    match narrow(c) {
+        '\u{2212}' | '\u{2013}' => '-',
+        '\u{2019}' => '\'',
+        c if c.is_whitespace() => ' ',
+        c => c,
+    }
+}
+
+/// Accountants also write a negative amount as `5.00-` or `(5.00)`.
+fn signed(text: &str) -> (bool, &str) {
+    let in_brackets = || text.strip_prefix('(')?.strip_suffix(')');
+    match text.strip_prefix('-').or_else(|| text.strip_suffix('-')).or_else(in_brackets) {
+        Some(rest) => (true, rest.trim()),
+        None => (false, text.strip_prefix('+').unwrap_or(text).trim()),
+    }
+}
+
+fn is_digits(text: &str) -> bool {
+    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
+}
+
+/// The digits of a whole number, which may be grouped as 1,234,567 or, in India, as 12,34,567.
+fn ungrouped(whole: &str) -> Option<String> {
+    let Some(mark) = whole.chars().find(|c| !c.is_ascii_digit()) else { return Some(whole.to_owned()) };
+    let groups: Vec<&str> = whole.split(mark).collect();
+    let [first, middle @ .., last] = &groups[..] else { return None };
+    let all_have = |length: usize| middle.iter().all(|group| group.len() == length);
+    let is_grouped = matches!(mark, '.' | ',' | ' ' | '\'')
+        && groups.iter().all(|group| is_digits(group))
+        && first.len() <= 3
+        && !first.starts_with('0')
+        && (all_have(3) || mark == ',' && all_have(2))
+        && last.len() == 3;
+    is_grouped.then(|| groups.concat())
+}

@@ -1,0 +1,85 @@
+//! What the reader refuses, and what it reports. Neither names the file: the caller knows it.
+
+use std::{fmt, io};
+
+/// Why a row or a file can't be read, and what to do about it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Error {
+    /// Counted from 1. In a workbook, the number of the row.
+    pub line: Option<u64>,
+    pub message: String,
+    /// Nothing after this error can be read. Other errors concern one row.
+    pub is_fatal: bool,
+}
+
+impl Error {
+    pub(crate) fn of_file(message: impl Into<String>) -> Error {
+        Error { line: None, message: message.into(), is_fatal: true }
+    }
+
+    pub(crate) fn fatal(line: u64, message: impl Into<String>) -> Error {
+        Error { line: Some(line), message: message.into(), is_fatal: true }
+    }
+
+    /// An error in one row.
+    pub fn of_row(line: u64, message: impl Into<String>) -> Error {
+        Error { line: Some(line), message: message.into(), is_fatal: false }
+    }
+}
+
+impl From<io::Error> for Error {
+    fn from(error: io::Error) -> Error {
+        Error::of_file(error.to_string())
+    }
+}
+
+impl std::error::Error for Error {}
+
+/// Something that the reader skipped or assumed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Notice {
+    /// The first line that it concerns.
+    pub line: Option<u64>,
+    pub message: String,
+}
+
+impl Notice {
+    pub fn at(line: u64, message: impl Into<String>) -> Notice {
+        Notice { line: Some(line), message: message.into() }
+    }
+}
+
+fn located(f: &mut fmt::Formatter<'_>, line: Option<u64>, message: &str) -> fmt::Result {
+    match line {
+        Some(line) => write!(f, "line {line}: {message}"),
+        None => f.write_str(message),
+    }
+}
+
+impl fmt::Display for Error {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        located(f, self.line, &self.message)
+    }
+}
+
+impl fmt::Display for Notice {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        located(f, self.line, &self.message)
+    }
+}
+
+/// A value for a message: in quotes, without control characters, and short.
+pub(crate) fn quoted(text: &str) -> String {
+    match text.char_indices().nth(60) {
+        Some((end, _)) => format!("{:?}...", &text[..end]),
+        None => format!("{text:?}"),
+    }
+}
+
+/// The first few values for a message, and how many more there are.
+pub(crate) fn listed<'t>(values: impl ExactSizeIterator<Item = &'t str>) -> String {
+    const SHOWN: usize = 20;
+    let more = values.len().saturating_sub(SHOWN);
+    let shown = values.take(SHOWN).map(quoted).collect::<Vec<_>>().join(", ");
+    if more == 0 { shown } else { format!("{shown} and {more} more") }
+}

@@ -1,0 +1,258 @@
+//! The rows of a table, with their cells by column name.
+
+use crate::{
+    Error, Layout, Notice, Record, Records, Source,
+    header::{self, Shape, Slot},
+    layout::{FORMULA_ERRORS, is_comment, is_null},
+    records::trim,
+};
+use std::{collections::BTreeMap, sync::Arc};
+
+/// Reads a table row by row. After an error that [is fatal](Error::is_fatal), it ends.
+pub struct Reader<'a> {
+    records: Records<'a>,
+    layout: Layout,
+    names: Arc<[&'static str]>,
+    shape: Shape,
+    is_sheet: bool,
+    /// The line and the number of cells of the first row.
+    first_row: Option<(u64, usize)>,
+    notices: Vec<Notice>,
+    /// Notices that many rows can cause, each with its first line and a count.
+    repeated: BTreeMap<&'static str, (u64, u64)>,
+}
+
+/// A row of a table.
+#[derive(Clone, Debug)]
+pub struct Row {
+    /// The line on which it begins.
+    pub line: u64,
+    names: Arc<[&'static str]>,
+    /// In the layout's order.
+    values: Vec<Value>,
+}
+
+#[derive(Clone, Debug, Default)]
+struct Value {
+    text: String,
+    /// Our own export says that it is meant exactly so.
+    is_literal: bool,
+    is_null: bool,
+}
+
+impl Value {
+    fn trimmed(&self) -> &str {
+        if self.is_literal { &self.text } else { trim(&self.text) }
+    }
+}
+
+impl Row {
+    fn find(&self, column: &str) -> Option<&Value> {
+        self.names.iter().position(|name| *name == column).map(|index| &self.values[index])
+    }
+
+    /// The cell without the spaces around it. It is empty if the file has no such column.
+    pub fn get(&self, column: &str) -> &str {
+        self.find(column).map_or("", Value::trimmed)
+    }
+
+    /// As [`Row::get`], but `None` for an empty cell, and for `NULL` if the layout [has nulls](Layout::nulls).
+    pub fn value(&self, column: &str) -> Option<&str> {
+        self.find(column).filter(|value| !value.is_null).map(Value::trimmed).filter(|text| !text.is_empty())
+    }
+
+    /// As [`Row::get`], but with the spaces that stand inside quotes.
+    pub fn exact(&self, column: &str) -> &str {
+        self.find(column).map_or("", |value| &value.text)
+    }
+}
+
+impl<'a> Reader<'a> {
+    /// Reads up to the header. An error means that the file is no table, or not one of this layout.
+    pub fn new(source: Source<'a>, layout: &Layout) -> Result<Reader<'a>, Error> {
+        let (mut lines, mut notices) = source.lines(layout)?;
+        let shape = header::find(&mut lines, layout, &mut notices)?;
+        let is_sheet = lines.is_sheet;
+        let mut records = Records::lenient(lines, shape.separator);
+        // in another column, "#1042" can be a value
+        records.skips_comments =
+            layout.has_comments && matches!(shape.slots.first(), Some(Slot::Column(0) | Slot::Unnamed));
+        let names = layout.columns.iter().map(|column| column.name).collect();
+        let (layout, repeated) = (layout.clone(), BTreeMap::new());
+        Ok(Reader { records, layout, names, shape, is_sheet, first_row: None, notices, repeated })
+    }
+
+    /// The columns of the layout that the file has, in the file's order.
+    pub fn columns(&self) -> Vec<&'static str> {
+        let name = |slot: &Slot| if let Slot::Column(index) = slot { Some(self.names[*index]) } else { None };
+        self.shape.slots.iter().filter_map(name).collect()
+    }
+
+    pub fn has(&self, column: &str) -> bool {
+        self.columns().contains(&column)
+    }
+
+    /// The header as it is written. It is empty if the file has none.
+    pub fn header(&self) -> &[String] {
+        self.shape.header.as_deref().unwrap_or_default()
+    }
+
+    /// What was skipped or assumed so far. There are only a few, however long the file is.
+    pub fn notices(&self) -> Vec<Notice> {
+        let counted = self.repeated.iter().map(|(message, (line, count))| match count {
+            1 => Notice::at(*line, *message),
+            _ => Notice::at(*line, format!("{message} ({count} times)")),
+        });
+        self.notices.iter().cloned().chain(counted).collect()
+    }
+
+    fn note(&mut self, line: u64, message: &'static str) {
+        self.repeated.entry(message).or_insert((line, 0)).1 += 1;
+    }
+
+    /// `None` for a record that holds no data.
+    fn row(&mut self, mut record: Record) -> Result<Option<Row>, Error> {
+        let (line, width) = (record.line, self.shape.slots.len());
+        let escaped = self.shape.slots.iter().position(|slot| *slot == Slot::Escaped);
+        let escaped = escaped.and_then(|at| record.cells.get(at)).cloned().unwrap_or_default();
+        if self.is_skipped(&record, &escaped) {
+            return Ok(None);
+        }
+        let is_literal = |at: usize, header: &[String]| {
+            header.get(at).is_some_and(|name| escaped.split('/').any(|listed| trim(listed) == name))
+        };
+        let has_break =
+            |(at, cell): (usize, &String)| cell.contains(['\n', '\r']) && !is_literal(at, self.header());
+        if !self.is_sheet && record.cells.iter().enumerate().any(has_break) {
+            let least = if self.allows_short_rows() { self.layout.required() } else { width };
+            record.check_quotes(self.shape.separator, least)?;
+            self.note(line, "a value in quotes continues on the next line");
+        }
+        self.fit(&mut record)?;
+        let mut values = vec![Value::default(); self.names.len()];
+        for (at, (cell, is_quoted)) in record.cells.into_iter().zip(record.quoted).enumerate().take(width) {
+            match self.shape.slots[at] {
+                Slot::Column(index) if is_literal(at, self.header()) => {
+                    let text = cell.strip_prefix('\'').unwrap_or(&cell).to_owned();
+                    values[index] = Value { text, is_literal: true, is_null: false };
+                }
+                Slot::Column(index) => values[index] = self.value(line, index, cell, is_quoted)?,
+                Slot::Unnamed if trim(&cell).is_empty() => {}
+                Slot::Unnamed if self.layout.ignores_unknown && self.shape.header.is_some() => {
+                    self.note(line, "ignored a value in a column without a name");
+                }
+                Slot::Unnamed => {
+                    let message = format!(
+                        "column {} has a value but no name: name it in a header, or remove it",
+                        at + 1
+                    );
+                    return Err(Error::of_row(line, message));
+                }
+                Slot::Escaped | Slot::Ignored => {}
+            }
+        }
+        Ok(Some(Row { line, names: self.names.clone(), values }))
+    }
+
+    fn is_skipped(&mut self, record: &Record, escaped: &str) -> bool {
+        let mut filled = record.cells.iter().enumerate().filter(|(_, cell)| !trim(cell).is_empty());
+        let Some((at, first)) = filled.next() else { return true };
+        let is_alone = filled.next().is_none();
+        let is_key = self.shape.slots.get(at) == Some(&Slot::Column(0))
+            && self.shape.slots[..at].iter().all(|slot| *slot == Slot::Unnamed);
+        let is_one_line = self.is_sheet || !record.cells.iter().any(|cell| cell.contains(['\n', '\r']));
+        if self.layout.has_comments
+            && is_comment(first)
+            && is_one_line
+            && escaped.is_empty()
+            && (is_key || is_alone)
+        {
+            return true;
+        }
+        let is_header = !is_alone && record.cells.iter().map(|cell| trim(cell)).eq(self.header());
+        if is_header {
+            self.note(record.line, "skipped a repetition of the header");
+        }
+        is_header
+    }
+
+    fn allows_short_rows(&self) -> bool {
+        self.layout.has_short_rows || self.is_sheet || self.shape.header.is_none()
+    }
+
+    /// Checks the number of cells. A separator without quotes around it moves all later values to the wrong columns.
+    fn fit(&mut self, record: &mut Record) -> Result<(), Error> {
+        let (line, count, width) = (record.line, record.cells.len(), self.shape.slots.len());
+        let used = record.cells.iter().rposition(|cell| !trim(cell).is_empty()).map_or(0, |last| last + 1);
+        let last = if let Some(Slot::Column(index)) = self.shape.slots.last() { Some(*index) } else { None };
+        let (separator, named) = (self.shape.separator, self.header().len());
+        let takes_rest = self.layout.last_takes_rest && last.is_some_and(|last| last + 1 == self.names.len());
+        let mismatch = |expected: String, has_more: bool| {
+            let remedy = match has_more {
+                true => format!(
+                    "put quotes around a value that contains {separator:?}, or remove the extra cells"
+                ),
+                false => "add the missing cells, even if they are empty".to_owned(),
+            };
+            let count = if count == 1 { "1 cell".to_owned() } else { format!("{count} cells") };
+            Err(Error::of_row(line, format!("the row has {count}, and {expected}: {remedy}")))
+        };
+        if used > width && takes_rest && !self.is_sheet && !record.quoted[width - 1..used].contains(&true) {
+            record.cells[width - 1] = record.cells[width - 1..used].join(&separator.to_string());
+        } else if used > width && named == 0 {
+            return mismatch(format!("a row is {}", self.names.join(",")), true);
+        } else if used > width || count < width && !self.allows_short_rows() {
+            return mismatch(format!("the header has {width}"), used > width);
+        }
+        // Empty cells beyond the header are harmless if all rows have them, or if the last column can't be empty.
+        let ends_required = last.is_some_and(|last| self.layout.columns[last].is_required);
+        if named > 0 && !self.is_sheet && !takes_rest && !ends_required {
+            let (first_line, first_count) = *self.first_row.get_or_insert((line, count));
+            if count.max(named) != first_count.max(named) {
+                let message = format!(
+                    "the row has {count} cells, line {first_line} has {first_count}, and the header has {named}: put \
+                     quotes around a value that contains {separator:?}, or remove the extra cells"
+                );
+                return Err(Error::of_row(line, message));
+            }
+            if count > named {
+                self.note(line, "ignored empty cells beyond the last column");
+            }
+        }
+        Ok(())
+    }
+
+    fn value(&mut self, line: u64, column: usize, mut text: String, is_quoted: bool) -> Result<Value, Error> {
+        let trimmed = trim(&text);
+        if FORMULA_ERRORS.contains(&trimmed) {
+            let name = self.names[column];
+            return Err(Error::of_row(
+                line,
+                format!("{name} is {trimmed}: correct the formula in the spreadsheet"),
+            ));
+        }
+        let is_null = self.layout.has_nulls && is_null(trimmed);
+        if is_null {
+            self.note(line, "read NULL or \\N as an empty cell");
+        }
+        if (!is_quoted || self.is_sheet) && trimmed.len() < text.len() {
+            text = trimmed.to_owned();
+        }
+        if text.contains('\r') {
+            text = text.replace("\r\n", "\n").replace('\r', "\n");
+        }
+        Ok(Value { text, is_literal: false, is_null })
+    }
+}
+
+impl Iterator for Reader<'_> {
+    type Item = Result<Row, Error>;
+
+    fn next(&mut self) -> Option<Result<Row, Error>> {
+        loop {
+            if let Some(row) = self.records.next()?.and_then(|record| self.row(record)).transpose() {
+                return Some(row);
+            }
+        }
+    }
+}
