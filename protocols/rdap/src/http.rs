@@ -57,6 +57,7 @@ fn accept(method: &Method, uri: &Uri) -> Result<Query, Problem> {
     Query::read(uri.path()).map_err(|fault| match fault {
         RequestFault::TooLong => Problem::UriTooLong,
         RequestFault::NotOffered => Problem::NotOffered,
+        RequestFault::NotImplemented => Problem::NotImplemented,
         fault => Problem::Malformed(fault),
     })
 }

@@ -24,6 +24,8 @@ pub(crate) enum RequestFault {
     TooLong,
     /// This service has no such resource.
     NotOffered,
+    /// A kind of query that RFC 9082 defines and this service doesn't support.
+    NotImplemented,
     /// A `%` without two hexadecimal digits, or the decoded text is not UTF-8.
     PercentEncoding,
     Name(NameFault),
@@ -35,6 +37,7 @@ impl fmt::Display for RequestFault {
         match self {
             RequestFault::TooLong => write!(f, "The path is longer than {PATH_MAX} octets."),
             RequestFault::NotOffered => f.write_str("This service does not offer that resource."),
+            RequestFault::NotImplemented => f.write_str("This service does not support that kind of query."),
             RequestFault::PercentEncoding => f.write_str("The path is not percent-encoded UTF-8."),
             RequestFault::Name(fault) => write!(f, "The path has no valid domain name: {fault}."),
             RequestFault::Handle => write!(f, "A handle has 1 to {HANDLE_MAX} printable characters."),
@@ -62,6 +65,9 @@ impl Query {
             ("domain", Some(object)) => Ok(Query::Domain(name(object)?)),
             ("nameserver", Some(object)) => Ok(Query::NameServer(name(object)?)),
             ("entity", Some(object)) => Ok(Query::Entity(handle(object)?)),
+            ("ip" | "autnum", Some(_)) | ("domains" | "nameservers" | "entities", _) => {
+                Err(RequestFault::NotImplemented)
+            }
             _ => Err(RequestFault::NotOffered),
         }
     }
@@ -133,8 +139,8 @@ mod tests {
             ("*", RequestFault::NotOffered),
             ("/help/more", RequestFault::NotOffered),
             ("/domain", RequestFault::NotOffered),
-            ("/ip/192.0.2.1", RequestFault::NotOffered),
-            ("/domains", RequestFault::NotOffered),
+            ("/ip/192.0.2.1", RequestFault::NotImplemented),
+            ("/domains", RequestFault::NotImplemented),
             ("/domain/", RequestFault::Name(NameFault::Empty)),
             ("/domain//", RequestFault::Name(NameFault::Empty)),
             ("/domain/a.test/b", RequestFault::Name(NameFault::LabelCharacter)),

@@ -19,7 +19,7 @@ const QUERIES: &[(&str, &str, u16)] = &[
     ("registrar-without-iana-id", "/entity/BETA", 200),
     ("help", "/help", 200),
     ("not-found", "/domain/free.test", 404),
-    ("not-offered", "/ip/192.0.2.1", 404),
+    ("not-offered", "/ip/192.0.2.1", 501),
     ("malformed", "/domain/under_score.test", 400),
 ];
 
@@ -197,10 +197,14 @@ async fn missing_objects_are_404() {
         "/entity/Alpha%20Names%20Ltd.",
         "/",
         "/domain",
-        "/domains?name=example.test",
         "/Domain/example.test",
     ] {
         assert_eq!(server.get(path).await.status, 404, "{path}");
+    }
+    for path in
+        ["/domains?name=example.test", "/nameservers?ip=192.0.2.1", "/entities?fn=A*", "/autnum/64496"]
+    {
+        assert_eq!(server.get(path).await.status, 501, "{path}");
     }
     assert_eq!(server.get("/entity/alpha").await.json()["handle"], "9995");
 }

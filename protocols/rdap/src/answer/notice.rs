@@ -58,7 +58,8 @@ impl Heads {
         Heads {
             domain: Template::of(|[uri]| domain(uri, &plain)),
             redacted: Template::of(|[uri]| domain(uri, &redacted)),
-            help: Template::of(|[uri]| head(&plain, &[terms.notice(uri), guide(uri, &help)])),
+            // help lists every extension of the service (RFC 9083 section 4.1)
+            help: Template::of(|[uri]| head(&redacted, &[terms.notice(uri), guide(uri, &help)])),
             other: Template::of(|[uri]| head(&plain, &[terms.notice(uri)])),
         }
     }

@@ -13,6 +13,8 @@ pub(crate) enum Problem {
     NotFound,
     /// Unknown kind of resource.
     NotOffered,
+    /// RFC 9082 section 1.
+    NotImplemented,
     Malformed(RequestFault),
     Method,
     UriTooLong,
@@ -40,6 +42,7 @@ impl Problem {
         match self {
             Problem::NotFound => (StatusCode::NOT_FOUND, "not_found"),
             Problem::NotOffered => (StatusCode::NOT_FOUND, "invalid"),
+            Problem::NotImplemented => (StatusCode::NOT_IMPLEMENTED, "invalid"),
             Problem::Malformed(_) => (StatusCode::BAD_REQUEST, "invalid"),
             Problem::Method => (StatusCode::METHOD_NOT_ALLOWED, "invalid"),
             Problem::UriTooLong => (StatusCode::URI_TOO_LONG, "invalid"),
@@ -53,6 +56,7 @@ impl Problem {
         match self {
             Problem::NotFound => "This registry has no such object.".into(),
             Problem::NotOffered => RequestFault::NotOffered.to_string(),
+            Problem::NotImplemented => RequestFault::NotImplemented.to_string(),
             Problem::Malformed(fault) => fault.to_string(),
             Problem::Method => "This service supports GET and HEAD.".into(),
             Problem::UriTooLong => RequestFault::TooLong.to_string(),
