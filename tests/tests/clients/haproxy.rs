@@ -1,26 +1,28 @@
-//! Tests HAProxy with the configuration in `docs/haproxy.cfg`: the node behind it counts the real clients.
+//! Tests HAProxy with the configuration in `docs/haproxy.cfg`: the nodes count the real clients, and the public
+//! services outlive the majority.
 
 use super::{output, tool};
 use std::{
     fs,
-    net::{Ipv4Addr, SocketAddr, TcpListener},
+    net::{Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener},
     path::Path,
     process::{Child, Command, Stdio},
     thread::sleep,
     time::{Duration, Instant},
 };
-use tests::process::Registry;
+use tests::process::{self, Registry};
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
     net::TcpSocket,
 };
 
-/// How long HAProxy may take to notice that a node is ready.
+/// How long HAProxy may take to start, and to notice that a node is gone.
 const READY_LIMIT: Duration = Duration::from_secs(60);
 
 struct Proxy {
     process: Child,
     whois: SocketAddr,
+    das: SocketAddr,
     rdap: SocketAddr,
     epp: SocketAddr,
 }
@@ -32,35 +34,52 @@ impl Drop for Proxy {
     }
 }
 
-/// Starts HAProxy with the documented file, adapted to one node and free ports.
+/// Starts HAProxy with the documented file, adapted to the nodes' ports. RDAP goes without TLS.
 fn start(haproxy: &Path, registry: &Registry) -> Proxy {
     let documented = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/haproxy.cfg");
     let mut text = fs::read_to_string(documented).unwrap();
-    let free: Vec<TcpListener> = (0..4).map(|_| TcpListener::bind("127.0.0.1:0").unwrap()).collect();
-    let [whois, das, rdap, epp] = [0, 1, 2, 3].map(|at| free[at].local_addr().unwrap());
-    for (service, at, base, public) in [
-        ("whois", whois, 7043, "43"),
-        ("das", das, 7044, "44"),
-        ("rdap", rdap, 7080, "443"),
-        ("epp", epp, 7700, "700"),
-    ] {
-        let (head, rest) = text.split_once(&format!("listen {service}\n")).unwrap();
-        let (_, rest) = rest.split_once('\n').unwrap();
-        let server = rest.lines().next().unwrap();
-        let node = server.split_whitespace().nth(2).unwrap();
-        let own = rest.replacen(node, &registry.at(1, base).to_string(), 1);
-        text = format!("{head}listen {service}\n    bind {at} # :{public}\n{own}");
+    let [whois, das, rdap, epp] = [7501, 7502, 7503, 7504].map(|base| registry.at(1, base));
+    for (at, public, own, base) in
+        [(whois, 43, 43, 7043), (das, 44, 44, 7044), (rdap, 443, 7080, 7080), (epp, 700, 700, 7700)]
+    {
+        let end = if public == 443 {
+            " "
+        } else {
+            "
+"
+        };
+        text = text.replace(&format!("bind :{public}{end}"), &format!("bind {at}{end}"));
+        let ipv6 = if has_ipv6() { format!("bind ::1:{} ", at.port()) } else { "# ".to_owned() };
+        text = text.replace(&format!("bind :::{public} "), &ipv6);
+        for node in registry.nodes() {
+            for (own, base) in [(own, base), (7090, 7090)] {
+                text =
+                    text.replace(&format!("192.0.2.{node}:{own} "), &format!("{} ", registry.at(node, base)));
+            }
+        }
     }
-    let others = |line: &&str| !line.contains("server node-2") && !line.contains("server node-3");
-    let status = format!("port {}", registry.at(1, 7090).port());
-    let text =
-        text.lines().filter(others).collect::<Vec<_>>().join("\n").replace("port 7090", &status) + "\n";
+    text = text.replace(" ssl crt /etc/haproxy/rdap.pem", "");
+    let is_local = |line: &str| {
+        line.starts_with('#')
+            || !(line.contains("192.0.2.") || line.contains("bind :") && !line.contains("::1:"))
+    };
+    assert!(text.lines().all(is_local), "{text}");
     let config = registry.data_dir.join("haproxy.cfg");
     fs::write(&config, text).unwrap();
-    drop(free);
     output(Command::new(haproxy).arg("-c").arg("-f").arg(&config));
-    let process = Command::new(haproxy).arg("-f").arg(&config).stdout(Stdio::null()).spawn().unwrap();
-    Proxy { process, whois, rdap, epp }
+    let log = fs::File::create(registry.data_dir.join("haproxy.log")).unwrap();
+    let process =
+        Command::new(haproxy).arg("-f").arg(&config).stdout(Stdio::null()).stderr(log).spawn().unwrap();
+    let begun = Instant::now();
+    while std::net::TcpStream::connect(epp).is_err() {
+        assert!(begun.elapsed() < READY_LIMIT, "HAProxy does not listen");
+        sleep(Duration::from_millis(50));
+    }
+    Proxy { process, whois, das, rdap, epp }
+}
+
+fn has_ipv6() -> bool {
+    TcpListener::bind((Ipv6Addr::LOCALHOST, 0)).is_ok()
 }
 
 /// Sends octets from one of this machine's own addresses and returns the answer.
@@ -78,20 +97,40 @@ fn ask(from: u8, at: SocketAddr, sent: &str) -> std::io::Result<String> {
 }
 
 #[test]
-fn behind_haproxy_the_real_client_is_counted() {
+fn behind_haproxy_the_real_client_is_counted_and_the_public_services_outlive_the_majority() {
     let Some(haproxy) = tool("haproxy") else { return };
-    let mut registry = Registry::start(1, 0);
+    let mut registry = Registry::start(3, 0);
     assert!(registry.stop());
-    let access = "[access]\nproxies = [\"127.0.0.1\"]\nunlimited = []\n";
+    let access = "[access]\nproxies = [\"127.0.0.1\"]\nunlimited = [\"127.0.0.1\", \"::1\"]\n";
     registry.configure("[limits.whois]\n", &format!("{access}[limits.whois]\nqueries_per_minute = 2\n"));
     registry.configure("[limits.rdap]\n", "[limits.rdap]\nqueries_per_minute = 1\n");
-    registry.restart(1, 0);
+    registry.restart(3, 0);
     let proxy = start(&haproxy, &registry);
-    // HAProxy closes connections until it has noticed that the node is ready. Use a client that is not checked later.
+    let greeting = epp_client_greeting(&proxy, &registry);
+    assert!(greeting.contains("<greeting>"), "{greeting}");
+
+    registry.kill(2);
+    registry.kill(3);
+    let log = registry.data_dir.join("haproxy.log");
     let begun = Instant::now();
-    while !ask(9, proxy.whois, "nothing.test\r\n").is_ok_and(|answer| answer.contains("nothing.test")) {
-        assert!(begun.elapsed() < READY_LIMIT, "no answer through HAProxy");
+    while !fs::read_to_string(&log).unwrap().contains("'epp' has no server available") {
+        assert!(begun.elapsed() < READY_LIMIT, "{}", fs::read_to_string(&log).unwrap());
         sleep(Duration::from_millis(200));
+    }
+    let mut addresses = vec![proxy.whois.ip()];
+    match has_ipv6() {
+        true => addresses.push(Ipv6Addr::LOCALHOST.into()),
+        false => println!("SKIPPED: this machine has no IPv6, so HAProxy was tried over IPv4 only"),
+    }
+    for ip in addresses {
+        let at = |service: SocketAddr| SocketAddr::new(ip, service.port());
+        assert!(process::whois(at(proxy.whois), "example.test").unwrap().contains("Registry Domain ID"));
+        assert_eq!(process::http(at(proxy.rdap), "GET", "/domain/example.test").unwrap().0, 200);
+        let names = ["example.test".to_owned()];
+        assert_eq!(
+            process::das(at(proxy.das), &names).unwrap(),
+            process::das(registry.at(1, 7044), &names).unwrap()
+        );
     }
     let whois = |from| ask(from, proxy.whois, "nothing.test\r\n").unwrap();
     assert!(!whois(2).contains("too many queries") && !whois(2).contains("too many queries"));
@@ -105,8 +144,6 @@ fn behind_haproxy_the_real_client_is_counted() {
     let limited = rdap(2);
     assert!(limited.starts_with("HTTP/1.1 429") && limited.contains("retry-after: "), "{limited}");
     assert!(rdap(3).starts_with("HTTP/1.1 404"));
-    let greeting = epp_client_greeting(&proxy, &registry);
-    assert!(greeting.contains("<greeting>"), "{greeting}");
 }
 
 /// Reads the greeting of EPP, whose TLS connection passes through the proxy.
