@@ -9,8 +9,8 @@ use crate::{
 use admin::{
     Client,
     wire::{
-        Decision, ProviderAdd, ProviderAdded, ProviderChange, ProviderList, ProviderRemove, Server,
-        ZoneDecide, ZoneExport, ZoneState, ZoneStatus, ZoneView,
+        Decision, ProviderAdd, ProviderAdded, ProviderChange, ProviderList, ProviderRemove, SecondaryView,
+        Server, ZoneDecide, ZoneExport, ZoneState, ZoneStatus, ZoneView,
     },
 };
 use clap::{Args, Subcommand};
@@ -148,12 +148,11 @@ async fn status(client: &Client) -> Result<Answer, Stop> {
     let rows: Vec<_> = zones.iter().map(row).collect();
     let mut text = columns(["ZONE", "STATE", "SERIAL", "DELEGATIONS", "PUBLISHED"], &rows);
     let server = |zone: &ZoneView| {
-        let (name, serial) = (zone.zone.clone(), zone.serial);
+        let name = zone.zone.clone();
         let behind = move |s: u64| format!("{s} s behind");
         let each = zone.secondaries.iter().map(move |server| {
             let lag = server.behind_s.map_or_else(|| "current".to_owned(), behind);
-            let ahead = server.serial.zip(serial).is_some_and(|(has, ours)| is_ahead(has, ours));
-            let lag = if ahead && !server.behind_signer { "ahead of the registry".to_owned() } else { lag };
+            let lag = if ahead(zone, server).is_some() { "ahead of the registry".to_owned() } else { lag };
             let provider = server.provider.clone();
             [
                 name.clone(),
@@ -171,13 +170,27 @@ async fn status(client: &Client) -> Result<Answer, Stop> {
         text.push('\n');
         text.push_str(&columns(["ZONE", "PROVIDER", "SERVER", "SERIAL", "", "LAST ERROR"], &servers));
     }
-    zones.iter().for_each(|zone| advise(&mut text, zone));
+    for zone in &zones {
+        advise(&mut text, zone);
+        if let Some(serial) = zone.secondaries.iter().filter_map(|server| ahead(zone, server)).max() {
+            let name = &zone.zone;
+            // writing into a String can't fail
+            let _ = write!(
+                text,
+                "\nA server of {name} has a higher serial than the registry, for example after a migration or a restore.\n  \
+                 Unless it is a signer, it ignores the zone until you run: namingo-admin zone raise-serial {name} --above {serial}\n"
+            );
+        }
+    }
     Answer::new(&zones, text)
 }
 
-/// Compares serials according to RFC 1982. A signer's serial may also be ahead.
-fn is_ahead(has: u32, ours: u32) -> bool {
-    (1..1 << 31).contains(&has.wrapping_sub(ours))
+/// The serial of a server that is above the registry's (RFC 1982). That is normal for a signer that has the newest
+/// version, and for servers behind it.
+fn ahead(zone: &ZoneView, server: &SecondaryView) -> Option<u32> {
+    let (has, ours) = server.serial.zip(zone.serial)?;
+    let is_normal = server.behind_signer || (server.signed && server.behind_s.is_none());
+    (!is_normal && (1..1 << 31).contains(&has.wrapping_sub(ours))).then_some(has)
 }
 
 /// Explains what stops a zone, and what to do.

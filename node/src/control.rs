@@ -174,6 +174,7 @@ impl Control for Operator {
             provider: seen.provider,
             address: seen.at.to_string(),
             behind_signer: seen.behind_signer,
+            signed: seen.is_signed,
             serial: seen.serial,
             behind_s: seen.behind.map(|behind| behind.as_secs()),
             error: seen.error,

@@ -172,7 +172,7 @@ async fn live(
         let service = letters.and_then(|letters| letters.service);
         let desk = Desk { operator, cluster: cluster.clone(), activity, elections: jobs.elections.clone() };
         let parts = servers::Parts { keys, trids, metrics, node_metrics, hangups, watch, desk, service };
-        let servers = open.insert(Servers::open(file, bundle.node, &cluster, parts, &shutdown).await?);
+        let servers = open.insert(Servers::open(file, bundle.node, &jobs, parts, &shutdown).await?);
         readiness.serving(true);
         tracing::info!(node = bundle.node, "ready");
         Err(servers.ended().await)

@@ -1,11 +1,13 @@
 //! Starts the public services of a node with their addresses and limits.
 
 use crate::{
-    consensus::{Peers, speaks},
+    consensus::Peers,
     desk::Desk,
     failure::Failure,
+    jobs::Jobs,
     metrics::NodeMetrics,
     reload::{Certificate, Reload},
+    zones,
 };
 use cluster::{Addresses, ClusterFile, ServiceLimits};
 use net::{BindError, Limits, Listener, Metrics, Patience, Plain, Queries, Service, Shutdown, tls::Identity};
@@ -61,7 +63,7 @@ impl Servers {
     pub async fn open(
         file: &ClusterFile,
         node: u64,
-        cluster: &Peers,
+        Jobs { cluster, frame, .. }: &Jobs,
         parts: Parts,
         shutdown: &Shutdown,
     ) -> Result<Servers, Failure> {
@@ -106,13 +108,9 @@ impl Servers {
             let listener = bind(Service::Dns, address).await?;
             let datagrams = UdpSocket::bind(address).await.map_err(|e| Failure::port("dns", address, &e))?;
             let site = Arc::new(dns::Site::new(parts.keys.clone(), &file.repository.name, &parts.metrics));
-            let (watch, leading) = (parts.watch.clone(), cluster.clone());
-            let (watched, asking, ending) = (site.clone(), cluster.clone(), shutdown.clone());
-            open.spawn(async move {
-                if let Err(why) = watch.run(asking, watched, move || speaks(&leading), ending).await {
-                    tracing::error!(service = "dns", %why, "the providers' servers can't be told of new zones");
-                }
-            });
+            let notifier = dns::Notifier::bind(parts.watch.clone(), site.clone(), address.ip()).await;
+            let notifier = notifier.map_err(|e| Failure::port("dns", address, &e))?;
+            open.spawn(zones::notify(notifier, cluster.clone(), frame.clone(), shutdown.clone()));
             open.spawn(dns::serve((listener, datagrams), cluster.clone(), site, shutdown.clone()));
         }
         if let Some((address, certificate)) = addresses.panel.zip(certificate.as_ref()) {

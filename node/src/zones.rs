@@ -1,7 +1,10 @@
-//! Metrics of what goes out to name servers: the published serials, what prevents a publication, and how recent the
-//! providers' servers are.
+//! What goes out to name servers: the job that notifies them, and metrics of the published serials, of what prevents a
+//! publication, and of how recent the providers' servers are.
 
-use dns::{Seen, Watch};
+use crate::consensus::{Peers, speaks};
+use dns::{Notifier, Seen, Watch};
+use job::{Frame, Spec};
+use net::Shutdown;
 use prometheus_client::{
     collector::Collector,
     encoding::{DescriptorEncoder, EncodeMetric},
@@ -9,8 +12,24 @@ use prometheus_client::{
     registry::Unit,
 };
 use registry::{hold, zone};
-use std::{fmt, sync::Arc};
+use std::{fmt, sync::Arc, time::Duration};
 use storage::Store;
+
+/// Notifies and checks the providers' servers until `shutdown` is requested. A server that fails doesn't fail the job,
+/// because it has its own metrics and alerts.
+pub async fn notify(mut notifier: Notifier, cluster: Peers, frame: Frame, mut shutdown: Shutdown) {
+    let mut job = frame.register("dns-notify", Spec { every: Duration::ZERO, ..Spec::DEFAULT });
+    let forever = async {
+        loop {
+            job.wait().await;
+            job.run(notifier.step(&cluster, speaks(&cluster))).await;
+        }
+    };
+    tokio::select! {
+        () = shutdown.requested() => {}
+        () = forever => {}
+    }
+}
 
 /// Reads the values when Prometheus asks for them.
 pub struct ZoneCollector {

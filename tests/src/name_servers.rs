@@ -45,6 +45,12 @@ pub struct NameServer {
 
 impl Drop for NameServer {
     fn drop(&mut self) {
+        self.stop();
+    }
+}
+
+impl NameServer {
+    fn stop(&mut self) {
         // its other processes end only if it is asked
         let pid = i32::try_from(self.child.id()).ok().and_then(rustix::process::Pid::from_raw);
         let _ = pid.map(|pid| rustix::process::kill_process(pid, rustix::process::Signal::TERM));
@@ -170,6 +176,19 @@ impl NameServer {
         let child =
             command.stdin(Stdio::null()).stdout(output).stderr(log).spawn().expect("the server starts");
         NameServer { at, child, dir }
+    }
+
+    /// Stops a Knot, and starts it again with its data after `meanwhile`.
+    ///
+    /// # Panics
+    /// It can't be started.
+    pub fn restart_knot(&mut self, file: &str, meanwhile: impl FnOnce()) {
+        self.stop();
+        meanwhile();
+        let log =
+            fs::OpenOptions::new().append(true).open(self.dir.path().join("log")).expect("the log file");
+        let mut knot = Command::new("/usr/sbin/knotd");
+        self.child = knot.arg("-c").arg(self.dir.path().join(file)).stderr(log).spawn().expect("Knot starts");
     }
 
     pub fn log(&self) -> String {

@@ -1,11 +1,13 @@
 //! Names resolve: name servers of other authors take the zones from a registry of several nodes.
 
+use crate::alerts::prometheus::Prometheus;
 use std::{
     thread::sleep,
     time::{Duration, Instant},
 };
 use tests::{
     epp::Session,
+    fault_proxy::{FaultProxy, Mode},
     gate::Gate,
     name_servers::{NameServer, Ports, are_installed},
     process::Registry,
@@ -189,4 +191,106 @@ fn a_signed_zone_is_checked_on_its_way_and_a_bad_signature_reaches_nobody() {
         assert_eq!((validator.serial(), public.serial()), (Some(serial), Some(serial)));
         resolves(&public, &name);
     }
+}
+
+/// Waits until `zone status` shows the only server in a state.
+fn wait_status(registry: &Registry, is_wanted: impl Fn(&serde_json::Value) -> bool) {
+    let until = Instant::now() + Duration::from_secs(60);
+    loop {
+        let (_, said) = registry.admin(1, &["zone", "status", "--json"]);
+        let zones: Vec<serde_json::Value> = serde_json::from_str(&said).unwrap();
+        if is_wanted(&zones.iter().find(|zone| zone["zone"] == "example").unwrap()["secondaries"][0]) {
+            return;
+        }
+        assert!(Instant::now() < until, "{said}");
+        sleep(Duration::from_millis(100));
+    }
+}
+
+fn is_current(server: &serde_json::Value) -> bool {
+    server["behind_s"].is_null() && server["error"].is_null() && server["serial"].is_number()
+}
+
+/// Without a NOTIFY, Knot would wait for the SOA refresh of 15 minutes.
+#[test]
+fn a_signer_gets_every_change_although_its_serial_is_ahead_or_it_was_away() {
+    if !are_installed(&["knotd", "kdig"]) {
+        return;
+    }
+    let registry = Registry::start(1, 0);
+    registry.set_policy("example", &[("dns", DNS)]);
+    let ports = Ports::default();
+    let (to_signer, to_registry) =
+        (FaultProxy::start(ports.of("192.0.2.31")), FaultProxy::start(registry.at(1, 7053)));
+    let secret = registry.provider("quay", &[to_signer.at], &[]);
+    let place = ("knot-signer.conf", "192.0.2.31");
+    let mut signer = NameServer::start_behind([to_registry.at; 3], place, &ports, ("quay", &secret));
+    let mut session = registry.session(1, "alpha");
+    let arrives = |signer: &NameServer, name: &str| {
+        let begun = Instant::now();
+        resolves(signer, name);
+        println!("{name} arrived after {:?}", begun.elapsed());
+        wait_status(&registry, is_current);
+    };
+    create(&mut session, "first.example");
+    arrives(&signer, "first.example");
+
+    // Knot takes a serial for each difference that it catches up on
+    signer.restart_knot(place.0, || {
+        for n in 0..10 {
+            create(&mut session, &format!("missed-{n}.example"));
+            sleep(Duration::from_millis(150));
+        }
+        wait_status(&registry, |server| server["error"].is_string() && server["behind_s"].as_u64() > Some(0));
+    });
+    arrives(&signer, "missed-9.example");
+    for n in 0..3 {
+        sleep(Duration::from_secs(1));
+        create(&mut session, &format!("steady-{n}.example"));
+    }
+    arrives(&signer, "steady-2.example");
+    let (_, said) = registry.admin(1, &["zone", "status"]);
+    assert!(said.contains("current") && !said.contains("raise-serial"), "{said}");
+
+    let prometheus = Prometheus::watch(&registry);
+    for (name, proxy, mode, alert) in [
+        ("refused.example", &to_registry, Mode::Refuse, "NameServerBehind"),
+        ("stalled.example", &to_registry, Mode::StallAfter(""), "NameServerBehind"),
+        ("silent.example", &to_signer, Mode::Silent, "NameServerFails"),
+    ] {
+        proxy.set(mode);
+        create(&mut session, name);
+        proxy.wait_hit();
+        wait_status(&registry, |server| server["behind_s"].as_u64() > Some(0));
+        prometheus.iter().for_each(|prometheus| prometheus.fires(alert));
+        proxy.set(Mode::Pass);
+        arrives(&signer, name);
+        prometheus.iter().for_each(|prometheus| prometheus.ends(alert));
+    }
+}
+
+#[test]
+fn a_server_with_the_serial_of_the_former_registry_gets_a_hint_that_works() {
+    if !are_installed(&["knotd", "kdig"]) {
+        return;
+    }
+    let (former, registry, ports) = (Registry::start(1, 0), Registry::start(1, 0), Ports::default());
+    let place = ("knot-secondary.conf", "192.0.2.23");
+    former.set_policy("example", &[("dns", DNS)]);
+    let secret = former.provider("quay", &[ports.of(place.1)], &[]);
+    let knot = NameServer::start(&former, place, &ports, ("quay", &secret));
+    knot.wait_for(&["example", "SOA"], "SOA");
+    let high = knot.serial().unwrap() + 1_000_000;
+    assert!(former.admin(1, &["zone", "raise-serial", "example", "--above", &high.to_string()]).0);
+    knot.wait_for(&["example", "SOA"], &(high + 1).to_string());
+
+    registry.set_policy("example", &[("dns", DNS)]);
+    registry.provider("quay", &[knot.at], &[]);
+    create(&mut registry.session(1, "alpha"), "new.example");
+    wait_status(&registry, |server| server["serial"] == high + 1 && server["behind_s"].as_u64() > Some(0));
+    let (_, said) = registry.admin(1, &["zone", "status"]);
+    let above = (high + 1).to_string();
+    assert!(said.contains(&format!("zone raise-serial example --above {above}")), "{said}");
+    assert!(registry.admin(1, &["zone", "raise-serial", "example", "--above", &above]).0);
+    assert!(!registry.admin(1, &["zone", "status"]).1.contains("ahead of the registry"));
 }

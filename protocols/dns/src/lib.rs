@@ -16,7 +16,7 @@ mod udp;
 mod watch;
 
 pub use served::catalog_name;
-pub use watch::{Seen, Watch};
+pub use watch::{Notifier, Seen, Watch};
 
 use keys::TsigKeys;
 use net::{Answers, Listener, Metrics, Plain, Service, Shutdown};
@@ -24,15 +24,18 @@ use registry::{Backend, seal::Keys};
 use std::sync::Arc;
 use tokio::{net::UdpSocket, sync::Semaphore};
 
-/// How many transfers run at the same time. Each one keeps its view of the state until it ends.
-const TRANSFERS: usize = 4;
+/// How many transfers of a whole zone run at the same time. Each one keeps its view of the state until it ends.
+pub const FULL_TRANSFERS: usize = 16;
+/// The same for differences and the catalog, which never wait for a whole zone.
+const INCREMENTAL_TRANSFERS: usize = 32;
 
 /// Everything that responses need besides the registry's state.
 pub struct Site {
     keys: TsigKeys,
     repository: String,
     answers: Answers,
-    transfers: Semaphore,
+    full_transfers: Semaphore,
+    incremental_transfers: Semaphore,
 }
 
 impl Site {
@@ -42,7 +45,8 @@ impl Site {
             keys: TsigKeys::new(keys, repository),
             repository: repository.to_owned(),
             answers: metrics.answers(Service::Dns, query::WORDS),
-            transfers: Semaphore::new(TRANSFERS),
+            full_transfers: Semaphore::new(FULL_TRANSFERS),
+            incremental_transfers: Semaphore::new(INCREMENTAL_TRANSFERS),
         }
     }
 }

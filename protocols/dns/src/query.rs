@@ -2,13 +2,13 @@
 
 use crate::{
     Site,
-    answer::{Sequence, single},
+    answer::{self, Sequence},
     served::{Part, Served},
 };
 use domain::{
     base::{
-        Message, MessageBuilder, ParsedName, StreamTarget,
-        iana::{Class, Opcode, Rcode, Rtype},
+        Message, ParsedName,
+        iana::{Class, Opcode, OptRcode, Rtype},
     },
     rdata::{Soa, tsig::Time48},
     tsig::ServerSequence,
@@ -39,6 +39,8 @@ pub(crate) struct Transfer {
     pub sequence: Sequence,
     pub zone: String,
     pub part: Part,
+    /// Whether all delegations are sent, which an IXFR can also lead to.
+    pub is_full: bool,
 }
 
 /// # Errors
@@ -52,26 +54,27 @@ pub(crate) fn judge(view: &View, site: &Site, octets: Vec<u8>, over: Over) -> Re
     }
     let ring = site.keys.ring(view)?;
     let mut sequence = match ServerSequence::request(&*ring, &mut request, Time48::now()) {
-        Ok(Some(sequence)) => sequence,
-        Ok(None) => return Ok(refuse(site, &request, None, Rcode::REFUSED)),
+        Ok(sequence) => sequence,
         Err(error) => {
             site.answers.count("refused", 1);
-            let message = MessageBuilder::from_target(StreamTarget::new_vec())
-                .ok()
-                .and_then(|message| error.build_message(&request, message).ok());
-            return Ok(message.map_or(Reply::Nothing, |m| Reply::Message(m.finish().into_target())));
+            return Ok(message(answer::tsig_error(&request, error)));
         }
     };
+    if let Some(rcode) = edns_error(&request) {
+        site.answers.count("invalid", 1);
+        return Ok(message(answer::error(&request, sequence.as_mut(), rcode)));
+    }
+    let Some(mut sequence) = sequence else { return Ok(refuse(site, &request, None, OptRcode::REFUSED)) };
     if request.header().opcode() != Opcode::QUERY {
-        return Ok(refuse(site, &request, Some(&mut sequence), Rcode::NOTIMP));
+        return Ok(refuse(site, &request, Some(&mut sequence), OptRcode::NOTIMP));
     }
     let question = request.sole_question().ok().filter(|question| question.qclass() == Class::IN);
     let Some((zone, qtype)) = question.map(|q| (q.qname().to_string(), q.qtype())) else {
         site.answers.count("invalid", 1);
-        return Ok(message(single(&request, Some(&mut sequence), Rcode::FORMERR, None)));
+        return Ok(message(answer::error(&request, Some(&mut sequence), OptRcode::FORMERR)));
     };
     let Some(served) = Served::find(view, &site.repository, &zone)? else {
-        return Ok(refuse(site, &request, Some(&mut sequence), Rcode::NOTAUTH));
+        return Ok(refuse(site, &request, Some(&mut sequence), OptRcode::NOTAUTH));
     };
     let part = match (qtype, over) {
         (Rtype::AXFR, Over::Tcp) => Part::Whole,
@@ -83,21 +86,38 @@ pub(crate) fn judge(view: &View, site: &Site, octets: Vec<u8>, over: Over) -> Re
         (Rtype::SOA, _) | (Rtype::IXFR, Over::Udp) => {
             site.answers.count("soa", 1);
             let soa = served.soa();
-            return Ok(message(single(&request, Some(&mut sequence), Rcode::NOERROR, Some(&soa))));
+            return Ok(message(answer::single(&request, &mut sequence, &soa, over == Over::Udp)));
         }
-        _ => return Ok(refuse(site, &request, Some(&mut sequence), Rcode::REFUSED)),
+        _ => return Ok(refuse(site, &request, Some(&mut sequence), OptRcode::REFUSED)),
     };
     site.answers.count(if matches!(part, Part::Whole) { "axfr" } else { "ixfr" }, 1);
-    Ok(Reply::Transfer(Box::new(Transfer { request, sequence, zone, part })))
+    let is_full = served.is_full_transfer(view, part)?;
+    Ok(Reply::Transfer(Box::new(Transfer { request, sequence, zone, part, is_full })))
+}
+
+/// Checks the OPT record (RFC 6891 sections 6.1.1 and 6.1.3).
+fn edns_error(request: &Message<Vec<u8>>) -> Option<OptRcode> {
+    let Ok(additional) = request.additional() else { return Some(OptRcode::FORMERR) };
+    let count = additional.map_while(Result::ok).filter(|record| record.rtype() == Rtype::OPT).count();
+    match (count, request.opt()) {
+        (0, _) => None,
+        (1, Some(opt)) => (opt.version() != 0).then_some(OptRcode::BADVERS),
+        _ => Some(OptRcode::FORMERR),
+    }
 }
 
 fn message(octets: Option<Vec<u8>>) -> Reply {
     octets.map_or(Reply::Nothing, Reply::Message)
 }
 
-fn refuse(site: &Site, request: &Message<Vec<u8>>, sequence: Option<&mut Sequence>, rcode: Rcode) -> Reply {
+fn refuse(
+    site: &Site,
+    request: &Message<Vec<u8>>,
+    sequence: Option<&mut Sequence>,
+    rcode: OptRcode,
+) -> Reply {
     site.answers.count("refused", 1);
-    message(single(request, sequence, rcode, None))
+    message(answer::error(request, sequence, rcode))
 }
 
 /// The serial that the sender of an IXFR request already has.

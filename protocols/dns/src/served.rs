@@ -66,6 +66,15 @@ impl Served {
         }
     }
 
+    /// Whether a transfer sends all delegations of a zone.
+    pub fn is_full_transfer(&self, view: &View, part: Part) -> Result<bool, Fault> {
+        Ok(match (self, part) {
+            (Served::Catalog { .. }, _) => false,
+            (Served::Zone(..), Part::Whole) => true,
+            (Served::Zone(_, zone), Part::Since(serial)) => matches!(zone.since(view, serial)?, Since::Whole),
+        })
+    }
+
     /// Passes the records of a transfer to `out`, in the order in which they are sent.
     pub fn each<E: From<Fault>>(
         &self,

@@ -45,8 +45,9 @@ pub(crate) async fn send<B: Backend>(
     backend: &B,
     site: &Arc<Site>,
 ) -> io::Result<()> {
-    // the semaphore is never closed
-    let _seat = site.transfers.acquire().await.map_err(io::Error::other)?;
+    let permits = if transfer.is_full { &site.full_transfers } else { &site.incremental_transfers };
+    // the semaphores are never closed
+    let _permit = permits.acquire().await.map_err(io::Error::other)?;
     let (pages, mut read) = mpsc::channel(AHEAD);
     let view = backend.view(Freshness::Local).await.map_err(io::Error::other)?;
     let repository = site.repository.clone();

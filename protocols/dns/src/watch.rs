@@ -1,36 +1,38 @@
 //! Watches the providers' servers. The leader notifies each server of a new serial until the server has it (RFC 1996).
-//! Every node asks the servers for their serials.
+//! Every node checks which version the servers have.
 
 mod messages;
+mod probe;
+mod socket;
 mod target;
 
-use crate::{Site, keys::name_of, served::Served};
-use messages::{Heard, Question};
-use net::Shutdown;
+use crate::{Site, keys::name_of, records::Line, served::Served};
+use domain::base::Message;
+use messages::{Request, Response};
+use probe::Probes;
 use registry::{
     Backend, DomainName, Freshness, hold,
     tables::{PROVIDER, ZONE},
     zone,
 };
 use ring::rand::{SecureRandom, SystemRandom};
+use socket::Sockets;
 use std::{
     collections::{BTreeMap, HashMap},
     io,
-    net::{Ipv4Addr, Ipv6Addr, SocketAddr},
+    net::{IpAddr, SocketAddr},
     sync::{Arc, Mutex, MutexGuard, PoisonError},
     time::{Duration, Instant},
 };
 use storage::{Fault, Memo, View};
 use target::{State, Target};
-use tokio::{net::UdpSocket, time::timeout};
-use tracing::{debug, error};
+use tokio::time::timeout;
+use tracing::debug;
 
 /// How often to check which messages are due.
 const TICK: Duration = Duration::from_millis(20);
 /// Time limit for an answer.
 const PATIENCE: Duration = Duration::from_secs(2);
-/// The maximum size of an answer, in octets.
-const ANSWER_MAX: usize = 4096;
 
 /// The state of a provider's server for one zone, as this node sees it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -39,6 +41,8 @@ pub struct Seen {
     pub provider: String,
     pub at: SocketAddr,
     pub behind_signer: bool,
+    /// Whether it serves a signed zone, whose serials are the signer's.
+    pub is_signed: bool,
     /// The serial in its last answer.
     pub serial: Option<u32>,
     /// For how long it has not had the newest version; `None`: it has it.
@@ -53,17 +57,14 @@ pub struct Watch {
     states: Mutex<BTreeMap<Target, State>>,
 }
 
-/// A message that waits for its answer.
-struct Open {
+/// A request that waits for its response.
+struct Pending {
     target: Target,
-    question: Question,
-    at: Instant,
-}
-
-/// A message to send.
-struct Due {
-    target: Target,
-    question: Question,
+    request: Request,
+    /// The right records for a probe.
+    expected: Vec<Line>,
+    /// When it was sent, and the zone's serial then.
+    sent: (Instant, u32),
 }
 
 impl Watch {
@@ -73,55 +74,14 @@ impl Watch {
 
     /// The state of all servers, by zone.
     pub fn seen(&self) -> Vec<Seen> {
-        let states = self.states();
-        states.iter().filter_map(|(target, state)| state.seen(target)).collect()
+        let (states, now) = (self.states(), Instant::now());
+        states.iter().filter_map(|(target, state)| state.seen(target, now)).collect()
     }
 
-    /// Sends notifications and queries until `shutdown` is requested. Only the leader notifies.
-    ///
-    /// # Errors
-    /// No socket could be opened.
-    pub async fn run<B: Backend>(
-        &self,
-        backend: B,
-        site: Arc<Site>,
-        leads: impl Fn() -> bool + Send,
-        shutdown: Shutdown,
-    ) -> io::Result<()> {
-        let socket = socket().await?;
-        let is_mapped = socket.local_addr()?.is_ipv6();
-        let known = Memo::<()>::new(&[ZONE.meta(), PROVIDER.meta()], 1);
-        let (mut open, mut led, mut revision) = (HashMap::new(), false, None);
-        while !shutdown.is_requested() {
-            if let Ok(view) = backend.view(Freshness::Local).await {
-                let now = Instant::now();
-                let is_new_leader = leads() && !led;
-                led = leads();
-                let looked = known.revision(&view).and_then(|found| {
-                    if revision != Some(found) {
-                        self.follow(&view, &site, now)?;
-                        revision = Some(found);
-                    }
-                    // after a restore, nobody is notified until a person has checked the registry
-                    let tells = led && hold::since(&view)?.is_none();
-                    self.messages(&view, &site, (tells, is_new_leader), now, &mut open)
-                });
-                drop(view);
-                match looked {
-                    Ok(messages) => {
-                        for (octets, at) in messages {
-                            let to = if is_mapped { mapped(at) } else { at };
-                            if let Err(cause) = socket.send_to(&octets, to).await {
-                                debug!(service = "dns", %to, %cause, "a message could not be sent");
-                            }
-                        }
-                    }
-                    Err(fault) => error!(service = "dns", %fault, "the zones can't be read"),
-                }
-            }
-            self.listen(&socket, &mut open).await;
+    fn receive(&self, pending: &Pending, response: Response) {
+        if let Some(state) = self.states().get_mut(&pending.target) {
+            state.receive(&pending.request, pending.sent, response, Instant::now());
         }
-        Ok(())
     }
 
     /// Adds new zones, serials and servers, and removes deleted ones.
@@ -147,87 +107,122 @@ impl Watch {
         }
         Ok(())
     }
+}
+
+/// Sends the notifications and queries, and keeps a [`Watch`] up to date.
+pub struct Notifier {
+    watch: Arc<Watch>,
+    site: Arc<Site>,
+    sockets: Sockets,
+    pending: HashMap<u16, Pending>,
+    tables: Memo<()>,
+    revision: Option<u64>,
+    was_notifying: bool,
+}
+
+impl Notifier {
+    /// `source` is the address at which this node serves its zones.
+    ///
+    /// # Errors
+    /// No socket could be opened.
+    pub async fn bind(watch: Arc<Watch>, site: Arc<Site>, source: IpAddr) -> io::Result<Notifier> {
+        let (sockets, tables) = (Sockets::bind(source).await?, Memo::new(&[ZONE.meta(), PROVIDER.meta()], 1));
+        Ok(Notifier {
+            watch,
+            site,
+            sockets,
+            pending: HashMap::new(),
+            tables,
+            revision: None,
+            was_notifying: false,
+        })
+    }
+
+    /// Sends what is due, and receives responses for a moment. Only the leader notifies.
+    ///
+    /// # Errors
+    /// The zones can't be read.
+    pub async fn step<B: Backend>(&mut self, backend: &B, is_leader: bool) -> io::Result<()> {
+        let view = backend.view(Freshness::Local).await.map_err(io::Error::other)?;
+        let messages = self.messages(&view, is_leader).map_err(io::Error::other)?;
+        drop(view);
+        for (message, to) in messages {
+            if let Err(cause) = self.sockets.send(&message, to).await {
+                debug!(service = "dns", %to, %cause, "a message could not be sent");
+            }
+        }
+        self.listen().await;
+        Ok(())
+    }
 
     /// The messages to send now.
-    fn messages(
-        &self,
-        view: &View,
-        site: &Site,
-        (leads, is_new_leader): (bool, bool),
-        now: Instant,
-        open: &mut HashMap<u16, Open>,
-    ) -> Result<Vec<(Vec<u8>, SocketAddr)>, Fault> {
+    fn messages(&mut self, view: &View, is_leader: bool) -> Result<Vec<(Vec<u8>, SocketAddr)>, Fault> {
+        let (now, site, revision) = (Instant::now(), &self.site, Some(self.tables.revision(view)?));
+        if self.revision != revision {
+            self.watch.follow(view, site, now)?;
+            self.revision = revision;
+        }
+        // after a restore, nobody is notified until a person has checked the registry
+        let notifies = is_leader && hold::since(view)?.is_none();
+        let begins_to_notify = notifies && !self.was_notifying;
+        self.was_notifying = notifies;
         let mut due = Vec::new();
-        for (target, state) in self.states().iter_mut() {
-            if is_new_leader {
-                state.tell_anew(now);
+        for (target, state) in self.watch.states().iter_mut() {
+            if begins_to_notify {
+                state.notify_again(now);
             }
-            let questions = state.due(target.zone.is_none(), leads, now);
-            due.extend(questions.into_iter().map(|question| Due { target: target.clone(), question }));
+            let mut requests =
+                Vec::from_iter(notifies.then(|| state.notify_due(target.zone.is_none(), now)).flatten());
+            if let Some(origin) = &target.zone {
+                let probes = || match zone::by_name(view, origin)? {
+                    Some(zone) => Probes::of(view, origin, &zone),
+                    None => Ok(Probes::default()),
+                };
+                requests.extend(state.queries_due(now, probes)?);
+            }
+            due.extend(requests.into_iter().map(|request| (target.clone(), request)));
         }
         let mut messages = Vec::new();
-        for Due { target, question } in due {
+        for (target, request) in due {
             let name = target
                 .zone
                 .as_ref()
                 .map_or_else(|| crate::catalog_name(&site.repository), ToString::to_string);
             let Some(served) = Served::find(view, &site.repository, &name)? else { continue };
+            let expected = match (&request, &served) {
+                (Request::Probe(probe), Served::Zone(origin, zone)) => probe.expected(view, origin, zone)?,
+                _ => Vec::new(),
+            };
             let ring = site.keys.ring(view)?;
             let key = name_of(&target.provider).and_then(|name| ring.get(&name).cloned());
             let id = random_id();
-            if let Some(octets) = messages::question(id, &served.soa(), question, key) {
-                messages.push((octets, target.at));
-                open.insert(id, Open { target, question, at: now });
+            if let Some(message) = messages::build(id, &served.soa(), &request, key) {
+                messages.push((message, target.at));
+                self.pending.insert(id, Pending { target, request, expected, sent: (now, served.serial()) });
             }
         }
         Ok(messages)
     }
 
-    /// Receives answers for one tick.
-    async fn listen(&self, socket: &UdpSocket, open: &mut HashMap<u16, Open>) {
-        let mut octets = vec![0; ANSWER_MAX];
+    /// Receives responses for one tick.
+    async fn listen(&mut self) {
         let until = Instant::now() + TICK;
         while let Some(left) = until.checked_duration_since(Instant::now()).filter(|left| !left.is_zero()) {
-            let Ok(came) = timeout(left, socket.recv_from(&mut octets)).await else { break };
-            let Ok((length, from)) = came else { continue };
-            let Some((id, heard)) = messages::answer(&octets[..length]) else { continue };
-            let from = SocketAddr::new(from.ip().to_canonical(), from.port());
-            if open.get(&id).is_some_and(|asked| asked.target.at == from)
-                && let Some(asked) = open.remove(&id)
+            let Ok(received) = timeout(left, self.sockets.receive()).await else { break };
+            let Ok((bytes, from)) = received else { continue };
+            let Some(message) = Message::from_octets(&bytes[..]).ok().filter(|m| m.header().qr()) else {
+                continue;
+            };
+            let id = message.header().id();
+            if self.pending.get(&id).is_some_and(|pending| pending.target.at == from)
+                && let Some(pending) = self.pending.remove(&id)
             {
-                self.heard(&asked, heard);
+                self.watch.receive(&pending, messages::parse(&message, &pending.request, &pending.expected));
             }
         }
-        let now = Instant::now();
-        open.retain(|_, asked| {
-            let waits = now.duration_since(asked.at) < PATIENCE;
-            if !waits {
-                self.heard(asked, Heard::Refused("gives no answer".to_owned()));
-            }
-            waits
-        });
-    }
-
-    fn heard(&self, asked: &Open, heard: Heard) {
-        if let Some(state) = self.states().get_mut(&asked.target) {
-            state.heard(asked.question, heard);
+        for (_, pending) in self.pending.extract_if(|_, pending| pending.sent.0.elapsed() >= PATIENCE) {
+            self.watch.receive(&pending, Response::Timeout);
         }
-    }
-}
-
-/// Opens one socket for IPv4 and IPv6, or for IPv4 only if there is no IPv6.
-async fn socket() -> io::Result<UdpSocket> {
-    match UdpSocket::bind((Ipv6Addr::UNSPECIFIED, 0)).await {
-        Ok(socket) => Ok(socket),
-        Err(_) => UdpSocket::bind((Ipv4Addr::UNSPECIFIED, 0)).await,
-    }
-}
-
-/// The form of an address on a socket for both families.
-fn mapped(at: SocketAddr) -> SocketAddr {
-    match at {
-        SocketAddr::V4(v4) => SocketAddr::new(v4.ip().to_ipv6_mapped().into(), v4.port()),
-        SocketAddr::V6(_) => at,
     }
 }
 

@@ -9,7 +9,8 @@ mod registrar;
 use client::{Client, Lines};
 use registrar::Registrar;
 use registry::{DomainName, zone};
-use std::{collections::BTreeSet, process::Command};
+use std::{collections::BTreeSet, process::Command, sync::Arc, time::Duration};
+use tokio::time::timeout;
 
 /// How many random commands are sent. `NAMINGO_ZONE_COMMANDS` sets another number.
 fn commands() -> usize {
@@ -120,4 +121,89 @@ async fn a_catalog_lists_the_zones() {
     );
     let (mut serial, mut copy) = client.axfr("main.catalog.invalid").await;
     assert_eq!(client.ixfr("main.catalog.invalid", &mut serial, &mut copy).await, 0);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn differences_never_wait_for_whole_zones() {
+    let mut registrar = Registrar::new();
+    let mut client = Client::start(&registrar).await;
+    (0..2000).for_each(|_| registrar.act());
+    registrar.publish();
+    let (mut serial, mut copy) = client.axfr("example").await;
+    let mut stalled = Vec::new();
+    for _ in 0..dns::FULL_TRANSFERS {
+        stalled.push(client.stalled_axfr().await);
+    }
+    // until no further AXFR can begin
+    while timeout(Duration::from_secs(1), client.axfr("example")).await.is_ok() {}
+    (0..50).for_each(|_| registrar.act());
+    registrar.publish();
+    let differences = timeout(Duration::from_secs(40), client.ixfr("example", &mut serial, &mut copy)).await;
+    assert!(differences.unwrap() > 0);
+    drop(stalled);
+    assert_eq!(client.axfr("example").await, (serial, copy));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn kdig_gets_the_edns_and_tsig_responses_of_the_rfcs() {
+    let mut registrar = Registrar::new();
+    let client = Client::start(&registrar).await;
+    registrar.publish();
+    let port = client.at.port().to_string();
+    let kdig = |arguments: &str| {
+        let words = ["@127.0.0.1", "-p", &port, "example"].into_iter().chain(arguments.split(' '));
+        let output = Command::new("kdig").args(words).output().ok()?;
+        Some(String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned())
+    };
+    let (right, wrong) =
+        ("CQkJCQkJCQkJCQkJCQkJCQkJCQkJCQkJCQkJCQkJCQk=", "AQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQE=");
+    for (arguments, expected, absent) in [
+        (
+            format!("SOA +edns -y hmac-sha256:quay:{right}"),
+            &["status: NOERROR", "Version: 0", "size: 1232"][..],
+            "WARNING",
+        ),
+        (
+            format!("SOA +dnssec +tcp -y hmac-sha256:quay:{right}"),
+            &["status: NOERROR", "flags: do"],
+            "WARNING",
+        ),
+        (format!("SOA +noedns -y hmac-sha256:quay:{right}"), &["status: NOERROR"], "EDNS"),
+        (
+            format!("SOA +edns=1 -y hmac-sha256:quay:{right}"),
+            &["BADVERS", "Version: 0", "ANSWER: 0"],
+            "WARNING",
+        ),
+        (format!("AXFR +edns -y hmac-sha256:quay:{right}"), &["ns.elsewhere.invalid."], "WARNING"),
+        (format!("SOA +edns -y hmac-sha256:quay:{wrong}"), &["BADSIG", "Version: 0"], "FORMERR"),
+        (format!("SOA +edns -y hmac-sha256:nobody:{right}"), &["BADKEY", "Version: 0"], "FORMERR"),
+        ("SOA +edns".to_owned(), &["status: REFUSED", "Version: 0"], "TSIG"),
+    ] {
+        let Some(said) = tokio::task::block_in_place(|| kdig(&arguments)) else {
+            return println!(
+                "SKIPPED: kdig is not installed, so it did not check EDNS and TSIG; run tests/run"
+            );
+        };
+        assert!(
+            expected.iter().all(|text| said.contains(text)) && !said.contains(absent),
+            "{arguments}: {said}"
+        );
+    }
+}
+
+#[tokio::test]
+async fn notify_leaves_from_the_address_of_the_primary() {
+    let mut registrar = Registrar::new();
+    let secondary = tokio::net::UdpSocket::bind("127.0.0.1:0").await.unwrap();
+    registrar.add_secondary(secondary.local_addr().unwrap());
+    registrar.publish();
+    let metrics = net::Metrics::register(&mut prometheus_client::registry::Registry::default());
+    let (site, primary) =
+        (Arc::new(dns::Site::new(registrar.keys(), "main", &metrics)), [127, 0, 0, 7].into());
+    let mut notifier = dns::Notifier::bind(Arc::default(), site, primary).await.unwrap();
+    notifier.step(&registrar.nodes[0], true).await.unwrap();
+    let mut message = [0; 512];
+    let (_, from) =
+        timeout(Duration::from_secs(60), secondary.recv_from(&mut message)).await.unwrap().unwrap();
+    assert_eq!((from.ip(), message[2] >> 3), (primary, 4), "the opcode of NOTIFY is 4");
 }

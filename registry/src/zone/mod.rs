@@ -25,7 +25,7 @@ pub use provider::{
     seal_secret,
 };
 pub use publish::{BATCH_MAX, ZonePublish};
-pub use read::{Named, Since, all, by_name, catalogue, differences, nodes, waits_for};
+pub use read::{Named, Since, all, by_name, catalogue, differences, nodes, records, waits_for};
 
 use crate::{dnssec::Ds, journal::JournalKey, name::DomainName, time::Timestamp, tld::Dns};
 use serde::{Deserialize, Serialize};

@@ -48,6 +48,17 @@ pub fn nodes<'d>(
     rows.map(|row| row.and_then(|((_, place), Node { records, .. })| Ok((name_at(name, &place)?, records))))
 }
 
+/// The published records of one name in the zone `origin`.
+pub fn records(
+    db: &impl Read,
+    origin: &DomainName,
+    zone: &Zone,
+    name: &DomainName,
+) -> Result<Records, Fault> {
+    let node = db.get(&ZONE_NODE, &(zone.id, super::place(origin, name)))?;
+    Ok(node.unwrap_or_default().records)
+}
+
 /// The name with this sort key.
 pub(super) fn name_at(zone: &DomainName, place: &str) -> Result<DomainName, Fault> {
     let labels: Vec<_> = place.rsplit(' ').chain([zone.as_str()]).collect();

@@ -7,7 +7,7 @@ mod dashboard;
 mod disks;
 mod leaders;
 mod outside;
-mod prometheus;
+pub mod prometheus;
 
 use std::collections::BTreeSet;
 

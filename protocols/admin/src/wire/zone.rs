@@ -57,6 +57,9 @@ pub struct SecondaryView {
     pub provider: String,
     pub address: String,
     pub behind_signer: bool,
+    /// Whether it serves a signed zone, whose serials are the signer's.
+    #[serde(default)]
+    pub signed: bool,
     /// The serial in its last answer.
     pub serial: Option<u32>,
     /// For how many seconds it has not had the newest version; `None`: it has it.

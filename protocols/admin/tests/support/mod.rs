@@ -174,6 +174,7 @@ impl Control for TwoNodes {
             behind_signer: false,
             serial: Some(1_800_000_000),
             behind_s,
+            signed: false,
             error: error.map(str::to_owned),
         };
         vec![

@@ -2,7 +2,8 @@
 
 use super::{
     Seen,
-    messages::{Heard, Question},
+    messages::{Request, Response},
+    probe::Probes,
 };
 use registry::DomainName;
 use std::{
@@ -28,7 +29,9 @@ const ASK: [Duration; 4] = [
 ];
 /// The longest pause while the server is not current, and the regular pause while it is.
 const PAUSE_MAX: Duration = Duration::from_secs(30);
-/// How often it is notified of a new catalog, since it may not use catalogs at all.
+/// The longest pause between NOTIFY messages that get no response, so that a server catches up as soon as it is back.
+const SILENT_PAUSE_MAX: Duration = Duration::from_secs(1);
+/// How often a server that responds is notified of a new catalog, since it may not use catalogs at all.
 const CATALOG_TELLS: u32 = 3;
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -39,20 +42,40 @@ pub(super) struct Target {
     pub at: SocketAddr,
 }
 
+/// The version that a server is being checked for. It stays the same until the server has it, so that a server that
+/// follows a busy zone closely doesn't seem to fall behind.
+#[derive(Clone, Debug)]
+struct Goal {
+    serial: u32,
+    /// The server's serial before this version was published.
+    previous: Option<u32>,
+    /// The probes that the server has not passed yet.
+    probes: Probes,
+    has_soa: bool,
+    /// When the first later version was published.
+    superseded: Option<Instant>,
+}
+
 #[derive(Clone, Debug)]
 pub(super) struct State {
     pub behind_signer: bool,
     wanted: Option<u32>,
-    /// Since when it has not had the newest serial.
-    since: Instant,
+    goal: Option<Goal>,
+    /// When the oldest version was published that the server is not known to have.
+    behind_since: Option<Instant>,
     serial: Option<u32>,
-    /// The serial that it had when the new one was published.
-    before: Option<u32>,
-    error: Option<String>,
+    /// Its serial when the newest version was published.
+    previous: Option<u32>,
+    is_signed: bool,
+    query_error: Option<String>,
+    notify_error: Option<String>,
+    last_response: Option<Instant>,
+    /// Whether it has responded to a NOTIFY for the newest version.
+    is_notified: bool,
     notifies_sent: u32,
-    next_tell: Instant,
-    asked: u32,
-    next_ask: Instant,
+    next_notify: Instant,
+    queries_sent: u32,
+    next_query: Instant,
 }
 
 impl State {
@@ -60,88 +83,172 @@ impl State {
         State {
             behind_signer: false,
             wanted: None,
-            since: now,
+            goal: None,
+            behind_since: None,
             serial: None,
-            before: None,
-            error: None,
+            previous: None,
+            is_signed: false,
+            query_error: None,
+            notify_error: None,
+            last_response: None,
+            is_notified: false,
             notifies_sent: 0,
-            next_tell: now,
-            asked: 0,
-            next_ask: now,
+            next_notify: now,
+            queries_sent: 0,
+            next_query: now,
         }
     }
 
-    /// Sets the serial that the server should have.
+    /// Sets the serial of the version that the server should have.
     pub fn want(&mut self, serial: u32, now: Instant) {
         if self.wanted == Some(serial) {
             return;
         }
-        if self.is_current() {
-            self.since = now;
-        }
         let is_first = self.wanted.replace(serial).is_none();
-        self.before = self.serial;
-        (self.notifies_sent, self.asked) = (0, 0);
-        self.next_tell = if self.behind_signer && !is_first { now + TELL_BEHIND[0] } else { now };
-        self.next_ask = if is_first { now } else { now + ASK[0] };
-    }
-
-    pub fn tell_anew(&mut self, now: Instant) {
-        (self.notifies_sent, self.next_tell) = (0, now);
-    }
-
-    /// Whether the server has the newest version. Behind a signer, any new serial counts, because the signer chooses
-    /// its own.
-    fn is_current(&self) -> bool {
-        match (self.serial, self.wanted) {
-            (Some(serial), Some(_)) if self.behind_signer => self.before != Some(serial),
-            (Some(serial), Some(wanted)) => serial.wrapping_sub(wanted) < 1 << 31,
-            _ => false,
+        self.behind_since.get_or_insert(now);
+        self.previous = self.serial;
+        if let Some(goal) = &mut self.goal {
+            goal.superseded.get_or_insert(now);
         }
+        self.notify_again(if self.behind_signer && !is_first { now + TELL_BEHIND[0] } else { now });
+        (self.queries_sent, self.next_query) = (0, self.next_query.min(now + ASK[0]));
     }
 
-    pub fn due(&mut self, is_catalog: bool, leads: bool, now: Instant) -> Vec<Question> {
-        let mut due = Vec::new();
-        let is_current = self.is_current();
-        let wants_telling = if is_catalog { self.notifies_sent < CATALOG_TELLS } else { !is_current };
-        if leads && wants_telling && self.next_tell <= now {
-            due.push(if self.behind_signer { Question::TellBlind } else { Question::Tell });
-            let steps = if self.behind_signer { &TELL_BEHIND[1..] } else { &TELL[..] };
-            self.next_tell = now + pause(steps, self.notifies_sent);
-            self.notifies_sent += 1;
-        }
-        if !is_catalog && self.next_ask <= now {
-            due.push(Question::Ask);
-            self.next_ask = now + if is_current { PAUSE_MAX } else { pause(&ASK[1..], self.asked) };
-            self.asked += 1;
-        }
-        due
+    pub fn notify_again(&mut self, at: Instant) {
+        (self.is_notified, self.notifies_sent, self.next_notify) = (false, 0, at);
     }
 
-    pub fn heard(&mut self, question: Question, heard: Heard) {
-        match heard {
-            Heard::Serial(serial) => (self.serial, self.error) = (Some(serial), None),
-            Heard::Fine => {}
-            Heard::Refused(why) => {
-                let what =
-                    if question == Question::Ask { "asked for its serial" } else { "told of a new serial" };
-                self.error = Some(format!("{what}, it {why}"));
+    /// The NOTIFY to send now. Each version is announced until the server responds, whatever serial the server has.
+    pub fn notify_due(&mut self, is_catalog: bool, now: Instant) -> Option<Request> {
+        let repeats =
+            if is_catalog { self.notifies_sent < CATALOG_TELLS } else { self.behind_since.is_some() };
+        if now < self.next_notify || (self.is_notified && !repeats) {
+            return None;
+        }
+        let steps = if self.behind_signer { &TELL_BEHIND[1..] } else { &TELL[..] };
+        let longest = if self.is_notified { PAUSE_MAX } else { SILENT_PAUSE_MAX };
+        self.next_notify = now + pause(steps, self.notifies_sent).min(longest);
+        self.notifies_sent = self.notifies_sent.saturating_add(1);
+        Some(Request::Notify { with_soa: !self.behind_signer })
+    }
+
+    /// The queries to send now. `probes` gives those for the newest version.
+    pub fn queries_due<E>(
+        &mut self,
+        now: Instant,
+        probes: impl FnOnce() -> Result<Probes, E>,
+    ) -> Result<Vec<Request>, E> {
+        let Some(serial) = self.wanted.filter(|_| self.next_query <= now) else { return Ok(Vec::new()) };
+        if self.goal.is_none() {
+            let previous = self.behind_since.and(self.previous);
+            self.goal = Some(Goal { serial, previous, probes: probes()?, has_soa: false, superseded: None });
+        }
+        self.next_query = now + pause(&ASK[1..], self.queries_sent);
+        self.queries_sent = self.queries_sent.saturating_add(1);
+        let probes = self.goal.iter().flat_map(|goal| &goal.probes.queries).cloned().map(Request::Probe);
+        Ok([Request::Soa].into_iter().chain(probes).collect())
+    }
+
+    /// Takes the response to a request that was sent at `sent`, when `serial` was the newest version.
+    pub fn receive(
+        &mut self,
+        request: &Request,
+        (sent, serial): (Instant, u32),
+        response: Response,
+        now: Instant,
+    ) {
+        if response == Response::Timeout {
+            // a server that came back meanwhile is not failing
+            if self.last_response.is_some_and(|at| at >= sent) {
+                return;
             }
+        } else {
+            self.last_response = Some(now);
         }
+        match (request, response) {
+            (Request::Notify { .. }, Response::Timeout) => {
+                self.notify_error = Some("told of a new serial, it gives no answer".to_owned());
+                if std::mem::take(&mut self.is_notified) {
+                    self.next_notify = now;
+                }
+            }
+            (Request::Notify { .. }, Response::Error(why)) => {
+                self.is_notified |= self.wanted == Some(serial);
+                self.notify_error = Some(format!("told of a new serial, it {why}"));
+            }
+            (Request::Notify { .. }, _) => {
+                self.is_notified |= self.wanted == Some(serial);
+                if self.notify_error.take().is_some() {
+                    (self.notifies_sent, self.queries_sent, self.next_query) = (0, 0, now + ASK[0]);
+                }
+            }
+            (_, Response::Timeout) => self.query_failed("gives no answer"),
+            (_, Response::Error(why)) => self.query_failed(&why),
+            (_, Response::Soa { serial, is_signed }) => {
+                (self.serial, self.is_signed) = (Some(serial), is_signed);
+                if self.query_error.take().is_some() && self.behind_since.is_some() {
+                    self.notify_again(now);
+                }
+                self.goal.iter_mut().for_each(|goal| goal.has_soa = true);
+                self.check_goal(now);
+            }
+            (Request::Probe(probe), Response::Probed { is_current: true }) => {
+                if let Some(goal) = self.goal.as_mut().filter(|goal| !is_before(serial, goal.serial)) {
+                    goal.probes.queries.retain(|open| open != probe);
+                }
+                self.check_goal(now);
+            }
+            _ => self.lags(sent),
+        }
+    }
+
+    fn query_failed(&mut self, why: &str) {
+        self.query_error = Some(format!("asked for its serial, it {why}"));
+    }
+
+    /// Notes that the server lacks the goal. A late response from before it was reached doesn't count.
+    fn lags(&mut self, since: Instant) {
+        if self.goal.is_some() {
+            self.behind_since.get_or_insert(since);
+        }
+    }
+
+    fn check_goal(&mut self, now: Instant) {
+        let (Some(goal), Some(serial)) = (&self.goal, self.serial) else { return };
+        if !goal.has_soa || !goal.probes.queries.is_empty() {
+            return;
+        }
+        let is_serial_right = match self.behind_signer || self.is_signed {
+            true => goal.probes.is_conclusive || goal.previous != Some(serial),
+            false => !is_before(serial, goal.serial),
+        };
+        if !is_serial_right {
+            return self.lags(now);
+        }
+        self.behind_since = goal.superseded;
+        self.next_query = now + if goal.superseded.is_some() { ASK[0] } else { PAUSE_MAX };
+        (self.goal, self.queries_sent) = (None, 0);
     }
 
     /// `None` for a catalog.
-    pub fn seen(&self, target: &Target) -> Option<Seen> {
+    pub fn seen(&self, target: &Target, now: Instant) -> Option<Seen> {
+        let notify_error = self.notify_error.as_ref().filter(|_| self.behind_since.is_some());
         Some(Seen {
             zone: target.zone.clone()?,
             provider: target.provider.clone(),
             at: target.at,
             behind_signer: self.behind_signer,
+            is_signed: self.is_signed,
             serial: self.serial,
-            behind: (!self.is_current()).then(|| self.since.elapsed()),
-            error: self.error.clone(),
+            behind: self.behind_since.map(|since| now.saturating_duration_since(since)),
+            error: self.query_error.as_ref().or(notify_error).cloned(),
         })
     }
+}
+
+/// Compares serials (RFC 1982).
+fn is_before(serial: u32, other: u32) -> bool {
+    serial.wrapping_sub(other) >= 1 << 31
 }
 
 /// The pause after a number of attempts: first the given steps, then the last one doubled each time.
@@ -153,41 +260,110 @@ fn pause(steps: &[Duration], tries: u32) -> Duration {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
+    use super::{super::probe::Probe, *};
+    use domain::base::iana::Rtype;
 
-    #[test]
-    fn a_server_is_told_until_it_is_current() {
-        let begin = Instant::now();
-        let at = |ms: u64| begin + Duration::from_millis(ms);
-        let mut state = State::new(begin);
-        state.want(7, begin);
-        assert_eq!(state.due(false, true, at(0)), [Question::Tell, Question::Ask]);
-        assert_eq!(state.due(false, true, at(100)), []);
-        assert_eq!(state.due(false, true, at(150)), [Question::Ask]);
-        assert_eq!(state.due(false, true, at(500)), [Question::Tell]);
-        state.heard(Question::Ask, Heard::Refused("answers REFUSED".into()));
-        state.heard(Question::Ask, Heard::Serial(7));
-        assert!(state.is_current() && state.error.is_none());
-        assert_eq!(state.due(false, true, at(5000)), [Question::Ask]);
-        assert_eq!(state.due(false, true, at(34_000)), []);
-        // another node is the leader
-        state.want(8, at(34_000));
-        assert_eq!(state.due(false, false, at(34_050)), [Question::Ask]);
-        assert!(!state.is_current());
+    /// A server, and a zone in which each version adds a domain.
+    struct Simulation {
+        state: State,
+        now: Instant,
+        version: u32,
+        /// The version that the server has, its own serial, and whether it signs. `None`: it is down.
+        server: Option<(u32, u32, bool)>,
+    }
+
+    impl Simulation {
+        fn new(server: (u32, u32, bool)) -> Simulation {
+            let now = Instant::now();
+            let mut simulation =
+                Simulation { state: State::new(now), now, version: server.0 - 1, server: Some(server) };
+            simulation.publish();
+            simulation.run(1000);
+            assert_eq!(simulation.lag(), None);
+            simulation
+        }
+
+        fn publish(&mut self) {
+            self.version += 1;
+            self.state.want(self.version, self.now);
+        }
+
+        /// Returns how many NOTIFY messages were sent.
+        fn run(&mut self, ms: u64) -> usize {
+            let mut notifies = 0;
+            for _ in 0..ms / 20 {
+                self.now += Duration::from_millis(20);
+                let name = DomainName::parse(&format!("{}.v.example", self.version)).unwrap();
+                let probes = Probes { queries: vec![Probe { name, rtype: Rtype::NS }], is_conclusive: true };
+                let queries = self.state.queries_due(self.now, || Ok::<_, ()>(probes)).unwrap();
+                let notify = self.state.notify_due(false, self.now);
+                notifies += usize::from(notify.is_some());
+                for request in notify.into_iter().chain(queries) {
+                    let response = match (&request, self.server) {
+                        (_, None) => Response::Timeout,
+                        (Request::Notify { .. }, _) => Response::Notified,
+                        (Request::Soa, Some((_, serial, is_signed))) => Response::Soa { serial, is_signed },
+                        (Request::Probe(probe), Some((has, ..))) => Response::Probed {
+                            is_current: probe.name.labels().next().unwrap().parse::<u32>().unwrap() <= has,
+                        },
+                    };
+                    self.state.receive(&request, (self.now, self.version), response, self.now);
+                }
+            }
+            notifies
+        }
+
+        fn lag(&self) -> Option<u128> {
+            self.state.behind_since.map(|since| (self.now - since).as_millis())
+        }
     }
 
     #[test]
-    fn behind_a_signer_another_serial_is_the_new_one() {
-        let now = Instant::now();
-        let mut state = State { behind_signer: true, ..State::new(now) };
-        state.want(7, now);
-        state.heard(Question::Ask, Heard::Serial(100));
-        assert!(state.is_current());
-        state.want(8, now);
-        assert!(!state.is_current());
-        assert_eq!(state.due(false, true, now + TELL_BEHIND[0]), [Question::TellBlind]);
-        state.heard(Question::Ask, Heard::Serial(101));
-        assert!(state.is_current());
+    fn a_signer_whose_serial_is_ahead_is_notified_and_lags_until_it_has_the_change() {
+        let mut zone = Simulation::new((7, 100, true));
+        assert_eq!(zone.run(60_000), 0);
+        zone.publish();
+        assert_eq!(zone.run(20), 1);
+        // new signatures, but not the change
+        zone.server = Some((7, 101, true));
+        assert!(zone.run(4980) > 1);
+        assert_eq!(zone.lag(), Some(5000));
+        zone.server = Some((8, 102, true));
+        zone.run(5000);
+        assert_eq!((zone.lag(), zone.run(60_000)), (None, 0));
+    }
+
+    #[test]
+    fn a_silent_server_is_notified_every_second() {
+        let mut zone = Simulation::new((7, 7, false));
+        zone.server = None;
+        zone.publish();
+        zone.run(600_000);
+        assert_eq!((zone.run(10_000), zone.lag()), (10, Some(610_000)));
+        assert!(zone.state.query_error.is_some());
+        zone.server = Some((8, 8, false));
+        zone.run(1200);
+        assert_eq!((zone.lag(), &zone.state.query_error), (None, &None));
+    }
+
+    #[test]
+    fn a_server_that_follows_a_busy_zone_closely_has_a_short_lag() {
+        let mut zone = Simulation::new((7, 7, false));
+        for _ in 0..1000 {
+            zone.publish();
+            let has = (zone.version - 3).max(7);
+            zone.server = Some((has, has, false));
+            zone.run(100);
+            assert!(zone.lag().is_some_and(|ms| ms < 1500), "{:?}", zone.lag());
+        }
+    }
+
+    #[test]
+    fn a_server_that_goes_back_to_an_old_zone_lags_again() {
+        let mut zone = Simulation::new((7, 7, false));
+        zone.server = Some((5, 5, false));
+        assert!(zone.run(31_000) > 0);
+        assert!(zone.lag().is_some());
     }
 
     #[test]

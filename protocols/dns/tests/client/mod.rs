@@ -15,13 +15,13 @@ use registry::zone;
 use std::{collections::BTreeSet, net::SocketAddr, str::FromStr, sync::Arc, time::Duration};
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
-    net::{TcpStream, UdpSocket},
+    net::{TcpSocket, TcpStream, UdpSocket},
 };
 
 pub type Lines = BTreeSet<String>;
 
 pub struct Client {
-    at: SocketAddr,
+    pub at: SocketAddr,
     key: Arc<Key>,
     _serving: Option<Trigger>,
 }
@@ -37,8 +37,8 @@ impl Client {
         let metrics = Metrics::register(&mut prometheus_client::registry::Registry::default());
         let second = Duration::from_secs(1);
         let limits = Limits {
-            connections: 10,
-            connections_per_source: 10,
+            connections: 40,
+            connections_per_source: 40,
             handshake: second,
             drain: second,
             patience: Patience { idle: 60 * second, answer: 60 * second },
@@ -141,6 +141,20 @@ impl Client {
         }
         assert_eq!(*serial, newest);
         count
+    }
+
+    /// Requests the zone again and again without reading, until the server can't send any more.
+    pub async fn stalled_axfr(&self) -> TcpStream {
+        let mut question = MessageBuilder::from_target(StreamTarget::new_vec()).unwrap().question();
+        question.push((Name::<Vec<u8>>::vec_from_str("example").unwrap(), Rtype::AXFR)).unwrap();
+        let mut request = question.additional();
+        ClientSequence::request(self.key.clone(), &mut request, Time48::now()).unwrap();
+        let socket = TcpSocket::new_v4().unwrap();
+        socket.set_recv_buffer_size(1).unwrap();
+        let mut stream = socket.connect(self.at).await.unwrap();
+        let requests = request.finish().as_stream_slice().repeat(100_000);
+        drop(tokio::time::timeout(Duration::from_millis(20), stream.write_all(&requests)).await);
+        stream
     }
 
     /// Sends UDP messages that repeat the same question, each as often as `messages` says. Returns how many questions

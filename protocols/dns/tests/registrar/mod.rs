@@ -118,6 +118,12 @@ impl Registrar {
         self.follower = Follower::default();
     }
 
+    pub fn add_secondary(&mut self, at: std::net::SocketAddr) {
+        let secondaries = vec![zone::Secondary { at, behind_signer: false }];
+        let set = ProviderSet { name: PROVIDER.into(), secret: None, secondaries };
+        assert!(matches!(self.replicate(Verb::ProviderSet(set), Actor::System), Outcome::Done(_)));
+    }
+
     pub fn remove_provider(&mut self) {
         self.by = Actor::System;
         self.run(Verb::ProviderRemove(ProviderRemove { name: PROVIDER.into() }));
