@@ -37,6 +37,7 @@ pub(crate) type Lie = &'static str;
 const NOT_A_VOTER: Lie = "it is not a voter and has no say in who leads";
 const FAR_TERM: Lie = "its term is too far above the one known here";
 const NOT_ITSELF: Lie = "it speaks for another node";
+const OWN_CANDIDACY: Lie = "it reports a candidacy of this node that this node does not know";
 
 impl<C: Cx> Request<C> {
     /// Whether a member with this role may send this request.
@@ -228,7 +229,7 @@ fn deposes(peer: Role, own: &Vote, vote: &Vote) -> Result<(), Lie> {
         return Err("it says that it follows a later leader, but names none");
     }
     if vote.leader_id.node_id == own.leader_id.node_id {
-        return Err("it reports a candidacy of this node that this node does not know");
+        return Err(OWN_CANDIDACY);
     }
     is_near(vote.leader_id.term, own.leader_id.term)
 }
@@ -255,11 +256,18 @@ pub(crate) fn voted<C: Cx>(
         // a peer keeps its current vote when it answers a pre-vote
         true if is_question && answer.vote <= request.vote || answer.vote == request.vote => Ok(()),
         true => Err("it grants a different vote than requested"),
-        false if reported.node_id == own.node_id && reported.term >= own.term => {
-            Err("it reports a candidacy of this node that this node does not know")
-        }
+        false if reported.node_id == own.node_id && reported.term >= own.term => Err(OWN_CANDIDACY),
         false => is_near(reported.term, own.term),
     }
+}
+
+/// Whether an answer that was rejected with `lie` is honest and only late. `campaign_term` is the last term in which
+/// this node asked for votes.
+///
+/// A request can be overtaken. While it is on its way to a slow peer, this node wins with the other voters, and the slow
+/// peer hears of that first. It then answers with this node's own vote.
+pub(crate) fn is_late(lie: Lie, reported: &Vote, campaign_term: u64) -> bool {
+    lie == OWN_CANDIDACY && reported.leader_id.term <= campaign_term
 }
 
 #[cfg(test)]
@@ -387,6 +395,24 @@ mod tests {
         // a refusal contains the voter's own vote, so that a node that was away learns the current term
         assert!(says(vote(5_000, 3, true), false, true) && says(vote(7, 1, true), false, true));
         assert!(!says(vote(9, 1, true), false, true) && !says(vote(u64::MAX, 3, true), false, false));
+    }
+
+    #[test]
+    fn an_overtaken_request_gets_a_late_answer_and_no_false_one() {
+        let ask =
+            VoteRequest::<Live> { vote: vote(8, 1, false), last_log_id: None, leadership_transfer: false };
+        for (is_question, committed) in [(true, false), (true, true), (false, true)] {
+            let late = |term, campaign_term| {
+                let vote = vote(term, 1, committed);
+                let answer = VoteResponse::<Live> { vote, vote_granted: false, last_log_id: None };
+                is_late(voted(Role::Voter, &ask, &answer, is_question).unwrap_err(), &vote, campaign_term)
+            };
+            assert!(late(8, 8) && late(9, 9));
+            assert!(!late(8, 7) && !late(9, 8), "this node never ran in that term");
+        }
+        let again = vote(9, 1, true);
+        let late = |peer| is_late(deposes(peer, &vote(8, 1, true), &again).unwrap_err(), &again, 9);
+        assert!(late(Role::Voter) && !late(Role::Edge));
     }
 
     #[test]

@@ -37,6 +37,8 @@ pub(crate) struct Leading<C: Cx> {
     announced: AtomicU64,
     /// The highest index that a reader at a peer waits for.
     wanted: AtomicU64,
+    /// The last term in which this process asked for votes.
+    campaign_term: AtomicU64,
     changed: Notify,
     quickness: Mutex<Quickness<C>>,
     moved: Mutex<BTreeMap<u64, Move<C>>>,
@@ -96,11 +98,21 @@ impl<C: Cx> Leading<C> {
             id,
             announced: AtomicU64::new(0),
             wanted: AtomicU64::new(0),
+            campaign_term: AtomicU64::new(0),
             changed: Notify::new(),
             quickness: Mutex::new(quickness),
             moved: Mutex::new(BTreeMap::new()),
             metrics: OnceLock::new(),
         }
+    }
+
+    /// Called before a request for a vote is sent.
+    pub(crate) fn campaign(&self, term: u64) {
+        self.campaign_term.fetch_max(term, Ordering::AcqRel);
+    }
+
+    pub(crate) fn campaign_term(&self) -> u64 {
+        self.campaign_term.load(Ordering::Acquire)
     }
 
     /// Sets the source of the current voters.

@@ -92,9 +92,11 @@ impl<C: Cx, N: Net> Peer<C, N> {
         answer.map_err(|why| RPCError::Unreachable(Unreachable::from_string(why)))
     }
 
-    /// Treats a peer with an implausible answer as unreachable. Logs it once.
-    fn disbelieve(&self, lie: Lie) -> RPCError<C> {
-        if !self.is_logged.swap(true, Ordering::Relaxed) {
+    /// Treats a peer with an implausible answer as unreachable. Logs it once, unless the vote that it `reported` shows
+    /// that the answer is only late.
+    fn disbelieve(&self, lie: Lie, reported: Option<&Vote>) -> RPCError<C> {
+        let is_late = reported.is_some_and(|vote| judge::is_late(lie, vote, self.leading.campaign_term()));
+        if !is_late && !self.is_logged.swap(true, Ordering::Relaxed) {
             tracing::warn!(peer = self.id, lie, "rejected an answer from this peer");
         }
         RPCError::Unreachable(Unreachable::from_string(lie))
@@ -117,7 +119,8 @@ impl<C: Cx, N: Net> RaftNetworkV2<C> for Peer<C, N> {
         let (asked, last) = (Appended::of(&rpc), rpc.entries.last().map(|entry| entry.log_id.index));
         let answer = self.ask(&Request::Append(rpc), limit).await?;
         let has = || self.leading.matched(self.id).max(self.acknowledged);
-        asked.fits(self.node.role, &answer, has).map_err(|lie| self.disbelieve(lie))?;
+        let reported = if let AppendEntriesResponse::HigherVote(vote) = &answer { Some(vote) } else { None };
+        asked.fits(self.node.role, &answer, has).map_err(|lie| self.disbelieve(lie, reported))?;
         if let Some(timed) = timed {
             timed.answered();
         }
@@ -140,8 +143,10 @@ impl<C: Cx, N: Net> RaftNetworkV2<C> for Peer<C, N> {
     }
 
     async fn vote(&mut self, rpc: VoteRequest<C>, option: RPCOption) -> Result<VoteResponse<C>, RPCError<C>> {
+        self.leading.campaign(rpc.vote.leader_id.term);
         let answer = self.ask(&Request::Vote(rpc.clone()), option.soft_ttl()).await?;
-        judge::voted(self.node.role, &rpc, &answer, false).map_err(|lie| self.disbelieve(lie))?;
+        judge::voted(self.node.role, &rpc, &answer, false)
+            .map_err(|lie| self.disbelieve(lie, Some(&answer.vote)))?;
         Ok(answer)
     }
 
@@ -151,7 +156,8 @@ impl<C: Cx, N: Net> RaftNetworkV2<C> for Peer<C, N> {
         option: RPCOption,
     ) -> Result<VoteResponse<C>, RPCError<C>> {
         let answer = self.ask(&Request::PreVote(rpc.clone()), option.soft_ttl()).await?;
-        judge::voted(self.node.role, &rpc, &answer, true).map_err(|lie| self.disbelieve(lie))?;
+        judge::voted(self.node.role, &rpc, &answer, true)
+            .map_err(|lie| self.disbelieve(lie, Some(&answer.vote)))?;
         Ok(answer)
     }
 

@@ -140,7 +140,9 @@ impl<C: Cx, N: Net> Receiver<'_, C, N> {
         }
         let response = self.end(transfer).await?;
         judge::installed(self.node.role, &vote, &response).map_err(|lie| {
-            tracing::warn!(peer = self.id, lie, "rejected the answer to a snapshot");
+            if !judge::is_late(lie, &response.vote, self.leading.campaign_term()) {
+                tracing::warn!(peer = self.id, lie, "rejected the answer to a snapshot");
+            }
             StreamingError::Unreachable(Unreachable::from_string(lie))
         })?;
         tracing::info!(to = self.id, index, parts = number, "the peer has installed the snapshot");
