@@ -63,8 +63,9 @@ pub struct Source {
     /// A directory or s3://BUCKET/PREFIX [default: what [backup] in the cluster's file says]
     #[arg(long, value_name = "PLACE")]
     from: Option<String>,
-    /// The cluster's configuration file, which says where the backups are
-    #[arg(long, value_name = "FILE", default_value = "cluster.toml")]
+    /// The cluster's configuration file, which says where the backups are [env: NAMINGO_CONFIG]
+    /// [default: cluster.toml, or else /etc/namingo/cluster.toml]
+    #[arg(long, value_name = "FILE", default_value_os_t = crate::target::cluster_file(), hide_default_value = true)]
     config: PathBuf,
     /// Which cluster's backups, if the place holds several
     #[arg(long, value_name = "ID")]

@@ -6,6 +6,7 @@ use crate::{
 };
 use admin::wire::{ClockAccept, ClockAdvance, ClockShow, ClockView, Span};
 use clap::Subcommand;
+use cluster::hint;
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
@@ -56,6 +57,9 @@ impl Command {
 }
 
 fn text(clock: &ClockView) -> String {
-    let how = if clock.stands_still { "stands still; `clock advance` moves it" } else { "runs" };
+    let how = match clock.stands_still {
+        true => hint::complete("stands still; `namingo-admin clock advance 1d` moves it by a day"),
+        false => "runs".to_owned(),
+    };
     format!("{} (the clock {how})", clock.now)
 }

@@ -13,6 +13,7 @@ use admin::wire::{
 };
 use clap::Subcommand;
 use cluster::ClusterFile;
+use cluster::hint;
 use serde::Serialize;
 use std::{collections::BTreeSet, fmt::Write, path::PathBuf};
 
@@ -26,7 +27,7 @@ pub enum Command {
         namingo-admin cluster init\n  \
         namingo-admin cluster init --config cluster.toml")]
     Init {
-        /// The cluster's file [default: cluster.toml, or else /etc/namingo/cluster.toml]
+        /// The cluster's file [env: NAMINGO_CONFIG] [default: cluster.toml, or else /etc/namingo/cluster.toml]
         #[arg(long, value_name = "FILE", default_value_os_t = cluster_file(), hide_default_value = true)]
         config: PathBuf,
     },
@@ -204,8 +205,8 @@ fn text(status: &ClusterStatus) -> String {
     for member in
         status.members.iter().filter(|m| m.clock.as_deref().is_some_and(|c| !c.starts_with("agrees")))
     {
-        let _ =
-            writeln!(out, "node {}: its clock: {}", member.id, member.clock.as_deref().unwrap_or_default());
+        let clock = options_for(member).complete(member.clock.as_deref().unwrap_or_default());
+        let _ = writeln!(out, "node {}: its clock: {clock}", member.id);
     }
     for member in status.members.iter().filter(|m| m.disk_full) {
         let _ = writeln!(
@@ -215,6 +216,16 @@ fn text(status: &ClusterStatus) -> String {
         );
     }
     out
+}
+
+/// The options for a command that must reach this member.
+fn options_for(member: &Member) -> hint::Options {
+    let mut options = hint::in_use().clone();
+    match options.endpoint.as_ref().and(member.addresses.get("admin")) {
+        Some(address) => options.endpoint = Some(format!("https://{address}")),
+        None => (options.node, options.endpoint) = (Some(member.id), None),
+    }
+    options
 }
 
 fn row(status: &ClusterStatus, member: &Member) -> [String; 9] {

@@ -15,6 +15,7 @@ use admin::{
     },
 };
 use clap::{Args, Subcommand, ValueEnum};
+use cluster::hint;
 use serde::Serialize;
 
 #[derive(Debug, Subcommand)]
@@ -233,7 +234,7 @@ fn with_token(account: &str, token: &Secret, came: Result<Written, CallError>) -
         (Some(written), _) => format!("account {account} has a new token (svTRID {})", written.svtrid),
         (None, waits) => waits.as_ref().map(ToString::to_string).unwrap_or_default(),
     };
-    let text = format!("{first}\ntoken, shown only now: {full_token}\n");
+    let text = format!("{}\ntoken, shown only now: {full_token}\n", hint::complete(&first));
     let answer =
         Answer::new(&Made { written: written.as_ref(), token: &full_token, waits: waits.as_ref() }, text)?;
     Ok(if waits.is_some() { answer.waiting() } else { answer })
@@ -241,12 +242,13 @@ fn with_token(account: &str, token: &Secret, came: Result<Written, CallError>) -
 
 fn decided(number: u64, decided: &RequestDecided) -> Result<Answer, Stop> {
     let what = match decided.state.as_str() {
-        "proposed" => "waits for another person to read and approve it: namingo-admin disclosure show",
-        "granted" => "the data is given; the requester gets a mail",
-        _ => "refused; the requester gets a mail",
+        "proposed" => hint::complete(&format!(
+            "waits for another person to read and approve it: `namingo-admin disclosure show {number}`"
+        )),
+        "granted" => "the data is given; the requester gets a mail".to_owned(),
+        _ => "refused; the requester gets a mail".to_owned(),
     };
-    let more = if decided.state == "proposed" { format!(" {number}") } else { String::new() };
-    Answer::new(decided, format!("request {number}: {what}{more} (svTRID {})", decided.svtrid))
+    Answer::new(decided, format!("request {number}: {what} (svTRID {})", decided.svtrid))
 }
 
 fn row(request: &RequestView) -> [String; 7] {

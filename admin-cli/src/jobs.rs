@@ -6,6 +6,7 @@ use crate::{
 };
 use admin::wire::{JobsDiscard, JobsQuery, JobsResume};
 use clap::Subcommand;
+use cluster::hint;
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
@@ -33,18 +34,20 @@ impl Command {
                     ),
                     None => "nothing is held".to_owned(),
                 };
-                Answer::new(&status, text)
+                Answer::new(&status, hint::complete(&text))
             }
             Command::Discard => {
                 let done = client.call(&JobsDiscard {}).await?;
                 let text = match done.frozen.as_slice() {
                     [] => "nothing waited; from now on everything goes out".to_owned(),
-                    frozen => format!(
-                        "frozen as published last: {}; `namingo-admin zone thaw ZONE` lets one follow the registry again",
-                        frozen.join(", ")
-                    ),
+                    frozen => {
+                        let thaw = |zone| format!("\n  namingo-admin zone thaw {}", hint::quote(zone));
+                        let commands: String = frozen.iter().map(thaw).collect();
+                        let zones = frozen.join(", ");
+                        format!("frozen as published last: {zones}. To publish changes again:{commands}")
+                    }
                 };
-                Answer::new(&done, text)
+                Answer::new(&done, hint::complete(&text))
             }
             Command::Resume => {
                 let done = client.call(&JobsResume {}).await?;

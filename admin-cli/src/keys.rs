@@ -7,6 +7,7 @@ use crate::{
 };
 use admin::wire::{EpochView, Instant, KeyRetire, KeyRotate, KeysQuery, KeysView};
 use clap::Subcommand;
+use cluster::hint;
 use cluster::{export_keys, import_keys};
 use serde::Serialize;
 use std::{fmt::Write, path::PathBuf};
@@ -87,13 +88,13 @@ impl Command {
                 let done = target.client()?.call(&KeyRotate {}).await?;
                 let text = format!(
                     "new records are sealed with epoch {} ({}); nodes {} hold its key (svTRID {})\nOlder records are \
-                     sealed anew in the background: see keys list. Export the keys again for your backup.",
+                     sealed anew in the background: see `namingo-admin keys list`. Export the keys again for your backup.",
                     done.epoch,
                     done.fingerprint,
                     list(&done.nodes),
                     done.svtrid
                 );
-                Answer::new(&done, text)
+                Answer::new(&done, hint::complete(&text))
             }
             Command::Retire { epoch, at } => {
                 let written = target.client()?.call(&KeyRetire { epoch, at }).await?;

@@ -35,6 +35,8 @@ mod output;
 mod password;
 mod person;
 mod policy;
+#[cfg(test)]
+mod printed;
 mod recover;
 mod registrar;
 mod rst;
@@ -46,6 +48,7 @@ mod upgrade;
 mod verification;
 mod zone;
 
+use admin::hint;
 use answer::{Answer, Stop};
 use clap::{CommandFactory, Parser, Subcommand};
 use std::process::ExitCode;
@@ -55,6 +58,8 @@ use target::Target;
 ///
 /// Without options it talks to a node on this machine. It looks in ./data/dev (from `namingo-node dev`), then in
 /// /var/lib/namingo. Use --node and --data-dir for another local node, or --endpoint for a remote one.
+///
+/// These options, and --config, can also be set in the environment. A flag wins over its variable.
 #[derive(Debug, Parser)]
 #[command(
     name = "namingo-admin",
@@ -189,7 +194,7 @@ async fn main() -> ExitCode {
             if json {
                 output::json_error(&stop.json());
             } else {
-                output::note(&format!("namingo-admin: {stop}"));
+                output::note(&format!("namingo-admin: {}", hint::complete(&stop.to_string())));
             }
             ExitCode::from(stop.status())
         }
@@ -197,7 +202,8 @@ async fn main() -> ExitCode {
 }
 
 async fn run(cli: Cli) -> Result<Answer, Stop> {
-    let target = &cli.target;
+    let target = &cli.target.with_environment()?;
+    target.options().declare();
     match cli.command {
         Command::Cluster(command) => command.run(target).await,
         Command::Backup(command) => command.run(target).await,

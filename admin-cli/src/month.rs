@@ -10,6 +10,7 @@ use admin::{
     wire::{BooksCheck, MoneyReport, MonthCheck, MonthClose, MonthReport, ReportOn},
 };
 use clap::{Args, ValueEnum};
+use cluster::hint;
 use std::fmt::Write;
 
 #[derive(Debug, Args)]
@@ -62,7 +63,7 @@ impl Close {
         let waiting: String = closed.held.iter().map(|of| format!("waits for a person: {of}\n")).collect();
         let complete = closed.held.is_empty();
         let issued = if closed.invoices.is_empty() {
-            "No new invoices. `namingo-admin money invoices` lists the earlier ones.\n".to_owned()
+            hint::complete("No new invoices. `namingo-admin money invoices` lists the earlier ones.\n")
         } else if self.dry_run {
             invoices(&closed.invoices)
                 + "This is a draft. Nothing was issued, and the numbers can still change.\n"
@@ -101,7 +102,7 @@ fn text(report: &MonthReport) -> String {
     for (mark, lines) in [("look at", &report.look), ("WRONG", &report.wrong)] {
         for line in lines {
             // Writing into a String can't fail.
-            let _ = writeln!(text, "{mark}: {line}");
+            let _ = writeln!(text, "{mark}: {}", hint::complete(line));
         }
     }
     if report.wrong.is_empty() {

@@ -20,7 +20,7 @@ use std::{
 #[derive(Debug, Args)]
 pub struct Add {
     /// The cluster's file; the new node's section is added at its end
-    /// [default: cluster.toml, or else /etc/namingo/cluster.toml]
+    /// [env: NAMINGO_CONFIG] [default: cluster.toml, or else /etc/namingo/cluster.toml]
     #[arg(long, value_name = "FILE", default_value_os_t = cluster_file(), hide_default_value = true)]
     config: PathBuf,
     /// What the node is for: voter, standby or edge
@@ -71,7 +71,7 @@ pub struct Renew {
     /// The node
     #[arg(value_name = "N")]
     id: u64,
-    /// The cluster's file [default: cluster.toml, or else /etc/namingo/cluster.toml]
+    /// The cluster's file [env: NAMINGO_CONFIG] [default: cluster.toml, or else /etc/namingo/cluster.toml]
     #[arg(long, value_name = "FILE", default_value_os_t = cluster_file(), hide_default_value = true)]
     config: PathBuf,
 }

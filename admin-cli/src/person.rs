@@ -17,9 +17,10 @@ use admin::{
 };
 use clap::{Args, Subcommand};
 use cluster::Issue;
+use cluster::hint;
 use registry::{
     Timestamp,
-    person::{CODE_SECRET, CodeSecret},
+    person::{CODE_SECRET, CodeSecret, Role},
 };
 use ring::rand::{SecureRandom, SystemRandom};
 use serde::Serialize;
@@ -34,13 +35,7 @@ pub enum Command {
     ///
     /// The name appears in the journal and can never be reused. A password and a secret for one-time codes are generated
     /// for the control panel, and shown once.
-    #[command(
-        after_long_help = "Roles of the registry's people: read-only, operator, administrator, finance, support, abuse, \
-        auditor.\nRoles of registrars' people: owner, engineer, accountant, reader.\n\nExamples:\n  \
-        namingo-admin person add ada --role administrator\n  \
-        namingo-admin person add max --role support --until 2027-06-30\n  \
-        namingo-admin person add olga --role owner --registrar alpha"
-    )]
+    #[command(after_long_help = add_help())]
     Add(Box<Add>),
     /// The people of the registry, or of a registrar.
     #[command(after_long_help = "Examples:\n  \
@@ -151,7 +146,7 @@ pub enum Certificate {
     Issue {
         /// The person
         name: String,
-        /// The cluster's file [default: cluster.toml, or else /etc/namingo/cluster.toml]
+        /// The cluster's file [env: NAMINGO_CONFIG] [default: cluster.toml, or else /etc/namingo/cluster.toml]
         #[arg(long, value_name = "FILE", default_value_os_t = cluster_file(), hide_default_value = true)]
         config: PathBuf,
     },
@@ -169,7 +164,7 @@ pub enum Certificate {
 pub enum UnixUser {
     /// Let a Unix user on the nodes' machines act as this person.
     ///
-    /// The user must be able to enter the node's directory to reach its socket: chmod 711.
+    /// With the package, that is all. Otherwise start the node with --socket-dir, and give this program the same option.
     #[command(after_long_help = "Example:\n  namingo-admin person unix-user add ada ada")]
     Add {
         /// The person
@@ -185,6 +180,21 @@ pub enum UnixUser {
         /// The user's name on the machines
         user: String,
     },
+}
+
+fn add_help() -> String {
+    let roles = |is_staff: bool| {
+        let roles = Role::ALL.into_iter().filter(|role| role.is_staff() == is_staff);
+        roles.map(Role::word).collect::<Vec<_>>().join(", ")
+    };
+    format!(
+        "Roles of the registry's people: {}.\nRoles of registrars' people: {}.\n\nExamples:\n  \
+         namingo-admin person add ada --role administrator\n  \
+         namingo-admin person add max --role support --until 2027-06-30\n  \
+         namingo-admin person add olga --role owner --registrar alpha",
+        roles(true),
+        roles(false)
+    )
 }
 
 fn code_secret(text: &str) -> Result<std::sync::Arc<CodeSecret>, String> {
@@ -232,16 +242,18 @@ impl Came {
         };
         let mut text = match (written, waits) {
             (Some(written), _) => format!("{what} (svTRID {})\n", written.svtrid),
-            (None, waits) => waits.map_or_else(String::new, |failure| format!("{failure}\n")),
+            (None, waits) => {
+                waits.map_or_else(String::new, |failure| hint::complete(&format!("{failure}\n")))
+            }
         };
         if let Some(password) = made.password {
             text.push_str(&format!("password, shown only now: {password}\n"));
         }
         if let Some(secret) = made.code_secret {
             text.push_str(&format!("secret of one-time codes, shown only now: {secret}\n"));
-            text.push_str(
-                "Put it into an app for such codes, or ask for one: namingo-admin person code SECRET\n",
-            );
+            text.push_str(&format!(
+                "Put it into an app for such codes, or ask for one: namingo-admin person code {secret}\n"
+            ));
         }
         if let Some(directory) = made.directory {
             text.push_str(&format!(

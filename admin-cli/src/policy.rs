@@ -14,6 +14,7 @@ use admin::{
     },
 };
 use clap::Args;
+use cluster::hint;
 use std::{
     collections::BTreeMap,
     fmt::Write,
@@ -192,12 +193,8 @@ fn to_do(plan: &Plan, file: &Path) -> String {
     if !plan.needs.is_empty() {
         let _ = writeln!(about, "Needed: {}.", plan.needs.join("; "));
     }
-    format!(
-        "\n{}{about}\nTo do exactly this: namingo-admin tld apply {} --plan {}\n",
-        changes(plan),
-        quote(file.display()),
-        plan.number
-    )
+    let apply = format!("namingo-admin tld apply {} --plan {}", hint::quote(file), plan.number);
+    format!("\n{}{about}\nTo do exactly this: {}\n", changes(plan), hint::complete(&apply))
 }
 
 fn changes(plan: &Plan) -> String {

@@ -16,6 +16,7 @@ use admin::{
     },
 };
 use clap::{Args, Subcommand};
+use cluster::hint;
 use serde::Serialize;
 use std::path::Path;
 
@@ -385,7 +386,7 @@ fn answer(reply: Result<Written, CallError>, chosen: &Chosen, what: &str) -> Res
     let (mut text, written, waits) = match reply {
         Ok(written) => (format!("{what} (svTRID {})\n", written.svtrid), Some(written), None),
         Err(CallError::Failed(failure)) if failure.kind == Kind::Waiting => {
-            (format!("{failure}\n"), None, Some(failure))
+            (hint::complete(&format!("{failure}\n")), None, Some(failure))
         }
         Err(error) => return Err(error.into()),
     };

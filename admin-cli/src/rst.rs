@@ -186,7 +186,9 @@ impl Run {
     fn run(self, target: &Target) -> Result<Answer, Stop> {
         let known: Vec<&str> = rst::all().map(|(id, _)| id).collect();
         if let Some(unknown) = self.cases.iter().find(|case| !known.contains(&case.as_str())) {
-            return Err(Stop::Usage(format!("there is no case {unknown}; `rst cases` lists them")));
+            return Err(Stop::Usage(format!(
+                "there is no case {unknown}; `namingo-admin rst cases` lists them"
+            )));
         }
         let frames = self.frames;
         let inputs = self.inputs(&self.service.place(target)?)?;

@@ -3,59 +3,124 @@
 use crate::answer::Stop;
 use admin::Client;
 use clap::Args;
-use cluster::{Credentials, layout};
+use cluster::{ClusterFile, Credentials, environment, hint, layout};
 use std::{
     fs,
+    os::unix::net::UnixStream,
     path::{Path, PathBuf},
 };
+
+pub use cluster::environment::config as cluster_file;
 
 #[derive(Debug, Args)]
 #[command(next_help_heading = "Which node to ask")]
 pub struct Target {
-    /// The directory that holds node-1, node-2 and so on: `data_dir` of cluster.toml
-    /// [default: ./data/dev, else /var/lib/namingo]
+    /// The directory that holds node-1, node-2 and so on: `data_dir` of cluster.toml [env: NAMINGO_DATA_DIR]
+    /// [default: that of the file in NAMINGO_CONFIG, else ./data/dev, else /var/lib/namingo]
     #[arg(long, value_name = "DIR", global = true)]
     data_dir: Option<PathBuf>,
 
-    /// The node of this machine to ask, through its socket
+    /// The node of this machine to ask, through its socket [env: NAMINGO_NODE]
     /// [default: the first one in the directory that runs]
     #[arg(long, value_name = "N", global = true, conflicts_with = "endpoint")]
     node: Option<u64>,
 
-    /// The node to ask over mutual TLS: its `admin` address, for example https://192.0.2.1:7091
+    /// The --socket-dir of the node, for users who may not enter the data directory [env: NAMINGO_SOCKET_DIR]
+    /// [default: /run/namingo, if /var/lib/namingo is closed to you]
+    #[arg(long, value_name = "DIR", global = true, conflicts_with = "endpoint")]
+    socket_dir: Option<PathBuf>,
+
+    /// The node to ask over mutual TLS: its `admin` address, for example https://192.0.2.1:7091 [env: NAMINGO_ENDPOINT]
     #[arg(long, value_name = "https://HOST:PORT", global = true)]
     endpoint: Option<String>,
 
-    /// The directory with admin.crt, admin.key and ca.crt, for --endpoint [default: DATA_DIR/admin]
+    /// The directory with admin.crt, admin.key and ca.crt, for --endpoint [env: NAMINGO_ADMIN_CERT_DIR]
+    /// [default: DATA_DIR/admin]
     #[arg(long, value_name = "DIR", global = true)]
     admin_cert_dir: Option<PathBuf>,
 }
 
-/// The data directories of `namingo-node dev` and of an installed node.
-const DATA_DIRS: [&str; 2] = ["./data/dev", "/var/lib/namingo"];
+/// The data directory of `namingo-node dev`.
+const DEV_DIR: &str = "./data/dev";
+/// The data directory of an installed node, and the directory of its socket for other users.
+const INSTALLED_DIR: &str = "/var/lib/namingo";
+const INSTALLED_SOCKET_DIR: &str = "/run/namingo";
 
-/// The cluster's file, as `namingo-node run` finds it: here, or that of an installed node.
-pub fn cluster_file() -> PathBuf {
-    let usual = ["cluster.toml", "/etc/namingo/cluster.toml"].map(PathBuf::from);
-    usual.iter().find(|path| path.exists()).unwrap_or(&usual[0]).clone()
+/// The numbers in the names `node-N` + `suffix` in a directory.
+fn numbers_in(dir: &Path, suffix: &str) -> Vec<u64> {
+    let names = fs::read_dir(dir).into_iter().flatten().flatten().map(|entry| entry.file_name());
+    names
+        .filter_map(|name| name.to_str()?.strip_prefix("node-")?.strip_suffix(suffix)?.parse().ok())
+        .collect()
+}
+
+/// A node that was killed leaves its socket behind, so the file alone proves nothing.
+fn is_listening(socket: &Path) -> bool {
+    UnixStream::connect(socket).is_ok()
 }
 
 impl Target {
-    fn data_dir(&self) -> PathBuf {
-        let usual = || DATA_DIRS.into_iter().map(PathBuf::from).find(|dir| dir.is_dir());
-        self.data_dir.clone().or_else(usual).unwrap_or_else(|| DATA_DIRS[0].into())
+    /// Fills in what the flags leave open. A flag that chooses a node also overrides the variables that would choose
+    /// one in another way, so that a command for a local copy never reaches a remote registry.
+    pub fn with_environment(mut self) -> Result<Target, Stop> {
+        if self.data_dir.is_none() && self.socket_dir.is_none() && self.endpoint.is_none() {
+            self.endpoint = environment::text(environment::ENDPOINT).filter(|_| self.node.is_none());
+            self.socket_dir = environment::path(environment::SOCKET_DIR).filter(|_| self.endpoint.is_none());
+        }
+        if self.node.is_none() && self.endpoint.is_none() {
+            self.node = environment::node().map_err(Stop::Usage)?;
+        }
+        self.data_dir = self.data_dir.or_else(|| environment::path(environment::DATA_DIR));
+        self.admin_cert_dir = self.admin_cert_dir.or_else(|| environment::path(environment::ADMIN_CERT_DIR));
+        Ok(self)
     }
 
-    fn node(&self) -> u64 {
-        let first = || {
-            let dir = self.data_dir();
-            let names =
-                fs::read_dir(&dir).ok()?.flatten().filter_map(|entry| entry.file_name().into_string().ok());
-            let nodes = names.filter_map(|name| name.strip_prefix("node-")?.parse().ok());
-            // where a cluster was founded, there are directories of nodes that run elsewhere
-            nodes.min_by_key(|id| (!layout::admin_socket(&dir, *id).exists(), *id))
+    /// The options for the commands that this program prints.
+    pub fn options(&self) -> hint::Options {
+        hint::Options {
+            config: None,
+            data_dir: self.data_dir.clone(),
+            socket_dir: self.socket_dir.clone(),
+            node: self.node,
+            endpoint: self.endpoint.clone(),
+            admin_cert_dir: self.admin_cert_dir.clone(),
+        }
+    }
+
+    fn data_dir(&self) -> Result<PathBuf, Stop> {
+        if let Some(dir) = &self.data_dir {
+            return Ok(dir.clone());
+        }
+        if let Some(config) = environment::path(environment::CONFIG) {
+            let file = ClusterFile::load(&config);
+            return Ok(file.map_err(|e| Stop::Usage(format!("{}: {e}", environment::CONFIG)))?.data_dir());
+        }
+        let usual = [DEV_DIR, INSTALLED_DIR].into_iter().find(|dir| Path::new(dir).is_dir());
+        Ok(usual.unwrap_or(DEV_DIR).into())
+    }
+
+    fn node(&self, data_dir: &Path) -> u64 {
+        // where a cluster was founded, there are directories of nodes that run elsewhere
+        let rank = |id: &u64| (!is_listening(&layout::admin_socket(data_dir, *id)), *id);
+        let first = || match numbers_in(data_dir, "").as_slice() {
+            [only] => Some(*only),
+            all => all.iter().copied().min_by_key(rank),
         };
         self.node.or_else(first).unwrap_or(1)
+    }
+
+    fn socket(&self) -> Result<PathBuf, Stop> {
+        let shared = |dir: &Path| {
+            let first = || numbers_in(dir, ".sock").into_iter().min();
+            layout::shared_socket(dir, self.node.or_else(first).unwrap_or(1))
+        };
+        if let Some(dir) = &self.socket_dir {
+            return Ok(shared(dir));
+        }
+        let dir = self.data_dir()?;
+        let own = layout::admin_socket(&dir, self.node(&dir));
+        let is_for_others = dir == Path::new(INSTALLED_DIR) && own.try_exists().is_err();
+        Ok(if is_for_others { shared(Path::new(INSTALLED_SOCKET_DIR)) } else { own })
     }
 
     /// The directory of a node on this machine, and the node's id, for commands that work on files.
@@ -64,15 +129,19 @@ impl Target {
             Some(_) => Err(Stop::Usage(
                 "this works on the files of a node of this machine: use --data-dir and --node, not --endpoint".into(),
             )),
-            None => Ok((layout::node_dir(&self.data_dir(), self.node()), self.node())),
+            None => {
+                let dir = self.data_dir()?;
+                let node = self.node(&dir);
+                Ok((layout::node_dir(&dir, node), node))
+            }
         }
     }
 
     pub fn client(&self) -> Result<Client, Stop> {
-        let Some(url) = &self.endpoint else {
-            return Ok(Client::socket(&layout::admin_socket(&self.data_dir(), self.node())));
-        };
-        self.remote(url, &self.data_dir())
+        match &self.endpoint {
+            Some(url) => self.remote(url, &self.data_dir()?),
+            None => Ok(Client::socket(&self.socket()?)),
+        }
     }
 
     /// How to reach the cluster whose files are in `data_dir`: through the endpoint from the command line, otherwise

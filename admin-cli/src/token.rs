@@ -10,6 +10,7 @@ use admin::{
     wire::{Instant, TokenCreate, TokenList, TokenRemove},
 };
 use clap::{Args, Subcommand};
+use cluster::hint;
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
@@ -92,7 +93,7 @@ impl Add {
             ),
             (None, None) => "It is shown now and never again.".to_owned(),
         };
-        let answer = Answer::new(&made, format!("{}\n{text}", made.token))?;
+        let answer = Answer::new(&made, format!("{}\n{}", made.token, hint::complete(&text)))?;
         Ok(if made.waits.is_some() { answer.waiting() } else { answer })
     }
 }

@@ -7,6 +7,7 @@ use crate::{
 };
 use admin::wire::{ClusterQuery, ClusterStatus, LevelRaise, Member};
 use clap::Args;
+use cluster::hint;
 use serde::Serialize;
 
 #[derive(Debug, Args)]
@@ -69,7 +70,7 @@ fn text(status: &ClusterStatus, plan: &Plan) -> String {
             format!("Level {newest} waits for these nodes, which need a newer version: {}", nodes.join(", "))
         }
     };
-    format!("The cluster uses feature level {level}.\n\n{table}\n{verdict}")
+    format!("The cluster uses feature level {level}.\n\n{table}\n{}", hint::complete(&verdict))
 }
 
 #[cfg(test)]

@@ -14,6 +14,7 @@ use admin::{
     },
 };
 use clap::{Args, Subcommand};
+use cluster::hint;
 use std::fmt::Write as _;
 
 #[derive(Debug, Subcommand)]
@@ -210,7 +211,7 @@ fn advise(text: &mut String, zone: &ZoneView) {
         ZoneState::Unpublished => format!("{concern}: `namingo-admin tld export {name}` shows the key."),
     };
     // writing into a String can't fail
-    let _ = write!(text, "\n{name} is {}: {advice}\n", zone.state);
+    let _ = write!(text, "\n{name} is {}: {}\n", zone.state, hint::complete(&advice));
 }
 
 async fn export(client: &Client, zone: String) -> Result<Answer, Stop> {

@@ -119,7 +119,7 @@ pub(crate) fn must_hold(needed: &BTreeMap<u32, String>, keys: &SealingKeys) -> R
                 found.map_or_else(|| "there is none".to_owned(), |found| format!("there is {found}"));
             let why = format!(
                 "the sealing key of epoch {epoch} with the fingerprint {fingerprint} is needed, and {instead}; take the \
-                 file that `namingo-admin keys export` wrote last"
+                 file that `keys export` wrote last"
             );
             return Err(BackupError::Refused(why));
         }

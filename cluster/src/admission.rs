@@ -154,7 +154,7 @@ fn keys_here(file: &ClusterFile, founding: &Founding) -> Result<SealingKeys, Bun
         }
     }
     if best.is_empty() {
-        let why = "has no node with sealing keys, but the new node needs them; run `namingo-admin keys export` \
+        let why = "has no node with sealing keys, but the new node needs them; run `namingo-admin keys export namingo.keys` \
                    on a machine with such a node, and pass the file with --keys";
         return Err(BundleError::new(&file.data_dir(), why));
     }
@@ -164,7 +164,7 @@ fn keys_here(file: &ClusterFile, founding: &Founding) -> Result<SealingKeys, Bun
 /// Appends a section to the text of the file. The existing text does not change.
 fn with_section(text: &str, id: u64, section: &NodeSection) -> String {
     let end = if text.is_empty() || text.ends_with('\n') { "" } else { "\n" };
-    let added = "# Added by `namingo-admin cluster add-node`.";
+    let added = "# Added by `cluster add-node`.";
     format!("{text}{end}\n{added}{}", ClusterFile::section(id, section))
 }
 

@@ -93,6 +93,7 @@ impl Anew {
         Ok(Initialized {
             cluster_id: founding.cluster_id,
             written: self.work.deliver(&names)?,
+            config: file.path.clone(),
             data_dir: file.data_dir(),
             nodes: file.nodes.keys().copied().collect(),
         })

@@ -33,8 +33,8 @@ impl Bundle {
             io::ErrorKind::NotFound => BundleError::new(
                 dir,
                 format!(
-                    "node {id} has no directory; run `namingo-admin cluster init --config cluster.toml`, or copy \
-                     the directory from the machine where it ran"
+                    "node {id} has no directory; if its disk was lost, run `namingo-admin cluster replace-node {id}` (see \
+                     \"Replace a node\" in OPERATIONS.md). If it never ran, copy the directory that `cluster init` creates"
                 ),
             ),
             _ => BundleError::unreadable(dir, &e),
@@ -80,7 +80,8 @@ fn keys_for(dir: &Path, founder: &Founder) -> Result<SealingKeys, BundleError> {
         (true, true) => Err(BundleError::new(
             &dir,
             format!(
-                "has no sealing keys, but a {} needs them; run `namingo-admin keys import`",
+                "has no sealing keys, but a {} needs them; run `namingo-admin keys import namingo.keys` with \
+                 the file that `keys export` wrote",
                 founder.role
             ),
         )),

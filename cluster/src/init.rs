@@ -7,6 +7,7 @@ use crate::{
     Address, Addresses, BundleError, ClusterFile, ConfigError, Founder, Founding, Identity, Joining,
     SealingKeys, Subject,
     authority::{Authority, Purpose},
+    hint,
     keys::SECRET,
     layout,
     pem::Pem,
@@ -27,6 +28,8 @@ pub const OPERATOR: &str = "operator";
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Initialized {
     pub cluster_id: String,
+    /// The cluster's file.
+    pub config: PathBuf,
     pub data_dir: PathBuf,
     /// The new directories, `ca` first.
     pub written: Vec<PathBuf>,
@@ -56,6 +59,7 @@ pub fn init(file: &ClusterFile) -> Result<Initialized, InitError> {
     Ok(Initialized {
         cluster_id: founding.cluster_id,
         written: work.deliver(&names)?,
+        config: file.path.clone(),
         data_dir,
         nodes: file.nodes.keys().copied().collect(),
     })
@@ -167,7 +171,10 @@ impl fmt::Display for Initialized {
             f,
             "  ca/       the certificate authority. Keep it offline: its key can add nodes and administrators."
         )?;
-        writeln!(f, "  admin/    the administrator's certificate, for namingo-admin from other machines.")?;
+        writeln!(
+            f,
+            "  admin/    the administrator's certificate, to manage the cluster from other machines."
+        )?;
         for id in &self.nodes {
             let name = format!("node-{id}/");
             writeln!(f, "  {name:<9} certificate, keys and list of founders for node {id}.")?;
@@ -178,11 +185,12 @@ impl fmt::Display for Initialized {
         )?;
         writeln!(
             f,
-            "Copy cluster.toml and node-N/ (owned by the node's user, mode 0700) to the machine of node N,"
+            "Copy {} and node-N/ (owned by the node's user, mode 0700) to the machine of node N,",
+            self.config.display()
         )?;
         writeln!(f, "into the same data_dir, then start each of them:")?;
         for id in &self.nodes {
-            writeln!(f, "  namingo-node run --config cluster.toml --id {id}")?;
+            writeln!(f, "  namingo-node run --config {} --id {id}", hint::quote(&self.config))?;
         }
         Ok(())
     }

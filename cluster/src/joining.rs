@@ -18,7 +18,7 @@ pub struct Joining {
 
 impl Joining {
     pub(crate) fn to_toml(&self) -> Result<String, toml::ser::Error> {
-        let head = "# Written by `namingo-admin cluster add-node` for this node alone. Do not edit.\n";
+        let head = "# Written by `cluster add-node` for this node alone. Do not edit.\n";
         Ok(format!("{head}{}", toml::to_string(self)?))
     }
 

@@ -98,7 +98,7 @@ fn secret(path: &Path) -> Result<[u8; SECRET], BundleError> {
     octets.zeroize();
     secret.map_err(|_| {
         let why =
-            format!("a sealing key has {SECRET} octets, but this one has {length}; remove it and run `namingo-admin keys import`");
+            format!("a sealing key has {SECRET} octets, but this one has {length}; remove it and run `namingo-admin keys import namingo.keys` with the file that `keys export` wrote");
         BundleError::new(path, why)
     })
 }

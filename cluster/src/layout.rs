@@ -48,6 +48,11 @@ pub fn admin_socket(data_dir: &Path, id: u64) -> PathBuf {
     node_dir(data_dir, id).join(ADMIN_SOCKET)
 }
 
+/// The socket of a node in its `--socket-dir`, for users who may not enter the data directory.
+pub fn shared_socket(socket_dir: &Path, id: u64) -> PathBuf {
+    socket_dir.join(format!("node-{id}.sock"))
+}
+
 pub fn epoch_file(epoch: u32) -> String {
     format!("epoch-{epoch}.key")
 }

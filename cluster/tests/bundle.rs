@@ -154,7 +154,8 @@ fn the_output_says_what_to_do_next() {
     assert_eq!(made.written.len(), 5);
     assert!(made.written.iter().all(|dir| dir.is_dir()));
     let output = made.to_string();
-    for expected in [made.cluster_id.as_str(), "node-3/", "namingo-node run --config cluster.toml --id 2"] {
+    let start = format!("namingo-node run --config {} --id 2", path.display());
+    for expected in [made.cluster_id.as_str(), "node-3/", start.as_str()] {
         assert!(output.contains(expected), "{output}");
     }
 }
@@ -167,8 +168,8 @@ fn a_damaged_bundle_is_refused_with_the_file_and_the_remedy() {
         (
             4,
             |_| (),
-            "data/node-4: node 4 has no directory; run `namingo-admin cluster init --config cluster.toml`, or copy \
-             the directory from the machine where it ran",
+            "data/node-4: node 4 has no directory; if its disk was lost, run `namingo-admin cluster replace-node 4` (see \
+             \"Replace a node\" in OPERATIONS.md). If it never ran, copy the directory that `cluster init` creates",
         ),
         (
             4,
@@ -215,12 +216,12 @@ fn a_damaged_bundle_is_refused_with_the_file_and_the_remedy() {
         (
             1,
             |m| fs::remove_file(m.node(1).join("keys/epoch-1.key")).unwrap(),
-            "data/node-1/keys: has no sealing keys, but a voter needs them; run `namingo-admin keys import`",
+            "data/node-1/keys: has no sealing keys, but a voter needs them; run `namingo-admin keys import namingo.keys` with the file that `keys export` wrote",
         ),
         (
             1,
             |m| fs::write(m.node(1).join("keys/epoch-1.key"), [1; 63]).unwrap(),
-            "data/node-1/keys/epoch-1.key: a sealing key has 64 octets, but this one has 63; remove it and run `namingo-admin keys import`",
+            "data/node-1/keys/epoch-1.key: a sealing key has 64 octets, but this one has 63; remove it and run `namingo-admin keys import namingo.keys` with the file that `keys export` wrote",
         ),
         (
             1,

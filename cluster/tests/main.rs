@@ -5,5 +5,6 @@
 mod admission;
 mod bundle;
 mod config;
+mod hint;
 mod keys;
 mod tls;

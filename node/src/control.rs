@@ -12,10 +12,11 @@ use admin::{
     },
 };
 use cluster::{Bundle, Founding, layout};
+use futures_util::future::OptionFuture;
 use net::Shutdown;
 use raft::{DigestReply, NodeInfo, Status};
 use registry::{DomainName, SvTrids, Unavailable, keys::Fingerprint};
-use std::{collections::BTreeMap, future::Future, net::SocketAddr, sync::Arc, time::Duration};
+use std::{collections::BTreeMap, future::Future, net::SocketAddr, path::Path, sync::Arc, time::Duration};
 use storage::{Fault, View};
 
 /// How long a member may take to report its status.
@@ -292,11 +293,14 @@ impl Operator {
 /// A port is in use, or a socket path is too long.
 pub async fn serve(
     bundle: &Bundle,
+    socket_dir: Option<&Path>,
     (address, metrics): (SocketAddr, net::Metrics),
     operator: Operator,
     shutdown: Shutdown,
 ) -> Result<impl Future<Output = ()> + use<>, Failure> {
     let unix = UnixSocket::bind(&bundle.dir.join(layout::ADMIN_SOCKET))?;
+    let shared =
+        socket_dir.map(|dir| UnixSocket::bind(&layout::shared_socket(dir, bundle.node))).transpose()?;
     let tls = TlsSocket::bind(address, cluster::tls::server_config(bundle)?).await?;
     let server = Server::new(Site {
         backend: operator.cluster.clone(),
@@ -308,6 +312,11 @@ pub async fn serve(
     });
     Ok(async move {
         let ending = shutdown.clone();
-        tokio::join!(server.serve_unix(unix, shutdown), server.serve_tls(tls, ending));
+        let others = shared.map(|socket| server.serve_unix(socket, shutdown.clone()));
+        tokio::join!(
+            server.serve_unix(unix, shutdown),
+            OptionFuture::from(others),
+            server.serve_tls(tls, ending)
+        );
     })
 }

@@ -35,6 +35,7 @@ mod withdrawal;
 mod zones;
 
 use clap::{Args, Parser, Subcommand};
+use cluster::{environment, hint};
 use failure::Failure;
 use registry::Timestamp;
 use std::{path::PathBuf, process::ExitCode};
@@ -75,9 +76,9 @@ struct DevArgs {
     /// Number of edges. They answer WHOIS, RDAP and DAS, and have no keys.
     #[arg(long, value_name = "N", default_value_t = 0, value_parser = clap::value_parser!(u64).range(0..=5))]
     edges: u64,
-    /// Directory for the data.
-    #[arg(long, value_name = "DIR", default_value = "data/dev")]
-    data_dir: PathBuf,
+    /// Directory for the data [env: NAMINGO_DATA_DIR] [default: data/dev]
+    #[arg(long, value_name = "DIR")]
+    data_dir: Option<PathBuf>,
     /// Number to add to every port.
     #[arg(long, value_name = "N", default_value_t = 0)]
     port_offset: u16,
@@ -88,32 +89,32 @@ struct DevArgs {
     clock: Option<Timestamp>,
 }
 
-/// Where an installed node finds its number and its configuration.
-const NODE: &str = "NAMINGO_NODE";
-const CONFIG: [&str; 2] = ["cluster.toml", "/etc/namingo/cluster.toml"];
-
 impl RunArgs {
     fn id(&self) -> Result<u64, Failure> {
-        let text = std::env::var(NODE).unwrap_or_default();
-        let wrong =
-            || Failure::new(format!("{NODE} is {text:?}: it must be the number of a [node.N] section"));
-        self.id.or_else(|| text.parse().ok()).ok_or_else(wrong)
+        let id = self.id.map_or_else(environment::node, |id| Ok(Some(id))).map_err(Failure::new)?;
+        id.ok_or_else(|| Failure::new("say with --id which node this is"))
     }
 
-    fn config(&self) -> PathBuf {
-        let usual = || CONFIG.into_iter().map(PathBuf::from).find(|path| path.exists());
-        self.config.clone().or_else(usual).unwrap_or_else(|| CONFIG[0].into())
+    fn run(self) -> failure::Ended {
+        let id = self.id()?;
+        let config = self.config.unwrap_or_else(environment::config);
+        let socket_dir = self.socket_dir.or_else(|| environment::path(environment::SOCKET_DIR));
+        node::run(&config, id, socket_dir.as_deref(), demo::Demo::from_environment())
     }
 }
 
 #[derive(Args)]
 struct RunArgs {
-    /// Configuration file of the cluster [default: cluster.toml, or else /etc/namingo/cluster.toml]
+    /// Configuration file of the cluster [env: NAMINGO_CONFIG] [default: cluster.toml, or else /etc/namingo/cluster.toml]
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
-    /// Number of this node, as in [node.N] [default: the value of NAMINGO_NODE]
-    #[arg(long, value_name = "N", required = std::env::var_os(NODE).is_none())]
+    /// Number of this node, as in [node.N] [env: NAMINGO_NODE]
+    #[arg(long, value_name = "N", required = environment::path(environment::NODE).is_none())]
     id: Option<u64>,
+    /// Directory for a second administration socket, node-N.sock, for users who may not enter the data directory. Only
+    /// Unix users who are linked to a person can do anything with it [env: NAMINGO_SOCKET_DIR]
+    #[arg(long, value_name = "DIR")]
+    socket_dir: Option<PathBuf>,
 }
 
 fn odd(text: &str) -> Result<u64, String> {
@@ -142,19 +143,20 @@ pub fn main() -> ExitCode {
         Command::Dev(args) => dev::run(&dev::Shape {
             voters: args.nodes,
             edges: args.edges,
-            data_dir: args.data_dir,
+            data_dir: args
+                .data_dir
+                .or_else(|| environment::path(environment::DATA_DIR))
+                .unwrap_or_else(|| "data/dev".into()),
             port_offset: args.port_offset,
             clock: args.clock,
         }),
-        Command::Run(args) => {
-            args.id().and_then(|id| node::run(&args.config(), id, demo::Demo::from_environment()))
-        }
+        Command::Run(args) => args.run(),
     };
     logging::end();
     match ended {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => {
-            eprintln!("namingo-node: {failure}");
+            eprintln!("namingo-node: {}", hint::complete(&failure.to_string()));
             ExitCode::FAILURE
         }
     }

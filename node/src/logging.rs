@@ -3,6 +3,7 @@
 //! The reader of the log may be slow, blocked or gone. The node never waits for it. If the queue is full or a write
 //! fails, lines are dropped and counted.
 
+use cluster::hint;
 use std::{
     fmt,
     io::{self, BufWriter, IsTerminal, stderr},
@@ -97,12 +98,15 @@ impl<W: io::Write> io::Write for Unbreakable<W> {
     }
 }
 
-/// Collects lines until a flush. The log thread flushes when the queue is empty, and then pauses.
+/// Collects lines until a flush, and completes the commands in them. The log thread flushes when the queue is empty, and then pauses.
 struct Gathered<W: io::Write>(BufWriter<W>);
 
 impl<W: io::Write> io::Write for Gathered<W> {
     fn write(&mut self, line: &[u8]) -> io::Result<usize> {
-        self.0.write(line)
+        match str::from_utf8(line).ok().filter(|text| hint::has_command(text)) {
+            Some(text) => self.0.write_all(hint::complete(text).as_bytes()).map(|()| line.len()),
+            None => self.0.write(line),
+        }
     }
 
     fn flush(&mut self) -> io::Result<()> {

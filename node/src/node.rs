@@ -28,7 +28,7 @@ use crate::{
     zones::ZoneCollector,
 };
 use activity::Activity;
-use cluster::{Bundle, ClusterFile, NodeSection, layout::ACTIVITY};
+use cluster::{Bundle, ClusterFile, NodeSection, hint, layout::ACTIVITY};
 use prometheus_client::registry::Registry;
 use registry::SvTrids;
 use std::{path::Path, sync::Arc, time::Duration};
@@ -39,12 +39,13 @@ use tokio::{runtime, sync::mpsc, task::JoinSet};
 ///
 /// # Errors
 /// Why it could not start, or why it stopped.
-pub fn run(config: &Path, id: u64, demo: Demo) -> Ended {
+pub fn run(config: &Path, id: u64, socket_dir: Option<&Path>, demo: Demo) -> Ended {
     demo.tie_to_parent()?;
     let file = ClusterFile::load(config)?;
+    hint_options(&file, id).declare();
     let bundle = own_bundle(&file, id)?;
     let threads = Threads::start()?;
-    let ended = threads.serve.block_on(live(&file, &bundle, demo, threads.consensus.handle()));
+    let ended = threads.serve.block_on(live(&file, &bundle, socket_dir, demo, threads.consensus.handle()));
     threads.end();
     match ended? {
         Then::End => Ok(()),
@@ -52,6 +53,13 @@ pub fn run(config: &Path, id: u64, demo: Demo) -> Ended {
             Err(Failure::at("this node can't start again", process::begin_anew(Duration::ZERO)))
         }
     }
+}
+
+/// The options for the commands that this node prints. Its log is read in any directory, so paths are absolute.
+fn hint_options(file: &ClusterFile, id: u64) -> hint::Options {
+    let absolute = |path: &Path| std::path::absolute(path).ok();
+    let (config, data_dir) = (absolute(&file.path), absolute(&file.data_dir()));
+    hint::Options { config, data_dir, node: Some(id), ..hint::Options::default() }
 }
 
 /// Publishes the node's addresses and when its certificates expire.
@@ -81,7 +89,7 @@ fn own_bundle(file: &ClusterFile, id: u64) -> Result<Bundle, Failure> {
         return Err(Failure::at(file.path.display(), why));
     }
     let bundle = Bundle::load(&file.node_dir(id), id)?;
-    withdrawal::refuse(&bundle.dir)?;
+    withdrawal::refuse(&bundle.dir, id)?;
     if bundle.founding.cluster_name != file.name {
         let holds =
             format!("{}: belongs to the cluster \"{}\"", bundle.dir.display(), bundle.founding.cluster_name);
@@ -108,6 +116,7 @@ fn same_address(file: &ClusterFile, bundle: &Bundle) -> Result<(), Failure> {
 async fn live(
     file: &ClusterFile,
     bundle: &Bundle,
+    socket_dir: Option<&Path>,
     demo: Demo,
     raft_threads: &runtime::Handle,
 ) -> Result<Then, Failure> {
@@ -150,7 +159,7 @@ async fn live(
     let (sealing, watch) = ((ring.clone(), trids.clone()), Arc::new(dns::Watch::default()));
     let (kept, monitoring) = ((backups, drills, letters.clone()), (watch.clone(), node_metrics.clone()));
     let operator = control::Operator::new(cluster.clone(), bundle, sealing, kept, monitoring);
-    tasks.spawn(control::serve(bundle, endpoint, operator.clone(), shutdown.clone()).await?);
+    tasks.spawn(control::serve(bundle, socket_dir, endpoint, operator.clone(), shutdown.clone()).await?);
     collect(&mut registry, &data.store, &watch);
     registry.register_collector(Box::new(jobs.frame.clone()));
     if let Some(address) = section.addresses.metrics {

@@ -17,13 +17,14 @@ pub fn record(dir: &Path, why: &str) -> Failure {
 ///
 /// # Errors
 /// The node is marked, or the file can't be read. The message says why and what to do.
-pub fn refuse(dir: &Path) -> Result<(), Failure> {
+pub fn refuse(dir: &Path, id: u64) -> Result<(), Failure> {
     let path = dir.join(FILE);
     match fs::read_to_string(&path) {
         Ok(why) => Err(Failure::at(
             path.display(),
             format!(
-                "{}; it serves nobody before its state is replaced: keep the directory for inspection",
+                "{}; it serves nobody before its state is replaced: keep the directory for inspection, and if \
+                 its cluster still runs, use `namingo-admin cluster replace-node {id}`",
                 why.trim()
             ),
         )),
@@ -42,9 +43,9 @@ mod tests {
     fn a_withdrawn_node_does_not_start() {
         let dir = std::env::temp_dir().join(format!("namingo-withdrawal-{}", std::process::id()));
         fs::create_dir_all(&dir).unwrap();
-        assert!(refuse(&dir).is_ok());
+        assert!(refuse(&dir, 2).is_ok());
         assert!(record(&dir, "after entry 7 its digest is 00").to_string().contains("entry 7"));
-        let message = refuse(&dir).unwrap_err().to_string();
+        let message = refuse(&dir, 2).unwrap_err().to_string();
         assert!(message.contains("entry 7") && message.lines().count() == 1, "{message}");
         assert_eq!(fs::read_dir(&dir).unwrap().count(), 1, "nothing beside it is left");
         fs::remove_dir_all(&dir).unwrap();
@@ -54,7 +55,7 @@ mod tests {
     fn where_it_can_not_be_read_whether_a_node_is_withdrawn_it_does_not_start() {
         let dir = std::env::temp_dir().join(format!("namingo-withdrawal-unread-{}", std::process::id()));
         fs::create_dir_all(dir.join(FILE)).unwrap();
-        let message = refuse(&dir).unwrap_err().to_string();
+        let message = refuse(&dir, 2).unwrap_err().to_string();
         assert!(message.contains("can't be read") && message.lines().count() == 1, "{message}");
         fs::remove_dir_all(&dir).unwrap();
     }

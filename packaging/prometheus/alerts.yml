@@ -197,7 +197,7 @@ groups:
         expr: max by (job) (namingo_invoices_waiting) > 0
         labels: { severity: ticket }
         annotations:
-          summary: "{{ $value }} invoices wait for a person. `namingo-admin money check MONTH` says what they lack."
+          summary: "{{ $value }} invoices wait for a person. `money check` with their month says what they lack."
           docs: Prices and invoices
 
       # --- certificates and backups

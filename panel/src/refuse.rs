@@ -6,7 +6,7 @@ use registry::{Refusal, Unavailable};
 
 /// Says what was wrong.
 pub fn sentence(texts: Texts, refusal: &Refusal) -> String {
-    let own = upper(&refusal.to_string());
+    let own = upper(&admin::hint::complete(&refusal.to_string()));
     let element = refusal.element().map(|(_, text)| text).unwrap_or_default();
     let args: [Arg<'_>; 1] = [("what", element.into())];
     texts.find(&format!("refusal-{}", refusal.reason().replace('_', "-")), &args).unwrap_or(own)

@@ -235,9 +235,7 @@ impl<C: Cx, N: Net> Members<C, N> {
                 Err(Joined::Refused(format!("it was allocated as {allocated}, not as {role}")))
             }
             None if role != Role::Voter && self.founding.listed(id) == Some(role) => Ok(()),
-            None => Err(Joined::Refused(
-                "the cluster has no such node; `namingo-admin cluster add-node` adds one".into(),
-            )),
+            None => Err(Joined::Refused("the cluster has no such node; `cluster add-node` adds one".into())),
         }
     }
 

@@ -65,7 +65,8 @@ impl fmt::Display for StartError {
             StartError::Newer(why) => f.write_str(why),
             StartError::Removed { id } => write!(
                 f,
-                "node {id} was removed from the cluster permanently; `namingo-admin cluster add-node` adds a new one"
+                "node {id} was removed from the cluster permanently; start its replacement, or create one with \
+                 `namingo-admin cluster replace-node {id}`"
             ),
             StartError::NotAdmitted { id, why } => write!(f, "node {id} may not join the cluster: {why}"),
         }
@@ -74,11 +75,7 @@ impl fmt::Display for StartError {
 
 /// Tells how to replace a node that can't return under its old id.
 fn replace(f: &mut fmt::Formatter<'_>, id: u64) -> fmt::Result {
-    write!(
-        f,
-        "; replace it: `namingo-admin cluster remove-node {id}`, then `namingo-admin cluster add-node --config \
-         cluster.toml --role ROLE --raft ADDR --admin ADDR`"
-    )
+    write!(f, "; replace it: `namingo-admin cluster replace-node {id}`")
 }
 
 impl std::error::Error for StartError {}

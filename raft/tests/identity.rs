@@ -57,9 +57,7 @@ async fn an_emptied_voter_has_no_voice_and_does_not_come_back_as_itself() {
     let refused = lab.found(emptied).await.unwrap_err();
     assert!(matches!(refused, StartError::Forgotten { .. }), "{refused}");
     let message = refused.to_string();
-    for command in ["remove-node", "add-node"] {
-        assert!(message.contains(&format!("`namingo-admin cluster {command} ")), "{message}");
-    }
+    assert!(message.contains("`namingo-admin cluster replace-node "), "{message}");
     assert_eq!(message.lines().count(), 1, "{message}");
     lab.start(at(&lab, leader)).await;
     lab.leader().await;
@@ -205,9 +203,7 @@ async fn starts_not(lab: &mut Lab, i: usize) {
 
 fn says_how_to_replace(refused: &StartError) {
     let message = refused.to_string();
-    for command in ["remove-node", "add-node"] {
-        assert!(message.contains(&format!("`namingo-admin cluster {command} ")), "{message}");
-    }
+    assert!(message.contains("`namingo-admin cluster replace-node "), "{message}");
     assert_eq!(message.lines().count(), 1, "{message}");
 }
 

@@ -90,7 +90,7 @@ fn the_program_beside_the_node_comes_before_another_in_the_path() {
     let ((_root, bin), here) = (install("Ada's programs", &BOTH), tempfile::tempdir().unwrap());
     let (_other, path) = install("bin", &["namingo-admin"]);
     let more = ["--data-dir", "my $data", "--clock", "2027-03-01"];
-    Dev::start(&bin, here.path(), path.to_str().unwrap(), &more).run_commands("'/", 6);
+    Dev::start(&bin, here.path(), path.to_str().unwrap(), &more).run_commands("\"/", 6);
 }
 
 #[test]

@@ -50,7 +50,11 @@ async fn a_zone_is_published_stopped_and_decided_on() {
     publish(&node, &trids);
     assert_eq!(done(&node, &["zone", "export", "example"]).await, "ns1.nic.example\n");
     done(&node, &["zone", "freeze", "example", "--reason", "change of provider"]).await;
-    assert!(done(&node, &["zone", "status"]).await.contains("`namingo-admin zone thaw example` lets it"));
+    assert!(
+        done(&node, &["zone", "status"])
+            .await
+            .contains("`namingo-admin --data-dir . zone thaw example` lets it")
+    );
     done(&node, &["zone", "thaw", "example"]).await;
 
     serve(&node, "").await;

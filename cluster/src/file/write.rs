@@ -7,7 +7,7 @@ impl Display for ClusterFile {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         f.write_str(
             "# The nodes that found a cluster. `namingo-admin cluster init --config cluster.toml` creates their\n\
-             # certificates and keys. `namingo-node run --config cluster.toml --id N` starts a node. Once the cluster is\n\
+             # certificates and keys. `namingo-node run --config cluster.toml --id 1` starts node 1. Once the cluster is\n\
              # founded, it keeps its own list of members. This file then only says where the nodes listen.\n\n\
              [cluster]\n",
         )?;
@@ -29,7 +29,7 @@ impl Display for ClusterFile {
         let cache = self.state_cache_mib.to_string();
         key(f, "state_cache_mib", &cache, "page cache of the state file, in MiB")?;
         if self.drills {
-            key(f, "drills", "true", "namingo-admin drill may cause faults")?;
+            key(f, "drills", "true", "`drill` may cause faults")?;
         }
         f.write_str("\n[repository]\n")?;
         let repository = &self.repository;

@@ -196,7 +196,6 @@ pub fn undecidable(index: u64, why: &str) -> Error {
     Error::Refused(format!(
         "this data is from commit 19076b0 and can't be migrated yet, because log entry {index} is a write, and {why}. \
          Start the cluster once more with 19076b0, let no client write for ten seconds, and stop the nodes with SIGTERM. \
-         If a majority of the voters already runs this version, replace this node instead (`namingo-admin cluster \
-         remove-node`, then `add-node`)"
+         If a majority of the voters already runs this version, replace this node instead, with `cluster replace-node`"
     ))
 }

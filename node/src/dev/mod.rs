@@ -18,7 +18,7 @@ use crate::{
     jobs::{PEOPLE, REGISTRARS},
     node,
 };
-use cluster::ClusterFile;
+use cluster::{ClusterFile, hint::quote};
 use registry::{Timestamp, person::CodeSecret};
 use std::{
     io::Write,
@@ -44,7 +44,7 @@ pub fn run(shape: &Shape) -> Ended {
     let file = directory::prepare(shape)?;
     if shape.voters == 1 && shape.edges == 0 {
         announce(&file, shape, None);
-        return node::run(&file.path, 1, Demo::InProcess { clock: shape.clock });
+        return node::run(&file.path, 1, None, Demo::InProcess { clock: shape.clock });
     }
     let program = children::program()?;
     announce(&file, shape, Some(&program));
@@ -58,7 +58,7 @@ fn announce(file: &ClusterFile, shape: &Shape, program: Option<&Path>) {
             node.addresses.named().map(|(service, address)| format!("{service} {address}")).collect();
         say!("  node {id} ({}): {}", node.role, services.join(", "));
         if let Some(program) = program {
-            say!("    {} run --config {} --id {id}", shell::quote(program), shell::quote(&file.path));
+            say!("    {} run --config {} --id {id}", quote(program), quote(&file.path));
         }
     }
     let names: Vec<&str> = REGISTRARS.iter().map(|(handle, _)| *handle).collect();
@@ -68,7 +68,7 @@ fn announce(file: &ClusterFile, shape: &Shape, program: Option<&Path>) {
         say!("The commands below need {}: install it beside this program", shell::ADMIN);
         shell::ADMIN.to_owned()
     });
-    let admin = format!("{admin} --data-dir {}", shell::quote(&shape.data_dir));
+    let admin = format!("{admin} --data-dir {}", quote(&shape.data_dir));
     if let Some(clock) = shape.clock {
         say!("The clock stands still at {clock}; it is moved by: {admin} clock advance 45d");
     }

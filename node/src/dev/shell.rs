@@ -1,5 +1,6 @@
 //! Spells the commands that `dev` prints, so that a shell in the same directory runs them.
 
+use cluster::hint::quote;
 use std::{
     env,
     path::{Path, PathBuf},
@@ -42,16 +43,7 @@ fn cargo_run(dir: &Path) -> Option<String> {
     let manifest = if env::current_dir().is_ok_and(|here| here == workspace) {
         String::new()
     } else {
-        format!(" --manifest-path {}", quote(&workspace.join("Cargo.toml")))
+        format!(" --manifest-path {}", quote(workspace.join("Cargo.toml")))
     };
     Some(format!("cargo run{profile}{manifest} --bin {ADMIN} --"))
-}
-
-/// A path as one word of a POSIX shell.
-pub fn quote(path: &Path) -> String {
-    let text = path.to_string_lossy();
-    if !text.is_empty() && text.chars().all(|c| c.is_ascii_alphanumeric() || "/._-+:@,".contains(c)) {
-        return text.into_owned();
-    }
-    format!("'{}'", text.replace('\'', r"'\''"))
 }

@@ -33,7 +33,7 @@ impl Jobs {
         let found = tokio::task::spawn_blocking(move || due(&view)).await.map_err(|e| e.to_string())?;
         let (closings, waiting) = found.map_err(|why| format!("{why:?}"))?;
         if self.metrics.invoices_wait(waiting) < waiting {
-            tracing::warn!(waiting, "invoices wait for a person; `money check MONTH` says why");
+            tracing::warn!(waiting, "invoices wait for a person; `money check` with their month says why");
         }
         for closing in closings {
             let month = closing.month;

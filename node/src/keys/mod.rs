@@ -209,9 +209,7 @@ impl KeyRing {
     }
 
     fn advice(&self, misfit: &Misfit) -> String {
-        let (node, data_dir) =
-            (self.bundle.node, self.bundle.dir.parent().unwrap_or(&self.bundle.dir).display());
-        let import = format!("namingo-admin --data-dir {data_dir} --node {node} keys import FILE");
+        let (node, import) = (self.bundle.node, "namingo-admin keys import namingo.keys");
         match misfit {
             Misfit::Missing { epoch, wanted } => format!(
                 "node {node} holds no sealing key of epoch {epoch} ({wanted}), and records are sealed with it; run \

@@ -156,7 +156,8 @@ fn jobs(ask: &Ask) -> Result<Vec<Fact>, Problem> {
         facts.push(Fact::new(ask.say("menu-invoices"), text));
     }
     if let Some(at) = hold::since(&ask.view)? {
-        let line = Line::from(since("jobs-paused", at)).and(Bit::Code("namingo-admin jobs resume".into()));
+        let line = Line::from(since("jobs-paused", at))
+            .and(Bit::Code(admin::hint::complete("namingo-admin jobs resume")));
         facts.push(Fact::new(ask.say("jobs"), line));
     }
     Ok(facts)

@@ -166,7 +166,8 @@ async fn open(path: &Path) -> Result<UnixStream, String> {
         }
         io::ErrorKind::ConnectionRefused => "the node is not running".to_owned(),
         io::ErrorKind::PermissionDenied => {
-            "this user may not enter the node's directory; run as the node's user".to_owned()
+            "this user may not enter the node's directory; run as the node's user, or use its --socket-dir"
+                .to_owned()
         }
         _ => e.to_string(),
     })

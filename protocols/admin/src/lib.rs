@@ -14,7 +14,7 @@ pub mod server;
 pub mod wire;
 
 pub use client::{CallError, Client};
-pub use cluster::{CertificateError, ClientCertificate};
+pub use cluster::{CertificateError, ClientCertificate, hint};
 pub use drill_page::drill_page;
 pub use server::{
     BackupKeeper, BindError, Control, Driller, KeyHolder, Membership, NodeKeys, PolicyFile, Postmaster,

@@ -129,7 +129,7 @@ request-late =
 alert-brake =
     .subject = { $zone }: too many names would leave the zone in one day
     .text =
-        The holder { $holder } did not confirm its data, and { $names } of its names in { $zone } should have left the zone today. The brake (verify_brake) keeps them in, until tomorrow. If the holder has more names than the brake allows in a day, somebody must decide: see `namingo-admin verification show { $holder }`.
+        The holder { $holder } did not confirm its data, and { $names } of its names in { $zone } should have left the zone today. The brake (verify_brake) keeps them in, until tomorrow. If the holder has more names than the brake allows in a day, somebody must decide: see `namingo-admin verification show { $quoted }`.
 alert-locked =
     .subject = { $zone }: locked names of { $holder } could not be deleted
     .text =
@@ -137,7 +137,7 @@ alert-locked =
 letters-dropped =
     .subject = Letters to the holder { $holder } were dropped
     .text =
-        Too many letters wait for the e-mail address of the holder { $holder }, so further ones are dropped. Somebody may be trying to flood this mailbox: see `namingo-admin verification show { $holder }`.
+        Too many letters wait for the e-mail address of the holder { $holder }, so further ones are dropped. Somebody may be trying to flood this mailbox: see `namingo-admin verification show { $quoted }`.
 service-silent =
     .subject = The verification service has been out of reach since { $date }
     .text =

@@ -136,8 +136,15 @@ fn letter(
 
 fn to_staff(alert: &Alert) -> Text {
     let language = Language::of("en");
+    // Registrars choose contact IDs, and staff paste them into a shell.
+    let quoted = |id: &str| -> Arg { ("quoted", shlex::try_quote(id).unwrap_or_default().as_ref().into()) };
     let about = |holder: &str, zone: &DomainName, names: u32| -> Vec<Arg> {
-        vec![("holder", holder.into()), ("zone", zone.to_string().into()), ("names", u64::from(names).into())]
+        vec![
+            ("holder", holder.into()),
+            quoted(holder),
+            ("zone", zone.to_string().into()),
+            ("names", u64::from(names).into()),
+        ]
     };
     let (text, args) = match alert {
         Alert::Brake { holder, zone, names } => ("alert-brake", about(holder, zone, *names)),
@@ -145,7 +152,9 @@ fn to_staff(alert: &Alert) -> Text {
         Alert::Request { name, due, .. } => {
             ("request-late", vec![("name", name.to_string().into()), ("date", day(*due, language).into())])
         }
-        Alert::LettersDropped { holder } => ("letters-dropped", vec![("holder", holder.as_str().into())]),
+        Alert::LettersDropped { holder } => {
+            ("letters-dropped", vec![("holder", holder.as_str().into()), quoted(holder)])
+        }
         Alert::ServiceSilent { since } => ("service-silent", vec![("date", day(*since, language).into())]),
     };
     Text { language, parts: vec![Part { text, args }], link: None, registrar: None }

@@ -36,8 +36,8 @@ pub(super) fn identify(view: &View, caller: &Caller, at: Timestamp) -> Result<Op
         Caller::User(user) => {
             let why = || {
                 nobody(format!(
-                    "the Unix user {user} is not linked to a person; an administrator can run: namingo-admin person \
-                     unix-user add NAME {user}"
+                    "the Unix user {user} is not linked to a person; an administrator can link it with \
+                     `person unix-user add`"
                 ))
             };
             person::by_unix_user(view, user, at)?.ok_or_else(why).map(Some)

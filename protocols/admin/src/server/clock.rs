@@ -60,7 +60,8 @@ async fn followed<B: Backend, C: Control>(context: &Context<B, C>) -> Result<(),
         }
     };
     tokio::time::timeout(FOLLOW_LIMIT, all).await.map_err(|_| {
-        let message = "the clock was moved, but a node has not followed yet; see `cluster status`";
+        let message =
+            "the clock was moved, but a node has not followed yet; see `namingo-admin cluster status`";
         Failure::new(Kind::Unavailable, "not_followed", message)
     })
 }

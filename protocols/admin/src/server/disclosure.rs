@@ -181,8 +181,9 @@ impl<B: Backend, C: Control> Handle<B, C> for DisclosureApprove {
             let request = find(&view, number)?;
             let proposal = request.proposal.as_ref().ok_or(Refusal::NothingToDo)?;
             if proposal.at.0 != self.proposal {
-                let why =
-                    format!("request {number} has another proposal now; read it with `disclosure show`");
+                let why = format!(
+                    "request {number} has another proposal now; read it with `namingo-admin disclosure show {number}`"
+                );
                 return Err(Failure::new(Kind::Refused, "proposal_changed", why));
             }
             let copy = context.copy(&view, &request, proposal.fields)?;

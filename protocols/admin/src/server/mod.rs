@@ -290,8 +290,8 @@ impl<B: Backend, C: Control> Context<B, C> {
 
 fn waiting(number: u64, until: Timestamp) -> Failure {
     let message = format!(
-        "this needs a second person: it waits as approval {number}, until {until}. To approve it, they run: namingo-admin \
-         approval approve {number}"
+        "this needs a second person: it waits as approval {number}, until {until}. To approve it, they run \
+         `namingo-admin approval approve {number}`"
     );
     Failure::new(Kind::Waiting, "waits_for_approval", message)
 }

@@ -196,7 +196,7 @@ async fn all_mistakes_come_at_once_with_their_lines() {
         mistakes(&node, text).await,
         [
             "2: redemption_days = \"30\": must be a whole number of days, 0 to 364",
-            "3: grace_days: there is no such key; `namingo-admin tld export` shows all",
+            "3: grace_days: there is no such key; `tld export` shows all",
             "5: max_years is there twice: leave one of them",
             "6: contacts = [\"owner\"]: must be a list of \"admin\", \"billing\" and \"tech\", such as [\"admin\", \
              \"tech\"] or []",

@@ -93,7 +93,7 @@ impl PolicyFile {
             ("reserved", _) => (string(&mut self.reserved, &value), TEXT),
             (_, Some(known)) => (self.policy.set(key, ValueDeserializer::from(value)), known.form),
             (_, None) => {
-                let message = format!("{key}: there is no such key; `namingo-admin tld export` shows all");
+                let message = format!("{key}: there is no such key; `tld export` shows all");
                 return self.mistakes.push(Mistake::at(self.line(key), message));
             }
         };

@@ -1,0 +1,36 @@
+//! The environment variables of both programs. A flag wins over its variable, and an empty variable counts as unset.
+
+use std::{
+    env,
+    path::{Path, PathBuf},
+};
+
+pub const CONFIG: &str = "NAMINGO_CONFIG";
+pub const DATA_DIR: &str = "NAMINGO_DATA_DIR";
+pub const NODE: &str = "NAMINGO_NODE";
+pub const SOCKET_DIR: &str = "NAMINGO_SOCKET_DIR";
+pub const ENDPOINT: &str = "NAMINGO_ENDPOINT";
+pub const ADMIN_CERT_DIR: &str = "NAMINGO_ADMIN_CERT_DIR";
+
+pub fn path(variable: &str) -> Option<PathBuf> {
+    env::var_os(variable).filter(|value| !value.is_empty()).map(PathBuf::from)
+}
+
+pub fn text(variable: &str) -> Option<String> {
+    path(variable).map(|value| value.to_string_lossy().into_owned())
+}
+
+/// # Errors
+/// The variable is set, but not to a number.
+pub fn node() -> Result<Option<u64>, String> {
+    let Some(text) = text(NODE) else { return Ok(None) };
+    let invalid = |_| format!("{NODE} is {text:?}: it must be the number of a [node.N] section");
+    text.parse().map(Some).map_err(invalid)
+}
+
+/// The default of `--config`: the variable, else the file in the working directory, else that of an installed node.
+pub fn config() -> PathBuf {
+    let usual = ["cluster.toml", "/etc/namingo/cluster.toml"].map(Path::new);
+    path(CONFIG)
+        .unwrap_or_else(|| usual.into_iter().find(|path| path.exists()).unwrap_or(usual[0]).to_owned())
+}
