@@ -86,6 +86,9 @@ pub struct Restore {
     /// Restore the state of this instant, such as 2027-03-01T12:00:00Z [default: the newest]
     #[arg(long, value_name = "TIME")]
     at: Option<Instant>,
+    /// Try the whole restore in a temporary directory, and change nothing
+    #[arg(long)]
+    dry_run: bool,
     /// Which cluster's backups, if the place holds several
     #[arg(long, value_name = "ID")]
     cluster: Option<String>,
@@ -132,8 +135,12 @@ impl Command {
                 let place = Place::open(&restore.from)?;
                 let there = Catalogue::read(&place, restore.cluster.as_deref()).await?;
                 let at = restore.at.map(|at| at.0);
-                let founded = backup::restore(&there, at, &restore.keys, &restore.config).await;
-                founded_answer(&founded?, &restore.config, "")
+                if restore.dry_run {
+                    let tried = backup::restore_dry_run(&there, at, &restore.keys, &restore.config).await?;
+                    return crate::recover::dry_run_answer(&tried);
+                }
+                let founded = backup::restore(&there, at, &restore.keys, &restore.config).await?;
+                founded_answer(&founded, &restore.config, &crate::recover::skipped(&founded))
             }
         }
     }

@@ -5,6 +5,7 @@ use crate::{
     columns::{columns, or_dash},
     nodes,
     recover::Recover,
+    replace::Replace,
     target::{Target, cluster_file},
     upgrade::Upgrade,
 };
@@ -75,6 +76,15 @@ pub enum Command {
         namingo-admin cluster remove-node 4\n  \
         namingo-admin --node 1 cluster remove-node 2 --yes")]
     RemoveNode(nodes::Remove),
+    /// Replace a node with a new one that has the same role, addresses and settings.
+    ///
+    /// Run this on the machine with the certificate authority (data_dir/ca). It moves leadership away if needed, removes
+    /// the node, creates the new node's directory, and gives it the old section in cluster.toml. If the new machine has
+    /// other addresses, change them in that section first. If the command is interrupted, repeat it.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin cluster replace-node 2\n  \
+        namingo-admin cluster replace-node 2 --config cluster.toml --yes")]
+    ReplaceNode(Replace),
     /// Give a node a new certificate and withdraw its old ones, for example after its key was copied.
     ///
     /// Run this on the machine with the certificate authority (data_dir/ca). Every node refuses the old certificate within
@@ -126,6 +136,7 @@ impl Command {
             }
             Command::AddNode(add) => add.run(target).await,
             Command::RemoveNode(remove) => remove.run(target).await,
+            Command::ReplaceNode(replace) => replace.run(target).await,
             Command::RenewCertificate(renew) => renew.run(target).await,
             Command::Recover(recover) => recover.run().await,
             Command::Upgrade(upgrade) => upgrade.run(target).await,

@@ -39,6 +39,7 @@ mod policy;
 mod printed;
 mod recover;
 mod registrar;
+mod replace;
 mod rst;
 mod seller;
 mod target;

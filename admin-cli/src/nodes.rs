@@ -64,6 +64,9 @@ pub struct Remove {
     /// Remove it even if that leaves one voter, or an even number of voters
     #[arg(long)]
     yes: bool,
+    /// Only check whether the node could be removed
+    #[arg(long)]
+    dry_run: bool,
 }
 
 #[derive(Debug, Args)]
@@ -108,11 +111,7 @@ impl Add {
         let prepared = Admission::prepare(&self.config, self.role, addresses, self.keys.as_deref());
         let admission = prepared.map_err(failed)?;
         let allocate = NodeAllocate {
-            role: match self.role {
-                cluster::Role::Voter => Role::Voter,
-                cluster::Role::Standby => Role::Standby,
-                cluster::Role::Edge => Role::Edge,
-            },
+            role: wire_role(self.role),
             cluster_id: admission.cluster_id().to_owned(),
             at_least: admission.highest(),
         };
@@ -134,6 +133,14 @@ impl Renew {
         ask(target, (renewal.data_dir(), renewal.nodes()), &certify).await?;
         let made = renewal.complete().map_err(failed)?;
         Answer::new(&Renewed { id: made.id, written: &made.written }, made.to_string())
+    }
+}
+
+pub fn wire_role(role: cluster::Role) -> Role {
+    match role {
+        cluster::Role::Voter => Role::Voter,
+        cluster::Role::Standby => Role::Standby,
+        cluster::Role::Edge => Role::Edge,
     }
 }
 
@@ -170,10 +177,18 @@ pub async fn ask<O: Operation>(
 
 impl Remove {
     pub async fn run(self, target: &Target) -> Result<Answer, Stop> {
-        let removed = target.client()?.call(&NodeRemove { id: self.id, accept: self.yes }).await?;
-        let voters: Vec<String> = removed.voters.iter().map(u64::to_string).collect();
-        let text =
-            format!("node {} is removed for ever; nodes that vote now: {}", removed.id, voters.join(", "));
+        let Remove { id, yes, dry_run } = self;
+        let removed = target.client()?.call(&NodeRemove { id, accept: yes, dry_run }).await?;
+        let voters = removed.voters.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
+        let text = match dry_run {
+            true => {
+                format!("node {id} can be removed; nodes that would vote: {voters}. Nothing was changed.")
+            }
+            false => format!(
+                "node {id} is removed for ever; nodes that vote now: {voters}\n\
+                 Delete [node.{id}] from the configuration file, or give it to a new node with `cluster replace-node`."
+            ),
+        };
         Answer::new(&removed, text)
     }
 }

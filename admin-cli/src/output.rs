@@ -118,9 +118,7 @@ impl Drop for Progress {
 
 /// Quotes a word of a suggested command for a POSIX shell.
 pub fn quote(word: impl Display) -> String {
-    let word = word.to_string();
-    // only NUL can't be quoted, and no argument can contain it
-    shlex::try_quote(&word.replace('\0', "")).map_or(word, Into::into)
+    cluster::hint::quote(word.to_string())
 }
 
 /// A value with its line breaks and other control characters escaped.

@@ -5,8 +5,9 @@ use crate::{
     backups::founded_answer,
     columns::{columns, or_dash},
 };
-use backup::{Loss, Uncertain};
+use backup::{Founded, Loss, Uncertain};
 use clap::Args;
+use cluster::hint::quote;
 use serde::Serialize;
 use std::path::PathBuf;
 
@@ -21,7 +22,8 @@ pub struct Recover {
     /// What `keys export` wrote, if the directory is that of an edge
     #[arg(long, value_name = "FILE")]
     keys: Option<PathBuf>,
-    /// Carry out the recovery. Without this, the command only shows what would be lost
+    /// Carry out the recovery. Without this, the command tries it in a temporary directory, and shows what
+    /// would be lost
     #[arg(long)]
     yes: bool,
 }
@@ -53,14 +55,38 @@ impl Recover {
 
     fn work(self) -> Result<Answer, Stop> {
         let Recover { from, config, keys, yes } = self;
-        if !yes {
-            let loss = backup::assess(&from)?;
-            let more = "Nothing is changed yet. Compare other disks that are left, then repeat the command with --yes.";
-            return Answer::new(&loss_report(&loss), format!("{}{more}", text(&loss)));
+        let (loss, founded) = backup::recover(&from, keys.as_deref(), &config, !yes)?;
+        let text = text(&loss) + &skipped(&founded);
+        if yes {
+            return founded_answer(&founded, &config, &text);
         }
-        let (loss, founded) = backup::recover(&from, keys.as_deref(), &config)?;
-        founded_answer(&founded, &config, &text(&loss))
+        let keys = keys.map(|file| format!(" --keys {}", quote(file))).unwrap_or_default();
+        let (from, config) = (quote(from), quote(config));
+        let more = format!(
+            "Nothing is changed yet. Compare other disks that are left. To recover from this one:\n  \
+             namingo-admin cluster recover --from {from} --config {config}{keys} --yes"
+        );
+        Answer::new(&loss_report(&loss), text + &more)
     }
+}
+
+/// Says which sections of the file the new cluster does not get.
+pub fn skipped(founded: &Founded) -> String {
+    let line = |id| format!("[node.{id}] is left out, because the old cluster had removed node {id}.\n");
+    founded.made.skipped.iter().map(line).collect()
+}
+
+/// The result of a restore with `--dry-run`.
+pub fn dry_run_answer(founded: &Founded) -> Result<Answer, Stop> {
+    let Founded { index, time, digest, made, .. } = founded;
+    let json = serde_json::json!({
+        "index": index, "time": time.to_string(), "digest": digest, "nodes": made.nodes, "dry_run": true,
+    });
+    let text = format!(
+        "{}The restore would succeed, up to entry {index} of {time} (digest {digest}). Nothing was changed.",
+        skipped(founded)
+    );
+    Answer::new(&json, text)
 }
 
 fn loss_report(loss: &Loss) -> LossReport {

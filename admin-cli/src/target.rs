@@ -156,6 +156,18 @@ impl Target {
         Ok(sockets.map(|socket| Client::socket(&socket)).collect())
     }
 
+    /// How to reach the nodes of a file other than `except`: as [`Target::clients_at`], and then through their `admin`
+    /// addresses, if an administrator's certificate is here.
+    pub fn clients_except(&self, file: &ClusterFile, except: u64) -> Result<Vec<Client>, Stop> {
+        let (dir, others) = (file.data_dir(), file.nodes.iter().filter(|(id, _)| **id != except));
+        let mut clients = self.clients_at(&dir, others.clone().map(|(id, _)| *id))?;
+        if self.endpoint.is_none() {
+            let urls = others.map(|(_, node)| format!("https://{}", node.addresses.admin));
+            clients.extend(urls.filter_map(|url| self.remote(&url, &dir).ok()));
+        }
+        Ok(clients)
+    }
+
     fn remote(&self, url: &str, data_dir: &Path) -> Result<Client, Stop> {
         let dir = self.admin_cert_dir.clone().unwrap_or_else(|| layout::admin_dir(data_dir));
         let [certificate, key, authority] =

@@ -7,7 +7,7 @@ use registry::{
     apply::{Step, apply_batch},
     hold::Hold,
     keys, level,
-    node::{NodeAllocate, NodeRole},
+    node::{self, NodeAllocate, NodeRole},
 };
 use ring::rand::{SecureRandom, SystemRandom};
 use std::{collections::BTreeMap, path::Path, sync::Arc};
@@ -36,8 +36,11 @@ pub(crate) struct Ground {
 impl Ground {
     /// # Errors
     /// The configuration has a mistake, or the file system reports an error.
-    pub(crate) fn prepare(config: &Path) -> Result<Ground, BackupError> {
-        let anew = Anew::prepare(config)?;
+    pub(crate) fn prepare(config: &Path, is_dry_run: bool) -> Result<Ground, BackupError> {
+        let mut anew = Anew::prepare(config)?;
+        if is_dry_run {
+            anew.dry_run();
+        }
         let disk = Arc::new(DirDisk::open(anew.data())?);
         let log = Log::open(disk.clone())?;
         let store = Arc::new(Store::open(disk, registry::tables::ALL, Options::default())?);
@@ -50,7 +53,7 @@ impl Ground {
     /// # Errors
     /// The state doesn't match its digest, a key is missing, or the file system reports an error.
     pub(crate) fn found(self, keys: &SealingKeys, highest: u64, why: &str) -> Result<Founded, BackupError> {
-        let Ground { store, log, anew } = self;
+        let Ground { store, log, mut anew } = self;
         let view = store.view();
         storage::verify_digest(&view)?;
         let level = level::of(&view)?;
@@ -58,6 +61,11 @@ impl Ground {
             return Err(Fault::Newer { level }.into());
         }
         must_open(&view, keys)?;
+        let mut removed = Vec::new();
+        for (id, _) in anew.nodes() {
+            removed.extend(node::is_removed(&view, id)?.then_some(id));
+        }
+        anew.skip(&removed)?;
         let header = view.header().clone();
         drop(view);
         let mut first_words = FirstWords::new(&store, why)?;

@@ -6,10 +6,11 @@
 
 use crate::{BackupError, Founded, anew::Ground, restore::replay};
 use cluster::{Bundle, SealingKeys, layout, load_keys};
+use migrate::{Overlay, Readable};
 use raft::Remains;
 use registry::{Entry, Timestamp, tables};
 use std::{fs, io, path::Path, sync::Arc, thread};
-use storage::{DirDisk, Log, Options, Read, Store, View};
+use storage::{Log, Options, Read, Store, View};
 
 /// What a recovery from a disk would lose, as far as the disk shows.
 #[derive(Clone, Debug, Default)]
@@ -54,11 +55,13 @@ impl Uncertain {
     }
 }
 
-/// The files of a stopped node.
+/// The files of a stopped node. They are only read.
 struct Old {
     bundle: Bundle,
     store: Store,
     log: Log,
+    /// Keeps the node from starting.
+    _lock: Readable,
 }
 
 impl Old {
@@ -70,6 +73,9 @@ impl Old {
                 dir.display()
             ))
         })?;
+        if !dir.try_exists().unwrap_or(true) {
+            return Err(BackupError::Refused(format!("{} does not exist; check --from", dir.display())));
+        }
         let bundle = Bundle::load(dir, id)?;
         if let Ok(why) = fs::read_to_string(dir.join(layout::WITHDRAWN)) {
             return Err(BackupError::Refused(format!("{} is no basis: {}", dir.display(), why.trim())));
@@ -78,17 +84,18 @@ impl Old {
         if !data.is_dir() {
             return Err(BackupError::Refused(format!("{} is missing: this node never ran", data.display())));
         }
-        // Opening adds this version's tables, and then the version that wrote older data could no longer read it.
-        if migrate::check(&data, id).map_err(BackupError::state)?.needs_migration() {
+        let lock = migrate::check(&data, id).map_err(BackupError::state)?;
+        if lock.needs_migration() {
             return Err(BackupError::Refused(format!(
                 "{} is from before feature levels: start this node once, which migrates it, then stop it and try again",
                 data.display()
             )));
         }
-        let disk = Arc::new(DirDisk::open(data)?);
+        // Opening repairs the files and adds this version's tables. The overlay keeps that in memory.
+        let disk = Arc::new(Overlay::of(&data).map_err(BackupError::state)?);
         let log = Log::open(disk.clone())?;
         let store = Store::open(disk, tables::ALL, Options::default())?;
-        Ok(Old { bundle, store, log })
+        Ok(Old { bundle, store, log, _lock: lock })
     }
 
     fn loss(&self) -> Result<Loss, BackupError> {
@@ -116,27 +123,36 @@ impl Old {
     }
 }
 
-/// Reports what a recovery from a node's directory would lose. Nothing is changed.
-///
-/// # Errors
-/// The node is running, or its files are damaged.
-pub fn assess(dir: &Path) -> Result<Loss, BackupError> {
-    Old::open(dir)?.loss()
-}
-
 /// Founds the cluster that the file `config` describes, with the data in a node's directory. The data there is not
 /// changed, but the old node can never start again. `keys` is needed if the node was an edge.
 ///
+/// A dry run does all the work in a temporary directory, and then deletes it.
+///
 /// # Errors
-/// As [`assess`]; the configuration has a mistake; a key is missing. In these cases, no new files are left behind.
-pub fn recover(dir: &Path, keys: Option<&Path>, config: &Path) -> Result<(Loss, Founded), BackupError> {
+/// The node is running, or its files are damaged; the configuration has a mistake; a key is missing. In these cases, no
+/// new files are left behind.
+pub fn recover(
+    dir: &Path,
+    keys: Option<&Path>,
+    config: &Path,
+    is_dry_run: bool,
+) -> Result<(Loss, Founded), BackupError> {
     let old = Old::open(dir)?;
     let loss = old.loss()?;
     let keys: SealingKeys = match keys {
         Some(file) => load_keys(file)?,
+        None if old.bundle.keys.is_empty() => {
+            let why = "is an edge and has no keys; pass the file that `keys export` wrote with --keys";
+            return Err(BackupError::Refused(format!("{} {why}", dir.display())));
+        }
         None => old.bundle.keys.clone(),
     };
-    let ground = Ground::prepare(config)?;
+    let mark = dir.join(layout::WITHDRAWN);
+    let unwritable =
+        |e| BackupError::state(format!("{}: {e}; the old node must be marked as replaced", mark.display()));
+    let probe = mark.with_extension("new");
+    fs::write(&probe, "").and_then(|()| fs::remove_file(&probe)).map_err(unwritable)?;
+    let ground = Ground::prepare(config, is_dry_run)?;
     copy(&old.store, &ground.store)?;
     raft::rebuild_outcomes(&ground.store)?;
     let remains = Remains::of(&old.log, &old.store)?;
@@ -150,9 +166,10 @@ pub fn recover(dir: &Path, keys: Option<&Path>, config: &Path) -> Result<(Loss, 
     let highest = raft::highest_member(old.store.view().header())?;
     let highest = highest.max(old.bundle.founding.node.keys().copied().max().unwrap_or(0));
     let founded = ground.found(&keys, highest, &format!("recovered from {}", dir.display()))?;
-    let why = format!("its data went on in cluster {}\n", founded.made.cluster_id);
-    let mark = dir.join(layout::WITHDRAWN);
-    fs::write(&mark, why).map_err(|e| BackupError::state(format!("{}: {e}", mark.display())))?;
+    if !is_dry_run {
+        let why = format!("its data went on in cluster {}\n", founded.made.cluster_id);
+        fs::write(&mark, why).map_err(unwritable)?;
+    }
     Ok((loss, founded))
 }
 

@@ -29,10 +29,33 @@ pub async fn restore(
     keys: &Path,
     config: &Path,
 ) -> Result<Founded, BackupError> {
+    run(catalogue, at, keys, config, false).await
+}
+
+/// Does all the work of [`restore`] in a temporary directory, and then deletes it.
+///
+/// # Errors
+/// As [`restore`].
+pub async fn restore_dry_run(
+    catalogue: &Catalogue,
+    at: Option<Timestamp>,
+    keys: &Path,
+    config: &Path,
+) -> Result<Founded, BackupError> {
+    run(catalogue, at, keys, config, true).await
+}
+
+async fn run(
+    catalogue: &Catalogue,
+    at: Option<Timestamp>,
+    keys: &Path,
+    config: &Path,
+    is_dry_run: bool,
+) -> Result<Founded, BackupError> {
     let backup = catalogue.newest(at)?;
     let keys = load_keys(keys)?;
     must_hold(&backup.keys, &keys)?;
-    let ground = Ground::prepare(config)?;
+    let ground = Ground::prepare(config, is_dry_run)?;
     load(catalogue, backup, at, &ground.store).await?;
     let highest = raft::highest_member(&backup.header(&catalogue.place)?)?;
     let why = format!("restored from {}", catalogue.place);

@@ -8,6 +8,7 @@ use crate::{
     Address, Addresses, Bundle, BundleError, ClusterFile, ConfigError, Founder, Founding, Identity,
     InitError, Joining, NodeSection, Role, SealingKeys, Subject,
     authority::Authority,
+    hint,
     init::certificates,
     key_file::read_keys,
     keys::private,
@@ -24,12 +25,12 @@ use zeroize::Zeroizing;
 
 /// A node that is ready to be added and only lacks its number.
 pub struct Admission {
-    file: ClusterFile,
-    text: String,
-    founding: Founding,
-    authority: Authority,
-    keys: SealingKeys,
-    section: NodeSection,
+    pub(crate) file: ClusterFile,
+    pub(crate) text: String,
+    pub(crate) founding: Founding,
+    pub(crate) authority: Authority,
+    pub(crate) keys: SealingKeys,
+    pub(crate) section: NodeSection,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -105,7 +106,12 @@ impl Admission {
         Ok(Admitted { id, role: self.section.role, written, config: self.file.path })
     }
 
-    fn fill(&self, work: &Path, id: u64, contact: BTreeMap<u64, Address>) -> Result<(), AdmissionError> {
+    pub(crate) fn fill(
+        &self,
+        work: &Path,
+        id: u64,
+        contact: BTreeMap<u64, Address>,
+    ) -> Result<(), AdmissionError> {
         let node = Founder { role: self.section.role, addresses: self.section.addresses.clone() };
         let internal = |e: toml::ser::Error| InitError::Internal(e.to_string());
         let dir = directory(&layout::node_dir(work, id))?;
@@ -141,14 +147,15 @@ pub(crate) fn authority(file: &ClusterFile) -> Result<(Founding, Authority), Bun
 }
 
 /// Looks for sealing keys in the local nodes' directories. Uses the node that has the most.
-fn keys_here(file: &ClusterFile, founding: &Founding) -> Result<SealingKeys, BundleError> {
-    let mut best = SealingKeys::default();
+pub(crate) fn keys_here(file: &ClusterFile, founding: &Founding) -> Result<SealingKeys, BundleError> {
+    let (mut best, mut damage) = (SealingKeys::default(), None);
     for dir in file.nodes.keys().map(|id| file.node_dir(*id)) {
         let Ok(of) = Founding::load(&dir.join(layout::FOUNDING)) else { continue };
         if of.cluster_id != founding.cluster_id {
             continue;
         }
-        let keys = SealingKeys::of_node(&dir)?;
+        // A damaged directory must not hide a sound one.
+        let Ok(keys) = SealingKeys::of_node(&dir).map_err(|e| damage = Some(e)) else { continue };
         if keys.by_epoch().len() > best.by_epoch().len() {
             best = keys;
         }
@@ -156,7 +163,7 @@ fn keys_here(file: &ClusterFile, founding: &Founding) -> Result<SealingKeys, Bun
     if best.is_empty() {
         let why = "has no node with sealing keys, but the new node needs them; run `namingo-admin keys export namingo.keys` \
                    on a machine with such a node, and pass the file with --keys";
-        return Err(BundleError::new(&file.data_dir(), why));
+        return Err(damage.unwrap_or_else(|| BundleError::new(&file.data_dir(), why)));
     }
     Ok(best)
 }
@@ -182,8 +189,13 @@ impl fmt::Display for Admitted {
             f,
             "Copy both to the machine of node {id} (the directory with mode 0700), then start it there:"
         )?;
-        writeln!(f, "  namingo-node run --config {config} --id {id}")?;
-        writeln!(f, "It joins automatically. `namingo-admin cluster status` shows when it has caught up.")
+        writeln!(f, "  namingo-node run --config {} --id {id}", hint::quote(&self.config))?;
+        let data_dir = hint::quote(self.written.parent().unwrap_or(&self.written));
+        writeln!(
+            f,
+            "It joins automatically. `namingo-admin --data-dir {data_dir} --node {id} cluster status` shows when it has \
+             caught up."
+        )
     }
 }
 

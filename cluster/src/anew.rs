@@ -7,9 +7,10 @@
 use crate::{
     Address, AdmissionError, ClusterFile, ConfigError, Founder, Founding, InitError, Initialized, Joining,
     Role, SealingKeys,
+    file::edit::{Draft, renumbered, without},
     init::{fill, hex, random},
     layout,
-    workshop::{PUBLIC, Workshop, directory, put, sync},
+    workshop::{Workshop, directory, sync},
 };
 use std::{
     collections::BTreeMap,
@@ -25,6 +26,8 @@ pub struct Anew {
     file: ClusterFile,
     text: String,
     work: Workshop,
+    skipped: Vec<u64>,
+    is_dry_run: bool,
 }
 
 impl Anew {
@@ -34,13 +37,47 @@ impl Anew {
     /// The file has a mistake, or its `data_dir` already has a cluster.
     pub fn prepare(config: &Path) -> Result<Anew, AdmissionError> {
         let file = ClusterFile::load(config)?;
-        file.founds()?;
         let text = crate::small_file::text(config).map_err(|e| InitError::io(config, e))?;
         let data_dir = file.data_dir();
         free(&data_dir, ["ca".to_owned(), "admin".to_owned()].iter())?;
         let work = Workshop::open(&data_dir, &hex(&random::<8>()?))?;
         directory(&work.dir().join(DATA))?;
-        Ok(Anew { file, text, work })
+        Ok(Anew { file, text, work, skipped: Vec::new(), is_dry_run: false })
+    }
+
+    /// Makes [`Anew::complete`] stop before it moves anything into place.
+    pub fn dry_run(&mut self) {
+        self.is_dry_run = true;
+    }
+
+    /// Leaves out the sections of nodes that the old cluster had `removed`, and checks the number of voters. Call this
+    /// before [`Anew::first`].
+    ///
+    /// A file that was written for the new cluster may use the number of a removed voter by chance. So voters stay if
+    /// the file is valid with them, unless it is a valid cluster of several voters without them, too.
+    ///
+    /// # Errors
+    /// The number of voters is wrong either way.
+    pub fn skip(&mut self, removed: &[u64]) -> Result<(), AdmissionError> {
+        let voters: Vec<u64> =
+            self.nodes().filter(|(_, role)| *role == Role::Voter).map(|(id, _)| id).collect();
+        let left = voters.iter().filter(|id| !removed.contains(id)).count();
+        let keeps_voters = self.file.founds().is_ok() && ![3, 5].contains(&left);
+        if !keeps_voters && ![1, 3, 5].contains(&left) {
+            let gone: Vec<String> = removed.iter().map(|id| format!("[node.{id}]")).collect();
+            let gone = match gone.is_empty() {
+                true => String::new(),
+                false => format!(" (without {}, which the cluster had removed)", gone.join(", ")),
+            };
+            let why = format!(
+                "a new cluster needs 1, 3 or 5 voters, not {left}{gone}; add or delete a [node.N] section"
+            );
+            return Err(ConfigError::new(&self.file.path, None, "node", why).into());
+        }
+        self.skipped = removed.iter().copied().filter(|id| !(keeps_voters && voters.contains(id))).collect();
+        self.text = without(&self.text, &self.skipped);
+        self.file.nodes.retain(|id, _| !self.skipped.contains(id));
+        Ok(())
     }
 
     /// Returns an empty directory for the data of the first node.
@@ -89,10 +126,16 @@ impl Anew {
         let place = node.join(&file.repository.name);
         fs::rename(self.data(), &place).map_err(|e| InitError::io(&place, e))?;
         sync(&node)?;
-        replace(&file.path, &text)?;
+        let draft = Draft::write(&file.path, &text)?;
+        let mut written = Vec::new();
+        if !self.is_dry_run {
+            draft.commit()?;
+            written = self.work.deliver(&names)?;
+        }
         Ok(Initialized {
             cluster_id: founding.cluster_id,
-            written: self.work.deliver(&names)?,
+            written,
+            skipped: self.skipped,
             config: file.path.clone(),
             data_dir: file.data_dir(),
             nodes: file.nodes.keys().copied().collect(),
@@ -133,34 +176,4 @@ fn free<'a>(data_dir: &Path, names: impl Iterator<Item = &'a String>) -> Result<
         }
     }
     Ok(())
-}
-
-/// Changes the node numbers in the section headings of a file.
-fn renumbered(text: &str, numbers: &BTreeMap<u64, u64>) -> String {
-    let heading = |line: &str| {
-        let (old, rest) = line.strip_prefix("[node.")?.split_once(']')?;
-        Some(format!("[node.{}]{rest}", numbers.get(&old.parse().ok()?)?))
-    };
-    text.split_inclusive('\n').map(|line| heading(line).unwrap_or_else(|| line.to_owned())).collect()
-}
-
-/// Replaces the file atomically.
-fn replace(path: &Path, text: &str) -> Result<(), InitError> {
-    let draft = path.with_extension("new");
-    let _ = fs::remove_file(&draft);
-    put(&draft, text.as_bytes(), PUBLIC)?;
-    fs::rename(&draft, path).map_err(|e| InitError::io(path, e))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_the_headings_of_nodes_are_numbered_anew() {
-        let text = "# [node.1]\n[node.1] # ours\nraft = \"1\"\n\n[node.2]\n[node.9]";
-        let numbers = BTreeMap::from([(1, 2), (2, 3)]);
-        let expected = "# [node.1]\n[node.2] # ours\nraft = \"1\"\n\n[node.3]\n[node.9]";
-        assert_eq!(renumbered(text, &numbers), expected);
-    }
 }

@@ -34,6 +34,8 @@ pub struct Initialized {
     /// The new directories, `ca` first.
     pub written: Vec<PathBuf>,
     pub nodes: Vec<u64>,
+    /// Nodes that an earlier cluster had removed, and whose sections were dropped from the file.
+    pub skipped: Vec<u64>,
 }
 
 /// Creates certificates, keys and bundles for every node in the file, inside its data directory.
@@ -59,6 +61,7 @@ pub fn init(file: &ClusterFile) -> Result<Initialized, InitError> {
     Ok(Initialized {
         cluster_id: founding.cluster_id,
         written: work.deliver(&names)?,
+        skipped: Vec::new(),
         config: file.path.clone(),
         data_dir,
         nodes: file.nodes.keys().copied().collect(),

@@ -6,6 +6,8 @@ use std::path::{Path, PathBuf};
 pub const FOUNDING: &str = "founding.toml";
 /// How a node joins that is not a founder. Only in its own bundle.
 pub const JOINING: &str = "joining.toml";
+/// The number of the node that `cluster replace-node` replaced with this one.
+pub const REPLACES: &str = "replaces";
 /// Says why a node may not start again. Other nodes don't have this file.
 pub const WITHDRAWN: &str = "withdrawn";
 /// The certificate of the cluster's authority.

@@ -17,13 +17,18 @@ pub(crate) const PRIVATE: u32 = 0o600;
 pub(crate) struct Workshop {
     dir: PathBuf,
     data_dir: PathBuf,
+    /// The parents that did not exist before, innermost first.
+    created: Vec<PathBuf>,
 }
 
 impl Workshop {
     /// Creates `.init-TAG` inside the data directory, which is created if it is missing.
     pub fn open(data_dir: &Path, tag: &str) -> Result<Workshop, InitError> {
-        let dir = directory(&data_dir.join(format!(".init-{tag}")))?;
-        Ok(Workshop { dir, data_dir: data_dir.to_owned() })
+        let created = data_dir.ancestors().take_while(|dir| !dir.exists()).map(Path::to_owned).collect();
+        let dir = data_dir.join(format!(".init-{tag}"));
+        // A run that was killed may have left it behind.
+        let _ = fs::remove_dir_all(&dir);
+        Ok(Workshop { dir: directory(&dir)?, data_dir: data_dir.to_owned(), created })
     }
 
     pub fn dir(&self) -> &Path {
@@ -57,6 +62,10 @@ impl Drop for Workshop {
     fn drop(&mut self) {
         // A failure is harmless: the directory is hidden and has a unique name.
         let _ = fs::remove_dir_all(&self.dir);
+        for parent in &self.created {
+            // It stays if something was delivered.
+            let _ = fs::remove_dir(parent);
+        }
     }
 }
 

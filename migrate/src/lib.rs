@@ -9,9 +9,9 @@ pub mod legacy;
 mod overlay;
 
 pub use error::Error;
+pub use overlay::Overlay;
 
 use consensus::Payload;
-use overlay::Overlay;
 use registry::{Verb, level, tables};
 use std::{
     fs,

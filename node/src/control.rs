@@ -139,7 +139,7 @@ impl Control for Operator {
 
     async fn membership(&self) -> Membership {
         // Consensus names the last leader until there is a new one, even if it is dead.
-        let leader = self.status().await.leader;
+        let ClusterStatus { leader, members: asked, .. } = self.status().await;
         let Status { members, voters, .. } = self.cluster.status();
         let known = members.keys().chain(self.founding.node.keys());
         Membership {
@@ -153,6 +153,7 @@ impl Control for Operator {
                 .filter_map(|(id, member)| Some((*id, member.raft.parse().ok()?)))
                 .collect(),
             voters,
+            silent: asked.iter().filter(|member| !member.reachable).map(|member| member.id).collect(),
             leader,
         }
     }

@@ -48,15 +48,13 @@ fn a_voter_that_lost_its_disk_is_replaced_by_two_commands() {
     registry.kill(lost);
     fs::remove_dir_all(registry.data_dir.join(format!("node-{lost}/main"))).unwrap();
     let said = refusal(&registry, lost);
-    for command in ["`namingo-admin cluster remove-node 2`", "`namingo-admin cluster add-node "] {
-        assert!(said.contains(command), "{said}");
-    }
+    assert!(said.contains("`namingo-admin cluster replace-node 2 --config /"), "{said}");
 
     let until = Instant::now() + Duration::from_secs(30);
     let (done, why) = loop {
         let answer = registry.admin(1, &["cluster", "remove-node", "2"]);
         // It may have been the leader, and node 1 may not know the new one yet.
-        if !answer.1.contains("node_leads") || Instant::now() > until {
+        if !["no_leader", "node_leads"].iter().any(|word| answer.1.contains(word)) || Instant::now() > until {
             break answer;
         }
         sleep(Duration::from_millis(100));

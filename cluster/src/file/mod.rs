@@ -7,6 +7,7 @@
 mod access;
 mod backup;
 mod changes;
+pub(crate) mod edit;
 mod error;
 mod limits;
 mod mail;

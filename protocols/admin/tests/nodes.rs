@@ -35,7 +35,7 @@ async fn a_removal_is_weighed_marked_and_completed() {
     let node = Node::start().await;
     let remove = |id, accept| {
         let client = node.client.clone();
-        async move { client.call(&NodeRemove { id, accept }).await }
+        async move { client.call(&NodeRemove { id, accept, dry_run: false }).await }
     };
     assert_eq!(failure(remove(1, true).await).reason, "node_leads");
     assert_eq!(failure(remove(2, false).await).reason, "needs_yes");
@@ -48,7 +48,10 @@ async fn a_removal_is_weighed_marked_and_completed() {
     assert!(left.message.contains("repeat the command"), "{}", left.message);
     // a node that was allocated but never joined
     let id = node.client.call(&allocate(CLUSTER, 0)).await.unwrap().id;
+    let dry_run = NodeRemove { id, accept: false, dry_run: true };
+    assert_eq!(node.client.call(&dry_run).await.unwrap().id, id);
     assert_eq!(remove(id, false).await.unwrap().id, id);
+    assert_eq!(failure(node.client.call(&dry_run).await).reason, "node_invalid");
     assert_eq!(failure(remove(id, false).await).reason, "node_invalid");
 }
 

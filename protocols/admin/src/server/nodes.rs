@@ -20,6 +20,8 @@ pub struct Membership {
     /// The addresses at which nodes reach the voters. A new node contacts them.
     pub contacts: BTreeMap<u64, cluster::Address>,
     pub voters: BTreeSet<u64>,
+    /// The members that don't answer.
+    pub silent: BTreeSet<u64>,
     /// A leader that answers, and that most voters can follow.
     pub leader: Option<u64>,
 }
@@ -85,16 +87,28 @@ impl<B: Backend, C: Control> Handle<B, C> for NodeAllocate {
 
 impl<B: Backend, C: Control> Handle<B, C> for NodeRemove {
     async fn handle(self, context: &Context<B, C>) -> Result<NodeRemoved, Failure> {
+        // This waits for a leader, so that the checks below see the cluster as the removal would.
+        let view = context.view().await;
         let (id, known) = (self.id, context.site().control.membership().await);
+        let explain = |failure: Failure| match failure.reason == "no_leader" {
+            true => leaderless(id, known.voters.len()),
+            false => failure,
+        };
+        // A member that is marked: an earlier removal was not completed, or a second person has just approved it.
+        let is_marked = node::is_removed(&view.map_err(explain)?, id)?;
         admissible(&known, id, self.accept)?;
         let is_member = known.roles.contains_key(&id);
         let role = known.role(context, id).await?;
-        let marked = context.write(Verb::NodeRemove(node::NodeRemove { id, role })).await;
-        match marked {
-            // an earlier removal was not completed
-            Err(failure) if is_member && failure.reason == "node_invalid" => {}
-            Err(failure) if failure.reason == "no_leader" => return Err(leaderless(id, known.voters.len())),
-            other => drop(other?),
+        if is_marked && !is_member {
+            return Err(Refusal::NodeInvalid { id, why: "is removed already".into() }.into());
+        }
+        let removed =
+            NodeRemoved { id, voters: known.voters.iter().copied().filter(|voter| *voter != id).collect() };
+        if self.dry_run {
+            return Ok(removed);
+        }
+        if !is_marked {
+            context.write(Verb::NodeRemove(node::NodeRemove { id, role })).await.map_err(explain)?;
         }
         if is_member {
             context.site().control.remove(id).await.map_err(|why| {
@@ -103,7 +117,7 @@ impl<B: Backend, C: Control> Handle<B, C> for NodeRemove {
                 Failure::new(Kind::Unavailable, "not_removed_yet", message)
             })?;
         }
-        Ok(NodeRemoved { id, voters: known.voters.into_iter().filter(|voter| *voter != id).collect() })
+        Ok(removed)
     }
 }
 
@@ -125,6 +139,15 @@ fn admissible(known: &Membership, id: u64, accept: bool) -> Result<(), Failure> 
     let left = known.voters.len() - 1;
     if left == 0 {
         return refused("last_voter", format!("node {id} is the last voter; a cluster can't do without one"));
+    }
+    let down = known.voters.intersection(&known.silent).filter(|voter| **voter != id);
+    let down: Vec<String> = down.map(|voter| format!("node {voter}")).collect();
+    if left - down.len() <= left / 2 {
+        let message = format!(
+            "without node {id}, too few voters would run and nothing could be written; first start or replace {}",
+            down.join(", ")
+        );
+        return refused("no_majority_left", message);
     }
     if known.leader == Some(id) {
         return refused("node_leads", leads(id));
@@ -166,6 +189,12 @@ mod tests {
         for voters in 2..=5 {
             assert_eq!(reason(voters, 2, true), None);
         }
+        let reason_in = |known: &Membership, id| admissible(known, id, false).unwrap_err().reason;
+        let one_down = Membership { silent: [3].into(), ..of(3) };
+        assert_eq!(
+            [1, 2, 3].map(|id| reason_in(&one_down, id)),
+            ["no_majority_left", "no_majority_left", "needs_yes"]
+        );
         let message = admissible(&of(3), 2, false).unwrap_err().message;
         assert!(
             message.starts_with("that leaves 2 voters, of which 2 must run") && message.contains("--yes"),

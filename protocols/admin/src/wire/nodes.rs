@@ -50,6 +50,9 @@ pub struct NodeRemove {
     /// Accepts that only one voter or an even number of voters is left.
     #[serde(default)]
     pub accept: bool,
+    /// Only checks whether the node could be removed.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub dry_run: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

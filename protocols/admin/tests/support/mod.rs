@@ -158,6 +158,7 @@ impl Control for TwoNodes {
             roles: roles.into(),
             contacts: (1..=3).map(|id| (id, at(id))).collect(),
             voters: [1, 2].into(),
+            silent: [].into(),
             leader: Some(1),
         }
     }
