@@ -41,10 +41,15 @@ fn install(folder: &str, programs: &[&str]) -> (TempDir, PathBuf) {
 
 impl Dev {
     fn start(bin: &Path, here: &Path, path: &str, more: &[&str]) -> Dev {
+        Dev::start_with(bin, here, path, more, "")
+    }
+
+    /// `data_dir` is the value of NAMINGO_DATA_DIR.
+    fn start_with(bin: &Path, here: &Path, path: &str, more: &[&str], data_dir: &str) -> Dev {
         let (ports, log) = (Ports::take(), tempfile::NamedTempFile::new().unwrap());
         let mut command = Command::new(bin.join("namingo-node"));
         command.args(["dev", "--port-offset", &ports.offset.to_string()]).args(more).current_dir(here);
-        command.env("PATH", path).env_remove("CARGO_MANIFEST_DIR");
+        command.env("PATH", path).env("NAMINGO_DATA_DIR", data_dir).env_remove("CARGO_MANIFEST_DIR");
         let child =
             command.stdout(log.as_file().try_clone().unwrap()).stderr(log.as_file().try_clone().unwrap());
         let status = ([127, 0, 0, 1], 7090 + ports.offset).into();
@@ -81,8 +86,8 @@ impl Dev {
 #[test]
 fn installed_programs_are_named_as_the_path_finds_them() {
     let ((_root, bin), here) = (install("bin", &BOTH), tempfile::tempdir().unwrap());
-    let dev = Dev::start(&bin, here.path(), bin.to_str().unwrap(), &[]);
-    dev.run_commands("namingo-admin --data-dir data/dev ", 5);
+    let dev = Dev::start_with(&bin, here.path(), bin.to_str().unwrap(), &[], "from the variable");
+    dev.run_commands("namingo-admin --data-dir 'from the variable' ", 5);
 }
 
 #[test]
@@ -90,7 +95,8 @@ fn the_program_beside_the_node_comes_before_another_in_the_path() {
     let ((_root, bin), here) = (install("Ada's programs", &BOTH), tempfile::tempdir().unwrap());
     let (_other, path) = install("bin", &["namingo-admin"]);
     let more = ["--data-dir", "my $data", "--clock", "2027-03-01"];
-    Dev::start(&bin, here.path(), path.to_str().unwrap(), &more).run_commands("\"/", 6);
+    Dev::start_with(&bin, here.path(), path.to_str().unwrap(), &more, "unused").run_commands("\"/", 6);
+    assert!(!here.path().join("unused").exists(), "the flag wins");
 }
 
 #[test]

@@ -4,6 +4,7 @@
 use rustix::process::{Pid, Signal, kill_process};
 use std::{
     fs,
+    os::unix::fs::PermissionsExt,
     path::{Path, PathBuf},
     process::{Child, Command, Stdio},
     thread::sleep,
@@ -44,15 +45,19 @@ impl Drop for Service {
     }
 }
 
-/// Founds a cluster with the first node of the installed example.
+/// Founds a cluster with the first node of the installed example, as node 2.
 fn found(root: &Path, ports: &Ports) {
     let example = fs::read_to_string(root.join("usr/share/doc/namingo/cluster.toml")).unwrap();
     let (first, _) = example.split_once("[node.2]").unwrap();
     let text = first
+        .replace("[node.1]", "[node.2]")
         .replace("\"/var/", &format!("\"{}/var/", root.display()))
         .replace("127.0.0.1:7", &format!("127.0.0.1:{}", 7 + ports.offset / 1000));
     let config = root.join("etc/namingo/cluster.toml");
     fs::write(&config, text).unwrap();
+    let default = root.join("etc/default/namingo");
+    fs::write(&default, fs::read_to_string(&default).unwrap().replace("NAMINGO_NODE=1", "NAMINGO_NODE=2"))
+        .unwrap();
     output(
         Command::new(root.join("usr/bin/namingo-admin")).args(["cluster", "init", "--config"]).arg(config),
     );
@@ -64,10 +69,72 @@ fn start(root: &Path, unit: &str) -> Service {
     let rooted = |word: &str| word.strip_prefix('/').map_or_else(|| word.into(), |path| root.join(path));
     let environment = fs::read_to_string(rooted(setting("EnvironmentFile=-"))).unwrap();
     let variables = environment.lines().filter(|line| !line.starts_with('#'));
+    for (parent, kind) in [("var/lib", "State"), ("run", "Runtime")] {
+        let dir = root.join(parent).join(setting(&format!("{kind}Directory=")));
+        let mode = u32::from_str_radix(setting(&format!("{kind}DirectoryMode=")), 8).unwrap();
+        fs::create_dir_all(&dir).unwrap();
+        fs::set_permissions(dir, fs::Permissions::from_mode(mode)).unwrap();
+    }
+    let (name, config) = setting("Environment=").split_once('=').unwrap();
     let mut words = setting("ExecStart=").split(' ').map(rooted);
     let mut command = Command::new(words.next().unwrap());
-    command.args(words).env_clear().envs(variables.filter_map(|line| line.split_once('=')));
+    command
+        .args(words)
+        .env_clear()
+        .env(name, rooted(config))
+        .envs(variables.filter_map(|line| line.split_once('=')));
     Service(command.current_dir(root).stdin(Stdio::null()).spawn().unwrap())
+}
+
+/// Runs a shell command as `nobody` without supplementary groups, as Postfix does. It sees the package's directories in
+/// their real places. Returns its exit status and output.
+fn as_nobody(root: &Path, script: &str) -> (i32, String) {
+    let enter = "mount --bind run /run && mount --bind var/lib /var/lib && \
+                 exec setpriv --reuid=nobody --regid=nogroup --clear-groups sh -c \"$0\"";
+    let mut command = Command::new("unshare");
+    command.args(["--mount", "sh", "-c", enter, &script.replace("/usr/bin/namingo-", "usr/bin/namingo-")]);
+    let ran = command.current_dir(root).env_clear().env("PATH", "/usr/bin:/bin").output().unwrap();
+    (
+        ran.status.code().unwrap(),
+        (String::from_utf8_lossy(&ran.stdout) + String::from_utf8_lossy(&ran.stderr)).into(),
+    )
+}
+
+/// The documented alias for bounces works, and its user can read nothing.
+fn takes_bounces(root: &Path) {
+    if !Command::new("unshare")
+        .args(["--mount", "setpriv", "--reuid=nobody", "true"])
+        .status()
+        .is_ok_and(|s| s.success())
+    {
+        return println!("SKIPPED: only root can hand in a bounce as another user");
+    }
+    let page = fs::read_to_string(root.join("usr/share/doc/namingo/OPERATIONS.md")).unwrap();
+    let alias = page.lines().find_map(|line| line.trim().strip_prefix("returns: \"|")).unwrap();
+    let bounce = "Content-Type: multipart/report; report-type=delivery-status; boundary=b\n\n--b\n\
+                  Content-Type: message/delivery-status\n\nReporting-MTA: dns; mx.example\n\n\
+                  Final-Recipient: rfc822; ada@example.com\nAction: failed\nStatus: 5.1.1\n\n--b\n\
+                  Content-Type: text/rfc822-headers\n\n\
+                  Message-ID: <4711.0.1.9f86d081884c7d659a2feaa0c55ad015@registry.example>\n\n--b--\n";
+    let deliver = format!("echo '{bounce}' | {}", alias.trim_end_matches('"'));
+    let (status, said) = as_nobody(root, &deliver);
+    assert!(status != 0 && said.contains("nobody is not linked to a person"), "{said}");
+    let setup = page.lines().filter_map(|line| line.strip_prefix("    namingo-admin person "));
+    for line in setup.filter(|line| line.contains(" bounces ")) {
+        let mut admin = Command::new(root.join("usr/bin/namingo-admin"));
+        output(
+            admin.env("NAMINGO_DATA_DIR", root.join("var/lib/namingo")).arg("person").args(line.split(' ')),
+        );
+    }
+    assert_eq!(as_nobody(root, &deliver), (0, "nothing to do: this registry sent no such mail\n".into()));
+    let (status, said) = as_nobody(root, "/usr/bin/namingo-admin --node 2 cluster status");
+    assert!(status == 0 && said.contains("node 2 leads"), "{said}");
+    let files = files(&root.join("var/lib/namingo"));
+    assert!(files.iter().any(|file| file.ends_with("keys/epoch-1.key")));
+    let paths = files.iter().map(|file| format!("/{}", file.strip_prefix(root).unwrap().display()));
+    let paths = paths.collect::<Vec<_>>().join(" ");
+    let readable = format!("for f in /var/lib/namingo {paths}; do test ! -r $f || echo $f; done");
+    assert_eq!(as_nobody(root, &readable), (0, String::new()));
 }
 
 /// The installed node starts, takes a write, and stops at systemd's signal.
@@ -84,6 +151,7 @@ fn serves(root: &Path, unit: &str) {
     let mut admin = Command::new(root.join("usr/bin/namingo-admin"));
     admin.arg("--data-dir").arg(root.join("var/lib/namingo"));
     output(admin.args(["tld", "create", "example", "--minimum-data"]));
+    takes_bounces(root);
     kill_process(Pid::from_child(&node.0), Signal::TERM).unwrap();
     assert!(node.0.wait().unwrap().success());
 }
@@ -110,6 +178,11 @@ fn the_package_installs_works_and_is_removed() {
     assert!(root.join("usr/share/man/man1/namingo-admin-cluster-status.1.gz").exists());
     assert!(root.join("etc/default/namingo").exists());
 
+    // An upgrade restarts the node once: the package does it, so the manual must not.
+    let restarts = |path: &str, command: &str| fs::read_to_string(root.join(path)).unwrap().contains(command);
+    assert!(restarts("var/lib/dpkg/info/namingo.postinst", "systemctl try-restart"));
+    assert!(!restarts("usr/share/doc/namingo/OPERATIONS.md", ".deb && sudo systemctl restart"));
+
     let unit = root.join("usr/lib/systemd/system/namingo.service");
     if Command::new("systemd-analyze").arg("--version").output().is_ok() {
         // the unit as it was installed, with the program where it lies here
@@ -127,7 +200,7 @@ fn the_package_installs_works_and_is_removed() {
     output(dpkg(&root).args(["--purge", "namingo"]));
     // Only the operator's own files stay.
     fs::remove_file(root.join("etc/namingo/cluster.toml")).unwrap();
-    assert!(root.join("var/lib/namingo/node-1/main").exists());
+    assert!(root.join("var/lib/namingo/node-2/main").exists());
     fs::remove_dir_all(root.join("var/lib/namingo")).unwrap();
     let left: Vec<PathBuf> =
         files(&root).into_iter().filter(|path| !path.starts_with(root.join("var/lib/dpkg"))).collect();

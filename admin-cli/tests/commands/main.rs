@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
 
 mod domain;
+mod environment;
 mod files;
 mod money;
 mod policy;

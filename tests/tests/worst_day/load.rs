@@ -26,12 +26,13 @@ pub fn now_ms() -> i64 {
 }
 
 impl Load {
-    /// Starts with one session at each node.
-    pub fn start(site: &Site, prefix: &str) -> Load {
+    /// Starts with one session at each of these nodes.
+    pub fn start(site: &Site, config: &str, nodes: &[u64], prefix: &str) -> Load {
         let (stop, names) = (Arc::<AtomicBool>::default(), Arc::<Mutex<Acknowledged>>::default());
-        let writers = (1..=3)
+        let writers = nodes
+            .iter()
             .map(|node| {
-                let (at, prefix) = (site.at("cluster.toml", node, "epp"), format!("{prefix}-{node}"));
+                let (at, prefix) = (site.at(config, *node, "epp"), format!("{prefix}-{node}"));
                 let (stop, names) = (stop.clone(), names.clone());
                 thread::spawn(move || write(at, &prefix, &stop, &names))
             })
@@ -70,5 +71,6 @@ fn write(at: SocketAddr, prefix: &str, stop: &AtomicBool, names: &Mutex<Acknowle
         if stop.load(Ordering::Relaxed) {
             return;
         }
+        sleep(Duration::from_millis(5));
     }
 }

@@ -44,7 +44,8 @@ fn moved(text: &str, offset: u16) -> String {
 pub struct Site {
     pub dir: TempDir,
     pub ports: Ports,
-    nodes: Vec<(u64, Child)>,
+    /// The running nodes, with their configuration file.
+    nodes: Vec<(String, u64, Child)>,
     /// The bucket for the backups. `None` if they go to a directory.
     pub bucket: Option<Bucket>,
 }
@@ -72,13 +73,8 @@ impl Site {
         let text =
             if site.bucket.is_some() { text.replace("\"data/backup\"", &format!("{PLACE:?}")) } else { text };
         fs::write(site.path("cluster.toml"), text).unwrap();
-        site.run("namingo-admin cluster init --config cluster.toml");
-        for id in 1..=3 {
-            site.spawn("cluster.toml", id);
-        }
-        for id in 1..=3 {
-            site.wait_ready("cluster.toml", id);
-        }
+        let said = site.run("namingo-admin cluster init --config cluster.toml");
+        site.start_printed(&said);
         site.run("namingo-admin --data-dir data/cluster tld create example --minimum-data");
         site.run(
             "echo alpha-secret | namingo-admin --data-dir data/cluster registrar create alpha --name Alpha \
@@ -91,20 +87,44 @@ impl Site {
         self.dir.path().join(name)
     }
 
-    /// Runs the commands below a heading and returns their output.
+    /// Runs the commands below a heading and returns their output. Starts the nodes that they say to start.
     pub fn follow(&mut self, heading: &str) -> Vec<String> {
-        commands(heading).iter().map(|command| self.run(command)).collect()
+        let run = |command: &String| {
+            let said = self.run(command);
+            self.start_printed(&said);
+            said
+        };
+        commands(heading).iter().map(run).collect()
+    }
+
+    /// Starts the nodes whose command lines are in this output.
+    pub fn start_printed(&mut self, said: &str) {
+        let lines = said.lines().filter_map(|line| line.trim().strip_prefix("namingo-node run --config "));
+        let nodes = lines.map(|rest| rest.split_once(" --id ").unwrap());
+        let nodes: Vec<(&str, u64)> = nodes.map(|(config, id)| (config, id.parse().unwrap())).collect();
+        nodes.iter().for_each(|(config, id)| self.spawn(config, *id));
+        nodes.iter().for_each(|(config, id)| self.wait_ready(config, *id));
     }
 
     /// Runs a command, which must succeed. If it starts a node, the node continues to run.
     pub fn run(&mut self, command: &str) -> String {
-        if let Some(started) = command.strip_prefix("namingo-node run --config ") {
-            let (config, id) = started.split_once(" --id ").unwrap();
-            let id = id.trim().parse().unwrap();
-            self.spawn(config, id);
-            self.wait_ready(config, id);
+        if command.starts_with("namingo-node run ") {
+            self.start_printed(command);
             return String::new();
         }
+        let (succeeded, said) = self.shell(command);
+        assert!(succeeded, "$ {command}\n{said}");
+        said
+    }
+
+    /// Runs a command, which must fail.
+    pub fn fail(&self, command: &str) -> String {
+        let (succeeded, said) = self.shell(command);
+        assert!(!succeeded, "$ {command}\n{said}");
+        said
+    }
+
+    fn shell(&self, command: &str) -> (bool, String) {
         let programs = program("namingo-admin").parent().unwrap().display().to_string();
         let path = format!("{programs}:{}", std::env::var("PATH").unwrap_or_default());
         let ran = Command::new("bash")
@@ -115,8 +135,7 @@ impl Site {
             .output()
             .unwrap();
         let said = String::from_utf8_lossy(&ran.stdout) + String::from_utf8_lossy(&ran.stderr);
-        assert!(ran.status.success(), "$ {command}\n{said}");
-        said.into_owned()
+        (ran.status.success(), said.into_owned())
     }
 
     /// Names the zone's own servers in its policy: without any it is not published.
@@ -145,7 +164,7 @@ impl Site {
         self.bucket.as_ref().map(Bucket::environment).unwrap_or_default()
     }
 
-    fn log(&self, id: u64) -> PathBuf {
+    pub fn log(&self, id: u64) -> PathBuf {
         self.path(&format!("node-{id}.log"))
     }
 
@@ -160,7 +179,7 @@ impl Site {
             .stderr(log)
             .spawn()
             .unwrap();
-        self.nodes.push((id, child));
+        self.nodes.push((config.to_owned(), id, child));
     }
 
     /// Returns the address of a node's service.
@@ -180,22 +199,44 @@ impl Site {
 
     /// Kills a node's process, like a loss of power.
     pub fn kill(&mut self, id: u64) {
-        let at = self.nodes.iter().position(|(node, _)| *node == id).unwrap();
-        let (_, mut child) = self.nodes.remove(at);
+        let at = self.nodes.iter().position(|(_, node, _)| *node == id).unwrap();
+        let (_, _, mut child) = self.nodes.remove(at);
         child.kill().unwrap();
         child.wait().unwrap();
     }
 
     /// Kills a node and deletes its disk.
     pub fn destroy(&mut self, id: u64) {
+        let (config, ..) = self.nodes.iter().find(|(_, node, _)| *node == id).unwrap();
+        let dir = self.file(config).node_dir(id);
         self.kill(id);
-        fs::remove_dir_all(self.path(&format!("data/cluster/node-{id}"))).unwrap();
+        fs::remove_dir_all(dir).unwrap();
+    }
+
+    /// Waits until a node has stopped by itself.
+    pub fn wait_stopped(&mut self, id: u64) {
+        let at = self.nodes.iter().position(|(_, node, _)| *node == id).unwrap();
+        let until = Instant::now() + LIMIT;
+        while self.nodes[at].2.try_wait().unwrap().is_none() {
+            assert!(Instant::now() < until, "node {id} still runs");
+            sleep(Duration::from_millis(50));
+        }
+        self.nodes.remove(at).2.wait().unwrap();
+    }
+
+    pub fn file(&self, config: &str) -> ClusterFile {
+        ClusterFile::load(&self.path(config)).unwrap()
+    }
+
+    /// The numbers of the nodes in a file.
+    pub fn ids(&self, config: &str) -> Vec<u64> {
+        self.file(config).nodes.into_keys().collect()
     }
 }
 
 impl Drop for Site {
     fn drop(&mut self) {
-        for (_, child) in &mut self.nodes {
+        for (_, _, child) in &mut self.nodes {
             drop(child.kill());
             drop(child.wait());
         }
