@@ -33,6 +33,8 @@ pub(crate) struct Shape {
     pub slots: Vec<Slot>,
     /// All cells of the header, if there is one.
     pub header: Option<Vec<String>>,
+    /// The line of the header, or 0.
+    pub line: u64,
 }
 
 /// A line that may be the header.
@@ -215,7 +217,7 @@ fn with_header(
     if !unknown.is_empty() {
         notices.push(Notice::at(line, format!("ignored the {} {names}", columns(unknown.len()))));
     }
-    Ok(Shape { separator: header.separator, slots, header: Some(header.cells) })
+    Ok(Shape { separator: header.separator, slots, header: Some(header.cells), line })
 }
 
 /// The first cell of a row is a name without separators in it. So the separator is the one that most often ends that cell.
@@ -233,5 +235,5 @@ fn without_header(sample: &[&Line], separators: &[char], layout: &Layout) -> Sha
     let margin = rows.filter_map(|cells| cells.iter().position(|cell| !trim(cell).is_empty())).min();
     let mut slots = vec![Slot::Unnamed; margin.unwrap_or(0).min(COLUMNS_MAX)];
     slots.extend((0..layout.columns.len()).map(Slot::Column));
-    Shape { separator, slots, header: None }
+    Shape { separator, slots, header: None, line: 0 }
 }

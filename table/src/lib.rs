@@ -27,6 +27,7 @@ pub use reader::{Reader, Row};
 pub use records::{Record, Records};
 pub use source::{Source, decode, to_text};
 pub use time::parse_time;
+pub use workbook::sheet_names;
 pub use writer::{Cell, Writer, line};
 
 /// The size of the longest row.

@@ -8,6 +8,8 @@ use crate::{
 };
 use std::{collections::BTreeMap, sync::Arc};
 
+const REPEATED_HEADER: &str = "skipped a repetition of the header";
+
 /// Reads a table row by row. After an error that [is fatal](Error::is_fatal), it ends.
 pub struct Reader<'a> {
     records: Records<'a>,
@@ -97,6 +99,16 @@ impl<'a> Reader<'a> {
         self.shape.header.as_deref().unwrap_or_default()
     }
 
+    /// The line of the header, or 0 if the file has none.
+    pub fn header_line(&self) -> u64 {
+        self.shape.line
+    }
+
+    /// How many rows were skipped so far because they repeat the header.
+    pub fn repeated_headers(&self) -> u64 {
+        self.repeated.get(REPEATED_HEADER).map_or(0, |(_, count)| *count)
+    }
+
     /// What was skipped or assumed so far. There are only a few, however long the file is.
     pub fn notices(&self) -> Vec<Notice> {
         let counted = self.repeated.iter().map(|(message, (line, count))| match count {
@@ -171,7 +183,7 @@ impl<'a> Reader<'a> {
         }
         let is_header = !is_alone && record.cells.iter().map(|cell| trim(cell)).eq(self.header());
         if is_header {
-            self.note(record.line, "skipped a repetition of the header");
+            self.note(record.line, REPEATED_HEADER);
         }
         is_header
     }

@@ -30,13 +30,20 @@ fn too_large() -> Error {
 }
 
 /// The sheet that holds the table, with a line for each row. An error means that no single sheet does.
-pub(crate) fn read(mut source: Source<'_>, layout: &Layout) -> Result<(String, Vec<Notice>), Error> {
+pub(crate) fn read(source: Source<'_>, layout: &Layout) -> Result<(String, Vec<Notice>), Error> {
+    choose(checked_sheets(source)?, layout)
+}
+
+/// The names of a workbook's sheets that have values.
+pub fn sheet_names(source: Source<'_>) -> Result<Vec<String>, Error> {
+    Ok(checked_sheets(source)?.into_iter().map(|sheet| sheet.name).collect())
+}
+
+fn checked_sheets(mut source: Source<'_>) -> Result<Vec<Sheet>, Error> {
     check_archive(&mut source.0)?;
     source.0.rewind()?;
     // calamine indexes and calculates with numbers from the file
-    let sheets =
-        catch_unwind(AssertUnwindSafe(|| sheets(source))).map_err(|_| damaged("it is damaged"))??;
-    choose(sheets, layout)
+    catch_unwind(AssertUnwindSafe(|| sheets(source))).map_err(|_| damaged("it is damaged"))?
 }
 
 /// Unpacks the archive once without keeping it, since the sizes that it declares can be wrong.
