@@ -1,9 +1,10 @@
 //! Shared by all formats: limits, statuses, and lists stored in a single string.
 
-use crate::{Attribute, Ds, Key, Past, Rgp, Time};
+use crate::{Attribute, Domain, Ds, Key, Past, Rgp, Time, audit::At, words};
 use std::{
     cell::Cell,
     io::{self, BufRead, Read},
+    net::IpAddr,
     rc::Rc,
 };
 
@@ -29,11 +30,20 @@ pub(crate) const FROM_DATES: &str = "follows from the dates";
 impl Past {
     /// Adds a status with its text.
     pub(crate) fn add_status(&mut self, word: &str, text: &str) {
-        let is_computed = COMPUTED.contains(&word) || text == FROM_DATES;
+        let word = words::status(word);
+        let is_computed = COMPUTED.contains(&word.as_str()) || text == FROM_DATES;
         let list = if is_computed { &mut self.computed } else { &mut self.statuses };
-        if !list.iter().any(|known| known == word) {
-            list.push(word.to_owned());
+        if !list.contains(&word) {
+            list.push(word);
         }
+    }
+
+    /// Adds a status of a deposit. The registry keeps no descriptions.
+    pub(crate) fn add_described(&mut self, word: &str, text: &str, at: At<'_>) {
+        if !text.is_empty() && text != FROM_DATES {
+            at.ignored("the descriptions of statuses");
+        }
+        self.add_status(word, text);
     }
 
     /// All statuses with their texts; never none, as the schemas want.
@@ -53,17 +63,58 @@ impl Rgp {
         until.into_iter().chain(years).collect::<Vec<_>>().join(", ")
     }
 
-    /// Understands what [`Rgp::text`] writes, and ignores everything else.
-    pub(crate) fn parse(status: &str, text: &str) -> Rgp {
-        let mut rgp = Rgp { status: status.to_owned(), until: None, years: None };
-        for part in text.split(", ") {
-            if let Some(until) = part.strip_prefix("until ") {
-                rgp.until = Time::parse(until);
-            } else if let Some(years) = part.strip_suffix(" years") {
-                rgp.years = years.parse().ok();
+    /// Reads what [`Rgp::text`] writes, with the end in any form of a time. A wrong end can purge a name, so the rest is an error.
+    pub(crate) fn parse(status: &str, text: &str, at: At<'_>) -> Result<Rgp, String> {
+        let mut rgp = Rgp { status: words::rgp_status(status), until: None, years: None };
+        let mut rest = text.trim();
+        if let Some(before) = without_suffix(rest, "years").or_else(|| without_suffix(rest, "year")) {
+            let (before, years) = before.rsplit_once([' ', ',']).unwrap_or(("", before));
+            rgp.years = Some(years.parse().map_err(|_| format!("{years:?} is not a number of years"))?);
+            rest = before.trim_end_matches([' ', ',']);
+        }
+        if !rest.is_empty() {
+            rgp.until = Some(Time::of_cell(end(rest).unwrap_or(rest), at)?);
+        }
+        Ok(rgp)
+    }
+
+    /// In a deposit, the text of a status is free. It is only an error if it announces an end that can't be read.
+    pub(crate) fn of_deposit(status: &str, text: &str, at: At<'_>) -> Result<Rgp, String> {
+        Rgp::parse(status, text, at).or_else(|error| {
+            if end(text).is_some_and(|end| end.contains(|c: char| c.is_ascii_digit())) {
+                return Err(format!("the end of {status}: {error}"));
+            }
+            at.ignored("the descriptions of grace periods");
+            Rgp::parse(status, "", at)
+        })
+    }
+}
+
+/// What follows the word that announces the end of a period.
+fn end(text: &str) -> Option<&str> {
+    ["until ", "endDate="].into_iter().find_map(|word| {
+        let (start, rest) = text.split_at_checked(word.len())?;
+        start.eq_ignore_ascii_case(word).then(|| rest.trim())
+    })
+}
+
+fn without_suffix<'t>(text: &'t str, word: &str) -> Option<&'t str> {
+    let (rest, end) = text.split_at_checked(text.len().checked_sub(word.len())?)?;
+    end.eq_ignore_ascii_case(word).then(|| rest.trim_end())
+}
+
+impl Domain {
+    /// A domain has host objects or host attributes, never both. Attributes can hold either.
+    pub(crate) fn unify_name_servers(&mut self, at: At<'_>) {
+        if self.attributes.is_empty() {
+            return;
+        }
+        for name in self.hosts.drain(..) {
+            at.changed("host objects beside host attributes become host attributes");
+            if !self.attributes.iter().any(|server| server.name.eq_ignore_ascii_case(&name)) {
+                self.attributes.push(Attribute { name, addresses: Vec::new() });
             }
         }
-        rgp
     }
 }
 
@@ -95,7 +146,8 @@ impl Key {
         let (flags, protocol) = (fields.next()?.parse().ok()?, fields.next()?.parse().ok()?);
         let algorithm = fields.next()?.parse().ok()?;
         let key = fields.collect::<String>();
-        (!key.is_empty()).then_some(Key { flags, protocol, algorithm, key })
+        let is_base64 = key.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"+/=".contains(&byte));
+        (!key.is_empty() && is_base64).then_some(Key { flags, protocol, algorithm, key })
     }
 }
 
@@ -105,11 +157,22 @@ impl Attribute {
         format!("{}={}", self.name, self.addresses.join(","))
     }
 
-    pub(crate) fn parse(text: &str) -> Option<Attribute> {
-        let (name, addresses) = text.split_once('=')?;
-        let addresses =
-            addresses.split(',').filter(|address| !address.is_empty()).map(str::to_owned).collect();
-        Some(Attribute { name: name.to_owned(), addresses })
+    /// Reads a list of name servers. An address belongs to the name before it.
+    pub(crate) fn parse_list(text: &str) -> Result<Vec<Attribute>, String> {
+        let mut servers: Vec<Attribute> = Vec::new();
+        for item in words::items(text) {
+            let (name, address) = match item.split_once('=') {
+                Some(both) => both,
+                None if item.parse::<IpAddr>().is_ok() || item.contains(':') => ("", item),
+                None => (item, ""),
+            };
+            if !name.is_empty() {
+                servers.push(Attribute { name: name.to_owned(), addresses: Vec::new() });
+            }
+            let server = servers.last_mut().ok_or_else(|| format!("{item:?} has no name before it"))?;
+            server.addresses.extend(Some(address.to_owned()).filter(|address| !address.is_empty()));
+        }
+        Ok(servers)
     }
 }
 

@@ -2,17 +2,21 @@
 
 use crate::{
     Kind, Object, Time,
-    deposit::{self, Deposit},
+    audit::{Audit, Log},
+    deposit::Deposit,
+    folder,
     plain::Folder,
     trouble::{Place, Trouble},
 };
 use ring::digest::{Context, SHA256};
 use std::{
+    collections::BTreeMap,
     fmt,
     fs::File,
     io::Read,
     path::{Path, PathBuf},
 };
+use table::FileKind;
 
 /// A format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -55,6 +59,8 @@ pub struct Summary {
 #[derive(Debug)]
 pub struct Source {
     what: What,
+    /// Everything in the folder, if a folder was named.
+    entries: Vec<PathBuf>,
 }
 
 #[derive(Debug)]
@@ -64,18 +70,34 @@ enum What {
 }
 
 impl Source {
-    /// Opens the XML file of a deposit, or a folder with a deposit or with plain CSV files.
+    /// Opens a deposit's XML file, a workbook, or a folder with a deposit or with plain files.
     ///
     /// # Errors
     /// There is no such file, or it is in none of the formats.
     pub fn open(path: &Path) -> Result<Source, Trouble> {
-        let is_folder = path.metadata().map_err(Trouble::io(path))?.is_dir();
-        let file = if is_folder { only_xml(path)? } else { Some(path.to_owned()) };
-        let what = match file {
-            Some(file) => What::Deposit(Deposit::open(&file)?),
-            None => What::Folder(Folder::open(path)?),
+        if !path.metadata().map_err(Trouble::io(path))?.is_dir() {
+            return Ok(Source { what: open_file(path)?, entries: Vec::new() });
+        }
+        let entries = folder::entries(path)?;
+        let xml: Vec<_> = entries.iter().filter(|entry| folder::has_extension(entry, &["xml"])).collect();
+        let what = match xml[..] {
+            [] => What::Folder(Folder::open(path, &entries)?),
+            [file] => open_file(file)?,
+            _ => {
+                return Err(Trouble::of_file(
+                    path,
+                    "several XML files are here: name the one of the deposit",
+                ));
+            }
         };
-        Ok(Source { what })
+        Ok(Source { what, entries })
+    }
+
+    /// Tells the handles of the registry's registrars by IANA ID, for a deposit that names sponsors by that ID alone.
+    pub fn set_registrars(&mut self, handles: BTreeMap<u32, String>) {
+        if let What::Deposit(deposit) = &mut self.what {
+            deposit.registrars = handles;
+        }
     }
 
     pub fn form(&self) -> Form {
@@ -103,9 +125,36 @@ impl Source {
         kinds: &[Kind],
         mut each: impl FnMut(Found) -> Result<(), E>,
     ) -> Result<Summary, E> {
+        self.read_logged(kinds, &Log::default(), &mut each)
+    }
+
+    /// Gives `each` all objects, and accounts for everything else in the files. This reads them a second time.
+    ///
+    /// # Errors
+    /// As for [`Source::read`].
+    pub fn audit<E: From<Trouble>>(&self, mut each: impl FnMut(Found) -> Result<(), E>) -> Result<Audit, E> {
+        let log = Log::on();
+        folder::report_unread(&self.entries, &self.files(), &log);
+        let summary = self.read_logged(&Kind::ALL, &log, &mut each)?;
+        Ok(log.finish(summary))
+    }
+
+    fn read_logged<E: From<Trouble>>(
+        &self,
+        kinds: &[Kind],
+        log: &Log,
+        each: &mut dyn FnMut(Found) -> Result<(), E>,
+    ) -> Result<Summary, E> {
         match &self.what {
-            What::Deposit(deposit) => deposit::read(deposit, kinds, &mut each),
-            What::Folder(folder) => folder.read(kinds, &mut each).map(|()| Summary::default()),
+            What::Deposit(deposit) => deposit.read(kinds, log, each),
+            What::Folder(folder) => folder.read(kinds, log, each).map(|()| Summary::default()),
+        }
+    }
+
+    fn files(&self) -> Vec<&Path> {
+        match &self.what {
+            What::Deposit(deposit) => deposit.files().collect(),
+            What::Folder(folder) => folder.files().collect(),
         }
     }
 
@@ -114,17 +163,15 @@ impl Source {
     /// # Errors
     /// A file can't be read.
     pub fn digest(&self) -> Result<[u8; 32], Trouble> {
-        let mut files: Vec<PathBuf> = match &self.what {
-            What::Deposit(deposit) => deposit.files().map(Path::to_owned).collect(),
-            What::Folder(folder) => folder.files().map(Path::to_owned).collect(),
-        };
+        let mut files = self.files();
         files.sort();
+        files.dedup();
         let mut context = Context::new(&SHA256);
         let mut buffer = vec![0; 1 << 20];
         for path in files {
-            let mut file = File::open(&path).map_err(Trouble::io(&path))?;
+            let mut file = File::open(path).map_err(Trouble::io(path))?;
             loop {
-                let read = file.read(&mut buffer).map_err(Trouble::io(&path))?;
+                let read = file.read(&mut buffer).map_err(Trouble::io(path))?;
                 if read == 0 {
                     break;
                 }
@@ -137,13 +184,20 @@ impl Source {
     }
 }
 
-/// The XML file of a folder; `None`: it has none.
-fn only_xml(folder: &Path) -> Result<Option<PathBuf>, Trouble> {
-    let entries = folder.read_dir().map_err(Trouble::io(folder))?;
-    let paths = entries.flatten().map(|entry| entry.path());
-    let mut found: Vec<_> = paths.filter(|path| path.extension().is_some_and(|x| x == "xml")).collect();
-    if found.len() > 1 {
-        return Err(Trouble::of_file(folder, "several XML files are here: name the one of the deposit"));
+/// The content of a file tells what it is.
+fn open_file(path: &Path) -> Result<What, Trouble> {
+    let metadata = path.metadata().map_err(Trouble::io(path))?;
+    if !metadata.is_file() {
+        return Err(Trouble::of_file(path, "an import reads its files several times: name a regular file"));
     }
-    Ok(found.pop())
+    match folder::kind(path)? {
+        Some(FileKind::Xml | FileKind::Html) => Ok(What::Deposit(Deposit::open(path)?)),
+        Some(FileKind::Workbook) => Ok(What::Folder(Folder::of_workbook(path)?)),
+        Some(kind) => Err(folder::unreadable(path, kind)),
+        None if metadata.len() == 0 => Err(Trouble::of_file(path, "the file is empty")),
+        None if folder::has_extension(path, &["xml"]) => Ok(What::Deposit(Deposit::open(path)?)),
+        None => {
+            Err(Trouble::of_file(path, "this is one table, not a deposit: name the folder that holds it"))
+        }
+    }
 }

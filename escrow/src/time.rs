@@ -1,6 +1,7 @@
 //! Instants as the files write them.
 
-use jiff::{Timestamp, civil::DateTime, tz::TimeZone};
+use crate::audit::At;
+use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -10,16 +11,38 @@ use std::fmt;
 pub struct Time(pub i64);
 
 impl Time {
-    /// Parses RFC 3339. Databases leave out the `T` and the zone, which then is UTC. A date means its first instant.
+    /// Parses RFC 3339, and what databases and spreadsheets write. Without a zone it is UTC, and a date means its first instant.
     pub fn parse(text: &str) -> Option<Time> {
-        let text = text.trim();
-        let instant = match text.parse::<Timestamp>() {
-            Ok(instant) => instant,
-            // a text with a zone that was not understood must not be taken as UTC
-            Err(_) if text.contains(['Z', '+', '[']) => return None,
-            Err(_) => TimeZone::UTC.to_timestamp(text.parse::<DateTime>().ok()?).ok()?,
-        };
-        Some(Time(instant.as_millisecond()))
+        Time::read(text).ok()
+    }
+
+    /// The error has the text, the cause and the remedy.
+    pub(crate) fn read(text: &str) -> Result<Time, String> {
+        let instant = text.trim().parse::<Timestamp>().or_else(|_| table::parse_time(text))?;
+        Ok(Time(instant.as_millisecond()))
+    }
+
+    /// A time in a plain file, where UTC is the documented default.
+    pub(crate) fn of_cell(text: &str, at: At<'_>) -> Result<Time, String> {
+        let time = Time::read(text)?;
+        let mut numbers = text.splitn(3, '.').map(str::parse::<u8>);
+        if let (Some(Ok(day)), Some(Ok(month))) = (numbers.next(), numbers.next())
+            && day <= 12
+            && day != month
+        {
+            at.assumed("in dates with dots, the day comes first");
+        }
+        Ok(time)
+    }
+
+    /// A time in a deposit, where RFC 9022 section 4.1 asks for RFC 3339.
+    pub(crate) fn of_deposit(text: &str, at: At<'_>) -> Result<Time, String> {
+        if let Ok(instant) = text.parse::<Timestamp>() {
+            return Ok(Time(instant.as_millisecond()));
+        }
+        let time = Time::of_cell(text, at)?;
+        at.assumed("times that don't follow RFC 3339 are in UTC, unless they have an offset");
+        Ok(time)
     }
 }
 
@@ -52,7 +75,7 @@ mod tests {
         }
         assert_eq!(Time::parse("2026-01-31"), Some(Time(1_769_817_600_000)));
         for text in
-            ["", "31.01.2026", "01/02/2026", "2026-02-30", "2026-01-31T12:00:00+99:00", "0000-00-00 00:00:00"]
+            ["", "31.01.26", "01/02/2026", "2026-02-30", "2026-01-31T12:00:00+99:00", "0000-00-00 00:00:00"]
         {
             assert_eq!(Time::parse(text), None, "{text}");
         }

@@ -34,6 +34,12 @@ impl Trouble {
         Trouble { place: Some(Place { file: name(path), line: 0 }), what: what.into() }
     }
 
+    /// An error of the table reader in a file.
+    pub(crate) fn of_table(file: &Arc<str>, error: table::Error) -> Trouble {
+        let place = Place { file: file.clone(), line: error.line.unwrap_or(0) };
+        Trouble { place: Some(place), what: error.message }
+    }
+
     pub(crate) fn io(path: &Path) -> impl Fn(io::Error) -> Trouble + '_ {
         move |cause| Trouble::of_file(path, cause.to_string())
     }

@@ -1,7 +1,9 @@
 //! Elements of an XML file, one object at a time.
 
-use super::URN;
+use super::{URN, decode, tree::Element};
 use crate::{
+    audit::Log,
+    census::element_part,
     common::{BUFFER, Count, Counted},
     trouble::{Place, Trouble, name},
 };
@@ -10,55 +12,32 @@ use quick_xml::{
     events::{BytesStart, Event},
     name::ResolveResult,
 };
-use std::{fs::File, io::BufReader, path::Path, sync::Arc};
+use std::{
+    cell::Cell,
+    fs::File,
+    io::{BufReader, Read},
+    path::Path,
+    sync::Arc,
+};
 
 /// How deeply elements of an object may be nested.
 const DEPTH_MAX: usize = 16;
 /// How many elements one object may have.
 const ELEMENTS_MAX: usize = 20_000;
+/// How much text one object may have.
+const OBJECT_BYTES_MAX: usize = 4 << 20;
 
-/// An element, with its text without the spaces around it.
-#[derive(Debug, Default)]
-pub(super) struct Element {
-    /// `rdeDomain` for `urn:ietf:params:xml:ns:rdeDomain-1.0`; empty for other namespaces.
-    pub space: String,
-    pub name: String,
-    pub attributes: Vec<(String, String)>,
-    text: String,
-    pub children: Vec<Element>,
-}
-
-impl Element {
-    /// White space is collapsed, as the schemas' types ask for.
-    pub fn text(&self) -> Option<String> {
-        let text = self.text.split_whitespace().collect::<Vec<_>>().join(" ");
-        Some(text).filter(|text| !text.is_empty())
-    }
-
-    pub fn attribute(&self, name: &str) -> Option<&str> {
-        self.attributes.iter().find(|(known, _)| known == name).map(|(_, value)| value.trim())
-    }
-
-    pub fn all<'e>(&'e self, name: &'e str) -> impl Iterator<Item = &'e Element> {
-        self.children.iter().filter(move |child| child.name == name)
-    }
-
-    pub fn child(&self, name: &str) -> Option<&Element> {
-        self.children.iter().find(|child| child.name == name)
-    }
-
-    /// The text of a child.
-    pub fn get(&self, name: &str) -> Option<String> {
-        self.child(name)?.text()
-    }
-}
+/// The namespaces from which RFC 9022 takes elements, besides its own.
+const BORROWED: [&str; 6] = ["domain", "host", "contact", "secDNS", "rgp", "epp"];
 
 /// Reads an XML file from one element to the next.
 pub(super) struct Elements {
-    reader: NsReader<Counted<BufReader<File>>>,
+    reader: NsReader<Counted<BufReader<Box<dyn Read>>>>,
     buffer: Vec<u8>,
     count: Count,
     file: Arc<str>,
+    /// The encoding that the file declares, if its bytes are in another.
+    pub wrong_encoding: Option<String>,
 }
 
 /// What comes next in the file.
@@ -72,13 +51,13 @@ pub(super) enum Next {
 
 impl Elements {
     pub fn open(path: &Path) -> Result<Elements, Trouble> {
-        let file = File::open(path).map_err(Trouble::io(path))?;
+        let (file, wrong_encoding) = File::open(path).and_then(decode::utf8).map_err(Trouble::io(path))?;
         let count = Count::default();
         let counted = Counted::new(BufReader::with_capacity(BUFFER, file), count.clone());
         let mut reader = NsReader::from_reader(counted);
         // then every element has an end
         reader.config_mut().expand_empty_elements = true;
-        Ok(Elements { reader, buffer: Vec::new(), count, file: name(path) })
+        Ok(Elements { reader, buffer: Vec::new(), count, file: name(path), wrong_encoding })
     }
 
     pub fn place(&self) -> Place {
@@ -96,8 +75,7 @@ impl Elements {
             let place = Place { file: self.file.clone(), line: self.count.line() };
             let event = self.reader.read_resolved_event_into(&mut self.buffer);
             let at = || Place { file: self.file.clone(), line: self.count.line() };
-            let (space, event) =
-                event.map_err(|cause| Trouble::at(&at(), format!("not well-formed: {cause}")))?;
+            let (space, event) = event.map_err(|cause| Trouble::at(&at(), malformed(&cause)))?;
             match event {
                 Event::Start(tag) | Event::Empty(tag) => {
                     let element = start(&tag, &space).map_err(|what| Trouble::at(&at(), what))?;
@@ -126,13 +104,7 @@ impl Elements {
                 Event::DocType(_) => {
                     return Err(Trouble::at(&place, "a DOCTYPE is not allowed: a deposit has none"));
                 }
-                Event::Decl(declaration) => {
-                    let encoding = declaration.encoding().and_then(Result::ok);
-                    if encoding.is_some_and(|encoding| !encoding.eq_ignore_ascii_case("UTF-8")) {
-                        return Err(Trouble::at(&at(), "the file must be in UTF-8: convert it with iconv"));
-                    }
-                }
-                Event::Comment(_) | Event::PI(_) => {}
+                Event::Decl(_) | Event::Comment(_) | Event::PI(_) => {}
                 Event::Eof => return Ok(Next::Eof),
             }
         }
@@ -140,10 +112,18 @@ impl Elements {
 
     /// Reads everything inside an element whose start tag was just read.
     pub fn whole(&mut self, start: Element) -> Result<Element, Trouble> {
-        let (mut open, mut elements) = (vec![start], 1);
+        let (mut open, mut elements, mut bytes) = (vec![start], 1, 0);
         loop {
+            if bytes > OBJECT_BYTES_MAX {
+                let limit = OBJECT_BYTES_MAX >> 20;
+                return Err(self.trouble(format!(
+                    "an object with more than {limit} MiB of text can't be one of RFC 9022"
+                )));
+            }
             match self.next()? {
                 Next::Start(child, _) => {
+                    let attributes = child.attributes.iter().map(|(name, value, _)| name.len() + value.len());
+                    bytes += child.space.len() + child.name.len() + attributes.sum::<usize>();
                     elements += 1;
                     if open.len() == DEPTH_MAX || elements > ELEMENTS_MAX {
                         let what = format!(
@@ -154,8 +134,9 @@ impl Elements {
                     open.push(child);
                 }
                 Next::Text(text) => {
+                    bytes += text.len();
                     if let Some(element) = open.last_mut() {
-                        element.text.push_str(&text);
+                        element.content.push_str(&text);
                     }
                 }
                 Next::End => {
@@ -170,18 +151,36 @@ impl Elements {
         }
     }
 
-    /// Skips everything inside an element whose start tag was just read.
-    pub fn skip(&mut self) -> Result<(), Trouble> {
+    /// Skips everything inside an element whose start tag was just read, and counts it as ignored.
+    pub fn skip(&mut self, start: &Element, log: &Log) -> Result<(), Trouble> {
+        let count = |element: &Element| {
+            if log.is_on() {
+                log.skipped(&element_part(&element.name), 1);
+            }
+        };
+        count(start);
         let mut depth = 1u64;
         while depth > 0 {
             match self.next()? {
-                Next::Start(..) => depth += 1,
+                Next::Start(inner, _) => {
+                    count(&inner);
+                    depth += 1;
+                }
                 Next::End => depth -= 1,
                 Next::Text(_) => {}
                 Next::Eof => return Err(self.trouble("the file ends inside an object: it is not complete")),
             }
         }
         Ok(())
+    }
+}
+
+fn malformed(cause: &quick_xml::Error) -> String {
+    match cause {
+        quick_xml::Error::Encoding(_) => {
+            "this line is not in UTF-8: convert the file, or declare its encoding".into()
+        }
+        _ => format!("not well-formed: {cause}"),
     }
 }
 
@@ -195,10 +194,16 @@ fn start(tag: &BytesStart<'_>, space: &ResolveResult<'_>) -> Result<Element, Str
     let mut attributes = Vec::new();
     for attribute in tag.attributes() {
         let attribute = attribute.map_err(|cause| format!("not well-formed: {cause}"))?;
-        let name = attribute.key.local_name().into_inner().to_owned();
+        // with its prefix, so that no extension's attribute passes for one of the RFC
+        let name = attribute.key.into_inner();
+        if name == "xmlns" || name.starts_with("xmlns:") || name.ends_with(":schemaLocation") {
+            continue;
+        }
         let value = attribute.normalized_value(XmlVersion::Implicit1_0).map_err(|cause| cause.to_string())?;
-        attributes.push((name, value.into_owned()));
+        attributes.push((name.to_owned(), value.into_owned(), Cell::new(false)));
     }
     let name = tag.local_name().into_inner().to_owned();
-    Ok(Element { space: short.to_owned(), name, attributes, ..Element::default() })
+    let is_own = short.starts_with("rde") || short.starts_with("csv") || BORROWED.contains(&short);
+    let is_foreign = !space.is_empty() && !is_own;
+    Ok(Element { space: short.to_owned(), name, is_foreign, attributes, ..Element::default() })
 }

@@ -1,17 +1,36 @@
 //! Escrow deposits: RFC 8909 has the frame, RFC 9022 the objects in two models. In the XML model, everything is in one
 //! file. In the CSV model, the XML file describes CSV files beside it.
 
+mod assemble;
+mod decode;
 mod element;
 mod objects;
 mod read;
+mod records;
 mod rows;
 mod tables;
+mod tree;
 mod write;
 mod write_tables;
 
-pub(crate) use read::{Deposit, read};
+pub(crate) use read::Deposit;
 pub(crate) use write::Xml;
 pub(crate) use write_tables::Tables;
 
 /// The namespaces of the RFCs begin like this.
 const URN: &str = "urn:ietf:params:xml:ns:";
+
+const KEY_BESIDE_DS: &str = "the public key beside a DS record";
+
+/// The fields of `contactDisclose` and the elements that they stand for.
+const DISCLOSED: [(&str, &str); 9] = [
+    ("csvContact:fDiscloseNameLoc", "name_loc"),
+    ("csvContact:fDiscloseNameInt", "name_int"),
+    ("csvContact:fDiscloseOrgLoc", "org_loc"),
+    ("csvContact:fDiscloseOrgInt", "org_int"),
+    ("csvContact:fDiscloseAddrLoc", "addr_loc"),
+    ("csvContact:fDiscloseAddrInt", "addr_int"),
+    ("csvContact:fDiscloseVoice", "voice"),
+    ("csvContact:fDiscloseFax", "fax"),
+    ("csvContact:fDiscloseEmail", "email"),
+];

@@ -1,31 +1,39 @@
 //! The objects of RFC 9022's XML model.
 
-use super::element::Element;
+use super::{KEY_BESIDE_DS, tree::Element};
 use crate::{
-    Address, Attribute, Contact, Disclose, Domain, Ds, Host, Key, Object, Past, Phone, Postal, Registrar,
-    Reserved, Rgp, Time, Transfer,
+    Address, Attribute, Contact, Disclose, Domain, Ds, Host, Key, Kind, Object, Past, Phone, Postal,
+    Registrar, Reserved, Rgp, Time, Transfer,
+    audit::{At, of_object},
+    words,
 };
 
-/// Reads the object of an element; `None`: it is no object that a registry keeps.
-pub(super) fn object(element: &Element) -> Result<Option<Object>, String> {
-    Ok(Some(match (element.space.as_str(), element.name.as_str()) {
-        ("rdeDomain", "domain") => Object::Domain(Box::new(domain(element)?)),
-        ("rdeHost", "host") => Object::Host(Box::new(host(element)?)),
-        ("rdeContact", "contact") => Object::Contact(Box::new(contact(element)?)),
-        ("rdeRegistrar", "registrar") => Object::Registrar(Box::new(registrar(element)?)),
-        ("rdeNNDN", "NNDN") => Object::Reserved(reserved(element)?),
-        _ => return Ok(None),
-    }))
+/// Reads the object of an element. An error begins with the object's name.
+pub(super) fn object(kind: Kind, element: &Element, at: At<'_>) -> Result<Object, String> {
+    let (key, object) = match kind {
+        Kind::Domain => ("name", domain(element, at).map(Box::new).map(Object::Domain)),
+        Kind::Host => ("name", host(element, at).map(Box::new).map(Object::Host)),
+        Kind::Contact => ("id", contact(element, at).map(Box::new).map(Object::Contact)),
+        Kind::Registrar => ("id", registrar(element, at).map(Box::new).map(Object::Registrar)),
+        Kind::Reserved => ("aName", reserved(element, at).map(Object::Reserved)),
+    };
+    let checked = object.and_then(|object| element.check_repeats().map(|()| object));
+    checked.map_err(|error| of_object(element.get(key).as_deref(), error))
 }
 
 fn needed(element: &Element, name: &str) -> Result<String, String> {
     element.get(name).ok_or_else(|| format!("the element {name} is missing or empty"))
 }
 
-fn time(element: &Element, name: &str) -> Result<Option<Time>, String> {
-    let Some(text) = element.get(name) else { return Ok(None) };
-    let bad = || format!("{name} {text:?} is not an instant such as 2026-01-31T12:00:00Z");
-    Time::parse(&text).map(Some).ok_or_else(bad)
+fn line(element: &Element, name: &str) -> Option<String> {
+    element.child(name)?.line()
+}
+
+fn time(element: &Element, name: &str, at: At<'_>) -> Result<Option<Time>, String> {
+    element
+        .get(name)
+        .map(|text| Time::of_deposit(&text, at).map_err(|error| format!("{name}: {error}")))
+        .transpose()
 }
 
 fn number<T: std::str::FromStr>(element: &Element, name: &str) -> Result<T, String> {
@@ -33,40 +41,40 @@ fn number<T: std::str::FromStr>(element: &Element, name: &str) -> Result<T, Stri
     text.parse().map_err(|_| format!("{name} {text:?} is not a number in the allowed range"))
 }
 
-fn past(element: &Element) -> Result<Past, String> {
+fn past(element: &Element, at: At<'_>) -> Result<Past, String> {
     let mut past = Past {
         roid: Some(needed(element, "roid")?),
         registrar: needed(element, "clID")?,
         creator: element.get("crRr"),
-        created: time(element, "crDate")?,
+        created: time(element, "crDate", at)?,
         updater: element.get("upRr"),
-        updated: time(element, "upDate")?,
-        transferred: time(element, "trDate")?,
-        transfer: element.child("trnData").map(transfer).transpose()?,
+        updated: time(element, "upDate", at)?,
+        transferred: time(element, "trDate", at)?,
+        transfer: element.child("trnData").map(|data| transfer(data, at)).transpose()?,
         ..Past::default()
     };
     for status in element.all("status") {
         let word = status.attribute("s").ok_or("a status without its attribute s")?;
-        past.add_status(word, &status.text().unwrap_or_default());
+        past.add_described(word, &status.text().unwrap_or_default(), at);
     }
     Ok(past)
 }
 
-fn transfer(element: &Element) -> Result<Transfer, String> {
-    let needs = |name: &str| time(element, name)?.ok_or_else(|| format!("trnData has no {name}"));
+fn transfer(element: &Element, at: At<'_>) -> Result<Transfer, String> {
+    let needs = |name: &str| time(element, name, at)?.ok_or_else(|| format!("trnData has no {name}"));
     Ok(Transfer {
-        status: needed(element, "trStatus")?,
+        status: words::transfer_status(&needed(element, "trStatus")?),
         gaining: needed(element, "reRr")?,
         requested: needs("reDate")?,
         acting: needed(element, "acRr")?,
         action: needs("acDate")?,
-        expiry: time(element, "exDate")?,
+        expiry: time(element, "exDate", at)?,
     })
 }
 
-fn domain(element: &Element) -> Result<Domain, String> {
+fn domain(element: &Element, at: At<'_>) -> Result<Domain, String> {
     let role = |contact: &Element| {
-        let kind = contact.attribute("type").ok_or("a contact without its attribute type")?.to_owned();
+        let kind = words::role(contact.attribute("type").ok_or("a contact without its attribute type")?);
         Ok((kind, contact.text().ok_or("a contact without identifier")?))
     };
     let servers = element.child("ns");
@@ -76,8 +84,8 @@ fn domain(element: &Element) -> Result<Domain, String> {
     };
     let mut found = Domain {
         name: needed(element, "name")?,
-        past: past(element)?,
-        expiry: time(element, "exDate")?,
+        past: past(element, at)?,
+        expiry: time(element, "exDate", at)?,
         registrant: element.get("registrant"),
         contacts: element.all("contact").map(role).collect::<Result<_, &str>>()?,
         hosts: servers.into_iter().flat_map(|ns| ns.all("hostObj")).filter_map(Element::text).collect(),
@@ -89,17 +97,21 @@ fn domain(element: &Element) -> Result<Domain, String> {
         ..Domain::default()
     };
     if let Some(secdns) = element.child("secDNS") {
-        found.ds = secdns.all("dsData").map(ds).collect::<Result<_, _>>()?;
+        found.ds = secdns.all("dsData").map(|data| ds(data, at)).collect::<Result<_, _>>()?;
         found.keys = secdns.all("keyData").map(key).collect::<Result<_, _>>()?;
     }
     for status in element.all("rgpStatus") {
         let word = status.attribute("s").ok_or("an rgpStatus without its attribute s")?;
-        found.rgp.push(Rgp::parse(word, &status.text().unwrap_or_default()));
+        found.rgp.push(Rgp::of_deposit(word, &status.text().unwrap_or_default(), at)?);
     }
+    found.unify_name_servers(at);
     Ok(found)
 }
 
-fn ds(element: &Element) -> Result<Ds, String> {
+fn ds(element: &Element, at: At<'_>) -> Result<Ds, String> {
+    if let Some(key) = element.child("keyData") {
+        key.leave_out(KEY_BESIDE_DS, at);
+    }
     Ok(Ds {
         key_tag: number(element, "keyTag")?,
         algorithm: number(element, "alg")?,
@@ -117,33 +129,33 @@ fn key(element: &Element) -> Result<Key, String> {
     })
 }
 
-fn host(element: &Element) -> Result<Host, String> {
+fn host(element: &Element, at: At<'_>) -> Result<Host, String> {
     let addresses = element.all("addr").filter_map(Element::text).collect();
-    Ok(Host { name: needed(element, "name")?, past: past(element)?, addresses })
+    Ok(Host { name: needed(element, "name")?, past: past(element, at)?, addresses })
 }
 
 fn address(element: &Element) -> Address {
     Address {
-        street: element.all("street").filter_map(Element::text).collect(),
-        city: element.get("city").unwrap_or_default(),
-        state: element.get("sp"),
+        street: element.all("street").filter_map(Element::line).collect(),
+        city: line(element, "city").unwrap_or_default(),
+        state: line(element, "sp"),
         postal_code: element.get("pc"),
         country: element.get("cc").unwrap_or_default(),
     }
 }
 
-fn contact(element: &Element) -> Result<Contact, String> {
+fn contact(element: &Element, at: At<'_>) -> Result<Contact, String> {
     let postal = |info: &Element| {
         Ok(Postal {
             is_local: is_local(info)?,
-            name: info.get("name").unwrap_or_default(),
-            org: info.get("org"),
+            name: line(info, "name").unwrap_or_default(),
+            org: line(info, "org"),
             address: info.child("addr").map(address).unwrap_or_default(),
         })
     };
     Ok(Contact {
         id: needed(element, "id")?,
-        past: past(element)?,
+        past: past(element, at)?,
         postal: element.all("postalInfo").map(postal).collect::<Result<_, String>>()?,
         voice: element.child("voice").and_then(phone),
         fax: element.child("fax").and_then(phone),
@@ -155,71 +167,66 @@ fn contact(element: &Element) -> Result<Contact, String> {
 }
 
 fn is_local(element: &Element) -> Result<bool, String> {
-    match element.attribute("type") {
-        Some("int") => Ok(false),
-        Some("loc") => Ok(true),
-        _ => Err(format!("{}: its attribute type is neither int nor loc", element.name)),
-    }
+    words::is_local(element.attribute("type").unwrap_or_default())
+        .map_err(|error| format!("{}: {error}", element.name))
 }
 
+/// An extension without a number stays unread, and is reported.
 fn phone(element: &Element) -> Option<Phone> {
-    let extension = element.attribute("x").filter(|x| !x.is_empty()).map(str::to_owned);
-    Some(Phone { number: element.text()?, extension })
+    let number = element.text()?;
+    Some(Phone { number, extension: element.attribute("x").filter(|x| !x.is_empty()).map(str::to_owned) })
 }
 
 fn disclose(element: &Element) -> Result<Disclose, String> {
-    let show = match element.attribute("flag") {
-        Some("1" | "true") => true,
-        Some("0" | "false") => false,
-        _ => return Err("disclose: its attribute flag is neither 0 nor 1".into()),
-    };
-    let item = |child: &Element| match child.name.as_str() {
+    let flag = element.attribute("flag").unwrap_or_default();
+    let show = words::boolean(flag).map_err(|error| format!("the flag of disclose: {error}"))?;
+    let item = |child: &Element| match child.mark().name.as_str() {
         name @ ("name" | "org" | "addr") => {
             Ok(format!("{name}_{}", if is_local(child)? { "loc" } else { "int" }))
         }
         name => Ok::<_, String>(name.to_owned()),
     };
-    Ok(Disclose { show, items: element.children.iter().map(item).collect::<Result<_, _>>()? })
+    let items = element.children.iter().filter(|child| !child.is_foreign).map(item);
+    Ok(Disclose { show, items: items.collect::<Result<_, _>>()? })
 }
 
-fn registrar(element: &Element) -> Result<Registrar, String> {
-    let postal = element.all("postalInfo").find(|info| info.attribute("type") == Some("int"));
-    let info = postal.or_else(|| element.child("postalInfo")).and_then(|info| info.child("addr"));
+fn registrar(element: &Element, at: At<'_>) -> Result<Registrar, String> {
+    let mut postal: Vec<_> = element.all("postalInfo").map(|info| (info.attribute("type"), info)).collect();
+    postal.sort_by_key(|(form, _)| *form != Some("int"));
+    for (_, other) in postal.iter().skip(1) {
+        other.leave_out("the second address of a registrar", at);
+    }
+    let info = postal.first().and_then(|(_, info)| info.child("addr"));
+    let number_of = |name| {
+        let Phone { number, extension } = element.child(name).and_then(phone)?;
+        if extension.is_some() {
+            at.ignored("the extensions of registrars' phone numbers");
+        }
+        Some(number)
+    };
     let whois = element.child("whoisInfo");
     Ok(Registrar {
         id: needed(element, "id")?,
-        name: needed(element, "name")?,
+        name: line(element, "name").ok_or("the element name is missing or empty")?,
         iana_id: element.get("gurid").map(|_| number(element, "gurid")).transpose()?,
-        status: element.get("status"),
+        status: element.get("status").map(|text| words::registrar_status(&text, at)).transpose()?,
         address: info.map(address),
-        phone: element.get("voice"),
-        fax: element.get("fax"),
+        phone: number_of("voice"),
+        fax: number_of("fax"),
         email: element.get("email"),
         url: element.get("url"),
         whois_server: whois.and_then(|whois| whois.get("name")),
-        created: time(element, "crDate")?,
-        updated: time(element, "upDate")?,
+        created: time(element, "crDate", at)?,
+        updated: time(element, "upDate", at)?,
         ..Registrar::default()
     })
 }
 
-fn reserved(element: &Element) -> Result<Reserved, String> {
+fn reserved(element: &Element, at: At<'_>) -> Result<Reserved, String> {
     Ok(Reserved {
         name: needed(element, "aName")?,
-        state: state(&needed(element, "nameState")?)?,
-        created: time(element, "crDate")?,
+        state: words::name_state(&needed(element, "nameState")?)?,
+        created: time(element, "crDate", at)?,
         ..Reserved::default()
     })
-}
-
-/// RFC 9022 section 5.6: `withheld` names can be registered by the registry's decision, `blocked` ones never.
-pub(super) fn state(name_state: &str) -> Result<String, String> {
-    match name_state {
-        "withheld" => Ok("reserved".into()),
-        "blocked" => Ok("blocked".into()),
-        "mirrored" => {
-            Err("nameState mirrored: this registry has no names that copy the name servers of others".into())
-        }
-        other => Err(format!("nameState {other:?} is none of withheld, blocked and mirrored")),
-    }
 }

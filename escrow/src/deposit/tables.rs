@@ -1,16 +1,21 @@
 //! The descriptions of CSV files in a deposit (RFC 9022 section 4.6).
 
-use super::element::Element;
-use crate::trouble::{Place, Trouble};
+use super::tree::Element;
+use crate::{
+    audit::shown,
+    folder::file_name,
+    trouble::{self, Place, Trouble},
+};
 use ring::digest::{Context, SHA256};
 use std::{
     fmt::Write,
     fs::File,
     io::Read,
     path::{Path, PathBuf},
+    sync::Arc,
 };
 
-/// How many fields a file may have.
+/// How many fields a file may have. A row has a bit for each.
 const FIELDS_MAX: usize = 100;
 
 /// One kind of record, and the files that hold it.
@@ -18,78 +23,119 @@ const FIELDS_MAX: usize = 100;
 pub(super) struct Table {
     /// `domain`, `domainContacts` and so on.
     pub name: String,
-    pub separator: u8,
-    /// `csvDomain:fName`, `csvContact:fStreet 0`, …: the namespace, the name, and the index if there is one.
+    /// Where it is described.
+    pub place: Place,
+    pub separator: char,
+    /// `csvDomain:fName`, `csvContact:fStreet 0`, …: the namespace, the name, and the index or custom name if there is one.
     pub fields: Vec<String>,
-    /// The place of the field that names the object to which a record belongs.
-    pub parent: usize,
-    pub files: Vec<PathBuf>,
+    pub files: Vec<CsvFile>,
 }
 
-/// Reads an element such as `csvDomain:contents`, and checks the files that it names. Their names come from a stranger:
-/// they must be beside the XML file.
+#[derive(Debug)]
+pub(super) struct CsvFile {
+    pub path: PathBuf,
+    /// What messages call it.
+    pub name: Arc<str>,
+    /// The algorithm and the value.
+    checksum: Option<(String, String)>,
+}
+
+impl Table {
+    pub fn is(&self, name: &str) -> bool {
+        self.name.eq_ignore_ascii_case(name)
+    }
+
+    pub fn has(&self, field: &str) -> bool {
+        self.fields.iter().any(|own| own == field)
+    }
+
+    /// Checks that the files are there, and have their checksums.
+    pub fn verify(&self) -> Result<(), Trouble> {
+        let wrong = |what| Trouble::at(&self.place, format!("{}: {what}", shown(&self.name)));
+        self.files.iter().try_for_each(|file| file.verify().map_err(wrong))
+    }
+}
+
+impl CsvFile {
+    fn verify(&self) -> Result<(), String> {
+        let name = shown(&file_name(&self.path));
+        if !self.path.is_file() {
+            return Err(format!("the file {name} is missing: put it beside the XML file"));
+        }
+        let Some((algorithm, expected)) = &self.checksum else { return Ok(()) };
+        let found = match algorithm.to_ascii_uppercase().as_str() {
+            "CRC32" => crc32(&self.path),
+            "SHA256" | "SHA-256" => sha256(&self.path),
+            _ => return Err(format!("{name}: the checksum {algorithm:?} is unknown; use CRC32 or SHA256")),
+        };
+        let found = found.map_err(|cause| format!("{name}: {cause}"))?;
+        if !found.trim_start_matches('0').eq_ignore_ascii_case(expected.trim_start_matches('0')) {
+            return Err(format!("{name} is damaged: its checksum is {found}, not {}", shown(expected)));
+        }
+        Ok(())
+    }
+}
+
+/// Reads an element such as `csvDomain:contents`.
 pub(super) fn tables(contents: &Element, xml: &Path, place: &Place) -> Result<Vec<Table>, Trouble> {
-    let wrong = |what: String| Trouble::at(place, what);
     let mut found = Vec::new();
     for csv in contents.all("csv") {
         let name = csv.attribute("name").unwrap_or_default().to_owned();
-        let separator = match csv.attribute("sep").unwrap_or(",").as_bytes() {
-            [one] => *one,
-            _ => return Err(wrong(format!("the separator of {name} is not one ASCII character"))),
+        let wrong = |what: &str| Trouble::at(place, format!("{}: {what}", shown(&name)));
+        let separator = match csv.raw_attribute("sep").unwrap_or(",").chars().collect::<Vec<_>>()[..] {
+            [one] if !matches!(one, '"' | '\r' | '\n') => one,
+            ['\\', 't'] => '\t',
+            _ => return Err(wrong("the separator must be one character, and no quote; write a tab as &#9;")),
         };
-        let described: Vec<&Element> =
-            csv.child("fields").map(|all| all.children.iter().collect()).unwrap_or_default();
+        let described = csv.child("fields").map_or(&[][..], |all| &all.children);
         if described.is_empty() || described.len() > FIELDS_MAX {
-            return Err(wrong(format!("{name} has no fields, or more than {FIELDS_MAX}")));
+            return Err(wrong(&format!("the table has no fields, or more than {FIELDS_MAX}")));
         }
-        let is_parent = |field: &&Element| matches!(field.attribute("parent"), Some("true" | "1"));
-        let parent = described.iter().position(is_parent).unwrap_or(0);
-        let mut files = Vec::new();
-        for file in csv.child("files").into_iter().flat_map(|all| all.all("file")) {
-            files.push(path_of(file, xml).map_err(|what| wrong(format!("{name}: {what}")))?);
-        }
-        found.push(Table {
-            name,
-            separator,
-            fields: described.into_iter().map(field).collect(),
-            parent,
-            files,
-        });
+        let files = csv.child("files").into_iter().flat_map(|all| all.all("file")).map(|one| file(one, xml));
+        let files = files.collect::<Result<_, _>>().map_err(|what| wrong(&what))?;
+        found.push(Table { name, place: place.clone(), separator, fields: fields(described), files });
     }
+    contents.check_repeats().map_err(|what| Trouble::at(place, what))?;
     Ok(found)
 }
 
-fn field(element: &Element) -> String {
-    let mut name = format!("{}:{}", element.space, element.name);
-    if let Some(index) = element.attribute("index") {
-        let _ = write!(name, " {index}");
-    }
-    name
+fn fields(described: &[Element]) -> Vec<String> {
+    let mut streets = 0;
+    let field = |element: &Element| {
+        // these only restrict the values, which the registry checks anyway
+        for name in ["type", "isRequired", "isLoc", "parent"] {
+            element.mark().attribute(name);
+        }
+        let mut name = format!("{}:{}", element.space, element.name);
+        if let Some(detail) = element.attribute("index").or_else(|| element.attribute("name")) {
+            let _ = write!(name, " {detail}");
+        } else if element.name == "fStreet" {
+            let _ = write!(name, " {streets}");
+            streets += 1;
+        }
+        name
+    };
+    described.iter().map(field).collect()
 }
 
-fn path_of(file: &Element, xml: &Path) -> Result<PathBuf, String> {
-    let name = file.text().ok_or("a file without a name")?;
+/// The name comes from a stranger, so the file must be beside the XML file.
+fn file(element: &Element, xml: &Path) -> Result<CsvFile, String> {
+    let name = element.text().ok_or("a file without a name")?;
     if name.contains(['/', '\\']) || name.starts_with('.') {
         return Err(format!("the file {name:?} must be beside the XML file, and be named without a folder"));
     }
-    if let Some(how) = file.attribute("compression").filter(|how| !how.is_empty()) {
-        return Err(format!("{name} is compressed ({how}): unpack it, and remove this attribute"));
+    if let Some(how) = element.attribute("compression").filter(|how| !how.is_empty()) {
+        return Err(format!("{name:?} is compressed ({how:?}): unpack it, and remove this attribute"));
     }
-    if file.attribute("encoding").is_some_and(|encoding| !encoding.eq_ignore_ascii_case("UTF-8")) {
-        return Err(format!("{name} must be in UTF-8: convert it with iconv"));
+    let is_unicode =
+        |label: &str| ["UTF-8", "UTF-16", "US-ASCII"].iter().any(|known| table::same_word(known, label));
+    if element.attribute("encoding").is_some_and(|label| !is_unicode(label)) {
+        return Err(format!("{name:?} must be in UTF-8 or UTF-16: convert it with iconv"));
     }
+    let algorithm = element.attribute("cksumAlg").unwrap_or("CRC32").to_owned();
+    let checksum = element.attribute("cksum").map(|sum| (algorithm, sum.to_owned()));
     let path = xml.with_file_name(&name);
-    let Some(expected) = file.attribute("cksum") else { return Ok(path) };
-    let found = match file.attribute("cksumAlg") {
-        None | Some("CRC32") => crc32(&path),
-        Some("SHA256") => sha256(&path),
-        Some(other) => return Err(format!("{name}: the checksum {other} is unknown; use CRC32 or SHA256")),
-    };
-    let found = found.map_err(|cause| format!("{name}: {cause}"))?;
-    if !found.eq_ignore_ascii_case(expected) {
-        return Err(format!("{name} is damaged: its checksum is {found}, not {expected}"));
-    }
-    Ok(path)
+    Ok(CsvFile { name: trouble::name(&path), path, checksum })
 }
 
 fn pieces(path: &Path, mut each: impl FnMut(&[u8])) -> std::io::Result<()> {

@@ -1,11 +1,10 @@
 //! Writes deposits in the XML model.
 
-use super::{URN, rows::DISCLOSED};
+use super::{DISCLOSED, URN};
 use crate::{
     Address, Contact, Domain, Host, Kind, Object, Past, Phone, Registrar, Reserved, Time, Title, Transfer,
     target::create, trouble::Trouble,
 };
-use quick_xml::escape::escape;
 use std::{
     collections::BTreeMap,
     fs::File,
@@ -18,6 +17,12 @@ const SPACES: [&str; 7] =
     ["rdeHeader", "rdeDomain", "rdeHost", "rdeContact", "rdeRegistrar", "rdeNNDN", "rdeEppParams"];
 /// Those whose elements the objects borrow.
 const BORROWED: [&str; 4] = ["domain", "contact", "rgp", "epp"];
+
+/// A text or the value of an attribute. What XML 1.0 or the schemas' string types can't hold becomes a space.
+fn escape(text: &str) -> String {
+    let is_bad = |c: char| c < ' ' || matches!(c, '\u{FFFE}' | '\u{FFFF}');
+    quick_xml::escape::escape(text.replace(is_bad, " ")).into_owned()
+}
 
 /// An XML file that grows.
 pub(super) struct Sheet {
@@ -52,12 +57,10 @@ impl Sheet {
         self.out.write_all(xml.as_bytes()).map_err(Trouble::io(&self.path))
     }
 
-    /// An element with a text. Characters that XML can't hold become spaces.
+    /// An element with a text.
     pub fn leaf(&mut self, tag: &str, text: &str) -> Result<(), Trouble> {
-        let is_bad = |c: char| c.is_control() || matches!(c, '\u{FFFE}' | '\u{FFFF}');
-        let text = if text.contains(is_bad) { text.replace(is_bad, " ") } else { text.to_owned() };
         let name = tag.split(' ').next().unwrap_or(tag);
-        self.raw(&format!("<{tag}>{}</{name}>", escape(&text)))
+        self.raw(&format!("<{tag}>{}</{name}>", escape(text)))
     }
 
     fn some(&mut self, tag: &str, text: Option<&String>) -> Result<(), Trouble> {
@@ -180,11 +183,11 @@ impl Sheet {
         self.some("rdeDomain:roid", domain.past.roid.as_ref())?;
         self.statuses("rdeDomain", &domain.past)?;
         for rgp in &domain.rgp {
-            self.leaf(&format!("rdeDomain:rgpStatus s=\"{}\"", escape(&*rgp.status)), &rgp.text())?;
+            self.leaf(&format!("rdeDomain:rgpStatus s=\"{}\"", escape(&rgp.status)), &rgp.text())?;
         }
         self.some("rdeDomain:registrant", domain.registrant.as_ref())?;
         for (role, handle) in &domain.contacts {
-            self.leaf(&format!("rdeDomain:contact type=\"{}\"", escape(&**role)), handle)?;
+            self.leaf(&format!("rdeDomain:contact type=\"{}\"", escape(role)), handle)?;
         }
         if !domain.hosts.is_empty() || !domain.attributes.is_empty() {
             self.raw("<rdeDomain:ns>")?;
@@ -295,7 +298,7 @@ impl Sheet {
     fn phone(&mut self, tag: &str, phone: Option<&Phone>) -> Result<(), Trouble> {
         let Some(phone) = phone else { return Ok(()) };
         match &phone.extension {
-            Some(extension) => self.leaf(&format!("{tag} x=\"{}\"", escape(&**extension)), &phone.number),
+            Some(extension) => self.leaf(&format!("{tag} x=\"{}\"", escape(extension)), &phone.number),
             None => self.leaf(tag, &phone.number),
         }
     }
@@ -307,7 +310,7 @@ impl Sheet {
         self.some("rdeRegistrar:gurid", registrar.iana_id.map(|id| id.to_string()).as_ref())?;
         self.some("rdeRegistrar:status", registrar.status.as_ref())?;
         if let Some(address) = &registrar.address {
-            let parts = [Some(&address.city), address.state.as_ref()];
+            let parts = [Some(&address.city), address.state.as_ref(), address.postal_code.as_ref()];
             let is_ascii =
                 address.street.iter().chain(parts.into_iter().flatten()).all(|text| text.is_ascii());
             self.raw(&format!(

@@ -1,12 +1,12 @@
 //! Writes deposits in the CSV model.
 
 use super::{
-    rows::DISCLOSED,
+    DISCLOSED,
     tables::crc32,
     write::{Sheet, name_state, version},
 };
 use crate::{
-    Address, Contact, Domain, Host, Kind, Object, Past, Phone, Registrar, Rgp, Time, Title, Transfer,
+    Address, Contact, Domain, Host, Kind, Object, Past, Phone, Registrar, Time, Title, Transfer,
     target::create, trouble::Trouble,
 };
 use csv::Writer;
@@ -22,7 +22,7 @@ type Table = (&'static str, &'static str, &'static [&'static str]);
 
 const DOMAIN: &str = "csvDomain:fName parent=\"true\"";
 const CONTACT: &str = "csvContact:fId parent=\"true\"";
-const HOST: &str = "csvHost:fName parent=\"true\"";
+const HOST: &str = "rdeCsv:fRoid parent=\"true\"";
 
 const TABLES: &[Table] = &[
     (
@@ -83,7 +83,11 @@ const TABLES: &[Table] = &[
         ],
     ),
     ("csvHost", "hostStatuses", &[HOST, "csvHost:fStatus", "rdeCsv:fStatusDescription"]),
-    ("csvHost", "hostAddresses", &[HOST, "csvHost:fAddr", "csvHost:fAddrVersion"]),
+    (
+        "csvHost",
+        "hostAddresses",
+        &[HOST, "csvHost:fAddr isRequired=\"true\"", "csvHost:fAddrVersion isRequired=\"true\""],
+    ),
     (
         "csvContact",
         "contact",
@@ -148,16 +152,16 @@ const TABLES: &[Table] = &[
         "registrar",
         &[
             "csvRegistrar:fId",
-            "csvRegistrar:fName isLoc=\"false\"",
-            "csvRegistrar:fGurid",
+            "csvRegistrar:fName isLoc=\"true\"",
+            "csvRegistrar:fGurid isRequired=\"false\"",
             "csvRegistrar:fStatus",
-            "csvContact:fStreet isLoc=\"false\" index=\"0\"",
-            "csvContact:fStreet isLoc=\"false\" index=\"1\"",
-            "csvContact:fStreet isLoc=\"false\" index=\"2\"",
-            "csvContact:fCity isLoc=\"false\"",
-            "csvContact:fSp isLoc=\"false\"",
-            "csvContact:fPc isLoc=\"false\"",
-            "csvContact:fCc isLoc=\"false\"",
+            "csvContact:fStreet isLoc=\"true\" index=\"0\"",
+            "csvContact:fStreet isLoc=\"true\" index=\"1\"",
+            "csvContact:fStreet isLoc=\"true\" index=\"2\"",
+            "csvContact:fCity isLoc=\"true\" isRequired=\"false\"",
+            "csvContact:fSp isLoc=\"true\"",
+            "csvContact:fPc isLoc=\"true\"",
+            "csvContact:fCc isLoc=\"true\" isRequired=\"false\"",
             "csvContact:fVoice",
             "csvContact:fFax",
             "csvContact:fEmail isRequired=\"false\"",
@@ -240,13 +244,26 @@ impl Tables {
         sheet.finish(&self.title, "csv", counts)
     }
 
-    fn statuses(&mut self, table: &str, name: &str, past: &Past, rgp: &[Rgp]) -> Result<(), Trouble> {
-        let has_rgp = table == "domainStatuses";
-        for (word, text) in past.all_statuses() {
-            let cells = [name, word, text, ""];
-            self.row(table, if has_rgp { &cells } else { &cells[..3] })?;
+    fn statuses(&mut self, table: &str, parent: &str, past: &Past) -> Result<(), Trouble> {
+        past.all_statuses().into_iter().try_for_each(|(word, text)| self.row(table, &[parent, word, text]))
+    }
+
+    /// Every row needs a status (RFC 9022 section 5.1.2.1.3), so grace periods stand beside `pendingDelete` or the first one.
+    fn domain_statuses(&mut self, domain: &Domain) -> Result<(), Trouble> {
+        let statuses = domain.past.all_statuses();
+        let beside = statuses.iter().position(|(word, _)| *word == "pendingDelete").unwrap_or(0);
+        for (index, (word, text)) in statuses.into_iter().enumerate() {
+            let periods = if index == beside { domain.rgp.as_slice() } else { &[] };
+            if periods.is_empty() {
+                self.row("domainStatuses", &[&domain.name, word, text, ""])?;
+            }
+            for rgp in periods {
+                let end = rgp.text();
+                let parts: Vec<_> = [text, &end].into_iter().filter(|part| !part.is_empty()).collect();
+                self.row("domainStatuses", &[&domain.name, word, &parts.join("; "), &rgp.status])?;
+            }
         }
-        rgp.iter().try_for_each(|rgp| self.row(table, &[name, "", &rgp.text(), &rgp.status]))
+        Ok(())
     }
 
     fn transfer(&mut self, table: &str, name: &str, past: &Past) -> Result<(), Trouble> {
@@ -275,7 +292,7 @@ impl Tables {
                 &time(past.transferred),
             ],
         )?;
-        self.statuses("domainStatuses", name, past, &domain.rgp)?;
+        self.domain_statuses(domain)?;
         domain
             .contacts
             .iter()
@@ -317,10 +334,11 @@ impl Tables {
                 &time(past.transferred),
             ],
         )?;
-        self.statuses("hostStatuses", &host.name, past, &[])?;
+        let roid = text(past.roid.as_ref());
+        self.statuses("hostStatuses", roid, past)?;
         host.addresses
             .iter()
-            .try_for_each(|address| self.row("hostAddresses", &[&host.name, address, version(address)]))
+            .try_for_each(|address| self.row("hostAddresses", &[roid, address, version(address)]))
     }
 
     fn contact(&mut self, contact: &Contact) -> Result<(), Trouble> {
@@ -344,7 +362,7 @@ impl Tables {
                 &time(past.transferred),
             ],
         )?;
-        self.statuses("contactStatuses", id, past, &[])?;
+        self.statuses("contactStatuses", id, past)?;
         for postal in &contact.postal {
             let kind = if postal.is_local { "loc" } else { "int" };
             let mut cells = vec![id, kind, &postal.name, text(postal.org.as_ref())];

@@ -1,24 +1,33 @@
 //! The cells of a row, by the names of their columns.
 
-use crate::{Address, Past, Phone, Time, Transfer};
-use csv::StringRecord;
-use std::str::FromStr;
+use crate::{Address, Past, Phone, Time, Transfer, audit::At, words};
+use table::Row;
 
 pub(super) struct Cells<'r> {
-    header: &'r [String],
-    record: &'r StringRecord,
+    pub row: &'r Row,
+    /// The columns that the file has.
+    pub columns: &'r [&'static str],
+    pub at: At<'r>,
 }
 
-impl<'r> Cells<'r> {
-    pub fn new(header: &'r [String], record: &'r StringRecord) -> Cells<'r> {
-        Cells { header, record }
+impl Cells<'_> {
+    pub fn has(&self, column: &str) -> bool {
+        self.columns.contains(&column)
     }
 
     /// `None`: the cell is empty, or there is no such column. Databases write `\N` or `NULL` for nothing.
     pub fn get(&self, column: &str) -> Option<String> {
-        let place = self.header.iter().position(|name| name == column)?;
-        let value = self.record.get(place)?.trim();
-        (!matches!(value, "" | "\\N" | "NULL")).then(|| value.to_owned())
+        self.row.value(column).map(str::to_owned)
+    }
+
+    /// A text that can't be empty, so that `NULL` can only be the text itself.
+    pub fn text(&self, column: &str) -> Option<String> {
+        self.get(column).or_else(|| {
+            (self.row.get(column) == "NULL").then(|| {
+                self.at.assumed(format!("NULL in the column {column} is text, since it can't be empty"));
+                "NULL".to_owned()
+            })
+        })
     }
 
     pub fn needed(&self, column: &str) -> Result<String, String> {
@@ -27,22 +36,20 @@ impl<'r> Cells<'r> {
 
     pub fn time(&self, column: &str) -> Result<Option<Time>, String> {
         let Some(text) = self.get(column) else { return Ok(None) };
-        let bad = || format!("{column}: {text:?} is not an instant such as 2026-01-31 12:00:00 (UTC)");
-        Time::parse(&text).map(Some).ok_or_else(bad)
+        Time::of_cell(&text, self.at).map(Some).map_err(|error| format!("{column}: {error}"))
     }
 
-    pub fn number<T: FromStr>(&self, column: &str) -> Result<Option<T>, String> {
+    pub fn number(&self, column: &str) -> Result<Option<u32>, String> {
         let Some(text) = self.get(column) else { return Ok(None) };
-        text.parse().map(Some).map_err(|_| format!("{column}: {text:?} is not a number in the allowed range"))
+        let number = table::parse_amount(&text, 0).ok().and_then(|number| number.try_into().ok());
+        number.map(Some).ok_or_else(|| format!("{column}: {text:?} is not a number in the allowed range"))
     }
 
-    /// Words with spaces or commas between them.
     pub fn words(&self, column: &str) -> Vec<String> {
-        let text = self.get(column).unwrap_or_default();
-        text.split([' ', ',']).filter(|word| !word.is_empty()).map(str::to_owned).collect()
+        words::items(self.row.value(column).unwrap_or_default()).map(str::to_owned).collect()
     }
 
-    /// Items with bars between them.
+    /// Items that contain spaces.
     pub fn items<T>(
         &self,
         column: &str,
@@ -50,30 +57,30 @@ impl<'r> Cells<'r> {
         read: impl Fn(&str) -> Option<T>,
     ) -> Result<Vec<T>, String> {
         let text = self.get(column).unwrap_or_default();
-        let items = text.split('|').map(str::trim).filter(|item| !item.is_empty());
+        let items = text.split(['|', ';', ',', '\n']).map(str::trim).filter(|item| !item.is_empty());
         let item = |item| read(item).ok_or_else(|| format!("{column}: {item:?} is not of the form {form}"));
         items.map(item).collect()
     }
 
-    pub fn phone(&self, number: &str, extension: &str) -> Option<Phone> {
-        Some(Phone { number: self.get(number)?, extension: self.get(extension) })
+    pub fn phone(&self, column: &str, extension: &str) -> Result<Option<Phone>, String> {
+        match (self.get(column), self.get(extension)) {
+            (None, Some(_)) => Err(format!("{extension} has a value, but {column} is empty")),
+            (number, extension) => Ok(number.map(|number| Phone { number, extension })),
+        }
     }
 
     /// `prefix` is `int_`, `loc_` or nothing.
     pub fn address(&self, prefix: &str) -> Option<Address> {
         let get = |column: &str| self.get(&format!("{prefix}{column}"));
         let street: Vec<String> = ["street1", "street2", "street3"].into_iter().filter_map(get).collect();
-        let (city, country) = (get("city"), get("country"));
-        if city.is_none() && country.is_none() && street.is_empty() {
+        let (state, postal_code, country) = (get("state"), get("postal_code"), get("country"));
+        if street.is_empty()
+            && [&get("city"), &state, &postal_code, &country].iter().all(|part| part.is_none())
+        {
             return None;
         }
-        Some(Address {
-            street,
-            city: city.unwrap_or_default(),
-            state: get("state"),
-            postal_code: get("postal_code"),
-            country: country.unwrap_or_default(),
-        })
+        let city = self.text(&format!("{prefix}city")).unwrap_or_default();
+        Some(Address { street, city, state, postal_code, country: country.unwrap_or_default() })
     }
 
     pub fn past(&self) -> Result<Past, String> {
@@ -88,19 +95,27 @@ impl<'r> Cells<'r> {
             transfer: self.transfer()?,
             ..Past::default()
         };
-        for word in self.words("statuses") {
+        let statuses = |column| words::statuses(self.row.value(column).unwrap_or_default());
+        for word in statuses("statuses") {
             past.add_status(&word, "");
         }
-        past.computed.extend(self.words("computed_statuses"));
+        past.computed.extend(statuses("computed_statuses"));
         past.computed.dedup();
         Ok(past)
     }
 
     fn transfer(&self) -> Result<Option<Transfer>, String> {
-        let Some(status) = self.get("transfer_status") else { return Ok(None) };
+        let Some(status) = self.get("transfer_status") else {
+            let is_given =
+                |column: &&&str| column.starts_with("transfer_") && self.row.value(column).is_some();
+            return match self.columns.iter().find(is_given) {
+                Some(column) => Err(format!("{column} has a value, but transfer_status is empty")),
+                None => Ok(None),
+            };
+        };
         let needs = |column: &str| self.time(column)?.ok_or_else(|| format!("the column {column} is empty"));
         Ok(Some(Transfer {
-            status,
+            status: words::transfer_status(&status),
             gaining: self.needed("transfer_to")?,
             requested: needs("transfer_requested")?,
             acting: self.needed("transfer_answer_by")?,

@@ -1,10 +1,10 @@
 //! Which columns each file has, and what they mean.
 
-use super::{cells::Cells, file_name};
+use super::cells::Cells;
 use crate::{
     Attribute, Contact, Disclose, Domain, Ds, Host, Key, Kind, Object, Postal, Registrar, Reserved, Rgp,
+    audit::shown, words,
 };
-use csv::StringRecord;
 
 /// Each column, and whether a file must have it.
 type Column = (&'static str, bool);
@@ -118,36 +118,13 @@ pub(super) fn columns(kind: Kind) -> Vec<Column> {
     parts.concat()
 }
 
-/// Reads the first row. Case doesn't matter, and spaces count as underscores.
-pub(super) fn header(kind: Kind, row: &StringRecord) -> Result<Vec<String>, String> {
-    let known = columns(kind);
-    let names: Vec<String> =
-        row.iter().map(|cell| cell.trim().to_ascii_lowercase().replace([' ', '-'], "_")).collect();
-    let all = || known.iter().map(|(name, _)| *name).collect::<Vec<_>>().join(", ");
-    let file = file_name(kind);
-    for (n, name) in names.iter().enumerate() {
-        if !known.iter().any(|(column, _)| column == name) {
-            return Err(format!("{file} has no column {name:?}; the first row names the columns: {}", all()));
-        }
-        if names[..n].contains(name) {
-            return Err(format!("the column {name} is there twice"));
-        }
-    }
-    match known.iter().find(|(name, needed)| *needed && !names.iter().any(|own| own == name)) {
-        Some((name, _)) => {
-            Err(format!("the column {name} is missing; the first row names the columns: {}", all()))
-        }
-        None => Ok(names),
-    }
-}
-
 pub(super) fn object(kind: Kind, row: &Cells<'_>) -> Result<Object, String> {
     Ok(match kind {
         Kind::Registrar => Object::Registrar(Box::new(Registrar {
             id: row.needed("id")?,
-            name: row.needed("name")?,
+            name: row.text("name").ok_or("the column name is empty")?,
             iana_id: row.number("iana_id")?,
-            status: row.get("status"),
+            status: row.get("status").map(|text| words::registrar_status(&text, row.at)).transpose()?,
             address: row.address(""),
             phone: row.get("phone"),
             fax: row.get("fax"),
@@ -172,11 +149,20 @@ pub(super) fn object(kind: Kind, row: &Cells<'_>) -> Result<Object, String> {
 }
 
 fn reserved(row: &Cells<'_>) -> Result<Reserved, String> {
-    let state = row.get("state").unwrap_or_default().to_ascii_lowercase();
-    if !matches!(state.as_str(), "" | "reserved" | "blocked" | "token") {
-        return Err(format!("state: {state:?} is none of reserved, blocked and token"));
-    }
     let (note, class) = (row.get("note"), row.get("price_class"));
+    let mut state = row.get("state").unwrap_or_default().to_ascii_lowercase();
+    match state.as_str() {
+        "reserved" | "blocked" | "token" => {}
+        "" if class.is_none() => {
+            row.at.assumed("a name without a state and a price class is reserved");
+            state = "reserved".into();
+        }
+        "" if !row.has("state") => {
+            row.at.assumed("a name with a price class and without a state can be registered at that price");
+        }
+        "" => {}
+        _ => return Err(format!("state: {state:?} is none of reserved, blocked and token")),
+    }
     Ok(Reserved { name: row.needed("name")?, state, note, class, created: row.time("created")? })
 }
 
@@ -187,9 +173,11 @@ fn contact(row: &Cells<'_>) -> Result<Contact, String> {
         if name.is_none() && org.is_none() && address.is_none() {
             return None;
         }
-        Some(Postal { is_local, name: name.unwrap_or_default(), org, address: address.unwrap_or_default() })
+        let name = row.text(&format!("{prefix}name")).unwrap_or_default();
+        Some(Postal { is_local, name, org, address: address.unwrap_or_default() })
     };
-    let (show, hide) = (row.words("show"), row.words("hide"));
+    let items = |column| row.words(column).iter().map(|item| words::disclosed(item)).collect::<Vec<_>>();
+    let (show, hide) = (items("show"), items("hide"));
     let disclose = match (show.is_empty(), hide.is_empty()) {
         (true, true) => None,
         (false, true) => Some(Disclose { show: true, items: show }),
@@ -200,11 +188,11 @@ fn contact(row: &Cells<'_>) -> Result<Contact, String> {
         id: row.needed("id")?,
         past: row.past()?,
         postal: [postal("int_", false), postal("loc_", true)].into_iter().flatten().collect(),
-        voice: row.phone("voice", "voice_extension"),
-        fax: row.phone("fax", "fax_extension"),
+        voice: row.phone("voice", "voice_extension")?,
+        fax: row.phone("fax", "fax_extension")?,
         email: row.get("email").unwrap_or_default(),
         disclose,
-        kind: row.get("kind"),
+        kind: row.get("kind").map(|kind| words::contact_kind(&kind)),
         authinfo: row.get("auth_info"),
     })
 }
@@ -215,26 +203,43 @@ fn domain(row: &Cells<'_>) -> Result<Domain, String> {
         contacts.extend(row.words(role).into_iter().map(|handle| (role.to_owned(), handle)));
     }
     let text = row.get("name_servers").unwrap_or_default();
-    // addresses have commas between them, so only spaces separate these
-    let (with, without): (Vec<&str>, Vec<&str>) =
-        text.split_whitespace().partition(|server| server.contains('='));
-    let hosts = without.into_iter().flat_map(|names| names.split(',')).filter(|name| !name.is_empty());
-    let rgp = |text: &str| {
-        let (status, rest) = text.split_once(' ').unwrap_or((text, ""));
-        Some(Rgp::parse(status, rest))
-    };
+    let mut attributes = Attribute::parse_list(&text).map_err(|error| format!("name_servers: {error}"))?;
+    // beside a host attribute, a bare name is one without addresses
+    let are_attributes = text.contains('=') || attributes.iter().any(|server| !server.addresses.is_empty());
+    let hosts = if are_attributes { Vec::new() } else { attributes.drain(..).map(|one| one.name).collect() };
     Ok(Domain {
         name: row.needed("name")?,
         past: row.past()?,
         expiry: row.time("expiry")?,
         registrant: row.get("registrant"),
         contacts,
-        hosts: hosts.map(str::to_owned).collect(),
-        attributes: with.into_iter().filter_map(Attribute::parse).collect(),
+        hosts,
+        attributes,
         ds: row.items("ds", "KEYTAG ALGORITHM DIGESTTYPE DIGEST", Ds::parse)?,
         keys: row.items("keys", "FLAGS PROTOCOL ALGORITHM KEY", Key::parse)?,
-        rgp: row.items("rgp", "addPeriod until 2026-01-31T12:00:00Z", rgp)?,
+        rgp: rgp(row)?,
         class: row.get("price_class"),
         authinfo: row.get("auth_info"),
     })
+}
+
+/// `addPeriod until 2026-01-31, 2 years | renewPeriod`, or a list of bare statuses.
+fn rgp(row: &Cells<'_>) -> Result<Vec<Rgp>, String> {
+    let (text, mut periods) = (row.get("rgp").unwrap_or_default(), Vec::new());
+    for item in text.split(['|', ';', '\n']).map(str::trim) {
+        if words::items(item).all(words::is_rgp_status) {
+            let bare = |word| Rgp { status: words::rgp_status(word), until: None, years: None };
+            periods.extend(words::items(item).map(bare));
+            continue;
+        }
+        let (status, rest) = match item.split_once([' ', ',']) {
+            Some(both) if !words::is_rgp_status(item) => both,
+            _ => (item, ""),
+        };
+        let invalid = |error| {
+            format!("rgp: {:?} is not of the form addPeriod until 2026-01-31, 2 years: {error}", shown(item))
+        };
+        periods.push(Rgp::parse(status, rest, row.at).map_err(invalid)?);
+    }
+    Ok(periods)
 }

@@ -5,13 +5,13 @@ use crate::{
     Address, Attribute, Contact, Domain, Ds, Key, Kind, Object, Past, Phone, Registrar, Time, target::create,
     trouble::Trouble,
 };
-use csv::Writer;
 use std::{
     collections::BTreeMap,
     fs::File,
     io::BufWriter,
     path::{Path, PathBuf},
 };
+use table::{Cell, Writer};
 
 /// One open file for each kind.
 pub(crate) struct Files {
@@ -27,9 +27,9 @@ impl Files {
         let mut files = BTreeMap::new();
         for kind in Kind::ALL {
             let path = folder.join(file_name(kind));
-            let mut writer = Writer::from_writer(BufWriter::new(create(&path)?));
-            let names = columns(kind).into_iter().map(|(name, _)| name);
-            writer.write_record(names).map_err(|cause| Trouble::of_file(&path, cause.to_string()))?;
+            let names: Vec<_> = columns(kind).into_iter().map(|(name, _)| name).collect();
+            let writer =
+                Writer::export(BufWriter::new(create(&path)?), &names).map_err(Trouble::io(&path))?;
             files.insert(kind, writer);
         }
         Ok(Files { folder: folder.to_owned(), files })
@@ -39,19 +39,32 @@ impl Files {
         let kind = object.kind();
         let row = row(object);
         let Some(writer) = self.files.get_mut(&kind) else { return Ok(()) };
-        let cells = columns(kind).into_iter().map(|(name, _)| row.get(name).map_or("", String::as_str));
-        let path = self.folder.join(file_name(kind));
-        writer.write_record(cells).map_err(|cause| Trouble::of_file(&path, cause.to_string()))
+        let cells =
+            columns(kind).into_iter().map(|(name, _)| cell(name, row.get(name).map_or("", String::as_str)));
+        writer
+            .row(cells)
+            .map_err(|cause| Trouble::of_file(&self.folder.join(file_name(kind)), cause.to_string()))
     }
 
     pub fn finish(self) -> Result<(), Trouble> {
         for (kind, writer) in self.files {
             let path = self.folder.join(file_name(kind));
-            let out = writer.into_inner().map_err(|cause| Trouble::of_file(&path, cause.to_string()))?;
+            let out = writer.finish().map_err(Trouble::io(&path))?;
             let file = out.into_inner().map_err(|cause| Trouble::of_file(&path, cause.to_string()))?;
             file.sync_all().map_err(Trouble::io(&path))?;
         }
         Ok(())
+    }
+}
+
+/// A phone number begins with a plus, and programs need it so. Anything else may be free text.
+fn cell<'t>(column: &str, text: &'t str) -> Cell<'t> {
+    let is_number = |digits: &str| digits.bytes().all(|byte| byte.is_ascii_digit() || byte == b'.');
+    let is_phone = matches!(column, "voice" | "fax" | "phone" | "abuse_phone");
+    if is_phone && text.strip_prefix('+').is_some_and(is_number) {
+        Cell::Plain(text)
+    } else {
+        Cell::Text(text)
     }
 }
 

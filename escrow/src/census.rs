@@ -1,0 +1,181 @@
+//! Counts the lines and elements of files without parsing them.
+//!
+//! The census shares no code with the readers, so it can't repeat their mistakes. It knows nothing of quotes, separators
+//! or namespaces: a row that a reader swallows is still a line here.
+
+use crate::trouble::Trouble;
+use calamine::{DataRef, Xlsx, XlsxError};
+use std::{
+    collections::BTreeMap,
+    fs::File,
+    io::{BufRead, BufReader},
+    path::Path,
+};
+
+/// How many different element names a deposit may have.
+pub(crate) const NAMES_MAX: usize = 2000;
+/// How many characters of a name tell it from others.
+const NAME_MAX: usize = 64;
+
+/// The lines of a file that have a letter or digit of ASCII, as every row of an object does.
+#[derive(Debug, Default)]
+pub(crate) struct Lines {
+    bits: Vec<u64>,
+}
+
+impl Lines {
+    pub fn of_file(path: &Path) -> Result<Lines, Trouble> {
+        let (mut lines, mut line, mut last) = (Lines::default(), 1, 0);
+        ascii(path, |byte| {
+            match byte {
+                b'\n' if last == b'\r' => {}
+                b'\n' | b'\r' => line += 1,
+                _ if byte.is_ascii_alphanumeric() => lines.add(line),
+                _ => {}
+            }
+            last = byte;
+        })?;
+        Ok(lines)
+    }
+
+    /// The rows of a sheet that have a value.
+    pub fn of_sheet(path: &Path, sheet: &str) -> Result<Lines, Trouble> {
+        let count = || {
+            let mut workbook: Xlsx<_> = calamine::open_workbook(path)?;
+            let (mut cells, mut lines) = (workbook.worksheet_cells_reader(sheet)?, Lines::default());
+            while let Some(cell) = cells.next_cell()? {
+                let has_value = match cell.get_value() {
+                    DataRef::Empty => false,
+                    DataRef::String(text) => text.contains(char::is_alphanumeric),
+                    DataRef::SharedString(text) => text.contains(char::is_alphanumeric),
+                    _ => true,
+                };
+                if has_value {
+                    lines.add(u64::from(cell.get_position().0) + 1);
+                }
+            }
+            Ok::<_, XlsxError>(lines)
+        };
+        count().map_err(|cause| Trouble::of_file(path, cause.to_string()))
+    }
+
+    fn add(&mut self, line: u64) {
+        let word = (line / 64) as usize;
+        if self.bits.len() <= word {
+            self.bits.resize(word + 1, 0);
+        }
+        self.bits[word] |= 1 << (line % 64);
+    }
+
+    pub fn count(&self) -> u64 {
+        self.bits.iter().map(|word| u64::from(word.count_ones())).sum()
+    }
+
+    /// Removes `span` lines from `first` on. Returns how many of them were there.
+    pub fn take(&mut self, first: u64, span: u64) -> u64 {
+        let mut taken = 0;
+        for line in first..first + span {
+            let Some(word) = self.bits.get_mut((line / 64) as usize) else { break };
+            taken += (*word >> (line % 64)) & 1;
+            *word &= !(1 << (line % 64));
+        }
+        taken
+    }
+}
+
+/// How many lines a row with these cells takes.
+pub(crate) fn span<'c>(cells: impl Iterator<Item = &'c str>) -> u64 {
+    let breaks = |cell: &str| cell.matches(['\n', '\r']).count() - cell.matches("\r\n").count();
+    1 + cells.filter(|cell| cell.contains(['\n', '\r'])).map(breaks).sum::<usize>() as u64
+}
+
+/// What the tally calls the elements of a name.
+pub(crate) fn element_part(name: &str) -> String {
+    let name: String = name.chars().filter(char::is_ascii_graphic).take(NAME_MAX).collect();
+    format!("<{name}>")
+}
+
+/// The start tags of an XML file, by [`element_part`].
+pub(crate) fn elements(path: &Path) -> Result<BTreeMap<String, u64>, Trouble> {
+    enum State {
+        Text,
+        /// After `<`.
+        Tag,
+        /// In a comment, a CDATA section or a processing instruction, which ends like this.
+        Until(&'static [u8]),
+    }
+    let (mut state, mut name, mut last) = (State::Text, String::new(), [0; 3]);
+    let mut counts = BTreeMap::<String, u64>::new();
+    ascii(path, |byte| {
+        last = [last[1], last[2], byte];
+        match (&state, byte) {
+            (State::Text, b'<') => {
+                name.clear();
+                state = State::Tag;
+            }
+            (State::Text, _) => {}
+            (State::Until(end), _) if last.ends_with(end) => state = State::Text,
+            (State::Until(_), _) => {}
+            (State::Tag, b'/') if name.is_empty() => state = State::Text,
+            (State::Tag, b'?') if name.is_empty() => state = State::Until(b"?>"),
+            (State::Tag, b'-') if name == "!-" => (state, last) = (State::Until(b"-->"), [0; 3]),
+            (State::Tag, b'[') if name == "!" => state = State::Until(b"]]>"),
+            (State::Tag, b':') => name.clear(),
+            (State::Tag, b' ' | b'\t' | b'\r' | b'\n' | b'/' | b'>') => {
+                if let Some(count) = counts.get_mut(&name) {
+                    *count += 1;
+                } else if counts.len() <= NAMES_MAX {
+                    counts.insert(name.clone(), 1);
+                }
+                state = State::Text;
+            }
+            (State::Tag, _) if byte.is_ascii_graphic() && name.len() < NAME_MAX => name.push(byte.into()),
+            (State::Tag, _) => {}
+        }
+    })?;
+    if counts.len() > NAMES_MAX {
+        let what = format!("the file has more than {NAMES_MAX} different element names, so it is no deposit");
+        return Err(Trouble::of_file(path, what));
+    }
+    Ok(counts.into_iter().map(|(name, count)| (element_part(&name), count)).collect())
+}
+
+/// Gives `each` the bytes of a file. Of UTF-16 it gives one for each unit, which is 0x80 or more outside ASCII.
+fn ascii(path: &Path, mut each: impl FnMut(u8)) -> Result<(), Trouble> {
+    let mut input = BufReader::with_capacity(1 << 16, File::open(path).map_err(Trouble::io(path))?);
+    let unit: Option<fn([u8; 2]) -> u16> = match input.fill_buf().map_err(Trouble::io(path))? {
+        [0xFF, 0xFE, ..] | [_, 0, ..] => Some(u16::from_le_bytes),
+        [0xFE, 0xFF, ..] | [0, _, ..] => Some(u16::from_be_bytes),
+        _ => None,
+    };
+    let mut first = None;
+    loop {
+        let bytes = input.fill_buf().map_err(Trouble::io(path))?;
+        for &byte in bytes {
+            match (unit, first.take()) {
+                (None, _) => each(byte),
+                (Some(_), None) => first = Some(byte),
+                (Some(unit), Some(first)) => each(u8::try_from(unit([first, byte])).unwrap_or(0x80)),
+            }
+        }
+        match bytes.len() {
+            0 => return Ok(()),
+            length => input.consume(length),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_row_that_no_reader_took_is_left_over() {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        std::fs::write(&file, "a,\"open\r\nb,swallowed\r\n\r\n,,\rc,last").unwrap();
+        let mut lines = Lines::of_file(file.path()).unwrap();
+        assert_eq!(lines.count(), 3);
+        assert_eq!((lines.take(1, 1), lines.take(1, 1), lines.take(3, 9)), (1, 0, 1));
+        assert_eq!(lines.count(), 1);
+    }
+}
