@@ -3,22 +3,27 @@
 use crate::{
     answer::{Answer, Stop},
     columns::columns,
+    output::Progress,
     target::Target,
 };
 use admin::wire::{BackupCreate, BackupQuery, BackupStatus, BackupView, Instant};
-use backup::{Catalogue, Founded, Manifest, Place};
+use backup::{Founded, Manifest, Place, Selected, Selector};
 use clap::{Args, Subcommand};
-use cluster::ClusterFile;
+use cluster::{Bundle, ClusterFile, hint::quote};
 use registry::Timestamp;
 use serde::Serialize;
 use std::{
+    collections::BTreeMap,
     fmt::Write,
     path::PathBuf,
+    sync::{Mutex, PoisonError},
     time::{Duration, SystemTime, UNIX_EPOCH},
 };
 
 /// How often to ask a node whether its backup is finished.
 const LOOK: Duration = Duration::from_millis(300);
+/// After how many files the progress is updated.
+const PROGRESS_FILES: u64 = 50;
 const DAY_MS: i64 = 24 * 3_600_000;
 
 #[derive(Debug, Subcommand)]
@@ -38,12 +43,13 @@ pub enum Command {
     Verify(Source),
     /// Remove old backups and their part of the log. The newest backup always stays (works without a node).
     ///
-    /// The cluster does the same by itself, after each backup.
+    /// The last backup before the N days stays too, because their first hours are restored from it. The cluster does the
+    /// same by itself.
     #[command(after_long_help = "Example:\n  namingo-admin backup prune --keep-days 30")]
     Prune {
         #[command(flatten)]
         source: Source,
-        /// Keep the backups of the last N days
+        /// Keep what is needed to restore any second of the last N days
         #[arg(long, value_name = "N")]
         keep_days: u32,
     },
@@ -67,7 +73,7 @@ pub struct Source {
     /// [default: cluster.toml, or else /etc/namingo/cluster.toml]
     #[arg(long, value_name = "FILE", default_value_os_t = crate::target::cluster_file(), hide_default_value = true)]
     config: PathBuf,
-    /// Which cluster's backups, if the place holds several
+    /// Which cluster's backups, if the place holds several [default: the live registry's]
     #[arg(long, value_name = "ID")]
     cluster: Option<String>,
 }
@@ -89,7 +95,7 @@ pub struct Restore {
     /// Try the whole restore in a temporary directory, and change nothing
     #[arg(long)]
     dry_run: bool,
-    /// Which cluster's backups, if the place holds several
+    /// Which cluster's backups, if the place holds several [default: the live registry's]
     #[arg(long, value_name = "ID")]
     cluster: Option<String>,
 }
@@ -103,6 +109,8 @@ struct Restored<'a> {
     digest: &'a str,
     first_node: u64,
     nodes: &'a [u64],
+    /// The new number of each node section in the configuration file, by its old number.
+    renumbered: &'a BTreeMap<u64, u64>,
 }
 
 /// The result of `verify`, as JSON.
@@ -118,48 +126,65 @@ impl Command {
         match self {
             Command::Create => create(target).await,
             Command::List(source) => {
-                let all: Vec<BackupView> = source.read().await?.backups.iter().map(to_view).collect();
-                Answer::new(&all, table(&all))
+                let Selected { catalogue, notice } = source.read().await?;
+                let all: Vec<BackupView> = catalogue.backups.iter().map(to_view).collect();
+                Answer::new(&all, notice + &table(&all))
             }
             Command::Verify(source) => verify(&source).await,
             Command::Prune { source, keep_days } => {
                 let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
                 let now = Timestamp(i64::try_from(now.as_millis()).unwrap_or(i64::MAX));
                 let before = now.plus_ms(-i64::from(keep_days) * DAY_MS);
-                let pruned = backup::prune(&source.read().await?, before).await?;
+                let Selected { catalogue, notice } = source.read().await?;
+                let pruned = backup::prune(&catalogue, before).await?;
                 let gone: Vec<BackupView> = pruned.backups.iter().map(to_view).collect();
                 let (backups, files) = (gone.len(), pruned.log_files);
-                Answer::new(&gone, format!("removed {backups} backups and {files} files of the archived log"))
+                Answer::new(
+                    &gone,
+                    format!("{notice}removed {backups} backups and {files} files of the archived log"),
+                )
             }
             Command::Restore(restore) => {
-                let place = Place::open(&restore.from)?;
-                let there = Catalogue::read(&place, restore.cluster.as_deref()).await?;
+                let place = open(&restore.from)?;
                 let at = restore.at.map(|at| at.0);
+                let selector = Selector { cluster: restore.cluster.as_deref(), configured: None, at };
+                let Selected { catalogue: there, notice } = backup::select(&place, selector).await?;
                 if restore.dry_run {
                     let tried = backup::restore_dry_run(&there, at, &restore.keys, &restore.config).await?;
-                    return crate::recover::dry_run_answer(&tried);
+                    let answer = crate::recover::dry_run_answer(&tried)?;
+                    return Ok(Answer { text: notice + &answer.text, ..answer });
                 }
                 let founded = backup::restore(&there, at, &restore.keys, &restore.config).await?;
-                founded_answer(&founded, &restore.config, &crate::recover::skipped(&founded))
+                founded_answer(&founded, &restore.config, &(notice + &crate::recover::skipped(&founded)))
             }
         }
     }
 }
 
 impl Source {
-    async fn read(&self) -> Result<Catalogue, Stop> {
+    async fn read(&self) -> Result<Selected, Stop> {
+        let file = ClusterFile::load(&self.config);
+        let configured = file.as_ref().ok().and_then(cluster_id);
         let place = match &self.from {
             Some(place) => place.clone(),
             None => {
-                let file = ClusterFile::load(&self.config).map_err(|e| Stop::Usage(e.to_string()))?;
                 let missing =
                     || format!("{} has no [backup]; name a place with --from", self.config.display());
-                file.backup_place().ok_or_else(|| Stop::Usage(missing()))?
+                file.map_err(|e| Stop::Usage(e.to_string()))?
+                    .backup_place()
+                    .ok_or_else(|| Stop::Usage(missing()))?
             }
         };
-        let place = Place::open(&place)?;
-        Ok(Catalogue::read(&place, self.cluster.as_deref()).await?)
+        let selector =
+            Selector { cluster: self.cluster.as_deref(), configured: configured.as_deref(), at: None };
+        Ok(backup::select(&open(&place)?, selector).await?)
     }
+}
+
+/// The ID of the cluster that a file describes, if one of its nodes is on this machine.
+fn cluster_id(file: &ClusterFile) -> Option<String> {
+    let bundle = file.nodes.keys().find_map(|id| Bundle::load(&file.node_dir(*id), *id).ok())?;
+    Some(bundle.cluster_id().to_owned())
 }
 
 async fn create(target: &Target) -> Result<Answer, Stop> {
@@ -185,14 +210,14 @@ async fn create(target: &Target) -> Result<Answer, Stop> {
 }
 
 async fn verify(source: &Source) -> Result<Answer, Stop> {
-    let there = source.read().await?;
-    let found = backup::verify(&there).await?;
+    let Selected { catalogue, notice } = source.read().await?;
+    let found = backup::verify(&catalogue).await?;
     let checked = Checked {
         sound: found.sound.iter().map(to_view).collect(),
         until: found.until.map(Instant),
         damage: found.damage.iter().map(ToString::to_string).collect(),
     };
-    let mut text = table(&checked.sound);
+    let mut text = notice + &table(&checked.sound);
     if let (Some(first), Some(until)) = (checked.sound.first(), checked.until) {
         let until = format!("\nAny second from {} to {until} can be restored.\n", first.time);
         text.push_str(if checked.damage.is_empty() { &until } else { "" });
@@ -206,24 +231,38 @@ async fn verify(source: &Source) -> Result<Answer, Stop> {
 
 /// The next steps for a new cluster that was founded on another cluster's data.
 pub fn founded_answer(founded: &Founded, config: &std::path::Path, before: &str) -> Result<Answer, Stop> {
-    let Founded { made, first, index, time, digest } = founded;
-    let (config, data_dir) = (config.display(), made.data_dir.display());
-    let others: Vec<String> =
-        made.nodes.iter().filter(|id| *id != first).map(|id| format!("node-{id}/")).collect();
+    let Founded { made, first, renumbered, index, time, digest } = founded;
+    let changes: Vec<String> =
+        renumbered.iter().map(|(old, new)| format!("[node.{old}] is now [node.{new}]")).collect();
+    let start = |id: u64| format!("  namingo-node run --config {} --id {id}\n", quote(config));
     let mut text = format!(
         "{before}The new cluster {} goes on after entry {index} of {time} (digest {digest}).\n\
-         Start node {first}, which has the data:\n  namingo-node run --config {config} --id {first}\n",
-        made.cluster_id
+         Updated {}: {}.\n\
+         Start node {first}, which has the data:\n{}",
+        made.cluster_id,
+        config.display(),
+        changes.join(", "),
+        start(*first)
     );
+    let others: Vec<u64> = made.nodes.iter().copied().filter(|id| id != first).collect();
     if !others.is_empty() {
+        let folders: Vec<String> = others.iter().map(|id| format!("node-{id}/")).collect();
         // Writing into a String can't fail.
         let _ = writeln!(
             text,
-            "Copy {config} and {} of {data_dir} to their machines and start them as well; they join by themselves.",
-            others.join(", ")
+            "Copy {} and {} of {} to their machines and start them as well; they join by themselves:",
+            config.display(),
+            folders.join(", "),
+            made.data_dir.display()
         );
+        text.extend(others.into_iter().map(start));
     }
-    text.push_str("What would go out to the world is held: see `namingo-admin jobs status`.\n");
+    let options = format!("--data-dir {} --node {first}", quote(&made.data_dir));
+    let _ = write!(
+        text,
+        "Zones, mail and automatic backups are on hold. Check the registry, and release them unless this is a practice \
+         copy:\n  namingo-admin {options} jobs status\n  namingo-admin {options} jobs resume\n"
+    );
     let restored = Restored {
         cluster_id: &made.cluster_id,
         index: *index,
@@ -231,8 +270,21 @@ pub fn founded_answer(founded: &Founded, config: &std::path::Path, before: &str)
         digest,
         first_node: *first,
         nodes: &made.nodes,
+        renumbered,
     };
     Answer::new(&restored, text)
+}
+
+/// Opens a place, and shows progress while it is used.
+fn open(name: &str) -> Result<Place, Stop> {
+    let state = Mutex::new((Progress::default(), 0_u64));
+    Ok(Place::open(name)?.with_progress(move || {
+        let (progress, count) = &mut *state.lock().unwrap_or_else(PoisonError::into_inner);
+        *count += 1;
+        if count.is_multiple_of(PROGRESS_FILES) {
+            progress.show(&format!("{count} files listed, read or deleted"));
+        }
+    }))
 }
 
 fn to_view(backup: &Manifest) -> BackupView {

@@ -19,6 +19,8 @@ pub struct Founded {
     pub made: Initialized,
     /// The node that has the data; the others join it.
     pub first: u64,
+    /// The old and the new number of each node section in the configuration file, which was rewritten.
+    pub renumbered: BTreeMap<u64, u64>,
     /// The last entry of the old log that the state includes.
     pub index: u64,
     pub time: Timestamp,
@@ -85,6 +87,7 @@ impl Ground {
         Ok(Founded {
             made: anew.complete(&numbers, keys)?,
             first,
+            renumbered: numbers,
             index: header.index,
             time: Timestamp(header.state_time),
             digest: format!("{:032x}", header.digest),

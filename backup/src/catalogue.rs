@@ -1,20 +1,14 @@
-//! Lists the backups and the archived log of a cluster.
+//! Lists the backups of a cluster. The archived log has far more files, so it is listed only where it is read.
 
-use crate::{
-    BackupError, Manifest, Place,
-    log::{self, Name},
-    manifest::STATES,
-};
+use crate::{BackupError, Manifest, Place, manifest::STATES};
 use registry::Timestamp;
 
-/// The backups and the archived log of one cluster.
+/// The backups of one cluster.
 #[derive(Debug)]
 pub struct Catalogue {
     pub(crate) place: Place,
     /// Oldest first.
     pub backups: Vec<Manifest>,
-    /// Sorted by their first entry.
-    pub(crate) log: Vec<Name>,
     /// Folders of backups that were never completed.
     pub(crate) unfinished: Vec<String>,
     /// One error for each backup whose description can't be read. The others are not affected.
@@ -22,30 +16,6 @@ pub struct Catalogue {
 }
 
 impl Catalogue {
-    /// Reads the catalogue of `cluster`, or of the only cluster in `place`.
-    ///
-    /// # Errors
-    /// There is no such cluster, or there are several and none was chosen; the place can't be read.
-    pub async fn read(place: &Place, cluster: Option<&str>) -> Result<Catalogue, BackupError> {
-        let known = place.folders("").await?;
-        let id = match (cluster, known.as_slice()) {
-            (Some(id), _) if known.iter().any(|one| one == id) => id,
-            (None, [one]) => one,
-            (Some(id), _) => {
-                return Err(BackupError::Refused(format!("{place} holds no backup of cluster {id}")));
-            }
-            (None, []) => return Err(BackupError::Refused(format!("{place} holds no backup"))),
-            (None, several) => {
-                let why = format!(
-                    "{place} holds backups of several clusters, name one with --cluster: {}",
-                    several.join(", ")
-                );
-                return Err(BackupError::Refused(why));
-            }
-        };
-        Catalogue::of(place.of(id)).await
-    }
-
     /// Reads the catalogue of one cluster, which may be empty.
     ///
     /// # Errors
@@ -60,8 +30,7 @@ impl Catalogue {
                 Err(other) => return Err(other),
             }
         }
-        let log = log::names(&place).await?;
-        Ok(Catalogue { place, backups, log, unfinished, damaged })
+        Ok(Catalogue { place, backups, unfinished, damaged })
     }
 
     /// The newest backup made at or before an instant.

@@ -47,6 +47,9 @@ impl Subject {
 pub async fn create(place: &Place, subject: Subject) -> Result<Manifest, BackupError> {
     let Subject { snapshot, owner, keys } = subject;
     let mut manifest = Manifest::new(snapshot.header(), owner, keys);
+    if let Some(existing) = manifest.existing(place).await? {
+        return Ok(existing);
+    }
     let (parts, mut queue) = mpsc::channel(PARTS_AHEAD);
     let turn = snapshot.turn()?;
     let reading = tokio::task::spawn_blocking(move || {

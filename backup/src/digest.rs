@@ -1,21 +1,16 @@
 //! SHA-256, which identifies a backup's files. It gives the same result as `sha256sum`.
 
-use ring::digest::{Context, Digest, SHA256, digest};
+use ring::digest::{Digest, SHA256, digest};
 use std::fmt::Write;
 
 pub(crate) const OCTETS: usize = 32;
 
 pub(crate) fn of(octets: &[u8]) -> String {
-    hex(digest(&SHA256, octets).as_ref())
+    hex(raw(octets).as_ref())
 }
 
-pub(crate) fn context() -> Context {
-    Context::new(&SHA256)
-}
-
-/// The digest of everything that `context` has received so far. More can follow.
-pub(crate) fn so_far(context: &Context) -> Digest {
-    context.clone().finish()
+pub(crate) fn raw(bytes: &[u8]) -> Digest {
+    digest(&SHA256, bytes)
 }
 
 pub(crate) fn hex(octets: &[u8]) -> String {

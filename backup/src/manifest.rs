@@ -107,11 +107,16 @@ impl Manifest {
         place.put(&self.file(), text).await
     }
 
+    /// Reads the complete backup of the same entry, if there is one.
+    pub(crate) async fn existing(&self, place: &Place) -> Result<Option<Manifest>, BackupError> {
+        Manifest::read(place, &format!("{:012}", self.index)).await
+    }
+
     /// Reads the backup in the folder `index`; `None` if it was never completed.
     pub(crate) async fn read(place: &Place, index: &str) -> Result<Option<Manifest>, BackupError> {
         let file = format!("{STATES}/{index}/{FILE}");
         let named = format!("{place}/{file}");
-        if !place.files(&format!("{STATES}/{index}")).await?.iter().any(|(name, _)| name == FILE) {
+        if !place.exists(&file).await? {
             return Ok(None);
         }
         let text = place.get(&file).await?;

@@ -74,7 +74,7 @@ pub async fn load(
 ) -> Result<(), BackupError> {
     read::into_store(&catalogue.place, backup, store).await?;
     raft::rebuild_outcomes(store)?;
-    let mut follow = Follow::from(catalogue, backup.index + 1);
+    let mut follow = Follow::from(&catalogue.place, backup.index + 1).await?;
     loop {
         let entries = follow.read().await?;
         if entries.is_empty() {

@@ -31,7 +31,7 @@ pub async fn verify(catalogue: &Catalogue) -> Result<Verified, BackupError> {
         }
     }
     let Some(oldest) = catalogue.backups.first() else { return Ok(found) };
-    let mut follow = Follow::from(catalogue, oldest.index + 1);
+    let mut follow = Follow::from(&catalogue.place, oldest.index + 1).await?;
     loop {
         match note(&mut found.damage, follow.read().await)? {
             Some(entries) if entries.is_empty() => break,
@@ -41,7 +41,7 @@ pub async fn verify(catalogue: &Catalogue) -> Result<Verified, BackupError> {
             }
             // after damaged files, continue with the next backup
             None => match catalogue.backups.iter().find(|backup| backup.index >= follow.next) {
-                Some(later) => follow = Follow::from(catalogue, later.index + 1),
+                Some(later) => follow.next = later.index + 1,
                 None => break,
             },
         }

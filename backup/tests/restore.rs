@@ -2,6 +2,8 @@
 
 #![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
 
+mod cases;
+
 use backup::{
     Archive, BackupError, Catalogue, Founded, Owner, Place, Subject, create, prune, restore, verify,
 };
@@ -97,12 +99,16 @@ impl Lab {
     }
 
     async fn back_up(&self) -> backup::Manifest {
+        self.back_up_to(&self.place()).await
+    }
+
+    async fn back_up_to(&self, place: &Place) -> backup::Manifest {
         let store = self.solo.store();
         raft::drain(store).unwrap();
         let owner =
             Owner { cluster_id: CLUSTER.into(), cluster_name: "lab".into(), repository: "main".into() };
         let view = store.view();
-        create(&self.place(), Subject::new(store.snapshot(), owner, [&view, &view]).unwrap()).await.unwrap()
+        create(place, Subject::new(store.snapshot(), owner, [&view, &view]).unwrap()).await.unwrap()
     }
 
     fn after(&self, index: u64) -> Vec<Logged> {
@@ -122,7 +128,7 @@ impl Lab {
         lab.work(4);
         archive.append(&lab.after(first.index)).await.unwrap();
         lab.back_up().await;
-        let mut archive = Archive::resume(&lab.place(), 2).await.unwrap().unwrap();
+        let mut archive = Archive::resume(&lab.place(), 2, 0).await.unwrap().unwrap();
         let archived = archive.next() - 1;
         lab.work(5);
         archive.append(&lab.after(archived)).await.unwrap();
@@ -203,7 +209,7 @@ async fn a_file_that_was_cut_changed_or_lost_is_named_and_nothing_is_founded_on_
     fs::write(newest, flipped(&fs::read(newest).unwrap())).unwrap();
     let refused = lab.restore("refused", None).await.unwrap_err().to_string();
     assert!(refused.contains("part-00001 is damaged"), "{refused}");
-    assert!(files(&lab.path("refused")).is_empty(), "nothing is left");
+    assert!(!lab.path("refused").exists(), "nothing is left");
 }
 
 #[tokio::test]

@@ -10,7 +10,7 @@ pub struct BackupPlan {
     pub to: String,
     /// Hours between two full backups.
     pub every_h: u32,
-    /// Days after which a backup is deleted. The newest one is always kept.
+    /// For how many days any second can be restored.
     pub keep_days: u32,
     /// Seconds between two copies of new log entries.
     pub log_every_s: u32,

@@ -34,6 +34,7 @@ pub struct NodeMetrics {
     domains: Family<Label, Gauge>,
     backups: Family<Label, Gauge>,
     backups_failing: Family<Label, Gauge>,
+    backup_interval: Gauge,
 }
 
 /// A name and its value.
@@ -56,6 +57,7 @@ impl NodeMetrics {
             domains: Family::default(),
             backups: Family::default(),
             backups_failing: Family::default(),
+            backup_interval: Gauge::default(),
         };
         metrics.describe(registry);
         metrics
@@ -99,8 +101,14 @@ impl NodeMetrics {
         );
         registry.register(
             "namingo_backup_failing",
-            "Whether the last try to back up the whole state or the log failed (1) or not (0); known to who leads",
+            "Whether the last try to back up the whole state or the log, or to prune old backups, failed (1) or not (0); known to who leads",
             self.backups_failing.clone(),
+        );
+        registry.register_with_unit(
+            "namingo_backup_interval",
+            "The configured time between two backups of the whole state; 0 without backups",
+            Unit::Seconds,
+            self.backup_interval.clone(),
         );
         registry.register(
             "namingo_invoices_waiting",
@@ -125,9 +133,13 @@ impl NodeMetrics {
         self.backups.get_or_create(&[("what", what.to_owned())]).set(until.0 / 1000);
     }
 
-    /// Records whether the last try of a backup failed. `what` is as in [`NodeMetrics::backed_up`].
+    /// Records whether the last try of a backup failed. `what` is as in [`NodeMetrics::backed_up`], or `prune`.
     pub fn backup_fails(&self, what: &'static str, fails: bool) {
         self.backups_failing.get_or_create(&[("what", what.to_owned())]).set(fails.into());
+    }
+
+    pub fn backups_every(&self, hours: u32) {
+        self.backup_interval.set(i64::from(hours) * 3600);
     }
 
     pub fn nodes_differ(&self, count: usize) {

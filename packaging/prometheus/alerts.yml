@@ -214,7 +214,7 @@ groups:
         for: 10m
         labels: { severity: page }
         annotations:
-          summary: The {{ $labels.what }} can't be backed up. The leader's log says why.
+          summary: The job backup-{{ $labels.what }} fails. `namingo-admin jobs status` shows its last error.
           docs: No new backup
 
       - alert: BackupOld
@@ -222,4 +222,14 @@ groups:
         labels: { severity: page }
         annotations:
           summary: If all nodes were lost now, the last {{ $value | humanizeDuration }} would be lost with them.
+          docs: No new backup
+
+      - alert: FullBackupOld
+        expr: >-
+          time() - max by (job) (namingo_backup_time_seconds{what="state"})
+          > 1.25 * max by (job) (namingo_backup_interval_seconds) + 3600
+        for: 30m
+        labels: { severity: page }
+        annotations:
+          summary: The newest backup of the whole state is {{ $value | humanizeDuration }} old.
           docs: No new backup

@@ -1,30 +1,33 @@
 //! Archives the log as it grows.
 
-use super::{Name, file, file::Growing, names};
+use super::{Name, file, names_from};
 use crate::{BackupError, Place};
 use raft::Logged;
+use registry::Verb;
 
-/// When a file has this size in octets, the next one begins.
-const LENGTH: usize = 4 << 20;
+/// How many heartbeats share a file while nothing else happens: those of about ten minutes.
+const IDLE_ENTRIES: usize = 500;
 
 /// The archived log, for the leader that writes it.
 pub struct Archive {
     place: Place,
     node: u64,
-    open: Growing,
+    next: u64,
+    /// Whether the last entry that this value archived is a heartbeat.
+    ends_idle: bool,
 }
 
 impl Archive {
     /// Continues where a cluster's archived log ends, with files named after `node`; `None` if there is no archived
-    /// log.
+    /// log. `applied` is the node's last entry, near which the search begins.
     ///
     /// # Errors
     /// The place can't be read, or the last file is damaged.
-    pub async fn resume(place: &Place, node: u64) -> Result<Option<Archive>, BackupError> {
-        let names = names(place).await?;
+    pub async fn resume(place: &Place, node: u64, applied: u64) -> Result<Option<Archive>, BackupError> {
+        let names = names_from(place, applied).await?;
         let Some(last) = names.last() else { return Ok(None) };
         let mut next = last.first;
-        for name in names.iter().rev().take_while(|name| name.first == last.first) {
+        for name in &names[names.partition_point(|name| name.first < last.first)..] {
             next = next.max(name.first + file::read(place, *name).await?.len() as u64);
         }
         Ok(Some(Archive::begin(place, node, next)))
@@ -32,34 +35,56 @@ impl Archive {
 
     /// Starts a new archive with the entry `first`.
     pub fn begin(place: &Place, node: u64, first: u64) -> Archive {
-        Archive { place: place.clone(), node, open: Growing::new(Name { first, node }) }
+        Archive { place: place.clone(), node, next: first, ends_idle: false }
     }
 
     /// The next entry to archive.
     pub fn next(&self) -> u64 {
-        self.open.next
+        self.next
     }
 
-    /// Archives entries, which must follow directly on the previous ones. After a failure, pass the same entries again,
-    /// together with newer ones.
+    /// Whether these next entries can wait for more, because losing them would lose no data. The first heartbeat after a
+    /// change doesn't wait: it shows that the archive is complete up to a later time.
+    pub fn can_wait(&self, entries: &[Logged]) -> bool {
+        self.ends_idle && entries.len() < IDLE_ENTRIES && entries.iter().all(is_heartbeat)
+    }
+
+    /// Archives entries in a new file. They must follow directly on the previous ones. After a failure, go on from
+    /// [`Archive::next`].
     ///
     /// # Errors
     /// The place can't be written.
     ///
     /// # Panics
     /// If an entry is missing, because later entries could not be restored.
-    pub async fn append(&mut self, entries: &[Logged]) -> Result<(), BackupError> {
-        for (index, entry) in entries {
-            assert_eq!(*index, self.open.next, "the archived log has no gaps");
-            self.open.push(entry.as_ref());
-        }
-        if self.open.is_empty() {
-            return Ok(());
-        }
-        self.place.put(&self.open.name.file(), self.open.octets()).await?;
-        if self.open.len() >= LENGTH {
-            self.open = Growing::new(Name { first: self.open.next, node: self.node });
+    pub async fn append(&mut self, mut entries: &[Logged]) -> Result<(), BackupError> {
+        assert!(
+            entries.iter().zip(self.next..).all(|(entry, next)| entry.0 == next),
+            "the archived log has no gaps"
+        );
+        while let Some(last) = entries.last() {
+            let name = Name { first: self.next, node: self.node };
+            let count = if self.place.create(&name.file(), file::encode(entries)).await? {
+                entries.len()
+            } else {
+                // An upload that seemed to fail has arrived after all, perhaps with fewer entries.
+                file::read(&self.place, name).await?.len()
+            };
+            if count == 0 {
+                return Err(BackupError::damaged(
+                    &format!("{}/{}", self.place, name.file()),
+                    "it has no entries",
+                ));
+            }
+            self.next += count as u64;
+            self.ends_idle = count == entries.len() && is_heartbeat(last);
+            entries = entries.get(count..).unwrap_or_default();
         }
         Ok(())
     }
+}
+
+/// An entry without a command is none: it is a new leader or a new member, who may lack the entries before it.
+fn is_heartbeat((_, entry): &Logged) -> bool {
+    entry.as_ref().is_some_and(|entry| matches!(entry.command.verb, Verb::Beat | Verb::Mark))
 }

@@ -10,47 +10,18 @@ use storage::codec;
 
 const HEAD: &[u8] = b"namingo log 1\n";
 
-/// A file that is still growing.
-pub(super) struct Growing {
-    pub(super) name: Name,
-    /// The next entry to add.
-    pub(super) next: u64,
-    octets: Vec<u8>,
-    hash: ring::digest::Context,
-}
-
-impl Growing {
-    pub(super) fn new(name: Name) -> Growing {
-        let mut new = Growing { name, next: name.first, octets: Vec::new(), hash: digest::context() };
-        new.write(HEAD);
-        new
-    }
-
-    fn write(&mut self, octets: &[u8]) {
-        self.octets.extend_from_slice(octets);
-        self.hash.update(octets);
-    }
-
-    pub(super) fn push(&mut self, entry: Option<&Entry>) {
-        let record = codec::encode_record(&entry);
+/// The content of a file with these entries.
+pub(super) fn encode(entries: &[Logged]) -> Bytes {
+    let mut bytes = HEAD.to_vec();
+    for (_, entry) in entries {
+        let record = codec::encode_record(&entry.as_ref());
         // an entry came through the log, whose frames also have a length of four octets
-        self.write(&(record.len() as u32).to_le_bytes());
-        self.write(&record);
-        self.next += 1;
+        bytes.extend_from_slice(&(record.len() as u32).to_le_bytes());
+        bytes.extend_from_slice(&record);
     }
-
-    pub(super) fn is_empty(&self) -> bool {
-        self.next == self.name.first
-    }
-
-    pub(super) fn len(&self) -> usize {
-        self.octets.len()
-    }
-
-    /// The file as it is now.
-    pub(super) fn octets(&self) -> Bytes {
-        [self.octets.as_slice(), digest::so_far(&self.hash).as_ref()].concat().into()
-    }
+    let hash = digest::raw(&bytes);
+    bytes.extend_from_slice(hash.as_ref());
+    bytes.into()
 }
 
 /// The entries of a file.
@@ -83,12 +54,8 @@ mod tests {
 
     #[test]
     fn a_file_reads_back_and_a_shorter_or_changed_one_does_not() {
-        let mut file = Growing::new(Name { first: 7, node: 1 });
-        assert!(file.is_empty());
-        file.push(None);
-        let shorter = file.octets();
-        file.push(None);
-        let whole = file.octets();
+        let shorter = encode(&[(7, None)]);
+        let whole = encode(&[(7, None), (8, None)]);
         assert_eq!(entries(&shorter, 7).unwrap(), [(7, None)]);
         assert_eq!(entries(&whole, 7).unwrap(), [(7, None), (8, None)]);
         for end in 0..whole.len() {

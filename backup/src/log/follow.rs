@@ -1,21 +1,29 @@
 //! Reads the archived log, starting at any entry.
 
-use super::file;
-use crate::{BackupError, Catalogue};
+use super::{Name, OVERLAP, file, names_from};
+use crate::{BackupError, Place};
+use futures_util::future::join_all;
 use raft::Logged;
+use std::collections::BTreeMap;
+
+/// How many files are downloaded at once. Most are small, so the round trips take the time.
+const AHEAD: usize = 16;
 
 /// Consecutive entries, one file at a time.
 pub(crate) struct Follow<'a> {
-    catalogue: &'a Catalogue,
-    /// The next entry to read.
+    place: &'a Place,
+    names: Vec<Name>,
+    /// The next entry to read. It may be moved forward.
     pub(crate) next: u64,
-    /// The first entry of the files that were read last.
-    read: Option<u64>,
+    /// Downloaded files, by their position in `names`. An error counts only once its file is needed.
+    ahead: BTreeMap<usize, Result<Vec<Logged>, BackupError>>,
 }
 
 impl<'a> Follow<'a> {
-    pub(crate) fn from(catalogue: &'a Catalogue, first: u64) -> Follow<'a> {
-        Follow { catalogue, next: first, read: None }
+    /// # Errors
+    /// The place can't be read.
+    pub(crate) async fn from(place: &'a Place, first: u64) -> Result<Follow<'a>, BackupError> {
+        Ok(Follow { place, names: names_from(place, first).await?, next: first, ahead: BTreeMap::new() })
     }
 
     /// The next entries; empty at the end.
@@ -23,31 +31,47 @@ impl<'a> Follow<'a> {
     /// # Errors
     /// A file is damaged, or there is a gap before later entries.
     pub(crate) async fn read(&mut self) -> Result<Vec<Logged>, BackupError> {
-        let Catalogue { log, place, .. } = self.catalogue;
-        // each leader continues where the earlier files end, so the file that begins last has the next entries
-        let first = log.iter().rfind(|name| name.first <= self.next).map(|name| name.first);
-        let mut longest = Vec::new();
-        if first != self.read {
-            for name in log.iter().filter(|name| Some(name.first) == first) {
-                let entries = file::read(place, *name).await?;
-                if entries.len() > longest.len() {
-                    longest = entries;
+        let end = self.names.partition_point(|name| name.first <= self.next);
+        let mut damage = None;
+        // Usually the file that begins last has the next entry. Where two leaders overlap, an earlier one may have it.
+        for at in (end.saturating_sub(OVERLAP)..end).rev() {
+            let mut entries = match self.file(at).await {
+                Err(found @ BackupError::Damaged { .. }) => {
+                    if self.names[at].first == self.names[end - 1].first {
+                        damage = Some(found);
+                    }
+                    continue;
                 }
-            }
-            self.read = first;
-        }
-        longest.retain(|(index, _)| *index >= self.next);
-        if let Some((last, _)) = longest.last() {
-            self.next = last + 1;
-            return Ok(longest);
-        }
-        match log.iter().find(|name| name.first > self.next) {
-            None => Ok(Vec::new()),
-            Some(later) => {
-                let (from, to) = (self.next, later.first - 1);
-                let missing = format!("entries {from} to {to} of the archived log are missing before it");
-                Err(BackupError::damaged(&format!("{place}/{}", later.file()), missing))
+                read => read?,
+            };
+            entries.retain(|(index, _)| *index >= self.next);
+            if let Some((last, _)) = entries.last() {
+                self.next = last + 1;
+                return Ok(entries);
             }
         }
+        let gap = self.names.get(end).map(|later| {
+            let (from, to) = (self.next, later.first - 1);
+            let missing = format!("entries {from} to {to} of the archived log are missing before it");
+            BackupError::damaged(&format!("{}/{}", self.place, later.file()), missing)
+        });
+        damage.or(gap).map_or(Ok(Vec::new()), Err)
+    }
+
+    async fn file(&mut self, at: usize) -> Result<Vec<Logged>, BackupError> {
+        if let Some(read) = self.ahead.remove(&at) {
+            return read;
+        }
+        let name = self.names[at];
+        if name.first < self.next {
+            return file::read(self.place, name).await;
+        }
+        let mut reads = Vec::new();
+        for name in self.names[at..].iter().take(AHEAD) {
+            reads.push(file::read(self.place, *name));
+        }
+        let mut files = join_all(reads).await;
+        self.ahead = (at + 1..).zip(files.split_off(1)).collect();
+        files.remove(0)
     }
 }

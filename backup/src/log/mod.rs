@@ -1,6 +1,6 @@
-//! The archived log: files of consecutive entries. A bucket can't append, so the leader rewrites the newest file until
-//! it is long enough. File names include the node, so a former leader can't overwrite anything. If two files have the
-//! same entries, these are equal, because only committed entries are archived.
+//! The archived log: files of consecutive entries. Each file is written once. Its name includes the node, so two leaders
+//! never write the same one. Files of two leaders may overlap; then their entries are equal, because only committed
+//! entries are archived.
 
 mod archive;
 mod file;
@@ -10,9 +10,12 @@ pub use archive::Archive;
 pub(crate) use follow::Follow;
 
 use crate::{BackupError, Place};
+use registry::Timestamp;
 
 /// The name of the log's folder in a cluster's folder.
 const LOG: &str = "log";
+/// How many files of one leader can begin inside a single file of another.
+const OVERLAP: usize = 8;
 
 /// The name of a file: its first entry, and the node that wrote it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -32,10 +35,47 @@ impl Name {
     }
 }
 
-/// All files, sorted by their first entry.
-pub(crate) async fn names(place: &Place) -> Result<Vec<Name>, BackupError> {
-    let mut names: Vec<Name> =
-        place.files(LOG).await?.iter().filter_map(|(name, _)| Name::parse(name)).collect();
-    names.sort_unstable();
-    Ok(names)
+/// The files from a few before the entry `index` to the end, sorted by their first entry. A busy month has half a
+/// million files, so the listing begins near `index`, and goes further back only if it must.
+pub(crate) async fn names_from(place: &Place, index: u64) -> Result<Vec<Name>, BackupError> {
+    let mut distance = 8192_u64;
+    loop {
+        let after = index.checked_sub(distance).map(|start| format!("{start:012}"));
+        let files = place.files(LOG, after.as_deref()).await?;
+        let mut names: Vec<Name> = files.iter().filter_map(|name| Name::parse(name)).collect();
+        names.sort_unstable();
+        if after.is_none() || names.partition_point(|name| name.first <= index) > OVERLAP {
+            return Ok(names);
+        }
+        distance = distance.saturating_mul(32);
+    }
+}
+
+/// The files that only have entries before `wanted`.
+pub(crate) async fn before(place: &Place, wanted: u64) -> Result<Vec<String>, BackupError> {
+    let names = names_from(place, 0).await?;
+    let begun = &names[..names.partition_point(|name| name.first <= wanted)];
+    let mut needed = begun.last().map_or(0, |name| name.first);
+    for name in begun.iter().rev().take(OVERLAP) {
+        match file::read(place, *name).await {
+            Ok(entries) if name.first + entries.len() as u64 > wanted => needed = name.first,
+            Ok(_) | Err(BackupError::Damaged { .. }) => {}
+            Err(other) => return Err(other),
+        }
+    }
+    Ok(begun.iter().filter(|name| name.first < needed).map(|name| name.file()).collect())
+}
+
+/// The time of the last entry that can be read. `near` is an entry near the end.
+pub(crate) async fn last_time(place: &Place, near: u64) -> Result<Option<Timestamp>, BackupError> {
+    for name in names_from(place, near).await?.iter().rev().take(OVERLAP) {
+        let entries = match file::read(place, *name).await {
+            Err(BackupError::Damaged { .. }) => continue,
+            read => read?,
+        };
+        if let Some(last) = entries.iter().rev().find_map(|(_, entry)| entry.as_ref()) {
+            return Ok(Some(last.at));
+        }
+    }
+    Ok(None)
 }

@@ -1,23 +1,44 @@
 //! Where backups are stored: a directory, or a bucket in a store that speaks S3.
 
+mod credentials;
 mod s3;
+
+pub use credentials::{Credentials, Machine};
+pub use s3::S3Settings;
 
 use crate::BackupError;
 use bytes::Bytes;
-use futures_util::TryStreamExt;
-use object_store::{Error, ObjectStore, ObjectStoreExt, PutPayload, local::LocalFileSystem, path::Path};
-use std::{fmt, fs::DirBuilder, io, os::unix::fs::DirBuilderExt, sync::Arc};
+use futures_util::{StreamExt, TryStreamExt, stream};
+use object_store::{
+    Error, ObjectStore, ObjectStoreExt, PutMode, PutPayload, local::LocalFileSystem, path::Path,
+};
+use std::{
+    fmt,
+    fs::DirBuilder,
+    io,
+    os::unix::fs::DirBuilderExt,
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
+    time::Duration,
+};
 
 /// The prefix of a bucket's URL.
 const BUCKET: &str = "s3://";
+/// The deadline of a call with all its retries. It also covers directories, which may be on a network file system.
+const DEADLINE: Duration = Duration::from_secs(300);
 
-/// A place for backups, or one cluster's folder in it. File names are relative to it.
+/// A place for backups, or one cluster's folder in it. File names are relative to it. Files are never overwritten.
 #[derive(Clone)]
 pub struct Place {
     store: Arc<dyn ObjectStore>,
     /// The name for messages.
     name: String,
     folder: Path,
+    /// Whether the bucket has answered that it doesn't implement `If-None-Match`.
+    lacks_conditional_put: Arc<AtomicBool>,
+    progress: Arc<dyn Fn() + Send + Sync>,
 }
 
 impl fmt::Debug for Place {
@@ -33,21 +54,33 @@ impl fmt::Display for Place {
 }
 
 impl Place {
-    /// Opens an existing directory or `s3://BUCKET/PREFIX`. The credentials of a bucket are in the environment as
-    /// `AWS_…`.
+    /// Opens an existing directory, or `s3://BUCKET/PREFIX` with the settings of this process. Clones share one HTTP
+    /// client.
     ///
     /// # Errors
     /// There is no such directory, or the bucket's settings are incomplete.
     pub fn open(name: &str) -> Result<Place, BackupError> {
         let failed = |why: String| BackupError::Place { place: name.to_owned(), why };
-        if let Some(path) = name.strip_prefix(BUCKET) {
-            let folder = path.split_once('/').map_or("", |(_, prefix)| prefix);
-            let store = s3::bucket(name).map_err(failed)?;
-            return Ok(Place { store, name: name.to_owned(), folder: Path::from(folder) });
+        if name.starts_with(BUCKET) {
+            return Place::bucket(name, S3Settings::new(&Machine::current()).map_err(failed)?);
         }
         let store = LocalFileSystem::new_with_prefix(name).map_err(|e| failed(words(&e)))?;
-        let store = Arc::new(store.with_fsync(true).with_automatic_cleanup(true));
-        Ok(Place { store, name: name.to_owned(), folder: Path::default() })
+        Ok(Place::new(Arc::new(store.with_fsync(true).with_automatic_cleanup(true)), name, ""))
+    }
+
+    /// Opens `s3://BUCKET/PREFIX`. No request is sent yet.
+    ///
+    /// # Errors
+    /// The URL or a setting is invalid.
+    pub fn bucket(url: &str, settings: S3Settings) -> Result<Place, BackupError> {
+        let store = settings.open(url).map_err(|why| BackupError::Place { place: url.to_owned(), why })?;
+        let prefix = url.trim_start_matches(BUCKET).split_once('/').map_or("", |(_, prefix)| prefix);
+        Ok(Place::new(store, url, prefix))
+    }
+
+    fn new(store: Arc<dyn ObjectStore>, name: &str, folder: &str) -> Place {
+        let (name, folder) = (name.to_owned(), Path::from(folder));
+        Place { store, name, folder, lacks_conditional_put: Arc::default(), progress: Arc::new(|| ()) }
     }
 
     /// Like [`Place::open`], but creates a missing directory. Only its owner may enter it.
@@ -66,7 +99,13 @@ impl Place {
     #[must_use]
     pub fn of(&self, cluster_id: &str) -> Place {
         let folder = self.folder.clone().join(cluster_id);
-        Place { store: self.store.clone(), name: format!("{}/{cluster_id}", self.name), folder }
+        Place { name: format!("{}/{cluster_id}", self.name), folder, ..self.clone() }
+    }
+
+    /// Calls `progress` after each successful call.
+    #[must_use]
+    pub fn with_progress(self, progress: impl Fn() + Send + Sync + 'static) -> Place {
+        Place { progress: Arc::new(progress), ..self }
     }
 
     fn path(&self, file: &str) -> Path {
@@ -77,39 +116,91 @@ impl Place {
         BackupError::Place { place: self.name.clone(), why: words(e) }
     }
 
-    /// Writes a file, completely or not at all. A file with the same name is replaced.
-    pub(crate) async fn put(&self, file: &str, octets: impl Into<Bytes>) -> Result<(), BackupError> {
-        let payload = PutPayload::from_bytes(octets.into());
-        self.store.put(&self.path(file), payload).await.map_err(|e| self.failed(&e))?;
-        Ok(())
+    async fn call<T>(&self, call: impl Future<Output = Result<T, Error>>) -> Result<T, Error> {
+        let timed_out = |_| {
+            let source = format!("no response within {} s", DEADLINE.as_secs()).into();
+            Error::Generic { store: "backup", source }
+        };
+        let value = tokio::time::timeout(DEADLINE, call).await.map_err(timed_out)??;
+        (self.progress)();
+        Ok(value)
+    }
+
+    /// Writes a new file, completely or not at all. Returns false, and writes nothing, if the name is taken.
+    pub(crate) async fn create(&self, file: &str, bytes: Bytes) -> Result<bool, BackupError> {
+        let (path, payload) = (self.path(file), PutPayload::from_bytes(bytes));
+        if !self.lacks_conditional_put.load(Ordering::Relaxed) {
+            match self.call(self.store.put_opts(&path, payload.clone(), PutMode::Create.into())).await {
+                Ok(_) => return Ok(true),
+                Err(Error::AlreadyExists { .. }) if self.exists(file).await? => return Ok(false),
+                // In a directory this needs a hard link, which some file systems lack.
+                Err(_) if !self.name.starts_with(BUCKET) => {}
+                Err(e) if s3::is_not_implemented(&e) => {
+                    self.lacks_conditional_put.store(true, Ordering::Relaxed)
+                }
+                Err(e) => return Err(self.failed(&e)),
+            }
+        }
+        if self.exists(file).await? {
+            return Ok(false);
+        }
+        self.call(self.store.put(&path, payload)).await.map_err(|e| self.failed(&e))?;
+        Ok(true)
+    }
+
+    /// Like [`Place::create`], but an existing file must have the same content.
+    pub(crate) async fn put(&self, file: &str, bytes: impl Into<Bytes>) -> Result<(), BackupError> {
+        let bytes = bytes.into();
+        if self.create(file, bytes.clone()).await? || self.get(file).await? == bytes {
+            return Ok(());
+        }
+        Err(BackupError::Refused(format!("{self}/{file} already exists with other content; try again")))
+    }
+
+    pub(crate) async fn exists(&self, file: &str) -> Result<bool, BackupError> {
+        match self.call(self.store.head(&self.path(file))).await {
+            Ok(_) => Ok(true),
+            Err(Error::NotFound { .. }) => Ok(false),
+            Err(e) => Err(self.failed(&e)),
+        }
     }
 
     /// Reads a file that must exist.
     pub(crate) async fn get(&self, file: &str) -> Result<Bytes, BackupError> {
         let read = async { self.store.get(&self.path(file)).await?.bytes().await };
-        read.await.map_err(|e| match e {
+        self.call(read).await.map_err(|e| match e {
             Error::NotFound { .. } => BackupError::damaged(&format!("{}/{file}", self.name), "it is missing"),
             e => self.failed(&e),
         })
     }
 
-    pub(crate) async fn remove(&self, file: &str) -> Result<(), BackupError> {
-        match self.store.delete(&self.path(file)).await {
-            Ok(()) | Err(Error::NotFound { .. }) => Ok(()),
-            Err(e) => Err(self.failed(&e)),
+    /// Deletes files, many in one request.
+    pub(crate) async fn remove(&self, files: &[String]) -> Result<(), BackupError> {
+        let paths: Vec<Result<Path, Error>> = files.iter().map(|file| Ok(self.path(file))).collect();
+        let mut deleted = self.store.delete_stream(stream::iter(paths).boxed());
+        loop {
+            match self.call(deleted.try_next()).await {
+                Ok(None) => return Ok(()),
+                Ok(Some(_)) | Err(Error::NotFound { .. }) => {}
+                Err(e) => {
+                    let why = format!("cannot delete old files: {}", words(&e));
+                    return Err(BackupError::Place { place: self.name.clone(), why });
+                }
+            }
         }
     }
 
-    /// The names and sizes of all files in a folder and its subfolders, sorted.
-    pub(crate) async fn files(&self, folder: &str) -> Result<Vec<(String, u64)>, BackupError> {
+    /// The names of the files in a folder and its subfolders, sorted. With `after`, only those that sort after it.
+    pub(crate) async fn files(&self, folder: &str, after: Option<&str>) -> Result<Vec<String>, BackupError> {
         let below = self.path(folder);
-        let mut found: Vec<(String, u64)> = self
-            .store
-            .list(Some(&below))
-            .map_ok(|meta| (name_below(&below, &meta.location), meta.size))
-            .try_collect()
-            .await
-            .map_err(|e| self.failed(&e))?;
+        let mut listed = match after {
+            Some(after) => self.store.list_with_offset(Some(&below), &below.clone().join(after)),
+            None => self.store.list(Some(&below)),
+        };
+        let mut found = Vec::new();
+        while let Some(meta) = self.call(listed.try_next()).await.map_err(|e| self.failed(&e))? {
+            found.push(name_below(&below, &meta.location));
+        }
         found.sort();
         Ok(found)
     }
@@ -118,7 +209,7 @@ impl Place {
     pub(crate) async fn folders(&self, folder: &str) -> Result<Vec<String>, BackupError> {
         let below = self.path(folder);
         let prefix = (!below.as_ref().is_empty()).then_some(&below);
-        let listed = self.store.list_with_delimiter(prefix).await.map_err(|e| self.failed(&e))?;
+        let listed = self.call(self.store.list_with_delimiter(prefix)).await.map_err(|e| self.failed(&e))?;
         let mut names: Vec<String> =
             listed.common_prefixes.iter().map(|path| name_below(&below, path)).collect();
         names.sort();
@@ -137,5 +228,5 @@ fn words(e: &Error) -> String {
     while let Some(deeper) = cause.source() {
         cause = deeper;
     }
-    cause.to_string()
+    cause.to_string().split_whitespace().collect::<Vec<_>>().join(" ")
 }

@@ -34,6 +34,6 @@ pub(super) fn write(f: &mut Formatter<'_>, plan: &BackupPlan) -> fmt::Result {
     f.write_str("\n[backup]\n")?;
     key(f, "to", &quoted(&plan.to), "a directory, or s3://BUCKET/PREFIX")?;
     key(f, "every_h", &plan.every_h.to_string(), "a backup of everything")?;
-    key(f, "keep_days", &plan.keep_days.to_string(), "older ones go")?;
+    key(f, "keep_days", &plan.keep_days.to_string(), "any second of this many days can be restored")?;
     key(f, "log_every_s", &plan.log_every_s.to_string(), "between them the log follows")
 }

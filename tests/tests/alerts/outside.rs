@@ -88,8 +88,11 @@ fn trouble_with_the_outside_is_noticed() {
     }
     fs::remove_dir_all(&place).unwrap();
     fs::write(&place, "no directory").unwrap();
+    // an idle node uploads nothing for minutes
+    admin(&registry, &["tld", "create", "unsaved", "--minimum-data"]);
     prometheus.fires("BackupFails");
     prometheus.fires("BackupOld");
+    prometheus.fires("FullBackupOld");
 }
 
 #[test]

@@ -17,12 +17,16 @@ use tests::process::{Registry, connect};
 const LIMIT: Duration = Duration::from_secs(90);
 
 /// Limits of the rules that a test would wait for too long, and what it waits for instead.
-const SOONER: [(&str, &str); 6] = [
+const SOONER: [(&str, &str); 7] = [
     ("namingo_state_time_seconds > 10", "namingo_state_time_seconds > 2"),
     ("leader_id[1h])) > 10", "leader_id[1h])) > 2"),
     ("drained_index > 500000", "drained_index > 20"),
     ("lag_seconds) > 60", "lag_seconds) > 2"),
     ("closed_seconds) > 600", "closed_seconds) > 2"),
+    (
+        "1.25 * max by (job) (namingo_backup_interval_seconds) + 3600",
+        "max by (job) (namingo_backup_interval_seconds) / 8640",
+    ),
     ("{what=\"log\"}) > 900", "{what=\"log\"}) > 5"),
 ];
 

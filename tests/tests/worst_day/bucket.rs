@@ -14,7 +14,7 @@ pub const PLACE: &str = "s3://namingo/main";
 
 pub struct Bucket {
     server: Child,
-    port: u16,
+    pub port: u16,
 }
 
 impl Bucket {
@@ -31,18 +31,21 @@ impl Bucket {
             command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
         let bucket = Bucket { server, port };
         let until = Instant::now() + crate::worst_day::site::LIMIT;
-        while !bucket.make().is_ok_and(|answer| answer.starts_with("HTTP/1.1 200")) {
+        while !bucket.request("PUT", "", "").is_ok_and(|answer| answer.starts_with("HTTP/1.1 200")) {
             assert!(Instant::now() < until, "the store does not answer");
             sleep(Duration::from_millis(100));
         }
         Some(bucket)
     }
 
-    fn make(&self) -> std::io::Result<String> {
+    /// Sends a request about the bucket, such as `GET` with the query `?versions`, and returns the whole response.
+    pub fn request(&self, method: &str, rest: &str, body: &str) -> std::io::Result<String> {
         let mut stream = TcpStream::connect(("127.0.0.1", self.port))?;
-        let head =
-            "PUT /namingo HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
-        stream.write_all(head.as_bytes())?;
+        let request = format!(
+            "{method} /namingo{rest} HTTP/1.1\r\nHost: localhost\r\nContent-Length: {}\r\nConnection: close\r\n\r\n{body}",
+            body.len()
+        );
+        stream.write_all(request.as_bytes())?;
         let mut answer = String::new();
         stream.read_to_string(&mut answer)?;
         Ok(answer)

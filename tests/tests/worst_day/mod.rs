@@ -1,6 +1,6 @@
 //! Tests the emergencies in `docs/OPERATIONS.md` with exactly the commands on that page.
 
-mod bucket;
+pub mod bucket;
 mod in_a_row;
 mod load;
 mod site;

@@ -1,0 +1,64 @@
+//! A small file in a cluster's folder that says whether the cluster is a live registry or a held copy, and since when.
+//! [`crate::select`] needs it to tell a registry's successor from a copy.
+
+use crate::{BackupError, Catalogue, Manifest, Place, digest};
+use registry::{Timestamp, hold, keys};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+use storage::{Read, View};
+
+const LIVE: &str = "live.json";
+const HELD: &str = "held.json";
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Marker {
+    #[serde(skip)]
+    pub(crate) is_held: bool,
+    /// The registry's time, as Unix time in milliseconds.
+    pub(crate) since_ms: i64,
+    /// Fingerprints of all sealing keys so far. Clusters with the data of the same registry share one.
+    pub(crate) keys: BTreeSet<String>,
+}
+
+impl Marker {
+    /// Describes a cluster as it is now. `node_keys`: fingerprints of the node's keys, which the state of a new cluster
+    /// doesn't list yet.
+    ///
+    /// # Errors
+    /// A storage fault.
+    pub fn new(view: &View, node_keys: &[[u8; 8]]) -> Result<Marker, BackupError> {
+        let mut keys: BTreeSet<String> =
+            keys::all(view)?.iter().map(|(_, key)| key.fingerprint.to_string()).collect();
+        keys.extend(node_keys.iter().map(|fingerprint| digest::hex(fingerprint)));
+        Ok(Marker { is_held: hold::since(view)?.is_some(), since_ms: view.header().state_time, keys })
+    }
+
+    /// Writes the marker, unless the folder has one of its kind.
+    ///
+    /// # Errors
+    /// The place can't be read or written.
+    pub async fn write(mut self, place: &Place) -> Result<(), BackupError> {
+        let file = if self.is_held { HELD } else { LIVE };
+        if place.exists(file).await? {
+            return Ok(());
+        }
+        // Version 0.2.0 wrote backups, but no marker.
+        if !place.exists(HELD).await? {
+            let oldest = Catalogue::of(place.clone()).await?.backups.first().map(Manifest::at);
+            self.since_ms = oldest.map_or(self.since_ms, |Timestamp(oldest)| oldest.min(self.since_ms));
+        }
+        place.create(file, serde_json::to_vec_pretty(&self).map_err(BackupError::state)?.into()).await?;
+        Ok(())
+    }
+
+    /// `None` if there is none, or it is damaged.
+    pub(crate) async fn read(place: &Place) -> Result<Option<Marker>, BackupError> {
+        for (file, is_held) in [(LIVE, false), (HELD, true)] {
+            if place.exists(file).await? {
+                let marker: Option<Marker> = serde_json::from_slice(&place.get(file).await?).ok();
+                return Ok(marker.map(|marker| Marker { is_held, ..marker }));
+            }
+        }
+        Ok(None)
+    }
+}

@@ -1,0 +1,129 @@
+//! Backups in a directory, across leaders, versions and restores.
+
+use super::{Shell, admin, change, configure, wait_until};
+use serde_json::Value;
+use std::{fs, path::Path, process::Child};
+use tests::process::Registry;
+
+#[test]
+fn every_change_comes_back_after_leaders_hand_over_and_die() {
+    let mut registry = Registry::start(3, 0);
+    configure(&mut registry, "backup");
+    registry.restart(3, 0);
+    let shell = Shell::new(&registry, Vec::new());
+    shell.wait_archived(&registry, "");
+    let mut changes = vec![change(&registry, 1, "first")];
+    admin(&registry, 1, "cluster transfer-leader");
+    changes.push(change(&registry, 1, "second"));
+    let leader = registry.leader();
+    registry.kill(leader);
+    let survivor = leader % 3 + 1;
+    wait_until(&registry, "a write succeeds", || {
+        registry.admin(survivor, &["tld", "create", "later", "--minimum-data"]).0
+    });
+    shell.wait_archived(&registry, &changes[1].0);
+    for (instant, digest) in changes {
+        assert_eq!(shell.restore("backup", &format!("--at {instant}"))["digest"], digest, "{instant}");
+    }
+}
+
+/// The archive has a node of version 0.2.0, whose clock stands at 14:00. It made a full backup at 12:00, and created the
+/// TLD `first` at 13:00 and `second` at 14:00.
+#[test]
+fn backups_of_0_2_0_are_restored_continued_and_pruned_without_a_gap() {
+    let archive = Path::new(env!("CARGO_MANIFEST_DIR")).join("kept/backups/0.2.0.tar.gz");
+    let registry = Registry::unpacked(1, 0, |dir| {
+        let unpacked = std::process::Command::new("tar").arg("xzf").arg(&archive).arg("-C").arg(dir).status();
+        assert!(unpacked.unwrap().success());
+        assert!(
+            std::process::Command::new("cp")
+                .args(["-r", "backup", "old"])
+                .current_dir(dir)
+                .status()
+                .unwrap()
+                .success()
+        );
+    });
+    let shell = Shell::new(&registry, Vec::new());
+    // as 0.2.0 restored it
+    assert_eq!(shell.restore("old", "")["digest"], "3e7e0720c7b85e97696025cfcef4d560");
+
+    admin(&registry, 1, "clock advance 1h");
+    admin(&registry, 1, "tld create third --minimum-data");
+    admin(&registry, 1, "clock advance 1h");
+    shell.wait_archived(&registry, "2027-01-10T15:30");
+    // The command that moved the clock to 15:00 was given at 14:00.
+    let early = shell.restore("backup", "--at 2027-01-10T14:30:00Z");
+    assert!(early["time"] == "2027-01-10T15:00:00.000Z" && early["index"].as_u64() > Some(34), "{early}");
+    assert_eq!(
+        shell.run("diff -r old backup | grep -v '^Only in backup' || true"),
+        "",
+        "no old file is changed"
+    );
+
+    let backups = || {
+        let list = shell.try_run("namingo-admin backup list --json").unwrap_or_else(|_| "[]".into());
+        let list: Vec<Value> = serde_json::from_str(&list).unwrap();
+        list.iter().map(|backup| backup["time"].as_str().unwrap()[..10].to_owned()).collect::<Vec<_>>()
+    };
+    for (days, expected) in [
+        ("20d", vec!["2027-01-10", "2027-01-30"]),
+        // the window of 30 days begins on 20 January
+        ("20d", vec!["2027-01-10", "2027-01-30", "2027-02-19"]),
+        ("11d", vec!["2027-01-30", "2027-02-19", "2027-03-02"]),
+    ] {
+        assert_eq!(shell.restore("backup", "--at 2027-01-10T14:30:00Z")["digest"], early["digest"]);
+        admin(&registry, 1, &format!("clock advance {days}"));
+        wait_until(&registry, &format!("the backups are {expected:?}"), || backups() == expected);
+    }
+    shell.wait_archived(&registry, "2027-03-02");
+}
+
+/// A node that ends with the test.
+struct Node(Child);
+
+impl Drop for Node {
+    fn drop(&mut self) {
+        drop(self.0.kill());
+        drop(self.0.wait());
+    }
+}
+
+#[test]
+fn a_restored_copy_writes_nothing_until_it_is_released_and_then_is_the_registry() {
+    let mut registry = Registry::start(1, 0);
+    let place = registry.data_dir.join("backup");
+    configure(&mut registry, place.to_str().unwrap());
+    registry.restart(1, 0);
+    let shell = Shell::new(&registry, Vec::new());
+    shell.wait_archived(&registry, "");
+    assert!(registry.stop());
+    let original = shell.json("namingo-admin backup list");
+
+    let said = shell.run(
+        "mkdir \"it's new\"; cp cluster.toml \"it's new\"; \
+         namingo-admin backup restore --from backup --keys exported.keys --config \"it's new/cluster.toml\"",
+    );
+    assert!(said.contains("Updated it's new/cluster.toml: [node.1] is now [node.2].\n"), "{said}");
+    let printed: Vec<&str> = said.lines().filter_map(|line| line.strip_prefix("  ")).collect();
+    let [start, status, resume] = printed[..] else { panic!("{said}") };
+    let _node = Node((shell.command)().arg(format!("exec {start}")).spawn().unwrap());
+    // It has the addresses of the old node.
+    registry.wait_node(1);
+    shell.run(status);
+    let applied = || registry.metric(1, "namingo_raft_applied_index");
+    let index = applied();
+    wait_until(&registry, "heartbeats", || applied() >= index + 3.0);
+    assert_eq!(fs::read_dir(&place).unwrap().count(), 1);
+
+    shell.run(&status.replace("jobs status", "backup create"));
+    assert_eq!(shell.json("namingo-admin backup list --from backup --config absent.toml"), original);
+
+    shell.run(resume);
+    let own = || shell.json("namingo-admin backup list --config \"it's new/cluster.toml\"");
+    wait_until(&registry, "the copy is the registry", || shell.json("namingo-admin backup list") == own());
+    assert_ne!(own(), original);
+    let said = shell.run("namingo-admin backup verify");
+    assert!(said.starts_with("Using the backups of cluster ") && said.contains("can be restored"), "{said}");
+    assert!(shell.restore("backup", "")["first_node"].as_u64() > Some(2));
+}

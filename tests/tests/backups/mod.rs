@@ -1,0 +1,109 @@
+//! Backups of real nodes.
+
+mod alerts;
+mod directory;
+mod s3;
+
+use serde_json::Value;
+use std::{
+    fs,
+    process::Command,
+    thread::sleep,
+    time::{Duration, Instant},
+};
+use tests::process::{Registry, program};
+
+/// How long any step may take on a busy machine.
+const LIMIT: Duration = Duration::from_secs(90);
+
+fn wait_until(registry: &Registry, what: &str, mut holds: impl FnMut() -> bool) {
+    let until = Instant::now() + LIMIT;
+    while !holds() {
+        assert!(Instant::now() < until, "not true: {what}\n{}", registry.log());
+        sleep(Duration::from_millis(100));
+    }
+}
+
+fn admin(registry: &Registry, node: u64, words: &str) -> String {
+    let (done, said) = registry.admin(node, &words.split(' ').collect::<Vec<_>>());
+    assert!(done, "{words}: {said}");
+    said
+}
+
+/// Stops a new registry, gives it a place for backups, and exports its keys.
+fn configure(registry: &mut Registry, place: &str) {
+    admin(registry, 1, &format!("keys export {}", registry.data_dir.join("exported.keys").display()));
+    assert!(registry.stop());
+    let config = registry.data_dir.join("cluster.toml");
+    let text = fs::read_to_string(&config).unwrap();
+    fs::write(config, format!("{text}\n[backup]\nto = {place:?}\nlog_every_s = 1\n")).unwrap();
+}
+
+/// A shell in the registry's directory.
+struct Shell {
+    command: Box<dyn Fn() -> Command>,
+}
+
+impl Shell {
+    fn new(registry: &Registry, environment: Vec<(&'static str, String)>) -> Shell {
+        let programs = program("namingo-admin").parent().unwrap().display().to_string();
+        let (dir, path) =
+            (registry.data_dir.clone(), format!("{programs}:{}", std::env::var("PATH").unwrap()));
+        let command = move || {
+            let mut command = Command::new("bash");
+            command.current_dir(&dir).env("PATH", &path).envs(environment.clone()).arg("-ec");
+            command
+        };
+        Shell { command: Box::new(command) }
+    }
+
+    fn try_run(&self, line: &str) -> Result<String, String> {
+        let ran = (self.command)().arg(line).output().unwrap();
+        let said = (String::from_utf8_lossy(&ran.stdout) + String::from_utf8_lossy(&ran.stderr)).into_owned();
+        if ran.status.success() { Ok(said) } else { Err(said) }
+    }
+
+    fn run(&self, line: &str) -> String {
+        self.try_run(line).unwrap_or_else(|said| panic!("$ {line}\n{said}"))
+    }
+
+    fn json(&self, line: &str) -> Value {
+        serde_json::from_str(&self.run(&format!("{line} --json"))).unwrap()
+    }
+
+    /// Restores into a new directory, and returns the answer.
+    fn restore(&self, place: &str, more: &str) -> Value {
+        self.json(&format!(
+            "dir=$(mktemp -d restored.XXXXXX); cp cluster.toml $dir; \
+             namingo-admin backup restore --from {place} --keys exported.keys --config $dir/cluster.toml {more}"
+        ))
+    }
+
+    /// Waits until the archive is complete, and reaches beyond an instant.
+    fn wait_archived(&self, registry: &Registry, instant: &str) {
+        wait_until(registry, "the log is archived", || {
+            let verified = self.try_run("namingo-admin backup verify --json");
+            let verified = verified.map(|text| serde_json::from_str::<Value>(&text).unwrap());
+            verified.is_ok_and(|verified| verified["until"].as_str().unwrap() > instant)
+        });
+    }
+}
+
+/// Registers a domain. Returns an instant after that, with the digest of the state then.
+fn change(registry: &Registry, node: u64, name: &str) -> (String, Value) {
+    let answer = registry.session(node, "alpha").create(&format!("{name}.example")).unwrap();
+    assert_eq!(answer.code, 1000, "{}", answer.xml);
+    let digest = || {
+        let (_, said) = registry.admin(node, &["cluster", "status", "--digest", "--json"]);
+        serde_json::from_str::<Value>(&said).unwrap_or_else(|e| panic!("{e}: {said}"))["majority"].clone()
+    };
+    loop {
+        let before = digest();
+        let now = std::time::UNIX_EPOCH.elapsed().unwrap().as_millis();
+        assert!(before.is_string());
+        // Background work may change the state too.
+        if digest() == before {
+            return (registry::Timestamp(i64::try_from(now).unwrap()).to_string(), before);
+        }
+    }
+}

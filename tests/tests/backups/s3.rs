@@ -1,0 +1,116 @@
+//! A node backs up to moto, through a proxy that causes faults.
+
+use super::{Shell, admin, change, configure, wait_until};
+use crate::worst_day::bucket::{Bucket, PLACE};
+use std::{collections::BTreeSet, fs, os::unix::fs::PermissionsExt};
+use tests::{
+    fault_proxy::{FaultProxy, Mode},
+    process::Registry,
+};
+
+const STALL: Mode = Mode::StallAfter("\r\n\r\n");
+const NO_DELETE: &str = r#"{"Version": "2012-10-17", "Statement": [
+    {"Effect": "Allow", "Principal": "*", "Action": "s3:*", "Resource": "arn:aws:s3:::namingo/*"},
+    {"Effect": "Deny", "Principal": "*", "Action": "s3:DeleteObject", "Resource": "arn:aws:s3:::namingo/*"}]}"#;
+
+fn send(bucket: &Bucket, method: &str, rest: &str, body: &str) -> String {
+    let response = bucket.request(method, rest, body).unwrap();
+    assert!(response.starts_with("HTTP/1.1 20"), "{method} {rest}: {response}");
+    response
+}
+
+/// The key of each upload that the bucket has ever taken.
+fn uploads(bucket: &Bucket) -> Vec<String> {
+    let versions = send(bucket, "GET", "?versions", "");
+    let key =
+        |version: &str| version.split_once("<Key>").unwrap().1.split_once("</Key>").unwrap().0.to_owned();
+    versions.split("<Version>").skip(1).map(key).collect()
+}
+
+/// Starts the node with its keys in a file.
+fn start(registry: &mut Registry, proxy: &FaultProxy) {
+    let file = registry.data_dir.join("credentials");
+    fs::write(&file, "[default]\naws_access_key_id = test\naws_secret_access_key = test\n").unwrap();
+    fs::set_permissions(&file, fs::Permissions::from_mode(0o600)).unwrap();
+    registry.speedup = "backup=200";
+    let environment = [
+        ("AWS_SHARED_CREDENTIALS_FILE", file.to_str().unwrap()),
+        ("AWS_EC2_METADATA_DISABLED", "true"),
+        ("AWS_ENDPOINT_URL", &format!("http://{}", proxy.at)),
+        ("AWS_ALLOW_HTTP", "1"),
+        ("AWS_TIMEOUT", "1s"),
+        // a machine without root certificates
+        ("SSL_CERT_FILE", "/dev/null"),
+        ("SSL_CERT_DIR", "/dev/null"),
+    ];
+    registry.spawn_with(1, &environment);
+    registry.wait_node(1);
+}
+
+#[test]
+fn the_store_refuses_falls_silent_stalls_and_comes_back() {
+    let mut registry = Registry::start(1, 0);
+    let Some(bucket) = Bucket::open(7999 + registry.ports.offset) else { return };
+    send(
+        &bucket,
+        "PUT",
+        "?versioning",
+        "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>",
+    );
+    let proxy = FaultProxy::start(([127, 0, 0, 1], bucket.port).into());
+    configure(&mut registry, PLACE);
+    let shell = Shell::new(&registry, bucket.environment());
+
+    // Every job begins with a list, and gets half of it.
+    proxy.set(STALL);
+    start(&mut registry, &proxy);
+    let jobs = ["backup-log", "backup-state", "backup-prune"];
+    jobs.iter().for_each(|job| registry.wait_overdue(1, job));
+    // The client is built once, so it doesn't need the file again.
+    fs::remove_file(registry.data_dir.join("credentials")).unwrap();
+    proxy.set(Mode::Pass);
+    jobs.iter().for_each(|job| registry.wait_not_overdue(1, job));
+    shell.wait_archived(&registry, "");
+
+    let mut session = registry.session(1, "alpha");
+    for (name, mode) in
+        [("refused", Mode::Refuse), ("silent", Mode::Silent), ("stalled", Mode::StallAfter(""))]
+    {
+        proxy.set(mode);
+        assert_eq!(session.create(&format!("{name}.example")).unwrap().code, 1000);
+        proxy.wait_hit();
+        registry.wait_overdue(1, "backup-log");
+        proxy.set(Mode::Pass);
+        registry.wait_not_overdue(1, "backup-log");
+    }
+    let (instant, digest) = change(&registry, 1, "last");
+    assert_eq!(session.create("later.example").unwrap().code, 1000);
+    shell.wait_archived(&registry, &instant);
+    assert_eq!(shell.restore(PLACE, &format!("--at {instant}"))["digest"], digest);
+
+    // The last change and one heartbeat may still be on their way. Then the uploads stop.
+    let applied = || registry.metric(1, "namingo_raft_applied_index");
+    wait_until(&registry, "an idle node uploads nothing", || {
+        let (before, index) = (uploads(&bucket), applied());
+        wait_until(&registry, "heartbeats", || applied() >= index + 3.0);
+        uploads(&bucket) == before
+    });
+    let all = uploads(&bucket);
+    assert!(all.len() > 6 && all.len() == all.iter().collect::<BTreeSet<_>>().len(), "overwritten: {all:#?}");
+    a_refused_delete_alerts(&registry, &bucket, all[0].split('/').nth(1).unwrap());
+}
+
+fn a_refused_delete_alerts(registry: &Registry, bucket: &Bucket, cluster: &str) {
+    let leftover = format!("main/{cluster}/state/000000000001/part-00001");
+    send(bucket, "PUT", &format!("/{leftover}"), "of a backup that was never completed");
+    send(bucket, "PUT", "?policy", NO_DELETE);
+    wait_until(registry, "a backup is made", || registry.admin(1, &["backup", "create"]).0);
+    registry.wait_overdue(1, "backup-prune");
+    assert_eq!(registry.metric(1, "namingo_backup_failing{what=\"prune\"}"), 1.0);
+    let status = admin(registry, 1, "jobs status");
+    assert!(status.contains("cannot delete old files") && status.contains("AccessDenied"), "{status}");
+    send(bucket, "DELETE", "?policy", "");
+    registry.wait_not_overdue(1, "backup-prune");
+    let objects = send(bucket, "GET", "?list-type=2", "");
+    assert!(objects.contains("backup.json") && !objects.contains(&leftover), "{objects}");
+}
