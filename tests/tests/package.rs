@@ -156,6 +156,20 @@ fn serves(root: &Path, unit: &str) {
     assert!(node.0.wait().unwrap().success());
 }
 
+/// Other users can't read S3 keys, even if an earlier version had them in the service's environment.
+fn keeps_secrets(root: &Path, package: &Path) {
+    let (credentials, default) = (root.join("etc/namingo/s3-credentials"), root.join("etc/default/namingo"));
+    let modes =
+        || [&credentials, &default].map(|file| fs::metadata(file).unwrap().permissions().mode() & 0o777);
+    assert_eq!(modes(), [0o640, 0o644]);
+    fs::write(&credentials, "[default]\naws_access_key_id = mine\n").unwrap();
+    fs::write(&default, fs::read_to_string(&default).unwrap() + "AWS_SECRET_ACCESS_KEY=secret\n").unwrap();
+    let said = output(dpkg(root).arg("--install").arg(package));
+    assert!(said.contains("etc/default/namingo has a secret"), "{said}");
+    assert_eq!(modes(), [0o640, 0o640]);
+    assert!(fs::read_to_string(&credentials).unwrap().contains("mine"));
+}
+
 #[test]
 fn the_package_installs_works_and_is_removed() {
     if Command::new("dpkg-deb").arg("--version").output().is_err() {
@@ -196,6 +210,8 @@ fn the_package_installs_works_and_is_removed() {
     }
 
     serves(&root, &fs::read_to_string(&unit).unwrap());
+
+    keeps_secrets(&root, &package);
 
     output(dpkg(&root).args(["--purge", "namingo"]));
     // Only the operator's own files stay.
