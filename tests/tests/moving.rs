@@ -40,7 +40,11 @@ impl Desk<'_> {
             }
         }
         let mut command = Command::new(program(&words[0]));
-        command.args(["--data-dir".as_ref(), self.registry.data_dir.as_os_str()]).args(&words[1..]);
+        // a command that was printed has the option already
+        if words[1] != "--data-dir" {
+            command.arg("--data-dir").arg(&self.registry.data_dir);
+        }
+        command.args(&words[1..]);
         command.current_dir(self.folder.path());
         command
     }

@@ -1,26 +1,37 @@
-//! Compares files with the registry, object by object.
-//!
-//! The registry's objects go to a file without a name that vanishes with this process. Then every object of the files is
-//! held against its own there. So millions of objects need little memory.
+//! Compares files with the registry, object by object, and tells intended changes from faults.
 
 use super::{
     Files,
     export::{Piece, receive},
-    index::Index,
-    report::Line,
+    input::{Input, Item, find, lookup},
+    intended::Intended,
+    notes::{Group, Notes, Reading, note},
+    parts::{Parts, Phase},
+    references::past,
+    report::{Line, Lines},
+    rewrite::{PURGED_WITH_DOMAIN, Rewrite},
+    spool::Spool,
 };
-use crate::answer::{Answer, Stop};
-use admin::{Client, wire::Export};
+use crate::{
+    answer::{Answer, Stop},
+    output::Progress,
+};
+use admin::{
+    Client,
+    wire::{
+        Export,
+        ImportEffect::{Ignored, Kept, Purged},
+        ImportFind, ImportList,
+    },
+};
 use clap::Args;
-use escrow::{Kind, Object, Place, Source, Time};
+use escrow::{Kind, Object, Place, Time};
+use registry::money::STANDARD;
 use serde::Serialize;
 use std::{
-    collections::{BTreeMap, HashMap},
+    collections::{BTreeMap, HashSet},
     fmt::Write as _,
-    fs::{self, File, OpenOptions},
-    io::{BufWriter, Write},
-    os::unix::fs::{FileExt, OpenOptionsExt},
-    process,
+    sync::Arc,
 };
 
 #[derive(Debug, Args)]
@@ -32,162 +43,259 @@ pub struct Compare {
     reason: String,
 }
 
-#[derive(Serialize)]
-struct Report<'r> {
-    equal: &'r BTreeMap<Kind, u64>,
+/// Each usable object of the files is in one of the first four counts.
+#[derive(Default, Serialize)]
+struct Counts {
+    equal: BTreeMap<Kind, u64>,
+    /// Objects that differ only as intended.
+    changed: u64,
     different: u64,
     only_in_the_files: u64,
     only_here: u64,
+    /// Objects with an authInfo. The registry keeps only a hash of it.
+    auth_info_not_compared: u64,
+}
+
+#[derive(Serialize)]
+struct Report<'r> {
+    #[serde(flatten)]
+    counts: &'r Counts,
+    /// The faults.
     first: &'r [Line],
+    /// The intended changes.
+    notes: Vec<&'r Group>,
+    #[serde(flatten)]
+    reading: &'r Reading,
+}
+
+struct Comparison {
+    input: Arc<Input>,
+    rewrite: Rewrite,
+    here: Spool,
+    counts: Counts,
+    faults: Lines,
+    notes: Notes,
+    /// Objects with differences that are no faults if the import found them here.
+    doubts: Vec<(Place, Kind, String, Vec<String>)>,
 }
 
 impl Compare {
     pub async fn run(self, client: &Client) -> Result<Answer, Stop> {
-        let source = self.files.open()?;
-        let index = Index::of(client, &self.files, &source).await?;
-        let zones = index.filled();
+        let (input, notes) = Input::open(client, &self.files).await?;
+        let (zones, faults) = (input.index.filled(), input.lost()?);
         if zones.is_empty() {
-            return Err(Stop::Failed("the files have no names of a zone that is served here".into()));
+            let why =
+                format!("the files have no names of a zone that is served here\n{}", faults.text("Refused"));
+            return Err(Stop::Failed(why.trim_end().to_owned()));
         }
-        let request = Export { zones, contacts: !self.files.without_contacts, reason: self.reason.clone() };
-        let (mut here, mut now) = (Spool::new()?, Time(0));
-        receive(client, &request, |piece| match piece {
+        let imports = client.call(&ImportList {}).await?;
+        let import = imports.into_iter().find(|import| import.zones.iter().any(|zone| zones.contains(zone)));
+        let mut comparison = Comparison {
+            rewrite: Rewrite::of(client, &input).await?,
+            here: Spool::new()?,
+            counts: Counts { only_in_the_files: faults.count, ..Counts::default() },
+            faults,
+            notes,
+            doubts: Vec::new(),
+            input: input.clone(),
+        };
+        let export = Export { zones, contacts: !self.files.without_contacts, reason: self.reason };
+        let now = comparison.load(client, export).await?;
+        comparison.find_purged(client).await?;
+        let begun = import.as_ref().map(|import| Time(import.begun.0.0));
+        let intended = Intended { index: &input.index, now, watermark: input.source.watermark(), begun };
+        let (mut progress, mut compared) = (Progress::default(), 0_u64);
+        input.read(&Kind::ALL, |item| {
+            compared += 1;
+            if compared.is_multiple_of(10_000) {
+                progress.show(&format!("{compared} objects compared"));
+            }
+            comparison.compare(&intended, item)
+        })?;
+        drop(progress);
+        comparison.settle_doubts(client, import.map(|import| import.import)).await?;
+        comparison.finish()
+    }
+}
+
+impl Comparison {
+    /// Reads the registry's objects. Returns the time of their state.
+    async fn load(&mut self, client: &Client, export: Export) -> Result<Time, Stop> {
+        let mut now = Time(0);
+        receive(client, &export, |piece| match piece {
             Piece::Head(head) => {
                 now = Time(head.at.0.0);
                 Ok(())
             }
-            Piece::Object(object) => here.add(&object),
+            Piece::Object(object) => self.here.add(&object),
         })
         .await?;
-        here.finish()?;
-        self.judge(&source, &index, here, now)
-    }
-
-    fn judge(&self, source: &Source, index: &Index, mut here: Spool, now: Time) -> Result<Answer, Stop> {
-        let mut lines = index.report(&self.files)?;
-        let (mut equal, mut different, mut missing) = (BTreeMap::new(), 0, lines.count);
-        source.read::<Stop>(&Kind::ALL, |found| {
-            let object = found.object.ok().and_then(|object| self.files.adapt(object));
-            let Some(object) = object.filter(|object| index.takes(&self.files, object)) else {
-                return Ok(());
-            };
-            let name = object.name();
-            let line = |what: String| Line::new(&found.place, found.kind, &name, what);
-            match here.take(found.kind, &name)? {
-                None => {
-                    missing += 1;
-                    lines.add(line("is not here".into()))
+        // The export of some zones lacks the contacts and hosts that only other zones use.
+        let mut elsewhere = HashSet::new();
+        for kind in [Kind::Contact, Kind::Host] {
+            let names = self.input.index.names(kind).map(|name| self.name_here(kind, name));
+            let absent = lookup(kind, names.filter(|name| !self.here.has(kind, name)));
+            elsewhere.extend(find(client, absent).await?.into_iter().map(|name| (kind, name)));
+        }
+        if !elsewhere.is_empty() {
+            receive(client, &Export { zones: Vec::new(), ..export }, |piece| match piece {
+                Piece::Object(object) if elsewhere.contains(&(object.kind(), object.name())) => {
+                    self.here.add(&object)
                 }
-                Some(other) => match alike(index, object, &other, now).differences(&other) {
-                    list if list.is_empty() => {
-                        *equal.entry(found.kind).or_default() += 1;
-                        Ok(())
-                    }
-                    list => {
-                        different += 1;
-                        list.into_iter().try_for_each(|what| lines.add(line(what)))
-                    }
-                },
+                _ => Ok(()),
+            })
+            .await?;
+        }
+        Ok(now)
+    }
+
+    fn name_here(&self, kind: Kind, name: &str) -> String {
+        if kind == Kind::Contact { self.rewrite.handle(name) } else { name.to_owned() }
+    }
+
+    /// Finds the absent domains whose last deadline has passed.
+    async fn find_purged(&mut self, client: &Client) -> Result<(), Stop> {
+        if self.input.index.names(Kind::Domain).all(|name| self.here.has(Kind::Domain, name)) {
+            return Ok(());
+        }
+        for phase in [Phase::Parents, Phase::OtherDomains] {
+            let mut parts = Parts::of(&self.input, phase);
+            while let Some(mut items) = parts.next().await? {
+                items.retain(|item| !self.here.has(Kind::Domain, &item.name));
+                let (names, objects): (Vec<_>, _) =
+                    items.into_iter().map(|item| (item.name, item.object)).unzip();
+                let tried = self.input.try_objects(client, None, objects).await?;
+                let purged = tried.notes.iter().filter(|note| note.effect == Purged);
+                self.rewrite.purged.extend(purged.filter_map(|note| names.get(note.object)).cloned());
             }
-        })?;
-        // registrars and hosts that were here before are no fault of the import
-        let own = Place { file: "registry".into(), line: 0 };
-        let mut extra = 0;
-        for (kind, name) in here.left().filter(|(kind, _)| matches!(kind, Kind::Domain | Kind::Contact)) {
-            extra += 1;
-            lines.add(Line::new(&own, kind, &name, "is here, and not in the files"))?;
         }
-        lines.finish()?;
-        let mut text = String::new();
-        for (kind, count) in &equal {
-            let _ = writeln!(text, "{count} {} are equal", kind.plural());
-        }
-        text += &lines.text("Differences");
-        text += if lines.count == 0 { "\nBoth sides are equal.\n" } else { "" };
-        let report = Report {
-            equal: &equal,
-            different,
-            only_in_the_files: missing,
-            only_here: extra,
-            first: &lines.first,
-        };
-        Answer::new(&report, text).map(|answer| answer.complete(lines.count == 0))
-    }
-}
-
-/// A host below a domain belongs to that domain's registrar, and others need no addresses. The registry sees to both, so
-/// neither is a difference. Nor is a grace period that has ended.
-fn alike(index: &Index, mut object: Object, here: &Object, now: Time) -> Object {
-    if let Object::Domain(domain) = &mut object {
-        let graces = ["addPeriod", "autoRenewPeriod", "renewPeriod", "transferPeriod"];
-        domain.rgp.retain(|rgp| {
-            !graces.contains(&rgp.status.as_str()) || rgp.until.is_none_or(|until| until.0 > now.0)
-        });
-    }
-    if let (Object::Host(host), Object::Host(other)) = (&mut object, here) {
-        if index.above(&host.name).is_some() {
-            host.past.registrar.clone_from(&other.past.registrar);
-        } else {
-            host.addresses.clear();
-        }
-    }
-    object
-}
-
-/// The registry's objects in a file, and where each is.
-struct Spool {
-    out: Option<BufWriter<File>>,
-    file: File,
-    end: u64,
-    places: HashMap<(Kind, String), (u64, u32)>,
-}
-
-impl Spool {
-    /// The file loses its name at once: nobody else can open it, and nothing is left behind.
-    fn new() -> Result<Spool, Stop> {
-        let path = std::env::temp_dir().join(format!("namingo-compare-{}", process::id()));
-        let failed = |cause: std::io::Error| Stop::Failed(format!("{}: {cause}", path.display()));
-        let file = OpenOptions::new()
-            .read(true)
-            .write(true)
-            .create_new(true)
-            .mode(0o600)
-            .open(&path)
-            .map_err(failed)?;
-        fs::remove_file(&path).map_err(failed)?;
-        let out = Some(BufWriter::new(file.try_clone().map_err(failed)?));
-        Ok(Spool { out, file, end: 0, places: HashMap::new() })
-    }
-
-    fn add(&mut self, object: &Object) -> Result<(), Stop> {
-        let text = serde_json::to_vec(object).map_err(|cause| Stop::Failed(cause.to_string()))?;
-        let length = u32::try_from(text.len()).map_err(|cause| Stop::Failed(cause.to_string()))?;
-        if let Some(out) = &mut self.out {
-            out.write_all(&text)
-                .map_err(|cause| Stop::Failed(format!("no room for the comparison: {cause}")))?;
-        }
-        self.places.insert((object.kind(), object.name()), (self.end, length));
-        self.end += u64::from(length);
         Ok(())
     }
 
-    fn finish(&mut self) -> Result<(), Stop> {
-        match self.out.take().map(|mut out| out.flush()) {
-            Some(Err(cause)) => Err(Stop::Failed(format!("no room for the comparison: {cause}"))),
-            _ => Ok(()),
+    fn compare(&mut self, intended: &Intended<'_>, item: Item) -> Result<(), Stop> {
+        let Item { place, name, mut object, mut notes } = item;
+        let kind = object.kind();
+        self.rewrite.apply(intended.index, &mut object, &mut notes);
+        let Some(here) = self.here.take(kind, &object.name())? else {
+            let note = match &object {
+                Object::Domain(_) if self.rewrite.purged.contains(&name) => {
+                    note(Purged, "had passed its last deadline, and is purged")
+                }
+                Object::Host(_) if self.rewrite.is_purged(intended.index, &name) => {
+                    note(Purged, PURGED_WITH_DOMAIN)
+                }
+                Object::Reserved(it)
+                    if it.state.is_empty() && it.class.as_deref().is_none_or(|it| it == STANDARD) =>
+                {
+                    note(Ignored, "has neither a state nor a premium price class")
+                }
+                _ => {
+                    self.counts.only_in_the_files += 1;
+                    return self.faults.add(Line::new(&place, kind, &name, "is not here"));
+                }
+            };
+            self.counts.changed += 1;
+            return self.notes.add(&place, kind, &name, vec![note]);
+        };
+        self.counts.auth_info_not_compared += u64::from(match &object {
+            Object::Contact(contact) => contact.authinfo.is_some(),
+            Object::Domain(domain) => domain.authinfo.is_some(),
+            _ => false,
+        });
+        intended.apply(&mut object, &here, &mut notes);
+        let differences = object.differences(&here);
+        if differences.is_empty() {
+            *if notes.is_empty() {
+                self.counts.equal.entry(kind).or_default()
+            } else {
+                &mut self.counts.changed
+            } += 1;
+            return self.notes.add(&place, kind, &name, notes);
         }
+        let roid = |object| past(object).and_then(|past| past.roid.as_ref());
+        let may_stay = match kind {
+            Kind::Registrar => true,
+            Kind::Host => intended.index.above(&name).is_none() || !intended.index.fills(&name),
+            Kind::Contact => roid(&object).is_some() && roid(&object) == roid(&here),
+            Kind::Reserved | Kind::Domain => false,
+        };
+        if may_stay {
+            self.doubts.push((place, kind, object.name(), differences));
+            return Ok(());
+        }
+        self.differ(&place, kind, &name, differences)
     }
 
-    fn take(&mut self, kind: Kind, name: &str) -> Result<Option<Object>, Stop> {
-        let Some((at, length)) = self.places.remove(&(kind, name.to_owned())) else { return Ok(None) };
-        let mut text = vec![0; length as usize];
-        self.file.read_exact_at(&mut text, at).map_err(|cause| Stop::Failed(cause.to_string()))?;
-        serde_json::from_slice(&text).map(Some).map_err(|cause| Stop::Failed(cause.to_string()))
+    fn differ(
+        &mut self,
+        place: &Place,
+        kind: Kind,
+        name: &str,
+        differences: Vec<String>,
+    ) -> Result<(), Stop> {
+        self.counts.different += 1;
+        differences.into_iter().try_for_each(|what| self.faults.add(Line::new(place, kind, name, what)))
     }
 
-    fn left(&self) -> impl Iterator<Item = (Kind, String)> {
-        let mut left: Vec<_> = self.places.keys().cloned().collect();
-        left.sort();
-        left.into_iter()
+    /// An import leaves the objects alone that it finds here.
+    async fn settle_doubts(&mut self, client: &Client, before_import: Option<u64>) -> Result<(), Stop> {
+        let (doubts, mut older) = (std::mem::take(&mut self.doubts), HashSet::new());
+        for kind in Kind::ALL.into_iter().filter(|_| before_import.is_some()) {
+            let names = doubts.iter().filter(|doubt| doubt.1 == kind).map(|doubt| doubt.2.clone());
+            let found = find(client, ImportFind { before_import, ..lookup(kind, names) }).await?;
+            older.extend(found.into_iter().map(|name| (kind, name)));
+        }
+        for (place, kind, name, differences) in doubts {
+            if older.contains(&(kind, name.clone())) {
+                self.counts.changed += 1;
+                let note = note(Ignored, "was here before the import, and keeps its values");
+                self.notes.add(&place, kind, &name, vec![note])?;
+            } else {
+                self.differ(&place, kind, &name, differences)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn finish(mut self) -> Result<Answer, Stop> {
+        let registry = Place { file: "registry".into(), line: 0 };
+        for (kind, name) in self.here.left() {
+            if matches!(kind, Kind::Domain | Kind::Contact) && !self.faults.has(kind, &name) {
+                self.counts.only_here += 1;
+                self.notes.add(&registry, kind, &name, vec![note(Kept, "is here, and not in the files")])?;
+            }
+        }
+        self.faults.finish()?;
+        self.notes.finish()?;
+        let (counts, reading) = (&self.counts, &self.input.index.reading);
+        let mut text = reading.census_text();
+        for (kind, count) in &counts.equal {
+            let _ = writeln!(text, "{count} {} are equal", kind.plural());
+        }
+        for (count, what) in [
+            (counts.changed, "objects differ only as intended"),
+            (
+                counts.auth_info_not_compared,
+                "authInfo values can't be compared, since only their hashes are stored",
+            ),
+        ] {
+            if count > 0 {
+                let _ = writeln!(text, "{count} {what}");
+            }
+        }
+        let has_notes = self.notes.reach(Kept);
+        if has_notes {
+            text += "\nIntended differences\n";
+        }
+        text +=
+            &[self.notes.text(), reading.text(), self.faults.text("Differences that are faults")].concat();
+        let passes = self.faults.count == 0 && reading.unread.is_empty();
+        text += match (passes, has_notes) {
+            (false, _) => "\nThe registry does not match the files.\n",
+            (true, true) => "\nBoth sides are equal, apart from the intended differences.\n",
+            (true, false) => "\nBoth sides are equal.\n",
+        };
+        let report = Report { counts, first: &self.faults.first, notes: self.notes.groups(), reading };
+        Answer::new(&report, text).map(|answer| answer.complete(passes))
     }
 }

@@ -1,5 +1,7 @@
 //! Contacts that other registries took and this one can't hold: `--mend` changes what can be changed without guessing.
 
+use super::notes::{Note, note};
+use admin::wire::ImportEffect::{Changed, Ignored};
 use escrow::{Contact, Phone};
 
 /// Country calling codes with two digits (ITU-T E.164). Those with one are 1 and 7; all others have three.
@@ -10,7 +12,7 @@ const TWO_DIGITS: [&str; 44] = [
 ];
 
 /// Mends a contact and says what was changed.
-pub fn mend(contact: &mut Contact) -> Vec<&'static str> {
+pub fn mend(contact: &mut Contact) -> Vec<Note> {
     let mut changed = Vec::new();
     let has_local = contact.postal.iter().any(|postal| postal.is_local);
     for postal in &mut contact.postal {
@@ -18,11 +20,11 @@ pub fn mend(contact: &mut Contact) -> Vec<&'static str> {
             && let Some(org) = postal.org.clone()
         {
             postal.name = org;
-            changed.push("has no name: it gets that of its organisation");
+            changed.push(note(Changed, "has no name: it gets that of its organisation"));
         }
         if postal.address.country.eq_ignore_ascii_case("UK") {
             postal.address.country = "GB".into();
-            changed.push("has the country UK: it becomes GB");
+            changed.push(note(Changed, "has the country UK: it becomes GB"));
         }
     }
     let is_foreign = |postal: &escrow::Postal| {
@@ -32,7 +34,16 @@ pub fn mend(contact: &mut Contact) -> Vec<&'static str> {
         !postal.is_local && texts.into_iter().any(|text| !text.is_ascii())
     };
     if contact.postal.iter().any(is_foreign) {
-        changed.push("has other letters than ASCII in its international address: it becomes the local one");
+        changed.push(match has_local {
+            true => note(
+                Ignored,
+                "has other letters than ASCII in its international address: only the local one comes",
+            ),
+            false => note(
+                Changed,
+                "has other letters than ASCII in its international address: it becomes the local one",
+            ),
+        });
         contact.postal.retain(|postal| !has_local || !is_foreign(postal));
         contact
             .postal
@@ -42,14 +53,38 @@ pub fn mend(contact: &mut Contact) -> Vec<&'static str> {
     }
     for phone in [&mut contact.voice, &mut contact.fax] {
         let Some(old) = phone.as_ref().filter(|phone| !is_e164(&phone.number)) else { continue };
-        let number = e164(&old.number);
-        changed.push(match number {
-            Some(_) => "has a telephone number in another form: it becomes +CC.NUMBER",
-            None => "has a telephone number without a country: it is left out",
-        });
-        *phone = number.map(|number| Phone { number, extension: old.extension.clone() });
+        let (text, extension) = split_extension(&old.number);
+        let is_contradictory =
+            extension.zip(old.extension.as_deref()).is_some_and(|(one, other)| one != other);
+        if !text.contains('+') && !text.starts_with("00") {
+            changed.push(note(Ignored, "has a telephone number without a country: it is left out"));
+            *phone = None;
+        } else if let Some(number) = e164(text).filter(|_| !is_contradictory) {
+            changed.push(note(Changed, "has a telephone number in another form: it becomes +CC.NUMBER"));
+            *phone =
+                Some(Phone { number, extension: extension.map(str::to_owned).or(old.extension.clone()) });
+        }
     }
     changed
+}
+
+fn is_separator(c: char) -> bool {
+    c.is_whitespace() || "-./()".contains(c)
+}
+
+/// Splits off an extension such as `x123`, `ext. 123` or `#123`.
+fn split_extension(text: &str) -> (&str, Option<&str>) {
+    let text = text.trim();
+    let before = text.trim_end_matches(|c: char| c.is_ascii_digit());
+    let marked = before.trim_end_matches([' ', '.', ':', '=']);
+    let number = marked.trim_end_matches(|c: char| c.is_ascii_alphabetic() || c == '#');
+    let is_marker = ["x", "ext", "extn", "extension", "#"]
+        .iter()
+        .any(|it| it.eq_ignore_ascii_case(&marked[number.len()..]));
+    match &text[before.len()..] {
+        digits if is_marker && !digits.is_empty() => (number.trim_end_matches([' ', ',', ';']), Some(digits)),
+        _ => (text, None),
+    }
 }
 
 /// `+CC.NUMBER`
@@ -66,7 +101,13 @@ fn is_e164(text: &str) -> bool {
 fn e164(text: &str) -> Option<String> {
     let text = text.trim().replace("(0)", "");
     let text = text.strip_prefix("00").map_or_else(|| text.clone(), |rest| format!("+{rest}"));
-    let digits: String = text.strip_prefix('+')?.chars().filter(char::is_ascii_digit).collect();
+    let text =
+        text.strip_prefix('+').filter(|rest| rest.chars().all(|c| c.is_ascii_digit() || is_separator(c)))?;
+    let digits: String = text.chars().filter(char::is_ascii_digit).collect();
+    // more digits than E.164 or the North American plan allow are two numbers, or one with its extension
+    if digits.len() > 15 || digits.starts_with('1') && digits.len() != 11 {
+        return None;
+    }
     let length = match digits.get(..2)? {
         one if one.starts_with(['1', '7']) => 1,
         two if TWO_DIGITS.contains(&two) => 2,
@@ -99,6 +140,27 @@ mod tests {
     }
 
     #[test]
+    fn an_extension_is_never_part_of_the_number() {
+        let mended = |number: &str, extension: Option<&str>| {
+            let voice = Some(Phone { number: number.into(), extension: extension.map(Into::into) });
+            let mut contact = Contact { voice, ..Contact::default() };
+            mend(&mut contact);
+            contact.voice.map(|phone| (phone.number, phone.extension)).unwrap()
+        };
+        for suffix in ["x123", " x 123", ", Ext. 123", ";ext=123", " #123", " extension 123"] {
+            let expected = ("+1.2025550100".into(), Some("123".into()));
+            assert_eq!(mended(&format!("+1 202 555 0100{suffix}"), None), expected, "{suffix}");
+        }
+        // these stay, and are refused
+        for text in
+            ["+1 202 555 0100 123", "+49 30 1234 or 5678", "+49 30 1234, +49 30 5678", "+1 800 FLOWERS"]
+        {
+            assert_eq!(mended(text, None), (text.into(), None));
+        }
+        assert_eq!(mended("+1 202 555 0100 x1", Some("2")), ("+1 202 555 0100 x1".into(), Some("2".into())));
+    }
+
+    #[test]
     fn an_address_in_the_wrong_place_moves_and_good_contacts_stay() {
         let mut good =
             Contact { voice: Some(Phone { number: "+31.20".into(), extension: None }), ..Contact::default() };
@@ -110,7 +172,7 @@ mod tests {
         };
         good.postal = vec![postal(false, "Ada"), postal(true, "Āda")];
         let before = good.clone();
-        assert_eq!(mend(&mut good), [""; 0]);
+        assert!(mend(&mut good).is_empty());
         assert!(good == before);
         let mut bad = Contact { postal: vec![postal(false, "Āda")], ..Contact::default() };
         assert_eq!(mend(&mut bad).len(), 1);

@@ -1,16 +1,24 @@
 //! `namingo-admin import …` and `namingo-admin export`: whole registries, in and out.
 //!
-//! [`index`] learns what the files have, [`rehearse`] asks the node what would become of it, [`parts`] cuts it into parts,
-//! [`bring`] sends them, and [`compare`] proves that both sides are equal.
+//! [`input`] reads the files for all three steps, with the help of [`index`], [`adapt`] and [`parts`]. [`plan`] decides what
+//! becomes of each object, [`rehearse`] prints that, [`bring`] carries it out, and [`compare`] checks the result.
 
+mod adapt;
 mod bring;
 mod compare;
 mod export;
 mod index;
+mod input;
+mod intended;
 mod mend;
+mod notes;
 mod parts;
+mod plan;
+mod references;
 mod rehearse;
 mod report;
+mod rewrite;
+mod spool;
 
 pub use export::Export;
 
@@ -24,8 +32,8 @@ use admin::{
     wire::{ImportEnd, ImportList},
 };
 use clap::{Args, Subcommand};
-use escrow::{Object, Past, Source, Trouble};
-use std::{collections::BTreeMap, path::PathBuf};
+use escrow::Trouble;
+use std::path::PathBuf;
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
@@ -42,7 +50,7 @@ pub enum Command {
     #[command(after_long_help = "Example:\n  \
         namingo-admin import run deposit.xml --add-registrars --reason \"we move here\"")]
     Run(bring::Run),
-    /// Compare the files with the registry, object by object, and list every difference.
+    /// Compare the files with the registry, object by object, and list intended changes apart from faults.
     #[command(after_long_help = "Example:\n  \
         namingo-admin import compare deposit.xml --reason \"proof of the move\"")]
     Compare(compare::Compare),
@@ -70,15 +78,30 @@ pub struct Files {
     /// Assign the objects of registrar OLD to registrar NEW; may be repeated
     #[arg(long, value_name = "OLD=NEW", value_parser = renamed)]
     registrar: Vec<(String, String)>,
+    /// Put this before the handle of each contact whose handle belongs to another contact here
+    #[arg(long, value_name = "PREFIX", value_parser = prefix, conflicts_with = "without_contacts")]
+    contact_prefix: Option<String>,
     /// Leave out contacts, for zones that keep none
     #[arg(long)]
     without_contacts: bool,
     /// Fix obvious mistakes in contacts: misplaced addresses and badly formatted telephone numbers
     #[arg(long)]
     mend: bool,
-    /// Write every refused object to this file, one on each line
+    /// Write every refused object, or every fault of a comparison, to this file
     #[arg(long, value_name = "FILE")]
     list: Option<PathBuf>,
+    /// Write everything that is ignored, assumed or changed to this file, object by object
+    #[arg(long, value_name = "FILE")]
+    notes: Option<PathBuf>,
+}
+
+fn prefix(text: &str) -> Result<String, String> {
+    match !text.is_empty() && registry::contact::is_handle(&format!("{text}123")) {
+        true => Ok(text.to_owned()),
+        false => {
+            Err("use 1 to 13 letters, digits, hyphens, dots or underscores; a handle has 16 at most".into())
+        }
+    }
 }
 
 fn renamed(text: &str) -> Result<(String, String), String> {
@@ -131,61 +154,15 @@ impl From<Trouble> for Stop {
 }
 
 impl Files {
-    fn open(&self) -> Result<Source, Stop> {
-        Ok(Source::open(&self.path)?)
+    /// The arguments that make another command see the same objects.
+    fn arguments(&self) -> Vec<String> {
+        let mut all = vec![self.path.display().to_string()];
+        let mut option = |name: &str, value: String| all.extend([name.to_owned(), value]);
+        self.zone.iter().for_each(|zone| option("--zone", zone.clone()));
+        self.registrar.iter().for_each(|(old, new)| option("--registrar", format!("{old}={new}")));
+        self.contact_prefix.iter().for_each(|prefix| option("--contact-prefix", prefix.clone()));
+        all.extend(self.without_contacts.then(|| "--without-contacts".to_owned()));
+        all.extend(self.mend.then(|| "--mend".to_owned()));
+        all
     }
-
-    /// Changes an object as the options say. `None`: it is left out.
-    fn adapt(&self, mut object: Object) -> Option<Object> {
-        match &mut object {
-            Object::Registrar(registrar) if self.is_renamed(&registrar.id) => return None,
-            Object::Contact(_) if self.without_contacts => return None,
-            Object::Contact(contact) => {
-                self.rename(&mut contact.past);
-                if self.mend {
-                    mend::mend(contact);
-                }
-            }
-            Object::Host(host) => {
-                tidy(&mut host.name);
-                self.rename(&mut host.past);
-            }
-            Object::Domain(domain) => {
-                tidy(&mut domain.name);
-                domain.hosts.iter_mut().for_each(tidy);
-                self.rename(&mut domain.past);
-                if self.without_contacts {
-                    domain.registrant = None;
-                    domain.contacts.clear();
-                }
-            }
-            Object::Reserved(reserved) => tidy(&mut reserved.name),
-            Object::Registrar(_) => {}
-        }
-        Some(object)
-    }
-
-    fn is_renamed(&self, id: &str) -> bool {
-        self.registrar.iter().any(|(old, _)| old.eq_ignore_ascii_case(id))
-    }
-
-    fn rename(&self, past: &mut Past) {
-        let names: BTreeMap<String, &String> =
-            self.registrar.iter().map(|(old, new)| (old.to_ascii_lowercase(), new)).collect();
-        if names.is_empty() {
-            return;
-        }
-        let transfer = past.transfer.iter_mut().flat_map(|it| [&mut it.gaining, &mut it.acting]);
-        let all = [Some(&mut past.registrar), past.creator.as_mut(), past.updater.as_mut()];
-        for id in all.into_iter().flatten().chain(transfer) {
-            if let Some(new) = names.get(&id.to_ascii_lowercase()) {
-                (*new).clone_into(id);
-            }
-        }
-    }
-}
-
-/// Names in lower case, without the dot of the root.
-fn tidy(name: &mut String) {
-    *name = name.trim_end_matches('.').to_ascii_lowercase();
 }

@@ -4,102 +4,103 @@
 //! A host needs the domain above it, and that domain may use the host as a name server. So domains with hosts below them
 //! come without name servers, and get them at the end.
 
-use super::{Files, index::Index};
+use super::input::{Input, Item};
 use crate::answer::Stop;
-use admin::wire::ImportOrigin;
-use escrow::{Kind, Object, Place, Source};
-use std::collections::BTreeMap;
+use escrow::{Kind, Object};
+use std::sync::Arc;
+use tokio::sync::mpsc;
 
 /// How many objects a part has.
-const OBJECTS: usize = 500;
-/// The size of a part as JSON, in octets. The node takes a little more.
-const OCTETS: usize = 700 << 10;
+const PART_OBJECTS: usize = 500;
+/// The size of a part's objects as JSON. A request has room for what is added to them later.
+pub const PART_BYTES: usize = 600 << 10;
+/// How many parts are ready before they are sent.
+const AHEAD: usize = 4;
 
-#[derive(Debug, Default)]
-pub struct Part {
-    pub objects: Vec<Object>,
-    pub name_servers: Vec<(String, Vec<String>)>,
-    pub origins: BTreeMap<String, ImportOrigin>,
-    /// Where each object and each list of name servers is in the files.
-    pub places: Vec<(Place, Kind, String)>,
-    octets: usize,
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Phase {
+    /// Registrars and reserved names.
+    Lists,
+    /// Contacts and external hosts.
+    Independent,
+    /// Domains with hosts below them.
+    Parents,
+    Subordinates,
+    OtherDomains,
+    /// The parents again, for their name servers.
+    NameServers,
 }
 
-pub struct Parts<'p> {
-    pub files: &'p Files,
-    pub source: &'p Source,
-    pub index: &'p Index,
-    /// Whether registrars come, too.
-    pub registrars: bool,
+impl Phase {
+    /// Together, these have each object once.
+    pub const OBJECTS: [Phase; 5] =
+        [Phase::Lists, Phase::Independent, Phase::Parents, Phase::Subordinates, Phase::OtherDomains];
+
+    fn kinds(self) -> &'static [Kind] {
+        match self {
+            Phase::Lists => &[Kind::Registrar, Kind::Reserved],
+            Phase::Independent => &[Kind::Contact, Kind::Host],
+            Phase::Subordinates => &[Kind::Host],
+            Phase::Parents | Phase::OtherDomains | Phase::NameServers => &[Kind::Domain],
+        }
+    }
+
+    fn has(self, input: &Input, item: &Item) -> bool {
+        let is_subordinate =
+            || matches!(item.object, Object::Host(_)) && input.index.above(&item.name).is_some();
+        match self {
+            Phase::Lists => true,
+            Phase::Independent => !is_subordinate(),
+            Phase::Subordinates => is_subordinate(),
+            Phase::Parents | Phase::NameServers => input.index.parents.contains(&item.name),
+            Phase::OtherDomains => !input.index.parents.contains(&item.name),
+        }
+    }
 }
 
-type Send<'s> = &'s mut dyn FnMut(Part) -> Result<(), Stop>;
+/// The parts of one phase. A thread reads on while the node answers.
+pub struct Parts(mpsc::Receiver<Result<Option<Vec<Item>>, Stop>>);
 
-impl Parts<'_> {
-    pub fn all(&self, send: Send<'_>) -> Result<(), Stop> {
-        let is_parent = |object: &Object| self.index.parents.contains(&object.name());
-        let is_inside = |object: &Object| self.index.above(&object.name()).is_some();
-        let first: &[Kind] =
-            if self.registrars { &[Kind::Registrar, Kind::Reserved] } else { &[Kind::Reserved] };
-        self.some(first, send, &mut |object| Some(object))?;
-        let outside = |object: Object| Some(object).filter(|it| it.kind() == Kind::Contact || !is_inside(it));
-        self.some(&[Kind::Contact, Kind::Host], send, &mut { outside })?;
-        let (mut later, mut origins) = (Vec::new(), BTreeMap::new());
-        if !self.index.parents.is_empty() {
-            self.some(&[Kind::Domain], send, &mut |object| match object {
-                Object::Domain(mut domain) if self.index.parents.contains(&domain.name) => {
-                    let hosts = std::mem::take(&mut domain.hosts);
-                    // of two domains with one name, the second is refused
-                    let is_first = !origins.contains_key(&domain.name);
-                    origins.entry(domain.name.clone()).or_insert_with(|| ImportOrigin::from(&domain.past));
-                    if is_first && !hosts.is_empty() {
-                        later.push((domain.name.clone(), hosts));
-                    }
-                    Some(Object::Domain(domain))
-                }
-                _ => None,
-            })?;
-            let send = &mut |part| send(self.with_origins(part, &origins));
-            self.some(&[Kind::Host], send, &mut |object| Some(object).filter(is_inside))?;
+impl Parts {
+    pub fn of(input: &Arc<Input>, phase: Phase) -> Parts {
+        let (sender, receiver) = mpsc::channel(AHEAD);
+        let input = input.clone();
+        tokio::task::spawn_blocking(move || {
+            let result =
+                cut(&input, phase, |part| sender.blocking_send(Ok(Some(part))).map_err(|_| stopped()));
+            let _ = sender.blocking_send(result.map(|()| None));
+        });
+        Parts(receiver)
+    }
+
+    pub async fn next(&mut self) -> Result<Option<Vec<Item>>, Stop> {
+        self.0.recv().await.ok_or_else(stopped)?
+    }
+}
+
+fn stopped() -> Stop {
+    Stop::Failed("reading the files stopped early".into())
+}
+
+fn cut(input: &Input, phase: Phase, send: impl Fn(Vec<Item>) -> Result<(), Stop>) -> Result<(), Stop> {
+    let needs_parents = matches!(phase, Phase::Parents | Phase::Subordinates | Phase::NameServers);
+    let is_absent = phase.kinds().iter().all(|kind| !input.index.counts.contains_key(kind));
+    if is_absent || needs_parents && input.index.parents.is_empty() {
+        return Ok(());
+    }
+    let (mut part, mut size) = (Vec::new(), 0);
+    input.read(phase.kinds(), |item| {
+        if !phase.has(input, &item) {
+            return Ok(());
         }
-        self.some(&[Kind::Domain], send, &mut |object| Some(object).filter(|object| !is_parent(object)))?;
-        let file = Place { file: "name servers".into(), line: 0 };
-        for domains in later.chunks(OBJECTS) {
-            let places = domains.iter().map(|(name, _)| (file.clone(), Kind::Domain, name.clone())).collect();
-            let part = Part { name_servers: domains.to_vec(), places, ..Part::default() };
-            send(self.with_origins(part, &origins))?;
+        let bytes = serde_json::to_vec(&item.object).map_err(|cause| Stop::Failed(cause.to_string()))?.len();
+        if part.len() == PART_OBJECTS || size + bytes > PART_BYTES && !part.is_empty() {
+            send(std::mem::take(&mut part))?;
+            size = 0;
         }
+        size += bytes;
+        part.push(item);
         Ok(())
-    }
-
-    /// Says which domains the part belongs to. The registry may have others with the same names.
-    fn with_origins(&self, part: Part, all: &BTreeMap<String, ImportOrigin>) -> Part {
-        let origin = |name: &String| Some((name.clone(), all.get(&self.index.above(name)?)?.clone()));
-        Part { origins: part.places.iter().filter_map(|(_, _, name)| origin(name)).collect(), ..part }
-    }
-
-    /// Sends the objects of some kinds that `choose` returns. [`Index::lost`] has those that can't be read.
-    fn some(
-        &self,
-        kinds: &[Kind],
-        send: Send<'_>,
-        choose: &mut dyn FnMut(Object) -> Option<Object>,
-    ) -> Result<(), Stop> {
-        let mut part = Part::default();
-        self.source.read::<Stop>(kinds, |found| {
-            let object = found.object.ok().and_then(|object| self.files.adapt(object));
-            let object = object.filter(|object| self.index.takes(self.files, object)).and_then(&mut *choose);
-            let Some(object) = object else { return Ok(()) };
-            let octets =
-                serde_json::to_string(&object).map_err(|cause| Stop::Failed(cause.to_string()))?.len();
-            if part.objects.len() == OBJECTS || part.octets + octets > OCTETS {
-                send(std::mem::take(&mut part))?;
-            }
-            part.octets += octets;
-            part.places.push((found.place, found.kind, object.name()));
-            part.objects.push(object);
-            Ok(())
-        })?;
-        if part.objects.is_empty() { Ok(()) } else { send(part) }
-    }
+    })?;
+    if part.is_empty() { Ok(()) } else { send(part) }
 }

@@ -1,11 +1,11 @@
 //! Lists of refused objects: the first ones for people, and all of them in a file.
 
-use crate::answer::Stop;
+use crate::{answer::Stop, output::one_line};
 use escrow::{Kind, Place};
 use serde::Serialize;
 use std::{
     collections::{BTreeMap, HashSet},
-    fmt::Write as _,
+    fmt::{self, Write as _},
     fs::File,
     io::{BufWriter, Write},
     path::Path,
@@ -31,6 +31,32 @@ impl Line {
     }
 }
 
+/// A file that an option asked for, if it did.
+#[derive(Default)]
+pub struct ListFile(Option<BufWriter<File>>);
+
+impl ListFile {
+    pub fn create(path: Option<&Path>) -> Result<ListFile, Stop> {
+        let create = |path: &Path| {
+            File::create(path).map_err(|cause| Stop::Failed(format!("{}: {cause}", path.display())))
+        };
+        Ok(ListFile(path.map(create).transpose()?.map(BufWriter::new)))
+    }
+
+    pub fn line(&mut self, line: fmt::Arguments<'_>) -> Result<(), Stop> {
+        self.write(|file| writeln!(file, "{}", one_line(&line.to_string())))
+    }
+
+    pub fn finish(&mut self) -> Result<(), Stop> {
+        self.write(Write::flush)
+    }
+
+    fn write(&mut self, write: impl FnOnce(&mut BufWriter<File>) -> std::io::Result<()>) -> Result<(), Stop> {
+        let written = self.0.as_mut().map_or(Ok(()), write);
+        written.map_err(|cause| Stop::Failed(format!("the list can't be written: {cause}")))
+    }
+}
+
 /// Counts objects, keeps the first lines, and writes all to a file if there is one.
 #[derive(Default)]
 pub struct Lines {
@@ -39,22 +65,16 @@ pub struct Lines {
     pub by_kind: BTreeMap<Kind, u64>,
     objects: HashSet<(Kind, String)>,
     pub first: Vec<Line>,
-    file: Option<BufWriter<File>>,
+    file: ListFile,
 }
 
 impl Lines {
     pub fn new(path: Option<&Path>) -> Result<Lines, Stop> {
-        let create = |path: &Path| {
-            File::create(path).map_err(|cause| Stop::Failed(format!("{}: {cause}", path.display())))
-        };
-        Ok(Lines { file: path.map(create).transpose()?.map(BufWriter::new), ..Lines::default() })
+        Ok(Lines { file: ListFile::create(path)?, ..Lines::default() })
     }
 
     pub fn add(&mut self, line: Line) -> Result<(), Stop> {
-        if let Some(file) = &mut self.file {
-            writeln!(file, "{}: {} {}: {}", line.place, line.kind, line.name, line.what)
-                .map_err(|cause| Stop::Failed(format!("the list can't be written: {cause}")))?;
-        }
+        self.file.line(format_args!("{}: {} {}: {}", line.place, line.kind, line.name, line.what))?;
         // what has no name can't be read, and each line is about another one
         if line.name.is_empty() || self.objects.insert((line.kind, line.name.clone())) {
             self.count += 1;
@@ -68,14 +88,11 @@ impl Lines {
 
     /// Whether a line is about this object.
     pub fn has(&self, kind: Kind, name: &str) -> bool {
-        self.objects.contains(&(kind, name.to_owned()))
+        !self.objects.is_empty() && self.objects.contains(&(kind, name.to_owned()))
     }
 
     pub fn finish(&mut self) -> Result<(), Stop> {
-        match self.file.take().map(|mut file| file.flush()) {
-            Some(Err(cause)) => Err(Stop::Failed(format!("the list can't be written: {cause}"))),
-            _ => Ok(()),
-        }
+        self.file.finish()
     }
 
     pub fn text(&self, title: &str) -> String {

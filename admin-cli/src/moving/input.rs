@@ -1,0 +1,154 @@
+//! The objects of the files, as the dry run, the import and the comparison all see them.
+
+use super::{
+    Files,
+    index::Index,
+    notes::{Note, Notes, note},
+    report::Lines,
+};
+use crate::answer::Stop;
+use admin::{
+    Client,
+    wire::{
+        ImportEffect::Assumed, ImportFind, ImportList, ImportTried, ImportTry, ImportView, ImportZones,
+        RegistrarList,
+    },
+};
+use escrow::{Attribute, Domain, Form, Found, Kind, Object, Place, Source};
+use ring::digest::{Context, SHA256};
+use std::{collections::HashSet, sync::Arc};
+
+/// How many names one request looks up.
+const LOOKUPS_MAX: usize = 2000;
+
+pub struct Input {
+    pub files: Files,
+    pub source: Source,
+    pub index: Index,
+}
+
+/// An object, and what was done to it since it was read.
+pub struct Item {
+    pub place: Place,
+    /// [`Object::name`], as in the files.
+    pub name: String,
+    pub object: Object,
+    pub notes: Vec<Note>,
+}
+
+impl Input {
+    /// Reads the files once. The notes are about the objects that are left out.
+    pub async fn open(client: &Client, files: &Files) -> Result<(Arc<Input>, Notes), Stop> {
+        let mut source = Source::open(&files.path)?;
+        if source.form() == Form::Tables {
+            // such a deposit may name registrars by their IANA IDs
+            let all = client.call(&RegistrarList {}).await?;
+            source.set_registrars(all.into_iter().filter_map(|it| Some((it.iana_id?, it.handle))).collect());
+        }
+        let mut notes = Notes::new(files.notes.as_deref())?;
+        let index = Index::of(client.call(&ImportZones {}).await?, files, &source, &mut notes)?;
+        Ok((Arc::new(Input { files: files.clone(), source, index }), notes))
+    }
+
+    /// Begins a list of refusals or differences with [`Index::lost`].
+    pub fn lost(&self) -> Result<Lines, Stop> {
+        let mut lines = Lines::new(self.files.list.as_deref())?;
+        self.index.lost.iter().try_for_each(|line| lines.add(line.clone()))?;
+        Ok(lines)
+    }
+
+    /// Gives `each` every usable object of some kinds, once.
+    pub fn read(&self, kinds: &[Kind], mut each: impl FnMut(Item) -> Result<(), Stop>) -> Result<(), Stop> {
+        let (index, mut seen) = (&self.index, HashSet::new());
+        self.source.read::<Stop>(kinds, |Found { place, kind, object }| {
+            let (Ok(mut object), mut notes) = (object, Vec::new()) else { return Ok(()) };
+            if !self.files.adapt(&mut object, &mut notes) || !index.takes(&self.files, &object) {
+                return Ok(());
+            }
+            let key = (kind, object.name());
+            if index.unusable.contains(&key) || index.repeated.contains(&key) && !seen.insert(key.clone()) {
+                return Ok(());
+            }
+            if let Object::Domain(domain) = &mut object {
+                self.use_attributes(domain, &mut notes);
+            }
+            each(Item { place, name: key.1, object, notes })
+        })?;
+        Ok(())
+    }
+
+    /// In a zone with host attributes, a bare name is one too. Below its own domain it needs the host's addresses.
+    fn use_attributes(&self, domain: &mut Domain, notes: &mut Vec<Note>) {
+        if !self.index.policy(&domain.name).is_some_and(|zone| zone.has_host_attributes) {
+            return;
+        }
+        domain
+            .attributes
+            .extend(domain.hosts.drain(..).map(|name| Attribute { name, addresses: Vec::new() }));
+        let (suffix, mut has_glue) = (format!(".{}", domain.name), false);
+        for server in domain.attributes.iter_mut().filter(|server| server.addresses.is_empty()) {
+            let is_below = server.name == domain.name || server.name.ends_with(&suffix);
+            if let Some(addresses) = self.index.glue.get(&server.name).filter(|_| is_below) {
+                server.addresses.clone_from(addresses);
+                has_glue = true;
+            }
+        }
+        if has_glue {
+            notes.push(note(
+                Assumed,
+                "is in a zone with host attributes: they get the addresses of its hosts",
+            ));
+        }
+    }
+
+    /// Asks the node what would become of some objects.
+    pub async fn try_objects(
+        &self,
+        client: &Client,
+        import: Option<u64>,
+        objects: Vec<Object>,
+    ) -> Result<ImportTried, Stop> {
+        if objects.is_empty() {
+            return Ok(ImportTried::default());
+        }
+        let (zones, watermark) = (self.index.filled(), self.source.watermark());
+        Ok(client.call(&ImportTry { zones, objects, import, watermark }).await?)
+    }
+
+    /// SHA-256 of the files and of the options that change what comes. An import only goes on with the same.
+    pub fn digest(&self, add_registrars: bool) -> Result<String, Stop> {
+        let mut context = Context::new(&SHA256);
+        context.update(&self.source.digest()?);
+        let Files { zone, registrar, without_contacts, mend, contact_prefix, .. } = &self.files;
+        let options =
+            format!("{zone:?} {registrar:?} {without_contacts} {mend} {add_registrars} {contact_prefix:?}");
+        context.update(options.as_bytes());
+        Ok(context.finish().as_ref().iter().map(|byte| format!("{byte:02X}")).collect())
+    }
+
+    /// The open import of the same files, with one of these values of `--add-registrars`.
+    pub async fn interrupted(&self, client: &Client, flags: &[bool]) -> Result<Option<ImportView>, Stop> {
+        let mut open = client.call(&ImportList {}).await?;
+        open.retain(|import| import.ended.is_none());
+        if open.is_empty() {
+            return Ok(None);
+        }
+        let digests = flags.iter().map(|flag| self.digest(*flag)).collect::<Result<Vec<_>, _>>()?;
+        Ok(open.into_iter().find(|import| digests.contains(&import.source)))
+    }
+}
+
+/// A request for those of some names that exist here.
+pub fn lookup(kind: Kind, names: impl IntoIterator<Item = String>) -> ImportFind {
+    ImportFind { kind, names: names.into_iter().collect(), registrar: None, before_import: None }
+}
+
+/// Sends a lookup in as many requests as it needs. No object has a name of more than 255 bytes.
+pub async fn find(client: &Client, mut lookup: ImportFind) -> Result<HashSet<String>, Stop> {
+    let (mut all, mut found) = (std::mem::take(&mut lookup.names), HashSet::new());
+    all.retain(|name| name.len() <= 255);
+    for names in all.chunks(LOOKUPS_MAX) {
+        found.extend(client.call(&ImportFind { names: names.to_vec(), ..lookup.clone() }).await?);
+    }
+    Ok(found)
+}
