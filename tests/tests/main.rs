@@ -15,6 +15,7 @@ mod emptied;
 mod full_disk;
 mod hints;
 mod identity;
+mod imports;
 mod interfaces;
 mod limits;
 mod lost_leader;

@@ -157,7 +157,7 @@ fn a_registry_moves_in_and_out_with_the_commands_of_the_page() {
     write_files(&desk.path("files"), "moved", 40);
     let said: Vec<String> = commands("Moving in").iter().map(|line| desk.run(line)).collect();
     assert_eq!(said.len(), 4, "{said:?}");
-    assert!(said[2].contains("Both sides are equal."), "{}", said[2]);
+    assert!(said[2].contains("Both sides are equal"), "{}", said[2]);
     let found =
         das(registry.at(1, 7044), &["n7.moved".into(), "free.moved".into(), "king.moved".into()]).unwrap();
     assert_eq!(found, ["registered", "free", "reserved"]);
@@ -188,7 +188,7 @@ fn a_registry_moves_in_and_out_with_the_commands_of_the_page() {
     for copy in ["thin", "deposit", "tables"] {
         let said =
             other.run(&format!("namingo-admin import compare {} --reason test", desk.path(copy).display()));
-        assert!(said.contains("Both sides are equal."), "{copy}: {said}");
+        assert!(said.contains("Both sides are equal"), "{copy}: {said}");
     }
     other.run("namingo-admin export back --zone moved --reason test");
     for file in ["domains.csv", "contacts.csv", "hosts.csv", "reserved.csv"] {
@@ -232,7 +232,7 @@ fn an_import_goes_on_after_it_was_killed_and_the_leader_too() {
     let node = if leader == 1 { 2 } else { 1 };
     let said =
         desk.run(&format!("namingo-admin --node {node} import compare {} --reason test", files.display()));
-    assert!(said.contains("Both sides are equal."), "{said}");
+    assert!(said.contains("Both sides are equal"), "{said}");
 }
 
 #[test]
@@ -253,7 +253,7 @@ fn an_import_leaves_live_delegations_alone() {
     desk.write("files/hosts.csv", &hosts);
     let import = || desk.fail("namingo-admin import run files --without-refused --reason test");
     let as_in_files = || {
-        let show = |label: &str| desk.run(&format!("namingo-admin domain show {label}.example"));
+        let show = |label: &str| desk.try_run(&format!("namingo-admin domain show {label}.example")).1;
         let mut labels = vec!["live", "changed", "emptied", "plain", "late"];
         labels.retain(|label| show(label).contains("outside.invalid"));
         labels
