@@ -23,6 +23,7 @@ mod input;
 mod jobs;
 mod journal;
 mod keys;
+mod list_progress;
 mod lists;
 mod mail;
 mod manual;

@@ -4,9 +4,10 @@ use crate::{
     answer::{Answer, Stop},
     columns::columns,
     input,
+    list_progress::Watch,
 };
 use admin::{
-    Client, read_policy,
+    CallError, Client, read_policy,
     wire::{
         Applied, Instant, Mistake, Plan, Planned, PolicyChange, PolicyVersion, TldApply, TldDiff, TldExport,
         TldHistory, TldPlan,
@@ -23,6 +24,8 @@ use std::{
 
 /// How many removed, changed and added rows of a list are printed, each.
 const ROWS_MAX: usize = 50;
+/// How many errors of each file are printed.
+const MISTAKES_MAX: usize = 20;
 
 #[derive(Debug, Args)]
 pub struct Export {
@@ -115,13 +118,14 @@ fn lists(file: &Path, policy: &str) -> Result<BTreeMap<String, String>, Stop> {
     let policy = read_policy(policy);
     let named = [policy.premium, policy.reserved].into_iter().flatten();
     let found = named.map(|name| (file.with_file_name(&name), name)).filter(|(path, _)| path.exists());
-    found.map(|(path, name)| Ok((name, text(&path)?))).collect()
+    found.map(|(path, name)| Ok((name, input::text(&path, admin::wire::LIST_BYTES_MAX as u64)?))).collect()
 }
 
 impl Look {
     pub async fn run(self, client: &Client) -> Result<Answer, Stop> {
         let file = text(&self.file)?;
-        let planned = client.call(&TldPlan { lists: lists(&self.file, &file)?, file }).await?;
+        let plan = TldPlan { lists: lists(&self.file, &file)?, file };
+        let planned = Watch::new(client, &plan.file).during(client.call(&plan)).await?;
         match &planned {
             Planned::Mistakes(mistakes) => faulty(&planned, &self.file, mistakes),
             Planned::Plan(plan) => Answer::new(
@@ -136,7 +140,11 @@ impl Apply {
     pub async fn run(self, client: &Client) -> Result<Answer, Stop> {
         let file = text(&self.file)?;
         let apply = TldApply { lists: lists(&self.file, &file)?, file, plan: self.plan, reason: self.reason };
-        let applied = client.call(&apply).await?;
+        let mut watch = Watch::new(client, &apply.file);
+        let applied = watch.during(client.call(&apply)).await.map_err(interrupted)?;
+        if matches!(applied, Applied::Done { .. }) {
+            watch.until_written().await;
+        }
         match &applied {
             Applied::Mistakes(mistakes) => faulty(&applied, &self.file, mistakes),
             Applied::Moved(plan) => {
@@ -156,18 +164,32 @@ impl Apply {
     }
 }
 
+/// Says what to do if the answer to an apply is lost.
+fn interrupted(error: CallError) -> CallError {
+    let CallError::Broken { endpoint, why } = error else { return error };
+    let why = format!("{why}; the same command continues the apply, or says that there is nothing to apply");
+    CallError::Broken { endpoint, why }
+}
+
 fn text(file: &Path) -> Result<String, Stop> {
-    input::text(file, input::FILE_MAX)
+    input::text(file, input::SMALL_FILE_MAX)
 }
 
 fn faulty(reply: &impl serde::Serialize, file: &Path, mistakes: &[Mistake]) -> Result<Answer, Stop> {
-    let mut text = String::new();
-    for mistake in mistakes {
-        let file = mistake.list.as_ref().map_or_else(|| file.to_owned(), |list| file.with_file_name(list));
-        // Writing into a String can't fail.
-        let _ = writeln!(text, "{}:{}: {}", file.display(), mistake.line, mistake.message);
+    let (mut text, mut total) = (String::new(), 0);
+    for of_file in mistakes.chunk_by(|one, next| one.list == next.list) {
+        let file = of_file[0].list.as_ref().map_or_else(|| file.to_owned(), |list| file.with_file_name(list));
+        for mistake in of_file.iter().take(MISTAKES_MAX) {
+            // Writing into a String can't fail.
+            let _ = writeln!(text, "{}:{}: {}", file.display(), mistake.line, mistake.message);
+        }
+        let count: usize = of_file.iter().map(|mistake| 1 + mistake.more).sum();
+        if count > MISTAKES_MAX {
+            let _ = writeln!(text, "{}: and {} more errors", file.display(), count - MISTAKES_MAX);
+        }
+        total += count;
     }
-    let count = if mistakes.len() == 1 { "1 error".to_owned() } else { format!("{} errors", mistakes.len()) };
+    let count = if total == 1 { "1 error".to_owned() } else { format!("{total} errors") };
     Ok(Answer::new(reply, format!("{text}{count}; nothing was changed."))?.complete(false))
 }
 
@@ -227,8 +249,11 @@ fn table(heading: [&str; 4], changes: &[PolicyChange]) -> String {
         text += &format!("{}:\n", change.key);
         for alike in change.rows.chunk_by(|one, next| one.get(..1) == next.get(..1)) {
             text.extend(alike.iter().take(ROWS_MAX).map(|row| format!("  {row}\n")));
-            if alike.len() > ROWS_MAX {
-                text += &format!("    and {} more; --json shows all\n", alike.len() - ROWS_MAX);
+            let omitted = alike[0].get(..1).and_then(|sign| change.omitted.get(sign)).copied().unwrap_or(0);
+            let more = alike.len().saturating_sub(ROWS_MAX) as u64 + omitted;
+            if more > 0 {
+                let json = if omitted == 0 { "all".to_owned() } else { format!("the first {}", alike.len()) };
+                text += &format!("    and {more} more; --json shows {json}\n");
             }
         }
     }

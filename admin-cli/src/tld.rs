@@ -54,6 +54,9 @@ pub enum Command {
     ///
     /// Change the policy of a zone in three steps: write it to a file with `tld export`, edit the file, and look at the
     /// plan. It ends with the command that carries it out. A file for a zone that is not there yet creates the zone.
+    ///
+    /// A policy file can have 1 MiB, and each of its lists 2,000,000 lines and 128 MiB. Below feature level 3, one plan
+    /// can change 20,000 names.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin tld export example > example.toml\n  \
         namingo-admin tld plan example.toml")]
@@ -61,6 +64,9 @@ pub enum Command {
     /// Carry out a plan: exactly what `tld plan` showed, or nothing.
     ///
     /// If the file or the zone changed since, nothing happens and the new plan is shown; the exit status is 1 then.
+    ///
+    /// Long lists are stored in parts first, and then take effect at once with the policy. If the command is
+    /// interrupted, run it again: it continues where it stopped.
     #[command(after_long_help = "Example:\n  \
         namingo-admin tld apply example.toml --plan 7f3c-22e1 --reason \"board decision 4/27\"")]
     Apply(policy::Apply),

@@ -18,6 +18,9 @@ use registry::{
     verification::Decision,
 };
 
+/// How many removed, changed and added names of a list are shown, each.
+const LISTED_MAX: usize = 500;
+
 /// The id of each label, with its value.
 type Rows = Vec<(&'static str, String)>;
 
@@ -59,8 +62,17 @@ fn rows(ask: &Ask, verb: &Verb) -> Result<Rows, Problem> {
             vec![("menu-zones", begin.zones.join(", ")), ("import-source", hex(&begin.source))]
         }
         Verb::PolicyApply(apply) => {
-            let lists = admin::list_changes(&ask.view, apply)?.into_iter();
-            lists.flat_map(|list| list.rows).map(|row| ("listed-name", row)).collect()
+            let mut rows = Rows::new();
+            for list in admin::list_changes(&ask.view, apply, LISTED_MAX)? {
+                rows.push((
+                    if list.key == "premium" { "listed-premium" } else { "listed-reserved" },
+                    list.new,
+                ));
+                rows.extend(list.rows.into_iter().map(|row| ("listed-name", row)));
+                let omitted: u64 = list.omitted.values().sum();
+                rows.extend((omitted > 0).then(|| ("listed-omitted", grouped(&omitted.to_string()))));
+            }
+            rows
         }
         Verb::KeyRetire(retire) => {
             vec![("key-epoch", retire.epoch.to_string()), ("time", ask.texts.minute(retire.at))]

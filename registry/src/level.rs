@@ -25,7 +25,7 @@ pub use storage::codec::{FIRST, NEWEST, readable};
 fn since(verb: &Verb) -> u8 {
     match verb {
         Verb::DomainClass(_) => 2,
-        Verb::ContactsCopy(_) => 3,
+        Verb::ContactsCopy(_) | Verb::ListStage(_) => 3,
         Verb::ApprovalRequest(request) => since(&request.verb),
         other => REHEARSED.get().map_or(FIRST, |since| since(other)),
     }

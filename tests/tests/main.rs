@@ -18,6 +18,7 @@ mod identity;
 mod imports;
 mod interfaces;
 mod limits;
+mod long_lists;
 mod lost_leader;
 mod mail;
 mod metrics;

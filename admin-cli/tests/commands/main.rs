@@ -5,6 +5,7 @@
 mod domain;
 mod environment;
 mod files;
+mod long_lists;
 mod money;
 mod policy;
 mod prices;

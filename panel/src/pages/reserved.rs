@@ -10,10 +10,8 @@ use crate::{
 use registry::{
     Verb,
     person::Permission,
-    tables::MARK,
     tld::{self, Mark, MarkKind, MarkName, UnmarkName},
 };
-use storage::Read;
 
 /// The most labels that the page shows for each zone.
 const ROWS: usize = 500;
@@ -29,11 +27,19 @@ fn page(ask: &Ask) -> Result<Page, Problem> {
         ]
     };
     let mut table = Table::new(ask.say("menu-reserved"), columns());
+    let mut cut = Vec::new();
     for (zone, tld) in &zones {
-        let rows = ask.view.range(&MARK, (tld.id, String::new())..(tld.id + 1, String::new()));
-        for row in rows.take(ROWS) {
-            let ((_, label), Mark { kind, since, note, .. }) = row?;
-            let kind = kind.map_or("class", |kind| kind.word());
+        for (n, row) in tld::marks(&ask.view, tld.id, String::new())?.enumerate() {
+            if n == ROWS {
+                cut.push(ask.tell(
+                    "reserved-more",
+                    &[("n", (ROWS as u64).into()), ("zone", zone.to_string().into())],
+                ));
+                break;
+            }
+            let (label, Mark { kind, since, note, .. }) = row?;
+            let kind =
+                kind.map_or("class", |kind| if kind == MarkKind::Token { "token" } else { kind.word() });
             let kind = ask.say(&format!("mark-{kind}"));
             table.push(vec![
                 Cell::from(Bit::Strong(format!("{label}.{zone}"))),
@@ -43,7 +49,7 @@ fn page(ask: &Ask) -> Result<Page, Problem> {
             ]);
         }
     }
-    let mut sheet = Sheet::plain();
+    let mut sheet = cut.into_iter().map(Line::from).fold(Sheet::plain(), Sheet::part);
     sheet =
         if table.is_empty() { sheet.part(Line::from(ask.say("reserved-none"))) } else { sheet.part(table) };
     let page = Page::new("reserved", ask.say("menu-reserved")).lede(ask.say("reserved-lede"));

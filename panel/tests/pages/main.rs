@@ -13,5 +13,6 @@ mod door;
 mod guarded;
 mod holder;
 mod kit;
+mod long_lists;
 mod texts;
 mod work;

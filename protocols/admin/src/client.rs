@@ -2,7 +2,7 @@
 
 use crate::{
     PREFIX, SOCKET_PATH_MAX,
-    wire::{Failure, Operation},
+    wire::{Failure, Operation, size},
 };
 use bytes::Bytes;
 use cluster::{Credentials, Identity, tls};
@@ -27,8 +27,6 @@ use tokio::{
 };
 use tokio_rustls::TlsConnector;
 
-/// The maximum size of an answer, in octets.
-const ANSWER_MAX: usize = 16 << 20;
 /// Time limit for connecting to the node, including the handshake.
 const CONNECT: Duration = Duration::from_secs(10);
 /// Time limit for the answer. It is longer than a node works on any request.
@@ -86,7 +84,7 @@ impl Client {
     /// # Errors
     /// [`CallError`].
     pub async fn call<O: Operation>(&self, operation: &O) -> Result<O::Reply, CallError> {
-        let body = serde_json::to_vec(operation).map_err(|e| CallError::Garbled(e.to_string()))?;
+        let body = encode(operation)?;
         let wire = match timeout(CONNECT, self.connect()).await {
             Ok(Ok(wire)) => wire,
             Ok(Err(why)) => return Err(self.unreachable(why)),
@@ -110,7 +108,7 @@ impl Client {
         operation: &O,
         out: impl FnMut(&[u8]) -> io::Result<()>,
     ) -> Result<(), CallError> {
-        let body = serde_json::to_vec(operation).map_err(|e| CallError::Garbled(e.to_string()))?;
+        let body = encode(operation)?;
         let wire = match timeout(CONNECT, self.connect()).await {
             Ok(Ok(wire)) => wire,
             Ok(Err(why)) => return Err(self.unreachable(why)),
@@ -186,6 +184,15 @@ trait Wire: AsyncRead + AsyncWrite + Unpin + Send {}
 
 impl<W: AsyncRead + AsyncWrite + Unpin + Send> Wire for W {}
 
+/// Refuses a request that is too large. The node would close the connection while it is being sent.
+fn encode<O: Operation>(operation: &O) -> Result<Vec<u8>, CallError> {
+    let body = serde_json::to_vec(operation).map_err(|e| CallError::Garbled(e.to_string()))?;
+    if body.len() > size::request_max(O::NAME) {
+        return Err(CallError::Failed(size::too_large(O::NAME)));
+    }
+    Ok(body)
+}
+
 fn request(host: &str, name: &str, body: Vec<u8>) -> Result<Request<Full<Bytes>>, String> {
     let request = Request::builder()
         .method(Method::POST)
@@ -210,7 +217,7 @@ async fn follow(
         let response = sender.send_request(request).await.map_err(|e| text(&e))?;
         let (status, mut body) = (response.status(), response.into_body());
         if status != StatusCode::OK {
-            let body = Limited::new(body, ANSWER_MAX).collect().await.map_err(|e| text(&e))?;
+            let body = Limited::new(body, size::response_max(name)).collect().await.map_err(|e| text(&e))?;
             return Ok(Some((status, body.to_bytes())));
         }
         while let Some(frame) = body.frame().await {
@@ -243,7 +250,10 @@ async fn exchange(
     let answered = async {
         let response = sender.send_request(request).await.map_err(|e| text(&e))?;
         let status = response.status();
-        let body = Limited::new(response.into_body(), ANSWER_MAX).collect().await.map_err(|e| text(&e))?;
+        let body = Limited::new(response.into_body(), size::response_max(name))
+            .collect()
+            .await
+            .map_err(|e| text(&e))?;
         drop(sender);
         Ok((status, body.to_bytes()))
     };

@@ -35,6 +35,7 @@ impl MarkArrival {
         };
         resolver.must_fill(&zone)?;
         let key = (tld.id, name.label().to_owned());
+        tld::write_pending(act, &key)?;
         let class = self.class.as_ref().map_or(Ok(None), |class| priced_class(&tld, class))?;
         if self.kind.is_none() && class.is_none() {
             return Ok(());

@@ -51,6 +51,7 @@ pub fn needs(verb: &Verb, by: &Actor) -> Option<Permission> {
         Verb::TldCreate(_)
         | Verb::PolicySet(_)
         | Verb::PolicyApply(_)
+        | Verb::ListStage(_)
         | Verb::MarkName(_)
         | Verb::UnmarkName(_)
         | Verb::NameClass(_)

@@ -3,6 +3,7 @@
 use super::{
     Mark, MarkKind, Policy, PolicySet, TldCreate, by_name,
     mark::{NOTE_MAX, put},
+    staged::{self, invalid},
 };
 use crate::{
     outcome::Reply,
@@ -19,6 +20,9 @@ pub struct PolicyApply {
     pub policy: NewPolicy,
     /// By label.
     pub marks: Vec<(String, Listed)>,
+    /// The number of a change that was stored in parts, because it has too many marks for this command.
+    #[serde(with = "storage::Since::<3>")]
+    pub staged: Option<u64>,
 }
 
 /// The order is replicated: append only.
@@ -73,7 +77,12 @@ impl Rule for PolicyApply {
         let reply = self.policy.rule().apply(act)?;
         let name = About::Object.name(&self.object())?;
         let zone = by_name(act, &name)?.ok_or(Stop::Superseded)?;
-        let invalid = |why: String| Refusal::TldInvalid { field: "lists".into(), why };
+        if !self.marks.is_empty() && staged::pending(act, zone.id)?.is_some() {
+            return Err(staged::still_writing().into());
+        }
+        if let Some(number) = self.staged {
+            staged::commit(act, number, &name, &zone)?;
+        }
         if self.marks.len() > LISTED_MAX {
             return Err(invalid(format!("must differ in {LISTED_MAX} labels at most")).into());
         }
@@ -82,9 +91,7 @@ impl Rule for PolicyApply {
             if listed.class.as_deref().is_some_and(|class| !is_priced(class)) {
                 return Err(invalid(format!("must name classes with a price: {label} has none")).into());
             }
-            if listed.note.chars().count() > NOTE_MAX {
-                return Err(invalid(format!("must have short notes: that of {label} is too long")).into());
-            }
+            check_note(label, listed)?;
             let key = (zone.id, label.clone());
             let old = act.get(&MARK, &key)?;
             let since = old.as_ref().map_or(act.at, |old| old.since);
@@ -93,4 +100,11 @@ impl Rule for PolicyApply {
         }
         Ok(reply)
     }
+}
+
+pub(super) fn check_note(label: &str, listed: &Listed) -> Result<(), Refusal> {
+    if listed.note.chars().count() > NOTE_MAX {
+        return Err(invalid(format!("must have short notes: that of {label} is too long")));
+    }
+    Ok(())
 }

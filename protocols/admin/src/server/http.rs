@@ -7,7 +7,7 @@ use super::{
 };
 use crate::{
     PREFIX,
-    wire::{self, Failure, Kind, Operation},
+    wire::{self, Failure, Kind, Operation, size},
 };
 use bytes::Bytes;
 use http_body_util::{BodyExt, LengthLimitError, Limited};
@@ -33,8 +33,8 @@ use tokio::{
 };
 use tracing::info;
 
-/// The maximum size of a request's body, in octets.
-pub(super) const BODY_MAX: usize = 1 << 20;
+/// How many requests with long lists are served at a time. Each can take a gigabyte of memory.
+pub(super) const LONG_REQUESTS_MAX: usize = 2;
 /// Time limit for a request's header. An idle connection also ends after it.
 const HEADER_TIME: Duration = Duration::from_secs(30);
 /// Time limit for the client to receive an answer.
@@ -43,6 +43,8 @@ const ANSWER_TIME: Duration = Duration::from_secs(30);
 const CONNECTION_TIME: Duration = Duration::from_secs(3600);
 /// Time limit for a request's body.
 const BODY_TIME: Duration = Duration::from_secs(10);
+/// The same for a request with long lists.
+const LONG_BODY_TIME: Duration = Duration::from_secs(180);
 /// Time limit for the work. It is longer than any single command may take.
 const WORK_TIME: Duration = Duration::from_secs(300);
 
@@ -164,8 +166,11 @@ async fn answer<B: Backend, C: Control>(
     if request.method() != Method::POST {
         return Err(Failure::bad_request("method", "every operation is a POST with a JSON object"));
     }
-    let body = body(request).await?;
     let name = path.strip_prefix(PREFIX).unwrap_or_default();
+    let is_short = request.body().size_hint().upper().is_some_and(|bytes| bytes <= size::BODY_MAX as u64);
+    let is_long = !is_short && size::request_max(name) > size::BODY_MAX;
+    let _permit = if is_long { server.inner.long_requests.acquire().await.ok() } else { None };
+    let body = body(request, name, if is_long { LONG_BODY_TIME } else { BODY_TIME }).await?;
     if name == wire::ZoneExport::NAME {
         let context = context.needing(Some(Permission::RulesRead)).await?;
         return read::<wire::ZoneExport>(&body)?.stream(&context).await;
@@ -177,17 +182,12 @@ async fn answer<B: Backend, C: Control>(
     Ok(Text::Whole(Some(dispatch(context, name, &body).await?.into())))
 }
 
-async fn body(request: Request<Incoming>) -> Result<Bytes, Failure> {
-    let too_large = || {
-        Failure::bad_request(
-            "body_too_large",
-            format!("a request has at most {BODY_MAX} octets; send it in parts"),
-        )
-    };
-    if request.body().size_hint().lower() > BODY_MAX as u64 {
+async fn body(request: Request<Incoming>, name: &str, time: Duration) -> Result<Bytes, Failure> {
+    let (max, too_large) = (size::request_max(name), || size::too_large(name));
+    if request.body().size_hint().lower() > max as u64 {
         return Err(too_large());
     }
-    let collected = timeout(BODY_TIME, Limited::new(request.into_body(), BODY_MAX).collect());
+    let collected = timeout(time, Limited::new(request.into_body(), max).collect());
     match collected.await {
         Ok(Ok(body)) => Ok(body.to_bytes()),
         Ok(Err(e)) if e.is::<LengthLimitError>() => Err(too_large()),

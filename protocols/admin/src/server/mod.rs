@@ -66,6 +66,7 @@ use registry::{
 };
 use std::{future::Future, sync::Arc};
 use storage::{Fault, View};
+use tokio::sync::Semaphore;
 
 /// The maximum length of a reason, in characters. Registrars read it in a message.
 const REASON_MAX: usize = 255;
@@ -133,6 +134,7 @@ struct Inner<B, C> {
     hashing: Hashing,
     searches: Searches,
     tally: Tally,
+    long_requests: Semaphore,
 }
 
 impl<B, C> Clone for Server<B, C> {
@@ -145,7 +147,10 @@ impl<B: Backend, C: Control> Server<B, C> {
     pub fn new(site: Site<B, C>) -> Server<B, C> {
         let hashing = Hashing::new(site.keys.clone(), site.repository.clone());
         let tally = Tally { service: Service::Admin, metrics: site.metrics.clone() };
-        Server { inner: Arc::new(Inner { site, hashing, searches: Searches::default(), tally }) }
+        let long_requests = Semaphore::new(http::LONG_REQUESTS_MAX);
+        Server {
+            inner: Arc::new(Inner { site, hashing, searches: Searches::default(), tally, long_requests }),
+        }
     }
 
     /// Serves the Unix socket until shutdown is requested.

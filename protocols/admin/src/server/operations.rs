@@ -75,6 +75,7 @@ operations! {
     TldDiff RulesRead,
     TldPlan RulesRead,
     TldApply RulesDraft,
+    TldProgress RulesRead,
     TldMark RulesDraft,
     TldUnmark RulesDraft,
     MarkList RulesRead,

@@ -7,11 +7,10 @@ use crate::wire::{
 };
 use futures_util::{StreamExt, stream};
 use registry::{
-    About, Backend, DomainName, Refusal, Reply, Verb, tables,
+    About, Backend, DomainName, Refusal, Reply, Verb,
     tld::{self, MarkName, Tld, UnmarkName},
 };
-use std::ops::Bound;
-use storage::{Read, View};
+use storage::View;
 
 /// How many labels are processed at the same time: enough to fill the log's batches, but few compared to the commands
 /// of registrars.
@@ -83,7 +82,7 @@ pub(super) fn find(view: &View, text: &str) -> Result<(DomainName, Tld), Failure
 
 fn to_view(view: &View, name: &DomainName, tld: Tld) -> Result<TldView, Failure> {
     let (mut reserved, mut blocked) = (0, 0);
-    for item in view.range(&tables::MARK, marks_after(tld.id, None)) {
+    for item in tld::marks(view, tld.id, String::new())? {
         match item?.1.kind {
             Some(tld::MarkKind::Reserved | tld::MarkKind::Token) => reserved += 1,
             Some(tld::MarkKind::Blocked) => blocked += 1,
@@ -101,19 +100,13 @@ fn to_view(view: &View, name: &DomainName, tld: Tld) -> Result<TldView, Failure>
     })
 }
 
-type MarkRange = (Bound<(u64, String)>, Bound<(u64, String)>);
-
-fn marks_after(tld: u64, after: Option<String>) -> MarkRange {
-    (Bound::Excluded((tld, after.unwrap_or_default())), Bound::Excluded((tld + 1, String::new())))
-}
-
 impl<B: Backend, C: Control> Handle<B, C> for MarkList {
     async fn handle(self, context: &Context<B, C>) -> Result<MarkPage, Failure> {
         scan(context.view().await?, move |view| {
             let (_, tld) = find(view, &self.name)?;
             let mut marks = Vec::new();
-            for item in view.range(&tables::MARK, marks_after(tld.id, self.after)).take(PAGE + 1) {
-                let ((_, label), mark) = item?;
+            for item in tld::marks(view, tld.id, self.after.unwrap_or_default())?.take(PAGE + 1) {
+                let (label, mark) = item?;
                 let (kind, class) = (mark.kind.map(MarkKind::from), mark.class.map(Into::into));
                 marks.push(Mark { label, kind, since: Instant(mark.since), note: mark.note, class });
             }

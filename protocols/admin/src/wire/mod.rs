@@ -25,6 +25,7 @@ mod person;
 mod policy;
 mod registrar;
 mod secret;
+pub(crate) mod size;
 mod tld;
 mod verification;
 mod zone;
@@ -76,8 +77,8 @@ pub use moving::{
 pub use nodes::{NodeAllocate, NodeAllocated, NodeCertified, NodeCertify, NodeRemove, NodeRemoved, Role};
 pub use person::{PersonAdd, PersonList, PersonPassword, PersonRemove, PersonShow, PersonUpdate, PersonView};
 pub use policy::{
-    Applied, Mistake, Plan, Planned, PolicyChange, PolicyText, PolicyVersion, TldApply, TldDiff, TldExport,
-    TldHistory, TldPlan,
+    Applied, LIST_BYTES_MAX, LIST_LINES_MAX, ListProgress, Mistake, POLICY_BYTES_MAX, Plan, Planned,
+    PolicyChange, PolicyText, PolicyVersion, TldApply, TldDiff, TldExport, TldHistory, TldPlan, TldProgress,
 };
 pub use registrar::{
     RegistrarCertificate, RegistrarCreate, RegistrarList, RegistrarMoveAll, RegistrarMoved,

@@ -4,6 +4,13 @@ use super::{Instant, Operation};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
+/// The maximum size of a policy file, in bytes.
+pub const POLICY_BYTES_MAX: usize = 1 << 20;
+/// The maximum size of a list of premium or reserved names, in bytes.
+pub const LIST_BYTES_MAX: usize = 128 << 20;
+/// How many lines such a list can have besides its header.
+pub const LIST_LINES_MAX: usize = 2_000_000;
+
 /// Requests a zone's policy as a file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -84,7 +91,7 @@ pub struct TldApply {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Planned {
-    /// All mistakes in the file.
+    /// The mistakes in the files; of each file the first 1,000.
     Mistakes(Vec<Mistake>),
     Plan(Plan),
 }
@@ -111,12 +118,20 @@ pub struct Mistake {
     /// The line number, counted from 1.
     pub line: usize,
     pub message: String,
+    /// How many further mistakes of the same file are left out.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub more: usize,
+}
+
+#[allow(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
+fn is_zero(number: &usize) -> bool {
+    *number == 0
 }
 
 impl Mistake {
     /// A mistake in the policy file itself.
     pub fn at(line: usize, message: String) -> Mistake {
-        Mistake { list: None, line, message }
+        Mistake { list: None, line, message, more: 0 }
     }
 }
 
@@ -144,7 +159,7 @@ pub struct Plan {
     pub needs: Vec<String>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PolicyChange {
     pub key: String,
     /// The old value, as in a policy file. For a new zone it is the default.
@@ -153,10 +168,35 @@ pub struct PolicyChange {
     /// The rows of a list that are removed (`- …`), changed (`~ …`) or added (`+ …`).
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub rows: Vec<String>,
+    /// How many further rows are left out, by their sign.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub omitted: BTreeMap<String, u64>,
     /// When the new value takes effect, and for which names.
     pub effect: String,
     /// How many names it affects at once.
     pub names: u64,
+}
+
+/// Asks how far a long change to a zone's lists is.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct TldProgress {
+    pub name: String,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ListProgress {
+    /// How many labels change; 0: there is no such change.
+    pub labels: u64,
+    /// How many of them are stored or, once the change is applied, written.
+    pub done: u64,
+    /// Whether the change is in effect.
+    pub is_applied: bool,
+}
+
+impl Operation for TldProgress {
+    const NAME: &'static str = "tld/progress";
+    type Reply = ListProgress;
 }
 
 impl Operation for TldExport {

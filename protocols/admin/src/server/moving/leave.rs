@@ -16,11 +16,11 @@ use registry::{
     registrar, roid,
     seal::Keys,
     status::Statuses,
-    tables::{CONTACT, DOMAIN, DOMAIN_CONTACT, DOMAIN_HOST, HOST, MARK},
+    tables::{CONTACT, DOMAIN, DOMAIN_CONTACT, DOMAIN_HOST, HOST},
     tld::{self, DnssecForm, MarkKind, Tld},
     verification::{self, HolderKind},
 };
-use std::{collections::BTreeMap, ops::Bound};
+use std::collections::BTreeMap;
 use storage::{Index, Read, View};
 
 /// Reads everything that belongs to some zones from one view.
@@ -66,10 +66,8 @@ impl<'v> Departure<'v> {
     fn marks(&self, give: Give<'_>) -> Result<(), Failure> {
         for name in &self.zones {
             let Some(tld) = tld::by_name(self.view, name)? else { continue };
-            let labels =
-                (Bound::Included((tld.id, String::new())), Bound::Excluded((tld.id + 1, String::new())));
-            for row in self.view.range(&MARK, labels) {
-                let ((_, label), mark) = row?;
+            for row in tld::marks(self.view, tld.id, String::new())? {
+                let (label, mark) = row?;
                 let state = match mark.kind {
                     None => "",
                     Some(MarkKind::Reserved) => "reserved",

@@ -1,17 +1,14 @@
 //! What a person should know before carrying out a plan: consequences that are easy to miss, who is told, and what the plan
 //! needs.
 
-use super::{changes::count, labels::LabelChange};
+use super::changes::count;
 use registry::{
-    DomainName, Timestamp, domain, host,
+    DomainName, Timestamp, host,
     money::{Currency, Promotion, SUNRISE, Whom},
     tld::{self, AtExpiry, Comparison, Policy, early_rise},
 };
 use std::{cmp::Reverse, collections::BTreeSet};
 use storage::{Fault, Read, View};
-
-/// How many names a remark lists.
-const NAMED: usize = 5;
 
 /// Remarks about a change from `old` to `new`.
 pub fn thoughts(old: &Policy, new: &Policy) -> Vec<String> {
@@ -74,32 +71,6 @@ pub fn dearer(view: &View, old: &Policy, new: &Policy, now: Timestamp) -> Result
         ));
     }
     Ok(remarks)
-}
-
-/// Remarks about changes in the lists. An old list undoes what `tld reserve` and `tld block` did since.
-pub fn lists(view: &View, zone: &DomainName, labels: &[LabelChange<'_>]) -> Result<Vec<String>, Fault> {
-    let (mut freed, mut registered) = (Vec::new(), Vec::new());
-    for LabelChange { label, was, is } in labels {
-        if was.kind.is_some() && is.kind.is_none() {
-            freed.push(*label);
-        }
-        let Ok(name) = DomainName::parse(&format!("{label}.{zone}")) else { continue };
-        if domain::by_name(view, &name)?.is_some_and(|found| found.class != is.class) {
-            registered.push(*label);
-        }
-    }
-    let remarks = [
-        naming("This frees names that are reserved or blocked now", &freed),
-        naming("Registered names keep their class", &registered),
-    ];
-    Ok(remarks.into_iter().flatten().collect())
-}
-
-/// A remark with the first few labels, if there are any.
-fn naming(remark: &str, labels: &[&str]) -> Option<String> {
-    let (named, more) = labels.split_at(labels.len().min(NAMED));
-    let more = if more.is_empty() { String::new() } else { format!(" and {} more", more.len()) };
-    (!named.is_empty()).then(|| format!("{remark}: {}{more}.", named.join(", ")))
 }
 
 /// Warns of the times before and between the steps of a launch. The zone is open then, which is easy to overlook.

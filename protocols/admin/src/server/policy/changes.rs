@@ -56,7 +56,7 @@ fn keys(old: &Policy, new: &Policy) -> Vec<(&'static PolicyKey, PolicyChange)> {
             };
             changes.push((
                 key,
-                PolicyChange { key: key.name.to_owned(), rows, old, new, effect: String::new(), names: 0 },
+                PolicyChange { key: key.name.to_owned(), rows, old, new, ..PolicyChange::default() },
             ));
         }
     }
@@ -72,6 +72,7 @@ fn promotions(old: &Policy, new: &Policy) -> Vec<PolicyChange> {
         (was != is).then(|| PolicyChange {
             key: format!("promotion {name}"),
             rows: Vec::new(),
+            omitted: std::collections::BTreeMap::new(),
             old: discount(was),
             new: discount(is),
             effect: is.map_or_else(
@@ -159,11 +160,10 @@ fn price_change(kind: &BuyerKind, change: &PriceChange, old: &Policy, now: Times
     });
     PolicyChange {
         key: format!("{column} {}{rest}{who}", kind.currency),
-        rows: Vec::new(),
         old: price(change.was),
         new: price(change.is),
         effect: percent.unwrap_or_default() + &when,
-        names: 0,
+        ..PolicyChange::default()
     }
 }
 

@@ -5,7 +5,7 @@ use crate::{csv, wire::Mistake};
 use registry::{
     DomainName,
     money::STANDARD,
-    tld::{self, LISTED_MAX, Listed, MarkKind, NOTE_MAX},
+    tld::{self, Listed, MarkKind, NOTE_MAX},
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -71,7 +71,7 @@ impl Lists {
         };
         for (line, row) in rows {
             if let Err(message) = row.map_err(str::to_owned).and_then(&mut add) {
-                self.mistakes.push(Mistake { list: Some(list.to_owned()), line, message });
+                self.mistakes.push(Mistake { list: Some(list.to_owned()), line, message, more: 0 });
             }
         }
         found
@@ -120,12 +120,6 @@ impl Lists {
              list, so that you can change it too"
         );
         Some(Mistake::at(file.line("price"), message))
-    }
-
-    /// The mistake if there are too many differences for one command.
-    pub fn too_many(file: &PolicyFile, count: usize) -> Option<Mistake> {
-        let message = format!("the lists differ in {count} names; at most {LISTED_MAX} can change at once");
-        (count > LISTED_MAX).then(|| Mistake::at(file.line("premium"), message))
     }
 }
 

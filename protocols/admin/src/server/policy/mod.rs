@@ -7,6 +7,7 @@ mod file;
 mod idle;
 mod labels;
 mod lists;
+mod long;
 mod versions;
 
 use super::{Context, Control, Handle, scan, tld::find};
@@ -16,13 +17,14 @@ use crate::wire::{
 };
 pub use changes::amounts;
 pub use file::{PolicyFile, read};
+use labels::Summary;
 pub use labels::list_changes;
-use lists::Lists;
+use lists::{Lists, Marks};
 use registry::{
     Actor, Backend, DomainName, Outcome, Refusal, Timestamp, Verb, apply,
     journal::JournalKey,
     level,
-    tld::{self, Listed, NewPolicy, Policy, PolicyApply, PolicySet, Tld, TldCreate},
+    tld::{self, Listed, NewPolicy, Policy, PolicyApply, PolicySet, Tld, TldCreate, Upload},
 };
 use ring::digest::{SHA256, digest};
 use std::collections::BTreeMap;
@@ -31,7 +33,10 @@ use storage::{Read, View, codec};
 /// A file without mistakes, ready to be applied.
 struct Draft {
     plan: Plan,
-    verb: Verb,
+    policy: NewPolicy,
+    marks: Marks,
+    /// Set if the marks have to be stored in parts.
+    upload: Option<Upload>,
 }
 
 impl<B: Backend, C: Control> Handle<B, C> for TldExport {
@@ -56,7 +61,7 @@ impl<B: Backend, C: Control> Handle<B, C> for TldExport {
 impl<B: Backend, C: Control> Handle<B, C> for TldPlan {
     async fn handle(self, context: &Context<B, C>) -> Result<Planned, Failure> {
         // some changes need a reason, and the plan says so
-        Ok(match draft(&context.because("a plan")?, &self.file, &self.lists).await? {
+        Ok(match draft(&context.because("a plan")?, self.file, self.lists).await? {
             Ok(draft) => Planned::Plan(draft.plan),
             Err(mistakes) => Planned::Mistakes(mistakes),
         })
@@ -66,7 +71,7 @@ impl<B: Backend, C: Control> Handle<B, C> for TldPlan {
 impl<B: Backend, C: Control> Handle<B, C> for TldApply {
     async fn handle(self, context: &Context<B, C>) -> Result<Applied, Failure> {
         let context = context.because(&self.reason)?;
-        let draft = match draft(&context, &self.file, &self.lists).await? {
+        let draft = match draft(&context, self.file, self.lists).await? {
             Ok(draft) => draft,
             Err(mistakes) => return Ok(Applied::Mistakes(mistakes)),
         };
@@ -77,7 +82,14 @@ impl<B: Backend, C: Control> Handle<B, C> for TldApply {
             let message = "the file says what holds already; there is nothing to apply";
             return Err(Failure::new(Kind::Refused, "nothing_to_do", message));
         }
-        let (svtrid, _) = context.write(draft.verb).await?;
+        let verb = match draft.upload {
+            Some(upload) => {
+                let staged = Some(long::stage(&context, upload, &draft.marks).await?);
+                Verb::PolicyApply(Box::new(PolicyApply { policy: draft.policy, marks: Vec::new(), staged }))
+            }
+            None => verb(draft.policy, draft.marks),
+        };
+        let (svtrid, _) = context.write(verb).await?;
         Ok(Applied::Done { svtrid: svtrid.to_string(), plan: draft.plan })
     }
 }
@@ -85,15 +97,24 @@ impl<B: Backend, C: Control> Handle<B, C> for TldApply {
 /// Reads a file and compares it with the zone's present policy.
 async fn draft<B: Backend, C: Control>(
     context: &Context<B, C>,
-    text: &str,
-    lists: &BTreeMap<String, String>,
+    text: String,
+    lists: BTreeMap<String, String>,
 ) -> Result<Result<Draft, Vec<Mistake>>, Failure> {
-    let (file, by) = (file::read(text), context.by.clone());
-    let lists = Lists::read(&file, lists);
-    let lacks_mail = !file.policy.verify.is_empty() && context.site().control.mail_server().is_none();
-    let mut draft = scan(context.view().await?, move |view| compare(view, &by, file, &lists)).await?;
+    let (by, has_mail) = (context.by.clone(), context.site().control.mail_server().is_some());
+    let mut draft = scan(context.view().await?, move |view| {
+        let too_large = long::too_large(&text, &lists);
+        if !too_large.is_empty() {
+            return Ok(Err(too_large));
+        }
+        let file = file::read(&text);
+        let read = Lists::read(&file, &lists);
+        drop(lists);
+        Ok(compare(view, &by, file, read)?.map_err(long::first_mistakes))
+    })
+    .await?;
     if let Ok(draft) = &mut draft
-        && lacks_mail
+        && !has_mail
+        && !draft.policy.parts().1.verify.is_empty()
     {
         let thought = "This node sends no mail. Unless the leader does, no holder is asked, and names leave the zone: see \
                        [mail] in cluster.toml.";
@@ -106,10 +127,10 @@ fn compare(
     view: &View,
     by: &Actor,
     mut file: PolicyFile,
-    lists: &Lists,
+    mut lists: Lists,
 ) -> Result<Result<Draft, Vec<Mistake>>, Failure> {
     let mut mistakes = file.mistakes.clone();
-    mistakes.extend(lists.mistakes.iter().cloned());
+    mistakes.append(&mut lists.mistakes);
     let Some(zone) = &file.zone else { return Ok(Err(mistakes)) };
     let name = match DomainName::parse(zone) {
         Ok(name) => name,
@@ -126,16 +147,19 @@ fn compare(
     let listed = old.as_ref().map(|old| tld::lists(view, old.id, None)).transpose()?.unwrap_or_default();
     let marks = lists.differences(&listed);
     mistakes.extend(lists.unpriced(file, &listed));
-    mistakes.extend(Lists::too_many(file, marks.len()));
+    drop(lists);
+    mistakes.extend(long::needs_level(file, &marks, level::of(view)?));
     let (before, at) = (old.as_ref().map(|old| &old.policy), Timestamp(view.header().state_time));
     mistakes.extend(conflicts::all(view, by, &name, before, file)?);
     if !mistakes.is_empty() {
-        mistakes.sort_by(|one, other| (&one.list, one.line).cmp(&(&other.list, other.line)));
-        mistakes.dedup();
         return Ok(Err(mistakes));
     }
     let number = number(&name, old.as_ref().map(|old| old.row), file, &marks);
-    let verb = with_marks(verb(view.header().index, &name, old.as_ref(), file), marks);
+    let policy = new_policy(view.header().index, &name, old.as_ref(), file);
+    let upload = long::is_long(&marks).then(|| long::upload(&name, view.header().index, &marks));
+    // of a long change, the first part stands for all: the rows were checked above
+    let verb =
+        verb(policy.clone(), if upload.is_some() { long::first_part(&marks) } else { &marks }.to_vec());
     // the rule may find further reasons to refuse, for example in other zones
     let mut needs = Vec::new();
     match apply::plan(view, by, &verb, at)?.0 {
@@ -149,7 +173,11 @@ fn compare(
     }
     let (told, early) = before.map_or(Ok((0, None)), |old| advice::prices(view, old, &file.policy))?;
     needs.extend(early.map(|early| format!("--reason, because {early}")));
-    let Description { changes, thoughts } = describe(view, &verb, at)?;
+    let (mut labels, unlisted) = (Summary::default(), Listed::default());
+    for (label, is) in &marks {
+        labels.add(view, name.as_str(), label, [listed.get(label).unwrap_or(&unlisted), is])?;
+    }
+    let Description { changes, thoughts } = description(view, policy.parts(), labels, at)?;
     let plan = Plan {
         zone: name.to_string(),
         number,
@@ -161,7 +189,7 @@ fn compare(
         told,
         needs,
     };
-    Ok(Ok(Draft { plan, verb }))
+    Ok(Ok(Draft { plan, policy, marks, upload }))
 }
 
 /// What the author of a policy and the second person both read.
@@ -173,24 +201,33 @@ pub struct Description {
 
 /// Describes what a command would do to a zone's policy and lists. For other commands this is empty.
 pub fn describe(view: &View, verb: &Verb, at: Timestamp) -> Result<Description, Failure> {
-    let ((zone, new), labels) = match verb {
-        Verb::TldCreate(create) => ((&*create.name, &create.policy), Vec::new()),
-        Verb::PolicySet(set) => ((&*set.zone, &set.policy), Vec::new()),
-        Verb::PolicyApply(apply) => (apply.policy.parts(), labels::compare(view, apply)?),
+    let (policy, labels) = match verb {
+        Verb::TldCreate(create) => ((&*create.name, &create.policy), Summary::default()),
+        Verb::PolicySet(set) => ((&*set.zone, &set.policy), Summary::default()),
+        Verb::PolicyApply(apply) => (apply.policy.parts(), Summary::of(view, apply)?),
         _ => return Ok(Description::default()),
     };
+    description(view, policy, labels, at)
+}
+
+fn description(
+    view: &View,
+    (zone, new): (&str, &Policy),
+    labels: Summary,
+    at: Timestamp,
+) -> Result<Description, Failure> {
     let Ok(zone) = DomainName::parse(zone) else { return Ok(Description::default()) };
     let before = tld::by_name(view, &zone)?.map(|old| old.policy);
     let old = before.as_ref();
-    let changes = [changes::planned(view, &zone, old, new, at)?, labels::by_list(&labels)];
     let thoughts = [
-        advice::lists(view, &zone, &labels)?,
+        labels.remarks(),
         old.map(|old| advice::thoughts(old, new)).unwrap_or_default(),
         old.map(|old| advice::dearer(view, old, new, at)).transpose()?.unwrap_or_default(),
         advice::open_times(new, at),
         advice::unknown_phases(new, at),
         advice::publication(view, &zone, old, new)?,
     ];
+    let changes = [changes::planned(view, &zone, old, new, at)?, labels.changes()];
     Ok(Description { changes: changes.concat(), thoughts: thoughts.concat() })
 }
 
@@ -217,27 +254,23 @@ fn usual_suffix(name: &DomainName) -> Option<String> {
     fits.then_some(last)
 }
 
-/// The command that applies the file. At `index`, nothing in the zone prevented it.
-fn verb(index: u64, name: &DomainName, old: Option<&Tld>, file: &PolicyFile) -> Verb {
+/// The policy of the file. At `index`, nothing in the zone prevented it.
+fn new_policy(index: u64, name: &DomainName, old: Option<&Tld>, file: &PolicyFile) -> NewPolicy {
     let (zone, policy) = (name.to_string(), file.policy.clone());
     let Some(old) = old else {
         let roid_suffix = file.roid_suffix.clone().or_else(|| usual_suffix(name)).unwrap_or_default();
-        return Verb::TldCreate(Box::new(TldCreate { name: zone, roid_suffix, policy }));
+        return NewPolicy::Create(Box::new(TldCreate { name: zone, roid_suffix, policy }));
     };
-    Verb::PolicySet(Box::new(PolicySet { zone, revision: old.row, policy, complete: Some(index) }))
+    NewPolicy::Set(Box::new(PolicySet { zone, revision: old.row, policy, complete: Some(index) }))
 }
 
-/// Adds the lists, so that everything is in one command.
-fn with_marks(verb: Verb, marks: Vec<(String, Listed)>) -> Verb {
-    if marks.is_empty() {
-        return verb;
+/// The command that applies a policy and its lists at once.
+fn verb(policy: NewPolicy, marks: Marks) -> Verb {
+    match policy {
+        NewPolicy::Create(create) if marks.is_empty() => Verb::TldCreate(create),
+        NewPolicy::Set(set) if marks.is_empty() => Verb::PolicySet(set),
+        policy => Verb::PolicyApply(Box::new(PolicyApply { policy, marks, staged: None })),
     }
-    let policy = match verb {
-        Verb::TldCreate(create) => NewPolicy::Create(create),
-        Verb::PolicySet(set) => NewPolicy::Set(set),
-        other => return other,
-    };
-    Verb::PolicyApply(Box::new(PolicyApply { policy, marks }))
 }
 
 /// A short number that identifies this exact plan: the present policy and the new one. Only somebody who has seen the
