@@ -2,7 +2,13 @@
 
 use crate::{
     program::{ask, done},
-    support::Node,
+    support::{KEYS, Node},
+};
+use registry::{
+    Actor, Outcome, Reply, SvTrid, Verb,
+    disclosure::{self, Code, DisclosureAsk, DisclosureConfirm, Part, Petition, Requester},
+    seal::NONCE,
+    verification::Claim,
 };
 use serde_json::Value;
 use std::{fs, process::Command};
@@ -44,6 +50,34 @@ async fn control_characters_are_escaped_in_text_json_and_errors() {
     let usage = ask(&node, &["journal", "--rows", "\u{9b}\u{202e}"]).await;
     assert_harmless(&usage.err);
     assert_eq!((usage.status, usage.err.contains(r"\u{9b}\u{202e}")), (2, true), "{}", usage.err);
+}
+
+#[tokio::test]
+async fn a_stranger_can_not_reach_the_terminal_through_a_disclosure_request() {
+    let node = Node::start().await;
+    done(&node, &["tld", "create", "example", "--minimum-data"]).await;
+    let (keys, code) = ((&*KEYS, "main"), Code::of(&Code::text([1; 12])));
+    let why = format!("case 1\u{1b}[2J\u{1b}]0;title\u{7}\n{HOSTILE}");
+    let petition =
+        Petition { name: HOSTILE.into(), email: "a@example.net".into(), why, language: "en".into() };
+    let request = DisclosureAsk {
+        requester: Requester::Person([1; 32]),
+        name: "name.example".into(),
+        ground: "crime".into(),
+        fields: [Claim::Name].into_iter().collect(),
+        is_urgent: false,
+        wants_silence: false,
+        code,
+        petition: disclosure::seal(keys, (&code, Part::Petition), [3; NONCE], &petition).unwrap(),
+        copy: None,
+    };
+    let run = |seq, verb| node.solo.run(verb, Actor::System, SvTrid { node: 7, boot: 7, seq }).unwrap();
+    let asked = run(1, Verb::DisclosureAsk(Box::new(request)));
+    let Outcome::Done(Reply::Request { number, .. }) = asked else { panic!("{asked:?}") };
+    run(2, Verb::DisclosureConfirm(DisclosureConfirm { number }));
+    let shown = done(&node, &["disclosure", "show", &number.to_string(), "--reason", "x"]).await;
+    assert_harmless(&shown);
+    assert!(shown.contains(r"case 1\u{1b}[2J\u{1b}]0;title\u{7}") && shown.contains(ESCAPED), "{shown}");
 }
 
 #[tokio::test]
