@@ -136,6 +136,14 @@ impl Log {
         self.note(Effect::Changed, false, place, what.as_ref());
     }
 
+    /// Passes on a notice of the table reader.
+    pub fn of_table(&self, place: &Place, message: &str) {
+        match message.strip_prefix("skipped ").or_else(|| message.strip_prefix("ignored ")) {
+            Some(what) => self.ignored(place, what),
+            None => self.assumed(place, message),
+        }
+    }
+
     fn note(&self, effect: Effect, is_loss: bool, place: &Place, what: &str) {
         let Some(entries) = &self.0 else { return };
         let notices = &mut entries.borrow_mut().notices;

@@ -1,5 +1,5 @@
 //! Files with the objects of a whole registry: escrow deposits (RFC 8909 and RFC 9022, in the XML and the CSV model),
-//! and plain CSV files with simple column names.
+//! and plain CSV files with simple column names. The exports of CoCCA can be read too.
 //!
 //! [`Source`] reads any of them, and [`Target`] writes them. Both work object by object, so a file may be larger than
 //! memory. Only the CSV model of deposits spreads an object over several files, which are kept in memory.
@@ -10,6 +10,7 @@
 
 mod audit;
 mod census;
+mod cocca;
 mod common;
 mod compare;
 mod deposit;

@@ -3,6 +3,7 @@
 use crate::{
     Kind, Object, Time,
     audit::{Audit, Log},
+    cocca,
     deposit::Deposit,
     folder,
     plain::Folder,
@@ -27,6 +28,8 @@ pub enum Form {
     Tables,
     /// Plain CSV files with simple column names.
     Plain,
+    /// The CSV exports of CoCCA, which can only be read.
+    Cocca,
 }
 
 impl fmt::Display for Form {
@@ -35,6 +38,7 @@ impl fmt::Display for Form {
             Form::Xml => "escrow deposit (XML)",
             Form::Tables => "escrow deposit (CSV)",
             Form::Plain => "plain CSV files",
+            Form::Cocca => "CoCCA export",
         })
     }
 }
@@ -67,10 +71,11 @@ pub struct Source {
 enum What {
     Deposit(Deposit),
     Folder(Folder),
+    Cocca(cocca::Export),
 }
 
 impl Source {
-    /// Opens a deposit's XML file, a workbook, or a folder with a deposit or with plain files.
+    /// Opens a deposit's XML file, a workbook, or a folder with a deposit, plain files or an export of CoCCA.
     ///
     /// # Errors
     /// There is no such file, or it is in none of the formats.
@@ -81,7 +86,10 @@ impl Source {
         let entries = folder::entries(path)?;
         let xml: Vec<_> = entries.iter().filter(|entry| folder::has_extension(entry, &["xml"])).collect();
         let what = match xml[..] {
-            [] => What::Folder(Folder::open(path, &entries)?),
+            [] => match cocca::Export::find(&entries) {
+                Some(export) => What::Cocca(export),
+                None => What::Folder(Folder::open(path, &entries)?),
+            },
             [file] => open_file(file)?,
             _ => {
                 return Err(Trouble::of_file(
@@ -105,6 +113,7 @@ impl Source {
             What::Deposit(deposit) if deposit.has_tables() => Form::Tables,
             What::Deposit(_) => Form::Xml,
             What::Folder(_) => Form::Plain,
+            What::Cocca(_) => Form::Cocca,
         }
     }
 
@@ -112,7 +121,7 @@ impl Source {
     pub fn watermark(&self) -> Option<Time> {
         match &self.what {
             What::Deposit(deposit) => deposit.watermark,
-            What::Folder(_) => None,
+            What::Folder(_) | What::Cocca(_) => None,
         }
     }
 
@@ -148,6 +157,7 @@ impl Source {
         match &self.what {
             What::Deposit(deposit) => deposit.read(kinds, log, each),
             What::Folder(folder) => folder.read(kinds, log, each).map(|()| Summary::default()),
+            What::Cocca(export) => export.read(kinds, log, each).map(|()| Summary::default()),
         }
     }
 
@@ -155,6 +165,7 @@ impl Source {
         match &self.what {
             What::Deposit(deposit) => deposit.files().collect(),
             What::Folder(folder) => folder.files().collect(),
+            What::Cocca(export) => export.files().collect(),
         }
     }
 

@@ -51,6 +51,7 @@ impl Target {
             Form::Xml => Out::Xml(Box::new(Xml::create(folder, title)?)),
             Form::Tables => Out::Tables(Box::new(Tables::create(folder, title)?)),
             Form::Plain => Out::Plain(Files::create(folder)?),
+            Form::Cocca => return Err(Trouble::of_file(folder, "the exports of CoCCA can only be read")),
         };
         Ok(Target { out, counts: BTreeMap::new(), folder: folder.to_owned() })
     }

@@ -2,6 +2,8 @@
 
 #![allow(clippy::unwrap_used, reason = "a test may end at any line")]
 
+mod cocca;
+
 use escrow::{
     Address, Attribute, Contact, Disclose, Domain, Ds, Form, Host, Key, Kind, Object, Past, Phone, Postal,
     Registrar, Reserved, Rgp, Source, Target, Time, Title, Transfer, Trouble,

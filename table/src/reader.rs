@@ -32,6 +32,7 @@ pub struct Row {
     names: Arc<[&'static str]>,
     /// In the layout's order.
     values: Vec<Value>,
+    ignored: Vec<(usize, String)>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -66,6 +67,11 @@ impl Row {
     /// As [`Row::get`], but with the spaces that stand inside quotes.
     pub fn exact(&self, column: &str) -> &str {
         self.find(column).map_or("", |value| &value.text)
+    }
+
+    /// The values in columns that the layout ignores, each with its index in the [header](Reader::header).
+    pub fn ignored(&self) -> impl Iterator<Item = (usize, &str)> {
+        self.ignored.iter().map(|(at, value)| (*at, value.as_str()))
     }
 }
 
@@ -141,7 +147,7 @@ impl<'a> Reader<'a> {
             self.note(line, "a value in quotes continues on the next line");
         }
         self.fit(&mut record)?;
-        let mut values = vec![Value::default(); self.names.len()];
+        let (mut values, mut ignored) = (vec![Value::default(); self.names.len()], Vec::new());
         for (at, (cell, is_quoted)) in record.cells.into_iter().zip(record.quoted).enumerate().take(width) {
             match self.shape.slots[at] {
                 Slot::Column(index) if is_literal(at, self.header()) => {
@@ -149,9 +155,11 @@ impl<'a> Reader<'a> {
                     values[index] = Value { text, is_literal: true, is_null: false };
                 }
                 Slot::Column(index) => values[index] = self.value(line, index, cell, is_quoted)?,
-                Slot::Unnamed if trim(&cell).is_empty() => {}
+                Slot::Unnamed | Slot::Ignored if trim(&cell).is_empty() => {}
+                Slot::Ignored => ignored.push((at, cell)),
                 Slot::Unnamed if self.layout.ignores_unknown && self.shape.header.is_some() => {
                     self.note(line, "ignored a value in a column without a name");
+                    ignored.push((at, cell));
                 }
                 Slot::Unnamed => {
                     let message = format!(
@@ -160,10 +168,10 @@ impl<'a> Reader<'a> {
                     );
                     return Err(Error::of_row(line, message));
                 }
-                Slot::Escaped | Slot::Ignored => {}
+                Slot::Escaped => {}
             }
         }
-        Ok(Some(Row { line, names: self.names.clone(), values }))
+        Ok(Some(Row { line, names: self.names.clone(), values, ignored }))
     }
 
     fn is_skipped(&mut self, record: &Record, escaped: &str) -> bool {

@@ -68,11 +68,7 @@ pub(super) fn objects<E: From<Trouble>>(
     // the notice without a line is about the other sheets, which the folder reports
     for (line, what) in reader.notices().into_iter().filter_map(|notice| Some((notice.line?, notice.message)))
     {
-        let place = Place { file: file.clone(), line };
-        match what.strip_prefix("skipped ").or_else(|| what.strip_prefix("ignored ")) {
-            Some(what) => log.ignored(&place, what),
-            None => log.assumed(&place, what),
-        }
+        log.of_table(&Place { file: file.clone(), line }, &what);
     }
     Ok(())
 }

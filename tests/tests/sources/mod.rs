@@ -1,8 +1,10 @@
 //! Imports from the registry systems of `docs/SOURCES.md`, through to the values in the registry.
 
+mod cocca;
 mod mariadb;
 mod php;
 
+use std::{fs, path::Path};
 use tests::process::Registry;
 
 const NOW: &str = "2027-03-01T12:00:00Z";
@@ -19,4 +21,14 @@ fn assert_contains(text: &str, parts: &[&str]) {
     for part in parts {
         assert!(text.contains(part), "{part:?} is missing in\n{text}");
     }
+}
+
+/// Checks the row of an exported file that begins with this name.
+#[track_caller]
+fn assert_row(file: &Path, name: &str, parts: &[&str]) {
+    let text = fs::read_to_string(file).unwrap();
+    let Some(row) = text.lines().find(|row| row.starts_with(name)) else {
+        panic!("{name} is missing in\n{text}")
+    };
+    assert_contains(row, parts);
 }

@@ -1,6 +1,6 @@
 //! Runs `packaging/from-php-namingo` against a real MariaDB, and imports what it writes.
 
-use super::{NOW, admin, assert_contains, mariadb::MariaDb};
+use super::{NOW, admin, assert_contains, assert_row, mariadb::MariaDb};
 use serde_json::{Value, json};
 use std::{env, fs, os::unix::fs::PermissionsExt, path::Path, process::Command};
 use tempfile::TempDir;
@@ -126,10 +126,7 @@ fn registrars_keep_their_data_and_access_rules(registry: &Registry, files: &Path
 fn domains_keep_their_values(registry: &Registry, folder: &Path) {
     let copy = folder.join("copy");
     admin(registry, &format!("export {} --zone moved --reason test", copy.display()));
-    let check = |file: &str, name: &str, parts: &[&str]| {
-        let text = read(copy.join(file));
-        assert_contains(text.lines().find(|row| row.starts_with(name)).unwrap_or(&text), parts);
-    };
+    let check = |file: &str, name: &str, parts: &[&str]| assert_row(&copy.join(file), name, parts);
     let ds = format!("4711 13 2 {}", "A5".repeat(32));
     let links = "c-open,c-private,c-open c-private,c-open,ns.outside.invalid ns1.clear.moved";
     for (name, parts) in [
