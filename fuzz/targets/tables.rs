@@ -1,0 +1,72 @@
+//! Reads a table with several layouts, and its cells as dates and amounts. An input with several files is the content of
+//! a workbook: changes to a packed one would only break its checksums.
+
+#![no_main]
+
+use std::io::{Cursor, Write};
+use table::{Cell, Column, Layout, Reader, Records, Source, Writer};
+use zip::{CompressionMethod, ZipWriter, write::SimpleFileOptions};
+
+const COLUMNS: [Column; 5] = [
+    Column::required("name").aliases(&["label", "id", "reference"]),
+    Column::optional("registrar").aliases(&["class", "kind"]),
+    Column::optional("expiry").aliases(&["date", "value_date"]),
+    Column::optional("amount"),
+    Column::optional("note"),
+];
+
+libfuzzer_sys::fuzz_target!(|input: &[u8]| {
+    let workbook = workbook(input);
+    let bytes = workbook.as_deref().unwrap_or(input);
+    let strict = || Layout::new(COLUMNS);
+    for layout in [
+        strict().ignore_unknown_columns().nulls().sheet("domains"),
+        strict().optional_header().comments().last_takes_rest(),
+    ] {
+        let Ok(reader) = Reader::new(Source::bytes(bytes), &layout) else { continue };
+        let columns = reader.columns();
+        for row in reader.flatten() {
+            columns.iter().for_each(|column| read_value(row.get(column)));
+        }
+    }
+    drop(table::to_text(bytes, &strict().optional_header()));
+    if let Ok(records) = Records::new(Source::bytes(bytes), ',') {
+        records.columns(COLUMNS.len()).for_each(drop);
+    }
+    if let Some(text) = str::from_utf8(input).ok().filter(|_| workbook.is_none()) {
+        survives_an_export(text);
+    }
+});
+
+fn workbook(input: &[u8]) -> Option<Vec<u8>> {
+    if !input.starts_with(b">>> ") {
+        return None;
+    }
+    let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
+    for (name, content) in fuzz::files(input) {
+        zip.start_file(name, SimpleFileOptions::default().compression_method(CompressionMethod::Stored))
+            .ok()?;
+        zip.write_all(&content).ok()?;
+    }
+    Some(zip.finish().ok()?.into_inner())
+}
+
+fn read_value(text: &str) {
+    if let Ok(time) = table::parse_time(text) {
+        if let Ok(again) = table::parse_time(&time.to_string()) {
+            assert_eq!(again, time, "{text:?}");
+        }
+    }
+    for decimals in [0, 2, 3] {
+        drop(table::parse_amount(text, decimals));
+    }
+}
+
+fn survives_an_export(text: &str) {
+    let mut writer = Writer::export(Vec::new(), &["name", "note"]).unwrap();
+    writer.row([Cell::Plain("a.test"), Cell::Text(text)]).unwrap();
+    let file = writer.finish().unwrap();
+    let rows: Vec<_> = Reader::new(Source::bytes(&file), &Layout::new(COLUMNS).nulls()).unwrap().collect();
+    assert_eq!(rows.len(), 1);
+    assert_eq!(rows[0].as_ref().unwrap().value("note").unwrap_or_default(), text);
+}
