@@ -2,15 +2,16 @@
 
 use crate::{
     answer::{Answer, Stop},
+    columns::columns,
     target::Target,
 };
-use admin::wire::{JobsDiscard, JobsQuery, JobsResume};
+use admin::wire::{Instant, JobView, JobsDiscard, JobsQuery, JobsResume, JobsStatus};
 use clap::Subcommand;
 use cluster::hint;
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Show whether zone publishing is on hold after a restore.
+    /// Show the background jobs of all nodes, and whether zones and mail are on hold after a restore.
     #[command(after_long_help = "Example:\n  namingo-admin jobs status")]
     Status,
     /// Resume publishing zones. Run this only on the live registry.
@@ -34,7 +35,7 @@ impl Command {
                     ),
                     None => "nothing is held".to_owned(),
                 };
-                Answer::new(&status, hint::complete(&text))
+                Answer::new(&status, hint::complete(&(text + &job_table(&status))))
             }
             Command::Discard => {
                 let done = client.call(&JobsDiscard {}).await?;
@@ -55,4 +56,25 @@ impl Command {
             }
         }
     }
+}
+
+/// Jobs that need attention come first.
+fn job_table(status: &JobsStatus) -> String {
+    let time = |at: &Option<Instant>| at.as_ref().map_or_else(|| "never".to_owned(), ToString::to_string);
+    let row = |job: &JobView| {
+        let error = job.last_error.as_ref().map(|error| format!("{}: {error}", time(&job.last_error_at)));
+        let (node, state) = (job.node.to_string(), job.state().to_owned());
+        [node, job.name.clone(), state, time(&job.last_success), error.unwrap_or_default()]
+    };
+    let mut jobs: Vec<&JobView> = status.jobs.iter().collect();
+    jobs.sort_by_key(|job| (!job.overdue, job.consecutive_failures == 0));
+    let rows: Vec<_> = jobs.into_iter().map(row).collect();
+    let mut text = String::from("\n");
+    if !rows.is_empty() {
+        text += &format!("\n{}", columns(["NODE", "JOB", "STATE", "LAST SUCCESS", "LAST ERROR"], &rows));
+    }
+    for node in &status.unreachable_nodes {
+        text += &format!("node {node} did not report its jobs: it is down or older, or you asked an edge\n");
+    }
+    text
 }

@@ -7,7 +7,7 @@ use std::{
 };
 use tokio::time::Instant;
 
-/// The longest text of an error, in characters.
+/// The longest text of an error, in bytes.
 const ERROR_MAX: usize = 300;
 
 /// A job on one node, since that node started. Nodes send this to each other, so its fields must not change.
@@ -78,8 +78,7 @@ impl Record {
 
     /// Logs an error only if it differs from that of the run before.
     pub fn failed(&self, error: &str) {
-        let text: String =
-            error.chars().take(ERROR_MAX).map(|c| if c.is_control() { ' ' } else { c }).collect();
+        let text = error[..error.floor_char_boundary(ERROR_MAX)].replace(char::is_control, " ");
         let mut state = self.state();
         let is_repeated =
             state.consecutive_failures > 0 && state.last_error.as_ref().is_some_and(|last| last.text == text);

@@ -39,6 +39,7 @@ pub struct Operator {
     mail: Option<mail::Settings>,
     watch: Arc<dns::Watch>,
     metrics: NodeMetrics,
+    frame: job::Frame,
 }
 
 impl Operator {
@@ -47,7 +48,7 @@ impl Operator {
         bundle: &Bundle,
         (ring, svtrids): (Arc<KeyRing>, Arc<SvTrids>),
         (backups, drills, mail): (Arc<Backups>, Arc<Drills>, Option<mail::Settings>),
-        (watch, metrics): (Arc<dns::Watch>, NodeMetrics),
+        (watch, metrics, frame): (Arc<dns::Watch>, NodeMetrics, job::Frame),
     ) -> Operator {
         Operator {
             cluster,
@@ -59,6 +60,7 @@ impl Operator {
             mail,
             watch,
             metrics,
+            frame,
         }
     }
 
@@ -168,6 +170,10 @@ impl Control for Operator {
             tries += 1;
             tokio::time::sleep(REMOVE_PAUSE).await;
         }
+    }
+
+    async fn jobs(&self) -> (Vec<admin::wire::JobView>, Vec<u64>) {
+        crate::jobs::status::of_cluster(&self.cluster, &self.frame).await
     }
 
     fn secondaries(&self) -> Vec<SecondaryView> {

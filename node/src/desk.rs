@@ -5,7 +5,7 @@ use crate::{consensus::Peers, control::Operator, jobs::Elections};
 use activity::{Activity, Found, Query};
 use admin::{
     BackupKeeper, Control, Driller,
-    wire::{BackupStatus, DrillKind, DrillReport},
+    wire::{BackupStatus, DrillKind, DrillReport, JobView},
 };
 use futures_util::future::join_all;
 use panel::{Cluster, Health, Later, Member};
@@ -59,6 +59,10 @@ impl Cluster for Desk {
 
     fn backups(&self) -> Later<'_, Result<BackupStatus, String>> {
         Box::pin(self.operator.backups())
+    }
+
+    fn jobs(&self) -> Later<'_, (Vec<JobView>, Vec<u64>)> {
+        Box::pin(self.operator.jobs())
     }
 
     fn allows_drills(&self) -> bool {

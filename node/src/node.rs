@@ -151,13 +151,14 @@ async fn live(
     jobs.start(&mut tasks, file, bundle, demo);
     let backups = Backups::start(&mut tasks, file, bundle, &jobs);
     let (drills, mut restarts) = Drills::prepare(file, bundle, &jobs, staged, &backups)?;
-    requests::attend(&cluster, &ring, &drills, activity.clone());
+    requests::attend(&jobs, &drills, activity.clone());
     tasks.spawn(jobs.clone().count_usage(activity.clone()));
     tasks.spawn(jobs.clone().send_mail(letters.clone()));
     let (trigger, shutdown) = net::shutdown();
     let endpoint = (section.addresses.admin.listener(), service_metrics.clone());
     let (sealing, watch) = ((ring.clone(), trids.clone()), Arc::new(dns::Watch::default()));
-    let (kept, monitoring) = ((backups, drills, letters.clone()), (watch.clone(), node_metrics.clone()));
+    let (kept, monitoring) =
+        ((backups, drills, letters.clone()), (watch.clone(), node_metrics.clone(), jobs.frame.clone()));
     let operator = control::Operator::new(cluster.clone(), bundle, sealing, kept, monitoring);
     tasks.spawn(control::serve(bundle, socket_dir, endpoint, operator.clone(), shutdown.clone()).await?);
     collect(&mut registry, &data.store, &watch);

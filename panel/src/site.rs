@@ -1,7 +1,7 @@
 //! What the panel needs from its node.
 
 use crate::{expiries::Expiries, export::Room, guesses::Guesses, problem::Problem, tries::Tries};
-use admin::wire::{BackupStatus, DrillKind, DrillReport};
+use admin::wire::{BackupStatus, DrillKind, DrillReport, JobView};
 use mail::Service;
 use registry::{
     Actor, Backend, Freshness, Outcome, SvTrid, SvTrids, Timestamp, Unavailable, Verb, seal::Keys, view::Kept,
@@ -79,6 +79,8 @@ pub trait Cluster: Send + Sync {
     fn move_leader(&self) -> Later<'_, Result<u64, String>>;
     /// The state of the backups, or why this node doesn't know it.
     fn backups(&self) -> Later<'_, Result<BackupStatus, String>>;
+    /// The active background jobs of all nodes, and the nodes that did not answer.
+    fn jobs(&self) -> Later<'_, (Vec<JobView>, Vec<u64>)>;
     /// Whether `cluster.toml` allows drills.
     fn allows_drills(&self) -> bool;
     /// Starts a drill that this node watches, or says why it can't.

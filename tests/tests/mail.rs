@@ -14,7 +14,7 @@ use tests::{
 
 const LIMIT: Duration = Duration::from_secs(60);
 /// Every new holder has to confirm its e-mail address.
-const POLICY: [(&str, &str); 3] = [
+pub const POLICY: [(&str, &str); 3] = [
     ("contacts", "[]"),
     ("verify", "[{ level = \"low\", from = 0, want = [\"email\"], names = \"in\" }]"),
     ("verify_on", "[\"create\"]"),

@@ -17,6 +17,7 @@ mod hints;
 mod identity;
 mod imports;
 mod interfaces;
+mod jobs;
 mod limits;
 mod long_lists;
 mod lost_leader;

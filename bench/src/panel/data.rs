@@ -457,6 +457,10 @@ impl Cluster for Alone {
         Box::pin(async { Err("there is no cluster".into()) })
     }
 
+    fn jobs(&self) -> Later<'_, (Vec<admin::wire::JobView>, Vec<u64>)> {
+        Box::pin(async { (Vec::new(), Vec::new()) })
+    }
+
     fn allows_drills(&self) -> bool {
         true
     }

@@ -13,6 +13,7 @@ mod peers;
 mod pulse;
 mod retain;
 mod sealing;
+pub mod status;
 mod usage;
 mod zones;
 

@@ -218,7 +218,8 @@ pub async fn show(ask: Ask) -> Answer {
         .lede(leader)
         .lede(ask.tell("cluster-name", &[("name", health.cluster.as_str().into())]))
         .block(Block::Live(live))
-        .block(safety(&ask).await?);
+        .block(safety(&ask).await?)
+        .block(super::jobs::sheet(&ask).await);
     if let Some(sheet) = drills::choice(&ask, voters) {
         page = page.block(sheet);
     }

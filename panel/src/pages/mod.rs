@@ -15,6 +15,7 @@ pub mod holder;
 pub mod holder_log;
 pub mod hosts;
 pub mod invoices;
+mod jobs;
 pub mod journal;
 pub mod me;
 pub mod messages;

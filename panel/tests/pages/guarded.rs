@@ -54,3 +54,13 @@ async fn the_last_backup_has_an_age() {
         assert!(page.text.contains(text), "no {text} in {}", page.text);
     }
 }
+
+#[tokio::test]
+async fn an_overdue_job_is_shown_with_its_last_success_and_error() {
+    let page = Kit::new().get("operator", "/cluster").await;
+    let (_, jobs) = page.text.split_once("Background jobs").unwrap();
+    for text in ["overdue", "31 Dec 2025, 23:00", "is silent", "1 Jan 2026, 00:00", "Node 2 did not report"] {
+        assert!(jobs.contains(text), "no {text} in {jobs}");
+    }
+    assert!(!jobs.contains("<mx.example>"), "the error is text");
+}

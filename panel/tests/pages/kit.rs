@@ -124,6 +124,19 @@ impl Cluster for Alone {
         Box::pin(async { Ok(BackupStatus { last: Some(last), ..BackupStatus::default() }) })
     }
 
+    fn jobs(&self) -> Later<'_, (Vec<admin::wire::JobView>, Vec<u64>)> {
+        let job = admin::wire::JobView {
+            node: 1,
+            name: "mail".into(),
+            overdue: true,
+            last_success: Some(Instant(START.plus_ms(-3_600_000))),
+            last_error: Some("<mx.example> is silent".into()),
+            last_error_at: Some(Instant(START)),
+            ..Default::default()
+        };
+        Box::pin(async { (vec![job], vec![2]) })
+    }
+
     fn allows_drills(&self) -> bool {
         true
     }

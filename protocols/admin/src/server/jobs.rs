@@ -1,9 +1,9 @@
-//! What is held back since a restore, and how to release it.
+//! The background jobs, what is held back since a restore, and how to release it.
 
 use super::{Context, Control, Handle};
 use crate::wire::{Failure, Instant, JobsDiscard, JobsDiscarded, JobsQuery, JobsResume, JobsStatus, Written};
 use registry::{
-    Backend, Verb,
+    Backend, Freshness, Verb,
     hold::{self, Hold},
     outbox::MailOrder,
     zone::{self, Decision, Zone, ZoneDecide},
@@ -19,9 +19,14 @@ fn published(view: &View) -> Result<Vec<(String, Zone)>, Fault> {
 
 impl<B: Backend, C: Control> Handle<B, C> for JobsQuery {
     async fn handle(self, context: &Context<B, C>) -> Result<JobsStatus, Failure> {
-        let view = context.view().await?;
+        let (jobs, unreachable_nodes) = context.site().control.jobs().await;
+        // The jobs' errors matter most when the cluster doesn't work.
+        let view = match context.view().await {
+            Ok(view) => view,
+            Err(failure) => context.site().backend.view(Freshness::Local).await.map_err(|_| failure)?,
+        };
         let zones = published(&view)?.into_iter().map(|(name, _)| name).collect();
-        Ok(JobsStatus { held_since: hold::since(&view)?.map(Instant), zones })
+        Ok(JobsStatus { held_since: hold::since(&view)?.map(Instant), zones, jobs, unreachable_nodes })
     }
 }
 

@@ -93,6 +93,9 @@ pub trait Control: KeyHolder + BackupKeeper + Driller + Postmaster + Clone + Sen
     /// Removes a node from consensus. Succeeds if it is not a member.
     fn remove(&self, id: u64) -> impl Future<Output = Result<(), String>> + Send;
 
+    /// The active background jobs of all nodes, and the nodes that did not answer.
+    fn jobs(&self) -> impl Future<Output = (Vec<crate::wire::JobView>, Vec<u64>)> + Send;
+
     /// The state of the providers' name servers, as this node knows it.
     fn secondaries(&self) -> Vec<SecondaryView>;
 

@@ -53,7 +53,7 @@ pub(crate) use failure::superseded;
 pub use failure::{Failure, Kind};
 pub use history::{FieldChange, HistoryEntry, HistoryQuery, HistoryView, ObjectKind, What};
 pub use host::{HostActed, HostCreate, HostDelete, HostShow, HostUpdate, HostView};
-pub use jobs::{JobsDiscard, JobsDiscarded, JobsQuery, JobsResume, JobsStatus};
+pub use jobs::{JobView, JobsDiscard, JobsDiscarded, JobsQuery, JobsResume, JobsStatus};
 pub use journal::{
     Change, JournalCursor, JournalQuery, JournalView, OutcomeQuery, OutcomeView, Placed, Row, Since,
 };

@@ -109,6 +109,10 @@ pub fn secret_of(epoch: u32) -> Fingerprint {
 }
 
 impl Control for TwoNodes {
+    async fn jobs(&self) -> (Vec<admin::wire::JobView>, Vec<u64>) {
+        (Vec::new(), vec![2])
+    }
+
     async fn status(&self) -> ClusterStatus {
         let member = |id, reachable| Member {
             id,
