@@ -128,7 +128,10 @@ fn text(queue: &MailQueue) -> String {
         .with_optional("takes nothing since", closed.map(|(since, error)| format!("{since}: {error}")))
         .with_optional("service silent since", queue.service_silent_since.as_ref())
         .with("to be sent", &new)
-        .with("refused", &queue.refused.len())
+        .with(
+            "refused",
+            &format!("{}{}", queue.refused.len(), if queue.refused.len() >= 1000 { " or more" } else { "" }),
+        )
         .with("sent today", &queue.sent)
         .with("given up today", &queue.given_up)
         .with("no mailbox today", &queue.no_mailbox);

@@ -2,6 +2,7 @@
 
 use crate::{consensus::speaks, failure::Failure, jobs::Jobs};
 use cluster::{ClusterFile, MailTls};
+use job::Spec;
 use mail::{Queue, Server, Service, Settings, Tls, post::password};
 use prometheus_client::{
     collector::Collector,
@@ -18,7 +19,7 @@ use std::{
 use storage::{Read, Store};
 
 /// How often to check whether a zone verifies holders although there is no mail.
-const LOOK: Duration = Duration::from_secs(60);
+const WITHOUT_SERVER: Spec = Spec { every: Duration::from_secs(1), ..Spec::DEFAULT };
 
 /// The settings of `cluster.toml`. `None`: this node sends no mail.
 ///
@@ -41,6 +42,7 @@ pub fn settings(file: &ClusterFile) -> Result<Option<Settings>, Failure> {
         },
         login,
         own_name: String::new(),
+        speedup: 1,
     };
     let from = (plan.from.as_str(), plan.returns.as_deref());
     let mut settings = Settings::new(server, from, plan.staff.clone(), plan.pages.clone()).map_err(wrong)?;
@@ -59,35 +61,39 @@ impl Jobs {
     pub async fn send_mail(self, settings: Option<Settings>) {
         let Some(settings) = settings else { return self.miss_mail().await };
         let (backend, keys, svtrids) = (self.cluster.clone(), self.ring.keys().clone(), self.trids.clone());
-        Queue { backend, keys, svtrids, settings }.run(move || speaks(&self.cluster)).await;
+        Queue { backend, keys, svtrids, settings }.run(self.frame, move || speaks(&self.cluster)).await;
     }
 
-    /// Says once that holders get no mail, if a zone verifies them.
+    /// Without a mail server, the job fails as long as a zone verifies its holders.
     async fn miss_mail(self) {
-        let verifies = || {
-            let view = self.cluster.store().view();
-            tld::all(&view).is_ok_and(|zones| zones.iter().any(|(_, zone)| !zone.policy.verify.is_empty()))
-        };
-        while !(speaks(&self.cluster) && verifies()) {
-            tokio::time::sleep(LOOK).await;
+        let mut job = self.outgoing_job("mail", WITHOUT_SERVER);
+        loop {
+            job.wait().await;
+            let check = async {
+                let zones = tld::all(&self.cluster.store().view()).map_err(|fault| fault.to_string())?;
+                match zones.iter().find(|(_, zone)| !zone.policy.verify.is_empty()) {
+                    Some((name, _)) => Err(format!(
+                        "the TLD {name} verifies registrants, but cluster.toml has no [mail] section: they get no mail, \
+                         and their domains will leave the zone; see docs/OPERATIONS.md"
+                    )),
+                    None => Ok(()),
+                }
+            };
+            job.run(check).await;
         }
-        tracing::warn!(
-            "a zone verifies its holders, but this node has no section [mail] in its cluster.toml: nobody gets a mail, and \
-             names will leave the zone; see docs/OPERATIONS.md"
-        );
-        std::future::pending::<()>().await;
     }
 }
 
 /// Reads the state of the mails whenever somebody asks for the metrics.
 pub struct MailCollector {
     store: Arc<Store>,
+    has_server: bool,
     backlog: Mutex<outbox::Backlog>,
 }
 
 impl MailCollector {
-    pub fn new(store: Arc<Store>) -> MailCollector {
-        MailCollector { store, backlog: Mutex::default() }
+    pub fn new(store: Arc<Store>, has_server: bool) -> MailCollector {
+        MailCollector { store, has_server, backlog: Mutex::default() }
     }
 }
 
@@ -108,6 +114,12 @@ impl Collector for MailCollector {
         let seconds = Some(&Unit::Seconds);
         let figures = [
             (
+                "namingo_mail_enabled",
+                "Whether this node has a mail server (1) or not (0)",
+                None,
+                self.has_server.into(),
+            ),
+            (
                 "namingo_mail_waiting",
                 "Mails that nobody has tried to send yet; 1000 means that many or more",
                 None,
@@ -116,7 +128,7 @@ impl Collector for MailCollector {
             ("namingo_mail_oldest", "Age of the oldest of them", seconds, since(queue.oldest)),
             (
                 "namingo_mail_refused",
-                "Mails that the server refused and that are tried again",
+                "Mails that the server refused and that are tried again; 1000 means that many or more",
                 None,
                 number(queue.waiting.len()),
             ),

@@ -32,7 +32,6 @@ use cluster::{Bundle, ClusterFile, NodeSection, hint, layout::ACTIVITY};
 use prometheus_client::registry::Registry;
 use registry::SvTrids;
 use std::{path::Path, sync::Arc, time::Duration};
-use storage::Store;
 use tokio::{runtime, sync::mpsc, task::JoinSet};
 
 /// Runs a node until it is asked to stop.
@@ -148,12 +147,10 @@ async fn live(
     let readiness = Arc::new(Readiness::default());
     let trids = Arc::new(SvTrids::new(bundle.node, random_u64()));
     let jobs = prepare(file, &cluster, &ring, &trids, &readiness, &node_metrics)?;
-    jobs.start(&mut tasks, file, bundle, demo);
+    jobs.start(&mut tasks, (file, bundle, demo), activity.clone(), letters.clone());
     let backups = Backups::start(&mut tasks, file, bundle, &jobs);
     let (drills, mut restarts) = Drills::prepare(file, bundle, &jobs, staged, &backups)?;
     requests::attend(&jobs, &drills, activity.clone());
-    tasks.spawn(jobs.clone().count_usage(activity.clone()));
-    tasks.spawn(jobs.clone().send_mail(letters.clone()));
     let (trigger, shutdown) = net::shutdown();
     let endpoint = (section.addresses.admin.listener(), service_metrics.clone());
     let (sealing, watch) = ((ring.clone(), trids.clone()), Arc::new(dns::Watch::default()));
@@ -161,8 +158,7 @@ async fn live(
         ((backups, drills, letters.clone()), (watch.clone(), node_metrics.clone(), jobs.frame.clone()));
     let operator = control::Operator::new(cluster.clone(), bundle, sealing, kept, monitoring);
     tasks.spawn(control::serve(bundle, socket_dir, endpoint, operator.clone(), shutdown.clone()).await?);
-    collect(&mut registry, &data.store, &watch);
-    registry.register_collector(Box::new(jobs.frame.clone()));
+    collect(&mut registry, &jobs, &watch, letters.is_some());
     if let Some(address) = section.addresses.metrics {
         let (readiness, metrics) = (readiness.clone(), service_metrics.clone());
         let page = StatusPage { registry, readiness, metrics, dir: bundle.dir.join(&file.repository.name) };
@@ -227,9 +223,11 @@ fn prepare(
 }
 
 /// Adds the metrics that are read from the state.
-fn collect(registry: &mut Registry, store: &Arc<Store>, watch: &Arc<dns::Watch>) {
+fn collect(registry: &mut Registry, jobs: &Jobs, watch: &Arc<dns::Watch>, has_mail_server: bool) {
+    let store = jobs.cluster.store();
     registry.register_collector(Box::new(ZoneCollector { store: store.clone(), watch: watch.clone() }));
-    registry.register_collector(Box::new(mail::MailCollector::new(store.clone())));
+    registry.register_collector(Box::new(mail::MailCollector::new(store.clone(), has_mail_server)));
+    registry.register_collector(Box::new(jobs.frame.clone()));
 }
 
 /// Opens the files with the commands that this node answered, if it has EPP.

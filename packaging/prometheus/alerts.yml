@@ -191,7 +191,22 @@ groups:
         labels: { severity: page }
         annotations:
           summary: The mail server has taken nothing for {{ $value | humanizeDuration }}. Holders get no mail.
-          docs: Mail to holders
+          docs: Mail is stuck
+
+      - alert: MailStuck
+        expr: max by (job) (namingo_mail_oldest_seconds) > 3600 unless max by (job) (namingo_mail_enabled) == 0
+        labels: { severity: page }
+        annotations:
+          summary: The oldest mail has not been tried for {{ $value | humanizeDuration }}. `namingo-admin mail status` shows why.
+          docs: Mail is stuck
+
+      - alert: MailRefused
+        expr: max by (job) (namingo_mail_refused) > 0
+        for: 30m
+        labels: { severity: ticket }
+        annotations:
+          summary: At least {{ $value }} mails wait for another try. `namingo-admin mail status` shows their errors.
+          docs: Mail is stuck
 
       - alert: InvoicesWait
         expr: max by (job) (namingo_invoices_waiting) > 0

@@ -34,8 +34,8 @@ const PAUSES_MIN: [i64; 6] = [5, 15, 60, 180, 360, 720];
 pub const GIVE_UP_MS: i64 = 5 * 24 * 60 * MINUTE_MS;
 /// How long the outside service may be silent before staff are told.
 const SILENCE_MS: i64 = 24 * 60 * MINUTE_MS;
-/// How many mails wait apart. With more of them no new ones are sent, because something is wrong with the server.
-pub const WAITING_MAX: usize = 10_000;
+/// How many refused mails one call of [`due`] examines, and one [`MailOrder::Drop`] drops.
+const PAGE_ROWS: usize = 10_000;
 /// How many journal rows one look examines.
 const ROWS_MAX: usize = 20_000;
 /// The longest text about an error, in characters.
@@ -127,7 +127,7 @@ pub struct MailPlace {
     pub trouble: Option<Box<str>>,
 }
 
-/// Makes the mails that wait due at once, or drops all mails that were not sent yet.
+/// Makes the mails that wait due at once, or drops the new mails and a page of the refused ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum MailOrder {
     Retry,
@@ -249,7 +249,7 @@ impl Rule for MailOrder {
         match self {
             MailOrder::Retry => set_place(act, &Place { retried: act.at, ..old })?,
             MailOrder::Drop => {
-                let waiting: Vec<_> = act.range(&OUTBOX, ..).take(WAITING_MAX).collect::<Result<_, _>>()?;
+                let waiting: Vec<_> = act.range(&OUTBOX, ..).take(PAGE_ROWS).collect::<Result<_, _>>()?;
                 for (key, row) in waiting {
                     act.remove(&OUTBOX, &key, &row)?;
                 }
@@ -309,16 +309,17 @@ pub fn next_in_journal(view: &View, from: MailKey) -> Result<Result<Next, MailKe
     Ok(Err(to))
 }
 
-/// The mails that wait for another try and are due, oldest first, and how many wait in all.
+/// The refused mails that are due for another try in the page at `from`, oldest first, and where the next page begins.
 ///
 /// # Errors
 /// A storage fault.
-pub fn due(view: &View, now: Timestamp) -> Result<(Vec<Next>, usize), Fault> {
-    let retried = place(view)?.retried;
-    let (mut due, mut all) = (Vec::new(), 0);
-    for item in view.range(&OUTBOX, ..).take(WAITING_MAX) {
+pub fn due(view: &View, now: Timestamp, from: MailKey) -> Result<(Vec<Next>, Option<MailKey>), Fault> {
+    let (retried, mut due) = (place(view)?.retried, Vec::new());
+    for (seen, item) in view.range(&OUTBOX, from..).enumerate() {
         let (key, waiting) = item?;
-        all += 1;
+        if seen == PAGE_ROWS {
+            return Ok((due, Some(key)));
+        }
         if waiting.next > now && waiting.tried >= retried {
             continue;
         }
@@ -326,7 +327,7 @@ pub fn due(view: &View, now: Timestamp) -> Result<(Vec<Next>, usize), Fault> {
             due.push(Next { key, item, at, tries: Some(waiting.tries) });
         }
     }
-    Ok((due, all))
+    Ok((due, None))
 }
 
 /// A mail by its place in the journal, and when it was written.

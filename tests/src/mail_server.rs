@@ -1,5 +1,6 @@
 //! A real mail server: Debian's Exim, on loopback, with a configuration and files of its own. It puts every mail into one
-//! file. Addresses that begin with `gone`, `spam` or `busy` are refused.
+//! file. Addresses that begin with `gone`, `bare`, `spam`, `busy` or `closing` are refused. Those with `unrouted` or
+//! `relayed` are accepted, and then bounce.
 
 use crate::process::Registry;
 use std::{
@@ -49,15 +50,19 @@ impl MailServer {
     /// Starts the server, and restarts a registry without edges so that it sends its mail there.
     pub fn serve(registry: &mut Registry) -> Option<MailServer> {
         let server = MailServer::start(registry.ports.offset + 925)?;
+        MailServer::configure(registry, server.port, "");
+        Some(server)
+    }
+
+    /// Restarts a registry without edges so that it sends its mail to `port`. `more` follows in `cluster.toml`.
+    pub fn configure(registry: &mut Registry, port: u16, more: &str) {
         assert!(registry.stop());
         let section = format!(
-            "[mail]\nserver = \"127.0.0.1\"\nport = {}\ntls = \"none\"\nfrom = \"Registry <noreply@registry.example>\"\n\
-             pages = \"{PAGES}\"\n\n[repository]",
-            server.port
+            "[mail]\nserver = \"127.0.0.1\"\nport = {port}\ntls = \"none\"\nfrom = \"Registry <noreply@registry.example>\"\n\
+             pages = \"{PAGES}\"\n{more}\n[repository]"
         );
         registry.configure("[repository]", &section);
         registry.restart(registry.nodes().count() as u64, 0);
-        Some(server)
     }
 
     fn config(&self) -> PathBuf {
@@ -79,12 +84,20 @@ impl MailServer {
         );
         for (who, verdict, answer) in [
             ("^gone", "deny", "5.1.1 <$local_part@$domain>: no such mailbox"),
+            ("^bare", "deny", "User unknown"),
+            ("^closing", "defer", "421 4.7.0 <$local_part@$domain>: closing the connection"),
             ("^spam", "deny", "5.7.1 <$local_part@$domain>: not from you"),
             ("^busy", "defer", "4.2.1 <$local_part@$domain>: come back later"),
         ] {
             let _ = write!(out, "  {verdict} local_parts = {who}\n    message = {answer}\n");
         }
-        out + "  accept\nbegin routers\nall:\n  driver = accept\n  transport = box\nbegin transports\nbox:\n"
+        // For `relayed`, the server plays its own next hop, which refuses without an enhanced status code.
+        out + "  deny local_parts = ^relayed\n    condition = ${if eq{$sender_helo_name}{mx.example}}\n"
+            + "    message = User unknown\n  accept\nbegin routers\n"
+            + "relay:\n  driver = manualroute\n  local_parts = ^relayed\n  route_list = * 127.0.0.1 byname\n"
+            + "  self = send\n  transport = relay\n"
+            + "all:\n  driver = accept\n  local_parts = !^unrouted\n  transport = box\nbegin transports\n"
+            + &format!("relay:\n  driver = smtp\n  port = {port}\n  allow_localhost\nbox:\n")
             + &format!("  driver = appendfile\n  file = {dir}/box/mail\n{transport}  mode = 0644\n")
             + "  envelope_to_add\n  return_path_add\n"
     }

@@ -21,7 +21,7 @@ pub const POLICY: [(&str, &str); 3] = [
 ];
 
 /// Creates a contact with this e-mail address, and a name that it holds.
-fn create(registry: &Registry, node: u64, name: &str, email: &str) {
+pub fn create(registry: &Registry, node: u64, name: &str, email: &str) {
     let mut session = registry.session(node, "alpha");
     let contact = "xmlns:contact=\"urn:ietf:params:xml:ns:contact-1.0\"";
     let answer = session.command(&format!(
@@ -42,7 +42,7 @@ fn create(registry: &Registry, node: u64, name: &str, email: &str) {
 }
 
 /// Opens a page of the panel as a browser without scripts and cookies. Returns its status and text.
-fn page(registry: &Registry, node: u64, path: &str, form: Option<&str>) -> (String, String) {
+pub fn page(registry: &Registry, node: u64, path: &str, form: Option<&str>) -> (String, String) {
     let mut curl = Command::new("curl");
     curl.args(["-sk", "-w", "\n%{http_code}", "-D", "-", "-H", "sec-fetch-site: same-origin"]);
     if let Some(form) = form {
@@ -54,7 +54,7 @@ fn page(registry: &Registry, node: u64, path: &str, form: Option<&str>) -> (Stri
     (status.to_owned(), text.to_owned())
 }
 
-fn link(mail: &str) -> String {
+pub fn link(mail: &str) -> String {
     let links: Vec<&str> = mail.lines().filter_map(|line| line.strip_prefix(PAGES)).collect();
     assert_eq!((links.len(), mail.matches("://").count()), (1, 1), "one link: {mail}");
     links[0].to_owned()

@@ -22,6 +22,7 @@ mod limits;
 mod long_lists;
 mod lost_leader;
 mod mail;
+mod mail_faults;
 mod metrics;
 mod moving;
 mod names;

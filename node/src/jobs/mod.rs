@@ -63,7 +63,13 @@ pub struct Jobs {
 
 impl Jobs {
     /// Starts all jobs. They run until `tasks` is dropped.
-    pub fn start(&self, tasks: &mut JoinSet<()>, file: &ClusterFile, bundle: &Bundle, demo: Demo) {
+    pub fn start(
+        &self,
+        tasks: &mut JoinSet<()>,
+        (file, bundle, demo): (&ClusterFile, &Bundle, Demo),
+        activity: Option<activity::Activity>,
+        mail: Option<mail::Settings>,
+    ) {
         let operator = migration::operator_certificate(bundle);
         tasks.spawn(self.clone().lead(bundle.founding.clone(), operator, demo.clock().is_some()));
         tasks.spawn(self.clone().announce(file.clone()));
@@ -79,6 +85,8 @@ impl Jobs {
         tasks.spawn(self.clone().publish_zones());
         tasks.spawn(self.clone().close_months());
         tasks.spawn(self.clone().copy_contacts());
+        tasks.spawn(self.clone().count_usage(activity));
+        tasks.spawn(self.clone().send_mail(mail));
         if demo != Demo::No {
             tasks.spawn(self.clone().demonstrate());
         }

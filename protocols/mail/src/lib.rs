@@ -6,12 +6,14 @@
 //!
 //! Addresses and links are only in the mails: never in a log, nor in an error.
 
+mod cursor;
 pub mod letter;
 mod message;
 pub mod post;
 mod queue;
 pub mod report;
 pub mod service;
+mod service_client;
 mod settings;
 mod write;
 

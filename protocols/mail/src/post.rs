@@ -27,6 +27,8 @@ const CONNECT: Duration = Duration::from_secs(30);
 /// Time limit for one answer. After the message the server may take long to check it (RFC 5321 section 4.5.3.2.6).
 const ANSWER: Duration = Duration::from_secs(60);
 const ACCEPT: Duration = Duration::from_secs(600);
+/// Time limit for QUIT, whose answer changes nothing.
+const QUIT: Duration = Duration::from_secs(5);
 
 /// How a connection is encrypted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -49,6 +51,8 @@ pub struct Server {
     pub login: Option<(String, PathBuf)>,
     /// The name that we greet with.
     pub own_name: String,
+    /// Divides the time limits: 1, except in tests.
+    pub speedup: u32,
 }
 
 /// Prints no password.
@@ -67,6 +71,8 @@ pub enum Undelivered {
     Refused(String),
     /// There is no such mailbox, or no such domain.
     NoMailbox(String),
+    /// The connection broke or fell silent after the recipient was named. That may be the fault of this one recipient.
+    Interrupted(String),
     /// The connection broke after the message was sent. The server may have it.
     Unknown(String),
 }
@@ -76,6 +82,7 @@ impl fmt::Display for Undelivered {
         let (Undelivered::Closed(why)
         | Undelivered::Refused(why)
         | Undelivered::NoMailbox(why)
+        | Undelivered::Interrupted(why)
         | Undelivered::Unknown(why)) = self;
         f.write_str(why)
     }
@@ -84,6 +91,7 @@ impl fmt::Display for Undelivered {
 /// An open connection to a mail server.
 pub struct Post {
     wire: AsyncSmtpConnection,
+    speedup: u32,
 }
 
 impl Server {
@@ -92,7 +100,7 @@ impl Server {
     /// # Errors
     /// Which step failed, and how.
     pub async fn open(&self) -> Result<Post, String> {
-        match timeout(CONNECT, self.connect()).await {
+        match timeout(CONNECT / self.speedup, self.connect()).await {
             Ok(connected) => connected,
             Err(_) => Err(format!("{self:?} did not answer within {} s", CONNECT.as_secs())),
         }
@@ -126,7 +134,7 @@ impl Server {
                 return Err(failed("log-in", error));
             }
         }
-        Ok(Post { wire })
+        Ok(Post { wire, speedup: self.speedup })
     }
 }
 
@@ -163,28 +171,26 @@ impl Post {
         let body = MailParameter::Body(MailBodyParameter::EightBitMime);
         let body = (!mail.octets.is_ascii() && takes_eight_bits).then_some(body);
         if let Err(fault) = self.ask(From::new(Some(from), body.into_iter().collect())).await {
-            self.wire.abort().await;
-            return Err(Undelivered::Closed(format!("the sender was refused: {fault}")));
+            self.abort().await;
+            return Err(Undelivered::Closed(fault.at("MAIL FROM")));
         }
         if let Err(fault) = self.ask(Rcpt::new(to, Vec::new())).await {
-            return Err(self.refused("the recipient was refused", &fault).await);
+            return Err(self.refused("RCPT TO", &fault).await);
         }
         match self.ask(Data).await {
             Ok(Severity::PositiveIntermediate) => {}
             // This is not the answer to DATA. The server would read the message as commands.
             Ok(_) => {
-                self.wire.abort().await;
-                return Err(Undelivered::Closed("the server answers out of turn".into()));
+                self.abort().await;
+                return Err(Undelivered::Interrupted("the server answers out of turn".into()));
             }
-            Err(fault) => return Err(self.refused("the mail was refused", &fault).await),
+            Err(fault) => return Err(self.refused("DATA", &fault).await),
         }
-        match in_time(ACCEPT, self.wire.message(&mail.octets)).await {
+        match in_time(ACCEPT / self.speedup, self.wire.message(&mail.octets)).await {
             Ok(Severity::PositiveCompletion) => Ok(()),
-            Err(fault) if fault.code().is_some() => {
-                Err(self.refused("the message was refused", &fault).await)
-            }
+            Err(fault) if fault.code().is_some() => Err(self.refused("the message", &fault).await),
             unclear => {
-                self.wire.abort().await;
+                self.abort().await;
                 let why = unclear.err().map_or_else(|| "an answer out of turn".into(), |e| e.to_string());
                 Err(Undelivered::Unknown(format!("the server may have the message: {why}")))
             }
@@ -192,19 +198,19 @@ impl Post {
     }
 
     async fn ask(&mut self, command: impl fmt::Display) -> Result<Severity, Fault> {
-        in_time(ANSWER, self.wire.command(command)).await
+        in_time(ANSWER / self.speedup, self.wire.command(command)).await
     }
 
     /// What an error about one mail means. The connection stays open if the server still listens.
-    async fn refused(&mut self, what: &str, fault: &Fault) -> Undelivered {
-        let why = format!("{what}: {fault}");
-        // 421: the server closes the connection (RFC 5321 section 3.8)
-        if fault.code().is_none_or(|code| code == 421) {
-            self.wire.abort().await;
-            return Undelivered::Closed(why);
-        }
-        if self.ask(Rset).await.is_err() {
-            self.wire.abort().await;
+    async fn refused(&mut self, step: &str, fault: &Fault) -> Undelivered {
+        let why = fault.at(step);
+        let Some(code) = fault.code() else {
+            self.abort().await;
+            return Undelivered::Interrupted(why);
+        };
+        // With 421 the server closes the connection (RFC 5321 section 3.8), but it may do so for one recipient only.
+        if code == 421 || self.ask(Rset).await.is_err() {
+            self.abort().await;
         }
         match fault.status() {
             Some(status) if outbox::is_no_mailbox(&status) => Undelivered::NoMailbox(why),
@@ -214,7 +220,12 @@ impl Post {
 
     /// Says goodbye.
     pub async fn close(mut self) {
-        drop(timeout(ANSWER, self.wire.quit()).await);
+        self.abort().await;
+    }
+
+    /// Makes the connection unusable. lettre sends QUIT and would wait for its answer without a limit.
+    async fn abort(&mut self) {
+        drop(timeout(QUIT / self.speedup, self.wire.abort()).await);
     }
 }
 
@@ -236,6 +247,11 @@ async fn in_time(
 }
 
 impl Fault {
+    /// Describes the fault as that of a step of the transaction.
+    fn at(&self, step: &str) -> String {
+        format!("{step} {}: {self}", if self.code().is_some() { "was refused" } else { "failed" })
+    }
+
     /// The code of a refusal.
     fn code(&self) -> Option<u16> {
         match self {

@@ -3,33 +3,40 @@
 
 use crate::{
     Mail, Post, Settings, Undelivered,
+    cursor::Cursor,
+    service_client::ServiceClient,
     write::{self, Draft, Written},
 };
+use job::{Frame, Job, Spec};
 use registry::{
     Actor, Backend, Freshness, Stop, SvTrids, Unavailable, Verb, hold,
-    outbox::{self, Fate, Item, MailDone, MailKey, MailPlace, Next, WAITING_MAX},
+    outbox::{self, Fate, Item, MailDone, MailKey, MailPlace, Next},
     seal::Keys,
+    tables::OUTBOX,
 };
-use std::{
-    sync::Arc,
-    time::{Duration, Instant},
-};
-use storage::View;
+use std::{sync::Arc, time::Duration};
+use storage::{Read, View};
 use tokio::time::sleep;
 
-/// How often to look for new mails.
-const LOOK: Duration = Duration::from_millis(250);
-/// How often to look for mails that must be tried again.
-const LOOK_AGAIN: Duration = Duration::from_secs(5);
-/// The first and the longest pause while the server takes no mail.
-const PAUSE: Duration = Duration::from_secs(5);
-const PAUSE_MAX: Duration = Duration::from_secs(300);
+/// One run sends one mail. Its deadline is longer than the time limits of all its steps together.
+const MAIL: Spec = Spec {
+    every: Duration::from_millis(250),
+    deadline: Duration::from_mins(20),
+    retry: Duration::from_secs(5),
+    ..Spec::DEFAULT
+};
+const VERIFICATION: Spec = Spec {
+    every: Duration::from_millis(250),
+    retry: Duration::from_secs(10),
+    retry_max: Duration::from_mins(2),
+    ..Spec::DEFAULT
+};
 /// How often a mail waits for the outside service.
 const PATIENCE: u16 = 2;
 /// After this many log entries without a mail, the place is recorded, so that a new leader need not read them again.
 const RECORD_EVERY: u64 = 100_000;
 
-/// The mail job of a node.
+/// The jobs `mail` and `verification` of a node.
 pub struct Queue<B> {
     pub backend: B,
     pub keys: Arc<Keys>,
@@ -37,224 +44,222 @@ pub struct Queue<B> {
     pub settings: Settings,
 }
 
-/// What the leader remembers.
+/// What the leader remembers between runs.
 #[derive(Default)]
-struct Desk {
-    /// How far the journal was read without finding a mail.
-    read: Option<MailKey>,
-    /// Mails to be tried again, and when they were looked up.
-    again: Vec<Next>,
-    looked: Option<Instant>,
-    is_full: bool,
+struct Memory {
+    cursor: Cursor,
     post: Option<Post>,
-    /// How often in a row the server took nothing.
-    failures: u32,
-    /// The error that was recorded.
-    trouble: Option<String>,
+    /// The new mail whose first connection broke. It gets one more before it waits with the refused ones.
+    interrupted: Option<MailKey>,
+    /// The mail that waits because its connection broke, with the error, until the server answers about any mail.
+    unanswered: Option<(MailKey, String)>,
 }
 
-/// What is to be done next.
-enum Task {
-    Send {
-        next: Next,
-        written: Written,
-    },
-    /// There is nothing in the journal up to here.
-    Nothing {
-        from: MailKey,
-        to: MailKey,
-    },
-    /// Nothing may go out.
-    Wait,
+/// A [`Queue`] while it runs.
+struct Running<B, L> {
+    queue: Queue<B>,
+    service: Option<ServiceClient>,
+    leads: L,
 }
 
 impl<B: Backend> Queue<B> {
     /// Runs until the task is dropped. Works only while `leads` says so.
-    pub async fn run(self, leads: impl Fn() -> bool + Send + Sync) {
-        let mut desk = Desk::default();
+    pub async fn run(mut self, frame: Frame, leads: impl Fn() -> bool + Clone + Send + Sync + 'static) {
+        self.settings.server.speedup = frame.speedup("mail");
+        let service = self.settings.service.clone();
+        let service = service.map(|service| ServiceClient::new(service, frame.speedup("verification")));
+        let running = Running { queue: self, service, leads };
+        let register = |name, spec| frame.register(name, spec).only_while(running.leads.clone());
+        let repeat = async {
+            if let Some(service) = &running.service {
+                let mut job = register("verification", VERIFICATION);
+                loop {
+                    job.wait().await;
+                    job.run(running.repeat_request(service)).await;
+                }
+            }
+        };
+        tokio::join!(running.send_all(register("mail", MAIL)), repeat);
+    }
+}
+
+impl<B: Backend, L: Fn() -> bool + Send + Sync> Running<B, L> {
+    async fn send_all(&self, mut job: Job) {
+        let mut memory = Memory::default();
         loop {
-            let pause = if leads() {
-                self.step(&mut desk, &leads).await
-            } else {
-                desk = Desk::default();
-                LOOK
-            };
-            sleep(pause).await;
+            if job.wait().await.was_interrupted {
+                memory = Memory::default();
+            }
+            match job.run(self.step(&mut memory)).await {
+                Some(true) => job.next_in(Duration::ZERO),
+                // The cause may be one recipient, so the others must not wait long.
+                None if memory.unanswered.is_some() => {
+                    job.next_in(MAIL.retry / self.queue.settings.server.speedup)
+                }
+                Some(false) | None => {}
+            }
         }
     }
 
-    /// Sends one mail if there is any. Returns how long to wait.
-    async fn step(&self, desk: &mut Desk, leads: &(impl Fn() -> bool + Send + Sync)) -> Duration {
-        let (next, written) = match self.next(desk).await {
-            Ok(Task::Send { next, written }) => (next, written),
-            Ok(Task::Nothing { from, to }) => {
-                desk.read = Some(to);
-                if let Some(post) = desk.post.take() {
-                    post.close().await;
-                }
-                if to.0 - from.0 > RECORD_EVERY {
-                    self.record(Verb::MailPlace(MailPlace { from, to, trouble: None }), leads).await;
-                }
-                return LOOK;
-            }
-            Ok(Task::Wait) => return LOOK_AGAIN,
-            Err(why) => {
-                tracing::error!(%why, "mails can't be read; will retry");
-                return LOOK_AGAIN;
-            }
-        };
-        let mut service = None;
-        let fate = match written {
+    /// Tries one mail. Returns whether there was one.
+    async fn step(&self, memory: &mut Memory) -> Result<bool, String> {
+        let (now, mut cursor) = (self.queue.backend.now(), std::mem::take(&mut memory.cursor));
+        let pick = self.read(move |view| {
+            let next = if hold::since(view)?.is_some() { None } else { cursor.next(view, now)? };
+            Ok((cursor, next))
+        });
+        let next;
+        (memory.cursor, next) = pick.await?;
+        let Some(next) = next else { return self.idle(memory).await.map(|()| false) };
+        let (mut service, mut result) = (None, Ok(true));
+        let fate = match self.write(&next).await? {
             Written::Outdated => Fate::Outdated,
             Written::Unreadable(why) => Fate::Refused { error: why.into() },
             Written::Draft(draft) => {
                 let mail;
-                (mail, service) = self.complete(*draft, next.tries).await;
-                let sent = match mail {
-                    Ok(mail) => self.send(desk, &mail).await,
-                    Err(why) => Err(Undelivered::Refused(why)),
-                };
-                match sent {
-                    Ok(()) => Fate::Sent,
-                    Err(Undelivered::Closed(why)) => return self.hold(desk, why, leads).await,
-                    Err(Undelivered::NoMailbox(_)) => {
-                        self.bounce(&next.item, leads).await;
-                        Fate::NoMailbox
+                (mail, service) = self.complete(*draft, &next).await;
+                match mail {
+                    Ok(mail) => {
+                        let fate = self.deliver(memory, &next, &mail).await?;
+                        result = memory.unanswered.clone().map_or(Ok(true), |(_, error)| Err(error));
+                        fate
                     }
-                    Err(other) => Fate::Refused { error: other.to_string().into() },
+                    Err(why) => Fate::Refused { error: why.into() },
                 }
             }
         };
-        (desk.failures, desk.trouble) = (0, None);
-        let done = MailDone { mail: next.key, fate, tries: next.tries, service };
-        self.record(Verb::MailDone(done), leads).await;
-        Duration::ZERO
+        self.record(Verb::MailDone(MailDone { mail: next.key, fate, tries: next.tries, service })).await?;
+        result
+    }
+
+    /// With nothing due, the job still fails while a mail waits for a server that has not answered since.
+    async fn idle(&self, memory: &mut Memory) -> Result<(), String> {
+        if let Some(post) = memory.post.take() {
+            post.close().await;
+        }
+        let view = self.view().await?;
+        let (from, to) = (outbox::place(&view).map_err(|e| e.to_string())?.next, memory.cursor.read);
+        memory.unanswered.take_if(|(key, _)| matches!(view.has(&OUTBOX, key), Ok(false)));
+        drop(view);
+        if to.0.saturating_sub(from.0) > RECORD_EVERY {
+            self.record(Verb::MailPlace(MailPlace { from, to, trouble: None })).await?;
+        }
+        memory.unanswered.clone().map_or(Ok(()), |(_, error)| Err(error))
+    }
+
+    /// Hands a mail to the server. After an error the mail keeps its place in the queue.
+    async fn deliver(&self, memory: &mut Memory, next: &Next, mail: &Mail) -> Result<Fate, String> {
+        let sent = self.send(memory, mail).await;
+        memory.unanswered = None;
+        let is_first_try = next.tries.is_none() && memory.interrupted != Some(next.key);
+        let error = match sent {
+            Ok(()) => return Ok(Fate::Sent),
+            Err(Undelivered::Refused(why)) => return Ok(Fate::Refused { error: why.into() }),
+            Err(Undelivered::NoMailbox(_)) => return self.bounce(&next.item).await.map(|()| Fate::NoMailbox),
+            Err(Undelivered::Closed(why)) => why,
+            Err(Undelivered::Interrupted(why)) if is_first_try => {
+                memory.interrupted = Some(next.key);
+                why
+            }
+            Err(Undelivered::Interrupted(why) | Undelivered::Unknown(why)) => {
+                memory.unanswered = Some((next.key, why.clone()));
+                return Ok(Fate::Refused { error: why.into() });
+            }
+        };
+        memory.cursor.put_back(next.clone());
+        let place = outbox::place(&self.view().await?).map_err(|e| e.to_string())?;
+        // What is recorded may be cut short.
+        if place.trouble.is_none_or(|(_, recorded)| !error.starts_with(&*recorded)) {
+            let trouble = Some(error.as_str().into());
+            self.record(Verb::MailPlace(MailPlace { from: place.next, to: place.next, trouble })).await?;
+        }
+        Err(error)
+    }
+
+    async fn send(&self, memory: &mut Memory, mail: &Mail) -> Result<(), Undelivered> {
+        let mut post = match memory.post.take() {
+            Some(post) => post,
+            None => self.queue.settings.server.open().await.map_err(Undelivered::Closed)?,
+        };
+        let sent = post.send(mail).await;
+        memory.post = Some(post).filter(Post::is_usable);
+        sent
     }
 
     /// Asks the outside service for its link, if it verifies this holder. After [`PATIENCE`] tries the holder gets a link to
     /// our own page, so that it learns in time what is wanted. Also returns whether the service answered.
-    async fn complete(&self, mut draft: Draft, tries: Option<u16>) -> (Result<Mail, String>, Option<bool>) {
+    async fn complete(&self, mut draft: Draft, next: &Next) -> (Result<Mail, String>, Option<bool>) {
         let mut answered = None;
-        if let Some((question, service)) = draft.question.take().zip(self.settings.service.as_ref()) {
-            match service.ask(&question, self.backend.now()).await {
+        if let Some((question, service)) = draft.question.take().zip(self.service.as_ref()) {
+            match service.request(next, &question, self.queue.backend.now()).await {
                 Ok(offer) => {
                     draft.with_link(offer.link);
                     answered = Some(true);
                 }
-                Err(why) if tries.unwrap_or(0) < PATIENCE => return (Err(why), Some(false)),
+                Err(why) if next.tries.unwrap_or(0) < PATIENCE => return (Err(why), Some(false)),
                 Err(_) => answered = Some(false),
             }
         }
-        (draft.compose(&self.settings.sender), answered)
+        (draft.compose(&self.queue.settings.sender), answered)
+    }
+
+    /// The request is written again each time, so that no data leaves once the holder's case is closed.
+    async fn repeat_request(&self, service: &ServiceClient) -> Result<(), String> {
+        let Some(mail) = service.failed_mail() else { return Ok(()) };
+        let question = match self.write(&mail).await? {
+            Written::Draft(draft) => draft.question,
+            Written::Outdated | Written::Unreadable(_) => None,
+        };
+        service.repeat(question, self.queue.backend.now()).await
     }
 
     /// The holder has to name another address.
-    async fn bounce(&self, item: &Item, leads: &(impl Fn() -> bool + Send + Sync)) {
-        let Ok(view) = self.backend.view(Freshness::Local).await else { return };
-        let verb = outbox::bounced(&view, &self.keys, item);
-        drop(view);
-        match verb {
-            Ok(Some(verb)) => self.record(verb, leads).await,
-            Ok(None) => {}
-            Err(why) => tracing::error!(?why, "a returned mail could not be reported"),
+    async fn bounce(&self, item: &Item) -> Result<(), String> {
+        let (keys, item) = (self.queue.keys.clone(), item.clone());
+        match self.read(move |view| outbox::bounced(view, &keys, &item)).await? {
+            Some(verb) => self.record(verb).await,
+            None => Ok(()),
         }
     }
 
-    async fn next(&self, desk: &mut Desk) -> Result<Task, String> {
-        let view = self.backend.view(Freshness::Local).await.map_err(|why| why.to_string())?;
-        let (now, keys, settings) = (self.backend.now(), self.keys.clone(), self.settings.clone());
-        let looks_again = desk.looked.is_none_or(|at| at.elapsed() >= LOOK_AGAIN);
-        if looks_again {
-            desk.looked = Some(Instant::now());
-        }
-        let (again, read, is_full) = (std::mem::take(&mut desk.again), desk.read, desk.is_full);
-        let look = move || {
-            let (mut again, mut is_full) = (again, is_full);
-            if looks_again {
-                let all;
-                (again, all) = outbox::due(&view, now)?;
-                again.reverse();
-                is_full = all >= WAITING_MAX;
-            }
-            let task =
-                task(&view, &mut again, (read, is_full), |next| write::write(&view, &keys, &settings, next));
-            Ok::<_, Stop>((again, is_full, task?))
-        };
-        let looked = tokio::task::spawn_blocking(look).await.map_err(|why| why.to_string())?;
-        let (again, is_full, task) = looked.map_err(|why| format!("{why:?}"))?;
-        (desk.again, desk.is_full) = (again, is_full);
-        Ok(task)
+    async fn write(&self, next: &Next) -> Result<Written, String> {
+        let (keys, settings, next) = (self.queue.keys.clone(), self.queue.settings.clone(), next.clone());
+        self.read(move |view| match write::write(view, &keys, &settings, &next) {
+            Err(fault @ Stop::Fault(_)) => Err(fault),
+            // This concerns one mail, which must not hold up the others.
+            Err(stop) => Ok(Written::Unreadable(format!("{stop:?}"))),
+            Ok(written) => Ok(written),
+        })
+        .await
     }
 
-    async fn send(&self, desk: &mut Desk, mail: &Mail) -> Result<(), Undelivered> {
-        let mut post = match desk.post.take().filter(Post::is_usable) {
-            Some(post) => post,
-            None => self.settings.server.open().await.map_err(Undelivered::Closed)?,
-        };
-        let sent = post.send(mail).await;
-        desk.post = Some(post);
-        sent
+    async fn view(&self) -> Result<View, String> {
+        self.queue.backend.view(Freshness::Local).await.map_err(|why| why.to_string())
     }
 
-    /// Keeps all mails where they are, because the server takes none.
-    async fn hold(
+    /// Reads the state on another thread, so that it does not delay the servers.
+    async fn read<T: Send + 'static>(
         &self,
-        desk: &mut Desk,
-        why: String,
-        leads: &(impl Fn() -> bool + Send + Sync),
-    ) -> Duration {
-        let pause = PAUSE.saturating_mul(1 << desk.failures.min(10)).min(PAUSE_MAX);
-        desk.failures += 1;
-        // the mail that failed is looked up again
-        desk.looked = None;
-        if desk.trouble.as_ref() != Some(&why) {
-            tracing::warn!(why, "the mail server takes no mail; all mails wait");
-            let at =
-                self.backend.view(Freshness::Local).await.ok().and_then(|view| outbox::place(&view).ok());
-            if let Some(at) = at.map(|place| place.next) {
-                let trouble = Some(why.as_str().into());
-                self.record(Verb::MailPlace(MailPlace { from: at, to: at, trouble }), leads).await;
-            }
-            desk.trouble = Some(why);
-        }
-        pause
+        read: impl FnOnce(&View) -> Result<T, Stop> + Send + 'static,
+    ) -> Result<T, String> {
+        let view = self.view().await?;
+        let result = tokio::task::spawn_blocking(move || read(&view)).await.map_err(|why| why.to_string())?;
+        result.map_err(|why| format!("the mails can't be read: {why:?}"))
     }
 
     /// Repeats a command until its outcome is known. What was sent must be recorded before anything else is sent.
-    async fn record(&self, verb: Verb, leads: &(impl Fn() -> bool + Send + Sync)) {
-        while leads() {
-            match self.backend.submit(verb.clone(), Actor::System, self.svtrids.next()).await {
-                Ok(_) => return,
+    async fn record(&self, verb: Verb) -> Result<(), String> {
+        while (self.leads)() {
+            match self.queue.backend.submit(verb.clone(), Actor::System, self.queue.svtrids.next()).await {
+                Ok(_) => break,
                 // If it was carried out after all, the next try is superseded.
                 Err(Unavailable::Fault(why)) => {
-                    return tracing::error!(why, "a mail's result can't be recorded");
+                    return Err(format!("a mail's result can't be recorded: {why}"));
                 }
                 Err(why) => tracing::debug!(%why, "a mail's result is recorded later"),
             }
-            sleep(LOOK).await;
+            sleep(MAIL.every).await;
         }
-    }
-}
-
-fn task(
-    view: &View,
-    again: &mut Vec<Next>,
-    (read, is_full): (Option<MailKey>, bool),
-    write: impl Fn(&Next) -> Result<Written, Stop>,
-) -> Result<Task, Stop> {
-    if hold::since(view)?.is_some() {
-        return Ok(Task::Wait);
-    }
-    let send = |next: Next| write(&next).map(|written| Task::Send { next, written });
-    if let Some(next) = again.pop() {
-        return send(next);
-    }
-    if is_full {
-        return Ok(Task::Wait);
-    }
-    let recorded = outbox::place(view)?.next;
-    match outbox::next_in_journal(view, read.unwrap_or_default().max(recorded))? {
-        Ok(next) => send(next),
-        Err(to) => Ok(Task::Nothing { from: recorded, to }),
+        Ok(())
     }
 }

@@ -35,8 +35,8 @@ pub const TIME: &str = "namingo-time";
 pub const SIGNATURE: &str = "namingo-signature";
 /// How old a message may be, and how far ahead a clock.
 const AGE_MAX_S: i64 = 300;
-const CONNECT: Duration = Duration::from_secs(10);
-const ANSWER: Duration = Duration::from_secs(30);
+/// Time limit from connecting to the last byte of the response.
+pub(crate) const DEADLINE: Duration = Duration::from_secs(40);
 /// Largest answer in octets.
 const ANSWER_MAX: usize = 64 << 10;
 
@@ -65,6 +65,13 @@ pub struct Question {
     pub until: String,
     /// Where the results go.
     pub answer: String,
+}
+
+/// A request that failed.
+#[derive(Clone)]
+pub(crate) struct Failure {
+    pub error: String,
+    pub timed_out: bool,
 }
 
 /// What the service offers the holder.
@@ -200,28 +207,38 @@ impl Service {
     /// Asks the service to verify a holder.
     ///
     /// # Errors
-    /// It can't be reached, or its answer makes no sense. The error has no data of the holder.
+    /// It can't be reached in time, or its answer makes no sense. The error has no data of the holder.
     pub async fn ask(&self, question: &Question, now: Timestamp) -> Result<Offer, String> {
+        self.ask_within(DEADLINE, question, now).await.map_err(|failure| failure.error)
+    }
+
+    pub(crate) async fn ask_within(
+        &self,
+        deadline: Duration,
+        question: &Question,
+        now: Timestamp,
+    ) -> Result<Offer, Failure> {
+        match timeout(deadline, self.post(question, now)).await {
+            Ok(result) => result.map_err(|error| Failure { error, timed_out: false }),
+            Err(_) => Err(Failure { error: format!("{}: no answer in time", self.url), timed_out: true }),
+        }
+    }
+
+    async fn post(&self, question: &Question, now: Timestamp) -> Result<Offer, String> {
         let secret = password(&self.secret)?;
         let body = serde_json::to_vec(question).map_err(|e| e.to_string())?;
         let time = now.0.div_euclid(1000).to_string();
         let signature = sign(&secret, &time, &body);
         let uri: Uri = self.url.parse().map_err(|_| format!("{:?} is not a URL", self.url))?;
         let failed = |why: String| format!("{}: {why}", self.url);
-        let wire = match timeout(CONNECT, connect(&uri)).await {
-            Ok(wire) => wire.map_err(|why| failed(why.to_string()))?,
-            Err(_) => return Err(failed("no connection in time".into())),
-        };
+        let wire = connect(&uri).await.map_err(|why| failed(why.to_string()))?;
         let path = uri.path_and_query().map_or("/", |path| path.as_str()).to_owned();
         let host = uri.authority().map(ToString::to_string).unwrap_or_default();
         let request = Request::builder().method(Method::POST).uri(path).header(HOST, host);
         let request =
             request.header(CONTENT_TYPE, "application/json").header(TIME, time).header(SIGNATURE, signature);
         let request = request.body(Full::new(Bytes::from(body))).map_err(|e| e.to_string())?;
-        match timeout(ANSWER, exchange(wire, request)).await {
-            Ok(offer) => offer.map_err(failed),
-            Err(_) => Err(failed("no answer in time".into())),
-        }
+        exchange(wire, request).await.map_err(failed)
     }
 }
 

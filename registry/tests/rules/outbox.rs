@@ -75,7 +75,13 @@ fn a_refused_mail_waits_apart_and_is_given_up_after_five_days() {
     let (first, begun) = (next(&kit).unwrap().key, kit.now());
     kit.done(&Actor::System, done(first, refused(), None));
     assert_ne!(next(&kit).unwrap().key, first, "the others go on");
-    let due = || outbox::due(&kit.view(), kit.now()).unwrap();
+    let due = || {
+        let (view, now) = (kit.view(), kit.now());
+        (
+            outbox::due(&view, now, MailKey::default()).unwrap().0,
+            outbox::queue(&view, now).unwrap().waiting.len(),
+        )
+    };
     assert_eq!((due().0.len(), due().1), (0, 1));
     kit.pass(1);
     kit.done(&operator(), Verb::MailOrder(MailOrder::Retry));

@@ -5,6 +5,7 @@
 mod damage;
 mod dashboard;
 mod disks;
+mod jobs;
 mod leaders;
 mod outside;
 pub mod prometheus;
@@ -12,9 +13,10 @@ pub mod prometheus;
 use std::collections::BTreeSet;
 
 /// The files with the tests that cause faults.
-const TESTS: [&str; 4] = [
+const TESTS: [&str; 5] = [
     include_str!("damage.rs"),
     include_str!("disks.rs"),
+    include_str!("jobs.rs"),
     include_str!("leaders.rs"),
     include_str!("outside.rs"),
 ];

@@ -55,6 +55,7 @@ fn trouble_with_the_outside_is_noticed() {
         node.insert("epp_certificate".into(), certificate.into());
         node.insert("epp_key".into(), key.into());
     });
+    registry.speedup = "mail=100";
     registry.start_by_hand(1);
     prometheus.fires("CertificateEnds");
 
@@ -79,6 +80,7 @@ fn trouble_with_the_outside_is_noticed() {
 
     mail_to_nobody(&registry);
     prometheus.fires("NoMail");
+    prometheus.fires("JobOverdue");
 
     restore(&mut registry, &prometheus);
     let until = Instant::now() + Duration::from_secs(60);

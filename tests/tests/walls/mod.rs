@@ -61,7 +61,7 @@ const MAY_USE: [(&str, &[&str]); 22] = [
     ("admin", &["cluster", "escrow", "net", "registry", "storage", "table"]),
     ("table", &[]),
     ("escrow", &["table"]),
-    ("mail", &["registry", "storage"]),
+    ("mail", &["job", "registry", "storage"]),
     ("epp-client", &[]),
     ("rst", &["epp-client"]),
     (

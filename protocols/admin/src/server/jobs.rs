@@ -6,9 +6,10 @@ use registry::{
     Backend, Freshness, Verb,
     hold::{self, Hold},
     outbox::MailOrder,
+    tables::OUTBOX,
     zone::{self, Decision, Zone, ZoneDecide},
 };
-use storage::{Fault, View};
+use storage::{Fault, Read, View};
 
 /// The published zones.
 fn published(view: &View) -> Result<Vec<(String, Zone)>, Fault> {
@@ -48,7 +49,12 @@ impl<B: Backend, C: Control> Handle<B, C> for JobsDiscard {
             frozen.push(zone);
         }
         // what the lost cluster may have sent is not sent again
-        context.write(Verb::MailOrder(MailOrder::Drop)).await?;
+        loop {
+            context.write(Verb::MailOrder(MailOrder::Drop)).await?;
+            if context.view().await?.row_keys(&OUTBOX, ..).next().is_none() {
+                break;
+            }
+        }
         let (svtrid, _) = context.write(Verb::Hold(Hold { is_on: false })).await?;
         Ok(JobsDiscarded { frozen, svtrid: svtrid.to_string() })
     }

@@ -1,0 +1,62 @@
+//! The alerts for jobs and mail, with their real thresholds and waiting times, under `promtool test rules`.
+
+use serde_json::json;
+use std::{fs, process::Command};
+
+/// Series with a value each minute, and the minute at which the alerts are checked.
+struct Case<'a>(&'a [(&'a str, &'a str)], u32);
+
+impl Case<'_> {
+    fn fires(&self, alert: &str) {
+        self.expect(&[alert]);
+    }
+
+    fn is_quiet(&self) {
+        self.expect(&[]);
+    }
+
+    fn expect(&self, alerts: &[&str]) {
+        let dir = tempfile::tempdir().unwrap();
+        let series = self.0.iter().map(|(series, values)| json!({ "series": series, "values": values }));
+        let samples =
+            alerts.iter().map(|alert| json!({ "labels": format!("{{alertname=\"{alert}\"}}"), "value": 1 }));
+        let check = json!({
+            "expr": "count by (alertname) (ALERTS{alertstate=\"firing\", alertname=~\"Job.*|.*Mail.*\"})",
+            "eval_time": format!("{}m", self.1),
+            "exp_samples": samples.collect::<Vec<_>>(),
+        });
+        let test = json!({ "interval": "1m", "input_series": series.collect::<Vec<_>>(), "promql_expr_test": [check] });
+        fs::write(dir.path().join("alerts.yml"), super::prometheus::read("prometheus/alerts.yml")).unwrap();
+        let file = json!({ "rule_files": ["alerts.yml"], "tests": [test] });
+        fs::write(dir.path().join("test.yml"), file.to_string()).unwrap();
+        match Command::new("promtool").args(["test", "rules", "test.yml"]).current_dir(&dir).output() {
+            Ok(output) => assert!(output.status.success(), "{:?} at {}: {output:?}", self.0, self.1),
+            Err(_) => println!("SKIPPED: promtool is not installed, so no rule was tested; run tests/run"),
+        }
+    }
+}
+
+#[test]
+fn one_alert_covers_any_overdue_job() {
+    let series = [
+        ("namingo_job_overdue{job=\"namingo\",instance=\"a\",name=\"some-later-job\"}", "0x9 1x9 0x9"),
+        ("namingo_job_overdue{job=\"namingo\",instance=\"b\",name=\"some-later-job\"}", "0x30"),
+    ];
+    Case(&series, 9).is_quiet();
+    Case(&series, 12).fires("JobOverdue");
+    Case(&series, 21).is_quiet();
+}
+
+#[test]
+fn old_mail_and_refused_mail_are_noticed() {
+    let oldest = "namingo_mail_oldest_seconds{job=\"namingo\"}";
+    let enabled = "namingo_mail_enabled{job=\"namingo\"}";
+    Case(&[(oldest, "176400x9"), (enabled, "1x9")], 5).fires("MailStuck");
+    Case(&[(oldest, "600x9"), (enabled, "1x9")], 5).is_quiet();
+    // A registry may do without a mail server.
+    Case(&[(oldest, "176400x9"), (enabled, "0x9")], 5).is_quiet();
+
+    let refused = "namingo_mail_refused{job=\"namingo\"}";
+    Case(&[(refused, "1000x60")], 31).fires("MailRefused");
+    Case(&[(refused, "1x20 0x40")], 31).is_quiet();
+}

@@ -1,0 +1,202 @@
+//! The mail server and the verification service refuse, fall silent, stall halfway and come back. Each time the alert's
+//! condition holds meanwhile, the job recovers by itself, and no mail is lost.
+
+use crate::{
+    jobs::jobs_at,
+    kit::{self, Kit},
+    mail::{POLICY, create},
+};
+use ::mail::{Queue, Server, Settings, Tls};
+use registry::{
+    Actor, SvTrids, Verb,
+    domain::DomainCreate,
+    outbox::{self, Fate, MailDone},
+    tld::{AskedOn, DataModel, Level, Meanwhile, Policy},
+    verification::Claim,
+};
+use std::{
+    fs,
+    io::{BufRead, BufReader, Read, Write},
+    net::{SocketAddr, TcpListener},
+    sync::Arc,
+    thread::{self, sleep},
+    time::{Duration, Instant},
+};
+use tests::{
+    fault_proxy::{FaultProxy, Mode},
+    mail_server::{MailServer, PAGES, header},
+    process::{Ports, Registry},
+};
+
+const LIMIT: Duration = Duration::from_secs(90);
+pub const START: &str = "2027-03-01T12:00:00Z";
+const SERVICE_LINK: &str = "https://verify.example/start/4711";
+
+pub fn admin(registry: &Registry, arguments: &[&str]) -> String {
+    let (done, output) = registry.admin(1, arguments);
+    assert!(done, "{arguments:?}: {output}");
+    output
+}
+
+/// Waits for the first mail to an address. `meanwhile` runs about once a second.
+pub fn mail_to(server: &MailServer, address: &str, meanwhile: impl Fn()) -> String {
+    let until = Instant::now() + LIMIT;
+    for round in 1.. {
+        let is_wanted = |mail: &String| mail.contains(&format!("Envelope-to: {address}\n"));
+        if let Some(mail) = server.mails().into_iter().find(is_wanted) {
+            return mail;
+        }
+        assert!(Instant::now() < until, "no mail to {address} in {:#?}", server.mails());
+        if round % 20 == 0 {
+            meanwhile();
+        }
+        sleep(Duration::from_millis(50));
+    }
+    unreachable!()
+}
+
+fn last_error(registry: &Registry, job: &str) -> String {
+    let found = jobs_at(registry, 1).into_iter().find(|own| own["name"] == job).unwrap();
+    found["last_error"].as_str().unwrap_or_else(|| panic!("{found}")).to_owned()
+}
+
+#[test]
+fn mail_recovers_from_each_fault_of_the_mail_server() {
+    let mut registry = Registry::start_still(1, START);
+    let Some(server) = MailServer::start(registry.ports.offset + 925) else { return };
+    let proxy = FaultProxy::start(([127, 0, 0, 1], server.port).into());
+    registry.speedup = "mail=100";
+    MailServer::configure(&mut registry, proxy.at.port(), "");
+    registry.set_policy("test", &POLICY);
+    // `250 OK` is Exim's answer to MAIL FROM, so the last fault hits the answer to RCPT TO.
+    for (name, mode, error) in [
+        ("refused", Mode::Refuse, "connecting"),
+        ("silent", Mode::Silent, "did not answer"),
+        ("stalled", Mode::StallAfter("250 OK\r\n"), "RCPT TO failed: no answer in time"),
+    ] {
+        let address = format!("{name}@holder.example");
+        proxy.set(mode);
+        create(&registry, 1, name, &address);
+        proxy.wait_hit();
+        registry.wait_overdue(1, "mail");
+        registry.wait_logged(error);
+        assert!(!last_error(&registry, "mail").is_empty());
+        assert!(server.mails().iter().all(|mail| !mail.contains(&address)), "{name}");
+
+        proxy.set(Mode::Pass);
+        // A mail that was set aside is due again after some minutes.
+        mail_to(&server, &address, || drop(admin(&registry, &["clock", "advance", "1h"])));
+        registry.wait_not_overdue(1, "mail");
+    }
+    assert_eq!(server.mails().len(), 3);
+}
+
+/// A verification service that offers the same link to everybody.
+fn verification_service() -> SocketAddr {
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let at = listener.local_addr().unwrap();
+    thread::spawn(move || {
+        for mut stream in listener.incoming().flatten() {
+            let mut request = BufReader::new(&stream);
+            let head = request.by_ref().lines().map_while(Result::ok).take_while(|line| !line.is_empty());
+            let lengths =
+                head.filter_map(|line| line.strip_prefix("content-length: ")?.parse::<usize>().ok());
+            let mut body = vec![0; lengths.sum()];
+            drop(request.read_exact(&mut body));
+            let offer = format!("{{\"ref\": \"4711\", \"link\": \"{SERVICE_LINK}\"}}");
+            let response = format!("HTTP/1.1 200 OK\r\ncontent-length: {}\r\n\r\n{offer}", offer.len());
+            drop(stream.write_all(response.as_bytes()));
+        }
+    });
+    at
+}
+
+#[test]
+fn verification_recovers_from_each_fault_of_the_service() {
+    let mut registry = Registry::start_still(1, START);
+    let Some(server) = MailServer::start(registry.ports.offset + 925) else { return };
+    let proxy = FaultProxy::start(verification_service());
+    fs::write(registry.data_dir.join("service.secret"), "secret\n").unwrap();
+    let service = format!("[service]\nurl = \"http://{}/\"\nsecret_file = \"service.secret\"\n", proxy.at);
+    registry.speedup = "verification=100";
+    MailServer::configure(&mut registry, server.port, &service);
+    let verify = "[{ level = \"low\", from = 0, want = [\"email\", \"name\"], names = \"in\" }]";
+    registry.set_policy("test", &[POLICY[0], ("verify", verify), POLICY[2]]);
+    for (name, mode) in
+        [("refused", Mode::Refuse), ("silent", Mode::Silent), ("stalled", Mode::StallAfter("\r\n\r\n"))]
+    {
+        let address = format!("{name}@holder.example");
+        proxy.set(mode);
+        create(&registry, 1, name, &address);
+        proxy.wait_hit();
+        registry.wait_overdue(1, "verification");
+        assert_eq!(registry.overdue_jobs(1), ["verification"], "other mail goes on");
+        let error = last_error(&registry, "verification");
+        assert!(error.contains(&proxy.at.to_string()), "{error}");
+        assert!(mode == Mode::Refuse || error.ends_with("no answer in time"), "{error}");
+
+        proxy.set(Mode::Pass);
+        registry.wait_not_overdue(1, "verification");
+        let mail = mail_to(&server, &address, || {
+            if registry.metric(1, "namingo_mail_refused") > 0.0 {
+                admin(&registry, &["clock", "advance", "5m"]);
+            }
+        });
+        assert!(mail.contains(SERVICE_LINK), "{mail}");
+    }
+    assert_eq!(server.mails().len(), 3);
+}
+
+/// Registers a domain whose registrant has to confirm this address.
+fn register(kit: &Kit, name: &str) {
+    let data = registry::contact::ContactData { email: format!("{name}@example.com"), ..kit::person() };
+    kit.done(&kit::ALPHA, kit::create_contact(kit::contact_of(name, &data)));
+    let domain = DomainCreate { registrant: Some(name.into()), ..kit::domain(&format!("{name}.test")) };
+    kit.done(&kit::ALPHA, kit::create(domain));
+}
+
+#[test]
+fn neither_one_recipient_nor_ten_thousand_refused_mails_block_the_queue() {
+    let ports = Ports::take();
+    let Some(exim) = MailServer::start(ports.offset + 925) else { return };
+    let kit = Kit::new();
+    let level = Level { level: "low".into(), from: 0, want: [Claim::Email].into(), names: Meanwhile::In };
+    let (verify, verify_on) = (vec![level], [AskedOn::Create].into());
+    let policy = Policy { data: DataModel::Maximum, verify, verify_on, ..Policy::default() };
+    kit.done(&kit::operator(), kit::set_policy(&kit, "test", policy));
+    let refuse = |mail| {
+        let fate = Fate::Refused { error: "450".into() };
+        kit.done(&Actor::System, Verb::MailDone(MailDone { mail, fate, tries: None, service: None }));
+    };
+    (0..10_000).for_each(|event| refuse((0, 0, event)));
+    register(&kit, "refused-once");
+    refuse(outbox::next_in_journal(&kit.view(), (1, 0, 0)).unwrap().unwrap().key);
+    kit.pass(6 * 60_000);
+    for name in ["closing", "busy", "welcome"] {
+        register(&kit, name);
+    }
+
+    let own_name = String::new();
+    let server = Server {
+        host: "127.0.0.1".into(),
+        port: exim.port,
+        tls: Tls::None,
+        login: None,
+        own_name,
+        speedup: 1,
+    };
+    let settings = Settings::new(server, ("noreply@registry.example", None), None, PAGES.into()).unwrap();
+    let (keys, svtrids) = (Arc::new(kit::keys()), Arc::new(SvTrids::new(2, 7)));
+    let (runtime, frame) = (tokio::runtime::Runtime::new().unwrap(), job::Frame::default());
+    runtime.spawn(Queue { backend: kit.solo.clone(), keys, svtrids, settings }.run(frame.clone(), || true));
+
+    assert!(header(&mail_to(&exim, "welcome@example.com", || ()), "Subject").contains("welcome.test"));
+    mail_to(&exim, "refused-once@example.com", || ());
+    let (waiting, _) = outbox::due(&kit.view(), kit.now().plus_ms(3_600_000), (1, 0, 0)).unwrap();
+    let errors = waiting
+        .iter()
+        .filter_map(|mail| storage::Read::get(&kit.view(), &registry::tables::OUTBOX, &mail.key).unwrap());
+    let errors: Vec<String> = errors.map(|mail| mail.error.into()).filter(|error| error != "450").collect();
+    assert_eq!(errors, ["RCPT TO was refused: 421 4.7.0", "RCPT TO was refused: 451 4.2.1"]);
+    assert_eq!(frame.status()[0].total_failures, 0);
+}
