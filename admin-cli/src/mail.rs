@@ -5,6 +5,7 @@ use crate::{
     columns::{Sheet, columns},
     target::Target,
 };
+use ::mail::report::Report;
 use admin::{
     CallError,
     wire::{Kind, MailQuery, MailQueue, MailReported, MailRetry, MailReturned, MailTest},
@@ -68,8 +69,8 @@ impl Command {
                 let returned = match message_id {
                     Some(message_id) => MailReturned { message_id, status },
                     None => match read()? {
-                        Some(returned) => returned,
-                        None => return report(&ignored("it reports a delay or a delivery")),
+                        Report::NoMailbox { message_id, status } => MailReturned { message_id, status },
+                        Report::Ignored(why) => return report(&ignored(&why)),
                     },
                 };
                 match client.call(&returned).await {
@@ -107,13 +108,11 @@ fn report(done: &MailReported) -> Result<Answer, Stop> {
 }
 
 /// Reads a returned message from standard input.
-fn read() -> Result<Option<MailReturned>, Stop> {
+fn read() -> Result<Report, Stop> {
     let mut octets = Vec::new();
     let read = stdin().lock().take(REPORT_MAX).read_to_end(&mut octets);
     read.map_err(|e| Stop::Failed(format!("standard input: {e}")))?;
-    let returned =
-        ::mail::report::read(&octets).map_err(|why| Stop::Usage(format!("standard input: {why}")))?;
-    Ok(returned.map(|mail| MailReturned { message_id: mail.message_id, status: mail.status }))
+    ::mail::report::read(&octets).map_err(|why| Stop::Usage(format!("standard input: {why}")))
 }
 
 fn text(queue: &MailQueue) -> String {

@@ -576,6 +576,6 @@ pub fn bounced(view: &View, keys: &Keys, item: &Item) -> Result<Option<Verb>, St
 /// Whether a status (RFC 3463) means that there is no such mailbox or domain. Others may mean that the server dislikes us, or
 /// that the mailbox is full.
 pub fn is_no_mailbox(status: &str) -> bool {
-    // 5.1.10: the domain says that it takes no mail (RFC 7505)
-    ["5.1.1", "5.1.2", "5.1.3", "5.1.6", "5.1.10", "5.2.1"].contains(&status)
+    // 5.1.10: the domain says that it takes no mail (RFC 7505). 5.4.4: Postfix's code for a domain that doesn't exist.
+    ["5.1.1", "5.1.2", "5.1.3", "5.1.6", "5.1.10", "5.2.1", "5.4.4"].contains(&status)
 }

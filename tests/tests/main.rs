@@ -5,6 +5,7 @@
 mod access;
 mod alerts;
 mod backups;
+mod bounces;
 mod clients;
 mod clock;
 mod cluster;

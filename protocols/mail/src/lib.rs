@@ -7,6 +7,7 @@
 //! Addresses and links are only in the mails: never in a log, nor in an error.
 
 mod cursor;
+mod diagnosis;
 pub mod letter;
 mod message;
 pub mod post;

@@ -1,7 +1,10 @@
 //! Sends mail over SMTP (RFC 5321). Errors say what the server refused. They never quote its reply, which often contains
 //! the address.
 
-use crate::Mail;
+use crate::{
+    Mail,
+    diagnosis::{is_status, missing_recipient},
+};
 use lettre::{
     Address,
     transport::smtp::{
@@ -13,7 +16,6 @@ use lettre::{
         response::{Response, Severity},
     },
 };
-use registry::outbox;
 use std::{
     error::Error as _,
     fmt, fs,
@@ -212,8 +214,8 @@ impl Post {
         if code == 421 || self.ask(Rset).await.is_err() {
             self.abort().await;
         }
-        match fault.status() {
-            Some(status) if outbox::is_no_mailbox(&status) => Undelivered::NoMailbox(why),
+        match missing_recipient(None, &format!("{code} {}", fault.text().unwrap_or_default()), "") {
+            Ok(_) if code >= 500 => Undelivered::NoMailbox(why),
             _ => Undelivered::Refused(why),
         }
     }
@@ -260,11 +262,15 @@ impl Fault {
         }
     }
 
+    /// The words of a refusal, which must not be logged.
+    fn text(&self) -> Option<String> {
+        let Fault::Smtp(error) = self else { return None };
+        Some(error.status().and(error.source())?.to_string())
+    }
+
     /// The status (RFC 3463) at the beginning of a refusal.
     fn status(&self) -> Option<String> {
-        let Fault::Smtp(error) = self else { return None };
-        let text = error.status().and(error.source())?.to_string();
-        text.split_whitespace().next().filter(|word| is_status(word)).map(str::to_owned)
+        self.text()?.split_whitespace().next().filter(|word| is_status(word)).map(str::to_owned)
     }
 }
 
@@ -281,27 +287,5 @@ impl fmt::Display for Fault {
             (None, _, Some(source)) if !error.is_response() => write!(f, "{source}"),
             (None, ..) => f.write_str("the answer is not SMTP"),
         }
-    }
-}
-
-/// Three numbers with points between them.
-pub(crate) fn is_status(word: &str) -> bool {
-    let mut parts = word.split('.');
-    let mut number = |most: usize| {
-        parts
-            .next()
-            .is_some_and(|part| (1..=most).contains(&part.len()) && part.bytes().all(|b| b.is_ascii_digit()))
-    };
-    word.starts_with(['2', '4', '5']) && number(1) && number(3) && number(3) && parts.next().is_none()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_status_is_three_numbers() {
-        assert!(["5.1.1", "4.2.2", "2.0.0", "5.1.10"].into_iter().all(is_status));
-        assert!(!["5.1", "5.1.1.1", "192.0.2.1", "5..1", "1.1.1", "5.1.1111", ""].into_iter().any(is_status));
     }
 }

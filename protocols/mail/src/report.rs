@@ -1,82 +1,126 @@
-//! Reads returned mail: delivery status notifications (RFC 3464) that contain the headers of our mail.
+//! Reads bounces: delivery status notifications (RFC 3464), and the plain text that older versions of Exim and
+//! Postfix send instead.
 
-use crate::post::is_status;
-use mail_parser::{MessageParser, MessagePart, MimeHeaders};
+use crate::diagnosis::{is_status, missing_recipient};
+use mail_parser::{Message, MessageParser, MessagePart, MimeHeaders};
 
-/// A mail of ours that could not be delivered.
+const NO_FAILURE: &str = "it reports a delay or a delivery";
+
+/// What a bounce says.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Returned {
-    /// Our `Message-ID`, without angle brackets.
-    pub message_id: String,
-    /// The reason as a status code of RFC 3463, such as `5.1.1`.
-    pub status: String,
+pub enum Report {
+    /// The recipient's mailbox or domain does not exist.
+    NoMailbox {
+        /// Our `Message-ID`, without angle brackets.
+        message_id: String,
+        /// The status code of RFC 3463 that says so. It comes from the wording if the bounce has a vaguer one.
+        status: String,
+    },
+    /// Why the bounce says nothing against the address.
+    Ignored(String),
 }
 
-/// Reads a message that came back. `None`: it reports a delay or a delivery, and nothing must be done.
+/// Reads a message that came back.
 ///
 /// # Errors
-/// It is no report, or does not say which mail it is about.
-pub fn read(octets: &[u8]) -> Result<Option<Returned>, &'static str> {
-    let message = MessageParser::default().parse(octets).ok_or("this is no e-mail message")?;
-    // parts of our own mail lie within it, and are not looked at
-    let find = |media: &str, kinds: &[&str]| {
-        message.parts.iter().find(|part| kinds.iter().any(|kind| part.is_content_type(media, kind)))
-    };
-    let status = find("message", &["delivery-status", "global-delivery-status"]);
-    let status = status.ok_or("this is no delivery report (RFC 3464)")?.contents();
-    let Some(status) = failure(&String::from_utf8_lossy(status)) else { return Ok(None) };
-    let headers = find("text", &["rfc822-headers"]).or_else(|| find("message", &["global-headers"]));
-    let headers = headers.map(|part| [part.contents(), b"\r\n\r\n"].concat());
-    let headers = headers.as_deref().and_then(|headers| MessageParser::default().parse(headers));
-    let whole = message.parts.iter().find_map(MessagePart::message).or(headers.as_ref());
-    let message_id = whole.and_then(|mail| mail.message_id()).map(str::to_owned);
-    let message_id = message_id.ok_or("the report does not contain the headers of the mail")?;
-    Ok(Some(Returned { message_id, status }))
-}
-
-/// The status of the first recipient that was given up (section 2.3). Our mails have one recipient.
-fn failure(fields: &str) -> Option<String> {
-    let field = |group: &str, name: &str| {
-        let lines = group.lines().filter_map(|line| line.split_once(':'));
-        let mut values = lines.filter(|(key, _)| key.trim().eq_ignore_ascii_case(name));
-        values.next().map(|(_, value)| value.split_whitespace().next().unwrap_or_default().to_owned())
-    };
-    let fields = fields.replace("\r\n", "\n");
-    let failed = fields
-        .split("\n\n")
-        .find(|group| field(group, "Action").is_some_and(|a| a.eq_ignore_ascii_case("failed")))?;
-    field(failed, "Status").filter(|status| is_status(status))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn report(action: &str, within: &str) -> String {
-        format!(
-            "From: MAILER-DAEMON@mx.example\r\nSubject: Undelivered Mail\r\nMIME-Version: 1.0\r\n\
-             Content-Type: multipart/report; report-type=delivery-status; boundary=\"b/1\"\r\n\r\n\
-             --b/1\r\nContent-Type: text/plain\r\n\r\nAction: failed\r\nStatus: 5.9.9\r\n\r\n\
-             --b/1\r\nContent-Type: message/delivery-status\r\n\r\n\
-             Reporting-MTA: dns; mx.example\r\n\r\nFinal-Recipient: rfc822; ada@gone.example\r\n\
-             Action: {action}\r\nStatus: 5.1.1 (no such user)\r\n\r\n\
-             --b/1\r\n{within}\r\n--b/1--\r\n"
-        )
-    }
-
-    #[test]
-    fn a_returned_mail_is_recognized_by_its_headers() {
-        let own = "Message-ID: <7.0.1.abc@registry.example>\r\nSubject: shop.example\r\n";
-        let returned =
-            Some(Returned { message_id: "7.0.1.abc@registry.example".into(), status: "5.1.1".into() });
-        for kind in ["message/rfc822", "text/rfc822-headers"] {
-            let within = format!("Content-Type: {kind}\r\n\r\n{own}\r\nHello\r\n");
-            assert_eq!(read(report("failed", &within).as_bytes()), Ok(returned.clone()), "{kind}");
-            assert_eq!(read(report("delayed", &within).as_bytes()), Ok(None));
+/// It is no bounce, or does not say which mail it is about.
+pub fn read(bytes: &[u8]) -> Result<Report, &'static str> {
+    let message = MessageParser::default().parse(bytes).ok_or("this is no e-mail message")?;
+    let text = message.body_text(0).unwrap_or_default().replace("\r\n", "\n");
+    let (notice, copy) = text.split_at(line_where(&text, is_copy_marker).unwrap_or(text.len()));
+    let explanation = explanation(notice);
+    let diagnosis = match part(&message, "message", &["delivery-status", "global-delivery-status"]) {
+        Some(fields) => {
+            let fields = String::from_utf8_lossy(fields.contents()).replace("\r\n", "\n");
+            // Our mails have one recipient (section 2.3).
+            let has_failed =
+                |group: &&str| first_word(group, "Action").is_some_and(|a| a.eq_ignore_ascii_case("failed"));
+            let Some(failed) = fields.split("\n\n").find(has_failed) else {
+                let has_action = field(&fields, "Action").is_some();
+                return Ok(Report::Ignored(
+                    if has_action { NO_FAILURE } else { "its Action field is missing" }.into(),
+                ));
+            };
+            let status = first_word(failed, "Status").filter(|status| is_status(status));
+            // Exim gives its own errors, such as an unknown domain, only in the text for people.
+            let error = field(failed, "Diagnostic-Code").or(explanation.map(str::to_owned));
+            missing_recipient(status.as_deref(), &error.unwrap_or_default(), explanation.unwrap_or_default())
         }
-        let without = "Content-Type: text/plain\r\n\r\nMessage-ID: <forged@registry.example>\r\n";
-        assert!(read(report("failed", without).as_bytes()).is_err());
-        assert!(read(b"Subject: hello\r\n\r\nMessage-ID: <a@b>\r\n").is_err());
-        assert!(read(b"").is_err());
+        None if !is_from_mail_server(&message) => {
+            return Err("this is no delivery report (RFC 3464) and no bounce");
+        }
+        None if is_delay(notice) => Err(NO_FAILURE.into()),
+        None => missing_recipient(None, explanation.unwrap_or_default(), ""),
+    };
+    match diagnosis {
+        Ok(status) => {
+            let message_id =
+                message_id(&message, copy).ok_or("the report does not contain the headers of the mail")?;
+            Ok(Report::NoMailbox { message_id, status })
+        }
+        Err(reason) => Ok(Report::Ignored(reason)),
     }
+}
+
+/// Parts of our own mail lie within it, and are not found.
+fn part<'m, 'x>(message: &'m Message<'x>, media: &str, kinds: &[&str]) -> Option<&'m MessagePart<'x>> {
+    message.parts.iter().find(|part| kinds.iter().any(|kind| part.is_content_type(media, kind)))
+}
+
+/// A person's reply that quotes an error is no bounce.
+fn is_from_mail_server(message: &Message<'_>) -> bool {
+    let from = message.header_raw("From").unwrap_or_default().to_ascii_lowercase();
+    message.header_raw("X-Failed-Recipients").is_some()
+        || from.contains("mailer-daemon")
+        || from.contains("postmaster")
+}
+
+fn is_delay(notice: &str) -> bool {
+    ["has not yet been delivered", "THIS IS A WARNING ONLY"].iter().any(|phrase| notice.contains(phrase))
+}
+
+/// The line after which a plain bounce repeats our mail.
+fn is_copy_marker(line: &str) -> bool {
+    line.starts_with("---") && line.contains(" is a copy of ")
+}
+
+/// Where the first line that fits begins.
+fn line_where(text: &str, fits: impl Fn(&str) -> bool) -> Option<usize> {
+    Some(text.split_inclusive('\n').take_while(|line| !fits(line)).map(str::len).sum())
+        .filter(|at| *at < text.len())
+}
+
+/// The part of the text for people that is about the recipient. Exim's follows `failed:`, and Postfix's begins with
+/// `<address>:`. The rest is general advice, which may name any cause.
+fn explanation(notice: &str) -> Option<&str> {
+    let start =
+        line_where(notice, |line| line.trim_end().ends_with("address(es) failed:")).or_else(|| {
+            line_where(notice, |line| line.starts_with('<') && line.contains('@') && line.contains(':'))
+        })?;
+    Some(&notice[start..])
+}
+
+/// The value of a field, with its continuation lines.
+fn field(group: &str, name: &str) -> Option<String> {
+    let start = line_where(group, |line| {
+        line.split_once(':').is_some_and(|(key, _)| key.trim().eq_ignore_ascii_case(name))
+    })?;
+    let mut lines = group[start..].split_once(':')?.1.lines();
+    let first = lines.next()?;
+    Some([first].into_iter().chain(lines.take_while(|line| line.starts_with([' ', '\t']))).collect())
+}
+
+fn first_word(group: &str, name: &str) -> Option<String> {
+    field(group, name)?.split_whitespace().next().map(str::to_owned)
+}
+
+/// The `Message-ID` of the mail that bounced: from the attached mail or headers, or from the copy in the text.
+fn message_id(message: &Message<'_>, copy: &str) -> Option<String> {
+    if let Some(attached) = message.parts.iter().find_map(MessagePart::message) {
+        return attached.message_id().map(str::to_owned);
+    }
+    let headers =
+        part(message, "text", &["rfc822-headers"]).or_else(|| part(message, "message", &["global-headers"]));
+    let headers = headers.map_or(copy.into(), |part| String::from_utf8_lossy(part.contents()));
+    Some(first_word(&headers, "Message-ID")?.trim_matches(['<', '>']).to_owned())
 }
