@@ -1,6 +1,7 @@
 //! Mail to holders, through a real mail server: each mail arrives once, also while leaders are killed; the link in it does
 //! what the page says; and no address or link is in any log.
 
+use crate::mail_faults::{START, admin, mail_to};
 use std::{
     collections::BTreeSet,
     process::Command,
@@ -139,5 +140,29 @@ fn each_mail_arrives_once_while_leaders_are_killed() {
     let log = registry.log();
     for secret in ["hidden.example", path.rsplit('-').next().unwrap()] {
         assert!(!log.contains(secret), "the log has {secret}");
+    }
+}
+
+#[test]
+fn each_reminder_of_a_disclosure_request_says_how_much_time_is_left() {
+    let mut registry = Registry::start_still(1, START);
+    let Some(server) = MailServer::start(registry.ports.offset + 925) else { return };
+    MailServer::configure(&mut registry, server.port, "staff = \"staff@registry.example\"\n");
+    let form = "domain=example.test&ground=rights&why=A+trademark&name=Rita&email=rita%40rights.example&wants-name=yes";
+    let (status, shown) = page(&registry, 1, "disclosure/new", Some(form));
+    assert_eq!(status, "200", "{shown}");
+    let path = link(&mail_to(&server, "rita@rights.example", || ()));
+    let (status, shown) = page(&registry, 1, &path, Some("say=confirm"));
+    assert_eq!(status, "303", "{shown}");
+    for (sent, subject, tense) in [
+        (2, "48 hours left to answer a request for data", "is"),
+        (3, "24 hours left to answer a request for data", "is"),
+        (4, "the answer to a request for data is late", "was"),
+    ] {
+        admin(&registry, &["clock", "advance", "24h"]);
+        let mail = server.wait_for(sent).pop().unwrap();
+        assert_eq!(header(&mail, "Subject"), format!("example.test: {subject}"));
+        let text = mail.replace('\n', " ");
+        assert!(text.contains(&format!("The answer {tense} due on 4 March 2027 at 12:00 UTC.")), "{mail}");
     }
 }

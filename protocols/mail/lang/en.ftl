@@ -122,10 +122,18 @@ prices =
 
 ## To the registry's staff: only in English, like the control panel
 
-request-late =
-    .subject = { $name }: a request for data waits
+request-due =
+    .subject = { $name }: { $hours ->
+            [0] less than an hour
+            [1] 1 hour
+           *[other] { $hours } hours
+        } left to answer a request for data
     .text =
-        Somebody asked for data of the holder of { $name }, and nobody has decided. The answer is due on { $date }.
+        Somebody asked for data of the holder of { $name }, and nobody has decided. The answer is due on { $date } at { $time } UTC. It is request { $request } in `namingo-admin disclosure list`.
+request-late =
+    .subject = { $name }: the answer to a request for data is late
+    .text =
+        Somebody asked for data of the holder of { $name }, and nobody has decided. The answer was due on { $date } at { $time } UTC. It is request { $request } in `namingo-admin disclosure list`.
 alert-brake =
     .subject = { $zone }: too many names would leave the zone in one day
     .text =

@@ -17,6 +17,10 @@ use registry::{
 };
 use storage::{Fault, Read, View};
 
+const HOUR_MS: i64 = 3_600_000;
+/// Where they are in `2027-03-01T12:00:00.000Z`.
+const HOUR_AND_MINUTE: std::ops::Range<usize> = 11..16;
+
 /// A mail that only needs to be put together, or why there is none.
 #[derive(Debug)]
 pub(crate) enum Written {
@@ -73,7 +77,7 @@ pub(crate) fn write(view: &View, keys: &Keys, settings: &Settings, next: &Next) 
             Err(why) => return Ok(Written::Unreadable(why)),
         },
         Item::Alert(alert) => match &settings.staff {
-            Some(staff) => (staff.clone(), to_staff(alert), None),
+            Some(staff) => (staff.clone(), to_staff(alert, Timestamp(view.header().state_time)), None),
             None => return Ok(Written::Outdated),
         },
     };
@@ -134,7 +138,8 @@ fn letter(
     Ok(Ok(Some((reader.address().to_owned(), Text { language, parts, link, registrar }, question))))
 }
 
-fn to_staff(alert: &Alert) -> Text {
+/// `now` is when the mail is sent, which may be long after the alert.
+fn to_staff(alert: &Alert, now: Timestamp) -> Text {
     let language = Language::of("en");
     // Registrars choose contact IDs, and staff paste them into a shell.
     let quoted = |id: &str| -> Arg { ("quoted", shlex::try_quote(id).unwrap_or_default().as_ref().into()) };
@@ -149,8 +154,16 @@ fn to_staff(alert: &Alert) -> Text {
     let (text, args) = match alert {
         Alert::Brake { holder, zone, names } => ("alert-brake", about(holder, zone, *names)),
         Alert::Locked { holder, zone, names } => ("alert-locked", about(holder, zone, *names)),
-        Alert::Request { name, due, .. } => {
-            ("request-late", vec![("name", name.to_string().into()), ("date", day(*due, language).into())])
+        Alert::Request { request, name, due } => {
+            let hours = (due.0 - now.0 + HOUR_MS / 2).max(0).unsigned_abs() / HOUR_MS.unsigned_abs();
+            let args = vec![
+                ("name", name.to_string().into()),
+                ("request", request.to_string().into()),
+                ("date", day(*due, language).into()),
+                ("time", due.to_string()[HOUR_AND_MINUTE].to_owned().into()),
+                ("hours", hours.into()),
+            ];
+            (if now < *due { "request-due" } else { "request-late" }, args)
         }
         Alert::LettersDropped { holder } => {
             ("letters-dropped", vec![("holder", holder.as_str().into()), quoted(holder)])
