@@ -214,13 +214,15 @@ async fn follow(
     let (mut sender, connection) = http1::handshake(TokioIo::new(wire)).await.map_err(|e| text(&e))?;
     let request = request(host, name, body)?;
     let answered = async {
-        let response = sender.send_request(request).await.map_err(|e| text(&e))?;
+        let response = in_time(sender.send_request(request)).await?.map_err(|e| text(&e))?;
         let (status, mut body) = (response.status(), response.into_body());
         if status != StatusCode::OK {
-            let body = Limited::new(body, size::response_max(name)).collect().await.map_err(|e| text(&e))?;
+            let body = in_time(Limited::new(body, size::response_max(name)).collect())
+                .await?
+                .map_err(|e| text(&e))?;
             return Ok(Some((status, body.to_bytes())));
         }
-        while let Some(frame) = body.frame().await {
+        while let Some(frame) = in_time(body.frame()).await? {
             if let Ok(piece) = frame.map_err(|e| text(&e))?.into_data() {
                 out(&piece).map_err(|e| text(&e))?;
             }
@@ -236,6 +238,11 @@ async fn follow(
             Err(why) => Err(why.to_string()),
         },
     }
+}
+
+/// A long text has no deadline as a whole, but each piece of it has.
+async fn in_time<T>(step: impl Future<Output = T>) -> Result<T, String> {
+    timeout(ANSWER, step).await.map_err(|_| "no answer in time".to_owned())
 }
 
 async fn exchange(

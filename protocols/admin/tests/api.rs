@@ -548,3 +548,28 @@ async fn keys_are_listed_rotated_and_retired() {
     assert!(view.epochs[2].missing_on.is_empty(), "a proposal is not needed yet");
     assert_eq!(view.silent, [wire::SilentNode { id: 2, why: "not reachable".into() }]);
 }
+
+#[tokio::test]
+async fn a_long_text_that_stalls_halfway_ends_with_an_error() {
+    use tokio::io::{AsyncReadExt, AsyncWriteExt};
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("admin.sock");
+    let listener = tokio::net::UnixListener::bind(&path).unwrap();
+    tokio::spawn(async move {
+        let (mut stream, _) = listener.accept().await.unwrap();
+        assert!(stream.read(&mut [0; 4096]).await.unwrap() > 0);
+        stream.write_all(b"HTTP/1.1 200 OK\r\ncontent-length: 8\r\n\r\nhalf").await.unwrap();
+        std::future::pending::<()>().await;
+    });
+    let mut text = Vec::new();
+    let collect = |piece: &[u8]| {
+        text.extend_from_slice(piece);
+        // From here on, waiting takes no time.
+        tokio::time::pause();
+        Ok(())
+    };
+    let request = admin::wire::ZoneExport { zone: "example".into() };
+    let error = admin::Client::socket(&path).stream(&request, collect).await.unwrap_err();
+    assert!(matches!(&error, admin::CallError::Broken { why, .. } if why == "no answer in time"), "{error}");
+    assert_eq!(text, b"half");
+}

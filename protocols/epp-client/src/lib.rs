@@ -4,6 +4,7 @@
 //! It shares no code with this project's server, so that each can reveal mistakes in the other.
 
 mod answer;
+mod deadline;
 mod document;
 pub mod frame;
 mod server;

@@ -2,6 +2,7 @@
 
 use crate::{
     Answer, Element, Server,
+    deadline::DeadlineStream,
     frame::{self, elements, escape},
 };
 use rustls::{ClientConnection, StreamOwned, pki_types::ServerName};
@@ -14,7 +15,7 @@ use std::{
 
 /// How long a server may take to accept a connection.
 const CONNECT_LIMIT: Duration = Duration::from_secs(10);
-/// How long a server may take to answer.
+/// How long a server may take to read a whole frame, or to send one.
 const ANSWER_LIMIT: Duration = Duration::from_secs(60);
 /// Largest answer in octets.
 const FRAME_MAX: usize = 16 << 20;
@@ -37,7 +38,7 @@ impl fmt::Debug for Login {
 }
 
 pub struct Session {
-    stream: StreamOwned<ClientConnection, TcpStream>,
+    stream: StreamOwned<ClientConnection, DeadlineStream>,
     /// The greeting document of the server.
     pub greeting: String,
     menu: Element,
@@ -64,9 +65,8 @@ impl Session {
     /// # Errors
     /// The certificate of the server is not trusted, or it sends no greeting.
     pub fn over(tcp: TcpStream, server: &Server) -> io::Result<Session> {
-        tcp.set_read_timeout(Some(ANSWER_LIMIT))?;
-        tcp.set_write_timeout(Some(ANSWER_LIMIT))?;
         tcp.set_nodelay(true)?;
+        let tcp = DeadlineStream::new(tcp, ANSWER_LIMIT);
         let name = ServerName::try_from(server.name.clone()).map_err(io::Error::other)?;
         let tls = ClientConnection::new(server.tls.clone(), name).map_err(io::Error::other)?;
         let (greeting, menu) = (String::new(), Element::default());
@@ -166,6 +166,7 @@ impl Session {
     /// # Errors
     /// The connection failed.
     pub fn send_raw(&mut self, octets: &[u8]) -> io::Result<()> {
+        self.stream.sock.allow(ANSWER_LIMIT);
         self.stream.write_all(octets)?;
         self.stream.flush()
     }
@@ -175,6 +176,7 @@ impl Session {
     /// # Errors
     /// The connection failed or ended.
     pub fn receive(&mut self) -> io::Result<String> {
+        self.stream.sock.allow(ANSWER_LIMIT);
         let mut length = [0; 4];
         self.stream.read_exact(&mut length)?;
         let length = (u32::from_be_bytes(length) as usize).saturating_sub(4);
