@@ -65,19 +65,8 @@ impl From<Page> for Reply {
 pub fn csv<'t>(rows: impl IntoIterator<Item = Vec<std::borrow::Cow<'t, str>>>) -> String {
     let mut out = String::new();
     for row in rows {
-        for (at, cell) in row.iter().enumerate() {
-            if at > 0 {
-                out.push(',');
-            }
-            let is_formula = cell.starts_with(['=', '+', '@', '\t'])
-                || (cell.starts_with('-') && cell.parse::<f64>().is_err());
-            let cell = if is_formula { format!("'{cell}") } else { cell.to_string() };
-            if cell.contains([',', '"', '\n', '\r']) {
-                out.push_str(&format!("\"{}\"", cell.replace('"', "\"\"")));
-            } else {
-                out.push_str(&cell);
-            }
-        }
+        let cells: Vec<_> = row.iter().map(|cell| table::Cell::number_or_text(cell).to_csv()).collect();
+        out.push_str(&cells.join(","));
         out.push_str("\r\n");
     }
     out

@@ -200,6 +200,11 @@ fn with_header(
         unknown.extend((slot == Slot::Ignored).then_some(cell.as_str()));
         slots.push(slot);
     }
+    for (names, why) in &layout.refused {
+        if let Some(cell) = unknown.iter().find(|cell| names.iter().any(|name| same_word(name, cell))) {
+            return Err(Error::fatal(line, format!("the column {} {why}", quoted(cell))));
+        }
+    }
     while slots.pop_if(|slot| *slot == Slot::Unnamed).is_some() {}
     let (missing, names) = (header.missing(layout), listed(unknown.iter().copied()));
     let columns = |count: usize| if count == 1 { "column" } else { "columns" };

@@ -40,6 +40,8 @@ pub struct Layout {
     pub(crate) has_short_rows: bool,
     pub(crate) last_takes_rest: bool,
     pub(crate) sheet: Option<String>,
+    /// Names that no column may have, with the reason.
+    pub(crate) refused: Vec<(&'static [&'static str], &'static str)>,
 }
 
 impl Layout {
@@ -51,6 +53,12 @@ impl Layout {
     /// Other columns get a notice instead of an error.
     pub fn ignore_unknown_columns(self) -> Layout {
         Layout { ignores_unknown: true, ..self }
+    }
+
+    /// Columns that can't be ignored. `why` continues the sentence "the column X".
+    pub fn refuse_columns(mut self, names: &'static [&'static str], why: &'static str) -> Layout {
+        self.refused.push((names, why));
+        self
     }
 
     /// Without a header, the columns come in the layout's order.
