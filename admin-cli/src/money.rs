@@ -3,20 +3,19 @@
 use crate::{
     answer::{Answer, Stop},
     columns::{columns, or_dash},
-    input, month,
+    money_file, month,
     seller::Seller,
     target::Target,
 };
 use admin::{
-    Client, csv,
+    Client,
     wire::{
-        AccountList, AccountSet, BillingSet, Book, BookAll, EntryView, Instant, InvoiceList, InvoiceShow,
-        InvoiceView, ManualEntry, Pay, Statement,
+        AccountList, AccountSet, BillingSet, Book, EntryView, Instant, InvoiceList, InvoiceShow, InvoiceView,
+        Pay, Statement,
     },
 };
 use clap::{Args, Subcommand};
-use registry::money::Money;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
@@ -45,9 +44,9 @@ pub enum Command {
     Billing(Billing),
     /// Book a payment. Each bank reference is booked only once.
     ///
-    /// Use a negative amount for a payment that the bank reversed. A file is CSV with the columns
-    /// REGISTRAR,AMOUNT,CURRENCY,REFERENCE. Lines that were booked already are skipped. A known reference with another
-    /// amount or registrar is an error.
+    /// Use a negative amount for a payment that the bank reversed. A file is CSV or .xlsx with the columns
+    /// REGISTRAR,AMOUNT,CURRENCY,REFERENCE. It is checked completely before anything is booked. Lines that were booked
+    /// already are skipped. A known reference with another amount or registrar is an error.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin money pay alpha \"250.00 EUR\" --reference NL91-2027-03-01-77\n  \
         namingo-admin money pay --file payments.csv")]
@@ -176,8 +175,8 @@ pub struct Booking {
     /// The charge to refund in part, or the manual entry to take back, from the "entry" column of a statement
     #[arg(long, value_name = "ENTRY")]
     of: Option<String>,
-    /// A CSV file with the columns REGISTRAR,AMOUNT,CURRENCY and optionally ENTRY, "-" for standard input: all are booked,
-    /// or none
+    /// A CSV or .xlsx file with the columns REGISTRAR,AMOUNT,CURRENCY and optionally ENTRY, "-" for standard input: all are
+    /// booked, or none
     #[arg(long, value_name = "FILE", conflicts_with_all = ["registrar", "of"])]
     file: Option<PathBuf>,
     /// Why: kept in the journal and shown in the statement
@@ -281,16 +280,7 @@ impl Booking {
             (Some(registrar), Some(amount)) => {
                 client.call(&Book { registrar, amount, of: self.of, reason }).await?
             }
-            _ => {
-                let file = self.file.unwrap_or_else(|| "-".into());
-                let entry = |Line { registrar, amount, last, .. }| ManualEntry {
-                    registrar,
-                    amount,
-                    of: Some(last).filter(|of| !of.is_empty()),
-                };
-                let entries = lines(&file, "entry", false)?.into_iter().map(entry).collect();
-                client.call(&BookAll { entries, reason }).await?
-            }
+            _ => money_file::book(client, &self.file.unwrap_or_else(|| "-".into()), reason).await?,
         };
         match booked.waits {
             Some(number) => {
@@ -301,43 +291,6 @@ impl Booking {
     }
 }
 
-/// A line in a file of payments or manual entries.
-struct Line {
-    number: usize,
-    registrar: String,
-    /// With its currency.
-    amount: String,
-    /// The reference of a payment, or the entry that a manual one corrects.
-    last: String,
-}
-
-/// Reads a whole file before anything is booked, and reports all malformed lines. `last` is the name of the fourth column.
-fn lines(file: &Path, last: &str, needs_last: bool) -> Result<Vec<Line>, Stop> {
-    let text = input::text(file, input::FILE_MAX)?;
-    let form = format!("a line is REGISTRAR,AMOUNT,CURRENCY,{}", last.to_uppercase());
-    let parse = |number, row: csv::Row<5>| {
-        let [registrar, amount, currency, last, more] = row?;
-        let amount = format!("{amount} {currency}");
-        if more.contains(|c| c != ',') {
-            Err(format!("{form}; put quotes around a value with a comma"))
-        } else if registrar.is_empty() || currency.is_empty() || needs_last && last.is_empty() {
-            Err(form.clone())
-        } else if Money::parse(&amount).is_none() {
-            Err(format!("{amount:?} is not an amount; write it with all decimals, as in alpha,12.00,EUR"))
-        } else {
-            Ok(Line { number, registrar, amount, last })
-        }
-    };
-    let (mut all, mut mistakes) = (Vec::new(), String::new());
-    for (number, row) in csv::rows(&text, ["registrar", "amount", "currency", last, ""]) {
-        match parse(number, row) {
-            Ok(line) => all.push(line),
-            Err(why) => mistakes += &format!("{}:{number}: {why}\n", file.display()),
-        }
-    }
-    if mistakes.is_empty() { Ok(all) } else { Err(Stop::Usage(mistakes + "Nothing was booked.")) }
-}
-
 impl Payment {
     async fn run(self, client: &Client) -> Result<Answer, Stop> {
         if let (Some(registrar), Some(amount), Some(reference)) =
@@ -346,22 +299,7 @@ impl Payment {
             let written = client.call(&Pay { registrar, amount, reference }).await?;
             return Answer::new(&written, format!("booked (svTRID {})", written.svtrid));
         }
-        let file = self.file.unwrap_or_else(|| "-".into());
-        let (mut booked, mut known) = (0, 0);
-        for Line { number: n, registrar, amount, last } in lines(&file, "reference", true)? {
-            let pay = Pay { registrar, amount, reference: last };
-            match client.call(&pay).await {
-                Ok(_) => booked += 1,
-                Err(admin::CallError::Failed(failure)) if failure.reason == "exists" => known += 1,
-                Err(error) => {
-                    return Err(Stop::Failed(format!(
-                        "{}:{n}: {error}; {booked} were booked",
-                        file.display()
-                    )));
-                }
-            }
-        }
-        Answer::new(&(booked, known), format!("{booked} payments are booked, {known} were there already"))
+        money_file::pay(client, &self.file.unwrap_or_else(|| "-".into())).await
     }
 }
 
@@ -406,27 +344,5 @@ fn line(registrar: &str, currency: &str, e: &EntryView) -> String {
         &e.reason,
         &e.svtrid,
     ];
-    cells.map(cell).join(",") + "\n"
-}
-
-/// Quotes a cell according to RFC 4180. Text that a spreadsheet could read as a formula gets an apostrophe in front;
-/// amounts don't.
-pub fn cell(text: &str) -> String {
-    let is_formula =
-        text.starts_with(['=', '+', '@']) || text.starts_with('-') && text.contains(char::is_alphabetic);
-    let text = if is_formula { format!("'{text}") } else { text.to_owned() };
-    if text.contains([',', '"', '\n', '\r']) { format!("\"{}\"", text.replace('"', "\"\"")) } else { text }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::cell;
-
-    #[test]
-    fn cells_are_quoted_and_never_formulas() {
-        let cells = [("a", "a"), ("a,b", "\"a,b\""), ("a\"b", "\"a\"\"b\""), ("-12.00", "-12.00")];
-        for (text, expected) in cells.into_iter().chain([("=1+1", "'=1+1"), ("-cmd|x", "'-cmd|x")]) {
-            assert_eq!(cell(text), expected);
-        }
-    }
+    table::line(cells.map(table::Cell::number_or_text))
 }

@@ -3,7 +3,7 @@
 use crate::{
     answer::{Answer, Stop},
     columns::columns,
-    money::{cell, invoices},
+    money::invoices,
 };
 use admin::{
     Client,
@@ -122,7 +122,7 @@ impl Report {
         };
         let report = client.call(&MoneyReport { on, month: self.month }).await?;
         let line =
-            |cells: &Vec<String>| cells.iter().map(|text| cell(text)).collect::<Vec<_>>().join(",") + "\n";
+            |cells: &Vec<String>| table::line(cells.iter().map(|text| table::Cell::number_or_text(text)));
         let text: String = std::iter::once(&report.heading).chain(&report.rows).map(line).collect();
         Answer::data(&report, text)
     }

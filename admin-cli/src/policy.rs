@@ -5,6 +5,7 @@ use crate::{
     columns::columns,
     input,
     list_progress::Watch,
+    table_file,
 };
 use admin::{
     CallError, Client, read_policy,
@@ -116,9 +117,19 @@ impl Export {
 /// The lists that a policy file refers to, from the file's directory. The node reports missing ones.
 fn lists(file: &Path, policy: &str) -> Result<BTreeMap<String, String>, Stop> {
     let policy = read_policy(policy);
-    let named = [policy.premium, policy.reserved].into_iter().flatten();
-    let found = named.map(|name| (file.with_file_name(&name), name)).filter(|(path, _)| path.exists());
-    found.map(|(path, name)| Ok((name, input::text(&path, admin::wire::LIST_BYTES_MAX as u64)?))).collect()
+    let mut texts = BTreeMap::new();
+    for (name, layout) in
+        [(policy.premium, admin::lists::premium()), (policy.reserved, admin::lists::reserved())]
+    {
+        let Some(name) = name.filter(|name| file.with_file_name(name).exists()) else { continue };
+        let path = file.with_file_name(&name);
+        let bytes = input::bytes(&path, admin::wire::LIST_BYTES_MAX as u64)?;
+        let (text, notices) = table::to_text(&bytes, &layout)
+            .map_err(|error| Stop::Usage(table_file::located(&path, error.line, &error.message)))?;
+        table_file::print_notices(&path, &notices);
+        texts.insert(name, text);
+    }
+    Ok(texts)
 }
 
 impl Look {

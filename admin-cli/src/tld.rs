@@ -3,7 +3,7 @@
 use crate::{
     answer::{Answer, Stop},
     columns::{Sheet, columns},
-    input, policy,
+    name_file, policy,
     target::Target,
 };
 use admin::{
@@ -128,7 +128,7 @@ pub struct Names {
     /// The labels: "nic" for nic.example
     #[arg(required_unless_present = "file")]
     labels: Vec<String>,
-    /// A file with one label per line, "-" for standard input; lines that begin with # are skipped
+    /// A text, CSV or .xlsx file with one label or name per line, "-" for standard input; lines that begin with # are skipped
     #[arg(long, value_name = "FILE")]
     file: Option<PathBuf>,
 }
@@ -289,9 +289,7 @@ impl Names {
     fn labels(&self) -> Result<Vec<String>, Stop> {
         let mut labels = self.labels.clone();
         if let Some(file) = &self.file {
-            let text = input::text(file, input::FILE_MAX)?;
-            let lines = text.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#'));
-            labels.extend(lines.map(str::to_owned));
+            labels.extend(name_file::labels(file, &self.tld)?);
         }
         Ok(labels)
     }

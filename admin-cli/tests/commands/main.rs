@@ -12,6 +12,7 @@ mod prices;
 mod program;
 #[path = "../../../protocols/admin/tests/support/mod.rs"]
 mod support;
+mod tables;
 mod text;
 mod zone;
 

@@ -85,23 +85,13 @@ async fn a_file_of_payments_means_the_same_however_it_is_saved() {
     say(&node, "money pay beta 9.00_EUR --reference \"R5,_R6\"").await;
     assert_eq!(pay("beta,9.00,EUR,\"R5, R6\"").await.out, "0 payments are booked, 1 were there already\n");
     let wrong = pay(
-        "alpha,1.00,EUR,R2\nalpha;2,00;EUR;R3\nalpha,6.00,EUR,INV 7, March\nalpha,7,EUR,R4\nalpha,8.00,EUR",
+        "alpha,1.00,EUR,R2\nalpha;2.00;EUR;R3\nalpha,6.00,EUR,INV 7, March\nalpha,7,EUR,R4\nalpha,8.00,EUR",
     )
     .await;
-    for words in
-        [":2: separate the values with commas", "put quotes around", ":4: \"7 EUR\" is not", ":5: a line is"]
-    {
+    for words in [":2: the amount is missing", ":3: the row has 5 cells", ":5: the reference is missing"] {
         assert!(wrong.err.contains(words), "no {words} in {}", wrong.err);
     }
     assert!(say(&node, "money accounts alpha").await.contains("11.00 EUR"), "a bad file books nothing");
-}
-
-#[tokio::test]
-async fn a_refused_file_of_entries_names_the_entry() {
-    let node = start().await;
-    fs::write(node.data_dir().join("rebates.csv"), "alpha,5.00,EUR,\nnobody,5.00,EUR,\n").unwrap();
-    let ran = ask(&node, &["money", "book", "--file", "rebates.csv", "--reason", "spring"]).await;
-    assert!(ran.err.contains("entry 2: nobody does not exist"), "{}", ran.err);
 }
 
 #[tokio::test]

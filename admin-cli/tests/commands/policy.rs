@@ -122,8 +122,12 @@ async fn lists_lose_no_row_and_gain_none() {
     done(&node, &["tld", "export", "gtld", "--to", "."]).await;
     assert_says(&done(&node, PLAN).await, &["there is nothing to apply"]);
 
-    write(&node, GTLD, "", "# ours\na,token,\"two\nlines\"\nb,token,\"open\na,token\n");
-    let expected = ["reserved.csv:4: the quotes don't match", "reserved.csv:5: a is there twice 2 errors"];
+    write(&node, GTLD, "", "# ours\na,token,\"two\nlines\"\na,token\nb,token,\"open\nc,token\n");
+    let expected = [
+        "reserved.csv:4: a is there twice",
+        "reserved.csv:5: the quote in this line is never closed",
+        "2 errors",
+    ];
     assert_says(&ask(&node, PLAN).await.out, &expected);
 }
 
@@ -166,10 +170,10 @@ async fn lists_are_read_however_they_are_saved_or_the_plan_says_why_not() {
     let policy = GTLD.replace("\"gtld-premium.csv\"", "'gtld-premium.csv'");
     write(&node, &policy, "opal,gold", "label,kind,note\rnic,operator\rwww,blocked\r");
     assert_says(&done(&node, PLAN).await, &["+ opal: class gold", "+ nic: reserved + www: blocked"]);
-    write(&node, &policy, "opal;gold", "");
-    assert_says(&ask(&node, PLAN).await.out, &["gtld-premium.csv:1: separate the values with commas"]);
-    fs::write(node.data_dir().join("gtld-reserved.csv"), b"nic,operator,f\xfcr uns").unwrap();
-    assert_says(&ask(&node, PLAN).await.err, &["gtld-reserved.csv: this is not UTF-8"]);
+    fs::write(node.data_dir().join("gtld-reserved.csv"), b"nic;operator;f\xfcr uns").unwrap();
+    let ran = ask(&node, PLAN).await;
+    assert_says(&ran.out, &["+ nic: reserved, \"für uns\""]);
+    assert_says(&ran.err, &["gtld-reserved.csv:1: the file is not in UTF-8 and was read as Windows-1252"]);
 }
 
 #[tokio::test]

@@ -8,8 +8,8 @@
 //! `namingo-admin` decides how to show results.
 
 pub mod client;
-pub mod csv;
 mod drill_page;
+pub mod lists;
 pub mod server;
 pub mod wire;
 

@@ -3,8 +3,8 @@
 use super::{Context, Control, Handle, invoice::month, scan};
 use crate::wire::{
     AccountList, AccountMonth, AccountSet, AccountView, BillingSet, Book, BookAll, Booked, BooksCheck,
-    EntryView, Failure, Instant, Kind, MonthCheck, MonthReport, Pay, SellerSet, SellerShow, Statement,
-    StatementPage, Written,
+    EntryView, Failure, Instant, Kind, MonthCheck, MonthReport, Pay, PaymentsCheck, SellerSet, SellerShow,
+    Statement, StatementPage, Written,
 };
 use registry::{
     About, Actor, Backend, Outcome, Refusal, Timestamp, Verb, apply,
@@ -85,18 +85,50 @@ impl<B: Backend, C: Control> Handle<B, C> for BillingSet {
 
 impl<B: Backend, C: Control> Handle<B, C> for Pay {
     async fn handle(self, context: &Context<B, C>) -> Result<Written, Failure> {
-        let money = amount(&self.amount)?;
-        let mut pay = money::Pay { registrar: self.registrar, money, reference: self.reference };
-        // version 0.1.0 took the quotes in a file for a part of the reference
-        let quoted = format!("\"{}\"", pay.reference.trim().replace('"', "\"\""));
-        if context.view().await?.has(&PAYMENT, &(money.currency, quoted.clone()))? {
-            pay.reference = quoted;
-        }
+        let pay = payment(&context.view().await?, self)?;
         let written = context.written(Verb::Pay(pay.clone())).await;
         if written.as_ref().is_err_and(|failure| failure.reason == "exists") {
             must_be_repeated(&context.view().await?, &pay)?;
         }
         written
+    }
+}
+
+impl<B: Backend, C: Control> Handle<B, C> for PaymentsCheck {
+    async fn handle(self, context: &Context<B, C>) -> Result<Vec<Option<String>>, Failure> {
+        let (most, by) = (PaymentsCheck::PAYMENTS_MAX, context.by.clone());
+        if self.payments.len() > most {
+            return Err(Failure::bad_request(
+                "too_many_payments",
+                format!("at most {most} payments at a time"),
+            ));
+        }
+        scan(context.view().await?, move |view| {
+            let refusal = |pay| match check_payment(view, &by, pay) {
+                Err(failure) if failure.kind == Kind::Internal => Err(failure),
+                checked => Ok(checked.err().map(|failure| failure.to_string())),
+            };
+            self.payments.into_iter().map(refusal).collect()
+        })
+        .await
+    }
+}
+
+fn payment(view: &View, pay: Pay) -> Result<money::Pay, Failure> {
+    let money = amount(&pay.amount)?;
+    // version 0.1.0 took the quotes in a file for a part of the reference
+    let quoted = format!("\"{}\"", pay.reference.trim().replace('"', "\"\""));
+    let reference =
+        if view.has(&PAYMENT, &(money.currency, quoted.clone()))? { quoted } else { pay.reference };
+    Ok(money::Pay { registrar: pay.registrar, money, reference })
+}
+
+fn check_payment(view: &View, by: &Actor, pay: Pay) -> Result<(), Failure> {
+    let (pay, now) = (payment(view, pay)?, Timestamp(view.header().state_time));
+    match apply::plan(view, by, &Verb::Pay(pay.clone()), now)?.0 {
+        Outcome::Refused(Refusal::Exists { .. }) => must_be_repeated(view, &pay),
+        Outcome::Refused(refusal) => Err(refusal.into()),
+        _ => Ok(()),
     }
 }
 

@@ -115,6 +115,7 @@ operations! {
     AccountSet AccountCredit,
     BillingSet AccountCredit,
     Pay AccountCredit,
+    PaymentsCheck AccountCredit,
     Book AccountCredit,
     BookAll AccountCredit,
     Statement AccountRead,

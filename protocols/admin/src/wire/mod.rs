@@ -66,8 +66,8 @@ pub use mail::{
 pub use money::{
     AccountList, AccountMonth, AccountSet, AccountView, BillingSet, Book, BookAll, Booked, BooksCheck,
     Closed, EntryView, InvoiceDocument, InvoiceList, InvoiceShow, InvoiceView, ManualEntry, MoneyReport,
-    MonthCheck, MonthClose, MonthReport, Pay, Report, ReportOn, SellerSet, SellerShow, Statement,
-    StatementPage, TokenCreate, TokenCreated, TokenList, TokenRemove, TokenView,
+    MonthCheck, MonthClose, MonthReport, Pay, PaymentsCheck, Report, ReportOn, SellerSet, SellerShow,
+    Statement, StatementPage, TokenCreate, TokenCreated, TokenList, TokenRemove, TokenView,
 };
 pub use moving::{
     Export, ExportHead, ImportBegin, ImportBegun, ImportBrought, ImportEffect, ImportEnd, ImportFind,

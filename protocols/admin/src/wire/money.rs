@@ -18,6 +18,7 @@ operations! {
     AccountSet "money/account" Written,
     BillingSet "money/billing" Written,
     Pay "money/pay" Written,
+    PaymentsCheck "money/check-payments" Vec<Option<String>>,
     Book "money/book" Booked,
     BookAll "money/book-all" Booked,
     Statement "money/statement" StatementPage,
@@ -85,6 +86,18 @@ pub struct Pay {
     pub registrar: String,
     pub amount: String,
     pub reference: String,
+}
+
+/// Books nothing. The reply says for each payment why it would be refused. A payment that is booked already is not refused.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct PaymentsCheck {
+    pub payments: Vec<Pay>,
+}
+
+impl PaymentsCheck {
+    /// How many payments one request can have.
+    pub const PAYMENTS_MAX: usize = 1000;
 }
 
 /// Books a manual entry.

@@ -1,20 +1,12 @@
 //! The lists that belong to a policy file: premium names with their classes, and names with restricted registration.
 
-use super::file::PolicyFile;
-use crate::{csv, wire::Mistake};
-use registry::{
-    DomainName,
-    money::STANDARD,
-    tld::{self, Listed, MarkKind, NOTE_MAX},
+use super::{
+    file::PolicyFile,
+    list_files::{List, class, restriction},
 };
+use crate::wire::Mistake;
+use registry::tld::{self, Listed, MarkKind};
 use std::collections::{BTreeMap, BTreeSet};
-
-/// The columns of the two lists.
-const PREMIUM: [&str; 2] = ["label", "class"];
-const RESERVED: [&str; 3] = ["label", "kind", "note"];
-/// The words in a list of reserved names.
-const KINDS: [(&str, MarkKind); 3] =
-    [("operator", MarkKind::Reserved), ("blocked", MarkKind::Blocked), ("token", MarkKind::Token)];
 
 /// Marks by label.
 pub type Marks = Vec<(String, Listed)>;
@@ -25,6 +17,8 @@ pub struct Lists {
     premium: Option<BTreeMap<String, Box<str>>>,
     reserved: Option<BTreeMap<String, (MarkKind, String)>>,
     pub mistakes: Vec<Mistake>,
+    /// What the reader skipped or assumed.
+    pub notices: Vec<String>,
 }
 
 impl Lists {
@@ -41,40 +35,17 @@ impl Lists {
         };
         let (premium, reserved) = (source("premium", &file.premium), source("reserved", &file.reserved));
         let zone = file.zone.as_deref().unwrap_or_default();
+        let (mistakes, notices) = (&mut lists.mistakes, &mut lists.notices);
         if let Some((name, text)) = premium {
-            lists.premium =
-                Some(lists.by_label(zone, name, csv::rows(text, PREMIUM), |row| class(file, row)));
+            let (list, class) =
+                (List { name, text, zone }, |label: &str, row: &table::Row| class(file, label, row));
+            lists.premium = Some(list.read(&crate::lists::premium(), mistakes, notices, class));
         }
         if let Some((name, text)) = reserved {
-            lists.reserved = Some(lists.by_label(zone, name, csv::rows(text, RESERVED), restriction));
+            let list = List { name, text, zone };
+            lists.reserved = Some(list.read(&crate::lists::reserved(), mistakes, notices, restriction));
         }
         lists
-    }
-
-    /// What a list says about each label. Wrong rows become mistakes.
-    fn by_label<T, const N: usize>(
-        &mut self,
-        zone: &str,
-        list: &str,
-        rows: Vec<(usize, csv::Row<N>)>,
-        value: impl Fn([String; N]) -> Result<T, String>,
-    ) -> BTreeMap<String, T> {
-        let mut found = BTreeMap::new();
-        let mut add = |row: [String; N]| {
-            let label = row[0].to_ascii_lowercase();
-            if !is_label(&label, zone) {
-                return Err(format!("{label:?} is not a label of the zone"));
-            }
-            found
-                .insert(label.clone(), value(row)?)
-                .map_or(Ok(()), |_| Err(format!("{label} is there twice")))
-        };
-        for (line, row) in rows {
-            if let Err(message) = row.map_err(str::to_owned).and_then(&mut add) {
-                self.mistakes.push(Mistake { list: Some(list.to_owned()), line, message, more: 0 });
-            }
-        }
-        found
     }
 
     /// The differences from a zone's marks.
@@ -121,49 +92,4 @@ impl Lists {
         );
         Some(Mistake::at(file.line("price"), message))
     }
-}
-
-/// Reads a row of premium names.
-fn class(file: &PolicyFile, [label, class]: [String; 2]) -> Result<Box<str>, String> {
-    let priced = || file.policy.price.iter().map(|row| &*row.class);
-    if !file.is_read("price") || priced().any(|known| known == class) {
-        return Ok(class.into());
-    }
-    let known: BTreeSet<_> = priced().filter(|known| *known != STANDARD).collect();
-    let known = if known.is_empty() { "none".to_owned() } else { Vec::from_iter(known).join(", ") };
-    Err(format!("{label} has the class {class}, for which there is no price. There are: {known}"))
-}
-
-/// Reads a row of reserved names.
-fn restriction([label, word, note]: [String; 3]) -> Result<(MarkKind, String), String> {
-    let Some((_, kind)) = KINDS.iter().find(|(known, _)| *known == word) else {
-        return Err(format!(
-            "{label},{word}: a row is label,kind,note, with the kind operator, blocked or token"
-        ));
-    };
-    if note.chars().count() > NOTE_MAX {
-        return Err(format!("the note of {label} is too long: at most {NOTE_MAX} characters"));
-    }
-    Ok((*kind, note))
-}
-
-fn is_label(label: &str, zone: &str) -> bool {
-    !label.contains('.') && DomainName::parse(&format!("{label}.{zone}")).is_ok()
-}
-
-/// The lists of a zone as files, by name. Empty lists are left out.
-pub fn write(name: &str, lists: tld::Lists) -> BTreeMap<String, String> {
-    let (mut premium, mut reserved) = (csv::line(PREMIUM), csv::line(RESERVED));
-    let empty = (premium.len(), reserved.len());
-    for (label, listed) in lists {
-        if let Some(class) = &listed.class {
-            premium += &csv::line([&label, class]);
-        }
-        if let Some((word, _)) = KINDS.iter().find(|(_, kind)| Some(*kind) == listed.kind) {
-            reserved += &csv::line([&label, word, &listed.note]);
-        }
-    }
-    let files = [("premium", premium, empty.0), ("reserved", reserved, empty.1)];
-    let filled = files.into_iter().filter(|(_, text, empty)| text.len() > *empty);
-    filled.map(|(list, text, _)| (format!("{name}-{list}.csv"), text)).collect()
 }

@@ -6,6 +6,7 @@ mod conflicts;
 mod file;
 mod idle;
 mod labels;
+mod list_files;
 mod lists;
 mod long;
 mod versions;
@@ -44,7 +45,8 @@ impl<B: Backend, C: Control> Handle<B, C> for TldExport {
         scan(context.view().await?, move |view| {
             let (name, now) = find(view, &self.name)?;
             let marks = self.lists.then(|| tld::lists(view, now.id, self.at.map(|at| at.0))).transpose()?;
-            let lists = lists::write(name.as_str(), marks.unwrap_or_default());
+            let lists = list_files::write(name.as_str(), &marks.unwrap_or_default())
+                .map_err(|error| Failure::new(Kind::Internal, "internal", error.to_string()))?;
             let (when, zone) = match self.at {
                 Some(at) => {
                     let policy = versions::policy_at(view, name.as_str(), at)?;
@@ -147,6 +149,7 @@ fn compare(
     let listed = old.as_ref().map(|old| tld::lists(view, old.id, None)).transpose()?.unwrap_or_default();
     let marks = lists.differences(&listed);
     mistakes.extend(lists.unpriced(file, &listed));
+    let notices = std::mem::take(&mut lists.notices);
     drop(lists);
     mistakes.extend(long::needs_level(file, &marks, level::of(view)?));
     let (before, at) = (old.as_ref().map(|old| &old.policy), Timestamp(view.header().state_time));
@@ -178,6 +181,7 @@ fn compare(
         labels.add(view, name.as_str(), label, [listed.get(label).unwrap_or(&unlisted), is])?;
     }
     let Description { changes, thoughts } = description(view, policy.parts(), labels, at)?;
+    let thoughts = [notices, thoughts].concat();
     let plan = Plan {
         zone: name.to_string(),
         number,

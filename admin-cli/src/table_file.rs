@@ -1,0 +1,72 @@
+//! Reads a table that a command names, and reports on it as `FILE:LINE: message`.
+
+use crate::{answer::Stop, input, output};
+use std::{fmt::Display, path::Path};
+use table::{Error, Layout, Notice, Reader, Row, Source};
+
+/// How many errors of a file are printed.
+const ERRORS_MAX: usize = 50;
+
+/// The value of each row that has one. If any row is wrong, the error lists the wrong rows and ends with `outcome`.
+pub fn read<T>(
+    file: &Path,
+    layout: &Layout,
+    outcome: &str,
+    mut parse: impl FnMut(&Row) -> Result<Option<T>, String>,
+) -> Result<Vec<T>, Stop> {
+    let bytes = input::bytes(file, input::FILE_MAX)?;
+    let (mut values, mut errors) = (Vec::new(), Errors::new(file));
+    match Reader::new(Source::bytes(&bytes), layout) {
+        Ok(mut reader) => {
+            for row in reader.by_ref() {
+                match row.and_then(|row| parse(&row).map_err(|why| Error::of_row(row.line, why))) {
+                    Ok(value) => values.extend(value),
+                    Err(error) => errors.add(error.line, &error.message),
+                }
+            }
+            print_notices(file, &reader.notices());
+        }
+        Err(error) => errors.add(error.line, &error.message),
+    }
+    errors.report(outcome).map_or(Ok(values), |report| Err(Stop::Usage(report)))
+}
+
+pub fn located(file: &Path, line: Option<u64>, message: &dyn Display) -> String {
+    let line = line.map(|line| format!(":{line}")).unwrap_or_default();
+    format!("{}{line}: {}", file.display(), output::one_line(&message.to_string()))
+}
+
+pub fn print_notices(file: &Path, notices: &[Notice]) {
+    for notice in notices {
+        output::note(&located(file, notice.line, &notice.message));
+    }
+}
+
+/// The first errors of a file, and their total number.
+pub struct Errors<'p> {
+    file: &'p Path,
+    text: String,
+    count: usize,
+}
+
+impl<'p> Errors<'p> {
+    pub fn new(file: &'p Path) -> Errors<'p> {
+        Errors { file, text: String::new(), count: 0 }
+    }
+
+    pub fn add(&mut self, line: Option<u64>, message: &dyn Display) {
+        self.count += 1;
+        if self.count <= ERRORS_MAX {
+            self.text += &(located(self.file, line, message) + "\n");
+        }
+    }
+
+    /// `None` if there are no errors.
+    pub fn report(self, outcome: &str) -> Option<String> {
+        match self.count {
+            0 => None,
+            1..=ERRORS_MAX => Some(self.text + outcome),
+            count => Some(format!("{}and {} more errors. {outcome}", self.text, count - ERRORS_MAX)),
+        }
+    }
+}
