@@ -17,6 +17,7 @@ mod layout;
 mod pages;
 mod part;
 mod particulars;
+mod pasted;
 mod plan;
 mod problem;
 mod refuse;

@@ -54,6 +54,20 @@ async fn a_name_that_changes_meanwhile_is_left_out() {
 }
 
 #[tokio::test]
+async fn a_pasted_table_gives_only_its_column_of_names() {
+    let kit = Kit::new();
+    let plan = async |names| kit.post("alpha-engineer", "/bulk", &[("names", names), ("act", "hold")]).await;
+    let table = "Moved to\tDomain name\r\nalpha-dns.example\t\"alpha-name.test\"\r\n";
+    for text in [table, "\u{feff}\"alpha-name.test\"\n# alpha-dns.example"] {
+        let page = plan(text).await.text;
+        assert!(page.contains("alpha-name.test") && !page.contains("alpha-dns.example"), "{page}");
+        assert!(!page.contains("is not registered"), "{page}");
+    }
+    let page = plan("name,note\nalpha-name.test,\"open\nalpha-dns.example,x").await.text;
+    assert!(page.contains("line 2: the quote in this line is never closed"), "{page}");
+}
+
+#[tokio::test]
 async fn a_price_is_drafted_planned_and_approved() {
     let kit = Kit::new();
     let who = "administrator";

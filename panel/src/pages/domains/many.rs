@@ -78,7 +78,8 @@ pub async fn act(ask: Ask) -> Answer {
     let Some((doing, word)) = words(&ask).find(|(_, word)| *word == ask.form.get("act")) else {
         return refused(ask.say("many-what").into());
     };
-    let names = match batch::typed(&ask, ask.form.words("names")) {
+    let words = crate::pasted::names(&ask, ask.form.get("names"));
+    let names = match words.and_then(|words| batch::typed(&ask, words)) {
         Ok(names) => names,
         Err(why) => return refused(why),
     };

@@ -28,8 +28,11 @@ const ROLES: [(ContactRole, &str); 3] =
     [(ContactRole::Admin, "admin"), (ContactRole::Tech, "tech"), (ContactRole::Billing, "billing")];
 
 pub async fn new(ask: Ask) -> Answer {
-    let words = ask.query.words("names").into_iter().chain(ask.query.filled("name")).collect();
-    let page = match wanted(&ask, words)? {
+    let names = match crate::pasted::names(&ask, ask.query.get("names")) {
+        Ok(words) => wanted(&ask, words.into_iter().chain(ask.query.filled("name")).collect())?,
+        Err(why) => Err(why),
+    };
+    let page = match names {
         Ok(names) => page(&ask, &names, None)?,
         Err(why) if !ask.query.get("names").is_empty() => page(&ask, &[], Some(Note::new(Tone::Bad, why)))?,
         Err(_) => page(&ask, &[], None)?,
