@@ -6,6 +6,7 @@ use crate::{
     target::create, trouble::Trouble,
 };
 use std::{
+    borrow::Cow,
     collections::BTreeMap,
     fs::File,
     io::{BufWriter, Write},
@@ -18,10 +19,15 @@ const SPACES: [&str; 7] =
 /// Those whose elements the objects borrow.
 const BORROWED: [&str; 4] = ["domain", "contact", "rgp", "epp"];
 
-/// A text or the value of an attribute. What XML 1.0 or the schemas' string types can't hold becomes a space.
-fn escape(text: &str) -> String {
+/// The string types of the schemas, and XML 1.0 itself, can't hold these characters. They become spaces.
+pub(super) fn normalized(text: &str) -> Cow<'_, str> {
     let is_bad = |c: char| c < ' ' || matches!(c, '\u{FFFE}' | '\u{FFFF}');
-    quick_xml::escape::escape(text.replace(is_bad, " ")).into_owned()
+    if text.contains(is_bad) { text.replace(is_bad, " ").into() } else { text.into() }
+}
+
+/// A text, or the value of an attribute.
+fn escape(text: &str) -> Cow<'_, str> {
+    quick_xml::escape::escape(normalized(text))
 }
 
 /// An XML file that grows.

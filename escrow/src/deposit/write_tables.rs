@@ -3,7 +3,7 @@
 use super::{
     DISCLOSED,
     tables::crc32,
-    write::{Sheet, name_state, version},
+    write::{Sheet, name_state, normalized, version},
 };
 use crate::{
     Address, Contact, Domain, Host, Kind, Object, Past, Phone, Registrar, Time, Title, Transfer,
@@ -200,8 +200,8 @@ impl Tables {
 
     fn row(&mut self, name: &str, cells: &[&str]) -> Result<(), Trouble> {
         let Some(file) = self.files.get_mut(name) else { return Ok(()) };
-        let path = self.folder.join(format!("{name}.csv"));
-        file.write_record(cells).map_err(|cause| Trouble::of_file(&path, cause.to_string()))
+        let written = file.write_record(cells.iter().map(|cell| normalized(cell).into_owned()));
+        written.map_err(|cause| Trouble::of_file(&self.folder.join(format!("{name}.csv")), cause.to_string()))
     }
 
     pub fn add(&mut self, object: &Object) -> Result<(), Trouble> {
