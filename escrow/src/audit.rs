@@ -139,6 +139,7 @@ impl Log {
     /// Passes on a notice of the table reader.
     pub fn of_table(&self, place: &Place, message: &str) {
         match message.strip_prefix("skipped ").or_else(|| message.strip_prefix("ignored ")) {
+            Some(what) if what.contains("without a name") => self.lost(place, what),
             Some(what) => self.ignored(place, what),
             None => self.assumed(place, message),
         }

@@ -7,7 +7,7 @@ use super::{
 };
 use crate::{
     Kind,
-    audit::{Log, of_object},
+    audit::{Log, of_object, shown},
     census::{self, Lines},
     source::Found,
     trouble::{Place, Trouble},
@@ -19,6 +19,7 @@ pub(super) fn open(table: &Table, has_nulls: bool) -> Result<Reader<'static>, Tr
     let column =
         |(name, is_required)| if is_required { Column::required(name) } else { Column::optional(name) };
     let mut layout = Layout::new(columns(table.kind).into_iter().map(column).collect::<Vec<_>>());
+    layout = layout.ignore_unknown_columns();
     if has_nulls {
         layout = layout.nulls();
     }
@@ -45,7 +46,7 @@ pub(super) fn objects<E: From<Trouble>>(
     lines.take(reader.header_line(), 1);
     log.found(&part, lines.count());
     log.skipped(&part, lines.take(0, reader.header_line()));
-    let columns = reader.columns();
+    let (columns, header) = (reader.columns(), reader.header().to_vec());
     let key = if matches!(kind, Kind::Registrar | Kind::Contact) { "id" } else { "name" };
     for row in reader.by_ref() {
         let line = row.as_ref().map_or_else(|error| error.line.unwrap_or(0), |row| row.line);
@@ -55,7 +56,11 @@ pub(super) fn objects<E: From<Trouble>>(
             Err(error) => Err(error.message),
             Ok(row) => {
                 if log.is_on() && table.sheet.is_none() {
-                    span = census::span(columns.iter().map(|column| row.exact(column)));
+                    let known = columns.iter().map(|column| row.exact(column));
+                    span = census::span(known.chain(row.ignored().map(|(_, value)| value)));
+                }
+                for name in row.ignored().filter(|_| log.is_on()).filter_map(|(at, _)| header.get(at)) {
+                    log.lost(&place, format!("values in the unknown column {:?} of {part}", shown(name)));
                 }
                 let object = object(kind, &Cells { row: &row, columns: &columns, at: log.at(&place) });
                 object.map_err(|error| of_object(row.value(key), error))

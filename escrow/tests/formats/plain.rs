@@ -176,6 +176,18 @@ fn files_that_are_not_read_are_named() {
 }
 
 #[test]
+fn values_in_unknown_columns_are_a_loss() {
+    let misspelt = read(domain_with("name_server", "ns1.example"));
+    misspelt.has_notices(&[
+        "!ignored: values in the unknown column \"name_server\" of domains.csv",
+        "ignored: the column",
+    ]);
+    read(domain_with("remarks", "")).has_notices(&["ignored: the column \"remarks\""]);
+    let unnamed = folder(&[("domains.csv", "name,,registrar,expiry\na.test,clientHold,alpha,2030-01-31\n")]);
+    read(unnamed).has_notices(&["!ignored: a value in a column without a name"]);
+}
+
+#[test]
 fn errors_name_the_file_the_line_and_the_cause() {
     let head = "name,registrar,expiry,auth_info\n";
     for (text, expected) in [
@@ -183,7 +195,6 @@ fn errors_name_the_file_the_line_and_the_cause() {
             "name,registrar\na.test,alpha\n".to_owned(),
             "domains.csv:1: the header lacks the column \"expiry\"",
         ),
-        ("name,expiry,registrar,colour\n".to_owned(), "domains.csv:1: unknown column \"colour\""),
         (format!("{head}a.test,alpha,2030-01-31\n"), "domains.csv:2: the row has 3 cells"),
         (format!("{head}a.test,,2030-01-31,\n"), "domains.csv:2: a.test: the column registrar is empty"),
         (
@@ -222,7 +233,7 @@ fn workbook(sheets: &[(&str, &str)]) -> Vec<u8> {
     };
     let (mut listed, mut links) = (String::new(), String::new());
     for (n, (name, text)) in sheets.iter().enumerate() {
-        let cell = |cell| format!("<c t='inlineStr'><is><t>{cell}</t></is></c>");
+        let cell = |cell: &str| format!("<c t='inlineStr'><is><t>{cell}</t></is></c>");
         let row = |row: &str| format!("<row>{}</row>", row.split(',').map(cell).collect::<String>());
         let rows: String = text.lines().map(row).collect();
         add(
