@@ -16,6 +16,7 @@ mod emptied;
 mod full_disk;
 mod hints;
 mod identity;
+mod import_files;
 mod imports;
 mod interfaces;
 mod jobs;
