@@ -225,8 +225,7 @@ fn to_do(plan: &Plan, file: &Path) -> String {
     if !plan.needs.is_empty() {
         let _ = writeln!(about, "Needed: {}.", plan.needs.join("; "));
     }
-    let apply =
-        format!("namingo-admin tld apply {} --plan {}", crate::output::quote(file.display()), plan.number);
+    let apply = format!("namingo-admin tld apply {} --plan {}", hint::quote(file), plan.number);
     format!("\n{}{about}\nTo do exactly this: {}\n", changes(plan), hint::complete(&apply))
 }
 

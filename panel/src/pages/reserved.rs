@@ -31,9 +31,14 @@ fn page(ask: &Ask) -> Result<Page, Problem> {
     for (zone, tld) in &zones {
         for (n, row) in tld::marks(&ask.view, tld.id, String::new())?.enumerate() {
             if n == ROWS {
+                let export = admin::hint::complete(&format!("namingo-admin tld export {zone} --to {zone}"));
                 cut.push(ask.tell(
                     "reserved-more",
-                    &[("n", (ROWS as u64).into()), ("zone", zone.to_string().into())],
+                    &[
+                        ("n", (ROWS as u64).into()),
+                        ("zone", zone.to_string().into()),
+                        ("command", export.into()),
+                    ],
                 ));
                 break;
             }
