@@ -11,10 +11,10 @@ use cluster::hint;
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Show the background jobs of all nodes, and whether zones and mail are on hold after a restore.
+    /// Show the background jobs of all nodes, and whether zones, mail and backups are on hold after a restore.
     #[command(after_long_help = "Example:\n  namingo-admin jobs status")]
     Status,
-    /// Resume publishing zones. Run this only on the live registry.
+    /// Resume publishing zones, sending mail and making backups. Run this only on the live registry.
     #[command(after_long_help = "Example:\n  namingo-admin jobs resume")]
     Resume,
     /// Drop the waiting changes: zones stay as last published until you thaw them.
