@@ -60,12 +60,14 @@ pub fn json_error(json: &str) {
 }
 
 /// Prints what the parser of the command line has to say: an error, which may quote an argument, or the help.
-pub fn usage(error: &clap::Error) {
-    if error.use_stderr() {
-        write_error(&escape(&error.render().to_string(), &['\n']));
-    } else {
+/// Returns the exit status.
+pub fn usage(error: &clap::Error) -> u8 {
+    if !error.use_stderr() {
         let _ = error.print();
+        return 0;
     }
+    write_error(&escape(&error.render().to_string(), &['\n']));
+    2
 }
 
 /// Prints a prompt to standard error.

@@ -94,7 +94,7 @@ fn ask<const N: usize>(questions: [&str; N], instead: &str) -> Result<[Secret; N
     let _silent = Silent::new(&tty).map_err(failed)?;
     let mut answers = [const { None }; N];
     for (question, answer) in questions.iter().zip(&mut answers) {
-        (&tty).write_all(question.as_bytes()).map_err(failed)?;
+        (&tty).write_all(crate::output::one_line(question).as_bytes()).map_err(failed)?;
         *answer = Some(line(OneLine(&tty))?);
         (&tty).write_all(b"\n").map_err(failed)?;
     }

@@ -77,7 +77,7 @@ impl Old {
             return Err(BackupError::Refused(format!("{} does not exist; check --from", dir.display())));
         }
         let bundle = Bundle::load(dir, id)?;
-        if let Ok(why) = fs::read_to_string(dir.join(layout::WITHDRAWN)) {
+        if let Ok(why) = cluster::small_file::text(&dir.join(layout::WITHDRAWN)) {
             return Err(BackupError::Refused(format!("{} is no basis: {}", dir.display(), why.trim())));
         }
         let data = dir.join(&bundle.founding.repository.name);

@@ -32,7 +32,7 @@ mod pem;
 mod renewal;
 mod replacement;
 mod role;
-mod small_file;
+pub mod small_file;
 pub mod tls;
 mod workshop;
 

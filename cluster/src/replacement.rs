@@ -30,7 +30,7 @@ impl Replacement {
             |dir: &Path| Founding::load(&dir.join(layout::FOUNDING)).ok().map(|of| of.cluster_id);
         let cluster = cluster_of(&layout::ca_dir(&file.data_dir()));
         let successor = |dir: &Path| {
-            let replaces = fs::read_to_string(dir.join(layout::REPLACES)).ok()?;
+            let replaces = crate::small_file::text(&dir.join(layout::REPLACES)).ok()?;
             let id: u64 = dir.file_name()?.to_str()?.strip_prefix("node-")?.parse().ok()?;
             (replaces.trim() == old.to_string() && cluster_of(dir) == cluster).then_some(id)
         };

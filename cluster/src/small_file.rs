@@ -20,6 +20,8 @@ pub(crate) fn bytes(path: &Path) -> io::Result<Vec<u8>> {
     Ok(bytes)
 }
 
-pub(crate) fn text(path: &Path) -> io::Result<String> {
+/// # Errors
+/// The file can't be read, is too long, or is not UTF-8.
+pub fn text(path: &Path) -> io::Result<String> {
     String::from_utf8(bytes(path)?).map_err(|_| io::Error::new(io::ErrorKind::InvalidData, "not UTF-8"))
 }

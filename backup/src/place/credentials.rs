@@ -90,7 +90,7 @@ pub(super) fn resolve(machine: &Machine) -> Result<(Values, Credentials), String
 
 /// Reads a profile from a file in the format of `~/.aws/credentials`. Errors never quote the file.
 fn read(file: &Path, profile: &str) -> Result<Values, String> {
-    let text = fs::read_to_string(file).map_err(|e| e.to_string())?;
+    let text = cluster::small_file::text(file).map_err(|e| e.to_string())?;
     let (mut values, mut is_wanted) = (Values::new(), false);
     for line in text.lines().map(str::trim) {
         if let Some((section, _)) = line.strip_prefix('[').and_then(|rest| rest.split_once(']')) {

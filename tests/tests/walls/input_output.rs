@@ -41,6 +41,8 @@ fn whole_files_are_read_with_a_limit() {
     let reading = ["fs::read(", "read_to_string(", "read_to_end(", "from_pem_file", "pem_file_iter"];
     // `mail returned` reads the beginning of a message, however long that is
     let bounded = [
+        // a test, which reads the sources
+        "admin-cli/src/printed.rs",
         "admin-cli/src/input.rs",
         "admin-cli/src/mail.rs",
         "cluster/src/small_file.rs",
