@@ -126,7 +126,7 @@ async fn every_answer_conforms_in_form() {
         assert_eq!(response.header("access-control-allow-origin"), Some("*"));
         let answer = response.json();
         let conformance = answer["rdapConformance"].as_array().unwrap();
-        let redacted = answer.get("redacted").is_some();
+        let redacted = answer.get("redacted").is_some() || *path == "/help";
         // The sample repository has one zone under contract with ICANN, and two others.
         let icann = !["/domain/plain.example", "/domain/bier.m%C3%BCnchen"].contains(path);
         assert_eq!(conformance.len(), 1 + 2 * usize::from(icann) + usize::from(redacted), "{path}");

@@ -127,10 +127,7 @@ fn behind_haproxy_the_real_client_is_counted_and_the_public_services_outlive_the
         assert!(process::whois(at(proxy.whois), "example.test").unwrap().contains("Registry Domain ID"));
         assert_eq!(process::http(at(proxy.rdap), "GET", "/domain/example.test").unwrap().0, 200);
         let names = ["example.test".to_owned()];
-        assert_eq!(
-            process::das(at(proxy.das), &names).unwrap(),
-            process::das(registry.at(1, 7044), &names).unwrap()
-        );
+        assert_eq!(process::das(at(proxy.das), &names).unwrap(), ["registered"]);
     }
     let whois = |from| ask(from, proxy.whois, "nothing.test\r\n").unwrap();
     assert!(!whois(2).contains("too many queries") && !whois(2).contains("too many queries"));
