@@ -16,7 +16,7 @@ const GURID: &str = "csvRegistrar:fGurid";
 pub(super) struct Assembly<'a, 't> {
     pub row: &'a Row<'t>,
     pub children: &'a [&'a Row<'t>],
-    /// Names by ROID.
+    /// Names by ROID. An empty one stands for several.
     pub hosts: &'a HashMap<String, String>,
     /// Handles by IANA ID. An empty one stands for several.
     pub registrars: &'a BTreeMap<u32, String>,
@@ -165,8 +165,9 @@ impl<'t> Assembly<'_, 't> {
         };
         let host = |row: &Row<'_>| {
             let by_roid = row.get("rdeCsv:fRoid").and_then(|roid| self.hosts.get(&roid).cloned());
-            let unknown = || "a name server without a name, or with the ROID of no host".to_owned();
-            row.get("csvHost:fName").or(by_roid).ok_or_else(unknown)
+            let unknown =
+                || "a name server without a name, or with a ROID that no host or several have".to_owned();
+            row.get("csvHost:fName").or(by_roid.filter(|name| !name.is_empty())).ok_or_else(unknown)
         };
         let rgp = |row: &Row<'_>| {
             let text = row.get("rdeCsv:fStatusDescription").unwrap_or_default();

@@ -171,14 +171,16 @@ impl<'t> Reading<'t> {
         Ok(children)
     }
 
-    /// The names of hosts by ROID, if domains name their name servers so.
+    /// The names of hosts by ROID, if domains name their name servers so. An empty name stands for several.
     fn hosts(&self, kind: Kind) -> Result<HashMap<String, String>, Trouble> {
         let mut hosts = HashMap::new();
         let by_roid = |table: &Table| table.is("domainNameServers") && table.has("rdeCsv:fRoid");
         if kind == Kind::Domain && self.tables.iter().any(by_roid) {
             for table in self.tables.iter().filter(|table| table.is("host")) {
                 rows::<Trouble>(table, &Log::default(), |row| {
-                    hosts.extend(row.get("rdeCsv:fRoid").zip(row.get("csvHost:fName")));
+                    if let Some((roid, name)) = row.get("rdeCsv:fRoid").zip(row.get("csvHost:fName")) {
+                        hosts.entry(roid).and_modify(String::clear).or_insert(name);
+                    }
                     Ok(())
                 })?;
             }

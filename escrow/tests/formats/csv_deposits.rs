@@ -98,6 +98,19 @@ fn contacts_whose_ids_differ_in_case_keep_their_own_rows() {
 }
 
 #[test]
+fn a_name_server_is_found_by_a_roid_that_only_one_host_has() {
+    let with_hosts = |hosts| {
+        deposit(&[
+            DOMAINS,
+            ("name='domainNameServers'", "csvDomain:fName rdeCsv:fRoid", "a.test,H1-X\n"),
+            ("name='host'", "csvHost:fName rdeCsv:fRoid rdeCsv:fClID", hosts),
+        ])
+    };
+    assert_eq!(read(with_hosts("ns1.example,H1-X,alpha\n")).domain("a.test").hosts, ["ns1.example"]);
+    refused(with_hosts("ns1.example,H1-X,alpha\nns2.example,H1-X,alpha\n"), "that no host or several have");
+}
+
+#[test]
 fn a_sponsor_can_be_named_by_its_iana_id() {
     let rows = "a.test,D1-X,9995\nb.test,D2-X,7\nc.test,D3-X,8\nd.test,D4-X,9999\n";
     let registrars = "seven,Seven,7\n,Eight,8\none,One,9999\ntwo,Two,9999\n";
