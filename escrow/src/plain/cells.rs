@@ -1,5 +1,6 @@
 //! The cells of a row, by the names of their columns.
 
+use super::dates::{Order, with_year_first};
 use crate::{Address, Past, Phone, Time, Transfer, audit::At, words};
 use table::Row;
 
@@ -8,6 +9,8 @@ pub(super) struct Cells<'r> {
     /// The columns that the file has.
     pub columns: &'r [&'static str],
     pub at: At<'r>,
+    /// How the table writes dates with slashes. The first call reads all of it.
+    pub date_order: &'r dyn Fn() -> Option<Order>,
 }
 
 impl Cells<'_> {
@@ -36,7 +39,12 @@ impl Cells<'_> {
 
     pub fn time(&self, column: &str) -> Result<Option<Time>, String> {
         let Some(text) = self.get(column) else { return Ok(None) };
-        Time::of_cell(&text, self.at).map(Some).map_err(|error| format!("{column}: {error}"))
+        let time = Time::of_cell(&text, self.at).or_else(|error| {
+            let Some((text, order)) = with_year_first(&text, self.date_order) else { return Err(error) };
+            self.at.assumed(order.notice());
+            Time::read(&text).map_err(|_| error)
+        });
+        time.map(Some).map_err(|error| format!("{column}: {error}"))
     }
 
     pub fn number(&self, column: &str) -> Result<Option<u32>, String> {

@@ -3,6 +3,7 @@
 
 mod cells;
 mod columns;
+mod dates;
 mod find;
 mod read;
 mod write;

@@ -3,6 +3,7 @@
 use super::{
     cells::Cells,
     columns::{columns, object},
+    dates::Order,
     find::Table,
 };
 use crate::{
@@ -12,6 +13,7 @@ use crate::{
     source::Found,
     trouble::{Place, Trouble},
 };
+use std::cell::LazyCell;
 use table::{Column, Layout, Reader};
 
 /// Reads up to the header. `has_nulls`: whether `NULL` means an empty cell.
@@ -48,6 +50,11 @@ pub(super) fn objects<E: From<Trouble>>(
     log.skipped(&part, lines.take(0, reader.header_line()));
     let (columns, header) = (reader.columns(), reader.header().to_vec());
     let key = if matches!(kind, Kind::Registrar | Kind::Contact) { "id" } else { "name" };
+    if header.is_empty() {
+        log.ignored(&Place { file: file.clone(), line: 0 }, format!("{part}, which is empty"));
+    }
+    let order = LazyCell::new(|| open(table, has_nulls).ok().and_then(Order::of));
+    let date_order = &|| *order;
     for row in reader.by_ref() {
         let line = row.as_ref().map_or_else(|error| error.line.unwrap_or(0), |row| row.line);
         let (place, mut span) = (Place { file: file.clone(), line }, 1);
@@ -59,10 +66,12 @@ pub(super) fn objects<E: From<Trouble>>(
                     let known = columns.iter().map(|column| row.exact(column));
                     span = census::span(known.chain(row.ignored().map(|(_, value)| value)));
                 }
-                for name in row.ignored().filter(|_| log.is_on()).filter_map(|(at, _)| header.get(at)) {
+                let names = row.ignored().filter_map(|(at, _)| header.get(at));
+                for name in names.filter(|name| log.is_on() && !name.is_empty()) {
                     log.lost(&place, format!("values in the unknown column {:?} of {part}", shown(name)));
                 }
-                let object = object(kind, &Cells { row: &row, columns: &columns, at: log.at(&place) });
+                let object =
+                    object(kind, &Cells { row: &row, columns: &columns, at: log.at(&place), date_order });
                 object.map_err(|error| of_object(row.value(key), error))
             }
         };

@@ -75,6 +75,22 @@ fn dates_come_in_any_form_that_has_one_meaning() {
 }
 
 #[test]
+fn other_dates_of_the_table_tell_whether_the_day_comes_first() {
+    let beside = |created| {
+        let rows =
+            format!("name,registrar,expiry,created,updated\na.test,alpha,03/04/2030 1:30 PM,{created}\n");
+        folder(&[("domains.csv", rows)])
+    };
+    let (british, american) = (read(beside("25/01/2020,")), read(beside("1/25/2020,")));
+    assert_eq!(british.domain("a.test").expiry, time("2030-04-03T13:30:00Z"));
+    assert_eq!(american.domain("a.test").expiry, time("2030-03-04T13:30:00Z"));
+    american.has_notices(&["assumed: in dates with slashes, the month comes first"]);
+    for undecided in ["25/01/2020,1/25/2021", "25.01.2020,", "01/01/2020,"] {
+        refused(beside(undecided), "is ambiguous");
+    }
+}
+
+#[test]
 fn words_come_in_any_case() {
     for (cell, set, computed) in [
         ("ClientHold", "clientHold", ""),
@@ -172,6 +188,7 @@ fn null_is_text_where_a_value_is_needed() {
 fn files_that_are_not_read_are_named() {
     let files = [("domains.csv", DOMAINS), ("host.csv", "name\nns.test\n"), ("README.txt", "hello")];
     read(folder(&files)).has_notices(&["!ignored: the file host.csv", "ignored: README.txt"]);
+    read(beside_domains("reserved.csv", "")).has_notices(&["ignored: reserved.csv, which is empty"]);
     refused(beside_domains("Domains.tsv", DOMAINS), "Domains.tsv also holds the domains");
 }
 
