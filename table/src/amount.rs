@@ -11,6 +11,14 @@ pub fn parse_amount(text: &str, decimals: u32) -> Result<i64, String> {
     let invalid = || format!("{shown} is not an amount: write it as {example}");
     let plain: String = trim(text).chars().map(ascii).collect();
     let (is_negative, number) = signed(&plain);
+    if let Some((mantissa, exponent)) = number.split_once(['E', 'e']) {
+        let plain = without_exponent(mantissa, exponent, places).ok_or_else(|| {
+            format!(
+                "{shown} is not an amount with all its digits: write it as {example}, without an exponent"
+            )
+        })?;
+        return parse_amount(&plain, decimals).map(|units| if is_negative { -units } else { units });
+    }
     let (whole, point, fraction) = match number.rfind(['.', ',']).map(|at| number.split_at(at)) {
         // a mark that comes twice stands between thousands
         Some((whole, rest)) if !whole.contains(&rest[..1]) => (whole, &rest[..1], &rest[1..]),
@@ -32,6 +40,15 @@ pub fn parse_amount(text: &str, decimals: u32) -> Result<i64, String> {
     let units: i64 =
         format!("0{digits}{fraction:0<places$}").parse().map_err(|_| format!("{shown} is too large"))?;
     Ok(if is_negative { -units } else { units })
+}
+
+/// `1.25050E+03` as a plain number. `None` if its digits end before the minor unit, since a spreadsheet rounds what it shows.
+fn without_exponent(mantissa: &str, exponent: &str, places: usize) -> Option<String> {
+    let (whole, fraction) = mantissa.split_once(['.', ',']).unwrap_or((mantissa, ""));
+    let shift = usize::from(exponent.parse::<u8>().ok()?);
+    let is_complete = is_digits(&format!("{whole}{fraction}")) && fraction.len() >= shift + places;
+    // the leading zero says that the point doesn't mark thousands
+    is_complete.then(|| format!("0{whole}{}.{}0", &fraction[..shift], &fraction[shift..]))
 }
 
 fn ascii(c: char) -> char {
