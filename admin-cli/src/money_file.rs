@@ -89,7 +89,8 @@ fn payments(file: &Path) -> Result<Vec<(u64, Pay)>, Stop> {
                 "the reference {reference} has lost digits in a spreadsheet: format the column as text"
             ));
         }
-        let first = *seen.entry((money.currency, reference.clone())).or_insert(row.line);
+        let first =
+            *seen.entry((money.currency, admin::reference::normalized(&reference))).or_insert(row.line);
         if first != row.line {
             return Err(format!(
                 "the reference {reference:?} is in line {first}, too: each payment needs its own"

@@ -25,6 +25,9 @@ pub fn read<T>(
                 }
             }
             print_notices(file, &reader.notices());
+            if values.is_empty() && errors.count == 0 {
+                output::note(&located(file, None, &"the file has no rows"));
+            }
         }
         Err(error) => errors.add(error.line, &error.message),
     }

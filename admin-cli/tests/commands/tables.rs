@@ -91,6 +91,19 @@ async fn payments_are_booked_as_spreadsheets_save_them() {
 }
 
 #[tokio::test]
+async fn references_that_look_the_same_are_booked_once() {
+    let node = with_account().await;
+    let (plain, odd) = ("alpha,5,EUR,März 7\n", "alpha,5,EUR,Ma\u{308}rz\u{a0}7\n");
+    assert_ends(&with_file(&node, PAY, [plain, odd].concat()).await, 2, &["is in line 1, too"]);
+    assert_ends(&with_file(&node, PAY, odd).await, 0, &["1 payments are booked"]);
+    for row in [plain, odd] {
+        assert_ends(&with_file(&node, PAY, row).await, 0, &["1 were there already"]);
+    }
+    assert_ends(&with_file(&node, PAY, "").await, 0, &["f: the file has no rows"]);
+    assert_eq!(entries(&node).await, ["5.00 März 7"]);
+}
+
+#[tokio::test]
 async fn a_file_of_payments_with_any_error_books_nothing() {
     let node = with_account().await;
     done(&node, &["money", "pay", "alpha", "5.00 EUR", "--reference", "old"]).await;

@@ -427,9 +427,12 @@ fn asked(ask: &Ask, handle: &str) -> Option<(Verb, &'static str)> {
 pub async fn change(ask: Ask) -> Answer {
     let owner = named(&ask)?;
     let Reply::Page(mut page) = statement(&ask, &owner)? else { return Err(Problem::Missing) };
-    let Some((verb, word)) = asked(&ask, &owner.registrar.handle) else {
+    let Some((mut verb, word)) = asked(&ask, &owner.registrar.handle) else {
         return Ok(Reply::mistake(*page, ask.say("amount-unreadable")));
     };
+    if let Verb::Pay(pay) = &mut verb {
+        pay.reference = admin::reference::for_booking(&ask.view, pay.money.currency, &pay.reference)?;
+    }
     let name = owner.registrar.profile.name.as_str();
     let proposal = Proposal {
         verb,

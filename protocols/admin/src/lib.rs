@@ -10,6 +10,7 @@
 pub mod client;
 mod drill_page;
 pub mod lists;
+pub mod reference;
 pub mod server;
 pub mod wire;
 

@@ -116,10 +116,7 @@ impl<B: Backend, C: Control> Handle<B, C> for PaymentsCheck {
 
 fn payment(view: &View, pay: Pay) -> Result<money::Pay, Failure> {
     let money = amount(&pay.amount)?;
-    // version 0.1.0 took the quotes in a file for a part of the reference
-    let quoted = format!("\"{}\"", pay.reference.trim().replace('"', "\"\""));
-    let reference =
-        if view.has(&PAYMENT, &(money.currency, quoted.clone()))? { quoted } else { pay.reference };
+    let reference = crate::reference::for_booking(view, money.currency, &pay.reference)?;
     Ok(money::Pay { registrar: pay.registrar, money, reference })
 }
 
