@@ -128,7 +128,7 @@ impl Replace {
         let remove = NodeRemove { id: self.id, accept: true, dry_run: !self.yes };
         let others = status.members.iter().filter(|m| m.id != self.id && m.role == "voter" && m.reachable);
         let successor = others.max_by_key(|member| member.matched).map(|member| member.id);
-        let until = Instant::now() + ELECTION_TIMEOUT;
+        let (until, mut rechecks) = (Instant::now() + ELECTION_TIMEOUT, 2);
         loop {
             let failure = match client.call(&remove).await {
                 Ok(_) => return Ok(()),
@@ -145,6 +145,8 @@ impl Replace {
                 // If this fails, the next round says that the node still leads.
                 "node_leads" if retries => drop(client.call(&LeaderTransfer { to: successor }).await),
                 "no_leader" | "not_removed_yet" if retries => {}
+                // A busy voter may have missed one request for its status.
+                "no_majority_left" if rechecks > 0 => rechecks -= 1,
                 _ if failure.kind == Kind::Waiting => return Err(self.unfinished(CallError::Failed(failure))),
                 _ => return Err(CallError::Failed(failure).into()),
             }
