@@ -56,7 +56,8 @@ impl Backups {
         let Header { index: end, state_time, .. } = *self.cluster.store().view().header();
         while archive.next() <= end {
             let (cluster, next) = (self.cluster.clone(), archive.next());
-            let entries = tokio::task::spawn_blocking(move || cluster.commands(next, STEP)).await??;
+            let from = self.still_logged(next);
+            let entries = tokio::task::spawn_blocking(move || cluster.commands(from, STEP)).await??;
             let Some((first, _)) = entries.first() else {
                 return Err(format!("entry {next} is no longer in this node's log").into());
             };
@@ -79,13 +80,21 @@ impl Backups {
         Ok(Cursor { place, archive, term, behind })
     }
 
+    /// The first entry from `index` on that was not purged. The log of a restored cluster begins far from 0.
+    fn still_logged(&self, index: u64) -> u64 {
+        match self.cluster.status().purged {
+            0 => index,
+            purged => index.max(purged + 1),
+        }
+    }
+
     async fn resume(&self, place: &Place) -> Result<Archive, Failed> {
         let (node, store) = (self.cluster.id(), self.cluster.store());
         match Archive::resume(place, node, store.applied()).await {
             Ok(Some(archive)) => Ok(archive),
             Ok(None) => {
                 // A backup that is new or in progress needs the entries right after it.
-                let wanted = store.applied().saturating_sub(BEFORE);
+                let wanted = self.still_logged(store.applied().saturating_sub(BEFORE));
                 let first = self.cluster.commands(wanted, 0)?.first().map_or(wanted, |(first, _)| *first);
                 Ok(Archive::begin(place, node, first))
             }
