@@ -136,6 +136,13 @@ impl Command {
                 let now = Timestamp(i64::try_from(now.as_millis()).unwrap_or(i64::MAX));
                 let before = now.plus_ms(-i64::from(keep_days) * DAY_MS);
                 let Selected { catalogue, notice } = source.read().await?;
+                if !notice.is_empty() && !source.describes(&catalogue) {
+                    return Err(Stop::Failed(format!(
+                        "{notice}Nothing was removed, because {} does not describe that cluster; name the one to \
+                         prune with --cluster",
+                        source.config.display()
+                    )));
+                }
                 let pruned = backup::prune(&catalogue, before).await?;
                 let gone: Vec<BackupView> = pruned.backups.iter().map(to_view).collect();
                 let (backups, files) = (gone.len(), pruned.log_files);
@@ -162,6 +169,12 @@ impl Command {
 }
 
 impl Source {
+    /// Whether these are the backups of the configuration's own cluster.
+    fn describes(&self, catalogue: &backup::Catalogue) -> bool {
+        let configured = ClusterFile::load(&self.config).ok().as_ref().and_then(cluster_id);
+        catalogue.backups.iter().all(|backup| Some(&backup.owner.cluster_id) == configured.as_ref())
+    }
+
     async fn read(&self) -> Result<Selected, Stop> {
         let file = ClusterFile::load(&self.config);
         let configured = file.as_ref().ok().and_then(cluster_id);

@@ -97,7 +97,13 @@ fn choose(all: &[Candidate], selector: Selector<'_>) -> Option<usize> {
     let is_wanted = |candidate: &&Candidate| configured.is_none_or(|at| all[at].is_related(candidate));
     let live: Vec<&Candidate> =
         all.iter().filter(|candidate| !candidate.is_held()).filter(is_wanted).collect();
-    let Some(line) = succession(&live) else { return configured.or((all.len() == 1).then_some(0)) };
+    // A cluster on hold takes registrations too, so one that outlived the registry may have taken its place.
+    let is_outlived = |last: &Candidate| {
+        let end = last.until.plus_ms(RUNNING_MS);
+        all.iter().any(|other| other.is_held() && other.is_related(last) && other.until > end)
+    };
+    let line = succession(&live).filter(|line| line.last().is_none_or(|last| !is_outlived(last)));
+    let Some(line) = line else { return configured.or((all.len() == 1).then_some(0)) };
     if configured.is_some_and(|at| line.iter().all(|candidate| candidate.id != all[at].id)) {
         return configured;
     }

@@ -183,7 +183,7 @@ groups:
         for: 1h
         labels: { severity: ticket }
         annotations:
-          summary: Since the restore nothing goes out to name servers. `namingo-admin jobs status` shows what waits.
+          summary: Since the restore nothing goes out to name servers, and no backups are made. `namingo-admin jobs status` shows what waits.
           docs: The site is gone
 
       - alert: NoMail

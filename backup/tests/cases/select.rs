@@ -93,6 +93,16 @@ async fn a_copy_that_outlives_the_registry_needs_a_choice() {
 }
 
 #[tokio::test]
+async fn a_held_cluster_that_outlives_the_registry_needs_a_choice() {
+    let mut lab = Lab::new();
+    lab.runs_as("aa").await;
+    (0..1000).for_each(|_| lab.run(Verb::Beat));
+    lab.hold(true);
+    lab.runs_as("bb").await;
+    assert!(lab.chosen(ANY).await.unwrap_err().contains("name one with --cluster"));
+}
+
+#[tokio::test]
 async fn another_registry_an_unmarked_cluster_and_damage_need_a_choice() {
     let (mut lab, mut other) = (Lab::new(), Lab::new());
     lab.runs_as("aa").await;

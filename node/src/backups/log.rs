@@ -1,7 +1,7 @@
 //! The job that archives the log.
 
 use super::{Backups, Failed};
-use backup::{Archive, BackupError, Place};
+use backup::{Archive, BackupError, Catalogue, Place};
 use job::{Job, Progress};
 use registry::Timestamp;
 use std::{collections::BTreeSet, sync::Arc};
@@ -94,8 +94,11 @@ impl Backups {
             Ok(Some(archive)) => Ok(archive),
             Ok(None) => {
                 // A backup that is new or in progress needs the entries right after it.
-                let wanted = self.still_logged(store.applied().saturating_sub(BEFORE));
+                // An older one may have been made on request while the cluster was on hold.
+                let needed = Catalogue::of(place.clone()).await?.backups.last().map(|newest| newest.index + 1);
+                let wanted = self.still_logged(store.applied().saturating_sub(BEFORE).min(needed.unwrap_or(u64::MAX)));
                 let first = self.cluster.commands(wanted, 0)?.first().map_or(wanted, |(first, _)| *first);
+                self.known().gaps += u64::from(needed.is_some_and(|needed| needed < first));
                 Ok(Archive::begin(place, node, first))
             }
             Err(damage @ BackupError::Damaged { .. }) => {
