@@ -49,6 +49,8 @@ pub struct Queue<B> {
 struct Memory {
     cursor: Cursor,
     post: Option<Post>,
+    /// The result of the last mail, until it is recorded. It outlives a run that timed out.
+    unrecorded: Option<MailDone>,
     /// The new mail whose first connection broke. It gets one more before it waits with the refused ones.
     interrupted: Option<MailKey>,
     /// The mail that waits because its connection broke, with the error, until the server answers about any mail.
@@ -88,7 +90,7 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> Running<B, L> {
         let mut memory = Memory::default();
         loop {
             if job.wait().await.was_interrupted {
-                memory = Memory::default();
+                memory = Memory { unrecorded: memory.unrecorded.take(), ..Memory::default() };
             }
             match job.run(self.step(&mut memory)).await {
                 Some(true) => job.next_in(Duration::ZERO),
@@ -103,6 +105,7 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> Running<B, L> {
 
     /// Tries one mail. Returns whether there was one.
     async fn step(&self, memory: &mut Memory) -> Result<bool, String> {
+        self.record_result(memory).await?;
         let (now, mut cursor) = (self.queue.backend.now(), std::mem::take(&mut memory.cursor));
         let pick = self.read(move |view| {
             let next = if hold::since(view)?.is_some() { None } else { cursor.next(view, now)? };
@@ -128,8 +131,17 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> Running<B, L> {
                 }
             }
         };
-        self.record(Verb::MailDone(MailDone { mail: next.key, fate, tries: next.tries, service })).await?;
+        memory.unrecorded = Some(MailDone { mail: next.key, fate, tries: next.tries, service });
+        self.record_result(memory).await?;
         result
+    }
+
+    async fn record_result(&self, memory: &mut Memory) -> Result<(), String> {
+        if let Some(done) = memory.unrecorded.clone() {
+            self.record(Verb::MailDone(done)).await?;
+        }
+        memory.unrecorded = None;
+        Ok(())
     }
 
     /// With nothing due, the job still fails while a mail waits for a server that has not answered since.
