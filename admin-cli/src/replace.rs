@@ -67,10 +67,12 @@ impl Replace {
         if role.holds_keys() {
             check_keys(&client, &replacement).await?;
         }
-        self.remove(&client, &status).await?;
+        // A node of an earlier release refuses the dry run. It would not check that a majority remains.
+        self.remove(&client, &status, true).await?;
         if !self.yes {
             return self.planned(&file);
         }
+        self.remove(&client, &status, false).await?;
         let cluster_id = replacement.cluster_id().to_owned();
         let allocate = NodeAllocate { role: wire_role(role), cluster_id, at_least: replacement.highest() };
         let mut new = client.call(&allocate).await.map_err(|error| self.unfinished(error))?;
@@ -123,9 +125,9 @@ impl Replace {
         }
     }
 
-    /// Removes the old node, or without `--yes` checks that this is possible.
-    async fn remove(&self, client: &Client, status: &ClusterStatus) -> Result<(), Stop> {
-        let remove = NodeRemove { id: self.id, accept: true, dry_run: !self.yes };
+    /// Removes the old node, or only checks that this is possible.
+    async fn remove(&self, client: &Client, status: &ClusterStatus, dry_run: bool) -> Result<(), Stop> {
+        let remove = NodeRemove { id: self.id, accept: true, dry_run };
         let others = status.members.iter().filter(|m| m.id != self.id && m.role == "voter" && m.reachable);
         let successor = others.max_by_key(|member| member.matched).map(|member| member.id);
         let (until, mut rechecks) = (Instant::now() + ELECTION_TIMEOUT, 2);
@@ -141,7 +143,7 @@ impl Replace {
                 "node_invalid" => return Ok(()),
                 // A founding edge or standby that never started is unknown to the cluster.
                 "not_found" => return Ok(()),
-                "node_leads" if !self.yes => return Ok(()),
+                "node_leads" if dry_run => return Ok(()),
                 // If this fails, the next round says that the node still leads.
                 "node_leads" if retries => drop(client.call(&LeaderTransfer { to: successor }).await),
                 "no_leader" | "not_removed_yet" if retries => {}
