@@ -8,7 +8,7 @@ use crate::{
 };
 use ::mail::{Queue, Server, Settings, Tls};
 use registry::{
-    Actor, SvTrids, Verb,
+    Actor, Backend, Freshness, Outcome, Solo, SvTrid, SvTrids, Timestamp, Unavailable, Verb,
     domain::DomainCreate,
     outbox::{self, Fate, MailDone},
     tld::{AskedOn, DataModel, Level, Meanwhile, Policy},
@@ -18,7 +18,10 @@ use std::{
     fs,
     io::{BufRead, BufReader, Read, Write},
     net::{SocketAddr, TcpListener},
-    sync::Arc,
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
     thread::{self, sleep},
     time::{Duration, Instant},
 };
@@ -155,15 +158,62 @@ fn register(kit: &Kit, name: &str) {
     kit.done(&kit::ALPHA, kit::create(domain));
 }
 
-#[test]
-fn neither_one_recipient_nor_ten_thousand_refused_mails_block_the_queue() {
-    let ports = Ports::take();
-    let Some(exim) = MailServer::start(ports.offset + 925) else { return };
+fn verifying_registry() -> Kit {
     let kit = Kit::new();
     let level = Level { level: "low".into(), from: 0, want: [Claim::Email].into(), names: Meanwhile::In };
     let (verify, verify_on) = (vec![level], [AskedOn::Create].into());
     let policy = Policy { data: DataModel::Maximum, verify, verify_on, ..Policy::default() };
     kit.done(&kit::operator(), kit::set_policy(&kit, "test", policy));
+    kit
+}
+
+/// Runs the mail queue until the runtime is dropped.
+fn run_queue(backend: impl Backend, exim: &MailServer) -> (tokio::runtime::Runtime, job::Frame) {
+    let (host, own_name) = ("127.0.0.1".into(), String::new());
+    let server = Server { host, port: exim.port, tls: Tls::None, login: None, own_name, speedup: 1 };
+    let settings = Settings::new(server, ("noreply@registry.example", None), None, PAGES.into()).unwrap();
+    let (keys, svtrids) = (Arc::new(kit::keys()), Arc::new(SvTrids::new(2, 7)));
+    let (runtime, frame) = (tokio::runtime::Runtime::new().unwrap(), job::Frame::default());
+    runtime.spawn(Queue { backend, keys, svtrids, settings }.run(frame.clone(), || true));
+    (runtime, frame)
+}
+
+/// Interrupts the run that submits the first command, as its deadline would if the leader could not commit.
+#[derive(Clone)]
+struct InterruptsOnce(Solo, Arc<AtomicBool>);
+
+impl Backend for InterruptsOnce {
+    fn now(&self) -> Timestamp {
+        Backend::now(&self.0)
+    }
+
+    async fn view(&self, freshness: Freshness) -> Result<storage::View, Unavailable> {
+        Backend::view(&self.0, freshness).await
+    }
+
+    async fn submit(&self, verb: Verb, by: Actor, svtrid: SvTrid) -> Result<Outcome, Unavailable> {
+        assert!(self.1.swap(true, Ordering::AcqRel), "this run is interrupted on purpose");
+        Backend::submit(&self.0, verb, by, svtrid).await
+    }
+}
+
+#[test]
+fn a_mail_is_not_sent_again_after_its_run_was_interrupted() {
+    let ports = Ports::take();
+    let Some(exim) = MailServer::start(ports.offset + 925) else { return };
+    let kit = verifying_registry();
+    register(&kit, "first");
+    register(&kit, "second");
+    let (_runtime, frame) = run_queue(InterruptsOnce(kit.solo.clone(), Arc::default()), &exim);
+    mail_to(&exim, "second@example.com", || ());
+    assert_eq!((exim.mails().len(), frame.status()[0].total_failures), (2, 1));
+}
+
+#[test]
+fn neither_one_recipient_nor_ten_thousand_refused_mails_block_the_queue() {
+    let ports = Ports::take();
+    let Some(exim) = MailServer::start(ports.offset + 925) else { return };
+    let kit = verifying_registry();
     let refuse = |mail| {
         let fate = Fate::Refused { error: "450".into() };
         kit.done(&Actor::System, Verb::MailDone(MailDone { mail, fate, tries: None, service: None }));
@@ -176,19 +226,7 @@ fn neither_one_recipient_nor_ten_thousand_refused_mails_block_the_queue() {
         register(&kit, name);
     }
 
-    let own_name = String::new();
-    let server = Server {
-        host: "127.0.0.1".into(),
-        port: exim.port,
-        tls: Tls::None,
-        login: None,
-        own_name,
-        speedup: 1,
-    };
-    let settings = Settings::new(server, ("noreply@registry.example", None), None, PAGES.into()).unwrap();
-    let (keys, svtrids) = (Arc::new(kit::keys()), Arc::new(SvTrids::new(2, 7)));
-    let (runtime, frame) = (tokio::runtime::Runtime::new().unwrap(), job::Frame::default());
-    runtime.spawn(Queue { backend: kit.solo.clone(), keys, svtrids, settings }.run(frame.clone(), || true));
+    let (_runtime, frame) = run_queue(kit.solo.clone(), &exim);
 
     assert!(header(&mail_to(&exim, "welcome@example.com", || ()), "Subject").contains("welcome.test"));
     mail_to(&exim, "refused-once@example.com", || ());

@@ -95,8 +95,10 @@ impl Backups {
             Ok(None) => {
                 // A backup that is new or in progress needs the entries right after it.
                 // An older one may have been made on request while the cluster was on hold.
-                let needed = Catalogue::of(place.clone()).await?.backups.last().map(|newest| newest.index + 1);
-                let wanted = self.still_logged(store.applied().saturating_sub(BEFORE).min(needed.unwrap_or(u64::MAX)));
+                let needed =
+                    Catalogue::of(place.clone()).await?.backups.last().map(|newest| newest.index + 1);
+                let wanted =
+                    self.still_logged(store.applied().saturating_sub(BEFORE).min(needed.unwrap_or(u64::MAX)));
                 let first = self.cluster.commands(wanted, 0)?.first().map_or(wanted, |(first, _)| *first);
                 self.known().gaps += u64::from(needed.is_some_and(|needed| needed < first));
                 Ok(Archive::begin(place, node, first))

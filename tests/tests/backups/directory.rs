@@ -123,6 +123,9 @@ fn a_restored_copy_writes_nothing_until_it_is_released_and_then_is_the_registry(
     let own = || shell.json("namingo-admin backup list --config \"it's new/cluster.toml\"");
     wait_until(&registry, "the copy is the registry", || shell.json("namingo-admin backup list") == own());
     assert_ne!(own(), original);
+    // The configuration is that of the predecessor.
+    let refusal = shell.try_run("namingo-admin backup prune --keep-days 0").unwrap_err();
+    assert!(refusal.contains("Nothing was removed"), "{refusal}");
     let said = shell.run("namingo-admin backup verify");
     assert!(said.starts_with("Using the backups of cluster ") && said.contains("can be restored"), "{said}");
     assert!(shell.restore("backup", "")["first_node"].as_u64() > Some(2));
