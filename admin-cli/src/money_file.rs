@@ -20,7 +20,7 @@ const AMOUNT: Column = Column::required("amount");
 const CURRENCY: Column = Column::required("currency").aliases(&["ccy"]);
 const REFERENCE: Column =
     Column::required("reference").aliases(&["ref", "bank reference", "payment reference"]);
-const ENTRY: Column = Column::optional("entry").aliases(&["of"]);
+const ENTRY: Column = Column::optional("entry").aliases(&["of", "charge"]);
 /// Columns that can reverse the meaning of an amount, so they can't be ignored.
 const DIRECTIONS: &[&str] =
     &["debit", "credit", "debit/credit", "credit/debit", "d/c", "c/d", "dr/cr", "cr/dr", "direction", "sign"];
@@ -150,6 +150,12 @@ pub async fn book(client: &Client, file: &Path, reason: String) -> Result<Booked
     let layout = layout(ENTRY).refuse_columns(&["reference"], why);
     let rows = table_file::read(file, &layout, NOTHING, |row| {
         let of = row.value("entry").map(str::to_owned);
+        let is_entry = |text: &str| text.split('.').map(|part| part.parse::<u64>().is_ok()).eq([true; 3]);
+        if of.is_none() && row.ignored().any(|(at, value)| at == 3 && is_entry(value.trim())) {
+            return Err(
+                "column 4 seems to have the entry to refund: name it \"entry\", or remove it".to_owned()
+            );
+        }
         let entry =
             |(registrar, money): (String, Money)| ManualEntry { registrar, amount: money.to_string(), of };
         Ok(parse(file, row)?.map(|found| (row.line, entry(found))))

@@ -15,7 +15,9 @@ pub fn labels(file: &Path, zone: &str) -> Result<Vec<String>, Stop> {
     // A header of one word is a valid label, too. It can only be told apart above whole names.
     if let [(line, first), rest @ ..] = &rows[..]
         && !rest.is_empty()
-        && ["label", "labels", "name", "names", "domain", "domains"].iter().any(|word| same_word(word, first))
+        && ["label", "labels", "name", "names", "domain", "domains", "sld"]
+            .iter()
+            .any(|word| same_word(word, first))
     {
         let is_header = rest.iter().all(|(_, name)| name.contains('.'));
         let message = match is_header {

@@ -127,6 +127,10 @@ fn lists(file: &Path, policy: &str) -> Result<BTreeMap<String, String>, Stop> {
         let (text, notices) = table::to_text(&bytes, &layout)
             .map_err(|error| Stop::Usage(table_file::located(&path, error.line, &error.message)))?;
         table_file::print_notices(&path, &notices);
+        if texts.get(&name).is_some_and(|premium| *premium != text) {
+            let why = "one file can't be both the premium and the reserved list: save each sheet as a file";
+            return Err(Stop::Usage(table_file::located(&path, None, &why)));
+        }
         texts.insert(name, text);
     }
     Ok(texts)

@@ -136,6 +136,12 @@ impl<'a> Reader<'a> {
         if self.is_skipped(&record, &escaped) {
             return Ok(None);
         }
+        let may_be_comment = self.layout.has_comments && !self.is_sheet && escaped.is_empty();
+        if may_be_comment && !record.quoted[0] && is_comment(&record.cells[0]) {
+            let message =
+                "the # can begin a comment or a value here: remove the line, or put quotes around the value";
+            return Err(Error::of_row(line, message));
+        }
         let is_literal = |at: usize, header: &[String]| {
             header.get(at).is_some_and(|name| escaped.split('/').any(|listed| trim(listed) == name))
         };

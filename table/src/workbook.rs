@@ -7,7 +7,6 @@ use crate::{
     lines::Lines,
     same_word,
     source::not_a_table,
-    writer::quote,
 };
 use calamine::{DataRef, Reader, SheetType, SheetVisible, Xlsx};
 use std::{
@@ -106,7 +105,8 @@ fn as_csv(workbook: &mut Xlsx<impl Read + Seek>, name: &str, bytes_max: usize) -
         text += &"\n".repeat((row - last_row) as usize);
         let skipped = if row == last_row { column - last_column } else { column };
         text += &",".repeat(skipped as usize);
-        text += &quote(&value);
+        // in quotes, a cell is never joined with its neighbour
+        text += &format!("\"{}\"", value.replace('"', "\"\""));
         if text.len() > bytes_max {
             return Err(too_large());
         }

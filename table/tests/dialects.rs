@@ -43,7 +43,8 @@ fn a_list_needs_no_header() {
 
 #[test]
 fn a_value_that_begins_like_a_comment_is_not_dropped() {
-    check("note,label,class\n#12,cars,gold\n# later", &loose(), &["2 cars|gold|#12"]);
+    check("note,label,class\n\"#12\",cars,gold\n# later", &loose(), &["2 cars|gold|#12"]);
+    check("note,label,class\n#12,cars,gold", &loose(), &["! line 2: the # can begin a comment or a value"]);
     check("#N/A,gold\ncars,#REF!", &loose(), &["! line 1: label is #N/A", "! line 2: class is #REF!"]);
 }
 

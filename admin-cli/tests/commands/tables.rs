@@ -68,7 +68,7 @@ async fn payments_are_booked_as_spreadsheets_save_them() {
         (b"\xef\xbb\xbfregistrar;amount;currency;reference\r\nalpha;1250,50;EUR;semi\r\n", &["1250.50 semi"]),
         (b"alpha,250,EUR,short-1\nalpha,12.3,EUR,short-2\n", &["250.00 short-1", "12.30 short-2"]),
         (b"alpha,250.00,eur,case-1\nalpha,+250.00,EUR,case-2\n", &["250.00 case-1", "250.00 case-2"]),
-        (b"reference,registrar,currency,amount\n#1,alpha,EUR,1.00\n", &["1.00 #1"]),
+        (b"reference,registrar,currency,amount\n\"#1\",alpha,EUR,1.00\n", &["1.00 #1"]),
         (b"\"alpha\",\"1.00\",\"EUR\",\"quoted\",\"\",\"\"\n", &["1.00 quoted"]),
         (b"alpha,-1.00,EUR,-2+3\n", &["-1.00 '-2+3"]),
         (b"alpha;-\x801.250,50;EUR;M\xe4rz\nTotal;-1.250,50;;", &["-1250.50 März"]),
