@@ -113,7 +113,9 @@ impl Compare {
             comparison.compare(&intended, item)
         })?;
         drop(progress);
-        comparison.settle_doubts(client, import.map(|import| import.import)).await?;
+        let import = import.map(|import| import.import);
+        comparison.settle_doubts(client, import).await?;
+        comparison.only_here(client, import).await?;
         comparison.finish()
     }
 }
@@ -189,6 +191,11 @@ impl Comparison {
                 {
                     note(Ignored, "has neither a state nor a premium price class")
                 }
+                Object::Registrar(_)
+                    if !intended.index.used.keys().any(|used| used.eq_ignore_ascii_case(&name)) =>
+                {
+                    note(Ignored, "has no objects in the files, and was not added")
+                }
                 _ => {
                     self.counts.only_in_the_files += 1;
                     return self.faults.add(Line::new(&place, kind, &name, "is not here"));
@@ -257,14 +264,28 @@ impl Comparison {
         Ok(())
     }
 
-    fn finish(mut self) -> Result<Answer, Stop> {
-        let registry = Place { file: "registry".into(), line: 0 };
-        for (kind, name) in self.here.left() {
-            if matches!(kind, Kind::Domain | Kind::Contact) && !self.faults.has(kind, &name) {
-                self.counts.only_here += 1;
-                self.notes.add(&registry, kind, &name, vec![note(Kept, "is here, and not in the files")])?;
+    /// A domain that came with the import or later, and is not in the files, means that these are not the whole files.
+    async fn only_here(&mut self, client: &Client, before_import: Option<u64>) -> Result<(), Stop> {
+        let mut left = self.here.left();
+        left.retain(|(kind, name)| {
+            matches!(kind, Kind::Domain | Kind::Contact) && !self.faults.has(*kind, name)
+        });
+        let domains = left.iter().filter(|(kind, _)| *kind == Kind::Domain && before_import.is_some());
+        let domains = lookup(Kind::Domain, domains.map(|(_, name)| name.clone()));
+        let older: HashSet<String> =
+            find(client, ImportFind { before_import, ..domains }).await?.into_iter().collect();
+        let (registry, what) = (Place { file: "registry".into(), line: 0 }, "is here, and not in the files");
+        for (kind, name) in left {
+            self.counts.only_here += 1;
+            match kind == Kind::Contact || older.contains(&name) {
+                true => self.notes.add(&registry, kind, &name, vec![note(Kept, what)])?,
+                false => self.faults.add(Line::new(&registry, kind, &name, what))?,
             }
         }
+        Ok(())
+    }
+
+    fn finish(mut self) -> Result<Answer, Stop> {
         self.faults.finish()?;
         self.notes.finish()?;
         let (counts, reading) = (&self.counts, &self.input.index.reading);

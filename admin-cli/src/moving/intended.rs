@@ -147,13 +147,14 @@ impl Intended<'_> {
             graces = here.rgp.iter().filter(|period| !is_stage(period)).cloned().collect();
         }
         if let Some(expiry) = own.expiry.filter(|expiry| *expiry <= self.now && stage.is_none()) {
+            let hold_ms = i64::from(zone.expired_hold_days) * 86_400_000;
             if zone.renews_at_expiry && here.expiry == self.renewed(expiry) {
                 own.expiry = here.expiry;
                 let is_renewal = |grace: &Rgp| grace.status == "autoRenewPeriod";
                 graces.retain(|grace| !is_renewal(grace));
                 graces.extend(here.rgp.iter().filter(|grace| is_renewal(grace)).cloned());
                 notes.push(note(Renewed, "had expired: the zone has renewed it"));
-            } else if !zone.renews_at_expiry && stage_here.is_some() {
+            } else if !zone.renews_at_expiry && stage_here.is_some() && expiry.0 + hold_ms <= self.now.0 {
                 stage = stage_here.cloned();
                 notes.push(note(Deleted, "had expired: the zone has deleted it"));
             }

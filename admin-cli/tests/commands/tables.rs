@@ -126,6 +126,10 @@ async fn a_file_of_payments_with_any_error_books_nothing() {
             "f:1: the header lacks the column \"reference\"",
         ),
         (
+            "reference,registrar,currency,amount\n#old,alpha,EUR,5\n",
+            "f:2: the # can begin a comment or a value",
+        ),
+        (
             "registrar,amount,currency,reference,Debit/Credit\nalpha,1,EUR,r,D\n",
             "f:1: the column \"Debit/Credit\" can",
         ),

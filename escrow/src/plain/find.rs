@@ -134,9 +134,11 @@ impl Folder {
                 format!("the sheet {:?}, which the import doesn't know: rename or remove it", shown(sheet));
             log.lost(&Place { file: name(path), line: 0 }, what);
         }
-        let has_nulls = !self.tables.iter().any(|table| table.kind == Kind::Domain && table.is_old_export());
+        let is_old_export =
+            self.tables.iter().any(|table| table.kind == Kind::Domain && table.is_old_export());
         let mut tables = self.tables.iter().filter(|table| kinds.contains(&table.kind));
-        tables.try_for_each(|table| read::objects(table, has_nulls, log, each))
+        tables
+            .try_for_each(|table| read::objects(table, !(is_old_export && table.is_old_export()), log, each))
     }
 }
 

@@ -76,6 +76,12 @@ fn intended_changes_pass_and_every_fault_fails() {
         ("domains", "2027-03-03", "2027-03-04", "rgp"),
         ("domains", "pending,gamma", "pending,alpha", "registrar"),
         ("domains", "grace.moved", "other.moved", "is not here"),
+        (
+            "domains",
+            "deleted.moved,2020-01-01,2028-01-01,beta,c-1,pendingDelete,,,,,,,,",
+            "",
+            "is here, and not",
+        ),
         ("contacts", "Ada Lee", "ada lee", "int_name differs"),
         ("hosts", "0::01", "0::02", "addresses"),
         ("hosts", "H4-OLD", "H5-OLD", "roid"),
@@ -88,6 +94,8 @@ fn intended_changes_pass_and_every_fault_fails() {
         assert!(report["first"][0]["what"].as_str().unwrap().starts_with(fault), "{old} -> {new}: {report}");
         site.write(&format!("files/{file}.csv"), &text);
     }
+    site.write("files/registrars.csv", &format!("{}idle,Idle Names,ok\n", files()[3].1));
+    assert_eq!(noted(&site.json(0, &compare), "ignored", "was not added"), ["idle"]);
     site.text(0, "domain update a.moved --remove serverHold --reason test");
     assert_has(&site.text(1, &compare), &["domain a.moved: statuses", "does not match"]);
 }

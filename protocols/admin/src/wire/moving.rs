@@ -67,6 +67,8 @@ pub struct ImportZone {
     pub name: String,
     pub has_host_attributes: bool,
     pub renews_at_expiry: bool,
+    /// For how many days an expired domain is on hold, if the TLD doesn't renew it.
+    pub expired_hold_days: u16,
     pub has_redemption: bool,
     /// Hosts that were here before the zone, and that its open import has yet to adopt.
     pub waiting_hosts: Vec<String>,

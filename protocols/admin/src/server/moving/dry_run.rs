@@ -108,6 +108,7 @@ impl<B: Backend, C: Control> Handle<B, C> for ImportZones {
                     name: name.to_string(),
                     has_host_attributes: tld.policy.hosts == HostModel::Attributes,
                     renews_at_expiry: tld.policy.at_expiry == AtExpiry::Renew,
+                    expired_hold_days: tld.policy.expired_hold_days,
                     has_redemption: tld.policy.redemption_days > 0,
                     waiting_hosts: waiting.iter().map(|waiting| waiting.host.name.to_string()).collect(),
                 });
