@@ -61,7 +61,8 @@ impl Jobs {
     pub async fn send_mail(self, settings: Option<Settings>) {
         let Some(settings) = settings else { return self.miss_mail().await };
         let (backend, keys, svtrids) = (self.cluster.clone(), self.ring.keys().clone(), self.trids.clone());
-        Queue { backend, keys, svtrids, settings }.run(self.frame, move || speaks(&self.cluster)).await;
+        Box::pin(Queue { backend, keys, svtrids, settings }.run(self.frame, move || speaks(&self.cluster)))
+            .await;
     }
 
     /// Without a mail server, the job fails as long as a zone verifies its holders.

@@ -207,7 +207,7 @@ fn fill(request: &mut ImportPart, items: Vec<Item>, phase: Phase) -> Vec<(Place,
         sent.push((place, object.kind(), name));
         match (phase, object) {
             (Phase::NameServers, Object::Domain(domain)) => {
-                request.name_servers.push((domain.name, domain.hosts))
+                request.name_servers.push((domain.name, domain.hosts));
             }
             (Phase::Parents, Object::Domain(mut domain)) => {
                 domain.hosts.clear();

@@ -22,11 +22,12 @@ pub struct Intended<'i> {
 impl Intended<'_> {
     pub fn apply(&self, object: &mut Object, here: &Object, notes: &mut Vec<Note>) {
         match (object, here) {
-            (Object::Registrar(own), Object::Registrar(here)) => {
-                if own.status.as_deref() == Some("terminated") && here.status.as_deref() == Some("readonly") {
-                    own.status.clone_from(&here.status);
-                    notes.push(note(Changed, "is terminated in the files, and suspended here"));
-                }
+            (Object::Registrar(own), Object::Registrar(here))
+                if own.status.as_deref() == Some("terminated")
+                    && here.status.as_deref() == Some("readonly") =>
+            {
+                own.status.clone_from(&here.status);
+                notes.push(note(Changed, "is terminated in the files, and suspended here"));
             }
             (Object::Reserved(own), Object::Reserved(here)) => self.reserved(own, here, notes),
             (Object::Contact(own), Object::Contact(here)) => {

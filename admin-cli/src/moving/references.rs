@@ -38,7 +38,7 @@ pub fn needs(index: &Index, object: &Object) -> Vec<Key> {
             all.extend(domain.hosts.iter().map(|host| key(Kind::Host, host)));
         }
         Object::Host(host) => {
-            all.extend(index.above(&host.name).map(|domain| (Kind::Domain, domain.to_owned())))
+            all.extend(index.above(&host.name).map(|domain| (Kind::Domain, domain.to_owned())));
         }
         _ => {}
     }

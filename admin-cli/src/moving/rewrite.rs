@@ -71,7 +71,8 @@ impl Rewrite {
         };
         match object {
             Object::Contact(contact) => {
-                if rename(&mut contact.id) {
+                let is_renamed = rename(&mut contact.id);
+                if is_renamed {
                     notes.push((
                         Changed,
                         format!("has a handle that is taken: it gets the prefix {}", self.prefix).into(),

@@ -156,6 +156,8 @@ async fn entries_are_booked_together_or_their_line_is_named() {
     assert_ends(&ran, 1, &["f:5: nobody does not exist"]);
     let ran = with_file(&node, BOOK, "registrar,amount,currency,reference\nalpha,5.00,EUR,r\n").await;
     assert_ends(&ran, 2, &["belongs to payments"]);
+    let ran = with_file(&node, BOOK, "registrar,amount,currency,refunds\nalpha,2.00,EUR,1042.0.3\n").await;
+    assert_ends(&ran, 2, &["column 4 seems to have the entry to refund"]);
     assert_ends(
         &with_file(&node, BOOK, utf16("Amount\tCurrency\tRegistrar\r\n7,5\teur\talpha\r\n")).await,
         0,

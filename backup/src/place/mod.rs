@@ -136,7 +136,7 @@ impl Place {
                 // In a directory this needs a hard link, which some file systems lack.
                 Err(_) if !self.name.starts_with(BUCKET) => {}
                 Err(e) if s3::is_not_implemented(&e) => {
-                    self.lacks_conditional_put.store(true, Ordering::Relaxed)
+                    self.lacks_conditional_put.store(true, Ordering::Relaxed);
                 }
                 Err(e) => return Err(self.failed(&e)),
             }

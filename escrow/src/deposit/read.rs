@@ -84,9 +84,9 @@ impl Deposit {
                     let element = elements.whole(start)?;
                     let object = object(kind, &element, at);
                     if object.is_ok() {
-                        element.account(log, at)
+                        element.account(log, at);
                     } else {
-                        element.count_as_read(log)
+                        element.count_as_read(log);
                     }
                     each(Found { place, kind, object })?;
                 }

@@ -96,7 +96,7 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> Running<B, L> {
                 Some(true) => job.next_in(Duration::ZERO),
                 // The cause may be one recipient, so the others must not wait long.
                 None if memory.unanswered.is_some() => {
-                    job.next_in(MAIL.retry / self.queue.settings.server.speedup)
+                    job.next_in(MAIL.retry / self.queue.settings.server.speedup);
                 }
                 Some(false) | None => {}
             }

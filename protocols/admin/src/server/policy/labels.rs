@@ -52,7 +52,7 @@ impl Rows {
         match entries {
             [Some(was), None] => self.removed.add(max, || format!("- {label}: no longer {was}")),
             [Some(was), Some(is)] if was != is => {
-                self.changed.add(max, || format!("~ {label}: {was} -> {is}"))
+                self.changed.add(max, || format!("~ {label}: {was} -> {is}"));
             }
             [None, Some(is)] => self.added.add(max, || format!("+ {label}: {is}")),
             _ => {}
