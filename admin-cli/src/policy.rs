@@ -104,6 +104,7 @@ impl Export {
         let text = client.call(&TldExport { name: self.tld.clone(), at: self.at, lists }).await?;
         let Some(directory) = self.to else { return Answer::data(&text, text.file.clone()) };
         let policy = (format!("{}.toml", self.tld), text.file.clone());
+        fs::create_dir_all(&directory).map_err(|e| Stop::Usage(format!("{}: {e}", directory.display())))?;
         let mut written = String::new();
         for (name, content) in text.lists.clone().into_iter().chain([policy]) {
             let path = directory.join(name);

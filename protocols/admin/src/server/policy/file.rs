@@ -218,7 +218,7 @@ pub fn write<'l>(zone: &str, when: &str, tld: &Tld, lists: impl Iterator<Item = 
         "# The policy of .{zone}, {when}. To change it, edit this file and see what would change:\n\
          #     namingo-admin tld plan FILE\n\
          # A key that you leave out gets its default, not the value that holds now.\n\
-         # Only these keep their value: {}.\n\
+         # Only these keep their value: {}, and the keys premium and reserved, which name lists in CSV files.\n\
          zone = \"{zone}\"\n",
         Policy::LEVEL_3_KEYS.join(", ")
     );
