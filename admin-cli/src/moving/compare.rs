@@ -312,6 +312,9 @@ impl Comparison {
             &[self.notes.text(), reading.text(), self.faults.text("Differences that are faults")].concat();
         let passes = self.faults.count == 0 && reading.unread.is_empty();
         text += match (passes, has_notes) {
+            (false, _) if self.faults.count == 0 => {
+                "\nAll that was read is equal, but some data in the files was not read.\n"
+            }
             (false, _) => "\nThe registry does not match the files.\n",
             (true, true) => "\nBoth sides are equal, apart from the intended differences.\n",
             (true, false) => "\nBoth sides are equal.\n",

@@ -40,7 +40,11 @@ pub async fn run(client: &Client, files: &Files) -> Result<Answer, Stop> {
     plan.refused.finish()?;
     let index = &input.index;
     let is_clean = plan.refused.count == 0 && plan.missing.is_empty() && index.reading.unread.is_empty();
-    let conclusion = if !is_clean {
+    let conclusion = if !index.reading.unread.is_empty() {
+        " Data that is not read stops `import run`: rename or remove it in the files."
+    } else if !files.mend && plan.refused.first.iter().any(|line| line.kind == Kind::Contact) {
+        " With --mend, common errors in phone numbers, countries and addresses are repaired."
+    } else if !is_clean {
         ""
     } else if plan.notes.reach(ImportEffect::Deleted) {
         " Nothing is refused, but some names would be deleted at once."

@@ -66,7 +66,7 @@ fn deleted_and_expired_names_lose_no_time_unless_the_files_say_so() {
 
     site.zone("held", "at_expiry = \"hold\"\nexpired_hold_days = 30\nauto_renew_grace_days = 0");
     site.write("held/domains.csv", "name,created,expiry,registrar\na.held,2020-01-01,2026-01-01,beta\n");
-    assert_eq!(noted(&site.import("held"), "changed", "it is held"), ["a.held"]);
+    assert_eq!(noted(&site.import("held"), "assumed", "its hold begins again"), ["a.held"]);
     assert_has(&site.exported("domains", "a.held"), &["serverHold", "rgp=\n"]);
 }
 

@@ -219,8 +219,11 @@ fn origin(origin: &ImportOrigin) -> Origin {
 }
 
 fn past(past: Past) -> Result<import::Past, String> {
-    let status =
-        |word: &String| Status::parse(word).ok_or_else(|| format!("the status {word:?} does not exist"));
+    let status = |word: &String| {
+        let is_rgp = word.ends_with("Period") || word == "pendingRestore";
+        let remedy = if is_rgp { ": grace periods belong in the column rgp" } else { "" };
+        Status::parse(word).ok_or_else(|| format!("the status {word:?} does not exist{remedy}"))
+    };
     Ok(import::Past {
         roid: past.roid,
         sponsor: past.registrar,

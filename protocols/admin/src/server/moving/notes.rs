@@ -208,6 +208,9 @@ fn at_once(stored: &Domain, policy: &Policy, at: Timestamp) -> Option<Note> {
             return Some((Renewed, what));
         }
         Stage::Active | Stage::OnHold { .. } if is_protected => return Some(held),
+        Stage::OnHold { until } if until > stored.expiry.plus_days(policy.expired_hold_days) => {
+            return Some((Assumed, "expired longer ago than the zone holds a name: its hold begins again"));
+        }
         Stage::OnHold { until } if until > at => return Some(held),
         Stage::Active => {
             (stored.expiry, purge_after_delete(stored.expiry), "has expired: it is deleted at once")
