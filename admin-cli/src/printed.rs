@@ -50,6 +50,8 @@ fn parse(command: &str) -> Result<(), String> {
         Err(error) if error.kind() == ErrorKind::DisplayHelp => Ok(()),
         // The stand-in is not a valid value of every type.
         Err(error) if error.to_string().contains("invalid value '1'") && line != command => Ok(()),
+        // The files of examples don't exist here.
+        Err(error) if error.to_string().contains("neither a fingerprint nor a file") => Ok(()),
         Err(error) => Err(error.to_string().lines().take(2).collect()),
     }
 }

@@ -42,7 +42,10 @@ impl Dialect {
         let line = |row: &[String; 3]| {
             let cell = |at: &usize| {
                 let (text, pad) = (&row[*at], if pads { " " } else { "" });
-                match quotes_all || text.contains([self.separator, '"']) {
+                match quotes_all
+                    || text.contains([self.separator, '"'])
+                    || (text.starts_with('#') && Some(at) == self.order.iter().flatten().next())
+                {
                     true => format!("{pad}\"{}\"{pad}", text.replace('"', "\"\"")),
                     false => format!("{pad}{text}{pad}"),
                 }

@@ -85,9 +85,9 @@ async fn data_for_files_stays_exact() {
     let node = Node::start().await;
     node.accredit(&["alpha"]).await;
     done(&node, &["money", "account", "alpha", "EUR"]).await;
-    done(&node, &["money", "pay", "alpha", "5.00 EUR", "--reference", "a\u{200f}b\u{2028}c"]).await;
+    done(&node, &["money", "pay", "alpha", "5.00 EUR", "--reference", "a\u{200f}b\u{202e}c"]).await;
     let statement = done(&node, &["money", "statement", "alpha", "EUR"]).await;
-    assert!(statement.contains("a\u{200f}b\u{2028}c"), "{statement}");
+    assert!(statement.contains("a\u{200f}b\u{202e}c"), "{statement}");
 }
 
 #[tokio::test]
