@@ -157,9 +157,13 @@ impl Comparison {
 
     /// Finds the absent domains whose last deadline has passed.
     async fn find_purged(&mut self, client: &Client) -> Result<(), Stop> {
-        if self.input.index.names(Kind::Domain).all(|name| self.here.has(Kind::Domain, name)) {
+        let absent = self.input.index.names(Kind::Domain).filter(|name| !self.here.has(Kind::Domain, name));
+        let absent = lookup(Kind::Domain, absent.map(ToString::to_string));
+        if absent.names.is_empty() {
             return Ok(());
         }
+        // An export already lacks the domains that the scheduler has yet to purge.
+        self.rewrite.purged.extend(find(client, absent).await?);
         for phase in [Phase::Parents, Phase::OtherDomains] {
             let mut parts = Parts::of(&self.input, phase);
             while let Some(mut items) = parts.next().await? {

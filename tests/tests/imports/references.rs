@@ -247,11 +247,11 @@ fn the_dry_run_and_the_import_refuse_the_same_objects_of_random_faulty_files() {
         // the registry took all that was sent, and has all that was not refused
         let import = &site.json(0, "import list")[0];
         assert_eq!(import["refused"], 0, "seed {seed}");
-        assert_eq!(
-            names(&site.json(1, "import compare files --reason test")["first"]),
-            expected,
-            "seed {seed}"
-        );
+        // a registrar without objects is no fault
+        let compared = site.json(1, "import compare files --reason test");
+        let mut absent = names(&compared["first"]);
+        absent.extend(noted(&compared, "ignored", "was not added").iter().map(ToString::to_string));
+        assert_eq!(absent, expected, "seed {seed}");
         domains += import["domains"].as_u64().unwrap();
     }
     assert!((40..280).contains(&domains), "{domains} of 320 domains came: the files need both kinds");
