@@ -105,14 +105,15 @@ impl RunArgs {
 
 #[derive(Args)]
 struct RunArgs {
-    /// Configuration file of the cluster [env: NAMINGO_CONFIG] [default: cluster.toml, or else /etc/namingo/cluster.toml]
+    /// The cluster's file [env: NAMINGO_CONFIG] [default: cluster.toml, or else /etc/namingo/cluster.toml]
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
     /// Number of this node, as in [node.N] [env: NAMINGO_NODE]
     #[arg(long, value_name = "N", required = environment::path(environment::NODE).is_none())]
     id: Option<u64>,
-    /// Directory for a second administration socket, node-N.sock, for users who may not enter the data directory. Only
-    /// Unix users who are linked to a person can do anything with it [env: NAMINGO_SOCKET_DIR]
+    /// Directory for a second administration socket, node-N.sock [env: NAMINGO_SOCKET_DIR]
+    ///
+    /// For users who may not enter the data directory. Only Unix users who are linked to a person can use it.
     #[arg(long, value_name = "DIR")]
     socket_dir: Option<PathBuf>,
 }
