@@ -48,7 +48,7 @@ fn a_long_list_is_planned_approved_written_after_a_crash_and_exported() {
     let (approved, said) = by("bob", &["approval", "approve", "1"]);
     assert!(approved, "{said}");
 
-    registry.kill(1);
+    registry.kill_dev();
     registry.start_by_hand(1);
     registry.wait_ready();
     done(&registry, &["tld", "export", "shop", "--to", &path("")]);
