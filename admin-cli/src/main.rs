@@ -1,63 +1,21 @@
 //! `namingo-admin`: the operator's command line. It sends requests to a node through the `admin` crate. It prints the
-//! answer as aligned text or, with `--json`, as the node sent it. Some commands, such as `cluster init`, work without a
-//! node.
+//! response as aligned text or, with `--json`, as the node sent it. Some commands, such as `cluster init`, work without
+//! a node.
 //!
-//! Each kind of object has a file with its commands, their help, and how their answers are printed. The registry's
-//! rules are not here: the node refuses what is not allowed.
+//! The registry's rules are not here: the node refuses what is not allowed.
 
-mod acts;
-mod answer;
-mod approval;
-mod backups;
-mod clock;
-mod cluster;
-mod columns;
-mod contact;
-mod disclosure;
-mod domain;
-mod drill;
-mod epp;
-mod history;
-mod host;
+mod commands;
 mod input;
-mod jobs;
-mod journal;
-mod keys;
-mod list_progress;
-mod lists;
-mod mail;
-mod manual;
-mod money;
-mod money_file;
-mod month;
-mod move_all;
-mod moving;
-mod name_file;
-mod nodes;
 mod output;
-mod password;
-mod person;
-mod policy;
 #[cfg(test)]
 mod printed;
-mod recover;
-mod registrar;
-mod replace;
-mod rst;
-mod seller;
-mod table_file;
-mod target;
-mod tld;
-mod token;
-mod upgrade;
-mod verification;
-mod zone;
+mod target_node;
 
-use admin::hint;
-use answer::{Answer, Stop};
+use crate::output::result::{CliError, CommandOutput};
+use admin::command_hint;
 use clap::{CommandFactory, Parser, Subcommand};
 use std::process::ExitCode;
-use target::Target;
+use target_node::TargetNode;
 
 /// Operate a Namingo registry.
 ///
@@ -86,12 +44,12 @@ use target::Target;
         4  it waits for a second person: see approval list"
 )]
 struct Cli {
-    /// Print the answer as JSON
+    /// Print the response as JSON
     #[arg(long, global = true)]
     json: bool,
 
     #[command(flatten)]
-    target: Target,
+    target: TargetNode,
 
     #[command(subcommand)]
     command: Command,
@@ -101,81 +59,81 @@ struct Cli {
 enum Command {
     /// Nodes: create a cluster, see its state, change its leader.
     #[command(subcommand)]
-    Cluster(cluster::Command),
+    Cluster(crate::commands::cluster::ClusterCommand),
     /// Backups: create, list, check, remove and restore them.
     #[command(subcommand)]
-    Backup(backups::Command),
-    /// Zone publishing after a restore: it is on hold until you resume it.
+    Backup(crate::commands::backup::BackupCommand),
+    /// The hold on zones, mail and backups after a restore, and the background jobs.
     #[command(subcommand)]
-    Jobs(jobs::Command),
-    /// Mail to holders: see the queue, send a test, report bounces.
+    Jobs(crate::commands::restore_hold::RestoreHoldCommand),
+    /// Mail to registrants: see the queue, send a test, report bounces.
     #[command(subcommand)]
-    Mail(mail::Command),
-    Drill(drill::Drill),
+    Mail(crate::commands::mail::MailCommand),
+    Drill(crate::commands::drill::DrillArgs),
     /// The registry's time, and the nodes' clocks.
     #[command(subcommand)]
-    Clock(clock::Command),
-    /// Zones, their policy, their reserved and blocked names.
+    Clock(crate::commands::clock::ClockCommand),
+    /// TLDs, their policy, their reserved and blocked names.
     #[command(subcommand)]
-    Tld(tld::Command),
+    Tld(crate::commands::tld::TldCommand),
     /// DNS publishing: the status of each zone, name server providers, and changes that a check stopped.
     #[command(subcommand)]
-    Zone(zone::Command),
+    Zone(crate::commands::zone::ZoneCommand),
     /// Accounts, payments, manual entries, statements and invoices.
     #[command(subcommand)]
-    Money(money::Command),
+    Money(crate::commands::billing::BillingCommand),
     /// Allocation tokens, which unlock reserved names or give a discount.
     #[command(subcommand)]
-    Token(token::Command),
+    Token(crate::commands::token::TokenCommand),
     /// Registrars and their passwords.
     #[command(subcommand)]
-    Registrar(registrar::Command),
-    /// People: their roles, permissions and credentials.
+    Registrar(crate::commands::registrar::RegistrarCommand),
+    /// Users: their roles, permissions and credentials.
     #[command(subcommand)]
-    Person(person::Command),
-    /// Plans that need a second person's approval.
+    Person(crate::commands::user::UserCommand),
+    /// Commands that wait for four-eyes approval.
     #[command(subcommand)]
-    Approval(approval::Command),
+    Approval(crate::commands::approval::ApprovalCommand),
     /// The sealing keys: back them up, replace them, retire old ones.
     #[command(subcommand)]
-    Keys(keys::Command),
+    Keys(crate::commands::keys::KeysCommand),
     /// Domains: find, show, register, change, delete, restore or move them.
     #[command(subcommand)]
-    Domain(domain::Command),
+    Domain(crate::commands::domain::DomainCommand),
     /// Hosts: show, create, change or delete them.
     #[command(subcommand)]
-    Host(host::Command),
+    Host(crate::commands::host::HostCommand),
     /// Contacts: read, lock or delete them.
     #[command(subcommand)]
-    Contact(contact::Command),
-    /// Verification of holders: open cases, deadlines and decisions.
+    Contact(crate::commands::contact::ContactCommand),
+    /// Verification of registrants: open cases, deadlines and decisions.
     #[command(subcommand)]
-    Verification(verification::Command),
-    /// The disclosure desk: requests for data that is not public.
+    Verification(crate::commands::verification::VerificationCommand),
+    /// The disclosure queue: requests for data that is not public.
     ///
     /// The public form takes 10 requests an hour from one address, each of at most 256 KiB.
     #[command(subcommand)]
-    Disclosure(disclosure::Command),
+    Disclosure(crate::commands::disclosure::DisclosureCommand),
     /// Show who changed an object, when, why, and its earlier values. Works for deleted objects, too.
     #[command(subcommand)]
-    History(history::Command),
-    /// Import the names of another registry from an escrow deposit or CSV files.
+    History(crate::commands::history::HistoryCommand),
+    /// Import the domains of another registry from an escrow deposit or CSV files.
     #[command(subcommand)]
-    Import(moving::Command),
-    Export(moving::Export),
-    /// Find the outcome of a command whose answer was lost.
-    Outcome(journal::Outcome),
+    Import(crate::commands::migration::ImportCommand),
+    Export(crate::commands::migration::ExportArgs),
+    /// Find the outcome of a command whose response was lost.
+    Outcome(crate::commands::journal::OutcomeArgs),
     /// Show the latest commands and who ran them, or search for commands.
-    Journal(journal::Journal),
+    Journal(crate::commands::journal::JournalArgs),
     /// Speak EPP with a server, as a registrar does.
-    Epp(Box<epp::Epp>),
+    Epp(Box<crate::commands::epp::EppArgs>),
     /// Run ICANN's registry tests against an EPP server.
     #[command(subcommand)]
-    Rst(rst::Command),
+    Rst(crate::commands::rst::RstCommand),
     /// Write the manual pages of all commands.
-    Manual(manual::Manual),
+    Manual(crate::commands::manual::ManualArgs),
     /// Print a script that completes commands in your shell.
-    Completion(manual::Completion),
+    Completion(crate::commands::manual::CompletionArgs),
 }
 
 #[tokio::main(flavor = "current_thread")]
@@ -196,16 +154,16 @@ async fn main() -> ExitCode {
             if json {
                 output::json_error(&stop.json());
             } else {
-                output::note(&format!("namingo-admin: {}", hint::complete(&stop.to_string())));
+                output::note(&format!("namingo-admin: {}", command_hint::complete(&stop.to_string())));
             }
-            ExitCode::from(stop.status())
+            ExitCode::from(stop.exit_status())
         }
     }
 }
 
-async fn run(cli: Cli) -> Result<Answer, Stop> {
+async fn run(cli: Cli) -> Result<CommandOutput, CliError> {
     let target = &cli.target.with_environment()?;
-    target.options().declare();
+    target.options().install();
     match cli.command {
         Command::Cluster(command) => command.run(target).await,
         Command::Backup(command) => command.run(target).await,
@@ -244,15 +202,15 @@ mod tests {
 
     /// Every command without subcommands needs an example in its help.
     #[test]
-    fn a_stranger_finds_an_example_everywhere() {
-        fn look(command: &clap::Command) {
+    fn every_command_has_help_and_an_example() {
+        fn check_help(command: &clap::Command) {
             let help = command.get_after_long_help().map(ToString::to_string).unwrap_or_default();
             let is_leaf = command.get_subcommands().next().is_none();
             assert!(!is_leaf || help.contains("namingo-admin "), "{} has no example", command.get_name());
             assert!(command.get_about().is_some(), "{} is not explained", command.get_name());
-            command.get_subcommands().for_each(look);
+            command.get_subcommands().for_each(check_help);
         }
         Cli::command().debug_assert();
-        look(&Cli::command());
+        check_help(&Cli::command());
     }
 }

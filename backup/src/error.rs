@@ -1,14 +1,14 @@
 //! Why a backup could not be made or used.
 
 use std::fmt;
-use storage::{Fault, TransferError};
+use storage::{SnapshotError, StorageError};
 
 #[derive(Clone, Debug)]
 pub enum BackupError {
     /// A file is missing, was cut or was changed.
-    Damaged { file: String, why: String },
-    /// The place can't be read or written.
-    Place { place: String, why: String },
+    Damaged { file: String, reason: String },
+    /// The location can't be read or written.
+    Location { location: String, reason: String },
     /// The request is impossible with the existing data.
     Refused(String),
     /// A state could not be read or built.
@@ -16,21 +16,21 @@ pub enum BackupError {
 }
 
 impl BackupError {
-    pub(crate) fn damaged(file: &str, why: impl fmt::Display) -> BackupError {
-        BackupError::Damaged { file: file.to_owned(), why: why.to_string() }
+    pub(crate) fn damaged(file: &str, reason: impl fmt::Display) -> BackupError {
+        BackupError::Damaged { file: file.to_owned(), reason: reason.to_string() }
     }
 
-    pub(crate) fn state(why: impl fmt::Display) -> BackupError {
-        BackupError::State(why.to_string())
+    pub(crate) fn state(reason: impl fmt::Display) -> BackupError {
+        BackupError::State(reason.to_string())
     }
 }
 
 impl fmt::Display for BackupError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            BackupError::Damaged { file, why } => write!(f, "{file} is damaged: {why}"),
-            BackupError::Place { place, why } => write!(f, "{place}: {why}"),
-            BackupError::Refused(why) | BackupError::State(why) => f.write_str(why),
+            BackupError::Damaged { file, reason } => write!(f, "{file} is damaged: {reason}"),
+            BackupError::Location { location, reason } => write!(f, "{location}: {reason}"),
+            BackupError::Refused(reason) | BackupError::State(reason) => f.write_str(reason),
         }
     }
 }
@@ -47,4 +47,10 @@ macro_rules! state_errors {
     };
 }
 
-state_errors!(Fault, TransferError, cluster::AdmissionError, cluster::BundleError, tokio::task::JoinError);
+state_errors!(
+    StorageError,
+    SnapshotError,
+    cluster::ProvisionError,
+    cluster::BundleError,
+    tokio::task::JoinError
+);

@@ -9,37 +9,37 @@
 //! archived log, any second can be restored. Contacts and passwords stay sealed in a backup, so a restore needs the
 //! exported keys.
 //!
-//! [`create`] and [`Archive`] write backups, [`verify`] and [`prune`] maintain them. [`restore`] and [`recover`] found
-//! a new cluster on a state. The node decides when to make backups.
+//! [`create`] and [`LogArchiver`] write backups, [`verify`] and [`prune`] maintain them. [`restore`] and [`recover`]
+//! bootstrap a new cluster on a state. The node decides when to make backups.
 
-mod anew;
-mod catalogue;
+mod bootstrap;
+mod catalog;
+mod checksum;
 mod create;
-mod digest;
 mod error;
-mod log;
+mod location;
+mod log_archive;
 mod manifest;
 mod marker;
-mod place;
 mod prune;
-mod read;
-mod recover;
-mod rehearse;
+mod read_state;
+mod recover_from_disk;
 mod restore;
-mod select;
+mod select_cluster;
+mod test_restore;
 mod verify;
 
-pub use anew::Founded;
-pub use catalogue::Catalogue;
-pub use create::{Subject, create};
+pub use bootstrap::RestoredCluster;
+pub use catalog::BackupCatalog;
+pub use create::{BackupSource, create};
 pub use error::BackupError;
-pub use log::Archive;
-pub use manifest::{Manifest, Owner};
-pub use marker::Marker;
-pub use place::{Credentials, Machine, Place, S3Settings};
-pub use prune::{Pruned, prune};
-pub use recover::{Loss, Uncertain, recover};
-pub use rehearse::rehearse;
+pub use location::{BackupLocation, CredentialEnvironment, CredentialSource, S3Settings};
+pub use log_archive::LogArchiver;
+pub use manifest::{BackupManifest, BackupOwner};
+pub use marker::ClusterMarker;
+pub use prune::{PruneReport, prune};
+pub use recover_from_disk::{RecoveryLoss, UncertainCommand, recover};
 pub use restore::{restore, restore_dry_run};
-pub use select::{Selected, Selector, select};
-pub use verify::{Verified, verify};
+pub use select_cluster::{ClusterSelector, SelectedCluster, select};
+pub use test_restore::test_restore;
+pub use verify::{BackupVerification, verify};

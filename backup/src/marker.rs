@@ -1,8 +1,8 @@
 //! A small file in a cluster's folder that says whether the cluster is a live registry or a held copy, and since when.
-//! [`crate::select`] needs it to tell a registry's successor from a copy.
+//! [`crate::select_cluster`] needs it to tell a registry's successor from a copy.
 
-use crate::{BackupError, Catalogue, Manifest, Place, digest};
-use registry::{Timestamp, hold, keys};
+use crate::{BackupCatalog, BackupError, BackupLocation, BackupManifest, checksum};
+use registry::{Timestamp, cluster::restore_hold, crypto::keys};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use storage::{Read, View};
@@ -11,7 +11,7 @@ const LIVE: &str = "live.json";
 const HELD: &str = "held.json";
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Marker {
+pub struct ClusterMarker {
     #[serde(skip)]
     pub(crate) is_held: bool,
     /// The registry's time, as Unix time in milliseconds.
@@ -20,43 +20,44 @@ pub struct Marker {
     pub(crate) keys: BTreeSet<String>,
 }
 
-impl Marker {
+impl ClusterMarker {
     /// Describes a cluster as it is now. `node_keys`: fingerprints of the node's keys, which the state of a new cluster
     /// doesn't list yet.
-    ///
-    /// # Errors
-    /// A storage fault.
-    pub fn new(view: &View, node_keys: &[[u8; 8]]) -> Result<Marker, BackupError> {
+    pub fn new(view: &View, node_keys: &[[u8; 8]]) -> Result<ClusterMarker, BackupError> {
         let mut keys: BTreeSet<String> =
             keys::all(view)?.iter().map(|(_, key)| key.fingerprint.to_string()).collect();
-        keys.extend(node_keys.iter().map(|fingerprint| digest::hex(fingerprint)));
-        Ok(Marker { is_held: hold::since(view)?.is_some(), since_ms: view.header().state_time, keys })
+        keys.extend(node_keys.iter().map(|fingerprint| checksum::hex(fingerprint)));
+        Ok(ClusterMarker {
+            is_held: restore_hold::since(view)?.is_some(),
+            since_ms: view.header().state_time,
+            keys,
+        })
     }
 
     /// Writes the marker, unless the folder has one of its kind.
     ///
     /// # Errors
-    /// The place can't be read or written.
-    pub async fn write(mut self, place: &Place) -> Result<(), BackupError> {
+    /// The location can't be read or written.
+    pub async fn write(mut self, location: &BackupLocation) -> Result<(), BackupError> {
         let file = if self.is_held { HELD } else { LIVE };
-        if place.exists(file).await? {
+        if location.exists(file).await? {
             return Ok(());
         }
         // Version 0.2.0 wrote backups, but no marker.
-        if !place.exists(HELD).await? {
-            let oldest = Catalogue::of(place.clone()).await?.backups.first().map(Manifest::at);
+        if !location.exists(HELD).await? {
+            let oldest = BackupCatalog::load(location.clone()).await?.backups.first().map(BackupManifest::at);
             self.since_ms = oldest.map_or(self.since_ms, |Timestamp(oldest)| oldest.min(self.since_ms));
         }
-        place.create(file, serde_json::to_vec_pretty(&self).map_err(BackupError::state)?.into()).await?;
+        location.create(file, serde_json::to_vec_pretty(&self).map_err(BackupError::state)?.into()).await?;
         Ok(())
     }
 
     /// `None` if there is none, or it is damaged.
-    pub(crate) async fn read(place: &Place) -> Result<Option<Marker>, BackupError> {
+    pub(crate) async fn read(location: &BackupLocation) -> Result<Option<ClusterMarker>, BackupError> {
         for (file, is_held) in [(LIVE, false), (HELD, true)] {
-            if place.exists(file).await? {
-                let marker: Option<Marker> = serde_json::from_slice(&place.get(file).await?).ok();
-                return Ok(marker.map(|marker| Marker { is_held, ..marker }));
+            if location.exists(file).await? {
+                let marker: Option<ClusterMarker> = serde_json::from_slice(&location.get(file).await?).ok();
+                return Ok(marker.map(|marker| ClusterMarker { is_held, ..marker }));
             }
         }
         Ok(None)

@@ -1,13 +1,13 @@
-//! Reads everything that a place has of a cluster, and reports damage.
+//! Reads everything that a location has of a cluster, and reports damage.
 
-use crate::{BackupError, Catalogue, Manifest, log::Follow, read};
+use crate::{BackupCatalog, BackupError, BackupManifest, log_archive::ArchiveReader, read_state};
 use registry::Timestamp;
 
 /// The result of a check.
 #[derive(Debug)]
-pub struct Verified {
+pub struct BackupVerification {
     /// Undamaged backups.
-    pub sound: Vec<Manifest>,
+    pub intact: Vec<BackupManifest>,
     /// The latest instant that can be restored.
     pub until: Option<Timestamp>,
     /// One error for each file that is missing, cut or changed.
@@ -17,31 +17,31 @@ pub struct Verified {
 /// Reads every file and compares it with its recorded hash.
 ///
 /// # Errors
-/// The place can't be read. Damage is part of the result, not an error.
-pub async fn verify(catalogue: &Catalogue) -> Result<Verified, BackupError> {
-    let mut found = Verified { sound: Vec::new(), until: None, damage: catalogue.damaged.clone() };
-    for backup in &catalogue.backups {
+/// The location can't be read. Damage is part of the result, not an error.
+pub async fn verify(catalog: &BackupCatalog) -> Result<BackupVerification, BackupError> {
+    let mut found = BackupVerification { intact: Vec::new(), until: None, damage: catalog.damaged.clone() };
+    for backup in &catalog.backups {
         let before = found.damage.len();
         for number in 1..=backup.parts.len() {
-            note(&mut found.damage, read::part(&catalogue.place, backup, number).await)?;
+            record_damage(&mut found.damage, read_state::read_part(&catalog.location, backup, number).await)?;
         }
         if found.damage.len() == before {
             found.until = Some(backup.at());
-            found.sound.push(backup.clone());
+            found.intact.push(backup.clone());
         }
     }
-    let Some(oldest) = catalogue.backups.first() else { return Ok(found) };
-    let mut follow = Follow::from(&catalogue.place, oldest.index + 1).await?;
+    let Some(oldest) = catalog.backups.first() else { return Ok(found) };
+    let mut reader = ArchiveReader::open(&catalog.location, oldest.index + 1).await?;
     loop {
-        match note(&mut found.damage, follow.read().await)? {
+        match record_damage(&mut found.damage, reader.read().await)? {
             Some(entries) if entries.is_empty() => break,
             Some(entries) => {
                 let last = entries.iter().rev().find_map(|(_, entry)| entry.as_ref());
                 found.until = found.until.max(last.map(|entry| entry.at));
             }
             // after damaged files, continue with the next backup
-            None => match catalogue.backups.iter().find(|backup| backup.index >= follow.next) {
-                Some(later) => follow.next = later.index + 1,
+            None => match catalog.backups.iter().find(|backup| backup.index >= reader.next) {
+                Some(later) => reader.next = later.index + 1,
                 None => break,
             },
         }
@@ -50,7 +50,10 @@ pub async fn verify(catalogue: &Catalogue) -> Result<Verified, BackupError> {
 }
 
 /// Records damage, and passes on all other errors.
-fn note<T>(damage: &mut Vec<BackupError>, read: Result<T, BackupError>) -> Result<Option<T>, BackupError> {
+fn record_damage<T>(
+    damage: &mut Vec<BackupError>,
+    read: Result<T, BackupError>,
+) -> Result<Option<T>, BackupError> {
     match read {
         Ok(read) => Ok(Some(read)),
         Err(found @ BackupError::Damaged { .. }) => {

@@ -2,13 +2,13 @@
 //! a journal.
 
 use crate::{
-    commands::Outcome,
-    drive::etcd::Etcd,
+    child_process::ChildProcess,
+    clients::etcd::Etcd,
     http,
-    load::{self, Plan},
-    process::Processes,
-    program::Program,
-    report::{self, Row, Table},
+    load::{self, LoadPlan},
+    load_commands::BenchResult,
+    process_stats::Processes,
+    report::{self, ReportRow, ReportTable},
 };
 use std::{
     error::Error,
@@ -22,8 +22,8 @@ use tempfile::TempDir;
 use tokio::time::sleep;
 
 const MEMBERS: usize = 3;
-const READY_LIMIT: Duration = Duration::from_secs(60);
-const LOOK: Duration = Duration::from_millis(50);
+const READY_TIMEOUT: Duration = Duration::from_secs(60);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Size of a value in bytes: about that of a domain command in the log.
 pub const VALUE_BYTES: usize = 500;
@@ -31,7 +31,7 @@ pub const VALUE_BYTES: usize = 500;
 #[derive(Debug, clap::Args)]
 pub struct Settings {
     #[command(flatten)]
-    plan: Plan,
+    plan: LoadPlan,
     /// Size of a value in bytes
     #[arg(long, default_value_t = VALUE_BYTES)]
     value_bytes: usize,
@@ -48,7 +48,7 @@ impl Settings {
     ///
     /// # Errors
     /// etcd is not installed or doesn't start.
-    pub async fn run(self) -> Outcome {
+    pub async fn run(self) -> BenchResult {
         let members = Members::start(self.dir).await?;
         let target = Arc::new(Etcd::new(members.clients.clone(), self.value_bytes));
         let measured = load::run(target, &self.plan, &members.processes()).await?;
@@ -56,13 +56,16 @@ impl Settings {
             "etcd, {MEMBERS} members, puts of {} bytes by {} clients, {} s",
             self.value_bytes, self.plan.connections, self.plan.seconds
         );
-        Ok(report::print(&[Table::plain(title, vec![Row::new("etcd put", &measured)])], self.json)?)
+        Ok(report::print(
+            &[ReportTable::plain(title, vec![ReportRow::new("etcd put", &measured)])],
+            self.json,
+        )?)
     }
 }
 
 /// Running members. They stop when this is dropped.
 pub struct Members {
-    programs: Vec<Program>,
+    programs: Vec<ChildProcess>,
     /// The addresses for clients.
     pub clients: Vec<SocketAddr>,
     _dir: TempDir,
@@ -94,7 +97,7 @@ impl Members {
                 .args(["--advertise-client-urls", &format!("http://{client}")])
                 .arg("--data-dir")
                 .arg(dir.path().join(format!("m{n}")));
-            programs.push(Program::start(&mut command, &dir.path().join(format!("m{n}.log")))?);
+            programs.push(ChildProcess::start(&mut command, &dir.path().join(format!("m{n}.log")))?);
         }
         let mut members = Members { programs, clients, _dir: dir };
         members.ready().await?;
@@ -106,18 +109,18 @@ impl Members {
         for client in &self.clients {
             let healthy = r#""health":"true""#;
             while !http::get(*client, "/health").await.is_ok_and(|(_, body)| body.contains(healthy)) {
-                self.programs.iter_mut().try_for_each(Program::must_run)?;
-                if begun.elapsed() > READY_LIMIT {
+                self.programs.iter_mut().try_for_each(ChildProcess::ensure_running)?;
+                if begun.elapsed() > READY_TIMEOUT {
                     return Err(format!("etcd at {client} is not healthy").into());
                 }
-                sleep(LOOK).await;
+                sleep(POLL_INTERVAL).await;
             }
         }
         Ok(())
     }
 
     pub fn processes(&self) -> Processes {
-        Processes::of(self.programs.iter().map(Program::id))
+        Processes::of(self.programs.iter().map(ChildProcess::id))
     }
 }
 

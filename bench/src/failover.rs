@@ -1,15 +1,22 @@
 //! Measures how long writes stop when the leader dies and when it hands over leadership, on three voters under load.
 
 use crate::{
-    commands::Outcome,
-    dev::{Dev, Home},
-    drive::epp::{Accounts, Epp, Work},
-    load::{Answers, Line, Target},
-    place::EPP,
+    clients::epp::{Accounts, Epp, EppWorkload},
+    dev_cluster::{DevCluster, DevClusterArgs},
+    endpoints::EPP,
+    load::{Connection, Responses, Target},
+    load_commands::BenchResult,
     registrars::{self, admin},
 };
 use serde::Serialize;
-use std::{cell::Cell, error::Error, path::Path, rc::Rc, sync::Arc, time::Duration, time::Instant};
+use std::{
+    cell::Cell,
+    error::Error,
+    path::Path,
+    rc::Rc,
+    sync::Arc,
+    time::{Duration, Instant},
+};
 use tokio::{
     task::{LocalSet, spawn_blocking},
     time::sleep,
@@ -24,7 +31,7 @@ const RECONNECT: Duration = Duration::from_millis(20);
 #[derive(Debug, clap::Args)]
 pub struct Settings {
     #[command(flatten)]
-    home: Home,
+    home: DevClusterArgs,
     #[command(flatten)]
     accounts: Accounts,
     /// How often the leader dies, and how often it hands over leadership
@@ -72,37 +79,38 @@ impl Settings {
     ///
     /// # Errors
     /// The registry doesn't start, or a node doesn't return.
-    pub async fn run(self) -> Outcome {
+    pub async fn run(self) -> BenchResult {
         let (folder, _temporary) = self.home.folder()?;
-        let dev = Dev::start(&folder, NODES, self.home.port_offset).await?;
+        let dev = DevCluster::start(&folder, NODES, self.home.port_offset).await?;
         let accounts = registrars::ensure(&self.accounts, &folder)?;
-        let epp = Arc::new(Epp::new(dev.place.addresses(EPP).await?, accounts, false, &Work::Create)?);
+        let epp =
+            Arc::new(Epp::new(dev.endpoints.addresses(EPP).await?, accounts, false, &EppWorkload::Create)?);
         let gap = Rc::new(Gap::new());
         let work = LocalSet::new();
         for number in 0..self.connections {
             work.spawn_local(create(epp.clone(), number, gap.clone()));
         }
-        let report = work.run_until(self.conduct(&dev, &gap)).await?;
+        let report = work.run_until(self.orchestrate(&dev, &gap)).await?;
         drop(work);
         dev.stop()?;
         report.print(self.json)
     }
 
-    async fn conduct(&self, dev: &Dev, gap: &Gap) -> Result<Report, Box<dyn Error>> {
+    async fn orchestrate(&self, dev: &DevCluster, gap: &Gap) -> Result<Report, Box<dyn Error>> {
         let mut report = Report { killed_ms: Vec::new(), handed_over_ms: Vec::new() };
         for _ in 0..self.rounds {
             sleep(PAUSE).await;
             gap.take_ms();
-            asked(&dev.data_dir, &["cluster", "transfer-leader"]).await?;
+            run_admin(&dev.data_dir, &["cluster", "transfer-leader"]).await?;
             sleep(PAUSE).await;
             report.handed_over_ms.push(gap.take_ms());
         }
         for _ in 0..self.rounds {
             sleep(PAUSE).await;
             // the node that runs the drill must not lead, or it would hand over leadership first
-            let watcher = if dev.place.leader().await? == 1 { "2" } else { "1" };
+            let watcher = if dev.endpoints.leader().await? == 1 { "2" } else { "1" };
             gap.take_ms();
-            asked(&dev.data_dir, &["--node", watcher, "drill", "kill-leader", "--json"]).await?;
+            run_admin(&dev.data_dir, &["--node", watcher, "drill", "kill-leader", "--json"]).await?;
             report.killed_ms.push(gap.take_ms());
         }
         Ok(report)
@@ -110,7 +118,7 @@ impl Settings {
 }
 
 /// Runs `namingo-admin` while the load continues.
-async fn asked(data_dir: &Path, arguments: &[&str]) -> Outcome {
+async fn run_admin(data_dir: &Path, arguments: &[&str]) -> BenchResult {
     let data_dir = data_dir.to_owned();
     let arguments: Vec<String> = arguments.iter().map(|word| (*word).to_owned()).collect();
     let ran = spawn_blocking(move || {
@@ -122,18 +130,18 @@ async fn asked(data_dir: &Path, arguments: &[&str]) -> Outcome {
 
 /// Creates names over one session. Opens it again when it breaks.
 async fn create(epp: Arc<Epp>, number: usize, gap: Rc<Gap>) {
-    let mut answers = Answers::default();
+    let mut responses = Responses::default();
     loop {
         let Ok(mut line) = epp.connect(number).await else {
             sleep(RECONNECT).await;
             continue;
         };
         loop {
-            answers.clear();
-            if line.operate(&mut answers).await.is_err() {
+            responses.clear();
+            if line.run_operation(&mut responses).await.is_err() {
                 break;
             }
-            if answers.any_good() {
+            if responses.any_good() {
                 gap.acknowledged();
             }
         }
@@ -141,7 +149,7 @@ async fn create(epp: Arc<Epp>, number: usize, gap: Rc<Gap>) {
 }
 
 impl Report {
-    fn print(&self, json: bool) -> Outcome {
+    fn print(&self, json: bool) -> BenchResult {
         if json {
             println!("{}", serde_json::to_string_pretty(self)?);
             return Ok(());

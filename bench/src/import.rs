@@ -1,16 +1,16 @@
-//! Brings names from plain CSV files, while DAS is being asked.
+//! Imports domains from plain CSV files while DAS is being queried.
 
 use crate::{
-    commands::Outcome,
-    dev::{Dev, Home},
-    drive::{Public, das::Das, epp},
-    load::Plan,
-    names::Population,
-    pair::Contestant,
-    place::{At, DAS},
-    process::Processes,
-    program,
-    report::{self, Row, Table},
+    child_process,
+    clients::{PublicTarget, das::Das, epp},
+    compare::Candidate,
+    dev_cluster::{DevCluster, DevClusterArgs},
+    endpoints::{DAS, TargetNodes},
+    load::LoadPlan,
+    load_commands::BenchResult,
+    name_generator::Population,
+    process_stats::Processes,
+    report::{self, ReportRow, ReportTable},
 };
 use std::{
     error::Error,
@@ -23,8 +23,8 @@ use std::{
 #[derive(Debug, clap::Args)]
 pub struct Settings {
     #[command(flatten)]
-    home: Home,
-    /// Names to bring
+    home: DevClusterArgs,
+    /// Domains to import
     #[arg(long, default_value_t = 100_000)]
     names: u64,
     /// Voters
@@ -46,13 +46,13 @@ impl Settings {
     ///
     /// # Errors
     /// It doesn't start, or the import fails.
-    pub async fn run(self) -> Outcome {
+    pub async fn run(self) -> BenchResult {
         let (folder, _temporary) = self.home.folder()?;
         let files = tempfile::tempdir()?;
         self.write(files.path())?;
-        let dev = Dev::start(&folder, self.nodes, self.home.port_offset).await?;
+        let dev = DevCluster::start(&folder, self.nodes, self.home.port_offset).await?;
         let admin = |words: &[&str]| -> Result<Command, Box<dyn Error>> {
-            let mut command = Command::new(program::ours("namingo-admin")?);
+            let mut command = Command::new(child_process::sibling_binary("namingo-admin")?);
             command.arg("--data-dir").arg(&dev.data_dir).args(words);
             Ok(command)
         };
@@ -68,23 +68,32 @@ impl Settings {
             .stdout(Stdio::piped())
             .spawn()?;
         let population = Population { names: 1000, zipf: None, free: 0.0 };
-        let public = Public::new(dev.at(At::Follower).addresses(DAS).await?, &population, epp::zone(false));
-        let das = Contestant::new("DAS", Das { public, pipeline: 1 }, Processes::default());
-        let plan =
-            Plan { connections: 8, seconds: 1.0, warm_up: 0.0, rate: Some(self.queries), threads: Some(1) };
+        let public = PublicTarget::new(
+            dev.at(TargetNodes::Follower).addresses(DAS).await?,
+            &population,
+            epp::tld(false),
+        );
+        let das = Candidate::new("DAS", Das { public, pipeline: 1 }, Processes::default());
+        let plan = LoadPlan {
+            connections: 8,
+            seconds: 1.0,
+            warm_up: 0.0,
+            rate: Some(self.queries),
+            threads: Some(1),
+        };
         let mut slices = Vec::new();
         while import.try_wait()?.is_none() {
             slices.push(das.slice(&plan).await?);
         }
-        let answer = import.wait_with_output()?;
-        let brought: serde_json::Value = serde_json::from_slice(&answer.stdout)?;
+        let response = import.wait_with_output()?;
+        let brought: serde_json::Value = serde_json::from_slice(&response.stdout)?;
         let (objects, seconds) = (brought["brought"].as_f64(), brought["seconds"].as_f64());
         let (objects, seconds) = objects.zip(seconds).ok_or("the import did not say how long it took")?;
         #[allow(clippy::cast_precision_loss, reason = "a rate needs no more digits")]
         let names = self.names as f64 / seconds;
         println!("{objects} objects in {seconds:.1} s: {names:.0} names a second over {} nodes", self.nodes);
-        let rows = vec![Row::median("DAS beside the import".to_owned(), &slices)];
-        report::print(&[Table::compared("Queries meanwhile".to_owned(), rows)], self.json)?;
+        let rows = vec![ReportRow::median("DAS beside the import".to_owned(), &slices)];
+        report::print(&[ReportTable::compared("Queries meanwhile".to_owned(), rows)], self.json)?;
         dev.stop()
     }
 
@@ -109,13 +118,13 @@ impl Settings {
         };
         writeln!(contacts, "{}", contact(0))?;
         for n in 1..=self.names {
-            let holder = if self.contacts { n } else { 0 };
+            let registrant = if self.contacts { n } else { 0 };
             if self.contacts {
                 writeln!(contacts, "{}", contact(n))?;
             }
             writeln!(
                 domains,
-                "n{n}.moved,2100-01-01,alpha,D{n}-OLD,2020-01-01,c-{holder},c-0,c-0,ns1.hoster.invalid \
+                "n{n}.moved,2100-01-01,alpha,D{n}-OLD,2020-01-01,c-{registrant},c-0,c-0,ns1.hoster.invalid \
                  ns2.hoster.invalid"
             )?;
         }

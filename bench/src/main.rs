@@ -1,42 +1,42 @@
-//! Benchmarks: load generators, servers with fixed answers for comparison, and commands that run both in turns. Each
+//! Benchmarks: load generators, servers with fixed responses for comparison, and commands that run both in turns. Each
 //! prints a text table, or JSON with `--json`. Compare only figures of the same run: other machines and other days give
 //! different ones.
 
-mod catch_up;
-mod commands;
-mod crowd;
-mod dev;
-mod disk;
-mod dns;
-mod drive;
+mod child_process;
+mod clients;
+mod compare;
+mod dev_cluster;
+mod disk_usage;
+mod dns_client;
+mod dns_propagation;
+mod endpoints;
 mod etcd;
 mod failover;
 mod http;
 mod import;
 mod latency;
 mod load;
+mod load_commands;
 mod log;
+mod name_generator;
 mod name_servers;
-mod names;
-mod pair;
+mod noisy_neighbour;
 mod panel;
-mod place;
-mod policy;
-mod prices;
-mod process;
-mod program;
-mod reference;
-mod referral;
+mod pricing_overhead;
+mod process_stats;
+mod reads_under_writes;
+mod reference_servers;
 mod regions;
 mod registrars;
 mod report;
 mod seed;
-mod start;
-mod under_write;
-mod zone;
+mod snapshot_catch_up;
+mod startup;
+mod tld_setup;
+mod zone_transfer;
 
 use clap::{Parser, Subcommand};
-use commands::Outcome;
+use load_commands::BenchResult;
 use std::process::ExitCode;
 use tokio::{
     runtime,
@@ -51,32 +51,32 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 #[command(name = "bench", about = "Measures the registry and parts of it", version)]
 struct Arguments {
     #[command(subcommand)]
-    what: What,
+    what: Benchmark,
 }
 
 #[derive(Subcommand)]
-enum What {
-    /// Log puts with fsync, alone and during a drain, for several log stores
+enum Benchmark {
+    /// Log puts with fsync, alone and during a flush, for several log stores
     #[command(after_help = "Example:\n  bench log --base-rows 100000")]
     Log(log::Settings),
     /// EPP over many sessions
     #[command(after_help = "Example:\n  bench epp check --nodes 3 --at follower")]
-    Epp(commands::EppLoad),
+    Epp(load_commands::EppLoad),
     /// WHOIS, with a new connection for each query
     #[command(after_help = "Example:\n  bench whois --names 100000")]
-    Whois(commands::PublicLoad),
+    Whois(load_commands::PublicLoad),
     /// RDAP over open connections
     #[command(after_help = "Example:\n  bench rdap --names 100000")]
-    Rdap(commands::PublicLoad),
+    Rdap(load_commands::PublicLoad),
     /// DAS over open connections
     #[command(after_help = "Example:\n  bench das --pipeline 32")]
-    Das(commands::DasLoad),
+    Das(load_commands::DasLoad),
     /// Puts into three members of etcd, which it starts
     #[command(after_help = "Example:\n  bench etcd")]
     Etcd(etcd::Settings),
-    /// A server with fixed answers
+    /// A server with fixed responses
     #[command(after_help = "Example:\n  bench reference whois")]
-    Reference(reference::Settings),
+    Reference(reference_servers::Settings),
     /// Registers the names that the other commands query
     #[command(after_help = "Example:\n  bench seed --names 100000 --thick")]
     Seed(seed::Settings),
@@ -85,65 +85,65 @@ enum What {
     Registrars(registrars::Settings),
     /// Compares the registry with a reference; starts both
     #[command(after_help = "Example:\n  bench pair whois --names 1000000 --seconds 3")]
-    Pair(pair::Settings),
+    Pair(compare::Settings),
     /// Public queries, on an idle registry and during creates
     #[command(after_help = "Example:\n  bench under-write --seconds 4")]
-    UnderWrite(under_write::Settings),
+    UnderWrite(reads_under_writes::Settings),
     /// The effect on others when a registrar sends the most expensive commands from twenty sessions
     #[command(after_help = "Example:\n  bench crowd --names 2000 --slices 1")]
-    Crowd(crowd::Settings),
+    Crowd(noisy_neighbour::Settings),
     /// How long a start takes, and how much disk space a name needs
     #[command(after_help = "Example:\n  bench start --names 1000000")]
-    Start(start::Settings),
+    Start(startup::Settings),
     /// A follower that returns by snapshot during creates
     #[command(after_help = "Example:\n  bench catch-up --names 1000000 --seconds 240")]
-    CatchUp(catch_up::Settings),
+    CatchUp(snapshot_catch_up::Settings),
     /// How long writes stop when the leader dies or hands over leadership
     #[command(after_help = "Example:\n  bench failover --rounds 20")]
     Failover(failover::Settings),
     /// How long it takes until name servers refer to a new name
     #[command(after_help = "Example:\n  bench referral --creates 300")]
-    Referral(referral::Settings),
+    Referral(dns_propagation::Settings),
     /// Nodes and registrars on several continents, and the loss of a region; needs root
     #[command(after_help = "Example:\n  bench regions --voters-ms 40")]
     Regions(regions::Settings),
     /// Transfers of a large zone: time, memory, and the effect on EPP
     #[command(after_help = "Example:\n  bench zone --names 1000000 --data-dir data/bench-zone")]
-    Zone(zone::Settings),
-    /// How fast names from another registry come, and how queries are answered meanwhile
+    Zone(zone_transfer::Settings),
+    /// How fast domains from another registry are imported, and how queries are answered meanwhile
     #[command(after_help = "Example:\n  bench import --names 100000")]
     Import(import::Settings),
     /// How long the control panel takes for each page, with many names
     #[command(after_help = "Example:\n  bench panel --names 1000000")]
     Panel(panel::Settings),
-    /// The processor time of a create in a zone with prices, compared with one without
+    /// The processor time of a create in a TLD with prices, compared with one without
     #[command(after_help = "Example:\n  bench prices --with fees")]
-    Prices(prices::Settings),
+    Prices(pricing_overhead::Settings),
 }
 
 fn main() -> ExitCode {
     let done = match Arguments::parse().what {
-        What::Log(settings) => log::run(&settings),
-        What::Epp(load) => alone(load.run()),
-        What::Whois(load) => alone(load.whois()),
-        What::Rdap(load) => alone(load.rdap()),
-        What::Das(load) => alone(load.run()),
-        What::Etcd(settings) => alone(settings.run()),
-        What::Reference(settings) => with_all_cores(reference::run(settings)),
-        What::Seed(settings) => alone(settings.run()),
-        What::Registrars(settings) => settings.run(),
-        What::Pair(settings) => alone(settings.run()),
-        What::UnderWrite(settings) => alone(settings.run()),
-        What::Crowd(settings) => alone(settings.run()),
-        What::Start(settings) => alone(settings.run()),
-        What::CatchUp(settings) => alone(settings.run()),
-        What::Failover(settings) => alone(settings.run()),
-        What::Referral(settings) => alone(settings.run()),
-        What::Regions(settings) => settings.run(),
-        What::Zone(settings) => alone(settings.run()),
-        What::Import(settings) => alone(settings.run()),
-        What::Panel(settings) => with_all_cores(settings.run()),
-        What::Prices(settings) => alone(settings.run()),
+        Benchmark::Log(settings) => log::run(&settings),
+        Benchmark::Epp(load) => on_one_thread(load.run()),
+        Benchmark::Whois(load) => on_one_thread(load.whois()),
+        Benchmark::Rdap(load) => on_one_thread(load.rdap()),
+        Benchmark::Das(load) => on_one_thread(load.run()),
+        Benchmark::Etcd(settings) => on_one_thread(settings.run()),
+        Benchmark::Reference(settings) => with_all_cores(reference_servers::run(settings)),
+        Benchmark::Seed(settings) => on_one_thread(settings.run()),
+        Benchmark::Registrars(settings) => settings.run(),
+        Benchmark::Pair(settings) => on_one_thread(settings.run()),
+        Benchmark::UnderWrite(settings) => on_one_thread(settings.run()),
+        Benchmark::Crowd(settings) => on_one_thread(settings.run()),
+        Benchmark::Start(settings) => on_one_thread(settings.run()),
+        Benchmark::CatchUp(settings) => on_one_thread(settings.run()),
+        Benchmark::Failover(settings) => on_one_thread(settings.run()),
+        Benchmark::Referral(settings) => on_one_thread(settings.run()),
+        Benchmark::Regions(settings) => settings.run(),
+        Benchmark::Zone(settings) => on_one_thread(settings.run()),
+        Benchmark::Import(settings) => on_one_thread(settings.run()),
+        Benchmark::Panel(settings) => with_all_cores(settings.run()),
+        Benchmark::Prices(settings) => on_one_thread(settings.run()),
     };
     match done {
         Ok(()) => ExitCode::SUCCESS,
@@ -155,16 +155,16 @@ fn main() -> ExitCode {
 }
 
 /// Runs on this thread only, to leave the cores to the load generator. An interrupt also stops the started processes.
-fn alone(work: impl Future<Output = Outcome>) -> Outcome {
+fn on_one_thread(work: impl Future<Output = BenchResult>) -> BenchResult {
     runtime::Builder::new_current_thread().enable_all().build()?.block_on(until_interrupted(work))
 }
 
 /// Runs with the same kind of runtime as the product's servers.
-fn with_all_cores(work: impl Future<Output = Outcome>) -> Outcome {
+fn with_all_cores(work: impl Future<Output = BenchResult>) -> BenchResult {
     runtime::Builder::new_multi_thread().enable_all().build()?.block_on(until_interrupted(work))
 }
 
-async fn until_interrupted(work: impl Future<Output = Outcome>) -> Outcome {
+async fn until_interrupted(work: impl Future<Output = BenchResult>) -> BenchResult {
     let mut interrupt = signal(SignalKind::interrupt())?;
     let mut terminate = signal(SignalKind::terminate())?;
     tokio::select! {

@@ -1,7 +1,7 @@
 //! Name servers of other authors, with the configuration files of `docs/dns`. They take a zone from a registry on this
 //! machine.
 
-use crate::{policy::PROVIDER, program::Program};
+use crate::{child_process::ChildProcess, tld_setup::PROVIDER};
 use std::{
     error::Error,
     fs,
@@ -13,37 +13,37 @@ use tempfile::TempDir;
 
 /// A program that can serve the zone.
 #[derive(Debug)]
-pub struct Kind {
+pub struct NameServerKind {
     pub name: &'static str,
     pub program: &'static str,
     arguments: &'static [&'static str],
     config: &'static str,
     /// Where it listens in its configuration file.
-    place: &'static str,
+    listen: &'static str,
 }
 
-pub const KINDS: [Kind; 3] = [
-    Kind {
+pub const KINDS: [NameServerKind; 3] = [
+    NameServerKind {
         name: "NSD",
         program: "/usr/sbin/nsd",
         // without a user to change to, because it has to read its files
         arguments: &["-d", "-u", "", "-c"],
         config: include_str!("../../docs/dns/nsd-secondary.conf"),
-        place: "192.0.2.21",
+        listen: "192.0.2.21",
     },
-    Kind {
+    NameServerKind {
         name: "BIND",
         program: "/usr/sbin/named",
         arguments: &["-g", "-c"],
         config: include_str!("../../docs/dns/bind-secondary.conf"),
-        place: "192.0.2.22",
+        listen: "192.0.2.22",
     },
-    Kind {
+    NameServerKind {
         name: "Knot DNS",
         program: "/usr/sbin/knotd",
         arguments: &["-c"],
         config: include_str!("../../docs/dns/knot-secondary.conf"),
-        place: "192.0.2.23",
+        listen: "192.0.2.23",
     },
 ];
 
@@ -59,12 +59,12 @@ pub struct NameServer {
     pub name: &'static str,
     pub at: SocketAddr,
     // ends before its directory is removed
-    program: Program,
+    program: ChildProcess,
     _dir: TempDir,
 }
 
 /// What a server takes, and from where.
-pub struct Source<'a> {
+pub struct ZoneSource<'a> {
     pub zone: &'a str,
     /// Of the provider's key, in base64.
     pub secret: &'a str,
@@ -82,7 +82,7 @@ pub fn free_addresses(count: usize) -> Result<Vec<SocketAddr>, Box<dyn Error>> {
     Ok(sockets.iter().map(UdpSocket::local_addr).collect::<Result<_, _>>()?)
 }
 
-impl Kind {
+impl NameServerKind {
     pub fn is_installed(&self) -> bool {
         Path::new(self.program).is_file()
     }
@@ -91,7 +91,7 @@ impl Kind {
     ///
     /// # Errors
     /// It can't be started.
-    pub fn start(&self, at: SocketAddr, source: &Source<'_>) -> Result<NameServer, Box<dyn Error>> {
+    pub fn start(&self, at: SocketAddr, source: &ZoneSource<'_>) -> Result<NameServer, Box<dyn Error>> {
         let dir = tempfile::Builder::new().prefix("namingo-bench").tempdir()?;
         let file = dir.path().join("config");
         let mut text = self.configuration(at, source, dir.path());
@@ -101,7 +101,7 @@ impl Kind {
         fs::write(&file, text)?;
         let mut command = Command::new(self.program);
         command.args(self.arguments).arg(&file);
-        let program = Program::start(&mut command, &dir.path().join("log"))?;
+        let program = ChildProcess::start(&mut command, &dir.path().join("log"))?;
         Ok(NameServer { name: self.name, at, program, _dir: dir })
     }
 
@@ -112,7 +112,7 @@ impl Kind {
     }
 
     /// The documented configuration with other addresses and directories.
-    fn configuration(&self, at: SocketAddr, source: &Source<'_>, dir: &Path) -> String {
+    fn configuration(&self, at: SocketAddr, source: &ZoneSource<'_>, dir: &Path) -> String {
         let mut text = self.config.replace("example", source.zone).replace("quay", PROVIDER);
         for (node, to) in (1..).zip(source.nodes) {
             let (from, ip, port) = (format!("192.0.2.{node}"), to.ip(), to.port());
@@ -121,7 +121,7 @@ impl Kind {
                 .replace(&format!("{from} port 7053"), &format!("{ip} port {port}"))
                 .replace(&format!("{from} "), &format!("{ip} "));
         }
-        let (from, ip, port) = (self.place, at.ip(), at.port());
+        let (from, ip, port) = (self.listen, at.ip(), at.port());
         text = text
             .replace(&format!("{from}@53"), &format!("{ip}@{port}"))
             .replace(&format!("listen-on port 53 {{ {from}"), &format!("listen-on port {port} {{ {ip}"));
@@ -134,8 +134,8 @@ impl Kind {
 impl NameServer {
     /// # Errors
     /// It has ended. The message includes its last output.
-    pub fn must_run(&mut self) -> Result<(), Box<dyn Error>> {
-        self.program.must_run()
+    pub fn ensure_running(&mut self) -> Result<(), Box<dyn Error>> {
+        self.program.ensure_running()
     }
 }
 
@@ -144,9 +144,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn nothing_of_the_documented_place_is_left() {
+    fn documented_addresses_and_paths_are_replaced() {
         let nodes: Vec<SocketAddr> = (1..=3).map(|port| ([127, 0, 0, 1], port).into()).collect();
-        let source = Source { zone: "test", secret: "c2VjcmV0", nodes: &nodes };
+        let source = ZoneSource { zone: "test", secret: "c2VjcmV0", nodes: &nodes };
         for kind in KINDS {
             let text = kind.configuration(([127, 0, 0, 1], 5353).into(), &source, Path::new("/tmp/a"));
             let settings = text.lines().filter(|line| !line.starts_with(['#', '/']));

@@ -1,8 +1,8 @@
 //! Creates more registrars than the three of `dev`, with `namingo-admin`.
 
 use crate::{
-    drive::epp::{Account, Accounts},
-    program,
+    child_process,
+    clients::epp::{Account, Accounts},
 };
 use std::{
     error::Error,
@@ -64,7 +64,7 @@ fn create_missing(data_dir: &Path, accounts: &[Account]) -> Result<usize, Box<dy
 /// # Errors
 /// It fails. The message includes its error output.
 pub fn admin(data_dir: &Path, arguments: &[&str], input: &str) -> Result<String, Box<dyn Error>> {
-    let mut child = Command::new(program::ours("namingo-admin")?)
+    let mut child = Command::new(child_process::sibling_binary("namingo-admin")?)
         .arg("--data-dir")
         .arg(data_dir)
         .args(arguments)

@@ -1,17 +1,17 @@
 //! Prints results as tables or as JSON.
 
-use crate::load::Measured;
+use crate::load::Measurement;
 use serde::Serialize;
 use std::{collections::BTreeMap, fmt::Write};
 
 /// The result of one load. Latencies are in milliseconds, processor times in microseconds per good answer.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
-pub struct Row {
+pub struct ReportRow {
     pub what: String,
     pub seconds: f64,
     /// With any answer.
     pub operations: u64,
-    /// Good answers per second.
+    /// Good responses per second.
     pub rate: f64,
     pub p50_ms: f64,
     pub p99_ms: f64,
@@ -24,22 +24,22 @@ pub struct Row {
     pub failures: u64,
     /// Operations of an open loop that were due but never started.
     pub missed: u64,
-    /// The number of answers of each kind.
+    /// The number of responses of each kind.
     pub answers: BTreeMap<String, u64>,
-    /// Good answers in the slowest second, and in the median one.
+    /// Good responses in the slowest second, and in the median one.
     pub slowest_second: u64,
     pub median_second: u64,
     pub per_second: Vec<u64>,
 }
 
-impl Row {
-    pub fn new(what: impl Into<String>, measured: &Measured) -> Row {
+impl ReportRow {
+    pub fn new(what: impl Into<String>, measured: &Measurement) -> ReportRow {
         let record = &measured.record;
         let seconds = record.measured().as_secs_f64();
         let each = |time: std::time::Duration| time.as_secs_f64() * 1e6 / record.good().max(1) as f64;
         let mut sorted = record.per_second().to_vec();
         sorted.sort_unstable();
-        Row {
+        ReportRow {
             what: what.into(),
             seconds,
             operations: record.operations(),
@@ -52,7 +52,7 @@ impl Row {
             generator_cpu_us: each(measured.generated),
             failures: record.failures(),
             missed: measured.missed,
-            answers: record.answers().iter().map(|(word, n)| (word.to_string(), *n)).collect(),
+            answers: record.responses().iter().map(|(word, n)| (word.to_string(), *n)).collect(),
             slowest_second: sorted.first().copied().unwrap_or(0),
             median_second: sorted.get(sorted.len() / 2).copied().unwrap_or(0),
             per_second: record.per_second().to_vec(),
@@ -60,17 +60,17 @@ impl Row {
     }
 
     /// Combines several runs: medians of figures, sums of counts.
-    pub fn median(what: impl Into<String>, runs: &[Row]) -> Row {
-        let of = |figure: fn(&Row) -> f64| median(runs.iter().map(figure).collect());
+    pub fn median(what: impl Into<String>, runs: &[ReportRow]) -> ReportRow {
+        let of = |figure: fn(&ReportRow) -> f64| median(runs.iter().map(figure).collect());
         let cpu: Option<Vec<f64>> = runs.iter().map(|run| run.server_cpu_us).collect();
         let per_second: Vec<u64> = runs.iter().flat_map(|run| run.per_second.clone()).collect();
         let mut sorted = per_second.clone();
         sorted.sort_unstable();
-        let mut answers = BTreeMap::new();
+        let mut responses = BTreeMap::new();
         for (word, count) in runs.iter().flat_map(|run| &run.answers) {
-            *answers.entry(word.clone()).or_default() += count;
+            *responses.entry(word.clone()).or_default() += count;
         }
-        Row {
+        ReportRow {
             what: what.into(),
             seconds: runs.iter().map(|run| run.seconds).sum(),
             operations: runs.iter().map(|run| run.operations).sum(),
@@ -83,7 +83,7 @@ impl Row {
             generator_cpu_us: of(|run| run.generator_cpu_us),
             failures: runs.iter().map(|run| run.failures).sum(),
             missed: runs.iter().map(|run| run.missed).sum(),
-            answers,
+            answers: responses,
             slowest_second: sorted.first().copied().unwrap_or(0),
             median_second: sorted.get(sorted.len() / 2).copied().unwrap_or(0),
             per_second,
@@ -103,9 +103,9 @@ fn median(mut figures: Vec<f64>) -> f64 {
 
 /// Rows below each other. The others are compared with the first one.
 #[derive(Clone, Debug, Serialize)]
-pub struct Table {
+pub struct ReportTable {
     pub title: String,
-    pub rows: Vec<Row>,
+    pub rows: Vec<ReportRow>,
     /// Rate, p50, p99, p99.9 and processor time of each row, relative to the first row.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub ratios: Vec<Ratio>,
@@ -124,16 +124,16 @@ pub struct Ratio {
     pub server_cpu: Option<f64>,
 }
 
-impl Table {
+impl ReportTable {
     /// A table without a comparison.
-    pub fn plain(title: impl Into<String>, rows: Vec<Row>) -> Table {
-        Table { title: title.into(), rows, ratios: Vec::new(), notes: Vec::new() }
+    pub fn plain(title: impl Into<String>, rows: Vec<ReportRow>) -> ReportTable {
+        ReportTable { title: title.into(), rows, ratios: Vec::new(), notes: Vec::new() }
     }
 
     /// A table that compares every row with the first.
-    pub fn compared(title: impl Into<String>, rows: Vec<Row>) -> Table {
+    pub fn compared(title: impl Into<String>, rows: Vec<ReportRow>) -> ReportTable {
         let ratios = rows.split_first().map_or_else(Vec::new, |(first, others)| {
-            let ratio = |row: &Row| Ratio {
+            let ratio = |row: &ReportRow| Ratio {
                 what: row.what.clone(),
                 rate: row.rate / first.rate,
                 p50: row.p50_ms / first.p50_ms,
@@ -143,7 +143,7 @@ impl Table {
             };
             others.iter().map(ratio).collect()
         });
-        Table { title: title.into(), rows, ratios, notes: Vec::new() }
+        ReportTable { title: title.into(), rows, ratios, notes: Vec::new() }
     }
 
     fn text(&self) -> String {
@@ -188,14 +188,14 @@ impl Table {
         }
         out.push('\n');
         for row in &self.rows {
-            let answers: Vec<String> = row.answers.iter().map(|(word, n)| format!("{word}: {n}")).collect();
+            let responses: Vec<String> = row.answers.iter().map(|(word, n)| format!("{word}: {n}")).collect();
             let missed =
                 if row.missed == 0 { String::new() } else { format!("; {} due and not begun", row.missed) };
             let _ = writeln!(
                 out,
                 "{}: {}; median second {}{missed}",
                 row.what,
-                answers.join(", "),
+                responses.join(", "),
                 grouped(row.median_second)
             );
         }
@@ -208,11 +208,11 @@ impl Table {
 ///
 /// # Errors
 /// They can't be written as JSON.
-pub fn print(tables: &[Table], json: bool) -> Result<(), serde_json::Error> {
+pub fn print(tables: &[ReportTable], json: bool) -> Result<(), serde_json::Error> {
     if json {
         println!("{}", serde_json::to_string_pretty(tables)?);
     } else {
-        let texts: Vec<String> = tables.iter().map(Table::text).collect();
+        let texts: Vec<String> = tables.iter().map(ReportTable::text).collect();
         print!("{}", texts.join("\n"));
     }
     Ok(())
@@ -235,42 +235,42 @@ pub fn grouped(n: u64) -> String {
 mod tests {
     use super::*;
 
-    fn row(what: &str, rate: f64, cpu: Option<f64>) -> Row {
-        let answers = BTreeMap::from([("1000".to_owned(), 2)]);
-        Row {
+    fn row(what: &str, rate: f64, cpu: Option<f64>) -> ReportRow {
+        let responses = BTreeMap::from([("1000".to_owned(), 2)]);
+        ReportRow {
             what: what.into(),
             rate,
             p50_ms: 1.0,
             p99_ms: 2.0,
             p999_ms: 4.0,
             server_cpu_us: cpu,
-            answers,
+            answers: responses,
             per_second: vec![3, 1, 2],
-            ..Row::default()
+            ..ReportRow::default()
         }
     }
 
     #[test]
     fn medians_are_taken_figure_by_figure_and_counts_add_up() {
-        let m = Row::median(
+        let m = ReportRow::median(
             "all",
             &[row("a", 3.0, Some(1.0)), row("b", 1.0, Some(5.0)), row("c", 2.0, Some(3.0))],
         );
         assert_eq!((m.rate, m.server_cpu_us, m.answers["1000"]), (2.0, Some(3.0), 6));
         assert_eq!((m.slowest_second, m.median_second, m.per_second.len()), (1, 2, 9));
         assert_eq!(median(vec![1.0, 2.0]), 1.5);
-        assert_eq!(Row::median("none known", &[row("a", 1.0, None)]).server_cpu_us, None);
+        assert_eq!(ReportRow::median("none known", &[row("a", 1.0, None)]).server_cpu_us, None);
     }
 
     #[test]
     fn rows_are_compared_with_the_first() {
         let table =
-            Table::compared("two", vec![row("one", 200.0, Some(4.0)), row("other", 100.0, Some(6.0))]);
+            ReportTable::compared("two", vec![row("one", 200.0, Some(4.0)), row("other", 100.0, Some(6.0))]);
         assert_eq!((table.ratios.len(), table.ratios[0].rate), (1, 0.5));
         assert_eq!(table.ratios[0].server_cpu, Some(1.5));
         let text = table.text();
         assert!(text.contains("other / one: rate 0.500, p50 1.00, p99 1.00, p99.9 1.00, CPU 1.50"), "{text}");
-        assert!(Table::compared("none", Vec::new()).ratios.is_empty());
+        assert!(ReportTable::compared("none", Vec::new()).ratios.is_empty());
     }
 
     #[test]

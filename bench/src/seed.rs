@@ -2,12 +2,12 @@
 //! or extended.
 
 use crate::{
-    drive::{
+    clients::{
         das,
-        epp::{Account, Accounts, Epp, Frame, Session, Work, create_own},
+        epp::{Account, Accounts, Epp, EppWorkload, Frame, Session, create_own},
     },
-    names::{Label, label},
-    place::{DAS, EPP, Place},
+    endpoints::{DAS, EPP, Endpoints},
+    name_generator::{Label, label},
     report::grouped,
 };
 use std::{
@@ -24,7 +24,7 @@ use tokio::{task::JoinSet, time};
 /// Simultaneous sessions.
 const SESSIONS: usize = 128;
 /// Time between two progress messages.
-const TELL: Duration = Duration::from_secs(5);
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(5);
 /// How often a create is repeated if the registry is overloaded, and the pause before each attempt.
 const ATTEMPTS: u32 = 50;
 const PAUSE: Duration = Duration::from_millis(200);
@@ -48,7 +48,7 @@ pub struct Settings {
     #[command(flatten)]
     seeds: Seeds,
     #[command(flatten)]
-    place: Place,
+    place: Endpoints,
     #[command(flatten)]
     accounts: Accounts,
 }
@@ -69,13 +69,19 @@ impl Settings {
 ///
 /// # Errors
 /// The connection fails, or a create is refused for another reason than that the object exists.
-pub async fn seed(place: &Place, seeds: Seeds, accounts: Vec<Account>) -> Result<u64, Box<dyn Error>> {
-    let epp = Arc::new(Epp::new(place.addresses(EPP).await?, accounts, seeds.thick, &Work::Create)?);
-    epp.furnish().await?;
+pub async fn seed(
+    endpoints: &Endpoints,
+    seeds: Seeds,
+    accounts: Vec<Account>,
+) -> Result<u64, Box<dyn Error>> {
+    let epp =
+        Arc::new(Epp::new(endpoints.addresses(EPP).await?, accounts, seeds.thick, &EppWorkload::Create)?);
+    epp.create_fixtures().await?;
     let labels: Vec<Label> = (0..seeds.names).map(label).collect();
-    let das = place.node(1, DAS)?;
-    let free = das::free_ones(das, epp.zone(), &labels).await.map_err(|e| format!("DAS at {das}: {e}"))?;
-    let missing: Arc<[Label]> = free.into_iter().map(|place| labels[place]).collect();
+    let das = endpoints.node(1, DAS)?;
+    let free =
+        das::find_available(das, epp.tld(), &labels).await.map_err(|e| format!("DAS at {das}: {e}"))?;
+    let missing: Arc<[Label]> = free.into_iter().map(|endpoints| labels[endpoints]).collect();
     if missing.is_empty() {
         return Ok(0);
     }
@@ -85,11 +91,11 @@ pub async fn seed(place: &Place, seeds: Seeds, accounts: Vec<Account>) -> Result
         let creates = if seeds.own {
             create_own(epp.account_number(number)).to_vec()
         } else {
-            vec![epp.creation(number)]
+            vec![epp.create_frame(number)]
         };
         sessions.spawn(fill(epp.clone(), work.clone(), number, creates));
     }
-    let (begun, mut progress) = (Instant::now(), time::interval(TELL));
+    let (begun, mut progress) = (Instant::now(), time::interval(PROGRESS_INTERVAL));
     progress.tick().await;
     loop {
         tokio::select! {
@@ -122,7 +128,7 @@ async fn fill(epp: Arc<Epp>, work: Arc<Missing>, number: usize, mut creates: Vec
     let mut session = epp.session(number).await?;
     while let Some(label) = work.labels.get(work.next.fetch_add(1, Ordering::Relaxed)) {
         for create in &mut creates {
-            insist(&mut session, create.naming(label)).await?;
+            create_with_retries(&mut session, create.with_label(label)).await?;
         }
         work.done.fetch_add(1, Ordering::Relaxed);
     }
@@ -130,7 +136,7 @@ async fn fill(epp: Arc<Epp>, work: Arc<Missing>, number: usize, mut creates: Vec
 }
 
 /// Sends a create until the object exists.
-async fn insist(session: &mut Session, create: &[u8]) -> io::Result<()> {
+async fn create_with_retries(session: &mut Session, create: &[u8]) -> io::Result<()> {
     let mut attempts = 0;
     loop {
         match session.command(create).await? {

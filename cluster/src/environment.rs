@@ -30,7 +30,7 @@ pub fn node() -> Result<Option<u64>, String> {
 
 /// The default of `--config`: the variable, else the file in the working directory, else that of an installed node.
 pub fn config() -> PathBuf {
-    let usual = ["cluster.toml", "/etc/namingo/cluster.toml"].map(Path::new);
+    let default = ["cluster.toml", "/etc/namingo/cluster.toml"].map(Path::new);
     path(CONFIG)
-        .unwrap_or_else(|| usual.into_iter().find(|path| path.exists()).unwrap_or(usual[0]).to_owned())
+        .unwrap_or_else(|| default.into_iter().find(|path| path.exists()).unwrap_or(default[0]).to_owned())
 }

@@ -1,8 +1,8 @@
-//! Tests `cluster.toml`: the shipped example, round trips, and the exact message for each kind of mistake.
+//! Tests `cluster.toml`: the shipped example, round trips, and the exact message for each kind of error.
 
 use cluster::{
-    Access, Address, Addresses, BackupPlan, ClusterFile, Limits, MailPlan, MailTls, NodeSection, Profile,
-    RepositoryPolicy, Role, ServicePlan, Terms,
+    AccessConfig, BackupConfig, ClusterFile, ConfiguredRole, ElectionProfile, LimitsConfig, MailConfig,
+    MailTls, NodeAddress, NodeAddresses, NodeSection, RepositoryConfig, ServiceConfig, TermsOfUse,
 };
 use proptest::prelude::*;
 use std::{collections::BTreeMap, path::Path};
@@ -31,11 +31,11 @@ fn parse(text: &str) -> Result<ClusterFile, String> {
 }
 
 #[test]
-fn the_example_at_the_top_works() {
+fn the_shipped_example_parses() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../cluster.toml");
     let file = ClusterFile::load(&path).unwrap();
     assert_eq!(file.nodes.len(), 3);
-    assert!(file.nodes.values().all(|node| node.role == Role::Voter));
+    assert!(file.nodes.values().all(|node| node.role == ConfiguredRole::Voter));
     for (offset, node) in [0, 100, 200].into_iter().zip(file.nodes.values()) {
         let ports: Vec<u16> = node.addresses.named().map(|(_, address)| address.port() - offset).collect();
         assert_eq!(ports, [7001, 7091, 7090, 7700, 7043, 7044, 7080, 7053, 7070]);
@@ -51,13 +51,13 @@ fn the_example_shows_the_default_limits() {
     let keys = |line: &&&str| line.contains(" = ");
     assert_eq!(example.iter().filter(keys).count(), 14, "{example:?}");
     let own = parse(&format!("{GOOD}{}\n", example.join("\n"))).unwrap();
-    assert_eq!(own.limits, Limits::default());
+    assert_eq!(own.limits, LimitsConfig::default());
 }
 
 #[test]
 fn missing_keys_have_their_documented_default() {
     let file = parse(GOOD).unwrap();
-    assert_eq!(file.profile, Profile::Region);
+    assert_eq!(file.profile, ElectionProfile::Region);
     assert!(!file.repository.documentation_addresses);
     assert_eq!(file.data_dir(), Path::new("etc/data"));
     assert_eq!(file.node_dir(7), Path::new("etc/data/node-7"));
@@ -70,9 +70,9 @@ fn missing_keys_have_their_documented_default() {
 
 #[test]
 fn a_written_file_reads_back() {
-    let addresses = |offset: u16| Addresses {
+    let addresses = |offset: u16| NodeAddresses {
         raft: format!("node-{offset}.example:7001").parse().unwrap(),
-        admin: Address::Ip(([127, 0, 0, 1], 7091 + offset).into()),
+        admin: NodeAddress::Ip(([127, 0, 0, 1], 7091 + offset).into()),
         metrics: Some(([127, 0, 0, 1], 7090 + offset).into()),
         epp: Some(([127, 0, 0, 1], 7700 + offset).into()),
         whois: None,
@@ -83,13 +83,17 @@ fn a_written_file_reads_back() {
         rdap_url: Some("https://rdap.example/base/".into()),
     };
     let own = NodeSection {
-        role: Role::Voter,
+        role: ConfiguredRole::Voter,
         addresses: addresses(0),
         epp_certificate: Some("tls/epp.crt".into()),
         epp_key: Some("/etc/tls/\"epp\".key".into()),
     };
-    let mut edge =
-        NodeSection { role: Role::Edge, addresses: addresses(100), epp_certificate: None, epp_key: None };
+    let mut edge = NodeSection {
+        role: ConfiguredRole::Edge,
+        addresses: addresses(100),
+        epp_certificate: None,
+        epp_key: None,
+    };
     edge.addresses.epp = None;
     edge.addresses.das = None;
     edge.addresses.dns = None;
@@ -98,25 +102,25 @@ fn a_written_file_reads_back() {
         path: dir.path().join("cluster.toml"),
         name: "Ünïted \\ \"names\"".into(),
         data_dir: ".".into(),
-        profile: Profile::Continent,
+        profile: ElectionProfile::Continent,
         log_keep_mib: 64,
         das_memory_mib: 0,
         das_single_digit: true,
         state_cache_mib: 16,
         drills: true,
-        repository: RepositoryPolicy {
+        repository: RepositoryConfig {
             name: "main-2".into(),
             roid_suffix: "X_1".into(),
             documentation_addresses: true,
         },
-        terms: Terms {
+        terms: TermsOfUse {
             text: Some("For \"you\".\nNot for spam.".into()),
             url: Some("https://registry.example/terms?l=en".into()),
         },
-        access: Access::default(),
-        limits: Limits::default(),
-        backup: Some(BackupPlan { every_h: 6, ..BackupPlan::to("s3://bucket/\"main\"") }),
-        mail: Some(MailPlan {
+        access: AccessConfig::default(),
+        limits: LimitsConfig::default(),
+        backup: Some(BackupConfig { every_h: 6, ..BackupConfig::to("s3://bucket/\"main\"") }),
+        mail: Some(MailConfig {
             server: "smtp.example".into(),
             port: 25,
             tls: MailTls::StartTls,
@@ -126,16 +130,16 @@ fn a_written_file_reads_back() {
             staff: None,
             pages: "https://registry.example/".into(),
         }),
-        service: Some(ServicePlan { url: "https://verify.example/a".into(), secret_file: "secret".into() }),
+        service: Some(ServiceConfig { url: "https://verify.example/a".into(), secret_file: "secret".into() }),
         nodes: BTreeMap::from([(1, own), (12, edge)]),
     };
     file.write().unwrap();
     assert!(!file.to_string().contains("limits"), "the defaults are not repeated");
     assert_eq!(ClusterFile::load(&file.path).unwrap(), file);
-    let mut limits = Limits { writes: 100, ..Limits::default() };
+    let mut limits = LimitsConfig { writes: 100, ..LimitsConfig::default() };
     (limits.epp.login_s, limits.epp.service.connections, limits.das.answer_s) = (5, 700, 1);
     limits.epp.service.connections_per_source = 700;
-    let access = Access {
+    let access = AccessConfig {
         proxies: vec!["127.0.0.1/32".parse().unwrap()],
         refused: vec!["192.0.2.0/24".parse().unwrap(), "2001:db8::/32".parse().unwrap()],
         unlimited: Vec::new(),
@@ -148,7 +152,7 @@ fn a_written_file_reads_back() {
 #[test]
 fn the_file_overrides_the_default_limits() {
     let with = |text: &str| parse(&GOOD.replacen("[node.1]", &format!("{text}[node.1]"), 1)).unwrap().limits;
-    let default = Limits::default();
+    let default = LimitsConfig::default();
     assert_eq!(parse(GOOD).unwrap().limits, default);
     let own =
         with("[limits]\nwrites = 900\n[limits.whois]\nconnections = 50\n[limits.epp]\nframes_mib = 8\n");
@@ -166,16 +170,16 @@ fn access_is_given_by_networks_and_addresses() {
         ["10.0.0.7/32", "2001:db8::/48"]
     );
     assert!(own.refused.is_empty() && own.unlimited.is_empty());
-    let fault = with("refused = [\"example.test\"]").unwrap_err().to_string();
+    let error = with("refused = [\"example.test\"]").unwrap_err().to_string();
     assert!(
-        fault.ends_with("access.refused: \"example.test\" is not a network, such as \"192.0.2.0/24\""),
-        "{fault}"
+        error.ends_with("access.refused: \"example.test\" is not a network, such as \"192.0.2.0/24\""),
+        "{error}"
     );
 }
 
 /// Replaces a text in the valid file and expects exactly this message.
 #[test]
-fn each_mistake_is_named_by_file_line_and_key() {
+fn each_error_names_file_line_and_key() {
     let cases: &[(&str, &str, &str)] = &[
         ("name = \"example\"", "name = example", ":2: string values must be quoted, expected literal string"),
         ("name = \"example\"", "name = \"a\"\nname = \"b\"", ":3: duplicate key"),
@@ -347,7 +351,7 @@ proptest! {
         file.data_dir = dir.into();
         match parse(&file.to_string()) {
             Ok(read) => prop_assert_eq!(read, file),
-            Err(why) => prop_assert!(why.contains(": cluster.name: a name has"), "{}", why),
+            Err(reason) => prop_assert!(reason.contains(": cluster.name: a name has"), "{}", reason),
         }
     }
 
@@ -356,14 +360,14 @@ proptest! {
     fn damaged_files_are_read_or_refused(at in 0..GOOD.len(), with in "\\PC{0,3}") {
         let mut text = GOOD.to_owned();
         text.replace_range(at..=at, &with);
-        if let Err(why) = parse(&text) {
-            prop_assert!(why.starts_with("etc/cluster.toml:"), "{}", why);
+        if let Err(reason) = parse(&text) {
+            prop_assert!(reason.starts_with("etc/cluster.toml:"), "{}", reason);
         }
     }
 }
 
 #[test]
-fn mistakes_about_mail_are_named() {
+fn errors_in_the_mail_section_are_named() {
     const MAIL: &str = "[mail]\nserver = \"smtp.example\"\nfrom = \"noreply@registry.example\"\n\
         pages = \"https://registry.example/\"\n";
     let mail = parse(&format!("{GOOD}{MAIL}")).unwrap().mail.unwrap();
@@ -394,8 +398,8 @@ fn mistakes_about_mail_are_named() {
         ),
     ];
     for (from, to, message) in cases {
-        let fault = parse(&format!("{GOOD}{}", MAIL.replacen(from, to, 1))).unwrap_err();
-        assert!(fault.ends_with(message), "{fault}");
+        let error = parse(&format!("{GOOD}{}", MAIL.replacen(from, to, 1))).unwrap_err();
+        assert!(error.ends_with(message), "{error}");
     }
 }
 

@@ -2,9 +2,9 @@
 
 #![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
 
-mod admission;
-mod bundle;
+mod add_node;
+mod command_hint;
 mod config;
-mod hint;
-mod keys;
+mod node_bundle;
+mod sealing_keys;
 mod tls;

@@ -1,8 +1,10 @@
 //! Tests mutual TLS between bundles: who is accepted, and whom the server sees.
 
-use cluster::{Bundle, ClusterFile, Credentials, Identity, init, layout, tls};
-use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName, pem::PemObject};
-use rustls::{ClientConfig, ProtocolVersion, RootCertStore};
+use cluster::{ClusterFile, NodeBundle, PeerIdentity, TlsCredentials, init, paths, pki::tls};
+use rustls::{
+    ClientConfig, ProtocolVersion, RootCertStore,
+    pki_types::{CertificateDer, PrivateKeyDer, ServerName, pem::PemObject},
+};
 use std::{io, sync::Arc};
 use tempfile::TempDir;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -37,31 +39,31 @@ impl Cluster {
         Cluster { _dir: dir, file }
     }
 
-    fn bundle(&self, id: u64) -> Bundle {
-        Bundle::load(&self.file.node_dir(id), id).unwrap()
+    fn bundle(&self, id: u64) -> NodeBundle {
+        NodeBundle::load(&self.file.node_dir(id), id).unwrap()
     }
 
-    fn admin(&self) -> Credentials {
-        let dir = layout::admin_dir(&self.file.data_dir());
+    fn admin(&self) -> TlsCredentials {
+        let dir = paths::admin_dir(&self.file.data_dir());
         let [certificate, key, ca] =
-            [layout::ADMIN_CERTIFICATE, layout::ADMIN_KEY, layout::CA_CERTIFICATE].map(|name| dir.join(name));
-        Credentials::load(&certificate, &key, &ca).unwrap()
+            [paths::ADMIN_CERTIFICATE, paths::ADMIN_KEY, paths::CA_CERTIFICATE].map(|name| dir.join(name));
+        TlsCredentials::load(&certificate, &key, &ca).unwrap()
     }
 }
 
-/// Returns whom the server sees after one octet in each direction. TLS 1.3 refuses a client only after the handshake.
+/// Returns whom the server sees after one byte in each direction. TLS 1.3 refuses a client only after the handshake.
 async fn handshake(
-    server: &Bundle,
+    server: &NodeBundle,
     client: Arc<ClientConfig>,
     name: ServerName<'static>,
-) -> io::Result<Identity> {
+) -> io::Result<PeerIdentity> {
     let (near, far) = tokio::io::duplex(64 * 1024);
     let acceptor = TlsAcceptor::from(tls::server_config(server).unwrap());
     let serving = async {
         let mut stream = acceptor.accept(far).await?;
         let identity = tls::identity_of(&stream.get_ref().1.peer_certificates().unwrap()[0]);
-        let octet = stream.read_u8().await?;
-        stream.write_u8(octet).await?;
+        let byte = stream.read_u8().await?;
+        stream.write_u8(byte).await?;
         stream.flush().await?;
         identity.ok_or_else(|| io::Error::other("nobody"))
     };
@@ -82,9 +84,9 @@ async fn nodes_of_one_cluster_know_each_other() {
     let cluster = Cluster::new();
     let (one, two) = (cluster.bundle(1), cluster.bundle(2));
     let towards = tls::client_config(&two, 1).unwrap();
-    assert_eq!(handshake(&one, towards.config, towards.name).await.unwrap(), Identity::Node(2));
+    assert_eq!(handshake(&one, towards.config, towards.name).await.unwrap(), PeerIdentity::Node(2));
     let towards = tls::client_config(&one, 2).unwrap();
-    assert_eq!(handshake(&two, towards.config, towards.name).await.unwrap(), Identity::Node(1));
+    assert_eq!(handshake(&two, towards.config, towards.name).await.unwrap(), PeerIdentity::Node(1));
 }
 
 #[tokio::test]
@@ -112,7 +114,7 @@ async fn a_node_of_another_cluster_is_refused_by_both_sides() {
 
     // The same client with the right certificate is accepted, so the test itself is not the reason for the refusals.
     let config = foreign_client(&ours, &ours.file.node_dir(2), ("node.crt", "node.key"));
-    assert_eq!(handshake(&ours.bundle(1), config, trusting.name).await.unwrap(), Identity::Node(2));
+    assert_eq!(handshake(&ours.bundle(1), config, trusting.name).await.unwrap(), PeerIdentity::Node(2));
 }
 
 fn foreign_client(
@@ -137,7 +139,7 @@ async fn the_administrator_reaches_a_node_wherever_it_is() {
     let server = cluster.bundle(1);
     for called in ["127.0.0.1", "192.0.2.7", "node-1.example"] {
         let seen = handshake(&server, config.clone(), ServerName::try_from(called).unwrap()).await.unwrap();
-        assert_eq!(seen, Identity::Admin("operator".into()));
+        assert_eq!(seen, PeerIdentity::Admin("operator".into()));
     }
     let other = Cluster::new().bundle(1);
     let called = ServerName::try_from("127.0.0.1").unwrap();
@@ -145,7 +147,7 @@ async fn the_administrator_reaches_a_node_wherever_it_is() {
 }
 
 #[tokio::test]
-async fn nobody_gets_in_without_a_certificate() {
+async fn a_client_without_a_certificate_is_refused() {
     let cluster = Cluster::new();
     let mut roots = RootCertStore::empty();
     roots.add(CertificateDer::from_pem_file(cluster.file.node_dir(1).join("ca.crt")).unwrap()).unwrap();

@@ -3,7 +3,7 @@
 //!
 //!     cargo run -p escrow --example read_objects FILES
 
-use escrow::{Source, Trouble};
+use escrow::{RecordSource, SourceError};
 use std::{env, error::Error, path::PathBuf, process::ExitCode};
 
 fn main() -> ExitCode {
@@ -16,18 +16,18 @@ fn main() -> ExitCode {
 fn print_objects() -> Result<ExitCode, Box<dyn Error>> {
     let path = PathBuf::from(env::args_os().nth(1).ok_or("name a deposit or a folder")?);
     let mut has_errors = false;
-    let audit = Source::open(&path)?.audit(|found| {
+    let audit = RecordSource::open(&path)?.audit(|found| {
         match found
             .object
             .and_then(|object| serde_json::to_string(&object).map_err(|error| error.to_string()))
         {
             Ok(json) => println!("{json}"),
             Err(error) => {
-                eprintln!("{}: {error}", found.place);
+                eprintln!("{}: {error}", found.location);
                 has_errors = true;
             }
         }
-        Ok::<(), Trouble>(())
+        Ok::<(), SourceError>(())
     })?;
     audit.notices.iter().for_each(|notice| eprintln!("{notice}"));
     audit.unbalanced().for_each(|tally| eprintln!("not accounted for: {tally}"));

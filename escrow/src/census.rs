@@ -3,7 +3,7 @@
 //! The census shares no code with the readers, so it can't repeat their mistakes. It knows nothing of quotes, separators
 //! or namespaces: a row that a reader swallows is still a line here.
 
-use crate::trouble::Trouble;
+use crate::error::SourceError;
 use calamine::{DataRef, Xlsx, XlsxError};
 use std::{
     collections::BTreeMap,
@@ -19,14 +19,14 @@ const NAME_MAX: usize = 64;
 
 /// The lines of a file that have a letter or digit of ASCII, as every row of an object does.
 #[derive(Debug, Default)]
-pub(crate) struct Lines {
+pub(crate) struct LineCensus {
     bits: Vec<u64>,
 }
 
-impl Lines {
-    pub fn of_file(path: &Path) -> Result<Lines, Trouble> {
-        let (mut lines, mut line, mut last) = (Lines::default(), 1, 0);
-        ascii(path, |byte| {
+impl LineCensus {
+    pub fn from_file(path: &Path) -> Result<LineCensus, SourceError> {
+        let (mut lines, mut line, mut last) = (LineCensus::default(), 1, 0);
+        for_each_byte(path, |byte| {
             match byte {
                 b'\n' if last == b'\r' => {}
                 b'\n' | b'\r' => line += 1,
@@ -39,10 +39,10 @@ impl Lines {
     }
 
     /// The rows of a sheet that have a value.
-    pub fn of_sheet(path: &Path, sheet: &str) -> Result<Lines, Trouble> {
+    pub fn from_sheet(path: &Path, sheet: &str) -> Result<LineCensus, SourceError> {
         let count = || {
             let mut workbook: Xlsx<_> = calamine::open_workbook(path)?;
-            let (mut cells, mut lines) = (workbook.worksheet_cells_reader(sheet)?, Lines::default());
+            let (mut cells, mut lines) = (workbook.worksheet_cells_reader(sheet)?, LineCensus::default());
             while let Some(cell) = cells.next_cell()? {
                 let has_value = match cell.get_value() {
                     DataRef::Empty => false,
@@ -56,7 +56,7 @@ impl Lines {
             }
             Ok::<_, XlsxError>(lines)
         };
-        count().map_err(|cause| Trouble::of_file(path, cause.to_string()))
+        count().map_err(|cause| SourceError::in_file(path, cause.to_string()))
     }
 
     fn add(&mut self, line: u64) {
@@ -84,19 +84,19 @@ impl Lines {
 }
 
 /// How many lines a row with these cells takes.
-pub(crate) fn span<'c>(cells: impl Iterator<Item = &'c str>) -> u64 {
+pub(crate) fn line_span<'c>(cells: impl Iterator<Item = &'c str>) -> u64 {
     let breaks = |cell: &str| cell.matches(['\n', '\r']).count() - cell.matches("\r\n").count();
     1 + cells.filter(|cell| cell.contains(['\n', '\r'])).map(breaks).sum::<usize>() as u64
 }
 
-/// What the tally calls the elements of a name.
-pub(crate) fn element_part(name: &str) -> String {
+/// The census key for the elements of a name.
+pub(crate) fn element_key(name: &str) -> String {
     let name: String = name.chars().filter(char::is_ascii_graphic).take(NAME_MAX).collect();
     format!("<{name}>")
 }
 
-/// The start tags of an XML file, by [`element_part`].
-pub(crate) fn elements(path: &Path) -> Result<BTreeMap<String, u64>, Trouble> {
+/// The start tags of an XML file, by [`element_key`].
+pub(crate) fn count_elements(path: &Path) -> Result<BTreeMap<String, u64>, SourceError> {
     enum State {
         Text,
         /// After `<`.
@@ -106,7 +106,7 @@ pub(crate) fn elements(path: &Path) -> Result<BTreeMap<String, u64>, Trouble> {
     }
     let (mut state, mut name, mut last) = (State::Text, String::new(), [0; 3]);
     let mut counts = BTreeMap::<String, u64>::new();
-    ascii(path, |byte| {
+    for_each_byte(path, |byte| {
         last = [last[1], last[2], byte];
         match (&state, byte) {
             (State::Text, b'<') => {
@@ -134,28 +134,29 @@ pub(crate) fn elements(path: &Path) -> Result<BTreeMap<String, u64>, Trouble> {
         }
     })?;
     if counts.len() > NAMES_MAX {
-        let what = format!("the file has more than {NAMES_MAX} different element names, so it is no deposit");
-        return Err(Trouble::of_file(path, what));
+        let message =
+            format!("the file has more than {NAMES_MAX} different element names, so it is no deposit");
+        return Err(SourceError::in_file(path, message));
     }
-    Ok(counts.into_iter().map(|(name, count)| (element_part(&name), count)).collect())
+    Ok(counts.into_iter().map(|(name, count)| (element_key(&name), count)).collect())
 }
 
-/// Gives `each` the bytes of a file. Of UTF-16 it gives one for each unit, which is 0x80 or more outside ASCII.
-fn ascii(path: &Path, mut each: impl FnMut(u8)) -> Result<(), Trouble> {
-    let mut input = BufReader::with_capacity(1 << 16, File::open(path).map_err(Trouble::io(path))?);
-    let unit: Option<fn([u8; 2]) -> u16> = match input.fill_buf().map_err(Trouble::io(path))? {
+/// Gives `visit` the bytes of a file. Of UTF-16 it gives one for each unit, which is 0x80 or more outside ASCII.
+fn for_each_byte(path: &Path, mut visit: impl FnMut(u8)) -> Result<(), SourceError> {
+    let mut input = BufReader::with_capacity(1 << 16, File::open(path).map_err(SourceError::io(path))?);
+    let unit: Option<fn([u8; 2]) -> u16> = match input.fill_buf().map_err(SourceError::io(path))? {
         [0xFF, 0xFE, ..] | [_, 0, ..] => Some(u16::from_le_bytes),
         [0xFE, 0xFF, ..] | [0, _, ..] => Some(u16::from_be_bytes),
         _ => None,
     };
     let mut first = None;
     loop {
-        let bytes = input.fill_buf().map_err(Trouble::io(path))?;
+        let bytes = input.fill_buf().map_err(SourceError::io(path))?;
         for &byte in bytes {
             match (unit, first.take()) {
-                (None, _) => each(byte),
+                (None, _) => visit(byte),
                 (Some(_), None) => first = Some(byte),
-                (Some(unit), Some(first)) => each(u8::try_from(unit([first, byte])).unwrap_or(0x80)),
+                (Some(unit), Some(first)) => visit(u8::try_from(unit([first, byte])).unwrap_or(0x80)),
             }
         }
         match bytes.len() {
@@ -170,10 +171,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_row_that_no_reader_took_is_left_over() {
+    fn counts_rows_that_no_reader_took() {
         let file = tempfile::NamedTempFile::new().unwrap();
         std::fs::write(&file, "a,\"open\r\nb,swallowed\r\n\r\n,,\rc,last").unwrap();
-        let mut lines = Lines::of_file(file.path()).unwrap();
+        let mut lines = LineCensus::from_file(file.path()).unwrap();
         assert_eq!(lines.count(), 3);
         assert_eq!((lines.take(1, 1), lines.take(1, 1), lines.take(3, 9)), (1, 0, 1));
         assert_eq!(lines.count(), 1);

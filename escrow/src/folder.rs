@@ -1,8 +1,8 @@
 //! The files of a folder, and what to say about those that are not read.
 
 use crate::{
-    audit::Log,
-    trouble::{Place, Trouble, name},
+    diagnostics::Diagnostics,
+    error::{FileLocation, SourceError, display_name},
 };
 use std::{
     fs::File,
@@ -12,13 +12,13 @@ use std::{
 use table::FileKind;
 
 /// Files with these extensions may hold objects.
-const DATA: [&str; 12] =
+const DATA_EXTENSIONS: [&str; 12] =
     ["csv", "tsv", "tab", "xlsx", "xls", "ods", "xml", "gz", "zip", "tar", "gpg", "ryde"];
 
 /// Sorted by name.
-pub(crate) fn entries(folder: &Path) -> Result<Vec<PathBuf>, Trouble> {
+pub(crate) fn entries(folder: &Path) -> Result<Vec<PathBuf>, SourceError> {
     let entries = folder.read_dir().and_then(|all| all.map(|entry| Ok(entry?.path())).collect());
-    let mut entries: Vec<PathBuf> = entries.map_err(Trouble::io(folder))?;
+    let mut entries: Vec<PathBuf> = entries.map_err(SourceError::io(folder))?;
     entries.sort();
     Ok(entries)
 }
@@ -34,39 +34,44 @@ pub(crate) fn has_extension(path: &Path, extensions: &[&str]) -> bool {
 }
 
 /// What a file is, by its first bytes. `None` means plain text.
-pub(crate) fn kind(path: &Path) -> Result<Option<FileKind>, Trouble> {
+pub(crate) fn kind(path: &Path) -> Result<Option<FileKind>, SourceError> {
     let mut start = Vec::new();
-    File::open(path).and_then(|file| file.take(4096).read_to_end(&mut start)).map_err(Trouble::io(path))?;
+    File::open(path)
+        .and_then(|file| file.take(4096).read_to_end(&mut start))
+        .map_err(SourceError::io(path))?;
     Ok(table::file_kind(&start))
 }
 
 /// The error for a file that is neither a deposit nor a workbook.
-pub(crate) fn unreadable(path: &Path, kind: FileKind) -> Trouble {
-    let what = format!("this is {kind}, not a deposit or a folder of tables: {}", kind.remedy());
-    Trouble::of_file(path, what)
+pub(crate) fn unreadable(path: &Path, kind: FileKind) -> SourceError {
+    let message = format!("this is {kind}, not a deposit or a folder of tables: {}", kind.remedy());
+    SourceError::in_file(path, message)
 }
 
 /// The error for a folder without domains. An archive in it is the likely cause.
-pub(crate) fn without_domains(folder: &Path, entries: &[PathBuf]) -> Trouble {
-    let packed = entries.iter().filter(|path| has_extension(path, &DATA)).find_map(|path| {
+pub(crate) fn without_domains(folder: &Path, entries: &[PathBuf]) -> SourceError {
+    let packed = entries.iter().filter(|path| has_extension(path, &DATA_EXTENSIONS)).find_map(|path| {
         let kind = kind(path).ok()?.filter(|kind| *kind != FileKind::Workbook)?;
         Some(unreadable(path, kind))
     });
     packed.unwrap_or_else(|| {
-        let what = "neither an escrow deposit (XML) nor domains.csv is here, nor a workbook with a sheet \"domains\"";
-        Trouble::of_file(folder, what)
+        let message = "neither an escrow deposit (XML) nor domains.csv is here, nor a workbook with a sheet \"domains\"";
+        SourceError::in_file(folder, message)
     })
 }
 
 /// Reports the entries of a folder that no reader opened.
-pub(crate) fn report_unread(entries: &[PathBuf], read: &[&Path], log: &Log) {
+pub(crate) fn report_unread(entries: &[PathBuf], read: &[&Path], log: &Diagnostics) {
     for path in entries.iter().filter(|path| !read.contains(&path.as_path())) {
-        let place = Place { file: name(path), line: 0 };
-        let file = crate::audit::shown(&file_name(path));
-        if has_extension(path, &DATA) {
-            log.lost(&place, format!("the file {file}, which the import doesn't know: rename or remove it"));
+        let location = FileLocation { file: display_name(path), line: 0 };
+        let file = crate::diagnostics::sanitize(&file_name(path));
+        if has_extension(path, &DATA_EXTENSIONS) {
+            log.lost(
+                &location,
+                format!("the file {file}, which the import doesn't know: rename or remove it"),
+            );
         } else {
-            log.ignored(&place, format!("{file}, which is not a table or a deposit"));
+            log.ignored(&location, format!("{file}, which is not a table or a deposit"));
         }
     }
 }

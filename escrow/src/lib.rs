@@ -1,34 +1,35 @@
 //! Files with the objects of a whole registry: escrow deposits (RFC 8909 and RFC 9022, in the XML and the CSV model),
 //! and plain CSV files with simple column names. The exports of CoCCA can be read too.
 //!
-//! [`Source`] reads any of them, and [`Target`] writes them. Both work object by object, so a file may be larger than
+//! [`RecordSource`] reads any of them, and [`RecordWriter`] writes them. Both work object by object, so a file may be larger than
 //! memory. Only the CSV model of deposits spreads an object over several files, which are kept in memory.
 //!
-//! Files come from strangers. So texts, lists and nesting have limits, a document type definition is refused, and each
-//! fault names the file, the line, and what would be right. What a reader ignores, assumes or changes is in the
-//! [`Audit`], together with a census that checks the readers.
+//! Files are untrusted. So texts, lists and nesting have limits, a document type definition is refused, and each
+//! error names the file, the line, and what would be right. What a reader ignores, assumes or changes is in the
+//! [`SourceReport`], together with a census that checks the readers.
 
-mod audit;
 mod census;
 mod cocca;
-mod common;
 mod compare;
 mod deposit;
+mod diagnostics;
+mod error;
 mod folder;
+mod keywords;
 mod object;
-mod plain;
+mod plain_csv;
 mod source;
-mod target;
 mod time;
-mod trouble;
-mod words;
+mod value_syntax;
+mod writer;
 
-pub use audit::{Audit, Effect, Notice, Tally};
+pub use diagnostics::{CensusCount, NoticeKind, SourceNotice, SourceReport};
+pub use error::{FileLocation, SourceError};
 pub use object::{
-    Address, Attribute, Contact, Disclose, Domain, Ds, Host, Key, Kind, Object, Past, Phone, Postal,
-    Registrar, Reserved, Rgp, Transfer,
+    AddressRecord, ContactRecord, DiscloseRecord, DomainRecord, DsDataRecord, HostAttrRecord, HostRecord,
+    KeyDataRecord, ObjectRecord, PhoneRecord, PostalRecord, RecordKind, RecordMeta, RegistrarRecord,
+    ReservedRecord, RgpRecord, TransferRecord,
 };
-pub use source::{Form, Found, Source, Summary};
-pub use target::{Target, Title};
-pub use time::Time;
-pub use trouble::{Place, Trouble};
+pub use source::{DataFormat, ParsedRecord, RecordSource, SourceSummary};
+pub use time::RecordTime;
+pub use writer::{DepositHeader, RecordWriter};

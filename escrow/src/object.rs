@@ -1,13 +1,13 @@
 //! The objects of a registry, independent of the file format. Registrars and contacts are named by their identifiers.
 
-use crate::Time;
+use crate::RecordTime;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
 /// The kinds of objects, in the order in which a registry can take them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Kind {
+pub enum RecordKind {
     Registrar,
     Reserved,
     Contact,
@@ -15,62 +15,68 @@ pub enum Kind {
     Domain,
 }
 
-impl Kind {
-    pub const ALL: [Kind; 5] = [Kind::Registrar, Kind::Reserved, Kind::Contact, Kind::Host, Kind::Domain];
+impl RecordKind {
+    pub const ALL: [RecordKind; 5] = [
+        RecordKind::Registrar,
+        RecordKind::Reserved,
+        RecordKind::Contact,
+        RecordKind::Host,
+        RecordKind::Domain,
+    ];
 
     /// Several of them.
     pub fn plural(self) -> &'static str {
         match self {
-            Kind::Registrar => "registrars",
-            Kind::Reserved => "reserved names",
-            Kind::Contact => "contacts",
-            Kind::Host => "hosts",
-            Kind::Domain => "domains",
+            RecordKind::Registrar => "registrars",
+            RecordKind::Reserved => "reserved names",
+            RecordKind::Contact => "contacts",
+            RecordKind::Host => "hosts",
+            RecordKind::Domain => "domains",
         }
     }
 }
 
-impl fmt::Display for Kind {
+impl fmt::Display for RecordKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Kind::Registrar => "registrar",
-            Kind::Reserved => "reserved name",
-            Kind::Contact => "contact",
-            Kind::Host => "host",
-            Kind::Domain => "domain",
+            RecordKind::Registrar => "registrar",
+            RecordKind::Reserved => "reserved name",
+            RecordKind::Contact => "contact",
+            RecordKind::Host => "host",
+            RecordKind::Domain => "domain",
         })
     }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Object {
-    Registrar(Box<Registrar>),
-    Reserved(Reserved),
-    Contact(Box<Contact>),
-    Host(Box<Host>),
-    Domain(Box<Domain>),
+pub enum ObjectRecord {
+    Registrar(Box<RegistrarRecord>),
+    Reserved(ReservedRecord),
+    Contact(Box<ContactRecord>),
+    Host(Box<HostRecord>),
+    Domain(Box<DomainRecord>),
 }
 
-impl Object {
-    pub fn kind(&self) -> Kind {
+impl ObjectRecord {
+    pub fn kind(&self) -> RecordKind {
         match self {
-            Object::Registrar(_) => Kind::Registrar,
-            Object::Reserved(_) => Kind::Reserved,
-            Object::Contact(_) => Kind::Contact,
-            Object::Host(_) => Kind::Host,
-            Object::Domain(_) => Kind::Domain,
+            ObjectRecord::Registrar(_) => RecordKind::Registrar,
+            ObjectRecord::Reserved(_) => RecordKind::Reserved,
+            ObjectRecord::Contact(_) => RecordKind::Contact,
+            ObjectRecord::Host(_) => RecordKind::Host,
+            ObjectRecord::Domain(_) => RecordKind::Domain,
         }
     }
 
     /// Its name, in lower case: by this it is the same object.
     pub fn name(&self) -> String {
         let name = match self {
-            Object::Registrar(registrar) => &registrar.id,
-            Object::Reserved(reserved) => &reserved.name,
-            Object::Contact(contact) => &contact.id,
-            Object::Host(host) => &host.name,
-            Object::Domain(domain) => &domain.name,
+            ObjectRecord::Registrar(registrar) => &registrar.id,
+            ObjectRecord::Reserved(reserved) => &reserved.name,
+            ObjectRecord::Contact(contact) => &contact.id,
+            ObjectRecord::Host(host) => &host.name,
+            ObjectRecord::Domain(domain) => &domain.name,
         };
         name.trim_end_matches('.').to_ascii_lowercase()
     }
@@ -78,16 +84,16 @@ impl Object {
 
 /// What contacts, hosts and domains have in common.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Past {
+pub struct RecordMeta {
     pub roid: Option<String>,
     /// The sponsor.
     pub registrar: String,
     pub creator: Option<String>,
-    pub created: Option<Time>,
+    pub created: Option<RecordTime>,
     pub updater: Option<String>,
-    pub updated: Option<Time>,
-    pub transferred: Option<Time>,
-    pub transfer: Option<Transfer>,
+    pub updated: Option<RecordTime>,
+    pub transferred: Option<RecordTime>,
+    pub transfer: Option<TransferRecord>,
     /// The statuses that somebody set.
     pub statuses: Vec<String>,
     /// The statuses that follow from everything else, such as `ok` and `linked`.
@@ -96,25 +102,25 @@ pub struct Past {
 
 /// The most recent transfer.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Transfer {
+pub struct TransferRecord {
     /// `trStatus` of RFC 5730.
     pub status: String,
     pub gaining: String,
-    pub requested: Time,
+    pub requested: RecordTime,
     /// Who must answer, or did.
     pub acting: String,
-    pub action: Time,
-    pub expiry: Option<Time>,
+    pub action: RecordTime,
+    pub expiry: Option<RecordTime>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Registrar {
+pub struct RegistrarRecord {
     pub id: String,
     pub name: String,
     pub iana_id: Option<u32>,
     /// `ok`, `readonly` or `terminated`.
     pub status: Option<String>,
-    pub address: Option<Address>,
+    pub address: Option<AddressRecord>,
     pub phone: Option<String>,
     pub fax: Option<String>,
     pub email: Option<String>,
@@ -123,12 +129,12 @@ pub struct Registrar {
     pub rdap_url: Option<String>,
     pub abuse_email: Option<String>,
     pub abuse_phone: Option<String>,
-    pub created: Option<Time>,
-    pub updated: Option<Time>,
+    pub created: Option<RecordTime>,
+    pub updated: Option<RecordTime>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Address {
+pub struct AddressRecord {
     /// At most three lines.
     pub street: Vec<String>,
     pub city: String,
@@ -140,106 +146,106 @@ pub struct Address {
 
 /// A name that can't be registered, or only in a certain way.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Reserved {
+pub struct ReservedRecord {
     pub name: String,
     /// `reserved`, `blocked` or `token`; empty: free, at another price.
     pub state: String,
     pub note: Option<String>,
     pub class: Option<String>,
-    pub created: Option<Time>,
+    pub created: Option<RecordTime>,
 }
 
-/// A person or an organisation. Its texts are personal data, so `Debug` shows none.
+/// An individual or an organisation. Its texts are personal data, so `Debug` shows none.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Contact {
+pub struct ContactRecord {
     pub id: String,
-    pub past: Past,
-    pub postal: Vec<Postal>,
-    pub voice: Option<Phone>,
-    pub fax: Option<Phone>,
+    pub past: RecordMeta,
+    pub postal: Vec<PostalRecord>,
+    pub voice: Option<PhoneRecord>,
+    pub fax: Option<PhoneRecord>,
     pub email: String,
-    pub disclose: Option<Disclose>,
-    /// `natural`, `legal` or `sole`: what kind of person it is. Deposits have no place for it.
+    pub disclose: Option<DiscloseRecord>,
+    /// `natural`, `legal` or `sole`: the contact's legal form. Deposits have no field for it.
     pub kind: Option<String>,
     pub authinfo: Option<String>,
 }
 
-impl fmt::Debug for Contact {
+impl fmt::Debug for ContactRecord {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Contact").field("id", &self.id).field("past", &self.past).finish_non_exhaustive()
     }
 }
 
 /// Shows no personal data.
-impl fmt::Debug for Postal {
+impl fmt::Debug for PostalRecord {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "Postal(local: {})", self.is_local)
     }
 }
 
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Postal {
+pub struct PostalRecord {
     /// Whether it may have any script (`loc`), or only ASCII (`int`).
     pub is_local: bool,
     pub name: String,
     pub org: Option<String>,
-    pub address: Address,
+    pub address: AddressRecord,
 }
 
 /// Shows no personal data.
-impl fmt::Debug for Phone {
+impl fmt::Debug for PhoneRecord {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "Phone({} digits)", self.number.len())
     }
 }
 
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Phone {
+pub struct PhoneRecord {
     pub number: String,
     pub extension: Option<String>,
 }
 
 /// Which elements of a contact its registrar wants shown or hidden (RFC 5733 section 2.9).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Disclose {
+pub struct DiscloseRecord {
     pub show: bool,
     /// `name_int`, `org_loc`, `voice` and so on.
     pub items: Vec<String>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Host {
+pub struct HostRecord {
     pub name: String,
-    pub past: Past,
+    pub past: RecordMeta,
     pub addresses: Vec<String>,
 }
 
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Domain {
+pub struct DomainRecord {
     pub name: String,
-    pub past: Past,
-    pub expiry: Option<Time>,
+    pub past: RecordMeta,
+    pub expiry: Option<RecordTime>,
     pub registrant: Option<String>,
     /// (`admin`, `billing` or `tech`; identifier)
     pub contacts: Vec<(String, String)>,
     /// Names of host objects.
     pub hosts: Vec<String>,
     /// Name servers that are no objects.
-    pub attributes: Vec<Attribute>,
-    pub ds: Vec<Ds>,
-    pub keys: Vec<Key>,
-    pub rgp: Vec<Rgp>,
+    pub attributes: Vec<HostAttrRecord>,
+    pub ds: Vec<DsDataRecord>,
+    pub keys: Vec<KeyDataRecord>,
+    pub rgp: Vec<RgpRecord>,
     /// The price class in which it was bought.
     pub class: Option<String>,
     pub authinfo: Option<String>,
 }
 
 /// Shows no authInfo.
-impl fmt::Debug for Domain {
+impl fmt::Debug for DomainRecord {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Domain {
+        let DomainRecord {
             name,
-            past,
+            past: meta,
             expiry,
             registrant,
             contacts,
@@ -252,18 +258,18 @@ impl fmt::Debug for Domain {
             authinfo: _,
         } = self;
         let links = (registrant, contacts, hosts, attributes);
-        write!(f, "Domain({name} {expiry:?} {links:?} {ds:?} {keys:?} {rgp:?} {class:?} {past:?})")
+        write!(f, "Domain({name} {expiry:?} {links:?} {ds:?} {keys:?} {rgp:?} {class:?} {meta:?})")
     }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Attribute {
+pub struct HostAttrRecord {
     pub name: String,
     pub addresses: Vec<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Ds {
+pub struct DsDataRecord {
     pub key_tag: u16,
     pub algorithm: u8,
     pub digest_type: u8,
@@ -272,7 +278,7 @@ pub struct Ds {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Key {
+pub struct KeyDataRecord {
     pub flags: u16,
     pub protocol: u8,
     pub algorithm: u8,
@@ -280,12 +286,12 @@ pub struct Key {
     pub key: String,
 }
 
-/// A period of RFC 3915. Deposits have no place for its end, so it is in the free text of the status.
+/// A period of RFC 3915. Deposits have no field for its end, so it is in the free text of the status.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Rgp {
+pub struct RgpRecord {
     /// `addPeriod`, `redemptionPeriod` and so on.
     pub status: String,
-    pub until: Option<Time>,
+    pub until: Option<RecordTime>,
     /// How many years a delete takes back.
     pub years: Option<u8>,
 }

@@ -7,7 +7,7 @@ mod support;
 
 use admin::{
     CallError,
-    wire::{Planned, TldApply, TldPlan},
+    wire::{ApplyPolicy, PlanPolicy, Planned},
 };
 use serde_json::json;
 use std::{collections::BTreeMap, sync::LazyLock};
@@ -21,7 +21,7 @@ static RUNTIME: LazyLock<Runtime> =
 static NODE: LazyLock<Node> = LazyLock::new(|| {
     RUNTIME.block_on(async {
         let node = Node::start().await;
-        node.accredit(&["alpha", "beta"]).await;
+        node.create_registrars(&["alpha", "beta"]).await;
         apply(&node, "zone = \"shop\"").await;
         node.register("taken.shop").await;
         apply(&node, include_str!("../../docs/shop.toml")).await;
@@ -30,9 +30,9 @@ static NODE: LazyLock<Node> = LazyLock::new(|| {
 });
 
 async fn apply(node: &Node, file: &str) {
-    let planned = node.ask::<TldPlan>(json!({"file": file})).await;
+    let planned = node.request::<PlanPolicy>(json!({"file": file})).await;
     let Planned::Plan(plan) = planned else { panic!("{planned:?}") };
-    node.ask::<TldApply>(json!({"file": file, "plan": plan.number, "reason": "fuzzing"})).await;
+    node.request::<ApplyPolicy>(json!({"file": file, "plan": plan.number, "reason": "fuzzing"})).await;
 }
 
 // The node starts first, so that hashing its passwords doesn't count as the time of an input.
@@ -44,7 +44,7 @@ fn plan(input: &[u8]) {
     let mut lists: BTreeMap<String, String> = fuzz::files(input).into_iter().map(text).collect();
     let Some(file) = lists.remove("policy.toml") else { return };
     let node = &*NODE;
-    match RUNTIME.block_on(node.client.call(&TldPlan { file, lists })) {
+    match RUNTIME.block_on(node.client.call(&PlanPolicy { file, lists })) {
         Ok(Planned::Mistakes(mistakes)) => assert!(!mistakes.is_empty(), "refused without a reason"),
         Ok(Planned::Plan(_)) | Err(CallError::Failed(_)) => {}
         Err(error) => panic!("the node gave no answer: {error}"),

@@ -44,7 +44,7 @@ fn workbook(input: &[u8]) -> Option<Vec<u8>> {
     }
     let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
     for (name, content) in fuzz::files(input) {
-        zip.start_file(name, SimpleFileOptions::default().compression_method(CompressionMethod::Stored))
+        zip.start_file(name, SimpleFileOptions::default().compression_method(CompressionMethod::LogSize))
             .ok()?;
         zip.write_all(&content).ok()?;
     }

@@ -1,11 +1,11 @@
-//! The frame around background jobs, so that none can hang or fail unseen.
+//! Supervises background jobs, so that none can hang or fail unseen.
 //!
 //! Each run has a deadline. An error, a panic and a missed deadline are failures: they are logged, and the next run comes
-//! after a growing pause. The [`Frame`] knows the [`Status`] of all jobs, and exports it as metrics.
+//! after a growing pause. The [`JobRegistry`] knows the [`JobStatus`] of all jobs, and exports it as metrics.
 //!
 //! ```text
-//! let spec = Spec { every: Duration::from_secs(5), ..Spec::DEFAULT };
-//! let mut job = frame.register("upload", spec).only_while(move || cluster.is_leader());
+//! let spec = JobSpec { every: Duration::from_secs(5), ..JobSpec::DEFAULT };
+//! let mut job = jobs.register("upload", spec).only_while(move || cluster.is_leader());
 //! let mut cursor = None;
 //! loop {
 //!     if job.wait().await.was_interrupted {
@@ -15,11 +15,11 @@
 //! }
 //! ```
 
-mod frame;
+mod job_registry;
 mod metrics;
 mod run;
 mod status;
 
-pub use frame::{Frame, Speedup};
-pub use run::{Job, Progress, Spec, Start};
-pub use status::{LastError, Status};
+pub use job_registry::{JobRegistry, Speedup};
+pub use run::{Job, JobProgress, JobSpec, RunStart};
+pub use status::{JobStatus, LastError};

@@ -1,6 +1,6 @@
 //! The jobs' metrics. Their label is `name`, because Prometheus sets `job` itself.
 
-use crate::{Frame, Status};
+use crate::{JobRegistry, JobStatus};
 use prometheus_client::{
     collector::Collector,
     encoding::{DescriptorEncoder, EncodeMetric},
@@ -9,7 +9,7 @@ use prometheus_client::{
 use std::fmt;
 
 /// Name, help text and value.
-type Gauge = (&'static str, &'static str, fn(&Status) -> i64);
+type Gauge = (&'static str, &'static str, fn(&JobStatus) -> i64);
 
 const GAUGES: [Gauge; 4] = [
     ("namingo_job_active", "Whether a background job is this node's to do (1) or not (0)", |job| {
@@ -26,7 +26,7 @@ const GAUGES: [Gauge; 4] = [
     }),
 ];
 
-impl Collector for Frame {
+impl Collector for JobRegistry {
     fn encode(&self, mut encoder: DescriptorEncoder<'_>) -> fmt::Result {
         let jobs = self.status();
         for (name, help, value) in GAUGES {

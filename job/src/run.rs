@@ -1,19 +1,19 @@
 //! Runs one job: the pause before a run, and the deadline around it.
 
-use crate::status::Record;
+use crate::status::JobRecord;
 use futures_util::FutureExt;
 use std::{any::Any, fmt::Display, panic::AssertUnwindSafe, pin::pin, sync::Arc, time::Duration};
 use tokio::time::{Instant, sleep_until, timeout_at};
 
 /// How often a job that waits or runs checks whether it is still active.
-const POLL: Duration = Duration::from_millis(250);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 /// The timing of a job.
 #[derive(Clone, Copy, Debug)]
-pub struct Spec {
+pub struct JobSpec {
     /// The pause before the first run, and after each success.
     pub every: Duration,
-    /// How long a run may take, from its start or its last [`Progress::report`].
+    /// How long a run may take, from its start or its last [`JobProgress::report`].
     pub deadline: Duration,
     /// The pause after a failure. It doubles with each further one, up to `retry_max`.
     pub retry: Duration,
@@ -22,8 +22,8 @@ pub struct Spec {
     pub grace: Duration,
 }
 
-impl Spec {
-    pub const DEFAULT: Spec = Spec {
+impl JobSpec {
+    pub const DEFAULT: JobSpec = JobSpec {
         every: Duration::from_secs(1),
         deadline: Duration::from_secs(60),
         retry: Duration::from_secs(1),
@@ -34,8 +34,8 @@ impl Spec {
 
 /// A registered job. Its task calls [`Job::wait`] and [`Job::run`] in a loop.
 pub struct Job {
-    record: Arc<Record>,
-    spec: Spec,
+    record: Arc<JobRecord>,
+    spec: JobSpec,
     condition: Box<dyn Fn() -> bool + Send + Sync>,
     pause: Duration,
     was_interrupted: bool,
@@ -43,7 +43,7 @@ pub struct Job {
 
 /// What a job must know before a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Start {
+pub struct RunStart {
     /// The last run panicked or was cancelled at its deadline, or the job has been inactive since. So what it remembers
     /// between runs may be wrong.
     pub was_interrupted: bool,
@@ -51,9 +51,9 @@ pub struct Start {
 
 /// Lets a long run extend its deadline.
 #[derive(Clone, Debug)]
-pub struct Progress(Arc<Record>);
+pub struct JobProgress(Arc<JobRecord>);
 
-impl Progress {
+impl JobProgress {
     /// Says that the run has completed a step. Its deadline starts again.
     pub fn report(&self) {
         self.0.state().progress_at = Some(Instant::now());
@@ -61,7 +61,7 @@ impl Progress {
 }
 
 impl Job {
-    pub(crate) fn new(record: Arc<Record>, spec: Spec) -> Job {
+    pub(crate) fn new(record: Arc<JobRecord>, spec: JobSpec) -> Job {
         Job { record, spec, condition: Box::new(|| true), pause: spec.every, was_interrupted: false }
     }
 
@@ -74,8 +74,8 @@ impl Job {
         self
     }
 
-    pub fn progress(&self) -> Progress {
-        Progress(self.record.clone())
+    pub fn progress(&self) -> JobProgress {
+        JobProgress(self.record.clone())
     }
 
     /// Replaces the next pause, for example with zero because more work is waiting.
@@ -84,18 +84,18 @@ impl Job {
     }
 
     /// Waits until the next run is due and the job is active.
-    pub async fn wait(&mut self) -> Start {
+    pub async fn wait(&mut self) -> RunStart {
         let mut until = Instant::now() + self.pause;
         loop {
             if Instant::now() < until {
-                sleep_until(until.min(Instant::now() + POLL)).await;
+                sleep_until(until.min(Instant::now() + POLL_INTERVAL)).await;
             } else {
                 tokio::task::yield_now().await;
             }
             let (is_active, now) = (self.refresh(), Instant::now());
             if is_active && now >= until {
                 self.pause = self.spec.every;
-                return Start { was_interrupted: std::mem::take(&mut self.was_interrupted) };
+                return RunStart { was_interrupted: std::mem::take(&mut self.was_interrupted) };
             }
             // The back-off ends with the activity.
             if !is_active && (now >= until || until > now + self.spec.every) {
@@ -116,13 +116,13 @@ impl Job {
             if now >= deadline {
                 break (format!("timed out: no progress for {:?}", self.spec.deadline), true);
             }
-            match timeout_at(deadline.min(now + POLL), &mut work).await {
+            match timeout_at(deadline.min(now + POLL_INTERVAL), &mut work).await {
                 Ok(Ok(Ok(value))) => {
                     self.record.succeeded();
                     return Some(value);
                 }
                 Ok(Ok(Err(error))) => break (error.to_string(), false),
-                Ok(Err(panic)) => break (format!("panicked: {}", message(&*panic)), true),
+                Ok(Err(panic)) => break (format!("panicked: {}", panic_message(&*panic)), true),
                 Err(_) => {}
             }
             self.refresh();
@@ -153,7 +153,7 @@ impl Job {
     }
 }
 
-fn message(panic: &(dyn Any + Send)) -> &str {
+fn panic_message(panic: &(dyn Any + Send)) -> &str {
     let text = panic.downcast_ref::<String>().map(String::as_str);
     text.or_else(|| panic.downcast_ref::<&str>().copied()).unwrap_or("no message")
 }

@@ -12,7 +12,7 @@ const ERROR_MAX: usize = 300;
 
 /// A job on one node, since that node started. Nodes send this to each other, so its fields must not change.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Status {
+pub struct JobStatus {
     pub name: String,
     /// False while the job is not this node's to do, such as a leader's job on a follower.
     pub active: bool,
@@ -35,16 +35,16 @@ pub struct LastError {
     pub text: String,
 }
 
-/// Written by the job, read by the frame.
+/// Written by the job, read by the [`JobRegistry`](crate::JobRegistry).
 #[derive(Debug)]
-pub(crate) struct Record {
+pub(crate) struct JobRecord {
     pub name: String,
     overdue_after: Duration,
-    state: Mutex<State>,
+    state: Mutex<JobState>,
 }
 
 #[derive(Debug, Default)]
-pub(crate) struct State {
+pub(crate) struct JobState {
     /// The last success, or when the job became active. `None` while it is not active.
     pub healthy_at: Option<Instant>,
     /// When the current run last reported progress.
@@ -55,13 +55,13 @@ pub(crate) struct State {
     last_error: Option<LastError>,
 }
 
-impl Record {
-    pub fn new(name: &str, overdue_after: Duration) -> Record {
-        let state = State { healthy_at: Some(Instant::now()), ..State::default() };
-        Record { name: name.to_owned(), overdue_after, state: Mutex::new(state) }
+impl JobRecord {
+    pub fn new(name: &str, overdue_after: Duration) -> JobRecord {
+        let state = JobState { healthy_at: Some(Instant::now()), ..JobState::default() };
+        JobRecord { name: name.to_owned(), overdue_after, state: Mutex::new(state) }
     }
 
-    pub fn state(&self) -> MutexGuard<'_, State> {
+    pub fn state(&self) -> MutexGuard<'_, JobState> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -92,12 +92,12 @@ impl Record {
     }
 
     /// This is computed by the reader, so even a job that blocks its thread becomes overdue.
-    pub fn status(&self) -> Status {
+    pub fn status(&self) -> JobStatus {
         let state = self.state();
         // Progress excuses only a first try. Otherwise a job that always fails halfway would never be overdue.
         let progress_at = state.progress_at.filter(|_| state.consecutive_failures == 0);
         let since = state.healthy_at.map(|at| progress_at.map_or(at, |progress_at| progress_at.max(at)));
-        Status {
+        JobStatus {
             name: self.name.clone(),
             active: since.is_some(),
             overdue: since.is_some_and(|since| since.elapsed() > self.overdue_after),

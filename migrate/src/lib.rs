@@ -3,22 +3,25 @@
 //!
 //! Data of every feature level opens as it is; see `storage::codec`. Only [`legacy`] knows the older format.
 
-mod consensus;
 mod error;
 pub mod legacy;
-mod overlay;
+mod overlay_disk;
+mod raft_records;
 
 pub use error::Error;
-pub use overlay::Overlay;
+pub use overlay_disk::OverlayDisk;
 
-use consensus::Payload;
-use registry::{Verb, level, tables};
+use raft_records::Payload;
+use registry::{
+    Command,
+    engine::{feature_level, tables},
+};
 use std::{
     fs,
     path::{Path, PathBuf},
     sync::Arc,
 };
-use storage::{DirDisk, Fault, Log, Options, Read, Store};
+use storage::{DirDisk, Log, Read, StorageError, Store, StoreOptions};
 
 /// This file names the version that last opened the directory, so that an older one can say which is needed.
 pub const VERSION_FILE: &str = "version";
@@ -30,15 +33,15 @@ const LOCK_FILE: &str = "lock";
 const CACHE_BYTES: usize = 128 << 20;
 
 /// A directory that this version can use. No other process can open it while this value exists.
-pub struct Readable {
+pub struct CheckedDataDir {
     dir: PathBuf,
-    work: Work,
+    work: PendingWork,
     _lock: Option<DirDisk>,
 }
 
-enum Work {
+enum PendingWork {
     Nothing,
-    Migrate(Box<legacy::Source>),
+    Migrate(Box<legacy::LegacyData>),
     /// A migration was interrupted after its files were complete.
     Switch,
 }
@@ -48,21 +51,21 @@ enum Work {
 ///
 /// # Errors
 /// The directory is in use, needs another version, or is damaged.
-pub fn check(dir: &Path, node: u64) -> Result<Readable, Error> {
+pub fn check(dir: &Path, node: u64) -> Result<CheckedDataDir, Error> {
     let lock = dir.join(LOCK_FILE).exists().then(|| DirDisk::open(dir)).transpose()?;
     let work = if !dir.is_dir() {
-        Work::Nothing
-    } else if legacy::switch::is_interrupted(dir) {
-        Work::Switch
+        PendingWork::Nothing
+    } else if legacy::swap_files::is_interrupted(dir) {
+        PendingWork::Switch
     } else {
         inspect(dir, node).map_err(|error| error.explain(dir, written_by(dir).as_deref()))?
     };
-    Ok(Readable { dir: dir.to_owned(), work, _lock: lock })
+    Ok(CheckedDataDir { dir: dir.to_owned(), work, _lock: lock })
 }
 
-impl Readable {
+impl CheckedDataDir {
     pub fn needs_migration(&self) -> bool {
-        !matches!(self.work, Work::Nothing)
+        !matches!(self.work, PendingWork::Nothing)
     }
 
     /// Migrates the directory if it needs that. Calls `progress` after each step. The process may be killed at any
@@ -72,9 +75,9 @@ impl Readable {
     /// The disk failed or is full, or the old data is damaged. The old files are unchanged.
     pub fn migrate(self, progress: &mut dyn FnMut(&str)) -> Result<(), Error> {
         let migrated = match self.work {
-            Work::Nothing => Ok(()),
-            Work::Migrate(source) => legacy::migrate(&self.dir, *source, progress),
-            Work::Switch => legacy::switch::switch(&self.dir, progress),
+            PendingWork::Nothing => Ok(()),
+            PendingWork::Migrate(source) => legacy::migrate(&self.dir, *source, progress),
+            PendingWork::Switch => legacy::swap_files::switch(&self.dir, progress),
         };
         migrated.map_err(|error| {
             let dir = self.dir.display();
@@ -89,27 +92,29 @@ fn written_by(dir: &Path) -> Option<String> {
     fs::read_to_string(dir.join(VERSION_FILE)).ok().map(|text| text.trim().to_owned())
 }
 
-fn inspect(dir: &Path, node: u64) -> Result<Work, Error> {
+fn inspect(dir: &Path, node: u64) -> Result<PendingWork, Error> {
     // Opening repairs the files after a crash and adds missing tables. The overlay keeps that in memory.
-    let disk = Arc::new(Overlay::of(dir)?);
-    let options = Options { cache_bytes: CACHE_BYTES, ..Options::default() };
-    let store = Store::open(disk.clone(), tables::ALL, options).map_err(Error::of_state_file)?;
+    let disk = Arc::new(OverlayDisk::open_dir(dir)?);
+    let options = StoreOptions { cache_bytes: CACHE_BYTES, ..StoreOptions::default() };
+    let store = Store::open(disk.clone(), tables::ALL, options).map_err(Error::from_state_file)?;
     let log = Log::open(disk)?;
     if legacy::is_legacy(&store, &log)? {
-        legacy::switch::ensure_possible(dir)?;
-        return Ok(Work::Migrate(Box::new(legacy::Source::read(store, &log, node)?)));
+        legacy::swap_files::ensure_possible(dir)?;
+        return Ok(PendingWork::Migrate(Box::new(legacy::LegacyData::read(store, &log, node)?)));
     }
-    ensure_known(level::of(&store.view())?)?;
-    for entry in consensus::entries::<registry::Entry, String>(&log, store.view().header().index + 1)? {
+    ensure_known(feature_level::current(&store.view())?)?;
+    for entry in
+        raft_records::entries::<registry::StampedRequest, String>(&log, store.view().header().index + 1)?
+    {
         if let Payload::Normal(entry) = entry?.payload
-            && let Verb::LevelRaise(raise) = entry.command.verb
+            && let Command::LevelRaise(raise) = entry.request.command
         {
             ensure_known(raise.to)?;
         }
     }
-    Ok(Work::Nothing)
+    Ok(PendingWork::Nothing)
 }
 
-fn ensure_known(level: u8) -> Result<(), Fault> {
-    if level > level::readable() { Err(Fault::Newer { level }) } else { Ok(()) }
+fn ensure_known(level: u8) -> Result<(), StorageError> {
+    if level > feature_level::readable() { Err(StorageError::Newer { level }) } else { Ok(()) }
 }

@@ -1,12 +1,16 @@
 //! `namingo-node` as if it were the next release: it reads one more feature level, and allocation tokens came with it.
 //! Tests of upgrades run it beside nodes of this release.
 
-use registry::{Verb, level};
+use registry::{Command, engine::feature_level};
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
-    level::rehearse(
-        |verb| if matches!(verb, Verb::TokenCreate(_)) { level::NEWEST + 1 } else { level::FIRST },
-    );
+    feature_level::simulate_next_level(|command| {
+        if matches!(command, Command::TokenCreate(_)) {
+            feature_level::NEWEST + 1
+        } else {
+            feature_level::FIRST
+        }
+    });
     namingo_node::main()
 }

@@ -1,7 +1,7 @@
-//! The clocks of a node: the machine's clock and the registry's. They differ only in a test registry whose clock stands
-//! still.
+//! The clocks of a node: the machine's clock and the registry's. They differ only in a test registry whose clock is
+//! frozen.
 
-use registry::{Timestamp, backend::Clock, repository};
+use registry::{Timestamp, engine::backend::Clock, tld::repository};
 use std::{
     sync::{Arc, OnceLock},
     time::{SystemTime, UNIX_EPOCH},
@@ -14,20 +14,20 @@ pub fn now() -> Timestamp {
     Timestamp(i64::try_from(since.as_millis()).unwrap_or(i64::MAX))
 }
 
-/// Returns the registry's clock, based on the node's `wall` clock. The state says whether it stands still. `start` is
-/// its time until a new registry has been founded.
-pub fn of_registry(store: Arc<Store>, wall: Clock, start: Option<Timestamp>) -> Clock {
-    let stands_still = OnceLock::new();
+/// Returns the registry's clock, based on the node's `wall` clock. The state says whether it is frozen. `start` is
+/// its time until a new registry has been bootstrapped.
+pub fn registry_clock(store: Arc<Store>, wall: Clock, start: Option<Timestamp>) -> Clock {
+    let is_frozen = OnceLock::new();
     Arc::new(move || {
-        if stands_still.get() == Some(&false) {
+        if is_frozen.get() == Some(&false) {
             return wall();
         }
         let view = store.view();
         if let Ok(repository) = repository::load(&view) {
-            // This is set when the repository is founded and never changes.
-            let _ = stands_still.set(repository.still_clock);
+            // This is set when the repository is bootstrapped and never changes.
+            let _ = is_frozen.set(repository.still_clock);
         }
-        match stands_still.get() {
+        match is_frozen.get() {
             Some(true) => Timestamp(view.header().state_time),
             Some(false) => wall(),
             None => start.unwrap_or_else(|| wall()),

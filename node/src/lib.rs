@@ -6,37 +6,37 @@
 mod backups;
 mod clock;
 mod consensus;
-mod control;
-mod data;
-mod demo;
-mod desk;
+mod data_dir;
 mod dev;
+mod dev_mode;
+mod dns_notify;
 mod drills;
-mod failure;
-mod faults;
+mod error;
+mod fault_injection;
 mod jobs;
 mod keys;
+mod lifecycle;
 mod logging;
 mod mail;
+mod membership;
 mod metrics;
-mod node;
-mod place;
+mod node_control;
+#[cfg(feature = "otlp")]
+mod otlp;
+mod panel_control;
+mod peer_requests;
 mod process;
+mod quarantine;
 mod random;
 mod reload;
-mod requests;
+mod runtimes;
 mod servers;
+mod shutdown;
 mod status_http;
-mod stop;
-mod threads;
-#[cfg(feature = "otlp")]
-mod traces;
-mod withdrawal;
-mod zones;
 
 use clap::{Args, Parser, Subcommand};
-use cluster::{environment, hint};
-use failure::Failure;
+use cluster::{command_hint, environment};
+use error::FatalError;
 use registry::Timestamp;
 use std::{path::PathBuf, process::ExitCode};
 
@@ -71,9 +71,9 @@ enum Command {
 #[derive(Args)]
 struct DevArgs {
     /// Number of voters, each in its own process: 1, 3 or 5.
-    #[arg(long, value_name = "N", default_value_t = 1, value_parser = odd)]
+    #[arg(long, value_name = "N", default_value_t = 1, value_parser = parse_voter_count)]
     nodes: u64,
-    /// Number of edges. They answer WHOIS, RDAP and DAS, and have no keys.
+    /// Number of edges. They serve WHOIS, RDAP and DAS, and have no keys.
     #[arg(long, value_name = "N", default_value_t = 0, value_parser = clap::value_parser!(u64).range(0..=5))]
     edges: u64,
     /// Directory for the data [env: NAMINGO_DATA_DIR] [default: data/dev]
@@ -84,22 +84,22 @@ struct DevArgs {
     port_offset: u16,
     /// Stop the clock of a new registry at this time. `namingo-admin clock advance 45d` moves it.
     ///
-    /// So you can watch a name expire. The registry keeps this clock for its whole life.
-    #[arg(long, value_name = "INSTANT", value_parser = instant)]
+    /// So you can watch a domain expire. The registry keeps this clock permanently.
+    #[arg(long, value_name = "INSTANT", value_parser = parse_instant)]
     clock: Option<Timestamp>,
 }
 
 impl RunArgs {
-    fn id(&self) -> Result<u64, Failure> {
-        let id = self.id.map_or_else(environment::node, |id| Ok(Some(id))).map_err(Failure::new)?;
-        id.ok_or_else(|| Failure::new("say with --id which node this is"))
+    fn id(&self) -> Result<u64, FatalError> {
+        let id = self.id.map_or_else(environment::node, |id| Ok(Some(id))).map_err(FatalError::new)?;
+        id.ok_or_else(|| FatalError::new("say with --id which node this is"))
     }
 
-    fn run(self) -> failure::Ended {
+    fn run(self) -> error::NodeResult {
         let id = self.id()?;
         let config = self.config.unwrap_or_else(environment::config);
         let socket_dir = self.socket_dir.or_else(|| environment::path(environment::SOCKET_DIR));
-        node::run(&config, id, socket_dir.as_deref(), demo::Demo::from_environment())
+        lifecycle::run(&config, id, socket_dir.as_deref(), dev_mode::DevMode::from_environment())
     }
 }
 
@@ -113,19 +113,19 @@ struct RunArgs {
     id: Option<u64>,
     /// Directory for a second administration socket, node-N.sock [env: NAMINGO_SOCKET_DIR]
     ///
-    /// For users who may not enter the data directory. Only Unix users who are linked to a person can use it.
+    /// For users who may not enter the data directory. Only Unix users who are linked to a user can use it.
     #[arg(long, value_name = "DIR")]
     socket_dir: Option<PathBuf>,
 }
 
-fn odd(text: &str) -> Result<u64, String> {
+fn parse_voter_count(text: &str) -> Result<u64, String> {
     match text.parse() {
         Ok(n @ (1 | 3 | 5)) => Ok(n),
         _ => Err("a cluster has 1, 3 or 5 voters: an even number survives no more failures".into()),
     }
 }
 
-fn instant(text: &str) -> Result<Timestamp, String> {
+fn parse_instant(text: &str) -> Result<Timestamp, String> {
     let at = Timestamp::parse(text).filter(|at| *at > Timestamp(0));
     at.ok_or_else(|| "write an instant after 1970 as 2027-03-01T12:00:00Z, or a date".into())
 }
@@ -139,9 +139,9 @@ pub fn main() -> ExitCode {
     });
     install_panic_hook();
     rustls::crypto::ring::default_provider().install_default().ok();
-    process::stay_down();
-    let ended = match cli.command {
-        Command::Dev(args) => dev::run(&dev::Shape {
+    process::wait_for_downtime();
+    let result = match cli.command {
+        Command::Dev(args) => dev::run(&dev::DevOptions {
             voters: args.nodes,
             edges: args.edges,
             data_dir: args
@@ -153,27 +153,27 @@ pub fn main() -> ExitCode {
         }),
         Command::Run(args) => args.run(),
     };
-    logging::end();
-    match ended {
+    logging::flush();
+    match result {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => {
-            eprintln!("namingo-node: {}", hint::complete(&failure.to_string()));
+            eprintln!("namingo-node: {}", command_hint::complete(&failure.to_string()));
             ExitCode::FAILURE
         }
     }
 }
 
 /// Makes a panic end the process, because a node that silently lost a thread of consensus or storage is worse than one
-/// that restarts. There are two exceptions. After a panic inside a verb, `registry::apply` reports an internal error
+/// that restarts. There are two exceptions. After a panic inside a command, `registry::engine::apply` reports an internal error
 /// for that command only. After a panic on a serving thread, only that connection ends, or the job, which
-/// `stop::reason` notices.
+/// `shutdown::wait_for_stop` notices.
 fn install_panic_hook() {
     let report = std::panic::take_hook();
     std::panic::set_hook(Box::new(move |info| {
         report(info);
-        let serves = std::thread::current().name() == Some(threads::SERVE);
-        if !serves && !registry::apply::inside_verb() {
-            logging::end();
+        let serves = std::thread::current().name() == Some(runtimes::SERVE_THREAD);
+        if !serves && !registry::engine::apply::is_inside_rule() {
+            logging::flush();
             std::process::abort();
         }
     }));

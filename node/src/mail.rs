@@ -1,16 +1,16 @@
-//! Mail to holders: the settings of this node, and figures about what waits.
+//! Mail to registrants: the settings of this node, and metrics of the queue.
 
-use crate::{consensus::speaks, failure::Failure, jobs::Jobs};
+use crate::{consensus::may_act_externally, error::FatalError, jobs::Jobs};
 use cluster::{ClusterFile, MailTls};
-use job::Spec;
-use mail::{Queue, Server, Service, Settings, Tls, post::password};
+use job::JobSpec;
+use mail::{MailDispatcher, MailSettings, SmtpServer, SmtpTls, VerificationProvider, smtp::read_password};
 use prometheus_client::{
     collector::Collector,
     encoding::{DescriptorEncoder, EncodeMetric},
     metrics::{MetricType, gauge::ConstGauge},
     registry::Unit,
 };
-use registry::{Timestamp, outbox, tld};
+use registry::{Timestamp, mail::outbox, tld};
 use std::{
     fmt,
     sync::{Arc, Mutex, PoisonError},
@@ -18,61 +18,72 @@ use std::{
 };
 use storage::{Read, Store};
 
-/// How often to check whether a zone verifies holders although there is no mail.
-const WITHOUT_SERVER: Spec = Spec { every: Duration::from_secs(1), ..Spec::DEFAULT };
+/// How often to check whether a TLD verifies registrants although there is no mail server.
+const WITHOUT_SERVER: JobSpec = JobSpec { every: Duration::from_secs(1), ..JobSpec::DEFAULT };
 
 /// The settings of `cluster.toml`. `None`: this node sends no mail.
 ///
 /// # Errors
 /// An address is malformed, or the password can't be read.
-pub fn settings(file: &ClusterFile) -> Result<Option<Settings>, Failure> {
-    let Some(plan) = &file.mail else { return Ok(None) };
-    let wrong = |why: String| Failure::at(format!("{}: mail", file.path.display()), why);
-    let login = plan.login.as_ref().map(|(user, secret)| (user.clone(), file.resolve(secret)));
+pub fn settings(file: &ClusterFile) -> Result<Option<MailSettings>, FatalError> {
+    let Some(config) = &file.mail else { return Ok(None) };
+    let config_error =
+        |reason: String| FatalError::with_context(format!("{}: mail", file.path.display()), reason);
+    let login = config.login.as_ref().map(|(user, secret)| (user.clone(), file.resolve(secret)));
     if let Some((_, secret)) = &login {
-        password(secret).map_err(wrong)?;
+        read_password(secret).map_err(config_error)?;
     }
-    let server = Server {
-        host: plan.server.clone(),
-        port: plan.port,
-        tls: match plan.tls {
-            MailTls::Tls => Tls::Implicit,
-            MailTls::StartTls => Tls::StartTls,
-            MailTls::None => Tls::None,
+    let server = SmtpServer {
+        host: config.server.clone(),
+        port: config.port,
+        tls: match config.tls {
+            MailTls::Tls => SmtpTls::Implicit,
+            MailTls::StartTls => SmtpTls::StartTls,
+            MailTls::None => SmtpTls::None,
         },
         login,
-        own_name: String::new(),
+        helo_name: String::new(),
         speedup: 1,
     };
-    let from = (plan.from.as_str(), plan.returns.as_deref());
-    let mut settings = Settings::new(server, from, plan.staff.clone(), plan.pages.clone()).map_err(wrong)?;
-    if let Some(plan) = &file.service {
-        let answer = format!("{}service/answer", settings.pages);
-        let service = Service { url: plan.url.clone(), secret: file.resolve(&plan.secret_file), answer };
-        password(&service.secret)
-            .map_err(|why| Failure::at(format!("{}: service", file.path.display()), why))?;
-        settings.service = Some(service);
+    let from = (config.from.as_str(), config.returns.as_deref());
+    let mut settings =
+        MailSettings::new(server, from, config.staff.clone(), config.pages.clone()).map_err(config_error)?;
+    if let Some(config) = &file.service {
+        let callback = format!("{}service/answer", settings.pages);
+        let service = VerificationProvider {
+            url: config.url.clone(),
+            secret: file.resolve(&config.secret_file),
+            callback_url: callback,
+        };
+        read_password(&service.secret).map_err(|reason| {
+            FatalError::with_context(format!("{}: service", file.path.display()), reason)
+        })?;
+        settings.provider = Some(service);
     }
     Ok(Some(settings))
 }
 
 impl Jobs {
     /// Runs until the task is dropped. Works only on the leader.
-    pub async fn send_mail(self, settings: Option<Settings>) {
-        let Some(settings) = settings else { return self.miss_mail().await };
-        let (backend, keys, svtrids) = (self.cluster.clone(), self.ring.keys().clone(), self.trids.clone());
-        Box::pin(Queue { backend, keys, svtrids, settings }.run(self.frame, move || speaks(&self.cluster)))
-            .await;
+    pub async fn send_mail(self, settings: Option<MailSettings>) {
+        let Some(settings) = settings else { return self.report_missing_server().await };
+        let (backend, keys, svtrids) =
+            (self.cluster.clone(), self.key_ring.keys().clone(), self.svtrids.clone());
+        Box::pin(
+            MailDispatcher { backend, keys, svtrids, settings }
+                .run(self.job_registry, move || may_act_externally(&self.cluster)),
+        )
+        .await;
     }
 
-    /// Without a mail server, the job fails as long as a zone verifies its holders.
-    async fn miss_mail(self) {
+    /// Without a mail server, the job fails as long as a TLD verifies its registrants.
+    async fn report_missing_server(self) {
         let mut job = self.outgoing_job("mail", WITHOUT_SERVER);
         loop {
             job.wait().await;
             let check = async {
-                let zones = tld::all(&self.cluster.store().view()).map_err(|fault| fault.to_string())?;
-                match zones.iter().find(|(_, zone)| !zone.policy.verify.is_empty()) {
+                let tlds = tld::all(&self.cluster.store().view()).map_err(|error| error.to_string())?;
+                match tlds.iter().find(|(_, tld)| !tld.policy.verify.is_empty()) {
                     Some((name, _)) => Err(format!(
                         "the TLD {name} verifies registrants, but cluster.toml has no [mail] section: they get no mail, \
                          and their domains will leave the zone; see docs/OPERATIONS.md"
@@ -89,7 +100,7 @@ impl Jobs {
 pub struct MailCollector {
     store: Arc<Store>,
     has_server: bool,
-    backlog: Mutex<outbox::Backlog>,
+    backlog: Mutex<outbox::MailBacklog>,
 }
 
 impl MailCollector {
@@ -109,11 +120,13 @@ impl Collector for MailCollector {
         let view = self.store.view();
         let now = Timestamp(view.header().state_time);
         let mut backlog = self.backlog.lock().unwrap_or_else(PoisonError::into_inner);
-        let Ok(queue) = backlog.follow(&view).and_then(|_| backlog.queue(&view, now)) else { return Ok(()) };
+        let Ok(queue) = backlog.catch_up(&view).and_then(|_| backlog.queue(&view, now)) else {
+            return Ok(());
+        };
         let since = |at: Option<Timestamp>| at.map_or(0, |at| (now.0 - at.0).max(0) / 1000);
         let number = |count: usize| i64::try_from(count).unwrap_or(i64::MAX);
         let seconds = Some(&Unit::Seconds);
-        let figures = [
+        let gauges = [
             (
                 "namingo_mail_enabled",
                 "Whether this node has a mail server (1) or not (0)",
@@ -137,10 +150,10 @@ impl Collector for MailCollector {
                 "namingo_mail_server_closed",
                 "For how long the mail server has taken nothing",
                 seconds,
-                since(queue.trouble.map(|(at, _)| at)),
+                since(queue.server_error.map(|(at, _)| at)),
             ),
         ];
-        for (name, help, unit, value) in figures {
+        for (name, help, unit, value) in gauges {
             let gauge = ConstGauge::new(value);
             gauge.encode(encoder.encode_descriptor(name, help, unit, MetricType::Gauge)?)?;
         }

@@ -14,10 +14,10 @@ use prometheus_client::{
     },
     registry::{Registry, Unit},
 };
-use raft::{Batch, Refused, Status, Writes};
+use raft::{ApplyStats, BackpressureStats, RaftStatus, RefusedWrites};
 use registry::Timestamp;
 use std::{collections::BTreeMap, fmt, sync::Arc, time::Duration};
-use storage::Stats;
+use storage::StoreStats;
 
 /// Values that the node measures itself. Clones share them.
 #[derive(Clone, Debug)]
@@ -25,13 +25,13 @@ pub struct NodeMetrics {
     fsync: Histogram,
     apply: Histogram,
     entries: Counter,
-    drain: Histogram,
+    flush: Histogram,
     rows: Counter,
     differing: Gauge,
     internal: Counter,
     invoices_waiting: Gauge,
     certificates: Family<Label, Gauge>,
-    domains: Family<Label, Gauge>,
+    set_domain_count: Family<Label, Gauge>,
     backups: Family<Label, Gauge>,
     backups_failing: Family<Label, Gauge>,
     backup_interval: Gauge,
@@ -48,13 +48,13 @@ impl NodeMetrics {
             fsync: seconds(),
             apply: seconds(),
             entries: Counter::default(),
-            drain: Histogram::new([0.01, 0.05, 0.1, 0.5, 1.0, 2.0, 5.0, 10.0]),
+            flush: Histogram::new([0.01, 0.05, 0.1, 0.5, 1.0, 2.0, 5.0, 10.0]),
             rows: Counter::default(),
             differing: Gauge::default(),
             internal: Counter::default(),
             invoices_waiting: Gauge::default(),
             certificates: Family::default(),
-            domains: Family::default(),
+            set_domain_count: Family::default(),
             backups: Family::default(),
             backups_failing: Family::default(),
             backup_interval: Gauge::default(),
@@ -69,7 +69,7 @@ impl NodeMetrics {
         };
         timed("namingo_log_fsync", "Time of one durable write of the log", &self.fsync);
         timed("namingo_apply", "Time to apply one batch of entries", &self.apply);
-        timed("namingo_drain", "Time to make one generation of the state durable", &self.drain);
+        timed("namingo_drain", "Time to make one generation of the state durable", &self.flush);
         registry.register("namingo_applied_entries", "Log entries applied", self.entries.clone());
         registry.register("namingo_drained_rows", "Rows made durable", self.rows.clone());
         registry.register(
@@ -91,7 +91,7 @@ impl NodeMetrics {
         registry.register(
             "namingo_domains",
             "Registered domains of a zone, counted now and then",
-            self.domains.clone(),
+            self.set_domain_count.clone(),
         );
         registry.register_with_unit(
             "namingo_backup_time",
@@ -118,84 +118,84 @@ impl NodeMetrics {
     }
 
     /// `ends` is in seconds of Unix time. `None` is ignored.
-    pub fn certificate_ends(&self, certificate: &'static str, ends: Option<i64>) {
+    pub fn set_certificate_expiry(&self, certificate: &'static str, ends: Option<i64>) {
         if let Some(ends) = ends {
             self.certificates.get_or_create(&[("certificate", certificate.to_owned())]).set(ends);
         }
     }
 
-    pub fn domains(&self, zone: &str, count: i64) {
-        self.domains.get_or_create(&[("zone", zone.to_owned())]).set(count);
+    pub fn set_domain_count(&self, tld: &str, count: i64) {
+        self.set_domain_count.get_or_create(&[("zone", tld.to_owned())]).set(count);
     }
 
     /// Records up to which time the registry can be restored. `what` is the last full backup or the log.
-    pub fn backed_up(&self, what: &'static str, until: Timestamp) {
+    pub fn set_backup_time(&self, what: &'static str, until: Timestamp) {
         self.backups.get_or_create(&[("what", what.to_owned())]).set(until.0 / 1000);
     }
 
-    /// Records whether the last try of a backup failed. `what` is as in [`NodeMetrics::backed_up`], or `prune`.
-    pub fn backup_fails(&self, what: &'static str, fails: bool) {
+    /// Records whether the last try of a backup failed. `what` is as in [`NodeMetrics::set_backup_time`], or `prune`.
+    pub fn set_backup_failing(&self, what: &'static str, fails: bool) {
         self.backups_failing.get_or_create(&[("what", what.to_owned())]).set(fails.into());
     }
 
-    pub fn backups_every(&self, hours: u32) {
+    pub fn set_backup_interval(&self, hours: u32) {
         self.backup_interval.set(i64::from(hours) * 3600);
     }
 
-    pub fn nodes_differ(&self, count: usize) {
+    pub fn set_differing_nodes(&self, count: usize) {
         self.differing.set(i64::try_from(count).unwrap_or(i64::MAX));
     }
 
     /// Returns the number before.
-    pub fn invoices_wait(&self, count: usize) -> usize {
+    pub fn set_invoices_waiting(&self, count: usize) -> usize {
         let before = self.invoices_waiting.set(i64::try_from(count).unwrap_or(i64::MAX));
         usize::try_from(before).unwrap_or_default()
     }
 
     /// Forgets what only a leader knows when this node stops leading. The next leader finds it out by itself.
-    pub fn leads(&self, leads: bool) {
-        if !leads {
+    pub fn set_leader(&self, is_leader: bool) {
+        if !is_leader {
             self.differing.set(0);
             self.invoices_waiting.set(0);
             self.backups_failing.clear();
         }
     }
 
-    pub fn log_committed(&self, took: Duration) {
-        self.fsync.observe(took.as_secs_f64());
+    pub fn observe_fsync(&self, elapsed: Duration) {
+        self.fsync.observe(elapsed.as_secs_f64());
     }
 
-    pub fn applied(&self, batch: Batch) {
+    pub fn observe_apply(&self, batch: ApplyStats) {
         self.apply.observe(batch.took.as_secs_f64());
         self.entries.inc_by(batch.entries as u64);
         self.internal.inc_by(batch.internal as u64);
     }
 
-    pub fn drained(&self, rows: usize, took: Duration) {
-        self.drain.observe(took.as_secs_f64());
+    pub fn observe_flush(&self, rows: usize, elapsed: Duration) {
+        self.flush.observe(elapsed.as_secs_f64());
         self.rows.inc_by(rows as u64);
     }
 }
 
 /// Values that are read from consensus and from the state's memory.
 #[derive(Clone, Debug)]
-pub struct Figures {
-    pub status: Status,
+pub struct NodeStats {
+    pub status: RaftStatus,
     /// Whether there is a leader with a majority.
-    pub led: bool,
+    pub has_quorum: bool,
     /// The result of `/readyz`.
     pub ready: bool,
-    /// The free and the whole space of the disk with this node's files, in octets.
+    /// The free and the whole space of the disk with this node's files, in bytes.
     pub disk: Option<(u64, u64)>,
-    pub memory: Stats,
-    pub writes: Writes,
+    pub memory: StoreStats,
+    pub writes: BackpressureStats,
     pub log_lines_lost: u64,
 }
 
-pub type ReadFigures = Arc<dyn Fn() -> Figures + Send + Sync>;
+pub type ReadStats = Arc<dyn Fn() -> NodeStats + Send + Sync>;
 
 /// Exports these values whenever Prometheus asks for them.
-pub struct RaftCollector(pub ReadFigures);
+pub struct RaftCollector(pub ReadStats);
 
 impl fmt::Debug for RaftCollector {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -205,24 +205,24 @@ impl fmt::Debug for RaftCollector {
 
 impl Collector for RaftCollector {
     fn encode(&self, mut encoder: DescriptorEncoder<'_>) -> Result<(), fmt::Error> {
-        let Figures { status: s, led, ready, disk, memory, writes, log_lines_lost } = (self.0)();
+        let NodeStats { status: s, has_quorum, ready, disk, memory, writes, log_lines_lost } = (self.0)();
         let das_index = memory.fingerprints.unwrap_or_default();
-        let leads = u64::from(led && s.leader == Some(s.id));
+        let is_leader = u64::from(has_quorum && s.leader == Some(s.id));
         let (disk_free, disk_size) = disk.unwrap_or_default();
-        let figures = [
+        let gauges = [
             ("namingo_ready", "Whether this node is ready, as /readyz says (1) or not (0)", u64::from(ready)),
-            ("namingo_raft_is_leader", "Whether this node leads (1) or not (0)", leads),
+            ("namingo_raft_is_leader", "Whether this node leads (1) or not (0)", is_leader),
             (
                 "namingo_raft_has_quorum",
                 "Whether a leader with a majority is heard of (1) or not (0)",
-                u64::from(led),
+                u64::from(has_quorum),
             ),
             ("namingo_raft_leader_id", "The leader as this node knows it, 0 for none", s.leader.unwrap_or(0)),
             ("namingo_raft_term", "The current term", s.term),
             ("namingo_raft_last_log_index", "The last entry in the log", s.last_log),
             ("namingo_raft_commit_index", "The last entry known to be committed", s.committed),
             ("namingo_raft_applied_index", "The last entry applied", s.applied),
-            ("namingo_raft_drained_index", "The last entry whose effect is in the state file", s.drained),
+            ("namingo_raft_drained_index", "The last entry whose effect is in the state file", s.flushed),
             ("namingo_raft_purged_index", "The last entry that is purged from the log", s.purged),
             (
                 "namingo_disk_full",
@@ -237,7 +237,7 @@ impl Collector for RaftCollector {
                 u64::from(s.clock.is_wrong()),
             ),
             ("namingo_raft_members", "Nodes in the cluster", s.members.len() as u64),
-            ("namingo_memory_rows", "Rows in memory that wait to be drained", rows_of(&memory)),
+            ("namingo_memory_rows", "Rows in memory that wait to be drained", unflushed_rows(&memory)),
             (
                 "namingo_memory_bytes",
                 "What the rows of the active generation take",
@@ -251,7 +251,7 @@ impl Collector for RaftCollector {
             (
                 "namingo_writes_under_way",
                 "Writes of registrars whose outcome is awaited here",
-                writes.under_way,
+                writes.in_progress,
             ),
             ("namingo_writes_waiting", "Writes of registrars that wait here for room", writes.waiting),
             (
@@ -266,38 +266,38 @@ impl Collector for RaftCollector {
             ),
             ("namingo_das_fingerprint_bytes", "The memory that they take", das_index.bytes as u64),
         ];
-        for (name, help, value) in figures {
-            gauge(&mut encoder, name, help, value)?;
+        for (name, help, value) in gauges {
+            encode_gauge(&mut encoder, name, help, value)?;
         }
-        version(&mut encoder)?;
-        introduce(&mut encoder, &s)?;
-        clocks(&mut encoder, &s.offsets)?;
-        refused(&mut encoder, writes.refused)?;
+        encode_build_info(&mut encoder)?;
+        encode_node_info(&mut encoder, &s)?;
+        encode_clock_offsets(&mut encoder, &s.offsets)?;
+        encode_refused_writes(&mut encoder, writes.refused)?;
         let help = "Lines of the log that were lost: whoever reads it stood still";
-        lost(&mut encoder, help, log_lines_lost)?;
+        encode_dropped_lines(&mut encoder, help, log_lines_lost)?;
         let help = "State time: how fresh this node's answers are, as Unix time";
-        seconds(&mut encoder, "namingo_state_time", help, s.state_time.0 as f64 / 1000.0)?;
+        encode_seconds(&mut encoder, "namingo_state_time", help, s.state_time.0 as f64 / 1000.0)?;
         let oldest = memory.oldest_snapshot.map_or(0.0, |age| age.as_secs_f64());
         let help = "Age of the oldest snapshot being read: the pages that it pins can't be used again";
-        seconds(&mut encoder, "namingo_oldest_snapshot_age", help, oldest)
+        encode_seconds(&mut encoder, "namingo_oldest_snapshot_age", help, oldest)
     }
 }
 
-fn version(encoder: &mut DescriptorEncoder<'_>) -> fmt::Result {
+fn encode_build_info(encoder: &mut DescriptorEncoder<'_>) -> fmt::Result {
     let help = "Always 1; the label says which version runs";
     let mut family = encoder.encode_descriptor("namingo_build_info", help, None, MetricType::Gauge)?;
     ConstGauge::new(1_i64).encode(family.encode_family(&[("version", env!("CARGO_PKG_VERSION"))])?)
 }
 
 /// Says which node of the cluster this is, because Prometheus only knows its address.
-fn introduce(encoder: &mut DescriptorEncoder<'_>, status: &Status) -> fmt::Result {
+fn encode_node_info(encoder: &mut DescriptorEncoder<'_>, status: &RaftStatus) -> fmt::Result {
     let help = "Always 1; the labels say which node this is, and its role";
     let mut family = encoder.encode_descriptor("namingo_node_info", help, None, MetricType::Gauge)?;
     let role = status.members.get(&status.id).map_or_else(|| "none".to_owned(), |own| own.role.to_string());
     ConstGauge::new(1_i64).encode(family.encode_family(&[("node", status.id.to_string()), ("role", role)])?)
 }
 
-fn clocks(encoder: &mut DescriptorEncoder<'_>, offsets: &BTreeMap<u64, i64>) -> fmt::Result {
+fn encode_clock_offsets(encoder: &mut DescriptorEncoder<'_>, offsets: &BTreeMap<u64, i64>) -> fmt::Result {
     let help = "How far the clock of another voter is ahead of this node's";
     let unit = Some(&Unit::Seconds);
     let mut family = encoder.encode_descriptor("namingo_clock_difference", help, unit, MetricType::Gauge)?;
@@ -307,7 +307,7 @@ fn clocks(encoder: &mut DescriptorEncoder<'_>, offsets: &BTreeMap<u64, i64>) -> 
     Ok(())
 }
 
-fn refused(encoder: &mut DescriptorEncoder<'_>, refused: Refused) -> fmt::Result {
+fn encode_refused_writes(encoder: &mut DescriptorEncoder<'_>, refused: RefusedWrites) -> fmt::Result {
     let help = "Writes that found no room in time and were not proposed";
     let mut family = encoder.encode_descriptor("namingo_writes_refused", help, None, MetricType::Counter)?;
     for (reason, count) in [("node", refused.node), ("leader", refused.leader), ("memory", refused.memory)] {
@@ -316,21 +316,21 @@ fn refused(encoder: &mut DescriptorEncoder<'_>, refused: Refused) -> fmt::Result
     Ok(())
 }
 
-fn lost(encoder: &mut DescriptorEncoder<'_>, help: &str, lines: u64) -> fmt::Result {
+fn encode_dropped_lines(encoder: &mut DescriptorEncoder<'_>, help: &str, lines: u64) -> fmt::Result {
     let family = encoder.encode_descriptor("namingo_log_lines_lost", help, None, MetricType::Counter)?;
     ConstCounter::new(lines).encode(family)
 }
 
-fn rows_of(memory: &Stats) -> u64 {
-    (memory.active_rows + memory.draining_rows) as u64
+fn unflushed_rows(memory: &StoreStats) -> u64 {
+    (memory.active_rows + memory.flushing_rows) as u64
 }
 
-fn seconds(encoder: &mut DescriptorEncoder<'_>, name: &str, help: &str, value: f64) -> fmt::Result {
+fn encode_seconds(encoder: &mut DescriptorEncoder<'_>, name: &str, help: &str, value: f64) -> fmt::Result {
     let gauge = ConstGauge::new(value);
     gauge.encode(encoder.encode_descriptor(name, help, Some(&Unit::Seconds), gauge.metric_type())?)
 }
 
-fn gauge(encoder: &mut DescriptorEncoder<'_>, name: &str, help: &str, value: u64) -> fmt::Result {
+fn encode_gauge(encoder: &mut DescriptorEncoder<'_>, name: &str, help: &str, value: u64) -> fmt::Result {
     let gauge = ConstGauge::new(i64::try_from(value).unwrap_or(i64::MAX));
     gauge.encode(encoder.encode_descriptor(name, help, None, gauge.metric_type())?)
 }
@@ -340,17 +340,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_stops_leading_forgets_what_only_a_leader_knows() {
+    fn resets_leader_metrics_on_step_down() {
         let mut registry = Registry::default();
         let metrics = NodeMetrics::register(&mut registry);
-        metrics.nodes_differ(2);
-        metrics.backup_fails("log", true);
+        metrics.set_differing_nodes(2);
+        metrics.set_backup_failing("log", true);
         let fails = |registry: &Registry| {
             net::metrics::exposition(registry).unwrap().contains("namingo_backup_failing{what=\"log\"} 1")
         };
-        metrics.leads(true);
+        metrics.set_leader(true);
         assert!(metrics.differing.get() == 2 && fails(&registry));
-        metrics.leads(false);
+        metrics.set_leader(false);
         assert!(metrics.differing.get() == 0 && !fails(&registry));
     }
 }

@@ -1,46 +1,47 @@
 //! Settings of the process: the limit on open files, because every connection is one, and small memory pages.
 
-use crate::faults::LONGEST;
-use cluster::Limits;
+use crate::fault_injection::FAULT_DURATION_MAX;
+use cluster::LimitsConfig;
 use rustix::{
     process::{Resource, Rlimit, getrlimit, setrlimit},
     thread::disable_transparent_huge_pages,
 };
 use std::{env, io, os::unix::process::CommandExt, process::Command, thread, time::Duration};
 
-/// Tells the next process how long to wait, in ms. Set by [`begin_anew`].
-const DOWN: &str = "NAMINGO_DOWN_MS";
+/// Tells the next process how long to wait, in ms. Set by [`restart`].
+const DOWNTIME_VAR: &str = "NAMINGO_DOWN_MS";
 
 /// Ends this process abruptly, like a kill, and starts the same program in its place. A supervisor does not notice.
 /// Returns only if that fails.
-pub fn begin_anew(down: Duration) -> io::Error {
+pub fn restart(down: Duration) -> io::Error {
     match env::current_exe() {
-        Ok(program) => {
-            Command::new(program).args(env::args_os().skip(1)).env(DOWN, down.as_millis().to_string()).exec()
-        }
+        Ok(program) => Command::new(program)
+            .args(env::args_os().skip(1))
+            .env(DOWNTIME_VAR, down.as_millis().to_string())
+            .exec(),
         Err(e) => e,
     }
 }
 
 /// Waits for the time that the previous process has set.
-pub fn stay_down() {
-    let ms = env::var(DOWN).ok().and_then(|ms| ms.parse().ok()).unwrap_or(0);
-    thread::sleep(Duration::from_millis(ms).min(LONGEST));
+pub fn wait_for_downtime() {
+    let ms = env::var(DOWNTIME_VAR).ok().and_then(|ms| ms.parse().ok()).unwrap_or(0);
+    thread::sleep(Duration::from_millis(ms).min(FAULT_DURATION_MAX));
 }
 
 /// Open files for peers, operators, metrics, and the files of log and state.
-const OTHERS: u64 = 1000;
+const RESERVED_FILES: u64 = 1000;
 
 /// Applies the settings. The node also runs if this fails.
-pub fn prepare(limits: &Limits) {
+pub fn prepare(limits: &LimitsConfig) {
     use_small_pages();
-    allow_files(limits);
+    raise_file_limit(limits);
 }
 
 /// Raises the limit on open files to what all connections need, if the system allows it. Otherwise logs a warning. At
 /// the limit, new connections have to wait until others close.
-fn allow_files(limits: &Limits) {
-    let needed = limits.connections() + OTHERS;
+fn raise_file_limit(limits: &LimitsConfig) {
+    let needed = limits.connections() + RESERVED_FILES;
     let Rlimit { current, maximum } = getrlimit(Resource::Nofile);
     if current.is_none_or(|current| current >= needed) {
         return;

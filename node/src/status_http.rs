@@ -1,16 +1,16 @@
 //! `/metrics`, `/healthz` and `/readyz` over plain HTTP, only for the operator's network.
 
 use crate::{
-    consensus::Peers,
+    consensus::RaftNode,
     logging,
-    metrics::{Figures, RaftCollector},
+    metrics::{NodeStats, RaftCollector},
 };
 use bytes::Bytes;
 use http_body_util::Full;
 use hyper::{Method, Request, Response, StatusCode, body::Incoming, header, service::service_fn};
 use net::{
-    BindError, Limits, Listener, Metrics, Patience, Plain, Service,
-    http::{HttpLimits, Tally},
+    BindError, ClientTimeouts, Listener, ListenerLimits, Metrics, PlainTcp, Service,
+    http::{ConnectionMetrics, HttpLimits},
 };
 use prometheus_client::registry::Registry;
 use raft::ClockState;
@@ -26,22 +26,22 @@ use std::{
     time::Duration,
 };
 
-/// Enough for a few scrapers and a person.
-const LIMITS: Limits = Limits {
+/// Enough for a few scrapers and an operator.
+const LIMITS: ListenerLimits = ListenerLimits {
     connections: 64,
     connections_per_source: 32,
     handshake: Duration::from_secs(1),
     drain: Duration::ZERO,
-    patience: Patience { idle: HTTP_LIMITS.head, answer: HTTP_LIMITS.answer },
+    timeout: ClientTimeouts { idle: HTTP_LIMITS.head_timeout, write: HTTP_LIMITS.write_timeout },
 };
 
 const HTTP_LIMITS: HttpLimits = HttpLimits {
-    head: Duration::from_secs(10),
-    head_octets: 16 * 1024,
+    head_timeout: Duration::from_secs(10),
+    head_bytes: 16 * 1024,
     headers: 64,
-    answer: Duration::from_secs(10),
-    connection: Duration::from_secs(600),
-    ending: Duration::from_secs(10),
+    write_timeout: Duration::from_secs(10),
+    max_age: Duration::from_secs(600),
+    close_timeout: Duration::from_secs(10),
 };
 
 const PLAIN: &str = "text/plain; charset=utf-8";
@@ -49,54 +49,54 @@ const PLAIN: &str = "text/plain; charset=utf-8";
 /// The state behind `/readyz`.
 #[derive(Debug, Default)]
 pub struct Readiness {
-    serving: AtomicBool,
-    led: AtomicBool,
-    disk_full: AtomicBool,
-    clock: Mutex<ClockState>,
+    set_serving: AtomicBool,
+    set_quorum: AtomicBool,
+    set_disk_full: AtomicBool,
+    set_clock: Mutex<ClockState>,
 }
 
 impl Readiness {
     /// Whether the services are open.
-    pub fn serving(&self, yes: bool) {
-        self.serving.store(yes, Ordering::Release);
+    pub fn set_serving(&self, value: bool) {
+        self.set_serving.store(value, Ordering::Release);
     }
 
     /// Whether there is a leader with a majority.
-    pub fn led(&self, yes: bool) {
-        self.led.store(yes, Ordering::Release);
+    pub fn set_quorum(&self, value: bool) {
+        self.set_quorum.store(value, Ordering::Release);
     }
 
-    fn is_led(&self) -> bool {
-        self.led.load(Ordering::Acquire)
+    fn has_quorum(&self) -> bool {
+        self.set_quorum.load(Ordering::Acquire)
     }
 
     /// Whether a write is waiting for disk space.
-    pub fn disk_full(&self, yes: bool) {
-        self.disk_full.store(yes, Ordering::Release);
+    pub fn set_disk_full(&self, value: bool) {
+        self.set_disk_full.store(value, Ordering::Release);
     }
 
     /// The state of this node's clock.
-    pub fn clock(&self, state: ClockState) {
-        *self.clock.lock().unwrap_or_else(PoisonError::into_inner) = state;
+    pub fn set_clock(&self, state: ClockState) {
+        *self.set_clock.lock().unwrap_or_else(PoisonError::into_inner) = state;
     }
 
     pub fn is_ready(&self) -> bool {
-        self.word().is_ok()
+        self.check().is_ok()
     }
 
-    fn word(&self) -> Result<String, String> {
-        let clock = *self.clock.lock().unwrap_or_else(PoisonError::into_inner);
-        if !self.serving.load(Ordering::Acquire) {
+    fn check(&self) -> Result<String, String> {
+        let clock = *self.set_clock.lock().unwrap_or_else(PoisonError::into_inner);
+        if !self.set_serving.load(Ordering::Acquire) {
             return Err("not serving yet\n".into());
         }
-        if self.disk_full.load(Ordering::Acquire) {
+        if self.set_disk_full.load(Ordering::Acquire) {
             return Err("the disk is full: this node acknowledges nothing until there is room\n".into());
         }
         // If the clock is wrong, report it first, because it can be the reason why there is no progress.
         if clock.is_wrong() {
             return Err(format!("the clock: {clock}\n"));
         }
-        if !self.is_led() {
+        if !self.has_quorum() {
             return Err("no leader with a majority: the answers are not getting fresher\n".into());
         }
         Ok("ready\n".into())
@@ -104,7 +104,7 @@ impl Readiness {
 }
 
 /// The data behind the endpoint.
-pub struct StatusPage {
+pub struct StatusServer {
     pub registry: Registry,
     pub readiness: Arc<Readiness>,
     pub metrics: Metrics,
@@ -112,7 +112,7 @@ pub struct StatusPage {
     pub dir: PathBuf,
 }
 
-impl StatusPage {
+impl StatusServer {
     /// Binds the port. The returned future serves until it is dropped, so the endpoint also works while the node stops.
     ///
     /// # Errors
@@ -120,44 +120,44 @@ impl StatusPage {
     pub async fn open(
         mut self,
         address: SocketAddr,
-        cluster: Peers,
+        cluster: RaftNode,
     ) -> Result<impl Future<Output = ()> + use<>, BindError> {
         let (readiness, dir) = (self.readiness.clone(), self.dir.clone());
-        let figures = move || Figures {
+        let stats = move || NodeStats {
             status: cluster.status(),
-            led: readiness.is_led(),
+            has_quorum: readiness.has_quorum(),
             ready: readiness.is_ready(),
             disk: rustix::fs::statvfs(&dir)
                 .ok()
                 .map(|disk| (disk.f_bavail * disk.f_frsize, disk.f_blocks * disk.f_frsize)),
             memory: cluster.store().stats(),
-            writes: cluster.writes(),
-            log_lines_lost: logging::lost(),
+            writes: cluster.write_stats(),
+            log_lines_lost: logging::dropped_lines(),
         };
-        self.registry.register_collector(Box::new(RaftCollector(Arc::new(figures))));
+        self.registry.register_collector(Box::new(RaftCollector(Arc::new(stats))));
         let listener = Listener::bind(address, Service::Status, LIMITS, self.metrics.clone()).await?;
         Ok(serve(listener, Arc::new(self)))
     }
 }
 
-async fn serve(listener: Listener, page: Arc<StatusPage>) {
+async fn serve(listener: Listener, server: Arc<StatusServer>) {
     let (_kept, never) = net::shutdown();
-    let connection = move |wire, _peer, shutdown| {
-        let page = page.clone();
+    let connection = move |stream, _peer, shutdown| {
+        let server = server.clone();
         async move {
-            let tally = Tally { service: Service::Status, metrics: page.metrics.clone() };
-            let answer = service_fn(move |request| {
-                let page = page.clone();
-                async move { Ok::<_, Infallible>(page.answer(&request)) }
+            let metrics = ConnectionMetrics { service: Service::Status, metrics: server.metrics.clone() };
+            let handler = service_fn(move |request| {
+                let server = server.clone();
+                async move { Ok::<_, Infallible>(server.respond(&request)) }
             });
-            net::http::converse(wire, answer, HTTP_LIMITS, &tally, shutdown).await;
+            net::http::serve_connection(stream, handler, HTTP_LIMITS, &metrics, shutdown).await;
         }
     };
-    listener.serve(Plain, never, connection).await;
+    listener.serve(PlainTcp, never, connection).await;
 }
 
-impl StatusPage {
-    fn answer(&self, request: &Request<Incoming>) -> Response<Full<Bytes>> {
+impl StatusServer {
+    fn respond(&self, request: &Request<Incoming>) -> Response<Full<Bytes>> {
         if !matches!(*request.method(), Method::GET | Method::HEAD) {
             return plain(StatusCode::METHOD_NOT_ALLOWED, "GET or HEAD\n");
         }
@@ -170,7 +170,7 @@ impl StatusPage {
                 }
             },
             "/healthz" => plain(StatusCode::OK, "alive\n"),
-            "/readyz" => match self.readiness.word() {
+            "/readyz" => match self.readiness.check() {
                 Ok(word) => with_type(StatusCode::OK, PLAIN, word.into()),
                 Err(word) => with_type(StatusCode::SERVICE_UNAVAILABLE, PLAIN, word.into()),
             },

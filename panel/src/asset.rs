@@ -1,36 +1,43 @@
-//! Style sheet, script and icons. They are part of the program. Their path contains a digest, so browsers can keep them for
-//! ever.
+//! Style sheet, script and icons, embedded in the binary. Their path contains a digest, so browsers can cache them
+//! for ever.
 
 use bytes::Bytes;
 use ring::digest::{SHA256, digest};
 use std::sync::LazyLock;
 
-/// How many octets of the digest the path contains.
-const NAME: usize = 6;
+/// How many bytes of the digest the path contains.
+const DIGEST_BYTES: usize = 6;
 
-/// A file of the panel.
+/// A static file.
 #[derive(Clone, Copy, Debug)]
 pub struct Asset {
     pub name: &'static str,
-    pub media: &'static str,
+    pub media_type: &'static str,
     pub text: &'static str,
 }
 
 pub const ASSETS: [Asset; 4] = [
-    Asset { name: "panel.css", media: "text/css; charset=utf-8", text: include_str!("../static/panel.css") },
+    Asset {
+        name: "panel.css",
+        media_type: "text/css; charset=utf-8",
+        text: include_str!("../static/panel.css"),
+    },
     Asset {
         name: "panel.js",
-        media: "text/javascript; charset=utf-8",
+        media_type: "text/javascript; charset=utf-8",
         text: include_str!("../static/panel.js"),
     },
-    Asset { name: "icons.svg", media: "image/svg+xml", text: include_str!("../static/icons.svg") },
-    Asset { name: "mark.svg", media: "image/svg+xml", text: include_str!("../static/mark.svg") },
+    Asset { name: "icons.svg", media_type: "image/svg+xml", text: include_str!("../static/icons.svg") },
+    Asset { name: "mark.svg", media_type: "image/svg+xml", text: include_str!("../static/mark.svg") },
 ];
 
 /// The digest of all files together.
 static VERSION: LazyLock<String> = LazyLock::new(|| {
     let all: String = ASSETS.iter().map(|asset| asset.text).collect();
-    digest(&SHA256, all.as_bytes()).as_ref()[..NAME].iter().map(|octet| format!("{octet:02x}")).collect()
+    digest(&SHA256, all.as_bytes()).as_ref()[..DIGEST_BYTES]
+        .iter()
+        .map(|byte| format!("{byte:02x}"))
+        .collect()
 });
 
 /// The path of a file.
@@ -38,10 +45,10 @@ pub fn url(name: &str) -> String {
     format!("/static/{}/{name}", *VERSION)
 }
 
-/// Finds a file by its name, if the version is the present one.
+/// Finds a file by its name, if the version is the current one.
 pub fn find(version: &str, name: &str) -> Option<(&'static str, Bytes)> {
     let asset = ASSETS.iter().find(|asset| asset.name == name && version == *VERSION)?;
-    Some((asset.media, Bytes::from_static(asset.text.as_bytes())))
+    Some((asset.media_type, Bytes::from_static(asset.text.as_bytes())))
 }
 
 #[cfg(test)]
@@ -49,8 +56,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn style_and_script_stay_light() {
-        let octets: usize = ASSETS[..2].iter().map(|asset| asset.text.len()).sum();
-        assert!(octets < 60_000, "{octets} octets");
+    fn css_and_js_stay_below_60_kb() {
+        let bytes: usize = ASSETS[..2].iter().map(|asset| asset.text.len()).sum();
+        assert!(bytes < 60_000, "{bytes} octets");
     }
 }

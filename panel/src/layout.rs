@@ -1,19 +1,19 @@
 //! The frame of every page: the bar, the menu, and how old the data is.
 
 use crate::{
-    ask::Ask,
+    components::{Alert, Icon, Inline, Line, Page, Severity, Shape},
+    i18n::{Texts, format_count},
     pages::{roles, verification},
-    part::{Bit, Icon, Line, Note, Page, Shape, Tone},
+    request::RequestContext,
     routes,
-    text::{Texts, count},
 };
 use askama::Template;
-use registry::{SvTrid, approval, disclosure, tld};
+use registry::{SvTrid, auth::approval, disclosure, tld};
 
-/// State time advances at least every second, so an older state is late.
-const FRESH_MS: i64 = 3000;
-/// Requests for data that the menu counts.
-const WAITING_MAX: usize = 100;
+/// State time advances at least every second, so an older state is stale.
+const STALE_AFTER_MS: i64 = 3000;
+/// The most disclosure requests that the menu counts.
+const QUEUE_COUNT_MAX: usize = 100;
 
 #[derive(Template)]
 #[template(path = "layout.html")]
@@ -21,47 +21,47 @@ struct Layout<'a> {
     texts: Texts,
     title: &'a str,
     page: &'a Page,
-    person: Option<Badge>,
-    below_brand: String,
+    user: Option<UserBadge>,
+    tagline: String,
     /// The text in the search field.
-    asked: &'a str,
-    fresh: Fresh,
-    menu: Vec<Group>,
+    search_text: &'a str,
+    freshness: FreshnessBadge,
+    menu: Vec<MenuGroup>,
     /// Confirms the change that led here.
-    done: Option<Note>,
+    confirmation: Option<Alert>,
 }
 
-struct Badge {
+struct UserBadge {
     name: String,
-    /// The person's registrar, or the role at the registry.
-    place: String,
+    /// The user's registrar, or the role at the registry.
+    affiliation: String,
 }
 
-struct Fresh {
+struct FreshnessBadge {
     shape: Shape,
     strong: String,
     text: String,
     title: String,
 }
 
-struct Group {
+struct MenuGroup {
     title: String,
-    items: Vec<Item>,
+    items: Vec<MenuItem>,
 }
 
-struct Item {
+struct MenuItem {
     href: &'static str,
     icon: &'static str,
     text: String,
-    is_here: bool,
+    is_current: bool,
     count: Option<String>,
-    is_hot: bool,
+    is_highlighted: bool,
 }
 
-/// Place, icon and path. The text is `menu-PLACE`. People see only the pages that they may open.
-type Entry = (&'static str, &'static str, &'static str);
+/// Key, icon and path. The label is the text `menu-KEY`. Users see only the pages that they may open.
+type MenuEntry = (&'static str, &'static str, &'static str);
 
-const STAFF: &[(&str, &[Entry])] = &[
+const STAFF_MENU: &[(&str, &[MenuEntry])] = &[
     ("", &[("overview", "home", "/")]),
     (
         "register",
@@ -96,7 +96,7 @@ const STAFF: &[(&str, &[Entry])] = &[
     ),
 ];
 
-const PORTAL: &[(&str, &[Entry])] = &[
+const PORTAL_MENU: &[(&str, &[MenuEntry])] = &[
     ("", &[("overview", "home", "/")]),
     (
         "portfolio",
@@ -122,79 +122,82 @@ const PORTAL: &[(&str, &[Entry])] = &[
     ),
 ];
 
-fn menu(ask: &Ask, page: &Page) -> Vec<Group> {
-    let all = if ask.is_staff() { STAFF } else { PORTAL };
-    let waiting = |place: &str| match place {
+fn menu(ctx: &RequestContext, page: &Page) -> Vec<MenuGroup> {
+    let all = if ctx.is_staff() { STAFF_MENU } else { PORTAL_MENU };
+    let waiting = |key: &str| match key {
         "messages" => {
-            let waiting = ask.site.kept.waiting(&ask.view, ask.registrar()?).ok().flatten()?;
+            let waiting = ctx.panel.cache.poll_head(&ctx.view, ctx.registrar()?).ok().flatten()?;
             Some(waiting.count)
         }
-        "approvals" => approval::waiting(&ask.view, ask.at()).ok().map(|all| all.len() as u64),
-        "disclosure" => disclosure::count_waiting(&ask.view, WAITING_MAX).ok().map(|waiting| waiting as u64),
+        "approvals" => approval::pending(&ctx.view, ctx.state_time()).ok().map(|all| all.len() as u64),
+        "disclosure" => disclosure::count_open(&ctx.view, QUEUE_COUNT_MAX).ok().map(|waiting| waiting as u64),
         _ => None,
     };
-    let item = |(place, icon, href): &Entry| {
-        let is_used = *place != "verification" || verification::is_used(ask);
-        (is_used && routes::may_see(ask, href)).then(|| Item {
+    let item = |(key, icon, href): &MenuEntry| {
+        let is_used = *key != "verification" || verification::is_enabled(ctx);
+        (is_used && routes::can_open(ctx, href)).then(|| MenuItem {
             href,
             icon,
-            text: ask.say(&format!("menu-{place}")),
-            is_here: page.place == *place,
-            count: waiting(place).filter(|number| *number > 0).map(count),
-            is_hot: *place == "approvals",
+            text: ctx.t(&format!("menu-{key}")),
+            is_current: page.menu_key == *key,
+            count: waiting(key).filter(|number| *number > 0).map(format_count),
+            is_highlighted: *key == "approvals",
         })
     };
-    let group = |(title, items): &(&str, &[Entry])| Group {
-        title: if title.is_empty() { String::new() } else { ask.say(&format!("group-{title}")) },
+    let group = |(title, items): &(&str, &[MenuEntry])| MenuGroup {
+        title: if title.is_empty() { String::new() } else { ctx.t(&format!("group-{title}")) },
         items: items.iter().filter_map(item).collect(),
     };
     all.iter().map(group).filter(|group| !group.items.is_empty()).collect()
 }
 
-fn fresh(ask: &Ask) -> Fresh {
-    let behind = ask.site.state.now().0 - ask.at().0;
-    let node = ask.tell("fresh-node", &[("node", ask.site.node.into())]);
-    let title = ask.say("fresh-title");
-    if behind < FRESH_MS {
-        return Fresh { shape: Shape::Dot, strong: ask.say("fresh-now"), text: node, title };
+fn freshness_badge(ctx: &RequestContext) -> FreshnessBadge {
+    let behind = ctx.panel.backend.now().0 - ctx.state_time().0;
+    let node = ctx.t_args("fresh-node", &[("node", ctx.panel.node.into())]);
+    let title = ctx.t("fresh-title");
+    if behind < STALE_AFTER_MS {
+        return FreshnessBadge { shape: Shape::Dot, strong: ctx.t("fresh-now"), text: node, title };
     }
-    let strong = ask.tell("fresh-behind", &[("span", ask.texts.span(behind).into())]);
-    Fresh { shape: Shape::Triangle, strong, text: node, title }
+    let strong = ctx.t_args("fresh-behind", &[("span", ctx.texts.duration(behind).into())]);
+    FreshnessBadge { shape: Shape::Triangle, strong, text: node, title }
 }
 
-/// Confirms the change that led to this page. Only its number comes from the address.
-fn done(ask: &Ask) -> Option<Note> {
-    let svtrid: SvTrid = ask.query.get("done").parse().ok()?;
-    Some(Note::new(Tone::Ok, Line::from(ask.say("done-note")).and(Bit::Code(svtrid.to_string()))))
+/// Confirms the change that led to this page. Only its svTRID comes from the URL.
+fn confirmation_alert(ctx: &RequestContext) -> Option<Alert> {
+    let svtrid: SvTrid = ctx.query.get("done").parse().ok()?;
+    Some(Alert::new(Severity::Ok, Line::from(ctx.t("done-note")).and(Inline::Code(svtrid.to_string()))))
 }
 
 /// The whole document.
-pub fn render(ask: &Ask, page: &Page) -> String {
-    let zones = || tld::all(&ask.view).unwrap_or_default();
-    let below_brand = match &ask.who {
-        Some(_) if !ask.is_staff() => ask.say("portal"),
-        _ => zones().iter().take(4).map(|(name, _)| format!(".{name}")).collect::<Vec<_>>().join(" "),
+pub fn render(ctx: &RequestContext, page: &Page) -> String {
+    let tlds = || tld::all(&ctx.view).unwrap_or_default();
+    let tagline = match &ctx.current_user {
+        Some(_) if !ctx.is_staff() => ctx.t("portal"),
+        _ => tlds().iter().take(4).map(|(name, _)| format!(".{name}")).collect::<Vec<_>>().join(" "),
     };
-    let badge = ask.who.as_ref().map(|who| Badge {
-        name: who.person.name.clone(),
-        place: match ask.registrar().and_then(|id| registry::registrar::by_id(&ask.view, id).ok().flatten()) {
+    let badge = ctx.current_user.as_ref().map(|current| UserBadge {
+        name: current.user.name.clone(),
+        affiliation: match ctx
+            .registrar()
+            .and_then(|id| registry::registrar::by_id(&ctx.view, id).ok().flatten())
+        {
             Some(registrar) => registrar.profile.name,
-            None => roles::name(ask, who.person.role).unwrap_or_default(),
+            None => roles::label(ctx, current.user.role).unwrap_or_default(),
         },
     });
     let layout = Layout {
-        texts: ask.texts,
+        texts: ctx.texts,
         title: &page.title,
         page,
-        menu: if badge.is_some() { menu(ask, page) } else { Vec::new() },
-        person: badge,
-        below_brand,
-        asked: if page.place == "search" { ask.query.get("q") } else { "" },
-        fresh: fresh(ask),
-        done: done(ask),
+        menu: if badge.is_some() { menu(ctx, page) } else { Vec::new() },
+        user: badge,
+        tagline,
+        search_text: if page.menu_key == "search" { ctx.query.get("q") } else { "" },
+        freshness: freshness_badge(ctx),
+        confirmation: confirmation_alert(ctx),
     };
-    layout.render().unwrap_or_else(|why| {
-        tracing::error!(%why, "a page could not be written");
+    layout.render().unwrap_or_else(|error| {
+        tracing::error!(%error, "a page could not be written");
         String::new()
     })
 }

@@ -1,34 +1,34 @@
 //! The control panel: the registry and its registrars in a browser.
 //!
-//! [`server`] finds out who sent a request, and [`routes`] which permission its page needs. Each page is a file in `pages`.
-//! `part` and `templates/` define how it looks. Every change goes through [`plan`], or [`batch`] for many names.
+//! [`server`] authenticates a request, and [`routes`] says which permission its page needs. Each page is a file in `pages`.
+//! `components` and `templates/` define how it looks. Every change goes through `preview`, or `bulk_preview` for many domains.
 //!
 //! Pages work without scripts. All texts are in `lang/`. The rules of the registry are in `registry`, not here.
 
-mod ask;
 mod asset;
-mod batch;
-mod door;
-mod expiries;
-mod export;
-mod guard;
-mod guesses;
+mod auth;
+mod bulk_preview;
+mod components;
+mod context;
+mod csv_export;
+mod effects;
+mod error;
+mod error_text;
+mod expiry_counts;
+mod i18n;
 mod layout;
+mod name_list;
 mod pages;
-mod part;
-mod particulars;
-mod pasted;
-mod plan;
-mod problem;
-mod refuse;
-mod reply;
+mod preview;
+mod request;
+mod response;
 pub mod routes;
-mod sealed;
+mod sealed_field;
 pub mod server;
-mod service;
-mod site;
-mod text;
-mod tries;
+mod verification_callback;
 
+pub use context::{
+    BoxFuture, ClusterControl, ClusterHealth, DynBackend, ElectionRecord, MemberHealth, PanelContext,
+    PanelMemory,
+};
 pub use server::{app, serve};
-pub use site::{Cluster, Election, Health, Later, Member, Memory, Site, State};

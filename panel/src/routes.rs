@@ -1,21 +1,23 @@
 //! Every page of the panel, with the permission that it needs. A route without one does not compile. The registry checks
-//! permissions again when a change is carried out.
+//! permissions again when a command is executed.
 
 use crate::{
-    ask::Ask,
-    batch, door,
+    auth::login,
+    bulk_preview,
+    context::BoxFuture,
+    error::PageError,
     pages::{
-        access, account, approvals, cluster, contacts, desk, disclosure, domains, drafts, drills, epp,
-        holder, holder_log, hosts, invoices, journal, me, messages, overview, people, policy, prices,
-        profile, registrars, request_api, requesters, reserved, roles, search, transfers, verification,
-        zones,
+        account_statement, approvals, cluster, contacts, disclosure_api, disclosure_log, disclosure_queue,
+        disclosure_request, domains, drills, email_confirmation, epp_log, hosts, invoices, journal,
+        my_account, overview, policy_drafts, poll_messages, prices, published_policy, registrar_access,
+        registrar_profile, registrars, requester_accounts, reserved_names, roles, search, tlds, transfers,
+        users, verification,
     },
-    plan,
-    problem::Problem,
-    reply::Answer,
-    site::Later,
+    preview,
+    request::RequestContext,
+    response::PageResult,
 };
-use registry::person::Permission::{self, *};
+use registry::auth::Permission::{self, *};
 use std::{future::Future, sync::LazyLock};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,79 +28,84 @@ pub enum Method {
 
 /// Who may open a page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Needs {
-    /// A page for people without an account. No session is looked at, and its path is secret: it may be a link from a mail.
+pub enum RouteAccess {
+    /// A page for visitors without an account. No session is looked up, and the path is secret: it may be a mailed link.
     Public,
-    Nothing,
-    /// Nothing in the browser: a program shows its own token, and gets JSON.
+    Anyone,
+    /// For API clients, which send their own bearer token and get JSON.
     Token,
-    LogIn,
-    /// All of the registry's people.
-    Registry,
-    May(Permission),
+    LoggedIn,
+    /// Every staff member.
+    AnyStaff,
+    Requires(Permission),
     /// One of these permissions.
     Either(Permission, Permission),
-    /// The same, for the registry's people only.
+    /// This permission, for staff only.
     Staff(Permission),
-    /// The same, for registrars' people only.
+    /// This permission, for registrars' users only.
     Portal(Permission),
 }
 
-impl From<Permission> for Needs {
-    fn from(permission: Permission) -> Needs {
-        Needs::May(permission)
+impl From<Permission> for RouteAccess {
+    fn from(permission: Permission) -> RouteAccess {
+        RouteAccess::Requires(permission)
     }
 }
 
-impl Needs {
+impl RouteAccess {
     /// # Errors
     /// Nobody is logged in, or the role does not allow it.
-    pub fn met(self, ask: &Ask) -> Result<(), Problem> {
-        let (permission, place) = match self {
-            Needs::Nothing | Needs::Public | Needs::Token => return Ok(()),
-            Needs::LogIn => return ask.who().map(|_| ()),
-            Needs::Registry => {
-                ask.who()?;
-                return if ask.is_staff() { Ok(()) } else { Err(Problem::Forbidden) };
+    pub fn check(self, ctx: &RequestContext) -> Result<(), PageError> {
+        let (permission, is_audience) = match self {
+            RouteAccess::Anyone | RouteAccess::Public | RouteAccess::Token => return Ok(()),
+            RouteAccess::LoggedIn => return ctx.current_user().map(|_| ()),
+            RouteAccess::AnyStaff => {
+                ctx.current_user()?;
+                return if ctx.is_staff() { Ok(()) } else { Err(PageError::Forbidden) };
             }
-            Needs::May(permission) => (permission, true),
-            Needs::Either(one, other) => (if ask.may(one) { one } else { other }, true),
-            Needs::Staff(permission) => (permission, ask.is_staff()),
-            Needs::Portal(permission) => (permission, ask.registrar().is_some()),
+            RouteAccess::Requires(permission) => (permission, true),
+            RouteAccess::Either(one, other) => (if ctx.has_permission(one) { one } else { other }, true),
+            RouteAccess::Staff(permission) => (permission, ctx.is_staff()),
+            RouteAccess::Portal(permission) => (permission, ctx.registrar().is_some()),
         };
-        ask.who()?;
-        if ask.may(permission) && place { Ok(()) } else { Err(Problem::Forbidden) }
+        ctx.current_user()?;
+        if ctx.has_permission(permission) && is_audience { Ok(()) } else { Err(PageError::Forbidden) }
     }
 }
 
-type Handler = Box<dyn Fn(Ask) -> Later<'static, Answer> + Send + Sync>;
+type Handler = Box<dyn Fn(RequestContext) -> BoxFuture<'static, PageResult> + Send + Sync>;
 
 pub struct Route {
     pub method: Method,
     pub path: &'static str,
-    pub needs: Needs,
+    pub access: RouteAccess,
     pub handler: Handler,
 }
 
-fn route<F>(method: Method, path: &'static str, needs: impl Into<Needs>, handler: fn(Ask) -> F) -> Route
+fn route<F>(
+    method: Method,
+    path: &'static str,
+    access: impl Into<RouteAccess>,
+    handler: fn(RequestContext) -> F,
+) -> Route
 where
-    F: Future<Output = Answer> + Send + 'static,
+    F: Future<Output = PageResult> + Send + 'static,
 {
-    Route { method, path, needs: needs.into(), handler: Box::new(move |ask| Box::pin(handler(ask))) }
+    Route { method, path, access: access.into(), handler: Box::new(move |ctx| Box::pin(handler(ctx))) }
 }
 
-fn get<F>(path: &'static str, needs: impl Into<Needs>, handler: fn(Ask) -> F) -> Route
+fn get<F>(path: &'static str, access: impl Into<RouteAccess>, handler: fn(RequestContext) -> F) -> Route
 where
-    F: Future<Output = Answer> + Send + 'static,
+    F: Future<Output = PageResult> + Send + 'static,
 {
-    route(Method::Get, path, needs, handler)
+    route(Method::Get, path, access, handler)
 }
 
-fn post<F>(path: &'static str, needs: impl Into<Needs>, handler: fn(Ask) -> F) -> Route
+fn post<F>(path: &'static str, access: impl Into<RouteAccess>, handler: fn(RequestContext) -> F) -> Route
 where
-    F: Future<Output = Answer> + Send + 'static,
+    F: Future<Output = PageResult> + Send + 'static,
 {
-    route(Method::Post, path, needs, handler)
+    route(Method::Post, path, access, handler)
 }
 
 static ROUTES: LazyLock<Vec<Route>> = LazyLock::new(routes);
@@ -107,31 +114,31 @@ pub fn all() -> &'static [Route] {
     &ROUTES
 }
 
-/// Whether the reader may open a page. Menus and pages link to no others.
-pub fn may_see(ask: &Ask, path: &str) -> bool {
+/// Whether the user may open a page. Menus and pages link to no others.
+pub fn can_open(ctx: &RequestContext, path: &str) -> bool {
     let route = all().iter().find(|route| route.path == path && route.method == Method::Get);
-    route.is_some_and(|route| route.needs.met(ask).is_ok())
+    route.is_some_and(|route| route.access.check(ctx).is_ok())
 }
 
 #[rustfmt::skip]
 fn routes() -> Vec<Route> {
-    use Needs::{Either, LogIn, Nothing, Portal, Public, Registry, Staff, Token};
+    use RouteAccess::{Either, LoggedIn, Anyone, Portal, Public, AnyStaff, Staff, Token};
     vec![
-        get("/verify/{link}", Public, holder::show),
-        post("/verify/{link}", Public, holder::answer),
-        get("/login", Nothing, door::name),
-        post("/login", Nothing, door::enter),
-        post("/logout", LogIn, door::leave),
-        post("/prove", LogIn, door::prove),
-        get("/me", LogIn, me::show),
-        post("/me/sessions", LogIn, me::end_session),
-        post("/me/secrets", LogIn, me::secrets),
-        // every change goes through here, after the person has read its plan
-        post("/apply", LogIn, plan::apply),
-        post("/apply-all", LogIn, batch::apply),
+        get("/verify/{link}", Public, email_confirmation::show),
+        post("/verify/{link}", Public, email_confirmation::submit),
+        get("/login", Anyone, login::show),
+        post("/login", Anyone, login::login),
+        post("/logout", LoggedIn, login::logout),
+        post("/prove", LoggedIn, login::step_up),
+        get("/me", LoggedIn, my_account::show),
+        post("/me/sessions", LoggedIn, my_account::end_all_sessions),
+        post("/me/secrets", LoggedIn, my_account::change_credentials),
+        // every change goes through here, after the user has seen its preview
+        post("/apply", LoggedIn, preview::apply),
+        post("/apply-all", LoggedIn, bulk_preview::apply),
 
-        get("/", LogIn, overview::show),
-        get("/search", LogIn, search::find),
+        get("/", LoggedIn, overview::show),
+        get("/search", LoggedIn, search::show),
 
         get("/domains", DomainRead, domains::list),
         get("/domains/new", Portal(DomainWrite), domains::new),
@@ -139,7 +146,7 @@ fn routes() -> Vec<Route> {
         get("/domains/{name}", DomainRead, domains::show),
         get("/domains/{name}/history", DomainRead, domains::history),
         get("/domains/{name}/{act}", DomainRead, domains::form),
-        post("/domains/{name}/{act}", DomainRead, domains::act),
+        post("/domains/{name}/{act}", DomainRead, domains::submit),
         get("/bulk", Either(DomainWrite, DomainHold), domains::many),
         post("/bulk", Either(DomainWrite, DomainHold), domains::act_on_many),
         get("/transfers", DomainRead, transfers::list),
@@ -151,12 +158,12 @@ fn routes() -> Vec<Route> {
         get("/contacts/{handle}", ContactRead, contacts::show),
         get("/contacts/{handle}/update", ContactWrite, contacts::edit),
         post("/contacts/{handle}/update", ContactWrite, contacts::update),
-        post("/contacts/{handle}/look", Staff(ContactReveal), contacts::look),
+        post("/contacts/{handle}/look", Staff(ContactReveal), contacts::reveal),
         post("/contacts/{handle}/delete", ContactWrite, contacts::delete),
         get("/verification", VerificationRead, verification::list),
-        post("/contacts/{handle}/judge", Staff(VerificationJudge), verification::judge),
+        post("/contacts/{handle}/judge", Staff(VerificationJudge), verification::review),
         post("/contacts/{handle}/case", Staff(VerificationRead), verification::decide),
-        post("/domains/{name}/verification", Staff(VerificationJudge), verification::open),
+        post("/domains/{name}/verification", Staff(VerificationJudge), verification::open_case),
 
         get("/hosts", DomainRead, hosts::list),
         get("/hosts/new", Portal(DomainWrite), hosts::new),
@@ -166,14 +173,14 @@ fn routes() -> Vec<Route> {
         post("/hosts/{name}/update", DomainWrite, hosts::update),
         post("/hosts/{name}/delete", DomainWrite, hosts::delete),
 
-        get("/messages", Portal(DomainRead), messages::show),
-        post("/messages", Portal(DomainWrite), messages::acknowledge),
-        get("/epp", EppRead, epp::list),
-        get("/access", Portal(RegistrarRead), access::show),
-        post("/access", Portal(RegistrarAccess), access::change),
-        post("/access/password", Portal(RegistrarAccess), access::password),
+        get("/messages", Portal(DomainRead), poll_messages::show),
+        post("/messages", Portal(DomainWrite), poll_messages::acknowledge),
+        get("/epp", EppRead, epp_log::list),
+        get("/access", Portal(RegistrarRead), registrar_access::show),
+        post("/access", Portal(RegistrarAccess), registrar_access::update),
+        post("/access/password", Portal(RegistrarAccess), registrar_access::change_password),
 
-        get("/account", Portal(AccountRead), account::show),
+        get("/account", Portal(AccountRead), account_statement::show),
         get("/invoices", AccountRead, invoices::list),
         get("/invoices/{id}", AccountRead, invoices::show),
         get("/prices", RulesRead, prices::list),
@@ -182,74 +189,74 @@ fn routes() -> Vec<Route> {
         get("/registrars/new", Staff(RegistrarManage), registrars::new),
         post("/registrars/new", Staff(RegistrarManage), registrars::create),
         get("/registrars/{handle}", RegistrarRead, registrars::show),
-        get("/registrars/{handle}/account", Staff(AccountRead), account::of_registrar),
-        post("/registrars/{handle}/account", Staff(AccountCredit), account::change),
-        get("/registrars/{handle}/update", Staff(RegistrarManage), profile::edit),
-        post("/registrars/{handle}/update", Staff(RegistrarManage), profile::update),
-        post("/registrars/{handle}/billing", Staff(RegistrarManage), profile::billing),
-        post("/registrars/{handle}/password", Staff(RegistrarAccess), profile::change_password),
+        get("/registrars/{handle}/account", Staff(AccountRead), account_statement::show_for_registrar),
+        post("/registrars/{handle}/account", Staff(AccountCredit), account_statement::change),
+        get("/registrars/{handle}/update", Staff(RegistrarManage), registrar_profile::edit),
+        post("/registrars/{handle}/update", Staff(RegistrarManage), registrar_profile::update),
+        post("/registrars/{handle}/billing", Staff(RegistrarManage), registrar_profile::update_billing),
+        post("/registrars/{handle}/password", Staff(RegistrarAccess), registrar_profile::change_password),
         post("/registrars/{handle}/suspend", Staff(RegistrarManage), registrars::suspend),
         post("/registrars/{handle}/resume", Staff(RegistrarManage), registrars::resume),
-        post("/registrars/{handle}/trust", Staff(RegistrarManage), registrars::accept_proofs),
-        post("/registrars/{handle}/decline", Staff(RegistrarManage), registrars::decline_proofs),
-        post("/registrars/{handle}/tolerant", Staff(RegistrarManage), registrars::tolerant),
-        post("/registrars/{handle}/strict", Staff(RegistrarManage), registrars::strict),
-        post("/registrars/{handle}/distrust", Staff(VerificationHold), registrars::distrust),
+        post("/registrars/{handle}/trust", Staff(RegistrarManage), registrars::accept_attestations),
+        post("/registrars/{handle}/decline", Staff(RegistrarManage), registrars::decline_attestations),
+        post("/registrars/{handle}/tolerant", Staff(RegistrarManage), registrars::enable_tolerance),
+        post("/registrars/{handle}/strict", Staff(RegistrarManage), registrars::disable_tolerance),
+        post("/registrars/{handle}/distrust", Staff(VerificationHold), registrars::revoke_attestations),
 
-        get("/zones", RulesRead, zones::list),
-        get("/zones/{zone}", RulesRead, zones::show),
-        get("/zones/{zone}/rules", Staff(RulesDraft), drafts::rules),
-        post("/zones/{zone}/rules", Staff(RulesDraft), drafts::save_rules),
-        get("/zones/{zone}/prices", Staff(RulesDraft), drafts::prices),
-        post("/zones/{zone}/prices", Staff(RulesDraft), drafts::save_prices),
-        get("/zones/{zone}/promotion", Staff(RulesDraft), drafts::promotion),
-        post("/zones/{zone}/promotion", Staff(RulesDraft), drafts::add_promotion),
-        get("/zones/{zone}/phase", Staff(RulesDraft), drafts::phase),
-        post("/zones/{zone}/phase", Staff(RulesDraft), drafts::add_phase),
-        get("/drafts", Staff(RulesRead), drafts::list),
-        get("/drafts/{id}", Staff(RulesRead), drafts::show),
-        post("/drafts/{id}", Staff(RulesDraft), drafts::discard),
-        get("/reserved", Staff(RulesRead), reserved::list),
-        post("/reserved", Staff(RulesDraft), reserved::change),
+        get("/zones", RulesRead, tlds::list),
+        get("/zones/{zone}", RulesRead, tlds::show),
+        get("/zones/{zone}/rules", Staff(RulesDraft), policy_drafts::rules),
+        post("/zones/{zone}/rules", Staff(RulesDraft), policy_drafts::save_rules),
+        get("/zones/{zone}/prices", Staff(RulesDraft), policy_drafts::prices),
+        post("/zones/{zone}/prices", Staff(RulesDraft), policy_drafts::save_prices),
+        get("/zones/{zone}/promotion", Staff(RulesDraft), policy_drafts::promotion_form),
+        post("/zones/{zone}/promotion", Staff(RulesDraft), policy_drafts::add_promotion),
+        get("/zones/{zone}/phase", Staff(RulesDraft), policy_drafts::phase_form),
+        post("/zones/{zone}/phase", Staff(RulesDraft), policy_drafts::add_phase),
+        get("/drafts", Staff(RulesRead), policy_drafts::list),
+        get("/drafts/{id}", Staff(RulesRead), policy_drafts::show),
+        post("/drafts/{id}", Staff(RulesDraft), policy_drafts::discard),
+        get("/reserved", Staff(RulesRead), reserved_names::list),
+        post("/reserved", Staff(RulesDraft), reserved_names::change),
 
         get("/cluster", ClusterRead, cluster::show),
-        get("/cluster/leader", ClusterOperate, cluster::leader),
-        post("/cluster/leader", ClusterOperate, cluster::move_leader),
-        get("/cluster/drill", ClusterDrill, drills::plan),
+        get("/cluster/leader", ClusterOperate, cluster::preview_leader_transfer),
+        post("/cluster/leader", ClusterOperate, cluster::transfer_leadership),
+        get("/cluster/drill", ClusterDrill, drills::show_preview),
         post("/cluster/drill", ClusterDrill, drills::start),
         get("/journal", AuditRead, journal::list),
-        get("/approvals", Registry, approvals::list),
-        get("/approvals/{id}", Registry, approvals::show),
-        post("/approvals/{id}", Registry, approvals::decide),
-        get("/disclosure", Staff(DisclosureRead), desk::list),
-        post("/disclosure", Token, request_api::take),
-        get("/disclosure/new", Public, disclosure::new),
-        post("/disclosure/new", Public, disclosure::ask),
-        get("/disclosure/r/{link}", Public, disclosure::status),
-        post("/disclosure/r/{link}", Public, disclosure::act),
-        get("/disclosure/{id}", Staff(DisclosureRead), desk::show),
-        post("/disclosure/{id}/look", Staff(DisclosurePropose), desk::look),
-        post("/disclosure/{id}/propose", Staff(DisclosurePropose), desk::propose),
-        post("/disclosure/{id}/approve", Staff(DisclosureApprove), desk::approve),
-        get("/requesters", Staff(DisclosureRead), requesters::list),
-        get("/requesters/new", Staff(DisclosureApprove), requesters::new),
-        post("/requesters/new", Staff(DisclosureApprove), requesters::open),
-        get("/requesters/{id}/change", Staff(DisclosureApprove), requesters::edit),
-        post("/requesters/{id}/change", Staff(DisclosureApprove), requesters::change),
-        get("/holder/{link}", Public, holder_log::show),
-        post("/holder/{link}", Public, holder_log::answer),
-        get("/policy/{zone}", Public, policy::show),
-        get("/people", PersonRead, people::list),
-        get("/people/new", PersonManage, people::new),
-        post("/people/new", PersonManage, people::add),
-        get("/people/{name}", PersonRead, people::show),
-        post("/people/{name}/role", PersonManage, people::role_change),
-        post("/people/{name}/secrets", PersonManage, people::secrets),
-        post("/people/{name}/remove", PersonManage, people::remove),
-        get("/roles", Staff(PersonRead), roles::list),
-        get("/roles/new", Staff(PersonManage), roles::new),
-        post("/roles/new", Staff(PersonManage), roles::add),
-        get("/roles/{name}", Staff(PersonRead), roles::show),
-        post("/roles/{name}", Staff(PersonManage), roles::change),
+        get("/approvals", AnyStaff, approvals::list),
+        get("/approvals/{id}", AnyStaff, approvals::show),
+        post("/approvals/{id}", AnyStaff, approvals::decide),
+        get("/disclosure", Staff(DisclosureRead), disclosure_queue::list),
+        post("/disclosure", Token, disclosure_api::create),
+        get("/disclosure/new", Public, disclosure_request::new),
+        post("/disclosure/new", Public, disclosure_request::create),
+        get("/disclosure/r/{link}", Public, disclosure_request::status),
+        post("/disclosure/r/{link}", Public, disclosure_request::confirm_or_collect),
+        get("/disclosure/{id}", Staff(DisclosureRead), disclosure_queue::show),
+        post("/disclosure/{id}/look", Staff(DisclosurePropose), disclosure_queue::reveal),
+        post("/disclosure/{id}/propose", Staff(DisclosurePropose), disclosure_queue::propose),
+        post("/disclosure/{id}/approve", Staff(DisclosureApprove), disclosure_queue::approve),
+        get("/requesters", Staff(DisclosureRead), requester_accounts::list),
+        get("/requesters/new", Staff(DisclosureApprove), requester_accounts::new),
+        post("/requesters/new", Staff(DisclosureApprove), requester_accounts::create),
+        get("/requesters/{id}/change", Staff(DisclosureApprove), requester_accounts::edit),
+        post("/requesters/{id}/change", Staff(DisclosureApprove), requester_accounts::change),
+        get("/holder/{link}", Public, disclosure_log::show),
+        post("/holder/{link}", Public, disclosure_log::submit_objection),
+        get("/policy/{zone}", Public, published_policy::show),
+        get("/people", UserRead, users::list),
+        get("/people/new", UserManage, users::new),
+        post("/people/new", UserManage, users::add),
+        get("/people/{name}", UserRead, users::show),
+        post("/people/{name}/role", UserManage, users::change_role),
+        post("/people/{name}/secrets", UserManage, users::change_credentials),
+        post("/people/{name}/remove", UserManage, users::remove),
+        get("/roles", Staff(UserRead), roles::list),
+        get("/roles/new", Staff(UserManage), roles::new),
+        post("/roles/new", Staff(UserManage), roles::add),
+        get("/roles/{name}", Staff(UserRead), roles::show),
+        post("/roles/{name}", Staff(UserManage), roles::change),
     ]
 }

@@ -1,14 +1,17 @@
-//! Handles requests: finds out who sent them, checks permissions, and sends the page.
+//! The HTTP server: authenticates requests, checks permissions, and renders responses.
 
 use crate::{
-    ask::{Ask, Fields, Who},
-    asset, guard, layout,
-    problem::Problem,
-    reply::{Answer, Reply},
-    routes::{self, Method, Needs, Route},
-    service,
-    site::Site,
-    text::Texts,
+    asset,
+    auth::csrf,
+    context::PanelContext,
+    error::PageError,
+    i18n::Texts,
+    layout,
+    request::{CurrentUser, Params, RequestContext},
+    response::{PageResponse, PageResult},
+    routes,
+    routes::{Method, Route, RouteAccess},
+    verification_callback,
 };
 use axum::{
     Extension, Router,
@@ -22,194 +25,194 @@ use hyper::service::Service as _;
 use hyper_util::service::TowerToHyperService;
 use net::{
     Listener, Metrics, Service, Shutdown, Tls,
-    http::{HttpLimits, Tally, converse},
+    http::{ConnectionMetrics, HttpLimits, serve_connection},
 };
-use registry::{Freshness, Verb, person};
+use registry::{Command, Freshness, auth};
 use std::{convert::Infallible, net::IpAddr, sync::Arc, time::Duration};
 use storage::Read;
 
 /// `__Host-` limits the cookie to this host and to TLS.
 pub const COOKIE: &str = "__Host-s";
-/// The largest form, in octets.
-const FORM_MAX: usize = 256 << 10;
+/// The largest form, in bytes.
+const FORM_BYTES_MAX: usize = 256 << 10;
 /// A node that is further behind may not know that a session has ended, so it accepts none.
 const LAG_MAX_MS: i64 = 30_000;
 
 const HTTP_LIMITS: HttpLimits = HttpLimits {
-    head: Duration::from_secs(60),
-    head_octets: 32 << 10,
+    head_timeout: Duration::from_secs(60),
+    head_bytes: 32 << 10,
     headers: 64,
-    answer: Duration::from_secs(30),
-    connection: Duration::from_secs(3600),
-    ending: Duration::from_secs(10),
+    write_timeout: Duration::from_secs(30),
+    max_age: Duration::from_secs(3600),
+    close_timeout: Duration::from_secs(10),
 };
 
 /// The address of the client.
 #[derive(Clone, Copy, Debug)]
-pub struct Peer(pub IpAddr);
+pub struct PeerAddress(pub IpAddr);
 
 /// Serves the panel until the shutdown is requested.
-pub async fn serve(listener: Listener, tls: Tls, shutdown: Shutdown, site: Site, metrics: Metrics) {
-    let app = TowerToHyperService::new(app(Arc::new(site)));
-    let connection = move |wire, peer: net::Peer, shutdown| {
+pub async fn serve(listener: Listener, tls: Tls, shutdown: Shutdown, panel: PanelContext, metrics: Metrics) {
+    let app = TowerToHyperService::new(app(Arc::new(panel)));
+    let connection = move |stream, peer: net::Peer, shutdown| {
         let (app, metrics) = (app.clone(), metrics.clone());
         async move {
-            let tally = Tally { service: Service::Panel, metrics };
+            let connection_metrics = ConnectionMetrics { service: Service::Panel, metrics };
             let answer =
                 hyper::service::service_fn(move |mut request: hyper::Request<hyper::body::Incoming>| {
-                    request.extensions_mut().insert(Peer(peer.address.ip()));
+                    request.extensions_mut().insert(PeerAddress(peer.address.ip()));
                     app.call(request)
                 });
-            converse(wire, answer, HTTP_LIMITS, &tally, shutdown).await;
+            serve_connection(stream, answer, HTTP_LIMITS, &connection_metrics, shutdown).await;
         }
     };
     listener.serve(tls, shutdown, connection).await;
 }
 
 /// All pages, and the files that they need.
-pub fn app(site: Arc<Site>) -> Router {
-    let mut router = Router::new().route("/static/{version}/{name}", get(file));
+pub fn app(panel: Arc<PanelContext>) -> Router {
+    let mut router = Router::new().route("/static/{version}/{name}", get(serve_asset));
     for route in routes::all() {
         let filter = match route.method {
             Method::Get => MethodFilter::GET,
             Method::Post => MethodFilter::POST,
         };
-        let site = site.clone();
+        let panel = panel.clone();
         let handler = move |params: RawPathParams, request: Request| {
             let path = params.iter().map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
-            handle(site.clone(), Some(route), Fields(path), request)
+            handle(panel.clone(), Some(route), Params(path), request)
         };
         router = router.route(route.path, on(filter, handler));
     }
-    let answered = site.clone();
-    let results = move |peer: Option<Extension<Peer>>, headers: HeaderMap, body: Bytes| {
+    let callback_panel = panel.clone();
+    let callback = move |peer: Option<Extension<PeerAddress>>, headers: HeaderMap, body: Bytes| {
         let peer = peer.map_or(IpAddr::from([127, 0, 0, 1]), |Extension(peer)| peer.0);
-        service::answer(answered.clone(), peer, headers, body)
+        verification_callback::handle(callback_panel.clone(), peer, headers, body)
     };
-    router = router.route("/service/answer", post(results));
-    let elsewhere = move |request: Request| handle(site.clone(), None, Fields::default(), request);
-    router.fallback(elsewhere).layer(DefaultBodyLimit::max(FORM_MAX))
+    router = router.route("/service/answer", post(callback));
+    let fallback = move |request: Request| handle(panel.clone(), None, Params::default(), request);
+    router.fallback(fallback).layer(DefaultBodyLimit::max(FORM_BYTES_MAX))
 }
 
-async fn file(Path((version, name)): Path<(String, String)>) -> Response<Body> {
-    let Some((media, octets)) = asset::find(&version, &name) else {
-        return plain(StatusCode::NOT_FOUND, "there is no such file");
+async fn serve_asset(Path((version, name)): Path<(String, String)>) -> Response<Body> {
+    let Some((media_type, bytes)) = asset::find(&version, &name) else {
+        return text_response(StatusCode::NOT_FOUND, "there is no such file");
     };
-    let mut response = Response::new(Body::from(octets));
-    guard::protect(response.headers_mut(), true);
-    response.headers_mut().insert(header::CONTENT_TYPE, HeaderValue::from_static(media));
+    let mut response = Response::new(Body::from(bytes));
+    csrf::add_security_headers(response.headers_mut(), true);
+    response.headers_mut().insert(header::CONTENT_TYPE, HeaderValue::from_static(media_type));
     response
 }
 
 async fn handle(
-    site: Arc<Site>,
+    panel: Arc<PanelContext>,
     route: Option<&'static Route>,
-    path: Fields,
+    path: Params,
     request: Request,
 ) -> Result<Response<Body>, Infallible> {
     let (parts, body) = request.into_parts();
     // browsers send no token by themselves, so no other site can use one
-    let is_program = route.is_some_and(|route| route.needs == Needs::Token);
-    let is_own = is_program || guard::is_own(&parts.method, &parts.headers);
-    let form = match parts.method == axum::http::Method::POST && is_own {
-        true if is_program => whole(body).await,
-        true => fields(&parts, body).await,
-        false => Some(Fields::default()),
+    let is_api = route.is_some_and(|route| route.access == RouteAccess::Token);
+    let is_trusted = is_api || csrf::is_same_origin(&parts.method, &parts.headers);
+    let form = match parts.method == axum::http::Method::POST && is_trusted {
+        true if is_api => read_raw_body(body).await,
+        true => read_form(&parts, body).await,
+        false => Some(Params::default()),
     };
     let Some(form) = form else {
-        return Ok(plain(StatusCode::BAD_REQUEST, "this is no form, or it is too long"));
+        return Ok(text_response(StatusCode::BAD_REQUEST, "this is no form, or it is too long"));
     };
-    let is_public = route.is_some_and(|route| route.needs == Needs::Public);
-    let ask = match read(site, &parts, (path, is_public), form).await {
-        Ok(ask) => ask,
-        Err(why) => return Ok(plain(StatusCode::SERVICE_UNAVAILABLE, &why)),
+    let is_public = route.is_some_and(|route| route.access == RouteAccess::Public);
+    let ctx = match build_context(panel, &parts, (path, is_public), form).await {
+        Ok(ctx) => ctx,
+        Err(message) => return Ok(text_response(StatusCode::SERVICE_UNAVAILABLE, &message)),
     };
     let answer = match route {
-        _ if !is_own => Err(Problem::Foreign),
-        None if ask.who.is_none() => Err(Problem::LogIn),
-        None => Err(Problem::Missing),
-        Some(route) => match route.needs.met(&ask) {
-            Ok(()) => (route.handler)(ask.clone()).await,
-            Err(problem) => Err(problem),
+        _ if !is_trusted => Err(PageError::CrossSite),
+        None if ctx.current_user.is_none() => Err(PageError::Unauthenticated),
+        None => Err(PageError::NotFound),
+        Some(route) => match route.access.check(&ctx) {
+            Ok(()) => (route.handler)(ctx.clone()).await,
+            Err(error) => Err(error),
         },
     };
-    Ok(respond(&ask, answer))
+    Ok(respond(&ctx, answer))
 }
 
-/// The body of a program's request, as a field without a name.
-async fn whole(body: Body) -> Option<Fields> {
-    let octets = axum::body::to_bytes(body, FORM_MAX).await.ok()?;
-    Some(Fields(vec![(String::new(), String::from_utf8(octets.into()).ok()?)]))
+/// The body of an API request, as a field without a name.
+async fn read_raw_body(body: Body) -> Option<Params> {
+    let bytes = axum::body::to_bytes(body, FORM_BYTES_MAX).await.ok()?;
+    Some(Params(vec![(String::new(), String::from_utf8(bytes.into()).ok()?)]))
 }
 
-async fn fields(parts: &Parts, body: Body) -> Option<Fields> {
+async fn read_form(parts: &Parts, body: Body) -> Option<Params> {
     let mut request = Request::new(body);
     *request.method_mut() = parts.method.clone();
     *request.headers_mut() = parts.headers.clone();
     *request.extensions_mut() = parts.extensions.clone();
-    Form::<Vec<(String, String)>>::from_request(request, &()).await.ok().map(|Form(fields)| Fields(fields))
+    Form::<Vec<(String, String)>>::from_request(request, &()).await.ok().map(|Form(fields)| Params(fields))
 }
 
 /// # Errors
 /// This node can't read its state.
-async fn read(
-    site: Arc<Site>,
+async fn build_context(
+    panel: Arc<PanelContext>,
     parts: &Parts,
-    (path, is_public): (Fields, bool),
-    form: Fields,
-) -> Result<Ask, String> {
-    let view = site.state.view(Freshness::Local).await.map_err(|why| why.to_string())?;
+    (path, is_public): (Params, bool),
+    form: Params,
+) -> Result<RequestContext, String> {
+    let view = panel.backend.view(Freshness::Local).await.map_err(|message| message.to_string())?;
     let text = |name| parts.headers.get(name).and_then(|value: &HeaderValue| value.to_str().ok());
-    let now = site.state.now();
+    let now = panel.backend.now();
     let is_behind = now.0 - view.header().state_time > LAG_MAX_MS;
-    let token =
-        cookie(&parts.headers).filter(|_| !is_behind && !is_public).map(|secret| person::token(&secret));
-    let found = token.map(|token| {
-        Ok::<_, String>((token, person::session(&view, &token, now).map_err(|e| e.to_string())?))
-    });
-    let who = match found.transpose()? {
-        Some((token, Some((person, session)))) => {
-            let permissions = person::permissions(&view, person.role).map_err(|e| e.to_string())?;
-            Some(Who { person, permissions, session, token })
+    let token = session_secret(&parts.headers)
+        .filter(|_| !is_behind && !is_public)
+        .map(|secret| auth::token(&secret));
+    let found = token
+        .map(|token| Ok::<_, String>((token, auth::session(&view, &token, now).map_err(|e| e.to_string())?)));
+    let current_user = match found.transpose()? {
+        Some((token, Some((user, session)))) => {
+            let permissions = auth::permissions(&view, user.role).map_err(|e| e.to_string())?;
+            Some(CurrentUser { user, permissions, session, token })
         }
         _ => None,
     };
-    if let Some(Who { person, session, token, .. }) = &who
-        && session.wants_touch(person, now)
+    if let Some(CurrentUser { user, session, token, .. }) = &current_user
+        && session.wants_touch(user, now)
     {
-        let verb = Verb::SessionTouch(person::SessionTouch { person: person.name.clone(), token: *token });
-        let (site, by) = (site.clone(), person.actor(""));
-        // the reader doesn't wait for this
-        tokio::spawn(async move { site.state.submit(verb, by, site.svtrids.next()).await.is_ok() });
+        let command = Command::SessionTouch(auth::SessionTouch { user: user.name.clone(), token: *token });
+        let (panel, by) = (panel.clone(), user.actor(""));
+        // the request doesn't wait for this
+        tokio::spawn(async move { panel.backend.submit(command, by, panel.svtrids.next()).await.is_ok() });
     }
     let query = Query::<Vec<(String, String)>>::try_from_uri(&parts.uri).map(|Query(fields)| fields);
-    Ok(Ask {
-        texts: Texts::accepted(text("accept-language").unwrap_or_default()),
+    Ok(RequestContext {
+        texts: Texts::from_accept_language(text("accept-language").unwrap_or_default()),
         view,
-        who,
-        // nobody finds a link in a log
-        here: parts.uri.path_and_query().filter(|_| !is_public).map(ToString::to_string).unwrap_or_default(),
+        current_user,
+        // secret links must not reach the log
+        url: parts.uri.path_and_query().filter(|_| !is_public).map(ToString::to_string).unwrap_or_default(),
         path,
-        query: Fields(query.unwrap_or_default()),
+        query: Params(query.unwrap_or_default()),
         form,
         bearer: text("authorization").and_then(|text| text.strip_prefix("Bearer ")).map(str::to_owned),
-        peer: parts.extensions.get::<Peer>().map_or(IpAddr::from([127, 0, 0, 1]), |peer| peer.0),
+        peer: parts.extensions.get::<PeerAddress>().map_or(IpAddr::from([127, 0, 0, 1]), |peer| peer.0),
         is_public,
-        site,
+        panel,
     })
 }
 
 /// The secret in the session's cookie.
-fn cookie(headers: &HeaderMap) -> Option<Vec<u8>> {
+fn session_secret(headers: &HeaderMap) -> Option<Vec<u8>> {
     let all = headers.get_all(header::COOKIE).iter().filter_map(|value| value.to_str().ok());
     let mut pairs = all.flat_map(|value| value.split(';')).filter_map(|pair| pair.trim().split_once('='));
     let (_, value) = pairs.find(|(name, _)| *name == COOKIE)?;
     URL_SAFE_NO_PAD.decode(value).ok().filter(|secret| secret.len() == 32)
 }
 
-fn respond(ask: &Ask, answer: Answer) -> Response<Body> {
-    let html = |status: u16, page: &crate::part::Page| {
-        let mut response = Response::new(Body::from(layout::render(ask, page)));
+fn respond(ctx: &RequestContext, answer: PageResult) -> Response<Body> {
+    let html = |status: u16, page: &crate::components::Page| {
+        let mut response = Response::new(Body::from(layout::render(ctx, page)));
         *response.status_mut() = StatusCode::from_u16(status).unwrap_or(StatusCode::OK);
         response
             .headers_mut()
@@ -217,12 +220,12 @@ fn respond(ask: &Ask, answer: Answer) -> Response<Body> {
         response
     };
     let mut response = match answer {
-        Ok(Reply::Page(page)) => html(200, &page),
-        Ok(Reply::Mend(page)) => html(422, &page),
-        Ok(Reply::To(to)) => see(&to),
-        Ok(Reply::Enter { to, cookie }) => with_cookie(see(&to), &cookie),
-        Ok(Reply::Proved { page, cookie }) => with_cookie(html(200, &page), &cookie),
-        Ok(Reply::Json { status, text }) => {
+        Ok(PageResponse::Page(page)) => html(200, &page),
+        Ok(PageResponse::InvalidForm(page)) => html(422, &page),
+        Ok(PageResponse::Redirect(to)) => redirect(&to),
+        Ok(PageResponse::RedirectWithCookie { to, cookie }) => with_cookie(redirect(&to), &cookie),
+        Ok(PageResponse::PageWithCookie { page, cookie }) => with_cookie(html(200, &page), &cookie),
+        Ok(PageResponse::Json { status, text }) => {
             let mut response = Response::new(Body::from(text));
             *response.status_mut() = StatusCode::from_u16(status).unwrap_or(StatusCode::OK);
             response
@@ -230,19 +233,19 @@ fn respond(ask: &Ask, answer: Answer) -> Response<Body> {
                 .insert(header::CONTENT_TYPE, HeaderValue::from_static("application/json; charset=utf-8"));
             response
         }
-        Ok(Reply::Csv { name, text }) => download(&name, "csv", Body::from(text)),
-        Ok(Reply::Xml { name, text }) => download(&name, "xml", Body::from(text)),
-        Ok(Reply::Stream { name, body }) => download(&name, "csv", body),
-        Err(Problem::LogIn) => see(&format!("/login?to={}", escaped(&ask.here))),
-        Err(problem) => {
-            let mut response = html(problem.status(), &problem.page(ask));
-            if let Problem::TooMany(wait_s) = problem {
+        Ok(PageResponse::Csv { name, text }) => download(&name, "csv", Body::from(text)),
+        Ok(PageResponse::Xml { name, text }) => download(&name, "xml", Body::from(text)),
+        Ok(PageResponse::CsvStream { name, body }) => download(&name, "csv", body),
+        Err(PageError::Unauthenticated) => redirect(&format!("/login?to={}", percent_encode(&ctx.url))),
+        Err(error) => {
+            let mut response = html(error.status(), &error.page(ctx));
+            if let PageError::RateLimited(wait_s) = error {
                 response.headers_mut().insert(header::RETRY_AFTER, wait_s.into());
             }
             response
         }
     };
-    guard::protect(response.headers_mut(), false);
+    csrf::add_security_headers(response.headers_mut(), false);
     response
 }
 
@@ -265,20 +268,20 @@ fn with_cookie(mut response: Response<Body>, cookie: &str) -> Response<Body> {
 }
 
 /// Encodes a text for use in a query.
-pub fn escaped(text: &str) -> String {
+pub fn percent_encode(text: &str) -> String {
     let mut out = String::new();
-    for octet in text.bytes() {
-        match octet {
+    for byte in text.bytes() {
+        match byte {
             b'a'..=b'z' | b'A'..=b'Z' | b'0'..=b'9' | b'-' | b'.' | b'_' | b'~' | b'/' => {
-                out.push(octet.into());
+                out.push(byte.into());
             }
-            _ => out.push_str(&format!("%{octet:02X}")),
+            _ => out.push_str(&format!("%{byte:02X}")),
         }
     }
     out
 }
 
-fn see(to: &str) -> Response<Body> {
+fn redirect(to: &str) -> Response<Body> {
     let mut response = Response::new(Body::empty());
     *response.status_mut() = StatusCode::SEE_OTHER;
     let to = HeaderValue::from_str(to).unwrap_or(HeaderValue::from_static("/"));
@@ -286,10 +289,10 @@ fn see(to: &str) -> Response<Body> {
     response
 }
 
-pub fn plain(status: StatusCode, text: &str) -> Response<Body> {
+pub fn text_response(status: StatusCode, text: &str) -> Response<Body> {
     let mut response = Response::new(Body::from(format!("{text}\n")));
     *response.status_mut() = status;
-    guard::protect(response.headers_mut(), false);
+    csrf::add_security_headers(response.headers_mut(), false);
     response
         .headers_mut()
         .insert(header::CONTENT_TYPE, HeaderValue::from_static("text/plain; charset=utf-8"));

@@ -1,7 +1,7 @@
 //! Decides whether a node's wall clock can be trusted.
 //!
 //! - If a voter's clock is more than 2 s off from a majority (itself included), it doesn't stand for election, hands
-//!   over leadership and is not ready. `fitness.rs` does this.
+//!   over leadership and is not ready. `eligibility.rs` does this.
 //! - If the wall clock jumps by more than 10 s against the monotonic clock, the operator must confirm it. The same
 //!   applies if state time would jump by more than 30 days.
 //! - A node with an unconfirmed jump can't vouch for a node that just started: two clocks that are wrong by the same
@@ -9,7 +9,7 @@
 //! - If all clocks are behind state time, because all were ahead before, nothing is proposed until they pass it. State
 //!   time never goes backwards.
 
-use crate::{net::Net, node::Node, types::Cx};
+use crate::{net::Network, node::Node, types::TypeConfig};
 use openraft::type_config::TypeConfigExt;
 use registry::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -22,13 +22,13 @@ use std::{
 use storage::Read;
 
 /// The largest accepted difference between two clocks.
-pub const APART_MAX_MS: i64 = 2_000;
+pub const SKEW_MAX_MS: i64 = 2_000;
 /// The largest accepted jump of the wall clock against the monotonic clock.
 pub const JUMP_MAX_MS: i64 = 10_000;
 /// The longest gap in state time that the operator need not confirm.
 pub const GAP_MAX_MS: i64 = 30 * 24 * 3_600_000;
-/// How long an answer stays valid.
-const COUNTS: Duration = Duration::from_secs(10);
+/// How long a response stays valid.
+const REPORT_TTL: Duration = Duration::from_secs(10);
 
 /// How far the clock at `there` is ahead of the one at `here`. Never `i64::MIN`, so the result can be negated, whatever
 /// a peer sends.
@@ -38,9 +38,9 @@ pub(crate) fn ahead_ms(there: Timestamp, here: Timestamp) -> i64 {
 
 /// Which jumps and gaps are accepted without the operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Jumps {
+pub enum ClockTolerance {
     /// Jumps of up to 10 s, and gaps of up to 30 days.
-    Small,
+    Strict,
     /// All. For development, on a machine that sleeps.
     Any,
 }
@@ -111,13 +111,13 @@ impl fmt::Display for ClockState {
 
 /// What this node knows about its own clock and those of others.
 #[derive(Debug)]
-pub(crate) struct Clocks {
-    jumps: Jumps,
-    known: Mutex<Known>,
+pub(crate) struct ClockMonitor {
+    tolerance: ClockTolerance,
+    known: Mutex<MonitorState>,
 }
 
 #[derive(Debug, Default)]
-struct Known {
+struct MonitorState {
     state: ClockState,
     /// A majority agreed once, and has not contradicted since.
     vouched: bool,
@@ -128,26 +128,26 @@ struct Known {
     gap_accepted: bool,
     /// How far the wall clock has moved against the monotonic clock since the start: now, and when it was last
     /// accepted.
-    moved_ms: i64,
+    drift_ms: i64,
     accepted_ms: i64,
-    reports: BTreeMap<u64, Report>,
+    reports: BTreeMap<u64, PeerReport>,
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Report {
+struct PeerReport {
     offset_ms: i64,
-    unfit: bool,
+    ineligible: bool,
     jumped: bool,
     /// Monotonic time since the start.
     at: Duration,
 }
 
-impl Clocks {
-    pub(crate) fn new(jumps: Jumps) -> Clocks {
-        Clocks { jumps, known: Mutex::default() }
+impl ClockMonitor {
+    pub(crate) fn new(tolerance: ClockTolerance) -> ClockMonitor {
+        ClockMonitor { tolerance, known: Mutex::default() }
     }
 
-    fn lock(&self) -> MutexGuard<'_, Known> {
+    fn lock(&self) -> MutexGuard<'_, MonitorState> {
         self.known.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -166,8 +166,8 @@ impl Clocks {
     }
 
     /// Other voters that recently reported that they can't lead.
-    pub(crate) fn unfit(&self) -> BTreeSet<u64> {
-        self.lock().reports.iter().filter(|(_, report)| report.unfit).map(|(id, _)| *id).collect()
+    pub(crate) fn ineligible(&self) -> BTreeSet<u64> {
+        self.lock().reports.iter().filter(|(_, report)| report.ineligible).map(|(id, _)| *id).collect()
     }
 
     /// Other voters that answered within the last `limit`.
@@ -189,7 +189,7 @@ impl Clocks {
         }
         known.compare(at, state_time);
         let by_ms = at.0.saturating_sub(state_time);
-        let gap = self.jumps == Jumps::Small && state_time > 0 && by_ms > GAP_MAX_MS;
+        let gap = self.tolerance == ClockTolerance::Strict && state_time > 0 && by_ms > GAP_MAX_MS;
         if gap && !known.gap_accepted {
             // report a jump first: it may be the only reason for the gap
             known.latched.get_or_insert(ClockState::Gap { by_ms });
@@ -207,17 +207,17 @@ impl Clocks {
     pub(crate) fn accept(&self) {
         let mut known = self.lock();
         known.gap_accepted |= matches!(known.latched, Some(ClockState::Gap { .. }));
-        known.accepted_ms = known.moved_ms;
+        known.accepted_ms = known.drift_ms;
         known.latched = None;
     }
 
     /// Records how far the wall clock has moved against the monotonic clock.
-    fn moved(&self, ms: i64) {
+    fn record_drift(&self, ms: i64) {
         let mut known = self.lock();
-        known.moved_ms = ms;
+        known.drift_ms = ms;
         let by_ms = ms - known.accepted_ms;
         let is_logged = matches!(known.latched, Some(ClockState::Jumped { .. }));
-        if self.jumps == Jumps::Small && by_ms.abs() > JUMP_MAX_MS && !is_logged {
+        if self.tolerance == ClockTolerance::Strict && by_ms.abs() > JUMP_MAX_MS && !is_logged {
             tracing::error!(
                 by_ms,
                 "the wall clock jumped; this node does not lead until the operator confirms the clock"
@@ -226,15 +226,21 @@ impl Clocks {
         }
     }
 
-    /// Evaluates the voters' answers. `own`: whether this node is a voter.
-    pub(crate) fn judge(&self, answers: &[Answer], voters: usize, own: bool, at: Duration) -> ClockState {
+    /// Evaluates the voters' responses. `own`: whether this node is a voter.
+    pub(crate) fn evaluate(
+        &self,
+        responses: &[ClockSample],
+        voters: usize,
+        own: bool,
+        at: Duration,
+    ) -> ClockState {
         let mut known = self.lock();
-        known.reports.extend(answers.iter().map(|Answer { id, offset_ms, unfit, jumped }| {
-            (*id, Report { offset_ms: *offset_ms, unfit: *unfit, jumped: *jumped, at })
+        known.reports.extend(responses.iter().map(|ClockSample { id, offset_ms, ineligible, jumped }| {
+            (*id, PeerReport { offset_ms: *offset_ms, ineligible: *ineligible, jumped: *jumped, at })
         }));
-        known.reports.retain(|_, report| at.saturating_sub(report.at) <= COUNTS);
+        known.reports.retain(|_, report| at.saturating_sub(report.at) <= REPORT_TTL);
         let counting = || known.reports.values().filter(|report| known.vouched || !report.jumped);
-        let near = counting().filter(|report| report.offset_ms.abs() <= APART_MAX_MS).count();
+        let near = counting().filter(|report| report.offset_ms.abs() <= SKEW_MAX_MS).count();
         let near = near + usize::from(own);
         let majority = voters / 2 + 1;
         let others = voters - usize::from(own);
@@ -254,7 +260,7 @@ impl Clocks {
     }
 }
 
-impl Known {
+impl MonitorState {
     /// What the others say about the clock comes first, even if the operator should also confirm something.
     fn state(&self) -> ClockState {
         match self.state {
@@ -275,32 +281,32 @@ impl Known {
     }
 }
 
-/// A voter's answer to a question for its time.
+/// A voter's response to a question for its time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Answer {
+pub(crate) struct ClockSample {
     pub(crate) id: u64,
     /// How far its clock is ahead of this node's.
     pub(crate) offset_ms: i64,
     /// It reports that it can't lead.
-    pub(crate) unfit: bool,
+    pub(crate) ineligible: bool,
     /// Its clock jumped and the operator has not confirmed it.
     pub(crate) jumped: bool,
 }
 
-impl Clocks {
+impl ClockMonitor {
     /// Checks the wall clock against the monotonic clock. Returns the monotonic time since the start.
-    pub(crate) fn look<C: Cx, N: Net>(&self, node: &Node<C, N>) -> Duration {
+    pub(crate) fn check<C: TypeConfig, N: Network>(&self, node: &Node<C, N>) -> Duration {
         let since = C::now() - node.started.monotonic;
         let monotonic_ms = i64::try_from(since.as_millis()).unwrap_or(i64::MAX);
-        self.moved(node.now().0 - node.started.wall.0 - monotonic_ms);
+        self.record_drift(node.now().0 - node.started.wall.0 - monotonic_ms);
         self.compare(node.time(), node.store.view().header().state_time);
         since
     }
 
     /// Whether `node` can give a command the time `at`, which was just read. Checks for a jump again, because a wrong
     /// time would stay in the log for ever.
-    pub(crate) fn may_propose<C: Cx, N: Net>(&self, node: &Node<C, N>, at: Timestamp) -> bool {
-        self.look(node);
+    pub(crate) fn may_propose<C: TypeConfig, N: Network>(&self, node: &Node<C, N>, at: Timestamp) -> bool {
+        self.check(node);
         let others = node.voters().iter().any(|id| *id != node.id);
         self.may_stamp(at, node.store.view().header().state_time, others)
     }
@@ -312,33 +318,39 @@ mod tests {
 
     const SECOND: Duration = Duration::from_secs(1);
 
-    fn answers_with(offsets: &[(u64, i64)]) -> Vec<Answer> {
+    fn samples(offsets: &[(u64, i64)]) -> Vec<ClockSample> {
         offsets
             .iter()
-            .map(|(id, offset_ms)| Answer { id: *id, offset_ms: *offset_ms, unfit: false, jumped: false })
+            .map(|(id, offset_ms)| ClockSample {
+                id: *id,
+                offset_ms: *offset_ms,
+                ineligible: false,
+                jumped: false,
+            })
             .collect()
     }
 
     #[test]
     fn a_majority_of_the_voters_decides() {
-        let clocks = Clocks::new(Jumps::Small);
-        let judge =
-            |offsets: &[(u64, i64)]| Clocks::new(Jumps::Small).judge(&answers_with(offsets), 3, true, SECOND);
+        let clocks = ClockMonitor::new(ClockTolerance::Strict);
+        let judge = |offsets: &[(u64, i64)]| {
+            ClockMonitor::new(ClockTolerance::Strict).evaluate(&samples(offsets), 3, true, SECOND)
+        };
         assert_eq!(judge(&[(2, 10), (3, -20)]), ClockState::Agrees);
         assert_eq!(judge(&[(2, 10), (3, 9_000)]), ClockState::Agrees);
         assert_eq!(judge(&[(2, 9_000), (3, -9_000)]), ClockState::Off);
         // the third voter is silent: one that differs is no majority, and the silent one may still agree
         assert_eq!(judge(&[(2, 9_000)]), ClockState::Unknown);
         assert_eq!(judge(&[]), ClockState::Unknown);
-        assert_eq!(clocks.judge(&[], 1, true, SECOND), ClockState::Agrees);
+        assert_eq!(clocks.evaluate(&[], 1, true, SECOND), ClockState::Agrees);
     }
 
     #[test]
-    fn a_clock_that_the_others_contradict_stamps_nothing_and_finds_no_gap() {
-        let clocks = Clocks::new(Jumps::Small);
+    fn skewed_clock_blocks_proposals_and_reports_no_gap() {
+        let clocks = ClockMonitor::new(ClockTolerance::Strict);
         let year = Timestamp(400 * 24 * 3_600_000);
         assert_eq!(
-            clocks.judge(&answers_with(&[(2, -year.0), (3, -year.0)]), 3, true, SECOND),
+            clocks.evaluate(&samples(&[(2, -year.0), (3, -year.0)]), 3, true, SECOND),
             ClockState::Off
         );
         assert!(!clocks.may_stamp(year, 1_000, true));
@@ -348,9 +360,9 @@ mod tests {
     }
 
     #[test]
-    fn a_clock_behind_state_time_stamps_nothing_until_it_has_passed_it() {
-        let clocks = Clocks::new(Jumps::Any);
-        let agrees = || clocks.judge(&answers_with(&[(2, 10), (3, -20)]), 3, true, SECOND);
+    fn clock_behind_state_time_blocks_proposals() {
+        let clocks = ClockMonitor::new(ClockTolerance::Any);
+        let agrees = || clocks.evaluate(&samples(&[(2, 10), (3, -20)]), 3, true, SECOND);
         assert_eq!(agrees(), ClockState::Agrees);
         assert!(clocks.may_stamp(Timestamp(90_000), 100_000, true), "clocks differ a little, always");
         assert!(!clocks.may_stamp(Timestamp(40_000), 100_000, true));
@@ -363,79 +375,83 @@ mod tests {
     }
 
     #[test]
-    fn a_clock_that_was_never_compared_stamps_nothing_unless_there_is_nobody() {
-        let clocks = Clocks::new(Jumps::Small);
+    fn unchecked_clock_blocks_proposals_except_on_a_single_node() {
+        let clocks = ClockMonitor::new(ClockTolerance::Strict);
         let at = Timestamp(1_000);
         assert!(!clocks.may_stamp(at, 500, true), "just started");
         assert!(clocks.may_stamp(at, 500, false), "a cluster of one");
-        assert_eq!(clocks.judge(&answers_with(&[(2, 0)]), 3, true, SECOND), ClockState::Agrees);
+        assert_eq!(clocks.evaluate(&samples(&[(2, 0)]), 3, true, SECOND), ClockState::Agrees);
         assert!(clocks.may_stamp(at, 500, true));
-        assert_eq!(clocks.judge(&[], 3, true, SECOND * 20), ClockState::Unknown);
+        assert_eq!(clocks.evaluate(&[], 3, true, SECOND * 20), ClockState::Unknown);
         assert!(clocks.may_stamp(at, 500, true), "it was right, did not jump, and too many are silent");
-        clocks.judge(&answers_with(&[(2, 9_000), (3, 9_000)]), 3, true, SECOND * 21);
-        assert_eq!(clocks.judge(&[], 3, true, SECOND * 40), ClockState::Unknown);
+        clocks.evaluate(&samples(&[(2, 9_000), (3, 9_000)]), 3, true, SECOND * 21);
+        assert_eq!(clocks.evaluate(&[], 3, true, SECOND * 40), ClockState::Unknown);
         assert!(!clocks.may_stamp(at, 500, true), "what was heard last contradicts it");
     }
 
     #[test]
-    fn a_clock_that_jumped_vouches_for_none_that_just_started() {
-        let clocks = Clocks::new(Jumps::Small);
-        let mut answers = answers_with(&[(2, 0), (3, 45_000)]);
-        answers[0].jumped = true;
-        assert_eq!(clocks.judge(&answers, 3, true, SECOND), ClockState::Unknown);
+    fn jumped_clock_does_not_confirm_a_new_node() {
+        let clocks = ClockMonitor::new(ClockTolerance::Strict);
+        let mut responses = samples(&[(2, 0), (3, 45_000)]);
+        responses[0].jumped = true;
+        assert_eq!(clocks.evaluate(&responses, 3, true, SECOND), ClockState::Unknown);
         assert!(!clocks.may_stamp(Timestamp(1_000), 500, true));
-        answers[0].jumped = false;
+        responses[0].jumped = false;
         assert_eq!(
-            clocks.judge(&answers, 3, true, SECOND * 2),
+            clocks.evaluate(&responses, 3, true, SECOND * 2),
             ClockState::Agrees,
             "the operator knows better"
         );
         // a clock that was right and did not move is still right, whichever other clock jumped to its time
-        answers[0].jumped = true;
-        assert_eq!(clocks.judge(&answers, 3, true, SECOND * 3), ClockState::Agrees);
-        answers[0].offset_ms = 45_000;
-        assert_eq!(clocks.judge(&answers, 3, true, SECOND * 4), ClockState::Off);
-        answers[0].offset_ms = 0;
-        assert_eq!(clocks.judge(&answers, 3, true, SECOND * 5), ClockState::Unknown, "contradicted since");
+        responses[0].jumped = true;
+        assert_eq!(clocks.evaluate(&responses, 3, true, SECOND * 3), ClockState::Agrees);
+        responses[0].offset_ms = 45_000;
+        assert_eq!(clocks.evaluate(&responses, 3, true, SECOND * 4), ClockState::Off);
+        responses[0].offset_ms = 0;
+        assert_eq!(
+            clocks.evaluate(&responses, 3, true, SECOND * 5),
+            ClockState::Unknown,
+            "contradicted since"
+        );
     }
 
     #[test]
     fn a_voter_that_has_not_answered_lately_is_silent() {
-        let clocks = Clocks::new(Jumps::Small);
-        clocks.judge(&answers_with(&[(2, 0), (3, 0)]), 3, true, SECOND);
-        clocks.judge(&answers_with(&[(3, 0)]), 3, true, SECOND * 4);
+        let clocks = ClockMonitor::new(ClockTolerance::Strict);
+        clocks.evaluate(&samples(&[(2, 0), (3, 0)]), 3, true, SECOND);
+        clocks.evaluate(&samples(&[(3, 0)]), 3, true, SECOND * 4);
         assert_eq!(clocks.heard_within(SECOND * 2, SECOND * 5), BTreeSet::from([3]));
     }
 
     #[test]
     fn old_answers_do_not_count() {
-        let clocks = Clocks::new(Jumps::Small);
-        assert_eq!(clocks.judge(&answers_with(&[(2, 0)]), 3, true, SECOND), ClockState::Agrees);
-        assert_eq!(clocks.judge(&[], 3, true, SECOND * 5), ClockState::Agrees);
-        assert_eq!(clocks.judge(&[], 3, true, SECOND * 20), ClockState::Unknown);
+        let clocks = ClockMonitor::new(ClockTolerance::Strict);
+        assert_eq!(clocks.evaluate(&samples(&[(2, 0)]), 3, true, SECOND), ClockState::Agrees);
+        assert_eq!(clocks.evaluate(&[], 3, true, SECOND * 5), ClockState::Agrees);
+        assert_eq!(clocks.evaluate(&[], 3, true, SECOND * 20), ClockState::Unknown);
     }
 
     #[test]
-    fn unfit_voters_are_remembered_for_a_while() {
-        let clocks = Clocks::new(Jumps::Small);
-        let mut answers = answers_with(&[(2, 0), (3, 0)]);
-        answers[0].unfit = true;
-        clocks.judge(&answers, 3, true, SECOND);
-        assert_eq!(clocks.unfit(), BTreeSet::from([2]));
-        clocks.judge(&answers_with(&[(3, 0)]), 3, true, SECOND * 20);
-        assert!(clocks.unfit().is_empty(), "what was said long ago does not count");
+    fn ineligible_voters_are_remembered_for_a_while() {
+        let clocks = ClockMonitor::new(ClockTolerance::Strict);
+        let mut responses = samples(&[(2, 0), (3, 0)]);
+        responses[0].ineligible = true;
+        clocks.evaluate(&responses, 3, true, SECOND);
+        assert_eq!(clocks.ineligible(), BTreeSet::from([2]));
+        clocks.evaluate(&samples(&[(3, 0)]), 3, true, SECOND * 20);
+        assert!(clocks.ineligible().is_empty(), "what was said long ago does not count");
     }
 
     #[test]
     fn jumps_and_gaps_wait_for_the_operator() {
-        let clocks = Clocks::new(Jumps::Small);
-        clocks.moved(9_000);
+        let clocks = ClockMonitor::new(ClockTolerance::Strict);
+        clocks.record_drift(9_000);
         assert!(clocks.may_stamp(Timestamp(1_000), 500, false));
-        clocks.moved(11_000);
+        clocks.record_drift(11_000);
         assert_eq!(clocks.state(), ClockState::Jumped { by_ms: 11_000 });
         assert!(!clocks.may_stamp(Timestamp(1_000), 500, false));
         clocks.accept();
-        clocks.moved(11_500);
+        clocks.record_drift(11_500);
         assert!(clocks.may_stamp(Timestamp(1_000), 500, false));
 
         let late = Timestamp(GAP_MAX_MS + 1_000);
@@ -453,12 +469,12 @@ mod tests {
         assert_eq!(clocks.state(), ClockState::Unknown);
         // a jump is reported even if there is a gap too
         assert!(!clocks.may_stamp(late, 999, false));
-        clocks.moved(30_000);
+        clocks.record_drift(30_000);
         assert!(matches!(clocks.state(), ClockState::Jumped { .. }));
         assert!(!clocks.may_stamp(late, 999, false) && clocks.has_jumped());
 
-        let any = Clocks::new(Jumps::Any);
-        any.moved(1_000_000);
+        let any = ClockMonitor::new(ClockTolerance::Any);
+        any.record_drift(1_000_000);
         assert!(any.may_stamp(late, 1, false));
     }
 }

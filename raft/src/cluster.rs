@@ -1,28 +1,28 @@
 //! One node of the cluster: everything that the process and its services call.
 
 use crate::{
+    app_requests::{self, Handler, RequestHandler},
+    apply_progress::ApplyProgress,
+    backpressure::{Backpressure, BackpressureStats},
+    bootstrap::InitialMember,
     clock::ClockState,
     config::RaftConfig,
-    digest::Digests,
-    fitness::{self, Fitness},
-    founding::Founder,
-    leading::Leading,
-    log::{LogStore, Logged, read_commands},
-    machine::{Machine, drained, rebuild_outcomes},
+    digest::DigestChecker,
+    eligibility::{self, Eligibility},
+    leader_state::LeaderState,
+    log::{LogStore, LoggedEntry, read_commands},
     membership::Members,
-    net::{CallError, Net},
-    node::{Node, Started},
-    peer::Peers,
-    progress::Progress,
-    reads::Reads,
-    requests::{self, Handler, RequestHandler},
-    room::{Room, Writes},
-    sending::Sending,
-    snapshot::Inbox,
-    start::{self, StartError},
-    status::Status,
-    types::{Cx, Role},
-    wire::Request,
+    net::{Network, PeerCallError},
+    node::{Node, StartTime},
+    peer_client::PeerClientFactory,
+    read_queue::ReadQueue,
+    snapshot::SnapshotReceiver,
+    snapshot_sender::SnapshotSender,
+    startup_checks::{self, StartError},
+    state_machine::{StateMachine, rebuild_outcomes, wait_until_flushed},
+    status::RaftStatus,
+    types::{RaftRole, TypeConfig},
+    wire::PeerRequest,
 };
 use openraft::{Raft, async_runtime::WatchReceiver, type_config::TypeConfigExt};
 use std::{
@@ -34,56 +34,60 @@ use std::{
 use storage::{Log, Store};
 
 /// A handle on this node of the cluster.
-pub struct Cluster<C: Cx, N: Net> {
+pub struct Cluster<C: TypeConfig, N: Network> {
     pub(crate) inner: Arc<Inner<C, N>>,
 }
 
-impl<C: Cx, N: Net> Clone for Cluster<C, N> {
+impl<C: TypeConfig, N: Network> Clone for Cluster<C, N> {
     fn clone(&self) -> Self {
         Cluster { inner: self.inner.clone() }
     }
 }
 
-pub(crate) struct Inner<C: Cx, N: Net> {
+pub(crate) struct Inner<C: TypeConfig, N: Network> {
     pub(crate) node: Arc<Node<C, N>>,
     pub(crate) members: Arc<Members<C, N>>,
-    pub(crate) fitness: Arc<Fitness<C, N>>,
-    pub(crate) room: Room,
-    pub(crate) reads: Reads<C>,
-    pub(crate) digests: Digests<C, N>,
-    pub(crate) inbox: Arc<Inbox<C, N>>,
+    pub(crate) eligibility: Arc<Eligibility<C, N>>,
+    pub(crate) backpressure: Backpressure,
+    pub(crate) reads: ReadQueue<C>,
+    pub(crate) digests: DigestChecker<C, N>,
+    pub(crate) inbox: Arc<SnapshotReceiver<C, N>>,
     pub(crate) handler: Handler,
 }
 
-impl<C: Cx, N: Net> Cluster<C, N> {
-    /// Starts consensus with an opened log and state. The caller must also run the log's writer, the drain and
+impl<C: TypeConfig, N: Network> Cluster<C, N> {
+    /// Starts consensus with an opened log and state. The caller must also run the log's writer, the flush and
     /// [`Cluster::serve_reads`].
     ///
     /// # Errors
-    /// A fault of the log or state, or a log that doesn't match the state.
+    /// An error of the log or state, or a log that doesn't match the state.
     pub async fn start(
         config: RaftConfig,
         store: Arc<Store>,
         log: Arc<Log>,
         net: N,
     ) -> Result<Cluster<C, N>, StartError> {
-        start::own_log(config.id, &log, &store)?;
-        start::whole(config.id, &log, &store)?;
-        start::readable(&log, &store, &config.release)?;
+        startup_checks::ensure_own_log(config.id, &log, &store)?;
+        startup_checks::ensure_no_gap(config.id, &log, &store)?;
+        startup_checks::ensure_readable(&log, &store, &config.release)?;
         rebuild_outcomes(&store)?;
-        let incarnation = start::incarnation_of(&log, config.incarnation).await?;
-        let progress = Arc::new(Progress::new(store.applied()));
-        let machine = Machine::new(store.clone(), progress.clone(), config.on_apply.clone())?
-            .of_release(config.release.clone());
-        let sending = Arc::new(Sending::default());
-        let leading = Arc::new(Leading::new(config.id));
-        let peers =
-            Peers { net: net.clone(), sending: sending.clone(), leading: leading.clone(), work: config.work };
+        let incarnation = startup_checks::load_incarnation(&log, config.incarnation).await?;
+        let progress = Arc::new(ApplyProgress::new(store.applied()));
+        let machine = StateMachine::new(store.clone(), progress.clone(), config.on_apply.clone())?
+            .with_release(config.release.clone());
+        let snapshot_sender = Arc::new(SnapshotSender::default());
+        let leader_state = Arc::new(LeaderState::new(config.id));
+        let peers = PeerClientFactory {
+            net: net.clone(),
+            snapshot_sender: snapshot_sender.clone(),
+            leader_state: leader_state.clone(),
+            work: config.work,
+        };
         let entries = LogStore::<C>::new(log.clone());
-        let raft = Raft::build(config.id, config.for_openraft()?, peers, entries, machine)
+        let raft = Raft::build(config.id, config.to_openraft()?, peers, entries, machine)
             .await
             .map_err(|e| StartError::Raft(e.to_string()))?;
-        leading.follow(raft.metrics());
+        leader_state.set_metrics(raft.metrics());
         let wall_at_start = (config.clock)();
         let node = Arc::new(Node {
             id: config.id,
@@ -93,21 +97,21 @@ impl<C: Cx, N: Net> Cluster<C, N> {
             store,
             log,
             progress,
-            leading,
-            sending,
+            leader_state,
+            snapshot_sender,
             net,
             clock: config.clock,
             time: config.time,
-            started: Started::now(wall_at_start),
+            started: StartTime::now(wall_at_start),
             services: OnceLock::new(),
         });
         let inner = Arc::new(Inner {
             members: Arc::new(Members::new(node.clone())),
-            fitness: Arc::new(Fitness::new(node.clone(), config.jumps)),
-            room: Room::new(config.bounds),
-            reads: Reads::new(),
-            digests: Digests::new(node.clone(), config.work),
-            inbox: Arc::new(Inbox::new(node.clone(), config.work)),
+            eligibility: Arc::new(Eligibility::new(node.clone(), config.tolerance)),
+            backpressure: Backpressure::new(config.bounds),
+            reads: ReadQueue::new(),
+            digests: DigestChecker::new(node.clone(), config.work),
+            inbox: Arc::new(SnapshotReceiver::new(node.clone(), config.work)),
             handler: Handler::default(),
             node,
         });
@@ -116,30 +120,33 @@ impl<C: Cx, N: Net> Cluster<C, N> {
         inner.node.raft.run();
         // a log with entries is this node's own, because it contains its incarnation
         if inner.node.raft.is_initialized().await.map_err(|e| StartError::Raft(e.to_string()))? {
-            inner.members.founding.settle();
+            inner.members.bootstrap.settle();
         }
-        drop(C::spawn(fitness::watch(Arc::downgrade(&inner.fitness))));
+        drop(C::spawn(eligibility::watch(Arc::downgrade(&inner.eligibility))));
         Ok(Cluster { inner })
     }
 
-    /// Founds the cluster together with the other listed founders. Returns at once if the node has its log. Otherwise a
-    /// voter waits for the other founding voters, and a learner waits for the leader to add it.
+    /// Bootstraps the cluster together with the other initial members. Returns at once if the node has its log.
+    /// Otherwise a voter waits for the other initial voters, and a learner waits for the leader to add it.
     ///
     /// # Errors
-    /// The cluster was already founded without this log, this node was removed, or consensus has failed.
-    pub async fn found(&self, founders: &BTreeMap<u64, Founder>) -> Result<(), StartError> {
+    /// The cluster was already bootstrapped without this log, this node was removed, or consensus has failed.
+    pub async fn bootstrap(&self, initial_members: &BTreeMap<u64, InitialMember>) -> Result<(), StartError> {
         let Inner { node, members, .. } = &*self.inner;
-        members.founding.list(founders);
-        let own = founders.get(&node.id).cloned();
+        members.bootstrap.set_initial_members(initial_members);
+        let own = initial_members.get(&node.id).cloned();
         let own = own
             .ok_or_else(|| StartError::Config(format!("node {} is not on the list of founders", node.id)))?;
-        let voters: BTreeMap<u64, Founder> =
-            founders.iter().filter(|(_, f)| f.role == Role::Voter).map(|(id, f)| (*id, f.clone())).collect();
-        if own.role == Role::Voter {
-            return members.founding.found(node, &voters).await;
+        let voters: BTreeMap<u64, InitialMember> = initial_members
+            .iter()
+            .filter(|(_, f)| f.role == RaftRole::Voter)
+            .map(|(id, f)| (*id, f.clone()))
+            .collect();
+        if own.role == RaftRole::Voter {
+            return members.bootstrap.run(node, &voters).await;
         }
-        let contacts = voters.iter().map(|(id, founder)| (*id, founder.raft.clone())).collect();
-        self.join(own, contacts, founders).await
+        let contacts = voters.iter().map(|(id, member)| (*id, member.raft.clone())).collect();
+        self.join(own, contacts, initial_members).await
     }
 
     /// Joins the cluster with the role in `own`. `contacts` are the voters that this node knows about. Returns at once
@@ -149,16 +156,16 @@ impl<C: Cx, N: Net> Cluster<C, N> {
     /// The node was not allocated, was removed, or is a member with another log.
     pub async fn join(
         &self,
-        own: Founder,
+        own: InitialMember,
         contacts: BTreeMap<u64, String>,
-        founders: &BTreeMap<u64, Founder>,
+        initial_members: &BTreeMap<u64, InitialMember>,
     ) -> Result<(), StartError> {
-        self.inner.members.join(own, contacts, founders).await
+        self.inner.members.join(own, contacts, initial_members).await
     }
 
     /// Tells the cluster that this node's address for its peers is `raft`, if the membership has another. `listed` says
     /// where other nodes may be if they moved too. Returns once the membership is right.
-    pub async fn moved_to(&self, raft: &str, listed: &BTreeMap<u64, String>) {
+    pub async fn announce_address(&self, raft: &str, listed: &BTreeMap<u64, String>) {
         self.inner.members.announce(raft, listed).await;
     }
 
@@ -171,7 +178,7 @@ impl<C: Cx, N: Net> Cluster<C, N> {
     }
 
     pub fn is_leader(&self) -> bool {
-        self.inner.node.leads()
+        self.inner.node.is_leader()
     }
 
     /// The leader as far as this node knows. It may already be gone.
@@ -187,12 +194,12 @@ impl<C: Cx, N: Net> Cluster<C, N> {
         self.inner.node.incarnation
     }
 
-    pub fn status(&self) -> Status {
-        self.inner.fitness.status()
+    pub fn status(&self) -> RaftStatus {
+        self.inner.eligibility.status()
     }
 
     /// Sets the addresses that this node's [`Status`] reports for its services. Only the first call counts.
-    pub fn listens_at(&self, services: BTreeMap<String, String>) {
+    pub fn set_service_addresses(&self, services: BTreeMap<String, String>) {
         self.inner.node.services.get_or_init(|| services);
     }
 
@@ -202,22 +209,22 @@ impl<C: Cx, N: Net> Cluster<C, N> {
     /// # Errors
     /// Consensus has stopped on this node.
     pub async fn snapshot(&self) -> io::Result<storage::Snapshot> {
-        drained::<C>(&self.inner.node.store, &self.inner.node.progress).await?;
+        wait_until_flushed::<C>(&self.inner.node.store, &self.inner.node.progress).await?;
         Ok(self.inner.node.store.snapshot())
     }
 
-    /// The applied commands from entry `from` on, as many as fit in `octets` bytes. Begins later if the log was purged.
+    /// The applied commands from entry `from` on, as many as fit in `bytes` bytes. Begins later if the log was purged.
     ///
     /// # Errors
     /// The log can't be read.
-    pub fn commands(&self, from: u64, octets: usize) -> io::Result<Vec<Logged>> {
+    pub fn read_entries(&self, from: u64, bytes: usize) -> io::Result<Vec<LoggedEntry>> {
         let end = self.inner.node.store.applied() + 1;
-        read_commands(&self.inner.node.log, from..end.max(from), octets)
+        read_commands(&self.inner.node.log, from..end.max(from), bytes)
     }
 
     /// How many writes are in progress on this node, and how many were refused because of overload.
-    pub fn writes(&self) -> Writes {
-        self.inner.room.figures()
+    pub fn write_stats(&self) -> BackpressureStats {
+        self.inner.backpressure.stats()
     }
 
     /// Whether a write on this node waits for disk space.
@@ -226,43 +233,43 @@ impl<C: Cx, N: Net> Cluster<C, N> {
     }
 
     pub fn clock_state(&self) -> ClockState {
-        self.inner.fitness.clocks.state()
+        self.inner.eligibility.clocks.state()
     }
 
     /// Accepts the clocks of this node and of the leader after a jump or a long gap.
     ///
     /// # Errors
     /// The leader doesn't answer. This node's own clock is accepted anyway.
-    pub async fn accept_clock(&self) -> Result<(), CallError> {
-        let Inner { node, fitness, .. } = &*self.inner;
-        fitness.clocks.accept();
+    pub async fn accept_clock(&self) -> Result<(), PeerCallError> {
+        let Inner { node, eligibility, .. } = &*self.inner;
+        eligibility.clocks.accept();
         match self.leader() {
             Some(leader) if leader != node.id => {
-                node.ask(leader, &Request::AcceptClock, Duration::from_secs(1)).await
+                node.call(leader, &PeerRequest::AcceptClock, Duration::from_secs(1)).await
             }
             _ => Ok(()),
         }
     }
 
     /// Accepts this node's own clock after a drill that changed it.
-    pub fn forget_jump(&self) {
+    pub fn accept_own_clock(&self) {
         // first updates what is known about the clock
-        self.inner.fitness.clocks.look(&self.inner.node);
-        self.inner.fitness.clocks.accept();
+        self.inner.eligibility.clocks.check(&self.inner.node);
+        self.inner.eligibility.clocks.accept();
     }
 
     /// Asks a member for its status.
     ///
     /// # Errors
     /// It doesn't answer within `limit`.
-    pub async fn status_of(&self, id: u64, limit: Duration) -> Result<Status, CallError> {
+    pub async fn status_of(&self, id: u64, limit: Duration) -> Result<RaftStatus, PeerCallError> {
         if id == self.id() {
             return Ok(self.status());
         }
-        let status: Status = self.inner.node.ask(id, &Request::Status, limit).await?;
+        let status: RaftStatus = self.inner.node.call(id, &PeerRequest::Status, limit).await?;
         match status.id == id {
             true => Ok(status),
-            false => Err(CallError::Lost(format!("node {id} returned the status of another node"))),
+            false => Err(PeerCallError::Lost(format!("node {id} returned the status of another node"))),
         }
     }
 
@@ -270,8 +277,8 @@ impl<C: Cx, N: Net> Cluster<C, N> {
     ///
     /// # Errors
     /// There is no leader, `to` is not a voter, or nothing changed within 5 s.
-    pub async fn transfer(&self, to: u64) -> Result<(), String> {
-        let Inner { node, fitness, .. } = &*self.inner;
+    pub async fn transfer_leader(&self, to: u64) -> Result<(), String> {
+        let Inner { node, eligibility, .. } = &*self.inner;
         let (leader, _) = node.leader().ok_or("the cluster has no leader at the moment")?;
         if leader == to {
             return Ok(());
@@ -280,12 +287,12 @@ impl<C: Cx, N: Net> Cluster<C, N> {
             return Err(format!("node {to} is not a voter"));
         }
         if leader == node.id {
-            fitness.hand_over(to).await?;
+            eligibility.transfer_leader(to).await?;
         } else {
             let limit = Duration::from_secs(1);
-            let asked: Result<Result<(), String>, CallError> =
-                node.ask(leader, &Request::HandOver { to }, limit).await;
-            asked.map_err(|e| e.to_string())??;
+            let response: Result<Result<(), String>, PeerCallError> =
+                node.call(leader, &PeerRequest::HandOver { to }, limit).await;
+            response.map_err(|e| e.to_string())??;
         }
         for _ in 0..250 {
             if self.leader() == Some(to) {
@@ -305,20 +312,20 @@ impl<C: Cx, N: Net> Cluster<C, N> {
     }
 
     /// On the leader: completes a change of voters that an earlier leader left unfinished.
-    pub async fn settle_membership(&self) {
+    pub async fn finish_membership_change(&self) {
         if self.is_leader()
-            && let Err(why) = self.inner.members.finish_change().await
+            && let Err(reason) = self.inner.members.finish_change().await
         {
-            tracing::debug!(why, "a change of the membership is not complete yet");
+            tracing::debug!(reason, "a change of the membership is not complete yet");
         }
     }
 
-    /// Purges the log except for the newest `keep_octets`, as far as possible now. Call it regularly.
+    /// Purges the log except for the newest `keep_bytes`, as far as possible now. Call it regularly.
     ///
     /// # Errors
     /// The log can't be read, or consensus has stopped.
-    pub async fn retain(&self, keep_octets: u64) -> io::Result<()> {
-        self.inner.node.retain(keep_octets).await
+    pub async fn purge_log(&self, keep_bytes: u64) -> io::Result<()> {
+        self.inner.node.purge_log(keep_bytes).await
     }
 
     /// Serves linearizable reads until the node is gone. Without it no such read is answered. Run it on the readers'
@@ -328,16 +335,16 @@ impl<C: Cx, N: Net> Cluster<C, N> {
     }
 
     /// Sets the handler for requests from other members. Only the first call counts.
-    pub fn answer_requests(&self, handler: RequestHandler) {
+    pub fn set_request_handler(&self, handler: RequestHandler) {
         self.inner.handler.set(handler);
     }
 
-    /// Sends a request to a member and waits for its answer, at most `limit`.
+    /// Sends a request to a member and waits for its response, at most `limit`.
     ///
     /// # Errors
-    /// The request is too long, there is no answer in time, or the member reports an error.
+    /// The request is too long, there is no response in time, or the member reports an error.
     pub async fn request(&self, to: u64, request: Vec<u8>, limit: Duration) -> Result<Vec<u8>, String> {
-        requests::send(&self.inner.node, to, request, limit).await
+        app_requests::send(&self.inner.node, to, request, limit).await
     }
 
     /// Resolves when this node was removed from the cluster. Returns a message that says so.
@@ -357,7 +364,7 @@ impl<C: Cx, N: Net> Cluster<C, N> {
         loop {
             let running = raft.metrics().borrow_watched().running_state.clone();
             if let Err(fatal) = running {
-                return self.inner.node.progress.outgrown().unwrap_or_else(|| fatal.to_string());
+                return self.inner.node.progress.unsupported_level().unwrap_or_else(|| fatal.to_string());
             }
             if metrics.changed().await.is_err() {
                 return "consensus has stopped".into();
@@ -366,15 +373,15 @@ impl<C: Cx, N: Net> Cluster<C, N> {
     }
 
     /// Prepares a stop: from now on this node stands for no election and accepts no leadership.
-    pub fn retire(&self) {
-        self.inner.fitness.retire();
+    pub fn begin_shutdown(&self) {
+        self.inner.eligibility.begin_shutdown();
     }
 
     /// Stops consensus on this node. Log and state stay usable. Peers that ask are told about it.
     pub async fn stop(&self) {
-        self.retire();
+        self.begin_shutdown();
         let node = &self.inner.node;
-        node.progress.end();
+        node.progress.begin_stop();
         if node.raft.shutdown().await.is_err() {
             tracing::warn!("consensus had already stopped");
         }

@@ -1,50 +1,52 @@
 //! Configuration of a node's consensus.
 
 use crate::{
-    clock::Jumps, machine::OnApply, release::Release, room::Bounds, snapshot::Work, start::StartError,
+    backpressure::WriteLimits, clock::ClockTolerance, release::NodeRelease, snapshot::DiskWorkMode,
+    startup_checks::StartError, state_machine::ApplyCallback,
 };
 use openraft::{Config, SnapshotPolicy};
-use registry::backend::Clock;
+use registry::engine::backend::Clock;
 use std::sync::Arc;
 
 /// Timing of heartbeats and elections, in milliseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Profile {
+pub struct TimingProfile {
     pub heartbeat_ms: u64,
     pub election_min_ms: u64,
     pub election_max_ms: u64,
 }
 
-impl Profile {
+impl TimingProfile {
     /// For voters in one region. When a leader dies, writes stop for about 0.75 s.
-    pub const REGION: Profile = Profile { heartbeat_ms: 100, election_min_ms: 200, election_max_ms: 400 };
+    pub const REGION: TimingProfile =
+        TimingProfile { heartbeat_ms: 100, election_min_ms: 200, election_max_ms: 400 };
     /// For voters across a continent, with round trips of up to 100 ms. When a leader dies, writes stop for about 3.7
     /// s.
-    pub const CONTINENT: Profile =
-        Profile { heartbeat_ms: 250, election_min_ms: 1000, election_max_ms: 2000 };
+    pub const CONTINENT: TimingProfile =
+        TimingProfile { heartbeat_ms: 250, election_min_ms: 1000, election_max_ms: 2000 };
 }
 
 #[derive(Clone)]
 pub struct RaftConfig {
     pub id: u64,
-    pub release: Release,
+    pub release: NodeRelease,
     pub cluster: String,
-    pub profile: Profile,
+    pub profile: TimingProfile,
     /// A random number. Ignored if the log already has one.
     pub incarnation: u128,
     /// This machine's clock.
     pub clock: Clock,
     /// The registry's time, for commands. Either the same clock, or one that stands still.
     pub time: Clock,
-    pub on_apply: OnApply,
-    pub work: Work,
-    pub jumps: Jumps,
-    pub bounds: Bounds,
+    pub on_apply: ApplyCallback,
+    pub work: DiskWorkMode,
+    pub tolerance: ClockTolerance,
+    pub bounds: WriteLimits,
 }
 
 impl RaftConfig {
-    pub(crate) fn for_openraft(&self) -> Result<Arc<Config>, StartError> {
-        let Profile { heartbeat_ms, election_min_ms, election_max_ms } = self.profile;
+    pub(crate) fn to_openraft(&self) -> Result<Arc<Config>, StartError> {
+        let TimingProfile { heartbeat_ms, election_min_ms, election_max_ms } = self.profile;
         let config = Config {
             cluster_name: self.cluster.clone(),
             heartbeat_interval: heartbeat_ms,

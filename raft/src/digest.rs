@@ -1,14 +1,14 @@
-//! Checks that all nodes have the same state: each records its digest right after a `Mark`, and then they are compared.
+//! Checks that all nodes have the same state: each records its digest right after a checkpoint, then they are compared.
 //!
 //! A node whose digest differs from that of a majority of the voters withdraws: it must neither answer nor vote. If no
 //! digest has a majority, nobody can tell which is right. Then all are reported, and no node withdraws.
 
 use crate::{
-    net::{CallError, Net},
+    net::{Network, PeerCallError},
     node::Node,
-    snapshot::Work,
-    types::{Cx, Role},
-    wire::{self, Request},
+    snapshot::DiskWorkMode,
+    types::{RaftRole, TypeConfig},
+    wire::{self, PeerRequest},
 };
 use futures_util::future::join_all;
 use openraft::type_config::TypeConfigExt;
@@ -26,26 +26,26 @@ use std::{
 use storage::View;
 use tokio::sync::{Notify, OwnedMutexGuard, oneshot};
 
-/// How long a member may take to reach a mark.
-const REACH: Duration = Duration::from_secs(10);
+/// How long a member may take to reach a checkpoint.
+const CHECKPOINT_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long a full recomputation may take.
-const RECOMPUTE: Duration = Duration::from_secs(600);
+const RECOMPUTE_TIMEOUT: Duration = Duration::from_secs(600);
 
 const STOPPING: &str = "this node is stopping";
 
-/// A node's digest after a mark.
+/// A node's digest after a checkpoint.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DigestReply {
-    /// `None` if the mark was applied before this process started, or arrived with a snapshot.
+    /// `None` if the checkpoint was applied before this process started, or arrived with a snapshot.
     pub recorded: Option<u128>,
     /// Whether the rows match the digest in the header; `None` if this was not requested.
     pub recomputed: Option<Result<(), String>>,
 }
 
-/// The digests of all members after one mark.
+/// The digests of all members after one checkpoint.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Comparison {
-    /// The log index of the mark.
+pub struct DigestComparison {
+    /// The log index of the checkpoint.
     pub index: u64,
     /// The digest that more than half of the voters have.
     pub majority: Option<u128>,
@@ -53,7 +53,7 @@ pub struct Comparison {
     pub members: BTreeMap<u64, Result<DigestReply, String>>,
 }
 
-impl Comparison {
+impl DigestComparison {
     /// Whether members have different digests, and none has a majority.
     pub fn is_undecided(&self) -> bool {
         let known = self.members.values().filter_map(|reply| reply.as_ref().ok()?.recorded);
@@ -81,41 +81,45 @@ impl Comparison {
 /// Whether this node must stop serving, and why.
 #[derive(Debug, Default)]
 struct Withdrawal {
-    why: Mutex<Option<String>>,
+    reason: Mutex<Option<String>>,
     ordered: Notify,
     /// An order to withdraw is already being checked, so a second one can be ignored.
-    is_considered: AtomicBool,
+    is_checking: AtomicBool,
 }
 
 impl Withdrawal {
-    fn set(&self, why: String) {
-        tracing::error!(why, "this node is withdrawn");
-        *self.why.lock().unwrap_or_else(PoisonError::into_inner) = Some(why);
+    fn set(&self, reason: String) {
+        tracing::error!(reason, "this node is withdrawn");
+        *self.reason.lock().unwrap_or_else(PoisonError::into_inner) = Some(reason);
         self.ordered.notify_waiters();
     }
 
     fn get(&self) -> Option<String> {
-        self.why.lock().unwrap_or_else(PoisonError::into_inner).clone()
+        self.reason.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 }
 
 /// Compares this node's digest with the others, and withdraws the node if its state differs.
-pub(crate) struct Digests<C: Cx, N: Net> {
+pub(crate) struct DigestChecker<C: TypeConfig, N: Network> {
     node: Arc<Node<C, N>>,
-    work: Work,
+    work: DiskWorkMode,
     withdrawal: Withdrawal,
     /// Only one task at a time may hash all rows.
     recomputing: Arc<tokio::sync::Mutex<()>>,
 }
 
-impl<C: Cx, N: Net> Digests<C, N> {
-    pub(crate) fn new(node: Arc<Node<C, N>>, work: Work) -> Digests<C, N> {
-        Digests { node, work, withdrawal: Withdrawal::default(), recomputing: Arc::default() }
+impl<C: TypeConfig, N: Network> DigestChecker<C, N> {
+    pub(crate) fn new(node: Arc<Node<C, N>>, work: DiskWorkMode) -> DigestChecker<C, N> {
+        DigestChecker { node, work, withdrawal: Withdrawal::default(), recomputing: Arc::default() }
     }
 
-    /// Compares all members' digests after the mark at `index`. Tells those that differ from the majority to withdraw.
-    pub(crate) async fn compare_all(&self, index: u64, recompute: bool) -> Result<Comparison, Unavailable> {
-        // after this wait, the membership known here is that of the mark
+    /// Compares all members' digests after the checkpoint at `index`. Those that differ from the majority must withdraw.
+    pub(crate) async fn compare_all(
+        &self,
+        index: u64,
+        recompute: bool,
+    ) -> Result<DigestComparison, Unavailable> {
+        // after this wait, the membership known here is that of the checkpoint
         self.node.progress.wait(index).await.map_err(|_| Unavailable::NoLeader)?;
         let comparison = self.compare(index, recompute).await;
         if comparison.is_undecided() {
@@ -124,107 +128,107 @@ impl<C: Cx, N: Net> Digests<C, N> {
         }
         for id in comparison.to_withdraw() {
             tracing::error!(node = id, index, "the state of this node differs from the cluster's");
-            if let Err(error) = self.tell_to_withdraw(id, index).await {
+            if let Err(error) = self.request_withdrawal(id, index).await {
                 tracing::error!(node = id, %error, "the node could not be told to withdraw");
             }
         }
         Ok(comparison)
     }
 
-    async fn tell_to_withdraw(&self, id: u64, index: u64) -> Result<(), CallError> {
+    async fn request_withdrawal(&self, id: u64, index: u64) -> Result<(), PeerCallError> {
         if id == self.node.id {
-            self.reconsider(index).await;
+            self.handle_withdrawal(index).await;
             return Ok(());
         }
-        self.node.ask(id, &Request::Withdraw { index }, REACH).await
+        self.node.call(id, &PeerRequest::Withdraw { index }, CHECKPOINT_TIMEOUT).await
     }
 
     /// Resolves when this node's state was found to differ from the cluster's. Returns the finding.
     pub(crate) async fn withdrawn(&self) -> String {
         loop {
             let ordered = self.withdrawal.ordered.notified();
-            if let Some(why) = self.withdrawal.get() {
-                return why;
+            if let Some(reason) = self.withdrawal.get() {
+                return reason;
             }
             ordered.await;
         }
     }
 
-    /// The answer to a peer. Waits no longer than the peer would.
+    /// The response to a peer. Waits no longer than the peer would.
     pub(crate) async fn reply(&self, index: u64, recompute: bool) -> Result<DigestReply, String> {
-        let reached = C::timeout(REACH, self.node.progress.wait(index)).await;
+        let reached = C::timeout(CHECKPOINT_TIMEOUT, self.node.progress.wait(index)).await;
         reached.map_err(|_| format!("entry {index} is not applied here yet"))?.map_err(|_| STOPPING)?;
         self.own_digest(index, recompute).await
     }
 
     async fn own_digest(&self, index: u64, recompute: bool) -> Result<DigestReply, String> {
         self.node.progress.wait(index).await.map_err(|_| STOPPING)?;
-        let recorded = self.node.progress.marked(index);
+        let recorded = self.node.progress.checkpoint_digest(index);
         let recomputed = match recompute {
             true => {
-                let turn = self.recomputing.clone().try_lock_owned();
-                let turn =
-                    turn.map_err(|_| "a recomputation is already running here: try again when it is done")?;
-                Some(verify(self.node.store.view(), self.work, turn).await?)
+                let guard = self.recomputing.clone().try_lock_owned();
+                let guard = guard
+                    .map_err(|_| "a recomputation is already running here: try again when it is done")?;
+                Some(verify(self.node.store.view(), self.work, guard).await?)
             }
             false => None,
         };
         Ok(DigestReply { recorded, recomputed })
     }
 
-    async fn digest_of(&self, id: u64, index: u64, recompute: bool) -> Result<DigestReply, CallError> {
+    async fn fetch_digest(&self, id: u64, index: u64, recompute: bool) -> Result<DigestReply, PeerCallError> {
         if id == self.node.id {
-            return self.own_digest(index, recompute).await.map_err(CallError::Lost);
+            return self.own_digest(index, recompute).await.map_err(PeerCallError::Lost);
         }
-        let limit = if recompute { RECOMPUTE } else { REACH };
-        let reply: DigestReply = self.node.ask(id, &Request::Digest { index, recompute }, limit).await?;
-        let recomputed = reply.recomputed.filter(|_| recompute).map(|rows| rows.map_err(wire::words));
+        let limit = if recompute { RECOMPUTE_TIMEOUT } else { CHECKPOINT_TIMEOUT };
+        let reply: DigestReply = self.node.call(id, &PeerRequest::Digest { index, recompute }, limit).await?;
+        let recomputed = reply.recomputed.filter(|_| recompute).map(|rows| rows.map_err(wire::sanitize));
         Ok(DigestReply { recomputed, ..reply })
     }
 
-    async fn compare(&self, index: u64, recompute: bool) -> Comparison {
+    async fn compare(&self, index: u64, recompute: bool) -> DigestComparison {
         let members = self.node.members();
         let asked = members.keys().map(|id| async move {
-            (*id, self.digest_of(*id, index, recompute).await.map_err(|e| e.to_string()))
+            (*id, self.fetch_digest(*id, index, recompute).await.map_err(|e| e.to_string()))
         });
         let replies: BTreeMap<u64, Result<DigestReply, String>> = join_all(asked).await.into_iter().collect();
         let voters =
-            members.iter().filter(|(_, m)| m.role == Role::Voter).map(|(id, _)| *id).collect::<Vec<_>>();
-        Comparison { index, majority: majority(&voters, &replies), members: replies }
+            members.iter().filter(|(_, m)| m.role == RaftRole::Voter).map(|(id, _)| *id).collect::<Vec<_>>();
+        DigestComparison { index, majority: majority(&voters, &replies), members: replies }
     }
 
     /// Called when a peer says that this node's state differs. The node checks this itself before it believes it.
-    pub(crate) async fn reconsider(&self, index: u64) {
-        if !self.withdrawal.is_considered.swap(true, Ordering::AcqRel) {
-            self.look_into(index).await;
-            self.withdrawal.is_considered.store(false, Ordering::Release);
+    pub(crate) async fn handle_withdrawal(&self, index: u64) {
+        if !self.withdrawal.is_checking.swap(true, Ordering::AcqRel) {
+            self.verify_own_state(index).await;
+            self.withdrawal.is_checking.store(false, Ordering::Release);
         }
     }
 
-    async fn look_into(&self, index: u64) {
-        let own = self.node.progress.marked(index);
+    async fn verify_own_state(&self, index: u64) {
+        let own = self.node.progress.checkpoint_digest(index);
         let found = self.compare(index, false).await;
-        let why = match (own, found.majority) {
+        let reason = match (own, found.majority) {
             (Some(own), Some(majority)) if own != majority => {
                 format!(
                     "after entry {index} its digest is {own:032x}, that of a majority of the voters {majority:032x}"
                 )
             }
             _ => {
-                let turn = self.recomputing.clone().lock_owned().await;
-                match verify(self.node.store.view(), self.work, turn).await {
+                let guard = self.recomputing.clone().lock_owned().await;
+                match verify(self.node.store.view(), self.work, guard).await {
                     Ok(Ok(())) => return,
-                    Ok(Err(fault)) => fault,
-                    Err(why) => {
+                    Ok(Err(error)) => error,
+                    Err(reason) => {
                         return tracing::error!(
-                            why,
+                            reason,
                             "told to withdraw, but the check of this node's state failed"
                         );
                     }
                 }
             }
         };
-        self.withdrawal.set(why);
+        self.withdrawal.set(reason);
     }
 }
 
@@ -240,14 +244,18 @@ fn majority(voters: &[u64], replies: &BTreeMap<u64, Result<DigestReply, String>>
 ///
 /// # Errors
 /// The scan failed, which says nothing about the rows.
-async fn verify(view: View, work: Work, turn: OwnedMutexGuard<()>) -> Result<Result<(), String>, String> {
-    if work == Work::Inline {
+async fn verify(
+    view: View,
+    work: DiskWorkMode,
+    guard: OwnedMutexGuard<()>,
+) -> Result<Result<(), String>, String> {
+    if work == DiskWorkMode::Inline {
         return Ok(storage::verify_digest(&view).map_err(|fault| fault.to_string()));
     }
     let (sender, digest) = oneshot::channel();
     let scan = move || {
         let found = storage::verify_digest(&view).map_err(|fault| fault.to_string());
-        drop((sender.send(found), turn));
+        drop((sender.send(found), guard));
     };
     let started = thread::Builder::new().name("recompute".into()).spawn(scan);
     started.map_err(|error| format!("can't start a thread for the recomputation: {error}"))?;
@@ -258,10 +266,10 @@ async fn verify(view: View, work: Work, turn: OwnedMutexGuard<()>) -> Result<Res
 mod tests {
     use super::*;
 
-    fn compared(voters: &[u64], digests: &[(u64, Option<u128>)]) -> Comparison {
+    fn compared(voters: &[u64], digests: &[(u64, Option<u128>)]) -> DigestComparison {
         let reply = |recorded| Ok(DigestReply { recorded, recomputed: None });
         let members: BTreeMap<_, _> = digests.iter().map(|(id, digest)| (*id, reply(*digest))).collect();
-        Comparison { index: 7, majority: majority(voters, &members), members }
+        DigestComparison { index: 7, majority: majority(voters, &members), members }
     }
 
     #[test]

@@ -1,24 +1,27 @@
-//! How a node joins a cluster that it did not found. It asks the leader until it has its allocated role. The leader
+//! How a node joins a cluster that it did not bootstrap. It asks the leader until it has its allocated role. The leader
 //! adds it as a learner, and makes it a voter once it has caught up.
 //!
-//! The replicated list of nodes (`registry::node`) decides who may join. For founding learners the list of founders
+//! The replicated list of nodes (`registry::cluster::node`) decides who may join. For initial learners the list of initial members
 //! does.
 //!
 //! A new node doesn't trust a peer just because it has a certificate. It was told about some voters, in the list of
-//! founders or when it was added. It listens to the nodes that more than half of them currently call voters.
+//! initial members or when it was added. It listens to the nodes that more than half of them currently call voters.
 
 use crate::{
-    founding::{Founder, ROUND},
+    bootstrap::{InitialMember, ROUND_INTERVAL},
     membership::Members,
-    net::{CallError, Net},
-    start::StartError,
-    types::{Cx, NodeInfo, Role},
-    wire::{Hello, Joined, Request, Seat},
+    net::{Network, PeerCallError},
+    startup_checks::StartError,
+    types::{NodeInfo, RaftRole, TypeConfig},
+    wire::{Hello, JoinRequest, JoinResponse, PeerRequest},
 };
 use openraft::{ChangeMembers, async_runtime::WatchReceiver, type_config::TypeConfigExt};
 use registry::{
-    level,
-    node::{self, Node, NodeRole, NodeState},
+    cluster::{
+        node,
+        node::{Node, NodeRole, NodeState},
+    },
+    engine::feature_level,
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -27,45 +30,45 @@ use std::{
 };
 
 /// How long the leader may take to answer. A change of the membership continues after that.
-const ANSWER: Duration = Duration::from_secs(2);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long the leader may take to apply what it has confirmed.
-const APPLY: Duration = Duration::from_secs(1);
+const APPLY_TIMEOUT: Duration = Duration::from_secs(1);
 /// A learner becomes a voter when it lacks no more entries than this.
-const NEAR: u64 = 1_000;
+const PROMOTION_LAG_MAX: u64 = 1_000;
 /// The log says what the node waits for, once in this many rounds.
 const LOG_EVERY: u64 = 50;
 const LOG_AT: u64 = 10;
 
-impl<C: Cx, N: Net> Members<C, N> {
+impl<C: TypeConfig, N: Network> Members<C, N> {
     /// Asks for this node's role until it has it.
     pub(crate) async fn join(
         &self,
-        own: Founder,
+        own: InitialMember,
         contacts: BTreeMap<u64, String>,
-        founders: &BTreeMap<u64, Founder>,
+        initial_members: &BTreeMap<u64, InitialMember>,
     ) -> Result<(), StartError> {
-        self.founding.list(founders);
-        if self.founding.is_settled() && self.is_seated(self.node.id, own.role) {
+        self.bootstrap.set_initial_members(initial_members);
+        if self.bootstrap.is_settled() && self.has_role(self.node.id, own.role) {
             return Ok(());
         }
         let (incarnation, release) = (self.node.incarnation, self.node.release.clone());
-        let seat = Seat { role: own.role, raft: own.raft, incarnation, release };
-        let mut joining = Joining { members: self, seat, contacts, turn: 0, leader: None };
-        joining.run().await
+        let request = JoinRequest { role: own.role, raft: own.raft, incarnation, release };
+        let mut attempt = JoinAttempt { members: self, request, contacts, turn: 0, leader: None };
+        attempt.run().await
     }
 }
 
-struct Joining<'a, C: Cx, N: Net> {
+struct JoinAttempt<'a, C: TypeConfig, N: Network> {
     members: &'a Members<C, N>,
-    seat: Seat,
+    request: JoinRequest,
     contacts: BTreeMap<u64, String>,
     turn: usize,
     leader: Option<(u64, String)>,
 }
 
-impl<C: Cx, N: Net> Joining<'_, C, N> {
+impl<C: TypeConfig, N: Network> JoinAttempt<'_, C, N> {
     async fn run(&mut self) -> Result<(), StartError> {
-        let founding = &self.members.founding;
+        let bootstrap = &self.members.bootstrap;
         let id = self.members.node.id;
         let (mut rounds, mut learns) = (0_u64, false);
         if !self.contacts.keys().any(|contact| *contact != id) {
@@ -74,14 +77,14 @@ impl<C: Cx, N: Net> Joining<'_, C, N> {
         loop {
             rounds += 1;
             let (to, at) = self.next().await;
-            let waits_for = match self.ask(to, &at).await {
-                Ok(Joined::Member) => {
-                    founding.settle();
-                    tracing::info!(role = %self.seat.role, "this node is a member of the cluster");
+            let waits_for = match self.request_join(to, &at).await {
+                Ok(JoinResponse::Member) => {
+                    bootstrap.settle();
+                    tracing::info!(role = %self.request.role, "this node is a member of the cluster");
                     return Ok(());
                 }
-                Ok(Joined::Learning { behind }) => {
-                    founding.settle();
+                Ok(JoinResponse::Learning { behind }) => {
+                    bootstrap.settle();
                     if !learns {
                         tracing::info!(leader = to, behind, "added to the cluster; catching up");
                     }
@@ -89,7 +92,7 @@ impl<C: Cx, N: Net> Joining<'_, C, N> {
                     self.leader = Some((to, at));
                     format!("this node lacks {behind} entries of node {to}")
                 }
-                Ok(Joined::NotLeader(leader)) => {
+                Ok(JoinResponse::NotLeader(leader)) => {
                     let known = leader.is_some() && self.leader != leader;
                     self.leader = leader;
                     if known {
@@ -97,10 +100,10 @@ impl<C: Cx, N: Net> Joining<'_, C, N> {
                     }
                     format!("node {to} does not lead and knows no leader that answers")
                 }
-                Ok(Joined::Later(why)) => why,
-                Ok(Joined::Forgotten) => return Err(StartError::Forgotten { id, known_by: Some(to) }),
-                Ok(Joined::Removed) => return Err(StartError::Removed { id }),
-                Ok(Joined::Refused(why)) => return Err(StartError::NotAdmitted { id, why }),
+                Ok(JoinResponse::Later(reason)) => reason,
+                Ok(JoinResponse::LogLost) => return Err(StartError::LogLost { id, known_by: Some(to) }),
+                Ok(JoinResponse::Removed) => return Err(StartError::Removed { id }),
+                Ok(JoinResponse::Refused(reason)) => return Err(StartError::NotAdmitted { id, reason }),
                 Err(error) => {
                     self.leader = None;
                     format!("node {to} at {at}: {error}")
@@ -109,7 +112,7 @@ impl<C: Cx, N: Net> Joining<'_, C, N> {
             if rounds % LOG_EVERY == LOG_AT {
                 tracing::warn!(waits_for, "this node does not have its role in the cluster yet");
             }
-            C::sleep(ROUND).await;
+            C::sleep(ROUND_INTERVAL).await;
         }
     }
 
@@ -122,7 +125,7 @@ impl<C: Cx, N: Net> Joining<'_, C, N> {
         let mut rounds = 0_u64;
         loop {
             if members.node.members().is_empty() {
-                self.look_around().await;
+                self.discover_voters().await;
             }
             let voters = members.known_voters();
             self.turn += 1;
@@ -137,34 +140,37 @@ impl<C: Cx, N: Net> Joining<'_, C, N> {
                     "waiting for more than half of these voters to say who belongs to the cluster"
                 );
             }
-            C::sleep(ROUND).await;
+            C::sleep(ROUND_INTERVAL).await;
         }
     }
 
     /// Asks the voters that this node was told about who votes now.
-    async fn look_around(&self) {
+    async fn discover_voters(&self) {
         let members = self.members;
         let named = self.contacts.iter().filter(|(id, _)| **id != members.node.id);
         let named: BTreeMap<u64, NodeInfo> =
             named.map(|(id, at)| (*id, NodeInfo { raft: at.clone(), ..NodeInfo::default() })).collect();
         let hellos: Vec<Hello> = members.hellos(&named).await.into_values().collect();
-        if let Some((voters, term)) = introduction(named.len(), &hellos) {
-            members.founding.introduce(voters, term);
+        if let Some((voters, term)) = agreed_voters(named.len(), &hellos) {
+            members.bootstrap.introduce(voters, term);
         }
     }
 
-    async fn ask(&self, to: u64, at: &str) -> Result<Joined, CallError> {
+    async fn request_join(&self, to: u64, at: &str) -> Result<JoinResponse, PeerCallError> {
         let there = NodeInfo { raft: at.to_owned(), ..NodeInfo::default() };
-        self.members.node.ask_at(to, &there, &Request::Join(self.seat.clone()), ANSWER).await
+        self.members
+            .node
+            .call_at(to, &there, &PeerRequest::Join(self.request.clone()), RESPONSE_TIMEOUT)
+            .await
     }
 }
 
 /// The nodes that more than half of the `named` voters call a voter, and a term that at least one honest voter has
 /// reached. So an edge, or a few removed nodes, can't present themselves as voters or inject a high term.
-fn introduction(named: usize, hellos: &[Hello]) -> Option<(BTreeMap<u64, NodeInfo>, u64)> {
+fn agreed_voters(named: usize, hellos: &[Hello]) -> Option<(BTreeMap<u64, NodeInfo>, u64)> {
     let mut counts: BTreeMap<(u64, &str), usize> = BTreeMap::new();
     for (id, member) in hellos.iter().flat_map(|hello| &hello.members) {
-        if member.role == Role::Voter {
+        if member.role == RaftRole::Voter {
             *counts.entry((*id, member.raft.as_str())).or_default() += 1;
         }
     }
@@ -179,121 +185,123 @@ fn introduction(named: usize, hellos: &[Hello]) -> Option<(BTreeMap<u64, NodeInf
     (!voters.is_empty()).then_some((voters, *term))
 }
 
-impl<C: Cx, N: Net> Members<C, N> {
+impl<C: TypeConfig, N: Network> Members<C, N> {
     /// Whether a node has this role, according to the membership known here.
-    fn is_seated(&self, id: u64, role: Role) -> bool {
+    fn has_role(&self, id: u64, role: RaftRole) -> bool {
         let metrics = self.node.raft.metrics();
         let metrics = metrics.borrow_watched();
         let membership = metrics.membership_config.membership();
         let votes = membership.get_joint_config().iter().all(|config| config.contains(&id));
-        membership.get_node(&id).is_some() && (role != Role::Voter || votes)
+        membership.get_node(&id).is_some() && (role != RaftRole::Voter || votes)
     }
 
     /// Answers a node that wants to join.
-    pub(crate) async fn admit(self: &Arc<Self>, from: u64, seat: Seat) -> Joined {
-        if self.is_gone(from) {
-            return Joined::Removed;
+    pub(crate) async fn admit(self: &Arc<Self>, from: u64, request: JoinRequest) -> JoinResponse {
+        if self.is_removed(from) {
+            return JoinResponse::Removed;
         }
-        if !self.node.leads() {
-            return Joined::NotLeader(self.node.leader().map(|(id, leader)| (id, leader.raft)));
+        if !self.node.is_leader() {
+            return JoinResponse::NotLeader(self.node.leader().map(|(id, leader)| (id, leader.raft)));
         }
         // answer only while this node really leads, and with the newest state
         let Some(index) = self.node.read_index_for_peer(None).await else {
-            return Joined::NotLeader(None);
+            return JoinResponse::NotLeader(None);
         };
-        if !matches!(C::timeout(APPLY, self.node.progress.wait(index)).await, Ok(Ok(()))) {
-            return Joined::Later("the leader has not applied its whole log yet".into());
+        if !matches!(C::timeout(APPLY_TIMEOUT, self.node.progress.wait(index)).await, Ok(Ok(()))) {
+            return JoinResponse::Later("the leader has not applied its whole log yet".into());
         }
-        match level::of(&self.node.store.view()) {
+        match feature_level::current(&self.node.store.view()) {
             Ok(level) => {
-                if let Some(why) = seat.release.lacks(level) {
-                    return Joined::Refused(why);
+                if let Some(reason) = request.release.unsupported_reason(level) {
+                    return JoinResponse::Refused(reason);
                 }
             }
-            Err(fault) => return Joined::Later(fault.to_string()),
+            Err(error) => return JoinResponse::Later(error.to_string()),
         }
         match self.node.members().remove(&from) {
-            Some(member) if member.incarnation != seat.incarnation => Joined::Forgotten,
-            Some(member) => self.advance(from, member.role).await,
-            None => match self.may_join(from, seat.role) {
-                Ok(()) => self.take_in(from, seat).await,
-                Err(no) => no,
+            Some(member) if member.incarnation != request.incarnation => JoinResponse::LogLost,
+            Some(member) => self.promote(from, member.role).await,
+            None => match self.may_join(from, request.role) {
+                Ok(()) => self.add_learner(from, request).await,
+                Err(refusal) => refusal,
             },
         }
     }
 
-    /// Whether a node may join, according to the replicated list of nodes or the list of founders.
-    fn may_join(&self, id: u64, role: Role) -> Result<(), Joined> {
+    /// Whether a node may join, according to the replicated list of nodes or the list of initial members.
+    fn may_join(&self, id: u64, role: RaftRole) -> Result<(), JoinResponse> {
         let known = match node::find(&self.node.store.view(), id) {
             Ok(known) => known,
-            Err(fault) => return Err(Joined::Later(fault.to_string())),
+            Err(error) => return Err(JoinResponse::Later(error.to_string())),
         };
         match known {
-            Some(Node { state: NodeState::Removed, .. }) => Err(Joined::Removed),
-            Some(Node { role: allocated, .. }) if Role::from(allocated) == role => Ok(()),
+            Some(Node { state: NodeState::Removed, .. }) => Err(JoinResponse::Removed),
+            Some(Node { role: allocated, .. }) if RaftRole::from(allocated) == role => Ok(()),
             Some(Node { role: allocated, .. }) => {
-                Err(Joined::Refused(format!("it was allocated as {allocated}, not as {role}")))
+                Err(JoinResponse::Refused(format!("it was allocated as {allocated}, not as {role}")))
             }
-            None if role != Role::Voter && self.founding.listed(id) == Some(role) => Ok(()),
-            None => Err(Joined::Refused("the cluster has no such node; `cluster add-node` adds one".into())),
+            None if role != RaftRole::Voter && self.bootstrap.listed_role(id) == Some(role) => Ok(()),
+            None => {
+                Err(JoinResponse::Refused("the cluster has no such node; `cluster add-node` adds one".into()))
+            }
         }
     }
 
-    async fn take_in(self: &Arc<Self>, id: u64, seat: Seat) -> Joined {
-        let Seat { role, raft, incarnation, .. } = seat;
+    async fn add_learner(self: &Arc<Self>, id: u64, request: JoinRequest) -> JoinResponse {
+        let JoinRequest { role, raft, incarnation, .. } = request;
         let at = raft.clone();
         let nodes = BTreeMap::from([(id, NodeInfo { role, incarnation, raft })]);
         match self.change(ChangeMembers::AddNodes(nodes)).await {
             Ok(()) => {
                 tracing::info!(node = id, %role, at, "added to the cluster");
-                if role == Role::Voter {
-                    Joined::Learning { behind: self.node.last_log() }
+                if role == RaftRole::Voter {
+                    JoinResponse::Learning { behind: self.node.last_log() }
                 } else {
-                    Joined::Member
+                    JoinResponse::Member
                 }
             }
-            Err(why) => Joined::Later(why),
+            Err(reason) => JoinResponse::Later(reason),
         }
     }
 
     /// Makes a learner a voter, if that is its role and it has caught up.
-    async fn advance(self: &Arc<Self>, id: u64, role: Role) -> Joined {
-        if self.is_seated(id, role) {
-            return Joined::Member;
+    async fn promote(self: &Arc<Self>, id: u64, role: RaftRole) -> JoinResponse {
+        if self.has_role(id, role) {
+            return JoinResponse::Member;
         }
-        if let Err(why) = self.finish_change().await {
-            return Joined::Later(why);
+        if let Err(reason) = self.finish_change().await {
+            return JoinResponse::Later(reason);
         }
         let behind = self.node.last_log().saturating_sub(self.node.matched(id));
-        if behind > NEAR {
-            return Joined::Learning { behind };
+        if behind > PROMOTION_LAG_MAX {
+            return JoinResponse::Learning { behind };
         }
         match self.change(ChangeMembers::AddVoterIds(BTreeSet::from([id]))).await {
             Ok(()) => {
                 tracing::info!(node = id, "caught up; votes from now on");
-                Joined::Member
+                JoinResponse::Member
             }
-            Err(why) => Joined::Later(why),
+            Err(reason) => JoinResponse::Later(reason),
         }
     }
 }
 
-impl From<NodeRole> for Role {
-    fn from(role: NodeRole) -> Role {
+impl From<NodeRole> for RaftRole {
+    fn from(role: NodeRole) -> RaftRole {
         match role {
-            NodeRole::Voter => Role::Voter,
-            NodeRole::Standby => Role::Standby,
-            NodeRole::Edge => Role::Edge,
+            NodeRole::Voter => RaftRole::Voter,
+            NodeRole::Standby => RaftRole::Standby,
+            NodeRole::Edge => RaftRole::Edge,
         }
     }
 }
 
-impl From<Role> for NodeRole {
-    fn from(role: Role) -> NodeRole {
+impl From<RaftRole> for NodeRole {
+    fn from(role: RaftRole) -> NodeRole {
         match role {
-            Role::Voter => NodeRole::Voter,
-            Role::Standby => NodeRole::Standby,
-            Role::Edge => NodeRole::Edge,
+            RaftRole::Voter => NodeRole::Voter,
+            RaftRole::Standby => NodeRole::Standby,
+            RaftRole::Edge => NodeRole::Edge,
         }
     }
 }
@@ -308,39 +316,40 @@ mod tests {
     }
 
     /// What a node with these members reports.
-    fn hello(term: u64, members: &[(u64, Role, u16)]) -> Hello {
-        let member = |(id, role, port): &(u64, Role, u16)| {
+    fn hello(term: u64, members: &[(u64, RaftRole, u16)]) -> Hello {
+        let member = |(id, role, port): &(u64, RaftRole, u16)| {
             (*id, NodeInfo { role: *role, raft: at(*port), ..NodeInfo::default() })
         };
         Hello {
             incarnation: 1,
             wall: Timestamp(0),
-            founded: None,
+            initial_members: None,
             members: members.iter().map(member).collect(),
             index: 9,
             term,
-            gone: false,
+            is_removed: false,
         }
     }
 
     #[test]
     fn a_new_node_listens_to_voters_that_more_than_half_confirm() {
-        let honest = || hello(7, &[(1, Role::Voter, 1), (2, Role::Voter, 2), (4, Role::Edge, 4)]);
+        let honest = || hello(7, &[(1, RaftRole::Voter, 1), (2, RaftRole::Voter, 2), (4, RaftRole::Edge, 4)]);
         // it was removed, or it cooperates with the edge
-        let liar = hello(u64::MAX, &[(3, Role::Voter, 3), (4, Role::Voter, 4), (1, Role::Voter, 66)]);
-        let (voters, term) = introduction(3, &[honest(), liar, honest()]).unwrap();
+        let liar =
+            hello(u64::MAX, &[(3, RaftRole::Voter, 3), (4, RaftRole::Voter, 4), (1, RaftRole::Voter, 66)]);
+        let (voters, term) = agreed_voters(3, &[honest(), liar, honest()]).unwrap();
         let listened: Vec<_> = voters.iter().map(|(id, voter)| (*id, voter.raft.clone())).collect();
         assert_eq!((listened, term), (vec![(1, at(1)), (2, at(2))], 7));
     }
 
     #[test]
     fn a_new_node_waits_for_more_than_half_of_the_answers() {
-        let one = || hello(7, &[(1, Role::Voter, 1)]);
-        assert!(introduction(3, &[]).is_none());
-        assert!(introduction(3, &[one()]).is_none());
-        assert!(introduction(2, &[one()]).is_none());
-        assert!(introduction(2, &[one(), hello(0, &[])]).is_none(), "it knows of no founding");
-        assert!(introduction(1, &[one()]).is_some());
-        assert!(introduction(3, &[one(), one()]).is_some());
+        let one = || hello(7, &[(1, RaftRole::Voter, 1)]);
+        assert!(agreed_voters(3, &[]).is_none());
+        assert!(agreed_voters(3, &[one()]).is_none());
+        assert!(agreed_voters(2, &[one()]).is_none());
+        assert!(agreed_voters(2, &[one(), hello(0, &[])]).is_none(), "it knows of no founding");
+        assert!(agreed_voters(1, &[one()]).is_some());
+        assert!(agreed_voters(3, &[one(), one()]).is_some());
     }
 }

@@ -1,12 +1,12 @@
 //! openraft's log, stored in `storage::Log`. One queue keeps all writes in order, and an append is acknowledged after
 //! its fsync.
 
-use crate::types::{Cx, LogEntry, LogId, Payload, Vote};
+use crate::types::{LogId, Payload, RaftEntry, TypeConfig, Vote};
 use openraft::{
     LogState, OptionalSend, RaftLogReader,
     storage::{IOFlushed, RaftLogStorage},
 };
-use registry::trace::Laps;
+use registry::engine::trace::TraceSpans;
 use std::{
     fmt::Debug,
     io,
@@ -14,7 +14,7 @@ use std::{
     ops::{Bound, Range, RangeBounds},
     sync::Arc,
 };
-use storage::{Log, MetaKey, codec};
+use storage::{Log, LogMetaKey, codec};
 use tokio::sync::oneshot;
 
 /// The most bytes of entries in one message, unless a single entry is larger. Far below what a peer can decode.
@@ -25,7 +25,7 @@ const READ_STEP: usize = 64;
 /// A handle on a node's log.
 pub struct LogStore<C> {
     log: Arc<Log>,
-    _cx: PhantomData<fn() -> C>,
+    _config: PhantomData<fn() -> C>,
 }
 
 impl<C> Clone for LogStore<C> {
@@ -36,14 +36,14 @@ impl<C> Clone for LogStore<C> {
 
 impl<C> LogStore<C> {
     pub fn new(log: Arc<Log>) -> LogStore<C> {
-        LogStore { log, _cx: PhantomData }
+        LogStore { log, _config: PhantomData }
     }
 
     /// Queues a write and waits for its callback.
-    async fn durably(&self, queue: impl FnOnce(&Log, storage::Done)) -> io::Result<()> {
-        let (sender, answer) = oneshot::channel();
+    async fn write_and_wait(&self, queue: impl FnOnce(&Log, storage::WriteCallback)) -> io::Result<()> {
+        let (sender, response) = oneshot::channel();
         queue(&self.log, Box::new(move |result| drop(sender.send(result))));
-        answer.await.unwrap_or_else(|_| Err(io::Error::other("the log writer has stopped")))
+        response.await.unwrap_or_else(|_| Err(io::Error::other("the log writer has stopped")))
     }
 }
 
@@ -57,13 +57,13 @@ pub(crate) fn purged(log: &Log) -> io::Result<Option<LogId>> {
 }
 
 /// An entry for readers outside of consensus: its index and its command. `None` for consensus' own entries.
-pub type Logged = (u64, Option<registry::Entry>);
+pub type LoggedEntry = (u64, Option<registry::StampedRequest>);
 
-/// The entries of `range` in order, as many as fit in `octets` bytes, but at least one. Ends early if the log does.
+/// The entries of `range` in order, as many as fit in `bytes` bytes, but at least one. Ends early if the log does.
 ///
 /// # Errors
 /// The log can't be read.
-pub fn read_commands(log: &Log, range: Range<u64>, octets: usize) -> io::Result<Vec<Logged>> {
+pub fn read_commands(log: &Log, range: Range<u64>, octets: usize) -> io::Result<Vec<LoggedEntry>> {
     let (mut taken, mut found) = (0, Vec::new());
     for from in range.clone().step_by(READ_STEP) {
         let step = log.read(from..range.end.min(from + READ_STEP as u64))?;
@@ -75,7 +75,7 @@ pub fn read_commands(log: &Log, range: Range<u64>, octets: usize) -> io::Result<
             if taken > octets && !found.is_empty() {
                 return Ok(found);
             }
-            let LogEntry { log_id, payload } = read_record(&bytes)?;
+            let RaftEntry { log_id, payload } = read_record(&bytes)?;
             let command = if let Payload::Normal(entry) = payload { Some(entry) } else { None };
             found.push((log_id.index, command));
         }
@@ -88,24 +88,24 @@ pub fn read_commands(log: &Log, range: Range<u64>, octets: usize) -> io::Result<
 /// # Errors
 /// The record can't be read.
 pub(crate) fn committed(log: &Log) -> io::Result<Option<u64>> {
-    let record = log.get_meta(MetaKey::Committed);
+    let record = log.get_meta(LogMetaKey::Committed);
     let committed: Option<LogId> = record.map_or(Ok(None), |bytes| read_record(&bytes))?;
     Ok(committed.map(|id| id.index))
 }
 
 fn read_record<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> io::Result<T> {
-    codec::decode_record(bytes).map_err(|fault| io::Error::new(io::ErrorKind::InvalidData, fault))
+    codec::decode_record(bytes).map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
 }
 
 fn record<T: serde::Serialize>(value: &T) -> Arc<[u8]> {
     codec::encode_record(value).into()
 }
 
-impl<C: Cx> RaftLogReader<C> for LogStore<C> {
+impl<C: TypeConfig> RaftLogReader<C> for LogStore<C> {
     async fn try_get_log_entries<R: RangeBounds<u64> + Clone + Debug + OptionalSend>(
         &mut self,
         range: R,
-    ) -> io::Result<Vec<LogEntry>> {
+    ) -> io::Result<Vec<RaftEntry>> {
         let start = match range.start_bound() {
             Bound::Included(i) => *i,
             Bound::Excluded(i) => i + 1,
@@ -120,7 +120,7 @@ impl<C: Cx> RaftLogReader<C> for LogStore<C> {
     }
 
     /// For replication: as many entries as fit in one message, but at least one.
-    async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> io::Result<Vec<LogEntry>> {
+    async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> io::Result<Vec<RaftEntry>> {
         let mut octets = 0;
         let mut entries = Vec::new();
         for from in (start..end).step_by(READ_STEP) {
@@ -136,17 +136,17 @@ impl<C: Cx> RaftLogReader<C> for LogStore<C> {
     }
 
     async fn read_vote(&mut self) -> io::Result<Option<Vote>> {
-        self.log.get_meta(MetaKey::Vote).map(|bytes| read_record(&bytes)).transpose()
+        self.log.get_meta(LogMetaKey::Vote).map(|bytes| read_record(&bytes)).transpose()
     }
 }
 
-impl<C: Cx> RaftLogStorage<C> for LogStore<C> {
+impl<C: TypeConfig> RaftLogStorage<C> for LogStore<C> {
     type LogReader = Self;
 
     async fn get_log_state(&mut self) -> io::Result<LogState<C>> {
         let (purged, last) = self.log.bounds()?;
         let purged: Option<LogId> = purged.map(|bytes| read_record(&bytes)).transpose()?;
-        let last = last.map(|(_, bytes)| read_record::<LogEntry>(&bytes)).transpose()?.map(|e| e.log_id);
+        let last = last.map(|(_, bytes)| read_record::<RaftEntry>(&bytes)).transpose()?.map(|e| e.log_id);
         Ok(LogState { last_purged_log_id: purged, last_log_id: last.or(purged) })
     }
 
@@ -156,30 +156,30 @@ impl<C: Cx> RaftLogStorage<C> for LogStore<C> {
 
     async fn save_vote(&mut self, vote: &Vote) -> io::Result<()> {
         let bytes = record(vote);
-        self.durably(|log, done| log.put_meta(MetaKey::Vote, bytes, true, done)).await
+        self.write_and_wait(|log, done| log.put_meta(LogMetaKey::Vote, bytes, true, done)).await
     }
 
     /// Returns without waiting for the disk, because openraft awaits this before every apply. The record stays in order
     /// behind the appends.
     async fn save_committed(&mut self, committed: Option<LogId>) -> io::Result<()> {
         let bytes = record(&committed);
-        self.durably(|log, done| log.put_meta(MetaKey::Committed, bytes, false, done)).await
+        self.write_and_wait(|log, done| log.put_meta(LogMetaKey::Committed, bytes, false, done)).await
     }
 
     async fn read_committed(&mut self) -> io::Result<Option<LogId>> {
-        let committed = self.log.get_meta(MetaKey::Committed);
+        let committed = self.log.get_meta(LogMetaKey::Committed);
         committed.map_or(Ok(None), |bytes| read_record(&bytes))
     }
 
     async fn append<I>(&mut self, entries: I, flushed: IOFlushed<C>) -> io::Result<()>
     where
-        I: IntoIterator<Item = LogEntry> + OptionalSend,
+        I: IntoIterator<Item = RaftEntry> + OptionalSend,
         I::IntoIter: OptionalSend,
     {
-        let mut traced = Laps::new("log");
-        let entry = |entry: LogEntry| {
+        let mut traced = TraceSpans::new("log");
+        let entry = |entry: RaftEntry| {
             if let Payload::Normal(entry) = &entry.payload {
-                traced.add(&entry.command);
+                traced.add(&entry.request);
             }
             (entry.log_id.index, record(&entry))
         };
@@ -193,7 +193,7 @@ impl<C: Cx> RaftLogStorage<C> for LogStore<C> {
     }
 
     async fn truncate_after(&mut self, last: Option<LogId>) -> io::Result<()> {
-        self.durably(|log, done| log.truncate_after(last.map(|id| id.index), done)).await
+        self.write_and_wait(|log, done| log.truncate_after(last.map(|id| id.index), done)).await
     }
 
     /// Returns without waiting for the disk, because heartbeats wait for this. If a crash loses the purge, the log is

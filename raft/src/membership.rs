@@ -2,15 +2,15 @@
 //!
 //! A certificate of the cluster is not enough: only members get answers. Until a node has a membership, it also answers
 //! the voters that it was told about. Anybody else may only send `Hello`, `Time` and `Join`. So a removed node is
-//! excluded although its certificate is still valid. `judge.rs` checks what members send.
+//! excluded although its certificate is still valid. `validate.rs` checks what members send.
 
 use crate::{
-    founding::Founding,
-    net::{CallError, Net},
+    bootstrap::Bootstrap,
+    net::{Network, PeerCallError},
     node::Node,
-    start::StartError,
-    types::{Cx, NodeInfo, Role},
-    wire::{Hello, Request},
+    startup_checks::StartError,
+    types::{NodeInfo, RaftRole, TypeConfig},
+    wire::{Hello, PeerRequest},
 };
 use futures_util::future::join_all;
 use openraft::{ChangeMembers, async_runtime::WatchReceiver, type_config::TypeConfigExt};
@@ -25,100 +25,102 @@ use std::{
 use tokio::sync::oneshot;
 
 /// After this time the caller is told that the change is still in progress.
-const CHANGE: Duration = Duration::from_secs(1);
+const CHANGE_TIMEOUT: Duration = Duration::from_secs(1);
 /// How long the leader may take to remove a node.
-const REMOVE: Duration = Duration::from_secs(5);
+const REMOVE_TIMEOUT: Duration = Duration::from_secs(5);
 /// How often a node asks whether it was removed.
-const LOOK: Duration = Duration::from_secs(2);
+const POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// How long a member may take to answer.
-const ANSWER: Duration = Duration::from_secs(1);
-/// How many strangers are remembered. No cluster has this many nodes.
-const STRANGERS_MAX: usize = 1024;
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(1);
+/// How many unknown peers are remembered. No cluster has this many nodes.
+const UNKNOWN_PEERS_MAX: usize = 1024;
 
 /// Peers that have a certificate of the cluster but aren't members, or that sent something implausible.
 #[derive(Debug, Default)]
-struct Strangers(Mutex<BTreeMap<u64, Stranger>>);
+struct UnknownPeers(Mutex<BTreeMap<u64, UnknownPeer>>);
 
 #[derive(Debug, Default)]
-struct Stranger {
+struct UnknownPeer {
     /// A warning about it was logged.
     is_logged: bool,
     /// Voters are being asked about it.
     asked: bool,
     /// Its role according to a voter with a newer membership, and the index of that membership.
-    vouched: Option<(u64, Role)>,
+    vouched_role: Option<(u64, RaftRole)>,
 }
 
-impl Strangers {
-    fn lock(&self) -> MutexGuard<'_, BTreeMap<u64, Stranger>> {
+impl UnknownPeers {
+    fn lock(&self) -> MutexGuard<'_, BTreeMap<u64, UnknownPeer>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Returns its role, if a voter reported one from a newer membership than `index`. Otherwise returns whether to ask
     /// the voters about it.
-    fn meet(&self, id: u64, index: u64) -> Result<Role, bool> {
+    fn look_up(&self, id: u64, index: u64) -> Result<RaftRole, bool> {
         let mut all = self.lock();
-        if all.len() >= STRANGERS_MAX {
+        if all.len() >= UNKNOWN_PEERS_MAX {
             all.clear();
         }
-        let stranger = all.entry(id).or_default();
-        if let Some((_, role)) = stranger.vouched.filter(|(newer, _)| *newer > index) {
+        let peer = all.entry(id).or_default();
+        if let Some((_, role)) = peer.vouched_role.filter(|(newer, _)| *newer > index) {
             return Ok(role);
         }
-        if !std::mem::replace(&mut stranger.is_logged, true) {
+        if !std::mem::replace(&mut peer.is_logged, true) {
             tracing::warn!(
                 peer = id,
                 "refused a peer that has a certificate of the cluster but is not a member"
             );
         }
-        Err(!std::mem::replace(&mut stranger.asked, true))
+        Err(!std::mem::replace(&mut peer.asked, true))
     }
 
     /// Logs that a peer's message was rejected, but only once for each peer, so that it can't fill the log.
-    fn complain(&self, id: u64, why: &str) {
+    fn warn_once(&self, id: u64, reason: &str) {
         let mut all = self.lock();
-        if all.len() < STRANGERS_MAX && !std::mem::replace(&mut all.entry(id).or_default().is_logged, true) {
-            tracing::warn!(peer = id, why, "rejected a message from a peer");
+        if all.len() < UNKNOWN_PEERS_MAX
+            && !std::mem::replace(&mut all.entry(id).or_default().is_logged, true)
+        {
+            tracing::warn!(peer = id, reason, "rejected a message from a peer");
         }
     }
 
-    fn answered(&self, id: u64, vouched: Option<(u64, Role)>) {
-        if let Some(stranger) = self.lock().get_mut(&id) {
-            stranger.vouched = vouched.or(stranger.vouched);
-            stranger.asked = false;
+    fn record_response(&self, id: u64, vouched: Option<(u64, RaftRole)>) {
+        if let Some(peer) = self.lock().get_mut(&id) {
+            peer.vouched_role = vouched.or(peer.vouched_role);
+            peer.asked = false;
         }
     }
 }
 
 /// Who belongs to the cluster, as far as this node knows.
-pub(crate) struct Members<C: Cx, N: Net> {
+pub(crate) struct Members<C: TypeConfig, N: Network> {
     pub(crate) node: Arc<Node<C, N>>,
-    pub(crate) founding: Founding,
-    strangers: Strangers,
+    pub(crate) bootstrap: Bootstrap,
+    unknown_peers: UnknownPeers,
     /// This node is changing the membership.
     changing: AtomicBool,
 }
 
 /// The voters among `members`, without `own`.
-fn voters_but(own: u64, members: &BTreeMap<u64, NodeInfo>) -> BTreeMap<u64, NodeInfo> {
-    let voters = members.iter().filter(|(id, member)| **id != own && member.role == Role::Voter);
+fn other_voters(own: u64, members: &BTreeMap<u64, NodeInfo>) -> BTreeMap<u64, NodeInfo> {
+    let voters = members.iter().filter(|(id, member)| **id != own && member.role == RaftRole::Voter);
     voters.map(|(id, member)| (*id, member.clone())).collect()
 }
 
-impl<C: Cx, N: Net> Members<C, N> {
+impl<C: TypeConfig, N: Network> Members<C, N> {
     pub(crate) fn new(node: Arc<Node<C, N>>) -> Members<C, N> {
-        let (founding, strangers) = (Founding::default(), Strangers::default());
-        Members { node, founding, strangers, changing: AtomicBool::new(false) }
+        let (bootstrap, unknown_peers) = (Bootstrap::default(), UnknownPeers::default());
+        Members { node, bootstrap, unknown_peers, changing: AtomicBool::new(false) }
     }
 
     /// Removes a node. Works on any node.
     pub(crate) async fn remove(self: &Arc<Self>, id: u64) -> Result<(), String> {
         let (leader, _) = self.node.leader().ok_or("the cluster has no leader at the moment")?;
         if leader == self.node.id {
-            return self.expel(id).await;
+            return self.remove_as_leader(id).await;
         }
-        let asked: Result<Result<(), String>, CallError> =
-            self.node.ask(leader, &Request::Expel { id }, REMOVE).await;
+        let asked: Result<Result<(), String>, PeerCallError> =
+            self.node.call(leader, &PeerRequest::Expel { id }, REMOVE_TIMEOUT).await;
         asked.map_err(|e| e.to_string())?
     }
 
@@ -126,10 +128,10 @@ impl<C: Cx, N: Net> Members<C, N> {
     pub(crate) async fn removed(&self) -> String {
         let node = &self.node;
         loop {
-            C::sleep(LOOK).await;
+            C::sleep(POLL_INTERVAL).await;
             let (_, members) = node.membership();
             let is_out = !members.is_empty() && !members.contains_key(&node.id);
-            if (is_out && node.is_removed(node.id)) || self.is_reported_gone().await {
+            if (is_out && node.is_removed(node.id)) || self.is_reported_removed().await {
                 return StartError::Removed { id: node.id }.to_string();
             }
         }
@@ -138,25 +140,26 @@ impl<C: Cx, N: Net> Members<C, N> {
     /// Whether voters report that this node was removed; its own log may end before that. A majority must say so, or a
     /// single voter if the state here agrees. Edges are not asked: they run anywhere and must not be able to stop other
     /// nodes.
-    async fn is_reported_gone(&self) -> bool {
+    async fn is_reported_removed(&self) -> bool {
         let (index, members) = self.node.membership();
-        let known = voters_but(self.node.id, &members);
+        let known = other_voters(self.node.id, &members);
         let mut hellos = self.hellos(&known).await;
         // the voters may have changed: one with a newer membership knows the current ones
         let newest =
             hellos.values().filter(|hello| Some(hello.index) > index).max_by_key(|hello| hello.index);
-        let voters = newest.map_or(known, |hello| voters_but(self.node.id, &hello.members));
+        let voters = newest.map_or(known, |hello| other_voters(self.node.id, &hello.members));
         let unasked = voters.iter().filter(|(id, _)| !hellos.contains_key(*id));
         let unasked: BTreeMap<u64, NodeInfo> = unasked.map(|(id, node)| (*id, node.clone())).collect();
         hellos.extend(self.hellos(&unasked).await);
-        let gone = voters.keys().filter(|id| hellos.get(*id).is_some_and(|hello| hello.gone)).count();
+        let gone = voters.keys().filter(|id| hellos.get(*id).is_some_and(|hello| hello.is_removed)).count();
         gone > voters.len() / 2 || (gone > 0 && self.node.is_removed(self.node.id))
     }
 
-    /// Asks nodes to introduce themselves. Returns the answers that arrive in time.
+    /// Asks nodes to introduce themselves. Returns the responses that arrive in time.
     pub(crate) async fn hellos(&self, nodes: &BTreeMap<u64, NodeInfo>) -> BTreeMap<u64, Hello> {
         let asked = nodes.iter().map(|(id, node)| async move {
-            let hello: Hello = self.node.ask_at(*id, node, &Request::Hello, ANSWER).await.ok()?;
+            let hello: Hello =
+                self.node.call_at(*id, node, &PeerRequest::Hello, RESPONSE_TIMEOUT).await.ok()?;
             Some((*id, hello))
         });
         join_all(asked).await.into_iter().flatten().collect()
@@ -165,40 +168,40 @@ impl<C: Cx, N: Net> Members<C, N> {
     /// The other voters: from the membership, or until there is one, those that this node was told about.
     pub(crate) fn known_voters(&self) -> BTreeMap<u64, NodeInfo> {
         let members = self.node.members();
-        voters_but(self.node.id, &if members.is_empty() { self.founding.introduced() } else { members })
+        other_voters(self.node.id, &if members.is_empty() { self.bootstrap.introduced() } else { members })
     }
 
     /// Whether a node was removed permanently and is no longer a member.
-    pub(crate) fn is_gone(&self, id: u64) -> bool {
+    pub(crate) fn is_removed(&self, id: u64) -> bool {
         !self.node.members().contains_key(&id) && self.node.is_removed(id)
     }
 
-    pub(crate) fn complain(&self, from: u64, why: &str) {
-        self.strangers.complain(from, why);
+    pub(crate) fn warn_once(&self, from: u64, reason: &str) {
+        self.unknown_peers.warn_once(from, reason);
     }
 
     /// Whether a peer's request is answered, or why not.
-    pub(crate) fn accepts(self: &Arc<Self>, from: u64, request: &Request<C>) -> Result<(), String> {
+    pub(crate) fn authorize(self: &Arc<Self>, from: u64, request: &PeerRequest<C>) -> Result<(), String> {
         if request.is_introduction() {
-            let is_answered = matches!(request, Request::Time) && self.is_gone(from);
+            let is_answered = matches!(request, PeerRequest::Time) && self.is_removed(from);
             return if is_answered { Err(StartError::Removed { id: from }.to_string()) } else { Ok(()) };
         }
-        if request.is_consensus() && !self.founding.is_settled() {
+        if request.is_consensus() && !self.bootstrap.is_settled() {
             return Err(format!("node {} does not take part in consensus yet", self.node.id));
         }
         let (role, index, term) = self.known_peer(from);
-        let role = role.map_or_else(|| self.vouched(from, index), Ok)?;
-        if !request.is_for(role) {
+        let role = role.map_or_else(|| self.vouched_role(from, index), Ok)?;
+        if !request.is_allowed_for(role) {
             return Err(format!("node {from} has the role {role}, which does not allow this request"));
         }
-        request.fits(from, term).map_err(|lie| {
-            self.strangers.complain(from, lie);
-            format!("a message from node {from} is rejected: {lie}")
+        request.validate(from, term).map_err(|reason| {
+            self.unknown_peers.warn_once(from, reason);
+            format!("a message from node {from} is rejected: {reason}")
         })
     }
 
     /// What is known about a peer: its role, the index of the membership that says so, and the highest known term.
-    fn known_peer(&self, from: u64) -> (Option<Role>, u64, u64) {
+    fn known_peer(&self, from: u64) -> (Option<RaftRole>, u64, u64) {
         let metrics = self.node.raft.metrics();
         let metrics = metrics.borrow_watched();
         let stored = &metrics.membership_config;
@@ -206,17 +209,17 @@ impl<C: Cx, N: Net> Members<C, N> {
         let role = match membership.get_node(&from) {
             Some(member) => Some(member.role),
             None if membership.nodes().next().is_some() => None,
-            None => self.founding.introduced().get(&from).map(|voter| voter.role),
+            None => self.bootstrap.introduced().get(&from).map(|voter| voter.role),
         };
         let index = stored.log_id().as_ref().map_or(0, |id| id.index);
-        (role, index, metrics.current_term.max(self.founding.term()))
+        (role, index, metrics.current_term.max(self.bootstrap.term()))
     }
 
     /// The role of an unknown peer, if a voter reported one from a newer membership than `index`.
-    fn vouched(self: &Arc<Self>, from: u64, index: u64) -> Result<Role, String> {
-        self.strangers.meet(from, index).map_err(|ask| {
+    fn vouched_role(self: &Arc<Self>, from: u64, index: u64) -> Result<RaftRole, String> {
+        self.unknown_peers.look_up(from, index).map_err(|ask| {
             if ask {
-                drop(C::spawn(ask_about(self.clone(), from, index)));
+                drop(C::spawn(query_voters_about(self.clone(), from, index)));
             }
             format!("node {from} is not a member of the cluster, according to node {}", self.node.id)
         })
@@ -229,7 +232,7 @@ impl<C: Cx, N: Net> Members<C, N> {
         if self.changing.swap(true, Ordering::AcqRel) {
             return Err(UNDER_WAY.into());
         }
-        let (sender, answer) = oneshot::channel();
+        let (sender, response) = oneshot::channel();
         let own = self.clone();
         drop(C::spawn(async move {
             let changed = own.node.raft.change_membership(change, false).await;
@@ -237,7 +240,7 @@ impl<C: Cx, N: Net> Members<C, N> {
             // the caller may have stopped waiting
             drop(sender.send(changed.map(drop).map_err(|e| e.to_string())));
         }));
-        match C::timeout(CHANGE, answer).await {
+        match C::timeout(CHANGE_TIMEOUT, response).await {
             Ok(Ok(changed)) => changed,
             Ok(Err(_)) => Err("this node is stopping".into()),
             Err(_) => Err(UNDER_WAY.into()),
@@ -258,8 +261,8 @@ impl<C: Cx, N: Net> Members<C, N> {
     }
 
     /// On the leader: removes a node.
-    pub(crate) async fn expel(self: &Arc<Self>, id: u64) -> Result<(), String> {
-        if !self.node.leads() {
+    pub(crate) async fn remove_as_leader(self: &Arc<Self>, id: u64) -> Result<(), String> {
+        if !self.node.is_leader() {
             return Err("the leader has changed; try again".into());
         }
         if id == self.node.id {
@@ -279,23 +282,23 @@ impl<C: Cx, N: Net> Members<C, N> {
             false => ChangeMembers::RemoveNodes(one),
         };
         self.change(change).await?;
-        self.node.sending.forget(id);
+        self.node.snapshot_sender.forget(id);
         tracing::info!(node = id, "removed from the cluster");
         Ok(())
     }
 }
 
 /// Asks the voters about an unknown peer. It may have joined and become leader while this node was away. If this node
-/// ignored it, it would never get the missing log. An answer counts only if it comes from a newer membership.
-async fn ask_about<C: Cx, N: Net>(own: Arc<Members<C, N>>, stranger: u64, index: u64) {
+/// ignored it, it would never get the missing log. A response counts only if it comes from a newer membership.
+async fn query_voters_about<C: TypeConfig, N: Network>(own: Arc<Members<C, N>>, peer: u64, index: u64) {
     let hellos = own.hellos(&own.known_voters()).await;
     let newer = hellos.values().filter(|hello| hello.index > index);
-    let vouching = newer.filter_map(|hello| Some((hello.index, hello.members.get(&stranger)?.role)));
+    let vouching = newer.filter_map(|hello| Some((hello.index, hello.members.get(&peer)?.role)));
     let vouched = vouching.max_by_key(|(index, _)| *index);
     if vouched.is_none() {
-        C::sleep(ANSWER).await;
+        C::sleep(RESPONSE_TIMEOUT).await;
     }
-    own.strangers.answered(stranger, vouched);
+    own.unknown_peers.record_response(peer, vouched);
 }
 
 #[cfg(test)]
@@ -303,16 +306,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_stranger_is_accepted_if_a_newer_membership_has_it() {
-        let strangers = Strangers::default();
-        assert_eq!(strangers.meet(4, 10), Err(true));
-        assert_eq!(strangers.meet(4, 10), Err(false), "it is being asked about");
-        strangers.answered(4, None);
-        assert_eq!(strangers.meet(4, 10), Err(true));
-        strangers.answered(4, Some((12, Role::Edge)));
-        assert_eq!(strangers.meet(4, 10), Ok(Role::Edge), "and is heard as what it is");
-        assert_eq!(strangers.meet(4, 12), Err(true), "the own membership is as new, and does not know it");
-        strangers.answered(5, Some((99, Role::Voter)));
-        assert_eq!(strangers.meet(5, 10), Err(true), "nobody asked about it");
+    fn unknown_peer_is_accepted_if_a_newer_membership_has_it() {
+        let unknown_peers = UnknownPeers::default();
+        assert_eq!(unknown_peers.look_up(4, 10), Err(true));
+        assert_eq!(unknown_peers.look_up(4, 10), Err(false), "it is being asked about");
+        unknown_peers.record_response(4, None);
+        assert_eq!(unknown_peers.look_up(4, 10), Err(true));
+        unknown_peers.record_response(4, Some((12, RaftRole::Edge)));
+        assert_eq!(unknown_peers.look_up(4, 10), Ok(RaftRole::Edge), "and is heard as what it is");
+        assert_eq!(
+            unknown_peers.look_up(4, 12),
+            Err(true),
+            "the own membership is as new, and does not know it"
+        );
+        unknown_peers.record_response(5, Some((99, RaftRole::Voter)));
+        assert_eq!(unknown_peers.look_up(5, 10), Err(true), "nobody asked about it");
     }
 }

@@ -1,4 +1,4 @@
-//! The interface to the network: send a request in bytes to a peer, get its answer. `transport` implements it with
+//! The interface to the network: send a request in bytes to a peer, get its response. `transport` implements it with
 //! sockets, a simulation with messages in memory.
 
 use crate::types::NodeInfo;
@@ -17,9 +17,9 @@ pub enum Lane {
     Snapshot,
 }
 
-/// Why a call has no answer.
+/// Why a call has no response.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum CallError {
+pub enum PeerCallError {
     /// The request was not sent.
     Unreachable(String),
     /// The peer may have received the request.
@@ -28,20 +28,20 @@ pub enum CallError {
     Refused(String),
 }
 
-impl fmt::Display for CallError {
+impl fmt::Display for PeerCallError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            CallError::Unreachable(why) => write!(f, "not reachable: {why}"),
-            CallError::Lost(why) => write!(f, "no answer: {why}"),
-            CallError::Refused(why) => write!(f, "refused: {why}"),
+            PeerCallError::Unreachable(reason) => write!(f, "not reachable: {reason}"),
+            PeerCallError::Lost(reason) => write!(f, "no answer: {reason}"),
+            PeerCallError::Refused(reason) => write!(f, "refused: {reason}"),
         }
     }
 }
 
-impl std::error::Error for CallError {}
+impl std::error::Error for PeerCallError {}
 
-pub trait Net: Clone + Send + Sync + 'static {
-    /// Sends `request` to the peer and waits for its answer, at most `limit`.
+pub trait Network: Clone + Send + Sync + 'static {
+    /// Sends `request` to the peer and waits for its response, at most `limit`.
     fn call(
         &self,
         to: u64,
@@ -49,10 +49,10 @@ pub trait Net: Clone + Send + Sync + 'static {
         lane: Lane,
         request: Vec<u8>,
         limit: Duration,
-    ) -> impl Future<Output = Result<Vec<u8>, CallError>> + Send;
+    ) -> impl Future<Output = Result<Vec<u8>, PeerCallError>> + Send;
 }
 
-pub trait Service: Clone + Send + Sync + 'static {
+pub trait PeerService: Clone + Send + Sync + 'static {
     /// Answers a request from peer `from`, whose identity was verified.
-    fn answer(&self, from: u64, request: Vec<u8>) -> impl Future<Output = Vec<u8>> + Send;
+    fn handle(&self, from: u64, request: Vec<u8>) -> impl Future<Output = Vec<u8>> + Send;
 }

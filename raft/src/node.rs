@@ -1,21 +1,21 @@
 //! The basis that all parts of a node share: its identity, consensus, log and state, and requests to peers.
 
 use crate::{
-    leading::Leading,
-    machine::Machine,
-    net::{CallError, Lane, Net},
-    progress::Progress,
-    release::Release,
-    sending::Sending,
-    types::{Cx, NodeInfo},
-    wire::{self, Request},
+    apply_progress::ApplyProgress,
+    leader_state::LeaderState,
+    net::{Lane, Network, PeerCallError},
+    release::NodeRelease,
+    snapshot_sender::SnapshotSender,
+    state_machine::StateMachine,
+    types::{NodeInfo, TypeConfig},
+    wire::{self, PeerRequest},
 };
 use openraft::{
     Raft,
     async_runtime::WatchReceiver,
     type_config::{TypeConfigExt, alias::InstantOf},
 };
-use registry::{Timestamp, backend::Clock, node};
+use registry::{Timestamp, cluster::node, engine::backend::Clock};
 use serde::de::DeserializeOwned;
 use std::{
     collections::BTreeMap,
@@ -24,39 +24,39 @@ use std::{
 };
 use storage::{Log, Store};
 
-pub(crate) struct Node<C: Cx, N: Net> {
+pub(crate) struct Node<C: TypeConfig, N: Network> {
     pub(crate) id: u64,
     pub(crate) incarnation: u128,
-    pub(crate) release: Release,
-    pub(crate) raft: Raft<C, Machine<C>>,
+    pub(crate) release: NodeRelease,
+    pub(crate) raft: Raft<C, StateMachine<C>>,
     pub(crate) store: Arc<Store>,
     pub(crate) log: Arc<Log>,
-    pub(crate) progress: Arc<Progress>,
-    pub(crate) leading: Arc<Leading<C>>,
-    pub(crate) sending: Arc<Sending<C>>,
+    pub(crate) progress: Arc<ApplyProgress>,
+    pub(crate) leader_state: Arc<LeaderState<C>>,
+    pub(crate) snapshot_sender: Arc<SnapshotSender<C>>,
     pub(crate) net: N,
     pub(crate) clock: Clock,
     pub(crate) time: Clock,
-    pub(crate) started: Started<C>,
+    pub(crate) started: StartTime<C>,
     /// Where this node listens, by service. Part of its status.
     pub(crate) services: OnceLock<BTreeMap<String, String>>,
 }
 
 /// When this node started, by both clocks.
 #[derive(Debug)]
-pub(crate) struct Started<C: Cx> {
+pub(crate) struct StartTime<C: TypeConfig> {
     pub(crate) monotonic: InstantOf<C>,
     pub(crate) wall: Timestamp,
 }
 
-impl<C: Cx> Started<C> {
-    pub(crate) fn now(wall: Timestamp) -> Started<C> {
-        Started { monotonic: C::now(), wall }
+impl<C: TypeConfig> StartTime<C> {
+    pub(crate) fn now(wall: Timestamp) -> StartTime<C> {
+        StartTime { monotonic: C::now(), wall }
     }
 }
 
-impl<C: Cx, N: Net> Node<C, N> {
-    pub(crate) fn leads(&self) -> bool {
+impl<C: TypeConfig, N: Network> Node<C, N> {
+    pub(crate) fn is_leader(&self) -> bool {
         self.leader().is_some_and(|(id, _)| id == self.id)
     }
 
@@ -78,7 +78,7 @@ impl<C: Cx, N: Net> Node<C, N> {
             let id = metrics.current_leader?;
             (id, metrics.membership_config.membership().get_node(&id)?.clone())
         };
-        node.raft = self.leading.newest(id, node.raft);
+        node.raft = self.leader_state.current_address(id, node.raft);
         Some((id, node))
     }
 
@@ -90,7 +90,7 @@ impl<C: Cx, N: Net> Node<C, N> {
     pub(crate) fn membership(&self) -> (Option<u64>, BTreeMap<u64, NodeInfo>) {
         let stored = self.raft.metrics().borrow_watched().membership_config.clone();
         let members = stored.membership().nodes().map(|(id, node)| {
-            let raft = self.leading.newest(*id, node.raft.clone());
+            let raft = self.leader_state.current_address(*id, node.raft.clone());
             (*id, NodeInfo { raft, ..node.clone() })
         });
         (stored.log_id().as_ref().map(|id| id.index), members.collect())
@@ -109,8 +109,8 @@ impl<C: Cx, N: Net> Node<C, N> {
 
     /// Whether the state here says that a node was removed permanently.
     pub(crate) fn is_removed(&self, id: u64) -> bool {
-        node::is_removed(&self.store.view(), id).unwrap_or_else(|fault| {
-            tracing::error!(%fault, "the list of nodes can't be read");
+        node::is_removed(&self.store.view(), id).unwrap_or_else(|error| {
+            tracing::error!(%error, "the list of nodes can't be read");
             false
         })
     }
@@ -121,41 +121,41 @@ impl<C: Cx, N: Net> Node<C, N> {
 
     /// On the leader: the index up to which a peer is known to have the log.
     pub(crate) fn matched(&self, id: u64) -> u64 {
-        self.leading.matched(id).unwrap_or(0)
+        self.leader_state.matched(id).unwrap_or(0)
     }
 
     /// Sends a request to a member, on the lane for requests outside of consensus.
-    pub(crate) async fn ask<T: DeserializeOwned>(
+    pub(crate) async fn call<T: DeserializeOwned>(
         &self,
         to: u64,
-        request: &Request<C>,
+        request: &PeerRequest<C>,
         limit: Duration,
-    ) -> Result<T, CallError> {
+    ) -> Result<T, PeerCallError> {
         let node = self.members().remove(&to);
-        let node = node.ok_or_else(|| CallError::Unreachable(format!("node {to} is not a member")))?;
-        self.ask_at(to, &node, request, limit).await
+        let node = node.ok_or_else(|| PeerCallError::Unreachable(format!("node {to} is not a member")))?;
+        self.call_at(to, &node, request, limit).await
     }
 
-    pub(crate) async fn ask_at<T: DeserializeOwned>(
+    pub(crate) async fn call_at<T: DeserializeOwned>(
         &self,
         to: u64,
         node: &NodeInfo,
-        request: &Request<C>,
+        request: &PeerRequest<C>,
         limit: Duration,
-    ) -> Result<T, CallError> {
-        self.ask_on(Lane::Forward, to, node, request, limit).await
+    ) -> Result<T, PeerCallError> {
+        self.call_on(Lane::Forward, to, node, request, limit).await
     }
 
-    pub(crate) async fn ask_on<T: DeserializeOwned>(
+    pub(crate) async fn call_on<T: DeserializeOwned>(
         &self,
         lane: Lane,
         to: u64,
         node: &NodeInfo,
-        request: &Request<C>,
+        request: &PeerRequest<C>,
         limit: Duration,
-    ) -> Result<T, CallError> {
-        let answer = self.net.call(to, node, lane, wire::encode(request), limit).await?;
-        let answer = wire::decode_answer(&answer).map_err(|e| CallError::Lost(e.to_string()))?;
-        answer.map_err(CallError::Refused)
+    ) -> Result<T, PeerCallError> {
+        let response = self.net.call(to, node, lane, wire::encode(request), limit).await?;
+        let response = wire::decode_response(&response).map_err(|e| PeerCallError::Lost(e.to_string()))?;
+        response.map_err(PeerCallError::Refused)
     }
 }

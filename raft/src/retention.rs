@@ -1,9 +1,9 @@
 //! Purges old log, but keeps enough for a node that was away to catch up.
 //!
-//! A purge never goes past the drained state or the snapshot's metadata. On the leader it also keeps the log behind
+//! A purge never goes past the flushed state or the snapshot's metadata. On the leader it also keeps the log behind
 //! every snapshot transfer of the last hour whose receiver has not caught up. Every node purges its own log.
 
-use crate::{log::purged, net::Net, node::Node, types::Cx};
+use crate::{log::purged, net::Network, node::Node, types::TypeConfig};
 use openraft::{async_runtime::WatchReceiver, type_config::TypeConfigExt};
 use std::{collections::BTreeMap, io};
 use storage::Log;
@@ -13,31 +13,32 @@ const SAMPLE: u64 = 256;
 /// An entry that is written alone takes at least this many bytes in the log's files.
 const FRAME_MIN: u64 = 512;
 /// A purge must free at least this many entries, unless fewer are kept.
-const WORTH: u64 = 1_000;
+const PURGE_MIN: u64 = 1_000;
 
 /// The entries in the log and their estimated size, based on the newest ones.
-struct Stored {
+struct LogSize {
     first: u64,
     count: u64,
-    octets_each: u64,
+    bytes_each: u64,
 }
 
-impl<C: Cx, N: Net> Node<C, N> {
-    /// Purges the log except for the newest `keep_octets`, as far as possible now.
-    pub(crate) async fn retain(&self, keep_octets: u64) -> io::Result<()> {
-        let Some(stored) = Stored::of(&self.log)? else { return Ok(()) };
-        let kept = keep_octets / stored.octets_each.max(1);
+impl<C: TypeConfig, N: Network> Node<C, N> {
+    /// Purges the log except for the newest `keep_bytes`, as far as possible now.
+    pub(crate) async fn purge_log(&self, keep_bytes: u64) -> io::Result<()> {
+        let Some(stored) = LogSize::estimate(&self.log)? else { return Ok(()) };
+        let kept = keep_bytes / stored.bytes_each.max(1);
         let surplus = stored.count.saturating_sub(kept);
-        if surplus < WORTH.min(kept) {
+        if surplus < PURGE_MIN.min(kept) {
             return Ok(());
         }
-        let wanted = (stored.first + surplus - 1).min(self.store.drained_index());
+        let wanted = (stored.first + surplus - 1).min(self.store.flushed_index());
         let (snapshot, matched) = self.snapshot_and_matched();
-        let wanted = match self.sending.keep_from(matched.as_ref(), stored.first + stored.count - 1, C::now())
-        {
-            Some(index) => wanted.min(index.saturating_sub(1)),
-            None => wanted,
-        };
+        let wanted =
+            match self.snapshot_sender.keep_from(matched.as_ref(), stored.first + stored.count - 1, C::now())
+            {
+                Some(index) => wanted.min(index.saturating_sub(1)),
+                None => wanted,
+            };
         let stopped = |e| io::Error::other(format!("{e}"));
         if snapshot.is_none_or(|at| at < wanted) {
             // the next call will find the snapshot and purge
@@ -62,15 +63,15 @@ impl<C: Cx, N: Net> Node<C, N> {
     }
 }
 
-impl Stored {
-    fn of(log: &Log) -> io::Result<Option<Stored>> {
+impl LogSize {
+    fn estimate(log: &Log) -> io::Result<Option<LogSize>> {
         let (_, last) = log.bounds()?;
         let Some((last, _)) = last else { return Ok(None) };
         let first = purged(log)?.map_or(0, |id| id.index + 1);
         let sample = log.read(last.saturating_sub(SAMPLE - 1).max(first)..last + 1)?;
-        let octets: usize = sample.iter().map(|entry| entry.len()).sum();
+        let bytes: usize = sample.iter().map(|entry| entry.len()).sum();
         // in a quiet registry each entry is written alone and takes a whole sector; ignoring that would fill the disk
-        let octets_each = ((octets / sample.len().max(1)) as u64).max(FRAME_MIN);
-        Ok(Some(Stored { first, count: (last + 1).saturating_sub(first), octets_each }))
+        let bytes_each = ((bytes / sample.len().max(1)) as u64).max(FRAME_MIN);
+        Ok(Some(LogSize { first, count: (last + 1).saturating_sub(first), bytes_each }))
     }
 }

@@ -1,19 +1,19 @@
 //! Sends a snapshot to a node that needs log entries that were already purged.
 //!
-//! The sender reads the drained state. The receiver builds a new state file from the stream and meanwhile serves the
+//! The sender reads the flushed state. The receiver builds a new state file from the stream and meanwhile serves the
 //! old one. Only the final switch, and the purge of the log, is up to openraft. Parts are sent one at a time on a
 //! separate lane, so a transfer uses little memory and never delays a heartbeat. If a transfer fails, openraft starts a
 //! new one, and the receiver deletes what it has.
 
 use crate::{
-    judge,
-    leading::Leading,
-    machine::{Snap, Snapshot},
-    net::{CallError, Lane, Net},
+    leader_state::LeaderState,
+    net::{Lane, Network, PeerCallError},
     node::Node,
-    sending::Sending,
-    types::{Cx, Meta, NodeInfo, Role, Vote},
-    wire::{self, Announced, PART, Request},
+    snapshot_sender::SnapshotSender,
+    state_machine::{Snapshot, SnapshotHandle},
+    types::{Meta, NodeInfo, RaftRole, TypeConfig, Vote},
+    validate,
+    wire::{self, PART_BYTES, PeerRequest, SnapshotOffer},
 };
 use futures_util::future::{Either, select};
 use openraft::{
@@ -31,24 +31,24 @@ use std::{
     thread,
     time::Duration,
 };
-use storage::{Header, Staged, Store};
+use storage::{StagedSnapshot, StateHeader, Store};
 use tokio::sync::{mpsc, oneshot};
 
 /// The most parts waiting between the disk thread and the network.
 const PARTS_AHEAD: usize = 4;
 /// While there are writes, a transfer pauses after each part: this many times as long as the part took, up to the
 /// maximum. This leaves processor time and disk bandwidth for the writes.
-const RESTS: u32 = 4;
-const REST_MAX: Duration = Duration::from_millis(50);
+const PAUSE_FACTOR: u32 = 4;
+const PAUSE_MAX: Duration = Duration::from_millis(50);
 /// How long one part may take, or the building of the last one.
-const PART_LIMIT: Duration = Duration::from_secs(30);
+const PART_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long a peer may take to accept a transfer. Other transfers must wait meanwhile.
-const BEGIN_LIMIT: Duration = Duration::from_secs(10);
+const BEGIN_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long the last step may take: syncing the file and switching to it.
-const END_LIMIT: Duration = Duration::from_secs(300);
-/// How often to ask whether the last step is done, because the answer can be lost. Until it arrives, the peer gets no
+const END_TIMEOUT: Duration = Duration::from_secs(300);
+/// How often to ask whether the last step is done, because the response can be lost. Until it arrives, the peer gets no
 /// new entries.
-const END_ASK: Duration = Duration::from_secs(5);
+const END_POLL_INTERVAL: Duration = Duration::from_secs(5);
 const END_PAUSE: Duration = Duration::from_millis(500);
 /// After this time a transfer must reach this average rate, in bytes per second. A slow receiver blocks all other
 /// transfers, and the file can't reuse the snapshot's pages.
@@ -57,21 +57,21 @@ const RATE_MIN: u64 = 1 << 20;
 
 /// Whether disk work runs on separate threads. A simulation has none and keeps the whole stream in memory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Work {
+pub enum DiskWorkMode {
     Threads,
     Inline,
 }
 
-pub(crate) struct Receiver<'a, C: Cx, N> {
+pub(crate) struct OutgoingSnapshot<'a, C: TypeConfig, N> {
     pub(crate) net: &'a N,
     pub(crate) id: u64,
     pub(crate) node: &'a NodeInfo,
-    pub(crate) sending: &'a Sending<C>,
-    pub(crate) leading: &'a Leading<C>,
-    pub(crate) work: Work,
+    pub(crate) snapshot_sender: &'a SnapshotSender<C>,
+    pub(crate) leader_state: &'a LeaderState<C>,
+    pub(crate) work: DiskWorkMode,
 }
 
-impl<C: Cx, N: Net> Receiver<'_, C, N> {
+impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
     /// Sends a snapshot and waits until it is installed, or until openraft cancels the transfer.
     pub(crate) async fn send(
         &self,
@@ -86,28 +86,28 @@ impl<C: Cx, N: Net> Receiver<'_, C, N> {
     }
 
     async fn stream(&self, vote: Vote, snapshot: Snapshot) -> Result<SnapshotResponse<C>, StreamingError<C>> {
-        let Snap::Drained(source) = snapshot.snapshot else {
-            let why = "a received snapshot is installed, not sent on";
-            return Err(StreamingError::Unreachable(Unreachable::from_string(why)));
+        let SnapshotHandle::Flushed(source) = snapshot.snapshot else {
+            let reason = "a received snapshot is installed, not sent on";
+            return Err(StreamingError::Unreachable(Unreachable::from_string(reason)));
         };
-        let announced = Announced::of(vote, snapshot.meta, source.header());
-        if self.sending.begin(self.id, announced.index) {
+        let announced = SnapshotOffer::new(vote, snapshot.meta, source.header());
+        if self.snapshot_sender.begin(self.id, announced.index) {
             tracing::info!(to = self.id, index = announced.index, "sending a snapshot");
         }
         // check this before anything is sent: a receiver deletes its previous data when a new transfer begins
-        self.stand_back()?;
-        let turn = source.turn().map_err(|e| {
-            if self.node.role == Role::Voter {
-                self.sending.voter_waits(C::now());
+        self.yield_to_voter()?;
+        let permit = source.reserve().map_err(|e| {
+            if self.node.role == RaftRole::Voter {
+                self.snapshot_sender.record_waiting_voter(C::now());
             }
             StreamingError::Unreachable(Unreachable::new(&e))
         })?;
-        let (index, begin) = (announced.index, Request::SnapshotBegin(Box::new(announced)));
-        let transfer: u64 = self.ask(&begin, BEGIN_LIMIT).await?;
-        let sent = self.parts((vote, transfer, index), source, turn).await;
+        let (index, begin) = (announced.index, PeerRequest::SnapshotBegin(Box::new(announced)));
+        let transfer: u64 = self.call(&begin, BEGIN_TIMEOUT).await?;
+        let sent = self.parts((vote, transfer, index), source, permit).await;
         if sent.is_err() {
             // this releases the snapshot first, so the next attempt uses a newer one
-            C::sleep(self.sending.broke_off(self.id)).await;
+            C::sleep(self.snapshot_sender.record_failure(self.id)).await;
         }
         sent
     }
@@ -116,20 +116,20 @@ impl<C: Cx, N: Net> Receiver<'_, C, N> {
         &self,
         (vote, transfer, index): (Vote, u64, u64),
         source: Arc<storage::Snapshot>,
-        turn: storage::Turn,
+        permit: storage::SnapshotPermit,
     ) -> Result<SnapshotResponse<C>, StreamingError<C>> {
-        let mut parts = read_parts(source, turn, self.work);
+        let mut parts = read_parts(source, permit, self.work);
         let (mut number, mut octets, began) = (0, 0, C::now());
         while let Some(part) = parts.recv().await {
             let bytes = part.map_err(|e| StreamingError::Unreachable(Unreachable::new(&e)))?;
             octets += bytes.len() as u64;
-            let request = Request::<C>::SnapshotPart { transfer, number, bytes };
-            let (asked, before) = (C::now(), self.leading.announced());
-            let () = self.ask(&request, PART_LIMIT).await?;
+            let request = PeerRequest::<C>::SnapshotPart { transfer, number, bytes };
+            let (asked, before) = (C::now(), self.leader_state.announced());
+            let () = self.call(&request, PART_TIMEOUT).await?;
             number += 1;
-            self.stand_back()?;
-            if self.leading.announced() != before {
-                C::sleep(((C::now() - asked) * RESTS).min(REST_MAX)).await;
+            self.yield_to_voter()?;
+            if self.leader_state.announced() != before {
+                C::sleep(((C::now() - asked) * PAUSE_FACTOR).min(PAUSE_MAX)).await;
             }
             if is_too_slow(octets, C::now() - began) {
                 let why =
@@ -139,19 +139,19 @@ impl<C: Cx, N: Net> Receiver<'_, C, N> {
             }
         }
         let response = self.end(transfer).await?;
-        judge::installed(self.node.role, &vote, &response).map_err(|lie| {
-            if !judge::is_late(lie, &response.vote, self.leading.campaign_term()) {
-                tracing::warn!(peer = self.id, lie, "rejected the answer to a snapshot");
+        validate::validate_snapshot_response(self.node.role, &vote, &response).map_err(|reason| {
+            if !validate::is_late(reason, &response.vote, self.leader_state.campaign_term()) {
+                tracing::warn!(peer = self.id, reason, "rejected the answer to a snapshot");
             }
-            StreamingError::Unreachable(Unreachable::from_string(lie))
+            StreamingError::Unreachable(Unreachable::from_string(reason))
         })?;
         tracing::info!(to = self.id, index, parts = number, "the peer has installed the snapshot");
         Ok(response)
     }
 
     /// Fails if a voter is waiting for a transfer and this peer isn't one.
-    fn stand_back(&self) -> Result<(), StreamingError<C>> {
-        if self.node.role == Role::Voter || !self.sending.others_stand_back(C::now()) {
+    fn yield_to_voter(&self) -> Result<(), StreamingError<C>> {
+        if self.node.role == RaftRole::Voter || !self.snapshot_sender.voter_has_priority(C::now()) {
             return Ok(());
         }
         Err(StreamingError::Unreachable(Unreachable::from_string(
@@ -160,55 +160,55 @@ impl<C: Cx, N: Net> Receiver<'_, C, N> {
     }
 
     async fn end(&self, transfer: u64) -> Result<SnapshotResponse<C>, StreamingError<C>> {
-        let until = C::now() + END_LIMIT;
+        let until = C::now() + END_TIMEOUT;
         loop {
-            match self.ask(&Request::<C>::SnapshotEnd { transfer }, END_ASK).await {
+            match self.call(&PeerRequest::<C>::SnapshotEnd { transfer }, END_POLL_INTERVAL).await {
                 Err(StreamingError::Network(_)) if C::now() < until => C::sleep(END_PAUSE).await,
                 other => return other,
             }
         }
     }
 
-    async fn ask<T: DeserializeOwned>(
+    async fn call<T: DeserializeOwned>(
         &self,
-        request: &Request<C>,
+        request: &PeerRequest<C>,
         limit: Duration,
     ) -> Result<T, StreamingError<C>> {
-        let node = self.leading.located(self.id, self.node);
+        let node = self.leader_state.locate(self.id, self.node);
         let called = self.net.call(self.id, &node, Lane::Snapshot, wire::encode(request), limit).await;
         let bytes = called.map_err(|e| match e {
-            CallError::Unreachable(_) | CallError::Refused(_) => {
+            PeerCallError::Unreachable(_) | PeerCallError::Refused(_) => {
                 StreamingError::Unreachable(Unreachable::new(&e))
             }
-            CallError::Lost(_) => StreamingError::Network(NetworkError::new(&e)),
+            PeerCallError::Lost(_) => StreamingError::Network(NetworkError::new(&e)),
         })?;
-        let answer =
-            wire::decode_answer(&bytes).map_err(|e| StreamingError::Network(NetworkError::new(&e)))?;
-        answer.map_err(|why| StreamingError::Unreachable(Unreachable::from_string(why)))
+        let response =
+            wire::decode_response(&bytes).map_err(|e| StreamingError::Network(NetworkError::new(&e)))?;
+        response.map_err(|reason| StreamingError::Unreachable(Unreachable::from_string(reason)))
     }
 }
 
 /// Cuts the snapshot's stream into parts. Ends with the stream or with an error.
 fn read_parts(
     source: Arc<storage::Snapshot>,
-    turn: storage::Turn,
-    work: Work,
+    permit: storage::SnapshotPermit,
+    work: DiskWorkMode,
 ) -> mpsc::Receiver<io::Result<Vec<u8>>> {
     match work {
-        Work::Threads => {
+        DiskWorkMode::Threads => {
             let (queue, parts) = mpsc::channel(PARTS_AHEAD);
             let errors = queue.clone();
-            let writing = move || write_parts(&source, turn, &queue);
+            let writing = move || write_parts(&source, permit, &queue);
             if let Err(error) = thread::Builder::new().name("snapshot".into()).spawn(writing) {
                 drop(errors.try_send(Err(error)));
             }
             parts
         }
-        Work::Inline => {
+        DiskWorkMode::Inline => {
             let mut all = Vec::new();
-            let written = source.write_in(turn, &mut all).map_err(io::Error::other);
-            let (queue, parts) = mpsc::channel(all.len() / PART + 2);
-            for part in all.chunks(PART) {
+            let written = source.write_with_permit(permit, &mut all).map_err(io::Error::other);
+            let (queue, parts) = mpsc::channel(all.len() / PART_BYTES + 2);
+            for part in all.chunks(PART_BYTES) {
                 drop(queue.try_send(Ok(part.to_vec())));
             }
             if let Err(error) = written {
@@ -219,13 +219,18 @@ fn read_parts(
     }
 }
 
-fn is_too_slow(octets: u64, took: Duration) -> bool {
-    took > RATE_FROM && octets < RATE_MIN * took.as_secs()
+fn is_too_slow(bytes: u64, took: Duration) -> bool {
+    took > RATE_FROM && bytes < RATE_MIN * took.as_secs()
 }
 
-fn write_parts(source: &storage::Snapshot, turn: storage::Turn, queue: &mpsc::Sender<io::Result<Vec<u8>>>) {
-    let mut cutter = Cutter { part: Vec::with_capacity(PART), queue };
-    let written = source.write_in(turn, &mut cutter).map_err(io::Error::other).and_then(|()| cutter.send());
+fn write_parts(
+    source: &storage::Snapshot,
+    permit: storage::SnapshotPermit,
+    queue: &mpsc::Sender<io::Result<Vec<u8>>>,
+) {
+    let mut writer = PartWriter { part: Vec::with_capacity(PART_BYTES), queue };
+    let written =
+        source.write_with_permit(permit, &mut writer).map_err(io::Error::other).and_then(|()| writer.send());
     if let Err(error) = written {
         // if nobody listens, the transfer is already over
         drop(queue.blocking_send(Err(error)));
@@ -233,14 +238,14 @@ fn write_parts(source: &storage::Snapshot, turn: storage::Turn, queue: &mpsc::Se
 }
 
 /// Collects bytes into parts. Waits when the network is slower.
-struct Cutter<'a> {
+struct PartWriter<'a> {
     part: Vec<u8>,
     queue: &'a mpsc::Sender<io::Result<Vec<u8>>>,
 }
 
-impl Cutter<'_> {
+impl PartWriter<'_> {
     fn send(&mut self) -> io::Result<()> {
-        let part = std::mem::replace(&mut self.part, Vec::with_capacity(PART));
+        let part = std::mem::replace(&mut self.part, Vec::with_capacity(PART_BYTES));
         if part.is_empty() {
             return Ok(());
         }
@@ -248,11 +253,11 @@ impl Cutter<'_> {
     }
 }
 
-impl io::Write for Cutter<'_> {
+impl io::Write for PartWriter<'_> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        let taken = bytes.len().min(PART - self.part.len());
+        let taken = bytes.len().min(PART_BYTES - self.part.len());
         self.part.extend_from_slice(&bytes[..taken]);
-        if self.part.len() == PART {
+        if self.part.len() == PART_BYTES {
             self.send()?;
         }
         Ok(taken)
@@ -264,10 +269,10 @@ impl io::Write for Cutter<'_> {
 }
 
 /// A snapshot that is being received. Only one at a time: a new one replaces it.
-pub(crate) struct Incoming {
+pub(crate) struct IncomingSnapshot {
     transfer: u64,
     from: u64,
-    announced: Announced,
+    announced: SnapshotOffer,
     next: u64,
     sink: Sink,
 }
@@ -276,48 +281,48 @@ enum Sink {
     /// A thread builds the new file as parts arrive.
     Thread {
         parts: mpsc::Sender<Vec<u8>>,
-        built: oneshot::Receiver<Result<Staged, String>>,
+        built: oneshot::Receiver<Result<StagedSnapshot, String>>,
     },
     Memory(Vec<u8>),
 }
 
 /// Receives snapshots. Keeps the incoming one between its parts.
-pub(crate) struct Inbox<C: Cx, N: Net> {
+pub(crate) struct SnapshotReceiver<C: TypeConfig, N: Network> {
     node: Arc<Node<C, N>>,
-    work: Work,
-    open: tokio::sync::Mutex<(u64, Option<Incoming>)>,
+    work: DiskWorkMode,
+    open: tokio::sync::Mutex<(u64, Option<IncomingSnapshot>)>,
     /// Locked while a transfer is being completed.
-    ended: tokio::sync::Mutex<Option<Ended>>,
+    ended: tokio::sync::Mutex<Option<CompletedTransfer>>,
 }
 
-/// The result of the last completed transfer, in case the sender missed the answer.
-struct Ended {
+/// The result of the last completed transfer, in case the sender missed the response.
+struct CompletedTransfer {
     transfer: u64,
     from: u64,
     result: Result<Vote, String>,
 }
 
-impl<C: Cx, N: Net> Inbox<C, N> {
-    pub(crate) fn new(node: Arc<Node<C, N>>, work: Work) -> Inbox<C, N> {
-        Inbox { node, work, open: Default::default(), ended: Default::default() }
+impl<C: TypeConfig, N: Network> SnapshotReceiver<C, N> {
+    pub(crate) fn new(node: Arc<Node<C, N>>, work: DiskWorkMode) -> SnapshotReceiver<C, N> {
+        SnapshotReceiver { node, work, open: Default::default(), ended: Default::default() }
     }
 
-    pub(crate) async fn begin(self: &Arc<Self>, from: u64, announced: Announced) -> Result<u64, String> {
+    pub(crate) async fn begin(self: &Arc<Self>, from: u64, announced: SnapshotOffer) -> Result<u64, String> {
         let mut inbox = self.open.lock().await;
         if let Some(old) = inbox.1.take() {
-            old.give_up().await;
+            old.cancel().await;
         }
         inbox.0 += 1;
         let transfer = inbox.0;
         tracing::info!(from, index = announced.index, "receiving a snapshot");
         let sink = match self.work {
-            Work::Threads => {
+            DiskWorkMode::Threads => {
                 build_on_thread(self.node.store.clone(), announced.header()).map_err(|e| e.to_string())?
             }
-            Work::Inline => Sink::Memory(Vec::new()),
+            DiskWorkMode::Inline => Sink::Memory(Vec::new()),
         };
-        inbox.1 = Some(Incoming { transfer, from, announced, next: 0, sink });
-        drop(C::spawn(forget::<C, N>(Arc::downgrade(self), transfer)));
+        inbox.1 = Some(IncomingSnapshot { transfer, from, announced, next: 0, sink });
+        drop(C::spawn(drop_when_silent::<C, N>(Arc::downgrade(self), transfer)));
         Ok(transfer)
     }
 
@@ -347,7 +352,7 @@ impl<C: Cx, N: Net> Inbox<C, N> {
         // the thread stopped because of an error: report it now
         match inbox.1.take() {
             Some(incoming) => incoming.staged(&self.node.store).await.map(drop),
-            None => Err(gone()),
+            None => Err(cancelled()),
         }
     }
 
@@ -358,22 +363,22 @@ impl<C: Cx, N: Net> Inbox<C, N> {
         }
         let mut inbox = self.open.lock().await;
         expected(&mut inbox.1, from, transfer)?;
-        let Some(incoming) = inbox.1.take() else { return Err(gone()) };
-        let Announced { vote, meta, .. } = incoming.announced.clone();
+        let Some(incoming) = inbox.1.take() else { return Err(cancelled()) };
+        let SnapshotOffer { vote, meta, .. } = incoming.announced.clone();
         let staged = incoming.staged(&self.node.store).await;
         drop(inbox);
         let result = match staged {
             Ok(staged) => self.install_staged(vote, meta, staged).await,
-            Err(why) => Err(why),
+            Err(reason) => Err(reason),
         };
-        *ended = Some(Ended { transfer, from, result: result.clone() });
+        *ended = Some(CompletedTransfer { transfer, from, result: result.clone() });
         result.map(SnapshotResponse::new)
     }
 
-    async fn install_staged(&self, vote: Vote, meta: Meta, staged: Staged) -> Result<Vote, String> {
+    async fn install_staged(&self, vote: Vote, meta: Meta, staged: StagedSnapshot) -> Result<Vote, String> {
         let committed = self.node.raft.metrics().borrow_watched().local_committed;
-        judge::goes_on(meta.last_log_id.as_ref(), committed.as_ref())?;
-        let snapshot = Snapshot { meta, snapshot: Snap::Staged(Box::new(staged)) };
+        validate::validate_against_committed(meta.last_log_id.as_ref(), committed.as_ref())?;
+        let snapshot = Snapshot { meta, snapshot: SnapshotHandle::Staged(Box::new(staged)) };
         let installed = self.node.raft.install_full_snapshot(vote, snapshot).await;
         installed.map(|response| response.vote).map_err(|e| e.to_string())
     }
@@ -381,10 +386,10 @@ impl<C: Cx, N: Net> Inbox<C, N> {
 
 /// Drops a transfer when its sender has gone silent. A later leader may not need to send a snapshot, and the unfinished
 /// file can be as large as the state.
-async fn forget<C: Cx, N: Net>(inbox: Weak<Inbox<C, N>>, transfer: u64) {
+async fn drop_when_silent<C: TypeConfig, N: Network>(inbox: Weak<SnapshotReceiver<C, N>>, transfer: u64) {
     let mut before = None;
     loop {
-        C::sleep(2 * PART_LIMIT).await;
+        C::sleep(2 * PART_TIMEOUT).await;
         let Some(inbox) = inbox.upgrade() else { return };
         let mut open = inbox.open.lock().await;
         let Some(next) = open.1.as_ref().filter(|i| i.transfer == transfer).map(|i| i.next) else { return };
@@ -395,27 +400,31 @@ async fn forget<C: Cx, N: Net>(inbox: Weak<Inbox<C, N>>, transfer: u64) {
                 from = old.from,
                 "the transfer of a snapshot has stopped; the received part is dropped"
             );
-            return old.give_up().await;
+            return old.cancel().await;
         }
     }
 }
 
-fn expected(inbox: &mut Option<Incoming>, from: u64, transfer: u64) -> Result<&mut Incoming, String> {
-    inbox.as_mut().filter(|i| i.transfer == transfer && i.from == from).ok_or_else(gone)
+fn expected(
+    inbox: &mut Option<IncomingSnapshot>,
+    from: u64,
+    transfer: u64,
+) -> Result<&mut IncomingSnapshot, String> {
+    inbox.as_mut().filter(|i| i.transfer == transfer && i.from == from).ok_or_else(cancelled)
 }
 
-fn gone() -> String {
+fn cancelled() -> String {
     "this transfer was cancelled or replaced by another".into()
 }
 
-fn build_on_thread(store: Arc<Store>, header: Header) -> io::Result<Sink> {
+fn build_on_thread(store: Arc<Store>, header: StateHeader) -> io::Result<Sink> {
     let (parts, mut queue) = mpsc::channel(PARTS_AHEAD);
     let (sender, built) = oneshot::channel();
     thread::Builder::new().name("receive".into()).spawn(move || {
-        let mut stream = Joiner { queue: &mut queue, part: Vec::new(), at: 0 };
+        let mut stream = PartReader { queue: &mut queue, part: Vec::new(), at: 0 };
         let staged = store.stage(&mut stream, &header).map_err(|e| e.to_string());
-        if let Err(why) = &staged {
-            tracing::warn!(index = header.index, why, "the received snapshot is dropped");
+        if let Err(reason) = &staged {
+            tracing::warn!(index = header.index, reason, "the received snapshot is dropped");
         }
         // nobody is waiting if the transfer was dropped
         drop(sender.send(staged));
@@ -423,8 +432,8 @@ fn build_on_thread(store: Arc<Store>, header: Header) -> io::Result<Sink> {
     Ok(Sink::Thread { parts, built })
 }
 
-impl Incoming {
-    async fn staged(self, store: &Store) -> Result<Staged, String> {
+impl IncomingSnapshot {
+    async fn staged(self, store: &Store) -> Result<StagedSnapshot, String> {
         match self.sink {
             Sink::Memory(all) => {
                 store.stage(&mut all.as_slice(), &self.announced.header()).map_err(|e| e.to_string())
@@ -437,7 +446,7 @@ impl Incoming {
     }
 
     /// Waits until the thread has deleted the unfinished file.
-    async fn give_up(self) {
+    async fn cancel(self) {
         if let Sink::Thread { parts, built } = self.sink {
             drop(parts);
             drop(built.await);
@@ -446,13 +455,13 @@ impl Incoming {
 }
 
 /// Reads the parts as one stream.
-struct Joiner<'a> {
+struct PartReader<'a> {
     queue: &'a mut mpsc::Receiver<Vec<u8>>,
     part: Vec<u8>,
     at: usize,
 }
 
-impl io::Read for Joiner<'_> {
+impl io::Read for PartReader<'_> {
     fn read(&mut self, out: &mut [u8]) -> io::Result<usize> {
         while self.at == self.part.len() {
             let Some(next) = self.queue.blocking_recv() else { return Ok(0) };

@@ -1,15 +1,15 @@
 //! A node's status.
 
 use crate::{
-    clock::{ClockState, Clocks},
-    leading::LAG_MAX,
-    net::Net,
+    clock::{ClockMonitor, ClockState},
+    leader_state::LAG_MAX,
+    net::Network,
     node::Node,
-    release::Release,
-    types::{Cx, LogId, NodeInfo},
+    release::NodeRelease,
+    types::{LogId, NodeInfo, TypeConfig},
 };
 use openraft::{async_runtime::WatchReceiver, type_config::TypeConfigExt};
-use registry::{Timestamp, level};
+use registry::{Timestamp, engine::feature_level};
 use serde::{Deserialize, Serialize};
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -18,10 +18,10 @@ use std::{
 use storage::Read;
 
 /// A node that has not answered for this long is silent. Leadership is not handed to it.
-const SILENT: Duration = Duration::from_secs(2);
+const SILENT_AFTER: Duration = Duration::from_secs(2);
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Status {
+pub struct RaftStatus {
     pub id: u64,
     pub term: u64,
     pub leader: Option<u64>,
@@ -30,7 +30,7 @@ pub struct Status {
     pub last_log: u64,
     pub committed: u64,
     pub applied: u64,
-    pub drained: u64,
+    pub flushed: u64,
     /// The last entry that was purged from the log.
     pub purged: u64,
     pub state_time: Timestamp,
@@ -42,7 +42,7 @@ pub struct Status {
     /// How far the clocks of other voters are ahead of this one, in ms.
     pub offsets: BTreeMap<u64, i64>,
     /// Other voters that recently reported that they can't lead.
-    pub unfit: BTreeSet<u64>,
+    pub ineligible: BTreeSet<u64>,
     /// Members that have not answered for 2 s. This node checks the other voters itself; only the leader knows about
     /// the rest.
     pub silent: BTreeSet<u64>,
@@ -50,18 +50,18 @@ pub struct Status {
     pub disk_full: bool,
     /// Where the node listens, by service.
     pub services: BTreeMap<String, String>,
-    pub release: Release,
+    pub release: NodeRelease,
     /// The cluster's feature level in the node's state.
     pub level: u8,
 }
 
-impl Status {
-    pub(crate) fn of<C: Cx, N: Net>(node: &Node<C, N>, clocks: &Clocks) -> Status {
+impl RaftStatus {
+    pub(crate) fn collect<C: TypeConfig, N: Network>(node: &Node<C, N>, clocks: &ClockMonitor) -> RaftStatus {
         let metrics = node.raft.metrics();
         let m = metrics.borrow_watched().clone();
         let header = node.store.view().header().clone();
         let index = |id: Option<LogId>| id.map_or(0, |id| id.index);
-        Status {
+        RaftStatus {
             id: node.id,
             term: m.current_term,
             leader: m.current_leader,
@@ -69,7 +69,7 @@ impl Status {
             last_log: m.last_log_index.unwrap_or(0),
             committed: index(m.cluster_committed.or(m.local_committed)),
             applied: header.index,
-            drained: node.store.drained_index(),
+            flushed: node.store.flushed_index(),
             purged: index(m.purged),
             state_time: Timestamp(header.state_time),
             members: m.membership_config.membership().nodes().map(|(id, n)| (*id, n.clone())).collect(),
@@ -77,19 +77,19 @@ impl Status {
             matched: m.replication.unwrap_or_default().into_iter().map(|(id, at)| (id, index(at))).collect(),
             clock: clocks.state(),
             offsets: clocks.offsets(),
-            unfit: clocks.unfit(),
+            ineligible: clocks.ineligible(),
             silent: silent(node, clocks),
             disk_full: node.store.space().is_full(),
             services: node.services.get().cloned().unwrap_or_default(),
             release: node.release.clone(),
-            level: level::of(&node.store.view()).unwrap_or_default(),
+            level: feature_level::current(&node.store.view()).unwrap_or_default(),
         }
     }
 
     /// The voter that should lead next: the one with most of this leader's log, among those that answer and can lead.
-    pub fn heir(&self) -> Option<u64> {
+    pub fn successor(&self) -> Option<u64> {
         let others = self.voters.iter().filter(|id| **id != self.id);
-        let fit = others.filter(|id| !self.unfit.contains(id) && !self.silent.contains(id));
+        let fit = others.filter(|id| !self.ineligible.contains(id) && !self.silent.contains(id));
         let near = fit.filter(|id| self.lag(**id) < LAG_MAX);
         near.max_by_key(|id| self.matched.get(*id)).copied()
     }
@@ -101,20 +101,20 @@ impl Status {
 }
 
 /// The other voters that have not answered lately. On the leader also the other members.
-pub(crate) fn silent<C: Cx, N: Net>(node: &Node<C, N>, clocks: &Clocks) -> BTreeSet<u64> {
+pub(crate) fn silent<C: TypeConfig, N: Network>(node: &Node<C, N>, clocks: &ClockMonitor) -> BTreeSet<u64> {
     let since = C::now() - node.started.monotonic;
-    let heard = clocks.heard_within(SILENT, since);
+    let heard = clocks.heard_within(SILENT_AFTER, since);
     let voters = node.voters();
-    let mut silent = deaf_to_leader(node);
+    let mut silent = missing_heartbeats(node);
     silent.retain(|id| !voters.contains(id));
     silent.extend(voters.into_iter().filter(|id| *id != node.id && !heard.contains(id)));
     silent
 }
 
 /// On the leader: members that used to answer heartbeats and have stopped.
-fn deaf_to_leader<C: Cx, N: Net>(node: &Node<C, N>) -> BTreeSet<u64> {
+fn missing_heartbeats<C: TypeConfig, N: Network>(node: &Node<C, N>) -> BTreeSet<u64> {
     let metrics = node.raft.metrics();
     let metrics = metrics.borrow_watched();
     let answered = metrics.heartbeat.iter().flatten().filter_map(|(id, at)| Some((*id, (*at)?)));
-    answered.filter(|(_, at)| C::now() - **at > SILENT).map(|(id, _)| id).collect()
+    answered.filter(|(_, at)| C::now() - **at > SILENT_AFTER).map(|(id, _)| id).collect()
 }

@@ -1,66 +1,66 @@
 //! openraft's type configuration. The types are spelled out so that log and state don't depend on the runtime.
 
 use openraft::{RaftTypeConfig, declare_raft_types};
-use registry::{Entry, Outcome};
+use registry::{Outcome, StampedRequest};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
 declare_raft_types!(
     /// For production: tokio and real time.
-    pub Live: D = Entry, R = Applied, NodeId = u64, Node = NodeInfo, AsyncRuntime = openraft_rt_tokio::TokioRuntime
+    pub LiveConfig: D = StampedRequest, R = AppliedOutcome, NodeId = u64, Node = NodeInfo, AsyncRuntime = openraft_rt_tokio::TokioRuntime
 );
 
 pub(crate) type Leader = openraft::impls::leader_id_adv::LeaderId<u64, u64>;
 pub(crate) type LogId = openraft::LogId<Leader>;
 pub(crate) type Vote = openraft::impls::Vote<Leader>;
-pub(crate) type Payload = openraft::EntryPayload<Entry, u64, NodeInfo>;
-pub(crate) type LogEntry = openraft::Entry<Leader, Payload>;
+pub(crate) type Payload = openraft::EntryPayload<StampedRequest, u64, NodeInfo>;
+pub(crate) type RaftEntry = openraft::Entry<Leader, Payload>;
 pub(crate) type Membership = openraft::StoredMembership<Leader, u64, NodeInfo>;
 pub(crate) type Meta = openraft::SnapshotMeta<Leader, u64, NodeInfo>;
 
 /// Any configuration that this crate supports. Only the runtime can vary.
-pub trait Cx:
+pub trait TypeConfig:
     RaftTypeConfig<
-        D = Entry,
-        R = Applied,
+        D = StampedRequest,
+        R = AppliedOutcome,
         NodeId = u64,
         Node = NodeInfo,
         Term = u64,
         LeaderId = Leader,
         Vote = Vote,
         Payload = Payload,
-        Entry = LogEntry,
+        Entry = RaftEntry,
     >
 {
 }
 
-impl<T> Cx for T where
+impl<T> TypeConfig for T where
     T: RaftTypeConfig<
-            D = Entry,
-            R = Applied,
+            D = StampedRequest,
+            R = AppliedOutcome,
             NodeId = u64,
             Node = NodeInfo,
             Term = u64,
             LeaderId = Leader,
             Vote = Vote,
             Payload = Payload,
-            Entry = LogEntry,
+            Entry = RaftEntry,
         >
 {
 }
 
 /// The outcome of applying an entry. `None` for openraft's own entries.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Applied(pub Option<Outcome>);
+pub struct AppliedOutcome(pub Option<Outcome>);
 
-impl fmt::Display for Applied {
+impl fmt::Display for AppliedOutcome {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(if self.0.is_some() { "applied" } else { "blank" })
     }
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Role {
+pub enum RaftRole {
     /// Votes and can lead.
     #[default]
     Voter,
@@ -70,12 +70,12 @@ pub enum Role {
     Edge,
 }
 
-impl fmt::Display for Role {
+impl fmt::Display for RaftRole {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Role::Voter => "voter",
-            Role::Standby => "standby",
-            Role::Edge => "edge",
+            RaftRole::Voter => "voter",
+            RaftRole::Standby => "standby",
+            RaftRole::Edge => "edge",
         })
     }
 }
@@ -83,7 +83,7 @@ impl fmt::Display for Role {
 /// A member, as stored in the replicated membership.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeInfo {
-    pub role: Role,
+    pub role: RaftRole,
     /// A random number from when the node's log was created. A node that lost its log counts as another node.
     pub incarnation: u128,
     /// Where other nodes reach it: `HOST:PORT`, an IP address or a name.
@@ -92,7 +92,7 @@ pub struct NodeInfo {
 
 impl Default for NodeInfo {
     fn default() -> Self {
-        NodeInfo { role: Role::Voter, incarnation: 0, raft: "127.0.0.1:0".to_owned() }
+        NodeInfo { role: RaftRole::Voter, incarnation: 0, raft: "127.0.0.1:0".to_owned() }
     }
 }
 

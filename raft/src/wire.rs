@@ -1,35 +1,35 @@
 //! The messages between nodes, encoded as records of `storage::codec`.
 //!
 //! Nodes of neighbouring releases talk to each other, so a message never changes. A new one goes to the end of
-//! [`Request`], with an answer of its own. An older node refuses what it doesn't know, and the sender must go on without
-//! an answer.
+//! [`PeerRequest`], with a response of its own. An older node refuses what it doesn't know, and the sender must go on without
+//! a response.
 
 use crate::{
-    machine::head_of,
-    release::Release,
-    types::{Cx, Leader, Meta, NodeInfo, Role, Vote},
+    release::NodeRelease,
+    state_machine::replication_meta,
+    types::{Leader, Meta, NodeInfo, RaftRole, TypeConfig, Vote},
 };
 use openraft::raft::{AppendEntriesRequest, TransferLeaderRequest, VoteRequest};
-use registry::{Command, Outcome, Timestamp};
+use registry::{Outcome, Request, Timestamp};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::collections::BTreeMap;
-use storage::{Fault, Header, codec};
+use storage::{StateHeader, StorageError, codec};
 
 /// Size of one part of a snapshot in bytes.
-pub(crate) const PART: usize = 1 << 20;
+pub(crate) const PART_BYTES: usize = 1 << 20;
 /// The most characters kept of a peer's error message.
-const WORDS_MAX: usize = 300;
+const MESSAGE_MAX: usize = 300;
 
 /// A request between nodes. The order is part of the wire format: append only.
 #[derive(Serialize, Deserialize)]
 #[serde(bound = "")]
-pub(crate) enum Request<C: Cx> {
+pub(crate) enum PeerRequest<C: TypeConfig> {
     Append(AppendEntriesRequest<C>),
     Vote(VoteRequest<C>),
     PreVote(VoteRequest<C>),
     TransferLeader(TransferLeaderRequest<C>),
     Submit {
-        command: Box<Command>,
+        command: Box<Request>,
         /// The sender's wall clock, to compare with the leader's.
         sent: Timestamp,
     },
@@ -43,7 +43,7 @@ pub(crate) enum Request<C: Cx> {
     HandOver {
         to: u64,
     },
-    SnapshotBegin(Box<Announced>),
+    SnapshotBegin(Box<SnapshotOffer>),
     SnapshotPart {
         transfer: u64,
         number: u64,
@@ -57,7 +57,7 @@ pub(crate) enum Request<C: Cx> {
     Time,
     /// The operator accepts the current clock.
     AcceptClock,
-    /// Asks for the digest after the mark at `index`.
+    /// Asks for the digest after the checkpoint at `index`.
     Digest {
         index: u64,
         recompute: bool,
@@ -69,10 +69,10 @@ pub(crate) enum Request<C: Cx> {
     /// A request that doesn't concern consensus. Its handler interprets it.
     Application {
         #[serde(with = "serde_bytes")]
-        octets: Vec<u8>,
+        bytes: Vec<u8>,
     },
     /// A node asks to join.
-    Join(Seat),
+    Join(JoinRequest),
     /// Asks the leader to remove a node.
     Expel {
         id: u64,
@@ -87,7 +87,7 @@ pub(crate) enum Request<C: Cx> {
 
 /// Announces a snapshot.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(crate) struct Announced {
+pub(crate) struct SnapshotOffer {
     pub(crate) vote: Vote,
     pub(crate) meta: Meta,
     pub(crate) index: u64,
@@ -97,9 +97,9 @@ pub(crate) struct Announced {
     pub(crate) head: Vec<u8>,
 }
 
-impl Announced {
-    pub(crate) fn of(vote: Vote, meta: Meta, header: &Header) -> Announced {
-        Announced {
+impl SnapshotOffer {
+    pub(crate) fn new(vote: Vote, meta: Meta, header: &StateHeader) -> SnapshotOffer {
+        SnapshotOffer {
             vote,
             meta,
             index: header.index,
@@ -110,8 +110,8 @@ impl Announced {
         }
     }
 
-    pub(crate) fn header(&self) -> Header {
-        Header {
+    pub(crate) fn header(&self) -> StateHeader {
+        StateHeader {
             index: self.index,
             state_time: self.state_time,
             next_id: self.next_id,
@@ -124,22 +124,23 @@ impl Announced {
     pub(crate) fn is_consistent(&self) -> bool {
         let Meta { last_log_id, last_membership } = &self.meta;
         let is_same = |(id, membership)| id == *last_log_id && membership == *last_membership;
-        last_log_id.is_some_and(|id| id.index == self.index) && head_of(&self.header()).is_ok_and(is_same)
+        last_log_id.is_some_and(|id| id.index == self.index)
+            && replication_meta(&self.header()).is_ok_and(is_same)
     }
 }
 
 /// A node's request to join: its role, address and log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Seat {
-    pub(crate) role: Role,
+pub(crate) struct JoinRequest {
+    pub(crate) role: RaftRole,
     pub(crate) raft: String,
     pub(crate) incarnation: u128,
-    pub(crate) release: Release,
+    pub(crate) release: NodeRelease,
 }
 
-/// The answer to a node that wants to join. The order is part of the wire format: append only.
+/// The response to a node that wants to join. The order is part of the wire format: append only.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum Joined {
+pub(crate) enum JoinResponse {
     /// It has the requested role.
     Member,
     /// It is a learner and lacks this many entries.
@@ -151,17 +152,17 @@ pub(crate) enum Joined {
     /// Nothing was decided. Ask again.
     Later(String),
     /// It is a member with another log.
-    Forgotten,
+    LogLost,
     Removed,
     Refused(String),
 }
 
 /// What the supposed leader did with a command.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(crate) enum Submitted {
+pub(crate) enum SubmitResponse {
     Outcome(Outcome),
     NotLeader,
-    /// Not proposed: the leader's memory fills faster than it drains, or its disk is full.
+    /// Not proposed: the leader's memory fills faster than it flushes, or its disk is full.
     Busy,
     /// Not proposed: the clocks of sender and leader differ too much.
     ClockOff {
@@ -172,7 +173,7 @@ pub(crate) enum Submitted {
     /// Possibly proposed; the outcome is unknown.
     Unknown,
     /// Not proposed: the leader has too many proposals.
-    Crowded,
+    TooManyProposals,
 }
 
 /// The read index, or `None` if this node can't provide one now.
@@ -182,36 +183,36 @@ pub(crate) type ReadIndex = Option<u64>;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Hello {
     pub(crate) incarnation: u128,
-    /// The node's time. Nodes whose clocks differ don't found a cluster together.
+    /// The node's time. Nodes whose clocks differ don't bootstrap a cluster together.
     pub(crate) wall: Timestamp,
-    /// The members that the cluster was founded with, if still known.
-    pub(crate) founded: Option<BTreeMap<u64, NodeInfo>>,
-    /// The current members, as far as the node knows. Empty if it knows of no founded cluster.
+    /// The members that the cluster was bootstrapped with, if still known.
+    pub(crate) initial_members: Option<BTreeMap<u64, NodeInfo>>,
+    /// The current members, as far as the node knows. Empty if it knows of no bootstrapped cluster.
     pub(crate) members: BTreeMap<u64, NodeInfo>,
     /// The log index of this membership.
     pub(crate) index: u64,
     /// The highest term that it knows.
     pub(crate) term: u64,
     /// The node that asks was removed permanently.
-    pub(crate) gone: bool,
+    pub(crate) is_removed: bool,
 }
 
 pub(crate) fn encode<T: Serialize>(value: &T) -> Vec<u8> {
     codec::encode_record(value)
 }
 
-pub(crate) fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Fault> {
+pub(crate) fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, StorageError> {
     codec::decode_record(bytes)
 }
 
-/// Decodes a peer's answer: a value, or its error message.
-pub(crate) fn decode_answer<T: DeserializeOwned>(bytes: &[u8]) -> Result<Result<T, String>, Fault> {
-    Ok(decode::<Result<T, String>>(bytes)?.map_err(words))
+/// Decodes a peer's response: a value, or its error message.
+pub(crate) fn decode_response<T: DeserializeOwned>(bytes: &[u8]) -> Result<Result<T, String>, StorageError> {
+    Ok(decode::<Result<T, String>>(bytes)?.map_err(sanitize))
 }
 
 /// Makes a peer's error message safe for logs and terminals: short, on one line, and without control characters.
-pub(crate) fn words(mut text: String) -> String {
-    if let Some((end, _)) = text.char_indices().nth(WORDS_MAX) {
+pub(crate) fn sanitize(mut text: String) -> String {
+    if let Some((end, _)) = text.char_indices().nth(MESSAGE_MAX) {
         text.truncate(end);
         text.push('…');
     }
@@ -224,8 +225,8 @@ mod tests {
 
     #[test]
     fn the_error_message_of_a_peer_is_made_safe() {
-        assert_eq!(words("the disk is full".into()), "the disk is full");
-        let text = words("\u{1b}[2Jé\n".repeat(WORDS_MAX));
-        assert!(text.chars().count() == WORDS_MAX + 1 && !text.contains(char::is_control), "{text}");
+        assert_eq!(sanitize("the disk is full".into()), "the disk is full");
+        let text = sanitize("\u{1b}[2Jé\n".repeat(MESSAGE_MAX));
+        assert!(text.chars().count() == MESSAGE_MAX + 1 && !text.contains(char::is_control), "{text}");
     }
 }

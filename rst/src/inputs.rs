@@ -5,47 +5,47 @@ use rustls::ClientConfig;
 use std::{collections::BTreeSet, sync::Arc};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Data {
+pub enum RstDataModel {
     Minimum,
     Maximum,
 }
 
 /// How a domain refers to its name servers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Hosts {
+pub enum RstHostModel {
     Objects,
     Attributes,
 }
 
 /// The form of DNSSEC data (RFC 5910 section 4).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Dnssec {
+pub enum RstDnssecInterface {
     Ds,
     Key,
 }
 
 /// One of the two registrars that the tests act as.
 #[derive(Clone, Debug)]
-pub struct Registrar {
+pub struct RstRegistrar {
     pub login: Login,
     /// Includes the client certificate, if there is one.
     pub tls: Arc<ClientConfig>,
     pub has_certificate: bool,
     /// If `None`, the tests find out by registering a name.
-    pub data: Option<Data>,
+    pub data: Option<RstDataModel>,
 }
 
 /// The parameters of a run. If a field is `None` or empty, the tests find out the value or create what they need.
 #[derive(Clone, Debug)]
-pub struct Inputs {
+pub struct RstInputs {
     /// The host names of the service, as the operator wrote them.
     pub hosts: Vec<String>,
     /// Their addresses, without client certificates. Commands go to each in turn.
     pub servers: Vec<Server>,
-    pub zones: Vec<String>,
-    pub registrars: [Registrar; 2],
-    pub host_model: Option<Hosts>,
-    pub dnssec: Option<Dnssec>,
+    pub tlds: Vec<String>,
+    pub registrars: [RstRegistrar; 2],
+    pub host_model: Option<RstHostModel>,
+    pub dnssec: Option<RstDnssecInterface>,
     /// Names, hosts and contacts of another registrar.
     pub registered_names: Vec<String>,
     pub registered_hosts: Vec<String>,
@@ -58,7 +58,7 @@ pub struct Inputs {
     pub postal_types: Vec<String>,
     /// Whether the zone has glue for names that none of its domains uses.
     pub wide_glue: bool,
-    /// Whether the server must offer launch phases. Not required when a zone changes its provider.
+    /// Whether the server must offer launch phases. Not required when a TLD changes its provider.
     pub launch: bool,
     /// The cases to run. All if empty.
     pub cases: Vec<String>,

@@ -1,20 +1,20 @@
 //! ICANN's Registry System Testing, version 2: every EPP case, for any server.
 //!
-//! [`run`] takes the operator's [`Inputs`] and returns a [`Report`]. It has one finding for each row of ICANN's sheets,
-//! and one for each further requirement in a case's text. The module `case` has the cases, `bench` the sessions and
-//! verdicts. `forms` finds out what a zone accepts.
+//! [`run`] takes the operator's [`RstInputs`] and returns a [`RstReport`]. It has one finding for each row of ICANN's sheets,
+//! and one for each further requirement in a case's text. The module `cases` has the cases, `harness` the sessions and
+//! verdicts. `tld_settings` finds out what a TLD accepts.
 //!
 //! Not here: the test suites that are not about EPP (DNS, RDAP, IDN, escrow).
 
-mod bench;
-mod case;
-mod errors;
-mod forms;
+mod cases;
+mod harness;
+mod icann_errors;
 mod inputs;
 mod report;
-mod sheet;
+mod test_data;
+mod tld_settings;
 
-pub use case::{all, run};
-pub use errors::explain;
-pub use inputs::{CONTACT_ELEMENTS, Data, Dnssec, Hosts, Inputs, Registrar};
-pub use report::{Exchange, Finding, Report, Verdict};
+pub use cases::{all, run};
+pub use icann_errors::explain;
+pub use inputs::{CONTACT_ELEMENTS, RstDataModel, RstDnssecInterface, RstHostModel, RstInputs, RstRegistrar};
+pub use report::{Exchange, Finding, RstReport, Verdict};

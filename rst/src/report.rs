@@ -25,7 +25,7 @@ impl fmt::Display for Verdict {
     }
 }
 
-/// A frame that was sent, and the answer.
+/// A frame that was sent, and the response.
 #[derive(Clone, Debug, Serialize)]
 pub struct Exchange {
     pub registrar: String,
@@ -39,7 +39,7 @@ pub struct Exchange {
 pub struct Finding {
     /// ICANN's name for the case, such as `epp-14`.
     pub case: &'static str,
-    /// The zone, or empty if the test is about the whole service.
+    /// The TLD, or empty if the test is about the whole service.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub zone: String,
     /// The row of ICANN's sheet, or what was tested.
@@ -55,11 +55,11 @@ pub struct Finding {
 }
 
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct Report {
+pub struct RstReport {
     pub findings: Vec<Finding>,
 }
 
-impl Report {
+impl RstReport {
     pub fn count(&self, verdict: Verdict) -> usize {
         self.findings.iter().filter(|finding| finding.verdict == verdict).count()
     }
@@ -76,16 +76,16 @@ impl Report {
 
 /// Why a test did not pass.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Wrong {
+pub struct Failure {
     pub error: String,
     pub expected: String,
     pub received: String,
 }
 
-impl Wrong {
-    pub fn new(error: &str, expected: impl Into<String>, received: impl Into<String>) -> Wrong {
-        Wrong { error: error.to_owned(), expected: expected.into(), received: received.into() }
+impl Failure {
+    pub fn new(error: &str, expected: impl Into<String>, received: impl Into<String>) -> Failure {
+        Failure { error: error.to_owned(), expected: expected.into(), received: received.into() }
     }
 }
 
-pub type Tried = Result<(), Wrong>;
+pub type TestResult = Result<(), Failure>;

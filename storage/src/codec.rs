@@ -7,11 +7,12 @@
 //! with [`Since`], and takes no space while it has its default value. So releases of different levels write equal bytes
 //! until the new field is used.
 
-use crate::Fault;
-use serde::de::DeserializeOwned;
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
-use std::cell::Cell;
-use std::sync::atomic::{AtomicU8, Ordering};
+use crate::StorageError;
+use serde::{Deserialize, Deserializer, Serialize, Serializer, de::DeserializeOwned};
+use std::{
+    cell::Cell,
+    sync::atomic::{AtomicU8, Ordering},
+};
 
 /// The feature level of the first release.
 pub const FIRST: u8 = 1;
@@ -22,7 +23,7 @@ pub const NEWEST: u8 = 3;
 pub const DECODE_LIMIT: usize = 16 << 20;
 
 /// Most records fit into this many bytes, so their buffer never has to grow.
-const USUAL_RECORD: usize = 256;
+const INITIAL_CAPACITY: usize = 256;
 
 static READABLE: AtomicU8 = AtomicU8::new(NEWEST);
 
@@ -40,7 +41,7 @@ pub fn readable() -> u8 {
 
 /// Makes this process read records up to `level`. Only for tests of upgrades, which run a node as if it were the next
 /// release.
-pub fn read_up_to(level: u8) {
+pub fn set_readable(level: u8) {
     READABLE.store(level, Ordering::Relaxed);
 }
 
@@ -59,7 +60,7 @@ impl<const LEVEL_OF_FIELD: u8> Since<LEVEL_OF_FIELD> {
             return value.serialize(to);
         }
         if *value != T::default() {
-            need(LEVEL_OF_FIELD);
+            require_level(LEVEL_OF_FIELD);
         }
         // takes no bytes
         to.serialize_unit()
@@ -79,21 +80,21 @@ impl<const LEVEL_OF_FIELD: u8> Since<LEVEL_OF_FIELD> {
 }
 
 /// Called while a value is encoded: only releases that know `level` can read it.
-pub fn need(level: u8) {
+pub fn require_level(level: u8) {
     NEEDED.set(NEEDED.get().max(level));
 }
 
 /// Runs `work` on records of `level`. Also returns the level that they need.
-fn at<T>(level: u8, work: impl FnOnce() -> T) -> (T, u8) {
+fn with_level<T>(level: u8, work: impl FnOnce() -> T) -> (T, u8) {
     /// Restores the values even after a panic, which a rule may survive.
-    struct Outer(u8, u8);
-    impl Drop for Outer {
+    struct RestoreOnDrop(u8, u8);
+    impl Drop for RestoreOnDrop {
         fn drop(&mut self) {
             LEVEL.set(self.0);
             NEEDED.set(self.1);
         }
     }
-    let _outer = Outer(LEVEL.replace(level), NEEDED.replace(FIRST));
+    let _outer = RestoreOnDrop(LEVEL.replace(level), NEEDED.replace(FIRST));
     let done = work();
     (done, NEEDED.get())
 }
@@ -108,7 +109,7 @@ fn config() -> impl bincode::config::Config {
 /// If the type needs a self-describing format (a programming error).
 pub fn encode<T: Serialize + ?Sized>(v: &T) -> Vec<u8> {
     let mut out = Vec::new();
-    at(u8::MAX, || write(v, &mut out));
+    with_level(u8::MAX, || write(v, &mut out));
     out
 }
 
@@ -120,17 +121,17 @@ fn write<T: Serialize + ?Sized>(v: &T, out: &mut Vec<u8>) {
 /// Decodes a value that fills `b` exactly.
 ///
 /// # Errors
-/// `Fault::Corrupt` if bytes are missing, left over or invalid, or if the value needs more memory than
+/// `StorageError::Corrupt` if bytes are missing, left over or invalid, or if the value needs more memory than
 /// [`DECODE_LIMIT`].
-pub fn decode<T: DeserializeOwned>(b: &[u8]) -> Result<T, Fault> {
+pub fn decode<T: DeserializeOwned>(b: &[u8]) -> Result<T, StorageError> {
     decode_at(u8::MAX, b)
 }
 
-fn decode_at<T: DeserializeOwned>(level: u8, b: &[u8]) -> Result<T, Fault> {
-    let (decoded, _) = at(level, || bincode::serde::decode_from_slice(b, config()));
-    let (v, used) = decoded.map_err(|e| Fault::corrupt(e.to_string()))?;
+fn decode_at<T: DeserializeOwned>(level: u8, b: &[u8]) -> Result<T, StorageError> {
+    let (decoded, _) = with_level(level, || bincode::serde::decode_from_slice(b, config()));
+    let (v, used) = decoded.map_err(|e| StorageError::corrupt(e.to_string()))?;
     if used != b.len() {
-        return Err(Fault::corrupt(format!("{} bytes follow the value", b.len() - used)));
+        return Err(StorageError::corrupt(format!("{} bytes follow the value", b.len() - used)));
     }
     Ok(v)
 }
@@ -142,9 +143,9 @@ fn decode_at<T: DeserializeOwned>(level: u8, b: &[u8]) -> Result<T, Fault> {
 pub fn encode_record<T: Serialize + ?Sized>(v: &T) -> Vec<u8> {
     let mut level = FIRST;
     loop {
-        let mut out = Vec::with_capacity(USUAL_RECORD);
+        let mut out = Vec::with_capacity(INITIAL_CAPACITY);
         out.push(level);
-        let ((), needed) = at(level, || write(v, &mut out));
+        let ((), needed) = with_level(level, || write(v, &mut out));
         if needed <= level {
             return out;
         }
@@ -163,13 +164,13 @@ pub fn level_of<T: Serialize + ?Sized>(v: &T) -> u8 {
 /// Decodes what [`encode_record`] wrote, in this release or an earlier one.
 ///
 /// # Errors
-/// `Fault::Newer` if a newer release wrote it and this one can't read it. Otherwise as [`decode`].
-pub fn decode_record<T: DeserializeOwned>(b: &[u8]) -> Result<T, Fault> {
+/// `StorageError::Newer` if a newer release wrote it and this one can't read it. Otherwise as [`decode`].
+pub fn decode_record<T: DeserializeOwned>(b: &[u8]) -> Result<T, StorageError> {
     match b.split_first() {
         Some((&level, rest)) if (FIRST..=readable()).contains(&level) => decode_at(level, rest),
-        Some((0, _)) => Err(Fault::corrupt("a record of level 0")),
-        Some((&level, _)) => Err(Fault::Newer { level }),
-        None => Err(Fault::corrupt("an empty record")),
+        Some((0, _)) => Err(StorageError::corrupt("a record of level 0")),
+        Some((&level, _)) => Err(StorageError::Newer { level }),
+        None => Err(StorageError::corrupt("an empty record")),
     }
 }
 
@@ -182,7 +183,9 @@ mod tests {
     fn trailing_bytes_are_rejected() {
         let mut b = encode(&7u32);
         b.push(0);
-        assert!(matches!(decode::<u32>(&b), Err(Fault::Corrupt { why, .. }) if why.contains("1 bytes")));
+        assert!(
+            matches!(decode::<u32>(&b), Err(StorageError::Corrupt { reason, .. }) if reason.contains("1 bytes"))
+        );
     }
 
     #[test]
@@ -198,7 +201,7 @@ mod tests {
         let mut b = encode_record("x");
         assert_eq!(decode_record::<String>(&b).unwrap(), "x");
         b[0] = 9;
-        assert!(matches!(decode_record::<String>(&b), Err(Fault::Newer { level: 9 })));
+        assert!(matches!(decode_record::<String>(&b), Err(StorageError::Newer { level: 9 })));
         b[0] = 0;
         assert!(decode_record::<String>(&b).is_err());
         assert!(decode_record::<String>(&[]).is_err());
@@ -246,18 +249,18 @@ mod tests {
 
     #[test]
     fn a_used_field_raises_the_level_of_its_record() {
-        read_up_to(3);
+        set_readable(3);
         for (level, row) in [
             (2, LaterRow { note: Some("n".into()), ..later() }),
             (2, LaterRow { parts: vec![LaterPart(7, vec![1]), LaterPart(8, vec![])], ..later() }),
             (3, LaterRow { tag: 1, ..later() }),
         ] {
-            let octets = encode_record(&row);
-            assert_eq!((octets[0], level_of(&row)), (level, level));
-            assert_eq!(decode_record::<LaterRow>(&octets).unwrap(), row);
+            let bytes = encode_record(&row);
+            assert_eq!((bytes[0], level_of(&row)), (level, level));
+            assert_eq!(decode_record::<LaterRow>(&bytes).unwrap(), row);
             assert_eq!(decode::<LaterRow>(&encode(&row)).unwrap(), row);
         }
-        read_up_to(NEWEST);
+        set_readable(NEWEST);
     }
 
     proptest! {

@@ -2,17 +2,18 @@
 //! rows. Two nodes with the same rows have the same digest, in whatever order they wrote them. It reveals divergence
 //! and damage, but doesn't protect against an attacker.
 
-use crate::read::{Direction, Rows, Source};
-use crate::{Fault, Kind, Read, View};
+use crate::{
+    Read, StorageError, TableKind, View,
+    read::{Direction, MergedRows, ReadSource},
+};
 use siphasher::sip128::{Hasher128, SipHasher13};
-use std::hash::Hasher;
-use std::ops::Bound;
+use std::{hash::Hasher, ops::Bound};
 
 /// Not a secret: all nodes must compute the same hash.
 const KEY: [u8; 16] = *b"registry rows v1";
 
 /// The hash of one row. Index rows have an empty value.
-pub(crate) fn row(table: u8, key: &[u8], value: &[u8]) -> u128 {
+pub(crate) fn hash_row(table: u8, key: &[u8], value: &[u8]) -> u128 {
     let mut h = SipHasher13::new_with_key(&KEY);
     h.write(&[table]);
     h.write(&(key.len() as u64).to_le_bytes());
@@ -24,16 +25,16 @@ pub(crate) fn row(table: u8, key: &[u8], value: &[u8]) -> u128 {
 /// Recomputes the digest from all rows of a view. Takes minutes on a large registry.
 ///
 /// # Errors
-/// Any fault while reading.
-pub fn digest_of(view: &View) -> Result<u128, Fault> {
-    let source: Source<'_> = crate::read::Sealed::source(view);
+/// Any error while reading.
+pub fn compute_digest(view: &View) -> Result<u128, StorageError> {
+    let source: ReadSource<'_> = crate::read::Sealed::source(view);
     let mut sum = 0u128;
-    for &meta in source.catalogue().metas() {
-        if meta.kind == Kind::Replicated {
+    for &meta in source.catalog().metas() {
+        if meta.kind == TableKind::Replicated {
             let all = (Bound::Unbounded, Bound::Unbounded);
-            for r in Rows::new(&source, meta, all, Direction::Up)? {
+            for r in MergedRows::new(&source, meta, all, Direction::Ascending)? {
                 let (key, value) = r?;
-                sum = sum.wrapping_add(row(meta.id, key.bytes(), value.bytes()));
+                sum = sum.wrapping_add(hash_row(meta.id, key.bytes(), value.bytes()));
             }
         }
     }
@@ -43,13 +44,13 @@ pub fn digest_of(view: &View) -> Result<u128, Fault> {
 /// Checks that the digest in a view's header matches its rows.
 ///
 /// # Errors
-/// `Fault::Corrupt` if it doesn't, and any fault while reading.
-pub fn verify_digest(view: &View) -> Result<(), Fault> {
-    let (have, want) = (digest_of(view)?, view.header().digest);
+/// `StorageError::Corrupt` if it doesn't, and any error while reading.
+pub fn verify_digest(view: &View) -> Result<(), StorageError> {
+    let (have, want) = (compute_digest(view)?, view.header().digest);
     if have == want {
         return Ok(());
     }
-    Err(Fault::corrupt(format!("rows hash to {have:032x}, the header says {want:032x}")))
+    Err(StorageError::corrupt(format!("rows hash to {have:032x}, the header says {want:032x}")))
 }
 
 #[cfg(test)]
@@ -58,20 +59,20 @@ mod tests {
 
     #[test]
     fn every_part_of_a_row_counts() {
-        let base = row(1, b"key", b"value");
+        let original = hash_row(1, b"key", b"value");
         for other in [
-            row(2, b"key", b"value"),
-            row(1, b"keyv", b"alue"),
-            row(1, b"key", b"valuf"),
-            row(1, b"kez", b"value"),
+            hash_row(2, b"key", b"value"),
+            hash_row(1, b"keyv", b"alue"),
+            hash_row(1, b"key", b"valuf"),
+            hash_row(1, b"kez", b"value"),
         ] {
-            assert_ne!(base, other);
+            assert_ne!(original, other);
         }
     }
 
     #[test]
     fn the_hash_is_pinned() {
-        assert_eq!(format!("{:032x}", row(0, b"", b"")), PINNED);
+        assert_eq!(format!("{:032x}", hash_row(0, b"", b"")), PINNED);
     }
 
     /// All nodes must compute the same hash, so changing it means changing the format.

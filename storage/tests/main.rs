@@ -3,10 +3,10 @@
 #![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
 
 mod draft;
-mod faults;
-mod kit;
+mod fault_injection;
+mod key_filter;
 mod log;
 mod model;
-mod presence;
 mod snapshot;
 mod store;
+mod support;

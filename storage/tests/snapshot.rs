@@ -1,47 +1,45 @@
 //! Export and install: equal content, refusals, readers during an install, and every crash point.
 
-use crate::kit::{BY_NUMBER, CACHE, NAMES, OWN, TABLES, options, text, write_names};
-use std::io;
-use std::sync::Arc;
-use std::time::Duration;
+use crate::support::{BY_NUMBER, CACHE, LOCAL, NAMES, TABLES, options, text, write_names};
+use std::{io, sync::Arc, time::Duration};
 use storage::{
-    Disk, Drained, Header, Options, Read, SimDisk, Store, Table, TransferError, View, digest_of,
-    verify_digest,
+    Disk, FlushOutcome, Read, SimDisk, SnapshotError, StateHeader, Store, StoreOptions, Table, View,
+    compute_digest, verify_digest,
 };
 
 fn open(disk: &SimDisk) -> Store {
     Store::open(Arc::new(disk.clone()), &TABLES, options()).unwrap()
 }
 
-fn drain_all(store: &Store) {
+fn flush_all(store: &Store) {
     store.freeze();
-    while store.drain(Some(u64::MAX)).unwrap() != Drained::Nothing {}
+    while store.flush(Some(u64::MAX)).unwrap() != FlushOutcome::Nothing {}
 }
 
-/// A store with rows of every kind, drained at `index`, and some newer rows.
+/// A store with rows of every kind, flushed at `index`, and some newer rows.
 fn source(index: u64) -> Store {
     let store = Store::memory(&TABLES);
     write_names(&store, 1, "a", 50);
     let mut tx = store.begin();
-    tx.insert(&OWN, &1, &text("the sender's own")).unwrap();
+    tx.insert(&LOCAL, &1, &text("the sender's own")).unwrap();
     tx.insert(&CACHE, &1, &text("the sender's cache")).unwrap();
     tx.next_id();
     tx.set_state_time(77);
     tx.commit(2, Arc::default());
     write_names(&store, index, "b", 100);
-    drain_all(&store);
+    flush_all(&store);
     write_names(&store, index + 1, "later", 3);
     store
 }
 
-fn export(store: &Store) -> (Header, Vec<u8>) {
+fn export(store: &Store) -> (StateHeader, Vec<u8>) {
     let snapshot = store.snapshot();
     let mut stream = Vec::new();
     snapshot.write(&mut stream).unwrap();
     (snapshot.header().clone(), stream)
 }
 
-type Replicated = (Vec<((String, u8), crate::kit::Text)>, Vec<(u16, u64)>);
+type Replicated = (Vec<((String, u8), crate::support::Text)>, Vec<(u16, u64)>);
 
 fn replicated(db: &View) -> Replicated {
     (
@@ -59,7 +57,7 @@ fn an_installed_snapshot_equals_the_state_of_its_sender() {
     let to = open(&disk);
     let mut tx = to.begin();
     tx.insert(&NAMES, &("stale".to_owned(), 1), &text("x")).unwrap();
-    tx.insert(&OWN, &5, &text("the receiver's own")).unwrap();
+    tx.insert(&LOCAL, &5, &text("the receiver's own")).unwrap();
     tx.insert(&CACHE, &5, &text("the receiver's cache")).unwrap();
     tx.commit(3, Arc::default());
     to.freeze();
@@ -67,39 +65,39 @@ fn an_installed_snapshot_equals_the_state_of_its_sender() {
     let check = |to: &Store| {
         let view = to.view();
         assert_eq!(view.header(), &header);
-        assert_eq!(digest_of(&view).unwrap(), header.digest);
+        assert_eq!(compute_digest(&view).unwrap(), header.digest);
         let (names, numbers) = replicated(&view);
         assert_eq!((names.len(), numbers.len()), (150, 150));
         assert!(names.iter().all(|((p, _), _)| p == "a" || p == "b"));
-        assert_eq!(view.range(&OWN, ..).map(|r| r.unwrap().0).collect::<Vec<_>>(), [5]);
+        assert_eq!(view.range(&LOCAL, ..).map(|r| r.unwrap().0).collect::<Vec<_>>(), [5]);
         assert_eq!(view.range(&CACHE, ..).count(), 0);
     };
     check(&to);
-    assert_eq!(to.drain(Some(u64::MAX)).unwrap(), Drained::Nothing, "what was frozen is gone");
-    assert_eq!((to.applied(), to.drained_index()), (10, 10));
+    assert_eq!(to.flush(Some(u64::MAX)).unwrap(), FlushOutcome::Nothing, "what was frozen is gone");
+    assert_eq!((to.applied(), to.flushed_index()), (10, 10));
     disk.crash();
     let to = open(&disk);
     check(&to);
     write_names(&to, 11, "later", 3);
-    drain_all(&to);
+    flush_all(&to);
     assert_eq!(replicated(&to.view()), replicated(&from.view()));
     assert_eq!(to.view().header().digest, from.view().header().digest);
     assert_eq!(export(&to).1.len(), {
-        drain_all(&from);
+        flush_all(&from);
         export(&from).1.len()
     });
 }
 
 #[test]
-fn a_drain_committed_before_an_install_is_not_adopted_after_it() {
+fn install_discards_an_unpublished_flush() {
     let (header, stream) = export(&source(10));
     let store = Store::memory(&TABLES);
     write_names(&store, 1, "old", 7);
     store.freeze();
-    assert!(matches!(store.drain_commit(Some(1)).unwrap(), Drained::Done { .. }));
+    assert!(matches!(store.commit_flush(Some(1)).unwrap(), FlushOutcome::Done { .. }));
     store.import(&mut stream.as_slice(), &header).unwrap();
-    assert!(!store.adopt());
-    assert_eq!((store.drained_index(), store.view().range(&NAMES, ..).count()), (10, 150));
+    assert!(!store.publish_flush());
+    assert_eq!((store.flushed_index(), store.view().range(&NAMES, ..).count()), (10, 150));
 }
 
 #[test]
@@ -108,16 +106,16 @@ fn a_snapshot_does_not_change_and_shows_its_age() {
     let clock = now.clone();
     let clock = move || Duration::from_secs(clock.load(std::sync::atomic::Ordering::Relaxed));
     let store =
-        Store::open(Arc::new(SimDisk::new()), &TABLES, Options { clock: Arc::new(clock), ..options() })
+        Store::open(Arc::new(SimDisk::new()), &TABLES, StoreOptions { clock: Arc::new(clock), ..options() })
             .unwrap();
     write_names(&store, 1, "a", 5);
-    drain_all(&store);
+    flush_all(&store);
     assert_eq!(store.stats().oldest_snapshot, None);
     let snapshot = store.snapshot();
     let mut before = Vec::new();
     snapshot.write(&mut before).unwrap();
     write_names(&store, 2, "b", 5);
-    drain_all(&store);
+    flush_all(&store);
     now.store(9, std::sync::atomic::Ordering::Relaxed);
     let mut after = Vec::new();
     snapshot.write(&mut after).unwrap();
@@ -134,7 +132,7 @@ fn one_export_at_a_time() {
     struct Nested<'a>(&'a Store, bool);
     impl io::Write for Nested<'_> {
         fn write(&mut self, b: &[u8]) -> io::Result<usize> {
-            self.1 |= matches!(self.0.snapshot().write(&mut io::sink()), Err(TransferError::Busy { .. }));
+            self.1 |= matches!(self.0.snapshot().write(&mut io::sink()), Err(SnapshotError::Busy { .. }));
             Ok(b.len())
         }
         fn flush(&mut self) -> io::Result<()> {
@@ -167,7 +165,7 @@ fn an_old_view_keeps_reading_the_old_file() {
     let disk = SimDisk::new();
     let store = open(&disk);
     write_names(&store, 1, "old", 7);
-    drain_all(&store);
+    flush_all(&store);
     let old = store.view();
     store.import(&mut Watched { stream: &stream, old: &old, store: &store }, &header).unwrap();
     assert_eq!(store.view().range(&NAMES, ..).count(), 150);
@@ -178,11 +176,11 @@ fn an_old_view_keeps_reading_the_old_file() {
     assert_eq!(disk.list().unwrap(), ["state.redb"]);
 }
 
-fn refused(store: &Store, stream: &[u8], header: &Header) -> String {
+fn refused(store: &Store, stream: &[u8], header: &StateHeader) -> String {
     let before = (store.view().header().clone(), replicated(&store.view()));
     let e = store.import(&mut &*stream, header).unwrap_err();
     assert_eq!((store.view().header().clone(), replicated(&store.view())), before);
-    assert!(matches!(e, TransferError::Refused(_) | TransferError::Stream(_)), "{e}");
+    assert!(matches!(e, SnapshotError::Refused(_) | SnapshotError::Stream(_)), "{e}");
     e.to_string()
 }
 
@@ -192,16 +190,16 @@ fn only_a_newer_and_announced_snapshot_is_installed() {
     let store = Store::memory(&TABLES);
     write_names(&store, 10, "x", 2);
     assert!(refused(&store, &stream, &header).contains("index is 10, but 10 is already applied"));
-    let other = Header { digest: 1, ..header.clone() };
+    let other = StateHeader { digest: 1, ..header.clone() };
     assert!(refused(&Store::memory(&TABLES), &stream, &other).contains("announced"));
     let batch = store.begin();
-    assert!(matches!(store.import(&mut stream.as_slice(), &header), Err(TransferError::Fault(_))));
+    assert!(matches!(store.import(&mut stream.as_slice(), &header), Err(SnapshotError::Storage(_))));
     drop(batch);
 }
 
 #[test]
 fn releases_with_other_tables_exchange_snapshots_while_these_are_empty() {
-    const MORE: Table<u8, crate::kit::Text> = Table::new(2, "more");
+    const MORE: Table<u8, crate::support::Text> = Table::new(2, "more");
     let newer = [&[MORE.meta()], &TABLES[..]].concat();
     let (header, stream) = export(&source(10));
     let store = Store::memory(&newer);
@@ -211,14 +209,14 @@ fn releases_with_other_tables_exchange_snapshots_while_these_are_empty() {
     tx.insert(&MORE, &1, &text("new")).unwrap();
     tx.commit(11, Arc::from([1].as_slice()));
     store.freeze();
-    store.drain(Some(u64::MAX)).unwrap();
+    store.flush(Some(u64::MAX)).unwrap();
     let (header, stream) = export(&store);
     assert!(refused(&Store::memory(&TABLES), &stream, &header).contains("table more"));
 }
 
 #[test]
 fn rows_that_differ_from_the_digest_are_found() {
-    let trusting = Options { assert_fresh: false, ..options() };
+    let trusting = StoreOptions { assert_fresh: false, ..options() };
     let from = Store::open(Arc::new(SimDisk::new()), &TABLES, trusting).unwrap();
     write_names(&from, 1, "a", 2);
     let mut tx = from.begin();
@@ -226,7 +224,7 @@ fn rows_that_differ_from_the_digest_are_found() {
     tx.commit(2, Arc::default());
     let e = verify_digest(&from.view()).unwrap_err();
     assert!(e.to_string().contains("the header says"), "{e}");
-    drain_all(&from);
+    flush_all(&from);
     let (header, stream) = export(&from);
     assert!(refused(&Store::memory(&TABLES), &stream, &header).contains("its rows hash to"));
 }
@@ -256,7 +254,7 @@ fn every_crash_point_of_an_install_leaves_the_old_or_the_new_state() {
             let disk = SimDisk::new();
             let store = open(&disk);
             write_names(&store, 1, "old", 7);
-            drain_all(&store);
+            flush_all(&store);
             match writes {
                 None => disk.fail_syncs_after(syncs),
                 Some(n) => disk.fail_writes_after(n),
@@ -298,8 +296,8 @@ fn a_snapshot_without_disk_space_is_refused_and_deleted() {
         disk.full_after(room);
         let (receiver, stream, header) = (store.clone(), stream.clone(), header.clone());
         let staged = within(LIMIT, move || receiver.stage(&mut stream.as_slice(), &header).map(drop));
-        let why = staged.expect("it waits for room that it takes itself").unwrap_err();
-        assert!(matches!(&why, TransferError::Refused(w) if w.contains("no space")), "{room}: {why}");
+        let reason = staged.expect("it waits for room that it takes itself").unwrap_err();
+        assert!(matches!(&reason, SnapshotError::Refused(w) if w.contains("no space")), "{room}: {reason}");
         assert!(!disk.exists("state.new").unwrap() && !store.space().is_full(), "{room}");
     }
     // with enough space the snapshot is accepted, and from then on writes to its file wait for space again
@@ -308,13 +306,13 @@ fn a_snapshot_without_disk_space_is_refused_and_deleted() {
     write_names(&store, 11, "later", 200);
     store.freeze();
     disk.full_after(0);
-    let draining = store.clone();
-    let drain = std::thread::spawn(move || draining.drain(Some(u64::MAX)).unwrap());
+    let flushing = store.clone();
+    let flusher = std::thread::spawn(move || flushing.flush(Some(u64::MAX)).unwrap());
     let until = std::time::Instant::now() + LIMIT;
     while !store.space().is_full() {
-        assert!(std::time::Instant::now() < until && !drain.is_finished(), "the drain does not wait");
+        assert!(std::time::Instant::now() < until && !flusher.is_finished(), "the drain does not wait");
         std::thread::yield_now();
     }
     disk.heal();
-    assert!(matches!(drain.join().unwrap(), Drained::Done { .. }));
+    assert!(matches!(flusher.join().unwrap(), FlushOutcome::Done { .. }));
 }

@@ -1,4 +1,4 @@
-//! Amounts of money as people and spreadsheets write them.
+//! Amounts of money as written by hand or by spreadsheets.
 
 use crate::{error::quoted, layout::narrow, records::trim};
 

@@ -1,6 +1,6 @@
 //! Finds the encoding of a text file.
 
-use crate::{Error, Notice};
+use crate::{Error, TableNotice};
 use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
 use std::io::Read;
 
@@ -10,7 +10,7 @@ pub(crate) const CHUNK_BYTES: u64 = 64 << 10;
 pub(crate) const REMEDY: &str = "save the file as \"CSV UTF-8\"";
 
 /// The encoding that a byte order mark names, or that the zero bytes of UTF-16 show.
-pub(crate) fn evident(start: &[u8]) -> Option<&'static Encoding> {
+pub(crate) fn from_prefix(start: &[u8]) -> Option<&'static Encoding> {
     if let Some((encoding, _)) = Encoding::for_bom(start) {
         return Some(encoding);
     }
@@ -27,8 +27,8 @@ pub(crate) fn evident(start: &[u8]) -> Option<&'static Encoding> {
 }
 
 /// Reads a whole file to tell UTF-8 from Windows-1252. A mixture is an error, and so is text that can't be Western European.
-pub(crate) fn by_content(mut input: impl Read) -> Result<(&'static Encoding, Option<Notice>), Error> {
-    let (mut seen, mut buffer) = (Seen::default(), Vec::new());
+pub(crate) fn by_content(mut input: impl Read) -> Result<(&'static Encoding, Option<TableNotice>), Error> {
+    let (mut seen, mut buffer) = (ByteStats::default(), Vec::new());
     loop {
         let is_last = input.by_ref().take(CHUNK_BYTES).read_to_end(&mut buffer)? == 0;
         // a character can lie across two chunks
@@ -49,11 +49,11 @@ pub(crate) fn by_content(mut input: impl Read) -> Result<(&'static Encoding, Opt
     let message = format!(
         "the file is not in UTF-8 and was read as Windows-1252, which gives {example:?} here. If that is wrong, {REMEDY}"
     );
-    Ok((WINDOWS_1252, Some(Notice::at(line, message))))
+    Ok((WINDOWS_1252, Some(TableNotice::at(line, message))))
 }
 
 #[derive(Default)]
-struct Seen {
+struct ByteStats {
     line_ends: u64,
     last: u8,
     /// Its line, and the byte.
@@ -64,7 +64,7 @@ struct Seen {
     is_other_script: bool,
 }
 
-impl Seen {
+impl ByteStats {
     fn add(&mut self, bytes: &[u8]) {
         for chunk in bytes.utf8_chunks() {
             let (valid, invalid) = (chunk.valid(), chunk.invalid());

@@ -13,7 +13,7 @@ pub struct Error {
 }
 
 impl Error {
-    pub(crate) fn of_file(message: impl Into<String>) -> Error {
+    pub(crate) fn in_file(message: impl Into<String>) -> Error {
         Error { line: None, message: message.into(), is_fatal: true }
     }
 
@@ -22,14 +22,14 @@ impl Error {
     }
 
     /// An error in one row.
-    pub fn of_row(line: u64, message: impl Into<String>) -> Error {
+    pub fn in_row(line: u64, message: impl Into<String>) -> Error {
         Error { line: Some(line), message: message.into(), is_fatal: false }
     }
 }
 
 impl From<io::Error> for Error {
     fn from(error: io::Error) -> Error {
-        Error::of_file(error.to_string())
+        Error::in_file(error.to_string())
     }
 }
 
@@ -37,15 +37,15 @@ impl std::error::Error for Error {}
 
 /// Something that the reader skipped or assumed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Notice {
+pub struct TableNotice {
     /// The first line that it concerns.
     pub line: Option<u64>,
     pub message: String,
 }
 
-impl Notice {
-    pub fn at(line: u64, message: impl Into<String>) -> Notice {
-        Notice { line: Some(line), message: message.into() }
+impl TableNotice {
+    pub fn at(line: u64, message: impl Into<String>) -> TableNotice {
+        TableNotice { line: Some(line), message: message.into() }
     }
 }
 
@@ -62,7 +62,7 @@ impl fmt::Display for Error {
     }
 }
 
-impl fmt::Display for Notice {
+impl fmt::Display for TableNotice {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         located(f, self.line, &self.message)
     }

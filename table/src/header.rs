@@ -1,7 +1,7 @@
 //! Finds the separator and the header in the first lines of a table.
 
 use crate::{
-    Error, Layout, Notice,
+    Error, TableLayout, TableNotice,
     error::{listed, quoted},
     layout::{ESCAPED, is_comment},
     lines::{Line, Lines},
@@ -18,7 +18,7 @@ pub(crate) const COLUMNS_MAX: usize = 1000;
 
 /// What the cells at one position of the rows are.
 #[derive(Clone, Copy, PartialEq)]
-pub(crate) enum Slot {
+pub(crate) enum ColumnSlot {
     /// The index of a column of the layout.
     Column(usize),
     Escaped,
@@ -27,10 +27,10 @@ pub(crate) enum Slot {
 }
 
 /// How the rows of a file are to be read.
-pub(crate) struct Shape {
+pub(crate) struct RowFormat {
     pub separator: char,
     /// Up to the last column with a name.
-    pub slots: Vec<Slot>,
+    pub slots: Vec<ColumnSlot>,
     /// All cells of the header, if there is one.
     pub header: Option<Vec<String>>,
     /// The line of the header, or 0.
@@ -49,9 +49,9 @@ struct Candidate {
 /// Consumes the lines up to and including the header. An error means that the header is missing or doesn't fit the layout.
 pub(crate) fn find(
     lines: &mut Lines<'_>,
-    layout: &Layout,
-    notices: &mut Vec<Notice>,
-) -> Result<Shape, Error> {
+    layout: &TableLayout,
+    notices: &mut Vec<TableNotice>,
+) -> Result<RowFormat, Error> {
     let mut separators = if lines.is_sheet { vec![','] } else { SEPARATORS.to_vec() };
     let has_content = |text: &str| {
         text.contains(|c| !is_padding(c) && c != '"' && !SEPARATORS.contains(&c))
@@ -62,7 +62,7 @@ pub(crate) fn find(
     if let Some(separator) = sample.first().and_then(|line| declared(&line.text)) {
         (separators, consumed) = (vec![separator], sample.remove(0).number);
     }
-    let shape = match best(&sample, &separators, layout) {
+    let format = match best(&sample, &separators, layout) {
         Some(header) => {
             consumed = sample[header.index].number;
             skip_titles(&sample[..header.index], consumed, &header, layout, notices)?;
@@ -80,7 +80,7 @@ pub(crate) fn find(
         }
     };
     lines.skip_through(consumed);
-    Ok(shape)
+    Ok(format)
 }
 
 /// The separator in Excel's line `sep=;`.
@@ -97,7 +97,7 @@ fn filled(cells: &[String]) -> usize {
 }
 
 /// The first of the lines that name the most columns.
-fn best(sample: &[&Line], separators: &[char], layout: &Layout) -> Option<Candidate> {
+fn best(sample: &[&Line], separators: &[char], layout: &TableLayout) -> Option<Candidate> {
     let candidate = |index: usize, separator: char| {
         let mut cells = split_line(&sample[index].text, separator)?;
         if cells.iter().skip(COLUMNS_MAX).any(|cell| !cell.is_empty()) {
@@ -128,14 +128,14 @@ impl Candidate {
         columns.len() + usize::from(!columns.is_empty() && self.cells.iter().any(|cell| cell == ESCAPED))
     }
 
-    fn missing(&self, layout: &Layout) -> Vec<&'static str> {
+    fn missing(&self, layout: &TableLayout) -> Vec<&'static str> {
         let absent =
             layout.columns.iter().enumerate().filter(|(index, _)| !self.matches.contains(&Some(*index)));
         absent.filter(|(_, column)| column.is_required).map(|(_, column)| column.name).collect()
     }
 
     /// Where the header is optional, a row of data can contain a column's name: "label" is a label, too.
-    fn is_header(&self, layout: &Layout) -> bool {
+    fn is_header(&self, layout: &TableLayout) -> bool {
         let known = self.known();
         if !layout.is_header_optional || known == 0 {
             return known > 0;
@@ -152,18 +152,17 @@ fn skip_titles(
     titles: &[&Line],
     header_line: u64,
     header: &Candidate,
-    layout: &Layout,
-    notices: &mut Vec<Notice>,
+    layout: &TableLayout,
+    notices: &mut Vec<TableNotice>,
 ) -> Result<(), Error> {
     let (Some(first), Some(last)) = (titles.first(), titles.last()) else { return Ok(()) };
     // details of an export come as a key and a value, with an empty line below them
-    let least = match (layout.is_header_optional, last.number + 1 == header_line) {
+    let min = match (layout.is_header_optional, last.number + 1 == header_line) {
         (true, true) => layout.required().max(2),
         (true, false) => layout.required().max(3),
         (false, _) => filled(&header.cells).max(3),
     };
-    let is_data =
-        |text: &str| split_line(text, header.separator).is_some_and(|cells| filled(&cells) >= least);
+    let is_data = |text: &str| split_line(text, header.separator).is_some_and(|cells| filled(&cells) >= min);
     if let Some(line) = titles.iter().find(|line| is_data(&line.text)) {
         let message =
             format!("this row stands above the header in line {header_line}: move it below, or remove it");
@@ -171,24 +170,26 @@ fn skip_titles(
     }
     let count = if titles.len() == 1 { "1 line".to_owned() } else { format!("{} lines", titles.len()) };
     let text = quoted(first.text.trim_matches(|c| c == header.separator || c == '"'));
-    notices
-        .push(Notice::at(first.number, format!("skipped {count} above the header, beginning with {text}")));
+    notices.push(TableNotice::at(
+        first.number,
+        format!("skipped {count} above the header, beginning with {text}"),
+    ));
     Ok(())
 }
 
 fn with_header(
     header: Candidate,
     line: u64,
-    layout: &Layout,
-    notices: &mut Vec<Notice>,
-) -> Result<Shape, Error> {
+    layout: &TableLayout,
+    notices: &mut Vec<TableNotice>,
+) -> Result<RowFormat, Error> {
     let (mut slots, mut unknown) = (Vec::new(), Vec::new());
     for (cell, found) in header.cells.iter().zip(&header.matches) {
         let slot = match found {
-            Some(index) => Slot::Column(*index),
-            None if cell.is_empty() => Slot::Unnamed,
-            None if same_word(cell, ESCAPED) && !slots.contains(&Slot::Escaped) => Slot::Escaped,
-            None => Slot::Ignored,
+            Some(index) => ColumnSlot::Column(*index),
+            None if cell.is_empty() => ColumnSlot::Unnamed,
+            None if same_word(cell, ESCAPED) && !slots.contains(&ColumnSlot::Escaped) => ColumnSlot::Escaped,
+            None => ColumnSlot::Ignored,
         };
         if let Some(index) = found
             && let Some(earlier) = slots.iter().position(|other| *other == slot)
@@ -197,15 +198,15 @@ fn with_header(
             let message = format!("two columns mean {name:?} ({}): remove one", listed(both.into_iter()));
             return Err(Error::fatal(line, message));
         }
-        unknown.extend((slot == Slot::Ignored).then_some(cell.as_str()));
+        unknown.extend((slot == ColumnSlot::Ignored).then_some(cell.as_str()));
         slots.push(slot);
     }
-    for (names, why) in &layout.refused {
+    for (names, reason) in &layout.refused {
         if let Some(cell) = unknown.iter().find(|cell| names.iter().any(|name| same_word(name, cell))) {
-            return Err(Error::fatal(line, format!("the column {} {why}", quoted(cell))));
+            return Err(Error::fatal(line, format!("the column {} {reason}", quoted(cell))));
         }
     }
-    while slots.pop_if(|slot| *slot == Slot::Unnamed).is_some() {}
+    while slots.pop_if(|slot| *slot == ColumnSlot::Unnamed).is_some() {}
     let (missing, names) = (header.missing(layout), listed(unknown.iter().copied()));
     let columns = |count: usize| if count == 1 { "column" } else { "columns" };
     if !unknown.is_empty() && !layout.ignores_unknown {
@@ -220,13 +221,13 @@ fn with_header(
         return Err(Error::fatal(line, format!("the header lacks the {noun} {missing}: add it{remedy}")));
     }
     if !unknown.is_empty() {
-        notices.push(Notice::at(line, format!("ignored the {} {names}", columns(unknown.len()))));
+        notices.push(TableNotice::at(line, format!("ignored the {} {names}", columns(unknown.len()))));
     }
-    Ok(Shape { separator: header.separator, slots, header: Some(header.cells), line })
+    Ok(RowFormat { separator: header.separator, slots, header: Some(header.cells), line })
 }
 
 /// The first cell of a row is a name without separators in it. So the separator is the one that most often ends that cell.
-fn without_header(sample: &[&Line], separators: &[char], layout: &Layout) -> Shape {
+fn without_header(sample: &[&Line], separators: &[char], layout: &TableLayout) -> RowFormat {
     let first_separator = |line: &&Line| {
         let text = line.text.trim_start_matches(is_padding);
         let after_quotes = text.strip_prefix('"').and_then(|text| text.split_once('"'));
@@ -238,7 +239,7 @@ fn without_header(sample: &[&Line], separators: &[char], layout: &Layout) -> Sha
         separators.iter().copied().min_by_key(|separator| Reverse(count(separator))).unwrap_or(',');
     let rows = sample.iter().filter_map(|line| split_line(&line.text, separator));
     let margin = rows.filter_map(|cells| cells.iter().position(|cell| !trim(cell).is_empty())).min();
-    let mut slots = vec![Slot::Unnamed; margin.unwrap_or(0).min(COLUMNS_MAX)];
-    slots.extend((0..layout.columns.len()).map(Slot::Column));
-    Shape { separator, slots, header: None, line: 0 }
+    let mut slots = vec![ColumnSlot::Unnamed; margin.unwrap_or(0).min(COLUMNS_MAX)];
+    slots.extend((0..layout.columns.len()).map(ColumnSlot::Column));
+    RowFormat { separator, slots, header: None, line: 0 }
 }

@@ -7,32 +7,32 @@ pub(crate) const ESCAPED: &str = "escaped";
 
 /// A column that a table may have.
 #[derive(Clone, Copy, Debug)]
-pub struct Column {
+pub struct ColumnSpec {
     pub(crate) name: &'static str,
     aliases: &'static [&'static str],
     pub(crate) is_required: bool,
 }
 
-impl Column {
+impl ColumnSpec {
     /// The header must have this column. Its cells may still be empty.
-    pub const fn required(name: &'static str) -> Column {
-        Column { name, aliases: &[], is_required: true }
+    pub const fn required(name: &'static str) -> ColumnSpec {
+        ColumnSpec { name, aliases: &[], is_required: true }
     }
 
-    pub const fn optional(name: &'static str) -> Column {
-        Column { name, aliases: &[], is_required: false }
+    pub const fn optional(name: &'static str) -> ColumnSpec {
+        ColumnSpec { name, aliases: &[], is_required: false }
     }
 
     /// Other names for the column. One counts only if the header doesn't have the column's own name.
-    pub const fn aliases(self, aliases: &'static [&'static str]) -> Column {
-        Column { aliases, ..self }
+    pub const fn aliases(self, aliases: &'static [&'static str]) -> ColumnSpec {
+        ColumnSpec { aliases, ..self }
     }
 }
 
 /// The columns of a table, and what it may contain besides them.
 #[derive(Clone, Debug, Default)]
-pub struct Layout {
-    pub(crate) columns: Vec<Column>,
+pub struct TableLayout {
+    pub(crate) columns: Vec<ColumnSpec>,
     pub(crate) ignores_unknown: bool,
     pub(crate) is_header_optional: bool,
     pub(crate) has_comments: bool,
@@ -44,51 +44,51 @@ pub struct Layout {
     pub(crate) refused: Vec<(&'static [&'static str], &'static str)>,
 }
 
-impl Layout {
+impl TableLayout {
     /// A table with a header, which names only these columns, in any order.
-    pub fn new(columns: impl Into<Vec<Column>>) -> Layout {
-        Layout { columns: columns.into(), ..Layout::default() }
+    pub fn new(columns: impl Into<Vec<ColumnSpec>>) -> TableLayout {
+        TableLayout { columns: columns.into(), ..TableLayout::default() }
     }
 
     /// Other columns get a notice instead of an error.
-    pub fn ignore_unknown_columns(self) -> Layout {
-        Layout { ignores_unknown: true, ..self }
+    pub fn ignore_unknown_columns(self) -> TableLayout {
+        TableLayout { ignores_unknown: true, ..self }
     }
 
-    /// Columns that can't be ignored. `why` continues the sentence "the column X".
-    pub fn refuse_columns(mut self, names: &'static [&'static str], why: &'static str) -> Layout {
-        self.refused.push((names, why));
+    /// Columns that can't be ignored. `reason` continues the sentence "the column X".
+    pub fn refuse_columns(mut self, names: &'static [&'static str], reason: &'static str) -> TableLayout {
+        self.refused.push((names, reason));
         self
     }
 
     /// Without a header, the columns come in the layout's order.
-    pub fn optional_header(self) -> Layout {
-        Layout { is_header_optional: true, ..self }
+    pub fn optional_header(self) -> TableLayout {
+        TableLayout { is_header_optional: true, ..self }
     }
 
     /// Lines that begin with `#` are skipped. No value of the layout's first column may begin with it.
-    pub fn comments(self) -> Layout {
-        Layout { has_comments: true, ..self }
+    pub fn comments(self) -> TableLayout {
+        TableLayout { has_comments: true, ..self }
     }
 
-    /// `NULL` and `\N`, which databases write, are no value for [`Row::value`](crate::Row::value).
-    pub fn nulls(self) -> Layout {
-        Layout { has_nulls: true, ..self }
+    /// `NULL` and `\N`, which databases write, are no value for [`TableRow::value`](crate::TableRow::value).
+    pub fn nulls(self) -> TableLayout {
+        TableLayout { has_nulls: true, ..self }
     }
 
     /// A row may have fewer cells than the header.
-    pub fn short_rows(self) -> Layout {
-        Layout { has_short_rows: true, ..self }
+    pub fn short_rows(self) -> TableLayout {
+        TableLayout { has_short_rows: true, ..self }
     }
 
     /// If the layout's last column is also the file's last, its values need no quotes around separators.
-    pub fn last_takes_rest(self) -> Layout {
-        Layout { last_takes_rest: true, ..self }
+    pub fn last_takes_rest(self) -> TableLayout {
+        TableLayout { last_takes_rest: true, ..self }
     }
 
     /// The sheet to read if a workbook has one of this name.
-    pub fn sheet(self, name: &str) -> Layout {
-        Layout { sheet: Some(name.to_owned()), ..self }
+    pub fn sheet(self, name: &str) -> TableLayout {
+        TableLayout { sheet: Some(name.to_owned()), ..self }
     }
 
     pub(crate) fn required(&self) -> usize {

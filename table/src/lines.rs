@@ -1,7 +1,7 @@
 //! Decodes a file piece by piece, and splits it at LF, CRLF and CR.
 
 use crate::{
-    Error, ROW_BYTES_MAX, Source,
+    Error, ROW_BYTES_MAX, TableSource,
     encoding::{CHUNK_BYTES, REMEDY},
 };
 use encoding_rs::{Decoder, DecoderResult, Encoding, UTF_8};
@@ -24,7 +24,7 @@ enum State {
 }
 
 pub(crate) struct Lines<'a> {
-    source: Source<'a>,
+    source: TableSource<'a>,
     decoder: Decoder,
     state: State,
     /// Decoded text. What lies before `at` was returned already.
@@ -37,7 +37,7 @@ pub(crate) struct Lines<'a> {
 }
 
 impl<'a> Lines<'a> {
-    pub fn new(source: Source<'a>, encoding: &'static Encoding) -> Lines<'a> {
+    pub fn new(source: TableSource<'a>, encoding: &'static Encoding) -> Lines<'a> {
         let (decoder, ahead) = (encoding.new_decoder_with_bom_removal(), VecDeque::new());
         Lines {
             source,
@@ -51,14 +51,14 @@ impl<'a> Lines<'a> {
         }
     }
 
-    pub fn of_sheet(text: String) -> Lines<'a> {
-        Lines { is_sheet: true, ..Lines::new(Source(Box::new(Cursor::new(text))), UTF_8) }
+    pub fn from_sheet(text: String) -> Lines<'a> {
+        Lines { is_sheet: true, ..Lines::new(TableSource(Box::new(Cursor::new(text))), UTF_8) }
     }
 
     /// The first lines that `counts` accepts, without consuming them. Lines before the first of them are dropped.
-    pub fn peek(&mut self, most: usize, counts: impl Fn(&str) -> bool) -> Result<Vec<&Line>, Error> {
+    pub fn peek(&mut self, max: usize, counts: impl Fn(&str) -> bool) -> Result<Vec<&Line>, Error> {
         let (mut found, mut bytes) = (0, 0);
-        while found < most && bytes < ROW_BYTES_MAX {
+        while found < max && bytes < ROW_BYTES_MAX {
             let Some(line) = self.read()? else { break };
             found += usize::from(counts(&line.text));
             if found > 0 {

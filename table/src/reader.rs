@@ -1,8 +1,8 @@
 //! The rows of a table, with their cells by column name.
 
 use crate::{
-    Error, Layout, Notice, Record, Records, Source,
-    header::{self, Shape, Slot},
+    CsvRecord, CsvRecords, Error, TableLayout, TableNotice, TableSource,
+    header::{self, ColumnSlot, RowFormat},
     layout::{FORMULA_ERRORS, is_comment, is_null},
     records::trim,
 };
@@ -11,22 +11,22 @@ use std::{collections::BTreeMap, sync::Arc};
 const REPEATED_HEADER: &str = "skipped a repetition of the header";
 
 /// Reads a table row by row. After an error that [is fatal](Error::is_fatal), it ends.
-pub struct Reader<'a> {
-    records: Records<'a>,
-    layout: Layout,
+pub struct TableReader<'a> {
+    records: CsvRecords<'a>,
+    layout: TableLayout,
     names: Arc<[&'static str]>,
-    shape: Shape,
+    shape: RowFormat,
     is_sheet: bool,
     /// The line and the number of cells of the first row.
     first_row: Option<(u64, usize)>,
-    notices: Vec<Notice>,
+    notices: Vec<TableNotice>,
     /// Notices that many rows can cause, each with its first line and a count.
     repeated: BTreeMap<&'static str, (u64, u64)>,
 }
 
 /// A row of a table.
 #[derive(Clone, Debug)]
-pub struct Row {
+pub struct TableRow {
     /// The line on which it begins.
     pub line: u64,
     names: Arc<[&'static str]>,
@@ -49,7 +49,7 @@ impl Value {
     }
 }
 
-impl Row {
+impl TableRow {
     fn find(&self, column: &str) -> Option<&Value> {
         self.names.iter().position(|name| *name == column).map(|index| &self.values[index])
     }
@@ -59,40 +59,42 @@ impl Row {
         self.find(column).map_or("", Value::trimmed)
     }
 
-    /// As [`Row::get`], but `None` for an empty cell, and for `NULL` if the layout [has nulls](Layout::nulls).
+    /// As [`TableRow::get`], but `None` for an empty cell, and for `NULL` if the layout [has nulls](TableLayout::nulls).
     pub fn value(&self, column: &str) -> Option<&str> {
         self.find(column).filter(|value| !value.is_null).map(Value::trimmed).filter(|text| !text.is_empty())
     }
 
-    /// As [`Row::get`], but with the spaces that stand inside quotes.
+    /// As [`TableRow::get`], but with the spaces that stand inside quotes.
     pub fn exact(&self, column: &str) -> &str {
         self.find(column).map_or("", |value| &value.text)
     }
 
-    /// The values in columns that the layout ignores, each with its index in the [header](Reader::header).
+    /// The values in columns that the layout ignores, each with its index in the [header](TableReader::header).
     pub fn ignored(&self) -> impl Iterator<Item = (usize, &str)> {
         self.ignored.iter().map(|(at, value)| (*at, value.as_str()))
     }
 }
 
-impl<'a> Reader<'a> {
+impl<'a> TableReader<'a> {
     /// Reads up to the header. An error means that the file is no table, or not one of this layout.
-    pub fn new(source: Source<'a>, layout: &Layout) -> Result<Reader<'a>, Error> {
+    pub fn new(source: TableSource<'a>, layout: &TableLayout) -> Result<TableReader<'a>, Error> {
         let (mut lines, mut notices) = source.lines(layout)?;
         let shape = header::find(&mut lines, layout, &mut notices)?;
         let is_sheet = lines.is_sheet;
-        let mut records = Records::lenient(lines, shape.separator);
+        let mut records = CsvRecords::lenient(lines, shape.separator);
         // in another column, "#1042" can be a value
-        records.skips_comments =
-            layout.has_comments && matches!(shape.slots.first(), Some(Slot::Column(0) | Slot::Unnamed));
+        records.skips_comments = layout.has_comments
+            && matches!(shape.slots.first(), Some(ColumnSlot::Column(0) | ColumnSlot::Unnamed));
         let names = layout.columns.iter().map(|column| column.name).collect();
         let (layout, repeated) = (layout.clone(), BTreeMap::new());
-        Ok(Reader { records, layout, names, shape, is_sheet, first_row: None, notices, repeated })
+        Ok(TableReader { records, layout, names, shape, is_sheet, first_row: None, notices, repeated })
     }
 
     /// The columns of the layout that the file has, in the file's order.
     pub fn columns(&self) -> Vec<&'static str> {
-        let name = |slot: &Slot| if let Slot::Column(index) = slot { Some(self.names[*index]) } else { None };
+        let name = |slot: &ColumnSlot| {
+            if let ColumnSlot::Column(index) = slot { Some(self.names[*index]) } else { None }
+        };
         self.shape.slots.iter().filter_map(name).collect()
     }
 
@@ -116,10 +118,10 @@ impl<'a> Reader<'a> {
     }
 
     /// What was skipped or assumed so far. There are only a few, however long the file is.
-    pub fn notices(&self) -> Vec<Notice> {
+    pub fn notices(&self) -> Vec<TableNotice> {
         let counted = self.repeated.iter().map(|(message, (line, count))| match count {
-            1 => Notice::at(*line, *message),
-            _ => Notice::at(*line, format!("{message} ({count} times)")),
+            1 => TableNotice::at(*line, *message),
+            _ => TableNotice::at(*line, format!("{message} ({count} times)")),
         });
         self.notices.iter().cloned().chain(counted).collect()
     }
@@ -129,9 +131,9 @@ impl<'a> Reader<'a> {
     }
 
     /// `None` for a record that holds no data.
-    fn row(&mut self, mut record: Record) -> Result<Option<Row>, Error> {
+    fn row(&mut self, mut record: CsvRecord) -> Result<Option<TableRow>, Error> {
         let (line, width) = (record.line, self.shape.slots.len());
-        let escaped = self.shape.slots.iter().position(|slot| *slot == Slot::Escaped);
+        let escaped = self.shape.slots.iter().position(|slot| *slot == ColumnSlot::Escaped);
         let escaped = escaped.and_then(|at| record.cells.get(at)).cloned().unwrap_or_default();
         if self.is_skipped(&record, &escaped) {
             return Ok(None);
@@ -140,7 +142,7 @@ impl<'a> Reader<'a> {
         if may_be_comment && !record.quoted[0] && is_comment(&record.cells[0]) {
             let message =
                 "the # can begin a comment or a value here: remove the line, or put quotes around the value";
-            return Err(Error::of_row(line, message));
+            return Err(Error::in_row(line, message));
         }
         let is_literal = |at: usize, header: &[String]| {
             header.get(at).is_some_and(|name| escaped.split('/').any(|listed| trim(listed) == name))
@@ -148,44 +150,44 @@ impl<'a> Reader<'a> {
         let has_break =
             |(at, cell): (usize, &String)| cell.contains(['\n', '\r']) && !is_literal(at, self.header());
         if !self.is_sheet && record.cells.iter().enumerate().any(has_break) {
-            let least = if self.allows_short_rows() { self.layout.required() } else { width };
-            record.check_quotes(self.shape.separator, least)?;
+            let min = if self.allows_short_rows() { self.layout.required() } else { width };
+            record.check_quotes(self.shape.separator, min)?;
             self.note(line, "a value in quotes continues on the next line");
         }
-        self.fit(&mut record)?;
+        self.check_width(&mut record)?;
         let (mut values, mut ignored) = (vec![Value::default(); self.names.len()], Vec::new());
         for (at, (cell, is_quoted)) in record.cells.into_iter().zip(record.quoted).enumerate().take(width) {
             match self.shape.slots[at] {
-                Slot::Column(index) if is_literal(at, self.header()) => {
+                ColumnSlot::Column(index) if is_literal(at, self.header()) => {
                     let text = cell.strip_prefix('\'').unwrap_or(&cell).to_owned();
                     values[index] = Value { text, is_literal: true, is_null: false };
                 }
-                Slot::Column(index) => values[index] = self.value(line, index, cell, is_quoted)?,
-                Slot::Unnamed | Slot::Ignored if trim(&cell).is_empty() => {}
-                Slot::Ignored => ignored.push((at, cell)),
-                Slot::Unnamed if self.layout.ignores_unknown && self.shape.header.is_some() => {
+                ColumnSlot::Column(index) => values[index] = self.value(line, index, cell, is_quoted)?,
+                ColumnSlot::Unnamed | ColumnSlot::Ignored if trim(&cell).is_empty() => {}
+                ColumnSlot::Ignored => ignored.push((at, cell)),
+                ColumnSlot::Unnamed if self.layout.ignores_unknown && self.shape.header.is_some() => {
                     self.note(line, "ignored a value in a column without a name");
                     ignored.push((at, cell));
                 }
-                Slot::Unnamed => {
+                ColumnSlot::Unnamed => {
                     let message = format!(
                         "column {} has a value but no name: name it in a header, or remove it",
                         at + 1
                     );
-                    return Err(Error::of_row(line, message));
+                    return Err(Error::in_row(line, message));
                 }
-                Slot::Escaped => {}
+                ColumnSlot::Escaped => {}
             }
         }
-        Ok(Some(Row { line, names: self.names.clone(), values, ignored }))
+        Ok(Some(TableRow { line, names: self.names.clone(), values, ignored }))
     }
 
-    fn is_skipped(&mut self, record: &Record, escaped: &str) -> bool {
+    fn is_skipped(&mut self, record: &CsvRecord, escaped: &str) -> bool {
         let mut filled = record.cells.iter().enumerate().filter(|(_, cell)| !trim(cell).is_empty());
         let Some((at, first)) = filled.next() else { return true };
         let is_alone = filled.next().is_none();
-        let is_key = self.shape.slots.get(at) == Some(&Slot::Column(0))
-            && self.shape.slots[..at].iter().all(|slot| *slot == Slot::Unnamed);
+        let is_key = self.shape.slots.get(at) == Some(&ColumnSlot::Column(0))
+            && self.shape.slots[..at].iter().all(|slot| *slot == ColumnSlot::Unnamed);
         let is_one_line = self.is_sheet || !record.cells.iter().any(|cell| cell.contains(['\n', '\r']));
         if self.layout.has_comments
             && is_comment(first)
@@ -207,10 +209,11 @@ impl<'a> Reader<'a> {
     }
 
     /// Checks the number of cells. A separator without quotes around it moves all later values to the wrong columns.
-    fn fit(&mut self, record: &mut Record) -> Result<(), Error> {
+    fn check_width(&mut self, record: &mut CsvRecord) -> Result<(), Error> {
         let (line, count, width) = (record.line, record.cells.len(), self.shape.slots.len());
         let used = record.cells.iter().rposition(|cell| !trim(cell).is_empty()).map_or(0, |last| last + 1);
-        let last = if let Some(Slot::Column(index)) = self.shape.slots.last() { Some(*index) } else { None };
+        let last =
+            if let Some(ColumnSlot::Column(index)) = self.shape.slots.last() { Some(*index) } else { None };
         let (separator, named) = (self.shape.separator, self.header().len());
         let takes_rest = self.layout.last_takes_rest && last.is_some_and(|last| last + 1 == self.names.len());
         let mismatch = |expected: String, has_more: bool| {
@@ -221,7 +224,7 @@ impl<'a> Reader<'a> {
                 false => "add the missing cells, even if they are empty".to_owned(),
             };
             let count = if count == 1 { "1 cell".to_owned() } else { format!("{count} cells") };
-            Err(Error::of_row(line, format!("the row has {count}, and {expected}: {remedy}")))
+            Err(Error::in_row(line, format!("the row has {count}, and {expected}: {remedy}")))
         };
         if used > width && takes_rest && !self.is_sheet && !record.quoted[width - 1..used].contains(&true) {
             record.cells[width - 1] = record.cells[width - 1..used].join(&separator.to_string());
@@ -239,7 +242,7 @@ impl<'a> Reader<'a> {
                     "the row has {count} cells, line {first_line} has {first_count}, and the header has {named}: put \
                      quotes around a value that contains {separator:?}, or remove the extra cells"
                 );
-                return Err(Error::of_row(line, message));
+                return Err(Error::in_row(line, message));
             }
             if count > named {
                 self.note(line, "ignored empty cells beyond the last column");
@@ -252,7 +255,7 @@ impl<'a> Reader<'a> {
         let trimmed = trim(&text);
         if FORMULA_ERRORS.contains(&trimmed) {
             let name = self.names[column];
-            return Err(Error::of_row(
+            return Err(Error::in_row(
                 line,
                 format!("{name} is {trimmed}: correct the formula in the spreadsheet"),
             ));
@@ -271,10 +274,10 @@ impl<'a> Reader<'a> {
     }
 }
 
-impl Iterator for Reader<'_> {
-    type Item = Result<Row, Error>;
+impl Iterator for TableReader<'_> {
+    type Item = Result<TableRow, Error>;
 
-    fn next(&mut self) -> Option<Result<Row, Error>> {
+    fn next(&mut self) -> Option<Result<TableRow, Error>> {
         loop {
             if let Some(row) = self.records.next()?.and_then(|record| self.row(record)).transpose() {
                 return Some(row);

@@ -2,7 +2,7 @@
 //! otherwise swallow the rows after it.
 
 use crate::{
-    Error, ROW_BYTES_MAX, Source,
+    Error, ROW_BYTES_MAX, TableSource,
     layout::is_comment,
     lines::{Line, Lines},
 };
@@ -11,7 +11,7 @@ const QUOTING: &str = "put quotes around the whole value, and double those insid
 
 /// The cells of a row, as they are written.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Record {
+pub struct CsvRecord {
     /// The line on which it begins.
     pub line: u64,
     pub cells: Vec<String>,
@@ -19,7 +19,7 @@ pub struct Record {
 }
 
 /// Reads a file with a known separator. It has no header, nothing is trimmed, and only empty lines are skipped.
-pub struct Records<'a> {
+pub struct CsvRecords<'a> {
     lines: Lines<'a>,
     pub(crate) separator: char,
     /// Spaces may stand around a quoted value.
@@ -31,23 +31,23 @@ pub struct Records<'a> {
     has_ended: bool,
 }
 
-impl<'a> Records<'a> {
+impl<'a> CsvRecords<'a> {
     /// The file is in UTF-8 or UTF-16. An error means that it can't be read, or is an archive or the like.
-    pub fn new(source: Source<'a>, separator: char) -> Result<Records<'a>, Error> {
-        Ok(Records { is_lenient: false, ..Records::lenient(source.unicode_lines()?, separator) })
+    pub fn new(source: TableSource<'a>, separator: char) -> Result<CsvRecords<'a>, Error> {
+        Ok(CsvRecords { is_lenient: false, ..CsvRecords::lenient(source.unicode_lines()?, separator) })
     }
 
-    pub(crate) fn lenient(lines: Lines<'a>, separator: char) -> Records<'a> {
+    pub(crate) fn lenient(lines: Lines<'a>, separator: char) -> CsvRecords<'a> {
         let (is_lenient, skips_comments, has_ended) = (true, false, false);
-        Records { lines, separator, is_lenient, skips_comments, columns: None, breaks: 0, has_ended }
+        CsvRecords { lines, separator, is_lenient, skips_comments, columns: None, breaks: 0, has_ended }
     }
 
     /// Knowing how many cells a row has, the reader also refuses a stray quote that a later one closes.
-    pub fn columns(self, count: usize) -> Records<'a> {
-        Records { columns: Some(count), ..self }
+    pub fn columns(self, count: usize) -> CsvRecords<'a> {
+        CsvRecords { columns: Some(count), ..self }
     }
 
-    fn read(&mut self) -> Result<Option<Record>, Error> {
+    fn read(&mut self) -> Result<Option<CsvRecord>, Error> {
         let line = loop {
             let Some(line) = self.lines.next().transpose()? else { return Ok(None) };
             let is_skipped = line.text.is_empty() || self.skips_comments && is_comment(&line.text);
@@ -58,7 +58,7 @@ impl<'a> Records<'a> {
         let (first, mut last) = (line.number - self.breaks, line.number);
         let (start, lines) = (line.number, &mut self.lines);
         let mut more = || Ok(lines.next().transpose()?.inspect(|line| last = line.number));
-        let record = Record { line: first, ..split(line, self.separator, self.is_lenient, &mut more)? };
+        let record = CsvRecord { line: first, ..split(line, self.separator, self.is_lenient, &mut more)? };
         if self.lines.is_sheet {
             self.breaks += last - start;
         } else if let Some(columns) = self.columns {
@@ -68,10 +68,10 @@ impl<'a> Records<'a> {
     }
 }
 
-impl Iterator for Records<'_> {
-    type Item = Result<Record, Error>;
+impl Iterator for CsvRecords<'_> {
+    type Item = Result<CsvRecord, Error>;
 
-    fn next(&mut self) -> Option<Result<Record, Error>> {
+    fn next(&mut self) -> Option<Result<CsvRecord, Error>> {
         if self.has_ended {
             return None;
         }
@@ -93,8 +93,8 @@ fn split(
     separator: char,
     is_lenient: bool,
     more: &mut dyn FnMut() -> Result<Option<Line>, Error>,
-) -> Result<Record, Error> {
-    let mut record = Record { line: line.number, ..Record::default() };
+) -> Result<CsvRecord, Error> {
+    let mut record = CsvRecord { line: line.number, ..CsvRecord::default() };
     let padding = |text: &str| {
         text.len() - text.trim_start_matches(|c| is_lenient && c != separator && is_padding(c)).len()
     };
@@ -120,7 +120,7 @@ fn split(
             }
             at += padding(&line.text[at..]);
             if at < line.text.len() && !line.text[at..].starts_with(separator) {
-                let mismatch = Error::of_row(opened, format!("the quotes don't match: {QUOTING}"));
+                let mismatch = Error::in_row(opened, format!("the quotes don't match: {QUOTING}"));
                 return Err(if opened == line.number { mismatch } else { unclosed() });
             }
         } else {
@@ -161,7 +161,7 @@ pub(crate) fn trim(text: &str) -> &str {
     text.trim_matches(is_padding)
 }
 
-impl Record {
+impl CsvRecord {
     /// Refuses a value with line breaks whose lines, read without its quotes, would be rows of `columns` cells or more.
     pub(crate) fn check_quotes(&self, separator: char, columns: usize) -> Result<(), Error> {
         let mut line = self.line;
@@ -175,7 +175,7 @@ impl Record {
                     "the quote in this line is not closed until line {last}, so the rows up to there would become one \
                      value: remove the quote or the line breaks, or {QUOTING}"
                 );
-                return Err(Error::of_row(line, message));
+                return Err(Error::in_row(line, message));
             }
             line = last;
         }

@@ -1,6 +1,6 @@
 //! Where a table comes from.
 
-use crate::{Error, FileKind, Layout, Notice, encoding, file_kind, lines::Lines, workbook};
+use crate::{Error, FileKind, TableLayout, TableNotice, encoding, file_kind, lines::Lines, workbook};
 use encoding_rs::{Encoding, UTF_8};
 use std::{
     fs::File,
@@ -15,29 +15,29 @@ pub(crate) trait Input: Read + Seek + Send {}
 impl<T: Read + Seek + Send> Input for T {}
 
 /// The bytes of a table. Its content tells its format, not its name.
-pub struct Source<'a>(pub(crate) Box<dyn Input + 'a>);
+pub struct TableSource<'a>(pub(crate) Box<dyn Input + 'a>);
 
-impl<'a> Source<'a> {
+impl<'a> TableSource<'a> {
     /// A text file is read piece by piece, so it may have any size.
-    pub fn path(path: &Path) -> Result<Source<'static>, Error> {
+    pub fn path(path: &Path) -> Result<TableSource<'static>, Error> {
         let file = File::open(path)?;
         if file.metadata()?.is_file() {
-            return Ok(Source(Box::new(file)));
+            return Ok(TableSource(Box::new(file)));
         }
         let mut bytes = Vec::new();
         if file.take(PIPE_BYTES_MAX + 1).read_to_end(&mut bytes)? as u64 > PIPE_BYTES_MAX {
             let limit = PIPE_BYTES_MAX >> 20;
-            return Err(Error::of_file(format!("a pipe can carry at most {limit} MiB: use a regular file")));
+            return Err(Error::in_file(format!("a pipe can carry at most {limit} MiB: use a regular file")));
         }
-        Ok(Source(Box::new(Cursor::new(bytes))))
+        Ok(TableSource(Box::new(Cursor::new(bytes))))
     }
 
-    pub fn bytes(bytes: &'a [u8]) -> Source<'a> {
-        Source(Box::new(Cursor::new(bytes)))
+    pub fn bytes(bytes: &'a [u8]) -> TableSource<'a> {
+        TableSource(Box::new(Cursor::new(bytes)))
     }
 
-    pub fn text(text: &'a str) -> Source<'a> {
-        Source::bytes(text.as_bytes())
+    pub fn text(text: &'a str) -> TableSource<'a> {
+        TableSource::bytes(text.as_bytes())
     }
 
     fn start(&mut self) -> Result<Vec<u8>, Error> {
@@ -47,8 +47,8 @@ impl<'a> Source<'a> {
         Ok(start)
     }
 
-    fn encoding(&mut self) -> Result<(&'static Encoding, Option<Notice>), Error> {
-        if let Some(encoding) = encoding::evident(&self.start()?) {
+    fn encoding(&mut self) -> Result<(&'static Encoding, Option<TableNotice>), Error> {
+        if let Some(encoding) = encoding::from_prefix(&self.start()?) {
             return Ok((encoding, None));
         }
         let found = encoding::by_content(&mut self.0)?;
@@ -57,7 +57,7 @@ impl<'a> Source<'a> {
     }
 
     /// The lines of a text file, or of the workbook's sheet that fits the layout.
-    pub(crate) fn lines(mut self, layout: &Layout) -> Result<(Lines<'a>, Vec<Notice>), Error> {
+    pub(crate) fn lines(mut self, layout: &TableLayout) -> Result<(Lines<'a>, Vec<TableNotice>), Error> {
         match file_kind(&self.start()?) {
             None => {
                 let (encoding, notice) = self.encoding()?;
@@ -65,7 +65,7 @@ impl<'a> Source<'a> {
             }
             Some(FileKind::Workbook | FileKind::Zip) => {
                 let (text, notices) = workbook::read(self, layout)?;
-                Ok((Lines::of_sheet(text), notices))
+                Ok((Lines::from_sheet(text), notices))
             }
             Some(kind) => Err(not_a_table(kind)),
         }
@@ -76,7 +76,7 @@ impl<'a> Source<'a> {
         let start = self.start()?;
         match file_kind(&start) {
             None | Some(FileKind::Xml | FileKind::Html | FileKind::Json) => {
-                Ok(Lines::new(self, encoding::evident(&start).unwrap_or(UTF_8)))
+                Ok(Lines::new(self, encoding::from_prefix(&start).unwrap_or(UTF_8)))
             }
             Some(kind) => Err(not_a_table(kind)),
         }
@@ -84,25 +84,25 @@ impl<'a> Source<'a> {
 }
 
 pub(crate) fn not_a_table(kind: FileKind) -> Error {
-    Error::of_file(format!("this is {kind}, and CSV is needed: {}", kind.remedy()))
+    Error::in_file(format!("this is {kind}, and CSV is needed: {}", kind.remedy()))
 }
 
 /// The content of a text file in UTF-8, UTF-16 or Windows-1252, without its byte order mark.
-pub fn decode(bytes: &[u8]) -> Result<(String, Vec<Notice>), Error> {
-    let (encoding, notice) = Source::bytes(bytes).encoding()?;
+pub fn decode(bytes: &[u8]) -> Result<(String, Vec<TableNotice>), Error> {
+    let (encoding, notice) = TableSource::bytes(bytes).encoding()?;
     let (text, has_errors) = encoding.decode_with_bom_removal(bytes);
     if has_errors {
-        // reading it line by line finds the place
-        Lines::new(Source::bytes(bytes), encoding).try_for_each(|line| line.map(drop))?;
+        // reading it line by line finds the location
+        Lines::new(TableSource::bytes(bytes), encoding).try_for_each(|line| line.map(drop))?;
     }
     Ok((text.into_owned(), Vec::from_iter(notice)))
 }
 
 /// A table as text, for a reader elsewhere. A workbook becomes CSV with a line for each row.
-pub fn to_text(bytes: &[u8], layout: &Layout) -> Result<(String, Vec<Notice>), Error> {
+pub fn to_text(bytes: &[u8], layout: &TableLayout) -> Result<(String, Vec<TableNotice>), Error> {
     match file_kind(bytes) {
         None => decode(bytes),
-        Some(FileKind::Workbook | FileKind::Zip) => workbook::read(Source::bytes(bytes), layout),
+        Some(FileKind::Workbook | FileKind::Zip) => workbook::read(TableSource::bytes(bytes), layout),
         Some(kind) => Err(not_a_table(kind)),
     }
 }

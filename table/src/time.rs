@@ -1,4 +1,4 @@
-//! Dates and times as people, databases and spreadsheets write them.
+//! Dates and times as written by hand, by databases and by spreadsheets.
 
 use crate::{error::quoted, layout::narrow, records::trim};
 use jiff::{Timestamp, civil::DateTime, tz::Offset};
@@ -35,13 +35,13 @@ const IMPOSSIBLE: Cause = "is not a day or time that exists";
 /// The error is a sentence with the value and the remedy. `03/04/2030` is one, and so is a year of two digits.
 pub fn parse_time(text: &str) -> Result<Timestamp, String> {
     let plain = |c: char| if c.is_whitespace() { ' ' } else { narrow(c).to_ascii_lowercase() };
-    instant(&expanded(trim(text).chars().map(plain).collect())).map_err(|cause| {
+    instant(&expand_basic_format(trim(text).chars().map(plain).collect())).map_err(|cause| {
         format!("{} {cause}: write it as 2026-01-31 or 2026-01-31 12:00:00 (UTC)", quoted(text))
     })
 }
 
 /// Adds the colons to the basic format of ISO 8601, `20260131T120000Z`.
-fn expanded(mut text: String) -> String {
+fn expand_basic_format(mut text: String) -> String {
     let has_digits = |range| text.get(range).is_some_and(is_digits);
     if has_digits(0..8) && has_digits(9..15) && text.get(8..9) == Some("t") {
         text.insert(13, ':');
@@ -89,15 +89,15 @@ fn number<T: FromStr>(text: &str) -> Option<T> {
     text.parse().ok().filter(|_| is_digits(text))
 }
 
-/// The place of an English name, or of its first three or more letters.
-fn named(names: &[&str], word: &str) -> Option<usize> {
+/// The index of an English name, or of its first three or more letters.
+fn name_index(names: &[&str], word: &str) -> Option<usize> {
     names.iter().position(|name| word.len() >= 3 && name.starts_with(word))
 }
 
 fn date(text: &str) -> Result<(i16, i8, i8), Cause> {
-    let is_filler = |word: &str| matches!(word, "" | "at" | "of") || named(&WEEKDAYS, word).is_some();
+    let is_filler = |word: &str| matches!(word, "" | "at" | "of") || name_index(&WEEKDAYS, word).is_some();
     let words: Vec<&str> = text.split(['-', '/', '.', ' ', ',']).filter(|word| !is_filler(word)).collect();
-    let is_name = |word: &str| named(&MONTHS, word).is_some();
+    let is_name = |word: &str| name_index(&MONTHS, word).is_some();
     let (year, month, day) = match words[..] {
         [all] if all.len() == 8 && is_digits(all) => (&all[..4], &all[4..6], &all[6..]),
         [_] | [_, _] if words.iter().all(|word| is_digits(word)) && !text.contains(['-', '/']) => {
@@ -117,7 +117,7 @@ fn date(text: &str) -> Result<(i16, i8, i8), Cause> {
         }
         _ => return Err(INVALID),
     };
-    let month = named(&MONTHS, month).map(|index| index as i8 + 1).or_else(|| number(month));
+    let month = name_index(&MONTHS, month).map(|index| index as i8 + 1).or_else(|| number(month));
     let day = ["st", "nd", "rd", "th"].iter().find_map(|ending| day.strip_suffix(ending)).unwrap_or(day);
     let year = number(year).filter(|_| year.len() == 4);
     Ok((year.ok_or(INVALID)?, month.ok_or(INVALID)?, number(day).ok_or(INVALID)?))

@@ -1,7 +1,7 @@
 //! Turns a sheet of an Excel workbook (.xlsx) into CSV, so that one reader serves both.
 
 use crate::{
-    Error, FileKind, Layout, Notice, Source, WORKBOOK_BYTES_MAX,
+    Error, FileKind, TableLayout, TableNotice, TableSource, WORKBOOK_BYTES_MAX,
     error::{listed, quoted},
     header::{self, COLUMNS_MAX},
     lines::Lines,
@@ -20,25 +20,28 @@ use zip::ZipArchive;
 const ROWS_MAX: u32 = 1 << 20;
 
 fn damaged(cause: impl Display) -> Error {
-    Error::of_file(format!("the workbook can't be read ({cause}): save it again, or as \"CSV UTF-8\""))
+    Error::in_file(format!("the workbook can't be read ({cause}): save it again, or as \"CSV UTF-8\""))
 }
 
 fn too_large() -> Error {
     let limit = WORKBOOK_BYTES_MAX >> 20;
-    Error::of_file(format!("unpacked, the workbook is larger than {limit} MiB: save it as \"CSV UTF-8\""))
+    Error::in_file(format!("unpacked, the workbook is larger than {limit} MiB: save it as \"CSV UTF-8\""))
 }
 
 /// The sheet that holds the table, with a line for each row. An error means that no single sheet does.
-pub(crate) fn read(source: Source<'_>, layout: &Layout) -> Result<(String, Vec<Notice>), Error> {
+pub(crate) fn read(
+    source: TableSource<'_>,
+    layout: &TableLayout,
+) -> Result<(String, Vec<TableNotice>), Error> {
     choose(checked_sheets(source)?, layout)
 }
 
 /// The names of a workbook's sheets that have values.
-pub fn sheet_names(source: Source<'_>) -> Result<Vec<String>, Error> {
+pub fn sheet_names(source: TableSource<'_>) -> Result<Vec<String>, Error> {
     Ok(checked_sheets(source)?.into_iter().map(|sheet| sheet.name).collect())
 }
 
-fn checked_sheets(mut source: Source<'_>) -> Result<Vec<Sheet>, Error> {
+fn checked_sheets(mut source: TableSource<'_>) -> Result<Vec<Sheet>, Error> {
     check_archive(&mut source.0)?;
     source.0.rewind()?;
     // calamine indexes and calculates with numbers from the file
@@ -70,7 +73,7 @@ struct Sheet {
 }
 
 /// The sheets that have values.
-fn sheets(source: Source<'_>) -> Result<Vec<Sheet>, Error> {
+fn sheets(source: TableSource<'_>) -> Result<Vec<Sheet>, Error> {
     let mut workbook = Xlsx::new(source.0).map_err(damaged)?;
     let (mut sheets, mut left) = (Vec::new(), WORKBOOK_BYTES_MAX as usize);
     for sheet in workbook.sheets_metadata().to_vec() {
@@ -142,13 +145,13 @@ fn as_text(value: &DataRef<'_>) -> String {
 }
 
 /// The sheet with the layout's name, or else the only visible one with its header, or else the only visible one.
-fn choose(mut sheets: Vec<Sheet>, layout: &Layout) -> Result<(String, Vec<Notice>), Error> {
+fn choose(mut sheets: Vec<Sheet>, layout: &TableLayout) -> Result<(String, Vec<TableNotice>), Error> {
     if sheets.len() <= 1 {
         return Ok((sheets.pop().map(|sheet| sheet.text).unwrap_or_default(), Vec::new()));
     }
     let is_named = |sheet: &Sheet| layout.sheet.as_ref().is_some_and(|name| same_word(name, &sheet.name));
     let has_header = |sheet: &Sheet| {
-        let shape = header::find(&mut Lines::of_sheet(sheet.text.clone()), layout, &mut Vec::new());
+        let shape = header::find(&mut Lines::from_sheet(sheet.text.clone()), layout, &mut Vec::new());
         sheet.is_visible && shape.is_ok_and(|shape| shape.header.is_some())
     };
     let tests: [&dyn Fn(&Sheet) -> bool; 3] = [&is_named, &has_header, &|sheet| sheet.is_visible];
@@ -161,9 +164,9 @@ fn choose(mut sheets: Vec<Sheet>, layout: &Layout) -> Result<(String, Vec<Notice
             Some(name) => format!("name the one to read {name:?}"),
             None => "save the one to read as a file of its own".to_owned(),
         };
-        return Err(Error::of_file(format!("the workbook has the sheets {}: {remedy}", names(&sheets))));
+        return Err(Error::in_file(format!("the workbook has the sheets {}: {remedy}", names(&sheets))));
     };
     let sheet = sheets.remove(at);
     let message = format!("read the sheet {}, and ignored {}", quoted(&sheet.name), names(&sheets));
-    Ok((sheet.text, vec![Notice { line: None, message }]))
+    Ok((sheet.text, vec![TableNotice { line: None, message }]))
 }

@@ -15,28 +15,28 @@ use std::{
 
 /// A value to write.
 #[derive(Clone, Copy, Debug)]
-pub enum Cell<'t> {
+pub enum CsvCell<'t> {
     /// Text that somebody else chose.
     Text(&'t str),
     /// A value of a checked form, which may begin with a sign: a phone number, an amount, a date.
     Plain(&'t str),
 }
 
-impl<'t> Cell<'t> {
+impl<'t> CsvCell<'t> {
     /// For a column that holds amounts or text: a decimal number is plain.
-    pub fn number_or_text(text: &'t str) -> Cell<'t> {
+    pub fn number_or_text(text: &'t str) -> CsvCell<'t> {
         let is_digits = |part: &str| !part.is_empty() && part.bytes().all(|byte| byte.is_ascii_digit());
         let is_number = text.strip_prefix('-').unwrap_or(text).splitn(2, '.').all(is_digits);
-        if is_number { Cell::Plain(text) } else { Cell::Text(text) }
+        if is_number { CsvCell::Plain(text) } else { CsvCell::Text(text) }
     }
 
     fn text(self) -> &'t str {
-        let (Cell::Text(text) | Cell::Plain(text)) = self;
+        let (CsvCell::Text(text) | CsvCell::Plain(text)) = self;
         text
     }
 
     fn is_formula(self) -> bool {
-        let Cell::Text(text) = self else { return false };
+        let CsvCell::Text(text) = self else { return false };
         text.starts_with(['\t', '\r'])
             || text.trim_start_matches(is_padding).starts_with(['=', '+', '-', '@'])
     }
@@ -71,28 +71,28 @@ pub(crate) fn quote(text: &str) -> Cow<'_, str> {
 
 /// Writes rows, with commas and LF.
 #[derive(Debug)]
-pub struct Writer<W> {
+pub struct CsvWriter<W> {
     out: W,
     /// The columns of an export. A report has none.
     columns: Vec<String>,
 }
 
-impl<W: Write> Writer<W> {
-    /// For a file that [`Reader`](crate::Reader) reads back unchanged. It gets the last column `escaped`.
-    pub fn export(out: W, header: &[&str]) -> io::Result<Writer<W>> {
-        let writer = Writer::report(out, &[header, &[ESCAPED]].concat())?;
-        Ok(Writer { columns: header.iter().map(|name| (*name).to_owned()).collect(), ..writer })
+impl<W: Write> CsvWriter<W> {
+    /// For a file that [`TableReader`](crate::TableReader) reads back unchanged. It gets the last column `escaped`.
+    pub fn export(out: W, header: &[&str]) -> io::Result<CsvWriter<W>> {
+        let writer = CsvWriter::report(out, &[header, &[ESCAPED]].concat())?;
+        Ok(CsvWriter { columns: header.iter().map(|name| (*name).to_owned()).collect(), ..writer })
     }
 
-    /// For a file that only people and their programs read.
-    pub fn report(out: W, header: &[&str]) -> io::Result<Writer<W>> {
-        let mut writer = Writer { out, columns: Vec::new() };
-        writer.row(header.iter().copied().map(Cell::Text))?;
+    /// For a file that the registry never reads back.
+    pub fn report(out: W, header: &[&str]) -> io::Result<CsvWriter<W>> {
+        let mut writer = CsvWriter { out, columns: Vec::new() };
+        writer.row(header.iter().copied().map(CsvCell::Text))?;
         Ok(writer)
     }
 
-    pub fn row<'t>(&mut self, cells: impl IntoIterator<Item = Cell<'t>>) -> io::Result<()> {
-        let cells: Vec<Cell<'t>> = cells.into_iter().collect();
+    pub fn row<'t>(&mut self, cells: impl IntoIterator<Item = CsvCell<'t>>) -> io::Result<()> {
+        let cells: Vec<CsvCell<'t>> = cells.into_iter().collect();
         if self.columns.is_empty() {
             return self.out.write_all(line(cells).as_bytes());
         }
@@ -126,6 +126,6 @@ impl<W: Write> Writer<W> {
 }
 
 /// One row of a report, with its line end.
-pub fn line<'t>(cells: impl IntoIterator<Item = Cell<'t>>) -> String {
-    cells.into_iter().map(Cell::to_csv).collect::<Vec<_>>().join(",") + "\n"
+pub fn line<'t>(cells: impl IntoIterator<Item = CsvCell<'t>>) -> String {
+    cells.into_iter().map(CsvCell::to_csv).collect::<Vec<_>>().join(",") + "\n"
 }

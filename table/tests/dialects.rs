@@ -1,7 +1,10 @@
 //! Files with one meaning are read, and the others are refused with their line.
 
 use crate::{check, loose, read, strict, utf16};
-use table::{Cell, Column, FileKind, Layout, ROW_BYTES_MAX, Reader, Records, Source, Writer, file_kind};
+use table::{
+    ColumnSpec, CsvCell, CsvRecords, CsvWriter, FileKind, ROW_BYTES_MAX, TableLayout, TableReader,
+    TableSource, file_kind,
+};
 
 #[test]
 fn the_header_is_found_and_decides_the_order() {
@@ -101,7 +104,7 @@ fn encodings_are_recognized_or_refused() {
 }
 
 #[test]
-fn other_files_are_named() {
+fn names_other_file_types() {
     let xml = "<?xml version=\"1.0\"?>\n<a/>";
     check(xml, &loose(), &["! this is XML, and CSV is needed"]);
     check(b"\x1f\x8b\x08\0", &loose(), &["! this is a gzip archive, and CSV is needed: unpack it first"]);
@@ -124,7 +127,7 @@ fn a_long_file_is_read_across_its_chunks_and_a_long_row_is_refused() {
     let path = tempfile::NamedTempFile::new().unwrap().into_temp_path();
     // rows of 11 bytes, so that the ends of the chunks fall on every byte of a row
     std::fs::write(&path, "label,class\r\n".to_owned() + &"金,😀x\r\n".repeat(70_000)).unwrap();
-    let rows = Reader::new(Source::path(&path).unwrap(), &strict()).unwrap().map(Result::unwrap);
+    let rows = TableReader::new(TableSource::path(&path).unwrap(), &strict()).unwrap().map(Result::unwrap);
     let lines = rows.inspect(|row| assert_eq!([row.get("label"), row.get("class")], ["金", "😀x"]));
     assert!(lines.map(|row| row.line).eq(2..70_002));
     check("x".repeat(ROW_BYTES_MAX + 1), &loose(), &["! line 1: the line is longer than 1 MiB"]);
@@ -134,7 +137,8 @@ fn a_long_file_is_read_across_its_chunks_and_a_long_row_is_refused() {
 
 #[test]
 fn a_given_dialect_is_read_as_it_is() {
-    let records = |text: &str| Vec::from_iter(Records::new(Source::text(text), '\t').unwrap().columns(2));
+    let records =
+        |text: &str| Vec::from_iter(CsvRecords::new(TableSource::text(text), '\t').unwrap().columns(2));
     let read = records("#a \t \"b\"\n\n\"c\td\"\tNULL\n\t\n");
     let cells: Vec<_> = read.into_iter().map(Result::unwrap).map(|r| (r.line, r.cells.join("|"))).collect();
     assert_eq!(cells, [(1, "#a | \"b\"".into()), (3, "c\td|NULL".into()), (4, "|".to_owned())]);
@@ -145,16 +149,16 @@ fn a_given_dialect_is_read_as_it_is() {
 
 #[test]
 fn only_our_own_exports_are_unescaped() {
-    let layout = Layout::new([Column::required("name"), Column::optional("voice")]).nulls();
+    let layout = TableLayout::new([ColumnSpec::required("name"), ColumnSpec::optional("voice")]).nulls();
     let values = |text: &str| {
-        let rows = Reader::new(Source::text(text), &layout).unwrap().map(Result::unwrap);
+        let rows = TableReader::new(TableSource::text(text), &layout).unwrap().map(Result::unwrap);
         Vec::from_iter(rows.map(|row| row.value("name").unwrap_or("nothing").to_owned()))
     };
     assert_eq!(values("name\n'=1+1\n't Hooft\nNULL\n\\N"), ["'=1+1", "'t Hooft", "nothing", "nothing"]);
-    let mut writer = Writer::export(Vec::new(), &["name", "voice"]).unwrap();
+    let mut writer = CsvWriter::export(Vec::new(), &["name", "voice"]).unwrap();
     let names = ["=1+1", "'=1+1", "NULL"];
     for name in names {
-        writer.row([Cell::Text(name), Cell::Plain("+1.2025550100")]).unwrap();
+        writer.row([CsvCell::Text(name), CsvCell::Plain("+1.2025550100")]).unwrap();
     }
     let text = String::from_utf8(writer.finish().unwrap()).unwrap();
     assert_eq!(
@@ -169,6 +173,6 @@ fn only_our_own_exports_are_unescaped() {
 
 #[test]
 fn reports_have_no_formulas() {
-    let cells = ["-12.00", "-2+3", "=1", " @a", "a;=b", "a\"b", "-", "7"].map(Cell::number_or_text);
+    let cells = ["-12.00", "-2+3", "=1", " @a", "a;=b", "a\"b", "-", "7"].map(CsvCell::number_or_text);
     assert_eq!(table::line(cells), "-12.00,'-2+3,'=1,' @a,\"a;=b\",\"a\"\"b\",'-,7\n");
 }

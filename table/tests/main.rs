@@ -7,27 +7,27 @@ mod properties;
 mod values;
 mod workbooks;
 
-use table::{Column, Layout, Reader, Source};
+use table::{ColumnSpec, TableLayout, TableReader, TableSource};
 
 const COLUMNS: [&str; 3] = ["label", "class", "note"];
 
 /// A table with a header.
-fn strict() -> Layout {
-    Layout::new([
-        Column::required("label").aliases(&["domain name"]),
-        Column::required("class").aliases(&["price class"]),
-        Column::optional("note"),
+fn strict() -> TableLayout {
+    TableLayout::new([
+        ColumnSpec::required("label").aliases(&["domain name"]),
+        ColumnSpec::required("class").aliases(&["price class"]),
+        ColumnSpec::optional("note"),
     ])
 }
 
-/// A list that people type.
-fn loose() -> Layout {
+/// A hand-written list.
+fn loose() -> TableLayout {
     strict().optional_header().comments().short_rows().ignore_unknown_columns()
 }
 
 /// Each row as `LINE label|class|note`, each error as `! ERROR`, and then each notice as `? NOTICE`.
-fn read(bytes: impl AsRef<[u8]>, layout: &Layout) -> Vec<String> {
-    let mut reader = match Reader::new(Source::bytes(bytes.as_ref()), layout) {
+fn read(bytes: impl AsRef<[u8]>, layout: &TableLayout) -> Vec<String> {
+    let mut reader = match TableReader::new(TableSource::bytes(bytes.as_ref()), layout) {
         Ok(reader) => reader,
         Err(error) => return vec![format!("! {error}")],
     };
@@ -42,7 +42,7 @@ fn read(bytes: impl AsRef<[u8]>, layout: &Layout) -> Vec<String> {
 
 /// Rows must be equal. Errors and notices must begin as expected.
 #[track_caller]
-fn check(bytes: impl AsRef<[u8]>, layout: &Layout, expected: &[&str]) {
+fn check(bytes: impl AsRef<[u8]>, layout: &TableLayout, expected: &[&str]) {
     let found = read(bytes, layout);
     let fits = |(found, expected): (&String, &&str)| {
         found == expected || expected.starts_with(['!', '?']) && found.starts_with(expected)

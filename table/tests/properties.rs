@@ -7,7 +7,7 @@ use proptest::{
     sample::select,
     test_runner::{Config, RngSeed},
 };
-use table::{Cell, Reader, Records, Source, Writer};
+use table::{CsvCell, CsvRecords, CsvWriter, TableReader, TableSource};
 
 fn seeded() -> Config {
     Config { cases: 500, rng_seed: RngSeed::Fixed(4180), failure_persistence: None, ..Config::default() }
@@ -104,19 +104,19 @@ proptest! {
 
     #[test]
     fn an_export_reads_back_unchanged_and_has_no_formula(rows in vec([texts(), texts(), texts()], 0..6)) {
-        let mut writer = Writer::export(Vec::new(), &COLUMNS).unwrap();
+        let mut writer = CsvWriter::export(Vec::new(), &COLUMNS).unwrap();
         for [label, class, note] in &rows {
-            writer.row([Cell::Text(label), Cell::Plain(class), Cell::Text(note)]).unwrap();
+            writer.row([CsvCell::Text(label), CsvCell::Plain(class), CsvCell::Text(note)]).unwrap();
         }
         let bytes = writer.finish().unwrap();
         for layout in [strict().nulls(), loose().last_takes_rest()] {
-            let mut reader = Reader::new(Source::bytes(&bytes), &layout).unwrap();
+            let mut reader = TableReader::new(TableSource::bytes(&bytes), &layout).unwrap();
             let found = reader.by_ref().map(Result::unwrap);
             let found = Vec::from_iter(found.map(|row| COLUMNS.map(|name| row.value(name).unwrap_or("").to_owned())));
             prop_assert_eq!(&found, &rows);
             prop_assert_eq!(reader.notices(), vec![]);
         }
-        for record in Records::new(Source::bytes(&bytes), ',').unwrap().map(Result::unwrap) {
+        for record in CsvRecords::new(TableSource::bytes(&bytes), ',').unwrap().map(Result::unwrap) {
             for text in [&record.cells[0], &record.cells[2]] {
                 prop_assert!(!text.trim_start().starts_with(['=', '+', '-', '@']), "{:?}", text);
             }

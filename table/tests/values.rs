@@ -60,7 +60,7 @@ fn other_amounts_are_refused() {
     ]);
     for (text, decimals, cause) in refused {
         let found = parse_amount(text, decimals);
-        assert!(found.as_ref().is_err_and(|why| why.contains(cause)), "{text}: {found:?}");
+        assert!(found.as_ref().is_err_and(|reason| reason.contains(cause)), "{text}: {found:?}");
     }
 }
 
@@ -123,6 +123,6 @@ fn other_dates_are_refused() {
         ("", "is not a date"),
     ] {
         let found = parse_time(text);
-        assert!(found.as_ref().is_err_and(|why| why.contains(cause)), "{text}: {found:?}");
+        assert!(found.as_ref().is_err_and(|reason| reason.contains(cause)), "{text}: {found:?}");
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::{check, loose, strict};
 use std::io::{Cursor, Read, Write};
-use table::{Column, Layout, Reader, Source};
+use table::{ColumnSpec, TableLayout, TableReader, TableSource};
 use zip::{ZipArchive, ZipWriter, write::SimpleFileOptions};
 
 const PREMIUM: &[u8] = include_bytes!("data/premium.xlsx");
@@ -28,8 +28,9 @@ fn edited(edit: impl Fn(&str, String) -> Option<String>) -> Vec<u8> {
 #[test]
 fn numbers_and_dates_are_read_from_the_sheet_with_the_header() {
     let names = ["reference", "amount", "value_date"];
-    let layout = Layout::new(names.map(Column::required)).ignore_unknown_columns();
-    let mut reader = Reader::new(Source::bytes(include_bytes!("data/payments.xlsx")), &layout).unwrap();
+    let layout = TableLayout::new(names.map(ColumnSpec::required)).ignore_unknown_columns();
+    let mut reader =
+        TableReader::new(TableSource::bytes(include_bytes!("data/payments.xlsx")), &layout).unwrap();
     let rows = reader.by_ref().map(Result::unwrap);
     let rows =
         Vec::from_iter(rows.map(|row| format!("{} {}", row.line, names.map(|name| row.get(name)).join("|"))));

@@ -1,7 +1,7 @@
 //! EPP sessions for the tests: `epp-client`, and what only tests need.
 
-use crate::process::connect_from;
-use epp_client::{Element, Login, Server};
+use crate::test_cluster::connect_from;
+use epp_client::{Login, Server, XmlElement};
 use rustls::{
     ClientConfig, DigitallySignedStruct, SignatureScheme,
     client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier},
@@ -16,17 +16,17 @@ use std::{
 };
 
 /// A client's certificate chain and its key.
-pub type Shown = (Vec<CertificateDer<'static>>, PrivateKeyDer<'static>);
+pub type ClientIdentity = (Vec<CertificateDer<'static>>, PrivateKeyDer<'static>);
 
-/// An answer with its result code, its text and its elements.
+/// A response with its result code, its text and its elements.
 #[derive(Clone, Debug)]
-pub struct Answer {
+pub struct TestEppResponse {
     pub code: u16,
     pub xml: String,
-    root: Element,
+    root: XmlElement,
 }
 
-impl Answer {
+impl TestEppResponse {
     /// The text of the first element with this name. A prefix does not matter.
     pub fn text(&self, element: &str) -> Option<&str> {
         self.root.text(element.rsplit(':').next().unwrap_or(element))
@@ -63,13 +63,13 @@ impl Session {
     /// Opens a session with a client certificate (DER, with its key in PKCS#8).
     pub fn try_open_with(at: SocketAddr, certificate: &[u8], key: &[u8]) -> io::Result<Session> {
         let key = PrivateKeyDer::Pkcs8(PrivatePkcs8KeyDer::from(key.to_vec()));
-        let shown = (vec![CertificateDer::from(certificate.to_vec())], key);
-        epp_client::Session::open(&server(at, Some(shown))?).map(Session)
+        let identity = (vec![CertificateDer::from(certificate.to_vec())], key);
+        epp_client::Session::open(&server(at, Some(identity))?).map(Session)
     }
 
     /// Opens a session from another address of this machine, like another client.
     pub fn try_open_from(source: Ipv4Addr, at: SocketAddr) -> io::Result<Session> {
-        epp_client::Session::over(connect_from(source, at)?, &server(at, None)?).map(Session)
+        epp_client::Session::from_stream(connect_from(source, at)?, &server(at, None)?).map(Session)
     }
 
     /// Logs in with everything that the greeting offers.
@@ -78,24 +78,24 @@ impl Session {
         assert_eq!(answer.code, 1000, "login of {registrar}: {}", answer.xml);
     }
 
-    pub fn try_login(&mut self, registrar: &str, password: &str) -> io::Result<Answer> {
+    pub fn try_login(&mut self, registrar: &str, password: &str) -> io::Result<TestEppResponse> {
         let login = Login { registrar: registrar.into(), password: password.into(), extension: None };
-        self.0.login(&login).map(answer)
+        self.0.login(&login).map(convert)
     }
 
-    /// Sends a command and reads the answer. `inside` is the content of `<command>` without `<clTRID>`.
+    /// Sends a command and reads the response. `content` is the content of `<command>` without `<clTRID>`.
     ///
     /// # Errors
-    /// The connection failed. It may be unknown whether the command was carried out.
-    pub fn command(&mut self, inside: &str) -> io::Result<Answer> {
-        self.0.command(inside).map(answer)
+    /// The connection failed. It may be unknown whether the command was executed.
+    pub fn command(&mut self, content: &str) -> io::Result<TestEppResponse> {
+        self.0.command(content).map(convert)
     }
 
     /// Creates a domain without contacts and name servers.
     ///
     /// # Errors
     /// The connection failed. The outcome may be unknown.
-    pub fn create(&mut self, name: &str) -> io::Result<Answer> {
+    pub fn create(&mut self, name: &str) -> io::Result<TestEppResponse> {
         self.command(&format!(
             "<create><domain:create xmlns:domain=\"urn:ietf:params:xml:ns:domain-1.0\"><domain:name>{name}</domain:name>\
              <domain:authInfo><domain:pw/></domain:authInfo></domain:create></create>"
@@ -103,7 +103,7 @@ impl Session {
     }
 
     /// Requests the data of a domain.
-    pub fn info(&mut self, name: &str) -> io::Result<Answer> {
+    pub fn info(&mut self, name: &str) -> io::Result<TestEppResponse> {
         self.command(&format!(
             "<info><domain:info xmlns:domain=\"urn:ietf:params:xml:ns:domain-1.0\"><domain:name>{name}</domain:name>\
              </domain:info></info>"
@@ -113,7 +113,7 @@ impl Session {
     /// Checks whether a domain can be registered.
     ///
     /// # Errors
-    /// The connection failed, or the answer does not say.
+    /// The connection failed, or the response does not say.
     pub fn is_free(&mut self, name: &str) -> io::Result<bool> {
         let answer = self.command(&format!(
             "<check><domain:check xmlns:domain=\"urn:ietf:params:xml:ns:domain-1.0\"><domain:name>{name}</domain:name>\
@@ -128,22 +128,22 @@ impl Session {
     }
 }
 
-fn answer(answer: epp_client::Answer) -> Answer {
-    Answer { code: answer.code, xml: answer.frame, root: answer.root }
+fn convert(answer: epp_client::EppResponse) -> TestEppResponse {
+    TestEppResponse { code: answer.code, xml: answer.frame, root: answer.root }
 }
 
-fn server(address: SocketAddr, shown: Option<Shown>) -> io::Result<Server> {
-    Ok(Server { name: "localhost".into(), address, tls: trusting(shown)? })
+fn server(address: SocketAddr, identity: Option<ClientIdentity>) -> io::Result<Server> {
+    Ok(Server { name: "localhost".into(), address, tls: insecure_tls_config(identity)? })
 }
 
 /// Accepts any server certificate, because the tests know where they connect.
-pub fn trusting(shown: Option<Shown>) -> io::Result<Arc<ClientConfig>> {
+pub fn insecure_tls_config(identity: Option<ClientIdentity>) -> io::Result<Arc<ClientConfig>> {
     let config = ClientConfig::builder_with_provider(Arc::new(default_provider()))
         .with_safe_default_protocol_versions()
         .expect("ring supports the default versions")
         .dangerous()
-        .with_custom_certificate_verifier(Arc::new(Anyone));
-    let config = match shown {
+        .with_custom_certificate_verifier(Arc::new(AcceptAnyServer));
+    let config = match identity {
         None => config.with_no_client_auth(),
         Some((chain, key)) => config.with_client_auth_cert(chain, key).map_err(io::Error::other)?,
     };
@@ -151,9 +151,9 @@ pub fn trusting(shown: Option<Shown>) -> io::Result<Arc<ClientConfig>> {
 }
 
 #[derive(Debug)]
-struct Anyone;
+struct AcceptAnyServer;
 
-impl ServerCertVerifier for Anyone {
+impl ServerCertVerifier for AcceptAnyServer {
     fn verify_server_cert(
         &self,
         _: &CertificateDer<'_>,

@@ -15,11 +15,11 @@ use std::{
 };
 
 /// How long a test waits for a fault to hit, on a busy machine.
-const LIMIT: Duration = Duration::from_secs(90);
+const TIMEOUT: Duration = Duration::from_secs(90);
 
 /// What happens to new connections, and to the next bytes on open ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Mode {
+pub enum ProxyMode {
     Pass,
     /// Closes the connection at once. Datagrams are lost.
     Refuse,
@@ -38,13 +38,13 @@ pub struct FaultProxy {
 
 struct Shared {
     service: SocketAddr,
-    mode: Mutex<Mode>,
+    mode: Mutex<ProxyMode>,
     /// Connections and datagrams that the current mode has hit.
     hits: AtomicUsize,
 }
 
 impl FaultProxy {
-    /// Starts a proxy in front of a service, in the mode [`Mode::Pass`].
+    /// Starts a proxy in front of a service, in the mode [`ProxyMode::Pass`].
     ///
     /// # Panics
     /// No port is free.
@@ -56,7 +56,8 @@ impl FaultProxy {
         };
         let (tcp, udp) = (0..100).find_map(|_| bind()).expect("a port that is free for TCP and UDP");
         let at = tcp.local_addr().expect("an address");
-        let shared = Arc::new(Shared { service, mode: Mutex::new(Mode::Pass), hits: AtomicUsize::new(0) });
+        let shared =
+            Arc::new(Shared { service, mode: Mutex::new(ProxyMode::Pass), hits: AtomicUsize::new(0) });
         let (for_tcp, for_udp) = (shared.clone(), shared.clone());
         thread::spawn(move || {
             for client in tcp.incoming().flatten() {
@@ -68,7 +69,7 @@ impl FaultProxy {
         FaultProxy { at, shared }
     }
 
-    pub fn set(&self, mode: Mode) {
+    pub fn set(&self, mode: ProxyMode) {
         *self.shared.mode.lock().expect("the mode") = mode;
         self.shared.hits.store(0, Ordering::Release);
     }
@@ -78,7 +79,7 @@ impl FaultProxy {
     /// # Panics
     /// Nothing came.
     pub fn wait_hit(&self) {
-        let until = Instant::now() + LIMIT;
+        let until = Instant::now() + TIMEOUT;
         while self.shared.hits.load(Ordering::Acquire) == 0 {
             assert!(Instant::now() < until, "{:?} hit nothing", self.shared.mode());
             sleep(Duration::from_millis(10));
@@ -87,7 +88,7 @@ impl FaultProxy {
 }
 
 impl Shared {
-    fn mode(&self) -> Mode {
+    fn mode(&self) -> ProxyMode {
         *self.mode.lock().expect("the mode")
     }
 
@@ -97,12 +98,12 @@ impl Shared {
 
     fn serve(&self, client: &TcpStream) {
         match self.mode() {
-            Mode::Refuse => return self.hit(),
-            Mode::Silent => {
+            ProxyMode::Refuse => return self.hit(),
+            ProxyMode::Silent => {
                 self.hit();
                 return drop(std::io::copy(&mut &*client, &mut std::io::sink()));
             }
-            Mode::Pass | Mode::StallAfter(_) => {}
+            ProxyMode::Pass | ProxyMode::StallAfter(_) => {}
         }
         let Ok(service) = TcpStream::connect(self.service) else { return };
         drop((client.set_nodelay(true), service.set_nodelay(true)));
@@ -127,17 +128,17 @@ impl Shared {
                 continue;
             }
             let passed = match self.mode() {
-                Mode::Refuse => {
+                ProxyMode::Refuse => {
                     self.hit();
                     return drop((from.shutdown(Shutdown::Both), to.shutdown(Shutdown::Both)));
                 }
-                Mode::Silent => 0,
-                Mode::StallAfter(text) if is_response => {
+                ProxyMode::Silent => 0,
+                ProxyMode::StallAfter(text) if is_response => {
                     let start = if saw_text { Some(0) } else { end_of(text, &buffer[..length]) };
                     saw_text = start.is_some();
                     start.map_or(length, |start| start.midpoint(length))
                 }
-                Mode::Pass | Mode::StallAfter(_) => length,
+                ProxyMode::Pass | ProxyMode::StallAfter(_) => length,
             };
             if passed < length {
                 is_dead.store(true, Ordering::Release);
@@ -153,7 +154,7 @@ impl Shared {
         let mut buffer = [0; 4096];
         while let Ok((length, client)) = proxy.recv_from(&mut buffer) {
             let mode = self.mode();
-            if mode != Mode::Pass {
+            if mode != ProxyMode::Pass {
                 self.hit();
             }
             let mut exchange = || -> std::io::Result<usize> {
@@ -161,9 +162,9 @@ impl Shared {
                 socket.set_read_timeout(Some(Duration::from_secs(1)))?;
                 socket.send_to(&buffer[..length], self.service)?;
                 let length = socket.recv(&mut buffer)?;
-                proxy.send_to(&buffer[..if mode == Mode::Pass { length } else { length / 2 }], client)
+                proxy.send_to(&buffer[..if mode == ProxyMode::Pass { length } else { length / 2 }], client)
             };
-            if !matches!(mode, Mode::Refuse | Mode::Silent) {
+            if !matches!(mode, ProxyMode::Refuse | ProxyMode::Silent) {
                 // The client repeats what gets lost.
                 drop(exchange());
             }

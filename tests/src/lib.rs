@@ -2,13 +2,13 @@
 
 pub mod epp;
 pub mod fault_proxy;
-pub mod gate;
-#[allow(clippy::unwrap_used, reason = "only tests use it")]
-pub mod load;
+pub mod holding_proxy;
 pub mod mail_server;
 pub mod name_servers;
-mod overdue;
-mod policy;
-pub mod process;
+mod overdue_alert;
 pub mod scenario;
 pub mod small_disk;
+pub mod test_cluster;
+mod tld_policy;
+#[allow(clippy::unwrap_used, reason = "only tests use it")]
+pub mod write_load;

@@ -2,7 +2,7 @@
 //! file. Addresses that begin with `gone`, `bare`, `spam`, `busy` or `closing` are refused. Those with `unrouted` or
 //! `relayed` are accepted, and then bounce.
 
-use crate::process::Registry;
+use crate::test_cluster::TestCluster;
 use std::{
     fmt::Write,
     fs,
@@ -16,10 +16,10 @@ use std::{
 use tempfile::TempDir;
 
 /// What all links in mails begin with.
-pub const PAGES: &str = "https://registry.example/";
+pub const LINK_BASE: &str = "https://registry.example/";
 const PROGRAM: &str = "/usr/sbin/exim4";
 /// How long the server may take for anything on a busy machine.
-const LIMIT: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 pub struct MailServer {
     pub port: u16,
@@ -48,18 +48,18 @@ impl MailServer {
     }
 
     /// Starts the server, and restarts a registry without edges so that it sends its mail there.
-    pub fn serve(registry: &mut Registry) -> Option<MailServer> {
+    pub fn serve(registry: &mut TestCluster) -> Option<MailServer> {
         let server = MailServer::start(registry.ports.offset + 925)?;
         MailServer::configure(registry, server.port, "");
         Some(server)
     }
 
     /// Restarts a registry without edges so that it sends its mail to `port`. `more` follows in `cluster.toml`.
-    pub fn configure(registry: &mut Registry, port: u16, more: &str) {
+    pub fn configure(registry: &mut TestCluster, port: u16, more: &str) {
         assert!(registry.stop());
         let section = format!(
             "[mail]\nserver = \"127.0.0.1\"\nport = {port}\ntls = \"none\"\nfrom = \"Registry <noreply@registry.example>\"\n\
-             pages = \"{PAGES}\"\n{more}\n[repository]"
+             pages = \"{LINK_BASE}\"\n{more}\n[repository]"
         );
         registry.configure("[repository]", &section);
         registry.restart(registry.nodes().count() as u64, 0);
@@ -108,7 +108,7 @@ impl MailServer {
         command.arg("-C").arg(self.config()).arg("-bdf");
         command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
         self.server = Some(command.spawn().expect("exim starts"));
-        let until = Instant::now() + LIMIT;
+        let until = Instant::now() + TIMEOUT;
         while TcpStream::connect(("127.0.0.1", self.port)).is_err() {
             assert!(Instant::now() < until, "the mail server does not listen");
             sleep(Duration::from_millis(20));
@@ -139,7 +139,7 @@ impl MailServer {
 
     /// Waits until so many mails have arrived.
     pub fn wait_for(&self, number: usize) -> Vec<String> {
-        let until = Instant::now() + LIMIT;
+        let until = Instant::now() + TIMEOUT;
         loop {
             let mails = self.mails();
             if mails.len() >= number {

@@ -1,6 +1,6 @@
 //! Name servers of other authors, started on loopback with the configuration files of `docs/dns`.
 
-use crate::process::Registry;
+use crate::test_cluster::TestCluster;
 use std::{
     fs,
     net::SocketAddr,
@@ -12,26 +12,26 @@ use std::{
 use tempfile::TempDir;
 
 /// How long anything may take on a busy machine.
-const LIMIT: Duration = Duration::from_secs(90);
+const TIMEOUT: Duration = Duration::from_secs(90);
 /// Where the servers of the configuration files listen, and what a test puts there.
-const PLACES: [&str; 5] = ["192.0.2.21", "192.0.2.22", "192.0.2.23", "192.0.2.31", "192.0.2.41"];
+const EXAMPLE_ADDRESSES: [&str; 5] = ["192.0.2.21", "192.0.2.22", "192.0.2.23", "192.0.2.31", "192.0.2.41"];
 /// The key between signer, validator and public servers.
-const CHAIN: &str = "Y2hhaW5jaGFpbmNoYWluY2hhaW5jaGFpbmNoYWluY2g=";
+const CHAIN_KEY: &str = "Y2hhaW5jaGFpbmNoYWluY2hhaW5jaGFpbmNoYWluY2g=";
 
 /// Ports for a set of servers, by the addresses that they have in the configuration files.
-pub struct Ports(crate::process::Ports);
+pub struct NameServerPorts(crate::test_cluster::PortRange);
 
-impl Default for Ports {
-    fn default() -> Ports {
+impl Default for NameServerPorts {
+    fn default() -> NameServerPorts {
         // not ports that the kernel picks: an outgoing connection can take those first
-        Ports(crate::process::Ports::take())
+        NameServerPorts(crate::test_cluster::PortRange::take())
     }
 }
 
-impl Ports {
-    pub fn of(&self, place: &str) -> SocketAddr {
-        let mut ports = (7500 + self.0.offset..).zip(PLACES);
-        let (port, _) = ports.find(|(_, of)| *of == place).expect("a place of the configuration files");
+impl NameServerPorts {
+    pub fn address(&self, address: &str) -> SocketAddr {
+        let mut ports = (7500 + self.0.offset..).zip(EXAMPLE_ADDRESSES);
+        let (port, _) = ports.find(|(_, of)| *of == address).expect("a place of the configuration files");
         ([127, 0, 0, 1], port).into()
     }
 }
@@ -77,12 +77,17 @@ pub fn are_installed(programs: &[&str]) -> bool {
 }
 
 impl NameServer {
-    /// Starts the server of a configuration file, which listens at `place` there, with the key of a provider.
+    /// Starts the server of a configuration file, which listens at `address` there, with the key of a provider.
     ///
     /// # Panics
     /// It can't be started.
-    pub fn start(registry: &Registry, place: (&str, &str), ports: &Ports, key: (&str, &str)) -> NameServer {
-        NameServer::start_behind([1, 2, 3].map(|node| registry.at(node, 7053)), place, ports, key)
+    pub fn start(
+        registry: &TestCluster,
+        address: (&str, &str),
+        ports: &NameServerPorts,
+        key: (&str, &str),
+    ) -> NameServer {
+        NameServer::start_behind([1, 2, 3].map(|node| registry.at(node, 7053)), address, ports, key)
     }
 
     /// The same for a server that takes its zones from these addresses.
@@ -91,14 +96,14 @@ impl NameServer {
     /// It can't be started.
     pub fn start_behind(
         nodes: [SocketAddr; 3],
-        (file, place): (&str, &str),
-        ports: &Ports,
+        (file, address): (&str, &str),
+        ports: &NameServerPorts,
         (provider, secret): (&str, &str),
     ) -> NameServer {
         let dir = tempfile::tempdir().expect("a temporary folder");
         let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/dns").join(file);
         let text = fs::read_to_string(&path).unwrap_or_else(|e| panic!("{}: {e}", path.display()));
-        let mut text = text.replace("quay", provider).replace("SECRET", secret).replace("CHAIN", CHAIN);
+        let mut text = text.replace("quay", provider).replace("SECRET", secret).replace("CHAIN", CHAIN_KEY);
         let own = dir.path().display().to_string();
         for system in
             ["/var/lib/nsd", "/run/nsd", "/var/cache/bind", "/run/named", "/run/knot", "/var/lib/knot"]
@@ -111,8 +116,8 @@ impl NameServer {
             text = text.replace(&format!("192.0.2.{node} port 7053"), &format!("127.0.0.1 port {port}"));
             text = text.replace(&format!("192.0.2.{node} "), "127.0.0.1 ");
         }
-        for of in PLACES {
-            let port = ports.of(of).port();
+        for of in EXAMPLE_ADDRESSES {
+            let port = ports.address(of).port();
             text = text.replace(&format!("{of}@53"), &format!("127.0.0.1@{port}"));
             text = text.replace(&format!("{of} port 53"), &format!("127.0.0.1 port {port}"));
             text = text.replace(
@@ -121,20 +126,20 @@ impl NameServer {
             );
             text = text.replace(&format!("{of} "), "127.0.0.1 ");
         }
-        NameServer::run(file, &text, ports.of(place), dir)
+        NameServer::run(file, &text, ports.address(address), dir)
     }
 
-    /// Starts a Knot that gives out, at the signer's place, a zone as it is.
+    /// Starts a Knot that serves a zone unchanged at the signer's address.
     ///
     /// # Panics
     /// It can't be started.
-    pub fn pretend(zone: &str, ports: &Ports) -> NameServer {
+    pub fn start_fake_signer(zone: &str, ports: &NameServerPorts) -> NameServer {
         let dir = tempfile::tempdir().expect("a temporary folder");
         fs::write(dir.path().join("example.zone"), zone).expect("a zone file");
-        let (own, at, to) = (dir.path().display(), ports.of("192.0.2.31"), ports.of("192.0.2.41"));
+        let (own, at, to) = (dir.path().display(), ports.address("192.0.2.31"), ports.address("192.0.2.41"));
         let text = format!(
             "server:\n    listen: 127.0.0.1@{}\n    rundir: \"{own}\"\nlog:\n  - target: stderr\n    any: info\n\
-             database:\n    storage: \"{own}\"\nkey:\n  - id: chain\n    algorithm: hmac-sha256\n    secret: {CHAIN}\n\
+             database:\n    storage: \"{own}\"\nkey:\n  - id: chain\n    algorithm: hmac-sha256\n    secret: {CHAIN_KEY}\n\
              remote:\n  - id: validator\n    address: 127.0.0.1@{}\n    key: chain\n\
              acl:\n  - id: validator\n    key: chain\n    action: transfer\n\
              zone:\n  - domain: example\n    storage: \"{own}\"\n    file: example.zone\n    notify: validator\n    \
@@ -147,7 +152,7 @@ impl NameServer {
 
     /// The whole zone `example`, as whoever has the key of the chain gets it.
     pub fn transfer(&self) -> String {
-        self.dig(&["example", "AXFR", "-y", &format!("hmac-sha256:chain:{CHAIN}")])
+        self.dig(&["example", "AXFR", "-y", &format!("hmac-sha256:chain:{CHAIN_KEY}")])
     }
 
     /// Starts the program that a configuration is for.
@@ -199,7 +204,7 @@ impl NameServer {
         self.dir.path().to_owned()
     }
 
-    /// What `kdig` prints of an answer.
+    /// What `kdig` prints of a response.
     pub fn dig(&self, arguments: &[&str]) -> String {
         let (at, port) = (format!("@{}", self.at.ip()), self.at.port().to_string());
         let output = Command::new("kdig")
@@ -231,18 +236,18 @@ impl NameServer {
         soa.split_whitespace().skip_while(|word| *word != "SOA").nth(3)?.parse().ok()
     }
 
-    /// Waits until an answer holds a text.
+    /// Waits until a response holds a text.
     ///
     /// # Panics
     /// It does not in time.
     pub fn wait_for(&self, question: &[&str], text: &str) {
-        let until = Instant::now() + LIMIT;
+        let until = Instant::now() + TIMEOUT;
         loop {
-            let said = self.dig(question);
-            if said.contains(text) {
+            let output = self.dig(question);
+            if output.contains(text) {
                 return;
             }
-            assert!(Instant::now() < until, "{question:?} has no {text:?}: {said}\n{}", self.log());
+            assert!(Instant::now() < until, "{question:?} has no {text:?}: {output}\n{}", self.log());
             sleep(Duration::from_millis(100));
         }
     }
@@ -254,7 +259,7 @@ fn user() -> String {
     String::from_utf8_lossy(&output.stdout).trim().to_owned()
 }
 
-impl Registry {
+impl TestCluster {
     /// Adds a provider; its secret.
     ///
     /// # Panics
@@ -264,9 +269,9 @@ impl Registry {
             ["zone", "provider", "add", name, "--json"].map(str::to_owned).into();
         arguments.extend(servers.iter().flat_map(|at| ["--server".to_owned(), at.to_string()]));
         arguments.extend(behind_signer.iter().flat_map(|at| ["--behind-signer".to_owned(), at.to_string()]));
-        let (done, said) = self.admin(1, &arguments.iter().map(String::as_str).collect::<Vec<_>>());
-        assert!(done, "{said}");
-        let added: serde_json::Value = serde_json::from_str(&said).expect("JSON");
+        let (done, output) = self.admin(1, &arguments.iter().map(String::as_str).collect::<Vec<_>>());
+        assert!(done, "{output}");
+        let added: serde_json::Value = serde_json::from_str(&output).expect("JSON");
         added["secret"].as_str().expect("a secret").to_owned()
     }
 }

@@ -1,7 +1,7 @@
 //! A small file system in memory for a node's files, which a test fills completely. It needs the permission to mount
 //! one.
 
-use crate::process::Registry;
+use crate::test_cluster::TestCluster;
 use std::{
     fs::{self, File},
     io::{ErrorKind, Write},
@@ -10,7 +10,7 @@ use std::{
 };
 
 /// Enough for a new registry with a few thousand names.
-const ROOM: &str = "size=48m";
+const MOUNT_OPTIONS: &str = "size=48m";
 
 /// Mounted over the directory with a node's log and state, and contains what was there.
 pub struct SmallDisk(PathBuf);
@@ -20,12 +20,13 @@ impl SmallDisk {
     ///
     /// # Panics
     /// The files can't be moved.
-    pub fn of(registry: &Registry, node: u64) -> Option<SmallDisk> {
+    pub fn mount(registry: &TestCluster, node: u64) -> Option<SmallDisk> {
         let dir = registry.data_dir.join(format!("node-{node}/main"));
         let aside = dir.with_extension("aside");
         fs::rename(&dir, &aside).expect("the node's files");
         fs::create_dir(&dir).expect("a directory");
-        let mounted = Command::new("mount").args(["-t", "tmpfs", "-o", ROOM, "tmpfs"]).arg(&dir).output();
+        let mounted =
+            Command::new("mount").args(["-t", "tmpfs", "-o", MOUNT_OPTIONS, "tmpfs"]).arg(&dir).output();
         if !mounted.is_ok_and(|m| m.status.success()) {
             println!("SKIPPED: a full disk: this user may not mount a file system");
             return None;
@@ -59,7 +60,7 @@ impl SmallDisk {
     ///
     /// # Panics
     /// It was not used up.
-    pub fn make_room(&self) {
+    pub fn free_space(&self) {
         fs::remove_file(self.0.join("filler")).expect("what filled the disk");
     }
 }

@@ -4,7 +4,7 @@ use crate::{
     mail::{POLICY, create},
     mail_faults::admin,
 };
-use ::mail::report::{Report, read};
+use ::mail::bounce::{BounceReport, parse};
 use std::{
     fs,
     process::Command,
@@ -13,13 +13,13 @@ use std::{
 };
 use tests::{
     mail_server::{MailServer, header},
-    process::{Registry, program, shared},
+    test_cluster::{TestCluster, program, shared},
 };
 
 const ID: &str = "7.0.1.abc@registry.example";
 const HEADERS: &str = "Subject: user unknown\nMessage-ID:\n <7.0.1.abc@registry.example>\n";
 
-/// A delivery status notification with this text for people, and these fields about the recipient.
+/// A delivery status notification with this human-readable text, and these fields about the recipient.
 fn dsn(text: &str, fields: &str, attachment: &str) -> String {
     let report = format!(
         "From: MAILER-DAEMON@mx.example\nContent-Type: multipart/report; report-type=delivery-status; boundary=b\n\n\
@@ -38,12 +38,12 @@ fn exim_text(error: &str) -> String {
 
 /// The status code that counts, or else why the bounce is ignored.
 fn verdict(bounce: &str) -> String {
-    match read(bounce.as_bytes()).unwrap_or_else(|error| panic!("{error}: {bounce}")) {
-        Report::NoMailbox { message_id, status } => {
+    match parse(bounce.as_bytes()).unwrap_or_else(|error| panic!("{error}: {bounce}")) {
+        BounceReport::NoMailbox { message_id, status } => {
             assert_eq!(message_id, ID);
             status
         }
-        Report::Ignored(reason) => reason,
+        BounceReport::Ignored(reason) => reason,
     }
 }
 
@@ -135,25 +135,25 @@ fn exim_is_understood_with_and_without_a_status_notification() {
 fn what_is_no_bounce_or_names_no_mail_is_an_error() {
     let text = exim_text("Unrouteable address");
     let reply = format!("From: ada@holder.example\n\n{text}------ This is a copy of it\n{HEADERS}");
-    assert_eq!(read(reply.as_bytes()), Err("this is no delivery report (RFC 3464) and no bounce"));
+    assert_eq!(parse(reply.as_bytes()), Err("this is no delivery report (RFC 3464) and no bounce"));
     let without = dsn("", "Action: failed\nStatus: 5.1.1", "text/plain");
-    assert_eq!(read(without.as_bytes()), Err("the report does not contain the headers of the mail"));
-    assert!(read(b"").is_err());
+    assert_eq!(parse(without.as_bytes()), Err("the report does not contain the headers of the mail"));
+    assert!(parse(b"").is_err());
 }
 
 #[test]
-fn the_shared_examples_count() {
+fn parses_shared_examples() {
     let Some(dir) = shared("data/inputs/mail") else { return };
     for (file, status) in [("no-such-domain.eml", "5.4.4"), ("failed-without-status.eml", "5.1.1")] {
         let message_id = format!("1.0.1.{}@registry.example", "0".repeat(32));
-        let expected = Report::NoMailbox { message_id, status: status.into() };
-        assert_eq!(read(&fs::read(dir.join(file)).unwrap()), Ok(expected), "{file}");
+        let expected = BounceReport::NoMailbox { message_id, status: status.into() };
+        assert_eq!(parse(&fs::read(dir.join(file)).unwrap()), Ok(expected), "{file}");
     }
 }
 
 #[test]
 fn the_bounces_and_refusals_of_a_real_exim_mark_the_address() {
-    let mut registry = Registry::start(1, 0);
+    let mut registry = TestCluster::start(1, 0);
     let Some(server) = MailServer::serve(&mut registry) else { return };
     registry.set_policy("test", &POLICY);
     for name in ["bare", "spam", "unrouted", "relayed", "by-hand"] {

@@ -5,7 +5,7 @@ use std::{
     thread::sleep,
     time::{Duration, Instant},
 };
-use tests::process::{Registry, das, http, whois};
+use tests::test_cluster::{TestCluster, das, http, whois};
 
 /// How many rounds of create, check and info run over three voters without waiting. `NAMINGO_ROUNDS` changes it.
 fn rounds() -> usize {
@@ -13,8 +13,8 @@ fn rounds() -> usize {
 }
 
 #[test]
-fn a_name_registered_at_one_node_is_answered_by_all_and_at_once() {
-    let registry = Registry::start(3, 1);
+fn domain_created_at_one_node_is_visible_at_all() {
+    let registry = TestCluster::start(3, 1);
     let mut session = registry.session(2, "alpha");
     let created = session.create("walks.example").unwrap();
     assert_eq!(created.code, 1000, "{}", created.xml);
@@ -39,7 +39,7 @@ fn a_name_registered_at_one_node_is_answered_by_all_and_at_once() {
 
 #[test]
 fn every_read_sees_every_earlier_create_whatever_the_node() {
-    let registry = Registry::start(3, 0);
+    let registry = TestCluster::start(3, 0);
     let mut sessions: Vec<_> = (1..=3).map(|node| registry.session(node, "alpha")).collect();
     for round in 0..rounds() {
         let name = format!("round-{round}.example");
@@ -54,8 +54,8 @@ fn every_read_sees_every_earlier_create_whatever_the_node() {
 }
 
 #[test]
-fn a_second_start_finds_the_data_and_another_shape_is_refused() {
-    let mut registry = Registry::start(1, 0);
+fn restart_keeps_data_and_refuses_other_topology() {
+    let mut registry = TestCluster::start(1, 0);
     assert_eq!(registry.session(1, "beta").create("kept.example").unwrap().code, 1000);
     assert!(registry.stop(), "a clean stop ends with success; log:\n{}", registry.log());
     let log = registry.log();
@@ -64,7 +64,7 @@ fn a_second_start_finds_the_data_and_another_shape_is_refused() {
     registry.restart(1, 0);
     assert_eq!(registry.session(1, "beta").info("kept.example").unwrap().code, 1000);
     registry.stop();
-    let refused = std::process::Command::new(tests::process::program("namingo-node"))
+    let refused = std::process::Command::new(tests::test_cluster::program("namingo-node"))
         .args(["dev", "--nodes", "3", "--port-offset", &registry.ports.offset.to_string(), "--data-dir"])
         .arg(&registry.data_dir)
         .output()
@@ -77,7 +77,7 @@ fn a_second_start_finds_the_data_and_another_shape_is_refused() {
 
 #[test]
 fn each_line_of_the_log_of_dev_names_its_node() {
-    let registry = Registry::start(3, 1);
+    let registry = TestCluster::start(3, 1);
     for node in registry.nodes() {
         registry.wait_logged(&format!("Z node {node} "));
     }
@@ -85,7 +85,7 @@ fn each_line_of_the_log_of_dev_names_its_node() {
 
 #[test]
 fn children_of_dev_do_not_outlive_it() {
-    let mut registry = Registry::start(3, 0);
+    let mut registry = TestCluster::start(3, 0);
     let listens = |at: SocketAddr| TcpListener::bind(at).is_err();
     let raft: Vec<SocketAddr> = registry.nodes().map(|node| registry.at(node, 7001)).collect();
     assert!(raft.iter().all(|at| listens(*at)), "those are their ports: {raft:?}");
@@ -96,7 +96,7 @@ fn children_of_dev_do_not_outlive_it() {
 
 #[test]
 fn leadership_moves_on_request_and_writes_go_on() {
-    let registry = Registry::start(3, 0);
+    let registry = TestCluster::start(3, 0);
     let mut session = registry.session(1, "alpha");
     for round in 0..3 {
         let old = registry.leader();
@@ -109,12 +109,12 @@ fn leadership_moves_on_request_and_writes_go_on() {
 
 #[test]
 fn a_node_opens_its_listeners_only_when_it_has_caught_up() {
-    let mut registry = Registry::start(3, 0);
+    let mut registry = TestCluster::start(3, 0);
     let mut session = registry.session(1, "alpha");
     assert_eq!(session.create("before.example").unwrap().code, 1000);
     registry.kill_all();
     // A single node can't know what the others have acknowledged since.
-    registry.spawn_by_hand(1);
+    registry.spawn_node(1);
     let until = Instant::now() + Duration::from_secs(30);
     while !registry.admin(1, &["cluster", "status"]).0 {
         assert!(Instant::now() < until, "the node does not run; log:\n{}", registry.log());
@@ -127,7 +127,7 @@ fn a_node_opens_its_listeners_only_when_it_has_caught_up() {
         }
         sleep(Duration::from_millis(100));
     }
-    registry.spawn_by_hand(2);
+    registry.spawn_node(2);
     registry.wait_node(1);
     assert_eq!(das(registry.at(1, 7044), &["before.example".into()]).unwrap(), ["registered"]);
 }

@@ -1,7 +1,7 @@
 //! The gaining registrar can edit a domain's registrant right after the transfer, on any node and under any leader.
 
 use epp_client::frame::{self, object};
-use tests::{epp::Session, process::Registry};
+use tests::{epp::Session, test_cluster::TestCluster};
 
 /// Ten random letters and digits.
 const AUTHINFO: &str = "<authInfo><pw>h7Kq2mZp9R</pw></authInfo>";
@@ -35,7 +35,7 @@ fn edit_registrant(beta: &mut Session, name: &str) {
 
 #[test]
 fn the_registrant_can_be_edited_however_the_transfer_completes() {
-    let mut registry = Registry::start_still(3, "2027-03-01T12:00:00Z");
+    let mut registry = TestCluster::start_with_fixed_clock(3, "2027-03-01T12:00:00Z");
     let leader = registry.leader();
     let followers: Vec<u64> = registry.nodes().filter(|node| *node != leader).collect();
     let (mut alpha, mut beta) =

@@ -10,12 +10,12 @@ use std::{
     time::{Duration, Instant},
 };
 use tests::{
-    load::{Load, verify},
-    process::Registry,
+    test_cluster::TestCluster,
+    write_load::{WriteLoad, verify},
 };
 
 /// From this many cycles on, the test starts with this many names.
-const MANY: usize = 100;
+const LONG_RUN_CYCLES: usize = 100;
 const NAMES: usize = 100_000;
 
 fn cycles() -> usize {
@@ -24,9 +24,9 @@ fn cycles() -> usize {
 
 #[test]
 fn kills_of_one_or_all_nodes_lose_nothing() {
-    let mut registry = Registry::start(3, 0);
-    let load = Load::start(&registry, 6, "kill");
-    if cycles() >= MANY {
+    let mut registry = TestCluster::start(3, 0);
+    let load = WriteLoad::start(&registry, 6, "kill");
+    if cycles() >= LONG_RUN_CYCLES {
         while load.count() < NAMES {
             load.wait_for(1_000, &registry);
         }
@@ -45,7 +45,7 @@ fn kills_of_one_or_all_nodes_lose_nothing() {
             registry.kill(*node);
         }
         let began = Instant::now();
-        registry.start_all_by_hand(&victims);
+        registry.start_nodes(&victims);
         slowest = slowest.max(began.elapsed());
     }
     load.wait_for(100, &registry);
@@ -56,7 +56,7 @@ fn kills_of_one_or_all_nodes_lose_nothing() {
 
 #[test]
 fn a_node_killed_again_and_again_never_repeats_an_identifier() {
-    let mut registry = Registry::start(1, 0);
+    let mut registry = TestCluster::start(1, 0);
     let mut seen = BTreeSet::new();
     for boot in 0..cycles().max(4) {
         let mut session = registry.session(1, "alpha");
@@ -71,19 +71,19 @@ fn a_node_killed_again_and_again_never_repeats_an_identifier() {
         } else {
             registry.kill(1);
         }
-        registry.start_by_hand(1);
+        registry.start_node(1);
     }
 }
 
 #[test]
-fn a_node_behind_the_purge_point_comes_back_by_snapshot_under_load() {
-    let mut registry = Registry::start(3, 0);
+fn lagging_node_recovers_by_snapshot_under_load() {
+    let mut registry = TestCluster::start(3, 0);
     registry.stop();
     registry.configure("log_keep_mib = 1024", "log_keep_mib = 0");
     registry.restart(3, 0);
     let away = registry.leader() % 3 + 1;
     registry.kill(away);
-    let load = Load::start(&registry, 4, "purge");
+    let load = WriteLoad::start(&registry, 4, "purge");
     // The log is purged only up to what is in the state file. Wait until that is past everything that the dead node
     // has.
     let until = Instant::now() + Duration::from_secs(120);
@@ -92,13 +92,13 @@ fn a_node_behind_the_purge_point_comes_back_by_snapshot_under_load() {
         assert!(Instant::now() < until, "nothing was purged; log:\n{}", registry.log());
         thread::sleep(Duration::from_millis(200));
     }
-    registry.start_by_hand(away);
+    registry.start_node(away);
     load.wait_for(200, &registry);
     // It came back with a snapshot, not with the log.
     registry.wait_logged("the peer has installed the snapshot");
     // After the purge, kill all nodes. They must be able to restart from what is left of their logs.
     registry.kill_all();
-    registry.start_all_by_hand(&BTreeSet::from([1, 2, 3]));
+    registry.start_nodes(&BTreeSet::from([1, 2, 3]));
     load.wait_for(100, &registry);
     let created = load.stop();
     println!("{} names", created.len());
@@ -106,16 +106,16 @@ fn a_node_behind_the_purge_point_comes_back_by_snapshot_under_load() {
 }
 
 /// With this many names, the transfer takes long enough to interrupt it.
-const TO_SEND: usize = 20_000;
+const SNAPSHOT_DOMAINS: usize = 20_000;
 
 #[test]
-fn a_transfer_that_is_cut_in_the_middle_begins_again_by_itself() {
-    let mut registry = Registry::start(3, 0);
+fn interrupted_snapshot_transfer_restarts() {
+    let mut registry = TestCluster::start(3, 0);
     registry.stop();
     registry.configure("log_keep_mib = 1024", "log_keep_mib = 0");
     registry.restart(3, 0);
-    let load = Load::start(&registry, 6, "cut");
-    while load.count() < TO_SEND {
+    let load = WriteLoad::start(&registry, 6, "cut");
+    while load.count() < SNAPSHOT_DOMAINS {
         load.wait_for(500, &registry);
     }
     let away = registry.leader() % 3 + 1;
@@ -124,7 +124,7 @@ fn a_transfer_that_is_cut_in_the_middle_begins_again_by_itself() {
     for victim_sends in [false, false, true] {
         let cut = (0..ATTEMPTS).any(|_| {
             wait_for_purge(&registry);
-            cut_in_the_middle(&mut registry, away, victim_sends)
+            interrupt_snapshot(&mut registry, away, victim_sends)
         });
         assert!(cut, "no transfer was cut in the middle; log:\n{}", registry.log());
     }
@@ -137,12 +137,12 @@ fn a_transfer_that_is_cut_in_the_middle_begins_again_by_itself() {
 }
 
 /// The file to which a node writes a state that it receives.
-fn incoming(registry: &Registry, node: u64) -> PathBuf {
+fn incoming(registry: &TestCluster, node: u64) -> PathBuf {
     registry.data_dir.join(format!("node-{node}/main/state.new"))
 }
 
 /// Waits until the leader has purged everything that is in its log now.
-fn wait_for_purge(registry: &Registry) {
+fn wait_for_purge(registry: &TestCluster) {
     let (leader, until) = (registry.leader(), Instant::now() + Duration::from_secs(120));
     let held = registry.metric(leader, "namingo_raft_last_log_index");
     while registry.metric(leader, "namingo_raft_purged_index") < held {
@@ -153,9 +153,9 @@ fn wait_for_purge(registry: &Registry) {
 
 /// Starts a node that needs a snapshot. During the transfer, kills this node or the sender. Returns whether that was in
 /// time. The receiver is then dead, or continues with another sender.
-fn cut_in_the_middle(registry: &mut Registry, receiver: u64, victim_sends: bool) -> bool {
+fn interrupt_snapshot(registry: &mut TestCluster, receiver: u64, victim_sends: bool) -> bool {
     let file = incoming(registry, receiver);
-    registry.spawn_by_hand(receiver);
+    registry.spawn_node(receiver);
     let until = Instant::now() + Duration::from_secs(60);
     // First, what the last interruption left behind must disappear.
     for is_there in [false, true] {
@@ -168,7 +168,7 @@ fn cut_in_the_middle(registry: &mut Registry, receiver: u64, victim_sends: bool)
     registry.kill(victim);
     let in_time = file.exists();
     if victim_sends {
-        registry.start_by_hand(victim);
+        registry.start_node(victim);
     }
     if victim_sends && !in_time {
         registry.kill(receiver);
@@ -181,9 +181,10 @@ fn cut_in_the_middle(registry: &mut Registry, receiver: u64, victim_sends: bool)
 const ATTEMPTS: usize = 10;
 
 #[test]
-fn an_unknown_outcome_is_told_for_certain_after_a_minute() {
-    let registry = Registry::start(3, 0);
-    let uncertain = (0..ATTEMPTS).find_map(|n| create_unheard(&registry, &format!("unknown{n}.example")));
+fn unknown_outcome_is_resolved_after_a_minute() {
+    let registry = TestCluster::start(3, 0);
+    let uncertain =
+        (0..ATTEMPTS).find_map(|n| create_without_quorum(&registry, &format!("unknown{n}.example")));
     let (name, svtrid, asked) = uncertain.expect("no outcome was uncertain: nothing is proved");
     thread::sleep(Duration::from_secs(61).saturating_sub(asked.elapsed()));
     let leader = registry.leader();
@@ -195,7 +196,7 @@ fn an_unknown_outcome_is_told_for_certain_after_a_minute() {
 
 /// Creates a name at a leader whose followers hang. If the outcome is unknown, returns the name, the identifier and the
 /// time.
-fn create_unheard(registry: &Registry, name: &str) -> Option<(String, String, Instant)> {
+fn create_without_quorum(registry: &TestCluster, name: &str) -> Option<(String, String, Instant)> {
     let leader = registry.leader();
     let others: Vec<u64> = (1..=3).filter(|n| *n != leader).collect();
     let mut session = registry.session(leader, "alpha");

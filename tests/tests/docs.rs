@@ -1,20 +1,20 @@
-//! Compares the documentation with the code: functions and tests exist, and lists are complete. `walls` checks the
-//! links.
+//! Compares the documentation with the code: functions and tests exist, and lists are complete. `architecture` checks
+//! the links.
 
-use registry::{Refusal, tables};
+use registry::{Refusal, engine::tables};
 use std::{
     collections::{BTreeMap, BTreeSet},
     fs,
     path::Path,
 };
-use storage::{Kind, codec};
+use storage::{TableKind, codec};
 
 fn read(path: &str) -> String {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace").join(path);
     fs::read_to_string(&path).unwrap_or_else(|e| panic!("{}: {e}", path.display()))
 }
 
-fn none(found: &[String], rule: &str) {
+fn assert_none(found: &[String], rule: &str) {
     assert!(found.is_empty(), "{rule}:\n  {}", found.join("\n  "));
 }
 
@@ -30,7 +30,7 @@ fn cells(line: &str) -> Vec<&str> {
 }
 
 #[test]
-fn every_step_of_the_walk_exists() {
+fn every_function_in_the_walkthrough_exists() {
     let mut steps = 0;
     let mut missing = Vec::new();
     for (at, line) in read("docs/WALK.md").lines().enumerate() {
@@ -43,7 +43,7 @@ fn every_step_of_the_walk_exists() {
         }
     }
     assert!(steps > 15, "only {steps} steps are named");
-    none(&missing, "steps of the walk that are not in the code");
+    assert_none(&missing, "steps of the walk that are not in the code");
 }
 
 #[test]
@@ -56,9 +56,9 @@ fn every_table_is_described_and_no_other() {
         .filter_map(|cells| Some((cells[0].parse().ok()?, cells[1].replace('`', ""), cells[2].to_owned())))
         .collect();
     let kind = |kind| match kind {
-        Kind::Replicated => "replicated",
-        Kind::Local => "local",
-        Kind::Volatile => "volatile",
+        TableKind::Replicated => "replicated",
+        TableKind::Local => "local",
+        TableKind::Volatile => "volatile",
     };
     let mut there: Vec<(u8, String, String)> =
         tables::ALL.iter().map(|meta| (meta.id, meta.name.to_owned(), kind(meta.kind).to_owned())).collect();
@@ -99,7 +99,7 @@ fn every_refusal_is_listed_with_its_code() {
     wrong.extend(
         rows.keys().filter(|row| !known.contains(row.as_str())).map(|row| format!("{row} is no refusal")),
     );
-    none(&wrong, "refusals in docs/PROTOCOLS.md");
+    assert_none(&wrong, "refusals in docs/PROTOCOLS.md");
 }
 
 /// Collects the source files below a folder.
@@ -138,7 +138,7 @@ fn every_deviation_is_listed() {
 }
 
 #[test]
-fn every_promise_has_its_test() {
+fn every_guarantee_has_its_test() {
     let mut named = 0;
     let mut missing = Vec::new();
     for (at, line) in read("docs/GUARANTEES.md").lines().enumerate() {
@@ -157,7 +157,7 @@ fn every_promise_has_its_test() {
         }
     }
     assert!(named > 30, "only {named} tests are named");
-    none(&missing, "promises and their tests");
+    assert_none(&missing, "promises and their tests");
 }
 
 /// Returns the names of all metrics in the code.
@@ -167,7 +167,7 @@ fn metrics() -> BTreeMap<String, &'static str> {
         "job/src/metrics.rs",
         "node/src/mail.rs",
         "node/src/metrics.rs",
-        "node/src/zones.rs",
+        "node/src/dns_notify.rs",
         "protocols/net/src/metrics.rs",
     ] {
         let source = read(file);
@@ -194,5 +194,5 @@ fn every_metric_is_described_and_no_other() {
             wrong.push(format!("{name} is no metric"));
         }
     }
-    none(&wrong, "metrics in docs/OPERATIONS.md");
+    assert_none(&wrong, "metrics in docs/OPERATIONS.md");
 }

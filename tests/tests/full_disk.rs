@@ -7,11 +7,11 @@ use std::{
 };
 use tests::{
     epp::Session,
-    process::{Registry, das, http, whois},
     small_disk::SmallDisk,
+    test_cluster::{TestCluster, das, http, whois},
 };
 
-fn wait_until(what: &str, registry: &Registry, mut done: impl FnMut() -> bool) {
+fn wait_until(what: &str, registry: &TestCluster, mut done: impl FnMut() -> bool) {
     let until = Instant::now() + Duration::from_secs(90);
     while !done() {
         assert!(Instant::now() < until, "{what} did not come about; log:\n{}", registry.log());
@@ -19,7 +19,7 @@ fn wait_until(what: &str, registry: &Registry, mut done: impl FnMut() -> bool) {
     }
 }
 
-fn readiness(registry: &Registry, node: u64) -> String {
+fn readiness(registry: &TestCluster, node: u64) -> String {
     http(registry.at(node, 7090), "GET", "/readyz").map_or_else(|e| e.to_string(), |(_, page)| page)
 }
 
@@ -42,10 +42,10 @@ fn until_refused(session: &mut Session, prefix: &str) -> Vec<String> {
 
 #[test]
 fn a_full_disk_stops_acknowledging_and_recovers_without_help() {
-    let mut registry = Registry::start(1, 0);
+    let mut registry = TestCluster::start(1, 0);
     registry.kill_dev();
-    let Some(disk) = SmallDisk::of(&registry, 1) else { return };
-    registry.start_by_hand(1);
+    let Some(disk) = SmallDisk::mount(&registry, 1) else { return };
+    registry.start_node(1);
     let mut session = registry.session(1, "alpha");
     assert_eq!(session.create("before.example").unwrap().code, 1000);
     disk.fill();
@@ -59,14 +59,14 @@ fn a_full_disk_stops_acknowledging_and_recovers_without_help() {
     assert!(refused.code == 2400 && refused.xml.contains("disk is full"), "{}", refused.xml);
     assert!(whois(registry.at(1, 7043), "before.example").unwrap().contains("Domain Name: before.example"));
     assert_eq!(das(registry.at(1, 7044), &["before.example".into()]).unwrap(), ["registered"]);
-    disk.make_room();
+    disk.free_space();
     wait_until("readiness", &registry, || readiness(&registry, 1) == "ready\n");
     assert_eq!(registry.session(1, "beta").create("after.example").unwrap().code, 1000);
     // Everything that was acknowledged still exists, even after a restart.
     for restarted in [false, true] {
         if restarted {
             registry.kill(1);
-            registry.start_by_hand(1);
+            registry.start_node(1);
         }
         let names: Vec<String> =
             created.iter().cloned().chain(["before.example".into(), "after.example".into()]).collect();
@@ -77,11 +77,11 @@ fn a_full_disk_stops_acknowledging_and_recovers_without_help() {
 
 #[test]
 fn a_leader_with_a_full_disk_hands_over_and_catches_up_later() {
-    let mut registry = Registry::start(3, 0);
+    let mut registry = TestCluster::start(3, 0);
     let full = 2;
     registry.kill(full);
-    let Some(disk) = SmallDisk::of(&registry, full) else { return };
-    registry.start_by_hand(full);
+    let Some(disk) = SmallDisk::mount(&registry, full) else { return };
+    registry.start_node(full);
     wait_until("leadership", &registry, || {
         registry.admin(1, &["cluster", "transfer-leader", "--to", "2"]).0 && registry.leader() == full
     });
@@ -101,7 +101,7 @@ fn a_leader_with_a_full_disk_hands_over_and_catches_up_later() {
         created.push(name);
     }
     assert_eq!(das(registry.at(full, 7044), &["example.test".into()]).unwrap(), ["registered"]);
-    disk.make_room();
+    disk.free_space();
     wait_until("readiness", &registry, || readiness(&registry, full) == "ready\n");
     let (equal, said) = registry.equal_members(1);
     assert_eq!(equal, 3, "{said}");
@@ -110,7 +110,7 @@ fn a_leader_with_a_full_disk_hands_over_and_catches_up_later() {
 }
 
 /// Creates names at node 1 while another node takes over from `full`. Returns them.
-fn until_another_leads(registry: &Registry, full: u64) -> Vec<String> {
+fn until_another_leads(registry: &TestCluster, full: u64) -> Vec<String> {
     let (mut created, mut n) = (Vec::new(), 0);
     let mut session = registry.session(1, "alpha");
     wait_until("another leader", registry, || {

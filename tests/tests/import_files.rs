@@ -1,19 +1,19 @@
-//! Imports files as people and other registries write them, with the real programs.
+//! Imports files as written by hand and by other registries, with the real programs.
 
 use std::{fs, path::Path};
 use tempfile::TempDir;
-use tests::process::{Registry, shared};
+use tests::test_cluster::{TestCluster, shared};
 
 /// The output of a command, which must end as expected.
 #[track_caller]
-fn admin(registry: &Registry, succeeds: bool, arguments: &[&str]) -> String {
+fn admin(registry: &TestCluster, succeeds: bool, arguments: &[&str]) -> String {
     let (has_succeeded, output) = registry.admin(1, arguments);
     assert_eq!(has_succeeded, succeeds, "{arguments:?}\n{output}");
     output
 }
 
 /// Does the dry run, the import and the comparison. Returns the output of the dry run.
-fn import(registry: &Registry, files: &Path, number: usize) -> String {
+fn import(registry: &TestCluster, files: &Path, number: usize) -> String {
     let files = files.to_str().unwrap();
     // it fails if registrars are missing
     let (_, dry_run) = registry.admin(1, &["import", "try", files]);
@@ -87,9 +87,9 @@ const REFUSED: [(&str, &str); 6] = [
 ];
 
 #[test]
-fn files_come_as_they_are_meant_or_are_refused_with_the_cause() {
+fn files_are_imported_or_refused_with_the_cause() {
     let Some(inputs) = shared("data/inputs/import") else { return };
-    let registry = Registry::start_still(1, "2026-12-26T00:00:00Z");
+    let registry = TestCluster::start_with_fixed_clock(1, "2026-12-26T00:00:00Z");
     for (files, expected) in REFUSED {
         let files = inputs.join(files);
         for step in [&["try"][..], &["run", "--reason", "test"], &["compare", "--reason", "test"]] {

@@ -1,4 +1,4 @@
-//! Mail to holders, through a real mail server: each mail arrives once, also while leaders are killed; the link in it does
+//! Mail to registrants, through a real mail server: each mail arrives once, also while leaders are killed; the link in it does
 //! what the page says; and no address or link is in any log.
 
 use crate::mail_faults::{START, admin, mail_to};
@@ -9,12 +9,12 @@ use std::{
     time::{Duration, Instant},
 };
 use tests::{
-    mail_server::{MailServer, PAGES, header},
-    process::Registry,
+    mail_server::{LINK_BASE, MailServer, header},
+    test_cluster::TestCluster,
 };
 
-const LIMIT: Duration = Duration::from_secs(60);
-/// Every new holder has to confirm its e-mail address.
+const TIMEOUT: Duration = Duration::from_secs(60);
+/// Every new registrant has to confirm its e-mail address.
 pub const POLICY: [(&str, &str); 3] = [
     ("contacts", "[]"),
     ("verify", "[{ level = \"low\", from = 0, want = [\"email\"], names = \"in\" }]"),
@@ -22,7 +22,7 @@ pub const POLICY: [(&str, &str); 3] = [
 ];
 
 /// Creates a contact with this e-mail address, and a name that it holds.
-pub fn create(registry: &Registry, node: u64, name: &str, email: &str) {
+pub fn create(registry: &TestCluster, node: u64, name: &str, email: &str) {
     let mut session = registry.session(node, "alpha");
     let contact = "xmlns:contact=\"urn:ietf:params:xml:ns:contact-1.0\"";
     let answer = session.command(&format!(
@@ -43,7 +43,7 @@ pub fn create(registry: &Registry, node: u64, name: &str, email: &str) {
 }
 
 /// Opens a page of the panel as a browser without scripts and cookies. Returns its status and text.
-pub fn page(registry: &Registry, node: u64, path: &str, form: Option<&str>) -> (String, String) {
+pub fn page(registry: &TestCluster, node: u64, path: &str, form: Option<&str>) -> (String, String) {
     let mut curl = Command::new("curl");
     curl.args(["-sk", "-w", "\n%{http_code}", "-D", "-", "-H", "sec-fetch-site: same-origin"]);
     if let Some(form) = form {
@@ -56,14 +56,14 @@ pub fn page(registry: &Registry, node: u64, path: &str, form: Option<&str>) -> (
 }
 
 pub fn link(mail: &str) -> String {
-    let links: Vec<&str> = mail.lines().filter_map(|line| line.strip_prefix(PAGES)).collect();
+    let links: Vec<&str> = mail.lines().filter_map(|line| line.strip_prefix(LINK_BASE)).collect();
     assert_eq!((links.len(), mail.matches("://").count()), (1, 1), "one link: {mail}");
     links[0].to_owned()
 }
 
 #[test]
 fn each_mail_arrives_once_while_leaders_are_killed() {
-    let mut registry = Registry::start(3, 0);
+    let mut registry = TestCluster::start(3, 0);
     let Some(mut server) = MailServer::serve(&mut registry) else { return };
     registry.set_policy("test", &POLICY);
 
@@ -79,13 +79,13 @@ fn each_mail_arrives_once_while_leaders_are_killed() {
         if n == 3 || n == 8 {
             registry.kill(node);
             registry.leader();
-            registry.start_by_hand(node);
+            registry.start_node(node);
         }
     }
     server.open();
     let (done, said) = registry.admin(1, &["mail", "retry"]);
     assert!(done, "{said}");
-    let until = Instant::now() + LIMIT;
+    let until = Instant::now() + TIMEOUT;
     let arrived = || server.mails().iter().map(|mail| header(mail, "To").to_owned()).collect::<BTreeSet<_>>();
     while arrived().len() < names.len() {
         assert!(Instant::now() < until, "{:?} {}", arrived(), registry.admin(1, &["mail", "status"]).1);
@@ -131,7 +131,7 @@ fn each_mail_arrives_once_while_leaders_are_killed() {
 
     // the server says at once that there is no such mailbox
     create(&registry, node, "name-gone", "gone@hidden.example");
-    let until = Instant::now() + LIMIT;
+    let until = Instant::now() + TIMEOUT;
     while !registry.admin(node, &["verification", "show", "h-name-gone", "--json"]).1.contains("\"false\"") {
         assert!(Instant::now() < until, "{}", registry.admin(node, &["mail", "status"]).1);
         sleep(Duration::from_millis(100));
@@ -145,7 +145,7 @@ fn each_mail_arrives_once_while_leaders_are_killed() {
 
 #[test]
 fn each_reminder_of_a_disclosure_request_says_how_much_time_is_left() {
-    let mut registry = Registry::start_still(1, START);
+    let mut registry = TestCluster::start_with_fixed_clock(1, START);
     let Some(server) = MailServer::start(registry.ports.offset + 925) else { return };
     MailServer::configure(&mut registry, server.port, "staff = \"staff@registry.example\"\n");
     let form = "domain=example.test&ground=rights&why=A+trademark&name=Rita&email=rita%40rights.example&wants-name=yes";

@@ -2,16 +2,19 @@
 //! condition holds meanwhile, the job recovers by itself, and no mail is lost.
 
 use crate::{
-    jobs::jobs_at,
-    kit::{self, Kit},
+    background_jobs::jobs_at,
+    fixture::{self, Fixture},
     mail::{POLICY, create},
 };
-use ::mail::{Queue, Server, Settings, Tls};
+use ::mail::{MailDispatcher, MailSettings, SmtpServer, SmtpTls};
 use registry::{
-    Actor, Backend, Freshness, Outcome, Solo, SvTrid, SvTrids, Timestamp, Unavailable, Verb,
+    Actor, Backend, Command, Freshness, Outcome, Standalone, SvTrid, SvTridGenerator, Timestamp, Unavailable,
     domain::DomainCreate,
-    outbox::{self, Fate, MailDone},
-    tld::{AskedOn, DataModel, Level, Meanwhile, Policy},
+    mail::{
+        outbox,
+        outbox::{DeliveryResult, MailDone},
+    },
+    tld::{DataModel, PendingState, Policy, VerificationLevel, VerifyOn},
     verification::Claim,
 };
 use std::{
@@ -26,16 +29,16 @@ use std::{
     time::{Duration, Instant},
 };
 use tests::{
-    fault_proxy::{FaultProxy, Mode},
-    mail_server::{MailServer, PAGES, header},
-    process::{Ports, Registry},
+    fault_proxy::{FaultProxy, ProxyMode},
+    mail_server::{LINK_BASE, MailServer, header},
+    test_cluster::{PortRange, TestCluster},
 };
 
-const LIMIT: Duration = Duration::from_secs(90);
+const TIMEOUT: Duration = Duration::from_secs(90);
 pub const START: &str = "2027-03-01T12:00:00Z";
 const SERVICE_LINK: &str = "https://verify.example/start/4711";
 
-pub fn admin(registry: &Registry, arguments: &[&str]) -> String {
+pub fn admin(registry: &TestCluster, arguments: &[&str]) -> String {
     let (done, output) = registry.admin(1, arguments);
     assert!(done, "{arguments:?}: {output}");
     output
@@ -43,7 +46,7 @@ pub fn admin(registry: &Registry, arguments: &[&str]) -> String {
 
 /// Waits for the first mail to an address. `meanwhile` runs about once a second.
 pub fn mail_to(server: &MailServer, address: &str, meanwhile: impl Fn()) -> String {
-    let until = Instant::now() + LIMIT;
+    let until = Instant::now() + TIMEOUT;
     for round in 1.. {
         let is_wanted = |mail: &String| mail.contains(&format!("Envelope-to: {address}\n"));
         if let Some(mail) = server.mails().into_iter().find(is_wanted) {
@@ -58,14 +61,14 @@ pub fn mail_to(server: &MailServer, address: &str, meanwhile: impl Fn()) -> Stri
     unreachable!()
 }
 
-fn last_error(registry: &Registry, job: &str) -> String {
+fn last_error(registry: &TestCluster, job: &str) -> String {
     let found = jobs_at(registry, 1).into_iter().find(|own| own["name"] == job).unwrap();
     found["last_error"].as_str().unwrap_or_else(|| panic!("{found}")).to_owned()
 }
 
 #[test]
 fn mail_recovers_from_each_fault_of_the_mail_server() {
-    let mut registry = Registry::start_still(1, START);
+    let mut registry = TestCluster::start_with_fixed_clock(1, START);
     let Some(server) = MailServer::start(registry.ports.offset + 925) else { return };
     let proxy = FaultProxy::start(([127, 0, 0, 1], server.port).into());
     registry.speedup = "mail=100";
@@ -73,9 +76,9 @@ fn mail_recovers_from_each_fault_of_the_mail_server() {
     registry.set_policy("test", &POLICY);
     // `250 OK` is Exim's answer to MAIL FROM, so the last fault hits the answer to RCPT TO.
     for (name, mode, error) in [
-        ("refused", Mode::Refuse, "connecting"),
-        ("silent", Mode::Silent, "did not answer"),
-        ("stalled", Mode::StallAfter("250 OK\r\n"), "RCPT TO failed: no answer in time"),
+        ("refused", ProxyMode::Refuse, "connecting"),
+        ("silent", ProxyMode::Silent, "did not answer"),
+        ("stalled", ProxyMode::StallAfter("250 OK\r\n"), "RCPT TO failed: no answer in time"),
     ] {
         let address = format!("{name}@holder.example");
         proxy.set(mode);
@@ -86,7 +89,7 @@ fn mail_recovers_from_each_fault_of_the_mail_server() {
         assert!(!last_error(&registry, "mail").is_empty());
         assert!(server.mails().iter().all(|mail| !mail.contains(&address)), "{name}");
 
-        proxy.set(Mode::Pass);
+        proxy.set(ProxyMode::Pass);
         // A mail that was set aside is due again after some minutes.
         mail_to(&server, &address, || drop(admin(&registry, &["clock", "advance", "1h"])));
         registry.wait_not_overdue(1, "mail");
@@ -116,7 +119,7 @@ fn verification_service() -> SocketAddr {
 
 #[test]
 fn verification_recovers_from_each_fault_of_the_service() {
-    let mut registry = Registry::start_still(1, START);
+    let mut registry = TestCluster::start_with_fixed_clock(1, START);
     let Some(server) = MailServer::start(registry.ports.offset + 925) else { return };
     let proxy = FaultProxy::start(verification_service());
     fs::write(registry.data_dir.join("service.secret"), "secret\n").unwrap();
@@ -125,9 +128,11 @@ fn verification_recovers_from_each_fault_of_the_service() {
     MailServer::configure(&mut registry, server.port, &service);
     let verify = "[{ level = \"low\", from = 0, want = [\"email\", \"name\"], names = \"in\" }]";
     registry.set_policy("test", &[POLICY[0], ("verify", verify), POLICY[2]]);
-    for (name, mode) in
-        [("refused", Mode::Refuse), ("silent", Mode::Silent), ("stalled", Mode::StallAfter("\r\n\r\n"))]
-    {
+    for (name, mode) in [
+        ("refused", ProxyMode::Refuse),
+        ("silent", ProxyMode::Silent),
+        ("stalled", ProxyMode::StallAfter("\r\n\r\n")),
+    ] {
         let address = format!("{name}@holder.example");
         proxy.set(mode);
         create(&registry, 1, name, &address);
@@ -136,9 +141,9 @@ fn verification_recovers_from_each_fault_of_the_service() {
         assert_eq!(registry.overdue_jobs(1), ["verification"], "other mail goes on");
         let error = last_error(&registry, "verification");
         assert!(error.contains(&proxy.at.to_string()), "{error}");
-        assert!(mode == Mode::Refuse || error.ends_with("no answer in time"), "{error}");
+        assert!(mode == ProxyMode::Refuse || error.ends_with("no answer in time"), "{error}");
 
-        proxy.set(Mode::Pass);
+        proxy.set(ProxyMode::Pass);
         registry.wait_not_overdue(1, "verification");
         let mail = mail_to(&server, &address, || {
             if registry.metric(1, "namingo_mail_refused") > 0.0 {
@@ -151,36 +156,50 @@ fn verification_recovers_from_each_fault_of_the_service() {
 }
 
 /// Registers a domain whose registrant has to confirm this address.
-fn register(kit: &Kit, name: &str) {
-    let data = registry::contact::ContactData { email: format!("{name}@example.com"), ..kit::person() };
-    kit.done(&kit::ALPHA, kit::create_contact(kit::contact_of(name, &data)));
-    let domain = DomainCreate { registrant: Some(name.into()), ..kit::domain(&format!("{name}.test")) };
-    kit.done(&kit::ALPHA, kit::create(domain));
+fn register(fixture: &Fixture, name: &str) {
+    let data =
+        registry::contact::ContactData { email: format!("{name}@example.com"), ..fixture::contact_data() };
+    fixture.done(&fixture::ALPHA, fixture::create_contact(fixture::contact_of(name, &data)));
+    let domain = DomainCreate { registrant: Some(name.into()), ..fixture::domain(&format!("{name}.test")) };
+    fixture.done(&fixture::ALPHA, fixture::create(domain));
 }
 
-fn verifying_registry() -> Kit {
-    let kit = Kit::new();
-    let level = Level { level: "low".into(), from: 0, want: [Claim::Email].into(), names: Meanwhile::In };
-    let (verify, verify_on) = (vec![level], [AskedOn::Create].into());
+fn verifying_registry() -> Fixture {
+    let fixture = Fixture::new();
+    let level = VerificationLevel {
+        level: "low".into(),
+        from: 0,
+        want: [Claim::Email].into(),
+        names: PendingState::In,
+    };
+    let (verify, verify_on) = (vec![level], [VerifyOn::Create].into());
     let policy = Policy { data: DataModel::Maximum, verify, verify_on, ..Policy::default() };
-    kit.done(&kit::operator(), kit::set_policy(&kit, "test", policy));
-    kit
+    fixture.done(&fixture::operator(), fixture::set_policy(&fixture, "test", policy));
+    fixture
 }
 
 /// Runs the mail queue until the runtime is dropped.
-fn run_queue(backend: impl Backend, exim: &MailServer) -> (tokio::runtime::Runtime, job::Frame) {
+fn run_queue(backend: impl Backend, exim: &MailServer) -> (tokio::runtime::Runtime, job::JobRegistry) {
     let (host, own_name) = ("127.0.0.1".into(), String::new());
-    let server = Server { host, port: exim.port, tls: Tls::None, login: None, own_name, speedup: 1 };
-    let settings = Settings::new(server, ("noreply@registry.example", None), None, PAGES.into()).unwrap();
-    let (keys, svtrids) = (Arc::new(kit::keys()), Arc::new(SvTrids::new(2, 7)));
-    let (runtime, frame) = (tokio::runtime::Runtime::new().unwrap(), job::Frame::default());
-    runtime.spawn(Queue { backend, keys, svtrids, settings }.run(frame.clone(), || true));
+    let server = SmtpServer {
+        host,
+        port: exim.port,
+        tls: SmtpTls::None,
+        login: None,
+        helo_name: own_name,
+        speedup: 1,
+    };
+    let settings =
+        MailSettings::new(server, ("noreply@registry.example", None), None, LINK_BASE.into()).unwrap();
+    let (keys, svtrids) = (Arc::new(fixture::keys()), Arc::new(SvTridGenerator::new(2, 7)));
+    let (runtime, frame) = (tokio::runtime::Runtime::new().unwrap(), job::JobRegistry::default());
+    runtime.spawn(MailDispatcher { backend, keys, svtrids, settings }.run(frame.clone(), || true));
     (runtime, frame)
 }
 
 /// Interrupts the run that submits the first command, as its deadline would if the leader could not commit.
 #[derive(Clone)]
-struct InterruptsOnce(Solo, Arc<AtomicBool>);
+struct InterruptsOnce(Standalone, Arc<AtomicBool>);
 
 impl Backend for InterruptsOnce {
     fn now(&self) -> Timestamp {
@@ -191,49 +210,52 @@ impl Backend for InterruptsOnce {
         Backend::view(&self.0, freshness).await
     }
 
-    async fn submit(&self, verb: Verb, by: Actor, svtrid: SvTrid) -> Result<Outcome, Unavailable> {
+    async fn submit(&self, command: Command, by: Actor, svtrid: SvTrid) -> Result<Outcome, Unavailable> {
         assert!(self.1.swap(true, Ordering::AcqRel), "this run is interrupted on purpose");
-        Backend::submit(&self.0, verb, by, svtrid).await
+        Backend::submit(&self.0, command, by, svtrid).await
     }
 }
 
 #[test]
 fn a_mail_is_not_sent_again_after_its_run_was_interrupted() {
-    let ports = Ports::take();
+    let ports = PortRange::take();
     let Some(exim) = MailServer::start(ports.offset + 925) else { return };
-    let kit = verifying_registry();
-    register(&kit, "first");
-    register(&kit, "second");
-    let (_runtime, frame) = run_queue(InterruptsOnce(kit.solo.clone(), Arc::default()), &exim);
+    let fixture = verifying_registry();
+    register(&fixture, "first");
+    register(&fixture, "second");
+    let (_runtime, frame) = run_queue(InterruptsOnce(fixture.backend.clone(), Arc::default()), &exim);
     mail_to(&exim, "second@example.com", || ());
     assert_eq!((exim.mails().len(), frame.status()[0].total_failures), (2, 1));
 }
 
 #[test]
 fn neither_one_recipient_nor_ten_thousand_refused_mails_block_the_queue() {
-    let ports = Ports::take();
+    let ports = PortRange::take();
     let Some(exim) = MailServer::start(ports.offset + 925) else { return };
-    let kit = verifying_registry();
+    let fixture = verifying_registry();
     let refuse = |mail| {
-        let fate = Fate::Refused { error: "450".into() };
-        kit.done(&Actor::System, Verb::MailDone(MailDone { mail, fate, tries: None, service: None }));
+        let fate = DeliveryResult::Refused { error: "450".into() };
+        fixture.done(
+            &Actor::System,
+            Command::MailDone(MailDone { mail, result: fate, tries: None, provider_responded: None }),
+        );
     };
     (0..10_000).for_each(|event| refuse((0, 0, event)));
-    register(&kit, "refused-once");
-    refuse(outbox::next_in_journal(&kit.view(), (1, 0, 0)).unwrap().unwrap().key);
-    kit.pass(6 * 60_000);
+    register(&fixture, "refused-once");
+    refuse(outbox::next_in_journal(&fixture.view(), (1, 0, 0)).unwrap().unwrap().key);
+    fixture.advance(6 * 60_000);
     for name in ["closing", "busy", "welcome"] {
-        register(&kit, name);
+        register(&fixture, name);
     }
 
-    let (_runtime, frame) = run_queue(kit.solo.clone(), &exim);
+    let (_runtime, frame) = run_queue(fixture.backend.clone(), &exim);
 
     assert!(header(&mail_to(&exim, "welcome@example.com", || ()), "Subject").contains("welcome.test"));
     mail_to(&exim, "refused-once@example.com", || ());
-    let (waiting, _) = outbox::due(&kit.view(), kit.now().plus_ms(3_600_000), (1, 0, 0)).unwrap();
-    let errors = waiting
-        .iter()
-        .filter_map(|mail| storage::Read::get(&kit.view(), &registry::tables::OUTBOX, &mail.key).unwrap());
+    let (waiting, _) = outbox::due(&fixture.view(), fixture.now().plus_ms(3_600_000), (1, 0, 0)).unwrap();
+    let errors = waiting.iter().filter_map(|mail| {
+        storage::Read::get(&fixture.view(), &registry::engine::tables::OUTBOX, &mail.key).unwrap()
+    });
     let errors: Vec<String> = errors.map(|mail| mail.error.into()).filter(|error| error != "450").collect();
     assert_eq!(errors, ["RCPT TO was refused: 421 4.7.0", "RCPT TO was refused: 451 4.2.1"]);
     assert_eq!(frame.status()[0].total_failures, 0);

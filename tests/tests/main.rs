@@ -2,57 +2,57 @@
 
 #![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
 
-mod access;
 mod alerts;
+mod architecture;
+mod background_jobs;
 mod backups;
 mod bounces;
+mod cleared_contact_fields;
 mod clients;
-mod clock;
+mod clock_skew;
 mod cluster;
 mod contact_copies;
 mod crash;
+mod debian_package;
+mod dev_command_hints;
+mod dns_secondaries;
 mod docs;
-mod emptied;
+mod documented_limits;
+mod epp_transcripts;
+mod frozen_clock;
 mod full_disk;
-mod hints;
-mod identity;
+mod icann_rst;
+mod import_export;
 mod import_files;
 mod imports;
 mod interfaces;
-mod jobs;
-mod limits;
-mod long_lists;
-mod lost_leader;
+mod keys_and_credentials;
+mod large_premium_list;
+mod leader_loss;
 mod mail;
 mod mail_faults;
 mod metrics;
-mod moving;
-mod names;
-mod node;
-mod package;
+mod node_replacement;
+mod node_startup;
+mod otlp_traces;
+mod overload;
 mod panel;
-mod peers;
-mod people;
-mod pressure;
-mod rst;
-mod sealing;
+mod peer_connections;
+mod readme_commands;
+mod real_labels;
+mod registrar_access;
+mod runbooks;
+mod scenarios_over_epp;
 mod sources;
-mod still_clock;
-mod stories;
-mod tour;
-mod traces;
-mod transcripts;
 mod upgrade;
-mod walls;
-mod worst_day;
-mod zones;
+mod users;
 
 // Shared with the tests of the rules.
 #[allow(dead_code, reason = "the tests of the rules use the rest")]
-#[path = "../../registry/tests/rules/kit.rs"]
-mod kit;
+#[path = "../../registry/tests/rules/fixture.rs"]
+mod fixture;
+#[path = "../../registry/tests/rules/scenario_file.rs"]
+mod scenario_file;
 #[allow(dead_code, reason = "the tests of the rules use the rest")]
-#[path = "../../registry/tests/rules/player/mod.rs"]
-mod player;
-#[path = "../../registry/tests/rules/story.rs"]
-mod story;
+#[path = "../../registry/tests/rules/scenario_runner/mod.rs"]
+mod scenario_runner;

@@ -7,7 +7,7 @@ use std::{
     thread::sleep,
     time::{Duration, Instant},
 };
-use tests::process::{Registry, das, http, whois};
+use tests::test_cluster::{TestCluster, das, http, whois};
 
 /// None of these may appear in metrics or logs after a session.
 const SECRETS: [&str; 9] = [
@@ -22,14 +22,14 @@ const SECRETS: [&str; 9] = [
     "+358.407777777",
 ];
 
-fn exposition(registry: &Registry) -> String {
+fn exposition(registry: &TestCluster) -> String {
     let (status, text) = http(registry.at(1, 7090), "GET", "/metrics").unwrap();
     assert_eq!(status, 200, "{text}");
     text
 }
 
 /// Uses every command that involves secrets, and everything that is counted.
-fn use_it(registry: &Registry) -> Vec<(String, String)> {
+fn generate_traffic(registry: &TestCluster) -> Vec<(String, String)> {
     let mut session = tests::epp::Session::open(registry.at(1, 7700));
     assert_eq!(session.try_login("alpha", "Wrong-Pass-77").unwrap().code, 2200);
     session.login("alpha", "alpha-secret");
@@ -93,10 +93,10 @@ fn use_it(registry: &Registry) -> Vec<(String, String)> {
 }
 
 #[test]
-fn metrics_and_logs_tell_what_happened_and_nothing_personal() {
+fn metrics_and_logs_contain_no_personal_data() {
     // Log as much as possible, including consensus.
-    let mut registry = Registry::start_logging(1, 0, "debug");
-    let answered = use_it(&registry);
+    let mut registry = TestCluster::start_logging(1, 0, "debug");
+    let answered = generate_traffic(&registry);
     let metrics = exposition(&registry);
     // Stop the node first, because a separate thread writes the log and may still have lines.
     assert!(registry.stop(), "{}", registry.log());
@@ -109,21 +109,21 @@ fn metrics_and_logs_tell_what_happened_and_nothing_personal() {
         let told = log.lines().find(|line| line.contains(secret));
         assert!(told.is_none(), "{secret} in the log: {}", told.unwrap_or_default());
     }
-    for (verb, svtrid) in answered {
+    for (command, svtrid) in answered {
         let line =
             log.lines().find(|line| line.contains("answered") && line.contains(&format!("svtrid={svtrid} ")));
-        let line = line.unwrap_or_else(|| panic!("{svtrid} ({verb}) is not in the log:\n{log}"));
-        assert!(line.contains(&format!("verb=\"{verb}\"")), "{line}");
+        let line = line.unwrap_or_else(|| panic!("{svtrid} ({command}) is not in the log:\n{log}"));
+        assert!(line.contains(&format!("verb=\"{command}\"")), "{line}");
         // By default, writes and wrong authInfos are logged, but not other reads.
-        let quiet = verb.ends_with("info") && !line.contains("authinfo_wrong");
+        let quiet = command.ends_with("info") && !line.contains("authinfo_wrong");
         assert!(line.contains(if quiet { " DEBUG " } else { " INFO " }), "{line}");
     }
 }
 
 #[test]
 fn metrics_have_the_promised_names_and_labels() {
-    let registry = Registry::start(1, 0);
-    use_it(&registry);
+    let registry = TestCluster::start(1, 0);
+    generate_traffic(&registry);
     let metrics = exposition(&registry);
     for sample in [
         "namingo_ready 1",
@@ -171,8 +171,8 @@ fn metrics_have_the_promised_names_and_labels() {
 }
 
 #[test]
-fn the_domains_of_each_zone_are_counted() {
-    let registry = Registry::start(1, 0);
+fn counts_domains_per_tld() {
+    let registry = TestCluster::start(1, 0);
     let mut session = registry.session(1, "alpha");
     for n in 0..3 {
         assert_eq!(session.create(&format!("counted{n}.example")).unwrap().code, 1000);
@@ -196,9 +196,9 @@ fn labels(line: &str) -> Vec<&str> {
 }
 
 #[test]
-fn promtool_has_nothing_to_say() {
-    let registry = Registry::start(1, 0);
-    use_it(&registry);
+fn promtool_accepts_metrics() {
+    let registry = TestCluster::start(1, 0);
+    generate_traffic(&registry);
     let metrics = exposition(&registry);
     let promtool = Command::new("promtool")
         .args(["check", "metrics"])
@@ -218,7 +218,7 @@ fn promtool_has_nothing_to_say() {
 
 #[test]
 fn the_status_port_serves_three_pages_and_no_more() {
-    let registry = Registry::start(1, 0);
+    let registry = TestCluster::start(1, 0);
     let at = registry.at(1, 7090);
     assert_eq!(http(at, "GET", "/healthz").unwrap(), (200, "alive\n".to_owned()));
     assert_eq!(http(at, "GET", "/readyz").unwrap(), (200, "ready\n".to_owned()));

@@ -1,10 +1,10 @@
 //! Tests the `NAMINGO_` variables, and the list of roles in the help.
 
-use crate::{program::Ran, support::Node};
-use registry::person::Role;
+use crate::{runner::RunOutput, support::Node};
+use registry::auth::Role;
 use std::process::Command;
 
-async fn run(variables: &[(&str, &str)], arguments: &str) -> Ran {
+async fn run(variables: &[(&str, &str)], arguments: &str) -> RunOutput {
     let mut command = Command::new(env!("CARGO_BIN_EXE_namingo-admin"));
     command.current_dir("/").env_clear().envs(variables.iter().copied()).args(arguments.split(' '));
     tokio::task::spawn_blocking(move || command.output().unwrap().into()).await.unwrap()
@@ -40,8 +40,12 @@ async fn variables_choose_the_node_and_flags_win() {
         (&remote[..], "--node 1 tld list", 0, ""),
         (&remote[..], local.as_str(), 0, ""),
     ] {
-        let ran = run(variables, arguments).await;
-        assert!(ran.status == status && ran.err.contains(error), "{variables:?} {arguments}: {}", ran.err);
+        let output = run(variables, arguments).await;
+        assert!(
+            output.status == status && output.err.contains(error),
+            "{variables:?} {arguments}: {}",
+            output.err
+        );
     }
 }
 
@@ -53,5 +57,5 @@ async fn the_help_names_the_variables_and_every_role() {
     }
     let help = run(&[], "person add --help").await.out;
     let (_, roles) = help.split_once("Roles of the registry's people").unwrap();
-    assert!(Role::ALL.iter().all(|role| roles.contains(role.word())) && roles.contains("desk"), "{help}");
+    assert!(Role::ALL.iter().all(|role| roles.contains(role.as_str())) && roles.contains("desk"), "{help}");
 }

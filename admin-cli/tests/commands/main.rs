@@ -2,25 +2,30 @@
 
 #![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
 
+mod billing;
 mod domain;
 mod environment;
-mod files;
-mod long_lists;
-mod money;
+mod escaping;
+mod input_files;
 mod policy;
+mod policy_list_limits;
 mod prices;
-mod program;
+mod runner;
+mod spreadsheets;
 #[path = "../../../protocols/admin/tests/support/mod.rs"]
 mod support;
-mod tables;
-mod text;
 mod zone;
 
 use admin::TlsSocket;
-use cluster::{Bundle, ClusterFile, Credentials, layout};
-use program::{ask, done, run, svtrid};
+use cluster::{ClusterFile, NodeBundle, TlsCredentials, paths};
 use rcgen::{CertificateParams, KeyPair, date_time_ymd};
-use registry::{Actor, SvTrid, Verb, keys, password, person::Role, registrar};
+use registry::{
+    Actor, Command, SvTrid,
+    auth::Role,
+    crypto::{keys, password},
+    registrar,
+};
+use runner::{run, run_ok, run_on, svtrid};
 use std::{
     fs,
     path::{Path, PathBuf},
@@ -28,148 +33,164 @@ use std::{
 use support::{KEYS, Node, secret_of};
 
 #[tokio::test]
-async fn zones_and_their_names() {
+async fn creates_tlds_and_reserves_labels() {
     let node = Node::start().await;
-    let out = done(&node, &["tld", "create", "example", "--minimum-data"]).await;
+    let out = run_ok(&node, &["tld", "create", "example", "--minimum-data"]).await;
     assert!(out.starts_with("the zone example is served (svTRID 1-"), "{out}");
-    done(&node, &["tld", "create", "co.test", "--require", "admin,tech"]).await;
-    let out = done(&node, &["tld", "list"]).await;
+    run_ok(&node, &["tld", "create", "co.test", "--require", "admin,tech"]).await;
+    let out = run_ok(&node, &["tld", "list"]).await;
     let lines: Vec<_> = out.lines().map(|line| line.split_whitespace().collect::<Vec<_>>()).collect();
     assert_eq!(lines[0], ["ZONE", "DATA", "REQUIRES", "RESERVED", "BLOCKED", "CREATED"]);
     assert_eq!(lines[1], ["co.test", "maximum", "admin,tech", "0", "0", "2027-01-15T08:00:00.000Z"]);
     assert_eq!(lines[2][..3], ["example", "minimum", "-"]);
 
     fs::write(node.data_dir().join("names.txt"), "# ours\nnic\n\n  www  \n").unwrap();
-    let out = done(&node, &["tld", "reserve", "example", "--file", "names.txt", "--note", "registry"]).await;
+    let out =
+        run_ok(&node, &["tld", "reserve", "example", "--file", "names.txt", "--note", "registry"]).await;
     assert_eq!(out, "2 names are reserved in example\n");
     let from_stdin = ["--data-dir", ".", "tld", "block", "example", "--file", "-"];
-    let ran = run(node.data_dir(), "bad\nworse\n", &from_stdin).await;
-    assert_eq!(ran.out, "2 names are blocked in example\n");
-    let ran = ask(&node, &["tld", "block", "example", "no_label"]).await;
-    assert_eq!(ran.status, 1);
+    let output = run(node.data_dir(), "bad\nworse\n", &from_stdin).await;
+    assert_eq!(output.out, "2 names are blocked in example\n");
+    let output = run_on(&node, &["tld", "block", "example", "no_label"]).await;
+    assert_eq!(output.status, 1);
     assert_eq!(
-        ran.out,
+        output.out,
         "0 names are blocked in example\nrefused: no_label: \"no_label\" is not a label of the zone (label_syntax)\n"
     );
-    let ran = ask(&node, &["tld", "block", "example", "www"]).await;
+    let output = run_on(&node, &["tld", "block", "example", "www"]).await;
     assert!(
-        ran.out.contains("www.example is reserved already; take that back first (marked)"),
+        output.out.contains("www.example is reserved already; take that back first (marked)"),
         "{}",
-        ran.out
+        output.out
     );
-    let ran = ask(&node, &["tld", "unblock", "example", "www"]).await;
-    assert!(ran.out.contains("www.example is not blocked (not_marked)"), "{}", ran.out);
-    let out = done(&node, &["tld", "unreserve", "example", "www"]).await;
+    let output = run_on(&node, &["tld", "unblock", "example", "www"]).await;
+    assert!(output.out.contains("www.example is not blocked (not_marked)"), "{}", output.out);
+    let out = run_ok(&node, &["tld", "unreserve", "example", "www"]).await;
     assert_eq!(out, "1 name is no longer reserved in example\n");
-    let ran = ask(&node, &["tld", "reserve", "nosuch", "a", "b"]).await;
-    assert_eq!((ran.status, ran.err.as_str()), (1, "namingo-admin: nosuch does not exist (not_found)\n"));
+    let output = run_on(&node, &["tld", "reserve", "nosuch", "a", "b"]).await;
+    assert_eq!(
+        (output.status, output.err.as_str()),
+        (1, "namingo-admin: nosuch does not exist (not_found)\n")
+    );
 
-    let out = done(&node, &["tld", "show", "example", "--names"]).await;
+    let out = run_ok(&node, &["tld", "show", "example", "--names"]).await;
     for expected in
         ["ROID suffix  EXAMPLE\n", "reserved     1\n", "blocked      2\n", "nic.example", "registry\n"]
     {
         assert!(out.contains(expected), "{out}");
     }
-    let out = done(&node, &["tld", "show", "example", "--names", "--json"]).await;
+    let out = run_ok(&node, &["tld", "show", "example", "--names", "--json"]).await;
     assert!(out.contains("\"blocked\": 2") && out.contains("\"label\": \"worse\""), "{out}");
 }
 
 #[tokio::test]
-async fn long_lists_are_sent_in_parts() {
+async fn long_lists_are_sent_in_batches() {
     let node = Node::start().await;
-    done(&node, &["tld", "create", "example", "--minimum-data"]).await;
+    run_ok(&node, &["tld", "create", "example", "--minimum-data"]).await;
     let labels: String = (0..1203).map(|i| format!("label-{i}\n")).collect();
     fs::write(node.data_dir().join("labels"), labels + "-\n").unwrap();
-    let ran = ask(&node, &["tld", "reserve", "example", "--file", "labels", "--json"]).await;
-    assert_eq!(ran.status, 1);
-    assert!(ran.out.contains("\"done\": 1203"), "{}", ran.out);
-    assert!(ran.out.contains("\"reason\": \"label_syntax\""), "{}", ran.out);
+    let output = run_on(&node, &["tld", "reserve", "example", "--file", "labels", "--json"]).await;
+    assert_eq!(output.status, 1);
+    assert!(output.out.contains("\"done\": 1203"), "{}", output.out);
+    assert!(output.out.contains("\"reason\": \"label_syntax\""), "{}", output.out);
 }
 
 #[tokio::test]
-async fn registrars_and_their_passwords() {
+async fn creates_registrars_and_sets_passwords() {
     let node = Node::start().await;
     let opens = |password: &str| {
-        let stored = registrar::by_handle(&node.solo.store().view(), "alpha").unwrap().unwrap().1.password;
+        let stored = registrar::by_handle(&node.backend.store().view(), "alpha").unwrap().unwrap().1.password;
         password::verify(&KEYS, "main", "alpha", &stored, password).unwrap()
     };
     let out =
-        done(&node, &["registrar", "create", "alpha", "--name", "Alpha Ltd", "--iana-id", "9995"]).await;
+        run_ok(&node, &["registrar", "create", "alpha", "--name", "Alpha Ltd", "--iana-id", "9995"]).await;
     let generated = out.split("password, shown only now: ").nth(1).unwrap().trim().to_owned();
     assert_eq!(generated.len(), 16);
     assert!(opens(&generated));
 
     let given = ["--data-dir", ".", "registrar", "set-password", "alpha", "--password-stdin"];
-    let ran = run(node.data_dir(), "from-stdin\n", &given).await;
-    assert!(ran.out.starts_with("registrar alpha has a new password (svTRID "), "{}{}", ran.out, ran.err);
-    assert!(!ran.out.contains("from-stdin") && opens("from-stdin"));
-    done(&node, &["registrar", "set-password", "alpha", "--password", "from-argv"]).await;
+    let output = run(node.data_dir(), "from-stdin\n", &given).await;
+    assert!(
+        output.out.starts_with("registrar alpha has a new password (svTRID "),
+        "{}{}",
+        output.out,
+        output.err
+    );
+    assert!(!output.out.contains("from-stdin") && opens("from-stdin"));
+    run_ok(&node, &["registrar", "set-password", "alpha", "--password", "from-argv"]).await;
     assert!(opens("from-argv"));
-    let ran = ask(&node, &["registrar", "set-password", "alpha", "--password", "short"]).await;
-    assert_eq!(ran.status, 1);
-    assert!(ran.err.contains("8 to 128 characters"), "{}", ran.err);
-    assert!(ran.err.ends_with("(password_unusable)\n"), "{}", ran.err);
-    let json = done(&node, &["registrar", "set-password", "alpha", "--json"]).await;
+    let output = run_on(&node, &["registrar", "set-password", "alpha", "--password", "short"]).await;
+    assert_eq!(output.status, 1);
+    assert!(output.err.contains("8 to 128 characters"), "{}", output.err);
+    assert!(output.err.ends_with("(password_unusable)\n"), "{}", output.err);
+    let json = run_ok(&node, &["registrar", "set-password", "alpha", "--json"]).await;
     assert!(json.contains("\"password\": \"") && json.contains("\"svtrid\": \"1-"), "{json}");
 
-    let out = done(&node, &["registrar", "show", "ALPHA"]).await;
+    let out = run_ok(&node, &["registrar", "show", "ALPHA"]).await;
     assert!(out.contains("name              Alpha Ltd\nIANA id           9995\n"), "{out}");
     assert!(out.contains("none is demanded"), "{out}");
-    let out = done(&node, &["registrar", "list"]).await;
+    let out = run_ok(&node, &["registrar", "list"]).await;
     assert!(out.lines().nth(1).unwrap().starts_with("alpha      9995     Alpha Ltd  -"), "{out}");
 
-    let ran = ask(&node, &["registrar", "show", "nobody", "--json"]).await;
-    assert_eq!((ran.status, ran.out.as_str()), (1, ""));
-    assert!(ran.err.contains("\"reason\": \"not_found\""), "{}", ran.err);
+    let output = run_on(&node, &["registrar", "show", "nobody", "--json"]).await;
+    assert_eq!((output.status, output.out.as_str()), (1, ""));
+    assert!(output.err.contains("\"reason\": \"not_found\""), "{}", output.err);
 }
 
 #[tokio::test]
-async fn domains_and_outcomes() {
+async fn creates_domains_and_finds_outcomes() {
     let node = Node::start().await;
-    done(&node, &["tld", "create", "example", "--minimum-data"]).await;
-    done(&node, &["registrar", "create", "alpha", "--name", "Alpha Ltd"]).await;
-    assert_eq!(done(&node, &["tld", "reserve", "example", "nic"]).await, "1 name is reserved in example\n");
+    run_ok(&node, &["tld", "create", "example", "--minimum-data"]).await;
+    run_ok(&node, &["registrar", "create", "alpha", "--name", "Alpha Ltd"]).await;
+    assert_eq!(run_ok(&node, &["tld", "reserve", "example", "nic"]).await, "1 name is reserved in example\n");
     let ds = "12345 13 2 49FD46E6C4B45C55D4AC49FD46E6C4B45C55D4AC49FD46E6C4B45C55D4ACD4AC";
     let create = ["domain", "create", "nic.example", "--registrar", "alpha", "--years", "10", "--ds", ds];
-    let out = done(&node, &create).await;
+    let out = run_ok(&node, &create).await;
     assert!(out.starts_with("nic.example is registered for alpha until 2037-01-15T08:00:00.000Z"), "{out}");
     let registered = svtrid(&out).to_owned();
 
-    let out = done(&node, &["domain", "show", "nic.example"]).await;
+    let out = run_ok(&node, &["domain", "show", "nic.example"]).await;
     for expected in ["status      inactive", "label is    reserved", "authInfo    unset", ds, "by alpha\n"] {
         assert!(out.contains(expected), "{out}");
     }
-    let out = done(&node, &["outcome", &registered]).await;
+    let out = run_ok(&node, &["outcome", &registered]).await;
     assert!(out.contains("outcome      done\ncommand      domain_create nic.example\n"), "{out}");
-    let ran = ask(&node, &["outcome", "9-0000000000000001-1"]).await;
-    assert_eq!(ran.status, 1);
+    let output = run_on(&node, &["outcome", "9-0000000000000001-1"]).await;
+    assert_eq!(output.status, 1);
     assert!(
-        ran.out.contains("is not a write, or was not carried out up to 2027-01-15T08:00:00.000Z"),
+        output.out.contains("is not a write, or was not carried out up to 2027-01-15T08:00:00.000Z"),
         "{}",
-        ran.out
+        output.out
     );
-    assert!(ran.out.contains("before 2027-01-15T07:59:00.000Z (60 s earlier)"), "{}", ran.out);
-    assert!(ran.out.contains("issued since 2027-01-08T08:00:00.000Z"), "{}", ran.out);
+    assert!(output.out.contains("before 2027-01-15T07:59:00.000Z (60 s earlier)"), "{}", output.out);
+    assert!(output.out.contains("issued since 2027-01-08T08:00:00.000Z"), "{}", output.out);
     for (since, looked) in [("1", "2027-01-14T08:00:00.000Z"), ("2027-01-02", "2027-01-02T00:00:00.000Z")] {
-        let ran = ask(&node, &["outcome", "9-0000000000000001-1", "--since", since]).await;
-        assert!(ran.status == 1 && ran.out.contains(&format!("issued since {looked}")), "{}", ran.out);
+        let output = run_on(&node, &["outcome", "9-0000000000000001-1", "--since", since]).await;
+        assert!(
+            output.status == 1 && output.out.contains(&format!("issued since {looked}")),
+            "{}",
+            output.out
+        );
     }
-    let ran = ask(&node, &["outcome", &registered, "--since", "yesterday"]).await;
-    assert!(ran.status == 2 && ran.err.contains("nor a number of days"), "{}", ran.err);
+    let output = run_on(&node, &["outcome", &registered, "--since", "yesterday"]).await;
+    assert!(output.status == 2 && output.err.contains("nor a number of days"), "{}", output.err);
 
-    let out = done(&node, &["journal", "--rows", "1"]).await;
+    let out = run_ok(&node, &["journal", "--rows", "1"]).await;
     assert!(out.lines().nth(1).unwrap().contains("operator (owner of node 1)"), "{out}");
     assert!(out.contains("domain_create nic.example"), "{out}");
-    let out = done(&node, &["tld", "reserve", "example", "nic", "free"]).await;
+    let out = run_ok(&node, &["tld", "reserve", "example", "nic", "free"]).await;
     assert_eq!(out, "2 names are reserved in example\nregistered, and stays so: nic.example\n");
-    let ran = ask(&node, &create).await;
-    assert_eq!((ran.status, ran.err.as_str()), (1, "namingo-admin: nic.example exists already (exists)\n"));
+    let output = run_on(&node, &create).await;
+    assert_eq!(
+        (output.status, output.err.as_str()),
+        (1, "namingo-admin: nic.example exists already (exists)\n")
+    );
 }
 
 #[tokio::test]
-async fn the_cluster() {
+async fn shows_the_cluster_status() {
     let node = Node::start().await;
-    let out = done(&node, &["cluster", "status"]).await;
+    let out = run_ok(&node, &["cluster", "status"]).await;
     let lines: Vec<_> = out.lines().collect();
     let first = "cluster example (00112233445566778899aabbccddeeff): node 1 leads in term 3";
     assert!(lines[0].starts_with(first), "{out}");
@@ -177,11 +198,11 @@ async fn the_cluster() {
     assert!(lines[3].starts_with("1*    voter  -        yes      1970-01-01T00:00:00.000Z  -"), "{out}");
     assert!(lines[4].starts_with("2     voter  -        no       -"), "{out}");
     assert!(out.contains("node 2: raft 127.0.0.2:7001"), "{out}");
-    assert_eq!(done(&node, &["cluster", "transfer-leader", "--to", "2"]).await, "node 2 leads\n");
-    assert_eq!(done(&node, &["cluster", "transfer-leader", "2"]).await, "node 2 leads\n");
-    let ran = ask(&node, &["cluster", "transfer-leader", "--to", "7"]).await;
+    assert_eq!(run_ok(&node, &["cluster", "transfer-leader", "--to", "2"]).await, "node 2 leads\n");
+    assert_eq!(run_ok(&node, &["cluster", "transfer-leader", "2"]).await, "node 2 leads\n");
+    let output = run_on(&node, &["cluster", "transfer-leader", "--to", "7"]).await;
     assert_eq!(
-        (ran.status, ran.err.as_str()),
+        (output.status, output.err.as_str()),
         (1, "namingo-admin: node 7 is not a voter (not_transferred)\n")
     );
 }
@@ -195,48 +216,49 @@ fn example() -> (tempfile::TempDir, PathBuf) {
 }
 
 #[tokio::test]
-async fn a_cluster_is_founded_and_reached_over_tls() {
+async fn a_cluster_is_bootstrapped_and_reached_over_tls() {
     let (dir, path) = example();
-    let ran = run(dir.path(), "", &["cluster", "init", "--config", "cluster.toml"]).await;
-    assert_eq!((ran.status, ran.err.as_str()), (0, ""), "{}", ran.out);
-    assert!(ran.out.contains("namingo-node run --config cluster.toml --id 3"), "{}", ran.out);
+    let output = run(dir.path(), "", &["cluster", "init", "--config", "cluster.toml"]).await;
+    assert_eq!((output.status, output.err.as_str()), (0, ""), "{}", output.out);
+    assert!(output.out.contains("namingo-node run --config cluster.toml --id 3"), "{}", output.out);
     let again = run(dir.path(), "", &["cluster", "init", "--json"]).await;
     assert_eq!(again.status, 1);
     assert!(again.err.contains("exists already and is never overwritten"), "{}", again.err);
 
     let file = ClusterFile::load(&path).unwrap();
-    let bundle = Bundle::load(&file.node_dir(1), 1).unwrap();
+    let bundle = NodeBundle::load(&file.node_dir(1), 1).unwrap();
     let node = Node::start().await;
-    let config = cluster::tls::server_config(&bundle).unwrap();
+    let config = cluster::pki::tls::server_config(&bundle).unwrap();
     let socket = TlsSocket::bind("127.0.0.1:0".parse().unwrap(), config).await.unwrap();
     let url = format!("https://{}", socket.address());
     node.serve_tls(socket);
-    let admin_dir = layout::admin_dir(&file.data_dir());
+    let admin_dir = paths::admin_dir(&file.data_dir());
     let files = ["admin.crt", "admin.key", "ca.crt"].map(|name| admin_dir.join(name));
-    let own = Credentials::load(&files[0], &files[1], &files[2]).unwrap();
-    node.appoint(cluster::OPERATOR, Role::Administrator, &own);
+    let own = TlsCredentials::load(&files[0], &files[1], &files[2]).unwrap();
+    node.add_user(cluster::OPERATOR, Role::Administrator, &own);
     let remote = ["--endpoint", &url, "--admin-cert-dir", admin_dir.to_str().unwrap()];
-    let ran = run(dir.path(), "", &[&["tld", "create", "test"], &remote[..]].concat()).await;
-    assert_eq!(ran.status, 0, "{}", ran.err);
-    let ran = run(dir.path(), "", &["tld", "list", "--data-dir", "data/cluster", "--endpoint", &url]).await;
-    assert!(ran.out.contains("test"), "{}{}", ran.out, ran.err);
+    let output = run(dir.path(), "", &[&["tld", "create", "test"], &remote[..]].concat()).await;
+    assert_eq!(output.status, 0, "{}", output.err);
+    let output =
+        run(dir.path(), "", &["tld", "list", "--data-dir", "data/cluster", "--endpoint", &url]).await;
+    assert!(output.out.contains("test"), "{}{}", output.out, output.err);
 
-    let ran = run(dir.path(), "", &["tld", "list", "--endpoint", &url]).await;
-    assert_eq!(ran.status, 2);
-    assert!(ran.err.contains("data/dev/admin/admin.key: is missing"), "{}", ran.err);
+    let output = run(dir.path(), "", &["tld", "list", "--endpoint", &url]).await;
+    assert_eq!(output.status, 2);
+    assert!(output.err.contains("data/dev/admin/admin.key: is missing"), "{}", output.err);
 }
 
 #[tokio::test]
-async fn what_is_wrong_here_is_said_here() {
+async fn local_errors_are_reported_without_a_node() {
     let dir = tempfile::tempdir().unwrap();
-    let ran = run(dir.path(), "", &["tld", "list"]).await;
-    assert_eq!(ran.status, 3);
+    let output = run(dir.path(), "", &["tld", "list"]).await;
+    assert_eq!(output.status, 3);
     let expected =
         "namingo-admin: cannot reach the node at ./data/dev/node-1/admin.sock: there is no such socket";
-    assert!(ran.err.starts_with(expected), "{}", ran.err);
-    let ran = run(dir.path(), "", &["tld", "list", "--node", "2", "--json"]).await;
-    assert_eq!(ran.status, 3);
-    assert!(ran.err.contains("\"reason\": \"unreachable\""), "{}", ran.err);
+    assert!(output.err.starts_with(expected), "{}", output.err);
+    let output = run(dir.path(), "", &["tld", "list", "--node", "2", "--json"]).await;
+    assert_eq!(output.status, 3);
+    assert!(output.err.contains("\"reason\": \"unreachable\""), "{}", output.err);
     for wrong in [
         &["tld"][..],
         &["tld", "reserve", "example"],
@@ -251,51 +273,56 @@ async fn what_is_wrong_here_is_said_here() {
         assert_eq!(run(dir.path(), "", wrong).await.status, 2, "{wrong:?}");
     }
     for unfit in ["xn--mnchen-3ya", "overlonglabel"] {
-        let ran = run(dir.path(), "", &["tld", "create", unfit]).await;
-        assert_eq!((ran.status, ran.err.contains("give --roid-suffix")), (2, true), "{}", ran.err);
+        let output = run(dir.path(), "", &["tld", "create", unfit]).await;
+        assert_eq!((output.status, output.err.contains("give --roid-suffix")), (2, true), "{}", output.err);
     }
-    let ran = run(dir.path(), "", &["tld", "reserve", "example", "--file", "missing"]).await;
-    assert_eq!((ran.status, ran.err.contains("missing: No such file")), (2, true), "{}", ran.err);
+    let output = run(dir.path(), "", &["tld", "reserve", "example", "--file", "missing"]).await;
+    assert_eq!((output.status, output.err.contains("missing: No such file")), (2, true), "{}", output.err);
     fs::write(dir.path().join("cluster.toml"), "[cluster]\nname = 1\n").unwrap();
-    let ran = run(dir.path(), "", &["cluster", "init"]).await;
-    assert_eq!(ran.status, 1);
-    assert!(ran.err.starts_with("namingo-admin: cluster.toml"), "{}", ran.err);
+    let output = run(dir.path(), "", &["cluster", "init"]).await;
+    assert_eq!(output.status, 1);
+    assert!(output.err.starts_with("namingo-admin: cluster.toml"), "{}", output.err);
 }
 
 #[tokio::test]
 async fn help_is_complete() {
     let dir = tempfile::tempdir().unwrap();
-    let ran = run(dir.path(), "", &["--help"]).await;
+    let output = run(dir.path(), "", &["--help"]).await;
     for expected in ["Exit status:", "cluster", "--data-dir <DIR>", "Print the answer as JSON"] {
-        assert!(ran.out.contains(expected), "{}", ran.out);
+        assert!(output.out.contains(expected), "{}", output.out);
     }
-    let ran = run(dir.path(), "", &["registrar", "create", "--help"]).await;
-    assert!(ran.out.contains("other users of this machine can see it"), "{}", ran.out);
+    let output = run(dir.path(), "", &["registrar", "create", "--help"]).await;
+    assert!(output.out.contains("other users of this machine can see it"), "{}", output.out);
     assert_eq!(run(dir.path(), "", &["--version"]).await.status, 0);
 }
 
 #[tokio::test]
 async fn a_registrar_is_changed() {
     let node = Node::start().await;
-    done(&node, &["registrar", "create", "alpha", "--name", "Alpha Ltd", "--max-sessions", "5"]).await;
-    let out = done(&node, &["registrar", "show", "alpha"]).await;
+    run_ok(&node, &["registrar", "create", "alpha", "--name", "Alpha Ltd", "--max-sessions", "5"]).await;
+    let out = run_ok(&node, &["registrar", "show", "alpha"]).await;
     assert!(out.contains("at most 5\n"), "{out}");
     let seat = ["--street", "1 Square", "--city", "Exampleton", "--country", "nl"];
     let change = ["registrar", "update", "ALPHA", "--name", "Alpha and Sons", "--max-sessions", "9"];
-    let out = done(&node, &[change.as_slice(), &seat].concat()).await;
+    let out = run_ok(&node, &[change.as_slice(), &seat].concat()).await;
     assert!(out.starts_with("registrar ALPHA is changed (svTRID "), "{out}");
-    let out = done(&node, &["registrar", "show", "alpha"]).await;
+    let out = run_ok(&node, &["registrar", "show", "alpha"]).await;
     for expected in ["Alpha and Sons\n", "1 Square, Exampleton, NL\n", "at most 9\n"] {
         assert!(out.contains(expected), "{expected} in {out}");
     }
     for (value, shown) in [("true", "on"), ("false", "off")] {
-        done(&node, &["registrar", "update", "alpha", "--status-tolerance", value]).await;
-        let out = done(&node, &["registrar", "show", "alpha"]).await;
+        run_ok(&node, &["registrar", "update", "alpha", "--status-tolerance", value]).await;
+        let out = run_ok(&node, &["registrar", "show", "alpha"]).await;
         assert!(out.lines().any(|line| line.contains("status tolerance") && line.ends_with(shown)), "{out}");
     }
-    let ran = ask(&node, &["registrar", "update", "alpha", "--max-sessions", "0"]).await;
-    assert_eq!((ran.status, ran.err.contains("sessions_max: 1 to 10000 sessions")), (1, true), "{}", ran.err);
-    assert_eq!(ask(&node, &["registrar", "update", "alpha"]).await.status, 2);
+    let output = run_on(&node, &["registrar", "update", "alpha", "--max-sessions", "0"]).await;
+    assert_eq!(
+        (output.status, output.err.contains("sessions_max: 1 to 10000 sessions")),
+        (1, true),
+        "{}",
+        output.err
+    );
+    assert_eq!(run_on(&node, &["registrar", "update", "alpha"]).await.status, 2);
 }
 
 #[tokio::test]
@@ -308,98 +335,102 @@ async fn a_registrars_certificate_is_replaced_and_its_networks_change() {
     let pem = key.serialize_pem() + &params.self_signed(&key).unwrap().pem();
     fs::write(node.data_dir().join("new.pem"), pem).unwrap();
     let old = "ab".repeat(32);
-    done(&node, &["registrar", "create", "alpha", "--name", "Alpha Ltd", "--certificate", &old]).await;
+    run_ok(&node, &["registrar", "create", "alpha", "--name", "Alpha Ltd", "--certificate", &old]).await;
     let update = ["registrar", "update", "alpha"];
-    let out = ask(&node, &[&update[..], &["--withdraw-certificate", &old]].concat()).await;
+    let out = run_on(&node, &[&update[..], &["--withdraw-certificate", &old]].concat()).await;
     assert_eq!((out.status, out.err.contains("it is the only one")), (1, true), "{}", out.err);
     let file = node.data_dir().join("new.pem");
-    done(&node, &[&update[..], &["--add-certificate", file.to_str().unwrap()]].concat()).await;
-    let shown = done(&node, &["registrar", "show", "alpha"]).await;
+    run_ok(&node, &[&update[..], &["--add-certificate", file.to_str().unwrap()]].concat()).await;
+    let shown = run_ok(&node, &["registrar", "show", "alpha"]).await;
     assert!(shown.contains(&format!("{old} (its end is not known)")), "{shown}");
     assert!(shown.contains("until 2031-05-01T00:00:00.000Z"), "{shown}");
     assert!(shown.contains("anywhere"), "{shown}");
-    done(&node, &[&update[..], &["--withdraw-certificate", &old]].concat()).await;
-    done(&node, &[&update[..], &["--allow-from", "192.0.2.0/24", "2001:db8::/48"]].concat()).await;
-    let shown = done(&node, &["registrar", "show", "alpha"]).await;
+    run_ok(&node, &[&update[..], &["--withdraw-certificate", &old]].concat()).await;
+    run_ok(&node, &[&update[..], &["--allow-from", "192.0.2.0/24", "2001:db8::/48"]].concat()).await;
+    let shown = run_ok(&node, &["registrar", "show", "alpha"]).await;
     assert!(shown.contains("192.0.2.0/24\n") && shown.contains("2001:db8::/48\n"), "{shown}");
     assert!(!shown.contains(&old), "{shown}");
     let swap = ["--disallow-from", "192.0.2.0/24", "--allow-from", "198.51.100.7"];
-    done(&node, &[&update[..], &swap].concat()).await;
-    let shown = done(&node, &["registrar", "show", "alpha"]).await;
+    run_ok(&node, &[&update[..], &swap].concat()).await;
+    let shown = run_ok(&node, &["registrar", "show", "alpha"]).await;
     assert!(shown.contains("198.51.100.7/32\n") && !shown.contains("192.0.2.0/24"), "{shown}");
-    assert_eq!(ask(&node, &[&update[..], &["--add-certificate", "nowhere.pem"]].concat()).await.status, 2);
+    assert_eq!(run_on(&node, &[&update[..], &["--add-certificate", "nowhere.pem"]].concat()).await.status, 2);
 }
 
 #[tokio::test]
 async fn a_registrar_is_suspended_and_resumed() {
     let node = Node::start().await;
-    done(&node, &["registrar", "create", "alpha", "--name", "Alpha Ltd"]).await;
-    let out = done(&node, &["registrar", "suspend", "alpha", "--note", "unpaid"]).await;
+    run_ok(&node, &["registrar", "create", "alpha", "--name", "Alpha Ltd"]).await;
+    let out = run_ok(&node, &["registrar", "suspend", "alpha", "--note", "unpaid"]).await;
     assert!(out.starts_with("registrar alpha is suspended (svTRID "), "{out}");
-    let out = done(&node, &["registrar", "show", "alpha"]).await;
+    let out = run_ok(&node, &["registrar", "show", "alpha"]).await;
     assert!(out.contains("suspended since   2027-01-15T08:00:00.000Z\n"), "{out}");
     assert!(out.contains("note              unpaid\n"), "{out}");
-    let out = done(&node, &["registrar", "list"]).await;
+    let out = run_ok(&node, &["registrar", "list"]).await;
     assert!(out.contains("suspended"), "{out}");
-    done(&node, &["registrar", "resume", "alpha"]).await;
-    let out = done(&node, &["registrar", "list"]).await;
+    run_ok(&node, &["registrar", "resume", "alpha"]).await;
+    let out = run_ok(&node, &["registrar", "list"]).await;
     assert!(out.contains("active") && !out.contains("suspended"), "{out}");
-    let ran = ask(&node, &["registrar", "resume", "alpha"]).await;
-    assert_eq!((ran.status, ran.err.trim()), (1, "namingo-admin: alpha is not suspended (not_suspended)"));
+    let output = run_on(&node, &["registrar", "resume", "alpha"]).await;
+    assert_eq!(
+        (output.status, output.err.trim()),
+        (1, "namingo-admin: alpha is not suspended (not_suspended)")
+    );
 }
 
 #[tokio::test]
 async fn sealing_keys_are_exported_and_imported_without_a_node() {
     let (dir, _) = example();
     assert_eq!(run(dir.path(), "", &["cluster", "init"]).await.status, 0);
-    let on = |node: &'static str, verb: &'static str| {
-        ["--data-dir", "data/cluster", "--node", node, "keys", verb, "backup"]
+    let on = |node: &'static str, command: &'static str| {
+        ["--data-dir", "data/cluster", "--node", node, "keys", command, "backup"]
     };
-    let ran = run(dir.path(), "", &on("1", "export")).await;
-    assert_eq!(ran.status, 0, "{}", ran.err);
-    assert!(ran.out.starts_with("backup holds now:\n  epoch 1  "), "{}", ran.out);
+    let output = run(dir.path(), "", &on("1", "export")).await;
+    assert_eq!(output.status, 0, "{}", output.err);
+    assert!(output.out.starts_with("backup holds now:\n  epoch 1  "), "{}", output.out);
     let lost = dir.path().join("data/cluster/node-2/keys/epoch-1.key");
     fs::remove_file(&lost).unwrap();
-    let ran = run(dir.path(), "", &on("2", "import")).await;
-    assert_eq!(ran.out, "node 2 holds the keys of epochs 1 now\n", "{}", ran.err);
+    let output = run(dir.path(), "", &on("2", "import")).await;
+    assert_eq!(output.out, "node 2 holds the keys of epochs 1 now\n", "{}", output.err);
     assert!(lost.exists());
-    let ran = run(dir.path(), "", &on("2", "import")).await;
-    assert_eq!(ran.out, "node 2 holds all of these keys already\n");
-    let ran = run(dir.path(), "", &on("1", "export")).await;
-    assert_eq!((ran.status, ran.err.contains("backup")), (1, true), "{}", ran.err);
-    let ran = run(dir.path(), "", &["keys", "import", "backup", "--endpoint", "https://127.0.0.1:1"]).await;
-    assert_eq!(ran.status, 2, "{}", ran.err);
+    let output = run(dir.path(), "", &on("2", "import")).await;
+    assert_eq!(output.out, "node 2 holds all of these keys already\n");
+    let output = run(dir.path(), "", &on("1", "export")).await;
+    assert_eq!((output.status, output.err.contains("backup")), (1, true), "{}", output.err);
+    let output =
+        run(dir.path(), "", &["keys", "import", "backup", "--endpoint", "https://127.0.0.1:1"]).await;
+    assert_eq!(output.status, 2, "{}", output.err);
 }
 
 #[tokio::test]
 async fn key_epochs_are_listed_rotated_and_retired() {
     let node = Node::start().await;
-    for (seq, verb) in [
-        Verb::KeyPropose(keys::KeyPropose { epoch: 1, fingerprint: secret_of(1) }),
-        Verb::KeyActivate(keys::KeyActivate { epoch: 1, fingerprint: secret_of(1) }),
+    for (seq, command) in [
+        Command::KeyPropose(keys::KeyPropose { epoch: 1, fingerprint: secret_of(1) }),
+        Command::KeyActivate(keys::KeyActivate { epoch: 1, fingerprint: secret_of(1) }),
     ]
     .into_iter()
     .enumerate()
     {
-        node.solo.run(verb, Actor::System, SvTrid { node: 7, boot: 7, seq: seq as u64 }).unwrap();
+        node.backend.run(command, Actor::System, SvTrid { node: 7, boot: 7, seq: seq as u64 }).unwrap();
     }
-    done(&node, &["registrar", "create", "alpha", "--name", "Alpha Ltd"]).await;
-    let out = done(&node, &["keys", "rotate"]).await;
+    run_ok(&node, &["registrar", "create", "alpha", "--name", "Alpha Ltd"]).await;
+    let out = run_ok(&node, &["keys", "rotate"]).await;
     assert!(
         out.starts_with("new records are sealed with epoch 2 (0202020202020202); nodes 1,2 hold"),
         "{out}"
     );
-    let out = done(&node, &["keys", "retire", "1", "--at", "2030-01-01"]).await;
+    let out = run_ok(&node, &["keys", "retire", "1", "--at", "2030-01-01"]).await;
     assert!(out.starts_with("authInfo of epoch 1 is unset at 2030-01-01T00:00:00.000Z"), "{out}");
-    let ran = ask(&node, &["keys", "retire", "1", "--at", "soon"]).await;
-    assert_eq!((ran.status, ran.err.contains("neither a date nor")), (2, true), "{}", ran.err);
+    let output = run_on(&node, &["keys", "retire", "1", "--at", "soon"]).await;
+    assert_eq!((output.status, output.err.contains("neither a date nor")), (2, true), "{}", output.err);
     // node 1 has a different key for epoch 2 than the registered one
-    let ran = ask(&node, &["keys", "list"]).await;
-    assert_eq!(ran.status, 1, "{}", ran.err);
-    let lines: Vec<Vec<&str>> = ran.out.lines().map(|line| line.split_whitespace().collect()).collect();
+    let output = run_on(&node, &["keys", "list"]).await;
+    assert_eq!(output.status, 1, "{}", output.err);
+    let lines: Vec<Vec<&str>> = output.out.lines().map(|line| line.split_whitespace().collect()).collect();
     assert_eq!(lines[1][..3], ["1", "retiring", "0101010101010101"]);
     assert_eq!(lines[1][5..9], ["0", "1", "0", "1"]);
     assert_eq!(lines[2][..3], ["2*", "active", "0202020202020202"]);
-    assert!(ran.out.contains("ANOTHER KEY on 1"), "{}", ran.out);
-    assert!(ran.out.contains("node 2 did not tell what it holds: not reachable"), "{}", ran.out);
+    assert!(output.out.contains("ANOTHER KEY on 1"), "{}", output.out);
+    assert!(output.out.contains("node 2 did not tell what it holds: not reachable"), "{}", output.out);
 }

@@ -1,7 +1,7 @@
 //! Tests the commands for policy files.
 
 use crate::{
-    program::{ask, done, page},
+    runner::{run_ok, run_on, transcript},
     support::Node,
 };
 use std::fs;
@@ -19,12 +19,12 @@ fn write(node: &Node, policy: &str, premium: &str, reserved: &str) {
 
 /// Applies the files, and returns their plan.
 async fn apply(node: &Node) -> String {
-    let plan = done(node, PLAN).await;
-    done(node, &["tld", "apply", "gtld.toml", "--plan", plan.trim_end().rsplit(' ').next().unwrap()]).await;
+    let plan = run_ok(node, PLAN).await;
+    run_ok(node, &["tld", "apply", "gtld.toml", "--plan", plan.trim_end().rsplit(' ').next().unwrap()]).await;
     plan
 }
 
-fn assert_says(text: &str, parts: &[&str]) {
+fn assert_contains(text: &str, parts: &[&str]) {
     let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
     for part in parts {
         assert!(words.contains(part), "{part:?} is not in:\n{text}");
@@ -34,41 +34,46 @@ fn assert_says(text: &str, parts: &[&str]) {
 #[tokio::test]
 async fn a_policy_is_exported_planned_and_applied() {
     let node = Node::start().await;
-    done(&node, &["tld", "create", "example", "--minimum-data"]).await;
+    run_ok(&node, &["tld", "create", "example", "--minimum-data"]).await;
     let file = node.data_dir().join("example.toml");
-    let exported = done(&node, &["tld", "export", "example"]).await;
+    let exported = run_ok(&node, &["tld", "export", "example"]).await;
     fs::write(&file, exported.replace("lock_after_create_days = 0 ", "lock_after_create_days = 60")).unwrap();
 
-    let out = done(&node, &["tld", "plan", "example.toml"]).await;
+    let out = run_ok(&node, &["tld", "plan", "example.toml"]).await;
     let number = out.trim_end().rsplit(' ').next().unwrap();
-    let page = page(&node, &[&["tld", "export", "example"], &["tld", "plan", "example.toml"]]).await;
+    let page = transcript(&node, &[&["tld", "export", "example"], &["tld", "plan", "example.toml"]]).await;
     assert_eq!(page.replace(number, "7f3c-22e1"), include_str!("policy.txt"));
-    let ran = ask(&node, &["tld", "apply", "example.toml", "--plan", "7f3c-22e1"]).await;
-    assert_eq!(ran.status, 1);
+    let output = run_on(&node, &["tld", "apply", "example.toml", "--plan", "7f3c-22e1"]).await;
+    assert_eq!(output.status, 1);
     assert!(
-        ran.out.starts_with("Nothing was changed: 7f3c-22e1 is not the plan for this file"),
+        output.out.starts_with("Nothing was changed: 7f3c-22e1 is not the plan for this file"),
         "{}",
-        ran.out
+        output.out
     );
-    assert!(ran.out.ends_with(&format!("--plan {number}\n")), "{}", ran.out);
-    let out = done(&node, &["tld", "apply", "example.toml", "--plan", number]).await;
+    assert!(output.out.ends_with(&format!("--plan {number}\n")), "{}", output.out);
+    let out = run_ok(&node, &["tld", "apply", "example.toml", "--plan", number]).await;
     assert!(out.starts_with(".example: the new policy holds (svTRID 1-"), "{out}");
-    let out = done(&node, &["tld", "plan", "example.toml"]).await;
+    let out = run_ok(&node, &["tld", "plan", "example.toml"]).await;
     assert!(out.ends_with("\nThe file says what holds already: there is nothing to apply.\n"), "{out}");
 }
 
 #[tokio::test]
-async fn mistakes_name_file_and_line() {
+async fn errors_name_file_and_line() {
     let node = Node::start().await;
     fs::write(node.data_dir().join("new.toml"), "zone = \"new-names\"\nicann = true\nredemption_days = 40\n")
         .unwrap();
-    let ran = ask(&node, &["tld", "plan", "new.toml"]).await;
+    let output = run_on(&node, &["tld", "plan", "new.toml"]).await;
     let expected = "new.toml:1: roid_suffix is missing: the new zone new-names has no last label of 1 to 8 letters and \
                     digits\nnew.toml:3: redemption_days = 40: must be 30 under the contract with ICANN\n\
                     2 errors; nothing was changed.\n";
-    assert_eq!((ran.status, ran.out.as_str()), (1, expected));
-    let ran = ask(&node, &["tld", "plan", "missing.toml"]).await;
-    assert_eq!((ran.status, ran.err.contains("missing.toml: No such file")), (2, true), "{}", ran.err);
+    assert_eq!((output.status, output.out.as_str()), (1, expected));
+    let output = run_on(&node, &["tld", "plan", "missing.toml"]).await;
+    assert_eq!(
+        (output.status, output.err.contains("missing.toml: No such file")),
+        (2, true),
+        "{}",
+        output.err
+    );
 }
 
 #[tokio::test]
@@ -88,7 +93,7 @@ gtld.toml:12: promotion spring ends on 2027-02-01, before it begins on 2027-03-0
 gtld-premium.csv:812: saltmarsh has the class gld, for which there is no price. There are: gold, silver
 5 errors; nothing was changed.
 "#;
-    assert_eq!(ask(&node, PLAN).await.out, expected);
+    assert_eq!(run_on(&node, PLAN).await.out, expected);
 }
 
 #[tokio::test]
@@ -96,7 +101,7 @@ async fn plans_and_diffs_show_what_changes_in_lists() {
     let node = Node::start().await;
     write(&node, GTLD, "opal,silver\nrubin,gold\n", "");
     apply(&node).await;
-    done(&node, &["tld", "block", "gtld", "hate", "--note", "court order"]).await;
+    run_ok(&node, &["tld", "block", "gtld", "hate", "--note", "court order"]).await;
     node.advance_ms(2 * 86_400_000);
     let names: String = (0..214).map(|n| format!("name{n},gold\n")).collect();
     write(&node, &GTLD.replace("percent = 10", "percent = 90"), &(names + "opal,gold"), "");
@@ -109,18 +114,24 @@ async fn plans_and_diffs_show_what_changes_in_lists() {
         "- hate: no longer blocked, \"court order\"",
         "Look at: This frees names that are reserved or blocked now: hate.",
     ];
-    assert_says(&apply(&node).await, &expected);
-    assert_says(&done(&node, &["tld", "diff", "gtld", "2027-01-16"]).await, &[promotion, "percent = 90"]);
+    assert_contains(&apply(&node).await, &expected);
+    assert_contains(
+        &run_ok(&node, &["tld", "diff", "gtld", "2027-01-16"]).await,
+        &[promotion, "percent = 90"],
+    );
 }
 
 #[tokio::test]
 async fn lists_lose_no_row_and_gain_none() {
     let node = Node::start().await;
     write(&node, GTLD, "label,gold\n", "\u{feff}Label,Kind,Note\r\n\r\nlabel,operator,ours, by contract\r\n");
-    assert_says(&apply(&node).await, &["+ label: class gold", "+ label: reserved, \"ours, by contract\""]);
-    done(&node, &["tld", "block", "gtld", "hate", "--note", "\"a\" note\nbank,token, "]).await;
-    done(&node, &["tld", "export", "gtld", "--to", "."]).await;
-    assert_says(&done(&node, PLAN).await, &["there is nothing to apply"]);
+    assert_contains(
+        &apply(&node).await,
+        &["+ label: class gold", "+ label: reserved, \"ours, by contract\""],
+    );
+    run_ok(&node, &["tld", "block", "gtld", "hate", "--note", "\"a\" note\nbank,token, "]).await;
+    run_ok(&node, &["tld", "export", "gtld", "--to", "."]).await;
+    assert_contains(&run_ok(&node, PLAN).await, &["there is nothing to apply"]);
 
     write(&node, GTLD, "", "# ours\na,token,\"two\nlines\"\na,token\nb,token,\"open\nc,token\n");
     let expected = [
@@ -128,7 +139,7 @@ async fn lists_lose_no_row_and_gain_none() {
         "reserved.csv:5: the quote in this line is never closed",
         "2 errors",
     ];
-    assert_says(&ask(&node, PLAN).await.out, &expected);
+    assert_contains(&run_on(&node, PLAN).await.out, &expected);
 }
 
 #[tokio::test]
@@ -142,22 +153,22 @@ async fn every_version_of_the_lists_is_kept() {
     node.advance_ms(2 * 86_400_000);
     write(&node, GTLD, "", "");
     apply(&node).await;
-    done(&node, &["tld", "block", "gtld", "hate"]).await;
+    run_ok(&node, &["tld", "block", "gtld", "hate"]).await;
 
-    let history = done(&node, &["tld", "history", "gtld"]).await;
+    let history = run_ok(&node, &["tld", "history", "gtld"]).await;
     assert_eq!(
         ["lists", "the first version"].map(|words| history.matches(words).count()),
         [2, 1],
         "{history}"
     );
-    let diff = done(&node, &["tld", "diff", "gtld", "2027-01-16", "2027-01-18"]).await;
-    assert_says(&diff, &["premium: ~ opal: class silver -> class gold + jade: class gold"]);
-    let diff = done(&node, &["tld", "diff", "gtld", "2027-01-16"]).await;
-    assert_says(
+    let diff = run_ok(&node, &["tld", "diff", "gtld", "2027-01-16", "2027-01-18"]).await;
+    assert_contains(&diff, &["premium: ~ opal: class silver -> class gold + jade: class gold"]);
+    let diff = run_ok(&node, &["tld", "diff", "gtld", "2027-01-16"]).await;
+    assert_contains(
         &diff,
         &["- opal: no longer class silver reserved: - nic: no longer reserved + hate: blocked"],
     );
-    done(&node, &["tld", "export", "gtld", "--at", "2027-01-16", "--to", "."]).await;
+    run_ok(&node, &["tld", "export", "gtld", "--at", "2027-01-16", "--to", "."]).await;
     assert_eq!(
         fs::read_to_string(node.data_dir().join("gtld-premium.csv")).unwrap(),
         "label,class\nopal,silver\n"
@@ -169,15 +180,18 @@ async fn lists_are_read_however_they_are_saved_or_the_plan_says_why_not() {
     let node = Node::start().await;
     let policy = GTLD.replace("\"gtld-premium.csv\"", "'gtld-premium.csv'");
     write(&node, &policy, "opal,gold", "label,kind,note\rnic,operator\rwww,blocked\r");
-    assert_says(&done(&node, PLAN).await, &["+ opal: class gold", "+ nic: reserved + www: blocked"]);
+    assert_contains(&run_ok(&node, PLAN).await, &["+ opal: class gold", "+ nic: reserved + www: blocked"]);
     fs::write(node.data_dir().join("gtld-reserved.csv"), b"nic;operator;f\xfcr uns").unwrap();
-    let ran = ask(&node, PLAN).await;
-    assert_says(&ran.out, &["+ nic: reserved, \"für uns\""]);
-    assert_says(&ran.err, &["gtld-reserved.csv:1: the file is not in UTF-8 and was read as Windows-1252"]);
+    let output = run_on(&node, PLAN).await;
+    assert_contains(&output.out, &["+ nic: reserved, \"für uns\""]);
+    assert_contains(
+        &output.err,
+        &["gtld-reserved.csv:1: the file is not in UTF-8 and was read as Windows-1252"],
+    );
 }
 
 #[tokio::test]
-async fn what_would_have_no_effect_is_a_mistake() {
+async fn a_key_without_effect_is_an_error() {
     let node = Node::start().await;
     let row = |row: &str| GTLD.replace("price = [", &format!("price = [{{ {row} }},"));
     let promotion = |keys: &str| GTLD.replace("percent = 10", keys);
@@ -198,27 +212,27 @@ async fn what_would_have_no_effect_is_a_mistake() {
         (format!("{GTLD}{early}"), "EUR lacks some"),
     ] {
         write(&node, &policy, "", "");
-        assert_says(&ask(&node, PLAN).await.out, &[words, "nothing was changed"]);
+        assert_contains(&run_on(&node, PLAN).await.out, &[words, "nothing was changed"]);
     }
     write(&node, GTLD, "opal,silver", "");
     apply(&node).await;
     let kept = GTLD.lines().filter(|line| !line.contains("silver") && !line.starts_with("premium"));
     write(&node, &kept.collect::<Vec<_>>().join("\n"), "", "");
-    assert_says(
-        &ask(&node, PLAN).await.out,
+    assert_contains(
+        &run_on(&node, PLAN).await.out,
         &["must keep the class silver, since opal is on the premium list"],
     );
 }
 
 #[tokio::test]
-async fn a_plan_warns_of_what_costs_registrars_more_without_a_rise() {
+async fn a_plan_warns_of_indirect_price_increases() {
     let node = Node::start().await;
-    node.accredit(&["alpha"]).await;
+    node.create_registrars(&["alpha"]).await;
     let policy = GTLD.replace("icann = true", "").replace("2027-03-01", "2027-01-01");
     write(&node, &policy, "", "");
     apply(&node).await;
     for currency in ["EUR", "USD"] {
-        done(&node, &["money", "account", "alpha", currency]).await;
+        run_ok(&node, &["money", "account", "alpha", currency]).await;
     }
     let policy = policy.replace("2027-07-01", "2027-02-01").replace(r#""EUR", "USD""#, r#""USD", "EUR""#)
         + "notice_days = { create = 0, renew = 0 }\n"
@@ -232,7 +246,7 @@ async fn a_plan_warns_of_what_costs_registrars_more_without_a_rise() {
         "at once (180 days needed)",
         "--reason, because renew",
     ];
-    assert_says(&done(&node, PLAN).await, &expected);
+    assert_contains(&run_ok(&node, PLAN).await, &expected);
 }
 
 #[tokio::test]
@@ -240,6 +254,6 @@ async fn names_in_any_script_survive_an_export() {
     let node = Node::start().await;
     write(&node, &GTLD.replace("spring", r#"ปีใหม่ \"क्रिसमस\" \\"#), "", "");
     apply(&node).await;
-    done(&node, &["tld", "export", "gtld", "--to", "."]).await;
-    assert_says(&done(&node, PLAN).await, &["there is nothing to apply"]);
+    run_ok(&node, &["tld", "export", "gtld", "--to", "."]).await;
+    assert_contains(&run_ok(&node, PLAN).await, &["there is nothing to apply"]);
 }

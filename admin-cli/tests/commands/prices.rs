@@ -1,6 +1,6 @@
 //! Tests the commands that change what registrars pay.
 
-use crate::{program::done, support::Node};
+use crate::{runner::run_ok, support::Node};
 use std::fs;
 
 const POLICY: &str = r#"zone = "example"
@@ -13,16 +13,16 @@ price = [
 
 async fn plan(node: &Node, policy: &str) -> String {
     fs::write(node.data_dir().join("example.toml"), policy).unwrap();
-    done(node, &["tld", "plan", "example.toml"]).await
+    run_ok(node, &["tld", "plan", "example.toml"]).await
 }
 
 /// A node with prices, and a registrar that can pay them.
 async fn start() -> Node {
     let node = Node::start().await;
     let out = plan(&node, POLICY).await;
-    done(&node, &["tld", "apply", "example.toml", "--plan", out.split_whitespace().last().unwrap()]).await;
-    node.accredit(&["alpha"]).await;
-    done(&node, &["money", "account", "alpha", "EUR", "--limit", "500.00"]).await;
+    run_ok(&node, &["tld", "apply", "example.toml", "--plan", out.split_whitespace().last().unwrap()]).await;
+    node.create_registrars(&["alpha"]).await;
+    run_ok(&node, &["money", "account", "alpha", "EUR", "--limit", "500.00"]).await;
     node
 }
 
@@ -31,9 +31,9 @@ async fn a_cheaper_class_shows_in_the_history() {
     let node = start().await;
     node.register("shop.example").await;
     let out =
-        done(&node, &["domain", "class", "shop.example", "--to", "charity", "--reason", "case 7"]).await;
+        run_ok(&node, &["domain", "class", "shop.example", "--to", "charity", "--reason", "case 7"]).await;
     assert!(out.starts_with("shop.example is in the price class charity"), "{out}");
-    let out = done(&node, &["history", "domain", "shop.example"]).await;
+    let out = run_ok(&node, &["history", "domain", "shop.example"]).await;
     assert!(["domain_class", "case 7", "charity"].iter().all(|words| out.contains(words)), "{out}");
 }
 

@@ -1,5 +1,5 @@
-//! More tests with the same laboratory.
+//! More tests with the same harness.
 
-mod archive;
+mod log_archive;
 mod s3;
-mod select;
+mod select_cluster;

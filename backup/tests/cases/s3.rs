@@ -1,6 +1,6 @@
 //! The settings of the S3 client. The choice of credentials sends no request; clients only talk to a mock on loopback.
 
-use backup::{Archive, Credentials, Machine, Place, S3Settings};
+use backup::{BackupLocation, CredentialEnvironment, CredentialSource, LogArchiver, S3Settings};
 use std::{
     fs,
     io::{BufRead, BufReader, Read, Write},
@@ -13,9 +13,9 @@ use std::{
 
 const KEYS: &str = "AWS_ACCESS_KEY_ID=env-id AWS_SECRET_ACCESS_KEY=secret";
 
-fn machine(variables: &str, file: &Path, is_ec2: bool) -> Machine {
+fn environment(variables: &str, file: &Path, is_ec2: bool) -> CredentialEnvironment {
     let pairs = variables.split_whitespace().map(|pair| pair.split_once('=').unwrap());
-    Machine {
+    CredentialEnvironment {
         variables: pairs.map(|(name, value)| (name.into(), value.into())).collect(),
         file: file.into(),
         is_ec2,
@@ -53,17 +53,18 @@ fn mock() -> (String, mpsc::Receiver<String>) {
     (url, received)
 }
 
-fn archive(variables: &str, file: &Path) -> Archive {
-    let settings = S3Settings::new(&machine(variables, file, false)).unwrap();
-    Archive::begin(&Place::bucket("s3://bucket/prefix", settings).unwrap(), 1, 1)
+fn archive(variables: &str, file: &Path) -> LogArchiver {
+    let settings = S3Settings::new(&environment(variables, file, false)).unwrap();
+    LogArchiver::begin(&BackupLocation::bucket("s3://bucket/prefix", settings).unwrap(), 1, 1)
 }
 
 #[test]
 fn the_role_of_an_instance_is_used_only_on_request_or_within_amazon() {
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join("credentials");
-    let chosen =
-        |variables: &str, is_ec2| S3Settings::new(&machine(variables, &file, is_ec2)).map(|s| s.credentials);
+    let chosen = |variables: &str, is_ec2| {
+        S3Settings::new(&environment(variables, &file, is_ec2)).map(|s| s.credentials)
+    };
     for (variables, is_ec2, expected) in [
         ("", false, None),
         ("AWS_ROLE_ARN=a", false, None),
@@ -71,14 +72,14 @@ fn the_role_of_an_instance_is_used_only_on_request_or_within_amazon() {
         ("AWS_EC2_METADATA_DISABLED=true", true, None),
         ("AWS_ENDPOINT_URL=https://127.0.0.1:9000", true, None),
         ("AWS_ENDPOINT_URL=https://amazonaws.com.example", true, None),
-        ("", true, Some(Credentials::Ec2)),
-        ("AWS_ENDPOINT_URL=https://s3.eu-west-1.amazonaws.com/", true, Some(Credentials::Ec2)),
-        ("AWS_EC2_METADATA_DISABLED=false", false, Some(Credentials::Role)),
-        ("AWS_METADATA_ENDPOINT=a", false, Some(Credentials::Role)),
-        ("AWS_ROLE_ARN=a AWS_WEB_IDENTITY_TOKEN_FILE=b", false, Some(Credentials::Role)),
-        ("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI=/a", false, Some(Credentials::Role)),
-        ("AWS_SKIP_SIGNATURE=true", false, Some(Credentials::Environment)),
-        (KEYS, true, Some(Credentials::Environment)),
+        ("", true, Some(CredentialSource::Ec2)),
+        ("AWS_ENDPOINT_URL=https://s3.eu-west-1.amazonaws.com/", true, Some(CredentialSource::Ec2)),
+        ("AWS_EC2_METADATA_DISABLED=false", false, Some(CredentialSource::Role)),
+        ("AWS_METADATA_ENDPOINT=a", false, Some(CredentialSource::Role)),
+        ("AWS_ROLE_ARN=a AWS_WEB_IDENTITY_TOKEN_FILE=b", false, Some(CredentialSource::Role)),
+        ("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI=/a", false, Some(CredentialSource::Role)),
+        ("AWS_SKIP_SIGNATURE=true", false, Some(CredentialSource::Environment)),
+        (KEYS, true, Some(CredentialSource::Environment)),
     ] {
         assert_eq!(chosen(variables, is_ec2).ok(), expected, "{variables:?}, on EC2: {is_ec2}");
     }
@@ -89,12 +90,12 @@ fn the_role_of_an_instance_is_used_only_on_request_or_within_amazon() {
     let keys = "[default]\naws_access_key_id = id\naws_secret_access_key = hunter2\n";
     write(&file, &keys.replace("aws_", "#aws_"), 0o640);
     assert!(chosen("", false).unwrap_err().contains("[default] needs aws_access_key_id"));
-    assert_eq!(chosen("", true), Ok(Credentials::Ec2), "the package's empty file changes nothing");
+    assert_eq!(chosen("", true), Ok(CredentialSource::Ec2), "the package's empty file changes nothing");
     write(&file, keys, 0o644);
     let error = chosen("", false).unwrap_err();
     assert!(error.contains("change its mode to 640") && !error.contains("hunter2"), "{error}");
     write(&file, keys, 0o640);
-    assert_eq!(chosen("", true), Ok(Credentials::File));
+    assert_eq!(chosen("", true), Ok(CredentialSource::File));
 }
 
 #[tokio::test]
@@ -117,7 +118,7 @@ async fn a_profile_of_the_file_gives_keys_region_and_endpoint() {
 async fn http_needs_permission_in_any_spelling_and_a_proxy_is_used() {
     let ((url, direct), (proxy, proxied)) = (mock(), mock());
     let variables = format!("{KEYS} AWS_ENDPOINT_URL={url} AWS_CONDITIONAL_PUT=disabled");
-    let error = S3Settings::new(&machine(&variables, Path::new(""), false)).err().unwrap();
+    let error = S3Settings::new(&environment(&variables, Path::new(""), false)).err().unwrap();
     assert!(error.contains("AWS_ALLOW_HTTP=true"), "{error}");
     for spelling in ["1", "True"] {
         archive(&format!("{variables} AWS_ALLOW_HTTP={spelling}"), Path::new(""))

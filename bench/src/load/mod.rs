@@ -1,15 +1,15 @@
 //! Puts a load on a server: many connections, each with one operation at a time. They are spread over a few threads.
 //! Each thread has its own runtime, so that no operation has to wake another core.
 //!
-//! `drive` defines the operations, and `report` prints the results.
+//! `clients` defines the operations, and `report` prints the results.
 
-mod pace;
-mod record;
+mod pacing;
+mod recorder;
 
-pub use record::{Answers, Record, Window, Word};
+pub use recorder::{Recorder, ResponseKind, Responses, Window};
 
-use crate::process::Processes;
-use pace::Pace;
+use crate::process_stats::Processes;
+use pacing::Pacer;
 use std::{
     cell::{Cell, RefCell},
     error::Error,
@@ -28,7 +28,7 @@ use tokio::{
 
 /// How much load, and for how long.
 #[derive(Clone, Debug, clap::Args)]
-pub struct Plan {
+pub struct LoadPlan {
     /// Connections, each with one operation at a time
     #[arg(long, default_value_t = 32, value_parser = clap::value_parser!(u32).range(1..=20_000))]
     pub connections: u32,
@@ -48,21 +48,21 @@ pub struct Plan {
 
 /// A server under load.
 pub trait Target: Send + Sync + 'static {
-    type Line: Line;
+    type Connection: Connection;
 
     /// Opens connection `number` and prepares it for operations.
-    fn connect(&self, number: usize) -> impl Future<Output = io::Result<Self::Line>>;
+    fn connect(&self, number: usize) -> impl Future<Output = io::Result<Self::Connection>>;
 }
 
 /// One connection.
-pub trait Line: 'static {
-    /// Does the next operation and records the answers.
-    fn operate(&mut self, answers: &mut Answers) -> impl Future<Output = io::Result<()>>;
+pub trait Connection: 'static {
+    /// Does the next operation and records the responses.
+    fn run_operation(&mut self, responses: &mut Responses) -> impl Future<Output = io::Result<()>>;
 }
 
 /// The result of a load.
-pub struct Measured {
-    pub record: Record,
+pub struct Measurement {
+    pub record: Recorder,
     /// Operations of an open loop that were due but never started.
     pub missed: u64,
     /// Processor time during the measurement: of the measured processes, and of this one.
@@ -71,7 +71,7 @@ pub struct Measured {
 }
 
 /// Pause between the last connection and the first operation.
-const BREATH: Duration = Duration::from_millis(20);
+const START_DELAY: Duration = Duration::from_millis(20);
 /// How long to wait at the end for unfinished operations.
 const GRACE: Duration = Duration::from_secs(2);
 /// Pause before a broken connection is opened again.
@@ -83,9 +83,9 @@ const RECONNECT: Duration = Duration::from_millis(50);
 /// A connection can't be opened at the beginning. Later failures are counted.
 pub async fn run<T: Target>(
     target: Arc<T>,
-    plan: &Plan,
+    plan: &LoadPlan,
     servers: &Processes,
-) -> Result<Measured, Box<dyn Error>> {
+) -> Result<Measurement, Box<dyn Error>> {
     let cores = thread::available_parallelism().map_or(1, usize::from);
     let connections = plan.connections as usize;
     let threads = plan.threads.unwrap_or(cores).clamp(1, connections);
@@ -108,10 +108,10 @@ pub async fn run<T: Target>(
     for _ in 0..threads {
         opened.recv().await.ok_or("a thread of the generator ended")??;
     }
-    let start = Instant::now() + BREATH;
+    let start = Instant::now() + START_DELAY;
     let measure = start + Duration::from_secs_f64(plan.warm_up);
     let window = Window { start, measure, end: measure + Duration::from_secs_f64(plan.seconds) };
-    let pace = plan.rate.map_or_else(Pace::closed, |rate| Pace::open(rate, window));
+    let pace = plan.rate.map_or_else(Pacer::closed, |rate| Pacer::open(rate, window));
     begin.send(Some((window, pace.clone())))?;
 
     sleep_until(window.measure.into()).await;
@@ -120,14 +120,14 @@ pub async fn run<T: Target>(
     let since = |before: Option<Duration>, now: Option<Duration>| Some(now?.saturating_sub(before?));
     let served = since(served, servers.time());
     let generated = since(generated, Processes::this().time()).unwrap_or_default();
-    let mut all = Record::new(window);
+    let mut all = Recorder::new(window);
     for record in records {
         all.merge(&record.await.map_err(|_| "a thread of the generator ended before its time")?);
     }
-    Ok(Measured { record: all, missed: pace.missed(window), served, generated })
+    Ok(Measurement { record: all, missed: pace.missed(window), served, generated })
 }
 
-type Begin = watch::Receiver<Option<(Window, Pace)>>;
+type Begin = watch::Receiver<Option<(Window, Pacer)>>;
 type Opened = mpsc::Sender<Result<(), String>>;
 
 /// The work of one thread. Returns `None` if the run is cancelled.
@@ -136,7 +136,7 @@ fn one_thread<T: Target>(
     numbers: Vec<usize>,
     begin: Begin,
     opened: &Opened,
-) -> Option<Record> {
+) -> Option<Recorder> {
     match runtime::Builder::new_current_thread().enable_all().build() {
         Ok(runtime) => {
             let work = LocalSet::new();
@@ -155,7 +155,7 @@ async fn connected<T: Target>(
     numbers: Vec<usize>,
     mut begin: Begin,
     opened: &Opened,
-) -> Option<Record> {
+) -> Option<Recorder> {
     let opening: Vec<_> = numbers
         .into_iter()
         .map(|number| {
@@ -166,7 +166,7 @@ async fn connected<T: Target>(
     let mut lines = Vec::new();
     for task in opening {
         match task.await {
-            Ok((number, Ok(line))) => lines.push((number, line)),
+            Ok((number, Ok(connection))) => lines.push((number, connection)),
             Ok((number, Err(cause))) => {
                 let _ = opened.send(Err(format!("connection {number}: {cause}"))).await;
                 return None;
@@ -179,65 +179,66 @@ async fn connected<T: Target>(
     }
     opened.send(Ok(())).await.ok()?;
     let (window, pace) = begin.wait_for(Option::is_some).await.ok()?.clone()?;
-    let record = Rc::new(RefCell::new(Record::new(window)));
+    let record = Rc::new(RefCell::new(Recorder::new(window)));
     let workers: Vec<_> = lines
         .into_iter()
-        .map(|(number, line)| {
+        .map(|(number, connection)| {
             let busy = Rc::new(Cell::new(None));
-            let worker = Worker { target: target.clone(), number, line: Some(line), busy: busy.clone() };
+            let worker =
+                Worker { target: target.clone(), number, connection: Some(connection), busy: busy.clone() };
             (tokio::task::spawn_local(worker.run(window, pace.clone(), record.clone())), busy)
         })
         .collect();
-    let patience = window.end + GRACE;
+    let timeout = window.end + GRACE;
     for (worker, busy) in workers {
-        let ended = timeout_at(patience.into(), worker).await;
+        let ended = timeout_at(timeout.into(), worker).await;
         if let (Err(_), Some(begun)) = (ended, busy.get()) {
-            record.borrow_mut().unanswered(begun, patience);
+            record.borrow_mut().unanswered(begun, timeout);
         }
     }
-    Some(record.replace(Record::new(window)))
+    Some(record.replace(Recorder::new(window)))
 }
 
 struct Worker<T: Target> {
     target: Arc<T>,
     number: usize,
     /// `None` after it broke.
-    line: Option<T::Line>,
+    connection: Option<T::Connection>,
     /// When the current operation was due.
     busy: Rc<Cell<Option<Instant>>>,
 }
 
 impl<T: Target> Worker<T> {
-    async fn run(mut self, window: Window, pace: Pace, record: Rc<RefCell<Record>>) {
-        let mut answers = Answers::default();
+    async fn run(mut self, window: Window, pace: Pacer, record: Rc<RefCell<Recorder>>) {
+        let mut responses = Responses::default();
         sleep_until(window.start.into()).await;
         let mut free = Instant::now();
         while let Some(due) = pace.next(free, window.end).await {
-            answers.clear();
+            responses.clear();
             self.busy.set(Some(due));
-            self.operate(&mut answers).await;
+            self.run_operation(&mut responses).await;
             self.busy.set(None);
             free = Instant::now();
-            record.borrow_mut().note(due, free, &answers);
+            record.borrow_mut().record(due, free, &responses);
         }
     }
 
-    async fn operate(&mut self, answers: &mut Answers) {
-        if self.line.is_none() {
+    async fn run_operation(&mut self, responses: &mut Responses) {
+        if self.connection.is_none() {
             match self.target.connect(self.number).await {
-                Ok(line) => self.line = Some(line),
+                Ok(connection) => self.connection = Some(connection),
                 Err(_) => {
-                    answers.bad(Word::Text("no connection"), 1);
+                    responses.bad(ResponseKind::Text("no connection"), 1);
                     return sleep(RECONNECT).await;
                 }
             }
         }
-        if let Some(line) = &mut self.line
-            && line.operate(answers).await.is_err()
+        if let Some(connection) = &mut self.connection
+            && connection.run_operation(responses).await.is_err()
         {
-            self.line = None;
-            answers.clear();
-            answers.bad(Word::Text("broken connection"), 1);
+            self.connection = None;
+            responses.clear();
+            responses.bad(ResponseKind::Text("broken connection"), 1);
         }
     }
 }

@@ -1,19 +1,21 @@
-//! Measures a log put (some entries, one fsync), both alone and while the state file drains a generation on the same
+//! Measures a log put (some entries, one fsync), both alone and while the state file flushes a memtable on the same
 //! disk. The results decide how the log is stored.
 
-mod drain;
+mod flush;
 mod store;
 
 use crate::{
     latency::{Percentiles, Samples},
-    names::spread,
+    name_generator::spread,
 };
-use drain::StateFile;
+use flush::FlushLoad;
 use serde::Serialize;
-use std::error::Error;
-use std::path::PathBuf;
-use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::{
+    error::Error,
+    path::PathBuf,
+    sync::Arc,
+    time::{Duration, Instant},
+};
 use store::LogStore;
 
 #[derive(clap::Args)]
@@ -30,10 +32,10 @@ pub struct Settings {
     /// Rows in the state file before the measurement
     #[arg(long, default_value_t = 1_000_000)]
     base_rows: u64,
-    /// Rows in each drain
+    /// Rows in each flush
     #[arg(long, default_value_t = 200_000)]
     drain_rows: u64,
-    /// Drains for each log store and each way of syncing
+    /// Flushes for each log store and each way of syncing
     #[arg(long, default_value_t = 5)]
     rounds: u32,
     /// Megabytes of log to reopen after a kill
@@ -73,7 +75,7 @@ struct Report {
 
 const SYNCS: [(&str, u64); 2] = [("drain synced every 4 MiB", 4 << 20), ("drain synced once", u64::MAX)];
 
-/// How long to measure each log store without a drain.
+/// How long to measure each log store without a flush.
 const ALONE: Duration = Duration::from_secs(3);
 
 /// Runs all measurements and prints the results.
@@ -91,9 +93,9 @@ pub fn run(s: &Settings) -> Result<(), Box<dyn Error>> {
     alone(&dir, &batch, &mut report)?;
     for (name, sync_every) in SYNCS {
         eprintln!("{name}: loading {} rows", s.base_rows);
-        let mut state = StateFile::new(&dir.path().join(format!("state-{sync_every}")), sync_every)?;
+        let mut state = FlushLoad::new(&dir.path().join(format!("state-{sync_every}")), sync_every)?;
         state.load(s.base_rows)?;
-        beside_drains(&dir, s, name, &mut state, &batch, &mut report)?;
+        during_flushes(&dir, s, name, &mut state, &batch, &mut report)?;
     }
     for kind in store::KINDS {
         report.reopen_after_kill.push(reopen(&dir, kind, s.reopen_mb, &batch)?);
@@ -119,11 +121,11 @@ fn alone(dir: &tempfile::TempDir, batch: &[Arc<[u8]>], report: &mut Report) -> R
 }
 
 /// The log stores take turns, so that disturbances on the machine affect all of them.
-fn beside_drains(
+fn during_flushes(
     dir: &tempfile::TempDir,
     s: &Settings,
     name: &'static str,
-    state: &mut StateFile,
+    state: &mut FlushLoad,
     batch: &[Arc<[u8]>],
     report: &mut Report,
 ) -> Result<(), Box<dyn Error>> {
@@ -138,7 +140,7 @@ fn beside_drains(
             eprintln!("{name}: round {} of {}, {kind}", round + 1, s.rounds);
             state.fill(s.drain_rows)?;
             drains += std::thread::scope(|scope| -> Result<Duration, Box<dyn Error>> {
-                let drain = scope.spawn(|| state.drain());
+                let drain = scope.spawn(|| state.flush());
                 while !drain.is_finished() {
                     samples.push(timed_put(&mut **log, batch)?);
                 }

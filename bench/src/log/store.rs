@@ -1,10 +1,12 @@
 //! A common interface for the log stores to compare.
 
 use redb::{Database, TableDefinition};
-use std::error::Error;
-use std::path::{Path, PathBuf};
-use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::{
+    error::Error,
+    path::{Path, PathBuf},
+    sync::Arc,
+    time::{Duration, Instant},
+};
 use storage::{DirDisk, Log};
 
 /// The product's write-ahead log, and redb with one-phase and two-phase commits.

@@ -1,18 +1,18 @@
 //! How long the control panel takes for a page, with many names. Everything runs in this process: no network and no
 //! consensus, only the state and the pages.
 
-mod data;
+mod sample_data;
 
 use crate::{
-    commands::Outcome,
     latency::{Percentiles, Samples},
+    load_commands::BenchResult,
 };
 use axum::body::{Body, to_bytes};
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
-use data::{OWNER, STAFF, secret};
 use http::Request;
 use hyper::service::Service;
 use hyper_util::service::TowerToHyperService;
+use sample_data::{OWNER, STAFF, secret};
 use serde::Serialize;
 use std::{
     error::Error,
@@ -22,7 +22,7 @@ use std::{
     time::Instant,
 };
 
-/// The pages that people open most, and those that could be slow.
+/// The pages that users open most, and those that could be slow.
 const PAGES: [(&str, &[&str]); 2] = [
     (
         STAFF,
@@ -112,9 +112,9 @@ impl Settings {
     ///
     /// # Errors
     /// A page can't be opened or saved.
-    pub async fn run(self) -> Outcome {
+    pub async fn run(self) -> BenchResult {
         let began = Instant::now();
-        let site = data::site(self.names)?;
+        let site = sample_data::site(self.names)?;
         eprintln!("{} names after {:.0} s", self.names, began.elapsed().as_secs_f64());
         let panel = Panel(TowerToHyperService::new(panel::app(Arc::new(site))));
         let mut rows = Vec::new();
@@ -167,7 +167,7 @@ where
     }
 
     /// Saves style sheet, script and icons, which the pages name with their version.
-    async fn save_files(&self, folder: &Path) -> Outcome {
+    async fn save_files(&self, folder: &Path) -> BenchResult {
         let (_, html) = self.open("", "/login").await?;
         let html = String::from_utf8(html)?;
         let version = html.split("/static/").nth(1).and_then(|rest| rest.split('/').next());
@@ -175,22 +175,22 @@ where
         let target = folder.join("static").join(version);
         fs::create_dir_all(&target)?;
         for name in ["panel.css", "panel.js", "icons.svg", "mark.svg"] {
-            let (_, octets) = self.open("", &format!("/static/{version}/{name}")).await?;
-            fs::write(target.join(name), octets)?;
+            let (_, bytes) = self.open("", &format!("/static/{version}/{name}")).await?;
+            fs::write(target.join(name), bytes)?;
         }
         Ok(())
     }
 }
 
-fn print(rows: &[Row], json: bool) -> Outcome {
+fn print(rows: &[Row], json: bool) -> BenchResult {
     if json {
         println!("{}", serde_json::to_string_pretty(rows)?);
         return Ok(());
     }
     println!("{:<58} {:>6} {:>8} {:>8} {:>8} {:>8}", "", "status", "octets", "p50 ms", "p99", "worst");
-    for Row { who, page, status, octets, times } in rows {
+    for Row { who, page, status, octets: bytes, times } in rows {
         println!(
-            "{:<58} {status:>6} {octets:>8} {:>8.2} {:>8.2} {:>8.2}",
+            "{:<58} {status:>6} {bytes:>8} {:>8.2} {:>8.2} {:>8.2}",
             format!("{who} {page}"),
             times.p50_ms,
             times.p99_ms,

@@ -1,15 +1,15 @@
 //! What clients in the regions do and measure.
 
 use super::{
-    ZONE,
-    world::{Client, World},
+    TLD,
+    simulated_wan::{Client, SimulatedWan},
 };
 use crate::{
-    drive::epp::{self, Accounts, Epp, Work},
+    clients::epp::{self, Accounts, Epp, EppWorkload},
     http,
     latency::{Percentiles, Samples},
-    load::{Answers, Line, Target},
-    names,
+    load::{Connection, Responses, Target},
+    name_generator,
 };
 use std::{
     io,
@@ -28,12 +28,12 @@ pub type Watch<T> = Client<T>;
 
 /// Pause between two queries.
 const PAUSE: Duration = Duration::from_millis(10);
-/// A query without an answer after this time counts as unanswered.
-const ANSWER: Duration = Duration::from_secs(1);
+/// A query without a response after this time counts as unanswered.
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(1);
 /// Pause between two looks whether a name is there, or a leader.
-const LOOK: Duration = Duration::from_millis(1);
+const POLL_INTERVAL: Duration = Duration::from_millis(1);
 
-fn registrar(at: SocketAddr, work: &Work) -> io::Result<Epp> {
+fn registrar(at: SocketAddr, work: &EppWorkload) -> io::Result<Epp> {
     Epp::new(vec![at], Accounts { registrars: 1 }.list(), false, work).map_err(io::Error::other)
 }
 
@@ -42,22 +42,22 @@ fn registrar(at: SocketAddr, work: &Work) -> io::Result<Epp> {
 /// # Errors
 /// The connection fails, or a command is refused.
 pub fn times(
-    world: &World,
+    wan: &SimulatedWan,
     region: usize,
     at: SocketAddr,
-    work: &Work,
+    work: &EppWorkload,
     count: u32,
 ) -> io::Result<Percentiles> {
     let work = work.clone();
-    let client = world.client(region, move || async move {
+    let client = wan.client(region, move || async move {
         let mut session = registrar(at, &work)?.connect(0).await?;
-        let (mut answers, mut times) = (Answers::default(), Samples::default());
+        let (mut responses, mut times) = (Responses::default(), Samples::default());
         for _ in 0..count {
             let begun = Instant::now();
-            answers.clear();
-            session.operate(&mut answers).await?;
+            responses.clear();
+            session.run_operation(&mut responses).await?;
             times.push(begun.elapsed());
-            if !answers.any_good() {
+            if !responses.any_good() {
                 return Err(io::Error::other(format!("a command at {at} was refused")));
             }
         }
@@ -66,27 +66,27 @@ pub fn times(
     client.result()
 }
 
-/// Creates names in one region, and measures how long after each answer an edge in another one knows the name.
+/// Creates names in one region, and measures how long after each response an edge in another one knows the name.
 ///
 /// # Errors
 /// A connection fails, or a create is refused.
-pub fn behind(
-    world: &World,
+pub fn measure_edge_lag(
+    wan: &SimulatedWan,
     (from, epp): (usize, SocketAddr),
     (to, das): (usize, SocketAddr),
     count: u32,
 ) -> io::Result<Percentiles> {
     let (answered, names) = mpsc::channel::<(String, Instant)>();
-    let writer = world.client(from, move || async move {
-        let registrar = registrar(epp, &Work::Create)?;
-        let (mut session, mut create) = (registrar.session(0).await?, registrar.creation(0));
+    let writer = wan.client(from, move || async move {
+        let registrar = registrar(epp, &EppWorkload::Create)?;
+        let (mut session, mut create) = (registrar.session(0).await?, registrar.create_frame(0));
         let run = epp::run().wrapping_add(u64::from(das.port()));
         for number in 0..count {
-            let label = names::created(run, number.into());
-            if session.command(create.naming(&label)).await? != 1000 {
+            let label = name_generator::created(run, number.into());
+            if session.command(create.with_label(&label)).await? != 1000 {
                 return Err(io::Error::other("a create was refused"));
             }
-            let name = format!("{}.{ZONE}", String::from_utf8_lossy(&label));
+            let name = format!("{}.{TLD}", String::from_utf8_lossy(&label));
             if answered.send((name, Instant::now())).is_err() {
                 break;
             }
@@ -95,11 +95,11 @@ pub fn behind(
         }
         Ok(())
     });
-    let reader = world.client(to, move || async move {
+    let reader = wan.client(to, move || async move {
         let (mut edge, mut times) = (Das::open(das).await?, Samples::default());
         for (name, answered) in names {
             while edge.ask(&name).await? != "registered" {
-                sleep(LOOK).await;
+                sleep(POLL_INTERVAL).await;
             }
             times.push(answered.elapsed());
         }
@@ -110,15 +110,15 @@ pub fn behind(
 }
 
 /// Creates names for a while, and returns the longest time without an acknowledged one.
-pub fn write_for(world: &World, region: usize, at: SocketAddr, length: Duration) -> Client<Duration> {
-    world.client(region, move || async move {
+pub fn write_for(wan: &SimulatedWan, region: usize, at: SocketAddr, length: Duration) -> Client<Duration> {
+    wan.client(region, move || async move {
         let until = Instant::now() + length;
-        let mut session = registrar(at, &Work::Create)?.connect(0).await?;
-        let (mut answers, mut last, mut longest) = (Answers::default(), Instant::now(), Duration::ZERO);
+        let mut session = registrar(at, &EppWorkload::Create)?.connect(0).await?;
+        let (mut responses, mut last, mut longest) = (Responses::default(), Instant::now(), Duration::ZERO);
         while Instant::now() < until {
-            answers.clear();
-            session.operate(&mut answers).await?;
-            if answers.any_good() {
+            responses.clear();
+            session.run_operation(&mut responses).await?;
+            if responses.any_good() {
                 longest = longest.max(last.elapsed());
                 last = Instant::now();
             }
@@ -134,13 +134,16 @@ pub struct Queries {
 }
 
 /// Asks DAS for a name again and again.
-pub fn ask_for(world: &World, region: usize, at: SocketAddr, length: Duration) -> Client<Queries> {
-    world.client(region, move || async move {
+pub fn query_for(wan: &SimulatedWan, region: usize, at: SocketAddr, length: Duration) -> Client<Queries> {
+    wan.client(region, move || async move {
         let until = Instant::now() + length;
         let (mut das, mut queries) = (Das::open(at).await?, Queries::default());
         while Instant::now() < until {
             queries.sent += 1;
-            if !timeout(ANSWER, das.ask("lost.example")).await.is_ok_and(|answer| answer.is_ok()) {
+            if !timeout(RESPONSE_TIMEOUT, das.ask("lost.example"))
+                .await
+                .is_ok_and(|response| response.is_ok())
+            {
                 queries.unanswered += 1;
                 das = Das::open(at).await?;
             }
@@ -151,8 +154,13 @@ pub fn ask_for(world: &World, region: usize, at: SocketAddr, length: Duration) -
 }
 
 /// Measures how long it takes until one of these nodes leads.
-pub fn until_led(world: &World, region: usize, nodes: [SocketAddr; 2], limit: Duration) -> Client<Duration> {
-    world.client(region, move || async move {
+pub fn time_to_leader(
+    wan: &SimulatedWan,
+    region: usize,
+    nodes: [SocketAddr; 2],
+    limit: Duration,
+) -> Client<Duration> {
+    wan.client(region, move || async move {
         let begun = Instant::now();
         while begun.elapsed() < limit {
             for node in nodes {
@@ -161,7 +169,7 @@ pub fn until_led(world: &World, region: usize, nodes: [SocketAddr; 2], limit: Du
                     return Ok(begun.elapsed());
                 }
             }
-            sleep(LOOK).await;
+            sleep(POLL_INTERVAL).await;
         }
         Err(io::Error::other(format!("nobody leads after {} s", limit.as_secs())))
     })

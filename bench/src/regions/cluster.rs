@@ -1,9 +1,9 @@
 //! A cluster whose nodes are in several regions.
 
-use super::world::World;
+use super::simulated_wan::SimulatedWan;
 use crate::{
+    child_process::{self, ChildProcess},
     http,
-    program::{self, Program},
     registrars::admin,
 };
 use std::{
@@ -19,8 +19,8 @@ use std::{
 use tempfile::TempDir;
 
 /// How long the nodes may take to be ready.
-const READY_LIMIT: Duration = Duration::from_secs(120);
-const LOOK: Duration = Duration::from_millis(50);
+const READY_TIMEOUT: Duration = Duration::from_secs(120);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 const EPP: u16 = 7700;
 const DAS: u16 = 7044;
@@ -28,44 +28,49 @@ const METRICS: u16 = 7090;
 
 /// Where a node is, and its role.
 #[derive(Clone, Copy, Debug)]
-pub struct Place {
+pub struct NodePlacement {
     pub region: usize,
     pub role: &'static str,
 }
 
 pub struct Cluster {
-    places: &'static [Place],
-    nodes: Vec<Program>,
+    placements: &'static [NodePlacement],
+    nodes: Vec<ChildProcess>,
     data_dir: PathBuf,
     _dir: TempDir,
 }
 
 impl Cluster {
-    /// Founds a cluster as an operator would, with a zone and a registrar.
+    /// Bootstraps a cluster as an operator would, with a TLD and a registrar.
     ///
     /// # Errors
     /// A program fails, or the nodes don't become ready.
-    pub fn found(world: &World, places: &'static [Place], profile: &str) -> Result<Cluster, Box<dyn Error>> {
+    pub fn bootstrap(
+        wan: &SimulatedWan,
+        placements: &'static [NodePlacement],
+        profile: &str,
+    ) -> Result<Cluster, Box<dyn Error>> {
         let dir = tempfile::Builder::new().prefix("namingo-regions").tempdir()?;
         let config = dir.path().join("cluster.toml");
-        fs::write(&config, file(world, places, profile)?)?;
-        let made = Command::new(program::ours("namingo-admin")?)
+        fs::write(&config, file(wan, placements, profile)?)?;
+        let made = Command::new(child_process::sibling_binary("namingo-admin")?)
             .args(["cluster", "init", "--config"])
             .arg(&config)
             .output()?;
         if !made.status.success() {
             return Err(String::from_utf8_lossy(&made.stderr).into());
         }
-        let node = program::ours("namingo-node")?;
-        let mut cluster = Cluster { places, nodes: Vec::new(), data_dir: dir.path().join("data"), _dir: dir };
-        for (number, place) in (1..).zip(places) {
-            let mut command = world.command(place.region, &node);
+        let node = child_process::sibling_binary("namingo-node")?;
+        let mut cluster =
+            Cluster { placements, nodes: Vec::new(), data_dir: dir.path().join("data"), _dir: dir };
+        for (number, endpoints) in (1..).zip(placements) {
+            let mut command = wan.command(endpoints.region, &node);
             command.args(["run", "--id", &number.to_string(), "--config"]).arg(&config);
             let log = cluster.data_dir.join(format!("node-{number}.log"));
-            cluster.nodes.push(Program::start(&mut command, &log)?);
+            cluster.nodes.push(ChildProcess::start(&mut command, &log)?);
         }
-        cluster.wait_ready(world)?;
-        admin(&cluster.data_dir, &["tld", "create", super::ZONE, "--minimum-data"], "")?;
+        cluster.wait_ready(wan)?;
+        admin(&cluster.data_dir, &["tld", "create", super::TLD, "--minimum-data"], "")?;
         // the sessions of this program also log in to contacts and hosts
         admin(&cluster.data_dir, &["tld", "create", "test"], "")?;
         let create = ["registrar", "create", "alpha", "--name", "Alpha", "--password-stdin"];
@@ -74,36 +79,36 @@ impl Cluster {
     }
 
     /// The address of a node's EPP service. Nodes are numbered from 0.
-    pub fn epp(&self, world: &World, node: usize) -> SocketAddr {
-        at(world.address(self.places[node].region), EPP, node)
+    pub fn epp(&self, wan: &SimulatedWan, node: usize) -> SocketAddr {
+        at(wan.address(self.placements[node].region), EPP, node)
     }
 
-    pub fn das(&self, world: &World, node: usize) -> SocketAddr {
-        at(world.address(self.places[node].region), DAS, node)
+    pub fn das(&self, wan: &SimulatedWan, node: usize) -> SocketAddr {
+        at(wan.address(self.placements[node].region), DAS, node)
     }
 
-    pub fn metrics(&self, world: &World, node: usize) -> SocketAddr {
-        at(world.address(self.places[node].region), METRICS, node)
+    pub fn metrics(&self, wan: &SimulatedWan, node: usize) -> SocketAddr {
+        at(wan.address(self.placements[node].region), METRICS, node)
     }
 
     /// Waits until all nodes are ready.
     ///
     /// # Errors
     /// One ended, or it takes too long.
-    pub fn wait_ready(&mut self, world: &World) -> Result<(), Box<dyn Error>> {
-        let until = Instant::now() + READY_LIMIT;
+    pub fn wait_ready(&mut self, wan: &SimulatedWan) -> Result<(), Box<dyn Error>> {
+        let until = Instant::now() + READY_TIMEOUT;
         for node in 0..self.nodes.len() {
             loop {
-                self.nodes[node].must_run()?;
-                let (region, address) = (self.places[node].region, self.metrics(world, node));
-                let asked = world.client(region, move || async move { http::get(address, "/readyz").await });
+                self.nodes[node].ensure_running()?;
+                let (region, address) = (self.placements[node].region, self.metrics(wan, node));
+                let asked = wan.client(region, move || async move { http::get(address, "/readyz").await });
                 if asked.result().is_ok_and(|(status, _)| status == 200) {
                     break;
                 }
                 if Instant::now() > until {
                     return Err(format!("node {} is not ready", node + 1).into());
                 }
-                sleep(LOOK);
+                sleep(POLL_INTERVAL);
             }
         }
         Ok(())
@@ -113,9 +118,9 @@ impl Cluster {
     ///
     /// # Errors
     /// It doesn't take over.
-    pub fn led_by(&self, node: usize) -> Result<(), Box<dyn Error>> {
+    pub fn transfer_leader(&self, node: usize) -> Result<(), Box<dyn Error>> {
         let number = (node + 1).to_string();
-        let until = Instant::now() + READY_LIMIT;
+        let until = Instant::now() + READY_TIMEOUT;
         loop {
             let status = admin(&self.data_dir, &["--node", &number, "cluster", "status", "--json"], "")?;
             let status: serde_json::Value = serde_json::from_str(&status)?;
@@ -131,7 +136,7 @@ impl Cluster {
                 &["--node", &number, "cluster", "transfer-leader", "--to", &number],
                 "",
             );
-            sleep(LOOK);
+            sleep(POLL_INTERVAL);
         }
     }
 }
@@ -140,19 +145,19 @@ fn at(region: Ipv4Addr, port: u16, node: usize) -> SocketAddr {
     SocketAddr::from((region, port + u16::try_from(node).unwrap_or_default() * 100))
 }
 
-fn file(world: &World, places: &[Place], profile: &str) -> Result<String, std::fmt::Error> {
+fn file(wan: &SimulatedWan, placements: &[NodePlacement], profile: &str) -> Result<String, std::fmt::Error> {
     let mut text = format!(
         "[cluster]\nname = \"regions\"\ndata_dir = \"data\"\nprofile = \"{profile}\"\nstate_cache_mib = 64\n\
          das_memory_mib = 64\n[repository]\nname = \"main\"\nroid_suffix = \"BENCH\"\n\
          [limits.das]\nqueries_per_minute = 0\nqueries_per_minute_of_network = 0\n"
     );
-    for (node, place) in places.iter().enumerate() {
-        let address = |port| at(world.address(place.region), port, node);
-        writeln!(text, "[node.{}]\nrole = \"{}\"", node + 1, place.role)?;
+    for (node, endpoints) in placements.iter().enumerate() {
+        let address = |port| at(wan.address(endpoints.region), port, node);
+        writeln!(text, "[node.{}]\nrole = \"{}\"", node + 1, endpoints.role)?;
         for (service, port) in [("raft", 7001), ("admin", 7091), ("metrics", METRICS), ("das", DAS)] {
             writeln!(text, "{service} = \"{}\"", address(port))?;
         }
-        if place.role != "edge" {
+        if endpoints.role != "edge" {
             writeln!(text, "epp = \"{}\"", address(EPP))?;
         }
     }

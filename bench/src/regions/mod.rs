@@ -3,14 +3,14 @@
 
 mod clients;
 mod cluster;
-mod world;
+mod simulated_wan;
 
-use crate::{commands::Outcome, drive::epp, latency::Percentiles};
+use crate::{clients::epp, latency::Percentiles, load_commands::BenchResult};
 use clients::{Queries, Watch};
-use cluster::{Cluster, Place};
+use cluster::{Cluster, NodePlacement};
 use serde::Serialize;
+use simulated_wan::SimulatedWan;
 use std::{error::Error, thread::sleep, time::Duration};
-use world::World;
 
 /// Three regions of one continent, and one on each of two others.
 const REGIONS: [&str; 5] = ["A1", "A2", "A3", "B", "C"];
@@ -20,15 +20,15 @@ const C: usize = 4;
 const A_TO_B: Duration = Duration::from_millis(90);
 const TO_C: Duration = Duration::from_millis(150);
 
-const ZONE: &str = "example";
+const TLD: &str = "example";
 
-const PLACES: [Place; 6] = [
-    Place { region: 0, role: "voter" },
-    Place { region: 1, role: "voter" },
-    Place { region: 2, role: "voter" },
-    Place { region: B, role: "edge" },
-    Place { region: C, role: "edge" },
-    Place { region: C, role: "standby" },
+const PLACEMENTS: [NodePlacement; 6] = [
+    NodePlacement { region: 0, role: "voter" },
+    NodePlacement { region: 1, role: "voter" },
+    NodePlacement { region: 2, role: "voter" },
+    NodePlacement { region: B, role: "edge" },
+    NodePlacement { region: C, role: "edge" },
+    NodePlacement { region: C, role: "standby" },
 ];
 const EDGES: [usize; 2] = [3, 4];
 const STANDBY: usize = 5;
@@ -68,13 +68,13 @@ struct FromRegion {
 
 /// What happened while a region was lost, one value for each round.
 #[derive(Debug, Default, Serialize)]
-struct Lost {
+struct RegionLoss {
     what: &'static str,
     /// The longest time without an acknowledged create, elsewhere on the continent of the voters.
     without_writes_ms: Vec<u64>,
     /// Until another node led; empty if the leader was elsewhere.
     without_leader_ms: Vec<u64>,
-    /// Queries at the edge in C, and how many of them got no answer within a second.
+    /// Queries at the edge in C, and how many of them got no response within a second.
     queries: u64,
     unanswered: u64,
 }
@@ -83,17 +83,17 @@ struct Lost {
 struct Report {
     voters_ms: u64,
     commands: Vec<FromRegion>,
-    /// From a create's answer beside the leader until an edge knows the name.
+    /// From a create's response beside the leader until an edge knows the name.
     behind: Vec<(&'static str, Percentiles)>,
-    lost: Vec<Lost>,
+    lost: Vec<RegionLoss>,
 }
 
 impl Settings {
-    /// Makes the regions, founds the cluster and measures.
+    /// Makes the regions, bootstraps the cluster and measures.
     ///
     /// # Errors
     /// This user may not make network namespaces, or a node fails.
-    pub fn run(self) -> Outcome {
+    pub fn run(self) -> BenchResult {
         let voters = Duration::from_millis(self.voters_ms);
         let apart = |from: usize, to: usize| match (from.min(to), from.max(to)) {
             (from, to) if from == to => Duration::ZERO,
@@ -101,30 +101,30 @@ impl Settings {
             (_, B) => A_TO_B,
             _ => voters,
         };
-        let world = World::open(REGIONS.len(), apart)?;
-        let mut cluster = Cluster::found(&world, &PLACES, &self.profile)?;
-        cluster.led_by(0)?;
+        let wan = SimulatedWan::open(REGIONS.len(), apart)?;
+        let mut cluster = Cluster::bootstrap(&wan, &PLACEMENTS, &self.profile)?;
+        cluster.transfer_leader(0)?;
         let mut report = Report {
             voters_ms: self.voters_ms,
-            commands: self.commands(&world, &cluster)?,
+            commands: self.commands(&wan, &cluster)?,
             behind: Vec::new(),
             lost: Vec::new(),
         };
         for edge in EDGES {
-            let behind = clients::behind(
-                &world,
-                (0, cluster.epp(&world, 0)),
-                (PLACES[edge].region, cluster.das(&world, edge)),
+            let behind = clients::measure_edge_lag(
+                &wan,
+                (0, cluster.epp(&wan, 0)),
+                (PLACEMENTS[edge].region, cluster.das(&wan, edge)),
                 self.commands,
             )?;
-            report.behind.push((REGIONS[PLACES[edge].region], behind));
+            report.behind.push((REGIONS[PLACEMENTS[edge].region], behind));
         }
         for (region, what) in
             [(0, "the leader's region"), (2, "another voter's region"), (C, "C, with an edge")]
         {
-            let mut lost = Lost { what, ..Lost::default() };
+            let mut lost = RegionLoss { what, ..RegionLoss::default() };
             for _ in 0..self.rounds {
-                self.lose(region, &world, &mut cluster, &mut lost)?;
+                self.lose(region, &wan, &mut cluster, &mut lost)?;
             }
             report.lost.push(lost);
         }
@@ -133,7 +133,7 @@ impl Settings {
     }
 
     /// Measures commands from each region at the nearest node, and from C at a standby there.
-    fn commands(&self, world: &World, cluster: &Cluster) -> Result<Vec<FromRegion>, Box<dyn Error>> {
+    fn commands(&self, wan: &SimulatedWan, cluster: &Cluster) -> Result<Vec<FromRegion>, Box<dyn Error>> {
         let pairs = [
             (0, 0, "the leader, there"),
             (1, 1, "a voter there"),
@@ -142,38 +142,44 @@ impl Settings {
             (C, STANDBY, "a standby there"),
         ];
         let measure = |(region, node, name): (usize, usize, &'static str)| {
-            let at = cluster.epp(world, node);
-            let create = clients::times(world, region, at, &epp::Work::Create, self.commands)?;
-            let population = crate::names::Population { names: 1000, zipf: None, free: 0.0 };
-            let check = clients::times(world, region, at, &epp::Work::Check(population), self.commands)?;
+            let at = cluster.epp(wan, node);
+            let create = clients::times(wan, region, at, &epp::EppWorkload::Create, self.commands)?;
+            let population = crate::name_generator::Population { names: 1000, zipf: None, free: 0.0 };
+            let check = clients::times(wan, region, at, &epp::EppWorkload::Check(population), self.commands)?;
             Ok(FromRegion { from: REGIONS[region], node: name, create, check })
         };
         pairs.into_iter().map(measure).collect()
     }
 
     /// Loses a region for a while. Another voter's registrar writes meanwhile, and somebody in C asks the edge there.
-    fn lose(&self, region: usize, world: &World, cluster: &mut Cluster, lost: &mut Lost) -> Outcome {
-        cluster.led_by(0)?;
-        let writer = clients::write_for(world, 1, cluster.epp(world, 1), BEFORE + LOSS);
-        let asker: Watch<Queries> = clients::ask_for(world, C, cluster.das(world, EDGES[1]), BEFORE + LOSS);
+    fn lose(
+        &self,
+        region: usize,
+        wan: &SimulatedWan,
+        cluster: &mut Cluster,
+        lost: &mut RegionLoss,
+    ) -> BenchResult {
+        cluster.transfer_leader(0)?;
+        let writer = clients::write_for(wan, 1, cluster.epp(wan, 1), BEFORE + LOSS);
+        let asker: Watch<Queries> = clients::query_for(wan, C, cluster.das(wan, EDGES[1]), BEFORE + LOSS);
         sleep(BEFORE);
-        world.lose(region, true);
+        wan.lose(region, true);
         if region == 0 {
-            let others = [1, 2].map(|node| cluster.metrics(world, node));
-            let led = clients::until_led(world, 1, others, LOSS).result()?;
+            let others = [1, 2].map(|node| cluster.metrics(wan, node));
+            let led = clients::time_to_leader(wan, 1, others, LOSS).result()?;
             lost.without_leader_ms.push(led.as_millis() as u64);
         }
         lost.without_writes_ms.push(writer.result()?.as_millis() as u64);
         let Queries { sent, unanswered } = asker.result()?;
         lost.queries += sent;
         lost.unanswered += unanswered;
-        world.lose(region, false);
-        cluster.wait_ready(world)
+        wan.lose(region, false);
+        cluster.wait_ready(wan)
     }
 }
 
 impl Report {
-    fn print(&self, json: bool) -> Outcome {
+    fn print(&self, json: bool) -> BenchResult {
         if json {
             println!("{}", serde_json::to_string_pretty(self)?);
             return Ok(());

@@ -1,9 +1,9 @@
 //! The columns of CoCCA's exports.
 
-use table::{Column, Layout};
+use table::{ColumnSpec, TableLayout};
 
 /// The columns of one of a domain's contacts.
-pub(super) struct Role {
+pub(super) struct ContactColumns {
     /// `None` for the registrant.
     pub contact_type: Option<&'static str>,
     /// One ID, or several with commas between them.
@@ -18,7 +18,7 @@ macro_rules! role {
             countrycode phone fax email)
     };
     ($contact_type:expr, $prefix:literal: $($column:ident)+) => {
-        Role {
+        ContactColumns {
             contact_type: $contact_type,
             id: concat!($prefix, "_contact_id"),
             details: [$(concat!($prefix, "_", stringify!($column))),+],
@@ -26,7 +26,7 @@ macro_rules! role {
     };
 }
 
-pub(super) const ROLES: [Role; 4] = [
+pub(super) const ROLES: [ContactColumns; 4] = [
     role!(None, "registrant"),
     role!(Some("admin"), "admin"),
     role!(Some("tech"), "technical"),
@@ -49,8 +49,8 @@ pub(super) const NAME_SERVERS: [&str; 13] = [
     "NameServer_13",
 ];
 
-/// Columns of `Clients.csv` that a registrar has no place for. `Address` is free text, without a city of its own.
-pub(super) const NOT_KEPT: [&str; 7] = [
+/// Columns of `Clients.csv` that a registrar has no field for. `AddressRecord` is free text, without a city of its own.
+pub(super) const IGNORED_COLUMNS: [&str; 7] = [
     "ROID",
     "Address",
     "Country",
@@ -62,41 +62,41 @@ pub(super) const NOT_KEPT: [&str; 7] = [
 
 /// The files of an export.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Table {
+pub(super) enum CoccaTable {
     Clients,
     Domains,
     /// CoCCA exports no addresses of hosts, so the operator writes this one.
     Hosts,
 }
 
-impl Table {
-    pub const ALL: [Table; 3] = [Table::Clients, Table::Domains, Table::Hosts];
+impl CoccaTable {
+    pub const ALL: [CoccaTable; 3] = [CoccaTable::Clients, CoccaTable::Domains, CoccaTable::Hosts];
 
     pub fn file_name(self) -> &'static str {
         match self {
-            Table::Clients => "Clients.csv",
-            Table::Domains => "Domains.csv",
-            Table::Hosts => "Hosts.csv",
+            CoccaTable::Clients => "Clients.csv",
+            CoccaTable::Domains => "Domains.csv",
+            CoccaTable::Hosts => "Hosts.csv",
         }
     }
 
-    pub fn layout(self) -> Layout {
+    pub fn layout(self) -> TableLayout {
         let (required, optional): (&[&str], Vec<&str>) = match self {
-            Table::Clients => {
-                (&["Login", "Name"], ["E-mail", "Phone", "Fax"].into_iter().chain(NOT_KEPT).collect())
+            CoccaTable::Clients => {
+                (&["Login", "Name"], ["E-mail", "Phone", "Fax"].into_iter().chain(IGNORED_COLUMNS).collect())
             }
-            Table::Hosts => (&["name", "addresses"], Vec::new()),
-            Table::Domains => {
+            CoccaTable::Hosts => (&["name", "addresses"], Vec::new()),
+            CoccaTable::Domains => {
                 let contacts = ROLES.iter().flat_map(|role| role.details.into_iter().chain([role.id]));
                 let own = ["create_date", "status", "locks", "ds"].into_iter();
                 (&["name", "registrar_id", "expiry_date"], own.chain(NAME_SERVERS).chain(contacts).collect())
             }
         };
         let optional = optional.into_iter().map(|name| match name {
-            "technical_contact_id" => Column::optional(name).aliases(&["tech_contact_id"]),
-            _ => Column::optional(name),
+            "technical_contact_id" => ColumnSpec::optional(name).aliases(&["tech_contact_id"]),
+            _ => ColumnSpec::optional(name),
         });
-        let columns: Vec<_> = required.iter().copied().map(Column::required).chain(optional).collect();
-        Layout::new(columns).ignore_unknown_columns().nulls()
+        let columns: Vec<_> = required.iter().copied().map(ColumnSpec::required).chain(optional).collect();
+        TableLayout::new(columns).ignore_unknown_columns().nulls()
     }
 }

@@ -1,18 +1,18 @@
 //! Collects the contacts from the rows of domains.
 
 use super::{
-    Each, Export,
+    CoccaExport, Visitor,
     columns::ROLES,
-    objects::{contact, fold, list},
+    objects::{contact, list, normalize_name},
 };
-use crate::{Found, Kind, Object, Trouble, audit::Log};
+use crate::{ObjectRecord, ParsedRecord, RecordKind, SourceError, diagnostics::Diagnostics};
 use std::{
     collections::HashMap,
     hash::{BuildHasher, RandomState},
 };
 
 /// A contact that was read already.
-struct Known {
+struct KnownContact {
     /// A hash, so that memory holds no copy of all contacts.
     details: u64,
     registrar: String,
@@ -20,51 +20,59 @@ struct Known {
 
 /// The first row that has a contact's ID and details defines it. If a cell has several IDs, nothing tells whose details
 /// the row has, so they are given to nobody.
-pub(super) fn read<E: From<Trouble>>(export: &Export, log: &Log, each: Each<'_, E>) -> Result<(), E> {
-    let (mut known, mut unclear) = (HashMap::<String, Known>::new(), Vec::new());
+pub(super) fn read<E: From<SourceError>>(
+    export: &CoccaExport,
+    log: &Diagnostics,
+    visit: Visitor<'_, E>,
+) -> Result<(), E> {
+    let (mut known, mut ambiguous) = (HashMap::<String, KnownContact>::new(), Vec::new());
     let hasher = RandomState::new();
-    export.sponsored_rows::<E>(|place, row, registrar| {
+    export.sponsored_rows::<E>(|location, row, registrar| {
         for role in &ROLES {
             let Some(mut contact) = contact(row, role) else { continue };
             let details = hasher.hash_one(role.details.map(|column| row.value(column)));
             let ids: Vec<_> = list(row, role.id).collect();
             let [id] = ids[..] else {
-                if ids.len() > 1 && log.is_on() {
-                    unclear.push((place.clone(), ids.into_iter().map(fold).collect::<Vec<_>>(), details));
+                if ids.len() > 1 && log.is_enabled() {
+                    ambiguous.push((
+                        location.clone(),
+                        ids.into_iter().map(normalize_name).collect::<Vec<_>>(),
+                        details,
+                    ));
                 }
                 continue;
             };
-            if let Some(first) = known.get(&fold(id)) {
+            if let Some(first) = known.get(&normalize_name(id)) {
                 if first.details != details {
                     log.lost(
-                        &place,
+                        &location,
                         "details of a contact that differ from its first row: make the rows agree",
                     );
                 }
                 if !first.registrar.eq_ignore_ascii_case(registrar) {
                     log.assumed(
-                        &place,
+                        &location,
                         "a contact in domains of several registrars belongs to the first of them",
                     );
                 }
                 continue;
             }
-            known.insert(fold(id), Known { details, registrar: registrar.to_owned() });
+            known.insert(normalize_name(id), KnownContact { details, registrar: registrar.to_owned() });
             if contact.postal.iter().any(|postal| postal.is_local) {
-                log.assumed(&place, "an address with other characters than ASCII is the local one (loc)");
+                log.assumed(&location, "an address with other characters than ASCII is the local one (loc)");
             }
             (contact.id, contact.past.registrar) = (id.to_owned(), registrar.to_owned());
-            each(Found {
-                place: place.clone(),
-                kind: Kind::Contact,
-                object: Ok(Object::Contact(Box::new(contact))),
+            visit(ParsedRecord {
+                location: location.clone(),
+                kind: RecordKind::Contact,
+                object: Ok(ObjectRecord::Contact(Box::new(contact))),
             })?;
         }
         Ok(())
     })?;
-    for (place, ids, details) in unclear {
+    for (location, ids, details) in ambiguous {
         if !ids.iter().any(|id| known.get(id).is_some_and(|contact| contact.details == details)) {
-            log.lost(&place, "details beside several contact IDs: leave only the ID that they belong to");
+            log.lost(&location, "details beside several contact IDs: leave only the ID that they belong to");
         }
     }
     Ok(())

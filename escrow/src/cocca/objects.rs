@@ -1,35 +1,42 @@
 //! Turns rows into objects. An error is the reason why an object is refused.
 
-use super::columns::{NAME_SERVERS, NOT_KEPT, ROLES, Role};
-use crate::{Address, Contact, Domain, Ds, Past, Phone, Place, Postal, Registrar, Rgp, Time, audit::Log};
-use table::{Row, same_word};
+use super::columns::{ContactColumns, IGNORED_COLUMNS, NAME_SERVERS, ROLES};
+use crate::{
+    AddressRecord, ContactRecord, DomainRecord, DsDataRecord, FileLocation, PhoneRecord, PostalRecord,
+    RecordMeta, RecordTime, RegistrarRecord, RgpRecord, diagnostics::Diagnostics,
+};
+use table::{TableRow, same_word};
 
 const CLIENT_LOCK: [&str; 3] =
     ["clientDeleteProhibited", "clientTransferProhibited", "clientUpdateProhibited"];
 const SERVER_LOCK: [&str; 3] =
     ["serverDeleteProhibited", "serverTransferProhibited", "serverUpdateProhibited"];
 
-pub(super) fn required(row: &Row, column: &str) -> Result<String, String> {
+pub(super) fn required(row: &TableRow, column: &str) -> Result<String, String> {
     row.value(column).map(str::to_owned).ok_or_else(|| format!("the column {column} is empty"))
 }
 
 /// Items with commas or spaces between them.
-pub(super) fn list<'r>(row: &'r Row, column: &str) -> impl Iterator<Item = &'r str> + use<'r> {
+pub(super) fn list<'r>(row: &'r TableRow, column: &str) -> impl Iterator<Item = &'r str> + use<'r> {
     row.value(column).unwrap_or_default().split([',', ' ']).filter(|item| !item.is_empty())
 }
 
 /// Names are the same regardless of case and of the root's dot.
-pub(super) fn fold(name: &str) -> String {
+pub(super) fn normalize_name(name: &str) -> String {
     name.trim_end_matches('.').to_ascii_lowercase()
 }
 
-pub(super) fn name_servers(row: &Row) -> impl Iterator<Item = String> + '_ {
-    NAME_SERVERS.into_iter().filter_map(|column| row.value(column)).map(fold)
+pub(super) fn name_servers(row: &TableRow) -> impl Iterator<Item = String> + '_ {
+    NAME_SERVERS.into_iter().filter_map(|column| row.value(column)).map(normalize_name)
 }
 
-pub(super) fn registrar(row: &Row, place: &Place, log: &Log) -> Result<Registrar, String> {
-    for column in NOT_KEPT.into_iter().filter(|column| row.value(column).is_some()) {
-        log.ignored(place, format!("the column {column} of a registrar"));
+pub(super) fn registrar(
+    row: &TableRow,
+    location: &FileLocation,
+    log: &Diagnostics,
+) -> Result<RegistrarRecord, String> {
+    for column in IGNORED_COLUMNS.into_iter().filter(|column| row.value(column).is_some()) {
+        log.ignored(location, format!("the column {column} of a registrar"));
     }
     // a malformed number would keep the registrar out, with all its domains
     let phone = |column: &str| {
@@ -39,61 +46,65 @@ pub(super) fn registrar(row: &Row, place: &Place, log: &Log) -> Result<Registrar
         if parts.is_some_and(|(country, rest)| is_digits(country) && is_digits(rest)) {
             return Some(number.to_owned());
         }
-        log.ignored(place, format!("a registrar's {column} that is not of the form +CC.NUMBER"));
+        log.ignored(location, format!("a registrar's {column} that is not of the form +CC.NUMBER"));
         None
     };
-    Ok(Registrar {
+    Ok(RegistrarRecord {
         id: required(row, "Login")?,
         name: required(row, "Name")?,
         email: row.value("E-mail").map(str::to_owned),
         phone: phone("Phone"),
         fax: phone("Fax"),
-        ..Registrar::default()
+        ..RegistrarRecord::default()
     })
 }
 
 /// The contact that a role's columns describe, without its ID and registrar. `None` if they are all empty.
-pub(super) fn contact(row: &Row, role: &Role) -> Option<Contact> {
+pub(super) fn contact(row: &TableRow, role: &ContactColumns) -> Option<ContactRecord> {
     let values = role.details.map(|column| row.value(column).map(str::to_owned));
     if values.iter().all(Option::is_none) {
         return None;
     }
     let is_local = values[..8].iter().flatten().any(|text| !text.is_ascii());
     let [name, org, street1, street2, street3, city, state, postal_code, country, voice, fax, email] = values;
-    let address = Address {
+    let address = AddressRecord {
         street: [street1, street2, street3].into_iter().flatten().collect(),
         city: city.unwrap_or_default(),
         state,
         postal_code,
         country: country.unwrap_or_default().to_ascii_uppercase(),
     };
-    let phone = |number| Phone { number, extension: None };
-    Some(Contact {
-        postal: vec![Postal { is_local, name: name.unwrap_or_default(), org, address }],
+    let phone = |number| PhoneRecord { number, extension: None };
+    Some(ContactRecord {
+        postal: vec![PostalRecord { is_local, name: name.unwrap_or_default(), org, address }],
         voice: voice.map(phone),
         fax: fax.map(phone),
         email: email.unwrap_or_default(),
-        ..Contact::default()
+        ..ContactRecord::default()
     })
 }
 
-pub(super) fn domain(row: &Row, place: &Place, log: &Log) -> Result<Domain, String> {
+pub(super) fn domain(
+    row: &TableRow,
+    location: &FileLocation,
+    log: &Diagnostics,
+) -> Result<DomainRecord, String> {
     let time = |column: &str| {
         let parsed = row.value(column).map(table::parse_time).transpose();
         parsed
-            .map(|time| time.map(|time| Time(time.as_millisecond())))
-            .map_err(|why| format!("{column}: {why}"))
+            .map(|time| time.map(|time| RecordTime(time.as_millisecond())))
+            .map_err(|reason| format!("{column}: {reason}"))
     };
-    let mut domain = Domain {
+    let mut domain = DomainRecord {
         name: required(row, "name")?,
-        past: Past {
+        past: RecordMeta {
             registrar: required(row, "registrar_id")?,
             created: time("create_date")?,
-            ..Past::default()
+            ..RecordMeta::default()
         },
         expiry: Some(time("expiry_date")?.ok_or("the column expiry_date is empty")?),
         hosts: name_servers(row).collect(),
-        ..Domain::default()
+        ..DomainRecord::default()
     };
     for role in &ROLES {
         let mut ids = list(row, role.id).map(str::to_owned).peekable();
@@ -110,16 +121,16 @@ pub(super) fn domain(row: &Row, place: &Place, log: &Log) -> Result<Domain, Stri
     }
     for record in row.value("ds").unwrap_or_default().split('|').filter(|record| !record.trim().is_empty()) {
         let malformed = || format!("ds: {record:?} is not of the form KEYTAG ALGORITHM DIGESTTYPE DIGEST");
-        domain.ds.push(Ds::parse(record).ok_or_else(malformed)?);
+        domain.ds.push(DsDataRecord::parse(record).ok_or_else(malformed)?);
     }
-    domain.past.statuses = locks(row.value("locks").unwrap_or("lock_none"))?;
+    domain.past.statuses = lock_statuses(row.value("locks").unwrap_or("lock_none"))?;
     if let Some(status) = row.value("status") {
-        apply_status(&mut domain, status, place, log)?;
+        apply_status(&mut domain, status, location, log)?;
     }
     Ok(domain)
 }
 
-fn locks(word: &str) -> Result<Vec<String>, String> {
+fn lock_statuses(word: &str) -> Result<Vec<String>, String> {
     let known: [(&str, &[[&str; 3]]); 4] = [
         ("lock_none", &[]),
         ("lock_client", &[CLIENT_LOCK]),
@@ -133,21 +144,29 @@ fn locks(word: &str) -> Result<Vec<String>, String> {
 }
 
 /// An unknown status is refused, because the domain might be meant to stay out of the zone.
-fn apply_status(domain: &mut Domain, word: &str, place: &Place, log: &Log) -> Result<(), String> {
+fn apply_status(
+    domain: &mut DomainRecord,
+    word: &str,
+    location: &FileLocation,
+    log: &Diagnostics,
+) -> Result<(), String> {
     let is = |status: &str| same_word(word, &format!("domain_status_{status}"));
     let mut delete = |stage: &str| {
         domain.past.computed.push("pendingDelete".into());
-        domain.rgp.push(Rgp { status: stage.into(), until: None, years: None });
+        domain.rgp.push(RgpRecord { status: stage.into(), until: None, years: None });
     };
     if is("pending_delete") {
         delete("redemptionPeriod");
-        log.assumed(place, "domain_status_pending_delete is the redemption period");
+        log.assumed(location, "domain_status_pending_delete is the redemption period");
     } else if is("pending_purge") {
         delete("pendingDelete");
-        log.assumed(place, "domain_status_pending_purge is the period pendingDelete, without a restore");
+        log.assumed(location, "domain_status_pending_purge is the period pendingDelete, without a restore");
     } else if is("excluded") {
         domain.past.statuses.push("serverHold".into());
-        log.assumed(place, "domain_status_excluded is serverHold, because the export doesn't say who set it");
+        log.assumed(
+            location,
+            "domain_status_excluded is serverHold, because the export doesn't say who set it",
+        );
     } else if !is("active") && !is("inactive") {
         return Err(format!(
             "status: {word:?} is unknown: use domain_status_ with active, inactive, excluded, pending_delete or pending_purge"

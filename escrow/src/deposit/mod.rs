@@ -1,21 +1,21 @@
-//! Escrow deposits: RFC 8909 has the frame, RFC 9022 the objects in two models. In the XML model, everything is in one
-//! file. In the CSV model, the XML file describes CSV files beside it.
+//! Escrow deposits: RFC 8909 defines the container, RFC 9022 the objects in two models. In the XML model, everything is
+//! in one file. In the CSV model, the XML file describes CSV files beside it.
 
-mod assemble;
-mod decode;
-mod element;
-mod objects;
+mod csv_definition;
+mod csv_join;
+mod csv_objects;
+mod csv_row;
+mod csv_writer;
 mod read;
-mod records;
-mod rows;
-mod tables;
-mod tree;
-mod write;
-mod write_tables;
+mod xml_element;
+mod xml_encoding;
+mod xml_objects;
+mod xml_reader;
+mod xml_writer;
 
+pub(crate) use csv_writer::CsvDepositWriter;
 pub(crate) use read::Deposit;
-pub(crate) use write::Xml;
-pub(crate) use write_tables::Tables;
+pub(crate) use xml_writer::XmlDepositWriter;
 
 /// The namespaces of the RFCs begin like this.
 const URN: &str = "urn:ietf:params:xml:ns:";

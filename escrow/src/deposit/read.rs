@@ -1,18 +1,18 @@
 //! Reads deposits.
 
 use super::{
-    element::{Elements, Next},
-    objects::object,
-    rows::Reading,
-    tables::{Table, tables},
-    tree::Element,
+    csv_definition::{CsvDefinition, tables},
+    csv_join::CsvJoin,
+    xml_element::Element,
+    xml_objects::object,
+    xml_reader::{XmlEvent, XmlReader},
 };
 use crate::{
-    Kind, Time,
-    audit::{At, Log, shown},
-    census::{self, element_part},
-    source::{Found, Summary},
-    trouble::{Place, Trouble},
+    RecordKind, RecordTime,
+    census::{self, element_key},
+    diagnostics::{Diagnostics, ObjectDiagnostics, sanitize},
+    error::{FileLocation, SourceError},
+    source::{ParsedRecord, SourceSummary},
 };
 use std::{
     collections::BTreeMap,
@@ -24,28 +24,28 @@ use std::{
 pub(crate) struct Deposit {
     path: PathBuf,
     /// When the registry was in this state.
-    pub watermark: Option<Time>,
+    pub watermark: Option<RecordTime>,
     /// The CSV files that it describes; `None`: it has the objects itself.
-    tables: Option<Vec<Table>>,
+    tables: Option<Vec<CsvDefinition>>,
     /// The registrars of the registry that imports it, by IANA ID.
     pub registrars: BTreeMap<u32, String>,
 }
 
 impl Deposit {
     /// Reads as much of the file as is needed to know which model it uses.
-    pub fn open(path: &Path) -> Result<Deposit, Trouble> {
-        let (mut elements, log) = (Elements::open(path)?, Log::default());
-        let watermark = enter(&mut elements, path, &log)?;
+    pub fn open(path: &Path) -> Result<Deposit, SourceError> {
+        let (mut elements, log) = (XmlReader::open(path)?, Diagnostics::default());
+        let watermark = read_prologue(&mut elements, path, &log)?;
         let mut deposit =
             Deposit { path: path.to_owned(), watermark, tables: None, registrars: BTreeMap::new() };
         let mut described = Vec::new();
-        while let Some((start, place)) = child(&mut elements, &log)? {
+        while let Some((start, location)) = next_child(&mut elements, &log)? {
             if kind_of(&start).is_some() {
                 return Ok(deposit);
             }
             if has_tables(&start) {
-                let found = tables(&elements.whole(start)?, path, &place)?;
-                found.iter().try_for_each(Table::verify)?;
+                let found = tables(&elements.read_subtree(start)?, path, &location)?;
+                found.iter().try_for_each(CsvDefinition::verify)?;
                 described.extend(found);
             } else {
                 elements.skip(&start, &log)?;
@@ -65,54 +65,55 @@ impl Deposit {
     }
 
     /// Reads the objects of some kinds.
-    pub fn read<E: From<Trouble>>(
+    pub fn read<E: From<SourceError>>(
         &self,
-        kinds: &[Kind],
-        log: &Log,
-        each: &mut dyn FnMut(Found) -> Result<(), E>,
-    ) -> Result<Summary, E> {
-        if log.is_on() {
-            census::elements(&self.path)?.iter().for_each(|(part, count)| log.found(part, *count));
+        kinds: &[RecordKind],
+        log: &Diagnostics,
+        visit: &mut dyn FnMut(ParsedRecord) -> Result<(), E>,
+    ) -> Result<SourceSummary, E> {
+        if log.is_enabled() {
+            census::count_elements(&self.path)?.iter().for_each(|(part, count)| log.found(part, *count));
         }
-        let mut elements = Elements::open(&self.path)?;
-        let mut summary = Summary::default();
-        enter(&mut elements, &self.path, log)?;
-        while let Some((start, place)) = child(&mut elements, log)? {
-            let at = log.at(&place);
+        let mut elements = XmlReader::open(&self.path)?;
+        let mut summary = SourceSummary::default();
+        read_prologue(&mut elements, &self.path, log)?;
+        while let Some((start, location)) = next_child(&mut elements, log)? {
+            let at = log.at(&location);
             match kind_of(&start) {
                 Some(kind) if kinds.contains(&kind) => {
-                    let element = elements.whole(start)?;
+                    let element = elements.read_subtree(start)?;
                     let object = object(kind, &element, at);
                     if object.is_ok() {
-                        element.account(log, at);
+                        element.report_unread(log, at);
                     } else {
                         element.count_as_read(log);
                     }
-                    each(Found { place, kind, object })?;
+                    visit(ParsedRecord { location, kind, object })?;
                 }
                 Some(_) => elements.skip(&start, log)?,
-                None if start.space == "rdeHeader" => {
-                    let element = elements.whole(start)?;
-                    header(&element, &mut summary, at).map_err(|what| Trouble::at(&place, what))?;
-                    element.account(log, at);
+                None if start.namespace == "rdeHeader" => {
+                    let element = elements.read_subtree(start)?;
+                    header(&element, &mut summary, at)
+                        .map_err(|message| SourceError::at(&location, message))?;
+                    element.report_unread(log, at);
                 }
                 None if has_tables(&start) && self.tables.is_none() => {
-                    let what =
+                    let message =
                         "the deposit has objects in this file and in CSV files: one of the two is needed";
-                    return Err(Trouble::at(&place, what).into());
+                    return Err(SourceError::at(&location, message).into());
                 }
                 None if has_tables(&start) => {
-                    let element = elements.whole(start)?;
-                    tables(&element, &self.path, &place)?;
-                    element.account(log, at);
+                    let element = elements.read_subtree(start)?;
+                    tables(&element, &self.path, &location)?;
+                    element.report_unread(log, at);
                 }
-                None => skip(&mut elements, &start, &place, log)?,
+                None => skip(&mut elements, &start, &location, log)?,
             }
         }
-        leave(&mut elements, log)?;
+        read_epilogue(&mut elements, log)?;
         if let Some(tables) = &self.tables {
-            let reading = Reading::new(tables, &self.registrars, log)?;
-            kinds.iter().try_for_each(|kind| reading.objects(*kind, each))?;
+            let reading = CsvJoin::new(tables, &self.registrars, log)?;
+            kinds.iter().try_for_each(|kind| reading.objects(*kind, visit))?;
             reading.report_other_tables()?;
         }
         Ok(summary)
@@ -120,145 +121,163 @@ impl Deposit {
 }
 
 /// Reads up to the first object. Returns the watermark.
-fn enter(elements: &mut Elements, path: &Path, log: &Log) -> Result<Option<Time>, Trouble> {
-    let (root, place) = loop {
+fn read_prologue(
+    elements: &mut XmlReader,
+    path: &Path,
+    log: &Diagnostics,
+) -> Result<Option<RecordTime>, SourceError> {
+    let (root, location) = loop {
         match elements.next()? {
-            Next::Start(root, place) => break (root, place),
-            Next::Text(text) => stray(&text, elements, log),
-            Next::End | Next::Eof => return Err(Trouble::of_file(path, "the file is empty, or has no XML")),
+            XmlEvent::Start(root, location) => break (root, location),
+            XmlEvent::Text(text) => report_stray_text(&text, elements, log),
+            XmlEvent::End | XmlEvent::Eof => {
+                return Err(SourceError::in_file(path, "the file is empty, or has no XML"));
+            }
         }
     };
-    if (root.space.as_str(), root.name.as_str()) != ("rde", "deposit") {
-        let what = "this is not an escrow deposit: its first element is not rde:deposit (RFC 8909)";
-        return Err(Trouble::at(&place, what));
+    if (root.namespace.as_str(), root.name.as_str()) != ("rde", "deposit") {
+        let message = "this is not an escrow deposit: its first element is not rde:deposit (RFC 8909)";
+        return Err(SourceError::at(&location, message));
     }
     if !root.attribute("type").is_some_and(|kind| kind.eq_ignore_ascii_case("FULL")) {
-        return Err(Trouble::at(
-            &place,
+        return Err(SourceError::at(
+            &location,
             "this deposit only has changes: take the last full one (type=\"FULL\")",
         ));
     }
     if let Some(label) = &elements.wrong_encoding {
         log.assumed(
-            &place,
-            format!("the encoding that the file's bytes show, not the declared {}", shown(label)),
+            &location,
+            format!("the encoding that the file's bytes show, not the declared {}", sanitize(label)),
         );
     }
     // these only tell the deposit from others
     for name in ["id", "prevId", "resend"] {
         root.attribute(name);
     }
-    root.account(log, log.at(&place));
+    root.report_unread(log, log.at(&location));
     let mut watermark = None;
-    while let Some((start, place)) = child(elements, log)? {
-        let at = log.at(&place);
+    while let Some((start, location)) = next_child(elements, log)? {
+        let at = log.at(&location);
         match start.name.as_str() {
             "contents" => {
                 if watermark.is_none() {
                     at.assumed("the data is current, since the deposit has no watermark");
                 }
-                start.account(log, at);
+                start.report_unread(log, at);
                 return Ok(watermark);
             }
             "watermark" if watermark.is_none() => {
-                let element = elements.whole(start)?;
-                let time = Time::of_deposit(&element.text().unwrap_or_default(), at);
-                watermark = Some(time.map_err(|error| Trouble::at(&place, format!("watermark: {error}")))?);
-                element.account(log, at);
+                let element = elements.read_subtree(start)?;
+                let time = RecordTime::from_deposit(&element.text().unwrap_or_default(), at);
+                watermark =
+                    Some(time.map_err(|error| SourceError::at(&location, format!("watermark: {error}")))?);
+                element.report_unread(log, at);
             }
-            "rdeMenu" => elements.whole(start)?.count_as_read(log),
-            _ => skip(elements, &start, &place, log)?,
+            "rdeMenu" => elements.read_subtree(start)?.count_as_read(log),
+            _ => skip(elements, &start, &location, log)?,
         }
     }
-    Err(Trouble::of_file(path, "the deposit has no contents"))
+    Err(SourceError::in_file(path, "the deposit has no contents"))
 }
 
 /// Reads from the end of the contents to the end of the file.
-fn leave(elements: &mut Elements, log: &Log) -> Result<(), Trouble> {
-    while let Some((start, place)) = child(elements, log)? {
+fn read_epilogue(elements: &mut XmlReader, log: &Diagnostics) -> Result<(), SourceError> {
+    while let Some((start, location)) = next_child(elements, log)? {
         if start.name == "contents" {
-            return Err(Trouble::at(&place, "the deposit has a second rde:contents: join the two"));
+            return Err(SourceError::at(&location, "the deposit has a second rde:contents: join the two"));
         }
-        skip(elements, &start, &place, log)?;
+        skip(elements, &start, &location, log)?;
     }
     loop {
         match elements.next()? {
-            Next::Eof => return Ok(()),
-            Next::Text(text) => stray(&text, elements, log),
-            Next::Start(..) | Next::End => {
-                let what = "the file goes on after the end of the deposit: give each deposit its own file";
-                return Err(Trouble::at(&elements.place(), what));
+            XmlEvent::Eof => return Ok(()),
+            XmlEvent::Text(text) => report_stray_text(&text, elements, log),
+            XmlEvent::Start(..) | XmlEvent::End => {
+                let message = "the file goes on after the end of the deposit: give each deposit its own file";
+                return Err(SourceError::at(&elements.location(), message));
             }
         }
     }
 }
 
 /// The next element inside the current one.
-fn child(elements: &mut Elements, log: &Log) -> Result<Option<(Element, Place)>, Trouble> {
+fn next_child(
+    elements: &mut XmlReader,
+    log: &Diagnostics,
+) -> Result<Option<(Element, FileLocation)>, SourceError> {
     loop {
         match elements.next()? {
-            Next::Start(start, place) => return Ok(Some((start, place))),
-            Next::Text(text) => stray(&text, elements, log),
-            Next::End => return Ok(None),
-            Next::Eof => {
-                return Err(Trouble::at(&elements.place(), "the file ends too early: it is not complete"));
+            XmlEvent::Start(start, location) => return Ok(Some((start, location))),
+            XmlEvent::Text(text) => report_stray_text(&text, elements, log),
+            XmlEvent::End => return Ok(None),
+            XmlEvent::Eof => {
+                return Err(SourceError::at(
+                    &elements.location(),
+                    "the file ends too early: it is not complete",
+                ));
             }
         }
     }
 }
 
-fn stray(text: &str, elements: &Elements, log: &Log) {
+fn report_stray_text(text: &str, elements: &XmlReader, log: &Diagnostics) {
     if text.contains(char::is_alphanumeric) {
-        log.lost(&elements.place(), "text outside the objects");
+        log.lost(&elements.location(), "text outside the objects");
     }
 }
 
 /// Skips an element that is no object, with a notice.
-fn skip(elements: &mut Elements, start: &Element, place: &Place, log: &Log) -> Result<(), Trouble> {
-    match (start.space.as_str(), start.name.as_str()) {
-        ("rdeIDN", _) => log.ignored(place, "references to IDN tables"),
-        ("rdeEppParams", _) => log.ignored(place, "the EPP parameters of the old registry"),
-        ("rdePolicy", _) => log.ignored(place, "the deposit's policy on optional elements"),
-        ("rde", "deletes") => log.ignored(place, "rde:deletes, which means nothing in a full deposit"),
-        (_, name) => log.lost(place, format!("the unknown element {}", element_part(name))),
+fn skip(
+    elements: &mut XmlReader,
+    start: &Element,
+    location: &FileLocation,
+    log: &Diagnostics,
+) -> Result<(), SourceError> {
+    match (start.namespace.as_str(), start.name.as_str()) {
+        ("rdeIDN", _) => log.ignored(location, "references to IDN tables"),
+        ("rdeEppParams", _) => log.ignored(location, "the EPP parameters of the old registry"),
+        ("rdePolicy", _) => log.ignored(location, "the deposit's policy on optional elements"),
+        ("rde", "deletes") => log.ignored(location, "rde:deletes, which means nothing in a full deposit"),
+        (_, name) => log.lost(location, format!("the unknown element {}", element_key(name))),
     }
     elements.skip(start, log)
 }
 
 fn has_tables(element: &Element) -> bool {
-    element.space.starts_with("csv") && element.name == "contents"
+    element.namespace.starts_with("csv") && element.name == "contents"
 }
 
-fn kind_of(element: &Element) -> Option<Kind> {
-    match (element.space.as_str(), element.name.as_str()) {
-        ("rdeDomain", "domain") => Some(Kind::Domain),
-        ("rdeHost", "host") => Some(Kind::Host),
-        ("rdeContact", "contact") => Some(Kind::Contact),
-        ("rdeRegistrar", "registrar") => Some(Kind::Registrar),
-        ("rdeNNDN", "NNDN") => Some(Kind::Reserved),
+fn kind_of(element: &Element) -> Option<RecordKind> {
+    match (element.namespace.as_str(), element.name.as_str()) {
+        ("rdeDomain", "domain") => Some(RecordKind::Domain),
+        ("rdeHost", "host") => Some(RecordKind::Host),
+        ("rdeContact", "contact") => Some(RecordKind::Contact),
+        ("rdeRegistrar", "registrar") => Some(RecordKind::Registrar),
+        ("rdeNNDN", "NNDN") => Some(RecordKind::Reserved),
         _ => None,
     }
 }
 
-fn header(element: &Element, summary: &mut Summary, at: At<'_>) -> Result<(), String> {
+fn header(element: &Element, summary: &mut SourceSummary, at: ObjectDiagnostics<'_>) -> Result<(), String> {
     let of = |uri: &str| {
         let name = uri.strip_prefix(super::URN)?.strip_suffix("-1.0")?;
         Some(match name {
-            "rdeDomain" | "csvDomain" => Kind::Domain,
-            "rdeHost" | "csvHost" => Kind::Host,
-            "rdeContact" | "csvContact" => Kind::Contact,
-            "rdeRegistrar" | "csvRegistrar" => Kind::Registrar,
-            "rdeNNDN" | "csvNNDN" => Kind::Reserved,
+            "rdeDomain" | "csvDomain" => RecordKind::Domain,
+            "rdeHost" | "csvHost" => RecordKind::Host,
+            "rdeContact" | "csvContact" => RecordKind::Contact,
+            "rdeRegistrar" | "csvRegistrar" => RecordKind::Registrar,
+            "rdeNNDN" | "csvNNDN" => RecordKind::Reserved,
             _ => return None,
         })
     };
-    summary.zone = element.get("tld");
+    summary.tld = element.get("tld");
     for count in element.all("count") {
         let text = count.text().unwrap_or_default();
         let Some(kind) = count.attribute("uri").and_then(of) else { continue };
-        let is_below = count.attribute("rcdn").is_some_and(|zone| Some(zone) != summary.zone.as_deref());
+        let is_below = count.attribute("rcdn").is_some_and(|zone| Some(zone) != summary.tld.as_deref());
         if is_below || count.attribute("registrarId").is_some() {
-            count.leave_out("the header's counts for one registrar or subzone", at);
+            count.ignore("the header's counts for one registrar or subzone", at);
             continue;
         }
         let number =

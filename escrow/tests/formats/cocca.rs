@@ -1,14 +1,14 @@
 //! Rows of CoCCA's exports that can't be taken as they are. `tests/tests/sources` imports a whole export.
 
-use escrow::{Audit, Form, Object, Source, Trouble};
+use escrow::{DataFormat, ObjectRecord, RecordSource, SourceError, SourceReport};
 use std::fs;
 use tempfile::TempDir;
 
-struct Read {
-    objects: Vec<Object>,
+struct ReadResult {
+    objects: Vec<ObjectRecord>,
     /// With their lines.
     errors: Vec<(u64, String)>,
-    audit: Audit,
+    audit: SourceReport,
 }
 
 fn folder(files: &[(&str, &[u8])]) -> TempDir {
@@ -19,33 +19,33 @@ fn folder(files: &[(&str, &[u8])]) -> TempDir {
     folder
 }
 
-fn read(files: &[(&str, &[u8])]) -> Read {
+fn read(files: &[(&str, &[u8])]) -> ReadResult {
     let folder = folder(files);
-    let source = Source::open(folder.path()).unwrap();
-    assert_eq!(source.form(), Form::Cocca);
+    let source = RecordSource::open(folder.path()).unwrap();
+    assert_eq!(source.format(), DataFormat::Cocca);
     let (mut objects, mut errors) = (Vec::new(), Vec::new());
-    let audit = source.audit::<Trouble>(|found| {
+    let audit = source.audit::<SourceError>(|found| {
         match found.object {
             Ok(object) => objects.push(object),
-            Err(error) => errors.push((found.place.line, error)),
+            Err(error) => errors.push((found.location.line, error)),
         }
         Ok(())
     });
     let audit = audit.unwrap();
     assert_eq!(audit.unbalanced().count(), 0, "{:?}", audit.census);
-    Read { objects, errors, audit }
+    ReadResult { objects, errors, audit }
 }
 
-impl Read {
+impl ReadResult {
     fn names(&self) -> Vec<String> {
-        self.objects.iter().map(Object::name).collect()
+        self.objects.iter().map(ObjectRecord::name).collect()
     }
 
     /// Each loss begins with the expected text, and is first seen in the expected line.
     #[track_caller]
     fn assert_losses(&self, expected: &[(u64, &str)]) {
         let losses: Vec<_> =
-            self.audit.losses().map(|loss| (loss.places[0].line, loss.what.clone())).collect();
+            self.audit.losses().map(|loss| (loss.locations[0].line, loss.message.clone())).collect();
         assert_begin(&losses, expected);
     }
 }
@@ -59,7 +59,7 @@ fn assert_begin(found: &[(u64, String)], expected: &[(u64, &str)]) {
 }
 
 #[test]
-fn a_row_with_an_unclear_meaning_is_refused_and_the_others_are_read() {
+fn refuses_ambiguous_row_and_reads_the_rest() {
     let domains = "name,registrar_id,expiry_date,status,locks,ds,registrant_contact_id,registrant_name\n\
         a.test,alpha,2028-01-01,domain_status_suspended,,,,\n\
         b.test,alpha,2028-01-01,,lock_other,,,\n\
@@ -80,13 +80,13 @@ fn a_row_with_an_unclear_meaning_is_refused_and_the_others_are_read() {
         (8, "the row has 9 cells"),
     ];
     assert_begin(&read.errors, &expected);
-    let [Object::Domain(good)] = &read.objects[..] else { panic!("{:?}", read.objects) };
+    let [ObjectRecord::Domain(good)] = &read.objects[..] else { panic!("{:?}", read.objects) };
     assert_eq!(good.ds.iter().map(|ds| &*ds.digest).collect::<Vec<_>>(), ["AB", "CD"]);
     assert_eq!((&good.registrant, good.past.statuses.len()), (&None, 0));
 }
 
 #[test]
-fn details_that_no_contact_gets_are_a_loss() {
+fn reports_unassigned_contact_details_as_loss() {
     let domains = "name,registrar_id,expiry_date,NameServer_1,tech_contact_id,technical_name\n\
         a.test,alpha,2028-01-01,,\"c-1, c-2\",Ada\n\
         b.test,alpha,2028-01-01,,c-1,Ada\n\
@@ -95,9 +95,9 @@ fn details_that_no_contact_gets_are_a_loss() {
     let read = read(&[("Domains.csv", domains.as_bytes())]);
     read.assert_losses(&[(4, "details of a contact that differ"), (5, "details beside several contact IDs")]);
     assert_eq!(read.names(), ["c-1", "a.test", "b.test", "c.test", "d.test"]);
-    let Object::Contact(contact) = &read.objects[0] else { panic!() };
+    let ObjectRecord::Contact(contact) = &read.objects[0] else { panic!() };
     assert_eq!((&*contact.postal[0].name, &*contact.past.registrar), ("Ada", "alpha"));
-    assert!(read.audit.notices.iter().any(|notice| notice.what.contains("several registrars")));
+    assert!(read.audit.notices.iter().any(|notice| notice.message.contains("several registrars")));
 }
 
 #[test]
@@ -115,13 +115,15 @@ fn unknown_files_columns_with_values_and_missing_glue_are_a_loss() {
         (4, "a value in a column without a name"),
     ]);
     assert_begin(&read.errors, &[(4, "ns.elsewhere.test: no domain uses it")]);
-    let [Object::Host(a), Object::Host(b), ..] = &read.objects[..] else { panic!("{:?}", read.objects) };
+    let [ObjectRecord::Host(a), ObjectRecord::Host(b), ..] = &read.objects[..] else {
+        panic!("{:?}", read.objects)
+    };
     assert_eq!((&*a.past.registrar, a.addresses.join(" ")), ("alpha", "192.0.2.1 192.0.2.2".to_owned()));
     assert_eq!((&*b.name, &*b.past.registrar), ("ns.b.test", "beta"));
 }
 
 #[test]
-fn an_export_that_a_spreadsheet_saved_reads_as_the_clean_one() {
+fn reads_export_saved_by_spreadsheet() {
     let clean = "name,registrar_id,expiry_date,registrant_contact_id,registrant_name\na.test,alpha,2028-01-31,c-1,Zoé\n";
     let saved = "\u{feff}Domains\r\n\r\nRegistrant Name;NAME;Registrar ID;Expiry Date;registrant_contact_id\r\n\
         Zoé;a.test;alpha;31.01.2028;c-1\r\n;;;;\r\n";
@@ -132,11 +134,11 @@ fn an_export_that_a_spreadsheet_saved_reads_as_the_clean_one() {
 }
 
 #[test]
-fn an_open_quote_ends_the_reading() {
+fn unclosed_quote_is_fatal() {
     let domains =
         b"name,registrar_id,expiry_date,NameServer_1\na.test,\"alpha,2028-01-01,\nb.test,alpha,2028-01-01,\n";
     let folder = folder(&[("Domains.csv", domains)]);
-    let error = Source::open(folder.path()).unwrap().audit::<Trouble>(|_| Ok(())).unwrap_err();
+    let error = RecordSource::open(folder.path()).unwrap().audit::<SourceError>(|_| Ok(())).unwrap_err();
     assert!(error.to_string().contains("Domains.csv:2"), "{error}");
 }
 
@@ -144,6 +146,6 @@ fn an_open_quote_ends_the_reading() {
 fn plain_files_are_not_taken_for_an_export() {
     for domains in ["", "name,registrar,expiry\n", "name,registrar_id,registrar,expiry\n"] {
         let folder = folder(&[("domains.csv", domains.as_bytes())]);
-        assert_eq!(Source::open(folder.path()).unwrap().form(), Form::Plain, "{domains}");
+        assert_eq!(RecordSource::open(folder.path()).unwrap().format(), DataFormat::PlainCsv, "{domains}");
     }
 }

@@ -1,7 +1,7 @@
 //! Deposits in the CSV model.
 
-use crate::{Read, folder, read, refused, shared, time};
-use escrow::{Kind, Object, Source};
+use crate::{ReadResult, assert_refused, folder, read, shared_sample, time};
+use escrow::{ObjectRecord, RecordKind, RecordSource};
 use std::{collections::BTreeMap, fs};
 use tempfile::TempDir;
 
@@ -39,9 +39,12 @@ fn a_child_row_finds_its_parent_or_is_reported() {
     let rows = "A.test.,serverHold\nb.test;serverHold\n\nc.test,clientHold\n";
     let read = read(deposit(&[DOMAINS, ("name='domainStatuses'", STATUSES, rows)]));
     assert_eq!(read.domain("a.test").past.statuses, ["serverHold"]);
-    read.has_notices(&["!ignored: rows of the table domainStatuses that belong to no domain (2 times"]);
-    assert_eq!(read.audit.notices[0].places.iter().map(|place| place.line).collect::<Vec<_>>(), [2, 4]);
-    assert_eq!(read.tally("1.csv"), (3, 1, 2));
+    read.assert_notices(&["!ignored: rows of the table domainStatuses that belong to no domain (2 times"]);
+    assert_eq!(
+        read.audit.notices[0].locations.iter().map(|location| location.line).collect::<Vec<_>>(),
+        [2, 4]
+    );
+    assert_eq!(read.census("1.csv"), (3, 1, 2));
 }
 
 #[test]
@@ -53,13 +56,13 @@ fn unknown_tables_fields_and_files_are_reported() {
     ]);
     fs::write(files.path().join("more.csv"), "a.test,clientHold\n").unwrap();
     let read = read(&files);
-    read.has_notices(&[
+    read.assert_notices(&[
         "!ignored: the file more.csv",
         "!ignored: the field rdeCsv:fCustom of the table domain",
         "!ignored: rows of the table domainStatus, which is not in RFC 9022",
         "ignored: the field rdeCsv:fCrID of the table domain, which the registry doesn't keep",
     ]);
-    assert_eq!(read.tally("1.csv"), (1, 0, 1));
+    assert_eq!(read.census("1.csv"), (1, 0, 1));
 }
 
 #[test]
@@ -69,18 +72,18 @@ fn rows_that_dont_fit_their_fields_are_refused() {
     let postal = |rows| deposit(&[contact, ("name='contactPostal'", fields, rows)]);
     let too_many =
         "1.csv:1: the row has 5 cells, and the table contactPostal has 4 fields: put quotes around";
-    refused(postal("ann1,int,Ann,Washington, D.C.\n"), too_many);
-    refused(postal("ann1,int,Washington\n"), "the row has 3 cells");
-    refused(
+    assert_refused(postal("ann1,int,Ann,Washington, D.C.\n"), too_many);
+    assert_refused(postal("ann1,int,Washington\n"), "the row has 3 cells");
+    assert_refused(
         postal("ann1,int,Ann,\"Leeds\nann1,loc,Ann,Leeds\n"),
         "1.csv:1: the quote in this line is never closed",
     );
-    refused(postal("ann1,int,Ann,\"Leeds\nann1,loc,Ann,Leeds\"\n"), "is not closed until line 2");
+    assert_refused(postal("ann1,int,Ann,\"Leeds\nann1,loc,Ann,Leeds\"\n"), "is not closed until line 2");
     assert_eq!(
         read(postal("ann1,int,Ann,\"Washington, D.C.\"\n")).contact("ann1").postal[0].address.city,
         "Washington, D.C."
     );
-    refused(
+    assert_refused(
         deposit(&[DOMAINS, ("name='domainStatuses'", "csvDomain:fStatus", "ok\n")]),
         "which names the parent",
     );
@@ -92,8 +95,9 @@ fn contacts_whose_ids_differ_in_case_keep_their_own_rows() {
         ("name='contact'", "csvContact:fId rdeCsv:fRoid rdeCsv:fClID", "ann1,C1-X,alpha\nANN1,C2-X,alpha\n"),
         ("name='contactStatuses'", "csvContact:fStatus csvContact:fId", "clientDeleteProhibited,ANN1\n"),
     ]));
-    let statuses =
-        |object: &Object| if let Object::Contact(one) = object { one.past.statuses.len() } else { 9 };
+    let statuses = |object: &ObjectRecord| {
+        if let ObjectRecord::Contact(one) = object { one.past.statuses.len() } else { 9 }
+    };
     assert_eq!(read.objects.iter().map(statuses).collect::<Vec<_>>(), [0, 1]);
 }
 
@@ -107,7 +111,10 @@ fn a_name_server_is_found_by_a_roid_that_only_one_host_has() {
         ])
     };
     assert_eq!(read(with_hosts("ns1.example,H1-X,alpha\n")).domain("a.test").hosts, ["ns1.example"]);
-    refused(with_hosts("ns1.example,H1-X,alpha\nns2.example,H1-X,alpha\n"), "that no host or several have");
+    assert_refused(
+        with_hosts("ns1.example,H1-X,alpha\nns2.example,H1-X,alpha\n"),
+        "that no host or several have",
+    );
 }
 
 #[test]
@@ -118,12 +125,12 @@ fn a_sponsor_can_be_named_by_its_iana_id() {
         ("name='domain'", "csvDomain:fName rdeCsv:fRoid csvRegistrar:fGurid", rows),
         ("name='registrar'", "csvRegistrar:fId csvRegistrar:fName csvRegistrar:fGurid", registrars),
     ]);
-    let mut source = Source::open(files.path()).unwrap();
+    let mut source = RecordSource::open(files.path()).unwrap();
     source.set_registrars(BTreeMap::from([(9995, "alpha".to_owned()), (7, "other".to_owned())]));
-    let read = Read::of(&source).unwrap();
+    let read = ReadResult::from_source(&source).unwrap();
     let sponsors = ["a.test", "b.test", "c.test"].map(|name| read.domain(name).past.registrar.as_str());
     assert_eq!(sponsors, ["alpha", "seven", "iana-8"]);
-    read.find(Kind::Registrar, "iana-8");
+    read.find(RecordKind::Registrar, "iana-8");
     assert!(read.errors[0].contains("d.test: several registrars have the IANA ID 9999"), "{:?}", read.errors);
 }
 
@@ -137,7 +144,7 @@ fn any_character_can_be_the_separator() {
 }
 
 #[test]
-fn a_ds_record_comes_although_its_key_is_beside_it() {
+fn reads_ds_record_with_key_data() {
     let fields = ["Name", "KeyTag", "DsAlg", "DigestType", "Digest", "Flags", "Protocol", "KeyAlg", "PubKey"];
     let fields = fields.map(|field| format!("csvDomain:f{field}")).join(" ");
     let rows = "a.test,59409,13,2,00ea,257,3,13,AAEC\nb.test,,,,,257,3,13,AAEC\n";
@@ -148,33 +155,35 @@ fn a_ds_record_comes_although_its_key_is_beside_it() {
         (59409, "00EA", 0)
     );
     assert_eq!((with_key.ds.len(), with_key.keys[0].key.as_str()), (0, "AAEC"));
-    read.has_notices(&["ignored: the public key beside a DS record"]);
+    read.assert_notices(&["ignored: the public key beside a DS record"]);
 }
 
 #[test]
 fn a_damaged_or_missing_file_is_noticed() {
     let xml = fs::read_to_string(deposit(&[DOMAINS]).path().join("deposit.xml")).unwrap();
     let xml = xml.replace("<rdeCsv:file>", "<rdeCsv:file cksum='CBF43926'>");
-    assert!(Source::open(folder(&[("deposit.xml", xml.as_str()), ("0.csv", "123456789")]).path()).is_ok());
-    refused(
+    assert!(
+        RecordSource::open(folder(&[("deposit.xml", xml.as_str()), ("0.csv", "123456789")]).path()).is_ok()
+    );
+    assert_refused(
         folder(&[("deposit.xml", xml.as_str()), ("0.csv", "12345678")]),
         "0.csv is damaged: its checksum is",
     );
-    refused(folder(&[("deposit.xml", xml)]), "the file 0.csv is missing");
+    assert_refused(folder(&[("deposit.xml", xml)]), "the file 0.csv is missing");
 }
 
 #[test]
 fn the_examples_of_the_rfc_are_read() {
-    let Some(examples) = shared("data/rde/rfc9022-csv") else { return };
-    let read = Read::of(&Source::open(&examples).unwrap()).unwrap();
+    let Some(examples) = shared_sample("data/rde/rfc9022-csv") else { return };
+    let read = ReadResult::from_source(&RecordSource::open(&examples).unwrap()).unwrap();
     assert!(read.errors.len() == 1 && read.errors[0].contains("nameState mirrored"), "{:?}", read.errors);
     let count = |kind| read.objects.iter().filter(|object| object.kind() == kind).count();
-    assert_eq!((Kind::ALL.map(count), read.audit.losses().next()), ([1, 1, 9, 6, 4], None));
+    assert_eq!((RecordKind::ALL.map(count), read.audit.losses().next()), ([1, 1, 9, 6, 4], None));
     let domain = read.domain("domain2.example");
     assert_eq!(domain.hosts, ["ns1.domain2.example", "ns2.domain2.example"]);
     assert_eq!((domain.contacts.len(), domain.expiry), (3, time("2025-04-03T22:00:00Z")));
     assert_eq!(read.domain("domain1.example").past.transfer.as_ref().unwrap().acting, "registrarY");
-    let Object::Host(host) = read.find(Kind::Host, "ns2.domain2.example") else { unreachable!() };
+    let ObjectRecord::Host(host) = read.find(RecordKind::Host, "ns2.domain2.example") else { unreachable!() };
     assert_eq!(host.addresses, ["2001:DB8::2"]);
     assert_eq!(read.contact("xnabc123admin").disclose.as_ref().unwrap().items, ["voice", "fax", "email"]);
 }

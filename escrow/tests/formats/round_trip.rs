@@ -1,9 +1,11 @@
 //! Whatever is written in a format can be read again, and is the same.
 
-use crate::{read, shared};
+use crate::{read, shared_sample};
 use escrow::{
-    Address, Attribute, Contact, Disclose, Domain, Ds, Form, Host, Key, Kind, Object, Past, Phone, Postal,
-    Registrar, Reserved, Rgp, Source, Target, Time, Title, Transfer,
+    AddressRecord, ContactRecord, DataFormat, DepositHeader, DiscloseRecord, DomainRecord, DsDataRecord,
+    HostAttrRecord, HostRecord, KeyDataRecord, ObjectRecord, PhoneRecord, PostalRecord, RecordKind,
+    RecordMeta, RecordSource, RecordTime, RecordWriter, RegistrarRecord, ReservedRecord, RgpRecord,
+    TransferRecord,
 };
 use proptest::{
     collection::vec,
@@ -15,18 +17,18 @@ use proptest::{
 };
 use std::{fs, path::Path, process::Command};
 
-fn title() -> Title {
-    Title {
+fn header() -> DepositHeader {
+    DepositHeader {
         id: "20260131001".into(),
-        watermark: Time(1_769_860_800_000),
-        zone: "test".into(),
+        watermark: RecordTime(1_769_860_800_000),
+        tld: "test".into(),
         objects: vec!["urn:ietf:params:xml:ns:domain-1.0".into()],
         extensions: vec!["urn:ietf:params:xml:ns:rgp-1.0".into()],
     }
 }
 
-fn time() -> impl Strategy<Value = Time> {
-    (0..2_000_000_000_000i64).prop_map(Time)
+fn time() -> impl Strategy<Value = RecordTime> {
+    (0..2_000_000_000_000i64).prop_map(RecordTime)
 }
 
 /// Any text that isn't blank, with much of what XML, CSV, databases and spreadsheets treat in a special way.
@@ -46,10 +48,10 @@ fn word() -> impl Strategy<Value = String> {
     "[a-z][a-z0-9]{2,9}"
 }
 
-fn past() -> impl Strategy<Value = Past> {
+fn meta() -> impl Strategy<Value = RecordMeta> {
     let status = select(vec!["clientDeleteProhibited", "serverUpdateProhibited"]);
     let transfer = (word(), time(), word(), time(), option::of(time())).prop_map(
-        |(gaining, requested, acting, action, _)| Transfer {
+        |(gaining, requested, acting, action, _)| TransferRecord {
             status: "clientApproved".into(),
             gaining,
             requested,
@@ -61,7 +63,7 @@ fn past() -> impl Strategy<Value = Past> {
     let who = (word(), option::of(word()), option::of(word()));
     let when = (option::of(time()), option::of(time()), option::of(time()), option::of(transfer));
     (0..u32::MAX, who, when, option::of(status)).prop_map(
-        |(id, (registrar, creator, updater), when, status)| Past {
+        |(id, (registrar, creator, updater), when, status)| RecordMeta {
             roid: Some(format!("X{id}-TEST")),
             registrar,
             creator,
@@ -76,9 +78,9 @@ fn past() -> impl Strategy<Value = Past> {
     )
 }
 
-fn address() -> impl Strategy<Value = Address> {
+fn address() -> impl Strategy<Value = AddressRecord> {
     (vec(text(), 0..4), text(), option::of(text()), option::of(word())).prop_map(
-        |(street, city, state, postal_code)| Address {
+        |(street, city, state, postal_code)| AddressRecord {
             street,
             city,
             state,
@@ -88,14 +90,14 @@ fn address() -> impl Strategy<Value = Address> {
     )
 }
 
-fn phone() -> impl Strategy<Value = Phone> {
+fn phone() -> impl Strategy<Value = PhoneRecord> {
     ("\\+31\\.[0-9]{3,9}", option::of("[0-9]{1,4}"))
-        .prop_map(|(number, extension)| Phone { number, extension })
+        .prop_map(|(number, extension)| PhoneRecord { number, extension })
 }
 
-fn contact() -> impl Strategy<Value = Object> {
+fn contact() -> impl Strategy<Value = ObjectRecord> {
     let postal = |is_local| {
-        (text(), option::of(text()), address()).prop_map(move |(name, org, address)| Postal {
+        (text(), option::of(text()), address()).prop_map(move |(name, org, address)| PostalRecord {
             is_local,
             name,
             org,
@@ -103,13 +105,13 @@ fn contact() -> impl Strategy<Value = Object> {
         })
     };
     let disclose = (any::<bool>(), select(vec!["name_int", "org_loc", "voice", "email"]))
-        .prop_map(|(show, item)| Disclose { show, items: vec![item.to_owned()] });
+        .prop_map(|(show, item)| DiscloseRecord { show, items: vec![item.to_owned()] });
     let parts = (postal(false), option::of(postal(true)), option::of(phone()), option::of(disclose));
-    (word(), past(), parts).prop_map(|(id, past, (int, loc, voice, disclose))| {
-        Object::Contact(Box::new(Contact {
+    (word(), meta(), parts).prop_map(|(id, past, (int, loc, voice, disclose))| {
+        ObjectRecord::Contact(Box::new(ContactRecord {
             email: format!("{id}@example.com"),
             id,
-            past: Past { transfer: past.transfer.clone(), ..past },
+            past: RecordMeta { transfer: past.transfer.clone(), ..past },
             postal: [Some(int), loc].into_iter().flatten().collect(),
             fax: voice.clone(),
             voice,
@@ -120,18 +122,18 @@ fn contact() -> impl Strategy<Value = Object> {
     })
 }
 
-fn domain() -> impl Strategy<Value = Object> {
-    let ds = Ds { key_tag: 7, algorithm: 13, digest_type: 2, digest: "A5".repeat(32) };
-    let key = Key { flags: 257, protocol: 3, algorithm: 13, key: "AAEC".into() };
+fn domain() -> impl Strategy<Value = ObjectRecord> {
+    let ds = DsDataRecord { key_tag: 7, algorithm: 13, digest_type: 2, digest: "A5".repeat(32) };
+    let key = KeyDataRecord { flags: 257, protocol: 3, algorithm: 13, key: "AAEC".into() };
     let periods = subsequence(vec!["addPeriod", "renewPeriod", "redemptionPeriod"], 0..=3);
     let rgp = (periods, option::of(time()), option::of(1..10u8), any::<bool>()).prop_map(
         |(periods, until, years, is_held)| {
-            let period = |status: &str| Rgp { status: status.into(), until, years };
+            let period = |status: &str| RgpRecord { status: status.into(), until, years };
             (periods.into_iter().map(period).collect::<Vec<_>>(), is_held)
         },
     );
     let links = (option::of(word()), vec(word(), 0..3), vec(word(), 0..3), any::<bool>());
-    (word(), past(), option::of(time()), links, rgp, 0..3u8).prop_map(
+    (word(), meta(), option::of(time()), links, rgp, 0..3u8).prop_map(
         move |(
             name,
             mut past,
@@ -144,14 +146,14 @@ fn domain() -> impl Strategy<Value = Object> {
                 past.computed = vec!["serverHold".into()];
             }
             let server = |host: &String| format!("{host}.example");
-            let attribute = |host: &String| Attribute {
+            let attribute = |host: &String| HostAttrRecord {
                 name: server(host),
                 addresses: vec!["192.0.2.1".into(), "2001:db8::1".into()],
             };
             let mut hosts = hosts;
             hosts.sort();
             hosts.dedup();
-            Object::Domain(Box::new(Domain {
+            ObjectRecord::Domain(Box::new(DomainRecord {
                 name: format!("{name}.test"),
                 past,
                 expiry,
@@ -169,10 +171,10 @@ fn domain() -> impl Strategy<Value = Object> {
     )
 }
 
-fn object() -> impl Strategy<Value = Object> {
-    let host = (word(), past()).prop_map(|(name, past)| {
-        let past = Past { transfer: None, ..past };
-        Object::Host(Box::new(Host {
+fn object() -> impl Strategy<Value = ObjectRecord> {
+    let host = (word(), meta()).prop_map(|(name, past)| {
+        let past = RecordMeta { transfer: None, ..past };
+        ObjectRecord::Host(Box::new(HostRecord {
             name: format!("{name}.example"),
             past,
             addresses: vec!["192.0.2.1".into()],
@@ -181,49 +183,53 @@ fn object() -> impl Strategy<Value = Object> {
     let registrar = (word(), text(), option::of(address()), option::of(1..9999u32)).prop_map(
         |(id, name, address, iana_id)| {
             let (phone, status) = (Some("+31.201234567".into()), Some("ok".into()));
-            Object::Registrar(Box::new(Registrar {
+            ObjectRecord::Registrar(Box::new(RegistrarRecord {
                 id,
                 name,
                 iana_id,
                 address,
                 phone,
                 status,
-                ..Registrar::default()
+                ..RegistrarRecord::default()
             }))
         },
     );
     let reserved = (word(), any::<bool>()).prop_map(|(name, is_blocked)| {
         let state = if is_blocked { "blocked" } else { "reserved" }.to_owned();
-        Object::Reserved(Reserved { name: format!("{name}.test"), state, ..Reserved::default() })
+        ObjectRecord::Reserved(ReservedRecord {
+            name: format!("{name}.test"),
+            state,
+            ..ReservedRecord::default()
+        })
     });
     prop_oneof![contact(), domain(), host, registrar, reserved]
 }
 
-fn write(folder: &Path, form: Form, objects: &[Object]) {
-    let mut target = Target::create(folder, form, &title()).unwrap();
+fn write(folder: &Path, format: DataFormat, objects: &[ObjectRecord]) {
+    let mut target = RecordWriter::create(folder, format, &header()).unwrap();
     objects.iter().for_each(|object| target.add(object).unwrap());
     let counts = target.finish().unwrap();
     assert_eq!(counts.values().sum::<u64>(), objects.len() as u64);
 }
 
 /// By kind and name. Each name appears once.
-fn sorted(mut objects: Vec<Object>) -> Vec<Object> {
+fn sorted(mut objects: Vec<ObjectRecord>) -> Vec<ObjectRecord> {
     objects.sort_by_key(|object| (object.kind(), object.name()));
     objects.dedup_by_key(|object| (object.kind(), object.name()));
     objects
 }
 
 /// Changes the free texts of an object.
-fn edit_texts(object: &mut Object, edit: impl Fn(&mut String)) {
-    let address = |address: &mut Address| {
+fn edit_texts(object: &mut ObjectRecord, edit: impl Fn(&mut String)) {
+    let address = |address: &mut AddressRecord| {
         address.street.iter_mut().chain([&mut address.city]).chain(&mut address.state).for_each(&edit);
     };
     match object {
-        Object::Contact(contact) => contact.postal.iter_mut().for_each(|postal| {
+        ObjectRecord::Contact(contact) => contact.postal.iter_mut().for_each(|postal| {
             postal.org.iter_mut().chain([&mut postal.name]).for_each(&edit);
             address(&mut postal.address);
         }),
-        Object::Registrar(registrar) => {
+        ObjectRecord::Registrar(registrar) => {
             edit(&mut registrar.name);
             registrar.address.iter_mut().for_each(address);
         }
@@ -241,41 +247,45 @@ fn export_then_import_is_the_identity() {
     let config = ProptestConfig { cases: 64, failure_persistence: None, ..ProptestConfig::default() };
     let mut runner = TestRunner::new_with_rng(config, TestRunner::deterministic().new_rng());
     let result = runner.run(&(vec(object(), 0..12), text()), |(objects, text)| {
-        for form in [Form::Xml, Form::Tables, Form::Plain] {
+        for format in [DataFormat::XmlDeposit, DataFormat::CsvDeposit, DataFormat::PlainCsv] {
             let mut objects = sorted(objects.clone());
-            for object in objects.iter_mut().filter(|_| form == Form::Plain) {
+            for object in objects.iter_mut().filter(|_| format == DataFormat::PlainCsv) {
                 match object {
-                    Object::Reserved(reserved) => reserved.note = Some(text.clone()),
-                    Object::Domain(domain) => domain.authinfo = Some(text.clone()),
+                    ObjectRecord::Reserved(reserved) => reserved.note = Some(text.clone()),
+                    ObjectRecord::Domain(domain) => domain.authinfo = Some(text.clone()),
                     _ => {}
                 }
             }
             let folder = tempfile::tempdir().unwrap();
-            write(folder.path(), form, &objects);
-            prop_assert_eq!(Source::open(folder.path()).unwrap().form(), form);
-            if form != Form::Plain {
+            write(folder.path(), format, &objects);
+            prop_assert_eq!(RecordSource::open(folder.path()).unwrap().format(), format);
+            if format != DataFormat::PlainCsv {
                 objects.iter_mut().for_each(|object| edit_texts(object, without_controls));
             }
             let back = read(&folder);
-            let json = |objects: &[Object]| serde_json::to_string(objects).unwrap();
-            prop_assert_eq!(json(&sorted(back.objects.clone())), json(&objects), "{}", form);
-            back.has_notices(if form == Form::Plain { &[] } else { &["ignored: the EPP parameters"] });
+            let json = |objects: &[ObjectRecord]| serde_json::to_string(objects).unwrap();
+            prop_assert_eq!(json(&sorted(back.objects.clone())), json(&objects), "{}", format);
+            back.assert_notices(if format == DataFormat::PlainCsv {
+                &[]
+            } else {
+                &["ignored: the EPP parameters"]
+            });
         }
         Ok(())
     });
     result.unwrap();
 }
 
-fn samples() -> Vec<Object> {
+fn samples() -> Vec<ObjectRecord> {
     sorted(vec(object(), 60).new_tree(&mut TestRunner::deterministic()).unwrap().current())
 }
 
 #[test]
 fn the_schemas_accept_what_is_written() {
-    let Some(schema) = shared("xsd/driver-csv.xsd") else { return };
-    for form in [Form::Xml, Form::Tables] {
+    let Some(schema) = shared_sample("xsd/driver-csv.xsd") else { return };
+    for format in [DataFormat::XmlDeposit, DataFormat::CsvDeposit] {
         let folder = tempfile::tempdir().unwrap();
-        write(folder.path(), form, &samples());
+        write(folder.path(), format, &samples());
         let mut xmllint = Command::new("xmllint");
         xmllint.args(["--noout", "--nonet", "--schema"]).arg(&schema).arg(folder.path().join("deposit.xml"));
         let Ok(checked) = xmllint.output() else { return println!("SKIPPED: xmllint is not installed") };
@@ -293,7 +303,7 @@ fn rows(folder: &Path, file: &str) -> Vec<Vec<String>> {
 #[test]
 fn csv_deposits_follow_the_rules_of_their_tables() {
     let folder = tempfile::tempdir().unwrap();
-    write(folder.path(), Form::Tables, &samples());
+    write(folder.path(), DataFormat::CsvDeposit, &samples());
     let rows = |file| rows(folder.path(), file);
     let roids: Vec<_> = rows("host.csv").into_iter().map(|row| row[1].clone()).collect();
     for file in ["hostStatuses.csv", "hostAddresses.csv"] {
@@ -309,38 +319,41 @@ fn csv_deposits_follow_the_rules_of_their_tables() {
 
 #[test]
 fn only_free_text_in_plain_files_is_escaped() {
-    let address = Address { street: vec!["@SUM(1)".into()], city: "NULL".into(), ..Address::default() };
-    let contact = [Object::Contact(Box::new(Contact {
+    let address =
+        AddressRecord { street: vec!["@SUM(1)".into()], city: "NULL".into(), ..AddressRecord::default() };
+    let contact = [ObjectRecord::Contact(Box::new(ContactRecord {
         id: "ann1".into(),
-        past: Past { registrar: "alpha".into(), roid: Some("C1-X".into()), ..Past::default() },
-        postal: vec![Postal { is_local: true, name: "=1+1".into(), org: Some("NULL".into()), address }],
-        voice: Some(Phone { number: "+1.2025550100".into(), extension: Some("\u{FFFF}\"".into()) }),
-        ..Contact::default()
+        past: RecordMeta { registrar: "alpha".into(), roid: Some("C1-X".into()), ..RecordMeta::default() },
+        postal: vec![PostalRecord { is_local: true, name: "=1+1".into(), org: Some("NULL".into()), address }],
+        voice: Some(PhoneRecord { number: "+1.2025550100".into(), extension: Some("\u{FFFF}\"".into()) }),
+        ..ContactRecord::default()
     }))];
-    let written = |form, file: &str| {
+    let written = |format, file: &str| {
         let folder = tempfile::tempdir().unwrap();
-        write(folder.path(), form, &contact);
+        write(folder.path(), format, &contact);
         (fs::read_to_string(folder.path().join(file)).unwrap(), read(&folder).objects)
     };
-    let (text, back) = written(Form::Plain, "contacts.csv");
+    let (text, back) = written(DataFormat::PlainCsv, "contacts.csv");
     assert!(text.contains(",'=1+1,NULL,'@SUM(1),") && text.contains(",+1.2025550100,"), "{text}");
     assert_eq!(back, contact);
-    assert!(written(Form::Tables, "contactPostal.csv").0.starts_with("ann1,loc,=1+1,NULL,@SUM(1),"));
-    let (xml, _) = written(Form::Xml, "deposit.xml");
+    assert!(
+        written(DataFormat::CsvDeposit, "contactPostal.csv").0.starts_with("ann1,loc,=1+1,NULL,@SUM(1),")
+    );
+    let (xml, _) = written(DataFormat::XmlDeposit, "deposit.xml");
     assert!(xml.contains(">=1+1<") && xml.contains(r#" x=" &quot;">+1.2025550100<"#), "{xml}");
 }
 
 /// The files are what `namingo-admin export` of 0.2.0 wrote.
 #[test]
 fn exports_of_the_last_release_are_read() {
-    for form in ["plain", "deposit", "deposit-csv"] {
-        let read = read(Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/formats/0.2.0").join(form));
-        assert_eq!((read.objects.len(), read.audit.losses().count()), (8, 0), "{form}");
+    for format in ["plain", "deposit", "deposit-csv"] {
+        let read = read(Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/formats/0.2.0").join(format));
+        assert_eq!((read.objects.len(), read.audit.losses().count()), (8, 0), "{format}");
         let domain = read.domain("a.old");
         let until = crate::time("2026-12-30T00:00:00Z");
-        assert_eq!(domain.rgp, [Rgp { status: "renewPeriod".into(), until, years: Some(2) }]);
+        assert_eq!(domain.rgp, [RgpRecord { status: "renewPeriod".into(), until, years: Some(2) }]);
         assert_eq!((domain.past.statuses.join(" "), domain.ds.len()), ("clientHold".into(), 1));
-        let Object::Host(host) = read.find(Kind::Host, "ns1.a.old") else { unreachable!() };
+        let ObjectRecord::Host(host) = read.find(RecordKind::Host, "ns1.a.old") else { unreachable!() };
         assert_eq!(host.addresses, ["192.0.2.1", "2001:db8::1"]);
         assert_eq!(host.past.statuses, ["clientDeleteProhibited"]);
         assert_eq!(read.contact("ann1").postal[0].name, "'Ann");

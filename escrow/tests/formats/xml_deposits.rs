@@ -1,7 +1,7 @@
 //! Deposits in the XML model, and files that are no deposits.
 
-use crate::{folder, read, refused, shared, time, utf16};
-use escrow::{Kind, Object, Source};
+use crate::{assert_refused, folder, read, shared_sample, time, utf16};
+use escrow::{ObjectRecord, RecordKind, RecordSource};
 
 fn deposit(contents: &str) -> String {
     let spaces = ["rde", "rdeDomain", "rdeRegistrar", "rdeHeader"];
@@ -38,7 +38,7 @@ fn every_element_and_attribute_is_read_or_reported() {
     assert_eq!(domain.past.statuses, ["clientHold"]);
     assert_eq!((domain.ds[0].digest.as_str(), domain.keys.len()), ("AB", 0));
     assert_eq!(domain.rgp[0].until, time("2026-12-05T00:00:00Z"));
-    read.has_notices(&[
+    read.assert_notices(&[
         "!ignored: the unknown element <status> in <domain>",
         "!ignored: the unknown attribute x:role of <registrant>",
         "!ignored: text in <ns>",
@@ -49,14 +49,14 @@ fn every_element_and_attribute_is_read_or_reported() {
         "ignored: the attribute client",
     ]);
     assert_eq!(
-        [read.tally("<status>"), read.tally("<alg>"), read.tally("<name>")],
+        [read.census("<status>"), read.census("<alg>"), read.census("<name>")],
         [(2, 1, 1), (2, 1, 1), (1, 1, 0)]
     );
-    assert_eq!(Source::open(files.path()).unwrap().watermark(), time("2026-12-01T00:00:00Z"));
+    assert_eq!(RecordSource::open(files.path()).unwrap().watermark(), time("2026-12-01T00:00:00Z"));
 }
 
 #[test]
-fn what_has_several_meanings_is_refused() {
+fn refuses_ambiguous_input() {
     for (text, expected) in [
         (
             deposit(&domain("<exDate>2031-01-01T00:00:00Z</exDate>")),
@@ -69,7 +69,7 @@ fn what_has_several_meanings_is_refused() {
         ),
         (deposit("").replace("2026-12-01T00:00:00Z", "yesterday"), "deposit.xml:3: watermark: \"yesterday\""),
     ] {
-        refused(folder(&[("deposit.xml", text)]), expected);
+        assert_refused(folder(&[("deposit.xml", text)]), expected);
     }
 }
 
@@ -84,8 +84,8 @@ fn a_missing_watermark_and_partial_counts_are_reported() {
         format!("<rdeHeader:header>{}{}</rdeHeader:header>", count("", 3), count("registrarId='9'", 2));
     let text = deposit(&header).replace("<rde:watermark>2026-12-01T00:00:00Z</rde:watermark>", "");
     let read = read(folder(&[("deposit.xml", text)]));
-    assert_eq!(read.audit.summary.counts, [(Kind::Domain, 3)]);
-    read.has_notices(&["ignored: the header's counts for one registrar", "assumed: the data is current"]);
+    assert_eq!(read.audit.summary.counts, [(RecordKind::Domain, 3)]);
+    read.assert_notices(&["ignored: the header's counts for one registrar", "assumed: the data is current"]);
 }
 
 #[test]
@@ -97,42 +97,49 @@ fn every_encoding_gives_the_same_text() {
     let text = deposit(&registrar.repeat(1000));
     let (wide, latin) = (text.replace("UTF-8", "UTF-16"), text.replace("UTF-8", "ISO-8859-1"));
     let latin1 = |text: &str| text.chars().map(|c| u8::try_from(c).unwrap()).collect::<Vec<_>>();
-    let wrong: &[&str] = &["assumed: the encoding that the file's bytes show"];
+    let invalid: &[&str] = &["assumed: the encoding that the file's bytes show"];
     for (bytes, notices) in [
         (format!("\u{FEFF}{text}").into_bytes(), &[][..]),
         (utf16(&format!("\u{FEFF}{wide}"), u16::to_le_bytes), &[]),
         (utf16(&wide, u16::to_be_bytes), &[]),
         (latin1(&latin), &[]),
-        (utf16(&format!("\u{FEFF}{text}"), u16::to_le_bytes), wrong),
-        (wide.clone().into_bytes(), wrong),
+        (utf16(&format!("\u{FEFF}{text}"), u16::to_le_bytes), invalid),
+        (wide.clone().into_bytes(), invalid),
     ] {
         let read = read(folder(&[("deposit.xml", bytes)]));
-        let Object::Registrar(last) = &read.objects[999] else { panic!("a registrar") };
+        let ObjectRecord::Registrar(last) = &read.objects[999] else { panic!("a registrar") };
         assert_eq!(last.name, "Müller  &\u{A0}Söhne");
-        read.has_notices(notices);
+        read.assert_notices(notices);
     }
-    refused(folder(&[("deposit.xml", latin1(&text))]), "deposit.xml:5: this line is not in UTF-8");
+    assert_refused(folder(&[("deposit.xml", latin1(&text))]), "deposit.xml:5: this line is not in UTF-8");
 }
 
 #[test]
-fn a_file_that_is_no_deposit_is_named_for_what_it_is() {
+fn names_file_type_of_non_deposits() {
     let packed = folder(&[("deposit.xml.gz", b"\x1f\x8b\x08\0\0\0\0\0")]);
     for path in [packed.path().to_owned(), packed.path().join("deposit.xml.gz")] {
-        refused(
+        assert_refused(
             path,
             "deposit.xml.gz: this is a gzip archive, not a deposit or a folder of tables: unpack it first",
         );
     }
     let plain = folder(&[("domains.csv", "name,registrar,expiry\n")]);
-    refused(plain.path().join("domains.csv"), "name the folder");
+    assert_refused(plain.path().join("domains.csv"), "name the folder");
 }
 
 #[test]
-fn deposits_of_others_can_be_read() {
-    let Some(samples) = shared("data/rde") else { return };
+fn reads_third_party_deposits() {
+    let Some(samples) = shared_sample("data/rde") else { return };
     let full = read(samples.join("deposit-full.xml"));
-    let kinds: Vec<Kind> = full.objects.iter().map(Object::kind).collect();
-    let expected = [Kind::Domain, Kind::Domain, Kind::Host, Kind::Contact, Kind::Registrar, Kind::Reserved];
+    let kinds: Vec<RecordKind> = full.objects.iter().map(ObjectRecord::kind).collect();
+    let expected = [
+        RecordKind::Domain,
+        RecordKind::Domain,
+        RecordKind::Host,
+        RecordKind::Contact,
+        RecordKind::Registrar,
+        RecordKind::Reserved,
+    ];
     assert_eq!(kinds, expected);
     assert_eq!(
         full.contact("sh8013").email,
@@ -145,10 +152,10 @@ fn deposits_of_others_can_be_read() {
         generated
             .objects
             .iter()
-            .any(|object| matches!(object, Object::Domain(domain) if !domain.ds.is_empty()))
+            .any(|object| matches!(object, ObjectRecord::Domain(domain) if !domain.ds.is_empty()))
     );
     assert_eq!(full.audit.losses().chain(generated.audit.losses()).next(), None);
-    refused(samples.join("deposit-diff.xml"), "only has changes");
+    assert_refused(samples.join("deposit-diff.xml"), "only has changes");
 }
 
 #[test]
@@ -183,6 +190,6 @@ fn hostile_deposits_are_refused() {
         (String::new(), "the file is empty"),
     ];
     for (text, expected) in cases {
-        refused(folder(&[("deposit.xml", text)]), expected);
+        assert_refused(folder(&[("deposit.xml", text)]), expected);
     }
 }

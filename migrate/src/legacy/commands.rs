@@ -1,17 +1,16 @@
 //! The commands in the old log.
 
-use super::rows::{Actor, AuthInfo, Facts, PublicContact, Repository};
+use super::rows::{Actor, AuthInfo, ContactSummary, PublicContact, Repository};
 use crate::Error;
 use registry::{
     DomainName, SvTrid, Timestamp,
+    cluster::node::NodeRole,
     contact::ContactRole,
-    dnssec::Ds,
+    crypto::{keys::KeyFingerprint, seal::Sealed},
     domain::Period,
-    keys::Fingerprint,
-    node::NodeRole,
-    registrar::{Edit, PostalAddress, Profile},
-    seal::Sealed,
-    tld::{DataModel, MarkKind},
+    registrar::{Edit, PostalAddress, RegistrarProfile},
+    tld::{DataModel, ReservationType},
+    types::dnssec::Ds,
 };
 use serde::Deserialize;
 use std::net::IpAddr;
@@ -22,28 +21,28 @@ pub struct Entry {
     pub svtrid: SvTrid,
     pub issued: Timestamp,
     pub by: Actor,
-    pub verb: Verb,
+    pub command: Command,
 }
 
 #[derive(Deserialize)]
-pub enum Verb {
-    Beat,
+pub enum Command {
+    Heartbeat,
     Tick { limit: u16 },
-    Mark,
-    RepositoryFound(Repository),
+    Checkpoint,
+    RepositoryBootstrap(Repository),
     RegistrarCreate(Box<RegistrarCreate>),
     RegistrarPassword { handle: String, password: Sealed },
     TldCreate(TldCreate),
-    MarkName { label: Label, note: String },
-    UnmarkName(Label),
+    ReserveLabel { label: Label, note: String },
+    UnreserveLabel(Label),
     DomainCreate(Box<DomainCreate>),
     HostCreate(HostCreate),
     ContactCreate(Box<ContactCreate>),
     PollAck { message: u64 },
     RegistrarSuspend { handle: String, note: String },
     RegistrarResume { handle: String },
-    KeyPropose { epoch: u32, fingerprint: Fingerprint },
-    KeyActivate { epoch: u32, fingerprint: Fingerprint },
+    KeyPropose { epoch: u32, fingerprint: KeyFingerprint },
+    KeyActivate { epoch: u32, fingerprint: KeyFingerprint },
     Reseal(Reseal),
     KeyRetire { epoch: u32, at: Timestamp },
     AuthInfoUnset { epoch: u32, domains: Vec<DomainName>, contacts: Vec<u64> },
@@ -56,7 +55,7 @@ pub enum Verb {
 #[derive(Deserialize)]
 pub struct RegistrarCreate {
     pub handle: String,
-    pub profile: Profile,
+    pub profile: RegistrarProfile,
     pub password: Sealed,
     pub certificate: Option<[u8; 32]>,
     pub sessions_max: u32,
@@ -92,7 +91,7 @@ pub struct TldCreate {
 pub struct Label {
     pub tld: String,
     pub label: String,
-    pub kind: MarkKind,
+    pub kind: ReservationType,
 }
 
 #[derive(Deserialize)]
@@ -132,7 +131,7 @@ pub struct HostCreate {
 pub struct ContactCreate {
     pub handle: String,
     pub public: PublicContact,
-    pub facts: Facts,
+    pub summary: ContactSummary,
     pub sealed: Sealed,
     pub authinfo: NewAuthInfo,
     pub sponsor: Option<String>,
@@ -147,34 +146,34 @@ pub struct Reseal {
     pub passwords: Vec<(u64, Sealed, Sealed)>,
 }
 
-impl Verb {
-    /// The verb and the object in the journal. `None` if the command has no row there.
+impl Command {
+    /// The command and the object in the journal. `None` if the command has no row there.
     pub fn subject(&self) -> Option<(&'static str, String)> {
         let key = |epoch: &u32| format!("epoch {epoch}");
         let name = |label: &Label| format!("{}.{}", label.label, label.tld);
         Some(match self {
-            Verb::Beat | Verb::Tick { .. } | Verb::Mark => return None,
-            Verb::RepositoryFound(c) => ("repository_found", c.name.clone()),
-            Verb::RegistrarCreate(c) => ("registrar_create", c.handle.clone()),
-            Verb::RegistrarPassword { handle, .. } => ("registrar_password", handle.clone()),
-            Verb::TldCreate(c) => ("tld_create", c.name.clone()),
-            Verb::MarkName { label, .. } => ("mark_name", name(label)),
-            Verb::UnmarkName(label) => ("unmark_name", name(label)),
-            Verb::DomainCreate(c) => ("domain_create", c.name.clone()),
-            Verb::HostCreate(c) => ("host_create", c.name.clone()),
-            Verb::ContactCreate(c) => ("contact_create", c.handle.clone()),
-            Verb::PollAck { message } => ("poll_ack", message.to_string()),
-            Verb::RegistrarSuspend { handle, .. } => ("registrar_suspend", handle.clone()),
-            Verb::RegistrarResume { handle } => ("registrar_resume", handle.clone()),
-            Verb::KeyPropose { epoch, .. } => ("key_propose", key(epoch)),
-            Verb::KeyActivate { epoch, .. } => ("key_activate", key(epoch)),
-            Verb::Reseal(c) => ("reseal", key(&c.epoch)),
-            Verb::KeyRetire { epoch, .. } => ("key_retire", key(epoch)),
-            Verb::AuthInfoUnset { epoch, .. } => ("authinfo_unset", key(epoch)),
-            Verb::KeyRetired { epoch } => ("key_retired", key(epoch)),
-            Verb::NodeAllocate { role, .. } => ("node_allocate", role.to_string()),
-            Verb::NodeRemove { id, .. } => ("node_remove", format!("node {id}")),
-            Verb::RegistrarUpdate(c) => ("registrar_update", c.handle.clone()),
+            Command::Heartbeat | Command::Tick { .. } | Command::Checkpoint => return None,
+            Command::RepositoryBootstrap(c) => ("repository_found", c.name.clone()),
+            Command::RegistrarCreate(c) => ("registrar_create", c.handle.clone()),
+            Command::RegistrarPassword { handle, .. } => ("registrar_password", handle.clone()),
+            Command::TldCreate(c) => ("tld_create", c.name.clone()),
+            Command::ReserveLabel { label, .. } => ("mark_name", name(label)),
+            Command::UnreserveLabel(label) => ("unmark_name", name(label)),
+            Command::DomainCreate(c) => ("domain_create", c.name.clone()),
+            Command::HostCreate(c) => ("host_create", c.name.clone()),
+            Command::ContactCreate(c) => ("contact_create", c.handle.clone()),
+            Command::PollAck { message } => ("poll_ack", message.to_string()),
+            Command::RegistrarSuspend { handle, .. } => ("registrar_suspend", handle.clone()),
+            Command::RegistrarResume { handle } => ("registrar_resume", handle.clone()),
+            Command::KeyPropose { epoch, .. } => ("key_propose", key(epoch)),
+            Command::KeyActivate { epoch, .. } => ("key_activate", key(epoch)),
+            Command::Reseal(c) => ("reseal", key(&c.epoch)),
+            Command::KeyRetire { epoch, .. } => ("key_retire", key(epoch)),
+            Command::AuthInfoUnset { epoch, .. } => ("authinfo_unset", key(epoch)),
+            Command::KeyRetired { epoch } => ("key_retired", key(epoch)),
+            Command::NodeAllocate { role, .. } => ("node_allocate", role.to_string()),
+            Command::NodeRemove { id, .. } => ("node_remove", format!("node {id}")),
+            Command::RegistrarUpdate(c) => ("registrar_update", c.handle.clone()),
         })
     }
 
@@ -182,19 +181,19 @@ impl Verb {
     pub fn epochs(&self) -> [Option<u32>; 2] {
         let hashed = |authinfo: &NewAuthInfo| authinfo.stored.map(|stored| stored.epoch);
         match self {
-            Verb::RegistrarCreate(c) => [Some(c.password.epoch), None],
-            Verb::RegistrarPassword { password, .. } => [Some(password.epoch), None],
-            Verb::ContactCreate(c) => [Some(c.sealed.epoch), hashed(&c.authinfo)],
-            Verb::DomainCreate(c) => [None, hashed(&c.authinfo)],
+            Command::RegistrarCreate(c) => [Some(c.password.epoch), None],
+            Command::RegistrarPassword { password, .. } => [Some(password.epoch), None],
+            Command::ContactCreate(c) => [Some(c.sealed.epoch), hashed(&c.authinfo)],
+            Command::DomainCreate(c) => [None, hashed(&c.authinfo)],
             _ => [None, None],
         }
     }
 }
 
 /// The refusal to migrate a log with a command whose outcome only the old version can find.
-pub fn undecidable(index: u64, why: &str) -> Error {
+pub fn undecidable(index: u64, reason: &str) -> Error {
     Error::Refused(format!(
-        "this data is from commit 19076b0 and can't be migrated yet, because log entry {index} is a write, and {why}. \
+        "this data is from commit 19076b0 and can't be migrated yet, because log entry {index} is a write, and {reason}. \
          Start the cluster once more with 19076b0, let no client write for ten seconds, and stop the nodes with SIGTERM. \
          If a majority of the voters already runs this version, replace this node instead, with `cluster replace-node`"
     ))

@@ -4,37 +4,43 @@
 use super::rows::{self as old, Origin};
 use registry::{
     Actor, DomainName, Timestamp,
-    authinfo::AuthInfo,
-    contact::{Contact, Signs, Values},
-    domain::{Domain, Stage},
-    due::Object,
-    host::Host,
-    journal::JournalKey,
-    node::Node,
-    registrar::{Billing, Certificate, Registrar},
-    repository::{Repository, Rules},
-    tables::{
-        CONTACT, CONTACT_HANDLE, DOMAIN, DOMAIN_CONTACT, DOMAIN_HOST, DOMAIN_SPONSOR, DUE, HOST, HOST_COUNT,
-        HOST_NAME, HOST_SUPERORDINATE, KEY_EPOCH, MARK, NODE, POLL_QUEUE, REGISTRAR, REGISTRAR_HANDLE,
-        REGISTRAR_IANA, REGISTRAR_NAME, REGISTRAR_SUSPENDED, REPOSITORY, TLD,
+    cluster::node::Node,
+    contact::{ClaimHashes, Contact, RiskSignals},
+    domain::{Domain, DomainStage},
+    engine::{
+        journal::JournalKey,
+        scheduler::TaskTarget,
+        tables::{
+            CONTACT, CONTACT_HANDLE, DOMAIN, DOMAIN_CONTACT, DOMAIN_HOST, DOMAIN_SPONSOR, DUE, HOST,
+            HOST_COUNT, HOST_NAME, HOST_SUPERORDINATE, KEY_EPOCH, LABEL_ENTRY, NODE, POLL_QUEUE, REGISTRAR,
+            REGISTRAR_HANDLE, REGISTRAR_IANA, REGISTRAR_NAME, REGISTRAR_SUSPENDED, REPOSITORY, TLD,
+        },
     },
-    tld::{Mark, Policy, Tld},
-    verification::Holder,
+    host::Host,
+    registrar::{AcceptedCertificate, BillingProfile, Registrar},
+    tld::{
+        LabelEntry, Policy, Tld,
+        repository::{Repository, RepositorySettings},
+    },
+    types::authinfo::AuthInfo,
+    verification::RegistrantVerification,
 };
 use serde::{Serialize, de::DeserializeOwned};
 use std::sync::Arc;
-use storage::{Drained, Fault, Index, Key, Read, Record, Store, Table, Tx, View, codec};
+use storage::{FlushOutcome, Index, Key, Read, Record, StorageError, Store, Table, Tx, View, codec};
 
 /// How many old rows are converted between two writes to the file.
 const BATCH_ROWS: usize = 50_000;
 const NO_ROW: JournalKey = (0, 0);
 
-pub fn objects(from: &View, to: &Store) -> Result<(), Fault> {
+pub fn objects(from: &View, to: &Store) -> Result<(), StorageError> {
     for_each(to, from.range(&old::REPOSITORY, ..), |tx, (key, old)| {
         tx.insert(&REPOSITORY, &key, &repository(old))
     })?;
     for_each(to, from.range(&old::TLD, ..), |tx, (name, old)| tx.insert(&TLD, &name, &tld(old)))?;
-    for_each(to, from.range(&old::MARK, ..), |tx, (key, old)| tx.insert(&MARK, &key, &mark(old)))?;
+    for_each(to, from.range(&old::LABEL_ENTRY, ..), |tx, (key, old)| {
+        tx.insert(&LABEL_ENTRY, &key, &label_entry(old))
+    })?;
     for_each(to, from.range(&old::REGISTRAR, ..), |tx, (id, old)| {
         tx.insert(&REGISTRAR, &id, &registrar(old)?)
     })?;
@@ -61,36 +67,36 @@ pub fn objects(from: &View, to: &Store) -> Result<(), Fault> {
 /// Calls `write` for each row, in batches that go to the state file.
 pub fn for_each<T>(
     store: &Store,
-    rows: impl Iterator<Item = Result<T, Fault>>,
-    mut write: impl FnMut(&mut Tx, T) -> Result<(), Fault>,
-) -> Result<(), Fault> {
+    rows: impl Iterator<Item = Result<T, StorageError>>,
+    mut write: impl FnMut(&mut Tx, T) -> Result<(), StorageError>,
+) -> Result<(), StorageError> {
     let mut rows = rows.peekable();
     while rows.peek().is_some() {
         let mut batch = store.begin();
         rows.by_ref().take(BATCH_ROWS).try_for_each(|row| write(&mut batch, row?))?;
         batch.commit(0, Arc::default());
-        drain(store)?;
+        flush(store)?;
     }
     Ok(())
 }
 
-pub fn drain(store: &Store) -> Result<(), Fault> {
+pub fn flush(store: &Store) -> Result<(), StorageError> {
     while store.freeze() {
-        while !matches!(store.drain(Some(u64::MAX))?, Drained::Nothing) {}
+        while !matches!(store.flush(Some(u64::MAX))?, FlushOutcome::Nothing) {}
     }
     Ok(())
 }
 
-fn copy_table<K: Key, V: Record>(from: &View, to: &Store, table: &Table<K, V>) -> Result<(), Fault> {
+fn copy_table<K: Key, V: Record>(from: &View, to: &Store, table: &Table<K, V>) -> Result<(), StorageError> {
     for_each(to, from.range(table, ..), |tx, (key, value)| tx.insert(table, &key, &value))
 }
 
-fn copy_index<K: Key>(from: &View, to: &Store, index: &Index<K>) -> Result<(), Fault> {
+fn copy_index<K: Key>(from: &View, to: &Store, index: &Index<K>) -> Result<(), StorageError> {
     for_each(to, from.keys(index, ..), |tx, key| tx.add(index, &key))
 }
 
 /// Builds a value from the fields that it has at feature level 1, in their order. Later fields get their defaults.
-pub fn from_fields<T: DeserializeOwned>(fields: &impl Serialize) -> Result<T, Fault> {
+pub fn from_fields<T: DeserializeOwned>(fields: &impl Serialize) -> Result<T, StorageError> {
     codec::decode_record(&codec::encode_record(fields))
 }
 
@@ -103,14 +109,21 @@ pub fn actor(old: old::Actor) -> Actor {
 }
 
 /// An old authInfo doesn't expire.
-fn authinfo(old: Option<old::AuthInfo>) -> Result<Option<AuthInfo>, Fault> {
+fn authinfo(old: Option<old::AuthInfo>) -> Result<Option<AuthInfo>, StorageError> {
     old.map(|old| from_fields(&(old, Timestamp::LAST))).transpose()
 }
 
 fn repository(old: old::Repository) -> Repository {
     let old::Repository { name, roid_suffix, documentation_addresses } = old;
-    let rules = Rules::default();
-    Repository { name, roid_suffix, documentation_addresses, still_clock: false, held_since: None, rules }
+    let rules = RepositorySettings::default();
+    Repository {
+        name,
+        roid_suffix,
+        documentation_addresses,
+        still_clock: false,
+        held_since: None,
+        settings: rules,
+    }
 }
 
 fn tld(old: old::Tld) -> Tld {
@@ -120,20 +133,20 @@ fn tld(old: old::Tld) -> Tld {
     Tld { id, created, roid_suffix, import: None, policy, row: NO_ROW }
 }
 
-pub fn mark(old: old::Mark) -> Mark {
-    Mark { kind: Some(old.kind), since: old.since, note: old.note, class: None }
+pub fn label_entry(old: old::LabelEntry) -> LabelEntry {
+    LabelEntry { kind: Some(old.kind), since: old.since, note: old.note, class: None }
 }
 
-pub fn certificates(pinned: Option<[u8; 32]>) -> Vec<Certificate> {
-    pinned.map(|fingerprint| Certificate { fingerprint, until: None }).into_iter().collect()
+pub fn certificates(pinned: Option<[u8; 32]>) -> Vec<AcceptedCertificate> {
+    pinned.map(|fingerprint| AcceptedCertificate { fingerprint, until: None }).into_iter().collect()
 }
 
-fn registrar(old: old::Registrar) -> Result<Registrar, Fault> {
+fn registrar(old: old::Registrar) -> Result<Registrar, StorageError> {
     let old::Registrar { handle, created, updated, profile, password, certificate, suspended, sessions_max } =
         old;
     let (allow_from, maximum_data, attests) = (Vec::<()>::new(), false, false);
     let access = (certificates(certificate), allow_from, suspended, sessions_max);
-    let billing = Billing::default();
+    let billing = BillingProfile::default();
     from_fields(&(
         handle,
         created,
@@ -149,7 +162,7 @@ fn registrar(old: old::Registrar) -> Result<Registrar, Fault> {
 }
 
 /// The sealed data stays as it is, and its hashes stay empty, until the leader has sealed it again.
-fn contact(old: old::Contact) -> Result<Contact, Fault> {
+fn contact(old: old::Contact) -> Result<Contact, StorageError> {
     let Origin { sponsor, creator, created, updater, updated } = old.origin;
     Ok(Contact {
         handle: old.handle,
@@ -161,20 +174,20 @@ fn contact(old: old::Contact) -> Result<Contact, Fault> {
         statuses: old.statuses,
         transfer: None,
         transferred: None,
-        holder: Holder::default(),
+        verification: RegistrantVerification::default(),
         roid: None,
         public: from_fields(&(old.public, None::<()>))?,
-        facts: from_fields(&(old.facts, Signs::default()))?,
-        values: Values::default(),
+        summary: from_fields(&(old.summary, RiskSignals::default()))?,
+        hashes: ClaimHashes::default(),
         refuted: Vec::new(),
         sealed: old.sealed,
-        waiting: None,
+        pending_email: None,
         authinfo: authinfo(old.authinfo)?,
         row: NO_ROW,
     })
 }
 
-fn insert_host(tx: &mut Tx, id: u64, old: old::Host) -> Result<(), Fault> {
+fn insert_host(tx: &mut Tx, id: u64, old: old::Host) -> Result<(), StorageError> {
     let old::Host { name, origin, addresses, statuses, superordinate } = old;
     let Origin { sponsor, creator, created, updater, updated } = origin;
     if let Some(domain) = &superordinate {
@@ -200,7 +213,7 @@ fn insert_host(tx: &mut Tx, id: u64, old: old::Host) -> Result<(), Fault> {
     tx.insert(&HOST, &id, &host)
 }
 
-fn insert_domain(tx: &mut Tx, name: DomainName, old: old::Domain) -> Result<(), Fault> {
+fn insert_domain(tx: &mut Tx, name: DomainName, old: old::Domain) -> Result<(), StorageError> {
     let Origin { sponsor, creator, created, updater, updated } = old.origin;
     let domain = Domain {
         id: old.id,
@@ -217,18 +230,18 @@ fn insert_domain(tx: &mut Tx, name: DomainName, old: old::Domain) -> Result<(), 
         statuses: old.statuses,
         ds: old.ds,
         keys: Vec::new(),
-        stage: Stage::Active,
+        stage: DomainStage::Active,
         graces: Vec::new(),
         transfer: None,
         transferred: None,
         class: None,
-        held: None,
-        concern: None,
+        transfer_quote: None,
+        verification: None,
         roid: None,
         authinfo: authinfo(old.authinfo)?,
         row: NO_ROW,
     };
     tx.insert(&DOMAIN, &name, &domain)?;
-    // The only old due work was the renewal at expiry.
-    domain.next().map_or(Ok(()), |next| tx.add(&DUE, &next.key(&Object::Domain(name))))
+    // The only old scheduled task was the renewal at expiry.
+    domain.next_task().map_or(Ok(()), |next| tx.add(&DUE, &next.key(&TaskTarget::Domain(name))))
 }

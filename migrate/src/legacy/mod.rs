@@ -3,47 +3,47 @@
 //! 1. `source` applies the committed end of the old log to the old state, in memory and by the old rules (`replay`).
 //! 2. `convert` and `journal` write that state in the format of feature level 1, beside the old files.
 //! 3. `switch` puts the new files in the place of the old ones, which it keeps.
-//! 4. When the cluster runs again, its leader seals the [`contacts`] in today's form. Edges have no keys for that.
+//! 4. When the cluster runs again, its leader seals the [`reseal_contacts`] in today's form. Edges have no keys for that.
 //!
 //! The new rows depend on the old rows alone, so nodes at the same log position get equal states. Terms, votes and log
 //! positions stay, and the new log begins where the state ends. So Raft elects a node that has everything, and that
 //! node sends its state to those that stopped earlier.
 
 mod commands;
-pub mod contacts;
 mod convert;
 mod journal;
 mod refusal;
 mod replay;
+pub mod reseal_contacts;
 mod rows;
 mod source;
-pub(crate) mod switch;
+pub(crate) mod swap_files;
 
-pub(crate) use source::{Source, is_legacy};
-pub use switch::OLD_FILES;
+pub(crate) use source::{LegacyData, is_legacy};
+pub use swap_files::OLD_FILES;
 
 use crate::{CACHE_BYTES, Error};
-use registry::tables;
+use registry::engine::tables;
 use std::{fs, path::Path, sync::Arc};
-use storage::{DirDisk, Log, LogOptions, Options, Space, Store};
+use storage::{DirDisk, DiskSpace, Log, LogOptions, Store, StoreOptions};
 
-pub(crate) fn migrate(dir: &Path, source: Source, progress: &mut dyn FnMut(&str)) -> Result<(), Error> {
+pub(crate) fn migrate(dir: &Path, source: LegacyData, progress: &mut dyn FnMut(&str)) -> Result<(), Error> {
     storage::verify_digest(&source.state())?;
-    let draft = switch::empty_draft(dir)?;
-    if let Err(error) = write_draft(&draft, source, progress) {
+    let staging = swap_files::clear_staging(dir)?;
+    if let Err(error) = write_staging(&staging, source, progress) {
         // It may have filled the disk. If it can't be removed now, the next migration does that.
-        let _ = fs::remove_dir_all(&draft);
+        let _ = fs::remove_dir_all(&staging);
         return Err(error);
     }
-    switch::switch(dir, progress)
+    swap_files::switch(dir, progress)
 }
 
-fn write_draft(draft: &Path, source: Source, progress: &mut dyn FnMut(&str)) -> Result<(), Error> {
-    let disk = Arc::new(DirDisk::open(draft)?);
+fn write_staging(staging: &Path, source: LegacyData, progress: &mut dyn FnMut(&str)) -> Result<(), Error> {
+    let disk = Arc::new(DirDisk::open(staging)?);
     // A full disk ends the migration. A running node would wait for space.
-    let space = Space::default();
+    let space = DiskSpace::default();
     space.give_up();
-    let options = Options { cache_bytes: CACHE_BYTES, space: space.clone(), ..Options::default() };
+    let options = StoreOptions { cache_bytes: CACHE_BYTES, space: space.clone(), ..StoreOptions::default() };
     let store = Store::open(disk.clone(), tables::ALL, options)?;
     progress("created an empty state");
     convert::objects(&source.state(), &store)?;

@@ -3,14 +3,13 @@
 use super::refusal::Refusal;
 use registry::{
     DomainName, SvTrid, Timestamp,
-    contact::{ContactFault, ContactRole, Disclose, PublicPostal},
-    dnssec::Ds,
-    journal::JournalKey,
-    node::{NodeRole, NodeState},
-    registrar::{Profile, Suspension},
-    seal::Sealed,
-    status::Statuses,
-    tld::{DataModel, MarkKind},
+    cluster::node::{NodeRole, NodeState},
+    contact::{ContactDataError, ContactRole, Disclose, PublicPostal},
+    crypto::seal::Sealed,
+    engine::journal::JournalKey,
+    registrar::{RegistrarProfile, Suspension},
+    tld::{DataModel, ReservationType},
+    types::{dnssec::Ds, status::Statuses},
 };
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
@@ -18,7 +17,7 @@ use storage::{Index, Record, Table};
 
 pub const REPOSITORY: Table<u8, Repository> = Table::new(1, "repository");
 pub const TLD: Table<DomainName, Tld> = Table::new(2, "tld");
-pub const MARK: Table<(u64, String), Mark> = Table::new(3, "mark");
+pub const LABEL_ENTRY: Table<(u64, String), LabelEntry> = Table::new(3, "mark");
 pub const REGISTRAR: Table<u64, Registrar> = Table::new(4, "registrar");
 pub const DOMAIN: Table<DomainName, Domain> = Table::new(6, "domain");
 pub const HOST: Table<u64, Host> = Table::new(10, "host");
@@ -49,8 +48,8 @@ pub struct Tld {
 }
 
 #[derive(Serialize, Deserialize)]
-pub struct Mark {
-    pub kind: MarkKind,
+pub struct LabelEntry {
+    pub kind: ReservationType,
     pub since: Timestamp,
     pub note: String,
 }
@@ -60,7 +59,7 @@ pub struct Registrar {
     pub handle: String,
     pub created: Timestamp,
     pub updated: Option<Timestamp>,
-    pub profile: Profile,
+    pub profile: RegistrarProfile,
     pub password: Sealed,
     pub certificate: Option<[u8; 32]>,
     pub suspended: Option<Suspension>,
@@ -107,7 +106,7 @@ pub struct Contact {
     pub revision: u64,
     pub statuses: Statuses,
     pub public: PublicContact,
-    pub facts: Facts,
+    pub summary: ContactSummary,
     pub sealed: Sealed,
     pub authinfo: Option<AuthInfo>,
 }
@@ -125,12 +124,12 @@ pub struct PublicContact {
 type Present = (bool, u8, bool, bool);
 
 #[derive(Clone, Serialize, Deserialize)]
-pub struct Facts {
+pub struct ContactSummary {
     int: Option<Present>,
     loc: Option<Present>,
     voice: bool,
     fax: bool,
-    faults: Vec<ContactFault>,
+    faults: Vec<ContactDataError>,
 }
 
 #[derive(Clone, Copy, Serialize, Deserialize)]
@@ -143,11 +142,11 @@ pub struct AuthInfo {
 #[derive(Serialize, Deserialize)]
 pub struct Message {
     pub at: Timestamp,
-    pub news: News,
+    pub news: PollMessage,
 }
 
 #[derive(Serialize, Deserialize)]
-pub enum News {
+pub enum PollMessage {
     DomainAutoRenewed { name: String, expiry: Timestamp },
 }
 
@@ -164,7 +163,7 @@ pub struct JournalRow {
     pub issued: Timestamp,
     pub svtrid: SvTrid,
     pub by: Actor,
-    pub verb: String,
+    pub command: String,
     pub object: String,
     pub outcome: Outcome,
     pub changes: Changes,
@@ -198,14 +197,14 @@ pub enum Reply {
     Acknowledged { left: u64, next: Option<u64> },
     RegistrarCreated { id: u64 },
     TldCreated { id: u64 },
-    Marked { index: u64, digest: u128 },
+    Checkpointed { index: u64, digest: u128 },
     NodeAllocated { id: u64 },
-    NameMarked { registered: bool },
+    LabelReserved { registered: bool },
 }
 
 impl Record for Repository {}
 impl Record for Tld {}
-impl Record for Mark {}
+impl Record for LabelEntry {}
 impl Record for Registrar {}
 impl Record for Domain {}
 impl Record for Host {}

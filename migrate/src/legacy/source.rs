@@ -3,19 +3,19 @@
 use super::{commands, convert, replay::Replay};
 use crate::{
     Error,
-    consensus::{self, Entry, Head, LogId, Membership, Payload},
+    raft_records::{self, Entry, LogId, Membership, Payload, ReplicationMeta},
 };
 use std::{collections::BTreeMap, net::SocketAddr, sync::Arc};
-use storage::{Fault, Log, MetaKey, Read, Store, View, codec};
+use storage::{Log, LogMetaKey, Read, StorageError, Store, View, codec};
 
-pub struct Source {
+pub struct LegacyData {
     /// Its changes stay in memory.
     store: Store,
-    head: Head<SocketAddr>,
+    head: ReplicationMeta<SocketAddr>,
     /// The entries that may not be committed, in today's format. None of them changes a row.
     undecided: Vec<(u64, Arc<[u8]>)>,
     /// The vote and the incarnation. Their format is still the same.
-    meta: Vec<(MetaKey, Arc<[u8]>)>,
+    meta: Vec<(LogMetaKey, Arc<[u8]>)>,
 }
 
 /// Whether the data is older than feature levels. The files name the same formats as today's, but members' addresses
@@ -23,8 +23,8 @@ pub struct Source {
 pub fn is_legacy(store: &Store, log: &Log) -> Result<bool, Error> {
     let meta = store.view().header().meta.clone();
     if !meta.is_empty() {
-        let is_today = codec::decode_record::<Head<String>>(&meta).is_ok();
-        return Ok(!is_today && codec::decode::<Head<SocketAddr>>(&meta).is_ok());
+        let is_today = codec::decode_record::<ReplicationMeta<String>>(&meta).is_ok();
+        return Ok(!is_today && codec::decode::<ReplicationMeta<SocketAddr>>(&meta).is_ok());
     }
     Ok(log.read(0..1)?.first().is_some_and(|first| {
         let is_today = codec::decode_record::<Entry<(), String>>(first).is_ok();
@@ -32,11 +32,11 @@ pub fn is_legacy(store: &Store, log: &Log) -> Result<bool, Error> {
     }))
 }
 
-impl Source {
+impl LegacyData {
     /// # Errors
     /// The log has a command that only the old version can decide, or the data is damaged.
-    pub fn read(store: Store, log: &Log, node: u64) -> Result<Source, Error> {
-        let mut head = head_of(&store)?;
+    pub fn read(store: Store, log: &Log, node: u64) -> Result<LegacyData, Error> {
+        let mut head = replication_meta(&store)?;
         let from = head.applied.map_or(0, |id| id.index + 1);
         let purged: Option<LogId> = log.bounds()?.0.map(|id| codec::decode_record(&id)).transpose()?;
         if purged.is_some_and(|purged| purged.index >= from) {
@@ -44,12 +44,13 @@ impl Source {
                 "the state is older than the beginning of the log: replace this node".into(),
             ));
         }
-        let committed = log.get_meta(MetaKey::Committed).map(|id| codec::decode_record::<Option<LogId>>(&id));
+        let committed =
+            log.get_meta(LogMetaKey::Committed).map(|id| codec::decode_record::<Option<LogId>>(&id));
         let committed = committed.transpose()?.flatten();
         let mut undecided = Vec::new();
         let mut batch = store.begin();
         let mut replay = Replay::new(&batch)?;
-        for entry in consensus::entries::<commands::Entry, SocketAddr>(log, from)? {
+        for entry in raft_records::entries::<commands::Entry, SocketAddr>(log, from)? {
             let entry = entry?;
             let voters = match &entry.payload {
                 Payload::Membership(new) => &new.voters,
@@ -74,9 +75,9 @@ impl Source {
         if !votes(node, &head.membership, &undecided) {
             undecided.clear();
         }
-        let undecided = undecided.into_iter().map(converted).collect::<Result<_, _>>()?;
-        let meta = [MetaKey::Vote, MetaKey::Incarnation].map(|key| Some((key, log.get_meta(key)?)));
-        Ok(Source { store, head, undecided, meta: meta.into_iter().flatten().collect() })
+        let undecided = undecided.into_iter().map(convert_entry).collect::<Result<_, _>>()?;
+        let meta = [LogMetaKey::Vote, LogMetaKey::Incarnation].map(|key| Some((key, log.get_meta(key)?)));
+        Ok(LegacyData { store, head, undecided, meta: meta.into_iter().flatten().collect() })
     }
 
     pub(super) fn state(&self) -> View {
@@ -84,16 +85,16 @@ impl Source {
     }
 
     /// Gives the new state the old one's time, object counter, log position and members.
-    pub(super) fn write_header(&self, new: &Store) -> Result<(), Fault> {
-        let Head { applied, membership_id, ref membership } = self.head;
+    pub(super) fn write_header(&self, new: &Store) -> Result<(), StorageError> {
+        let ReplicationMeta { applied, membership_id, ref membership } = self.head;
         let Some(id) = applied else { return Ok(()) };
         let old = self.state().header().clone();
         let mut batch = new.begin();
         batch.set_state_time(old.state_time);
         batch.skip_ids(old.next_id - 1);
-        let head = Head { applied, membership_id, membership: members(membership) };
+        let head = ReplicationMeta { applied, membership_id, membership: members(membership) };
         batch.commit(id.index, codec::encode_record(&head).into());
-        convert::drain(new)
+        convert::flush(new)
     }
 
     pub(super) fn write_log(&self, new: &Log) -> Result<(), Error> {
@@ -103,7 +104,7 @@ impl Source {
         if let Some(applied) = self.head.applied {
             new.purge(applied.index, codec::encode_record(&applied).into(), Box::new(drop));
             new.put_meta(
-                MetaKey::Committed,
+                LogMetaKey::Committed,
                 codec::encode_record(&Some(applied)).into(),
                 true,
                 Box::new(drop),
@@ -120,13 +121,13 @@ impl Source {
     }
 }
 
-fn head_of(store: &Store) -> Result<Head<SocketAddr>, Fault> {
+fn replication_meta(store: &Store) -> Result<ReplicationMeta<SocketAddr>, StorageError> {
     let meta = store.view().header().meta.clone();
     if !meta.is_empty() {
         return codec::decode(&meta);
     }
     let membership = Membership { voters: Vec::new(), nodes: BTreeMap::new() };
-    Ok(Head { applied: None, membership_id: None, membership })
+    Ok(ReplicationMeta { applied: None, membership_id: None, membership })
 }
 
 type OldEntry = Entry<commands::Entry, SocketAddr>;
@@ -147,14 +148,14 @@ fn members(old: &Membership<SocketAddr>) -> Membership<String> {
 
 /// An entry for the new log. A command that changes rows can't go there, because other voters may have applied it by
 /// the old rules. It can't be dropped either, because it may have been acknowledged.
-fn converted(Entry { id, payload }: OldEntry) -> Result<(u64, Arc<[u8]>), Error> {
+fn convert_entry(Entry { id, payload }: OldEntry) -> Result<(u64, Arc<[u8]>), Error> {
     let payload = match payload {
         Payload::Blank => Payload::Blank,
         Payload::Membership(old) => Payload::Membership(members(&old)),
-        Payload::Normal(commands::Entry { at, svtrid, issued, by, verb }) => {
+        Payload::Normal(commands::Entry { at, svtrid, issued, by, command: verb }) => {
             let verb = match verb {
-                commands::Verb::Beat => registry::Verb::Beat,
-                commands::Verb::Mark => registry::Verb::Mark,
+                commands::Command::Heartbeat => registry::Command::Heartbeat,
+                commands::Command::Checkpoint => registry::Command::Checkpoint,
                 _ => {
                     return Err(commands::undecidable(
                         id.index,
@@ -162,8 +163,8 @@ fn converted(Entry { id, payload }: OldEntry) -> Result<(u64, Arc<[u8]>), Error>
                     ));
                 }
             };
-            let command = registry::Command { svtrid, issued, by: convert::actor(by), verb };
-            Payload::Normal(registry::Entry { at, command })
+            let command = registry::Request { svtrid, issued, by: convert::actor(by), command: verb };
+            Payload::Normal(registry::StampedRequest { at, request: command })
         }
     };
     Ok((id.index, codec::encode_record(&Entry { id, payload }).into()))

@@ -2,17 +2,19 @@
 //! between them.
 //!
 //! Every node can make a backup on request. Only the leader makes them automatically, and not while the cluster is a
-//! restored copy on hold. It reads from the place which backups exist, so a new leader can continue at once.
+//! restored copy on hold. It lists the existing backups at the location, so a new leader can continue at once.
 
-mod log;
+mod log_archive;
 mod schedule;
 
-use crate::{consensus::Peers, jobs::Jobs, metrics::NodeMetrics};
-use admin::wire::{BackupStatus, BackupView, Instant};
-use backup::{BackupError, Catalogue, Manifest, Marker, Owner, Place, Subject};
-use cluster::{BackupPlan, Bundle, ClusterFile};
-use job::{Job, Progress, Spec};
-use registry::repository;
+use crate::{consensus::RaftNode, jobs::Jobs, metrics::NodeMetrics};
+use admin::wire::{BackupStatus, BackupView, DateTime};
+use backup::{
+    BackupCatalog, BackupError, BackupLocation, BackupManifest, BackupOwner, BackupSource, ClusterMarker,
+};
+use cluster::{BackupConfig, ClusterFile, NodeBundle};
+use job::{Job, JobProgress, JobSpec};
+use registry::tld::repository;
 use std::{
     error::Error,
     sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError},
@@ -24,27 +26,27 @@ use tokio::{
 };
 
 /// The timing of the jobs. The deadline starts again with each request that succeeds.
-const SPEC: Spec = Spec { deadline: Duration::from_secs(600), ..Spec::DEFAULT };
+const SPEC: JobSpec = JobSpec { deadline: Duration::from_secs(600), ..JobSpec::DEFAULT };
 /// How long an operator waits for the list of backups.
 const LIST_TIMEOUT: Duration = Duration::from_secs(20);
 
-type Failed = Box<dyn Error + Send + Sync>;
+type BoxError = Box<dyn Error + Send + Sync>;
 
 /// Makes backups of one cluster.
-pub struct Backups {
-    cluster: Peers,
-    owner: Owner,
+pub struct BackupService {
+    cluster: RaftNode,
+    owner: BackupOwner,
     /// Fingerprints of the node's sealing keys.
     keys: Vec<[u8; 8]>,
-    plan: Option<(String, BackupPlan)>,
+    config: Option<(String, BackupConfig)>,
     /// Opened once, because its HTTP client loads all root certificates.
-    bucket: OnceLock<Place>,
+    bucket: OnceLock<BackupLocation>,
     metrics: NodeMetrics,
-    known: Mutex<Known>,
+    state: Mutex<BackupState>,
 }
 
 #[derive(Debug, Default)]
-struct Known {
+struct BackupState {
     running: bool,
     begun: u64,
     failure: Option<String>,
@@ -57,163 +59,176 @@ struct Known {
 }
 
 /// The one backup that a node makes at a time. It ends with this value, even if its job is cancelled.
-struct Running {
-    backups: Arc<Backups>,
+struct RunningBackup {
+    backups: Arc<BackupService>,
     failure: Option<String>,
 }
 
-impl Drop for Running {
+impl Drop for RunningBackup {
     fn drop(&mut self) {
-        let mut known = self.backups.known();
-        known.running = false;
-        known.needs_prune |= self.failure.is_none();
-        known.failure = self.failure.take();
+        let mut state = self.backups.state();
+        state.running = false;
+        state.needs_prune |= self.failure.is_none();
+        state.failure = self.failure.take();
     }
 }
 
-impl Running {
-    async fn create(mut self, place: &Place) -> Result<Manifest, BackupError> {
-        let made = self.backups.create(place).await;
-        self.failure = made.as_ref().err().map(ToString::to_string);
-        made
+impl RunningBackup {
+    async fn create(mut self, location: &BackupLocation) -> Result<BackupManifest, BackupError> {
+        let created = self.backups.create(location).await;
+        self.failure = created.as_ref().err().map(ToString::to_string);
+        created
     }
 }
 
-impl Backups {
+impl BackupService {
     /// Starts the automatic backups and accepts requests for backups.
-    pub fn start(tasks: &mut JoinSet<()>, file: &ClusterFile, bundle: &Bundle, jobs: &Jobs) -> Arc<Backups> {
-        let backups = Arc::new(Backups {
+    pub fn start(
+        tasks: &mut JoinSet<()>,
+        file: &ClusterFile,
+        bundle: &NodeBundle,
+        jobs: &Jobs,
+    ) -> Arc<BackupService> {
+        let backups = Arc::new(BackupService {
             cluster: jobs.cluster.clone(),
-            owner: Owner {
+            owner: BackupOwner {
                 cluster_id: bundle.cluster_id().to_owned(),
-                cluster_name: bundle.founding.cluster_name.clone(),
-                repository: bundle.founding.repository.name.clone(),
+                cluster_name: bundle.manifest.cluster_name.clone(),
+                repository: bundle.manifest.repository.name.clone(),
             },
             keys: bundle.keys.fingerprints().into_values().collect(),
-            plan: file.backup_place().zip(file.backup.clone()),
+            config: file.backup_location().zip(file.backup.clone()),
             bucket: OnceLock::new(),
             metrics: jobs.metrics.clone(),
-            known: Mutex::default(),
+            state: Mutex::default(),
         });
-        if let Some(plan) = &file.backup {
-            jobs.metrics.backups_every(plan.every_h);
-            let every = Duration::from_secs(plan.log_every_s.into());
+        if let Some(config) = &file.backup {
+            jobs.metrics.set_backup_interval(config.every_h);
+            let every = Duration::from_secs(config.log_every_s.into());
             // A failed backup of the state has read much of the disk, so it is not repeated at once.
-            let slow = Spec { retry: Duration::from_secs(10), retry_max: Duration::from_secs(120), ..SPEC };
-            tasks.spawn(backups.clone().archive_log(register(jobs, "backup-log", Spec { every, ..SPEC })));
-            tasks.spawn(backups.clone().save_states(register(jobs, "backup-state", slow), plan.every_h));
-            tasks.spawn(backups.clone().prune(register(jobs, "backup-prune", slow), plan.keep_days));
+            let slow =
+                JobSpec { retry: Duration::from_secs(10), retry_max: Duration::from_secs(120), ..SPEC };
+            tasks.spawn(backups.clone().archive_log(register_job(
+                jobs,
+                "backup-log",
+                JobSpec { every, ..SPEC },
+            )));
+            tasks.spawn(
+                backups.clone().run_full_backups(register_job(jobs, "backup-state", slow), config.every_h),
+            );
+            tasks.spawn(backups.clone().prune(register_job(jobs, "backup-prune", slow), config.keep_days));
         }
         backups
     }
 
-    fn known(&self) -> MutexGuard<'_, Known> {
-        self.known.lock().unwrap_or_else(PoisonError::into_inner)
+    fn state(&self) -> MutexGuard<'_, BackupState> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Returns the cluster's part of the backup place.
-    async fn place(&self) -> Result<Place, Failed> {
+    /// Returns this cluster's prefix at the backup location.
+    async fn open_location(&self) -> Result<BackupLocation, BoxError> {
         if let Some(bucket) = self.bucket.get() {
             return Ok(bucket.clone());
         }
-        let (name, plan) = self.plan.clone().ok_or(
+        let (name, config) = self.config.clone().ok_or(
             "cluster.toml names no place for backups; add [backup] with a line such as to = \"/backup\", and restart the \
              nodes",
         )?;
-        let opened = timeout(LIST_TIMEOUT, spawn_blocking(move || Place::make(&name))).await;
-        let place = opened.map_err(|_| format!("{}: timed out", plan.to))???.of(&self.owner.cluster_id);
-        Ok(if plan.is_directory() { place } else { self.bucket.get_or_init(|| place).clone() })
+        let opened =
+            timeout(LIST_TIMEOUT, spawn_blocking(move || BackupLocation::open_or_create(&name))).await;
+        let location =
+            opened.map_err(|_| format!("{}: timed out", config.to))???.for_cluster(&self.owner.cluster_id);
+        Ok(if config.is_directory() { location } else { self.bucket.get_or_init(|| location).clone() })
     }
 
-    /// The place for a job, whose deadline starts again with each successful request.
-    async fn place_for(&self, progress: &Progress) -> Result<Place, Failed> {
+    /// The location for a job, whose deadline starts again with each successful request.
+    async fn location_with_progress(&self, progress: &JobProgress) -> Result<BackupLocation, BoxError> {
         let progress = progress.clone();
-        Ok(self.place().await?.with_progress(move || progress.report()))
+        Ok(self.open_location().await?.with_progress(move || progress.report()))
     }
 
     /// Starts a backup, unless one is in progress.
     ///
     /// # Errors
-    /// There is no place for backups.
-    pub async fn begin(self: &Arc<Self>) -> Result<BackupStatus, String> {
-        let place = self.place().await.map_err(|e| e.to_string())?;
-        if let Some(running) = self.enter() {
+    /// No backup location is configured.
+    pub async fn start_backup(self: &Arc<Self>) -> Result<BackupStatus, String> {
+        let location = self.open_location().await.map_err(|e| e.to_string())?;
+        if let Some(running) = self.try_start() {
             tokio::spawn(async move {
-                if let Err(why) = running.create(&place).await {
-                    tracing::error!(%why, "no backup was made");
+                if let Err(reason) = running.create(&location).await {
+                    tracing::error!(%reason, "no backup was made");
                 }
             });
         }
         self.status().await
     }
 
-    /// Returns the status of backups.
-    ///
-    /// # Errors
-    /// There is no place for backups, or it can't be read.
+    /// Fails if no backup location is configured, or it can't be read.
     pub async fn status(&self) -> Result<BackupStatus, String> {
-        let place = self.place().await.map_err(|e| e.to_string())?;
+        let location = self.open_location().await.map_err(|e| e.to_string())?;
         let status = {
-            let known = self.known();
-            let (running, begun, failure) = (known.running, known.begun, known.failure.clone());
-            BackupStatus { place: place.to_string(), running, begun, failure, last: None }
+            let state = self.state();
+            let (running, begun, failure) = (state.running, state.begun, state.failure.clone());
+            BackupStatus { place: location.to_string(), running, begun, failure, last: None }
         };
         // Read this after the status. Then a client that sees the end of a backup also finds it here.
         let catalogue = timeout(LIST_TIMEOUT, self.catalogue()).await;
-        let catalogue = catalogue.map_err(|_| format!("{place}: no response within {LIST_TIMEOUT:?}"))??;
-        Ok(BackupStatus { last: catalogue.backups.last().map(view), ..status })
+        let catalogue =
+            catalogue.map_err(|_| format!("{location}: no response within {LIST_TIMEOUT:?}"))??;
+        Ok(BackupStatus { last: catalogue.backups.last().map(backup_view), ..status })
     }
 
     /// Lists the backups of this cluster.
     ///
     /// # Errors
-    /// There is no place for backups, or it can't be read.
-    pub async fn catalogue(&self) -> Result<Catalogue, String> {
-        let place = self.place().await.map_err(|e| e.to_string())?;
-        Catalogue::of(place).await.map_err(|e| e.to_string())
+    /// No backup location is configured, or it can't be read.
+    pub async fn catalogue(&self) -> Result<BackupCatalog, String> {
+        let location = self.open_location().await.map_err(|e| e.to_string())?;
+        BackupCatalog::load(location).await.map_err(|e| e.to_string())
     }
 
     /// `None` if a backup is in progress.
-    fn enter(self: &Arc<Self>) -> Option<Running> {
-        let mut known = self.known();
-        if std::mem::replace(&mut known.running, true) {
+    fn try_start(self: &Arc<Self>) -> Option<RunningBackup> {
+        let mut state = self.state();
+        if std::mem::replace(&mut state.running, true) {
             return None;
         }
-        known.begun += 1;
-        Some(Running { backups: self.clone(), failure: Some("it timed out".to_owned()) })
+        state.begun += 1;
+        Some(RunningBackup { backups: self.clone(), failure: Some("it timed out".to_owned()) })
     }
 
-    async fn mark(&self, place: &Place) -> Result<(), BackupError> {
-        let marker = Marker::new(&self.cluster.store().view(), &self.keys)?;
-        marker.write(place).await
+    async fn write_marker(&self, location: &BackupLocation) -> Result<(), BackupError> {
+        let marker = ClusterMarker::new(&self.cluster.store().view(), &self.keys)?;
+        marker.write(location).await
     }
 
-    async fn create(&self, place: &Place) -> Result<Manifest, BackupError> {
-        self.mark(place).await?;
+    async fn create(&self, location: &BackupLocation) -> Result<BackupManifest, BackupError> {
+        self.write_marker(location).await?;
         let store = self.cluster.store();
         let before = store.view();
         let snapshot = self.cluster.snapshot().await.map_err(|e| BackupError::State(e.to_string()))?;
-        let subject = Subject::new(snapshot, self.owner.clone(), [&before, &store.view()])?;
+        let subject = BackupSource::new(snapshot, self.owner.clone(), [&before, &store.view()])?;
         drop(before);
-        let made = backup::create(place, subject).await?;
-        tracing::info!(index = made.index, octets = made.octets(), %place, "a backup was made");
-        Ok(made)
+        let created = backup::create(location, subject).await?;
+        tracing::info!(index = created.index, octets = created.bytes(), %location, "a backup was made");
+        Ok(created)
     }
 }
 
-fn register(jobs: &Jobs, name: &str, spec: Spec) -> Job {
+fn register_job(jobs: &Jobs, name: &str, spec: JobSpec) -> Job {
     let cluster = jobs.cluster.clone();
-    let is_active =
-        move || crate::consensus::speaks(&cluster) && repository::load(&cluster.store().view()).is_ok();
-    jobs.frame.register(name, spec).only_while(is_active)
+    let is_active = move || {
+        crate::consensus::may_act_externally(&cluster) && repository::load(&cluster.store().view()).is_ok()
+    };
+    jobs.job_registry.register(name, spec).only_while(is_active)
 }
 
-fn view(backup: &Manifest) -> BackupView {
+fn backup_view(backup: &BackupManifest) -> BackupView {
     BackupView {
         index: backup.index,
-        time: Instant(backup.at()),
+        time: DateTime(backup.at()),
         digest: backup.digest.clone(),
-        octets: backup.octets(),
+        octets: backup.bytes(),
         keys: backup.keys.keys().copied().collect(),
     }
 }

@@ -1,16 +1,16 @@
 //! The jobs that back up the whole state, and delete old backups. While nothing is due, they send no request.
 
-use super::{Backups, Failed};
-use backup::{Catalogue, Manifest};
-use job::{Job, Progress};
+use super::{BackupService, BoxError};
+use backup::{BackupCatalog, BackupManifest};
+use job::{Job, JobProgress};
 use registry::{Backend, Timestamp};
 use std::sync::Arc;
 
 const HOUR_MS: i64 = 3_600_000;
 
-impl Backups {
+impl BackupService {
     /// Runs until the task is dropped.
-    pub(super) async fn save_states(self: Arc<Self>, mut job: Job, every_h: u32) {
+    pub(super) async fn run_full_backups(self: Arc<Self>, mut job: Job, every_h: u32) {
         let progress = job.progress();
         // The time of the newest backup. Valid only while this node leads, because other leaders make backups too.
         let mut newest = None;
@@ -18,19 +18,19 @@ impl Backups {
             if job.wait().await.was_interrupted {
                 newest = None;
             }
-            let saved = job.run(self.save_state(every_h, &mut newest, &progress)).await;
-            self.metrics.backup_fails("state", saved.is_none());
+            let saved = job.run(self.backup_if_due(every_h, &mut newest, &progress)).await;
+            self.metrics.set_backup_failing("state", saved.is_none());
         }
     }
 
-    async fn save_state(
+    async fn backup_if_due(
         self: &Arc<Self>,
         every_h: u32,
         newest: &mut Option<Timestamp>,
-        progress: &Progress,
-    ) -> Result<(), Failed> {
+        progress: &JobProgress,
+    ) -> Result<(), BoxError> {
         let is_due = |newest: Option<Timestamp>| {
-            let known = self.known();
+            let known = self.state();
             known.gaps > known.gaps_covered
                 || newest.is_none_or(|at| at.plus_ms(i64::from(every_h) * HOUR_MS) <= self.cluster.now())
         };
@@ -38,23 +38,23 @@ impl Backups {
             return Ok(());
         }
         // A backup on request is in progress. It may be the one that is due.
-        if self.known().running {
+        if self.state().running {
             return Ok(());
         }
-        let place = self.place_for(progress).await?;
-        *newest = Catalogue::of(place.clone()).await?.backups.last().map(Manifest::at);
+        let location = self.location_with_progress(progress).await?;
+        *newest = BackupCatalog::load(location.clone()).await?.backups.last().map(BackupManifest::at);
         if let Some(at) = *newest {
-            self.metrics.backed_up("state", at);
+            self.metrics.set_backup_time("state", at);
         }
         if !is_due(*newest) {
             // The backups may be those of a version without markers.
-            return Ok(self.mark(&place).await.inspect_err(|_| *newest = None)?);
+            return Ok(self.write_marker(&location).await.inspect_err(|_| *newest = None)?);
         }
-        let Some(running) = self.enter() else { return Ok(()) };
-        let gaps = self.known().gaps;
-        let at = running.create(&place).await?.at();
-        self.known().gaps_covered = gaps;
-        self.metrics.backed_up("state", at);
+        let Some(running) = self.try_start() else { return Ok(()) };
+        let gaps = self.state().gaps;
+        let at = running.create(&location).await?.at();
+        self.state().gaps_covered = gaps;
+        self.metrics.set_backup_time("state", at);
         *newest = Some(at);
         Ok(())
     }
@@ -66,12 +66,12 @@ impl Backups {
         let mut next: Option<Timestamp> = None;
         loop {
             let was_interrupted = job.wait().await.was_interrupted;
-            if std::mem::take(&mut self.known().needs_prune) || was_interrupted {
+            if std::mem::take(&mut self.state().needs_prune) || was_interrupted {
                 next = None;
             }
             let start = self.cluster.now().plus_ms(-i64::from(keep_days) * 24 * HOUR_MS);
             next = job.run(self.prune_before(start, next, &progress)).await;
-            self.metrics.backup_fails("prune", next.is_none());
+            self.metrics.set_backup_failing("prune", next.is_none());
         }
     }
 
@@ -79,12 +79,12 @@ impl Backups {
         &self,
         start: Timestamp,
         next: Option<Timestamp>,
-        progress: &Progress,
-    ) -> Result<Timestamp, Failed> {
+        progress: &JobProgress,
+    ) -> Result<Timestamp, BoxError> {
         if let Some(next) = next.filter(|next| start < *next) {
             return Ok(next);
         }
-        let catalogue = Catalogue::of(self.place_for(progress).await?).await?;
+        let catalogue = BackupCatalog::load(self.location_with_progress(progress).await?).await?;
         let pruned = backup::prune(&catalogue, start).await?;
         if !pruned.backups.is_empty() {
             let (backups, log_files) = (pruned.backups.len(), pruned.log_files);

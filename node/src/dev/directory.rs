@@ -1,10 +1,11 @@
 //! The data directory of `dev`: a `cluster.toml` and the files of `cluster init`. The next start uses them again.
 
-use super::Shape;
-use crate::{data, failure::Failure, jobs::REGISTRARS};
+use super::DevOptions;
+use crate::{data_dir, error::FatalError, jobs::REGISTRARS};
 use cluster::{
-    Addresses, Bundle, ClusterFile, DEFAULT_DAS_MEMORY_MIB, DEFAULT_LOG_KEEP_MIB, DEFAULT_STATE_CACHE_MIB,
-    Limits, NodeSection, Profile, RepositoryPolicy, Role, Terms, layout,
+    ClusterFile, ConfiguredRole, DEFAULT_DAS_MEMORY_MIB, DEFAULT_LOG_KEEP_MIB, DEFAULT_STATE_CACHE_MIB,
+    ElectionProfile, LimitsConfig, NodeAddresses, NodeBundle, NodeSection, RepositoryConfig, TermsOfUse,
+    paths,
 };
 use std::{
     collections::BTreeMap,
@@ -16,27 +17,28 @@ use std::{
 };
 
 /// Difference between the ports of two nodes.
-const NODE_STEP: u16 = 100;
+const PORT_STEP: u16 = 100;
 
 /// Loads the cluster in the directory, or creates one.
 ///
 /// # Errors
 /// The directory has a cluster with other nodes, or can't be written.
-pub fn prepare(shape: &Shape) -> Result<ClusterFile, Failure> {
+pub fn prepare(shape: &DevOptions) -> Result<ClusterFile, FatalError> {
     let wanted = cluster_file(shape)?;
-    must_be_free(&wanted)?;
-    let exists = wanted.path.try_exists().map_err(|e| Failure::at(wanted.path.display(), e))?;
+    ensure_ports_free(&wanted)?;
+    let exists = wanted.path.try_exists().map_err(|e| FatalError::with_context(wanted.path.display(), e))?;
     if !exists {
-        must_be_empty(shape)?;
-        fs::create_dir_all(&shape.data_dir).map_err(|e| Failure::at(shape.data_dir.display(), e))?;
+        ensure_dir_empty(shape)?;
+        fs::create_dir_all(&shape.data_dir)
+            .map_err(|e| FatalError::with_context(shape.data_dir.display(), e))?;
         cluster::init(&wanted)?;
-        leave_passwords(&shape.data_dir)?;
+        write_passwords(&shape.data_dir)?;
         // Last, because a directory without this file counts as incomplete.
-        wanted.write().map_err(|e| Failure::at(wanted.path.display(), e))?;
+        wanted.write().map_err(|e| FatalError::with_context(wanted.path.display(), e))?;
         return Ok(wanted);
     }
     if shape.clock.is_some() {
-        return Err(Failure::at(
+        return Err(FatalError::with_context(
             shape.data_dir.display(),
             "holds a registry, which keeps its own time; start it without --clock, or name another --data-dir",
         ));
@@ -45,17 +47,17 @@ pub fn prepare(shape: &Shape) -> Result<ClusterFile, Failure> {
     let roles = |file: &ClusterFile| file.nodes.values().map(|n| n.role).collect::<Vec<_>>();
     if roles(&found) != roles(&wanted) {
         let count = |role| roles(&found).iter().filter(|r| **r == role).count();
-        return Err(Failure::at(
+        return Err(FatalError::with_context(
             shape.data_dir.display(),
             format!(
                 "holds a registry of {} voters and {} edges, asked for were {} and {}; start it with \
                  --nodes {} --edges {}, or name another --data-dir",
-                count(Role::Voter),
-                count(Role::Edge),
+                count(ConfiguredRole::Voter),
+                count(ConfiguredRole::Edge),
                 shape.voters,
                 shape.edges,
-                count(Role::Voter),
-                count(Role::Edge),
+                count(ConfiguredRole::Voter),
+                count(ConfiguredRole::Edge),
             ),
         ));
     }
@@ -65,46 +67,46 @@ pub fn prepare(shape: &Shape) -> Result<ClusterFile, Failure> {
         for (id, node) in &mut found.nodes {
             node.addresses.clone_from(&wanted.nodes[id].addresses);
         }
-        found.write().map_err(|e| Failure::at(found.path.display(), e))?;
+        found.write().map_err(|e| FatalError::with_context(found.path.display(), e))?;
     }
     Ok(found)
 }
 
 /// Checks the data of all nodes before it changes any, then migrates what needs it. Until that has succeeded, the
 /// version that wrote the directory can still use it.
-fn migrate_all(file: &ClusterFile, data_dir: &Path) -> Result<(), Failure> {
+fn migrate_all(file: &ClusterFile, data_dir: &Path) -> Result<(), FatalError> {
     let mut checked = Vec::new();
     // A node whose bundle can't be loaded says so itself, and the others run without it.
-    for bundle in file.nodes.keys().filter_map(|id| Bundle::load(&file.node_dir(*id), *id).ok()) {
-        checked.push((bundle.node, data::check(&bundle)?));
+    for bundle in file.nodes.keys().filter_map(|id| NodeBundle::load(&file.node_dir(*id), *id).ok()) {
+        checked.push((bundle.node, data_dir::check(&bundle)?));
     }
     if checked.iter().any(|(_, files)| files.needs_migration()) {
-        leave_passwords(data_dir)?;
+        write_passwords(data_dir)?;
     }
-    checked.into_iter().try_for_each(|(node, files)| data::run_migration(node, files))
+    checked.into_iter().try_for_each(|(node, files)| data_dir::run_migration(node, files))
 }
 
 /// Saves the registrars' passwords for `namingo-admin epp`, so that users need not type them.
-fn leave_passwords(data_dir: &Path) -> Result<(), Failure> {
+fn write_passwords(data_dir: &Path) -> Result<(), FatalError> {
     for (registrar, _) in REGISTRARS {
-        let path = layout::registrar_password(data_dir, registrar);
+        let path = paths::registrar_password(data_dir, registrar);
         let write = || {
             fs::create_dir_all(path.parent().unwrap_or(data_dir))?;
             let mut file =
                 OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(&path)?;
             writeln!(file, "{registrar}-secret")
         };
-        write().map_err(|e| Failure::at(path.display(), e))?;
+        write().map_err(|e| FatalError::with_context(path.display(), e))?;
     }
     Ok(())
 }
 
 /// Checks every port before anything is written. So after a failure, the user can try again with other ports.
-fn must_be_free(wanted: &ClusterFile) -> Result<(), Failure> {
+fn ensure_ports_free(wanted: &ClusterFile) -> Result<(), FatalError> {
     for (id, node) in &wanted.nodes {
         for (service, address) in node.addresses.named() {
-            std::net::TcpListener::bind(address.listener()).map_err(|e| {
-                Failure::at(
+            std::net::TcpListener::bind(address.listen_address()).map_err(|e| {
+                FatalError::with_context(
                     format!("{service} of node {id} can't listen on {address}"),
                     format!("{e}; see --port-offset"),
                 )
@@ -114,45 +116,46 @@ fn must_be_free(wanted: &ClusterFile) -> Result<(), Failure> {
     Ok(())
 }
 
-fn must_be_empty(shape: &Shape) -> Result<(), Failure> {
+fn ensure_dir_empty(shape: &DevOptions) -> Result<(), FatalError> {
     match fs::read_dir(&shape.data_dir).map(|mut entries| entries.next().is_some()) {
-        Ok(true) => Err(Failure::at(
+        Ok(true) => Err(FatalError::with_context(
             shape.data_dir.display(),
             "is not empty and holds no registry; name another --data-dir",
         )),
         Ok(false) => Ok(()),
         Err(e) if e.kind() == io::ErrorKind::NotFound => Ok(()),
-        Err(e) => Err(Failure::at(shape.data_dir.display(), e)),
+        Err(e) => Err(FatalError::with_context(shape.data_dir.display(), e)),
     }
 }
 
-fn cluster_file(shape: &Shape) -> Result<ClusterFile, Failure> {
+fn cluster_file(shape: &DevOptions) -> Result<ClusterFile, FatalError> {
     let mut nodes = BTreeMap::new();
     for id in 1..=shape.voters + shape.edges {
-        let role = if id <= shape.voters { Role::Voter } else { Role::Edge };
+        let role = if id <= shape.voters { ConfiguredRole::Voter } else { ConfiguredRole::Edge };
         // Edges always start at +300, even with a single voter, so that their ports are easy to remember.
-        let place = if role == Role::Edge { (id - shape.voters - 1) + shape.voters.max(3) } else { id - 1 };
-        let addresses = addresses(role, place, shape.port_offset)
-            .ok_or_else(|| Failure::new("--port-offset: a port would be above 65535"))?;
+        let slot =
+            if role == ConfiguredRole::Edge { (id - shape.voters - 1) + shape.voters.max(3) } else { id - 1 };
+        let addresses = addresses(role, slot, shape.port_offset)
+            .ok_or_else(|| FatalError::new("--port-offset: a port would be above 65535"))?;
         nodes.insert(id, NodeSection { role, addresses, epp_certificate: None, epp_key: None });
     }
     Ok(ClusterFile {
         path: shape.data_dir.join("cluster.toml"),
         name: "dev".into(),
         data_dir: ".".into(),
-        profile: Profile::Region,
+        profile: ElectionProfile::Region,
         log_keep_mib: DEFAULT_LOG_KEEP_MIB,
         das_memory_mib: DEFAULT_DAS_MEMORY_MIB,
         das_single_digit: false,
         state_cache_mib: DEFAULT_STATE_CACHE_MIB,
         drills: true,
-        repository: RepositoryPolicy {
+        repository: RepositoryConfig {
             name: "main".into(),
             roid_suffix: "NAMINGO".into(),
             documentation_addresses: true,
         },
-        terms: Terms::default(),
-        access: cluster::Access::default(),
+        terms: TermsOfUse::default(),
+        access: cluster::AccessConfig::default(),
         limits: limits(),
         backup: None,
         mail: None,
@@ -163,20 +166,20 @@ fn cluster_file(shape: &Shape) -> Result<ClusterFile, Failure> {
 
 /// All clients use the loopback address, so one source may open all connections. There are enough of them for load
 /// tests.
-fn limits() -> Limits {
-    let mut limits = Limits::default();
-    let Limits { epp, whois, das, rdap, .. } = &mut limits;
+fn limits() -> LimitsConfig {
+    let mut limits = LimitsConfig::default();
+    let LimitsConfig { epp, whois, das, rdap, .. } = &mut limits;
     for service in [&mut epp.service, whois, das, rdap] {
         (service.connections, service.connections_per_source) = (4000, 4000);
     }
     limits
 }
 
-fn addresses(role: Role, place: u64, offset: u16) -> Option<Addresses> {
-    let step = NODE_STEP.checked_mul(u16::try_from(place).ok()?)?;
+fn addresses(role: ConfiguredRole, slot: u64, offset: u16) -> Option<NodeAddresses> {
+    let step = PORT_STEP.checked_mul(u16::try_from(slot).ok()?)?;
     let at =
         |port: u16| Some(SocketAddr::from(([127, 0, 0, 1], port.checked_add(step)?.checked_add(offset)?)));
-    Some(Addresses {
+    Some(NodeAddresses {
         raft: at(7001)?.into(),
         admin: at(7091)?.into(),
         metrics: Some(at(7090)?),
@@ -194,18 +197,18 @@ fn addresses(role: Role, place: u64, offset: u16) -> Option<Addresses> {
 mod tests {
     use super::*;
 
-    fn shape(voters: u64, edges: u64, port_offset: u16) -> Shape {
-        Shape { voters, edges, data_dir: "dev".into(), port_offset, clock: None }
+    fn options(voters: u64, edges: u64, port_offset: u16) -> DevOptions {
+        DevOptions { voters, edges, data_dir: "dev".into(), port_offset, clock: None }
     }
 
     #[test]
-    fn ports_are_the_documented_ones() {
-        let file = cluster_file(&shape(3, 1, 10_000)).unwrap();
+    fn uses_documented_ports() {
+        let file = cluster_file(&options(3, 1, 10_000)).unwrap();
         let ports = |id: u64| file.nodes[&id].addresses.named().map(|(_, a)| a.port()).collect::<Vec<_>>();
         assert_eq!(ports(1), [17_001, 17_091, 17_090, 17_700, 17_043, 17_044, 17_080, 17_053, 17_070]);
         assert_eq!(ports(3), [17_201, 17_291, 17_290, 17_900, 17_243, 17_244, 17_280, 17_253, 17_270]);
         // An edge at +300, without EPP and zones.
         assert_eq!(ports(4), [17_301, 17_391, 17_390, 17_343, 17_344, 17_380]);
-        assert!(cluster_file(&shape(1, 0, 60_000)).is_err());
+        assert!(cluster_file(&options(1, 0, 60_000)).is_err());
     }
 }

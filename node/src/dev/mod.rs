@@ -8,18 +8,18 @@ macro_rules! say {
     };
 }
 
-mod children;
 mod directory;
 mod shell;
+mod supervisor;
 
 use crate::{
-    demo::Demo,
-    failure::Ended,
-    jobs::{PEOPLE, REGISTRARS},
-    node,
+    dev_mode::DevMode,
+    error::NodeResult,
+    jobs::{REGISTRARS, USERS},
+    lifecycle,
 };
-use cluster::{ClusterFile, hint::quote};
-use registry::{Timestamp, person::CodeSecret};
+use cluster::{ClusterFile, command_hint::quote};
+use registry::{Timestamp, auth::TotpSecret};
 use std::{
     io::Write,
     path::{Path, PathBuf},
@@ -27,12 +27,12 @@ use std::{
 
 /// The options of the command.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Shape {
+pub struct DevOptions {
     pub voters: u64,
     pub edges: u64,
     pub data_dir: PathBuf,
     pub port_offset: u16,
-    /// The time at which the clock of a new registry stands still.
+    /// The time at which the clock of a new registry is frozen.
     pub clock: Option<Timestamp>,
 }
 
@@ -40,19 +40,19 @@ pub struct Shape {
 ///
 /// # Errors
 /// The directory has a cluster with other nodes, a port is in use, or a node failed.
-pub fn run(shape: &Shape) -> Ended {
-    let file = directory::prepare(shape)?;
-    if shape.voters == 1 && shape.edges == 0 {
-        announce(&file, shape, None);
-        return node::run(&file.path, 1, None, Demo::InProcess { clock: shape.clock });
+pub fn run(options: &DevOptions) -> NodeResult {
+    let file = directory::prepare(options)?;
+    if options.voters == 1 && options.edges == 0 {
+        print_banner(&file, options, None);
+        return lifecycle::run(&file.path, 1, None, DevMode::InProcess { clock: options.clock });
     }
-    let program = children::program()?;
-    announce(&file, shape, Some(&program));
-    children::watch(&file, &program, shape.clock)
+    let program = supervisor::current_program()?;
+    print_banner(&file, options, Some(&program));
+    supervisor::supervise(&file, &program, options.clock)
 }
 
-fn announce(file: &ClusterFile, shape: &Shape, program: Option<&Path>) {
-    say!("Namingo registry for development, data in {}", shape.data_dir.display());
+fn print_banner(file: &ClusterFile, options: &DevOptions, program: Option<&Path>) {
+    say!("Namingo registry for development, data in {}", options.data_dir.display());
     for (id, node) in &file.nodes {
         let services: Vec<String> =
             node.addresses.named().map(|(service, address)| format!("{service} {address}")).collect();
@@ -65,11 +65,11 @@ fn announce(file: &ClusterFile, shape: &Shape, program: Option<&Path>) {
     say!("Zones: .test (registrant, admin and tech required) and .example (no contacts)");
     say!("Registrars: {} with passwords NAME-secret", names.join(", "));
     let admin = shell::admin_command().unwrap_or_else(|| {
-        say!("The commands below need {}: install it beside this program", shell::ADMIN);
-        shell::ADMIN.to_owned()
+        say!("The commands below need {}: install it beside this program", shell::ADMIN_PROGRAM);
+        shell::ADMIN_PROGRAM.to_owned()
     });
-    let admin = format!("{admin} --data-dir {}", quote(&shape.data_dir));
-    if let Some(clock) = shape.clock {
+    let admin = format!("{admin} --data-dir {}", quote(&options.data_dir));
+    if let Some(clock) = options.clock {
         say!("The clock stands still at {clock}; it is moved by: {admin} clock advance 45d");
     }
     let Some(first) = file.nodes.values().next() else { return };
@@ -87,7 +87,7 @@ fn announce(file: &ClusterFile, shape: &Shape, program: Option<&Path>) {
     say!("  {admin} epp --as alpha create tour.example");
     say!("  {admin} cluster status");
     say!("People of the control panel, with passwords NAME-secret, and what shows their one-time codes:");
-    for (name, secret) in PEOPLE {
-        say!("  {name}: {admin} person code {}", CodeSecret::new(*secret).text());
+    for (name, secret) in USERS {
+        say!("  {name}: {admin} person code {}", TotpSecret::new(*secret).to_base32());
     }
 }

@@ -1,30 +1,34 @@
-//! Spells the commands that `dev` prints, so that a shell in the same directory runs them.
+//! Formats the commands that `dev` prints, so that a shell in the same directory runs them.
 
-use cluster::hint::quote;
+use cluster::command_hint::quote;
 use std::{
     env,
     path::{Path, PathBuf},
 };
 
-pub const ADMIN: &str = "namingo-admin";
+pub const ADMIN_PROGRAM: &str = "namingo-admin";
 
-/// The words that start `namingo-admin`. `None`: it is neither installed nor can cargo build it.
+/// The command that starts `namingo-admin`. `None`: it is neither installed nor can cargo build it.
 ///
 /// The program beside this one comes first, because it has the same version.
 pub fn admin_command() -> Option<String> {
     let in_path = find_in_path();
     let program = env::current_exe().unwrap_or_default();
-    let beside = program.with_file_name(ADMIN);
+    let beside = program.with_file_name(ADMIN_PROGRAM);
     if beside.is_absolute() && beside.is_file() {
         let is_same = in_path.is_some() && in_path == beside.canonicalize().ok();
-        return Some(if is_same { ADMIN.to_owned() } else { quote(&beside) });
+        return Some(if is_same { ADMIN_PROGRAM.to_owned() } else { quote(&beside) });
     }
-    program.parent().and_then(cargo_run).or_else(|| in_path.map(|_| ADMIN.to_owned()))
+    program.parent().and_then(cargo_run).or_else(|| in_path.map(|_| ADMIN_PROGRAM.to_owned()))
 }
 
 fn find_in_path() -> Option<PathBuf> {
     let path = env::var_os("PATH")?;
-    env::split_paths(&path).map(|dir| dir.join(ADMIN)).find(|file| file.is_file())?.canonicalize().ok()
+    env::split_paths(&path)
+        .map(|dir| dir.join(ADMIN_PROGRAM))
+        .find(|file| file.is_file())?
+        .canonicalize()
+        .ok()
 }
 
 /// The command that builds `namingo-admin` into `dir` and runs it, if that is where cargo puts its output.
@@ -45,5 +49,5 @@ fn cargo_run(dir: &Path) -> Option<String> {
     } else {
         format!(" --manifest-path {}", quote(workspace.join("Cargo.toml")))
     };
-    Some(format!("cargo run{profile}{manifest} --bin {ADMIN} --"))
+    Some(format!("cargo run{profile}{manifest} --bin {ADMIN_PROGRAM} --"))
 }

@@ -1,27 +1,26 @@
 //! Drills: a node causes a fault in other nodes, and observes the effects while it writes continuously.
 //!
-//! `orders` has the messages between nodes, `probe` the writes, and `scenes` the steps of each drill. [`crate::faults`]
+//! `orders` has the messages between nodes, `probe` the writes, and `scenes` the steps of each drill. [`crate::fault_injection`]
 //! has the faults themselves. Every fault ends automatically. All nodes keep the result.
 
-mod orders;
-mod probe;
-mod scenes;
+mod messages;
+mod scenarios;
+mod write_probe;
 
 use crate::{
-    backups::Backups,
-    consensus::Peers,
-    failure::{Ended, Failure},
-    faults::Faults,
+    backups::BackupService,
+    consensus::RaftNode,
+    error::{FatalError, NodeResult},
+    fault_injection::FaultInjector,
     jobs::Jobs,
     random::random_u64,
     status_http::Readiness,
 };
-use admin::wire::{DrillKind, DrillReport, Instant, Moment};
-use cluster::{Bundle, ClusterFile};
-pub use orders::DRILL;
-use orders::Order;
-use probe::Probe;
-use registry::{Actor, Backend, SvTrids, Verb, drill::DrillKeep};
+use admin::wire::{DateTime, DrillKind, DrillReport, Milestone};
+use cluster::{ClusterFile, NodeBundle};
+pub use messages::DRILL_REQUEST;
+use messages::DrillRequest;
+use registry::{Actor, Backend, Command, SvTridGenerator, cluster::drill::DrillRecord};
 use std::{
     fs, io,
     path::PathBuf,
@@ -29,53 +28,54 @@ use std::{
     time::Duration,
 };
 use tokio::{sync::mpsc, time::sleep};
+use write_probe::WriteProbe;
 
 const FORBIDDEN: &str =
     "no drills are allowed: set drills = true in [cluster] of cluster.toml and restart the nodes";
 /// How long the writes continue after the last event, for the chart.
-const AFTER: Duration = Duration::from_secs(1);
+const COOL_DOWN: Duration = Duration::from_secs(1);
 /// The folder for a test backup, inside the node's own. Each drill creates and removes it.
 const FOLDER: &str = "drill";
 
 /// The drills that this node runs, and its part in those of other nodes.
-pub struct Drills {
-    cluster: Peers,
-    trids: Arc<SvTrids>,
+pub struct DrillRunner {
+    cluster: RaftNode,
+    svtrids: Arc<SvTridGenerator>,
     readiness: Arc<Readiness>,
-    faults: Faults,
-    backups: Arc<Backups>,
+    faults: FaultInjector,
+    backups: Arc<BackupService>,
     folder: PathBuf,
     /// Whether `cluster.toml` allows drills.
     pub allowed: bool,
     /// A random number that changes with each start.
-    boot: u64,
+    boot_id: u64,
     /// Asks the node to stop gracefully and start again.
     restart: mpsc::UnboundedSender<()>,
     last: Mutex<Option<DrillReport>>,
 }
 
-impl Drills {
+impl DrillRunner {
     /// Prepares the drills. A message in the returned channel asks the node to stop gracefully and start again.
     ///
     /// # Errors
     /// The files of an interrupted drill can't be removed.
     pub fn prepare(
         file: &ClusterFile,
-        bundle: &Bundle,
+        bundle: &NodeBundle,
         jobs: &Jobs,
-        faults: Faults,
-        backups: &Arc<Backups>,
-    ) -> Result<(Arc<Drills>, mpsc::UnboundedReceiver<()>), Failure> {
+        faults: FaultInjector,
+        backups: &Arc<BackupService>,
+    ) -> Result<(Arc<DrillRunner>, mpsc::UnboundedReceiver<()>), FatalError> {
         let (restart, restarts) = mpsc::unbounded_channel();
-        let drills = Arc::new(Drills {
+        let drills = Arc::new(DrillRunner {
             cluster: jobs.cluster.clone(),
-            trids: jobs.trids.clone(),
+            svtrids: jobs.svtrids.clone(),
             readiness: jobs.readiness.clone(),
             faults,
             backups: backups.clone(),
             folder: bundle.dir.join(FOLDER),
             allowed: file.drills,
-            boot: random_u64(),
+            boot_id: random_u64(),
             restart,
             last: Mutex::default(),
         });
@@ -83,9 +83,11 @@ impl Drills {
         Ok((drills, restarts))
     }
 
-    fn clean_up(&self) -> Ended {
+    fn clean_up(&self) -> NodeResult {
         match fs::remove_dir_all(&self.folder) {
-            Err(e) if e.kind() != io::ErrorKind::NotFound => Err(Failure::at(self.folder.display(), e)),
+            Err(e) if e.kind() != io::ErrorKind::NotFound => {
+                Err(FatalError::with_context(self.folder.display(), e))
+            }
             _ => Ok(()),
         }
     }
@@ -103,17 +105,17 @@ impl Drills {
     ///
     /// # Errors
     /// Drills are not allowed, one is in progress, or the cluster already has a problem.
-    pub async fn start(self: &Arc<Drills>, kind: DrillKind) -> Result<DrillReport, String> {
+    pub async fn start(self: &Arc<DrillRunner>, kind: DrillKind) -> Result<DrillReport, String> {
         if !self.allowed {
             return Err(FORBIDDEN.into());
         }
-        self.all_are_well().await?;
+        self.ensure_cluster_healthy().await?;
         let report = DrillReport {
             kind,
-            began: Some(Instant(self.cluster.now())),
+            began: Some(DateTime(self.cluster.now())),
             watched_by: self.cluster.id(),
             running: true,
-            moments: self.expected(kind),
+            moments: self.expected_milestones(kind),
             ..DrillReport::default()
         };
         {
@@ -124,13 +126,13 @@ impl Drills {
             *last = Some(report.clone());
         }
         tracing::warn!(%kind, "a drill begins, and is watched from here");
-        self.keep().await;
+        self.replicate_report().await;
         tokio::spawn(self.clone().run(kind));
         Ok(report)
     }
 
     /// Checks that every other node is ready, because a drill would make an existing problem worse.
-    async fn all_are_well(&self) -> Result<(), String> {
+    async fn ensure_cluster_healthy(&self) -> Result<(), String> {
         let status = self.cluster.status();
         if status.voters.len() < 3 {
             return Err(
@@ -138,58 +140,58 @@ impl Drills {
             );
         }
         for id in status.members.keys().filter(|id| **id != status.id) {
-            match self.order(*id, Order::Tell).await {
-                Ok(condition) if condition.ready => {}
+            match self.send_request(*id, DrillRequest::Tell).await {
+                Ok(state) if state.ready => {}
                 Ok(_) => return Err(format!("node {id} is not ready; see to it first")),
-                Err(why) => return Err(format!("node {id} does not answer, see to it first: {why}")),
+                Err(reason) => return Err(format!("node {id} does not answer, see to it first: {reason}")),
             }
         }
         Ok(())
     }
 
-    async fn run(self: Arc<Drills>, kind: DrillKind) {
+    async fn run(self: Arc<DrillRunner>, kind: DrillKind) {
         // Whatever happens below, the drill ends and has a result.
-        let ending = Ending(&self);
-        let probe = Probe::begin(&self.cluster, &self.trids);
-        let came = self.play(kind, &probe).await;
-        sleep(AFTER).await;
+        let guard = FinishGuard(&self);
+        let probe = WriteProbe::start(&self.cluster, &self.svtrids);
+        let result = self.run_scenario(kind, &probe).await;
+        sleep(COOL_DOWN).await;
         if let Some(report) = &mut *self.report() {
-            probe.tell(report);
-            report.problems.extend(came.err());
-            let all_came = report.moments.iter().all(|moment| moment.at_ms.is_some());
-            report.passed = all_came && report.failed_writes == 0 && report.problems.is_empty();
+            probe.fill_report(report);
+            report.problems.extend(result.err());
+            let all_reached = report.moments.iter().all(|milestone| milestone.at_ms.is_some());
+            report.passed = all_reached && report.failed_writes == 0 && report.problems.is_empty();
             tracing::warn!(%kind, passed = report.passed, write_gap_ms = report.write_gap_ms, "the drill is over");
         }
-        drop(ending);
-        self.keep().await;
+        drop(guard);
+        self.replicate_report().await;
     }
 
     /// Gives the report to all nodes. The drill itself doesn't depend on it.
-    async fn keep(&self) {
+    async fn replicate_report(&self) {
         let Some(report) = self.last() else { return };
-        let Some(Instant(began)) = report.began else { return };
-        let verb = Verb::DrillKeep(Box::new(DrillKeep { began, drill: report.kept() }));
-        if let Err(why) = self.cluster.submit(verb, Actor::System, self.trids.next()).await {
-            tracing::warn!(%why, "other nodes don't have the report of this drill");
+        let Some(DateTime(began)) = report.began else { return };
+        let command = Command::DrillRecord(Box::new(DrillRecord { began, drill: report.to_record() }));
+        if let Err(reason) = self.cluster.submit(command, Actor::System, self.svtrids.next()).await {
+            tracing::warn!(%reason, "other nodes don't have the report of this drill");
         }
     }
 
     /// Records an event.
-    fn mark(&self, what: &str, probe: &Probe) {
+    fn record_milestone(&self, what: &str, probe: &WriteProbe) {
         if let Some(report) = &mut *self.report() {
-            probe.tell(report);
+            probe.fill_report(report);
             let at_ms = Some(probe.now_ms());
-            match report.moments.iter_mut().find(|moment| moment.what == what) {
-                Some(moment) => moment.at_ms = at_ms,
-                None => report.moments.push(Moment { what: what.to_owned(), at_ms }),
+            match report.moments.iter_mut().find(|milestone| milestone.what == what) {
+                Some(milestone) => milestone.at_ms = at_ms,
+                None => report.moments.push(Milestone { what: what.to_owned(), at_ms }),
             }
         }
     }
 }
 
-struct Ending<'a>(&'a Drills);
+struct FinishGuard<'a>(&'a DrillRunner);
 
-impl Drop for Ending<'_> {
+impl Drop for FinishGuard<'_> {
     fn drop(&mut self) {
         if let Some(report) = &mut *self.0.report() {
             report.running = false;

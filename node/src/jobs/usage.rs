@@ -1,16 +1,19 @@
-//! Collects numbers for charts. The leader counts names in the journal, and every node reports the commands that it
-//! answered.
+//! Collects statistics for charts. The leader counts domain events in the journal, and every node reports the commands
+//! that it served.
 
 use super::Jobs;
-use activity::Activity;
-use job::{Progress, Spec};
+use activity::CommandLog;
+use job::{JobProgress, JobSpec};
 use registry::{
-    Actor, Outcome, Verb,
-    usage::{self, DayKey, Usage, UsageCount},
+    Actor, Command, Outcome,
+    audit::{
+        usage,
+        usage::{DayKey, Usage, UsageCount},
+    },
 };
 use std::{collections::BTreeMap, time::Duration};
 
-const SPEC: Spec = Spec {
+const SPEC: JobSpec = JobSpec {
     every: Duration::from_mins(1),
     deadline: Duration::from_mins(5),
     retry: Duration::from_mins(1),
@@ -20,18 +23,18 @@ const SPEC: Spec = Spec {
 
 impl Jobs {
     /// Runs until the task is dropped.
-    pub async fn count_usage(self, activity: Option<Activity>) {
-        let mut job = self.frame.register("usage", SPEC);
+    pub async fn count_usage(self, command_log: Option<CommandLog>) {
+        let mut job = self.job_registry.register("usage", SPEC);
         let (progress, mut days) = (job.progress(), BTreeMap::<DayKey, Usage>::new());
         loop {
             job.wait().await;
             let work = async {
-                for count in activity.as_ref().map(Activity::take_counts).unwrap_or_default() {
+                for count in command_log.as_ref().map(CommandLog::take_counts).unwrap_or_default() {
                     let sum = days.entry((count.registrar, count.day)).or_default();
                     (sum.commands, sum.refused) =
                         (sum.commands + count.commands, sum.refused + count.refused);
                 }
-                self.count_names(&progress).await.and(self.report_commands(&mut days).await)
+                self.count_domain_events(&progress).await.and(self.report_commands(&mut days).await)
             };
             job.run(work).await;
         }
@@ -44,26 +47,26 @@ impl Jobs {
         }
         let reported = std::mem::take(days);
         let count = UsageCount::of_days(None, reported.clone());
-        let Err(why) = self.submit(Verb::UsageCount(Box::new(count)), Actor::System).await else {
+        let Err(reason) = self.submit(Command::UsageCount(Box::new(count)), Actor::System).await else {
             return Ok(());
         };
-        if !matches!(why, registry::Unavailable::Unknown { .. }) {
+        if !matches!(reason, registry::Unavailable::Unknown { .. }) {
             *days = reported;
         }
-        Err(why.to_string())
+        Err(reason.to_string())
     }
 
-    async fn count_names(&self, progress: &Progress) -> Result<(), String> {
+    async fn count_domain_events(&self, progress: &JobProgress) -> Result<(), String> {
         while self.cluster.is_leader() {
             let view = self.cluster.store().view();
             let counted = tokio::task::spawn_blocking(move || usage::count(&view)).await;
-            let counted = counted.map_err(|e| e.to_string())?.map_err(|why| format!("{why:?}"))?;
+            let counted = counted.map_err(|e| e.to_string())?.map_err(|reason| format!("{reason:?}"))?;
             let Some(count) = counted else { break };
-            match self.submit(Verb::UsageCount(Box::new(count)), Actor::System).await {
+            match self.submit(Command::UsageCount(Box::new(count)), Actor::System).await {
                 Ok(Outcome::Done(_)) => progress.report(),
                 Ok(Outcome::Superseded) => break,
                 Ok(other) => return Err(format!("{other:?}")),
-                Err(why) => return Err(why.to_string()),
+                Err(reason) => return Err(reason.to_string()),
             }
         }
         Ok(())

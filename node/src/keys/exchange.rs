@@ -6,11 +6,14 @@
 //! A node accepts a key only if the replicated state has its fingerprint. No node can request a key.
 
 use super::{KeyRing, Secret};
-use crate::consensus::Peers;
+use crate::consensus::RaftNode;
 use cluster::SealingKeys;
 use futures_util::future::join_all;
-use raft::Role;
-use registry::keys::{self, Fingerprint, KeyEpoch, Stage};
+use raft::RaftRole;
+use registry::crypto::{
+    keys,
+    keys::{EpochStage, KeyEpoch, KeyFingerprint},
+};
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use storage::codec;
@@ -18,94 +21,91 @@ use tokio::time::{Instant, sleep};
 use zeroize::{Zeroize, Zeroizing};
 
 /// How long a node may take to answer.
-const ANSWER_LIMIT: Duration = Duration::from_secs(2);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long to try to send a key to a node. The node must first apply the command that proposes the key.
-const OFFER_LIMIT: Duration = Duration::from_secs(10);
-const RETRY: Duration = Duration::from_millis(100);
+const OFFER_TIMEOUT: Duration = Duration::from_secs(10);
+const RETRY_DELAY: Duration = Duration::from_millis(100);
 
 /// A request to another node. The order is the wire format: append only.
 #[derive(Serialize, Deserialize)]
-enum Request {
+enum KeyRequest {
     /// Asks for the fingerprints of the node's keys.
     Held,
     /// Asks the node to store the key of an epoch.
     Take { epoch: u32, secret: Vec<u8> },
 }
 
-/// The answer to a request. The order is the wire format: append only.
+/// The response to a request. The order is the wire format: append only.
 #[derive(Debug, Serialize, Deserialize)]
-enum Reply {
-    Held(BTreeMap<u32, Fingerprint>),
+enum KeyResponse {
+    Held(BTreeMap<u32, KeyFingerprint>),
     Taken,
     /// The node does not know the epoch yet, or knows another fingerprint for it.
     NotAnnounced,
 }
 
-impl Drop for Request {
+impl Drop for KeyRequest {
     fn drop(&mut self) {
-        if let Request::Take { secret, .. } = self {
+        if let KeyRequest::Take { secret, .. } = self {
             secret.zeroize();
         }
     }
 }
 
 /// The epochs of each node's keys, or why the node did not answer.
-pub type KeysByNode = BTreeMap<u64, Result<BTreeMap<u32, Fingerprint>, String>>;
+pub type KeysByNode = BTreeMap<u64, Result<BTreeMap<u32, KeyFingerprint>, String>>;
 
 impl KeyRing {
-    /// Answers another node.
-    ///
-    /// # Errors
-    /// Why there is no answer.
-    pub async fn answer(
+    /// Handles another node's request.
+    pub async fn handle_request(
         self: Arc<KeyRing>,
         from: u64,
-        role: Role,
+        role: RaftRole,
         request: Zeroizing<Vec<u8>>,
     ) -> Result<Vec<u8>, String> {
-        if role == Role::Edge || !self.seals {
+        if role == RaftRole::Edge || !self.holds_keys {
             return Err("edges neither give nor take sealing keys".into());
         }
-        let asked: Request =
+        let asked: KeyRequest =
             codec::decode_record(&request).map_err(|_| "the request can't be read".to_owned())?;
         let reply = match &asked {
-            Request::Held => Reply::Held(self.key_fingerprints()),
-            Request::Take { epoch, secret } => {
+            KeyRequest::Held => KeyResponse::Held(self.key_fingerprints()),
+            KeyRequest::Take { epoch, secret } => {
                 let secret = Secret::new(secret.as_slice().try_into().map_err(|_| "not a secret")?);
                 let (epoch, ring) = (*epoch, self.clone());
                 tracing::info!(epoch, from, "a sealing key is offered");
-                let taken = tokio::task::spawn_blocking(move || ring.take(epoch, &secret)).await;
+                let taken = tokio::task::spawn_blocking(move || ring.accept_key(epoch, &secret)).await;
                 taken.map_err(|e| e.to_string())??
             }
         };
         Ok(codec::encode_record(&reply))
     }
 
-    fn take(&self, epoch: u32, secret: &Secret) -> Result<Reply, String> {
-        let offered = Fingerprint(cluster::fingerprint(secret));
+    fn accept_key(&self, epoch: u32, secret: &Secret) -> Result<KeyResponse, String> {
+        let offered = KeyFingerprint(cluster::fingerprint(secret));
         if self.lock().get(&epoch) == Some(&offered) {
-            return Ok(Reply::Taken);
+            return Ok(KeyResponse::Taken);
         }
-        match self.known(epoch)? {
-            Some(known) if known.fingerprint == offered && self.may_take(&known) => {
-                self.keep(epoch, secret).map(|_| Reply::Taken)
+        match self.epoch_state(epoch)? {
+            Some(known) if known.fingerprint == offered && self.may_accept(&known) => {
+                self.store_key(epoch, secret).map(|_| KeyResponse::Taken)
             }
-            Some(_) | None => Ok(Reply::NotAnnounced),
+            Some(_) | None => Ok(KeyResponse::NotAnnounced),
         }
     }
 
-    fn may_take(&self, known: &KeyEpoch) -> bool {
-        known.stage == Stage::Proposed || (known.is_needed() && self.joined_later())
+    fn may_accept(&self, known: &KeyEpoch) -> bool {
+        known.stage == EpochStage::Proposed || (known.is_needed() && self.joined_later())
     }
 
     /// Sends the key of an epoch to every other voter and standby. Returns their IDs and that of this node.
     ///
     /// # Errors
     /// The key is not on this node, or some nodes did not accept it. The error names each with its reason.
-    pub async fn spread(&self, cluster: &Peers, epoch: u32) -> Result<Vec<u64>, String> {
-        let keys = SealingKeys::of_node(&self.bundle.dir).map_err(|e| e.to_string())?;
+    pub async fn distribute(&self, cluster: &RaftNode, epoch: u32) -> Result<Vec<u64>, String> {
+        let keys = SealingKeys::load_for_node(&self.bundle.dir).map_err(|e| e.to_string())?;
         let secret = keys.by_epoch().get(&epoch).ok_or_else(|| format!("epoch {epoch} is not held here"))?;
-        let offered = Request::Take { epoch, secret: secret.to_vec() };
+        let offered = KeyRequest::Take { epoch, secret: secret.to_vec() };
         let offered = Zeroizing::new(codec::encode_record(&offered));
         let others = sealing_members(cluster);
         let offers = others.iter().map(|id| offer(cluster, *id, &offered));
@@ -122,18 +122,18 @@ impl KeyRing {
 
     /// On the leader: sends the current keys to members that lack them, for example because their bundle is older than
     /// a rotation.
-    pub async fn hand_over(&self, cluster: &Peers) -> Result<(), String> {
-        let needed = keys::all(&self.store.view()).map_err(|fault| fault.to_string())?;
+    pub async fn hand_over(&self, cluster: &RaftNode) -> Result<(), String> {
+        let needed = keys::all(&self.store.view()).map_err(|error| error.to_string())?;
         let needed: Vec<u32> =
             needed.into_iter().filter(|(_, known)| known.is_needed()).map(|(epoch, _)| epoch).collect();
-        let lacking = lacking(&needed, &self.keys_by_node(cluster).await);
+        let lacking = missing_keys(&needed, &self.keys_by_node(cluster).await);
         if lacking.is_empty() {
             return Ok(());
         }
-        let keys = SealingKeys::of_node(&self.bundle.dir).map_err(|e| e.to_string())?;
+        let keys = SealingKeys::load_for_node(&self.bundle.dir).map_err(|e| e.to_string())?;
         for (id, epoch) in lacking.into_iter().filter(|(id, _)| *id != self.bundle.node) {
             let Some(secret) = keys.by_epoch().get(&epoch) else { continue };
-            let offered = Request::Take { epoch, secret: secret.to_vec() };
+            let offered = KeyRequest::Take { epoch, secret: secret.to_vec() };
             offer(cluster, id, &Zeroizing::new(codec::encode_record(&offered))).await?;
             tracing::info!(node = id, epoch, "handed a sealing key over to a member that lacked it");
         }
@@ -141,18 +141,18 @@ impl KeyRing {
     }
 
     /// Asks every voter and standby which keys it has.
-    pub async fn keys_by_node(&self, cluster: &Peers) -> KeysByNode {
+    pub async fn keys_by_node(&self, cluster: &RaftNode) -> KeysByNode {
         let others = sealing_members(cluster);
         let asked = others.iter().map(|id| async move {
-            let reply = ask(cluster, *id, &codec::encode_record(&Request::Held)).await;
+            let reply = send_request(cluster, *id, &codec::encode_record(&KeyRequest::Held)).await;
             let node_keys = reply.and_then(|reply| match reply {
-                Reply::Held(node_keys) => Ok(node_keys),
+                KeyResponse::Held(node_keys) => Ok(node_keys),
                 other => Err(format!("an answer that does not fit: {other:?}")),
             });
             (*id, node_keys)
         });
         let mut all: KeysByNode = join_all(asked).await.into_iter().collect();
-        if self.seals {
+        if self.holds_keys {
             all.insert(self.bundle.node, Ok(self.key_fingerprints()));
         }
         all
@@ -160,7 +160,7 @@ impl KeyRing {
 }
 
 /// Returns which members lack which of the necessary epochs.
-fn lacking(needed: &[u32], by_node: &KeysByNode) -> Vec<(u64, u32)> {
+fn missing_keys(needed: &[u32], by_node: &KeysByNode) -> Vec<(u64, u32)> {
     let replies = by_node.iter().filter_map(|(id, reply)| Some((*id, reply.as_ref().ok()?)));
     replies
         .flat_map(|(id, node_keys)| {
@@ -170,30 +170,30 @@ fn lacking(needed: &[u32], by_node: &KeysByNode) -> Vec<(u64, u32)> {
 }
 
 /// The other members with sealing keys.
-fn sealing_members(cluster: &Peers) -> Vec<u64> {
+fn sealing_members(cluster: &RaftNode) -> Vec<u64> {
     let status = cluster.status();
-    let sealing = status.members.iter().filter(|(id, node)| node.role != Role::Edge && **id != status.id);
+    let sealing = status.members.iter().filter(|(id, node)| node.role != RaftRole::Edge && **id != status.id);
     sealing.map(|(id, _)| *id).collect()
 }
 
-async fn ask(cluster: &Peers, to: u64, request: &[u8]) -> Result<Reply, String> {
-    let answer = cluster.request(to, request.to_vec(), ANSWER_LIMIT).await?;
-    codec::decode_record(&answer).map_err(|_| "an answer that can't be read".to_owned())
+async fn send_request(cluster: &RaftNode, to: u64, request: &[u8]) -> Result<KeyResponse, String> {
+    let response = cluster.request(to, request.to_vec(), RESPONSE_TIMEOUT).await?;
+    codec::decode_record(&response).map_err(|_| "an answer that can't be read".to_owned())
 }
 
-async fn offer(cluster: &Peers, to: u64, request: &[u8]) -> Result<(), String> {
-    let until = Instant::now() + OFFER_LIMIT;
+async fn offer(cluster: &RaftNode, to: u64, request: &[u8]) -> Result<(), String> {
+    let until = Instant::now() + OFFER_TIMEOUT;
     loop {
-        let why = match ask(cluster, to, request).await {
-            Ok(Reply::Taken) => return Ok(()),
-            Ok(Reply::NotAnnounced) => "it has not heard of this epoch".to_owned(),
+        let reason = match send_request(cluster, to, request).await {
+            Ok(KeyResponse::Taken) => return Ok(()),
+            Ok(KeyResponse::NotAnnounced) => "it has not heard of this epoch".to_owned(),
             Ok(other) => format!("an answer that does not fit: {other:?}"),
-            Err(why) => why,
+            Err(reason) => reason,
         };
         if Instant::now() >= until {
-            return Err(format!("node {to}: {why}"));
+            return Err(format!("node {to}: {reason}"));
         }
-        sleep(RETRY).await;
+        sleep(RETRY_DELAY).await;
     }
 }
 
@@ -202,8 +202,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_lacks_a_key_that_is_in_use_is_found_and_the_silent_are_left() {
-        let print = |octet| Fingerprint([octet; 8]);
+    fn finds_missing_keys_and_skips_unreachable_nodes() {
+        let print = |byte| KeyFingerprint([byte; 8]);
         let by_node = KeysByNode::from([
             (1, Ok(BTreeMap::from([(1, print(1)), (2, print(2)), (3, print(3))]))),
             (2, Ok(BTreeMap::new())),
@@ -211,7 +211,7 @@ mod tests {
             (4, Ok(BTreeMap::from([(2, print(9))]))),
         ]);
         // A different key is not replaced. The operator must decide what to do.
-        assert_eq!(lacking(&[2, 3], &by_node), [(2, 2), (2, 3), (4, 3)]);
-        assert_eq!(lacking(&[], &by_node), []);
+        assert_eq!(missing_keys(&[2, 3], &by_node), [(2, 2), (2, 3), (4, 3)]);
+        assert_eq!(missing_keys(&[], &by_node), []);
     }
 }

@@ -2,17 +2,20 @@
 //! and selects the epoch for new records.
 //!
 //! The keys are in `DIR/node-N/keys/`. Only voters and standbys exchange them (`exchange`). The replicated state has
-//! only their fingerprints. `jobs::sealing` encrypts old data again.
+//! only their fingerprints. `jobs::reencrypt` encrypts old data again.
 
 mod exchange;
 
-use crate::{failure::Failure, random::random};
-use cluster::{Bundle, SealingKeys};
-use job::{Frame, Spec};
+use crate::{error::FatalError, random::random};
+use cluster::{NodeBundle, SealingKeys};
+use job::{JobRegistry, JobSpec};
 use registry::{
-    keys::{self, Fingerprint, KeyEpoch, Stage},
-    seal::{Keys, SECRET},
-    tables::KEY_EPOCH,
+    crypto::{
+        keys,
+        keys::{EpochStage, KeyEpoch, KeyFingerprint},
+        seal::{Keys, SECRET_LEN},
+    },
+    engine::tables::KEY_EPOCH,
 };
 use std::{
     collections::BTreeMap,
@@ -23,39 +26,39 @@ use std::{
     },
     time::Duration,
 };
-use storage::{Fault, Read, Store};
+use storage::{Read, StorageError, Store};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 /// How often to check for a new current epoch.
-const LOOK: Duration = Duration::from_millis(250);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 /// How long a joining node waits for its keys.
-const HAND_OVER_LIMIT: Duration = Duration::from_secs(30);
+const HAND_OVER_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// The epoch that a cluster is founded with.
-pub const FIRST: u32 = 1;
+/// The epoch that a cluster is bootstrapped with.
+pub const FIRST_EPOCH: u32 = 1;
 
 /// A key that is being copied. It is erased from memory when dropped.
-type Secret = Zeroizing<[u8; SECRET]>;
+type Secret = Zeroizing<[u8; SECRET_LEN]>;
 
 /// The keys of a node, both on disk and in memory.
 pub struct KeyRing {
     keys: Arc<Keys>,
-    bundle: Bundle,
-    seals: bool,
+    bundle: NodeBundle,
+    holds_keys: bool,
     store: Arc<Store>,
-    key_fingerprints: Mutex<BTreeMap<u32, Fingerprint>>,
+    key_fingerprints: Mutex<BTreeMap<u32, KeyFingerprint>>,
     /// Whether the keys were complete after the node had caught up. While it replays the log, old states may need keys
     /// that were deleted long ago.
-    settled: AtomicBool,
+    caught_up: AtomicBool,
 }
 
 /// Why the node's keys do not match the state.
-enum Misfit {
-    Missing { epoch: u32, wanted: Fingerprint },
-    Other { epoch: u32, wanted: Fingerprint, actual: Fingerprint },
-    Fault(Fault),
+enum KeyMismatch {
+    Missing { epoch: u32, expected: KeyFingerprint },
+    Different { epoch: u32, expected: KeyFingerprint, actual: KeyFingerprint },
+    Storage(StorageError),
 }
 
 impl KeyRing {
@@ -63,18 +66,18 @@ impl KeyRing {
     /// yet.
     ///
     /// A missing key is only logged here. The state may be old, and the key may no longer be necessary.
-    /// [`KeyRing::fits_soon`] decides this after the node has caught up.
-    pub fn open(bundle: &Bundle, seals: bool, store: Arc<Store>) -> Arc<KeyRing> {
+    /// [`KeyRing::ensure_complete`] decides this after the node has caught up.
+    pub fn open(bundle: &NodeBundle, holds_keys: bool, store: Arc<Store>) -> Arc<KeyRing> {
         let ring = KeyRing {
             keys: Arc::new(Keys::new(bundle.keys.by_epoch())),
             bundle: bundle.clone(),
-            seals,
+            holds_keys,
             store,
             key_fingerprints: Mutex::new(fingerprints(&bundle.keys)),
-            settled: AtomicBool::new(false),
+            caught_up: AtomicBool::new(false),
         };
-        if let Err(misfit) = ring.adjust() {
-            tracing::warn!("as far as this node's own state goes, {}", ring.advice(&misfit));
+        if let Err(mismatch) = ring.sync_with_state() {
+            tracing::warn!("as far as this node's own state goes, {}", ring.describe_mismatch(&mismatch));
         }
         Arc::new(ring)
     }
@@ -84,11 +87,11 @@ impl KeyRing {
         &self.keys
     }
 
-    pub fn key_fingerprints(&self) -> BTreeMap<u32, Fingerprint> {
+    pub fn key_fingerprints(&self) -> BTreeMap<u32, KeyFingerprint> {
         self.lock().clone()
     }
 
-    fn lock(&self) -> MutexGuard<'_, BTreeMap<u32, Fingerprint>> {
+    fn lock(&self) -> MutexGuard<'_, BTreeMap<u32, KeyFingerprint>> {
         self.key_fingerprints.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -97,47 +100,47 @@ impl KeyRing {
     ///
     /// # Errors
     /// A key is missing or different. The message says what to do.
-    pub async fn fits_soon(&self) -> Result<(), Failure> {
-        let until = Instant::now() + HAND_OVER_LIMIT;
+    pub async fn ensure_complete(&self) -> Result<(), FatalError> {
+        let until = Instant::now() + HAND_OVER_TIMEOUT;
         loop {
-            match self.adjust() {
-                Err(Misfit::Missing { .. }) if self.joined_later() && Instant::now() < until => {
-                    tokio::time::sleep(LOOK).await;
+            match self.sync_with_state() {
+                Err(KeyMismatch::Missing { .. }) if self.joined_later() && Instant::now() < until => {
+                    tokio::time::sleep(POLL_INTERVAL).await;
                 }
-                fitted => {
-                    self.settled.store(true, Ordering::Release);
-                    return fitted.map_err(|misfit| Failure::new(self.advice(&misfit)));
+                result => {
+                    self.caught_up.store(true, Ordering::Release);
+                    return result.map_err(|mismatch| FatalError::new(self.describe_mismatch(&mismatch)));
                 }
             }
         }
     }
 
-    /// Whether the node joined an existing cluster. Only such a node receives keys that are already in use. If a
-    /// founder lacks one, it has lost it, and the operator should know.
+    /// Whether the node joined an existing cluster. Only such a node receives keys that are already in use. If an
+    /// initial member lacks one, it has lost it, and the operator should know.
     fn joined_later(&self) -> bool {
         self.bundle.joining.is_some()
     }
 
-    fn adjust(&self) -> Result<(), Misfit> {
-        if !self.seals {
+    fn sync_with_state(&self) -> Result<(), KeyMismatch> {
+        if !self.holds_keys {
             return Ok(());
         }
         let view = self.store.view();
         let local = self.lock().clone();
         for (epoch, KeyEpoch { fingerprint, .. }) in
-            keys::all(&view).map_err(Misfit::Fault)?.into_iter().filter(|(_, known)| known.is_needed())
+            keys::all(&view).map_err(KeyMismatch::Storage)?.into_iter().filter(|(_, known)| known.is_needed())
         {
             match local.get(&epoch) {
-                None => return Err(Misfit::Missing { epoch, wanted: fingerprint }),
+                None => return Err(KeyMismatch::Missing { epoch, expected: fingerprint }),
                 Some(other) if *other != fingerprint => {
-                    return Err(Misfit::Other { epoch, wanted: fingerprint, actual: *other });
+                    return Err(KeyMismatch::Different { epoch, expected: fingerprint, actual: *other });
                 }
                 Some(_) => {}
             }
         }
         // Before the leader has registered the first epoch, a newer key on disk is from a rotation that was not
         // completed.
-        let current = keys::current(&view).map_err(Misfit::Fault)?.unwrap_or(FIRST);
+        let current = keys::current(&view).map_err(KeyMismatch::Storage)?.unwrap_or(FIRST_EPOCH);
         if self.keys.current() != Ok(current) && self.keys.seal_with(current).is_ok() {
             tracing::info!(epoch = current, "new records are sealed with this key epoch from now on");
         }
@@ -146,18 +149,28 @@ impl KeyRing {
 
     /// Follows the replicated state until the task is dropped. If a key is missing, looks for it on disk, where
     /// `namingo-admin keys import` puts it.
-    pub async fn follow(self: Arc<KeyRing>, frame: Frame) {
-        let mut job =
-            frame.register("keys", Spec { every: LOOK, retry: LOOK, retry_max: LOOK, ..Spec::DEFAULT });
+    pub async fn follow(self: Arc<KeyRing>, job_registry: JobRegistry) {
+        let mut job = job_registry.register(
+            "keys",
+            JobSpec {
+                every: POLL_INTERVAL,
+                retry: POLL_INTERVAL,
+                retry_max: POLL_INTERVAL,
+                ..JobSpec::DEFAULT
+            },
+        );
         loop {
             job.wait().await;
             let work = async {
                 let ring = self.clone();
                 let adjusted =
-                    tokio::task::spawn_blocking(move || ring.adjust().or_else(|_| ring.reload())).await;
+                    tokio::task::spawn_blocking(move || ring.sync_with_state().or_else(|_| ring.reload()))
+                        .await;
                 match adjusted.map_err(|e| e.to_string())? {
-                    Err(misfit) if self.settled.load(Ordering::Acquire) => Err(self.advice(&misfit)),
-                    // While the node starts, `fits_soon` reports a missing key.
+                    Err(mismatch) if self.caught_up.load(Ordering::Acquire) => {
+                        Err(self.describe_mismatch(&mismatch))
+                    }
+                    // While the node starts, `ensure_complete` reports a missing key.
                     _ => Ok(()),
                 }
             };
@@ -166,65 +179,61 @@ impl KeyRing {
     }
 
     /// Loads new keys from the key directory.
-    fn reload(&self) -> Result<(), Misfit> {
-        match SealingKeys::of_node(&self.bundle.dir) {
+    fn reload(&self) -> Result<(), KeyMismatch> {
+        match SealingKeys::load_for_node(&self.bundle.dir) {
             Ok(found) => {
                 found.by_epoch().iter().for_each(|(epoch, secret)| self.keys.insert(*epoch, secret));
                 *self.lock() = fingerprints(&found);
             }
-            Err(why) => tracing::warn!(%why, "the sealing keys can't be read again"),
+            Err(reason) => tracing::warn!(%reason, "the sealing keys can't be read again"),
         }
-        self.adjust()
+        self.sync_with_state()
     }
 
     /// Returns the key for the next epoch: the proposed one if this node has it, otherwise a new one.
     ///
     /// # Errors
     /// The node is an edge, the epoch is in use, or the file can't be written.
-    pub fn draw(&self, epoch: u32, proposed: Option<Fingerprint>) -> Result<Fingerprint, String> {
-        if !self.seals {
+    pub fn generate(&self, epoch: u32, proposed: Option<KeyFingerprint>) -> Result<KeyFingerprint, String> {
+        if !self.holds_keys {
             return Err("this node is an edge and holds no keys; ask a voter or a standby".into());
         }
         if let Some(known) = proposed.filter(|known| self.lock().get(&epoch) == Some(known)) {
             return Ok(known);
         }
-        match self.known(epoch)?.map(|known| known.stage) {
-            None | Some(Stage::Proposed) => self.keep(epoch, &Zeroizing::new(random())),
+        match self.epoch_state(epoch)?.map(|known| known.stage) {
+            None | Some(EpochStage::Proposed) => self.store_key(epoch, &Zeroizing::new(random())),
             Some(_) => Err(format!("epoch {epoch} is in use")),
         }
     }
 
     /// Returns what the replicated state knows about an epoch.
-    fn known(&self, epoch: u32) -> Result<Option<KeyEpoch>, String> {
-        self.store.view().get(&KEY_EPOCH, &epoch).map_err(|fault| fault.to_string())
+    fn epoch_state(&self, epoch: u32) -> Result<Option<KeyEpoch>, String> {
+        self.store.view().get(&KEY_EPOCH, &epoch).map_err(|error| error.to_string())
     }
 
-    fn keep(&self, epoch: u32, secret: &Secret) -> Result<Fingerprint, String> {
+    fn store_key(&self, epoch: u32, secret: &Secret) -> Result<KeyFingerprint, String> {
         SealingKeys::store(&self.bundle.dir, epoch, secret).map_err(|e| e.to_string())?;
-        let fingerprint = Fingerprint(cluster::fingerprint(secret));
+        let fingerprint = KeyFingerprint(cluster::fingerprint(secret));
         self.keys.insert(epoch, secret);
         self.lock().insert(epoch, fingerprint);
         tracing::info!(epoch, %fingerprint, "holds the sealing key of this epoch");
         Ok(fingerprint)
     }
 
-    fn advice(&self, misfit: &Misfit) -> String {
+    fn describe_mismatch(&self, mismatch: &KeyMismatch) -> String {
         let (node, import) = (self.bundle.node, "namingo-admin keys import namingo.keys");
-        match misfit {
-            Misfit::Missing { epoch, wanted } => format!(
-                "node {node} holds no sealing key of epoch {epoch} ({wanted}), and records are sealed with it; run \
+        match mismatch {
+            KeyMismatch::Missing { epoch, expected } => format!(
+                "node {node} holds no sealing key of epoch {epoch} ({expected}), and records are sealed with it; run \
                  `{import}` with a file that `keys export` wrote at another node"
             ),
-            Misfit::Other { epoch, wanted, actual } => format!(
-                "node {node} holds another sealing key of epoch {epoch} ({actual}) than the cluster ({wanted}); remove \
+            KeyMismatch::Different { epoch, expected, actual } => format!(
+                "node {node} holds another sealing key of epoch {epoch} ({actual}) than the cluster ({expected}); remove \
                  {} and run `{import}`",
-                self.bundle
-                    .dir
-                    .join(cluster::layout::KEYS)
-                    .join(cluster::layout::epoch_file(*epoch))
-                    .display()
+                self.bundle.dir.join(cluster::paths::KEYS).join(cluster::paths::epoch_file(*epoch)).display()
             ),
-            Misfit::Fault(fault) => format!("the key epochs can't be read: {fault}"),
+            KeyMismatch::Storage(error) => format!("the key epochs can't be read: {error}"),
         }
     }
 }
@@ -235,6 +244,6 @@ impl fmt::Debug for KeyRing {
     }
 }
 
-fn fingerprints(keys: &SealingKeys) -> BTreeMap<u32, Fingerprint> {
-    keys.fingerprints().into_iter().map(|(epoch, octets)| (epoch, Fingerprint(octets))).collect()
+fn fingerprints(keys: &SealingKeys) -> BTreeMap<u32, KeyFingerprint> {
+    keys.fingerprints().into_iter().map(|(epoch, bytes)| (epoch, KeyFingerprint(bytes))).collect()
 }

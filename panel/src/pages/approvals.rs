@@ -1,217 +1,233 @@
-//! Changes that wait for a second person, and earlier ones with their decisions.
+//! Four-eyes approval: pending requests, and earlier ones with their decisions.
 
-use super::{domains::who, drafts};
+use super::{domains::actor_label, policy_drafts};
 use crate::{
-    ask::Ask,
-    batch::{self, Batch},
-    part::{
-        Act, Bit, Block, Cell, Column, Fact, Field, Form, Kind, Line, Page, Part, Shape, Sheet, Table, Tone,
+    bulk_preview::{self, BulkProposal},
+    components::{
+        Block, Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property, Section,
+        Severity, Shape, Table,
     },
-    particulars,
-    plan::{self, Proposal},
-    problem::Problem,
-    reply::Answer,
-    text::grouped,
+    effects,
+    error::PageError,
+    i18n::group_digits,
+    preview::{self, Proposal},
+    request::RequestContext,
+    response::PageResult,
 };
 use registry::{
-    Actor, DomainName, Outcome, Verb,
-    approval::{self, Approval, ApprovalGrant, ApprovalRefuse},
-    history::{self, show},
-    money::Entry,
+    Actor, Command, DomainName, Outcome,
+    audit::{history, history::field_text},
+    auth::{
+        approval,
+        approval::{Approval, ApprovalGrant, ApprovalReject},
+    },
+    billing::LedgerEntry,
     registrar, tld,
 };
 
 const ROWS: usize = 50;
 
-fn state(ask: &Ask, approval: &Approval) -> Bit {
+fn status(ctx: &RequestContext, approval: &Approval) -> Inline {
     match &approval.decision {
-        Some(decision) if decision.is_approved => Bit::fine(ask.say("approved")),
-        Some(_) => Bit::State(Tone::Idle, Shape::Square, ask.say("refused")),
-        None if approval.waits(ask.at()) => Bit::State(Tone::Warn, Shape::Half, ask.say("waits")),
-        None => Bit::State(Tone::Idle, Shape::Ring, ask.say("too-late")),
+        Some(decision) if decision.is_approved => Inline::ok(ctx.t("approved")),
+        Some(_) => Inline::Status(Severity::Idle, Shape::Square, ctx.t("refused")),
+        None if approval.is_pending(ctx.state_time()) => {
+            Inline::Status(Severity::Warn, Shape::Half, ctx.t("waits"))
+        }
+        None => Inline::Status(Severity::Idle, Shape::Ring, ctx.t("too-late")),
     }
 }
 
-pub fn title(ask: &Ask, approval: &Approval) -> String {
-    let id = format!("did-{}", approval.verb.replace('_', "-"));
-    let verb = ask.texts.find(&id, &[]).unwrap_or_else(|| approval.verb.clone());
-    format!("{verb}: {}", approval.object)
+pub fn title(ctx: &RequestContext, approval: &Approval) -> String {
+    let id = format!("did-{}", approval.command_name.replace('_', "-"));
+    let command = ctx.texts.find(&id, &[]).unwrap_or_else(|| approval.command_name.clone());
+    format!("{command}: {}", approval.object)
 }
 
-/// Whether two plans do the same kind of thing to names, by one author for one reason. A plan for many names makes such.
-fn is_alike(one: &Approval, other: &Approval) -> bool {
-    one.verb.starts_with("domain_") && one.verb == other.verb && one.author == other.author
+/// Whether two requests have the same author and reason and the same kind of domain command, as after a bulk action.
+fn is_same_batch(one: &Approval, other: &Approval) -> bool {
+    one.command_name.starts_with("domain_")
+        && one.command_name == other.command_name
+        && one.author == other.author
 }
 
-/// The plans that wait, newest first. One stands for all that are alike, and its object says how many more there are.
-///
-/// # Errors
-/// A storage fault.
-pub fn waiting(ask: &Ask) -> Result<Vec<(u64, Approval)>, Problem> {
-    let all = approval::waiting(&ask.view, ask.at())?;
+/// The pending requests, newest first. One stands for its whole batch, and its object says how many more there are.
+pub fn pending_groups(ctx: &RequestContext) -> Result<Vec<(u64, Approval)>, PageError> {
+    let all = approval::pending(&ctx.view, ctx.state_time())?;
     let first = |group: &[(u64, Approval)]| {
         let (number, mut approval) = group[0].clone();
         if group.len() > 1 {
             let args = [("name", approval.object.clone().into()), ("n", (group.len() as u64 - 1).into())];
-            approval.object = ask.tell("approval-and-more", &args);
+            approval.object = ctx.t_args("approval-and-more", &args);
         }
         (number, approval)
     };
-    Ok(all.chunk_by(|one, other| is_alike(&one.1, &other.1)).map(first).collect())
+    Ok(all.chunk_by(|one, other| is_same_batch(&one.1, &other.1)).map(first).collect())
 }
 
-/// The waiting plans that can be decided on together with this one, oldest first.
-fn alike(ask: &Ask, approval: &Approval) -> Result<Vec<(u64, Approval)>, Problem> {
-    let all = approval::waiting(&ask.view, ask.at())?.into_iter().rev();
-    Ok(all.filter(|(_, other)| is_alike(approval, other)).take(batch::NAMES_MAX).collect())
+/// The pending requests that can be decided on together with this one, oldest first.
+fn pending_in_batch(ctx: &RequestContext, approval: &Approval) -> Result<Vec<(u64, Approval)>, PageError> {
+    let all = approval::pending(&ctx.view, ctx.state_time())?.into_iter().rev();
+    Ok(all.filter(|(_, other)| is_same_batch(approval, other)).take(bulk_preview::NAMES_MAX).collect())
 }
 
-pub async fn list(ask: Ask) -> Answer {
+pub async fn list(ctx: RequestContext) -> PageResult {
     let columns = vec![
-        Column::key(ask.say("what")),
-        Column::new(ask.say("state")),
-        Column::new(ask.say("who")).second(),
-        Column::new(ask.say("asked-on")).second(),
+        Column::key(ctx.t("what")),
+        Column::new(ctx.t("state")),
+        Column::new(ctx.t("who")).secondary(),
+        Column::new(ctx.t("asked-on")).secondary(),
     ];
     let row = |(number, approval): &(u64, Approval)| {
-        let (by, _) = show::actor(&ask.view, &approval.author)?;
-        Ok::<_, Problem>(vec![
-            Cell::from(Bit::name(format!("/approvals/{number}"), title(&ask, approval))),
-            state(&ask, approval).into(),
-            who(&ask, &by).into(),
-            ask.texts.minute(approval.requested).into(),
+        let (by, _) = field_text::actor(&ctx.view, &approval.author)?;
+        Ok::<_, PageError>(vec![
+            Cell::from(Inline::object_link(format!("/approvals/{number}"), title(&ctx, approval))),
+            status(&ctx, approval).into(),
+            actor_label(&ctx, &by).into(),
+            ctx.texts.date_time(approval.requested).into(),
         ])
     };
-    let mut all = waiting(&ask)?;
+    let mut all = pending_groups(&ctx)?;
     all.extend(
-        approval::newest(&ask.view, None, ROWS)?.into_iter().filter(|(_, past)| !past.waits(ask.at())),
+        approval::newest(&ctx.view, None, ROWS)?
+            .into_iter()
+            .filter(|(_, history_page)| !history_page.is_pending(ctx.state_time())),
     );
     let rows = all.iter().map(row).collect::<Result<Vec<_>, _>>()?;
-    let text = ask.say("menu-approvals");
-    let sheet = Sheet::plain();
-    let sheet = match rows.is_empty() {
-        true => sheet.part(Line::from(ask.say("approvals-none"))),
-        false => sheet.part(Table::new(text.clone(), columns).with(rows)),
+    let text = ctx.t("menu-approvals");
+    let card = Card::untitled();
+    let card = match rows.is_empty() {
+        true => card.section(Line::from(ctx.t("approvals-none"))),
+        false => card.section(Table::new(text.clone(), columns).with_rows(rows)),
     };
-    Ok(Page::new("approvals", text).lede(ask.say("approvals-lede")).block(sheet).into())
+    Ok(Page::new("approvals", text).subtitle(ctx.t("approvals-lede")).block(card).into())
 }
 
-fn find(ask: &Ask) -> Result<(u64, Approval), Problem> {
-    let number = ask.path.get("id").parse().map_err(|_| Problem::Missing)?;
-    Ok((number, approval::by_number(&ask.view, number)?))
+fn find(ctx: &RequestContext) -> Result<(u64, Approval), PageError> {
+    let number = ctx.path.get("id").parse().map_err(|_| PageError::NotFound)?;
+    Ok((number, approval::by_number(&ctx.view, number)?))
 }
 
-pub async fn show(ask: Ask) -> Answer {
-    let (number, approval) = find(&ask)?;
-    let (by, reason) = show::actor(&ask.view, &approval.author)?;
-    let mut facts = vec![
-        Fact::new(ask.say("who"), who(&ask, &by)),
-        Fact::new(ask.say("reason"), reason.as_str()),
-        Fact::new(ask.say("asked-on"), ask.texts.minute(approval.requested)),
-        Fact::new(ask.say("until-when"), ask.texts.minute(approval.until)),
+pub async fn show(ctx: RequestContext) -> PageResult {
+    let (number, approval) = find(&ctx)?;
+    let (by, reason) = field_text::actor(&ctx.view, &approval.author)?;
+    let mut properties = vec![
+        Property::new(ctx.t("who"), actor_label(&ctx, &by)),
+        Property::new(ctx.t("reason"), reason.as_str()),
+        Property::new(ctx.t("asked-on"), ctx.texts.date_time(approval.requested)),
+        Property::new(ctx.t("until-when"), ctx.texts.date_time(approval.until)),
     ];
     if let Some(decision) = &approval.decision {
-        let (by, _) = show::actor(&ask.view, &decision.by)?;
-        facts.push(Fact::new(ask.say("decided-by"), who(&ask, &by)));
+        let (by, _) = field_text::actor(&ctx.view, &decision.by)?;
+        properties.push(Property::new(ctx.t("decided-by"), actor_label(&ctx, &by)));
     }
-    let mut page = Page::new("approvals", title(&ask, &approval))
-        .below("/approvals", ask.say("menu-approvals"))
-        .lede(state(&ask, &approval))
-        .block(Sheet::new("about", ask.say("details")).part(Part::Facts(facts)));
-    let Some(verb) = &approval.planned else { return Ok(page.into()) };
-    let seen =
-        history::foresee(&ask.view, &Actor::operator("plan").because(&reason), verb, ask.site.state.now())?;
-    if let Outcome::Refused(refusal) = &seen.outcome {
-        page = page.block(plan::refused(&ask, refusal));
+    let mut page = Page::new("approvals", title(&ctx, &approval))
+        .breadcrumb("/approvals", ctx.t("menu-approvals"))
+        .subtitle(status(&ctx, &approval))
+        .block(Card::new("about", ctx.t("details")).section(Section::Properties(properties)));
+    let Some(command) = &approval.planned else { return Ok(page.into()) };
+    let preview = history::preview_command(
+        &ctx.view,
+        &Actor::operator("plan").with_reason(&reason),
+        command,
+        ctx.panel.backend.now(),
+    )?;
+    if let Outcome::Refused(refusal) = &preview.outcome {
+        page = page.block(preview::refusal_alert(&ctx, refusal));
     }
-    page.blocks.extend(particulars::sheet(&ask, verb)?.map(Block::Sheet));
-    if !seen.entries.is_empty() {
-        page = page.block(entries(&ask, &seen.entries)?);
+    page.blocks.extend(effects::effects_card(&ctx, command)?.map(Block::Card));
+    if !preview.entries.is_empty() {
+        page = page.block(entries_card(&ctx, &preview.entries)?);
     }
-    if let Verb::PolicySet(set) = &**verb
-        && let Ok(zone) = DomainName::parse(&set.zone)
-        && let Some(tld) = tld::by_name(&ask.view, &zone)?
+    if let Command::PolicySet(set) = &**command
+        && let Ok(tld_name) = DomainName::parse(&set.tld)
+        && let Some(tld) = tld::by_name(&ctx.view, &tld_name)?
     {
-        page = drafts::changes(&ask, &tld.policy, &set.policy)?.into_iter().fold(page, Page::block);
+        page = policy_drafts::changes(&ctx, &tld.policy, &set.policy)?.into_iter().fold(page, Page::block);
     } else {
-        for (at, object) in seen.objects.iter().enumerate() {
-            page = page.block(plan::sheet(&ask, object, at));
+        for (at, object) in preview.objects.iter().enumerate() {
+            page = page.block(preview::object_card(&ctx, object, at));
         }
     }
     let mut forms = Vec::new();
-    let together = alike(&ask, &approval)?.len() as u64;
+    let together = pending_in_batch(&ctx, &approval)?.len() as u64;
     for word in ["grant", "refuse"] {
-        if plan::is_possible(&ask, &decision(word, number)) {
+        if preview::would_succeed(&ctx, &decision_command(word, number)) {
             let mut fields = vec![Field::hidden("say", word)];
             if together > 1 {
-                let label = ask.tell("approval-all", &[("n", together.into())]);
-                fields.push(Field::new("all", label, "yes").kind(Kind::Tick));
+                let label = ctx.t_args("approval-all", &[("n", together.into())]);
+                fields.push(Field::new("all", label, "yes").kind(FieldKind::Checkbox));
             }
             let form = Form {
                 action: format!("/approvals/{number}"),
                 fields,
-                button: ask.say(&format!("approval-{word}")),
-                stops: word == "refuse",
-                hint: ask.say(&format!("approval-{word}-hint")),
+                button: ctx.t(&format!("approval-{word}")),
+                destructive: word == "refuse",
+                hint: ctx.t(&format!("approval-{word}-hint")),
                 ..Form::default()
             };
-            forms.push(Part::Form(form));
+            forms.push(Section::Form(form));
         }
     }
     if !forms.is_empty() {
-        let sheet = forms.into_iter().fold(Sheet::new("decide", ask.say("your-decision")), Sheet::part);
-        page = page.block(Block::Sheet(sheet));
+        let card = forms.into_iter().fold(Card::new("decide", ctx.t("your-decision")), Card::section);
+        page = page.block(Block::Card(card));
     }
     Ok(page.into())
 }
 
-/// What would be booked, from each registrar's point of view.
-fn entries(ask: &Ask, entries: &[Entry]) -> Result<Sheet, Problem> {
-    let columns = vec![Column::key(ask.say("registrar")), Column::number(ask.say("approval-balance"))];
-    let mut table = Table::new(ask.say("entries"), columns);
+/// The ledger entries that would be posted, from each registrar's point of view.
+fn entries_card(ctx: &RequestContext, entries: &[LedgerEntry]) -> Result<Card, PageError> {
+    let columns = vec![Column::key(ctx.t("registrar")), Column::number(ctx.t("approval-balance"))];
+    let mut table = Table::new(ctx.t("entries"), columns);
     for entry in entries {
-        let handle = registrar::handle_of(&ask.view, entry.registrar)?;
-        table.push(vec![Cell::from(handle), grouped(&entry.money.to_string()).into()]);
+        let handle = registrar::handle_of(&ctx.view, entry.registrar)?;
+        table.push(vec![Cell::from(handle), group_digits(&entry.money.to_string()).into()]);
     }
-    Ok(Sheet::new("entries", ask.say("entries")).part(table))
+    Ok(Card::new("entries", ctx.t("entries")).section(table))
 }
 
-fn decision(word: &str, number: u64) -> Verb {
+fn decision_command(word: &str, number: u64) -> Command {
     match word {
-        "grant" => Verb::ApprovalGrant(ApprovalGrant { number }),
-        _ => Verb::ApprovalRefuse(ApprovalRefuse { number }),
+        "grant" => Command::ApprovalGrant(ApprovalGrant { number }),
+        _ => Command::ApprovalReject(ApprovalReject { number }),
     }
 }
 
-pub async fn decide(ask: Ask) -> Answer {
-    let (number, approval) = find(&ask)?;
-    let word = if ask.form.get("say") == "grant" { "grant" } else { "refuse" };
-    let (title, to) = (title(&ask, &approval), format!("/approvals/{number}"));
-    if ask.form.has("all") {
-        let all = alike(&ask, &approval)?;
-        let object = ask.tell("batch-names", &[("n", (all.len() as u64).into())]);
-        let batch = Batch {
-            title: self::title(&ask, &Approval { object, ..approval }),
-            button: ask.say(&format!("approval-{word}")),
+pub async fn decide(ctx: RequestContext) -> PageResult {
+    let (number, approval) = find(&ctx)?;
+    let word = if ctx.form.get("say") == "grant" { "grant" } else { "refuse" };
+    let (title, to) = (title(&ctx, &approval), format!("/approvals/{number}"));
+    if ctx.form.has("all") {
+        let all = pending_in_batch(&ctx, &approval)?;
+        let object = ctx.t_args("batch-names", &[("n", (all.len() as u64).into())]);
+        let batch = BulkProposal {
+            title: self::title(&ctx, &Approval { object, ..approval }),
+            button: ctx.t(&format!("approval-{word}")),
             reason: String::new(),
             stops: word == "refuse",
             back: to,
-            verbs: all.into_iter().map(|(number, one)| (one.object, decision(word, number))).collect(),
+            verbs: all
+                .into_iter()
+                .map(|(number, one)| (one.object, decision_command(word, number)))
+                .collect(),
             missing: Vec::new(),
         };
-        return batch::plan(&ask, batch).await;
+        return bulk_preview::preview(&ctx, batch).await;
     }
     let proposal = Proposal {
-        verb: decision(word, number),
+        verb: decision_command(word, number),
         reason: String::new(),
         title: title.clone(),
-        button: ask.say(&format!("approval-{word}")),
+        button: ctx.t(&format!("approval-{word}")),
         stops: word == "refuse",
         back: to.clone(),
         done: to.clone(),
     };
-    plan::or_form(&ask, proposal, |refusal| {
-        Page::new("approvals", title).block(plan::refused(&ask, refusal)).act(Act::new(to, ask.say("back")))
+    preview::show_or_form(&ctx, proposal, |refusal| {
+        Page::new("approvals", title)
+            .block(preview::refusal_alert(&ctx, refusal))
+            .button(Button::new(to, ctx.t("back")))
     })
     .await
 }

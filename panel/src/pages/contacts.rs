@@ -1,29 +1,33 @@
-//! Contacts: the list, the public part of each contact, and personal data for people who may see it.
+//! Contacts: the list, the public part of each contact, and personal data for users who may see it.
 
 use super::{domains::history_table, registrar_link, verification};
 use crate::{
-    ask::Ask,
-    export,
-    part::{Act, Bit, Block, Cell, Column, Fact, Field, Form, Kind, Line, Note, Page, Part, Search, Sheet},
-    part::{Table, Tone},
-    plan::{self, Proposal},
-    problem::Problem,
-    reply::{Answer, Reply},
-    server::escaped,
+    components::{
+        Alert, Block, Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property,
+        Search, Section, Severity, Table,
+    },
+    csv_export,
+    error::PageError,
+    preview::{self, Proposal},
+    request::RequestContext,
+    response::{PageResponse, PageResult},
+    server::percent_encode,
 };
 use registry::{
-    DomainName, Outcome, Verb,
-    authinfo::{NewAuthInfo, Strength},
+    Command, DomainName, Outcome,
+    audit::history::{ObjectKind, history},
+    auth::Permission,
+    contact,
     contact::{
-        self, Contact, ContactCreate, ContactData, ContactDelete, ContactLook, ContactUpdate, NewData, Phone,
-        Postal, PostalKind, Prepared,
+        Contact, ContactCreate, ContactData, ContactDelete, ContactReveal, ContactUpdate, Phone, PostalInfo,
+        PostalInfoType, PreparedContact, UpdatedContactData,
     },
-    history::{ObjectKind, history},
-    person::Permission,
-    registrar, repository,
-    seal::SealFault,
-    tables::DOMAIN_CONTACT,
-    view::objects,
+    crypto::seal::SealError,
+    engine::tables::DOMAIN_CONTACT,
+    registrar,
+    tld::repository,
+    types::authinfo::{AuthInfoStrength, NewAuthInfo},
+    view::lists,
 };
 use storage::Read;
 
@@ -31,76 +35,76 @@ const ROWS: usize = 50;
 /// Contacts that an export reads at a time.
 const EXPORT_STEP: usize = 1000;
 
-/// A contact that the reader may see.
-fn find(ask: &Ask) -> Result<(u64, Contact), Problem> {
-    let found = contact::settled(&ask.view, ask.path.get("handle"))?;
-    let tenant = ask.tenant()?;
-    found.filter(|(_, contact)| tenant.covers(contact.sponsor)).ok_or(Problem::Missing)
+/// A contact that the user may see.
+fn find(ctx: &RequestContext) -> Result<(u64, Contact), PageError> {
+    let found = contact::find_effective(&ctx.view, ctx.path.get("handle"))?;
+    let tenant = ctx.tenant()?;
+    found.filter(|(_, contact)| tenant.covers(contact.sponsor)).ok_or(PageError::NotFound)
 }
 
 pub fn path(handle: &str) -> String {
     format!("/contacts/{handle}")
 }
 
-pub async fn list(ask: Ask) -> Answer {
-    let text = ask.query.get("q").to_owned();
-    let from = ask.query.filled("from");
-    if ask.query.get("as") == "csv" {
-        return export(ask, text).await;
+pub async fn list(ctx: RequestContext) -> PageResult {
+    let text = ctx.query.get("q").to_owned();
+    let from = ctx.query.non_empty("from");
+    if ctx.query.get("as") == "csv" {
+        return export(ctx, text).await;
     }
-    let found = objects::contacts(&ask.view, ask.registrar(), &text, from.as_deref(), ROWS)?;
+    let found = lists::contacts(&ctx.view, ctx.registrar(), &text, from.as_deref(), ROWS)?;
     let search = Search {
         action: "/contacts".into(),
         swap: "handles",
-        label: ask.say("contacts-filter"),
+        label: ctx.t("contacts-filter"),
         value: text.clone(),
-        hint: ask.say("contacts-filter-hint").into(),
-        button: ask.say("find"),
+        hint: ctx.t("contacts-filter-hint").into(),
+        button: ctx.t("find"),
     };
     let columns = vec![
-        Column::key(ask.say("handle")).sorted(),
-        Column::new(ask.say("public-part")),
-        Column::new(ask.say("registrar")).second(),
-        Column::new(ask.say("created")).third(),
+        Column::key(ctx.t("handle")).sorted(),
+        Column::new(ctx.t("public-part")),
+        Column::new(ctx.t("registrar")).secondary(),
+        Column::new(ctx.t("created")).tertiary(),
     ];
     let row = |contact: &Contact| {
-        let sponsor = registrar::handle_of(&ask.view, contact.sponsor)?;
-        Ok::<_, Problem>(vec![
-            Cell::from(Bit::name(path(&contact.handle), contact.handle.as_str())),
-            public(contact).into(),
-            registrar_link(&ask, &sponsor).into(),
-            ask.texts.day(contact.created).into(),
+        let sponsor = registrar::handle_of(&ctx.view, contact.sponsor)?;
+        Ok::<_, PageError>(vec![
+            Cell::from(Inline::object_link(path(&contact.handle), contact.handle.as_str())),
+            public_summary(contact).into(),
+            registrar_link(&ctx, &sponsor).into(),
+            ctx.texts.date(contact.created).into(),
         ])
     };
     let rows = found.items.iter().map(row).collect::<Result<Vec<_>, _>>()?;
-    let mut sheet = Sheet::plain().part(search);
-    sheet = match rows.is_empty() {
-        true => sheet.part(Line::from(ask.say("contacts-none"))),
-        false => sheet.part(Table::new(ask.say("menu-contacts"), columns).with(rows)),
+    let mut card = Card::untitled().section(search);
+    card = match rows.is_empty() {
+        true => card.section(Line::from(ctx.t("contacts-none"))),
+        false => card.section(Table::new(ctx.t("menu-contacts"), columns).with_rows(rows)),
     };
     if let Some(next) = found.next {
-        let to = format!("/contacts?q={}&from={}", escaped(&text), escaped(&next));
-        sheet = sheet.foot(Bit::link(to, ask.tell("next-from", &[("name", next.into())])));
+        let to = format!("/contacts?q={}&from={}", percent_encode(&text), percent_encode(&next));
+        card = card.footer(Inline::link(to, ctx.t_args("next-from", &[("name", next.into())])));
     }
-    let to = format!("/contacts?q={}&as=csv", escaped(&text));
+    let to = format!("/contacts?q={}&as=csv", percent_encode(&text));
     let mut page =
-        Page::new("contacts", ask.say("menu-contacts")).act(Act::new(to, ask.say("export")).icon("down"));
-    if crate::routes::may_see(&ask, "/contacts/new") {
-        page = page.act(Act::new("/contacts/new", ask.say("new-contact")).icon("plus").first());
+        Page::new("contacts", ctx.t("menu-contacts")).button(Button::new(to, ctx.t("export")).icon("down"));
+    if crate::routes::can_open(&ctx, "/contacts/new") {
+        page = page.button(Button::new("/contacts/new", ctx.t("new-contact")).icon("plus").primary());
     }
-    Ok(page.block(Block::Swapped("handles", vec![sheet.into()])).into())
+    Ok(page.block(Block::Replaceable("handles", vec![card.into()])).into())
 }
 
 /// Sends every contact whose handle begins with the text, with its public part only.
-async fn export(ask: Ask, text: String) -> Answer {
+async fn export(ctx: RequestContext, text: String) -> PageResult {
     let filter = text.clone();
     let head = &["handle", "registrar", "organisation", "country", "created"];
-    export::stream(ask, "contacts", &filter, head, move |ask, rows| {
+    csv_export::stream(ctx, "contacts", &filter, head, move |ctx, rows| {
         let mut from = None;
         loop {
-            let found = objects::contacts(&ask.view, ask.registrar(), &text, from.as_deref(), EXPORT_STEP)?;
+            let found = lists::contacts(&ctx.view, ctx.registrar(), &text, from.as_deref(), EXPORT_STEP)?;
             for contact in found.items {
-                let sponsor = registrar::handle_of(&ask.view, contact.sponsor)?;
+                let sponsor = registrar::handle_of(&ctx.view, contact.sponsor)?;
                 let postal = contact.public.preferred();
                 let [org, country] = [postal.and_then(|p| p.org.clone()), postal.map(|p| p.country.clone())]
                     .map(Option::unwrap_or_default);
@@ -119,174 +123,191 @@ async fn export(ask: Ask, text: String) -> Answer {
 }
 
 /// The public part in a line.
-fn public(contact: &Contact) -> Line {
+fn public_summary(contact: &Contact) -> Line {
     let postal = contact.public.preferred();
     let parts = postal.map(|p| [p.name.clone(), p.org.clone(), p.city.clone(), Some(p.country.clone())]);
     let parts: Vec<String> = parts.into_iter().flatten().flatten().collect();
-    Bit::Mute(parts.join(", ")).into()
+    Inline::Muted(parts.join(", ")).into()
 }
 
-pub async fn show(ask: Ask) -> Answer {
-    let (id, contact) = find(&ask)?;
-    // a registrar's people see their own contacts; the registry's people must give a reason first
-    let is_own = ask.registrar().is_some() && ask.may(Permission::ContactWrite);
-    let data = if is_own { Some(open(&ask, &contact)?) } else { None };
-    Ok(page(&ask, id, &contact, data.as_ref())?.into())
+pub async fn show(ctx: RequestContext) -> PageResult {
+    let (id, contact) = find(&ctx)?;
+    // a registrar's users see their own contacts; staff must give a reason first
+    let is_own = ctx.registrar().is_some() && ctx.has_permission(Permission::ContactWrite);
+    let data = if is_own { Some(unseal(&ctx, &contact)?) } else { None };
+    Ok(page(&ctx, id, &contact, data.as_ref())?.into())
 }
 
-/// Shows personal data to the registry's people. The journal first records who reads it, and why.
-pub async fn look(ask: Ask) -> Answer {
-    let (id, contact) = find(&ask)?;
-    let data = open(&ask, &contact)?;
-    let verb = Verb::ContactLook(ContactLook { handle: contact.handle.clone() });
-    let by = ask.who()?.person.actor(ask.form.get("reason"));
-    match ask.site.state.submit(verb, by, ask.site.svtrids.next()).await? {
+/// Reveals personal data to staff. The journal first records who reads it, and why.
+pub async fn reveal(ctx: RequestContext) -> PageResult {
+    let (id, contact) = find(&ctx)?;
+    let data = unseal(&ctx, &contact)?;
+    let command = Command::ContactReveal(ContactReveal { handle: contact.handle.clone() });
+    let by = ctx.current_user()?.user.actor(ctx.form.get("reason"));
+    match ctx.panel.backend.submit(command, by, ctx.panel.svtrids.next()).await? {
         Outcome::Done(_) => {
-            let mut page = page(&ask, id, &contact, Some(&data))?;
-            page.blocks.insert(0, Note::new(Tone::Info, ask.say("look-noted")).into());
+            let mut page = page(&ctx, id, &contact, Some(&data))?;
+            page.blocks.insert(0, Alert::new(Severity::Info, ctx.t("look-noted")).into());
             Ok(page.into())
         }
         Outcome::Refused(refusal) => {
-            let mut page = page(&ask, id, &contact, None)?;
-            page.blocks.insert(0, plan::refused(&ask, &refusal).into());
-            Ok(Reply::Mend(Box::new(page)))
+            let mut page = page(&ctx, id, &contact, None)?;
+            page.blocks.insert(0, preview::refusal_alert(&ctx, &refusal).into());
+            Ok(PageResponse::InvalidForm(Box::new(page)))
         }
-        Outcome::Internal | Outcome::Expired | Outcome::Superseded => Err(Problem::Busy),
+        Outcome::Internal | Outcome::Expired | Outcome::Superseded => Err(PageError::Busy),
     }
 }
 
-/// The form on which the registry's people give their reason.
-fn look_form(ask: &Ask, handle: &str) -> Sheet {
-    let reason = Field::new("reason", ask.say("reason"), "").hint(ask.say("look-reason-hint"));
+/// The form on which staff give their reason.
+fn reveal_form(ctx: &RequestContext, handle: &str) -> Card {
+    let reason = Field::new("reason", ctx.t("reason"), "").hint(ctx.t("look-reason-hint"));
     let form = Form {
         action: format!("{}/look", path(handle)),
-        fields: vec![reason.within("look").required()],
-        button: ask.say("look-button"),
+        fields: vec![reason.in_form("look").required()],
+        button: ctx.t("look-button"),
         ..Form::default()
     };
-    Sheet::new("look", ask.say("personal-data")).part(form)
+    Card::new("look", ctx.t("personal-data")).section(form)
 }
 
-fn page(ask: &Ask, id: u64, contact: &Contact, data: Option<&ContactData>) -> Result<Page, Problem> {
-    let sponsor = registrar::handle_of(&ask.view, contact.sponsor)?;
-    let linked = ask.view.keys(&DOMAIN_CONTACT, (id, DomainName::lowest())..(id + 1, DomainName::lowest()));
+fn page(
+    ctx: &RequestContext,
+    id: u64,
+    contact: &Contact,
+    data: Option<&ContactData>,
+) -> Result<Page, PageError> {
+    let sponsor = registrar::handle_of(&ctx.view, contact.sponsor)?;
+    let linked = ctx.view.keys(&DOMAIN_CONTACT, (id, DomainName::lowest())..(id + 1, DomainName::lowest()));
     let names: Vec<String> =
-        linked.take(20).map(|key| Ok(key?.1.to_string())).collect::<Result<_, Problem>>()?;
-    let mut facts = vec![
-        Fact::new(ask.say("registrar"), registrar_link(ask, &sponsor)),
-        Fact::new(ask.say("created"), ask.texts.minute(contact.created)),
-        Fact::new(ask.say("public-part"), public(contact)),
+        linked.take(20).map(|key| Ok(key?.1.to_string())).collect::<Result<_, PageError>>()?;
+    let mut properties = vec![
+        Property::new(ctx.t("registrar"), registrar_link(ctx, &sponsor)),
+        Property::new(ctx.t("created"), ctx.texts.date_time(contact.created)),
+        Property::new(ctx.t("public-part"), public_summary(contact)),
     ];
     match data {
-        Some(data) => facts.extend(data_facts(ask, data)),
-        None => facts.push(Fact::new(ask.say("personal-data"), Bit::Mute(ask.say("hidden")))),
+        Some(data) => properties.extend(data_properties(ctx, data)),
+        None => properties.push(Property::new(ctx.t("personal-data"), Inline::Muted(ctx.t("hidden")))),
     }
-    let statuses = contact.status_words(!names.is_empty());
-    facts.push(
-        Fact::new(ask.say("statuses"), Bit::Codes(statuses.iter().map(|word| (*word).to_owned()).collect()))
-            .begins(),
+    let statuses = contact.status_names(!names.is_empty());
+    properties.push(
+        Property::new(
+            ctx.t("statuses"),
+            Inline::Codes(statuses.iter().map(|word| (*word).to_owned()).collect()),
+        )
+        .starts_group(),
     );
     let used = match names.is_empty() {
-        true => Part::Words(vec![Bit::Mute(ask.say("used-nowhere")).into()]),
-        false => Part::Words(
-            names.iter().map(|name| Bit::name(super::domains::path(name), name.as_str()).into()).collect(),
+        true => Section::Paragraphs(vec![Inline::Muted(ctx.t("used-nowhere")).into()]),
+        false => Section::Paragraphs(
+            names
+                .iter()
+                .map(|name| Inline::object_link(super::domains::path(name), name.as_str()).into())
+                .collect(),
         ),
     };
-    let past = history(&ask.view, ObjectKind::Contact, &contact.handle, None, 10)?;
-    let mut page = Page::new("contacts", contact.handle.clone()).below("/contacts", ask.say("menu-contacts"));
-    let delete = Verb::ContactDelete(ContactDelete { handle: contact.handle.clone() });
-    if ask.registrar().is_some() && ask.may(Permission::ContactWrite) {
-        page = page.act(
-            Act::new(format!("{}/update", path(&contact.handle)), ask.say("act-update")).icon("gear").first(),
+    let history_page = history(&ctx.view, ObjectKind::Contact, &contact.handle, None, 10)?;
+    let mut page =
+        Page::new("contacts", contact.handle.clone()).breadcrumb("/contacts", ctx.t("menu-contacts"));
+    let delete = Command::ContactDelete(ContactDelete { handle: contact.handle.clone() });
+    if ctx.registrar().is_some() && ctx.has_permission(Permission::ContactWrite) {
+        page = page.button(
+            Button::new(format!("{}/update", path(&contact.handle)), ctx.t("act-update"))
+                .icon("gear")
+                .primary(),
         );
     }
-    let mut details = Sheet::new("details", ask.say("details")).part(Part::Facts(facts));
-    if plan::is_possible(ask, &delete) {
+    let mut details = Card::new("details", ctx.t("details")).section(Section::Properties(properties));
+    if preview::would_succeed(ctx, &delete) {
         let mut fields = Vec::new();
-        if ask.is_staff() {
-            fields.push(Field::new("reason", ask.say("reason"), "").required());
+        if ctx.is_staff() {
+            fields.push(Field::new("reason", ctx.t("reason"), "").required());
         }
-        details = details.part(Part::Form(Form {
+        details = details.section(Section::Form(Form {
             action: format!("{}/delete", path(&contact.handle)),
             fields,
-            button: ask.say("act-delete"),
-            stops: true,
-            hint: ask.say("contact-delete-hint"),
+            button: ctx.t("act-delete"),
+            destructive: true,
+            hint: ctx.t("contact-delete-hint"),
             ..Form::default()
         }));
     }
-    let past = Sheet::new("history", ask.say("history")).part(history_table(ask, &past.entries));
-    let verified = verification::of_contact(ask, id, contact)?.into_iter().map(Block::Sheet);
-    let mut right = vec![Sheet::new("used", ask.say("used-by")).part(used).into()];
-    if data.is_none() && ask.is_staff() && ask.may(Permission::ContactReveal) {
-        right.insert(0, look_form(ask, &contact.handle).into());
+    let history_page =
+        Card::new("history", ctx.t("history")).section(history_table(ctx, &history_page.entries));
+    let verified = verification::contact_cards(ctx, id, contact)?.into_iter().map(Block::Card);
+    let mut right = vec![Card::new("used", ctx.t("used-by")).section(used).into()];
+    if data.is_none() && ctx.is_staff() && ctx.has_permission(Permission::ContactReveal) {
+        right.insert(0, reveal_form(ctx, &contact.handle).into());
     }
     right.extend(verified);
-    Ok(page.block(Block::Columns("aside", vec![details.into(), past.into()], right)))
+    Ok(page.block(Block::Columns("aside", vec![details.into(), history_page.into()], right)))
 }
 
 /// The whole data of a contact.
-fn open(ask: &Ask, contact: &Contact) -> Result<ContactData, Problem> {
-    let repository = ask.site.repository(&ask.view)?;
-    let opened = contact::open(&ask.site.keys, &repository, &contact.handle, &contact.sealed);
-    opened.map_err(|why| Problem::Fault(why.to_string()))
+fn unseal(ctx: &RequestContext, contact: &Contact) -> Result<ContactData, PageError> {
+    let repository = ctx.panel.repository(&ctx.view)?;
+    let opened = contact::open(&ctx.panel.keys, &repository, &contact.handle, &contact.sealed);
+    opened.map_err(|error| PageError::Internal(error.to_string()))
 }
 
-fn data_facts(ask: &Ask, data: &ContactData) -> Vec<Fact> {
-    let Some(postal) = preferred(data) else { return Vec::new() };
+fn data_properties(ctx: &RequestContext, data: &ContactData) -> Vec<Property> {
+    let Some(postal) = preferred_postal(data) else { return Vec::new() };
     let lines =
         postal.street.iter().chain([&postal.city]).chain(&postal.postal_code).chain([&postal.country]);
     let address: Vec<&str> = lines.map(String::as_str).filter(|line| !line.is_empty()).collect();
-    let mut facts = vec![Fact::new(ask.say("full-name"), postal.name.as_str())];
-    facts.extend(postal.org.as_ref().map(|org| Fact::new(ask.say("organisation"), org.as_str())));
-    facts.push(Fact::new(ask.say("address"), address.join(", ")));
-    facts.push(Fact::new(ask.say("email"), data.email.as_str()));
-    facts.extend(data.voice.as_ref().map(|voice| Fact::new(ask.say("phone"), voice.number.as_str())));
-    facts
+    let mut properties = vec![Property::new(ctx.t("full-name"), postal.name.as_str())];
+    properties.extend(postal.org.as_ref().map(|org| Property::new(ctx.t("organisation"), org.as_str())));
+    properties.push(Property::new(ctx.t("address"), address.join(", ")));
+    properties.push(Property::new(ctx.t("email"), data.email.as_str()));
+    properties.extend(data.voice.as_ref().map(|voice| Property::new(ctx.t("phone"), voice.number.as_str())));
+    properties
 }
 
-fn preferred(data: &ContactData) -> Option<&Postal> {
-    data.postal.iter().find(|postal| postal.kind == PostalKind::Int).or_else(|| data.postal.first())
+fn preferred_postal(data: &ContactData) -> Option<&PostalInfo> {
+    data.postal.iter().find(|postal| postal.kind == PostalInfoType::Int).or_else(|| data.postal.first())
 }
 
-fn fields(ask: &Ask, data: Option<&ContactData>) -> Vec<Field> {
-    let postal = data.and_then(preferred);
-    let of = |part: fn(&Postal) -> String| postal.map(part).unwrap_or_default();
-    let typed =
-        |name: &str, usual: String| if ask.form.has(name) { ask.form.get(name).to_owned() } else { usual };
-    let field =
-        |name: &'static str, label: &str, usual: String| Field::new(name, ask.say(label), typed(name, usual));
+fn form_fields(ctx: &RequestContext, data: Option<&ContactData>) -> Vec<Field> {
+    let postal = data.and_then(preferred_postal);
+    let of = |part: fn(&PostalInfo) -> String| postal.map(part).unwrap_or_default();
+    let input = |name: &str, default: String| {
+        if ctx.form.has(name) { ctx.form.get(name).to_owned() } else { default }
+    };
+    let field = |name: &'static str, label: &str, default: String| {
+        Field::new(name, ctx.t(label), input(name, default))
+    };
     let voice = data.and_then(|data| data.voice.as_ref()).map(|voice| voice.number.clone());
     vec![
         field("name", "full-name", of(|p| p.name.clone())).required(),
         field("org", "organisation", of(|p| p.org.clone().unwrap_or_default())),
-        field("street", "street", of(|p| p.street.join("\n"))).kind(Kind::Area(2)),
+        field("street", "street", of(|p| p.street.join("\n"))).kind(FieldKind::TextArea(2)),
         field("city", "city", of(|p| p.city.clone())).required(),
         field("state", "state-or-province", of(|p| p.state.clone().unwrap_or_default())),
         field("postal_code", "postal-code", of(|p| p.postal_code.clone().unwrap_or_default())),
-        field("country", "country", of(|p| p.country.clone())).hint(ask.say("country-hint")).required(),
+        field("country", "country", of(|p| p.country.clone())).hint(ctx.t("country-hint")).required(),
         field("email", "email", data.map(|data| data.email.clone()).unwrap_or_default())
-            .kind(Kind::Input("email"))
+            .kind(FieldKind::Input("email"))
             .required(),
-        field("voice", "phone", voice.unwrap_or_default()).hint(ask.say("phone-hint")),
+        field("voice", "phone", voice.unwrap_or_default()).hint(ctx.t("phone-hint")),
     ]
 }
 
 /// The contact as the form has it. Elements that the form lacks stay as they are.
-fn typed(ask: &Ask, old: Option<ContactData>) -> ContactData {
-    let form = &ask.form;
+fn parse_form(ctx: &RequestContext, old: Option<ContactData>) -> ContactData {
+    let form = &ctx.form;
     let is_ascii = form.0.iter().all(|(_, value)| value.is_ascii());
-    let postal = Postal {
-        kind: if is_ascii { PostalKind::Int } else { PostalKind::Loc },
+    let postal = PostalInfo {
+        kind: if is_ascii { PostalInfoType::Int } else { PostalInfoType::Loc },
         name: form.get("name").into(),
-        org: form.filled("org"),
+        org: form.non_empty("org"),
         street: form.lines("street").into_iter().take(3).collect(),
         city: form.get("city").into(),
-        state: form.filled("state"),
-        postal_code: form.filled("postal_code"),
+        state: form.non_empty("state"),
+        postal_code: form.non_empty("postal_code"),
         country: form.get("country").to_ascii_uppercase(),
     };
-    let voice = form.filled("voice").map(|number| {
+    let voice = form.non_empty("voice").map(|number| {
         let extension =
             old.as_ref().and_then(|old| old.voice.as_ref()).and_then(|voice| voice.extension.clone());
         Phone { number, extension }
@@ -295,113 +316,114 @@ fn typed(ask: &Ask, old: Option<ContactData>) -> ContactData {
     ContactData { postal: vec![postal], voice, fax, email: form.get("email").into(), disclose, kind }
 }
 
-fn form_page(ask: &Ask, title: String, action: String, fields: Vec<Field>) -> Page {
+fn form_page(ctx: &RequestContext, title: String, action: String, fields: Vec<Field>) -> Page {
     let form = Form {
         action,
         fields,
-        button: ask.say("see-the-plan"),
-        hint: ask.say("contact-hint"),
-        back: Some(Act::new("/contacts", ask.say("back"))),
+        button: ctx.t("see-the-plan"),
+        hint: ctx.t("contact-hint"),
+        back: Some(Button::new("/contacts", ctx.t("back"))),
         ..Form::default()
     };
-    Page::new("contacts", title).below("/contacts", ask.say("menu-contacts")).block(plan::form_sheet(form))
+    Page::new("contacts", title)
+        .breadcrumb("/contacts", ctx.t("menu-contacts"))
+        .block(preview::form_card(form))
 }
 
-fn new_page(ask: &Ask) -> Page {
-    let handle =
-        Field::new("handle", ask.say("handle"), ask.form.get("handle")).hint(ask.say("new-handle-hint"));
-    let all = [handle.required()].into_iter().chain(fields(ask, None));
-    form_page(ask, ask.say("new-contact"), "/contacts/new".into(), all.collect())
+fn new_page(ctx: &RequestContext) -> Page {
+    let handle = Field::new("handle", ctx.t("handle"), ctx.form.get("handle")).hint(ctx.t("new-handle-hint"));
+    let all = [handle.required()].into_iter().chain(form_fields(ctx, None));
+    form_page(ctx, ctx.t("new-contact"), "/contacts/new".into(), all.collect())
 }
 
-pub async fn new(ask: Ask) -> Answer {
-    Ok(new_page(&ask).into())
+pub async fn new(ctx: RequestContext) -> PageResult {
+    Ok(new_page(&ctx).into())
 }
 
-fn unsealable(why: SealFault) -> Problem {
-    Problem::Fault(why.to_string())
+fn seal_error(error: SealError) -> PageError {
+    PageError::Internal(error.to_string())
 }
 
-pub async fn create(ask: Ask) -> Answer {
-    let (handle, data) = (ask.form.get("handle").to_owned(), typed(&ask, None));
-    let unset = NewAuthInfo { strength: Strength::Empty, stored: None };
-    let repository = repository::load(&ask.view)?;
-    let data = Prepared::new(&ask.site.keys, &repository, &handle, ask.site.draw(), &data);
-    let create = ContactCreate::new(handle.clone(), data.map_err(unsealable)?, unset);
+pub async fn create(ctx: RequestContext) -> PageResult {
+    let (handle, data) = (ctx.form.get("handle").to_owned(), parse_form(&ctx, None));
+    let unset = NewAuthInfo { strength: AuthInfoStrength::Empty, stored: None };
+    let repository = repository::load(&ctx.view)?;
+    let data = PreparedContact::new(&ctx.panel.keys, &repository, &handle, ctx.panel.random_bytes(), &data);
+    let create = ContactCreate::new(handle.clone(), data.map_err(seal_error)?, unset);
     let proposal = Proposal {
-        verb: Verb::ContactCreate(Box::new(create)),
+        verb: Command::ContactCreate(Box::new(create)),
         reason: String::new(),
-        title: ask.tell("contact-create-title", &[("name", handle.as_str().into())]),
-        button: ask.say("contact-create-button"),
+        title: ctx.t_args("contact-create-title", &[("name", handle.as_str().into())]),
+        button: ctx.t("contact-create-button"),
         stops: false,
         back: "/contacts/new".into(),
         done: path(&handle),
     };
-    again(&ask, proposal, new_page(&ask)).await
+    propose(&ctx, proposal, new_page(&ctx)).await
 }
 
-async fn again(ask: &Ask, proposal: Proposal, mut page: Page) -> Answer {
-    plan::or_form(ask, proposal, |refusal| {
-        page.blocks.insert(0, plan::refused(ask, refusal).into());
+async fn propose(ctx: &RequestContext, proposal: Proposal, mut page: Page) -> PageResult {
+    preview::show_or_form(ctx, proposal, |refusal| {
+        page.blocks.insert(0, preview::refusal_alert(ctx, refusal).into());
         page
     })
     .await
 }
 
-fn edit_page(ask: &Ask, contact: &Contact) -> Result<Page, Problem> {
-    let data = open(ask, contact)?;
-    let title = ask.tell("contact-update-title", &[("name", contact.handle.as_str().into())]);
-    Ok(form_page(ask, title, format!("{}/update", path(&contact.handle)), fields(ask, Some(&data))))
+fn edit_page(ctx: &RequestContext, contact: &Contact) -> Result<Page, PageError> {
+    let data = unseal(ctx, contact)?;
+    let title = ctx.t_args("contact-update-title", &[("name", contact.handle.as_str().into())]);
+    Ok(form_page(ctx, title, format!("{}/update", path(&contact.handle)), form_fields(ctx, Some(&data))))
 }
 
 /// Only the registrar's own people may edit personal data.
-fn own(ask: &Ask) -> Result<Contact, Problem> {
-    let (_, contact) = find(ask)?;
-    if ask.registrar() == Some(contact.sponsor) { Ok(contact) } else { Err(Problem::Forbidden) }
+fn find_sponsored(ctx: &RequestContext) -> Result<Contact, PageError> {
+    let (_, contact) = find(ctx)?;
+    if ctx.registrar() == Some(contact.sponsor) { Ok(contact) } else { Err(PageError::Forbidden) }
 }
 
-pub async fn edit(ask: Ask) -> Answer {
-    Ok(edit_page(&ask, &own(&ask)?)?.into())
+pub async fn edit(ctx: RequestContext) -> PageResult {
+    Ok(edit_page(&ctx, &find_sponsored(&ctx)?)?.into())
 }
 
-pub async fn update(ask: Ask) -> Answer {
-    let contact = own(&ask)?;
-    let old = open(&ask, &contact)?;
-    let data = typed(&ask, Some(old.clone()));
-    let repository = repository::load(&ask.view)?;
-    let draw = || ask.site.draw();
-    let new = NewData::new(&ask.site.keys, &repository, &contact, (&old, data), true, draw);
+pub async fn update(ctx: RequestContext) -> PageResult {
+    let contact = find_sponsored(&ctx)?;
+    let old = unseal(&ctx, &contact)?;
+    let data = parse_form(&ctx, Some(old.clone()));
+    let repository = repository::load(&ctx.view)?;
+    let random = || ctx.panel.random_bytes();
+    let new = UpdatedContactData::new(&ctx.panel.keys, &repository, &contact, (&old, data), true, random);
     let update = ContactUpdate {
         handle: contact.handle.clone(),
         add: Vec::new(),
         rem: Vec::new(),
-        data: Some(new.map_err(unsealable)?),
+        data: Some(new.map_err(seal_error)?),
         ..ContactUpdate::default()
     };
     let proposal = Proposal {
-        verb: Verb::ContactUpdate(Box::new(update)),
+        verb: Command::ContactUpdate(Box::new(update)),
         reason: String::new(),
-        title: ask.tell("contact-update-title", &[("name", contact.handle.as_str().into())]),
-        button: ask.say("act-update-button"),
+        title: ctx.t_args("contact-update-title", &[("name", contact.handle.as_str().into())]),
+        button: ctx.t("act-update-button"),
         stops: false,
         back: format!("{}/update", path(&contact.handle)),
         done: path(&contact.handle),
     };
-    again(&ask, proposal, edit_page(&ask, &contact)?).await
+    propose(&ctx, proposal, edit_page(&ctx, &contact)?).await
 }
 
-pub async fn delete(ask: Ask) -> Answer {
-    let (_, contact) = find(&ask)?;
-    let title = ask.tell("act-delete-title", &[("name", contact.handle.as_str().into())]);
+pub async fn delete(ctx: RequestContext) -> PageResult {
+    let (_, contact) = find(&ctx)?;
+    let title = ctx.t_args("act-delete-title", &[("name", contact.handle.as_str().into())]);
     let proposal = Proposal {
-        verb: Verb::ContactDelete(ContactDelete { handle: contact.handle.clone() }),
-        reason: ask.form.get("reason").into(),
+        verb: Command::ContactDelete(ContactDelete { handle: contact.handle.clone() }),
+        reason: ctx.form.get("reason").into(),
         title: title.clone(),
-        button: ask.say("act-delete-button"),
+        button: ctx.t("act-delete-button"),
         stops: true,
         back: path(&contact.handle),
         done: "/contacts".into(),
     };
-    let page = Page::new("contacts", title).act(Act::new(path(&contact.handle), ask.say("back")));
-    again(&ask, proposal, page).await
+    let page = Page::new("contacts", title).button(Button::new(path(&contact.handle), ctx.t("back")));
+    propose(&ctx, proposal, page).await
 }

@@ -1,60 +1,71 @@
 //! The journal: who did what, newest first. Registrars see their own commands.
 
-use super::domains::who;
+use super::domains::actor_label;
 use crate::{
-    ask::Ask,
-    export,
-    part::{Act, Bit, Block, Cell, Column, Line, Page, Search, Shape, Sheet, Table, Tone},
-    plan,
-    problem::Problem,
-    refuse,
-    reply::Answer,
-    server::escaped,
+    components::{Block, Button, Card, Cell, Column, Inline, Line, Page, Search, Severity, Shape, Table},
+    csv_export,
+    error::PageError,
+    error_text, preview,
+    request::RequestContext,
+    response::PageResult,
+    server::percent_encode,
 };
 use registry::{
     Outcome,
-    history::show,
-    journal::{JournalKey, JournalRow},
-    view::objects,
+    audit::history::field_text,
+    engine::journal::{JournalKey, JournalRow},
+    view::lists,
 };
 
 const ROWS: usize = 50;
 /// Rows that an export reads at a time.
 const EXPORT_STEP: usize = 1000;
 
-fn key(text: &str) -> Option<JournalKey> {
+fn parse_key(text: &str) -> Option<JournalKey> {
     let (index, step) = text.split_once('.')?;
     Some((index.parse().ok()?, step.parse().ok()?))
 }
 
 fn matches(words: &[String], row: &JournalRow) -> bool {
-    let by = row.by.person().unwrap_or_default();
+    let by = row.by.user_name().unwrap_or_default();
     words.iter().all(|word| {
         row.object.to_lowercase().contains(word)
-            || row.verb.contains(word.as_str())
+            || row.command.contains(word.as_str())
             || by == word
             || row.svtrid.to_string() == *word
     })
 }
 
 /// Sends all matching rows, newest first.
-async fn export(ask: Ask, text: String, wanted: impl Fn(&JournalRow) -> bool + Send + 'static) -> Answer {
+async fn export(
+    ctx: RequestContext,
+    text: String,
+    filter: impl Fn(&JournalRow) -> bool + Send + 'static,
+) -> PageResult {
     let head = &["entry", "time", "who", "reason", "command", "object", "outcome", "svtrid"];
-    export::stream(ask, "journal", &text, head, move |ask, rows| {
+    csv_export::stream(ctx, "journal", &text, head, move |ctx, rows| {
         let mut before = None;
         loop {
-            let found = objects::journal(&ask.view, ask.registrar(), before, EXPORT_STEP, &wanted)?;
+            let found = lists::journal(&ctx.view, ctx.registrar(), before, EXPORT_STEP, &filter)?;
             for ((index, step), row) in found.items {
-                let (by, reason) = show::actor(&ask.view, &row.by)?;
+                let (by, reason) = field_text::actor(&ctx.view, &row.by)?;
                 let outcome = match &row.outcome {
-                    Outcome::Done(_) => ask.say("done"),
-                    Outcome::Refused(why) => refuse::sentence(ask.texts, why),
-                    Outcome::Internal | Outcome::Expired | Outcome::Superseded => ask.say("failed"),
+                    Outcome::Done(_) => ctx.t("done"),
+                    Outcome::Refused(refusal) => error_text::refusal_message(ctx.texts, refusal),
+                    Outcome::Internal | Outcome::Expired | Outcome::Superseded => ctx.t("failed"),
                 };
                 let (entry, at, svtrid) =
                     (format!("{index}.{step}"), row.at.to_string(), row.svtrid.to_string());
-                let row =
-                    [entry, at, who(ask, &by), reason, row.verb.into(), row.object.into(), outcome, svtrid];
+                let row = [
+                    entry,
+                    at,
+                    actor_label(ctx, &by),
+                    reason,
+                    row.command.into(),
+                    row.object.into(),
+                    outcome,
+                    svtrid,
+                ];
                 if !rows.add(row.map(Into::into).to_vec()) {
                     return Ok(());
                 }
@@ -68,41 +79,44 @@ async fn export(ask: Ask, text: String, wanted: impl Fn(&JournalRow) -> bool + S
     .await
 }
 
-pub async fn list(ask: Ask) -> Answer {
-    let text = ask.query.get("q").to_lowercase();
-    let before = key(ask.query.get("before"));
+pub async fn list(ctx: RequestContext) -> PageResult {
+    let text = ctx.query.get("q").to_lowercase();
+    let before = parse_key(ctx.query.get("before"));
     let words: Vec<String> = text.split_whitespace().map(str::to_owned).collect();
-    let wanted = move |row: &JournalRow| matches(&words, row);
-    if ask.query.get("as") == "csv" {
-        return export(ask, text, wanted).await;
+    let filter = move |row: &JournalRow| matches(&words, row);
+    if ctx.query.get("as") == "csv" {
+        return export(ctx, text, filter).await;
     }
-    let (view, registrar) = (ask.view.clone(), ask.registrar());
-    let found = tokio::task::spawn_blocking(move || objects::journal(&view, registrar, before, ROWS, wanted));
-    let found = found.await.map_err(|why| Problem::Fault(why.to_string()))??;
+    let (view, registrar) = (ctx.view.clone(), ctx.registrar());
+    let found = tokio::task::spawn_blocking(move || lists::journal(&view, registrar, before, ROWS, filter));
+    let found = found.await.map_err(|refusal| PageError::Internal(refusal.to_string()))??;
     let columns = vec![
-        Column::new(ask.say("time")).narrow(),
-        Column::key(ask.say("what")),
-        Column::new(ask.say("who")).second(),
-        Column::new(ask.say("outcome")).second(),
-        Column::number(ask.say("entry")).third(),
+        Column::new(ctx.t("time")).narrow(),
+        Column::key(ctx.t("what")),
+        Column::new(ctx.t("who")).secondary(),
+        Column::new(ctx.t("outcome")).secondary(),
+        Column::number(ctx.t("entry")).tertiary(),
     ];
     let row = |(key, row): &(JournalKey, JournalRow)| {
-        let (by, reason) = show::actor(&ask.view, &row.by)?;
-        let by = who(&ask, &by);
-        let id = format!("did-{}", row.verb.replace('_', "-"));
-        let verb = ask.texts.find(&id, &[]).unwrap_or_else(|| row.verb.to_string());
+        let (by, reason) = field_text::actor(&ctx.view, &row.by)?;
+        let by = actor_label(&ctx, &by);
+        let id = format!("did-{}", row.command.replace('_', "-"));
+        let command = ctx.texts.find(&id, &[]).unwrap_or_else(|| row.command.to_string());
         let outcome = match &row.outcome {
-            Outcome::Done(_) => Bit::fine(ask.say("done")),
-            Outcome::Refused(why) => {
-                Bit::State(Tone::Warn, Shape::Triangle, refuse::sentence(ask.texts, why))
-            }
-            Outcome::Internal | Outcome::Expired | Outcome::Superseded => Bit::warning(ask.say("failed")),
+            Outcome::Done(_) => Inline::ok(ctx.t("done")),
+            Outcome::Refused(refusal) => Inline::Status(
+                Severity::Warn,
+                Shape::Triangle,
+                error_text::refusal_message(ctx.texts, refusal),
+            ),
+            Outcome::Internal | Outcome::Expired | Outcome::Superseded => Inline::warning(ctx.t("failed")),
         };
-        let object = Line::from(verb).and(Bit::Strong(plan::in_words(&ask, &row.object)));
-        let number = Bit::Mute(format!("{}.{}", key.0, key.1));
-        let what = Cell::from(object.and((!reason.is_empty()).then_some(Bit::Mute(reason)))).sub(by.as_str());
-        Ok::<_, Problem>(vec![
-            ask.texts.minute(row.at).into(),
+        let object = Line::from(command).and(Inline::Strong(preview::format_timestamps(&ctx, &row.object)));
+        let number = Inline::Muted(format!("{}.{}", key.0, key.1));
+        let what =
+            Cell::from(object.and((!reason.is_empty()).then_some(Inline::Muted(reason)))).sub(by.as_str());
+        Ok::<_, PageError>(vec![
+            ctx.texts.date_time(row.at).into(),
             what,
             by.into(),
             outcome.into(),
@@ -113,23 +127,23 @@ pub async fn list(ask: Ask) -> Answer {
     let search = Search {
         action: "/journal".into(),
         swap: "rows",
-        label: ask.say("journal-filter"),
+        label: ctx.t("journal-filter"),
         value: text.clone(),
-        hint: ask.say("journal-filter-hint").into(),
-        button: ask.say("find"),
+        hint: ctx.t("journal-filter-hint").into(),
+        button: ctx.t("find"),
     };
-    let mut sheet = Sheet::plain().part(search);
-    sheet = match rows.is_empty() {
-        true => sheet.part(Line::from(ask.say("journal-none"))),
-        false => sheet.part(Table::new(ask.say("menu-journal"), columns).with(rows)),
+    let mut card = Card::untitled().section(search);
+    card = match rows.is_empty() {
+        true => card.section(Line::from(ctx.t("journal-none"))),
+        false => card.section(Table::new(ctx.t("menu-journal"), columns).with_rows(rows)),
     };
     if let Some((index, step)) = found.next {
-        let to = format!("/journal?q={}&before={index}.{step}", escaped(&text));
-        sheet = sheet.foot(Bit::link(to, ask.say("older")));
+        let to = format!("/journal?q={}&before={index}.{step}", percent_encode(&text));
+        card = card.footer(Inline::link(to, ctx.t("older")));
     }
-    let to = format!("/journal?q={}&as=csv", escaped(&text));
-    let page = Page::new("journal", ask.say("menu-journal"))
-        .lede(ask.say("journal-lede"))
-        .act(Act::new(to, ask.say("export")).icon("down"));
-    Ok(page.block(Block::Swapped("rows", vec![sheet.into()])).into())
+    let to = format!("/journal?q={}&as=csv", percent_encode(&text));
+    let page = Page::new("journal", ctx.t("menu-journal"))
+        .subtitle(ctx.t("journal-lede"))
+        .button(Button::new(to, ctx.t("export")).icon("down"));
+    Ok(page.block(Block::Replaceable("rows", vec![card.into()])).into())
 }

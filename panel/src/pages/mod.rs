@@ -1,47 +1,47 @@
-//! The pages, one file for each kind of object. People see only what belongs to their registrar.
+//! The pages, one file for each kind of object. Users see only what belongs to their registrar.
 
-pub mod access;
-pub mod account;
+pub mod account_statement;
 pub mod approvals;
+mod background_jobs;
 pub mod cluster;
 pub mod contacts;
-pub mod desk;
-pub mod disclosure;
+pub mod disclosure_api;
+pub mod disclosure_log;
+pub mod disclosure_queue;
+pub mod disclosure_request;
 pub mod domains;
-pub mod drafts;
 pub mod drills;
-pub mod epp;
-pub mod holder;
-pub mod holder_log;
+pub mod email_confirmation;
+pub mod epp_log;
 pub mod hosts;
 pub mod invoices;
-mod jobs;
 pub mod journal;
-pub mod me;
-pub mod messages;
+pub mod my_account;
 pub mod overview;
-pub mod people;
-pub mod policy;
+pub mod policy_drafts;
+pub mod poll_messages;
 pub mod prices;
-pub mod profile;
+pub mod published_policy;
+pub mod registrar_access;
+pub mod registrar_profile;
 pub mod registrars;
-pub mod request_api;
-pub mod requesters;
-pub mod reserved;
+pub mod requester_accounts;
+pub mod reserved_names;
 pub mod roles;
 pub mod search;
+pub mod tlds;
 pub mod transfers;
+pub mod users;
 pub mod verification;
-pub mod zones;
 
-use crate::{ask::Ask, part::Bit};
+use crate::{components::Inline, request::RequestContext};
 
 /// A registrar by its clID, with a link for those who may open its page.
-fn registrar_link(ask: &Ask, handle: &str) -> Bit {
-    let own = ask.registrar().and_then(|id| registry::registrar::handle_of(&ask.view, id).ok());
-    if ask.is_staff() || own.as_deref() == Some(handle) {
-        Bit::link(format!("/registrars/{handle}"), handle)
+fn registrar_link(ctx: &RequestContext, handle: &str) -> Inline {
+    let own = ctx.registrar().and_then(|id| registry::registrar::handle_of(&ctx.view, id).ok());
+    if ctx.is_staff() || own.as_deref() == Some(handle) {
+        Inline::link(format!("/registrars/{handle}"), handle)
     } else {
-        Bit::Text(handle.to_owned())
+        Inline::Text(handle.to_owned())
     }
 }

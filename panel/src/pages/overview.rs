@@ -1,24 +1,24 @@
-//! The first page: what needs a person, then figures and charts.
+//! The home page: what needs attention, then statistics and charts.
 
 use super::{cluster, domains};
 use crate::{
-    ask::Ask,
-    expiries::{self, Weeks},
-    part::{
-        Act, Bit, Block, Cell, Chart, Column, Figure, Line, Note, Page, Part, Shape, Sheet, Table, Todo,
-        Tone, chart::Series,
+    components::{
+        Alert, Block, Button, Card, Cell, Chart, Column, Inline, Line, Page, Section, Severity, Shape, Stat,
+        Table, TodoItem, chart::Series,
     },
-    problem::Problem,
-    reply::Answer,
-    text::count,
+    error::PageError,
+    expiry_counts::{self, WeeklyCounts},
+    i18n::format_count,
+    request::RequestContext,
+    response::PageResult,
 };
 use registry::{
     Timestamp,
-    money::{Account, Currency},
-    person::Permission,
+    audit::{usage, usage::Usage},
+    auth::Permission,
+    billing::{Currency, LedgerAccount},
     registrar,
-    usage::{self, Usage},
-    view::{DomainFilter, objects},
+    view::{DomainFilter, lists},
 };
 
 const DAY_MS: i64 = 86_400_000;
@@ -29,89 +29,91 @@ const LISTED_MAX: usize = 5;
 /// Days in a chart.
 const DAYS: i64 = 30;
 
-pub async fn show(ask: Ask) -> Answer {
-    if ask.is_staff() { staff(&ask).await } else { portal(&ask).await }
+pub async fn show(ctx: RequestContext) -> PageResult {
+    if ctx.is_staff() { staff_overview(&ctx).await } else { registrar_overview(&ctx).await }
 }
 
-fn figure(ask: &Ask, id: &str, value: String) -> Figure {
-    Figure::new(ask.say(id), value, ask.say(&format!("{id}-text")))
+fn labelled_stat(ctx: &RequestContext, id: &str, value: String) -> Stat {
+    Stat::new(ctx.t(id), value, ctx.t(&format!("{id}-text")))
 }
 
-/// Everything that waits for the reader, next deadline first.
-fn waiting(ask: &Ask, mut tasks: Vec<(Timestamp, Todo)>) -> Sheet {
+/// Everything that waits for the user, next deadline first.
+fn tasks_card(ctx: &RequestContext, mut tasks: Vec<(Timestamp, TodoItem)>) -> Card {
     tasks.sort_by_key(|(at, _)| *at);
-    let sheet = Sheet::new("tasks", ask.say("waiting-for-you"));
+    let card = Card::new("tasks", ctx.t("waiting-for-you"));
     if tasks.is_empty() {
-        return sheet.part(Line::from(ask.say("waiting-none")));
+        return card.section(Line::from(ctx.t("waiting-none")));
     }
-    sheet
-        .hint(ask.say("most-urgent-first"))
-        .part(Part::Todo(tasks.into_iter().map(|(_, item)| item).collect()))
+    card.hint(ctx.t("most-urgent-first"))
+        .section(Section::Todo(tasks.into_iter().map(|(_, item)| item).collect()))
 }
 
-fn transfers(ask: &Ask) -> Result<Vec<(Timestamp, Todo)>, Problem> {
-    if !ask.may(Permission::DomainRead) {
+fn transfer_tasks(ctx: &RequestContext) -> Result<Vec<(Timestamp, TodoItem)>, PageError> {
+    if !ctx.has_permission(Permission::DomainRead) {
         return Ok(Vec::new());
     }
-    let own = ask.registrar();
-    let all = objects::transfers(&ask.view, own);
+    let own = ctx.registrar();
+    let all = lists::transfers(&ctx.view, own);
     let to_answer = all
         .filter(|item| !item.as_ref().is_ok_and(|(_, domain)| own.is_some_and(|own| domain.sponsor != own)));
     let to_answer = to_answer.take(LISTED_MAX).collect::<Result<Vec<_>, _>>()?;
     let task = |(name, domain): (registry::DomainName, registry::domain::Domain)| {
         let transfer = *domain.pending_transfer()?;
         let (readable, at) = (domains::unicode(&name), transfer.action);
-        let title = ask.tell("task-transfer", &[("name", readable.into())]);
+        let title = ctx.t_args("task-transfer", &[("name", readable.into())]);
         let id = if transfer.unanswered.is_approval() { "task-transfer-goes" } else { "task-transfer-stays" };
-        let title = Bit::link(domains::path(name.as_str()), title).into();
-        let when = ask.texts.distance(ask.at(), at).into();
-        Some((at, Todo { tone: Tone::Warn, shape: Shape::Triangle, title, text: ask.say(id), when }))
+        let title = Inline::link(domains::path(name.as_str()), title).into();
+        let when = ctx.texts.relative_time(ctx.state_time(), at).into();
+        Some((
+            at,
+            TodoItem { severity: Severity::Warn, shape: Shape::Triangle, title, text: ctx.t(id), when },
+        ))
     };
     Ok(to_answer.into_iter().filter_map(task).collect())
 }
 
-async fn staff(ask: &Ask) -> Answer {
-    let health = ask.site.cluster.health().await;
-    let mut tasks = transfers(ask)?;
-    if crate::routes::may_see(ask, "/approvals") {
-        for (number, waits) in super::approvals::waiting(ask)?.into_iter().take(LISTED_MAX) {
-            let title = ask.tell("task-approval", &[("what", waits.object.as_str().into())]);
-            let item = Todo {
-                tone: Tone::Warn,
+async fn staff_overview(ctx: &RequestContext) -> PageResult {
+    let health = ctx.panel.cluster.health().await;
+    let mut tasks = transfer_tasks(ctx)?;
+    if crate::routes::can_open(ctx, "/approvals") {
+        for (number, pending) in super::approvals::pending_groups(ctx)?.into_iter().take(LISTED_MAX) {
+            let title = ctx.t_args("task-approval", &[("what", pending.object.as_str().into())]);
+            let item = TodoItem {
+                severity: Severity::Warn,
                 shape: Shape::Half,
-                title: Bit::link(format!("/approvals/{number}"), title).into(),
-                text: ask.say("task-approval-text"),
-                when: ask.texts.distance(ask.at(), waits.until).into(),
+                title: Inline::link(format!("/approvals/{number}"), title).into(),
+                text: ctx.t("task-approval-text"),
+                when: ctx.texts.relative_time(ctx.state_time(), pending.until).into(),
             };
-            tasks.push((waits.until, item));
+            tasks.push((pending.until, item));
         }
     }
-    let now = ask.texts.minute(ask.site.state.now());
+    let now = ctx.texts.date_time(ctx.panel.backend.now());
     let mut page =
-        Page::new("overview", ask.say("menu-overview")).lede(now).lede(cluster::summary(ask, &health));
-    let mut figures = Vec::new();
-    let weeks = expiries(ask).await?;
-    if ask.may(Permission::DomainRead) {
-        figures.push(figure(ask, "names", domains::counted(ask, &DomainFilter::default())?));
-        figures.extend(weeks.map(|weeks| soon(ask, &weeks)));
+        Page::new("overview", ctx.t("menu-overview")).subtitle(now).subtitle(cluster::summary(ctx, &health));
+    let mut stats = Vec::new();
+    let weeks = weekly_expiries(ctx).await?;
+    if ctx.has_permission(Permission::DomainRead) {
+        stats.push(labelled_stat(ctx, "names", domains::count_label(ctx, &DomainFilter::default())?));
+        stats.extend(weeks.map(|weeks| expiring_soon(ctx, &weeks)));
     }
-    figures.push(figure(ask, "registrars", count(registrar::all(&ask.view)?.len() as u64)));
-    figures.push(figure(ask, "nodes", count(health.members.len() as u64)));
-    page = page.block(Block::Figures(figures));
-    let side = weeks.map(|weeks| expiry_chart(ask, &weeks));
-    page = beside(page, waiting(ask, tasks), side);
-    Ok(charts(ask, page)?.into())
+    stats.push(labelled_stat(ctx, "registrars", format_count(registrar::all(&ctx.view)?.len() as u64)));
+    stats.push(labelled_stat(ctx, "nodes", format_count(health.members.len() as u64)));
+    page = page.block(Block::Stats(stats));
+    let side = weeks.map(|weeks| expiry_chart(ctx, &weeks));
+    page = with_columns(page, tasks_card(ctx, tasks), side);
+    Ok(with_charts(ctx, page)?.into())
 }
 
-async fn expiries(ask: &Ask) -> Result<Option<Weeks>, Problem> {
-    if ask.may(Permission::DomainRead) { expiries::weeks(ask).await } else { Ok(None) }
+async fn weekly_expiries(ctx: &RequestContext) -> Result<Option<WeeklyCounts>, PageError> {
+    if ctx.has_permission(Permission::DomainRead) { expiry_counts::by_week(ctx).await } else { Ok(None) }
 }
 
-fn soon(ask: &Ask, weeks: &Weeks) -> Figure {
-    figure(ask, "expire-soon", count(weeks.iter().take(SOON_WEEKS).sum()))
+fn expiring_soon(ctx: &RequestContext, weeks: &WeeklyCounts) -> Stat {
+    labelled_stat(ctx, "expire-soon", format_count(weeks.iter().take(SOON_WEEKS).sum()))
 }
 
-fn beside(page: Page, tasks: Sheet, side: Option<Sheet>) -> Page {
+fn with_columns(page: Page, tasks: Card, side: Option<Card>) -> Page {
     match side {
         Some(side) => page.block(Block::Columns("aside", vec![tasks.into()], vec![side.into()])),
         None => page.block(tasks),
@@ -119,58 +121,53 @@ fn beside(page: Page, tasks: Sheet, side: Option<Sheet>) -> Page {
 }
 
 /// How many names expire in each of the next weeks.
-fn expiry_chart(ask: &Ask, weeks: &Weeks) -> Sheet {
-    let day = |week: usize| ask.texts.day(ask.at().plus_ms(week as i64 * 7 * DAY_MS));
+fn expiry_chart(ctx: &RequestContext, weeks: &WeeklyCounts) -> Card {
+    let day = |week: usize| ctx.texts.date(ctx.state_time().plus_ms(week as i64 * 7 * DAY_MS));
     let days: Vec<String> = (0..weeks.len()).map(day).collect();
     let short = |day: &String| day.rsplit_once(' ').map_or("", |(day, _)| day).to_owned();
     let lines: Vec<(String, u64)> = days.iter().map(short).zip(weeks.iter().copied()).collect();
-    let columns = vec![Column::key(ask.say("week-from")), Column::number(ask.say("names"))];
-    let rows = days.iter().zip(weeks).map(|(day, n)| vec![Cell::from(day.as_str()), count(*n).into()]);
-    let table = Table::new(ask.say("expiry-weeks"), columns).small().with(rows);
-    let label = ask.tell("expiry-weeks-label", &[("n", weeks.iter().sum::<u64>().into())]);
-    let chart = Chart::lines(label, &lines, (ask.say("show-numbers"), table));
-    Sheet::new("expiry", ask.say("expiry-weeks")).part(chart)
+    let columns = vec![Column::key(ctx.t("week-from")), Column::number(ctx.t("names"))];
+    let rows = days.iter().zip(weeks).map(|(day, n)| vec![Cell::from(day.as_str()), format_count(*n).into()]);
+    let table = Table::new(ctx.t("expiry-weeks"), columns).compact().with_rows(rows);
+    let label = ctx.t_args("expiry-weeks-label", &[("n", weeks.iter().sum::<u64>().into())]);
+    let chart = Chart::horizontal_bars(label, &lines, (ctx.t("show-numbers"), table));
+    Card::new("expiry", ctx.t("expiry-weeks")).section(chart)
 }
 
-/// A class of the style sheet, a text, whether its bars hang below the line, and the figure of a day.
-type Bars = (&'static str, &'static str, bool, fn(&Usage) -> u64);
+/// A CSS class, a text id, whether the bars point down, and the value of a day.
+type SeriesSpec = (&'static str, &'static str, bool, fn(&Usage) -> u64);
 
-/// Charts of the last days: names that came and went, and EPP commands.
-fn charts(ask: &Ask, page: Page) -> Result<Page, Problem> {
-    if !ask.may(Permission::DomainRead) {
+/// Charts of the last days: domains that were added and removed, and EPP commands.
+fn with_charts(ctx: &RequestContext, page: Page) -> Result<Page, PageError> {
+    if !ctx.has_permission(Permission::DomainRead) {
         return Ok(page);
     }
-    let today = usage::day_of(ask.at());
-    let days = usage::days(&ask.view, ask.registrar(), today, DAYS)?;
+    let today = usage::day_of(ctx.state_time());
+    let days = usage::days(&ctx.view, ctx.registrar(), today, DAYS)?;
     let names: Vec<String> =
-        (today - DAYS + 1..=today).map(|day| ask.texts.day(usage::beginning(day))).collect();
+        (today - DAYS + 1..=today).map(|day| ctx.texts.date(usage::day_start(day))).collect();
     let short: Vec<String> =
         names.iter().map(|name| name.rsplit_once(' ').map_or("", |(day, _)| day).to_owned()).collect();
-    let chart = |id: &'static str, columns: &[Bars]| {
+    let chart = |id: &'static str, columns: &[SeriesSpec]| {
         let series = columns.iter().map(|(class, name, below, of)| Series {
             class,
-            name: ask.say(name),
+            name: ctx.t(name),
             values: days.iter().map(of).collect(),
             below: *below,
         });
         let series: Vec<Series> = series.collect();
         let titles = series.iter().map(|one| Column::number(one.name.clone()));
-        let columns = [Column::key(ask.say("day"))].into_iter().chain(titles).collect();
+        let columns = [Column::key(ctx.t("day"))].into_iter().chain(titles).collect();
         let row = |(at, day): (usize, &String)| {
-            let figures = series.iter().map(|one| Cell::from(count(one.values[at])));
-            [Cell::from(day.as_str())].into_iter().chain(figures).collect::<Vec<_>>()
+            let stats = series.iter().map(|one| Cell::from(format_count(one.values[at])));
+            [Cell::from(day.as_str())].into_iter().chain(stats).collect::<Vec<_>>()
         };
-        let table = Table::new(ask.say(id), columns).small().with(names.iter().enumerate().map(row));
+        let table = Table::new(ctx.t(id), columns).compact().with_rows(names.iter().enumerate().map(row));
         let sum: u64 = series.iter().flat_map(|one| &one.values).sum();
-        let label = ask.tell(&format!("{id}-label"), &[("n", sum.into())]);
-        Sheet::new(id, ask.say(id)).part(Chart::bars(
-            label,
-            &short,
-            &series,
-            (ask.say("show-numbers"), table),
-        ))
+        let label = ctx.t_args(&format!("{id}-label"), &[("n", sum.into())]);
+        Card::new(id, ctx.t(id)).section(Chart::bars(label, &short, &series, (ctx.t("show-numbers"), table)))
     };
-    let came = chart(
+    let registrations = chart(
         "names-a-day",
         &[
             ("m1", "registered", false, |usage| usage.registered),
@@ -185,63 +182,64 @@ fn charts(ask: &Ask, page: Page) -> Result<Page, Problem> {
             ("mw", "were-refused", false, |usage| usage.refused),
         ],
     );
-    Ok(page.block(Block::Columns("even", vec![came.into()], vec![commands.into()])))
+    Ok(page.block(Block::Columns("even", vec![registrations.into()], vec![commands.into()])))
 }
 
-async fn portal(ask: &Ask) -> Answer {
-    let id = ask.registrar().ok_or(Problem::Forbidden)?;
-    let own = registrar::by_id(&ask.view, id)?.ok_or(Problem::Missing)?;
-    let mut tasks = transfers(ask)?;
-    let day = |at: Timestamp| ask.texts.distance(ask.at(), at).into();
+async fn registrar_overview(ctx: &RequestContext) -> PageResult {
+    let id = ctx.registrar().ok_or(PageError::Forbidden)?;
+    let own = registrar::by_id(&ctx.view, id)?.ok_or(PageError::NotFound)?;
+    let mut tasks = transfer_tasks(ctx)?;
+    let day = |at: Timestamp| ctx.texts.relative_time(ctx.state_time(), at).into();
     for until in own.certificates.iter().filter_map(|certificate| certificate.until) {
-        if until.0 - ask.at().0 < MONTH_MS && ask.may(Permission::RegistrarAccess) {
-            let title = Bit::link("/access", ask.say("task-certificate")).into();
-            let text = ask.say("task-certificate-text");
+        if until.0 - ctx.state_time().0 < MONTH_MS && ctx.has_permission(Permission::RegistrarAccess) {
+            let title = Inline::link("/access", ctx.t("task-certificate")).into();
+            let text = ctx.t("task-certificate-text");
             tasks.push((
                 until,
-                Todo { tone: Tone::Warn, shape: Shape::Triangle, title, text, when: day(until) },
+                TodoItem { severity: Severity::Warn, shape: Shape::Triangle, title, text, when: day(until) },
             ));
         }
     }
-    let messages = ask.site.kept.waiting(&ask.view, id)?.map_or(0, |waiting| waiting.count);
-    if messages > 0 && crate::routes::may_see(ask, "/messages") {
-        let title = ask.tell("task-messages", &[("n", messages.into())]);
-        let title = Bit::link("/messages", title).into();
-        let text = ask.say("task-messages-text");
-        let item = Todo { tone: Tone::Plain, shape: Shape::Ring, title, text, when: Line::default() };
+    let messages = ctx.panel.cache.poll_head(&ctx.view, id)?.map_or(0, |waiting| waiting.count);
+    if messages > 0 && crate::routes::can_open(ctx, "/messages") {
+        let title = ctx.t_args("task-messages", &[("n", messages.into())]);
+        let title = Inline::link("/messages", title).into();
+        let text = ctx.t("task-messages-text");
+        let item =
+            TodoItem { severity: Severity::Neutral, shape: Shape::Ring, title, text, when: Line::default() };
         tasks.push((Timestamp::LAST, item));
     }
     let mut page = Page::new("overview", own.profile.name.clone())
-        .lede(ask.texts.minute(ask.site.state.now()))
-        .lede(Line::from(ask.say("client-id")).and(Bit::Code(own.handle.clone())));
+        .subtitle(ctx.texts.date_time(ctx.panel.backend.now()))
+        .subtitle(Line::from(ctx.t("client-id")).and(Inline::Code(own.handle.clone())));
     if own.suspended.is_some() {
-        page = page.block(Note::new(Tone::Bad, ask.say("suspended-own")));
+        page = page.block(Alert::new(Severity::Error, ctx.t("suspended-own")));
     }
-    if crate::routes::may_see(ask, "/domains/new") {
-        page = page.act(Act::new("/domains/new", ask.say("register-names")).icon("plus").first());
+    if crate::routes::can_open(ctx, "/domains/new") {
+        page = page.button(Button::new("/domains/new", ctx.t("register-names")).icon("plus").primary());
     }
-    let mut figures = Vec::new();
-    if ask.may(Permission::DomainRead) {
+    let mut stats = Vec::new();
+    if ctx.has_permission(Permission::DomainRead) {
         let mine = DomainFilter { registrar: Some(own.handle.clone()), ..DomainFilter::default() };
-        figures.push(figure(ask, "names", domains::counted(ask, &mine)?));
+        stats.push(labelled_stat(ctx, "names", domains::count_label(ctx, &mine)?));
     }
-    let weeks = expiries(ask).await?;
-    figures.extend(weeks.map(|weeks| soon(ask, &weeks)));
-    figures.extend(funds(ask, id)?);
-    figures.push(figure(ask, "messages", count(messages)));
-    let side = weeks.map(|weeks| expiry_chart(ask, &weeks));
-    page = beside(page.block(Block::Figures(figures)), waiting(ask, tasks), side);
-    Ok(charts(ask, page)?.into())
+    let weeks = weekly_expiries(ctx).await?;
+    stats.extend(weeks.map(|weeks| expiring_soon(ctx, &weeks)));
+    stats.extend(funds_stats(ctx, id)?);
+    stats.push(labelled_stat(ctx, "messages", format_count(messages)));
+    let side = weeks.map(|weeks| expiry_chart(ctx, &weeks));
+    page = with_columns(page.block(Block::Stats(stats)), tasks_card(ctx, tasks), side);
+    Ok(with_charts(ctx, page)?.into())
 }
 
 /// What the registrar can still spend, in each currency.
-fn funds(ask: &Ask, registrar: u64) -> Result<Vec<Figure>, Problem> {
-    if !ask.may(Permission::AccountRead) {
+fn funds_stats(ctx: &RequestContext, registrar: u64) -> Result<Vec<Stat>, PageError> {
+    if !ctx.has_permission(Permission::AccountRead) {
         return Ok(Vec::new());
     }
-    let figure = |(currency, account): (Currency, Account)| {
-        let amount = super::account::amount(currency, account.available());
-        Figure { unit: currency.to_string(), ..Figure::new(ask.say("funds"), amount, ask.say("funds-text")) }
+    let stat = |(currency, account): (Currency, LedgerAccount)| {
+        let amount = super::account_statement::format_amount(currency, account.available());
+        Stat { unit: currency.to_string(), ..Stat::new(ctx.t("funds"), amount, ctx.t("funds-text")) }
     };
-    Ok(objects::accounts(&ask.view, registrar)?.into_iter().take(2).map(figure).collect())
+    Ok(lists::accounts(&ctx.view, registrar)?.into_iter().take(2).map(stat).collect())
 }

@@ -1,158 +1,173 @@
-//! What names cost in each zone: the prices that apply to the reader, now or later.
+//! The price list of each TLD: the prices that apply to the user, now or later.
 
 use super::domains::unicode;
 use crate::{
-    ask::Ask,
-    part::{Bit, Cell, Column, Line, Note, Page, Sheet, Table, Tone},
-    particulars::amounts,
-    plan,
-    problem::Problem,
-    reply::Answer,
-    text::grouped,
+    components::{Alert, Card, Cell, Column, Inline, Line, Page, Severity, Table},
+    effects::format_amounts,
+    error::PageError,
+    i18n::group_digits,
+    preview,
+    request::RequestContext,
+    response::PageResult,
 };
 use registry::{
     DomainName,
-    money::{Buyer, Currency, Discount, Price, PriceRow, Promotion, STANDARD, Whom},
+    billing::{Buyer, Currency, Discount, Price, PriceRow, PriceScope, Promotion, STANDARD},
     registrar,
     tld::{self, Policy},
 };
 
-pub async fn list(ask: Ask) -> Answer {
-    let mut page = Page::new("prices", ask.say("menu-prices")).lede(ask.say("prices-lede"));
+pub async fn list(ctx: RequestContext) -> PageResult {
+    let mut page = Page::new("prices", ctx.t("menu-prices")).subtitle(ctx.t("prices-lede"));
     let mut is_free = true;
-    for (name, tld) in tld::all(&ask.view)? {
-        if let Some(sheet) = sheet(&ask, &name, &tld.policy)? {
-            page = page.block(sheet);
+    for (name, tld) in tld::all(&ctx.view)? {
+        if let Some(card) = price_card(&ctx, &name, &tld.policy)? {
+            page = page.block(card);
             is_free = false;
         }
     }
     if is_free {
-        page = page.block(Note::new(Tone::Info, ask.say("prices-none")));
+        page = page.block(Alert::new(Severity::Info, ctx.t("prices-none")));
     }
     Ok(page.into())
 }
 
-/// The price list of a zone. `None`: the zone has no prices.
-pub fn sheet(ask: &Ask, zone: &DomainName, policy: &Policy) -> Result<Option<Sheet>, Problem> {
-    let buyer = match ask.registrar() {
+/// The price list of a TLD. `None`: the TLD has no prices.
+pub fn price_card(
+    ctx: &RequestContext,
+    tld_name: &DomainName,
+    policy: &Policy,
+) -> Result<Option<Card>, PageError> {
+    let buyer = match ctx.registrar() {
         None => None,
-        Some(id) => registrar::by_id(&ask.view, id)?
+        Some(id) => registrar::by_id(&ctx.view, id)?
             .map(|own| Buyer { handle: own.handle.clone(), group: own.billing.group }),
     };
-    let counts = |row: &&PriceRow| {
-        let is_past = row.until.is_some_and(|until| until <= ask.at());
-        !is_past && buyer.as_ref().is_none_or(|buyer| is_for(buyer, &row.whom))
+    let applies = |row: &&PriceRow| {
+        let is_past = row.until.is_some_and(|until| until <= ctx.state_time());
+        !is_past && buyer.as_ref().is_none_or(|buyer| applies_to(buyer, &row.whom))
     };
-    let rows: Vec<&PriceRow> = policy.price.iter().filter(counts).collect();
+    let rows: Vec<&PriceRow> = policy.price.iter().filter(applies).collect();
     if rows.is_empty() {
         return Ok(None);
     }
-    let number = |id: &str| Column::number(ask.say(id));
+    let number = |id: &str| Column::number(ctx.t(id));
     let columns = vec![
-        Column::key(ask.say("price-class")),
+        Column::key(ctx.t("price-class")),
         number("price-create"),
         number("price-renew"),
-        number("price-transfer").second(),
-        number("price-restore").second(),
-        Column::new(ask.say("price-when")).third(),
+        number("price-transfer").secondary(),
+        number("price-restore").secondary(),
+        Column::new(ctx.t("price-when")).tertiary(),
     ];
     let row = |row: &&PriceRow| {
-        let class = if *row.class == *STANDARD { ask.say("price-standard") } else { row.class.to_string() };
-        let phase = row.phase.as_ref().map(|phase| Bit::Tag(Tone::Plain, phase.to_string()));
-        let name = Line::from(Bit::Strong(class)).and(Bit::Mute(row.currency.to_string())).and(phase);
-        let cell =
-            |price: &Option<Price>| Cell::from(price.as_ref().map(|price| say(ask, row.currency, price)));
+        let class = if *row.class == *STANDARD { ctx.t("price-standard") } else { row.class.to_string() };
+        let phase = row.phase.as_ref().map(|phase| Inline::Tag(Severity::Neutral, phase.to_string()));
+        let name = Line::from(Inline::Strong(class)).and(Inline::Muted(row.currency.to_string())).and(phase);
+        let cell = |price: &Option<Price>| {
+            Cell::from(price.as_ref().map(|price| format_price(ctx, row.currency, price)))
+        };
         vec![
-            Cell::from(name.and(audience(ask, &row.whom))),
+            Cell::from(name.and(scope_label(ctx, &row.whom))),
             cell(&row.create),
             cell(&row.renew),
             cell(&row.transfer),
             cell(&row.restore),
-            when(ask, row).into(),
+            validity(ctx, row).into(),
         ]
     };
-    let title = format!(".{}", unicode(zone));
-    let table = Table::new(title.clone(), columns).with(rows.iter().map(row));
-    let mut sheet = Sheet::new(format!("prices-{zone}"), title).hint(ask.say("prices-hint"));
-    if crate::routes::may_see(ask, "/zones/{zone}/prices") {
-        let link = |form: &str, id| Bit::link(format!("{}/{form}", super::zones::path(zone)), ask.say(id));
-        sheet = sheet.foot(link("prices", "change-prices")).foot(link("promotion", "draft-add-promotion"));
+    let title = format!(".{}", unicode(tld_name));
+    let table = Table::new(title.clone(), columns).with_rows(rows.iter().map(row));
+    let mut card = Card::new(format!("prices-{tld_name}"), title).hint(ctx.t("prices-hint"));
+    if crate::routes::can_open(ctx, "/zones/{zone}/prices") {
+        let link =
+            |form: &str, id| Inline::link(format!("{}/{form}", super::tlds::path(tld_name)), ctx.t(id));
+        card = card.footer(link("prices", "change-prices")).footer(link("promotion", "draft-add-promotion"));
     }
-    let tables = [table].into_iter().chain(promotions(ask, policy, buyer.as_ref()));
-    Ok(Some(tables.fold(sheet, Sheet::part)))
+    let tables = [table].into_iter().chain(promotions_table(ctx, policy, buyer.as_ref()));
+    Ok(Some(tables.fold(card, Card::section)))
 }
 
 /// The promotions that are not over. A registrar sees only those that it can use.
-fn promotions(ask: &Ask, policy: &Policy, buyer: Option<&Buyer>) -> Option<Table> {
-    let is_open = |offer: &&Promotion| {
-        let includes = |buyer| offer.whom.is_empty() || offer.whom.iter().any(|whom| is_for(buyer, whom));
-        offer.until > ask.at() && buyer.is_none_or(includes)
+fn promotions_table(ctx: &RequestContext, policy: &Policy, buyer: Option<&Buyer>) -> Option<Table> {
+    let is_open = |promotion: &&Promotion| {
+        let includes =
+            |buyer| promotion.whom.is_empty() || promotion.whom.iter().any(|whom| applies_to(buyer, whom));
+        promotion.until > ctx.state_time() && buyer.is_none_or(includes)
     };
-    let row = |offer: &Promotion| {
-        let name = Line::from(Bit::Strong(offer.name.to_string()));
-        let visible = offer.whom.iter().filter(|whom| buyer.is_none_or(|buyer| is_for(buyer, whom)));
-        let name = visible.fold(name, |line, whom| line.and(audience(ask, whom)));
-        let years = [("years", i64::from(offer.years).into())];
-        let services = offer.on.iter().map(|on| ask.tell(&format!("service-{}", plan::service(*on)), &years));
-        let classes = offer.classes.iter().filter(|class| ***class != *STANDARD).map(ToString::to_string);
-        let days = [("from", ask.texts.day(offer.from).into()), ("until", ask.texts.day(offer.until).into())];
+    let row = |promotion: &Promotion| {
+        let name = Line::from(Inline::Strong(promotion.name.to_string()));
+        let visible = promotion.whom.iter().filter(|whom| buyer.is_none_or(|buyer| applies_to(buyer, whom)));
+        let name = visible.fold(name, |line, whom| line.and(scope_label(ctx, whom)));
+        let years = [("years", i64::from(promotion.years).into())];
+        let services = promotion
+            .on
+            .iter()
+            .map(|on| ctx.t_args(&format!("service-{}", preview::service_name(*on)), &years));
+        let classes = promotion.classes.iter().filter(|class| ***class != *STANDARD).map(ToString::to_string);
+        let days = [
+            ("from", ctx.texts.date(promotion.from).into()),
+            ("until", ctx.texts.date(promotion.until).into()),
+        ];
         let scope = services.chain(classes).collect::<Vec<_>>().join(", ");
         vec![
             Cell::from(name),
-            discount(ask, &offer.discount).into(),
+            format_discount(ctx, &promotion.discount).into(),
             scope.into(),
-            ask.tell("from-until", &days).into(),
+            ctx.t_args("from-until", &days).into(),
         ]
     };
     let rows: Vec<_> = policy.promotion.iter().filter(is_open).map(row).collect();
-    let mut columns = vec![Column::key(ask.say("promotion"))];
-    columns.extend(["price-of", "promotion-on", "price-when"].map(|id| Column::new(ask.say(id))));
-    (!rows.is_empty()).then(|| Table::new(ask.say("promotion"), columns).with(rows))
+    let mut columns = vec![Column::key(ctx.t("promotion"))];
+    columns.extend(["price-of", "promotion-on", "price-when"].map(|id| Column::new(ctx.t(id))));
+    (!rows.is_empty()).then(|| Table::new(ctx.t("promotion"), columns).with_rows(rows))
 }
 
-fn discount(ask: &Ask, discount: &Discount) -> String {
+fn format_discount(ctx: &RequestContext, discount: &Discount) -> String {
     match discount {
-        Discount::Percent(percent) => ask.tell("percent-off", &[("n", i64::from(*percent).into())]),
-        Discount::Price(prices) => amounts(prices),
+        Discount::Percent(percent) => ctx.t_args("percent-off", &[("n", i64::from(*percent).into())]),
+        Discount::Price(prices) => format_amounts(prices),
     }
 }
 
 /// Names who gets a price, unless everybody does.
-fn audience(ask: &Ask, whom: &Whom) -> Option<Bit> {
-    let (id, name) = match whom {
-        Whom::Everybody => return None,
-        Whom::Group(group) => ("price-group", group),
-        Whom::Registrar(handle) => ("price-registrar", handle),
+fn scope_label(ctx: &RequestContext, scope: &PriceScope) -> Option<Inline> {
+    let (id, name) = match scope {
+        PriceScope::Everybody => return None,
+        PriceScope::Group(group) => ("price-group", group),
+        PriceScope::Registrar(handle) => ("price-registrar", handle),
     };
-    Some(Bit::Mute(ask.tell(id, &[("name", (&**name).into())])))
+    Some(Inline::Muted(ctx.t_args(id, &[("name", (&**name).into())])))
 }
 
-fn is_for(buyer: &Buyer, whom: &Whom) -> bool {
-    match whom {
-        Whom::Everybody => true,
-        Whom::Group(group) => buyer.group.as_deref() == Some(group),
-        Whom::Registrar(handle) => buyer.handle.eq_ignore_ascii_case(handle),
+fn applies_to(buyer: &Buyer, scope: &PriceScope) -> bool {
+    match scope {
+        PriceScope::Everybody => true,
+        PriceScope::Group(group) => buyer.group.as_deref() == Some(group),
+        PriceScope::Registrar(handle) => buyer.handle.eq_ignore_ascii_case(handle),
     }
 }
 
-fn say(ask: &Ask, currency: Currency, price: &Price) -> String {
+fn format_price(ctx: &RequestContext, currency: Currency, price: &Price) -> String {
     match price {
-        Price::Year(units) => grouped(&currency.show(*units)),
+        Price::Year(units) => group_digits(&currency.format_amount(*units)),
         Price::Periods(periods) => {
             let one = |(years, units): &(u8, i64)| {
-                let args =
-                    [("years", i64::from(*years).into()), ("amount", grouped(&currency.show(*units)).into())];
-                ask.tell("price-period", &args)
+                let args = [
+                    ("years", i64::from(*years).into()),
+                    ("amount", group_digits(&currency.format_amount(*units)).into()),
+                ];
+                ctx.t_args("price-period", &args)
             };
             periods.iter().map(one).collect::<Vec<_>>().join(", ")
         }
-        Price::Standard => ask.say("price-as-standard"),
+        Price::Standard => ctx.t("price-as-standard"),
     }
 }
 
-fn when(ask: &Ask, row: &PriceRow) -> String {
-    let day = |id: &str, at| ask.tell(id, &[("date", ask.texts.day(at).into())]);
-    let from = row.from.filter(|from| *from > ask.at()).map(|from| day("from-day", from));
+fn validity(ctx: &RequestContext, row: &PriceRow) -> String {
+    let day = |id: &str, at| ctx.t_args(id, &[("date", ctx.texts.date(at).into())]);
+    let from = row.from.filter(|from| *from > ctx.state_time()).map(|from| day("from-day", from));
     let until = row.until.map(|until| day("until", until));
     from.into_iter().chain(until).collect::<Vec<_>>().join(", ")
 }

@@ -2,26 +2,28 @@
 
 use super::domains::{self, history_table};
 use crate::{
-    ask::Ask,
-    part::{
-        Act, Bit, Block, Cell, Column, Fact, Field, Figure, Form, Kind, Line, Note, Page, Part, Shape, Sheet,
-        Table, Tone,
+    components::{
+        Alert, Block, Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property,
+        Section, Severity, Shape, Stat, Table,
     },
-    plan::{self, Proposal},
-    problem::Problem,
-    reply::{Answer, Reply},
-    text::count,
+    error::PageError,
+    i18n::format_count,
+    preview::{self, Proposal},
+    request::RequestContext,
+    response::{PageResponse, PageResult},
 };
 use registry::{
-    Timestamp, Verb,
-    history::{ObjectKind, history},
-    password,
-    person::{self, Permission},
+    Command, Timestamp,
+    audit::history::{ObjectKind, history},
+    auth,
+    auth::Permission,
+    crypto::password,
+    registrar,
     registrar::{
-        self, Certificate, Profile, Registrar, RegistrarCreate, RegistrarResume, RegistrarSuspend,
+        AcceptedCertificate, Registrar, RegistrarCreate, RegistrarProfile, RegistrarResume, RegistrarSuspend,
         RegistrarUpdate, SESSIONS_DEFAULT,
     },
-    verification::RegistrarDistrust,
+    verification::RevokeAttestations,
     view::DomainFilter,
 };
 
@@ -29,346 +31,362 @@ pub fn path(handle: &str) -> String {
     format!("/registrars/{handle}")
 }
 
-fn state(ask: &Ask, registrar: &Registrar) -> Bit {
+fn status(ctx: &RequestContext, registrar: &Registrar) -> Inline {
     match registrar.suspended {
-        Some(_) => Bit::State(Tone::Bad, Shape::Square, ask.say("suspended")),
-        None => Bit::fine(ask.say("active")),
+        Some(_) => Inline::Status(Severity::Error, Shape::Square, ctx.t("suspended")),
+        None => Inline::ok(ctx.t("active")),
     }
 }
 
-pub async fn list(ask: Ask) -> Answer {
-    let mut all = registrar::all(&ask.view)?;
-    all.sort_by_cached_key(|(_, registrar)| registrar::fold(&registrar.handle));
+pub async fn list(ctx: RequestContext) -> PageResult {
+    let mut all = registrar::all(&ctx.view)?;
+    all.sort_by_cached_key(|(_, registrar)| registrar::fold_handle(&registrar.handle));
     let columns = vec![
-        Column::key(ask.say("registrar")),
-        Column::new(ask.say("client-id")),
-        Column::new(ask.say("state")),
-        Column::number(ask.say("messages")).second(),
-        Column::new(ask.say("with-us-since")).third(),
+        Column::key(ctx.t("registrar")),
+        Column::new(ctx.t("client-id")),
+        Column::new(ctx.t("state")),
+        Column::number(ctx.t("messages")).secondary(),
+        Column::new(ctx.t("with-us-since")).tertiary(),
     ];
     let row = |(id, registrar): &(u64, Registrar)| {
-        let waiting = ask.site.kept.waiting(&ask.view, *id)?.map_or(0, |waiting| waiting.count);
-        Ok::<_, Problem>(vec![
-            Cell::from(Bit::name(path(&registrar.handle), registrar.profile.name.as_str())),
-            Bit::Code(registrar.handle.clone()).into(),
-            state(&ask, registrar).into(),
-            count(waiting).into(),
-            ask.texts.day(registrar.created).into(),
+        let waiting = ctx.panel.cache.poll_head(&ctx.view, *id)?.map_or(0, |waiting| waiting.count);
+        Ok::<_, PageError>(vec![
+            Cell::from(Inline::object_link(path(&registrar.handle), registrar.profile.name.as_str())),
+            Inline::Code(registrar.handle.clone()).into(),
+            status(&ctx, registrar).into(),
+            format_count(waiting).into(),
+            ctx.texts.date(registrar.created).into(),
         ])
     };
     let rows = all.iter().map(row).collect::<Result<Vec<_>, _>>()?;
-    let title = ask.say("menu-registrars");
+    let title = ctx.t("menu-registrars");
     let mut page = Page::new("registrars", title.clone());
-    if crate::routes::may_see(&ask, "/registrars/new") {
-        page = page.act(Act::new("/registrars/new", ask.say("accredit")).icon("plus").first());
+    if crate::routes::can_open(&ctx, "/registrars/new") {
+        page = page.button(Button::new("/registrars/new", ctx.t("accredit")).icon("plus").primary());
     }
-    Ok(page.block(Sheet::plain().part(Table::new(title, columns).with(rows))).into())
+    Ok(page.block(Card::untitled().section(Table::new(title, columns).with_rows(rows))).into())
 }
 
-pub async fn show(ask: Ask) -> Answer {
-    let found = registrar::by_handle(&ask.view, ask.path.get("handle"))?;
-    let tenant = ask.tenant()?;
-    let (id, registrar) = found.filter(|(id, _)| tenant.covers(*id)).ok_or(Problem::Missing)?;
-    let texts = ask.texts;
-    let since = texts.tell("with-us-since-date", &[("date", texts.day(registrar.created).into())]);
+pub async fn show(ctx: RequestContext) -> PageResult {
+    let found = registrar::by_handle(&ctx.view, ctx.path.get("handle"))?;
+    let tenant = ctx.tenant()?;
+    let (id, registrar) = found.filter(|(id, _)| tenant.covers(*id)).ok_or(PageError::NotFound)?;
+    let texts = ctx.texts;
+    let since = texts.t_args("with-us-since-date", &[("date", texts.date(registrar.created).into())]);
     let mut page = Page::new("registrars", registrar.profile.name.clone())
-        .lede(state(&ask, &registrar))
-        .lede(Line::from(ask.say("client-id")).and(Bit::Code(registrar.handle.clone())))
-        .lede(since);
-    if ask.is_staff() {
-        page = page.below("/registrars", ask.say("menu-registrars"));
+        .subtitle(status(&ctx, &registrar))
+        .subtitle(Line::from(ctx.t("client-id")).and(Inline::Code(registrar.handle.clone())))
+        .subtitle(since);
+    if ctx.is_staff() {
+        page = page.breadcrumb("/registrars", ctx.t("menu-registrars"));
     }
-    if crate::routes::may_see(&ask, "/registrars/{handle}/update") {
+    if crate::routes::can_open(&ctx, "/registrars/{handle}/update") {
         let to = format!("{}/update", path(&registrar.handle));
-        page = page.act(Act::new(to, ask.say("change")).icon("gear"));
+        page = page.button(Button::new(to, ctx.t("change")).icon("gear"));
     }
-    if crate::routes::may_see(&ask, "/registrars/{handle}/account") {
+    if crate::routes::can_open(&ctx, "/registrars/{handle}/account") {
         let to = format!("{}/account", path(&registrar.handle));
-        page = page.act(Act::new(to, ask.say("menu-account")).icon("coins"));
+        page = page.button(Button::new(to, ctx.t("menu-account")).icon("coins"));
     }
     if let Some(suspension) = &registrar.suspended {
-        let since = texts.tell("suspended-since", &[("date", texts.minute(suspension.since).into())]);
-        let note = if ask.is_staff() { suspension.note.as_str() } else { "" };
-        page = page.block(Note::new(Tone::Bad, Line::from(Bit::Strong(since)).and(note)));
+        let since = texts.t_args("suspended-since", &[("date", texts.date_time(suspension.since).into())]);
+        let note = if ctx.is_staff() { suspension.note.as_str() } else { "" };
+        page = page.block(Alert::new(Severity::Error, Line::from(Inline::Strong(since)).and(note)));
     }
     let filter = DomainFilter { registrar: Some(registrar.handle.clone()), ..DomainFilter::default() };
-    let waiting = ask.site.kept.waiting(&ask.view, id)?.map_or(0, |waiting| waiting.count);
-    let sessions = texts.tell("sessions-max-text", &[("n", i64::from(registrar.sessions_max).into())]);
-    page = page.block(Block::Figures(vec![
-        Figure::new(ask.say("names"), domains::counted(&ask, &filter)?, ask.say("names-text")),
-        Figure::new(ask.say("messages"), count(waiting), ask.say("messages-text")),
-        Figure::new(ask.say("epp-sessions"), count(registrar.sessions_max.into()), sessions),
+    let waiting = ctx.panel.cache.poll_head(&ctx.view, id)?.map_or(0, |waiting| waiting.count);
+    let sessions = texts.t_args("sessions-max-text", &[("n", i64::from(registrar.sessions_max).into())]);
+    page = page.block(Block::Stats(vec![
+        Stat::new(ctx.t("names"), domains::count_label(&ctx, &filter)?, ctx.t("names-text")),
+        Stat::new(ctx.t("messages"), format_count(waiting), ctx.t("messages-text")),
+        Stat::new(ctx.t("epp-sessions"), format_count(registrar.sessions_max.into()), sessions),
     ]));
-    let past = history(&ask.view, ObjectKind::Registrar, &registrar.handle, None, 8)?;
-    let past = Sheet::new("history", ask.say("history")).part(history_table(&ask, &past.entries));
-    let left = vec![profile(&ask, &registrar.profile).into(), access(&ask, &registrar).into(), past.into()];
+    let history_page = history(&ctx.view, ObjectKind::Registrar, &registrar.handle, None, 8)?;
+    let history_page =
+        Card::new("history", ctx.t("history")).section(history_table(&ctx, &history_page.entries));
+    let left = vec![
+        profile_card(&ctx, &registrar.profile).into(),
+        access_card(&ctx, &registrar).into(),
+        history_page.into(),
+    ];
     let mut right = Vec::new();
-    if ask.may(Permission::PersonRead) {
-        let rows = person::of_tenant(&ask.view, Some(id))?;
-        let columns = vec![Column::key(ask.say("user-name")), Column::new(ask.say("role"))];
-        let row = |person: &person::Person| {
-            let role = super::roles::name(&ask, person.role)?;
-            let name = Bit::name(format!("/people/{}", person.name), person.name.as_str());
-            Ok::<_, Problem>(vec![Cell::from(name), role.into()])
+    if ctx.has_permission(Permission::UserRead) {
+        let rows = auth::users_of_tenant(&ctx.view, Some(id))?;
+        let columns = vec![Column::key(ctx.t("user-name")), Column::new(ctx.t("role"))];
+        let row = |user: &auth::User| {
+            let role = super::roles::label(&ctx, user.role)?;
+            let name = Inline::object_link(format!("/people/{}", user.name), user.name.as_str());
+            Ok::<_, PageError>(vec![Cell::from(name), role.into()])
         };
         let rows = rows.iter().map(row).collect::<Result<Vec<_>, _>>()?;
-        let table = Table::new(ask.say("menu-people"), columns).headless().with(rows);
-        right.push(Sheet::new("people", ask.say("menu-people")).part(table).into());
+        let table = Table::new(ctx.t("menu-people"), columns).headless().with_rows(rows);
+        right.push(Card::new("people", ctx.t("menu-people")).section(table).into());
     }
-    if super::verification::is_used(&ask) {
-        right.push(trust(&ask, &registrar).into());
+    if super::verification::is_enabled(&ctx) {
+        right.push(attestation_card(&ctx, &registrar).into());
     }
-    right.push(tolerance(&ask, &registrar).into());
-    right.extend(suspension(&ask, &registrar).map(Block::Sheet));
+    right.push(tolerance_card(&ctx, &registrar).into());
+    right.extend(suspension_card(&ctx, &registrar).map(Block::Card));
     Ok(page.block(Block::Columns("aside", left, right)).into())
 }
 
-fn profile(ask: &Ask, profile: &Profile) -> Sheet {
-    let fact =
-        |id: &str, value: &Option<String>| value.as_ref().map(|value| Fact::new(ask.say(id), value.as_str()));
+fn profile_card(ctx: &RequestContext, profile: &RegistrarProfile) -> Card {
+    let property = |id: &str, value: &Option<String>| {
+        value.as_ref().map(|value| Property::new(ctx.t(id), value.as_str()))
+    };
     let iana = profile.iana_id.map(|id| id.to_string());
     let address = profile.address.as_ref().map(|a| {
         let lines = a.street.iter().chain([&a.city]).chain(&a.postal_code).chain([&a.country]);
         lines.map(String::as_str).collect::<Vec<_>>().join(", ")
     });
     let all = [
-        fact("iana-id", &iana),
-        fact("website", &profile.url),
-        fact("address", &address),
-        fact("email", &profile.email),
-        fact("phone", &profile.phone),
-        fact("abuse-email", &profile.abuse_email),
-        fact("abuse-phone", &profile.abuse_phone),
+        property("iana-id", &iana),
+        property("website", &profile.url),
+        property("address", &address),
+        property("email", &profile.email),
+        property("phone", &profile.phone),
+        property("abuse-email", &profile.abuse_email),
+        property("abuse-phone", &profile.abuse_phone),
     ];
-    Sheet::new("profile", ask.say("profile")).part(Part::Facts(all.into_iter().flatten().collect()))
+    Card::new("profile", ctx.t("profile")).section(Section::Properties(all.into_iter().flatten().collect()))
 }
 
 /// The certificates and networks of a registrar.
-pub(super) fn access(ask: &Ask, registrar: &Registrar) -> Sheet {
-    let now = ask.at();
-    let columns = vec![Column::key(ask.say("certificate")), Column::new(ask.say("expires"))];
-    let row = |certificate: &Certificate| {
-        let fingerprint = registry::dnssec::hex(&certificate.fingerprint);
+pub(super) fn access_card(ctx: &RequestContext, registrar: &Registrar) -> Card {
+    let now = ctx.state_time();
+    let columns = vec![Column::key(ctx.t("certificate")), Column::new(ctx.t("expires"))];
+    let row = |certificate: &AcceptedCertificate| {
+        let fingerprint = registry::types::dnssec::hex(&certificate.fingerprint);
         let short = fingerprint.get(..16).unwrap_or_default().to_owned();
         let ends: Line = match certificate.until {
-            None => Bit::Mute(ask.say("not-known")).into(),
-            Some(until) if until.0 - now.0 < 30 * 86_400_000 => Bit::warning(ask.texts.day(until)).into(),
-            Some(until) => Bit::fine(ask.texts.day(until)).into(),
+            None => Inline::Muted(ctx.t("not-known")).into(),
+            Some(until) if until.0 - now.0 < 30 * 86_400_000 => Inline::warning(ctx.texts.date(until)).into(),
+            Some(until) => Inline::ok(ctx.texts.date(until)).into(),
         };
-        vec![Cell::from(Bit::Code(format!("{short}…"))), ends.into()]
+        vec![Cell::from(Inline::Code(format!("{short}…"))), ends.into()]
     };
-    let table = Table::new(ask.say("certificates"), columns).with(registrar.certificates.iter().map(row));
+    let table = Table::new(ctx.t("certificates"), columns).with_rows(registrar.certificates.iter().map(row));
     let networks: Line = match registrar.allow_from.is_empty() {
-        true => Bit::Mute(ask.say("from-anywhere")).into(),
-        false => Bit::Codes(registrar.allow_from.iter().map(ToString::to_string).collect()).into(),
+        true => Inline::Muted(ctx.t("from-anywhere")).into(),
+        false => Inline::Codes(registrar.allow_from.iter().map(ToString::to_string).collect()).into(),
     };
-    let mut sheet = Sheet::new("access", ask.say("menu-access"));
-    let is_elsewhere = !ask.here.starts_with("/access");
-    if is_elsewhere && ask.registrar().is_some() && ask.may(Permission::RegistrarAccess) {
-        sheet = sheet.end(Bit::link("/access", ask.say("change")));
+    let mut card = Card::new("access", ctx.t("menu-access"));
+    let is_elsewhere = !ctx.url.starts_with("/access");
+    if is_elsewhere && ctx.registrar().is_some() && ctx.has_permission(Permission::RegistrarAccess) {
+        card = card.header_end(Inline::link("/access", ctx.t("change")));
     }
-    sheet = match table.is_empty() {
-        true => sheet.part(Line::from(Bit::Mute(ask.say("no-certificates")))),
-        false => sheet.part(table),
+    card = match table.is_empty() {
+        true => card.section(Line::from(Inline::Muted(ctx.t("no-certificates")))),
+        false => card.section(table),
     };
-    sheet.part(Part::Facts(vec![Fact::new(ask.say("allowed-from"), networks)]))
+    card.section(Section::Properties(vec![Property::new(ctx.t("allowed-from"), networks)]))
 }
 
 /// The form that suspends a registrar, or ends the suspension.
-fn suspension(ask: &Ask, registrar: &Registrar) -> Option<Sheet> {
-    if !ask.is_staff() || !ask.may(Permission::RegistrarManage) {
+fn suspension_card(ctx: &RequestContext, registrar: &Registrar) -> Option<Card> {
+    if !ctx.is_staff() || !ctx.has_permission(Permission::RegistrarManage) {
         return None;
     }
-    let (word, stops) = if registrar.suspended.is_some() { ("resume", false) } else { ("suspend", true) };
+    let (word, destructive) =
+        if registrar.suspended.is_some() { ("resume", false) } else { ("suspend", true) };
     let form = Form {
         action: format!("{}/{word}", path(&registrar.handle)),
-        fields: vec![Field::new("reason", ask.say("reason"), "").required()],
-        button: ask.say(&format!("registrar-{word}")),
-        stops,
+        fields: vec![Field::new("reason", ctx.t("reason"), "").required()],
+        button: ctx.t(&format!("registrar-{word}")),
+        destructive,
         ..Form::default()
     };
-    let text = Line::from(ask.say(&format!("registrar-{word}-text")));
-    Some(Sheet::new("suspend", ask.say(&format!("registrar-{word}"))).part(text).part(Part::Form(form)))
+    let text = Line::from(ctx.t(&format!("registrar-{word}-text")));
+    Some(Card::new("suspend", ctx.t(&format!("registrar-{word}"))).section(text).section(Section::Form(form)))
 }
 
-/// Whether the registrar's proofs about holders count, with the forms that change this.
-fn trust(ask: &Ask, registrar: &Registrar) -> Sheet {
+/// Whether the registrar's attestations about registrants count, with the forms that change this.
+fn attestation_card(ctx: &RequestContext, registrar: &Registrar) -> Card {
     let form = |word: &'static str, mut fields: Vec<Field>| {
-        fields.push(Field::new("reason", ask.say("reason"), "").within(word).required());
+        fields.push(Field::new("reason", ctx.t("reason"), "").in_form(word).required());
         let (action, button) =
-            (format!("{}/{word}", path(&registrar.handle)), ask.say(&format!("registrar-{word}")));
-        Part::Form(Form { action, fields, button, stops: word == "distrust", ..Form::default() })
+            (format!("{}/{word}", path(&registrar.handle)), ctx.t(&format!("registrar-{word}")));
+        Section::Form(Form { action, fields, button, destructive: word == "distrust", ..Form::default() })
     };
     let (text, word) = if registrar.attests { ("attests-yes", "decline") } else { ("attests-no", "trust") };
-    let mut sheet = Sheet::new("proofs", ask.say("menu-verification")).part(Line::from(ask.say(text)));
-    if ask.is_staff() && ask.may(Permission::RegistrarManage) {
-        sheet = sheet.part(form(word, Vec::new()));
+    let mut card = Card::new("proofs", ctx.t("menu-verification")).section(Line::from(ctx.t(text)));
+    if ctx.is_staff() && ctx.has_permission(Permission::RegistrarManage) {
+        card = card.section(form(word, Vec::new()));
     }
-    if ask.is_staff() && ask.may(Permission::VerificationHold) {
-        let since = Field::new("since", ask.say("distrust-since"), "").kind(Kind::Input("date"));
-        sheet = sheet.part(form("distrust", vec![since.hint(ask.say("distrust-hint")).required()]));
+    if ctx.is_staff() && ctx.has_permission(Permission::VerificationHold) {
+        let since = Field::new("since", ctx.t("distrust-since"), "").kind(FieldKind::Input("date"));
+        card = card.section(form("distrust", vec![since.hint(ctx.t("distrust-hint")).required()]));
     }
-    sheet
+    card
 }
 
 /// Whether the registrar has status tolerance, with the form that changes this.
-fn tolerance(ask: &Ask, registrar: &Registrar) -> Sheet {
+fn tolerance_card(ctx: &RequestContext, registrar: &Registrar) -> Card {
     let (text, word) =
         if registrar.status_tolerance { ("tolerance-on", "strict") } else { ("tolerance-off", "tolerant") };
-    let sheet = Sheet::new("tolerance", ask.say("status-tolerance")).part(Line::from(ask.say(text)));
-    if !ask.is_staff() || !ask.may(Permission::RegistrarManage) {
-        return sheet;
+    let card = Card::new("tolerance", ctx.t("status-tolerance")).section(Line::from(ctx.t(text)));
+    if !ctx.is_staff() || !ctx.has_permission(Permission::RegistrarManage) {
+        return card;
     }
-    sheet.part(Part::Form(Form {
+    card.section(Section::Form(Form {
         action: format!("{}/{word}", path(&registrar.handle)),
-        fields: vec![Field::new("reason", ask.say("reason"), "").within(word).required()],
-        button: ask.say(&format!("registrar-{word}")),
+        fields: vec![Field::new("reason", ctx.t("reason"), "").in_form(word).required()],
+        button: ctx.t(&format!("registrar-{word}")),
         ..Form::default()
     }))
 }
 
-async fn change(ask: Ask, word: &str, verb: impl FnOnce(String) -> Verb) -> Answer {
-    let found = registrar::by_handle(&ask.view, ask.path.get("handle"))?;
-    let (_, registrar) = found.ok_or(Problem::Missing)?;
+async fn propose(ctx: RequestContext, word: &str, command: impl FnOnce(String) -> Command) -> PageResult {
+    let found = registrar::by_handle(&ctx.view, ctx.path.get("handle"))?;
+    let (_, registrar) = found.ok_or(PageError::NotFound)?;
     let title =
-        ask.tell(&format!("registrar-{word}-title"), &[("name", registrar.profile.name.as_str().into())]);
+        ctx.t_args(&format!("registrar-{word}-title"), &[("name", registrar.profile.name.as_str().into())]);
     let to = path(&registrar.handle);
     let proposal = Proposal {
-        verb: verb(registrar.handle),
-        reason: ask.form.get("reason").into(),
+        verb: command(registrar.handle),
+        reason: ctx.form.get("reason").into(),
         title: title.clone(),
-        button: ask.say(&format!("registrar-{word}")),
+        button: ctx.t(&format!("registrar-{word}")),
         stops: matches!(word, "suspend" | "distrust"),
         back: to.clone(),
         done: to.clone(),
     };
-    plan::or_form(&ask, proposal, |refusal| {
-        Page::new("registrars", title).block(plan::refused(&ask, refusal)).act(Act::new(to, ask.say("back")))
+    preview::show_or_form(&ctx, proposal, |refusal| {
+        Page::new("registrars", title)
+            .block(preview::refusal_alert(&ctx, refusal))
+            .button(Button::new(to, ctx.t("back")))
     })
     .await
 }
 
-pub async fn suspend(ask: Ask) -> Answer {
-    let note = ask.form.get("reason").to_owned();
-    change(ask, "suspend", |handle| Verb::RegistrarSuspend(RegistrarSuspend { handle, note })).await
+pub async fn suspend(ctx: RequestContext) -> PageResult {
+    let note = ctx.form.get("reason").to_owned();
+    propose(ctx, "suspend", |handle| Command::RegistrarSuspend(RegistrarSuspend { handle, note })).await
 }
 
-pub async fn resume(ask: Ask) -> Answer {
-    change(ask, "resume", |handle| Verb::RegistrarResume(RegistrarResume { handle })).await
+pub async fn resume(ctx: RequestContext) -> PageResult {
+    propose(ctx, "resume", |handle| Command::RegistrarResume(RegistrarResume { handle })).await
 }
 
-fn attests(handle: String, attests: bool) -> Verb {
-    Verb::RegistrarUpdate(Box::new(RegistrarUpdate {
+fn set_attests(handle: String, attests: bool) -> Command {
+    Command::RegistrarUpdate(Box::new(RegistrarUpdate {
         handle,
         attests: Some(attests),
         ..RegistrarUpdate::default()
     }))
 }
 
-pub async fn accept_proofs(ask: Ask) -> Answer {
-    change(ask, "trust", |handle| attests(handle, true)).await
+pub async fn accept_attestations(ctx: RequestContext) -> PageResult {
+    propose(ctx, "trust", |handle| set_attests(handle, true)).await
 }
 
-pub async fn decline_proofs(ask: Ask) -> Answer {
-    change(ask, "decline", |handle| attests(handle, false)).await
+pub async fn decline_attestations(ctx: RequestContext) -> PageResult {
+    propose(ctx, "decline", |handle| set_attests(handle, false)).await
 }
 
-fn set_tolerance(handle: String, is_on: bool) -> Verb {
+fn set_tolerance(handle: String, is_on: bool) -> Command {
     let update = RegistrarUpdate { handle, status_tolerance: Some(is_on), ..RegistrarUpdate::default() };
-    Verb::RegistrarUpdate(Box::new(update))
+    Command::RegistrarUpdate(Box::new(update))
 }
 
-pub async fn tolerant(ask: Ask) -> Answer {
-    change(ask, "tolerant", |handle| set_tolerance(handle, true)).await
+pub async fn enable_tolerance(ctx: RequestContext) -> PageResult {
+    propose(ctx, "tolerant", |handle| set_tolerance(handle, true)).await
 }
 
-pub async fn strict(ask: Ask) -> Answer {
-    change(ask, "strict", |handle| set_tolerance(handle, false)).await
+pub async fn disable_tolerance(ctx: RequestContext) -> PageResult {
+    propose(ctx, "strict", |handle| set_tolerance(handle, false)).await
 }
 
-pub async fn distrust(ask: Ask) -> Answer {
-    let Some(since) = Timestamp::parse(ask.form.get("since")) else {
+pub async fn revoke_attestations(ctx: RequestContext) -> PageResult {
+    let Some(since) = Timestamp::parse(ctx.form.get("since")) else {
         let (_, registrar) =
-            registrar::by_handle(&ask.view, ask.path.get("handle"))?.ok_or(Problem::Missing)?;
-        let page = Page::new("registrars", registrar.profile.name.clone()).block(trust(&ask, &registrar));
-        return Ok(Reply::mistake(page, ask.say("date-unreadable")));
+            registrar::by_handle(&ctx.view, ctx.path.get("handle"))?.ok_or(PageError::NotFound)?;
+        let page =
+            Page::new("registrars", registrar.profile.name.clone()).block(attestation_card(&ctx, &registrar));
+        return Ok(PageResponse::form_error(page, ctx.t("date-unreadable")));
     };
-    change(ask, "distrust", |handle| Verb::RegistrarDistrust(RegistrarDistrust { handle, since })).await
+    propose(ctx, "distrust", |handle| Command::RevokeAttestations(RevokeAttestations { handle, since })).await
 }
 
-fn new_page(ask: &Ask) -> Page {
-    let typed = |name: &'static str, id: &str| Field::new(name, ask.say(id), ask.form.get(name));
+fn new_page(ctx: &RequestContext) -> Page {
+    let input = |name: &'static str, id: &str| Field::new(name, ctx.t(id), ctx.form.get(name));
     let form = Form {
         action: "/registrars/new".into(),
         fields: vec![
-            typed("name", "full-name").required(),
-            typed("handle", "client-id").hint(ask.say("client-id-hint")).required(),
-            typed("iana", "iana-id"),
-            typed("url", "website"),
-            typed("email", "email").kind(Kind::Input("email")),
-            typed("abuse_email", "abuse-email").kind(Kind::Input("email")),
-            typed("abuse_phone", "abuse-phone").hint(ask.say("phone-hint")),
-            typed("password", "epp-password").hint(ask.say("epp-password-hint")).required(),
-            typed("reason", "reason").required(),
+            input("name", "full-name").required(),
+            input("handle", "client-id").hint(ctx.t("client-id-hint")).required(),
+            input("iana", "iana-id"),
+            input("url", "website"),
+            input("email", "email").kind(FieldKind::Input("email")),
+            input("abuse_email", "abuse-email").kind(FieldKind::Input("email")),
+            input("abuse_phone", "abuse-phone").hint(ctx.t("phone-hint")),
+            input("password", "epp-password").hint(ctx.t("epp-password-hint")).required(),
+            input("reason", "reason").required(),
         ],
-        button: ask.say("see-the-plan"),
-        hint: ask.say("nothing-changes-yet"),
-        back: Some(Act::new("/registrars", ask.say("back"))),
+        button: ctx.t("see-the-plan"),
+        hint: ctx.t("nothing-changes-yet"),
+        back: Some(Button::new("/registrars", ctx.t("back"))),
         ..Form::default()
     };
-    Page::new("registrars", ask.say("accredit"))
-        .below("/registrars", ask.say("menu-registrars"))
-        .block(plan::form_sheet(form))
+    Page::new("registrars", ctx.t("accredit"))
+        .breadcrumb("/registrars", ctx.t("menu-registrars"))
+        .block(preview::form_card(form))
 }
 
-pub async fn new(ask: Ask) -> Answer {
-    Ok(new_page(&ask).into())
+pub async fn new(ctx: RequestContext) -> PageResult {
+    Ok(new_page(&ctx).into())
 }
 
-pub async fn create(ask: Ask) -> Answer {
-    let (form, handle) = (&ask.form, ask.form.get("handle").to_owned());
-    let mut page = new_page(&ask);
-    let iana_id = match ask.number("iana", "iana-id") {
+pub async fn create(ctx: RequestContext) -> PageResult {
+    let (form, handle) = (&ctx.form, ctx.form.get("handle").to_owned());
+    let mut page = new_page(&ctx);
+    let iana_id = match ctx.number("iana", "iana-id") {
         Ok(number) => number,
-        Err(why) => return Ok(Reply::mistake(page, why)),
+        Err(error) => return Ok(PageResponse::form_error(page, error)),
     };
-    if let Err(why) = password::judge(form.get("password"), &handle) {
-        return Ok(Reply::mistake(page, why));
+    if let Err(error) = password::validate(form.get("password"), &handle) {
+        return Ok(PageResponse::form_error(page, error));
     }
-    let (site, repository) = (ask.site.clone(), ask.site.repository(&ask.view)?);
-    let (folded, secret) = (registrar::fold(&handle), form.get("password").to_owned());
+    let (panel, repository) = (ctx.panel.clone(), ctx.panel.repository(&ctx.view)?);
+    let (folded, secret) = (registrar::fold_handle(&handle), form.get("password").to_owned());
     let sealed = tokio::task::spawn_blocking(move || {
-        password::seal(&site.keys, &repository, &folded, (site.draw(), site.draw()), &secret)
+        password::seal(
+            &panel.keys,
+            &repository,
+            &folded,
+            (panel.random_bytes(), panel.random_bytes()),
+            &secret,
+        )
     });
-    let sealed = sealed.await.map_err(|why| Problem::Fault(why.to_string()))?;
-    let profile = Profile {
+    let sealed = sealed.await.map_err(|error| PageError::Internal(error.to_string()))?;
+    let profile = RegistrarProfile {
         name: form.get("name").into(),
         iana_id,
-        url: form.filled("url"),
-        email: form.filled("email"),
-        abuse_email: form.filled("abuse_email"),
-        abuse_phone: form.filled("abuse_phone"),
-        ..Profile::default()
+        url: form.non_empty("url"),
+        email: form.non_empty("email"),
+        abuse_email: form.non_empty("abuse_email"),
+        abuse_phone: form.non_empty("abuse_phone"),
+        ..RegistrarProfile::default()
     };
     let create = RegistrarCreate {
         handle: handle.clone(),
         profile,
-        password: sealed.map_err(|why| Problem::Fault(why.to_string()))?,
+        password: sealed.map_err(|error| PageError::Internal(error.to_string()))?,
         certificate: None,
         allow_from: Vec::new(),
         sessions_max: SESSIONS_DEFAULT,
     };
     let proposal = Proposal {
-        verb: Verb::RegistrarCreate(Box::new(create)),
+        verb: Command::RegistrarCreate(Box::new(create)),
         reason: form.get("reason").into(),
-        title: ask.tell("accredit-title", &[("name", form.get("name").into())]),
-        button: ask.say("accredit-button"),
+        title: ctx.t_args("accredit-title", &[("name", form.get("name").into())]),
+        button: ctx.t("accredit-button"),
         stops: false,
         back: "/registrars/new".into(),
         done: path(&handle),
     };
-    plan::or_form(&ask, proposal, |refusal| {
-        page.blocks.insert(0, plan::refused(&ask, refusal).into());
+    preview::show_or_form(&ctx, proposal, |refusal| {
+        page.blocks.insert(0, preview::refusal_alert(&ctx, refusal).into());
         page
     })
     .await

@@ -1,185 +1,198 @@
-//! Roles: which permissions each has. The registry can change the usual roles and make its own.
+//! Roles and their permissions. Staff can change the default roles and add their own.
 
 use super::domains::history_table;
 use crate::{
-    ask::Ask,
-    part::{Act, Bit, Block, Cell, Column, Field, Form, Kind, Line, Note, Page, Part, Sheet, Table, Tone},
-    plan::{self, Proposal},
-    problem::Problem,
-    reply::Answer,
+    components::{
+        Alert, Block, Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Section,
+        Severity, Table,
+    },
+    error::PageError,
+    preview::{self, Proposal},
+    request::RequestContext,
+    response::PageResult,
 };
 use registry::{
-    Verb,
-    history::{ObjectKind, history},
-    person::{self, Permission, Role, RoleChange},
+    Command,
+    audit::history::{ObjectKind, history},
+    auth,
+    auth::{Permission, Role, RoleChange},
 };
 
 fn path(name: &str) -> String {
     format!("/roles/{name}")
 }
 
-/// The name of a role in the reader's language; one of the registry's own has only one name.
-pub fn name(ask: &Ask, role: Role) -> Result<String, Problem> {
-    let word = person::role_name(&ask.view, role)?;
-    Ok(readable(ask, &word))
+/// The name of a role in the user's language. Custom roles have no translation.
+pub fn label(ctx: &RequestContext, role: Role) -> Result<String, PageError> {
+    let word = auth::role_name(&ctx.view, role)?;
+    Ok(translate(ctx, &word))
 }
 
-fn readable(ask: &Ask, word: &str) -> String {
-    ask.texts.find(&format!("role-{word}"), &[]).unwrap_or_else(|| word.to_owned())
+fn translate(ctx: &RequestContext, word: &str) -> String {
+    ctx.texts.find(&format!("role-{word}"), &[]).unwrap_or_else(|| word.to_owned())
 }
 
-/// The roles for a tenant's people. A role without permissions is not offered.
-pub fn choice(ask: &Ask, is_staff: bool) -> Result<Kind, Problem> {
+/// The roles for a tenant's users. A role without permissions is not offered.
+pub fn options(ctx: &RequestContext, is_staff: bool) -> Result<FieldKind, PageError> {
     let mut all = Vec::new();
-    for (word, role) in person::roles(&ask.view)? {
-        if role.is_staff() == is_staff && !person::permissions(&ask.view, role)?.is_empty() {
-            all.push((word.clone(), readable(ask, &word)));
+    for (word, role) in auth::roles(&ctx.view)? {
+        if role.is_staff() == is_staff && !auth::permissions(&ctx.view, role)?.is_empty() {
+            all.push((word.clone(), translate(ctx, &word)));
         }
     }
-    Ok(Kind::Choice(all))
+    Ok(FieldKind::Select(all))
 }
 
-pub fn permission(ask: &Ask, permission: Permission) -> String {
-    ask.say(&format!("may-{}", permission.word().replace('.', "-")))
+pub fn permission_label(ctx: &RequestContext, permission: Permission) -> String {
+    ctx.t(&format!("may-{}", permission.as_str().replace('.', "-")))
 }
 
-pub async fn list(ask: Ask) -> Answer {
+pub async fn list(ctx: RequestContext) -> PageResult {
     let columns = vec![
-        Column::key(ask.say("role")),
-        Column::new(ask.say("works-for")).second(),
-        Column::number(ask.say("permissions")),
-        Column::new(ask.say("state")).third(),
+        Column::key(ctx.t("role")),
+        Column::new(ctx.t("works-for")).secondary(),
+        Column::number(ctx.t("permissions")),
+        Column::new(ctx.t("state")).tertiary(),
     ];
     let row = |(word, role): &(String, Role)| {
-        let permissions = person::permissions(&ask.view, *role)?;
-        let is_usual = permissions == role.permissions();
+        let permissions = auth::permissions(&ctx.view, *role)?;
+        let is_default = permissions == role.permissions();
         let state =
-            if is_usual { Bit::Mute(ask.say("role-usual")) } else { Bit::Text(ask.say("role-changed")) };
-        Ok::<_, Problem>(vec![
-            Cell::from(Bit::name(path(word), readable(&ask, word))),
-            ask.say(if role.is_staff() { "registry" } else { "registrar" }).into(),
-            crate::text::count(permissions.len() as u64).into(),
+            if is_default { Inline::Muted(ctx.t("role-usual")) } else { Inline::Text(ctx.t("role-changed")) };
+        Ok::<_, PageError>(vec![
+            Cell::from(Inline::object_link(path(word), translate(&ctx, word))),
+            ctx.t(if role.is_staff() { "registry" } else { "registrar" }).into(),
+            crate::i18n::format_count(permissions.len() as u64).into(),
             state.into(),
         ])
     };
-    let rows = person::roles(&ask.view)?.iter().map(row).collect::<Result<Vec<_>, _>>()?;
-    let title = ask.say("roles");
+    let rows = auth::roles(&ctx.view)?.iter().map(row).collect::<Result<Vec<_>, _>>()?;
+    let title = ctx.t("roles");
     let mut page = Page::new("people", title.clone())
-        .below("/people", ask.say("menu-people"))
-        .lede(ask.say("roles-lede"));
-    if ask.may(Permission::PersonManage) {
-        page = page.act(Act::new("/roles/new", ask.say("role-new")).icon("plus").first());
+        .breadcrumb("/people", ctx.t("menu-people"))
+        .subtitle(ctx.t("roles-lede"));
+    if ctx.has_permission(Permission::UserManage) {
+        page = page.button(Button::new("/roles/new", ctx.t("role-new")).icon("plus").primary());
     }
-    Ok(page.block(Sheet::plain().part(Table::new(title, columns).with(rows))).into())
+    Ok(page.block(Card::untitled().section(Table::new(title, columns).with_rows(rows))).into())
 }
 
-fn tick(ask: &Ask, what: Permission, is_on: bool) -> Field {
-    let is_on = if ask.form.has("reason") { ask.form.has(what.word()) } else { is_on };
-    Field::new(what.word(), permission(ask, what), if is_on { "yes" } else { "" }).kind(Kind::Tick)
+fn checkbox(ctx: &RequestContext, permission: Permission, is_on: bool) -> Field {
+    let is_on = if ctx.form.has("reason") { ctx.form.has(permission.as_str()) } else { is_on };
+    Field::new(permission.as_str(), permission_label(ctx, permission), if is_on { "yes" } else { "" })
+        .kind(FieldKind::Checkbox)
 }
 
-fn form(ask: &Ask, role: Option<(&str, Role)>) -> Result<Form, Problem> {
-    let has = role.map(|(_, role)| person::permissions(&ask.view, role)).transpose()?.unwrap_or_default();
+fn form(ctx: &RequestContext, role: Option<(&str, Role)>) -> Result<Form, PageError> {
+    let has = role.map(|(_, role)| auth::permissions(&ctx.view, role)).transpose()?.unwrap_or_default();
     let mut fields = Vec::new();
     if role.is_none() {
-        let name =
-            Field::new("name", ask.say("role-name"), ask.form.get("name")).hint(ask.say("role-name-hint"));
-        let whom =
-            [("staff", "registry"), ("portal", "registrar")].map(|(key, id)| (key.to_owned(), ask.say(id)));
+        let name = Field::new("name", ctx.t("role-name"), ctx.form.get("name")).hint(ctx.t("role-name-hint"));
+        let audience =
+            [("staff", "registry"), ("portal", "registrar")].map(|(key, id)| (key.to_owned(), ctx.t(id)));
         fields.push(name.required());
         fields.push(
-            Field::new("whom", ask.say("works-for"), ask.form.get("whom")).kind(Kind::Choice(whom.into())),
+            Field::new("whom", ctx.t("works-for"), ctx.form.get("whom"))
+                .kind(FieldKind::Select(audience.into())),
         );
     }
-    let fits = |what: &&Permission| role.is_none_or(|(_, role)| role.is_staff()) || what.is_for_registrars();
-    fields.extend(Permission::ALL.iter().filter(fits).map(|what| tick(ask, *what, has.contains(what))));
-    fields.push(Field::new("reason", ask.say("reason"), ask.form.get("reason")).required());
+    let is_applicable = |permission: &&Permission| {
+        role.is_none_or(|(_, role)| role.is_staff()) || permission.is_for_registrars()
+    };
+    fields.extend(
+        Permission::ALL
+            .iter()
+            .filter(is_applicable)
+            .map(|permission| checkbox(ctx, *permission, has.contains(permission))),
+    );
+    fields.push(Field::new("reason", ctx.t("reason"), ctx.form.get("reason")).required());
     Ok(Form {
         action: role.map_or_else(|| "/roles/new".into(), |(name, _)| path(name)),
         fields,
-        button: ask.say("see-the-plan"),
-        hint: ask.say("role-hint"),
-        back: Some(Act::new("/roles", ask.say("back"))),
+        button: ctx.t("see-the-plan"),
+        hint: ctx.t("role-hint"),
+        back: Some(Button::new("/roles", ctx.t("back"))),
         ..Form::default()
     })
 }
 
-fn find(ask: &Ask) -> Result<(String, Role), Problem> {
-    let name = ask.path.get("name").to_owned();
-    let role = person::role_by_name(&ask.view, &name)?.ok_or(Problem::Missing)?;
+fn find(ctx: &RequestContext) -> Result<(String, Role), PageError> {
+    let name = ctx.path.get("name").to_owned();
+    let role = auth::role_by_name(&ctx.view, &name)?.ok_or(PageError::NotFound)?;
     Ok((name, role))
 }
 
-fn page(ask: &Ask, name: &str, role: Role) -> Result<Page, Problem> {
-    let mut page = Page::new("people", readable(ask, name))
-        .below("/people", ask.say("menu-people"))
-        .below("/roles", ask.say("roles"));
+fn page(ctx: &RequestContext, name: &str, role: Role) -> Result<Page, PageError> {
+    let mut page = Page::new("people", translate(ctx, name))
+        .breadcrumb("/people", ctx.t("menu-people"))
+        .breadcrumb("/roles", ctx.t("roles"));
     if role == Role::Administrator {
-        page = page.block(Note::new(Tone::Info, ask.say("role-all")));
+        page = page.block(Alert::new(Severity::Info, ctx.t("role-all")));
     }
-    if role == Role::Administrator || !ask.may(Permission::PersonManage) {
-        let has = person::permissions(&ask.view, role)?;
-        let lines = has.into_iter().map(|what| Line::from(permission(ask, what))).collect();
-        page = page.block(Sheet::new("may", ask.say("permissions")).part(Part::Words(lines)));
+    if role == Role::Administrator || !ctx.has_permission(Permission::UserManage) {
+        let has = auth::permissions(&ctx.view, role)?;
+        let lines = has.into_iter().map(|permission| Line::from(permission_label(ctx, permission))).collect();
+        page = page.block(Card::new("may", ctx.t("permissions")).section(Section::Paragraphs(lines)));
     } else {
-        let form = form(ask, Some((name, role)))?;
+        let form = form(ctx, Some((name, role)))?;
         page = page.block(
-            Sheet::new("may", ask.say("permissions")).part(Part::Form(Form { is_first: true, ..form })),
+            Card::new("may", ctx.t("permissions")).section(Section::Form(Form { is_primary: true, ..form })),
         );
     }
-    if person::changed_role(&ask.view, name)?.is_some() {
-        let past = history(&ask.view, ObjectKind::RoleSet, name, None, 10)?;
-        page = page.block(Sheet::new("history", ask.say("history")).part(history_table(ask, &past.entries)));
+    if auth::changed_role(&ctx.view, name)?.is_some() {
+        let history_page = history(&ctx.view, ObjectKind::RoleSet, name, None, 10)?;
+        page = page
+            .block(Card::new("history", ctx.t("history")).section(history_table(ctx, &history_page.entries)));
     }
     Ok(page)
 }
 
-pub async fn show(ask: Ask) -> Answer {
-    let (name, role) = find(&ask)?;
-    Ok(page(&ask, &name, role)?.into())
+pub async fn show(ctx: RequestContext) -> PageResult {
+    let (name, role) = find(&ctx)?;
+    Ok(page(&ctx, &name, role)?.into())
 }
 
-fn new_page(ask: &Ask) -> Result<Page, Problem> {
-    Ok(Page::new("people", ask.say("role-new"))
-        .below("/people", ask.say("menu-people"))
-        .below("/roles", ask.say("roles"))
-        .block(Block::Sheet(plan::form_sheet(form(ask, None)?))))
+fn new_page(ctx: &RequestContext) -> Result<Page, PageError> {
+    Ok(Page::new("people", ctx.t("role-new"))
+        .breadcrumb("/people", ctx.t("menu-people"))
+        .breadcrumb("/roles", ctx.t("roles"))
+        .block(Block::Card(preview::form_card(form(ctx, None)?))))
 }
 
-pub async fn new(ask: Ask) -> Answer {
-    Ok(new_page(&ask)?.into())
+pub async fn new(ctx: RequestContext) -> PageResult {
+    Ok(new_page(&ctx)?.into())
 }
 
-async fn propose(ask: &Ask, name: String, is_staff: bool, mut page: Page) -> Answer {
-    let chosen = Permission::ALL.iter().filter(|what| ask.form.has(what.word()));
+async fn propose(ctx: &RequestContext, name: String, is_staff: bool, mut page: Page) -> PageResult {
+    let chosen = Permission::ALL.iter().filter(|permission| ctx.form.has(permission.as_str()));
     let mut permissions: Vec<Permission> = chosen.copied().collect();
     permissions.sort_unstable();
-    let usual = name.parse::<Role>().ok().filter(|role| role.permissions() == permissions);
-    let permissions = usual.is_none().then(|| permissions.iter().map(ToString::to_string).collect());
+    let unchanged = name.parse::<Role>().ok().filter(|role| role.permissions() == permissions);
+    let permissions = unchanged.is_none().then(|| permissions.iter().map(ToString::to_string).collect());
     let proposal = Proposal {
-        verb: Verb::RoleChange(Box::new(RoleChange { name: name.clone(), is_staff, permissions })),
-        reason: ask.form.get("reason").into(),
-        title: ask.tell("role-title", &[("name", readable(ask, &name).into())]),
-        button: ask.say("save"),
+        verb: Command::RoleChange(Box::new(RoleChange { name: name.clone(), is_staff, permissions })),
+        reason: ctx.form.get("reason").into(),
+        title: ctx.t_args("role-title", &[("name", translate(ctx, &name).into())]),
+        button: ctx.t("save"),
         stops: false,
         back: path(&name),
         done: path(&name),
     };
-    plan::or_form(ask, proposal, |refusal| {
-        page.blocks.insert(0, plan::refused(ask, refusal).into());
+    preview::show_or_form(ctx, proposal, |refusal| {
+        page.blocks.insert(0, preview::refusal_alert(ctx, refusal).into());
         page
     })
     .await
 }
 
-pub async fn change(ask: Ask) -> Answer {
-    let (name, role) = find(&ask)?;
-    let page = page(&ask, &name, role)?;
-    propose(&ask, name, role.is_staff(), page).await
+pub async fn change(ctx: RequestContext) -> PageResult {
+    let (name, role) = find(&ctx)?;
+    let page = page(&ctx, &name, role)?;
+    propose(&ctx, name, role.is_staff(), page).await
 }
 
-pub async fn add(ask: Ask) -> Answer {
-    let (name, is_staff) = (ask.form.get("name").to_owned(), ask.form.get("whom") != "portal");
-    let page = new_page(&ask)?;
-    propose(&ask, name, is_staff, page).await
+pub async fn add(ctx: RequestContext) -> PageResult {
+    let (name, is_staff) = (ctx.form.get("name").to_owned(), ctx.form.get("whom") != "portal");
+    let page = new_page(&ctx)?;
+    propose(&ctx, name, is_staff, page).await
 }

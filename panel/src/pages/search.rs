@@ -1,177 +1,186 @@
-//! One search for everything: names, contacts, hosts, registrars, people, invoices, approvals, drafts, addresses and
+//! One search for everything: names, contacts, hosts, registrars, users, invoices, approvals, drafts, addresses and
 //! transactions. A single hit opens at once.
 
 use super::{approvals, domains, invoices};
 use crate::{
-    ask::Ask,
-    part::{Bit, Line, Note, Page, Part, Sheet, Tone},
-    problem::Problem,
-    reply::{Answer, Reply},
-    server::escaped,
+    components::{Alert, Card, Inline, Line, Page, Section, Severity},
+    error::PageError,
+    request::RequestContext,
+    response::{PageResponse, PageResult},
+    server::percent_encode,
 };
-use activity::Query;
+use activity::CommandQuery;
 use registry::{
-    SvTrid, approval, contact, host,
-    money::{self, Number},
-    person::{self, Permission},
-    registrar, tld,
-    view::{self, DomainFilter, objects},
+    SvTrid, auth,
+    auth::{Permission, approval},
+    billing,
+    billing::InvoiceNumber,
+    contact, host, registrar, tld, view,
+    view::{DomainFilter, lists},
 };
 use std::net::IpAddr;
 
 /// The most hits of one kind.
-const HITS: usize = 10;
+const HITS_MAX: usize = 10;
 /// Approvals among which the search looks, newest first.
-const APPROVALS: usize = 500;
+const APPROVALS_SCANNED: usize = 500;
 
-pub async fn find(ask: Ask) -> Answer {
-    let text = ask.query.get("q").to_owned();
-    if text.parse::<SvTrid>().is_ok() && ask.may(Permission::EppRead) {
-        return Ok(Reply::To(format!("/epp?q={}", escaped(&text))));
+pub async fn show(ctx: RequestContext) -> PageResult {
+    let text = ctx.query.get("q").to_owned();
+    if text.parse::<SvTrid>().is_ok() && ctx.has_permission(Permission::EppRead) {
+        return Ok(PageResponse::Redirect(format!("/epp?q={}", percent_encode(&text))));
     }
-    if let Some(to) = exact(&ask, &text)? {
-        return Ok(Reply::To(to));
+    if let Some(to) = find_exact(&ctx, &text)? {
+        return Ok(PageResponse::Redirect(to));
     }
-    let (links, only) = similar(&ask, &text)?;
+    let (links, only) = find_by_prefix(&ctx, &text)?;
     if let Some(to) = only {
-        return Ok(Reply::To(to));
+        return Ok(PageResponse::Redirect(to));
     }
     if links.is_empty()
-        && let Some(to) = command(&ask, &text).await
+        && let Some(to) = find_by_cltrid(&ctx, &text).await
     {
-        return Ok(Reply::To(to));
+        return Ok(PageResponse::Redirect(to));
     }
-    let mut page = Page::new("search", ask.tell("search-title", &[("text", text.as_str().into())]));
+    let mut page = Page::new("search", ctx.t_args("search-title", &[("text", text.as_str().into())]));
     if links.is_empty() {
-        page = page.block(Note::new(Tone::Info, ask.say("search-nothing")));
-        if crate::routes::may_see(&ask, "/domains/new") {
-            let to = format!("/domains/new?names={}", escaped(&text));
-            page = page.block(Note::new(Tone::Info, Bit::link(to, ask.say("search-register"))));
+        page = page.block(Alert::new(Severity::Info, ctx.t("search-nothing")));
+        if crate::routes::can_open(&ctx, "/domains/new") {
+            let to = format!("/domains/new?names={}", percent_encode(&text));
+            page = page.block(Alert::new(Severity::Info, Inline::link(to, ctx.t("search-register"))));
         }
     } else {
-        page = page.block(Sheet::new("hits", ask.say("search-hits")).part(Part::Words(links)));
+        page = page.block(Card::new("hits", ctx.t("search-hits")).section(Section::Paragraphs(links)));
     }
     Ok(page.into())
 }
 
 /// The EPP command to which a client gave this identifier.
-async fn command(ask: &Ask, text: &str) -> Option<String> {
-    if text.contains(char::is_whitespace) || text.is_empty() || !ask.may(Permission::EppRead) {
+async fn find_by_cltrid(ctx: &RequestContext, text: &str) -> Option<String> {
+    if text.contains(char::is_whitespace) || text.is_empty() || !ctx.has_permission(Permission::EppRead) {
         return None;
     }
-    let asked =
-        Query { registrar: ask.registrar(), words: vec![text.to_owned()], most: 1, ..Query::default() };
-    let (found, _) = ask.site.cluster.activity(asked).await;
+    let query = CommandQuery {
+        registrar: ctx.registrar(),
+        words: vec![text.to_owned()],
+        most: 1,
+        ..CommandQuery::default()
+    };
+    let (found, _) = ctx.panel.cluster.command_log(query).await;
     let record = found.records.into_iter().find(|record| record.cltrid == text)?;
-    Some(format!("/epp?only=all&q={}&id={}", escaped(text), escaped(&record.svtrid)))
+    Some(format!("/epp?only=all&q={}&id={}", percent_encode(text), percent_encode(&record.svtrid)))
 }
 
 /// The page of the object with exactly this name.
-fn exact(ask: &Ask, text: &str) -> Result<Option<String>, Problem> {
-    let tenant = ask.tenant()?;
-    if ask.may(Permission::DomainRead)
-        && let Ok(name) = view::name(text)
+fn find_exact(ctx: &RequestContext, text: &str) -> Result<Option<String>, PageError> {
+    let tenant = ctx.tenant()?;
+    if ctx.has_permission(Permission::DomainRead)
+        && let Ok(name) = view::parse_name(text)
     {
-        let domain = registry::domain::settled(&ask.view, &name)?;
+        let domain = registry::domain::find_effective(&ctx.view, &name)?;
         if domain.is_some_and(|domain| tenant.covers(domain.sponsor)) {
             return Ok(Some(domains::path(name.as_str())));
         }
-        if let Some((_, host)) = host::info::settled(&ask.view, &name)?
+        if let Some((_, host)) = host::info::find_effective(&ctx.view, &name)?
             && tenant.covers(host.sponsor)
         {
             return Ok(Some(format!("/hosts/{}", host.name)));
         }
     }
-    if ask.may(Permission::ContactRead)
-        && let Some((_, contact)) = contact::settled(&ask.view, text)?
+    if ctx.has_permission(Permission::ContactRead)
+        && let Some((_, contact)) = contact::find_effective(&ctx.view, text)?
         && tenant.covers(contact.sponsor)
     {
         return Ok(Some(format!("/contacts/{}", contact.handle)));
     }
-    if ask.may(Permission::RegistrarRead)
-        && let Some((id, registrar)) = registrar::by_handle(&ask.view, text)?
+    if ctx.has_permission(Permission::RegistrarRead)
+        && let Some((id, registrar)) = registrar::by_handle(&ctx.view, text)?
         && tenant.covers(id)
     {
         return Ok(Some(format!("/registrars/{}", registrar.handle)));
     }
-    if ask.may(Permission::AccountRead)
-        && let Some(number) = Number::parse(text)
-        && money::invoice(&ask.view, number)?.is_some_and(|invoice| tenant.covers(invoice.registrar))
+    if ctx.has_permission(Permission::AccountRead)
+        && let Some(number) = InvoiceNumber::parse(text)
+        && billing::invoice(&ctx.view, number)?.is_some_and(|invoice| tenant.covers(invoice.registrar))
     {
         return Ok(Some(invoices::path(number)));
     }
-    if ask.may(Permission::PersonRead)
-        && let Some(person) = person::by_name(&ask.view, text)?
-        && (ask.is_staff() || person.registrar == ask.registrar())
+    if ctx.has_permission(Permission::UserRead)
+        && let Some(user) = auth::user_by_name(&ctx.view, text)?
+        && (ctx.is_staff() || user.registrar == ctx.registrar())
     {
-        return Ok(Some(format!("/people/{}", person.name)));
+        return Ok(Some(format!("/people/{}", user.name)));
     }
     Ok(None)
 }
 
-/// What the registry's people work on: approvals, drafts, and registrars by their network.
-fn at_work(ask: &Ask, text: &str) -> Result<Vec<(String, String, &'static str)>, Problem> {
+/// What staff work on: approvals, drafts, and registrars by their network.
+fn find_staff_items(
+    ctx: &RequestContext,
+    text: &str,
+) -> Result<Vec<(String, String, &'static str)>, PageError> {
     let mut found = Vec::new();
     let text = text.to_lowercase();
-    if text.is_empty() || !ask.is_staff() {
+    if text.is_empty() || !ctx.is_staff() {
         return Ok(found);
     }
     let has = |words: &str| words.to_lowercase().contains(&text);
-    if crate::routes::may_see(ask, "/approvals") {
-        let all = approval::newest(&ask.view, None, APPROVALS)?;
+    if crate::routes::can_open(ctx, "/approvals") {
+        let all = approval::newest(&ctx.view, None, APPROVALS_SCANNED)?;
         let all = all.iter().filter(|(number, a)| has(&a.object) || number.to_string() == text);
         found.extend(
-            all.take(HITS)
-                .map(|(number, a)| (format!("/approvals/{number}"), approvals::title(ask, a), "approval")),
+            all.take(HITS_MAX)
+                .map(|(number, a)| (format!("/approvals/{number}"), approvals::title(ctx, a), "approval")),
         );
     }
-    if crate::routes::may_see(ask, "/drafts") {
-        let all = tld::drafts(&ask.view)?.into_iter().filter(|(_, draft)| has(&draft.title));
+    if crate::routes::can_open(ctx, "/drafts") {
+        let all = tld::drafts(&ctx.view)?.into_iter().filter(|(_, draft)| has(&draft.title));
         found.extend(
-            all.take(HITS).map(|(number, draft)| (format!("/drafts/{number}"), draft.title, "draft")),
+            all.take(HITS_MAX).map(|(number, draft)| (format!("/drafts/{number}"), draft.title, "draft")),
         );
     }
-    if ask.may(Permission::RegistrarRead)
+    if ctx.has_permission(Permission::RegistrarRead)
         && let Ok(address) = text.parse::<IpAddr>()
     {
-        let comes =
+        let allows_address =
             |registrar: &registrar::Registrar| registrar.allow_from.iter().any(|net| net.contains(&address));
-        let all = registrar::all(&ask.view)?.into_iter().filter(|(_, registrar)| comes(registrar));
+        let all = registrar::all(&ctx.view)?.into_iter().filter(|(_, registrar)| allows_address(registrar));
         found.extend(
-            all.take(HITS).map(|(_, r)| (format!("/registrars/{}", r.handle), r.profile.name, "registrar")),
+            all.take(HITS_MAX)
+                .map(|(_, r)| (format!("/registrars/{}", r.handle), r.profile.name, "registrar")),
         );
     }
     Ok(found)
 }
 
 /// Objects whose names begin with the text. If there is only one, also its page.
-fn similar(ask: &Ask, text: &str) -> Result<(Vec<Line>, Option<String>), Problem> {
+fn find_by_prefix(ctx: &RequestContext, text: &str) -> Result<(Vec<Line>, Option<String>), PageError> {
     let mut found = Vec::new();
-    let own = ask.registrar();
-    if ask.may(Permission::DomainRead) && !text.is_empty() {
-        let sponsor = own.map(|id| registrar::handle_of(&ask.view, id)).transpose()?;
-        let filter = DomainFilter { registrar: sponsor, ..domains::filter(text, ask.at()) };
-        if let Ok(page) = view::domains(&ask.view, &ask.site.kept, &filter, None, HITS) {
+    let own = ctx.registrar();
+    if ctx.has_permission(Permission::DomainRead) && !text.is_empty() {
+        let sponsor = own.map(|id| registrar::handle_of(&ctx.view, id)).transpose()?;
+        let filter = DomainFilter { registrar: sponsor, ..domains::filter(text, ctx.state_time()) };
+        if let Ok(page) = view::domains(&ctx.view, &ctx.panel.cache, &filter, None, HITS_MAX) {
             found.extend(
                 page.domains
                     .iter()
                     .map(|item| (domains::path(item.name.as_str()), domains::unicode(&item.name), "domain")),
             );
         }
-        let hosts = objects::hosts(&ask.view, own, text, None, HITS)?;
+        let hosts = lists::hosts(&ctx.view, own, text, None, HITS_MAX)?;
         found.extend(
             hosts.items.iter().map(|host| (format!("/hosts/{}", host.name), host.name.to_string(), "host")),
         );
     }
-    if ask.may(Permission::ContactRead) && !text.is_empty() {
-        let contacts = objects::contacts(&ask.view, own, text, None, HITS)?;
+    if ctx.has_permission(Permission::ContactRead) && !text.is_empty() {
+        let contacts = lists::contacts(&ctx.view, own, text, None, HITS_MAX)?;
         let contacts = contacts.items.into_iter();
         found.extend(contacts.map(|one| (format!("/contacts/{}", one.handle), one.handle, "contact")));
     }
-    found.extend(at_work(ask, text)?);
+    found.extend(find_staff_items(ctx, text)?);
     let only = (found.len() == 1).then(|| found[0].0.clone());
     let line = |(to, name, kind): (String, String, &str)| {
-        Line::from(Bit::name(to, name)).and(Bit::Mute(ask.say(&format!("kind-{kind}"))))
+        Line::from(Inline::object_link(to, name)).and(Inline::Muted(ctx.t(&format!("kind-{kind}"))))
     };
     Ok((found.into_iter().map(line).collect(), only))
 }

@@ -2,118 +2,126 @@
 
 use super::{domains, registrar_link};
 use crate::{
-    ask::Ask,
-    part::{Bit, Block, Cell, Column, Field, Form, Line, Page, Part, Sheet, Table},
-    plan::{self, Proposal},
-    problem::Problem,
-    refuse,
-    reply::{Answer, Reply},
+    components::{Block, Card, Cell, Column, Field, Form, Inline, Line, Page, Section, Table},
+    error::PageError,
+    error_text,
+    preview::{self, Proposal},
+    request::RequestContext,
+    response::{PageResponse, PageResult},
 };
 use registry::{
-    DomainName, Refusal, Verb,
-    authinfo::{self, AuthProof},
-    domain::{Domain, DomainTransfer, TransferOp, settled},
-    person::Permission,
+    Command, DomainName, Refusal,
+    auth::Permission,
+    domain::{Domain, DomainTransfer, TransferOp, find_effective},
     registrar,
-    view::{self, objects},
+    types::{authinfo, authinfo::AuthProof},
+    view,
+    view::lists,
 };
 
 const ROWS: usize = 100;
 
-pub async fn list(ask: Ask) -> Answer {
-    Ok(page(&ask, None)?.into())
+pub async fn list(ctx: RequestContext) -> PageResult {
+    Ok(page(&ctx, None)?.into())
 }
 
-fn page(ask: &Ask, refusal: Option<&Refusal>) -> Result<Page, Problem> {
-    let all = objects::transfers(&ask.view, ask.registrar()).take(ROWS).collect::<Result<Vec<_>, _>>()?;
+fn page(ctx: &RequestContext, refusal: Option<&Refusal>) -> Result<Page, PageError> {
+    let all = lists::transfers(&ctx.view, ctx.registrar()).take(ROWS).collect::<Result<Vec<_>, _>>()?;
     let columns = vec![
-        Column::key(ask.say("name")),
-        Column::new(ask.say("from")).second(),
-        Column::new(ask.say("to")),
-        Column::new(ask.say("answer-until")),
+        Column::key(ctx.t("name")),
+        Column::new(ctx.t("from")).secondary(),
+        Column::new(ctx.t("to")),
+        Column::new(ctx.t("answer-until")),
     ];
     let row = |(name, domain): &(DomainName, Domain)| {
         let Some(transfer) = domain.pending_transfer() else { return Ok(Vec::new()) };
-        let handle = |id| registrar::handle_of(&ask.view, id);
+        let handle = |id| registrar::handle_of(&ctx.view, id);
         let readable = domains::unicode(name);
         // the gaining registrar can't open the name's page yet
-        let may_open = ask.tenant()?.covers(domain.sponsor);
-        let name =
-            if may_open { Bit::name(domains::path(name.as_str()), readable) } else { Bit::Strong(readable) };
-        Ok::<_, Problem>(vec![
+        let may_open = ctx.tenant()?.covers(domain.sponsor);
+        let name = if may_open {
+            Inline::object_link(domains::path(name.as_str()), readable)
+        } else {
+            Inline::Strong(readable)
+        };
+        Ok::<_, PageError>(vec![
             Cell::from(name),
-            registrar_link(ask, &handle(transfer.losing)?).into(),
-            registrar_link(ask, &handle(transfer.gaining)?).into(),
-            Line::from(ask.texts.minute(transfer.action))
-                .and(Bit::Mute(ask.texts.distance(ask.at(), transfer.action)))
+            registrar_link(ctx, &handle(transfer.losing)?).into(),
+            registrar_link(ctx, &handle(transfer.gaining)?).into(),
+            Line::from(ctx.texts.date_time(transfer.action))
+                .and(Inline::Muted(ctx.texts.relative_time(ctx.state_time(), transfer.action)))
                 .into(),
         ])
     };
     let rows = all.iter().map(row).collect::<Result<Vec<_>, _>>()?;
-    let mut sheet = Sheet::new("waiting", ask.say("transfers-waiting")).hint(ask.say("transfers-hint"));
-    sheet = match rows.is_empty() {
-        true => sheet.part(Line::from(ask.say("transfers-none"))),
-        false => sheet.part(Table::new(ask.say("transfers-waiting"), columns).with(rows)),
+    let mut card = Card::new("waiting", ctx.t("transfers-waiting")).hint(ctx.t("transfers-hint"));
+    card = match rows.is_empty() {
+        true => card.section(Line::from(ctx.t("transfers-none"))),
+        false => card.section(Table::new(ctx.t("transfers-waiting"), columns).with_rows(rows)),
     };
-    let mut page = Page::new("transfers", ask.say("menu-transfers"));
+    let mut page = Page::new("transfers", ctx.t("menu-transfers"));
     if let Some(refusal) = refusal {
-        page = page.block(plan::refused(ask, refusal));
+        page = page.block(preview::refusal_alert(ctx, refusal));
     }
-    if ask.registrar().is_none() || !ask.may(Permission::DomainWrite) {
-        return Ok(page.block(sheet));
+    if ctx.registrar().is_none() || !ctx.has_permission(Permission::DomainWrite) {
+        return Ok(page.block(card));
     }
     let form = Form {
         action: "/transfers".into(),
         fields: vec![
-            Field::new("name", ask.say("name"), ask.form.get("name")).required(),
-            Field::new("code", ask.say("transfer-code"), "").hint(ask.say("transfer-code-hint")).required(),
+            Field::new("name", ctx.t("name"), ctx.form.get("name")).required(),
+            Field::new("code", ctx.t("transfer-code"), "").hint(ctx.t("transfer-code-hint")).required(),
         ],
-        button: ask.say("see-the-plan"),
+        button: ctx.t("see-the-plan"),
         ..Form::default()
     };
-    let ask_for = Sheet::new("ask", ask.say("transfer-in")).part(Part::Form(form));
-    Ok(page.block(Block::Columns("aside", vec![sheet.into()], vec![ask_for.into()])))
+    let request_card = Card::new("ask", ctx.t("transfer-in")).section(Section::Form(form));
+    Ok(page.block(Block::Columns("aside", vec![card.into()], vec![request_card.into()])))
 }
 
-/// Requests a transfer with the name's transfer code.
-pub async fn request(ask: Ask) -> Answer {
-    let name = view::name(ask.form.get("name")).map_err(|_| Problem::Missing);
-    let found = name.as_ref().ok().map(|name| settled(&ask.view, name)).transpose()?.flatten();
+/// Requests a transfer with the domain's authinfo.
+pub async fn request(ctx: RequestContext) -> PageResult {
+    let name = view::parse_name(ctx.form.get("name")).map_err(|_| PageError::NotFound);
+    let found = name.as_ref().ok().map(|name| find_effective(&ctx.view, name)).transpose()?.flatten();
     let (Ok(name), Some(domain)) = (name, found) else {
         let missing =
-            Refusal::NotFound { about: registry::About::Object, object: ask.form.get("name").into() };
-        return Ok(Reply::Mend(Box::new(page(&ask, Some(&missing))?)));
+            Refusal::NotFound { about: registry::CommandField::Object, object: ctx.form.get("name").into() };
+        return Ok(PageResponse::InvalidForm(Box::new(page(&ctx, Some(&missing))?)));
     };
-    let proof = proof(&ask, &name, &domain).await?;
+    let proof = check_authinfo(&ctx, &name, &domain).await?;
     let op = TransferOp::Request;
     let proposal = Proposal {
-        verb: Verb::DomainTransfer(DomainTransfer { name: name.to_string(), op, period: None, proof }),
+        verb: Command::DomainTransfer(DomainTransfer { name: name.to_string(), op, period: None, proof }),
         reason: String::new(),
-        title: ask.tell("transfer-title", &[("name", domains::unicode(&name).into())]),
-        button: ask.say("transfer-button"),
+        title: ctx.t_args("transfer-title", &[("name", domains::unicode(&name).into())]),
+        button: ctx.t("transfer-button"),
         stops: false,
         back: "/transfers".into(),
         done: "/transfers".into(),
     };
     let refused = |refusal: &Refusal| {
-        page(&ask, Some(refusal))
-            .unwrap_or_else(|_| Page::new("transfers", refuse::sentence(ask.texts, refusal)))
+        page(&ctx, Some(refusal))
+            .unwrap_or_else(|_| Page::new("transfers", error_text::refusal_message(ctx.texts, refusal)))
     };
-    plan::or_form(&ask, proposal, refused).await
+    preview::show_or_form(&ctx, proposal, refused).await
 }
 
-/// Checks the transfer code. Each wrong code makes the next try slower.
-async fn proof(ask: &Ask, name: &DomainName, domain: &Domain) -> Result<AuthProof, Problem> {
-    let whose = [format!("code {name} {}", ask.registrar().unwrap_or_default())];
-    let _turn = ask.site.memory.tries.turn(&whose).await.ok_or(Problem::Busy)?;
-    let stored = domain.authinfo.filter(|set| set.lasts(ask.at()));
-    let fits = authinfo::matches(&ask.site.keys, stored.as_ref(), ask.form.get("code"));
+/// Checks the authinfo. Each wrong one delays the next attempt.
+async fn check_authinfo(
+    ctx: &RequestContext,
+    name: &DomainName,
+    domain: &Domain,
+) -> Result<AuthProof, PageError> {
+    let throttle_keys = [format!("code {name} {}", ctx.registrar().unwrap_or_default())];
+    let _permit = ctx.panel.memory.login_throttle.acquire(&throttle_keys).await.ok_or(PageError::Busy)?;
+    let stored = domain.authinfo.filter(|set| set.is_valid_at(ctx.state_time()));
+    let is_match = authinfo::matches(&ctx.panel.keys, stored.as_ref(), ctx.form.get("code"));
     match stored {
-        Some(stored) if fits.map_err(|why| Problem::Fault(why.to_string()))? => {
+        Some(stored) if is_match.map_err(|error| PageError::Internal(error.to_string()))? => {
             Ok(AuthProof::Matches(stored))
         }
         _ => {
-            ask.site.memory.tries.failed(&whose);
+            ctx.panel.memory.login_throttle.record_failure(&throttle_keys);
             Ok(AuthProof::Wrong)
         }
     }

@@ -1,166 +1,175 @@
-//! Verification of holders: the list of open cases, and a section on the pages of contacts and domains. Both are hidden if
-//! no zone verifies holders.
+//! Verification of registrants: the list of open cases, and a section on the pages of contacts and domains. Both are hidden if
+//! no TLD verifies registrants.
 
 use super::contacts;
 use crate::{
-    ask::Ask,
-    part::{Act, Bit, Cell, Column, Fact, Field, Form, Kind, Line, Page, Part, Shape, Sheet, Table, Tone},
-    plan::{self, Proposal},
-    problem::Problem,
-    reply::Answer,
-    text::count,
+    components::{
+        Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property, Section, Severity,
+        Shape, Table,
+    },
+    error::PageError,
+    i18n::format_count,
+    preview::{self, Proposal},
+    request::RequestContext,
+    response::PageResult,
 };
 use registry::{
-    DomainName, Timestamp, Verb,
+    Command, DomainName, Timestamp,
+    auth::Permission,
     contact::{self, Contact},
     domain::Domain,
-    person::Permission,
     tld::Policy,
     verification::{
-        self, CaseDecide, CaseItem, CaseOpen, Claim, ClaimState, Claims, Concern, Decision, HolderJudge,
-        Verifier,
+        self, CaseDecide, CaseDecision, CaseItem, CaseOpen, Claim, ClaimState, Claims, VerificationReview,
+        VerificationStatus, Verifier,
     },
 };
 
 const ROWS: usize = 100;
 const DAY_MS: i64 = 86_400_000;
 
-/// Whether some zone verifies holders.
-pub fn is_used(ask: &Ask) -> bool {
-    let zones = ask.site.kept.zones(&ask.view);
-    zones.is_ok_and(|zones| zones.any(|policy| !policy.verify.is_empty()))
+/// Whether some TLD verifies registrants.
+pub fn is_enabled(ctx: &RequestContext) -> bool {
+    let tlds = ctx.panel.cache.tlds(&ctx.view);
+    tlds.is_ok_and(|tlds| tlds.any(|policy| !policy.verify.is_empty()))
 }
 
-fn claims(ask: &Ask, claims: Claims) -> String {
-    claims.iter().map(|claim| ask.say(&format!("proof-{claim}"))).collect::<Vec<_>>().join(", ")
+fn claim_labels(ctx: &RequestContext, claims: Claims) -> String {
+    claims.iter().map(|claim| ctx.t(&format!("proof-{claim}"))).collect::<Vec<_>>().join(", ")
 }
 
-/// What happens to the names next, and when.
-fn next(ask: &Ask, item: &CaseItem) -> (String, Timestamp) {
+/// What happens to the domains next, and when.
+fn next_deadline(ctx: &RequestContext, item: &CaseItem) -> (String, Timestamp) {
     match item.case.delete {
-        Some(delete) => (ask.say("case-deleted"), delete),
-        None => (ask.say("case-leaves"), item.case.hold),
+        Some(delete) => (ctx.t("case-deleted"), delete),
+        None => (ctx.t("case-leaves"), item.case.hold),
     }
 }
 
-fn state(ask: &Ask, item: &CaseItem) -> Bit {
+fn status(ctx: &RequestContext, item: &CaseItem) -> Inline {
     match () {
-        () if item.case.review.is_some() => Bit::warning(ask.say("case-review")),
-        () if item.case.braked => Bit::warning(ask.say("case-braked")),
-        () if item.case.is_out() => Bit::State(Tone::Bad, Shape::Square, ask.say("case-out")),
-        () => Bit::State(Tone::Plain, Shape::Half, ask.say("case-asked")),
+        () if item.case.review.is_some() => Inline::warning(ctx.t("case-review")),
+        () if item.case.is_throttled => Inline::warning(ctx.t("case-braked")),
+        () if item.case.is_suspended() => Inline::Status(Severity::Error, Shape::Square, ctx.t("case-out")),
+        () => Inline::Status(Severity::Neutral, Shape::Half, ctx.t("case-asked")),
     }
 }
 
-pub async fn list(ask: Ask) -> Answer {
-    if !is_used(&ask) {
-        return Err(Problem::Missing);
+pub async fn list(ctx: RequestContext) -> PageResult {
+    if !is_enabled(&ctx) {
+        return Err(PageError::NotFound);
     }
-    let all = verification::list(&ask.view, ask.registrar(), None, ROWS)?;
-    let tomorrow = ask.at().plus_ms(DAY_MS);
-    let leaves = |item: &&CaseItem| !item.case.is_out() && !item.waits() && item.case.hold < tomorrow;
+    let all = verification::list(&ctx.view, ctx.registrar(), None, ROWS)?;
+    let tomorrow = ctx.state_time().plus_ms(DAY_MS);
+    let leaves =
+        |item: &&CaseItem| !item.case.is_suspended() && !item.needs_staff() && item.case.hold < tomorrow;
     let leaving: u64 = all.iter().filter(leaves).map(|item| u64::from(item.names)).sum();
-    let waiting = all.iter().filter(|item| item.waits()).count() as u64;
+    let waiting = all.iter().filter(|item| item.needs_staff()).count() as u64;
     let [leaving, waiting] = [("cases-leaving", leaving), ("cases-waiting", waiting)]
-        .map(|(id, n)| ask.tell(id, &[("n", n.into())]));
+        .map(|(id, n)| ctx.t_args(id, &[("n", n.into())]));
     let columns = vec![
-        Column::key(ask.say("owner")),
-        Column::new(ask.say("state")),
-        Column::new(ask.say("case-wanted")),
-        Column::number(ask.say("names")),
-        Column::new(ask.say("next-title")).second(),
-        Column::new(ask.say("zone")).third(),
+        Column::key(ctx.t("owner")),
+        Column::new(ctx.t("state")),
+        Column::new(ctx.t("case-wanted")),
+        Column::number(ctx.t("names")),
+        Column::new(ctx.t("next-title")).secondary(),
+        Column::new(ctx.t("zone")).tertiary(),
     ];
     let row = |item: &CaseItem| {
-        let (what, at) = next(&ask, item);
+        let (what, at) = next_deadline(&ctx, item);
         vec![
-            Cell::from(Bit::name(contacts::path(&item.holder), item.holder.as_str())),
-            state(&ask, item).into(),
-            claims(&ask, item.case.wanted).into(),
-            count(item.names.into()).into(),
-            Line::from(what).and(Bit::Mute(ask.texts.distance(ask.at(), at))).into(),
-            format!(".{}", item.zone).into(),
+            Cell::from(Inline::object_link(contacts::path(&item.registrant), item.registrant.as_str())),
+            status(&ctx, item).into(),
+            claim_labels(&ctx, item.case.wanted).into(),
+            format_count(item.names.into()).into(),
+            Line::from(what).and(Inline::Muted(ctx.texts.relative_time(ctx.state_time(), at))).into(),
+            format!(".{}", item.tld).into(),
         ]
     };
-    let title = ask.say("menu-verification");
-    let sheet = match all.is_empty() {
-        true => Sheet::plain().part(Line::from(ask.say("cases-none"))),
-        false => Sheet::plain().part(Table::new(title.clone(), columns).with(all.iter().map(row))),
+    let title = ctx.t("menu-verification");
+    let card = match all.is_empty() {
+        true => Card::untitled().section(Line::from(ctx.t("cases-none"))),
+        false => Card::untitled().section(Table::new(title.clone(), columns).with_rows(all.iter().map(row))),
     };
     let page = Page::new("verification", title)
-        .lede(ask.tell("cases-lede", &[("leaving", leaving.into()), ("waiting", waiting.into())]));
-    Ok(page.block(sheet).into())
+        .subtitle(ctx.t_args("cases-lede", &[("leaving", leaving.into()), ("waiting", waiting.into())]));
+    Ok(page.block(card).into())
 }
 
-fn claim_state(ask: &Ask, state: ClaimState) -> Bit {
-    let text = ask.say(&format!("proof-state-{}", state.word()));
+fn claim_status(ctx: &RequestContext, state: ClaimState) -> Inline {
+    let text = ctx.t(&format!("proof-state-{}", state.as_str()));
     match state {
-        ClaimState::Open => Bit::State(Tone::Idle, Shape::Ring, text),
-        ClaimState::Wanted => Bit::State(Tone::Warn, Shape::Half, text),
+        ClaimState::Open => Inline::Status(Severity::Idle, Shape::Ring, text),
+        ClaimState::Wanted => Inline::Status(Severity::Warn, Shape::Half, text),
         ClaimState::Verified { since } => {
-            Bit::fine(ask.tell("proof-verified-since", &[("date", ask.texts.day(since).into())]))
+            Inline::ok(ctx.t_args("proof-verified-since", &[("date", ctx.texts.date(since).into())]))
         }
-        ClaimState::False => Bit::State(Tone::Bad, Shape::Square, text),
+        ClaimState::False => Inline::Status(Severity::Error, Shape::Square, text),
     }
 }
 
-/// What a holder has proved, what is missing, and what staff can do about it.
-pub fn of_contact(ask: &Ask, id: u64, contact: &Contact) -> Result<Vec<Sheet>, Problem> {
-    if !is_used(ask) || !ask.may(Permission::VerificationRead) {
+/// What a registrant has proved, what is missing, and what staff can do about it.
+pub fn contact_cards(ctx: &RequestContext, id: u64, contact: &Contact) -> Result<Vec<Card>, PageError> {
+    if !is_enabled(ctx) || !ctx.has_permission(Permission::VerificationRead) {
         return Ok(Vec::new());
     }
-    let holder = verification::state(&ask.view, id, contact)?;
-    let mut facts: Vec<Fact> = holder
+    let registrant = verification::state(&ctx.view, id, contact)?;
+    let mut properties: Vec<Property> = registrant
         .claims
         .iter()
-        .map(|(claim, state)| Fact::new(ask.say(&format!("proof-{claim}")), claim_state(ask, *state)))
+        .map(|(claim, state)| Property::new(ctx.t(&format!("proof-{claim}")), claim_status(ctx, *state)))
         .collect();
-    for case in &holder.cases {
-        let names = ask.tell("case-names", &[("n", i64::from(case.names).into())]);
+    for case in &registrant.cases {
+        let names = ctx.t_args("case-names", &[("n", i64::from(case.names).into())]);
         let (id, at) =
             case.delete.map_or(("case-leaves-on", case.hold), |delete| ("case-deleted-on", delete));
-        let date = ask.tell(id, &[("date", ask.texts.minute(at).into())]);
-        facts.push(Fact::new(format!(".{}", case.zone), Line::from(names).and(Bit::Mute(date))).begins());
+        let date = ctx.t_args(id, &[("date", ctx.texts.date_time(at).into())]);
+        properties.push(
+            Property::new(format!(".{}", case.tld), Line::from(names).and(Inline::Muted(date)))
+                .starts_group(),
+        );
     }
-    let mut sheets = vec![Sheet::new("verification", ask.say("menu-verification")).part(Part::Facts(facts))];
-    if ask.is_staff() && ask.may(Permission::VerificationJudge) {
-        sheets.push(judge_form(ask, &contact.handle));
+    let mut cards =
+        vec![Card::new("verification", ctx.t("menu-verification")).section(Section::Properties(properties))];
+    if ctx.is_staff() && ctx.has_permission(Permission::VerificationJudge) {
+        cards.push(review_form(ctx, &contact.handle));
     }
-    if !holder.cases.is_empty() {
-        sheets.extend(decide_form(ask, &contact.handle));
+    if !registrant.cases.is_empty() {
+        cards.extend(decide_form(ctx, &contact.handle));
     }
-    Ok(sheets)
+    Ok(cards)
 }
 
-fn reason(ask: &Ask, form: &'static str) -> Field {
-    Field::new("reason", ask.say("reason"), "").within(form).required()
+fn reason_field(ctx: &RequestContext, form: &'static str) -> Field {
+    Field::new("reason", ctx.t("reason"), "").in_form(form).required()
 }
 
-fn judge_form(ask: &Ask, handle: &str) -> Sheet {
+fn review_form(ctx: &RequestContext, handle: &str) -> Card {
     let choice =
-        ["leave", "good", "wrong", "back"].map(|word| (word.to_owned(), ask.say(&format!("judge-{word}"))));
+        ["leave", "good", "wrong", "back"].map(|word| (word.to_owned(), ctx.t(&format!("judge-{word}"))));
     let field = |claim: Claim| {
-        Field::new(claim.word(), ask.say(&format!("proof-{claim}")), "")
-            .kind(Kind::Choice(choice.clone().into()))
+        Field::new(claim.as_str(), ctx.t(&format!("proof-{claim}")), "")
+            .kind(FieldKind::Select(choice.clone().into()))
     };
     let mut fields: Vec<Field> = Claim::ALL.into_iter().map(field).collect();
-    fields.push(reason(ask, "judge"));
+    fields.push(reason_field(ctx, "judge"));
     let form = Form {
         action: format!("{}/judge", contacts::path(handle)),
         fields,
-        button: ask.say("see-the-plan"),
+        button: ctx.t("see-the-plan"),
         ..Form::default()
     };
-    Sheet::new("judge", ask.say("judge-title")).part(Part::Form(form))
+    Card::new("judge", ctx.t("judge-title")).section(Section::Form(form))
 }
 
-fn decide_form(ask: &Ask, handle: &str) -> Option<Sheet> {
-    let (judges, holds) = (ask.may(Permission::VerificationJudge), ask.may(Permission::VerificationHold));
-    let words = [("extend", judges), ("hold", holds), ("withdraw", holds)];
+fn decide_form(ctx: &RequestContext, handle: &str) -> Option<Card> {
+    let (can_review, can_hold) =
+        (ctx.has_permission(Permission::VerificationJudge), ctx.has_permission(Permission::VerificationHold));
+    let words = [("extend", can_review), ("hold", can_hold), ("withdraw", can_hold)];
     let choice: Vec<_> = words
         .into_iter()
-        .filter(|(_, may)| *may && ask.is_staff())
-        .map(|(word, _)| (word.to_owned(), ask.say(&format!("case-{word}"))))
+        .filter(|(_, may)| *may && ctx.is_staff())
+        .map(|(word, _)| (word.to_owned(), ctx.t(&format!("case-{word}"))))
         .collect();
     if choice.is_empty() {
         return None;
@@ -168,118 +177,128 @@ fn decide_form(ask: &Ask, handle: &str) -> Option<Sheet> {
     let form = Form {
         action: format!("{}/case", contacts::path(handle)),
         fields: vec![
-            Field::new("decision", ask.say("many-what"), "").kind(Kind::Choice(choice)),
-            Field::new("days", ask.say("case-days"), "10").hint(ask.say("case-days-hint")),
-            reason(ask, "case"),
+            Field::new("decision", ctx.t("many-what"), "").kind(FieldKind::Select(choice)),
+            Field::new("days", ctx.t("case-days"), "10").hint(ctx.t("case-days-hint")),
+            reason_field(ctx, "case"),
         ],
-        button: ask.say("see-the-plan"),
+        button: ctx.t("see-the-plan"),
         ..Form::default()
     };
-    Some(Sheet::new("case", ask.say("case-title")).part(Part::Form(form)))
+    Some(Card::new("case", ctx.t("case-title")).section(Section::Form(form)))
 }
 
-/// On the page of a name: whether it depends on its holder's proofs. Staff can ask the holder for them.
-pub fn of_domain(
-    ask: &Ask,
+/// On the page of a domain: whether it depends on its registrant's verification. Staff can open a case.
+pub fn domain_card(
+    ctx: &RequestContext,
     name: &DomainName,
     domain: &Domain,
     policy: &Policy,
-) -> Result<Option<Sheet>, Problem> {
-    if policy.verify.is_empty() || !ask.may(Permission::VerificationRead) {
+) -> Result<Option<Card>, PageError> {
+    if policy.verify.is_empty() || !ctx.has_permission(Permission::VerificationRead) {
         return Ok(None);
     }
-    let holder = domain.registrant.map(|id| contact::handle_of(&ask.view, id)).transpose()?;
-    let link = holder.map(|handle| Bit::link(contacts::path(&handle), handle));
-    let state: Line = match domain.concern {
-        // the name keeps the number of a case that is over
-        Some(Concern::Asked { case, .. }) if !is_open(ask, domain, case)? => {
-            Bit::fine(ask.say("name-free")).into()
+    let registrant = domain.registrant.map(|id| contact::handle_of(&ctx.view, id)).transpose()?;
+    let link = registrant.map(|handle| Inline::link(contacts::path(&handle), handle));
+    let state: Line = match domain.verification {
+        // the domain keeps the number of a case that is over
+        Some(VerificationStatus::Requested { case, .. }) if !is_open(ctx, domain, case)? => {
+            Inline::ok(ctx.t("name-free")).into()
         }
-        Some(Concern::Asked { .. }) if verification::is_out(&ask.view, name, domain, policy)? => {
-            Bit::State(Tone::Bad, Shape::Square, ask.say("name-out")).into()
+        Some(VerificationStatus::Requested { .. })
+            if verification::is_suspended(&ctx.view, name, domain, policy)? =>
+        {
+            Inline::Status(Severity::Error, Shape::Square, ctx.t("name-out")).into()
         }
-        Some(Concern::Asked { .. }) => Bit::State(Tone::Warn, Shape::Half, ask.say("name-asked")).into(),
-        Some(Concern::Lapsed { missing }) => {
-            Line::from(Bit::warning(ask.say("name-lapsed"))).and(claims(ask, missing))
+        Some(VerificationStatus::Requested { .. }) => {
+            Inline::Status(Severity::Warn, Shape::Half, ctx.t("name-asked")).into()
         }
-        None => Bit::fine(ask.say("name-free")).into(),
+        Some(VerificationStatus::Lapsed { missing }) => {
+            Line::from(Inline::warning(ctx.t("name-lapsed"))).and(claim_labels(ctx, missing))
+        }
+        None => Inline::ok(ctx.t("name-free")).into(),
     };
-    let mut sheet = Sheet::new("verification", ask.say("menu-verification")).part(state.and(link));
-    if ask.is_staff() && ask.may(Permission::VerificationJudge) && domain.registrant.is_some() {
+    let mut card = Card::new("verification", ctx.t("menu-verification")).section(state.and(link));
+    if ctx.is_staff() && ctx.has_permission(Permission::VerificationJudge) && domain.registrant.is_some() {
         let levels =
             policy.verify.iter().map(|level| (level.level.to_string(), level.level.to_string())).collect();
         let form = Form {
             action: format!("{}/verification", super::domains::path(name.as_str())),
             fields: vec![
-                Field::new("level", ask.say("case-level"), "").kind(Kind::Choice(levels)),
-                reason(ask, "open"),
+                Field::new("level", ctx.t("case-level"), "").kind(FieldKind::Select(levels)),
+                reason_field(ctx, "open"),
             ],
-            button: ask.say("case-open"),
+            button: ctx.t("case-open"),
             ..Form::default()
         };
-        sheet = sheet.part(Part::Form(form));
+        card = card.section(Section::Form(form));
     }
-    Ok(Some(sheet))
+    Ok(Some(card))
 }
 
-fn is_open(ask: &Ask, domain: &Domain, number: u64) -> Result<bool, Problem> {
-    let Some(holder) = domain.registrant else { return Ok(false) };
-    Ok(verification::of_holder(&ask.view, holder)?.iter().any(|(_, case)| case.number == number))
+fn is_open(ctx: &RequestContext, domain: &Domain, number: u64) -> Result<bool, PageError> {
+    let Some(registrant) = domain.registrant else { return Ok(false) };
+    Ok(verification::cases_of(&ctx.view, registrant)?.iter().any(|(_, case)| case.number == number))
 }
 
-async fn propose(ask: &Ask, verb: Verb, title: String, to: String, stops: bool) -> Answer {
+async fn propose(
+    ctx: &RequestContext,
+    command: Command,
+    title: String,
+    to: String,
+    destructive: bool,
+) -> PageResult {
     let proposal = Proposal {
-        verb,
-        reason: ask.form.get("reason").into(),
+        verb: command,
+        reason: ctx.form.get("reason").into(),
         title: title.clone(),
-        button: ask.say("save"),
-        stops,
+        button: ctx.t("save"),
+        stops: destructive,
         back: to.clone(),
         done: to.clone(),
     };
-    plan::or_form(ask, proposal, |refusal| {
-        let back = Act::new(to, ask.say("back")).first();
-        Page::new("verification", title).block(plan::refused(ask, refusal)).act(back)
+    preview::show_or_form(ctx, proposal, |refusal| {
+        let back = Button::new(to, ctx.t("back")).primary();
+        Page::new("verification", title).block(preview::refusal_alert(ctx, refusal)).button(back)
     })
     .await
 }
 
-pub async fn judge(ask: Ask) -> Answer {
-    let handle = ask.path.get("handle").to_owned();
+pub async fn review(ctx: RequestContext) -> PageResult {
+    let handle = ctx.path.get("handle").to_owned();
     let of = |word: &str| {
-        let chosen = Claim::ALL.into_iter().filter(|claim| ask.form.get(claim.word()) == word);
-        chosen.fold(Claims::NONE, |all, claim| all.and(Claims::only(claim)))
+        let chosen = Claim::ALL.into_iter().filter(|claim| ctx.form.get(claim.as_str()) == word);
+        chosen.fold(Claims::NONE, |all, claim| all.union(Claims::only(claim)))
     };
-    let judge = HolderJudge {
+    let command = VerificationReview {
         handle: handle.clone(),
-        good: of("good"),
-        wrong: of("wrong"),
+        verified: of("good"),
+        failed: of("wrong"),
         unclear: Claims::NONE,
-        back: of("back"),
-        with: None,
+        insufficient: of("back"),
+        method: None,
         by: Verifier::Registry,
-        of: None,
+        case: None,
     };
-    let title = ask.tell("judge-of", &[("name", handle.as_str().into())]);
-    propose(&ask, Verb::HolderJudge(judge), title, contacts::path(&handle), false).await
+    let title = ctx.t_args("judge-of", &[("name", handle.as_str().into())]);
+    propose(&ctx, Command::VerificationReview(command), title, contacts::path(&handle), false).await
 }
 
-pub async fn decide(ask: Ask) -> Answer {
-    let handle = ask.path.get("handle").to_owned();
-    let (decision, word) = match ask.form.get("decision") {
-        "extend" => (Decision::Extend { days: ask.form.get("days").parse().unwrap_or(0) }, "extend"),
-        "hold" => (Decision::Hold, "hold"),
-        "withdraw" => (Decision::Withdraw, "withdraw"),
-        _ => return Err(Problem::Missing),
+pub async fn decide(ctx: RequestContext) -> PageResult {
+    let handle = ctx.path.get("handle").to_owned();
+    let (decision, word) = match ctx.form.get("decision") {
+        "extend" => (CaseDecision::Extend { days: ctx.form.get("days").parse().unwrap_or(0) }, "extend"),
+        "hold" => (CaseDecision::Hold, "hold"),
+        "withdraw" => (CaseDecision::Withdraw, "withdraw"),
+        _ => return Err(PageError::NotFound),
     };
-    let title = format!("{}: {handle}", ask.say(&format!("case-{word}")));
-    let verb = Verb::CaseDecide(CaseDecide { handle: handle.clone(), zone: None, decision });
-    propose(&ask, verb, title, contacts::path(&handle), decision == Decision::Hold).await
+    let title = format!("{}: {handle}", ctx.t(&format!("case-{word}")));
+    let command = Command::CaseDecide(CaseDecide { handle: handle.clone(), tld: None, decision });
+    propose(&ctx, command, title, contacts::path(&handle), decision == CaseDecision::Hold).await
 }
 
-pub async fn open(ask: Ask) -> Answer {
-    let name = ask.path.get("name").to_owned();
-    let title = ask.tell("case-open-title", &[("name", name.as_str().into())]);
-    let verb = Verb::CaseOpen(CaseOpen { name: name.clone(), level: ask.form.get("level").into() });
-    propose(&ask, verb, title, super::domains::path(&name), false).await
+pub async fn open_case(ctx: RequestContext) -> PageResult {
+    let name = ctx.path.get("name").to_owned();
+    let title = ctx.t_args("case-open-title", &[("name", name.as_str().into())]);
+    let command = Command::CaseOpen(CaseOpen { name: name.clone(), level: ctx.form.get("level").into() });
+    propose(&ctx, command, title, super::domains::path(&name), false).await
 }

@@ -1,18 +1,18 @@
-//! The panel's pages, asked as a browser does: who may see what, what a change needs, and that it happens once.
+//! Requests the panel's pages as a browser does: who may see what, what a change needs, and that it happens once.
 
 #![allow(clippy::unwrap_used, reason = "a test may end at any line")]
 
-mod access;
-mod accounts;
 mod approvals;
 mod authinfo;
+mod authorization;
+mod billing;
 mod certificates;
-mod changes;
-mod desk;
-mod door;
-mod guarded;
-mod holder;
-mod kit;
+mod disclosure_requests;
+mod login;
 mod long_lists;
-mod texts;
-mod work;
+mod preview_and_confirm;
+mod registrant_links;
+mod sensitive_actions;
+mod support;
+mod translations;
+mod workflows;

@@ -4,22 +4,22 @@
 //!
 //! They contain no secrets and no personal data, since [`mask`] removes both. Who may read them is decided elsewhere.
 
-mod files;
 mod mask;
 mod search;
+mod writer;
 
-pub use files::{Activity, Count, Limits};
-pub use mask::masked;
-pub use search::{Found, Query};
+pub use mask::mask_frame;
+pub use search::{CommandMatches, CommandQuery};
+pub use writer::{CommandLog, DailyCount, RetentionLimits};
 
 use serde::{Deserialize, Serialize};
 
-/// The maximum size of a stored frame, in octets.
+/// The maximum size of a stored frame, in bytes.
 pub const FRAME_MAX: usize = 16 << 10;
 
 /// A command and its reply.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Record {
+pub struct CommandRecord {
     /// When it was answered, in milliseconds since 1970.
     pub at: i64,
     /// The number of the node that answered.
@@ -36,7 +36,7 @@ pub struct Record {
     pub object: String,
     /// The result code of RFC 5730.
     pub code: u16,
-    /// The registry's word for the refusal.
+    /// The registry's name for the refusal.
     #[serde(default)]
     pub refusal: String,
     /// The sentence in the reply.
@@ -48,7 +48,7 @@ pub struct Record {
     pub sent: String,
 }
 
-impl Record {
+impl CommandRecord {
     pub fn is_refused(&self) -> bool {
         self.code >= 2000
     }

@@ -1,9 +1,9 @@
 //! Masks frames before they are stored: names of objects stay, all other text is hidden.
 
 /// Elements whose text is always kept.
-const OPEN: &[&str] = &["clTRID", "id", "status", "cc", "objURI", "extURI"];
-/// Elements whose text is kept in commands about domains and hosts. In a contact, `name` is a person's name.
-const OPEN_OF_NAMES: &[&str] = &[
+const VISIBLE_ELEMENTS: &[&str] = &["clTRID", "id", "status", "cc", "objURI", "extURI"];
+/// Elements whose text is kept in commands about domains and hosts. In a contact, `name` is personal data.
+const VISIBLE_DOMAIN_ELEMENTS: &[&str] = &[
     "name",
     "hostObj",
     "hostName",
@@ -24,21 +24,22 @@ const OPEN_OF_NAMES: &[&str] = &[
     "fee",
 ];
 /// Attributes whose values are kept.
-const OPEN_ATTRIBUTES: &[&str] =
+const VISIBLE_ATTRIBUTES: &[&str] =
     &["op", "type", "unit", "s", "ip", "hosts", "flag", "msgID", "version", "encoding"];
 /// The replacement for hidden text.
 const HIDDEN: &str = "[hidden]";
 
-/// Removes secrets and personal data from a command's frame. `verb` is the command's name: `contact:create`.
-pub fn masked(frame: &str, verb: &str) -> String {
-    let is_about_names = verb.starts_with("domain:") || verb.starts_with("host:");
+/// Removes secrets and personal data from a command's frame. `command` is the command's name: `contact:create`.
+pub fn mask_frame(frame: &str, command: &str) -> String {
+    let is_domain_or_host = command.starts_with("domain:") || command.starts_with("host:");
     let mut out = String::with_capacity(frame.len());
     let mut element = "";
     let mut rest = frame;
     while !rest.is_empty() {
         let (text, after) = rest.split_at(rest.find('<').unwrap_or(rest.len()));
-        let is_open = OPEN.contains(&element) || (is_about_names && OPEN_OF_NAMES.contains(&element));
-        out.push_str(if is_open || text.trim().is_empty() { text } else { HIDDEN });
+        let is_visible = VISIBLE_ELEMENTS.contains(&element)
+            || (is_domain_or_host && VISIBLE_DOMAIN_ELEMENTS.contains(&element));
+        out.push_str(if is_visible || text.trim().is_empty() { text } else { HIDDEN });
         // a comment or a CDATA section may contain anything, even text that looks like an element
         let special =
             [("<!--", "-->"), ("<![CDATA[", "]]>")].into_iter().find(|(begin, _)| after.starts_with(begin));
@@ -90,11 +91,11 @@ fn push_tag(out: &mut String, tag: &str) {
         let Some(end) = value[1..].find(quote) else { break };
         let attribute = name.trim_end_matches('=').trim_end();
         let attribute = attribute.rsplit(char::is_whitespace).next().unwrap_or("");
-        let is_open = attribute.starts_with("xmlns")
+        let is_visible = attribute.starts_with("xmlns")
             || attribute.ends_with(":schemaLocation")
-            || OPEN_ATTRIBUTES.contains(&attribute);
+            || VISIBLE_ATTRIBUTES.contains(&attribute);
         out.push(quote);
-        out.push_str(if is_open { &value[1..=end] } else { HIDDEN });
+        out.push_str(if is_visible { &value[1..=end] } else { HIDDEN });
         out.push(quote);
         rest = &value[end + 2..];
     }
@@ -107,11 +108,11 @@ mod tests {
     use proptest::prelude::*;
 
     #[test]
-    fn names_stay_and_secrets_go() {
+    fn keeps_object_names_and_masks_secrets() {
         let frame = "<epp xmlns=\"urn:ietf:params:xml:ns:epp-1.0\"><command><create><domain:create>\
             <domain:name>a.test</domain:name><domain:authInfo><domain:pw roid='SH-1'>2fooBAR</domain:pw></domain:authInfo>\
             </domain:create></create><clTRID>A-1</clTRID></command></epp>";
-        let masked = masked(frame, "domain:create");
+        let masked = mask_frame(frame, "domain:create");
         assert!(
             masked.contains("<domain:name>a.test</domain:name>") && masked.contains("<clTRID>A-1</clTRID>"),
             "{masked}"
@@ -120,11 +121,11 @@ mod tests {
     }
 
     #[test]
-    fn a_person_is_nowhere_in_a_kept_frame() {
+    fn masks_all_personal_data() {
         let frame = "<contact:create><contact:id>sh8013</contact:id><!-- Jane --><contact:postalInfo type=\"int\">\
             <contact:name>Jane Doe</contact:name><contact:addr><contact:street><![CDATA[1 Secret <name>Lane</name>]]></contact:street>\
             <contact:cc>NL</contact:cc></contact:addr></contact:postalInfo><contact:voice x=\"1234\">+1.7035555555</contact:voice>";
-        let masked = masked(frame, "contact:create");
+        let masked = mask_frame(frame, "contact:create");
         for secret in ["Jane", "Secret", "Lane", "1234", "703"] {
             assert!(!masked.contains(secret), "{secret} in {masked}");
         }
@@ -134,8 +135,8 @@ mod tests {
     proptest! {
         #[test]
         fn garbage_never_panics(frame in "[<>!\\[\\]\"'=a-z/ -]{0,80}", text: String) {
-            masked(&frame, "domain:create");
-            masked(&text, "contact:create");
+            mask_frame(&frame, "domain:create");
+            mask_frame(&text, "contact:create");
         }
     }
 }

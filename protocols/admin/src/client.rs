@@ -2,10 +2,10 @@
 
 use crate::{
     PREFIX, SOCKET_PATH_MAX,
-    wire::{Failure, Operation, size},
+    wire::{ApiError, Operation, size_limits},
 };
 use bytes::Bytes;
-use cluster::{Credentials, Identity, tls};
+use cluster::{PeerIdentity, TlsCredentials, pki::tls};
 use http_body_util::{BodyExt, Full, Limited};
 use hyper::{
     Method, Request, StatusCode,
@@ -28,9 +28,9 @@ use tokio::{
 use tokio_rustls::TlsConnector;
 
 /// Time limit for connecting to the node, including the handshake.
-const CONNECT: Duration = Duration::from_secs(10);
-/// Time limit for the answer. It is longer than a node works on any request.
-const ANSWER: Duration = Duration::from_secs(310);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
+/// Time limit for the response. It is longer than a node works on any request.
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(310);
 
 /// Where to reach a node.
 #[derive(Clone)]
@@ -48,13 +48,13 @@ enum Endpoint {
 #[derive(Debug)]
 pub enum CallError {
     /// The node could not be reached; nothing was done.
-    Unreachable { endpoint: String, why: String },
+    Unreachable { endpoint: String, reason: String },
     /// The connection broke after the request was sent, so it may have been carried out.
-    Broken { endpoint: String, why: String },
-    /// The node answered that it did not carry out the request, and why.
-    Failed(Failure),
-    /// This program doesn't understand the node's answer.
-    Garbled(String),
+    Broken { endpoint: String, reason: String },
+    /// The node responded that it did not execute the request, and why.
+    Failed(ApiError),
+    /// This program can't decode the node's response.
+    InvalidResponse(String),
 }
 
 impl Client {
@@ -67,7 +67,7 @@ impl Client {
     ///
     /// # Errors
     /// The URL has another form, or the credentials are unusable.
-    pub fn https(url: &str, own: &Credentials) -> Result<Client, String> {
+    pub fn https(url: &str, credentials: &TlsCredentials) -> Result<Client, String> {
         let form = || format!("{url:?} is not an endpoint such as https://192.0.2.1:7091");
         let address = url.strip_prefix("https://").map(|rest| rest.strip_suffix('/').unwrap_or(rest));
         let address = address.ok_or_else(form)?;
@@ -75,26 +75,23 @@ impl Client {
         port.parse::<u16>().map_err(|_| form())?;
         let host = host.strip_prefix('[').and_then(|host| host.strip_suffix(']')).unwrap_or(host);
         let name = ServerName::try_from(host.to_owned()).map_err(|_| form())?;
-        let config = tls::admin_config(own).map_err(|e| e.to_string())?;
+        let config = tls::admin_config(credentials).map_err(|e| e.to_string())?;
         Ok(Client { endpoint: Endpoint::Tls { address: address.to_owned(), name, config } })
     }
 
-    /// Sends a request and waits for the answer.
-    ///
-    /// # Errors
-    /// [`CallError`].
+    /// Sends a request and waits for the response.
     pub async fn call<O: Operation>(&self, operation: &O) -> Result<O::Reply, CallError> {
         let body = encode(operation)?;
-        let wire = match timeout(CONNECT, self.connect()).await {
-            Ok(Ok(wire)) => wire,
-            Ok(Err(why)) => return Err(self.unreachable(why)),
+        let stream = match timeout(CONNECT_TIMEOUT, self.connect()).await {
+            Ok(Ok(stream)) => stream,
+            Ok(Err(reason)) => return Err(self.unreachable(reason)),
             Err(_) => return Err(self.unreachable("no answer in 10 s".to_owned())),
         };
-        match timeout(ANSWER, exchange(wire, &self.host(), O::NAME, body)).await {
-            Ok(Ok((status, body))) => read::<O>(status, &body),
-            Ok(Err(why)) => Err(CallError::Broken { endpoint: self.to_string(), why }),
+        match timeout(RESPONSE_TIMEOUT, exchange(stream, &self.host(), O::NAME, body)).await {
+            Ok(Ok((status, body))) => decode::<O>(status, &body),
+            Ok(Err(reason)) => Err(CallError::Broken { endpoint: self.to_string(), reason }),
             Err(_) => {
-                Err(CallError::Broken { endpoint: self.to_string(), why: "no answer in time".to_owned() })
+                Err(CallError::Broken { endpoint: self.to_string(), reason: "no answer in time".to_owned() })
             }
         }
     }
@@ -109,20 +106,20 @@ impl Client {
         out: impl FnMut(&[u8]) -> io::Result<()>,
     ) -> Result<(), CallError> {
         let body = encode(operation)?;
-        let wire = match timeout(CONNECT, self.connect()).await {
-            Ok(Ok(wire)) => wire,
-            Ok(Err(why)) => return Err(self.unreachable(why)),
+        let stream = match timeout(CONNECT_TIMEOUT, self.connect()).await {
+            Ok(Ok(stream)) => stream,
+            Ok(Err(reason)) => return Err(self.unreachable(reason)),
             Err(_) => return Err(self.unreachable("no answer in 10 s".to_owned())),
         };
-        match follow(wire, &self.host(), O::NAME, body, out).await {
+        match exchange_streaming(stream, &self.host(), O::NAME, body, out).await {
             Ok(None) => Ok(()),
-            Ok(Some((status, body))) => read::<O>(status, &body).map(drop),
-            Err(why) => Err(CallError::Broken { endpoint: self.to_string(), why }),
+            Ok(Some((status, body))) => decode::<O>(status, &body).map(drop),
+            Err(reason) => Err(CallError::Broken { endpoint: self.to_string(), reason }),
         }
     }
 
-    fn unreachable(&self, why: String) -> CallError {
-        CallError::Unreachable { endpoint: self.to_string(), why }
+    fn unreachable(&self, reason: String) -> CallError {
+        CallError::Unreachable { endpoint: self.to_string(), reason }
     }
 
     fn host(&self) -> String {
@@ -132,9 +129,9 @@ impl Client {
         }
     }
 
-    async fn connect(&self) -> Result<Box<dyn Wire>, String> {
+    async fn connect(&self) -> Result<Box<dyn Connection>, String> {
         match &self.endpoint {
-            Endpoint::Socket(path) => Ok(Box::new(open(path).await?)),
+            Endpoint::Socket(path) => Ok(Box::new(connect_unix(path).await?)),
             Endpoint::Tls { address, name, config } => {
                 let tcp = TcpStream::connect(address).await.map_err(|e| e.to_string())?;
                 let connector = TlsConnector::from(config.clone());
@@ -142,7 +139,7 @@ impl Client {
                 let peer_cert = stream.get_ref().1.peer_certificates().and_then(|chain| chain.first());
                 // The authority also issues certificates for EPP servers, which are not nodes.
                 match peer_cert.and_then(tls::identity_of) {
-                    Some(Identity::Node(_)) => Ok(Box::new(stream)),
+                    Some(PeerIdentity::Node(_)) => Ok(Box::new(stream)),
                     _ => Err("the server showed a certificate that is not a node's".to_owned()),
                 }
             }
@@ -150,11 +147,11 @@ impl Client {
     }
 }
 
-async fn open(path: &Path) -> Result<UnixStream, String> {
-    let octets = path.as_os_str().len();
-    if octets > SOCKET_PATH_MAX {
+async fn connect_unix(path: &Path) -> Result<UnixStream, String> {
+    let bytes = path.as_os_str().len();
+    if bytes > SOCKET_PATH_MAX {
         return Err(format!(
-            "a socket's path has at most {SOCKET_PATH_MAX} octets and this has {octets}; use a relative path, or \
+            "a socket's path has at most {SOCKET_PATH_MAX} octets and this has {bytes}; use a relative path, or \
              --endpoint"
         ));
     }
@@ -180,20 +177,20 @@ impl fmt::Display for Client {
     }
 }
 
-trait Wire: AsyncRead + AsyncWrite + Unpin + Send {}
+trait Connection: AsyncRead + AsyncWrite + Unpin + Send {}
 
-impl<W: AsyncRead + AsyncWrite + Unpin + Send> Wire for W {}
+impl<W: AsyncRead + AsyncWrite + Unpin + Send> Connection for W {}
 
 /// Refuses a request that is too large. The node would close the connection while it is being sent.
 fn encode<O: Operation>(operation: &O) -> Result<Vec<u8>, CallError> {
-    let body = serde_json::to_vec(operation).map_err(|e| CallError::Garbled(e.to_string()))?;
-    if body.len() > size::request_max(O::NAME) {
-        return Err(CallError::Failed(size::too_large(O::NAME)));
+    let body = serde_json::to_vec(operation).map_err(|e| CallError::InvalidResponse(e.to_string()))?;
+    if body.len() > size_limits::request_max(O::NAME) {
+        return Err(CallError::Failed(size_limits::too_large(O::NAME)));
     }
     Ok(body)
 }
 
-fn request(host: &str, name: &str, body: Vec<u8>) -> Result<Request<Full<Bytes>>, String> {
+fn build_request(host: &str, name: &str, body: Vec<u8>) -> Result<Request<Full<Bytes>>, String> {
     let request = Request::builder()
         .method(Method::POST)
         .uri(format!("{PREFIX}{name}"))
@@ -203,28 +200,28 @@ fn request(host: &str, name: &str, body: Vec<u8>) -> Result<Request<Full<Bytes>>
 }
 
 /// Passes the text to `out`. An error response is returned instead.
-async fn follow(
-    wire: Box<dyn Wire>,
+async fn exchange_streaming(
+    stream: Box<dyn Connection>,
     host: &str,
     name: &str,
     body: Vec<u8>,
     mut out: impl FnMut(&[u8]) -> io::Result<()>,
 ) -> Result<Option<(StatusCode, Bytes)>, String> {
     let text = |e: &dyn fmt::Display| e.to_string();
-    let (mut sender, connection) = http1::handshake(TokioIo::new(wire)).await.map_err(|e| text(&e))?;
-    let request = request(host, name, body)?;
+    let (mut sender, connection) = http1::handshake(TokioIo::new(stream)).await.map_err(|e| text(&e))?;
+    let request = build_request(host, name, body)?;
     let answered = async {
-        let response = in_time(sender.send_request(request)).await?.map_err(|e| text(&e))?;
+        let response = with_timeout(sender.send_request(request)).await?.map_err(|e| text(&e))?;
         let (status, mut body) = (response.status(), response.into_body());
         if status != StatusCode::OK {
-            let body = in_time(Limited::new(body, size::response_max(name)).collect())
+            let body = with_timeout(Limited::new(body, size_limits::response_max(name)).collect())
                 .await?
                 .map_err(|e| text(&e))?;
             return Ok(Some((status, body.to_bytes())));
         }
-        while let Some(frame) = in_time(body.frame()).await? {
-            if let Ok(piece) = frame.map_err(|e| text(&e))?.into_data() {
-                out(&piece).map_err(|e| text(&e))?;
+        while let Some(frame) = with_timeout(body.frame()).await? {
+            if let Ok(chunk) = frame.map_err(|e| text(&e))?.into_data() {
+                out(&chunk).map_err(|e| text(&e))?;
             }
         }
         drop(sender);
@@ -235,29 +232,29 @@ async fn follow(
         answered = &mut answered => answered,
         ended = &mut connection => match ended {
             Ok(()) => answered.await,
-            Err(why) => Err(why.to_string()),
+            Err(reason) => Err(reason.to_string()),
         },
     }
 }
 
-/// A long text has no deadline as a whole, but each piece of it has.
-async fn in_time<T>(step: impl Future<Output = T>) -> Result<T, String> {
-    timeout(ANSWER, step).await.map_err(|_| "no answer in time".to_owned())
+/// A long text has no deadline as a whole, but each chunk of it has.
+async fn with_timeout<T>(step: impl Future<Output = T>) -> Result<T, String> {
+    timeout(RESPONSE_TIMEOUT, step).await.map_err(|_| "no answer in time".to_owned())
 }
 
 async fn exchange(
-    wire: Box<dyn Wire>,
+    stream: Box<dyn Connection>,
     host: &str,
     name: &str,
     body: Vec<u8>,
 ) -> Result<(StatusCode, Bytes), String> {
     let text = |e: &dyn fmt::Display| e.to_string();
-    let (mut sender, connection) = http1::handshake(TokioIo::new(wire)).await.map_err(|e| text(&e))?;
-    let request = request(host, name, body)?;
+    let (mut sender, connection) = http1::handshake(TokioIo::new(stream)).await.map_err(|e| text(&e))?;
+    let request = build_request(host, name, body)?;
     let answered = async {
         let response = sender.send_request(request).await.map_err(|e| text(&e))?;
         let status = response.status();
-        let body = Limited::new(response.into_body(), size::response_max(name))
+        let body = Limited::new(response.into_body(), size_limits::response_max(name))
             .collect()
             .await
             .map_err(|e| text(&e))?;
@@ -267,13 +264,13 @@ async fn exchange(
     let (answered, driven) = tokio::join!(answered, connection);
     match (answered, driven) {
         // The reason why the connection broke is more useful than the fact.
-        (Err(_), Err(why)) => Err(why.to_string()),
+        (Err(_), Err(reason)) => Err(reason.to_string()),
         (answered, _) => answered,
     }
 }
 
-fn read<O: Operation>(status: StatusCode, body: &[u8]) -> Result<O::Reply, CallError> {
-    let garbled = |e: serde_json::Error| CallError::Garbled(format!("HTTP status {status}: {e}"));
+fn decode<O: Operation>(status: StatusCode, body: &[u8]) -> Result<O::Reply, CallError> {
+    let garbled = |e: serde_json::Error| CallError::InvalidResponse(format!("HTTP status {status}: {e}"));
     if status == StatusCode::OK {
         return serde_json::from_slice(body).map_err(garbled);
     }
@@ -283,17 +280,17 @@ fn read<O: Operation>(status: StatusCode, body: &[u8]) -> Result<O::Reply, CallE
 impl fmt::Display for CallError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            CallError::Unreachable { endpoint, why } => {
-                write!(f, "cannot reach the node at {endpoint}: {why}")
+            CallError::Unreachable { endpoint, reason } => {
+                write!(f, "cannot reach the node at {endpoint}: {reason}")
             }
-            CallError::Broken { endpoint, why } => write!(
+            CallError::Broken { endpoint, reason } => write!(
                 f,
-                "the connection to {endpoint} broke before the answer came ({why}); the operation may have been \
+                "the connection to {endpoint} broke before the answer came ({reason}); the operation may have been \
                  done: look before you repeat it"
             ),
-            CallError::Failed(failure) => failure.fmt(f),
-            CallError::Garbled(why) => {
-                write!(f, "the node's answer is not understood ({why}); are both of the same version?")
+            CallError::Failed(error) => error.fmt(f),
+            CallError::InvalidResponse(reason) => {
+                write!(f, "the node's answer is not understood ({reason}); are both of the same version?")
             }
         }
     }

@@ -1,9 +1,19 @@
 //! Tests the operator's API on a registry without consensus, over a Unix socket and over mutual TLS.
 
 use crate::support::{Certificates, KEYS, Node, secret_of};
-use admin::wire::{self, ClusterQuery, ContactRole, DataModel, Kind, MarkKind, Secret, TldMark};
-use admin::{BindError, CallError, Client, TlsSocket, UnixSocket};
-use registry::{Actor, SvTrid, Verb, keys, password, person::Role, registrar};
+use admin::{
+    CallError, Client, SocketError, TlsSocket, UnixSocket,
+    wire::{
+        self, ApiErrorKind, ContactModel, ContactType, ReservationKind, ReserveLabels, Secret,
+        ShowClusterStatus,
+    },
+};
+use registry::{
+    Actor, Command, SvTrid,
+    auth::Role,
+    crypto::{keys, password},
+    registrar,
+};
 use std::{fs, os::unix::fs::PermissionsExt, path::Path, time::Duration};
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
@@ -11,15 +21,15 @@ use tokio::{
     time::timeout,
 };
 
-fn failure<T: std::fmt::Debug>(result: Result<T, CallError>) -> wire::Failure {
+fn api_error<T: std::fmt::Debug>(result: Result<T, CallError>) -> wire::ApiError {
     match result {
-        Err(CallError::Failed(failure)) => failure,
+        Err(CallError::Failed(error)) => error,
         other => panic!("expected a failure of the operation, got {other:?}"),
     }
 }
 
-fn tld(name: &str, model: DataModel) -> wire::TldCreate {
-    wire::TldCreate {
+fn tld(name: &str, model: ContactModel) -> wire::CreateTld {
+    wire::CreateTld {
         name: name.into(),
         model,
         contacts_required: vec![],
@@ -28,8 +38,8 @@ fn tld(name: &str, model: DataModel) -> wire::TldCreate {
     }
 }
 
-fn alpha(password: &str) -> wire::RegistrarCreate {
-    wire::RegistrarCreate {
+fn alpha(password: &str) -> wire::CreateRegistrar {
+    wire::CreateRegistrar {
         handle: "alpha".into(),
         name: "Alpha Registrar".into(),
         iana_id: Some(9995),
@@ -50,141 +60,147 @@ fn alpha(password: &str) -> wire::RegistrarCreate {
 }
 
 #[tokio::test]
-async fn zones_are_made_shown_and_marked() {
+async fn creates_and_shows_tlds_and_reserves_labels() {
     let node = Node::start().await;
     let client = &node.client;
-    let written = client.call(&tld("example", DataModel::Minimum)).await.unwrap();
+    let written = client.call(&tld("example", ContactModel::Minimum)).await.unwrap();
     assert!(written.svtrid.starts_with("1-"), "{written:?}");
-    let thick = wire::TldCreate {
-        contacts_required: vec![ContactRole::Tech, ContactRole::Admin],
-        ..tld("test", DataModel::Maximum)
+    let thick = wire::CreateTld {
+        contacts_required: vec![ContactType::Tech, ContactType::Admin],
+        ..tld("test", ContactModel::Maximum)
     };
     client.call(&thick).await.unwrap();
-    assert_eq!(failure(client.call(&thick).await).reason, "exists");
+    assert_eq!(api_error(client.call(&thick).await).reason, "exists");
 
-    let mark = |labels: &[&str], kind| TldMark {
+    let mark = |labels: &[&str], kind| ReserveLabels {
         name: "example".into(),
         kind,
         labels: labels.iter().map(|l| (*l).to_owned()).collect(),
         note: "brand".into(),
     };
-    let marked = client.call(&mark(&["one", "TWO", "no_label", "three"], MarkKind::Reserved)).await.unwrap();
+    let marked =
+        client.call(&mark(&["one", "TWO", "no_label", "three"], ReservationKind::Reserved)).await.unwrap();
     assert_eq!(marked.done, 3);
     assert_eq!(marked.rejected.len(), 1);
     assert_eq!(
         (marked.rejected[0].label.as_str(), marked.rejected[0].failure.reason.as_str()),
         ("no_label", "label_syntax")
     );
-    let other = client.call(&mark(&["three"], MarkKind::Blocked)).await.unwrap();
+    let other = client.call(&mark(&["three"], ReservationKind::Blocked)).await.unwrap();
     assert_eq!((other.done, other.rejected[0].failure.reason.as_str()), (0, "marked"));
-    let unmark = |labels: &[&str], kind| wire::TldUnmark {
+    let unmark = |labels: &[&str], kind| wire::ReleaseLabels {
         name: "example".into(),
         kind,
         labels: labels.iter().map(|l| (*l).to_owned()).collect(),
     };
-    client.call(&unmark(&["three"], MarkKind::Reserved)).await.unwrap();
-    client.call(&mark(&["three"], MarkKind::Blocked)).await.unwrap();
+    client.call(&unmark(&["three"], ReservationKind::Reserved)).await.unwrap();
+    client.call(&mark(&["three"], ReservationKind::Blocked)).await.unwrap();
 
-    let shown = client.call(&wire::TldShow { name: "EXAMPLE".into() }).await.unwrap();
-    assert_eq!((shown.reserved, shown.blocked, shown.model), (2, 1, DataModel::Minimum));
-    let page = client.call(&wire::MarkList { name: "example".into(), after: None }).await.unwrap();
+    let shown = client.call(&wire::ShowTld { name: "EXAMPLE".into() }).await.unwrap();
+    assert_eq!((shown.reserved, shown.blocked, shown.model), (2, 1, ContactModel::Minimum));
+    let page = client.call(&wire::ListLabels { name: "example".into(), after: None }).await.unwrap();
     let labels: Vec<_> =
         page.marks.iter().map(|m| (m.label.as_str(), m.kind.unwrap(), m.note.as_str())).collect();
     assert_eq!(
         labels,
         [
-            ("one", MarkKind::Reserved, "brand"),
-            ("three", MarkKind::Blocked, "brand"),
-            ("two", MarkKind::Reserved, "brand")
+            ("one", ReservationKind::Reserved, "brand"),
+            ("three", ReservationKind::Blocked, "brand"),
+            ("two", ReservationKind::Reserved, "brand")
         ]
     );
     assert!(!page.more);
-    let rest = wire::MarkList { name: "example".into(), after: Some("three".into()) };
+    let rest = wire::ListLabels { name: "example".into(), after: Some("three".into()) };
     assert_eq!(client.call(&rest).await.unwrap().marks.len(), 1);
 
-    let unmarked = client.call(&unmark(&["two", "three"], MarkKind::Reserved)).await.unwrap();
+    let unmarked = client.call(&unmark(&["two", "three"], ReservationKind::Reserved)).await.unwrap();
     assert_eq!((unmarked.done, unmarked.rejected[0].failure.reason.as_str()), (1, "not_marked"));
-    let nowhere = TldMark { name: "nowhere".into(), ..mark(&["a", "b"], MarkKind::Reserved) };
-    assert_eq!(failure(client.call(&nowhere).await).reason, "not_found");
+    let nowhere = ReserveLabels { name: "nowhere".into(), ..mark(&["a", "b"], ReservationKind::Reserved) };
+    assert_eq!(api_error(client.call(&nowhere).await).reason, "not_found");
 
-    let all = client.call(&wire::TldList {}).await.unwrap();
+    let all = client.call(&wire::ListTlds {}).await.unwrap();
     let names: Vec<_> = all.iter().map(|tld| tld.name.as_str()).collect();
     assert_eq!(names, ["example", "test"]);
-    assert_eq!(all[1].contacts_required, [ContactRole::Admin, ContactRole::Tech]);
-    assert_eq!(failure(client.call(&wire::TldShow { name: "nowhere".into() }).await).reason, "not_found");
+    assert_eq!(all[1].contacts_required, [ContactType::Admin, ContactType::Tech]);
+    assert_eq!(api_error(client.call(&wire::ShowTld { name: "nowhere".into() }).await).reason, "not_found");
 
-    let many = mark(&["x"; TldMark::LABELS_MAX + 1], MarkKind::Reserved);
-    assert_eq!(failure(client.call(&many).await).reason, "too_many_labels");
+    let many = mark(&["x"; ReserveLabels::LABELS_MAX + 1], ReservationKind::Reserved);
+    assert_eq!(api_error(client.call(&many).await).reason, "too_many_labels");
 }
 
 #[tokio::test]
-async fn long_lists_of_marks_come_in_pages() {
+async fn lists_labels_in_pages() {
     let node = Node::start().await;
-    node.client.call(&tld("example", DataModel::Minimum)).await.unwrap();
+    node.client.call(&tld("example", ContactModel::Minimum)).await.unwrap();
     for first in [0, 1000] {
         let labels = (first..first + 1000).map(|i| format!("l{i:04}")).collect();
-        let mark = TldMark { name: "example".into(), kind: MarkKind::Reserved, labels, note: String::new() };
+        let mark = ReserveLabels {
+            name: "example".into(),
+            kind: ReservationKind::Reserved,
+            labels,
+            note: String::new(),
+        };
         assert_eq!(node.client.call(&mark).await.unwrap().done, 1000);
     }
-    let first = node.client.call(&wire::MarkList { name: "example".into(), after: None }).await.unwrap();
+    let first = node.client.call(&wire::ListLabels { name: "example".into(), after: None }).await.unwrap();
     assert!(first.more && first.marks.len() == 1000 && first.marks[999].label == "l0999");
-    let next = wire::MarkList { name: "example".into(), after: Some("l0999".into()) };
+    let next = wire::ListLabels { name: "example".into(), after: Some("l0999".into()) };
     let second = node.client.call(&next).await.unwrap();
     assert!(!second.more && second.marks.len() == 1000 && second.marks[0].label == "l1000");
 }
 
 #[tokio::test]
-async fn registrars_can_log_in_with_what_the_operator_set() {
+async fn registrars_log_in_with_the_credentials_set() {
     let node = Node::start().await;
     let client = &node.client;
     client.call(&alpha("alpha-secret")).await.unwrap();
-    let shown = client.call(&wire::RegistrarShow { handle: "ALPHA".into() }).await.unwrap();
+    let shown = client.call(&wire::ShowRegistrar { handle: "ALPHA".into() }).await.unwrap();
     assert_eq!(shown.handle, "alpha");
     assert_eq!(shown.iana_id, Some(9995));
-    let certificate = wire::RegistrarCertificate { fingerprint: "ab".repeat(32), expires: None };
+    let certificate = wire::CertificateView { fingerprint: "ab".repeat(32), expires: None };
     assert_eq!(shown.certificates, [certificate]);
     assert_eq!(shown.allow_from, ["192.0.2.7/32"]);
     assert!(!serde_json::to_string(&shown).unwrap().contains("password"));
 
     let opens = |password: &str| {
-        let stored = registrar::by_handle(&node.solo.store().view(), "alpha").unwrap().unwrap().1.password;
+        let stored = registrar::by_handle(&node.backend.store().view(), "alpha").unwrap().unwrap().1.password;
         password::verify(&KEYS, "main", "alpha", &stored, password).unwrap()
     };
     assert!(opens("alpha-secret"));
-    let change = |handle: &str, password: &str| wire::RegistrarPassword {
+    let change = |handle: &str, password: &str| wire::SetRegistrarPassword {
         handle: handle.into(),
         password: Secret::new(password.into()),
     };
     client.call(&change("Alpha", "other-secret")).await.unwrap();
     assert!(opens("other-secret") && !opens("alpha-secret"));
 
-    assert_eq!(failure(client.call(&change("nobody", "other-secret")).await).reason, "not_found");
-    assert_eq!(failure(client.call(&change("alpha", "short")).await).reason, "password_unusable");
-    assert_eq!(failure(client.call(&alpha("alpha-secret")).await).reason, "exists");
+    assert_eq!(api_error(client.call(&change("nobody", "other-secret")).await).reason, "not_found");
+    assert_eq!(api_error(client.call(&change("alpha", "short")).await).reason, "password_unusable");
+    assert_eq!(api_error(client.call(&alpha("alpha-secret")).await).reason, "exists");
     let bad =
-        wire::RegistrarCreate { handle: "beta".into(), url: Some("alpha".into()), ..alpha("beta-secret") };
-    let failed = failure(client.call(&bad).await);
-    assert_eq!((failed.kind, failed.reason.as_str()), (Kind::Refused, "registrar_invalid"));
+        wire::CreateRegistrar { handle: "beta".into(), url: Some("alpha".into()), ..alpha("beta-secret") };
+    let failed = api_error(client.call(&bad).await);
+    assert_eq!((failed.kind, failed.reason.as_str()), (ApiErrorKind::Refused, "registrar_invalid"));
     assert!(failed.message.contains("url"), "{failed}");
-    let bad = wire::RegistrarCreate { certificate: Some("AB".into()), ..bad };
-    assert_eq!(failure(client.call(&bad).await).reason, "fingerprint");
-    assert_eq!(client.call(&wire::RegistrarList {}).await.unwrap(), [shown_after(&node).await]);
+    let bad = wire::CreateRegistrar { certificate: Some("AB".into()), ..bad };
+    assert_eq!(api_error(client.call(&bad).await).reason, "fingerprint");
+    assert_eq!(client.call(&wire::ListRegistrars {}).await.unwrap(), [shown_after(&node).await]);
 }
 
 #[tokio::test]
-async fn what_is_known_of_a_registrar_is_changed_field_by_field() {
+async fn updates_a_registrar_field_by_field() {
     let node = Node::start().await;
     let client = &node.client;
     client.call(&alpha("alpha-secret")).await.unwrap();
     let before = shown_after(&node).await;
     assert_eq!(before.sessions_max, 100);
     node.advance_ms(1000);
-    let update = wire::RegistrarUpdate {
+    let update = wire::UpdateRegistrar {
         handle: "Alpha".into(),
         url: Some("https://new.alpha.example".into()),
         email: Some("office@alpha.example".into()),
         sessions_max: Some(7),
-        ..wire::RegistrarUpdate::default()
+        ..wire::UpdateRegistrar::default()
     };
     client.call(&update).await.unwrap();
     let after = shown_after(&node).await;
@@ -196,46 +212,47 @@ async fn what_is_known_of_a_registrar_is_changed_field_by_field() {
         ..before
     };
     assert_eq!(after, expected);
-    let emptied = wire::RegistrarUpdate {
+    let emptied = wire::UpdateRegistrar {
         handle: "alpha".into(),
         iana_id: Some(0),
         phone: Some(String::new()),
         no_certificate: true,
         allow_from_anywhere: true,
-        ..wire::RegistrarUpdate::default()
+        ..wire::UpdateRegistrar::default()
     };
     client.call(&emptied).await.unwrap();
     let after = shown_after(&node).await;
     assert_eq!((after.iana_id, after.phone), (None, None));
     assert!(after.certificates.is_empty() && after.allow_from.is_empty());
-    let refused = |update: wire::RegistrarUpdate| async move { failure(client.call(&update).await) };
-    let bad = wire::RegistrarUpdate { sessions_max: Some(0), ..update.clone() };
+    let refused = |update: wire::UpdateRegistrar| async move { api_error(client.call(&update).await) };
+    let bad = wire::UpdateRegistrar { sessions_max: Some(0), ..update.clone() };
     assert!(refused(bad).await.message.contains("sessions_max"));
-    let bad = wire::RegistrarUpdate { add_certificate: Some("AB".into()), ..update.clone() };
+    let bad = wire::UpdateRegistrar { add_certificate: Some("AB".into()), ..update.clone() };
     assert_eq!(refused(bad).await.reason, "fingerprint");
-    let bad = wire::RegistrarUpdate { disallow_from: vec!["alpha".into()], ..update.clone() };
+    let bad = wire::UpdateRegistrar { disallow_from: vec!["alpha".into()], ..update.clone() };
     assert_eq!(refused(bad).await.reason, "network");
     assert_eq!(
-        refused(wire::RegistrarUpdate { handle: "nobody".into(), ..update }).await.reason,
+        refused(wire::UpdateRegistrar { handle: "nobody".into(), ..update }).await.reason,
         "not_found"
     );
 }
 
 async fn shown_after(node: &Node) -> wire::RegistrarView {
-    node.client.call(&wire::RegistrarShow { handle: "alpha".into() }).await.unwrap()
+    node.client.call(&wire::ShowRegistrar { handle: "alpha".into() }).await.unwrap()
 }
 
 #[tokio::test]
-async fn the_operator_registers_reserved_names_and_nobody_blocked_ones() {
+async fn operator_registers_reserved_but_not_blocked_domains() {
     let node = Node::start().await;
     let client = &node.client;
-    client.call(&tld("example", DataModel::Minimum)).await.unwrap();
+    client.call(&tld("example", ContactModel::Minimum)).await.unwrap();
     client.call(&alpha("alpha-secret")).await.unwrap();
-    for (label, kind) in [("kept", MarkKind::Reserved), ("never", MarkKind::Blocked)] {
-        let mark = TldMark { name: "example".into(), kind, labels: vec![label.into()], note: String::new() };
+    for (label, kind) in [("kept", ReservationKind::Reserved), ("never", ReservationKind::Blocked)] {
+        let mark =
+            ReserveLabels { name: "example".into(), kind, labels: vec![label.into()], note: String::new() };
         client.call(&mark).await.unwrap();
     }
-    let create = |name: &str| wire::DomainCreate {
+    let create = |name: &str| wire::CreateDomain {
         name: name.into(),
         sponsor: "alpha".into(),
         years: Some(2),
@@ -252,38 +269,38 @@ async fn the_operator_registers_reserved_names_and_nobody_blocked_ones() {
     let created = client.call(&create("Kept.Example")).await.unwrap();
     assert_eq!(created.name, "kept.example");
     assert_eq!(created.expiry.0, created.created.0.plus_years(2));
-    assert_eq!(failure(client.call(&create("never.example")).await).reason, "blocked");
-    assert_eq!(failure(client.call(&create("kept.example")).await).reason, "exists");
-    let unsponsored = wire::DomainCreate { sponsor: "nobody".into(), ..create("free.example") };
-    assert_eq!(failure(client.call(&unsponsored).await).reason, "not_found");
+    assert_eq!(api_error(client.call(&create("never.example")).await).reason, "blocked");
+    assert_eq!(api_error(client.call(&create("kept.example")).await).reason, "exists");
+    let unsponsored = wire::CreateDomain { sponsor: "nobody".into(), ..create("free.example") };
+    assert_eq!(api_error(client.call(&unsponsored).await).reason, "not_found");
 
-    let shown = client.call(&wire::DomainShow { name: "KEPT.example".into() }).await.unwrap();
+    let shown = client.call(&wire::ShowDomain { name: "KEPT.example".into() }).await.unwrap();
     assert_eq!(shown.sponsor, "alpha");
-    let mark = TldMark {
+    let mark = ReserveLabels {
         name: "example".into(),
-        kind: MarkKind::Reserved,
+        kind: ReservationKind::Reserved,
         labels: vec!["KEPT".into(), "free".into()],
         note: "kept".into(),
     };
     assert_eq!(client.call(&mark).await.unwrap().registered, ["KEPT"]);
-    assert_eq!(shown.mark, Some(MarkKind::Reserved));
+    assert_eq!(shown.mark, Some(ReservationKind::Reserved));
     assert_eq!(shown.statuses, ["inactive"]);
     assert_eq!(shown.ds, create("").ds);
     assert!(shown.authinfo_set);
     assert!(!serde_json::to_string(&shown).unwrap().contains("aB3$"));
     assert_eq!(
-        failure(client.call(&wire::DomainShow { name: "free.example".into() }).await).reason,
+        api_error(client.call(&wire::ShowDomain { name: "free.example".into() }).await).reason,
         "not_found"
     );
 }
 
 #[tokio::test]
-async fn an_outcome_is_found_or_ruled_out() {
+async fn finds_or_rules_out_an_outcome() {
     let node = Node::start().await;
     let client = &node.client;
-    let written = client.call(&tld("example", DataModel::Minimum)).await.unwrap();
-    let ask_since = |svtrid: &str, since| wire::OutcomeQuery { svtrid: svtrid.into(), since };
-    let ask = |svtrid: &str| ask_since(svtrid, wire::Since::default());
+    let written = client.call(&tld("example", ContactModel::Minimum)).await.unwrap();
+    let ask_since = |svtrid: &str, since| wire::FindOutcome { svtrid: svtrid.into(), since };
+    let ask = |svtrid: &str| ask_since(svtrid, wire::SearchStart::default());
     let found = client.call(&ask(&written.svtrid)).await.unwrap().row.unwrap();
     assert_eq!((found.verb.as_str(), found.object.as_str()), ("tld_create", "example"));
     assert_eq!((found.outcome.as_str(), found.by.as_str()), ("done", "operator (owner of node 1)"));
@@ -295,7 +312,7 @@ async fn an_outcome_is_found_or_ruled_out() {
         policy: registry::tld::Policy::default(),
     };
     let lost = "7-00000000000000aa-1".parse().unwrap();
-    node.solo.run(Verb::TldCreate(Box::new(twice)), Actor::operator("socket"), lost).unwrap();
+    node.backend.run(Command::TldCreate(Box::new(twice)), Actor::operator("socket"), lost).unwrap();
     let refused = client.call(&ask(&lost.to_string())).await.unwrap().row.unwrap();
     assert_eq!(refused.outcome, "exists");
     assert!(refused.message.unwrap().contains("example exists already"));
@@ -305,29 +322,29 @@ async fn an_outcome_is_found_or_ruled_out() {
     for _ in 0..3 {
         client.call(&ask(&written.svtrid)).await.unwrap();
     }
-    assert!(registry::journal::remembered(&node.solo.store().view(), &lost).unwrap().is_none());
+    assert!(registry::engine::journal::remembered(&node.backend.store().view(), &lost).unwrap().is_none());
     assert_eq!(client.call(&ask(&lost.to_string())).await.unwrap().row.unwrap().outcome, "exists");
 
     // The answer says how far back the search went. Rows from before that are not found.
     let looked = async |since| client.call(&ask_since("7-00000000000000aa-1", since)).await;
-    let recent = looked(wire::Since::At(wire::Instant(node.now()))).await.unwrap();
+    let recent = looked(wire::SearchStart::At(wire::DateTime(node.now()))).await.unwrap();
     assert_eq!((recent.row, recent.since.0), (None, node.now()));
-    assert!(looked(wire::Since::Days(1)).await.unwrap().row.is_some());
+    assert!(looked(wire::SearchStart::Days(1)).await.unwrap().row.is_some());
     node.advance_ms(8 * 86_400_000);
-    let week = looked(wire::Since::default()).await.unwrap();
+    let week = looked(wire::SearchStart::default()).await.unwrap();
     assert_eq!((week.row, week.since.0), (None, node.now().plus_ms(-7 * 86_400_000)));
-    assert!(looked(wire::Since::Days(9)).await.unwrap().row.is_some());
+    assert!(looked(wire::SearchStart::Days(9)).await.unwrap().row.is_some());
 
     let never = client.call(&ask("9-0000000000000001-1")).await.unwrap();
     assert_eq!(never.row, None);
     assert_eq!(never.settled_before.0.plus_ms(60_000), never.state_time.0);
     assert_eq!(never.state_time.0, node.now());
-    assert_eq!(failure(client.call(&ask("nonsense")).await).reason, "svtrid");
+    assert_eq!(api_error(client.call(&ask("nonsense")).await).reason, "svtrid");
 
-    let tail = client.call(&wire::JournalQuery { rows: 2, ..Default::default() }).await.unwrap();
+    let tail = client.call(&wire::SearchJournal { rows: 2, ..Default::default() }).await.unwrap();
     let outcomes: Vec<_> = tail.rows.iter().map(|placed| placed.row.outcome.as_str()).collect();
     assert_eq!(outcomes, ["exists", "done"]);
-    let earlier = wire::JournalQuery {
+    let earlier = wire::SearchJournal {
         rows: 1,
         before: Some(wire::JournalCursor::Index(tail.rows[0].index)),
         ..Default::default()
@@ -336,16 +353,16 @@ async fn an_outcome_is_found_or_ruled_out() {
 }
 
 #[tokio::test]
-async fn the_cluster_is_shown_and_its_leader_moved() {
+async fn shows_the_cluster_and_transfers_leadership() {
     let node = Node::start().await;
-    let state = node.client.call(&ClusterQuery {}).await.unwrap();
+    let state = node.client.call(&ShowClusterStatus {}).await.unwrap();
     assert_eq!((state.node, state.leader, state.members.len()), (1, Some(1), 2));
-    let report = node.client.call(&wire::DigestQuery { recompute: true }).await.unwrap();
+    let report = node.client.call(&wire::CompareDigests { recompute: true }).await.unwrap();
     assert_eq!((report.index, report.members[0].remark.as_deref()), (7, Some("recomputed: equal")));
-    assert_eq!(node.client.call(&wire::ClockAccept {}).await.unwrap().clock, "agrees");
-    let moved = node.client.call(&wire::LeaderTransfer { to: Some(2) }).await.unwrap();
+    assert_eq!(node.client.call(&wire::AcceptClock {}).await.unwrap().clock, "agrees");
+    let moved = node.client.call(&wire::TransferLeader { to: Some(2) }).await.unwrap();
     assert_eq!(moved.leader, 2);
-    let failed = failure(node.client.call(&wire::LeaderTransfer { to: Some(7) }).await);
+    let failed = api_error(node.client.call(&wire::TransferLeader { to: Some(7) }).await);
     assert_eq!(
         (failed.reason.as_str(), failed.message.as_str()),
         ("not_transferred", "node 7 is not a voter")
@@ -361,7 +378,7 @@ async fn raw(path: &Path, request: &str) -> String {
 }
 
 #[tokio::test]
-async fn requests_that_make_no_sense_are_told_so() {
+async fn rejects_malformed_requests() {
     let node = Node::start().await;
     let post = |path: &str, body: &str| {
         let length = body.len();
@@ -394,10 +411,10 @@ async fn requests_that_make_no_sense_are_told_so() {
 }
 
 #[tokio::test]
-async fn the_socket_is_for_every_user_and_taken_once() {
+async fn socket_is_open_to_all_users_and_bound_once() {
     let node = Node::start().await;
     assert_eq!(fs::metadata(&node.socket).unwrap().permissions().mode() & 0o777, 0o666);
-    assert!(matches!(UnixSocket::bind(&node.socket), Err(BindError::InUse { .. })));
+    assert!(matches!(UnixSocket::bind(&node.socket), Err(SocketError::InUse { .. })));
 
     let dir = tempfile::tempdir().unwrap();
     let dead = dir.path().join("admin.sock");
@@ -411,7 +428,7 @@ async fn the_socket_is_for_every_user_and_taken_once() {
     let long = dir.path().join("x".repeat(108));
     let error = UnixSocket::bind(&long).unwrap_err().to_string();
     assert!(error.contains("has at most 107 octets and this has"), "{error}");
-    let error = Client::socket(&long).call(&ClusterQuery {}).await.unwrap_err().to_string();
+    let error = Client::socket(&long).call(&ShowClusterStatus {}).await.unwrap_err().to_string();
     assert!(error.contains("has at most 107 octets and this has"), "{error}");
 }
 
@@ -421,44 +438,45 @@ async fn a_stopped_node_is_unreachable() {
     let (client, socket) = (node.client.clone(), node.socket.clone());
     node.stop().await;
     assert!(!socket.exists());
-    let Err(CallError::Unreachable { why, .. }) = client.call(&ClusterQuery {}).await else {
+    let Err(CallError::Unreachable { reason, .. }) = client.call(&ShowClusterStatus {}).await else {
         panic!("the node still answers");
     };
-    assert!(why.contains("is the node running"), "{why}");
+    assert!(reason.contains("is the node running"), "{reason}");
 }
 
 #[tokio::test]
-async fn administrators_come_over_tls_with_a_certificate_of_the_cluster() {
+async fn tls_requires_a_certificate_of_the_cluster() {
     let node = Node::start().await;
     let ours = Certificates::new();
-    let config = cluster::tls::server_config(&ours.node()).unwrap();
+    let config = cluster::pki::tls::server_config(&ours.node()).unwrap();
     let socket = TlsSocket::bind("127.0.0.1:0".parse().unwrap(), config).await.unwrap();
     let url = format!("https://{}", socket.address());
-    let taken = TlsSocket::bind(socket.address(), cluster::tls::server_config(&ours.node()).unwrap()).await;
-    assert!(matches!(taken, Err(BindError::InUse { .. })));
+    let taken =
+        TlsSocket::bind(socket.address(), cluster::pki::tls::server_config(&ours.node()).unwrap()).await;
+    assert!(matches!(taken, Err(SocketError::InUse { .. })));
     node.serve_tls(socket);
 
     let client = Client::https(&url, &ours.admin()).unwrap();
     assert_eq!(
-        failure(client.call(&wire::TldList {}).await).reason,
+        api_error(client.call(&wire::ListTlds {}).await).reason,
         "forbidden",
         "nobody knows the certificate"
     );
-    node.appoint("operator", Role::Administrator, &ours.admin());
-    let written = client.call(&tld("example", DataModel::Minimum)).await.unwrap();
+    node.add_user("operator", Role::Administrator, &ours.admin());
+    let written = client.call(&tld("example", ContactModel::Minimum)).await.unwrap();
     let outcome = client
-        .call(&wire::OutcomeQuery { svtrid: written.svtrid, since: wire::Since::default() })
+        .call(&wire::FindOutcome { svtrid: written.svtrid, since: wire::SearchStart::default() })
         .await
         .unwrap();
     assert_eq!(outcome.row.unwrap().by, "operator (operator)");
 
     // A node's certificate is genuine, but gives no access as an operator.
     let as_node = Client::https(&url, &ours.node().credentials).unwrap();
-    let failed = failure(as_node.call(&wire::TldList {}).await);
-    assert_eq!((failed.kind, failed.reason.as_str()), (Kind::Forbidden, "forbidden"));
+    let failed = api_error(as_node.call(&wire::ListTlds {}).await);
+    assert_eq!((failed.kind, failed.reason.as_str()), (ApiErrorKind::Forbidden, "forbidden"));
 
     let stranger = Client::https(&url, &Certificates::new().admin()).unwrap();
-    assert!(matches!(stranger.call(&wire::TldList {}).await, Err(CallError::Unreachable { .. })));
+    assert!(matches!(stranger.call(&wire::ListTlds {}).await, Err(CallError::Unreachable { .. })));
     for bad in ["http://127.0.0.1:1", "https://127.0.0.1", "https://127.0.0.1:x", "https://:1", "127.0.0.1:1"]
     {
         assert!(Client::https(bad, &ours.admin()).is_err(), "{bad}");
@@ -466,19 +484,19 @@ async fn administrators_come_over_tls_with_a_certificate_of_the_cluster() {
 }
 
 #[tokio::test]
-async fn silent_connections_keep_no_operator_out() {
+async fn idle_connections_do_not_lock_operators_out() {
     let node = Node::start().await;
     let ours = Certificates::new();
     let address = ours.serve(&node).await;
     let mut silent = Vec::new();
     for source in [2, 3, 4] {
         for _ in 0..20 {
-            silent.push(come_from(source, address).await);
+            silent.push(connect_from(source, address).await);
         }
     }
-    node.appoint("operator", Role::ReadOnly, &ours.admin());
+    node.add_user("operator", Role::ReadOnly, &ours.admin());
     let client = Client::https(&format!("https://{address}"), &ours.admin()).unwrap();
-    let answer = timeout(Duration::from_secs(5), client.call(&wire::TldList {})).await;
+    let answer = timeout(Duration::from_secs(5), client.call(&wire::ListTlds {})).await;
     assert!(answer.expect("an answer before the silent ones are cut").is_ok());
     // one source can have 16 connections; the others were closed at once
     let mut closed = 0;
@@ -490,54 +508,55 @@ async fn silent_connections_keep_no_operator_out() {
 }
 
 /// A connection to the endpoint from another local address.
-async fn come_from(source: u8, address: std::net::SocketAddr) -> tokio::net::TcpStream {
+async fn connect_from(source: u8, address: std::net::SocketAddr) -> tokio::net::TcpStream {
     let tcp = TcpSocket::new_v4().unwrap();
     tcp.bind(format!("127.0.0.{source}:0").parse().unwrap()).unwrap();
     tcp.connect(address).await.unwrap()
 }
 
 #[tokio::test]
-async fn nodes_take_no_place_of_an_operator() {
+async fn node_certificates_take_no_operator_slot() {
     let node = Node::start().await;
     let ours = Certificates::new();
     let address = ours.serve(&node).await;
     let as_node =
-        tokio_rustls::TlsConnector::from(cluster::tls::admin_config(&ours.node().credentials).unwrap());
+        tokio_rustls::TlsConnector::from(cluster::pki::tls::admin_config(&ours.node().credentials).unwrap());
     let mut nodes = Vec::new();
     for nth in 0..40 {
-        let tcp = come_from(2 + nth / 14, address).await;
+        let tcp = connect_from(2 + nth / 14, address).await;
         nodes.push(as_node.connect(address.ip().into(), tcp).await.unwrap());
     }
-    node.appoint("operator", Role::ReadOnly, &ours.admin());
+    node.add_user("operator", Role::ReadOnly, &ours.admin());
     let client = Client::https(&format!("https://{address}"), &ours.admin()).unwrap();
-    let answer = timeout(Duration::from_secs(5), client.call(&wire::TldList {})).await;
+    let answer = timeout(Duration::from_secs(5), client.call(&wire::ListTlds {})).await;
     assert!(answer.expect("an answer, whatever nodes come with a certificate of theirs").is_ok());
     // each node is refused with an answer
     let asking = b"POST /v1/tld.list HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n{}";
     nodes[0].write_all(asking).await.unwrap();
-    let mut told = String::new();
-    timeout(Duration::from_secs(5), nodes[0].read_to_string(&mut told)).await.unwrap().unwrap();
-    assert!(told.starts_with("HTTP/1.1 403 "), "{told}");
+    let mut notified = String::new();
+    timeout(Duration::from_secs(5), nodes[0].read_to_string(&mut notified)).await.unwrap().unwrap();
+    assert!(notified.starts_with("HTTP/1.1 403 "), "{notified}");
 }
 
 #[tokio::test]
 async fn keys_are_listed_rotated_and_retired() {
     let node = Node::start().await;
-    let early = failure(node.client.call(&wire::KeyRotate {}).await);
-    assert_eq!((early.kind, early.reason.as_str()), (Kind::Unavailable, "no_key_epoch"));
-    let run = |seq, verb| node.solo.run(verb, Actor::System, SvTrid { node: 7, boot: 7, seq }).unwrap();
-    run(1, Verb::KeyPropose(keys::KeyPropose { epoch: 1, fingerprint: secret_of(1) }));
-    run(2, Verb::KeyActivate(keys::KeyActivate { epoch: 1, fingerprint: secret_of(1) }));
-    let rotated = node.client.call(&wire::KeyRotate {}).await.unwrap();
+    let early = api_error(node.client.call(&wire::RotateKey {}).await);
+    assert_eq!((early.kind, early.reason.as_str()), (ApiErrorKind::Unavailable, "no_key_epoch"));
+    let run =
+        |seq, command| node.backend.run(command, Actor::System, SvTrid { node: 7, boot: 7, seq }).unwrap();
+    run(1, Command::KeyPropose(keys::KeyPropose { epoch: 1, fingerprint: secret_of(1) }));
+    run(2, Command::KeyActivate(keys::KeyActivate { epoch: 1, fingerprint: secret_of(1) }));
+    let rotated = node.client.call(&wire::RotateKey {}).await.unwrap();
     assert_eq!((rotated.epoch, rotated.nodes.as_slice()), (2, [1, 2].as_slice()));
-    let broken = failure(node.client.call(&wire::KeyRotate {}).await);
+    let broken = api_error(node.client.call(&wire::RotateKey {}).await);
     assert_eq!(broken.reason, "key_not_distributed");
-    let at = wire::Instant(node.now().plus_ms(1000));
-    node.client.call(&wire::KeyRetire { epoch: 1, at }).await.unwrap();
-    let refused = failure(node.client.call(&wire::KeyRetire { epoch: 2, at }).await);
+    let at = wire::DateTime(node.now().plus_ms(1000));
+    node.client.call(&wire::RetireKey { epoch: 1, at }).await.unwrap();
+    let refused = api_error(node.client.call(&wire::RetireKey { epoch: 2, at }).await);
     assert_eq!(refused.reason, "key_epoch_invalid");
 
-    let view = node.client.call(&wire::KeysQuery {}).await.unwrap();
+    let view = node.client.call(&wire::ListKeys {}).await.unwrap();
     assert_eq!(view.current, Some(2));
     let stages: Vec<_> = view.epochs.iter().map(|e| (e.epoch, e.stage.as_str(), e.ends)).collect();
     assert_eq!(stages, [(1, "retiring", Some(at)), (2, "active", None), (3, "proposed", None)]);
@@ -546,11 +565,11 @@ async fn keys_are_listed_rotated_and_retired() {
         ([1].as_slice(), [1].as_slice())
     );
     assert!(view.epochs[2].missing_on.is_empty(), "a proposal is not needed yet");
-    assert_eq!(view.silent, [wire::SilentNode { id: 2, why: "not reachable".into() }]);
+    assert_eq!(view.silent, [wire::UnreachableNode { id: 2, why: "not reachable".into() }]);
 }
 
 #[tokio::test]
-async fn a_long_text_that_stalls_halfway_ends_with_an_error() {
+async fn stalled_stream_ends_with_an_error() {
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("admin.sock");
@@ -562,14 +581,17 @@ async fn a_long_text_that_stalls_halfway_ends_with_an_error() {
         std::future::pending::<()>().await;
     });
     let mut text = Vec::new();
-    let collect = |piece: &[u8]| {
-        text.extend_from_slice(piece);
+    let collect = |chunk: &[u8]| {
+        text.extend_from_slice(chunk);
         // From here on, waiting takes no time.
         tokio::time::pause();
         Ok(())
     };
-    let request = admin::wire::ZoneExport { zone: "example".into() };
+    let request = admin::wire::ExportZone { zone: "example".into() };
     let error = admin::Client::socket(&path).stream(&request, collect).await.unwrap_err();
-    assert!(matches!(&error, admin::CallError::Broken { why, .. } if why == "no answer in time"), "{error}");
+    assert!(
+        matches!(&error, admin::CallError::Broken { reason, .. } if reason == "no answer in time"),
+        "{error}"
+    );
     assert_eq!(text, b"half");
 }

@@ -2,9 +2,9 @@
 
 #![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
 
+mod actions;
 mod api;
-mod moving;
-mod nodes;
-mod operate;
-mod people;
+mod membership;
+mod migration;
+mod permissions;
 mod support;

@@ -2,36 +2,41 @@
 
 use std::{io, time::Instant};
 
-use net::{Allowance, Cut, Over, Patience, Shutdown, Waiting};
+use net::{ClientTimeouts, CloseReason, ConnectionDeadline, Interrupted, RateLimit, Shutdown};
 use registry::{
     Backend,
-    view::{Das, DasStatus},
+    view::{DasLookup, DasStatus},
 };
-use storage::{Fault, View};
-use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
-use tokio::task::yield_now;
+use storage::{StorageError, View};
+use tokio::{
+    io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt},
+    task::yield_now,
+};
 use tracing::{debug, error, warn};
 
-use crate::batch::Inbox;
-use crate::site::{Counts, Site};
-use crate::{Format, answer};
+use crate::{
+    DasFormat,
+    context::{DasContext, StatusCounts},
+    line_buffer::LineBuffer,
+    response,
+};
 
 /// Free space in the buffer before each read. It keeps a connection's memory at a few times this size.
-const READ_OCTETS: usize = 8 * 1024;
+const READ_BYTES: usize = 8 * 1024;
 
 /// Serves one connection until the client leaves, a limit is reached or the shutdown is requested.
-pub(crate) async fn converse<W, B>(
-    wire: W,
-    site: &Site<B>,
-    allowance: Allowance,
-    patience: Patience,
+pub(crate) async fn serve_connection<W, B>(
+    stream: W,
+    context: &DasContext<B>,
+    rate_limit: RateLimit,
+    timeouts: ClientTimeouts,
     shutdown: Shutdown,
 ) where
     W: AsyncRead + AsyncWrite + Unpin,
     B: Backend,
 {
-    let (inbox, out, room) = (Inbox::default(), Vec::new(), Vec::new());
-    let mut conversation = Conversation { wire, site, allowance, patience, inbox, out, room };
+    let (buffer, out, key_buffer) = (LineBuffer::default(), Vec::new(), Vec::new());
+    let mut conversation = Connection { stream, context, rate_limit, timeouts, buffer, out, key_buffer };
     if let Err(cause) = conversation.run(shutdown).await {
         debug!(service = "das", %cause, "connection ended");
     }
@@ -39,107 +44,107 @@ pub(crate) async fn converse<W, B>(
 
 /// Which lines to answer.
 #[derive(Clone, Copy)]
-enum Part {
+enum Lines {
     /// The complete ones.
     Ready,
     /// The last one, which ended with the stream.
     Last,
 }
 
-struct Conversation<'a, W, B> {
-    wire: W,
-    site: &'a Site<B>,
-    allowance: Allowance,
-    /// Timeouts: for the next complete line, and for the client to read its answers.
-    patience: Patience,
-    inbox: Inbox,
+struct Connection<'a, W, B> {
+    stream: W,
+    context: &'a DasContext<B>,
+    rate_limit: RateLimit,
+    /// Timeouts: for the next complete line, and for the client to read its responses.
+    timeouts: ClientTimeouts,
+    buffer: LineBuffer,
     out: Vec<u8>,
     /// Buffer for the keys of look-ups.
-    room: Vec<u8>,
+    key_buffer: Vec<u8>,
 }
 
-impl<W: AsyncRead + AsyncWrite + Unpin, B: Backend> Conversation<'_, W, B> {
+impl<W: AsyncRead + AsyncWrite + Unpin, B: Backend> Connection<'_, W, B> {
     async fn run(&mut self, shutdown: Shutdown) -> io::Result<()> {
-        let mut waiting = Waiting::new(shutdown, self.patience.idle);
+        let mut deadline = ConnectionDeadline::new(shutdown, self.timeouts.idle);
         loop {
-            if self.site.format == Format::SingleDigit && self.inbox.is_ready() {
-                self.inbox.keep_first_line();
-                self.answer(Part::Ready, &mut waiting).await?;
-                return self.wire.shutdown().await;
+            if self.context.format == DasFormat::SingleDigit && self.buffer.is_ready() {
+                self.buffer.keep_first_line();
+                self.answer(Lines::Ready, &mut deadline).await?;
+                return self.stream.shutdown().await;
             }
-            while self.inbox.is_ready() {
-                self.answer(Part::Ready, &mut waiting).await?;
-                waiting.allow(self.patience.idle);
+            while self.buffer.is_ready() {
+                self.answer(Lines::Ready, &mut deadline).await?;
+                deadline.reset(self.timeouts.idle);
             }
-            self.inbox.octets.reserve(READ_OCTETS);
-            let read = self.wire.read_buf(&mut self.inbox.octets);
-            let read = match waiting.unless_over(read).await {
+            self.buffer.bytes.reserve(READ_BYTES);
+            let read = self.stream.read_buf(&mut self.buffer.bytes);
+            let read = match deadline.with_timeout_or_shutdown(read).await {
                 Ok(read) => read?,
-                Err(Over::Stopping) => return Ok(()),
-                Err(Over::TooLong) => return Err(self.site.cut(Cut::Idle)),
+                Err(Interrupted::Shutdown) => return Ok(()),
+                Err(Interrupted::TimedOut) => return Err(self.context.record_close(CloseReason::Idle)),
             };
-            self.inbox.received();
-            if read >= READ_OCTETS {
+            self.buffer.after_read();
+            if read >= READ_BYTES {
                 // Let others run if the client never stops sending.
                 yield_now().await;
             }
             if read == 0 {
-                self.answer(Part::Last, &mut waiting).await?;
-                return self.wire.shutdown().await;
+                self.answer(Lines::Last, &mut deadline).await?;
+                return self.stream.shutdown().await;
             }
         }
     }
 
     /// Answers a batch from one view and writes it. If the state can't be read, the connection ends, because there is
     /// no status for "unknown".
-    async fn answer(&mut self, part: Part, waiting: &mut Waiting) -> io::Result<()> {
-        let view = self.site.view().await.map_err(|cause| {
+    async fn answer(&mut self, lines: Lines, deadline: &mut ConnectionDeadline) -> io::Result<()> {
+        let view = self.context.view().await.map_err(|cause| {
             warn!(service = "das", %cause, "the state can't be read");
             self.failed(cause)
         })?;
-        let begun = Instant::now();
-        let answered = self.compose(&view, part);
-        self.site.took(begun.elapsed());
+        let started = Instant::now();
+        let answered = self.compose(&view, lines);
+        self.context.record_duration(started.elapsed());
         drop(view);
-        answered.map_err(|fault| {
-            error!(service = "das", %fault, "a query failed because the state is damaged");
-            self.failed(fault)
+        answered.map_err(|error| {
+            error!(service = "das", %error, "a query failed because the state is damaged");
+            self.failed(error)
         })?;
-        waiting.allow(self.patience.answer);
-        let written = waiting.in_time(self.wire.write_all(&self.out)).await;
-        written.map_err(|_| self.site.cut(Cut::Stalled))?
+        deadline.reset(self.timeouts.write);
+        let written = deadline.with_timeout(self.stream.write_all(&self.out)).await;
+        written.map_err(|_| self.context.record_close(CloseReason::Stalled))?
     }
 
-    fn compose(&mut self, view: &View, part: Part) -> Result<(), Fault> {
-        let Conversation { site, allowance, inbox, out, room, .. } = self;
-        let is_limited = allowance.is_limited() && allowance.take(inbox.lines()).is_err();
-        let das = Das::new(view, &site.kept)?;
-        let (mut counts, mut last) = (Counts::default(), None);
-        let ask = |name: Option<&[u8]>| {
+    fn compose(&mut self, view: &View, lines: Lines) -> Result<(), StorageError> {
+        let Connection { context, rate_limit, buffer, out, key_buffer, .. } = self;
+        let is_limited = rate_limit.is_limited() && rate_limit.take(buffer.batch_len()).is_err();
+        let das = DasLookup::new(view, &context.cache)?;
+        let (mut counts, mut last) = (StatusCounts::default(), None);
+        let lookup = |name: Option<&[u8]>| {
             let status = match name {
                 _ if is_limited => Ok(DasStatus::Limited),
-                Some(name) => das.status(name, room),
+                Some(name) => das.status(name, key_buffer),
                 None => Ok(DasStatus::Invalid),
             };
             status.inspect(|status| {
-                counts.one(*status);
+                counts.increment(*status);
                 last = Some(*status);
             })
         };
         out.clear();
-        match part {
-            Part::Ready => inbox.answer(out, ask),
-            Part::Last => inbox.finish(out, ask),
+        match lines {
+            Lines::Ready => buffer.answer_batch(out, lookup),
+            Lines::Last => buffer.finish(out, lookup),
         }?;
-        if let (Format::SingleDigit, Some(status)) = (site.format, last) {
-            *out = answer::digit(status).into();
+        if let (DasFormat::SingleDigit, Some(status)) = (context.format, last) {
+            *out = response::digit(status).into();
         }
-        site.answered(&counts);
+        context.record_statuses(&counts);
         Ok(())
     }
 
     fn failed(&self, cause: impl std::error::Error + Send + Sync + 'static) -> io::Error {
-        self.site.failed();
+        self.context.record_error();
         io::Error::other(cause)
     }
 }

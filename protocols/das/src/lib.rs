@@ -1,27 +1,27 @@
-//! The domain availability service (DAS): one answer line for each query line, for as long as the client likes.
+//! The domain availability service (DAS): one response line for each query line, for as long as the client likes.
 //!
 //! A query is a domain name and ends with LF or CRLF. The answer is `NAME STATUS` and ends with LF. It has the name in
 //! lower case, then `free`, `registered`, `reserved`, `blocked` or `invalid`. `invalid` means that the name can't be
-//! registered here, for example because it is in a foreign zone. Every line has exactly one answer, in order, even if
+//! registered here, for example because its TLD is not served. Every line has exactly one answer, in order, even if
 //! it is empty, unprintable or too long. The name is then shown in a safe form. So a client may send many lines at once
-//! and count the answers. No standard describes this service.
+//! and count the responses. No standard describes this service.
 //!
 //! [`registry::view`] defines what a status means. Not supported: limits on the number of queries (a listener limits
 //! connections), reasons for a status.
 
-mod answer;
-mod batch;
 mod connection;
-mod site;
+mod context;
+mod line_buffer;
+mod response;
 
 use std::sync::Arc;
 
-use net::{Listener, Metrics, Peer, Plain, Shutdown};
+use net::{Listener, Metrics, Peer, PlainTcp, Shutdown};
 use registry::Backend;
 
-/// The form of answers.
+/// The form of responses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Format {
+pub enum DasFormat {
     /// `NAME STATUS` for each line.
     Lines,
     /// As PHP Namingo: one digit for the first line, and then the connection closes.
@@ -32,15 +32,15 @@ pub enum Format {
 pub async fn serve<B: Backend>(
     listener: Listener,
     backend: B,
-    format: Format,
+    format: DasFormat,
     metrics: Metrics,
     shutdown: Shutdown,
 ) {
-    let site = Arc::new(site::Site::new(backend, format, metrics));
-    let (patience, rates) = (listener.patience(), listener.rates());
-    let connection = move |wire, peer: Peer, shutdown| {
-        let (site, allowance) = (Arc::clone(&site), rates.allowance(peer.address.ip()));
-        async move { connection::converse(wire, &site, allowance, patience, shutdown).await }
+    let context = Arc::new(context::DasContext::new(backend, format, metrics));
+    let (timeouts, rates) = (listener.timeouts(), listener.rate_limiter());
+    let connection = move |stream, peer: Peer, shutdown| {
+        let (context, rate_limit) = (Arc::clone(&context), rates.for_client(peer.address.ip()));
+        async move { connection::serve_connection(stream, &context, rate_limit, timeouts, shutdown).await }
     };
-    listener.serve(Plain, shutdown, connection).await;
+    listener.serve(PlainTcp, shutdown, connection).await;
 }

@@ -6,48 +6,51 @@
 #[path = "../../whois/tests/seed/mod.rs"]
 mod seed;
 
-use std::net::SocketAddr;
-use std::sync::Arc;
-use std::time::Duration;
+use std::{net::SocketAddr, sync::Arc, time::Duration};
 
-use net::{Limits, Listener, Metrics, Patience, Queries, Service, Trigger, metrics::exposition, shutdown};
+use net::{
+    ClientTimeouts, Listener, ListenerLimits, Metrics, QueryRates, Service, ShutdownTrigger,
+    metrics::exposition, shutdown,
+};
 use prometheus_client::registry::Registry;
-use registry::Solo;
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::TcpStream;
-use tokio::task::JoinHandle;
+use registry::Standalone;
+use tokio::{
+    io::{AsyncReadExt, AsyncWriteExt},
+    net::TcpStream,
+    task::JoinHandle,
+};
 
 struct Server {
     address: SocketAddr,
     registry: Registry,
-    trigger: Trigger,
+    trigger: ShutdownTrigger,
     task: JoinHandle<()>,
 }
 
 async fn server() -> Server {
-    server_of(seed::repository()).await
+    server_with(seed::repository()).await
 }
 
-async fn server_of(repository: Solo) -> Server {
-    limited_server(repository, Queries::default()).await
+async fn server_with(repository: Standalone) -> Server {
+    limited_server(repository, QueryRates::default()).await
 }
 
-async fn limited_server(repository: Solo, queries: Queries) -> Server {
+async fn limited_server(repository: Standalone, queries: QueryRates) -> Server {
     let mut registry = Registry::default();
     let metrics = Metrics::register(&mut registry);
-    let limits = Limits {
+    let limits = ListenerLimits {
         connections: 64,
         connections_per_source: 64,
         handshake: Duration::from_secs(60),
         drain: Duration::from_secs(60),
-        patience: Patience { idle: Duration::from_secs(60), answer: Duration::from_secs(60) },
+        timeout: ClientTimeouts { idle: Duration::from_secs(60), write: Duration::from_secs(60) },
     };
     let any = "127.0.0.1:0".parse().unwrap();
     let listener = Listener::bind(any, Service::Das, limits, metrics.clone()).await.unwrap();
-    let listener = listener.guarded(Arc::default(), queries);
+    let listener = listener.with_access(Arc::default(), queries);
     let address = listener.address();
     let (trigger, shutdown) = shutdown();
-    let task = tokio::spawn(das::serve(listener, repository, das::Format::Lines, metrics, shutdown));
+    let task = tokio::spawn(das::serve(listener, repository, das::DasFormat::Lines, metrics, shutdown));
     Server { address, registry, trigger, task }
 }
 
@@ -56,23 +59,23 @@ impl Server {
         TcpStream::connect(self.address).await.unwrap()
     }
 
-    /// Sends octets, ends the stream, and returns all answers.
-    async fn answers(&self, sent: &[u8]) -> String {
+    /// Sends bytes, ends the stream, and returns all responses.
+    async fn exchange(&self, sent: &[u8]) -> String {
         let (mut read, mut write) = self.connect().await.into_split();
         let sent = sent.to_vec();
         let writer = tokio::spawn(async move {
             write.write_all(&sent).await.unwrap();
             write.shutdown().await.unwrap();
         });
-        let mut octets = Vec::new();
-        read.read_to_end(&mut octets).await.unwrap();
+        let mut bytes = Vec::new();
+        read.read_to_end(&mut bytes).await.unwrap();
         writer.await.unwrap();
-        String::from_utf8(octets).unwrap()
+        String::from_utf8(bytes).unwrap()
     }
 }
 
-/// Sends a line and reads its answer. The connection stays open.
-async fn ask(client: &mut TcpStream, line: &str) -> String {
+/// Sends a line and reads its response. The connection stays open.
+async fn query(client: &mut TcpStream, line: &str) -> String {
     client.write_all(line.as_bytes()).await.unwrap();
     let mut answer = Vec::new();
     while answer.last() != Some(&b'\n') {
@@ -83,17 +86,17 @@ async fn ask(client: &mut TcpStream, line: &str) -> String {
 
 #[tokio::test]
 async fn a_name_is_registered_until_its_purge_is_due() {
-    let server = server_of(seed::life::repository()).await;
-    let queries: String = seed::life::NAMES.iter().map(|name| format!("{name}\n")).collect();
-    let expected: String = seed::life::NAMES
+    let server = server_with(seed::lifecycle::repository()).await;
+    let queries: String = seed::lifecycle::NAMES.iter().map(|name| format!("{name}\n")).collect();
+    let expected: String = seed::lifecycle::NAMES
         .iter()
         .map(|name| format!("{name} {}\n", if *name == "gone.example" { "free" } else { "registered" }))
         .collect();
-    assert_eq!(server.answers(queries.as_bytes()).await, expected);
+    assert_eq!(server.exchange(queries.as_bytes()).await, expected);
 }
 
 #[tokio::test]
-async fn each_status_has_its_word() {
+async fn reports_each_status() {
     let server = server().await;
     let queries = [
         ("Example.TEST", "example.test registered"),
@@ -104,7 +107,7 @@ async fn each_status_has_its_word() {
         ("reserved.example", "reserved.example reserved"),
         ("blocked.example", "blocked.example blocked"),
         ("reserved.test", "reserved.test free"),
-        // Foreign zone, a zone itself, too many labels, reserved hyphens, not a name.
+        // Foreign TLD, a TLD itself, too many labels, reserved hyphens, not a name.
         ("example.com", "example.com invalid"),
         ("test", "test invalid"),
         ("a.example.test", "a.example.test invalid"),
@@ -115,16 +118,16 @@ async fn each_status_has_its_word() {
     ];
     let sent: String = queries.iter().map(|(query, _)| format!("{query}\n")).collect();
     let expected: String = queries.iter().map(|(_, answer)| format!("{answer}\n")).collect();
-    assert_eq!(server.answers(sent.as_bytes()).await, expected);
+    assert_eq!(server.exchange(sent.as_bytes()).await, expected);
 }
 
 #[tokio::test]
-async fn a_connection_is_kept() {
+async fn connection_stays_open() {
     let server = server().await;
     let mut client = server.connect().await;
     for _ in 0..3 {
-        assert_eq!(ask(&mut client, "example.test\r\n").await, "example.test registered\n");
-        assert_eq!(ask(&mut client, "free.test\n").await, "free.test free\n");
+        assert_eq!(query(&mut client, "example.test\r\n").await, "example.test registered\n");
+        assert_eq!(query(&mut client, "free.test\n").await, "free.test free\n");
     }
     drop(client);
     let text = exposition(&server.registry).unwrap();
@@ -136,7 +139,7 @@ async fn ten_thousand_lines_at_once_are_answered_in_order() {
     let server = server().await;
     let names = |i: usize| if i.is_multiple_of(7) { "example.test".into() } else { format!("n{i}.test") };
     let sent: String = (0..10_000).map(|i| names(i) + "\r\n").collect();
-    let answers = server.answers(sent.as_bytes()).await;
+    let answers = server.exchange(sent.as_bytes()).await;
     assert_eq!(answers.lines().count(), 10_000);
     for (i, answer) in answers.lines().enumerate() {
         let status = if i.is_multiple_of(7) { "registered" } else { "free" };
@@ -149,7 +152,7 @@ async fn a_line_without_end_is_answered_and_the_next_one_too() {
     let server = server().await;
     let sent = [[b'a'; 500_000].as_slice(), b"\nexample.test"].concat();
     let expected = format!("{}... invalid\nexample.test registered\n", "a".repeat(253));
-    assert_eq!(server.answers(&sent).await, expected);
+    assert_eq!(server.exchange(&sent).await, expected);
 }
 
 #[tokio::test(start_paused = true)]
@@ -166,20 +169,24 @@ async fn a_client_that_never_ends_its_line_is_closed() {
 async fn a_shutdown_closes_connections_between_lines() {
     let server = server().await;
     let mut client = server.connect().await;
-    assert_eq!(ask(&mut client, "example.test\n").await, "example.test registered\n");
+    assert_eq!(query(&mut client, "example.test\n").await, "example.test registered\n");
     server.trigger.request();
     server.task.await.unwrap();
     assert_eq!(client.read(&mut [0]).await.unwrap(), 0);
 }
 
 #[tokio::test]
-async fn a_network_that_asks_too_much_gets_no_status() {
-    let server = limited_server(seed::repository(), Queries { per_source: 3, per_network: 0 }).await;
-    let first = server.answers(b"example.test\nfree.test\n").await;
+async fn rate_limited_network_gets_no_status() {
+    let server = limited_server(seed::repository(), QueryRates { per_source: 3, per_network: 0 }).await;
+    let first = server.exchange(b"example.test\nfree.test\n").await;
     assert_eq!(first, "example.test registered\nfree.test free\n");
     assert_eq!(
-        server.answers(b"example.test\nfree.test\n").await,
+        server.exchange(b"example.test\nfree.test\n").await,
         "example.test limited\nfree.test limited\n"
     );
-    assert_eq!(server.answers(b"free.test\n").await, "free.test free\n", "a smaller number is still allowed");
+    assert_eq!(
+        server.exchange(b"free.test\n").await,
+        "free.test free\n",
+        "a smaller number is still allowed"
+    );
 }

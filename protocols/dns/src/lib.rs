@@ -4,25 +4,25 @@
 //! Every node answers from its own state, and all nodes send the same records for the same serial. [`registry::zone`]
 //! decides what a zone contains.
 
-mod answer;
-pub mod file;
-mod keys;
+mod notify;
 mod query;
 mod records;
-mod served;
+mod response;
 mod tcp;
-mod transfer;
+mod tsig_keys;
 mod udp;
-mod watch;
+mod zone;
+pub mod zone_file;
+mod zone_transfer;
 
-pub use served::catalog_name;
-pub use watch::{Notifier, Seen, Watch};
+pub use notify::{Notifier, SecondaryMonitor, SecondaryStatus};
+pub use zone::catalog_name;
 
-use keys::TsigKeys;
-use net::{Answers, Listener, Metrics, Plain, Service, Shutdown};
-use registry::{Backend, seal::Keys};
+use net::{Listener, Metrics, PlainTcp, ResponseMetrics, Service, Shutdown};
+use registry::{Backend, crypto::seal::Keys};
 use std::sync::Arc;
 use tokio::{net::UdpSocket, sync::Semaphore};
+use tsig_keys::TsigKeys;
 
 /// How many transfers of a whole zone run at the same time. Each one keeps its view of the state until it ends.
 pub const FULL_TRANSFERS: usize = 16;
@@ -30,21 +30,21 @@ pub const FULL_TRANSFERS: usize = 16;
 const INCREMENTAL_TRANSFERS: usize = 32;
 
 /// Everything that responses need besides the registry's state.
-pub struct Site {
+pub struct DnsContext {
     keys: TsigKeys,
     repository: String,
-    answers: Answers,
+    responses: ResponseMetrics,
     full_transfers: Semaphore,
     incremental_transfers: Semaphore,
 }
 
-impl Site {
+impl DnsContext {
     /// `keys` decrypt the secrets of the providers. `repository` is the repository's name.
-    pub fn new(keys: Arc<Keys>, repository: &str, metrics: &Metrics) -> Site {
-        Site {
+    pub fn new(keys: Arc<Keys>, repository: &str, metrics: &Metrics) -> DnsContext {
+        DnsContext {
             keys: TsigKeys::new(keys, repository),
             repository: repository.to_owned(),
-            answers: metrics.answers(Service::Dns, query::WORDS),
+            responses: metrics.responses(Service::Dns, query::METRIC_LABELS),
             full_transfers: Semaphore::new(FULL_TRANSFERS),
             incremental_transfers: Semaphore::new(INCREMENTAL_TRANSFERS),
         }
@@ -55,15 +55,18 @@ impl Site {
 pub async fn serve<B: Backend>(
     (listener, datagrams): (Listener, UdpSocket),
     backend: B,
-    site: Arc<Site>,
+    context: Arc<DnsContext>,
     shutdown: Shutdown,
 ) {
-    let patience = listener.patience();
-    let shared = Arc::new((backend.clone(), site.clone()));
-    let connection = move |wire, _peer, shutdown| {
+    let timeouts = listener.timeouts();
+    let shared = Arc::new((backend.clone(), context.clone()));
+    let connection = move |stream, _peer, shutdown| {
         let shared = Arc::clone(&shared);
-        async move { tcp::converse(wire, &shared.0, &shared.1, patience, shutdown).await }
+        async move { tcp::serve_connection(stream, &shared.0, &shared.1, timeouts, shutdown).await }
     };
     let ending = shutdown.clone();
-    tokio::join!(listener.serve(Plain, shutdown, connection), udp::serve(datagrams, &backend, &site, ending));
+    tokio::join!(
+        listener.serve(PlainTcp, shutdown, connection),
+        udp::serve(datagrams, &backend, &context, ending)
+    );
 }

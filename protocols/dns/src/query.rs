@@ -1,9 +1,9 @@
 //! Parses requests and checks the sender: only providers get answers, and they sign with their keys.
 
 use crate::{
-    Site,
-    answer::{self, Sequence},
-    served::{Part, Served},
+    DnsContext,
+    response::{self, TsigSequence},
+    zone::{ServedZone, TransferScope},
 };
 use domain::{
     base::{
@@ -13,14 +13,14 @@ use domain::{
     rdata::{Soa, tsig::Time48},
     tsig::ServerSequence,
 };
-use storage::{Fault, View};
+use storage::{StorageError, View};
 
-/// The words under which requests are counted.
-pub(crate) const WORDS: &[&str] = &["soa", "axfr", "ixfr", "refused", "invalid", "error"];
+/// The labels under which requests are counted.
+pub(crate) const METRIC_LABELS: &[&str] = &["soa", "axfr", "ixfr", "refused", "invalid", "error"];
 
 /// The transport of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Over {
+pub(crate) enum Transport {
     Tcp,
     Udp,
 }
@@ -33,66 +33,69 @@ pub(crate) enum Reply {
     Transfer(Box<Transfer>),
 }
 
-/// A transfer that its sender may have.
+/// An authorized zone transfer.
 pub(crate) struct Transfer {
     pub request: Message<Vec<u8>>,
-    pub sequence: Sequence,
+    pub sequence: TsigSequence,
     pub zone: String,
-    pub part: Part,
+    pub scope: TransferScope,
     /// Whether all delegations are sent, which an IXFR can also lead to.
     pub is_full: bool,
 }
 
-/// # Errors
-/// A storage fault.
-pub(crate) fn judge(view: &View, site: &Site, octets: Vec<u8>, over: Over) -> Result<Reply, Fault> {
-    let Ok(mut request) = Message::from_octets(octets) else { return Ok(Reply::Nothing) };
+pub(crate) fn handle(
+    view: &View,
+    context: &DnsContext,
+    bytes: Vec<u8>,
+    transport: Transport,
+) -> Result<Reply, StorageError> {
+    let Ok(mut request) = Message::from_octets(bytes) else { return Ok(Reply::Nothing) };
     // refusals repeat all questions uncompressed: with a false sender address, short messages could cause long ones to
     // somebody else
     if request.header().qr() || request.header_counts().qdcount() > 1 {
         return Ok(Reply::Nothing);
     }
-    let ring = site.keys.ring(view)?;
+    let ring = context.keys.ring(view)?;
     let mut sequence = match ServerSequence::request(&*ring, &mut request, Time48::now()) {
         Ok(sequence) => sequence,
         Err(error) => {
-            site.answers.count("refused", 1);
-            return Ok(message(answer::tsig_error(&request, error)));
+            context.responses.count("refused", 1);
+            return Ok(message(response::tsig_error(&request, error)));
         }
     };
     if let Some(rcode) = edns_error(&request) {
-        site.answers.count("invalid", 1);
-        return Ok(message(answer::error(&request, sequence.as_mut(), rcode)));
+        context.responses.count("invalid", 1);
+        return Ok(message(response::error(&request, sequence.as_mut(), rcode)));
     }
-    let Some(mut sequence) = sequence else { return Ok(refuse(site, &request, None, OptRcode::REFUSED)) };
+    let Some(mut sequence) = sequence else { return Ok(refuse(context, &request, None, OptRcode::REFUSED)) };
     if request.header().opcode() != Opcode::QUERY {
-        return Ok(refuse(site, &request, Some(&mut sequence), OptRcode::NOTIMP));
+        return Ok(refuse(context, &request, Some(&mut sequence), OptRcode::NOTIMP));
     }
     let question = request.sole_question().ok().filter(|question| question.qclass() == Class::IN);
     let Some((zone, qtype)) = question.map(|q| (q.qname().to_string(), q.qtype())) else {
-        site.answers.count("invalid", 1);
-        return Ok(message(answer::error(&request, Some(&mut sequence), OptRcode::FORMERR)));
+        context.responses.count("invalid", 1);
+        return Ok(message(response::error(&request, Some(&mut sequence), OptRcode::FORMERR)));
     };
-    let Some(served) = Served::find(view, &site.repository, &zone)? else {
-        return Ok(refuse(site, &request, Some(&mut sequence), OptRcode::NOTAUTH));
+    let Some(served) = ServedZone::find(view, &context.repository, &zone)? else {
+        return Ok(refuse(context, &request, Some(&mut sequence), OptRcode::NOTAUTH));
     };
-    let part = match (qtype, over) {
-        (Rtype::AXFR, Over::Tcp) => Part::Whole,
-        (Rtype::IXFR, Over::Tcp) => match known_serial(&request) {
-            Some(serial) => Part::Since(serial),
-            None => Part::Whole,
+    let scope = match (qtype, transport) {
+        (Rtype::AXFR, Transport::Tcp) => TransferScope::Full,
+        (Rtype::IXFR, Transport::Tcp) => match known_serial(&request) {
+            Some(serial) => TransferScope::Since(serial),
+            None => TransferScope::Full,
         },
         // over UDP, IXFR gets only the serial, and the client repeats the request over TCP (RFC 1995 section 2)
-        (Rtype::SOA, _) | (Rtype::IXFR, Over::Udp) => {
-            site.answers.count("soa", 1);
+        (Rtype::SOA, _) | (Rtype::IXFR, Transport::Udp) => {
+            context.responses.count("soa", 1);
             let soa = served.soa();
-            return Ok(message(answer::single(&request, &mut sequence, &soa, over == Over::Udp)));
+            return Ok(message(response::single(&request, &mut sequence, &soa, transport == Transport::Udp)));
         }
-        _ => return Ok(refuse(site, &request, Some(&mut sequence), OptRcode::REFUSED)),
+        _ => return Ok(refuse(context, &request, Some(&mut sequence), OptRcode::REFUSED)),
     };
-    site.answers.count(if matches!(part, Part::Whole) { "axfr" } else { "ixfr" }, 1);
-    let is_full = served.is_full_transfer(view, part)?;
-    Ok(Reply::Transfer(Box::new(Transfer { request, sequence, zone, part, is_full })))
+    context.responses.count(if matches!(scope, TransferScope::Full) { "axfr" } else { "ixfr" }, 1);
+    let is_full = served.is_full_transfer(view, scope)?;
+    Ok(Reply::Transfer(Box::new(Transfer { request, sequence, zone, scope, is_full })))
 }
 
 /// Checks the OPT record (RFC 6891 sections 6.1.1 and 6.1.3).
@@ -106,18 +109,18 @@ fn edns_error(request: &Message<Vec<u8>>) -> Option<OptRcode> {
     }
 }
 
-fn message(octets: Option<Vec<u8>>) -> Reply {
-    octets.map_or(Reply::Nothing, Reply::Message)
+fn message(bytes: Option<Vec<u8>>) -> Reply {
+    bytes.map_or(Reply::Nothing, Reply::Message)
 }
 
 fn refuse(
-    site: &Site,
+    context: &DnsContext,
     request: &Message<Vec<u8>>,
-    sequence: Option<&mut Sequence>,
+    sequence: Option<&mut TsigSequence>,
     rcode: OptRcode,
 ) -> Reply {
-    site.answers.count("refused", 1);
-    message(answer::error(request, sequence, rcode))
+    context.responses.count("refused", 1);
+    message(response::error(request, sequence, rcode))
 }
 
 /// The serial that the sender of an IXFR request already has.

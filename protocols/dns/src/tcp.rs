@@ -1,11 +1,11 @@
 //! Serves one TCP connection: each request is preceded by its length, and responses come in the same order.
 
 use crate::{
-    Site,
-    query::{self, Over, Reply},
-    transfer,
+    DnsContext,
+    query::{self, Reply, Transport},
+    zone_transfer,
 };
-use net::{Patience, Patient, Shutdown};
+use net::{ClientTimeouts, Shutdown, WriteTimeout};
 use registry::{Backend, Freshness};
 use std::{io, sync::Arc, time::Instant};
 use tokio::{
@@ -14,66 +14,66 @@ use tokio::{
 };
 use tracing::{debug, error};
 
-/// The maximum size of a request in octets. A question, an SOA record and a signature fit several times.
+/// The maximum size of a request in bytes. A question, an SOA record and a signature fit several times.
 const REQUEST_MAX: u16 = 4096;
 
-pub(crate) async fn converse<W, B>(
-    wire: W,
+pub(crate) async fn serve_connection<W, B>(
+    stream: W,
     backend: &B,
-    site: &Arc<Site>,
-    patience: Patience,
+    context: &Arc<DnsContext>,
+    timeouts: ClientTimeouts,
     mut shutdown: Shutdown,
 ) where
     W: AsyncRead + AsyncWrite + Unpin,
     B: Backend,
 {
-    let mut wire = Patient::new(wire, patience.answer);
+    let mut stream = WriteTimeout::new(stream, timeouts.write);
     loop {
         let request = tokio::select! {
             biased;
-            request = timeout(patience.idle, receive(&mut wire)) => request,
+            request = timeout(timeouts.idle, receive(&mut stream)) => request,
             () = shutdown.requested() => return,
         };
         let Ok(Ok(request)) = request else { return };
-        let begun = Instant::now();
-        let answered = answer(&mut wire, request, backend, site).await;
-        site.answers.took(begun.elapsed());
+        let started = Instant::now();
+        let answered = respond(&mut stream, request, backend, context).await;
+        context.responses.record_duration(started.elapsed());
         if let Err(cause) = answered {
             return debug!(service = "dns", %cause, "an answer was not sent to its end");
         }
     }
 }
 
-async fn receive(wire: &mut (impl AsyncRead + Unpin)) -> io::Result<Vec<u8>> {
-    let length = wire.read_u16().await?;
+async fn receive(stream: &mut (impl AsyncRead + Unpin)) -> io::Result<Vec<u8>> {
+    let length = stream.read_u16().await?;
     if length > REQUEST_MAX {
         return Err(io::Error::other("the request is too long"));
     }
     let mut request = vec![0; length.into()];
-    wire.read_exact(&mut request).await?;
+    stream.read_exact(&mut request).await?;
     Ok(request)
 }
 
-async fn answer<B: Backend>(
-    wire: &mut (impl AsyncWrite + Unpin),
+async fn respond<B: Backend>(
+    stream: &mut (impl AsyncWrite + Unpin),
     request: Vec<u8>,
     backend: &B,
-    site: &Arc<Site>,
+    context: &Arc<DnsContext>,
 ) -> io::Result<()> {
     let view = backend.view(Freshness::Local).await.map_err(io::Error::other)?;
-    let reply = query::judge(&view, site, request, Over::Tcp);
+    let reply = query::handle(&view, context, request, Transport::Tcp);
     drop(view);
     match reply {
         Ok(Reply::Nothing) => Err(io::Error::other("what came is no request")),
         Ok(Reply::Message(message)) => {
-            wire.write_all(&message).await?;
-            wire.flush().await
+            stream.write_all(&message).await?;
+            stream.flush().await
         }
-        Ok(Reply::Transfer(found)) => transfer::send(wire, found, backend, site).await,
-        Err(fault) => {
-            site.answers.count("error", 1);
-            error!(service = "dns", %fault, "a request met a fault of the state");
-            Err(io::Error::other(fault))
+        Ok(Reply::Transfer(found)) => zone_transfer::send(stream, found, backend, context).await,
+        Err(error) => {
+            context.responses.count("error", 1);
+            error!(service = "dns", %error, "a request met a fault of the state");
+            Err(io::Error::other(error))
         }
     }
 }

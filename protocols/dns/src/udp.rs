@@ -1,8 +1,8 @@
 //! Answers requests over UDP, mostly from servers that check for a new serial.
 
 use crate::{
-    Site,
-    query::{self, Over, Reply},
+    DnsContext,
+    query::{self, Reply, Transport},
 };
 use net::Shutdown;
 use registry::{Backend, Freshness};
@@ -13,7 +13,7 @@ use std::{
 use tokio::net::UdpSocket;
 use tracing::{debug, error};
 
-/// The maximum size of a request, in octets.
+/// The maximum size of a request, in bytes.
 const REQUEST_MAX: usize = 4096;
 /// Pause after an error of the socket, since it may return at once.
 const PAUSE: Duration = Duration::from_millis(10);
@@ -22,18 +22,18 @@ const PAUSE: Duration = Duration::from_millis(10);
 pub(crate) async fn serve<B: Backend>(
     socket: UdpSocket,
     backend: &B,
-    site: &Arc<Site>,
+    context: &Arc<DnsContext>,
     mut shutdown: Shutdown,
 ) {
-    let mut octets = vec![0; REQUEST_MAX];
+    let mut bytes = vec![0; REQUEST_MAX];
     loop {
-        let came = tokio::select! {
+        let received = tokio::select! {
             biased;
             () = shutdown.requested() => return,
-            came = socket.recv_from(&mut octets) => came,
+            received = socket.recv_from(&mut bytes) => received,
         };
-        let (length, from) = match came {
-            Ok(came) => came,
+        let (length, from) = match received {
+            Ok(received) => received,
             Err(cause) => {
                 debug!(service = "dns", %cause, "a datagram could not be read");
                 tokio::time::sleep(PAUSE).await;
@@ -41,17 +41,17 @@ pub(crate) async fn serve<B: Backend>(
             }
         };
         let Ok(view) = backend.view(Freshness::Local).await else { continue };
-        let begun = Instant::now();
-        let reply = query::judge(&view, site, octets[..length].to_vec(), Over::Udp);
-        site.answers.took(begun.elapsed());
+        let started = Instant::now();
+        let reply = query::handle(&view, context, bytes[..length].to_vec(), Transport::Udp);
+        context.responses.record_duration(started.elapsed());
         drop(view);
         match reply {
             // the length is only for TCP
             Ok(Reply::Message(message)) => drop(socket.send_to(&message[2..], from).await),
             Ok(Reply::Nothing | Reply::Transfer(_)) => {}
-            Err(fault) => {
-                site.answers.count("error", 1);
-                error!(service = "dns", %fault, "a request met a fault of the state");
+            Err(error) => {
+                context.responses.count("error", 1);
+                error!(service = "dns", %error, "a request met a fault of the state");
             }
         }
     }

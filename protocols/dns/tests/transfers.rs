@@ -3,12 +3,12 @@
 
 #![allow(clippy::unwrap_used, reason = "a test may end at any line")]
 
-mod client;
 mod registrar;
+mod secondary;
 
-use client::{Client, Lines};
 use registrar::Registrar;
 use registry::{DomainName, zone};
+use secondary::{Lines, Secondary};
 use std::{collections::BTreeSet, process::Command, sync::Arc, time::Duration};
 use tokio::time::timeout;
 
@@ -20,7 +20,7 @@ fn commands() -> usize {
 fn file(registrar: &Registrar) -> String {
     let mut text = String::new();
     let zone = DomainName::parse("example").unwrap();
-    dns::file::write(&registrar.view(), &zone, |piece| {
+    dns::zone_file::write(&registrar.view(), &zone, |piece| {
         text += &piece;
         true
     })
@@ -42,18 +42,18 @@ fn check(program: &str, arguments: &[&str], text: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn every_way_to_the_zone_gives_the_same() {
+async fn axfr_ixfr_file_and_tables_agree() {
     let mut registrar = Registrar::new();
     let mut clients = Vec::new();
     for _ in 0..registrar.nodes.len() {
-        clients.push(Client::start(&registrar).await);
+        clients.push(Secondary::start(&registrar).await);
         registrar.change_leader();
     }
     registrar.publish();
     let (mut serial, mut copy) = clients[0].axfr("example").await;
     let mut chained = 0;
     for n in 0..commands() {
-        registrar.act();
+        registrar.send_random_command();
         if n % 7 == 0 {
             registrar.publish();
         }
@@ -87,16 +87,16 @@ fn is_apex(line: &str) -> bool {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn nobody_gets_a_zone_but_providers() {
+async fn only_providers_get_zone_transfers() {
     let mut registrar = Registrar::new();
-    let mut client = Client::start(&registrar).await;
+    let mut client = Secondary::start(&registrar).await;
     registrar.publish();
     let asked = [("example", true, "NOERROR"), ("test", true, "NOTAUTH"), ("example", false, "REFUSED")];
     for (zone, is_signed, expected) in asked {
         assert_eq!(client.rcode(zone, is_signed).await, expected, "{zone} {is_signed}");
     }
     // a stranger with a different key of the same name
-    let mut stranger = Client::with_secret(&client, [1; zone::SECRET]);
+    let mut stranger = Secondary::with_secret(&client, [1; zone::TSIG_SECRET_LEN]);
     assert_eq!(stranger.rcode("example", true).await, "NOTAUTH");
     // a refusal must not be longer than the request, since the sender address may be false
     assert_eq!(stranger.repeated(&[40, 2, 1]).await, 1);
@@ -107,7 +107,7 @@ async fn nobody_gets_a_zone_but_providers() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_catalog_lists_the_zones() {
     let mut registrar = Registrar::new();
-    let mut client = Client::start(&registrar).await;
+    let mut client = Secondary::start(&registrar).await;
     registrar.publish();
     let (_, lines) = client.axfr("main.catalog.invalid").await;
     let lines: Vec<_> = lines.iter().filter(|line| !line.contains(" SOA ")).cloned().collect();
@@ -124,10 +124,10 @@ async fn a_catalog_lists_the_zones() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn differences_never_wait_for_whole_zones() {
+async fn ixfr_never_waits_for_axfr() {
     let mut registrar = Registrar::new();
-    let mut client = Client::start(&registrar).await;
-    (0..2000).for_each(|_| registrar.act());
+    let mut client = Secondary::start(&registrar).await;
+    (0..2000).for_each(|_| registrar.send_random_command());
     registrar.publish();
     let (mut serial, mut copy) = client.axfr("example").await;
     let mut stalled = Vec::new();
@@ -136,7 +136,7 @@ async fn differences_never_wait_for_whole_zones() {
     }
     // until no further AXFR can begin
     while timeout(Duration::from_secs(1), client.axfr("example")).await.is_ok() {}
-    (0..50).for_each(|_| registrar.act());
+    (0..50).for_each(|_| registrar.send_random_command());
     registrar.publish();
     let differences = timeout(Duration::from_secs(40), client.ixfr("example", &mut serial, &mut copy)).await;
     assert!(differences.unwrap() > 0);
@@ -147,7 +147,7 @@ async fn differences_never_wait_for_whole_zones() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn kdig_gets_the_edns_and_tsig_responses_of_the_rfcs() {
     let mut registrar = Registrar::new();
-    let client = Client::start(&registrar).await;
+    let client = Secondary::start(&registrar).await;
     registrar.publish();
     let port = client.at.port().to_string();
     let kdig = |arguments: &str| {
@@ -199,7 +199,7 @@ async fn notify_leaves_from_the_address_of_the_primary() {
     registrar.publish();
     let metrics = net::Metrics::register(&mut prometheus_client::registry::Registry::default());
     let (site, primary) =
-        (Arc::new(dns::Site::new(registrar.keys(), "main", &metrics)), [127, 0, 0, 7].into());
+        (Arc::new(dns::DnsContext::new(registrar.keys(), "main", &metrics)), [127, 0, 0, 7].into());
     let mut notifier = dns::Notifier::bind(Arc::default(), site, primary).await.unwrap();
     notifier.step(&registrar.nodes[0], true).await.unwrap();
     let mut message = [0; 512];

@@ -17,7 +17,7 @@ impl DeadlineStream {
     }
 
     /// Sets the deadline for the next frame.
-    pub fn allow(&mut self, limit: Duration) {
+    pub fn reset_deadline(&mut self, limit: Duration) {
         self.deadline = Instant::now() + limit;
     }
 

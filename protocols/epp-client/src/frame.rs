@@ -10,13 +10,13 @@ pub fn namespace(object: &str) -> String {
 /// Escapes text for an element or an attribute. Characters that XML can't contain become U+FFFD.
 pub fn escape(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
-    for letter in text.chars() {
-        match letter {
+    for c in text.chars() {
+        match c {
             '&' => escaped.push_str("&amp;"),
             '<' => escaped.push_str("&lt;"),
             '>' => escaped.push_str("&gt;"),
             '"' => escaped.push_str("&quot;"),
-            '\t' | '\n' | '\r' | ' '..='\u{fffd}' | '\u{10000}'.. => escaped.push(letter),
+            '\t' | '\n' | '\r' | ' '..='\u{fffd}' | '\u{10000}'.. => escaped.push(c),
             _ => escaped.push(char::REPLACEMENT_CHARACTER),
         }
     }
@@ -28,21 +28,21 @@ pub fn elements<'v>(name: &str, values: impl IntoIterator<Item = &'v str>) -> St
     values.into_iter().map(|value| format!("<{name}>{}</{name}>", escape(value))).collect()
 }
 
-/// Writes a verb with its object. `inside` has the elements of the object's own schema.
-pub fn object(verb: &str, object: &str, inside: &str) -> String {
-    format!("<{verb}><{verb} xmlns=\"{}\">{inside}</{verb}></{verb}>", namespace(object))
+/// Writes a command with its object. `content` has the elements of the object's own schema.
+pub fn object(command: &str, object: &str, content: &str) -> String {
+    format!("<{command}><{command} xmlns=\"{}\">{content}</{command}></{command}>", namespace(object))
 }
 
 /// Writes a transfer command. `op` is request, query, approve, reject or cancel.
-pub fn transfer(op: &str, kind: &str, inside: &str) -> String {
-    object("transfer", kind, inside).replacen("<transfer>", &format!("<transfer op=\"{op}\">"), 1)
+pub fn transfer(op: &str, kind: &str, content: &str) -> String {
+    object("transfer", kind, content).replacen("<transfer>", &format!("<transfer op=\"{op}\">"), 1)
 }
 
 /// Writes a complete command document.
-pub fn command(inside: &str, cltrid: &str) -> String {
+pub fn command(content: &str, cltrid: &str) -> String {
     let cltrid = elements("clTRID", [cltrid]);
     format!(
-        "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<epp xmlns=\"{EPP}\"><command>{inside}{cltrid}</command></epp>"
+        "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<epp xmlns=\"{EPP}\"><command>{content}{cltrid}</command></epp>"
     )
 }
 
@@ -50,7 +50,7 @@ pub fn hello() -> String {
     format!("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<epp xmlns=\"{EPP}\"><hello/></epp>")
 }
 
-/// Formats a document for people: one element per line, indented by its depth.
+/// Formats a document for reading: one element per line, indented by its depth.
 pub fn indented(document: &str) -> String {
     let (mut out, mut depth, mut is_open) = (String::new(), 0_usize, false);
     for part in document.split_inclusive('>') {
@@ -79,7 +79,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn elements_stand_on_lines_of_their_own() {
+    fn indents_one_element_per_line() {
         let document = "<?xml version=\"1.0\"?>\n<epp><a><b s=\"1\">one</b><c/></a>\n</epp>\n";
         let lines = "<?xml version=\"1.0\"?>\n<epp>\n  <a>\n    <b s=\"1\">one</b>\n    <c/>\n  </a>\n</epp>";
         assert_eq!(indented(document).trim_end(), lines);

@@ -23,8 +23,8 @@ impl Server {
     ///
     /// # Errors
     /// The name has no address.
-    pub fn find(host: &str, tls: &Arc<ClientConfig>) -> io::Result<Vec<Server>> {
-        let (name, port) = split(host);
+    pub fn resolve(host: &str, tls: &Arc<ClientConfig>) -> io::Result<Vec<Server>> {
+        let (name, port) = split_host_port(host);
         let found = (name, port).to_socket_addrs();
         let found = found.map_err(|e| io::Error::new(e.kind(), format!("{name} has no address: {e}")))?;
         let mut addresses: Vec<SocketAddr> = found.collect();
@@ -36,7 +36,7 @@ impl Server {
 }
 
 /// Splits `HOST:PORT`. An IPv6 address with a port needs brackets.
-fn split(host: &str) -> (&str, u16) {
+fn split_host_port(host: &str) -> (&str, u16) {
     let (name, port) = match host.rsplit_once(':') {
         Some((name, port)) if !name.contains(':') || name.ends_with(']') => (name, port.parse().ok()),
         _ => (host, None),
@@ -70,7 +70,7 @@ mod tests {
             ("[2001:db8::1]", "2001:db8::1", 700),
             ("[2001:db8::1]:7700", "2001:db8::1", 7700),
         ] {
-            assert_eq!(split(host), (name, port), "{host}");
+            assert_eq!(split_host_port(host), (name, port), "{host}");
         }
     }
 }

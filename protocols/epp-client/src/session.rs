@@ -1,7 +1,7 @@
 //! A session with a server: the greeting, the login, then commands one after the other.
 
 use crate::{
-    Answer, Element, Server,
+    EppResponse, Server, XmlElement,
     deadline::DeadlineStream,
     frame::{self, elements, escape},
 };
@@ -14,10 +14,10 @@ use std::{
 };
 
 /// How long a server may take to accept a connection.
-const CONNECT_LIMIT: Duration = Duration::from_secs(10);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long a server may take to read a whole frame, or to send one.
-const ANSWER_LIMIT: Duration = Duration::from_secs(60);
-/// Largest answer in octets.
+const FRAME_TIMEOUT: Duration = Duration::from_secs(60);
+/// Largest response in bytes.
 const FRAME_MAX: usize = 16 << 20;
 
 const LOGIN_SECURITY: &str = "urn:ietf:params:xml:ns:epp:loginSec-1.0";
@@ -41,7 +41,7 @@ pub struct Session {
     stream: StreamOwned<ClientConnection, DeadlineStream>,
     /// The greeting document of the server.
     pub greeting: String,
-    menu: Element,
+    parsed_greeting: XmlElement,
     sent: u64,
 }
 
@@ -57,23 +57,25 @@ impl Session {
     /// # Errors
     /// The server can't be reached, its certificate is not trusted, or it sends no greeting.
     pub fn open(server: &Server) -> io::Result<Session> {
-        Session::over(TcpStream::connect_timeout(&server.address, CONNECT_LIMIT)?, server)
+        Session::from_stream(TcpStream::connect_timeout(&server.address, CONNECT_TIMEOUT)?, server)
     }
 
     /// Starts TLS on a connection to the server and reads the greeting.
     ///
     /// # Errors
     /// The certificate of the server is not trusted, or it sends no greeting.
-    pub fn over(tcp: TcpStream, server: &Server) -> io::Result<Session> {
+    pub fn from_stream(tcp: TcpStream, server: &Server) -> io::Result<Session> {
         tcp.set_nodelay(true)?;
-        let tcp = DeadlineStream::new(tcp, ANSWER_LIMIT);
+        let tcp = DeadlineStream::new(tcp, FRAME_TIMEOUT);
         let name = ServerName::try_from(server.name.clone()).map_err(io::Error::other)?;
         let tls = ClientConnection::new(server.tls.clone(), name).map_err(io::Error::other)?;
-        let (greeting, menu) = (String::new(), Element::default());
-        let mut session = Session { stream: StreamOwned::new(tls, tcp), greeting, menu, sent: 0 };
+        let (greeting, menu) = (String::new(), XmlElement::default());
+        let mut session =
+            Session { stream: StreamOwned::new(tls, tcp), greeting, parsed_greeting: menu, sent: 0 };
         session.greeting = session.receive()?;
-        let menu = Element::parse(&session.greeting);
-        session.menu = menu.map_err(|e| io::Error::other(format!("the greeting is no XML: {e}")))?;
+        let menu = XmlElement::parse(&session.greeting);
+        session.parsed_greeting =
+            menu.map_err(|e| io::Error::other(format!("the greeting is no XML: {e}")))?;
         Ok(session)
     }
 
@@ -99,22 +101,22 @@ impl Session {
     }
 
     /// The parsed greeting.
-    pub fn menu(&self) -> &Element {
-        &self.menu
+    pub fn parsed_greeting(&self) -> &XmlElement {
+        &self.parsed_greeting
     }
 
     /// Whether the greeting lists this object or extension.
     pub fn offers(&self, uri: &str) -> bool {
-        ["objURI", "extURI"].iter().any(|element| self.menu.texts(element).contains(&uri))
+        ["objURI", "extURI"].iter().any(|element| self.parsed_greeting.texts(element).contains(&uri))
     }
 
     /// Logs in with all services that the greeting offers. If login security (RFC 8807) is among them, the password
     /// goes into that extension.
     ///
     /// # Errors
-    /// The connection failed. A refused login is not an error but an answer.
-    pub fn login(&mut self, login: &Login) -> io::Result<Answer> {
-        let all = |name: &str| elements(name, self.menu.texts(name));
+    /// The connection failed. A refused login is not an error but a response.
+    pub fn login(&mut self, login: &Login) -> io::Result<EppResponse> {
+        let all = |name: &str| elements(name, self.parsed_greeting.texts(name));
         let extensions = match all("extURI") {
             none if none.is_empty() => none,
             some => format!("<svcExtension>{some}</svcExtension>"),
@@ -127,23 +129,23 @@ impl Session {
             );
             "[LOGIN-SECURITY]".clone_into(&mut password);
         }
-        let inside = format!(
+        let content = format!(
             "<login><clID>{}</clID><pw>{password}</pw><options><version>1.0</version><lang>en</lang></options>\
              <svcs>{}{extensions}</svcs></login>{extension}",
             escape(&login.registrar),
             all("objURI"),
         );
-        self.command(&inside)
+        self.command(&content)
     }
 
-    /// Sends a command and reads the answer. `inside` is the content of `<command>` without `<clTRID>`.
+    /// Sends a command and reads the response. `content` is the content of `<command>` without `<clTRID>`.
     ///
     /// # Errors
-    /// The connection failed. It may be unknown whether the command was carried out.
-    pub fn command(&mut self, inside: &str) -> io::Result<Answer> {
+    /// The connection failed. It may be unknown whether the command was executed.
+    pub fn command(&mut self, content: &str) -> io::Result<EppResponse> {
         self.sent += 1;
-        let frame = frame::command(inside, &format!("command-{}", self.sent));
-        Answer::parse(self.exchange(&frame)?)
+        let frame = frame::command(content, &format!("command-{}", self.sent));
+        EppResponse::parse(self.exchange(&frame)?)
     }
 
     /// Sends a document and reads the next one.
@@ -161,13 +163,13 @@ impl Session {
         self.send_raw(&[&length.to_be_bytes(), frame].concat())
     }
 
-    /// Sends octets without a length before them.
+    /// Sends bytes without a length before them.
     ///
     /// # Errors
     /// The connection failed.
-    pub fn send_raw(&mut self, octets: &[u8]) -> io::Result<()> {
-        self.stream.sock.allow(ANSWER_LIMIT);
-        self.stream.write_all(octets)?;
+    pub fn send_raw(&mut self, bytes: &[u8]) -> io::Result<()> {
+        self.stream.sock.reset_deadline(FRAME_TIMEOUT);
+        self.stream.write_all(bytes)?;
         self.stream.flush()
     }
 
@@ -176,7 +178,7 @@ impl Session {
     /// # Errors
     /// The connection failed or ended.
     pub fn receive(&mut self) -> io::Result<String> {
-        self.stream.sock.allow(ANSWER_LIMIT);
+        self.stream.sock.reset_deadline(FRAME_TIMEOUT);
         let mut length = [0; 4];
         self.stream.read_exact(&mut length)?;
         let length = (u32::from_be_bytes(length) as usize).saturating_sub(4);

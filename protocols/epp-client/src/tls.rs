@@ -52,7 +52,7 @@ pub fn tls(
     let mut chain = certificates(certificate)?;
     let file = read(key)?;
     let secret = PrivateKeyDer::from_pem_slice(&file)
-        .or_else(|e| PrivateKeyDer::try_from(file.clone()).map_err(|_| about(key, e)))?;
+        .or_else(|e| PrivateKeyDer::try_from(file.clone()).map_err(|_| file_error(key, e)))?;
     // TLS sends the client's own certificate first
     let has_key = |own: &CertificateDer<'static>| {
         CertifiedKey::from_der(vec![own.clone()], secret.clone_key(), &default_provider()).is_ok()
@@ -60,23 +60,23 @@ pub fn tls(
     if let Some(own) = chain.iter().position(has_key) {
         chain[..=own].rotate_right(1);
     }
-    config.with_client_auth_cert(chain, secret).map(Arc::new).map_err(|e| about(certificate, e))
+    config.with_client_auth_cert(chain, secret).map(Arc::new).map_err(|e| file_error(certificate, e))
 }
 
 fn roots(trust: &Trust) -> Result<RootCertStore, String> {
     let mut roots = RootCertStore::empty();
-    let (found, place) = match trust {
+    let (found, origin) = match trust {
         Trust::System => (rustls_native_certs::load_native_certs().certs, "this machine".to_owned()),
         Trust::File(path) => (certificates(path)?, path.display().to_string()),
     };
     roots.add_parsable_certificates(found);
-    if roots.is_empty() { Err(format!("{place} has no certificate of an authority")) } else { Ok(roots) }
+    if roots.is_empty() { Err(format!("{origin} has no certificate of an authority")) } else { Ok(roots) }
 }
 
 fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, String> {
     let file = read(path)?;
     let all: Vec<_> =
-        CertificateDer::pem_slice_iter(&file).collect::<Result<_, _>>().map_err(|e| about(path, e))?;
+        CertificateDer::pem_slice_iter(&file).collect::<Result<_, _>>().map_err(|e| file_error(path, e))?;
     // DER begins with a SEQUENCE of more than 127 bytes
     let is_der = all.is_empty() && matches!(file[..], [0x30, 0x81 | 0x82, ..]);
     Ok(if is_der { vec![file.into()] } else { all })
@@ -85,12 +85,12 @@ fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, String> {
 fn read(path: &Path) -> Result<Vec<u8>, String> {
     let mut bytes = Vec::new();
     let length = File::open(path).and_then(|file| file.take(FILE_MAX + 1).read_to_end(&mut bytes));
-    if length.map_err(|e| about(path, e))? as u64 > FILE_MAX {
-        return Err(about(path, "the file is larger than the limit of 1 MiB"));
+    if length.map_err(|e| file_error(path, e))? as u64 > FILE_MAX {
+        return Err(file_error(path, "the file is larger than the limit of 1 MiB"));
     }
     Ok(bytes)
 }
 
-fn about(path: &Path, why: impl fmt::Display) -> String {
-    format!("{}: {why}", path.display())
+fn file_error(path: &Path, reason: impl fmt::Display) -> String {
+    format!("{}: {reason}", path.display())
 }

@@ -1,19 +1,21 @@
 //! `check` for domains, hosts and contacts (RFC 5731, 5732 and 5733, section 3.1.1).
 
-use registry::{Refusal, Stop};
+use registry::{Refusal, RuleError};
 
-use crate::denial::{Denial, Trouble};
-use crate::pieces::in_pieces;
-use crate::read::{Read, Scene};
-use crate::response::Answer;
-use crate::result::ResultCode;
-use crate::subject::Subject;
-use crate::xml::{Ns, Writer};
+use crate::{
+    error::{CommandError, EppError},
+    read_command::{ReadCommand, ReadContext},
+    response::ResponseBody,
+    result_code::ResultCode,
+    subject::CommandSubject,
+    xml::{Ns, XmlWriter},
+    yielding::map_yielding,
+};
 
 /// The XML names for a kind of object.
-pub(crate) struct Kind {
+pub(crate) struct ObjectMapping {
     /// Such as `domain:check`.
-    pub verb: &'static str,
+    pub command: &'static str,
     pub ns: Ns,
     /// The namespace prefix.
     pub prefix: &'static str,
@@ -22,49 +24,51 @@ pub(crate) struct Kind {
 }
 
 /// Returns why an object can't be created, or `None` if it can.
-type Availability = fn(&Scene<'_>, &str) -> Result<Option<Refusal>, Stop>;
+type Availability = fn(&ReadContext<'_>, &str) -> Result<Option<Refusal>, RuleError>;
 
-struct Checked {
+struct CheckResult {
     /// The name exactly as in the command.
     name: String,
     /// Why it is not available. `None` if it is.
-    taken: Option<&'static str>,
+    reason: Option<&'static str>,
 }
 
-pub(crate) fn of(kind: Kind, names: Vec<String>, availability: Availability) -> Read {
-    let subject = Subject::new(kind.ns.clone(), names.first().cloned().unwrap_or_default());
-    Read::long(kind.verb, subject, move |scene| Box::pin(look(scene, kind, names, availability)))
+pub(crate) fn command(mapping: ObjectMapping, names: Vec<String>, availability: Availability) -> ReadCommand {
+    let subject = CommandSubject::new(mapping.ns.clone(), names.first().cloned().unwrap_or_default());
+    ReadCommand::yielding(mapping.command, subject, move |ctx| {
+        Box::pin(execute(ctx, mapping, names, availability))
+    })
 }
 
-pub(crate) async fn look(
-    scene: &Scene<'_>,
-    kind: Kind,
+pub(crate) async fn execute(
+    ctx: &ReadContext<'_>,
+    mapping: ObjectMapping,
     names: Vec<String>,
-    availability: impl Fn(&Scene<'_>, &str) -> Result<Option<Refusal>, Stop> + Send + Sync,
-) -> Result<Answer, Trouble> {
-    let most = scene.site.limits.checks_max;
-    if names.len() > most {
-        let reason = format!("at most {most} objects can be checked in one command");
-        return Err(Denial::new(ResultCode::ParameterPolicy, reason).into());
+    availability: impl Fn(&ReadContext<'_>, &str) -> Result<Option<Refusal>, RuleError> + Send + Sync,
+) -> Result<ResponseBody, CommandError> {
+    let max = ctx.service.limits.checks_max;
+    if names.len() > max {
+        let reason = format!("at most {max} objects can be checked in one command");
+        return Err(EppError::new(ResultCode::ParameterPolicy, reason).into());
     }
     let line = |name: String| {
-        let taken = availability(scene, &name)?.map(|refusal| short_reason(&refusal));
-        Ok::<_, Stop>(Checked { name, taken })
+        let taken = availability(ctx, &name)?.map(|refusal| short_reason(&refusal));
+        Ok::<_, RuleError>(CheckResult { name, reason: taken })
     };
-    let lines = in_pieces(names, line).await?;
-    Ok(Answer::with(move |w| render(w, &kind, &lines)))
+    let lines = map_yielding(names, line).await?;
+    Ok(ResponseBody::with_data(move |w| render(w, &mapping, &lines)))
 }
 
 /// Writes `chkDataType`.
-fn render(w: &mut Writer, kind: &Kind, lines: &[Checked]) {
-    let tag = |local: &str| format!("{}:{local}", kind.prefix);
-    let (line, name, reason) = (tag("cd"), tag(kind.name), tag("reason"));
-    w.element(&tag("chkData"), &[(&format!("xmlns:{}", kind.prefix), kind.ns.uri())], |w| {
+fn render(w: &mut XmlWriter, mapping: &ObjectMapping, lines: &[CheckResult]) {
+    let tag = |local: &str| format!("{}:{local}", mapping.prefix);
+    let (line, name, reason) = (tag("cd"), tag(mapping.name), tag("reason"));
+    w.element(&tag("chkData"), &[(&format!("xmlns:{}", mapping.prefix), mapping.ns.uri())], |w| {
         for checked in lines {
             w.element(&line, &[], |w| {
-                let is_free = if checked.taken.is_none() { "1" } else { "0" };
+                let is_free = if checked.reason.is_none() { "1" } else { "0" };
                 w.leaf_with(&name, &[("avail", is_free)], &checked.name);
-                if let Some(why) = checked.taken {
+                if let Some(why) = checked.reason {
                     w.leaf(&reason, why);
                 }
             });

@@ -1,83 +1,82 @@
-//! Frames (RFC 5734 section 4): four octets with the total length, then the XML document.
+//! Frames (RFC 5734 section 4): four bytes with the total length, then the XML document.
 //!
-//! Each connection has a small buffer. Longer frames take memory from a [`Budget`] that all connections of a node
+//! Each connection has a small buffer. Longer frames take memory from a [`FrameBudget`] that all connections of a node
 //! share. A single registrar may use only part of it. If no memory is free, the frame waits. If none becomes free in
 //! time, the frame is skipped and the connection continues.
 
-use std::fmt;
-use std::io;
-use std::sync::Arc;
-use std::time::Duration;
+use std::{fmt, io, sync::Arc, time::Duration};
 
-use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
-use tokio::sync::{OwnedSemaphorePermit, Semaphore};
-use tokio::time::{error::Elapsed, timeout};
+use tokio::{
+    io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt},
+    sync::{OwnedSemaphorePermit, Semaphore},
+    time::{error::Elapsed, timeout},
+};
 
-use crate::shares::{Here, Shares};
+use crate::quota::{Quota, QuotaMember};
 
-/// Octets of the length field.
-const HEADER: usize = 4;
-/// Longest document in octets that needs no memory from the budget. Nearly all commands are shorter.
-pub const KEPT: usize = 16 * 1024;
-/// Longest frame in octets.
+/// Bytes of the length field.
+const HEADER_BYTES: usize = 4;
+/// Longest document in bytes that needs no memory from the budget. Nearly all commands are shorter.
+pub const SMALL_FRAME_MAX: usize = 16 * 1024;
+/// Longest frame in bytes.
 pub const FRAME_MAX: usize = 1 << 20;
-/// How much of a refused frame is read and discarded, in octets and in time. Closing with unread octets would reset the
-/// connection, and the client could lose the answer.
+/// How much of a refused frame is read and discarded, in bytes and in time. Closing with unread bytes would reset the
+/// connection, and the client could lose the response.
 const DISCARD_MAX: u64 = 2 << 20;
 const DISCARD_TIME: Duration = Duration::from_secs(2);
 
-/// Memory of all connections for documents longer than [`KEPT`]. Clones share it.
+/// Memory of all connections for documents longer than [`SMALL_FRAME_MAX`]. Clones share it.
 #[derive(Clone, Debug)]
-pub struct Budget {
-    all: Arc<Semaphore>,
+pub struct FrameBudget {
+    total: Arc<Semaphore>,
     /// The limit for all connections of one registrar, in units.
-    shares: Shares<u64>,
+    quota: Quota<u64>,
 }
 
 /// Memory taken from the budget, until it is dropped.
 #[derive(Debug)]
-pub struct Taken {
+pub struct Reservation {
     _all: OwnedSemaphorePermit,
     _share: Option<OwnedSemaphorePermit>,
 }
 
-/// The semaphores count memory in units of this many octets.
+/// The semaphores count memory in units of this many bytes.
 const UNIT: usize = 1024;
 /// A registrar may use one part in this many of the budget, but always enough for one frame.
 const SHARES: usize = 4;
 
-impl Budget {
+impl FrameBudget {
     /// Creates a budget. It must have room for one frame of the greatest length.
-    pub fn new(octets: usize) -> Budget {
-        let share = (octets / SHARES).max(FRAME_MAX).min(octets) / UNIT;
-        Budget { all: Arc::new(Semaphore::new(octets / UNIT)), shares: Shares::new(share) }
+    pub fn new(bytes: usize) -> FrameBudget {
+        let share = (bytes / SHARES).max(FRAME_MAX).min(bytes) / UNIT;
+        FrameBudget { total: Arc::new(Semaphore::new(bytes / UNIT)), quota: Quota::new(share) }
     }
 
     /// Waits for the registrar's own share first, so that the registrar never asks the common budget for more than
     /// that.
-    async fn take(&self, share: Option<&Here<u64>>, octets: usize) -> io::Result<Taken> {
-        let units = u32::try_from(octets.div_ceil(UNIT)).unwrap_or(u32::MAX);
+    async fn reserve(&self, share: Option<&QuotaMember<u64>>, bytes: usize) -> io::Result<Reservation> {
+        let units = u32::try_from(bytes.div_ceil(UNIT)).unwrap_or(u32::MAX);
         let share = match share {
-            Some(share) => Some(share.take(units).await.map_err(io::Error::other)?),
+            Some(share) => Some(share.acquire(units).await.map_err(io::Error::other)?),
             None => None,
         };
-        let all = Arc::clone(&self.all).acquire_many_owned(units).await.map_err(io::Error::other)?;
-        Ok(Taken { _all: all, _share: share })
+        let all = Arc::clone(&self.total).acquire_many_owned(units).await.map_err(io::Error::other)?;
+        Ok(Reservation { _all: all, _share: share })
     }
 }
 
 #[derive(Debug)]
-pub struct Wire<S> {
+pub struct FrameStream<S> {
     stream: S,
     buffer: Vec<u8>,
     bytes_max: usize,
     /// How long one frame may take, in either direction.
-    transfer: Duration,
-    budget: Budget,
+    frame_timeout: Duration,
+    budget: FrameBudget,
     /// The memory that the buffer currently uses.
-    taken: Option<Taken>,
+    reservation: Option<Reservation>,
     /// The registrar's share of the budget, once the registrar is known.
-    share: Option<Here<u64>>,
+    share: Option<QuotaMember<u64>>,
 }
 
 /// Why no frame was received or sent.
@@ -93,7 +92,7 @@ pub enum FrameError {
     /// No frame came, or it was not complete in time.
     Idle,
     /// No memory became free for a long frame. It was skipped, and the next one can be read.
-    NoRoom,
+    OutOfMemory,
     /// The client did not read a document in time.
     Stalled,
     Io(io::Error),
@@ -109,7 +108,7 @@ impl fmt::Display for FrameError {
                 write!(f, "the frame's length field says {bytes}; at most {bytes_max} octets are accepted")
             }
             FrameError::Idle => f.write_str("no complete frame came in time"),
-            FrameError::NoRoom => f.write_str(
+            FrameError::OutOfMemory => f.write_str(
                 "no memory for so long a frame became free in time; nothing was done, send it again",
             ),
             FrameError::Stalled => f.write_str("the answer was not taken in time"),
@@ -132,94 +131,110 @@ impl From<Elapsed> for FrameError {
     }
 }
 
-impl<S: AsyncRead + AsyncWrite + Unpin> Wire<S> {
-    /// Accepts frames of at most `bytes_max` octets, including the header. Has its own memory for one long frame.
-    pub fn new(stream: S, bytes_max: usize, transfer: Duration) -> Wire<S> {
-        Wire::sharing(stream, bytes_max, transfer, Budget::new(bytes_max + UNIT))
+impl<S: AsyncRead + AsyncWrite + Unpin> FrameStream<S> {
+    /// Accepts frames of at most `bytes_max` bytes, including the header. Has its own memory for one long frame.
+    pub fn new(stream: S, bytes_max: usize, frame_timeout: Duration) -> FrameStream<S> {
+        FrameStream::with_budget(stream, bytes_max, frame_timeout, FrameBudget::new(bytes_max + UNIT))
     }
 
     /// The same, but with a shared budget.
-    pub fn sharing(stream: S, bytes_max: usize, transfer: Duration, budget: Budget) -> Wire<S> {
-        Wire { stream, buffer: Vec::new(), bytes_max, transfer, budget, share: None, taken: None }
+    pub fn with_budget(
+        stream: S,
+        bytes_max: usize,
+        frame_timeout: Duration,
+        budget: FrameBudget,
+    ) -> FrameStream<S> {
+        FrameStream {
+            stream,
+            buffer: Vec::new(),
+            bytes_max,
+            frame_timeout,
+            budget,
+            share: None,
+            reservation: None,
+        }
     }
 
-    /// Changes the longest frame to `bytes_max` octets.
-    pub fn limit(&mut self, bytes_max: usize) {
+    /// Changes the longest frame to `bytes_max` bytes.
+    pub fn set_max_bytes(&mut self, bytes_max: usize) {
         self.bytes_max = bytes_max;
     }
 
     /// Counts long frames for this registrar from now on.
-    pub fn belongs_to(&mut self, registrar: u64) {
+    pub fn set_registrar(&mut self, registrar: u64) {
         if self.share.is_none() {
-            self.share = Some(self.budget.shares.enter(registrar));
+            self.share = Some(self.budget.quota.join(registrar));
         }
     }
 
     /// Frees the buffer of a long document after it was read. The parsed command may be just as large, so the caller
     /// keeps the returned part of the budget until the command is done.
-    pub fn release(&mut self) -> Option<Taken> {
+    pub fn release(&mut self) -> Option<Reservation> {
         self.buffer.clear();
-        self.buffer.shrink_to(KEPT);
-        self.taken.take()
+        self.buffer.shrink_to(SMALL_FRAME_MAX);
+        self.reservation.take()
     }
 
     /// Returns the next document, or `None` if the client closed the connection between two frames. Waits without limit
-    /// for the first octet; the caller has to limit that.
+    /// for the first byte; the caller has to limit that.
     ///
     /// # Errors
-    /// [`FrameError`]. After an error other than [`FrameError::NoRoom`] nothing more can be read.
+    /// [`FrameError`]. After an error other than [`FrameError::OutOfMemory`] nothing more can be read.
     pub async fn recv(&mut self) -> Result<Option<&[u8]>, FrameError> {
-        let mut header = [0; HEADER];
+        let mut header = [0; HEADER_BYTES];
         if self.stream.read(&mut header[..1]).await? == 0 {
             return Ok(None);
         }
-        let transfer = self.transfer;
-        if let Some(body) = timeout(transfer, self.rest(&mut header)).await?? {
-            self.make_room(body).await?;
-            timeout(transfer, self.body(body)).await??;
+        let frame_timeout = self.frame_timeout;
+        if let Some(body) = timeout(frame_timeout, self.read_header_and_small_body(&mut header)).await?? {
+            self.reserve_or_skip(body).await?;
+            timeout(frame_timeout, self.read_body(body)).await??;
         }
         Ok(Some(&self.buffer))
     }
 
     /// Reads the rest of a short frame. Its buffer grows with what arrives, not with what was announced. For a long
     /// frame it reads only the header and returns the length of the document.
-    async fn rest(&mut self, header: &mut [u8; HEADER]) -> Result<Option<usize>, FrameError> {
+    async fn read_header_and_small_body(
+        &mut self,
+        header: &mut [u8; HEADER_BYTES],
+    ) -> Result<Option<usize>, FrameError> {
         self.stream.read_exact(&mut header[1..]).await?;
         let bytes = u32::from_be_bytes(*header);
         let length = usize::try_from(bytes).unwrap_or(usize::MAX);
-        if length <= HEADER {
+        if length <= HEADER_BYTES {
             return Err(FrameError::TooShort(bytes));
         }
         if length > self.bytes_max {
             return Err(FrameError::TooLong { bytes, bytes_max: self.bytes_max });
         }
         drop(self.release());
-        let body = length - HEADER;
-        if body > KEPT {
+        let body = length - HEADER_BYTES;
+        if body > SMALL_FRAME_MAX {
             return Ok(Some(body));
         }
-        self.body(body).await.map(|()| None)
+        self.read_body(body).await.map(|()| None)
     }
 
     /// Takes memory for a long document before reading it. If none becomes free in time, reads and discards the
     /// document, so that the next one can be found.
-    async fn make_room(&mut self, body: usize) -> Result<(), FrameError> {
-        let taking = self.budget.take(self.share.as_ref(), body);
-        if let Ok(taken) = timeout(self.transfer, taking).await {
-            self.taken = Some(taken?);
+    async fn reserve_or_skip(&mut self, body: usize) -> Result<(), FrameError> {
+        let taking = self.budget.reserve(self.share.as_ref(), body);
+        if let Ok(taken) = timeout(self.frame_timeout, taking).await {
+            self.reservation = Some(taken?);
             self.buffer.reserve_exact(body);
             return Ok(());
         }
         let mut passed_over = (&mut self.stream).take(body as u64);
         let read =
-            timeout(self.transfer, tokio::io::copy(&mut passed_over, &mut tokio::io::sink())).await??;
+            timeout(self.frame_timeout, tokio::io::copy(&mut passed_over, &mut tokio::io::sink())).await??;
         if read < body as u64 {
             return Err(io::Error::from(io::ErrorKind::UnexpectedEof).into());
         }
-        Err(FrameError::NoRoom)
+        Err(FrameError::OutOfMemory)
     }
 
-    async fn body(&mut self, body: usize) -> Result<(), FrameError> {
+    async fn read_body(&mut self, body: usize) -> Result<(), FrameError> {
         let read = (&mut self.stream).take(body as u64).read_to_end(&mut self.buffer).await?;
         if read < body { Err(io::Error::from(io::ErrorKind::UnexpectedEof).into()) } else { Ok(()) }
     }
@@ -229,12 +244,12 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Wire<S> {
     /// # Errors
     /// [`FrameError`], also if the client does not read it in time.
     pub async fn send(&mut self, document: Vec<u8>) -> Result<(), FrameError> {
-        let length = u32::try_from(document.len() + HEADER).map_err(io::Error::other)?;
+        let length = u32::try_from(document.len() + HEADER_BYTES).map_err(io::Error::other)?;
         // Send everything with one write, because over TLS each write is a record, a system call and a packet. This
         // also avoids a second copy.
         let mut frame = document;
         frame.splice(0..0, length.to_be_bytes());
-        timeout(self.transfer, async {
+        timeout(self.frame_timeout, async {
             self.stream.write_all(&frame).await?;
             self.stream.flush().await
         })
@@ -253,7 +268,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Wire<S> {
     /// Closes the connection properly (for TLS with close_notify).
     pub async fn close(&mut self) {
         // Ignore errors: the client may already be gone.
-        let _ = timeout(self.transfer, self.stream.shutdown()).await;
+        let _ = timeout(self.frame_timeout, self.stream.shutdown()).await;
     }
 }
 
@@ -264,17 +279,17 @@ mod tests {
 
     const LONG: Duration = Duration::from_secs(3600);
 
-    fn pair() -> (DuplexStream, Wire<DuplexStream>) {
+    fn pair() -> (DuplexStream, FrameStream<DuplexStream>) {
         let (client, server) = duplex(1 << 16);
-        (client, Wire::new(server, 100, LONG))
+        (client, FrameStream::new(server, 100, LONG))
     }
 
-    async fn received(octets: &[u8]) -> Result<Vec<Vec<u8>>, FrameError> {
-        let (mut client, mut wire) = pair();
-        client.write_all(octets).await.unwrap();
+    async fn received(bytes: &[u8]) -> Result<Vec<Vec<u8>>, FrameError> {
+        let (mut client, mut frames) = pair();
+        client.write_all(bytes).await.unwrap();
         drop(client);
         let mut documents = Vec::new();
-        while let Some(document) = wire.recv().await? {
+        while let Some(document) = frames.recv().await? {
             documents.push(document.to_vec());
         }
         Ok(documents)
@@ -297,60 +312,60 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_cut_frame_is_an_error_and_not_an_end() {
+    async fn truncated_frame_is_an_error() {
         for cut in [b"\0".as_slice(), b"\0\0\0\x07", b"\0\0\0\x07ab"] {
             assert!(matches!(received(cut).await, Err(FrameError::Io(_))));
         }
     }
 
     #[tokio::test]
-    async fn what_is_sent_is_received() {
-        let (client, mut wire) = pair();
-        let mut other = Wire::new(client, 100, LONG);
-        wire.send(b"<epp/>".to_vec()).await.unwrap();
+    async fn frames_round_trip() {
+        let (client, mut frames) = pair();
+        let mut other = FrameStream::new(client, 100, LONG);
+        frames.send(b"<epp/>".to_vec()).await.unwrap();
         assert_eq!(other.recv().await.unwrap().unwrap(), b"<epp/>");
-        wire.close().await;
+        frames.close().await;
         assert!(other.recv().await.unwrap().is_none());
     }
 
     #[tokio::test(start_paused = true)]
     async fn a_long_frame_waits_for_memory_and_gives_it_back() {
-        let budget = Budget::new(2 * KEPT + UNIT);
-        let long = |octet: u8| {
-            let length = u32::try_from(2 * KEPT + HEADER).unwrap();
-            [&length.to_be_bytes()[..], &vec![octet; 2 * KEPT]].concat()
+        let budget = FrameBudget::new(2 * SMALL_FRAME_MAX + UNIT);
+        let long = |byte: u8| {
+            let length = u32::try_from(2 * SMALL_FRAME_MAX + HEADER_BYTES).unwrap();
+            [&length.to_be_bytes()[..], &vec![byte; 2 * SMALL_FRAME_MAX]].concat()
         };
         let open = || {
             let (client, server) = duplex(1 << 20);
-            (client, Wire::sharing(server, 1 << 20, Duration::from_secs(5), budget.clone()))
+            (client, FrameStream::with_budget(server, 1 << 20, Duration::from_secs(5), budget.clone()))
         };
         let ((mut first, mut holds), (mut second, mut waits)) = (open(), open());
         first.write_all(&long(1)).await.unwrap();
         second.write_all(&long(2)).await.unwrap();
-        assert_eq!(holds.recv().await.unwrap().unwrap().len(), 2 * KEPT);
-        assert!(matches!(waits.recv().await, Err(FrameError::NoRoom)));
+        assert_eq!(holds.recv().await.unwrap().unwrap().len(), 2 * SMALL_FRAME_MAX);
+        assert!(matches!(waits.recv().await, Err(FrameError::OutOfMemory)));
         // A short one needs no memory from the budget.
         let (mut third, mut short) = open();
         third.write_all(b"\0\0\0\x07abc").await.unwrap();
         assert_eq!(short.recv().await.unwrap().unwrap(), b"abc");
         holds.release();
-        assert!(holds.buffer.capacity() <= KEPT);
+        assert!(holds.buffer.capacity() <= SMALL_FRAME_MAX);
         third.write_all(&long(3)).await.unwrap();
         assert_eq!(short.recv().await.unwrap().unwrap()[0], 3);
     }
 
     #[tokio::test(start_paused = true)]
-    async fn an_answer_that_is_not_taken_is_given_up() {
+    async fn unread_response_times_out() {
         let (_client, server) = duplex(64);
-        let mut wire = Wire::new(server, 100, Duration::from_secs(5));
-        assert!(matches!(wire.send(vec![b'x'; 100]).await, Err(FrameError::Stalled)));
+        let mut frames = FrameStream::new(server, 100, Duration::from_secs(5));
+        assert!(matches!(frames.send(vec![b'x'; 100]).await, Err(FrameError::Stalled)));
     }
 
     #[tokio::test(start_paused = true)]
-    async fn dribbling_ends_in_time() {
+    async fn slow_frame_times_out() {
         let (mut client, server) = duplex(64);
-        let mut wire = Wire::new(server, 100, Duration::from_secs(5));
+        let mut frames = FrameStream::new(server, 100, Duration::from_secs(5));
         client.write_all(b"\0\0\0\x10abc").await.unwrap();
-        assert!(matches!(wire.recv().await, Err(FrameError::Idle)));
+        assert!(matches!(frames.recv().await, Err(FrameError::Idle)));
     }
 }

@@ -3,11 +3,11 @@
 use std::fmt;
 
 #[derive(Clone, PartialEq, Eq)]
-pub struct Secret(String);
+pub struct SecretText(String);
 
-impl Secret {
-    pub fn new(text: String) -> Secret {
-        Secret(text)
+impl SecretText {
+    pub fn new(text: String) -> SecretText {
+        SecretText(text)
     }
 
     /// Returns the text for hashing or comparing. Never log it or send it back.
@@ -16,7 +16,7 @@ impl Secret {
     }
 }
 
-impl fmt::Debug for Secret {
+impl fmt::Debug for SecretText {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("Secret(…)")
     }

@@ -5,9 +5,7 @@ use std::sync::Arc;
 use net::{Listener, Shutdown, Tls};
 use registry::{Backend, Refusal};
 
-use crate::result::ResultCode;
-use crate::site::Site;
-use crate::{request, session};
+use crate::{request, result_code::ResultCode, service::EppService, session};
 
 /// Serves EPP over TLS (RFC 5734) until `shutdown` is requested and the sessions have finished.
 pub async fn serve<B: Backend>(
@@ -15,16 +13,17 @@ pub async fn serve<B: Backend>(
     tls: Tls,
     shutdown: Shutdown,
     backend: B,
-    site: Arc<Site>,
+    service: Arc<EppService>,
 ) {
     // The counters for alarms must exist before the first event.
     let codes = [ResultCode::Ok, ResultCode::Failed].map(ResultCode::number);
-    site.metrics.begin_epp(request::NAMES, &codes, Refusal::REASONS);
-    let (watching, watched) = (Arc::clone(&site), backend.clone());
-    let handler =
-        move |wire, peer, shutdown| session::serve(wire, peer, shutdown, backend.clone(), Arc::clone(&site));
+    service.metrics.init_epp_counters(request::METRIC_NAMES, &codes, Refusal::REASONS);
+    let (watching, watched) = (Arc::clone(&service), backend.clone());
+    let handler = move |stream, peer, shutdown| {
+        session::serve(stream, peer, shutdown, backend.clone(), Arc::clone(&service))
+    };
     tokio::select! {
         () = listener.serve(tls, shutdown, handler) => {}
-        () = watching.sessions.watch(&watched, &watching.kept) => {}
+        () = watching.sessions.watch(&watched, &watching.cache) => {}
     }
 }

@@ -1,48 +1,49 @@
 //! One EPP connection, from the greeting to the close.
 //!
-//! Commands are carried out one at a time and in order. While one is in progress, or waits for its turn to write, the
+//! Commands are executed one at a time and in order. While one is in progress, or waits for its turn to write, the
 //! server reads nothing more from this connection. Whatever the client sends meanwhile waits in the socket buffers, and
 //! then on the client's side.
 
-use std::sync::Arc;
-use std::time::Instant;
+use std::{sync::Arc, time::Instant};
 
-use net::{Commands, Cut, Over, Peer, Service, Shutdown, Waiting};
-use registry::registrar::Visitor;
-use registry::trace::Lap;
-use registry::{Actor, Backend, Freshness, Refusal, SvTrid, Unavailable};
+use net::{CloseReason, CommandMetrics, ConnectionDeadline, Interrupted, Peer, Service, Shutdown};
+use registry::{
+    Actor, Backend, Freshness, Refusal, SvTrid, Unavailable, engine::trace::TraceSpan, registrar::ClientInfo,
+};
 use tokio::io::{AsyncRead, AsyncWrite};
 use tracing::{debug, info, warn};
 
-use crate::denial::{Denial, failed, unavailable};
-use crate::frame::{FrameError, Wire};
-use crate::greeting::{self, Menu};
-use crate::request::{self, Request};
-use crate::response::Response;
-use crate::result::ResultCode;
-use crate::sessions::Seat;
-use crate::site::Site;
-use crate::xml::Ns;
+use crate::{
+    error::{EppError, from_rule_error, unavailable},
+    frame::{FrameError, FrameStream},
+    greeting::{self, ServiceMenu},
+    open_sessions::SessionGuard,
+    request::{self, EppRequest},
+    response::Response,
+    result_code::ResultCode,
+    service::EppService,
+    xml::Ns,
+};
 
 /// The state of one connection.
 pub(crate) struct Session<B> {
     pub(crate) backend: B,
-    pub(crate) site: Arc<Site>,
+    pub(crate) service: Arc<EppService>,
     pub(crate) peer: Peer,
     /// The registrar, after its login.
-    pub(crate) client: Option<Arc<Client>>,
+    pub(crate) client: Option<Arc<LoggedInClient>>,
     pub(crate) login_failures: u32,
     /// The current login was refused without a check, and its source was already logged.
     pub(crate) is_known_flood: bool,
     /// Wrong authInfos in this session.
     pub(crate) wrong_authinfos: u32,
-    /// Its entry in the list of sessions, after the login.
-    pub(crate) seat: Option<Seat>,
-    pub(crate) counted: Commands,
+    /// Its entry in the session registry, after the login.
+    pub(crate) guard: Option<SessionGuard>,
+    pub(crate) command_metrics: CommandMetrics,
 }
 
 #[derive(Debug)]
-pub(crate) struct Client {
+pub(crate) struct LoggedInClient {
     pub(crate) id: u64,
     /// Its clID.
     pub(crate) handle: String,
@@ -52,41 +53,46 @@ pub(crate) struct Client {
     pub(crate) announced: Vec<Ns>,
 }
 
-impl Client {
+impl LoggedInClient {
     pub(crate) fn actor(&self) -> Actor {
         Actor::Registrar(self.id)
     }
 }
 
 /// Handles a connection until either side ends it.
-pub async fn serve<B, S>(stream: S, peer: Peer, shutdown: Shutdown, backend: B, site: Arc<Site>)
+pub async fn serve<B, S>(stream: S, peer: Peer, shutdown: Shutdown, backend: B, service: Arc<EppService>)
 where
     B: Backend,
     S: AsyncRead + AsyncWrite + Unpin,
 {
-    let limits = site.limits;
-    let mut wire = Wire::sharing(stream, limits.login_frame_bytes_max, limits.transfer, site.frames.clone());
+    let limits = service.limits;
+    let mut frames = FrameStream::with_budget(
+        stream,
+        limits.login_frame_bytes_max,
+        limits.transfer,
+        service.frame_budget.clone(),
+    );
     let mut session = Session {
         backend,
-        counted: site.metrics.commands(),
-        site,
+        command_metrics: service.metrics.commands(),
+        service,
         peer,
         client: None,
         login_failures: 0,
         is_known_flood: false,
         wrong_authinfos: 0,
-        seat: None,
+        guard: None,
     };
     debug!(peer = %peer.address, "connected");
-    let ended = session.run(&mut wire, shutdown).await;
+    let ended = session.run(&mut frames, shutdown).await;
     let reads = !matches!(ended, Err(FrameError::Stalled));
     if let Err(cause) = ended {
-        session.complain(&mut wire, &cause).await;
+        session.report_frame_error(&mut frames, &cause).await;
     }
     // Do this before the client can notice the end, because it may reconnect at once.
-    session.seat = None;
+    session.guard = None;
     if reads {
-        wire.close().await;
+        frames.close().await;
     }
     debug!(peer = %peer.address, "disconnected");
 }
@@ -94,21 +100,21 @@ where
 impl<B: Backend> Session<B> {
     async fn run<S: AsyncRead + AsyncWrite + Unpin>(
         &mut self,
-        wire: &mut Wire<S>,
+        frames: &mut FrameStream<S>,
         shutdown: Shutdown,
     ) -> Result<(), FrameError> {
-        wire.send(self.greeting().await).await?;
-        let mut waiting = Waiting::new(shutdown, self.site.limits.login);
-        let mut turns = self.site.turns.enter(None);
+        frames.send(self.greeting().await).await?;
+        let mut deadline = ConnectionDeadline::new(shutdown, self.service.limits.login);
+        let mut scheduler = self.service.scheduler.register(None);
         loop {
             // Before the login, the time limit counts from the greeting, whatever the client sends.
             if let Some(client) = &self.client {
-                turns.belongs_to(Some(client.id));
-                wire.belongs_to(client.id);
-                wire.limit(self.site.limits.frame_bytes_max);
-                waiting.allow(self.site.limits.idle);
+                scheduler.set_key(Some(client.id));
+                frames.set_registrar(client.id);
+                frames.set_max_bytes(self.service.limits.frame_bytes_max);
+                deadline.reset(self.service.limits.idle);
             }
-            if turns.work(self.exchange(wire, &mut waiting)).await? {
+            if scheduler.run(self.exchange(frames, &mut deadline)).await? {
                 return Ok(());
             }
         }
@@ -117,88 +123,96 @@ impl<B: Backend> Session<B> {
     /// Waits for a frame and answers it. Returns whether the connection ends.
     async fn exchange<S: AsyncRead + AsyncWrite + Unpin>(
         &mut self,
-        wire: &mut Wire<S>,
-        waiting: &mut Waiting,
+        frames: &mut FrameStream<S>,
+        deadline: &mut ConnectionDeadline,
     ) -> Result<bool, FrameError> {
         // When the node stops, the current command is finished, but no new one is accepted.
         let next = async {
             tokio::select! {
                 biased;
-                () = ended(self.seat.as_ref()) => Ok(None),
-                frame = wire.recv() => frame,
+                () = ended(self.guard.as_ref()) => Ok(None),
+                frame = frames.recv() => frame,
             }
         };
-        let frame = match waiting.unless_over(next).await {
-            Ok(Err(FrameError::NoRoom)) => {
-                wire.send(self.no_room()).await?;
+        let frame = match deadline.with_timeout_or_shutdown(next).await {
+            Ok(Err(FrameError::OutOfMemory)) => {
+                frames.send(self.out_of_memory_response()).await?;
                 return Ok(false);
             }
             Ok(frame) => frame?,
-            Err(Over::Stopping) => None,
-            Err(Over::TooLong) => return Err(FrameError::Idle),
+            Err(Interrupted::Shutdown) => None,
+            Err(Interrupted::TimedOut) => return Err(FrameError::Idle),
         };
         let Some(frame) = frame else { return Ok(true) };
-        let begun = Instant::now();
-        let svtrid = self.site.svtrids.next();
-        let lap = Lap::whole(svtrid);
+        let started = Instant::now();
+        let svtrid = self.service.svtrids.next();
+        let span = TraceSpan::root(svtrid);
         let read = request::parse(frame);
         // nothing is stored before the login
-        let is_kept =
-            self.client.is_some() && self.site.activity.is_some() && frame.len() <= activity::FRAME_MAX;
-        let sent = if is_kept { frame.to_vec() } else { Vec::new() };
-        let taken = wire.release();
-        let (answer, ends) = self.answer_frame(read, (svtrid, &lap), begun, &sent).await;
-        drop(taken);
-        wire.send(answer).await?;
+        let is_logged =
+            self.client.is_some() && self.service.command_log.is_some() && frame.len() <= activity::FRAME_MAX;
+        let sent = if is_logged { frame.to_vec() } else { Vec::new() };
+        let reservation = frames.release();
+        let (xml, ends) = self.respond(read, (svtrid, &span), started, &sent).await;
+        drop(reservation);
+        frames.send(xml).await?;
         Ok(ends)
     }
 
-    /// Returns the answer to a frame, and whether the connection ends after it.
-    async fn answer_frame(
+    /// Returns the response to a frame, and whether the connection ends after it.
+    async fn respond(
         &mut self,
-        read: request::Frame,
-        (svtrid, lap): (SvTrid, &Lap),
-        begun: Instant,
+        read: request::ParsedFrame,
+        (svtrid, span): (SvTrid, &TraceSpan),
+        started: Instant,
         sent: &[u8],
     ) -> (Vec<u8>, bool) {
-        let request::Frame { cltrid, request } = read;
+        let request::ParsedFrame { cltrid, request } = read;
         let (verb, object, result) = match request {
-            Ok(Request::Hello) => {
-                self.counted.count("hello", ResultCode::Ok.number(), begun.elapsed());
+            Ok(EppRequest::Hello) => {
+                self.command_metrics.count("hello", ResultCode::Ok.number(), started.elapsed());
                 return (self.greeting().await, false);
             }
-            Ok(Request::Command(command)) => {
-                let object = if self.site.activity.is_some() {
-                    command.verb.about().to_owned()
+            Ok(EppRequest::EppCommand(command)) => {
+                let object = if self.service.command_log.is_some() {
+                    command.body.object_name().to_owned()
                 } else {
                     String::new()
                 };
-                (command.verb.name(), object, Box::pin(self.answer(*command, svtrid)).await)
+                (command.body.name(), object, Box::pin(self.dispatch(*command, svtrid)).await)
             }
-            Err(syntax) => ("invalid", String::new(), Err(Denial::from(syntax))),
+            Err(syntax) => ("invalid", String::new(), Err(EppError::from(syntax))),
         };
         let response = Response { result, cltrid, svtrid };
-        lap.answered(verb, response.code().number());
-        self.record(verb, &response, begun);
-        self.keep((verb, object), &response, begun, sent);
+        span.record_result(verb, response.code().number());
+        self.record(verb, &response, started);
+        self.log_command((verb, object), &response, started, sent);
         (response.to_xml(), response.ends_session())
     }
 
-    /// Returns the answer to a frame that was skipped for lack of memory.
-    fn no_room(&mut self) -> Vec<u8> {
-        let denial = Denial::new(ResultCode::Failed, FrameError::NoRoom.to_string());
-        let response = Response { result: Err(denial), cltrid: None, svtrid: self.site.svtrids.next() };
+    /// Returns the response to a frame that was skipped for lack of memory.
+    fn out_of_memory_response(&mut self) -> Vec<u8> {
+        let error = EppError::new(ResultCode::Failed, FrameError::OutOfMemory.to_string());
+        let response = Response { result: Err(error), cltrid: None, svtrid: self.service.svtrids.next() };
         self.record("invalid", &response, Instant::now());
         response.to_xml()
     }
 
     /// Stores the command for the control panel, so that its registrar can see the result.
-    fn keep(&self, (verb, object): (&str, String), response: &Response, begun: Instant, sent: &[u8]) {
-        let Some((activity, client)) = self.site.activity.as_ref().zip(self.client.as_ref()) else { return };
-        let denial = response.result.as_ref().err();
-        let text = |_: &Denial| activity::masked(&String::from_utf8_lossy(sent), verb);
-        activity.keep(activity::Record {
-            at: (self.site.clock)().0,
+    fn log_command(
+        &self,
+        (verb, object): (&str, String),
+        response: &Response,
+        started: Instant,
+        sent: &[u8],
+    ) {
+        let Some((activity, client)) = self.service.command_log.as_ref().zip(self.client.as_ref()) else {
+            return;
+        };
+        let error = response.result.as_ref().err();
+        let text = |_: &EppError| activity::mask_frame(&String::from_utf8_lossy(sent), verb);
+        activity.append(activity::CommandRecord {
+            at: (self.service.clock)().0,
             node: response.svtrid.node,
             svtrid: response.svtrid.to_string(),
             cltrid: response.cltrid.clone().unwrap_or_default(),
@@ -206,24 +220,24 @@ impl<B: Backend> Session<B> {
             verb: verb.to_owned(),
             object,
             code: response.code().number(),
-            refusal: denial.and_then(|denial| denial.refusal).unwrap_or_default().to_owned(),
+            refusal: error.and_then(|error| error.refusal).unwrap_or_default().to_owned(),
             // a schema error may repeat text from the frame; the registry's own reasons contain no personal data
-            reason: denial
-                .filter(|denial| denial.refusal.is_some())
+            reason: error
+                .filter(|error| error.refusal.is_some())
                 .map(|d| d.reason.clone())
                 .unwrap_or_default(),
-            ms: u64::try_from(begun.elapsed().as_millis()).unwrap_or(u64::MAX),
-            sent: denial.map(text).unwrap_or_default(),
+            ms: u64::try_from(started.elapsed().as_millis()).unwrap_or(u64::MAX),
+            sent: error.map(text).unwrap_or_default(),
         });
     }
 
-    fn record(&mut self, verb: &'static str, response: &Response, begun: Instant) {
+    fn record(&mut self, verb: &'static str, response: &Response, started: Instant) {
         let code = response.code().number();
-        let took = begun.elapsed();
-        self.counted.count(verb, code, took);
-        let refusal = response.result.as_ref().err().and_then(|denial| denial.refusal);
+        let took = started.elapsed();
+        self.command_metrics.count(verb, code, took);
+        let refusal = response.result.as_ref().err().and_then(|error| error.refusal);
         if let Some(word) = refusal {
-            self.site.metrics.refusal(word);
+            self.service.metrics.record_refusal(word);
         }
         let client = self.client.as_ref().map_or("-", |client| client.handle.as_str());
         let cltrid = response.cltrid.as_deref().unwrap_or("-");
@@ -236,86 +250,94 @@ impl<B: Backend> Session<B> {
         // Reads are by far the most frequent commands and change nothing, so they appear only in the debug log. Wrong
         // authInfos are always logged. Before the login only login attempts are logged, and not all of a flood.
         // Otherwise strangers could fill the log.
-        let guesses = [Refusal::AuthInfoWrong, Refusal::AuthInfoSpent].map(|refusal| refusal.reason());
+        let guesses = [Refusal::AuthInfoWrong, Refusal::AuthInfoThrottled].map(|refusal| refusal.reason());
         let guessed = refusal.is_some_and(|refusal| guesses.contains(&refusal));
-        let is_stranger =
+        let is_anonymous =
             self.client.is_none() && (verb != "login" || std::mem::take(&mut self.is_known_flood));
-        if is_stranger || (is_read(verb) && !guessed) { log_at!(debug) } else { log_at!(info) }
+        if is_anonymous || (is_read(verb) && !guessed) { log_at!(debug) } else { log_at!(info) }
     }
 
     /// Returns the greeting. It uses this node's own data, so it never waits for a leader.
     async fn greeting(&self) -> Vec<u8> {
-        let nothing = Menu { objects: vec![Ns::Domain], extensions: vec![Ns::SecDns] };
+        let fallback = ServiceMenu { objects: vec![Ns::Domain], extensions: vec![Ns::SecDns] };
         let menu = match self.backend.view(Freshness::Local).await {
-            Ok(view) => Menu::read(&view).map_err(Unavailable::from),
+            Ok(view) => ServiceMenu::read(&view).map_err(Unavailable::from),
             Err(unavailable) => Err(unavailable),
         };
         let menu = menu.unwrap_or_else(|cause| {
             warn!(%cause, "the greeting can't tell what exists here");
-            nothing
+            fallback
         });
-        greeting::to_xml(&self.site.name, (self.site.clock)(), &menu)
+        greeting::to_xml(&self.service.name, (self.service.clock)(), &menu)
     }
 
     /// Tells the client why the connection ends after a frame error.
-    async fn complain<S: AsyncRead + AsyncWrite + Unpin>(&self, wire: &mut Wire<S>, cause: &FrameError) {
-        let svtrid = self.site.svtrids.next();
+    async fn report_frame_error<S: AsyncRead + AsyncWrite + Unpin>(
+        &self,
+        frames: &mut FrameStream<S>,
+        cause: &FrameError,
+    ) {
+        let svtrid = self.service.svtrids.next();
         debug!(%svtrid, peer = %self.peer.address, %cause, "connection ended");
-        let cut = match cause {
-            FrameError::TooShort(_) | FrameError::TooLong { .. } => Some(Cut::Malformed),
-            FrameError::Idle => Some(Cut::Idle),
-            FrameError::Stalled => Some(Cut::Stalled),
-            FrameError::NoRoom | FrameError::Io(_) => None,
+        let close_reason = match cause {
+            FrameError::TooShort(_) | FrameError::TooLong { .. } => Some(CloseReason::Malformed),
+            FrameError::Idle => Some(CloseReason::Idle),
+            FrameError::Stalled => Some(CloseReason::Stalled),
+            FrameError::OutOfMemory | FrameError::Io(_) => None,
         };
-        cut.into_iter().for_each(|cut| self.site.metrics.cut(Service::Epp, cut));
+        close_reason
+            .into_iter()
+            .for_each(|close_reason| self.service.metrics.record_close(Service::Epp, close_reason));
         if matches!(cause, FrameError::TooShort(_) | FrameError::TooLong { .. }) {
-            let denial = Denial::new(ResultCode::FailedEnding, cause.to_string());
-            let response = Response { result: Err(denial), cltrid: None, svtrid };
+            let error = EppError::new(ResultCode::FailedEnding, cause.to_string());
+            let response = Response { result: Err(error), cltrid: None, svtrid };
             // The connection ends in any case, so ignore errors.
-            let _ = wire.send(response.to_xml()).await;
-            wire.discard().await;
+            let _ = frames.send(response.to_xml()).await;
+            frames.discard().await;
         }
     }
 
     /// Returns a view that includes every write acknowledged before this call. Checks that the client still has access.
-    pub(crate) async fn view(&self) -> Result<storage::View, Denial> {
+    pub(crate) async fn view(&self) -> Result<storage::View, EppError> {
         let view = self.backend.view(Freshness::Linearizable).await.map_err(|cause| unavailable(&cause))?;
-        self.judge(&view)?;
+        self.check_access(&view)?;
         Ok(view)
     }
 
     /// Checks before every command whether the client still has access, from this node's own data.
-    pub(crate) async fn may_go_on(&self) -> Result<(), Denial> {
-        self.judge(&self.backend.view(Freshness::Local).await.map_err(|cause| unavailable(&cause))?)
+    pub(crate) async fn ensure_access(&self) -> Result<(), EppError> {
+        self.check_access(&self.backend.view(Freshness::Local).await.map_err(|cause| unavailable(&cause))?)
     }
 
-    fn judge(&self, view: &storage::View) -> Result<(), Denial> {
+    fn check_access(&self, view: &storage::View) -> Result<(), EppError> {
         let Some(client) = &self.client else { return Ok(()) };
-        let access = self.site.kept.access(view, client.id).map_err(|fault| failed(fault.into()))?;
-        let judged = (*access).as_ref().map(|access| access.judge(&self.visitor(), self.backend.now()));
-        judged.unwrap_or(Err(Refusal::Suspended)).map_err(|refusal| Denial::refused(&refusal))
+        let access =
+            self.service.cache.access(view, client.id).map_err(|error| from_rule_error(error.into()))?;
+        let result =
+            (*access).as_ref().map(|access| access.validate(&self.client_info(), self.backend.now()));
+        result.unwrap_or(Err(Refusal::Suspended)).map_err(|refusal| EppError::refused(&refusal))
     }
 
-    pub(crate) fn visitor(&self) -> Visitor {
+    pub(crate) fn client_info(&self) -> ClientInfo {
         let certificate = self.peer.tls_info.certificate.map(|fingerprint| fingerprint.0);
-        Visitor { address: self.peer.address.ip(), certificate }
+        ClientInfo { address: self.peer.address.ip(), certificate }
     }
 
     /// Returns the registrar, or an error before the login.
-    pub(crate) fn client(&self) -> Result<&Arc<Client>, Denial> {
-        self.client.as_ref().ok_or_else(|| Denial::new(ResultCode::CommandUse, "log in first"))
+    pub(crate) fn client(&self) -> Result<&Arc<LoggedInClient>, EppError> {
+        self.client.as_ref().ok_or_else(|| EppError::new(ResultCode::CommandUse, "log in first"))
     }
 }
 
-/// Whether a verb only reads. `verb` is its name in logs and metrics.
+/// Whether a command only reads. `verb` is its name in logs and metrics.
 fn is_read(verb: &str) -> bool {
     verb == "poll:req" || verb.ends_with(":check") || verb.ends_with(":info")
 }
 
 /// Completes when the session must end because its registrar has lost access.
-async fn ended(seat: Option<&Seat>) {
-    match seat {
-        Some(seat) => seat.ended().await,
+async fn ended(guard: Option<&SessionGuard>) {
+    match guard {
+        Some(guard) => guard.ended().await,
         None => std::future::pending().await,
     }
 }

@@ -2,11 +2,14 @@
 
 use registry::{
     Timestamp,
-    outbox::{self, MailKey, Next},
-    tables::OUTBOX,
+    engine::tables::OUTBOX,
+    mail::{
+        outbox,
+        outbox::{DueMail, MailKey},
+    },
 };
 use std::time::{Duration, Instant};
-use storage::{Fault, Read, View};
+use storage::{Read, StorageError, View};
 
 /// How often to search the refused mails for those that are due.
 const SEARCH_EVERY: Duration = Duration::from_secs(1);
@@ -17,35 +20,35 @@ pub(crate) struct Cursor {
     /// How far the journal was read without finding a mail.
     pub read: MailKey,
     /// Refused mails that are due, the oldest last.
-    retries: Vec<Next>,
+    retries: Vec<DueMail>,
     /// Where the search for them continues, if it has not reached the end.
     next_page: Option<MailKey>,
     searched: Option<Instant>,
-    is_retrys_turn: bool,
+    prefer_retry: bool,
 }
 
 impl Cursor {
-    pub fn next(&mut self, view: &View, now: Timestamp) -> Result<Option<Next>, Fault> {
-        let new = match outbox::next_in_journal(view, self.read.max(outbox::place(view)?.next))? {
+    pub fn next(&mut self, view: &View, now: Timestamp) -> Result<Option<DueMail>, StorageError> {
+        let new = match outbox::next_in_journal(view, self.read.max(outbox::load_cursor(view)?.next))? {
             Ok(mail) => Some(mail),
             Err(end) => {
                 self.read = end;
                 None
             }
         };
-        let retry = if self.is_retrys_turn || new.is_none() { self.retry(view, now)? } else { None };
-        self.is_retrys_turn = retry.is_none();
+        let retry = if self.prefer_retry || new.is_none() { self.retry(view, now)? } else { None };
+        self.prefer_retry = retry.is_none();
         Ok(retry.or(new))
     }
 
     /// Offers a mail again whose try was not recorded. A new one is still next in the journal.
-    pub fn put_back(&mut self, mail: Next) {
+    pub fn put_back(&mut self, mail: DueMail) {
         if mail.tries.is_some() {
             self.retries.push(mail);
         }
     }
 
-    fn retry(&mut self, view: &View, now: Timestamp) -> Result<Option<Next>, Fault> {
+    fn retry(&mut self, view: &View, now: Timestamp) -> Result<Option<DueMail>, StorageError> {
         let is_time = self.searched.is_none_or(|at| at.elapsed() >= SEARCH_EVERY);
         if self.retries.is_empty() && (is_time || self.next_page.is_some()) {
             (self.retries, self.next_page) = outbox::due(view, now, self.next_page.unwrap_or_default())?;

@@ -1,25 +1,25 @@
-//! Mail from the registry to holders of domain names, to people who ask for data, and to its own staff.
+//! Mail from the registry to registrants, to requesters of data, and to its own staff.
 //!
-//! Rules decide who gets which letter, and record that in the journal. [`Queue`] follows the journal on the leader. `write`
-//! decrypts the address and composes the text from [`letter`]. [`post`] sends it to a mail server. [`report`] reads
+//! Rules decide who gets which mail, and record that in the journal. [`MailDispatcher`] follows the journal on the leader. `draft`
+//! decrypts the address and renders the text with [`template`]. [`smtp`] sends it to a mail server. [`bounce`] reads
 //! bounces.
 //!
 //! Addresses and links are only in the mails: never in a log, nor in an error.
 
+pub mod bounce;
+mod bounce_classification;
 mod cursor;
-mod diagnosis;
-pub mod letter;
+mod draft;
 mod message;
-pub mod post;
+pub mod provider;
+mod provider_client;
 mod queue;
-pub mod report;
-pub mod service;
-mod service_client;
 mod settings;
-mod write;
+pub mod smtp;
+pub mod template;
 
-pub use message::{Headers, Mail, Mailbox, Sender, compose};
-pub use post::{Post, Server, Tls, Undelivered};
-pub use queue::Queue;
-pub use service::Service;
-pub use settings::Settings;
+pub use message::{EncodedMail, MailHeaders, MailSender, Mailbox, compose};
+pub use provider::VerificationProvider;
+pub use queue::MailDispatcher;
+pub use settings::MailSettings;
+pub use smtp::{DeliveryError, SmtpConnection, SmtpServer, SmtpTls};

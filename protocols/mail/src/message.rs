@@ -7,17 +7,17 @@ use std::str::FromStr;
 
 /// A mail to one recipient, ready to be sent.
 #[derive(Clone)]
-pub struct Mail {
+pub struct EncodedMail {
     /// Where it returns to if it can't be delivered.
     pub sender: String,
     pub to: String,
-    pub octets: Vec<u8>,
+    pub bytes: Vec<u8>,
 }
 
 /// Prints no address.
-impl std::fmt::Debug for Mail {
+impl std::fmt::Debug for EncodedMail {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "Mail({} octets)", self.octets.len())
+        write!(f, "Mail({} octets)", self.bytes.len())
     }
 }
 
@@ -42,8 +42,8 @@ impl FromStr for Mailbox {
 
 /// Whom our mail comes from.
 #[derive(Clone, Debug)]
-pub struct Sender {
-    /// As people see it.
+pub struct MailSender {
+    /// As recipients see it.
     pub from: Mailbox,
     /// Where mail returns to that can't be delivered.
     pub returns: String,
@@ -51,7 +51,7 @@ pub struct Sender {
 
 /// The headers of a mail.
 #[derive(Clone, Copy, Debug)]
-pub struct Headers<'a> {
+pub struct MailHeaders<'a> {
     /// The address alone. The recipient's name may be anything that somebody typed.
     pub to: &'a str,
     pub subject: &'a str,
@@ -66,7 +66,7 @@ pub struct Headers<'a> {
 ///
 /// # Errors
 /// The recipient's address is malformed.
-pub fn compose(sender: &Sender, headers: Headers<'_>, text: &str) -> Result<Mail, String> {
+pub fn compose(sender: &MailSender, headers: MailHeaders<'_>, text: &str) -> Result<EncodedMail, String> {
     let to: Address = headers.to.parse().map_err(|_| "the recipient's address is malformed".to_owned())?;
     let Mailbox { name, address } = &sender.from;
     let builder = MessageBuilder::new();
@@ -83,18 +83,19 @@ pub fn compose(sender: &Sender, headers: Headers<'_>, text: &str) -> Result<Mail
         .header("Auto-Submitted", Text::new("auto-generated"))
         .header("Content-Language", Text::new(headers.language))
         .text_body(printable(text));
-    let octets = builder.write_to_vec().map_err(|e| e.to_string())?;
-    Ok(Mail { sender: sender.returns.clone(), to: to.to_string(), octets })
+    let bytes = builder.write_to_vec().map_err(|e| e.to_string())?;
+    Ok(EncodedMail { sender: sender.returns.clone(), to: to.to_string(), bytes })
 }
 
 /// Whatever is in a header stays there.
 fn one_line(text: &str) -> String {
-    text.replace(registry::text::is_unprintable, " ")
+    text.replace(registry::types::text::is_unprintable, " ")
 }
 
-/// A body quotes what strangers typed, and some mail programs run in a terminal.
+/// A body quotes untrusted text, and some mail programs run in a terminal.
 fn printable(text: &str) -> String {
-    text.replace("\r\n", "\n").replace(|c| registry::text::is_unprintable(c) && c != '\n' && c != '\t', " ")
+    text.replace("\r\n", "\n")
+        .replace(|c| registry::types::text::is_unprintable(c) && c != '\n' && c != '\t', " ")
 }
 
 #[cfg(test)]
@@ -103,10 +104,10 @@ mod tests {
 
     fn mail(to: &str, subject: &str, text: &str) -> Result<String, String> {
         let from = "Régistry <noreply@registry.example>".parse().unwrap();
-        let sender = Sender { from, returns: "returns@registry.example".into() };
+        let sender = MailSender { from, returns: "returns@registry.example".into() };
         let at = Timestamp(1_803_902_400_000);
-        let headers = Headers { to, subject, message_id: "1.0.0.a@registry.example", language: "en", at };
-        compose(&sender, headers, text).map(|mail| String::from_utf8(mail.octets).unwrap())
+        let headers = MailHeaders { to, subject, message_id: "1.0.0.a@registry.example", language: "en", at };
+        compose(&sender, headers, text).map(|mail| String::from_utf8(mail.bytes).unwrap())
     }
 
     #[test]
@@ -134,7 +135,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_adds_a_header_or_a_recipient() {
+    fn prevents_header_injection() {
         let made = mail("ada@example.com", "a\r\nBcc: eve@example.com\r\n\r\nb", "text").unwrap();
         assert!(made.lines().all(|line| !line.starts_with("Bcc")), "{made}");
         assert_eq!(made.matches("\r\n\r\n").count(), 1, "{made}");

@@ -2,53 +2,57 @@
 //! change of the leader at most one mail is sent twice, with the same `Message-ID`.
 
 use crate::{
-    Mail, Post, Settings, Undelivered,
+    DeliveryError, EncodedMail, MailSettings, SmtpConnection,
     cursor::Cursor,
-    service_client::ServiceClient,
-    write::{self, Draft, Written},
+    draft::{self, DraftOutcome, MailDraft},
+    provider_client::ProviderClient,
 };
-use job::{Frame, Job, Spec};
+use job::{Job, JobRegistry, JobSpec};
 use registry::{
-    Actor, Backend, Freshness, Stop, SvTrids, Unavailable, Verb, hold,
-    outbox::{self, Fate, Item, MailDone, MailKey, MailPlace, Next},
-    seal::Keys,
-    tables::OUTBOX,
+    Actor, Backend, Command, Freshness, RuleError, SvTridGenerator, Unavailable,
+    cluster::restore_hold,
+    crypto::seal::Keys,
+    engine::tables::OUTBOX,
+    mail::{
+        outbox,
+        outbox::{DeliveryResult, DueMail, MailAdvance, MailDone, MailKey, OutboxItem},
+    },
 };
 use std::{sync::Arc, time::Duration};
 use storage::{Read, View};
 use tokio::time::sleep;
 
 /// One run sends one mail. Its deadline is longer than the time limits of all its steps together.
-const MAIL: Spec = Spec {
+const MAIL: JobSpec = JobSpec {
     every: Duration::from_millis(250),
     deadline: Duration::from_mins(20),
     retry: Duration::from_secs(5),
-    ..Spec::DEFAULT
+    ..JobSpec::DEFAULT
 };
-const VERIFICATION: Spec = Spec {
+const VERIFICATION: JobSpec = JobSpec {
     every: Duration::from_millis(250),
     retry: Duration::from_secs(10),
     retry_max: Duration::from_mins(2),
-    ..Spec::DEFAULT
+    ..JobSpec::DEFAULT
 };
-/// How often a mail waits for the outside service.
-const PATIENCE: u16 = 2;
-/// After this many log entries without a mail, the place is recorded, so that a new leader need not read them again.
+/// How often a mail waits for the verification provider.
+const PROVIDER_ATTEMPTS: u16 = 2;
+/// After this many log entries without a mail, the cursor is recorded, so that a new leader need not read them again.
 const RECORD_EVERY: u64 = 100_000;
 
 /// The jobs `mail` and `verification` of a node.
-pub struct Queue<B> {
+pub struct MailDispatcher<B> {
     pub backend: B,
     pub keys: Arc<Keys>,
-    pub svtrids: Arc<SvTrids>,
-    pub settings: Settings,
+    pub svtrids: Arc<SvTridGenerator>,
+    pub settings: MailSettings,
 }
 
 /// What the leader remembers between runs.
 #[derive(Default)]
-struct Memory {
+struct QueueState {
     cursor: Cursor,
-    post: Option<Post>,
+    connection: Option<SmtpConnection>,
     /// The result of the last mail, until it is recorded. It outlives a run that timed out.
     unrecorded: Option<MailDone>,
     /// The new mail whose first connection broke. It gets one more before it waits with the refused ones.
@@ -57,45 +61,50 @@ struct Memory {
     unanswered: Option<(MailKey, String)>,
 }
 
-/// A [`Queue`] while it runs.
-struct Running<B, L> {
-    queue: Queue<B>,
-    service: Option<ServiceClient>,
-    leads: L,
+/// A [`MailDispatcher`] while it runs.
+struct DispatchLoop<B, L> {
+    queue: MailDispatcher<B>,
+    provider: Option<ProviderClient>,
+    is_leader: L,
 }
 
-impl<B: Backend> Queue<B> {
-    /// Runs until the task is dropped. Works only while `leads` says so.
-    pub async fn run(mut self, frame: Frame, leads: impl Fn() -> bool + Clone + Send + Sync + 'static) {
-        self.settings.server.speedup = frame.speedup("mail");
-        let service = self.settings.service.clone();
-        let service = service.map(|service| ServiceClient::new(service, frame.speedup("verification")));
-        let running = Running { queue: self, service, leads };
-        let register = |name, spec| frame.register(name, spec).only_while(running.leads.clone());
+impl<B: Backend> MailDispatcher<B> {
+    /// Runs until the task is dropped. Works only while `is_leader` says so.
+    pub async fn run(
+        mut self,
+        job_registry: JobRegistry,
+        is_leader: impl Fn() -> bool + Clone + Send + Sync + 'static,
+    ) {
+        self.settings.server.speedup = job_registry.speedup("mail");
+        let provider = self.settings.provider.clone();
+        let provider =
+            provider.map(|provider| ProviderClient::new(provider, job_registry.speedup("verification")));
+        let runner = DispatchLoop { queue: self, provider, is_leader };
+        let register = |name, spec| job_registry.register(name, spec).only_while(runner.is_leader.clone());
         let repeat = async {
-            if let Some(service) = &running.service {
+            if let Some(provider) = &runner.provider {
                 let mut job = register("verification", VERIFICATION);
                 loop {
                     job.wait().await;
-                    job.run(running.repeat_request(service)).await;
+                    job.run(runner.repeat_request(provider)).await;
                 }
             }
         };
-        tokio::join!(running.send_all(register("mail", MAIL)), repeat);
+        tokio::join!(runner.send_all(register("mail", MAIL)), repeat);
     }
 }
 
-impl<B: Backend, L: Fn() -> bool + Send + Sync> Running<B, L> {
+impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
     async fn send_all(&self, mut job: Job) {
-        let mut memory = Memory::default();
+        let mut state = QueueState::default();
         loop {
             if job.wait().await.was_interrupted {
-                memory = Memory { unrecorded: memory.unrecorded.take(), ..Memory::default() };
+                state = QueueState { unrecorded: state.unrecorded.take(), ..QueueState::default() };
             }
-            match job.run(self.step(&mut memory)).await {
+            match job.run(self.step(&mut state)).await {
                 Some(true) => job.next_in(Duration::ZERO),
                 // The cause may be one recipient, so the others must not wait long.
-                None if memory.unanswered.is_some() => {
+                None if state.unanswered.is_some() => {
                     job.next_in(MAIL.retry / self.queue.settings.server.speedup);
                 }
                 Some(false) | None => {}
@@ -104,171 +113,197 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> Running<B, L> {
     }
 
     /// Tries one mail. Returns whether there was one.
-    async fn step(&self, memory: &mut Memory) -> Result<bool, String> {
-        self.record_result(memory).await?;
-        let (now, mut cursor) = (self.queue.backend.now(), std::mem::take(&mut memory.cursor));
+    async fn step(&self, state: &mut QueueState) -> Result<bool, String> {
+        self.record_result(state).await?;
+        let (now, mut cursor) = (self.queue.backend.now(), std::mem::take(&mut state.cursor));
         let pick = self.read(move |view| {
-            let next = if hold::since(view)?.is_some() { None } else { cursor.next(view, now)? };
+            let next = if restore_hold::since(view)?.is_some() { None } else { cursor.next(view, now)? };
             Ok((cursor, next))
         });
         let next;
-        (memory.cursor, next) = pick.await?;
-        let Some(next) = next else { return self.idle(memory).await.map(|()| false) };
-        let (mut service, mut result) = (None, Ok(true));
-        let fate = match self.write(&next).await? {
-            Written::Outdated => Fate::Outdated,
-            Written::Unreadable(why) => Fate::Refused { error: why.into() },
-            Written::Draft(draft) => {
+        (state.cursor, next) = pick.await?;
+        let Some(next) = next else { return self.idle(state).await.map(|()| false) };
+        let (mut provider, mut result) = (None, Ok(true));
+        let outcome = match self.draft_mail(&next).await? {
+            DraftOutcome::Outdated => DeliveryResult::Outdated,
+            DraftOutcome::Unreadable(reason) => DeliveryResult::Refused { error: reason.into() },
+            DraftOutcome::Ready(draft) => {
                 let mail;
-                (mail, service) = self.complete(*draft, &next).await;
+                (mail, provider) = self.add_provider_link(*draft, &next).await;
                 match mail {
                     Ok(mail) => {
-                        let fate = self.deliver(memory, &next, &mail).await?;
-                        result = memory.unanswered.clone().map_or(Ok(true), |(_, error)| Err(error));
-                        fate
+                        let outcome = self.deliver(state, &next, &mail).await?;
+                        result = state.unanswered.clone().map_or(Ok(true), |(_, error)| Err(error));
+                        outcome
                     }
-                    Err(why) => Fate::Refused { error: why.into() },
+                    Err(reason) => DeliveryResult::Refused { error: reason.into() },
                 }
             }
         };
-        memory.unrecorded = Some(MailDone { mail: next.key, fate, tries: next.tries, service });
-        self.record_result(memory).await?;
+        state.unrecorded = Some(MailDone {
+            mail: next.key,
+            result: outcome,
+            tries: next.tries,
+            provider_responded: provider,
+        });
+        self.record_result(state).await?;
         result
     }
 
-    async fn record_result(&self, memory: &mut Memory) -> Result<(), String> {
-        if let Some(done) = memory.unrecorded.clone() {
-            self.record(Verb::MailDone(done)).await?;
+    async fn record_result(&self, state: &mut QueueState) -> Result<(), String> {
+        if let Some(done) = state.unrecorded.clone() {
+            self.record(Command::MailDone(done)).await?;
         }
-        memory.unrecorded = None;
+        state.unrecorded = None;
         Ok(())
     }
 
     /// With nothing due, the job still fails while a mail waits for a server that has not answered since.
-    async fn idle(&self, memory: &mut Memory) -> Result<(), String> {
-        if let Some(post) = memory.post.take() {
-            post.close().await;
+    async fn idle(&self, state: &mut QueueState) -> Result<(), String> {
+        if let Some(connection) = state.connection.take() {
+            connection.close().await;
         }
         let view = self.view().await?;
-        let (from, to) = (outbox::place(&view).map_err(|e| e.to_string())?.next, memory.cursor.read);
-        memory.unanswered.take_if(|(key, _)| matches!(view.has(&OUTBOX, key), Ok(false)));
+        let (from, to) = (outbox::load_cursor(&view).map_err(|e| e.to_string())?.next, state.cursor.read);
+        state.unanswered.take_if(|(key, _)| matches!(view.has(&OUTBOX, key), Ok(false)));
         drop(view);
         if to.0.saturating_sub(from.0) > RECORD_EVERY {
-            self.record(Verb::MailPlace(MailPlace { from, to, trouble: None })).await?;
+            self.record(Command::MailAdvance(MailAdvance { from, to, server_error: None })).await?;
         }
-        memory.unanswered.clone().map_or(Ok(()), |(_, error)| Err(error))
+        state.unanswered.clone().map_or(Ok(()), |(_, error)| Err(error))
     }
 
     /// Hands a mail to the server. After an error the mail keeps its place in the queue.
-    async fn deliver(&self, memory: &mut Memory, next: &Next, mail: &Mail) -> Result<Fate, String> {
-        let sent = self.send(memory, mail).await;
-        memory.unanswered = None;
-        let is_first_try = next.tries.is_none() && memory.interrupted != Some(next.key);
+    async fn deliver(
+        &self,
+        state: &mut QueueState,
+        next: &DueMail,
+        mail: &EncodedMail,
+    ) -> Result<DeliveryResult, String> {
+        let sent = self.send(state, mail).await;
+        state.unanswered = None;
+        let is_first_try = next.tries.is_none() && state.interrupted != Some(next.key);
         let error = match sent {
-            Ok(()) => return Ok(Fate::Sent),
-            Err(Undelivered::Refused(why)) => return Ok(Fate::Refused { error: why.into() }),
-            Err(Undelivered::NoMailbox(_)) => return self.bounce(&next.item).await.map(|()| Fate::NoMailbox),
-            Err(Undelivered::Closed(why)) => why,
-            Err(Undelivered::Interrupted(why)) if is_first_try => {
-                memory.interrupted = Some(next.key);
-                why
+            Ok(()) => return Ok(DeliveryResult::Sent),
+            Err(DeliveryError::Refused(reason)) => {
+                return Ok(DeliveryResult::Refused { error: reason.into() });
             }
-            Err(Undelivered::Interrupted(why) | Undelivered::Unknown(why)) => {
-                memory.unanswered = Some((next.key, why.clone()));
-                return Ok(Fate::Refused { error: why.into() });
+            Err(DeliveryError::NoMailbox(_)) => {
+                return self.bounce(&next.item).await.map(|()| DeliveryResult::NoMailbox);
+            }
+            Err(DeliveryError::Unavailable(reason)) => reason,
+            Err(DeliveryError::Interrupted(reason)) if is_first_try => {
+                state.interrupted = Some(next.key);
+                reason
+            }
+            Err(DeliveryError::Interrupted(reason) | DeliveryError::Unknown(reason)) => {
+                state.unanswered = Some((next.key, reason.clone()));
+                return Ok(DeliveryResult::Refused { error: reason.into() });
             }
         };
-        memory.cursor.put_back(next.clone());
-        let place = outbox::place(&self.view().await?).map_err(|e| e.to_string())?;
+        state.cursor.put_back(next.clone());
+        let cursor = outbox::load_cursor(&self.view().await?).map_err(|e| e.to_string())?;
         // What is recorded may be cut short.
-        if place.trouble.is_none_or(|(_, recorded)| !error.starts_with(&*recorded)) {
-            let trouble = Some(error.as_str().into());
-            self.record(Verb::MailPlace(MailPlace { from: place.next, to: place.next, trouble })).await?;
+        if cursor.server_error.is_none_or(|(_, recorded)| !error.starts_with(&*recorded)) {
+            let server_error = Some(error.as_str().into());
+            self.record(Command::MailAdvance(MailAdvance {
+                from: cursor.next,
+                to: cursor.next,
+                server_error,
+            }))
+            .await?;
         }
         Err(error)
     }
 
-    async fn send(&self, memory: &mut Memory, mail: &Mail) -> Result<(), Undelivered> {
-        let mut post = match memory.post.take() {
-            Some(post) => post,
-            None => self.queue.settings.server.open().await.map_err(Undelivered::Closed)?,
+    async fn send(&self, state: &mut QueueState, mail: &EncodedMail) -> Result<(), DeliveryError> {
+        let mut connection = match state.connection.take() {
+            Some(connection) => connection,
+            None => self.queue.settings.server.open().await.map_err(DeliveryError::Unavailable)?,
         };
-        let sent = post.send(mail).await;
-        memory.post = Some(post).filter(Post::is_usable);
+        let sent = connection.send(mail).await;
+        state.connection = Some(connection).filter(SmtpConnection::is_usable);
         sent
     }
 
-    /// Asks the outside service for its link, if it verifies this holder. After [`PATIENCE`] tries the holder gets a link to
-    /// our own page, so that it learns in time what is wanted. Also returns whether the service answered.
-    async fn complete(&self, mut draft: Draft, next: &Next) -> (Result<Mail, String>, Option<bool>) {
-        let mut answered = None;
-        if let Some((question, service)) = draft.question.take().zip(self.service.as_ref()) {
-            match service.request(next, &question, self.queue.backend.now()).await {
+    /// Asks the verification provider for its link, if it verifies this registrant. After [`PROVIDER_ATTEMPTS`] tries the registrant
+    /// gets a link to our own page, so that it learns in time what is wanted. Also returns whether the provider responded.
+    async fn add_provider_link(
+        &self,
+        mut draft: MailDraft,
+        next: &DueMail,
+    ) -> (Result<EncodedMail, String>, Option<bool>) {
+        let mut responded = None;
+        if let Some((request, provider)) = draft.provider_request.take().zip(self.provider.as_ref()) {
+            match provider.request(next, &request, self.queue.backend.now()).await {
                 Ok(offer) => {
                     draft.with_link(offer.link);
-                    answered = Some(true);
+                    responded = Some(true);
                 }
-                Err(why) if next.tries.unwrap_or(0) < PATIENCE => return (Err(why), Some(false)),
-                Err(_) => answered = Some(false),
+                Err(reason) if next.tries.unwrap_or(0) < PROVIDER_ATTEMPTS => {
+                    return (Err(reason), Some(false));
+                }
+                Err(_) => responded = Some(false),
             }
         }
-        (draft.compose(&self.queue.settings.sender), answered)
+        (draft.compose(&self.queue.settings.sender), responded)
     }
 
-    /// The request is written again each time, so that no data leaves once the holder's case is closed.
-    async fn repeat_request(&self, service: &ServiceClient) -> Result<(), String> {
-        let Some(mail) = service.failed_mail() else { return Ok(()) };
-        let question = match self.write(&mail).await? {
-            Written::Draft(draft) => draft.question,
-            Written::Outdated | Written::Unreadable(_) => None,
+    /// The request is written again each time, so that no data leaves once the registrant's case is closed.
+    async fn repeat_request(&self, provider: &ProviderClient) -> Result<(), String> {
+        let Some(mail) = provider.failed_mail() else { return Ok(()) };
+        let request = match self.draft_mail(&mail).await? {
+            DraftOutcome::Ready(draft) => draft.provider_request,
+            DraftOutcome::Outdated | DraftOutcome::Unreadable(_) => None,
         };
-        service.repeat(question, self.queue.backend.now()).await
+        provider.repeat(request, self.queue.backend.now()).await
     }
 
-    /// The holder has to name another address.
-    async fn bounce(&self, item: &Item) -> Result<(), String> {
+    /// The registrant has to name another address.
+    async fn bounce(&self, item: &OutboxItem) -> Result<(), String> {
         let (keys, item) = (self.queue.keys.clone(), item.clone());
         match self.read(move |view| outbox::bounced(view, &keys, &item)).await? {
-            Some(verb) => self.record(verb).await,
+            Some(command) => self.record(command).await,
             None => Ok(()),
         }
     }
 
-    async fn write(&self, next: &Next) -> Result<Written, String> {
+    async fn draft_mail(&self, next: &DueMail) -> Result<DraftOutcome, String> {
         let (keys, settings, next) = (self.queue.keys.clone(), self.queue.settings.clone(), next.clone());
-        self.read(move |view| match write::write(view, &keys, &settings, &next) {
-            Err(fault @ Stop::Fault(_)) => Err(fault),
+        self.read(move |view| match draft::prepare(view, &keys, &settings, &next) {
+            Err(error @ RuleError::Storage(_)) => Err(error),
             // This concerns one mail, which must not hold up the others.
-            Err(stop) => Ok(Written::Unreadable(format!("{stop:?}"))),
+            Err(stop) => Ok(DraftOutcome::Unreadable(format!("{stop:?}"))),
             Ok(written) => Ok(written),
         })
         .await
     }
 
     async fn view(&self) -> Result<View, String> {
-        self.queue.backend.view(Freshness::Local).await.map_err(|why| why.to_string())
+        self.queue.backend.view(Freshness::Local).await.map_err(|reason| reason.to_string())
     }
 
     /// Reads the state on another thread, so that it does not delay the servers.
     async fn read<T: Send + 'static>(
         &self,
-        read: impl FnOnce(&View) -> Result<T, Stop> + Send + 'static,
+        read: impl FnOnce(&View) -> Result<T, RuleError> + Send + 'static,
     ) -> Result<T, String> {
         let view = self.view().await?;
-        let result = tokio::task::spawn_blocking(move || read(&view)).await.map_err(|why| why.to_string())?;
-        result.map_err(|why| format!("the mails can't be read: {why:?}"))
+        let result =
+            tokio::task::spawn_blocking(move || read(&view)).await.map_err(|reason| reason.to_string())?;
+        result.map_err(|reason| format!("the mails can't be read: {reason:?}"))
     }
 
     /// Repeats a command until its outcome is known. What was sent must be recorded before anything else is sent.
-    async fn record(&self, verb: Verb) -> Result<(), String> {
-        while (self.leads)() {
-            match self.queue.backend.submit(verb.clone(), Actor::System, self.queue.svtrids.next()).await {
+    async fn record(&self, command: Command) -> Result<(), String> {
+        while (self.is_leader)() {
+            match self.queue.backend.submit(command.clone(), Actor::System, self.queue.svtrids.next()).await {
                 Ok(_) => break,
                 // If it was carried out after all, the next try is superseded.
-                Err(Unavailable::Fault(why)) => {
-                    return Err(format!("a mail's result can't be recorded: {why}"));
+                Err(Unavailable::Storage(reason)) => {
+                    return Err(format!("a mail's result can't be recorded: {reason}"));
                 }
-                Err(why) => tracing::debug!(%why, "a mail's result is recorded later"),
+                Err(reason) => tracing::debug!(%reason, "a mail's result is recorded later"),
             }
             sleep(MAIL.every).await;
         }

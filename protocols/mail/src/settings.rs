@@ -1,66 +1,66 @@
 //! How this registry sends mail.
 
 use crate::{
-    Headers, Mailbox, Sender, Server, Service, compose,
-    letter::{Language, Letter, Part},
+    MailHeaders, MailSender, Mailbox, SmtpServer, VerificationProvider, compose,
+    template::{MailContent, MailLanguage, TemplateSection},
 };
 use registry::Timestamp;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 /// Everything that the mail job needs to know. All voters have the same.
 #[derive(Clone, Debug)]
-pub struct Settings {
-    pub server: Server,
-    pub sender: Sender,
-    /// The address of the registry's own people.
+pub struct MailSettings {
+    pub server: SmtpServer,
+    pub sender: MailSender,
+    /// The address of the registry's staff.
     pub staff: Option<String>,
     /// The base URL of the public pages, with a slash at its end.
     pub pages: String,
-    /// The outside service that verifies holders.
-    pub service: Option<Service>,
+    /// The external provider that verifies registrants.
+    pub provider: Option<VerificationProvider>,
 }
 
-impl Settings {
+impl MailSettings {
     /// `from` is an address with or without a name. Undeliverable mail returns to `returns`, or else to `from`.
     ///
     /// # Errors
     /// An address is malformed.
     pub fn new(
-        mut server: Server,
+        mut server: SmtpServer,
         (from, returns): (&str, Option<&str>),
         staff: Option<String>,
         pages: String,
-    ) -> Result<Settings, String> {
+    ) -> Result<MailSettings, String> {
         let from: Mailbox = from.parse()?;
         let returns = returns.map(str::parse::<Mailbox>).transpose()?.unwrap_or_else(|| from.clone());
         let returns = returns.address.to_string();
         let staff = staff.map(|staff| staff.parse::<Mailbox>()).transpose()?.map(|it| it.address.to_string());
-        if server.own_name.is_empty() {
-            server.own_name = from.address.domain().to_owned();
+        if server.helo_name.is_empty() {
+            server.helo_name = from.address.domain().to_owned();
         }
-        Ok(Settings { server, sender: Sender { from, returns }, staff, pages, service: None })
+        Ok(MailSettings { server, sender: MailSender { from, returns }, staff, pages, provider: None })
     }
 
     /// Sends a test mail.
     ///
     /// # Errors
     /// Why the server did not take it.
-    pub async fn test(&self, to: &str) -> Result<(), String> {
-        let letter = Letter {
-            language: Language::of("en"),
-            parts: vec![Part { text: "test", args: Vec::new() }],
+    pub async fn send_test_mail(&self, to: &str) -> Result<(), String> {
+        let content = MailContent {
+            language: MailLanguage::from_tag("en"),
+            sections: vec![TemplateSection { template: "test", args: Vec::new() }],
             link: None,
             registrar: None,
         };
-        let (subject, text) = letter.write();
+        let (subject, text) = content.render();
         let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
         let message_id = format!("test.{}@{}", now.as_nanos(), self.domain());
         let at = Timestamp(i64::try_from(now.as_millis()).unwrap_or_default());
-        let headers = Headers { to, subject: &subject, message_id: &message_id, language: "en", at };
+        let headers = MailHeaders { to, subject: &subject, message_id: &message_id, language: "en", at };
         let mail = compose(&self.sender, headers, &text)?;
-        let mut post = self.server.open().await?;
-        let sent = post.send(&mail).await.map_err(|why| why.to_string());
-        post.close().await;
+        let mut connection = self.server.open().await?;
+        let sent = connection.send(&mail).await.map_err(|reason| reason.to_string());
+        connection.close().await;
         sent
     }
 

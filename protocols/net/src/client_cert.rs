@@ -4,17 +4,18 @@
 //! The login then checks by fingerprint whether the certificate belongs to the registrar. So this verifier checks the
 //! signature, the format and the size, but not the issuer or the dates.
 
-use std::fmt;
-use std::sync::Arc;
+use std::{fmt, sync::Arc};
 
-use rustls::client::danger::HandshakeSignatureValid;
-use rustls::crypto::{
-    CryptoProvider, WebPkiSupportedAlgorithms, verify_tls12_signature, verify_tls13_signature,
+use rustls::{
+    DigitallySignedStruct, DistinguishedName, Error, SignatureScheme,
+    client::danger::HandshakeSignatureValid,
+    crypto::{CryptoProvider, WebPkiSupportedAlgorithms, verify_tls12_signature, verify_tls13_signature},
+    pki_types::{CertificateDer, UnixTime},
+    server::{
+        ParsedCertificate,
+        danger::{ClientCertVerified, ClientCertVerifier},
+    },
 };
-use rustls::pki_types::{CertificateDer, UnixTime};
-use rustls::server::ParsedCertificate;
-use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
-use rustls::{DigitallySignedStruct, DistinguishedName, Error, SignatureScheme};
 
 /// SHA-256 of a certificate in DER form. `openssl x509 -fingerprint -sha256` prints the same value with colons.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
@@ -41,9 +42,9 @@ impl fmt::Debug for Fingerprint {
     }
 }
 
-/// Largest certificate, in octets. Those in use have one or two thousand.
+/// Largest certificate, in bytes. Those in use have one or two thousand.
 const CERTIFICATE_MAX: usize = 8 * 1024;
-/// Largest chain, in octets, all certificates together. TLS keeps the chain as long as the connection lasts, and would
+/// Largest chain, in bytes, all certificates together. TLS keeps the chain as long as the connection lasts, and would
 /// accept 64 KiB.
 const CHAIN_MAX: usize = 16 * 1024;
 
@@ -76,12 +77,12 @@ impl ClientCertVerifier for AnyClientCert {
     ) -> Result<ClientCertVerified, Error> {
         let chain = intermediates.iter().fold(end_entity.len(), |sum, certificate| sum + certificate.len());
         if end_entity.len() > CERTIFICATE_MAX || chain > CHAIN_MAX {
-            let why = format!(
+            let reason = format!(
                 "the client's certificate has {} octets and its chain {chain}; the limits are \
                  {CERTIFICATE_MAX} and {CHAIN_MAX}",
                 end_entity.len()
             );
-            return Err(Error::General(why));
+            return Err(Error::General(reason));
         }
         ParsedCertificate::try_from(end_entity)?;
         Ok(ClientCertVerified::assertion())
@@ -115,7 +116,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_fingerprint_is_the_sha256_of_the_octets() {
+    fn a_fingerprint_is_the_sha256_of_the_bytes() {
         // FIPS 180-2, the digest of "abc".
         assert_eq!(
             Fingerprint::of(b"abc").to_string(),

@@ -4,31 +4,33 @@
 //! Not here: EPP, WHOIS, RDAP and DAS themselves (see the crates next to this one), mutual TLS between the nodes of a
 //! cluster (`raft`), and configuration files (`node`).
 
-mod access;
+mod access_list;
 mod client_cert;
-mod fair;
+mod deadline;
+mod fair_queue;
+mod fair_scheduler;
+mod histogram;
 pub mod http;
-mod line;
-mod listen;
+mod line_reader;
+mod listener;
 pub mod metrics;
-mod patient;
-mod proxy;
-mod rate;
+mod proxy_protocol;
+mod rate_limit;
 mod shutdown;
-mod source;
-mod timing;
+mod source_limit;
 pub mod tls;
-mod turns;
-mod waiting;
+mod write_timeout;
 
-pub use access::Access;
+pub use access_list::AccessList;
 pub use client_cert::Fingerprint;
-pub use line::{LineError, Lines};
-pub use listen::{BindError, Limits, Listener, Patience, Peer, Plain, Tls, TlsInfo, Transport};
-pub use metrics::{Answers, Commands, Cut, Metrics, Service};
-pub use patient::Patient;
-pub use rate::{Allowance, Queries, Rates};
-pub use shutdown::{Shutdown, Trigger, shutdown};
-pub use source::{Admitted, Sources, block_of, neighbourhood_of};
-pub use turns::{Member, Turns};
-pub use waiting::{Over, Waiting};
+pub use deadline::{ConnectionDeadline, Interrupted};
+pub use fair_scheduler::{FairScheduler, SchedulerHandle};
+pub use line_reader::{LineError, LineReader};
+pub use listener::{
+    BindError, ClientTimeouts, Listener, ListenerLimits, Peer, PlainTcp, Tls, TlsInfo, Transport,
+};
+pub use metrics::{CloseReason, CommandMetrics, Metrics, ResponseMetrics, Service};
+pub use rate_limit::{QueryRates, RateLimit, RateLimiter};
+pub use shutdown::{Shutdown, ShutdownTrigger, shutdown};
+pub use source_limit::{SourceLimiter, SourcePermit, neighbourhood_of, source_block};
+pub use write_timeout::WriteTimeout;

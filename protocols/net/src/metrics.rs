@@ -6,13 +6,13 @@
 
 use std::time::Duration;
 
-use prometheus_client::encoding::{EncodeLabelSet, text};
-use prometheus_client::metrics::counter::Counter;
-use prometheus_client::metrics::family::Family;
-use prometheus_client::metrics::gauge::Gauge;
-use prometheus_client::registry::{Registry, Unit};
+use prometheus_client::{
+    encoding::{EncodeLabelSet, text},
+    metrics::{counter::Counter, family::Family, gauge::Gauge},
+    registry::{Registry, Unit},
+};
 
-use crate::timing::Timing;
+use crate::histogram::DurationHistogram;
 
 /// A service of a node: four public ones, then those for the operator and for other nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -34,27 +34,28 @@ pub enum Service {
 
 /// Why the server ended a connection that the client wanted to keep.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Cut {
+pub enum CloseReason {
     /// The TLS handshake failed: another protocol, too slow, or a certificate that is not accepted.
     Handshake,
     /// The input can't be parsed into requests.
     Malformed,
     /// The client was silent, or did not complete its request in time.
     Idle,
-    /// The client did not read its answer in time.
+    /// The client did not read its response in time.
     Stalled,
 }
 
-impl Cut {
-    const ALL: [Cut; 4] = [Cut::Handshake, Cut::Malformed, Cut::Idle, Cut::Stalled];
+impl CloseReason {
+    const ALL: [CloseReason; 4] =
+        [CloseReason::Handshake, CloseReason::Malformed, CloseReason::Idle, CloseReason::Stalled];
 
     /// The value of the label `reason`.
     fn name(self) -> &'static str {
         match self {
-            Cut::Handshake => "handshake",
-            Cut::Malformed => "malformed",
-            Cut::Idle => "idle",
-            Cut::Stalled => "stalled",
+            CloseReason::Handshake => "handshake",
+            CloseReason::Malformed => "malformed",
+            CloseReason::Idle => "idle",
+            CloseReason::Stalled => "stalled",
         }
     }
 }
@@ -94,7 +95,7 @@ struct ServiceLabel {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, EncodeLabelSet)]
-struct CutLabel {
+struct CloseLabel {
     service: &'static str,
     reason: &'static str,
 }
@@ -106,7 +107,7 @@ struct QueryLabel {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, EncodeLabelSet)]
-struct CommandLabel {
+struct CommandResultLabel {
     verb: &'static str,
     code: u16,
 }
@@ -117,7 +118,7 @@ struct ReasonLabel {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, EncodeLabelSet)]
-struct VerbLabel {
+struct CommandLabel {
     verb: &'static str,
 }
 
@@ -125,13 +126,13 @@ struct VerbLabel {
 #[derive(Clone, Debug)]
 pub struct Metrics {
     queries: Family<QueryLabel, Counter>,
-    query_seconds: Family<ServiceLabel, Timing>,
-    commands: Family<CommandLabel, Counter>,
-    command_seconds: Family<VerbLabel, Timing>,
+    query_seconds: Family<ServiceLabel, DurationHistogram>,
+    commands: Family<CommandResultLabel, Counter>,
+    command_seconds: Family<CommandLabel, DurationHistogram>,
     refusals: Family<ReasonLabel, Counter>,
     connections: Family<ServiceLabel, Gauge>,
     refused_connections: Family<ServiceLabel, Counter>,
-    cut_connections: Family<CutLabel, Counter>,
+    cut_connections: Family<CloseLabel, Counter>,
     waited_connections: Family<ServiceLabel, Counter>,
 }
 
@@ -184,28 +185,28 @@ impl Metrics {
             "Connections that had to wait because all places were taken",
             metrics.waited_connections.clone(),
         );
-        metrics.begin_connections();
+        metrics.init_connection_counters();
         metrics
     }
 
     /// Starts the counters at 0. Otherwise a rate misses the first event.
-    fn begin_connections(&self) {
+    fn init_connection_counters(&self) {
         for service in Service::ALL {
             let label = ServiceLabel { service: service.name() };
             drop(self.refused_connections.get_or_create(&label));
             drop(self.waited_connections.get_or_create(&label));
-            for cut in Cut::ALL {
-                let label = CutLabel { service: service.name(), reason: cut.name() };
+            for close in CloseReason::ALL {
+                let label = CloseLabel { service: service.name(), reason: close.name() };
                 drop(self.cut_connections.get_or_create(&label));
             }
         }
     }
 
-    /// Starts the EPP counters at 0: one for each verb and result code, and one for each reason of a refusal.
-    pub fn begin_epp(&self, verbs: &[&'static str], codes: &[u16], reasons: &[&'static str]) {
-        for verb in verbs {
+    /// Starts the EPP counters at 0: one for each command and result code, and one for each reason of a refusal.
+    pub fn init_epp_counters(&self, commands: &[&'static str], codes: &[u16], reasons: &[&'static str]) {
+        for command in commands {
             for code in codes {
-                drop(self.commands.get_or_create(&CommandLabel { verb, code: *code }));
+                drop(self.commands.get_or_create(&CommandResultLabel { verb: command, code: *code }));
             }
         }
         for reason in reasons {
@@ -213,55 +214,57 @@ impl Metrics {
         }
     }
 
-    /// Returns the counters for the answers of WHOIS, DAS, RDAP or zone transfers. Counting with them takes no lock.
-    pub fn answers(&self, service: Service, words: &[&'static str]) -> Answers {
+    /// Returns the counters for the responses of WHOIS, DAS, RDAP or zone transfers. Counting with them takes no lock.
+    pub fn responses(&self, service: Service, labels: &[&'static str]) -> ResponseMetrics {
         let counter = |word: &&'static str| {
             let label = QueryLabel { service: service.name(), answer: word };
             (*word, self.queries.get_or_create_owned(&label))
         };
         let timing = self.query_seconds.get_or_create_owned(&ServiceLabel { service: service.name() });
-        Answers { counters: words.iter().map(counter).collect(), timing }
+        ResponseMetrics { counters: labels.iter().map(counter).collect(), timing }
     }
 
     /// Returns a counter for the EPP commands of one session.
-    pub fn commands(&self) -> Commands {
-        Commands { metrics: self.clone(), known: Vec::new() }
+    pub fn commands(&self) -> CommandMetrics {
+        CommandMetrics { metrics: self.clone(), known: Vec::new() }
     }
 
     /// Counts an EPP command that a rule refused. `reason` is the registry's word for the rule.
-    pub fn refusal(&self, reason: &'static str) {
+    pub fn record_refusal(&self, reason: &'static str) {
         self.refusals.get_or_create(&ReasonLabel { reason }).inc();
     }
 
     /// Counts a connection that was ended because of what its client did or failed to do.
-    pub fn cut(&self, service: Service, cut: Cut) {
-        self.cut_connections.get_or_create(&CutLabel { service: service.name(), reason: cut.name() }).inc();
+    pub fn record_close(&self, service: Service, close: CloseReason) {
+        self.cut_connections
+            .get_or_create(&CloseLabel { service: service.name(), reason: close.name() })
+            .inc();
     }
 
-    pub fn connections(&self, service: Service) -> Connections {
-        Connections(self.connections.get_or_create_owned(&ServiceLabel { service: service.name() }))
+    pub fn connections(&self, service: Service) -> ConnectionGauge {
+        ConnectionGauge(self.connections.get_or_create_owned(&ServiceLabel { service: service.name() }))
     }
 
     /// Counts a connection that was refused.
-    pub fn refused(&self, service: Service) {
+    pub fn record_refused(&self, service: Service) {
         self.refused_connections.get_or_create(&ServiceLabel { service: service.name() }).inc();
     }
 
-    /// Counts a connection that had to wait because all places were taken.
-    pub(crate) fn waited(&self, service: Service) {
+    /// Counts a connection that had to wait because all slots were taken.
+    pub(crate) fn record_waited(&self, service: Service) {
         self.waited_connections.get_or_create(&ServiceLabel { service: service.name() }).inc();
     }
 }
 
-/// One counter for each kind of answer that a service gives, and the time that answers take.
+/// One counter for each kind of response that a service gives, and the time that answers take.
 #[derive(Clone, Debug)]
-pub struct Answers {
+pub struct ResponseMetrics {
     counters: Vec<(&'static str, Counter)>,
-    timing: Timing,
+    timing: DurationHistogram,
 }
 
-impl Answers {
-    /// Adds `answers` to the counter of `word`, which must be one of those passed to [`Metrics::answers`].
+impl ResponseMetrics {
+    /// Adds `answers` to the counter of `word`, which must be one of those passed to [`Metrics::responses`].
     pub fn count(&self, word: &'static str, answers: u64) {
         let counter = self.counters.iter().find(|(of, _)| *of == word);
         debug_assert!(counter.is_some(), "{word} is not a known answer");
@@ -270,25 +273,25 @@ impl Answers {
         }
     }
 
-    /// Records how long an answer took.
-    pub fn took(&self, time: Duration) {
+    /// Records how long a response took.
+    pub fn record_duration(&self, time: Duration) {
         self.timing.observe(time);
     }
 }
 
 /// Counts the EPP commands of a session. Only the first use of a counter takes a lock.
 #[derive(Debug)]
-pub struct Commands {
+pub struct CommandMetrics {
     metrics: Metrics,
-    known: Vec<(CommandLabel, Counter, Timing)>,
+    known: Vec<(CommandResultLabel, Counter, DurationHistogram)>,
 }
 
-impl Commands {
-    pub fn count(&mut self, verb: &'static str, code: u16, took: Duration) {
-        let label = CommandLabel { verb, code };
+impl CommandMetrics {
+    pub fn count(&mut self, command: &'static str, code: u16, took: Duration) {
+        let label = CommandResultLabel { verb: command, code };
         let at = self.known.iter().position(|(of, ..)| *of == label).unwrap_or_else(|| {
             let counter = self.metrics.commands.get_or_create_owned(&label);
-            let timing = self.metrics.command_seconds.get_or_create_owned(&VerbLabel { verb });
+            let timing = self.metrics.command_seconds.get_or_create_owned(&CommandLabel { verb: command });
             self.known.push((label, counter, timing));
             self.known.len() - 1
         });
@@ -298,23 +301,23 @@ impl Commands {
     }
 }
 
-pub struct Connections(Gauge);
+pub struct ConnectionGauge(Gauge);
 
-impl Connections {
+impl ConnectionGauge {
     /// Counts a connection until the returned value is dropped.
-    pub fn opened(&self) -> Opened {
+    pub fn opened(&self) -> OpenConnection {
         self.0.inc();
-        Opened { gauge: self.0.clone() }
+        OpenConnection { gauge: self.0.clone() }
     }
 }
 
 /// An open connection in the gauge `namingo_connections`.
 #[derive(Debug)]
-pub struct Opened {
+pub struct OpenConnection {
     gauge: Gauge,
 }
 
-impl Drop for Opened {
+impl Drop for OpenConnection {
     fn drop(&mut self) {
         self.gauge.dec();
     }
@@ -363,22 +366,24 @@ fn push_with_total(out: &mut String, line: &str) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::io::Write;
-    use std::process::{Command, Stdio};
+    use std::{
+        io::Write,
+        process::{Command, Stdio},
+    };
 
     fn sample() -> String {
         let mut registry = Registry::default();
         let metrics = Metrics::register(&mut registry);
-        let answers = metrics.answers(Service::Whois, &["found"]);
+        let answers = metrics.responses(Service::Whois, &["found"]);
         answers.count("found", 1);
-        answers.took(Duration::from_micros(30));
+        answers.record_duration(Duration::from_micros(30));
         let mut commands = metrics.commands();
         commands.count("create", 2302, Duration::from_millis(3));
         commands.count("create", 1000, Duration::from_millis(3));
         metrics.commands().count("create", 1000, Duration::from_millis(3));
-        metrics.refusal("not_served");
-        metrics.refused(Service::Epp);
-        metrics.cut(Service::Peers, Cut::Handshake);
+        metrics.record_refusal("not_served");
+        metrics.record_refused(Service::Epp);
+        metrics.record_close(Service::Peers, CloseReason::Handshake);
         let _open = metrics.connections(Service::Epp).opened();
         exposition(&registry).unwrap()
     }
@@ -406,7 +411,7 @@ mod tests {
     #[test]
     fn counters_begin_at_0() {
         let mut registry = Registry::default();
-        Metrics::register(&mut registry).begin_epp(&["login"], &[2400], &["reserved"]);
+        Metrics::register(&mut registry).init_epp_counters(&["login"], &[2400], &["reserved"]);
         let text = exposition(&registry).unwrap();
         for line in [
             r#"namingo_connections_refused_total{service="whois"} 0"#,

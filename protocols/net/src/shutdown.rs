@@ -1,24 +1,24 @@
 //! Graceful shutdown.
 //!
-//! The node's signal handler keeps the [`Trigger`]. Each listener and each connection has a clone of the [`Shutdown`].
+//! The node's signal handler keeps the [`ShutdownTrigger`]. Each listener and each connection has a clone of the [`Shutdown`].
 //! A connection checks it only between two commands, so that the current command is answered before the socket closes.
 //! Dropping the trigger also requests the shutdown, because a server must not outlive whoever can stop it.
 
 use tokio::sync::watch;
 
-/// Creates a connected [`Trigger`] and [`Shutdown`].
-pub fn shutdown() -> (Trigger, Shutdown) {
+/// Creates a connected [`ShutdownTrigger`] and [`Shutdown`].
+pub fn shutdown() -> (ShutdownTrigger, Shutdown) {
     let (requested, seen) = watch::channel(false);
-    (Trigger { requested }, Shutdown { seen })
+    (ShutdownTrigger { requested }, Shutdown { seen })
 }
 
 /// Asks everybody with a clone of the [`Shutdown`] to finish.
 #[derive(Debug)]
-pub struct Trigger {
+pub struct ShutdownTrigger {
     requested: watch::Sender<bool>,
 }
 
-impl Trigger {
+impl ShutdownTrigger {
     /// Requests the shutdown. Calling it again changes nothing.
     pub fn request(&self) {
         self.requested.send_replace(true);
@@ -39,7 +39,7 @@ impl Shutdown {
     }
 
     /// Whether the shutdown was requested since this value was created or last saw a request. Takes no lock.
-    pub(crate) fn is_news(&self) -> bool {
+    pub(crate) fn has_changed(&self) -> bool {
         self.seen.has_changed().unwrap_or(true)
     }
 
@@ -64,7 +64,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_lost_trigger_is_a_request() {
+    async fn dropping_the_trigger_requests_shutdown() {
         let (trigger, mut shutdown) = shutdown();
         drop(trigger);
         shutdown.requested().await;

@@ -4,39 +4,47 @@
 //! ChaCha20 is not offered with TLS 1.2, because ICANN's conformance tool complains about it. The crypto provider
 //! (ring) is passed explicitly, so that nothing depends on a process-wide default.
 
-use std::fmt;
-use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::{
+    fmt,
+    path::{Path, PathBuf},
+    sync::Arc,
+};
 
-use rustls::ServerConfig;
-use rustls::crypto::CryptoProvider;
-use rustls::crypto::ring::{cipher_suite, default_provider};
-use rustls::pki_types::pem::{Error as PemError, PemObject};
-use rustls::pki_types::{CertificateDer, PrivateKeyDer};
-use rustls::version::{TLS12, TLS13};
+use rustls::{
+    ServerConfig,
+    crypto::{
+        CryptoProvider,
+        ring::{cipher_suite, default_provider},
+    },
+    pki_types::{
+        CertificateDer, PrivateKeyDer,
+        pem::{Error as PemError, PemObject},
+    },
+    version::{TLS12, TLS13},
+};
 
 use crate::client_cert::{AnyClientCert, Fingerprint};
 
 /// A server's certificate chain (its own certificate first) and private key.
-pub struct Identity {
+pub struct ServerIdentity {
     chain: Vec<CertificateDer<'static>>,
     key: PrivateKeyDer<'static>,
     chain_file: PathBuf,
     key_file: PathBuf,
 }
 
-impl fmt::Debug for Identity {
+impl fmt::Debug for ServerIdentity {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Identity").field("chain_file", &self.chain_file).finish_non_exhaustive()
     }
 }
 
-impl Identity {
+impl ServerIdentity {
     /// Reads a certificate chain and a private key (PKCS#8, PKCS#1 or SEC1), both in PEM format.
     ///
     /// # Errors
     /// A file can't be read, is not PEM, or has no such item. The error names the file.
-    pub fn load(chain_file: &Path, key_file: &Path) -> Result<Identity, TlsError> {
+    pub fn load(chain_file: &Path, key_file: &Path) -> Result<ServerIdentity, TlsError> {
         let broken = |file: &Path, what, cause| TlsError::File { file: file.to_owned(), what, cause };
         let chain = CertificateDer::pem_file_iter(chain_file)
             .and_then(|certificates| certificates.collect::<Result<Vec<_>, _>>())
@@ -44,7 +52,7 @@ impl Identity {
             .map_err(|cause| broken(chain_file, "certificate", cause))?;
         let key =
             PrivateKeyDer::from_pem_file(key_file).map_err(|cause| broken(key_file, "private key", cause))?;
-        Ok(Identity { chain, key, chain_file: chain_file.to_owned(), key_file: key_file.to_owned() })
+        Ok(ServerIdentity { chain, key, chain_file: chain_file.to_owned(), key_file: key_file.to_owned() })
     }
 
     /// The server's own certificate, then its issuers.
@@ -59,19 +67,19 @@ impl Identity {
     /// A server configuration for browsers: it asks for no client certificate.
     ///
     /// # Errors
-    /// As [`Identity::server_config`].
+    /// As [`ServerIdentity::server_config`].
     pub fn web_config(&self) -> Result<Arc<ServerConfig>, TlsError> {
-        let misfit = |cause| TlsError::Misfit {
+        let mismatch = |cause| TlsError::KeyMismatch {
             chain_file: self.chain_file.clone(),
             key_file: self.key_file.clone(),
             cause,
         };
         let config = ServerConfig::builder_with_provider(Arc::new(provider()))
             .with_protocol_versions(&[&TLS13, &TLS12])
-            .map_err(misfit)?
+            .map_err(mismatch)?
             .with_no_client_auth()
             .with_single_cert(self.chain.clone(), self.key.clone_key())
-            .map_err(misfit)?;
+            .map_err(mismatch)?;
         Ok(Arc::new(config))
     }
 
@@ -83,17 +91,17 @@ impl Identity {
     pub fn server_config(self) -> Result<Arc<ServerConfig>, TlsError> {
         let provider = Arc::new(provider());
         let verifier = AnyClientCert::new(&provider);
-        let misfit = |cause| TlsError::Misfit {
+        let mismatch = |cause| TlsError::KeyMismatch {
             chain_file: self.chain_file.clone(),
             key_file: self.key_file.clone(),
             cause,
         };
         let config = ServerConfig::builder_with_provider(provider)
             .with_protocol_versions(&[&TLS13, &TLS12])
-            .map_err(misfit)?
+            .map_err(mismatch)?
             .with_client_cert_verifier(verifier)
             .with_single_cert(self.chain, self.key)
-            .map_err(misfit)?;
+            .map_err(mismatch)?;
         Ok(Arc::new(config))
     }
 }
@@ -119,7 +127,7 @@ pub enum TlsError {
     /// A file is missing, unreadable, or has no usable item.
     File { file: PathBuf, what: &'static str, cause: PemError },
     /// The certificate and the key do not match.
-    Misfit { chain_file: PathBuf, key_file: PathBuf, cause: rustls::Error },
+    KeyMismatch { chain_file: PathBuf, key_file: PathBuf, cause: rustls::Error },
 }
 
 impl fmt::Display for TlsError {
@@ -131,7 +139,7 @@ impl fmt::Display for TlsError {
             TlsError::File { file, what, cause } => {
                 write!(f, "{}: cannot read a {what} from this file: {cause}", file.display())
             }
-            TlsError::Misfit { chain_file, key_file, cause } => write!(
+            TlsError::KeyMismatch { chain_file, key_file, cause } => write!(
                 f,
                 "{}: cannot serve TLS with this certificate and the key in {}: {cause}",
                 chain_file.display(),
@@ -145,7 +153,7 @@ impl std::error::Error for TlsError {
     fn source(&self) -> Option<&(dyn std::error::Error + 'static)> {
         match self {
             TlsError::File { cause, .. } => Some(cause),
-            TlsError::Misfit { cause, .. } => Some(cause),
+            TlsError::KeyMismatch { cause, .. } => Some(cause),
         }
     }
 }

@@ -1,49 +1,56 @@
 //! The limits and the shutdown of a listener.
 
-use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::time::Duration;
+use std::{
+    sync::{
+        Arc,
+        atomic::{AtomicUsize, Ordering},
+    },
+    time::Duration,
+};
 
 use net::{
-    Access, Limits, Listener, Metrics, Patience, Peer, Plain, Queries, Service, Shutdown, Trigger, shutdown,
+    AccessList, ClientTimeouts, Listener, ListenerLimits, Metrics, Peer, PlainTcp, QueryRates, Service,
+    Shutdown, ShutdownTrigger, shutdown,
 };
 use prometheus_client::registry::Registry;
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::TcpStream;
-use tokio::task::JoinHandle;
+use tokio::{
+    io::{AsyncReadExt, AsyncWriteExt},
+    net::TcpStream,
+    task::JoinHandle,
+};
 
 const LONG: Duration = Duration::from_secs(3600);
 
-fn limits() -> Limits {
-    let patience = Patience { idle: LONG, answer: LONG };
-    Limits { connections: 8, connections_per_source: 8, handshake: LONG, drain: LONG, patience }
+fn limits() -> ListenerLimits {
+    let timeout = ClientTimeouts { idle: LONG, write: LONG };
+    ListenerLimits { connections: 8, connections_per_source: 8, handshake: LONG, drain: LONG, timeout }
 }
 
-async fn bind(limits: Limits) -> Listener {
+async fn bind(limits: ListenerLimits) -> Listener {
     let metrics = Metrics::register(&mut Registry::default());
     Listener::bind("127.0.0.1:0".parse().unwrap(), Service::Das, limits, metrics).await.unwrap()
 }
 
-/// Echoes octets until the client closes. Checks for the shutdown between octets.
-async fn echo(mut wire: TcpStream, _: Peer, mut shutdown: Shutdown) {
+/// Echoes bytes until the client closes. Checks for the shutdown between bytes.
+async fn echo(mut stream: TcpStream, _: Peer, mut shutdown: Shutdown) {
     let mut byte = [0];
     loop {
         tokio::select! {
             biased;
             () = shutdown.requested() => return,
-            read = wire.read(&mut byte) => match read {
-                Ok(1) => wire.write_all(&byte).await.unwrap(),
+            read = stream.read(&mut byte) => match read {
+                Ok(1) => stream.write_all(&byte).await.unwrap(),
                 _ => return,
             },
         }
     }
 }
 
-async fn serve(limits: Limits) -> (std::net::SocketAddr, Trigger, JoinHandle<()>) {
+async fn serve(limits: ListenerLimits) -> (std::net::SocketAddr, ShutdownTrigger, JoinHandle<()>) {
     let listener = bind(limits).await;
     let address = listener.address();
     let (trigger, shutdown) = shutdown();
-    (address, trigger, tokio::spawn(listener.serve(Plain, shutdown, echo)))
+    (address, trigger, tokio::spawn(listener.serve(PlainTcp, shutdown, echo)))
 }
 
 async fn echoes(client: &mut TcpStream) -> bool {
@@ -63,30 +70,30 @@ async fn a_shutdown_ends_the_listener_and_its_connections() {
 }
 
 #[tokio::test]
-async fn a_connection_that_ignores_the_shutdown_is_cut() {
-    let listener = bind(Limits { drain: Duration::from_millis(1), ..limits() }).await;
+async fn connection_that_ignores_the_shutdown_is_closed() {
+    let listener = bind(ListenerLimits { drain: Duration::from_millis(1), ..limits() }).await;
     let address = listener.address();
     let (trigger, shutdown) = shutdown();
-    let begun = Arc::new(tokio::sync::Notify::new());
-    let note = Arc::clone(&begun);
-    let deaf = move |wire: TcpStream, _: Peer, _: Shutdown| {
+    let started = Arc::new(tokio::sync::Notify::new());
+    let note = Arc::clone(&started);
+    let deaf = move |stream: TcpStream, _: Peer, _: Shutdown| {
         let note = Arc::clone(&note);
         async move {
             note.notify_one();
             std::future::pending::<()>().await;
-            drop(wire);
+            drop(stream);
         }
     };
-    let server = tokio::spawn(listener.serve(Plain, shutdown, deaf));
+    let server = tokio::spawn(listener.serve(PlainTcp, shutdown, deaf));
     let _client = TcpStream::connect(address).await.unwrap();
-    begun.notified().await;
+    started.notified().await;
     trigger.request();
     server.await.unwrap();
 }
 
 #[tokio::test]
 async fn a_source_over_its_limit_is_closed_and_the_others_go_on() {
-    let (address, _trigger, _server) = serve(Limits { connections_per_source: 1, ..limits() }).await;
+    let (address, _trigger, _server) = serve(ListenerLimits { connections_per_source: 1, ..limits() }).await;
     let mut first = TcpStream::connect(address).await.unwrap();
     assert!(echoes(&mut first).await);
     let mut second = TcpStream::connect(address).await.unwrap();
@@ -96,7 +103,7 @@ async fn a_source_over_its_limit_is_closed_and_the_others_go_on() {
 
 #[tokio::test]
 async fn a_connection_over_the_limit_waits() {
-    let (address, _trigger, _server) = serve(Limits { connections: 1, ..limits() }).await;
+    let (address, _trigger, _server) = serve(ListenerLimits { connections: 1, ..limits() }).await;
     let mut first = TcpStream::connect(address).await.unwrap();
     assert!(echoes(&mut first).await);
     let mut second = TcpStream::connect(address).await.unwrap();
@@ -110,10 +117,10 @@ async fn a_connection_over_the_limit_waits() {
 async fn a_connection_that_had_to_wait_is_counted() {
     let mut registry = Registry::default();
     let metrics = Metrics::register(&mut registry);
-    let one = Limits { connections: 1, ..limits() };
+    let one = ListenerLimits { connections: 1, ..limits() };
     let listener = Listener::bind("127.0.0.1:0".parse().unwrap(), Service::Das, one, metrics).await.unwrap();
     let (address, (_trigger, shutdown)) = (listener.address(), shutdown());
-    tokio::spawn(listener.serve(Plain, shutdown, echo));
+    tokio::spawn(listener.serve(PlainTcp, shutdown, echo));
     let waited = |registry: &Registry| {
         let text = net::metrics::exposition(registry).unwrap();
         let line = text.lines().find_map(|line| {
@@ -138,14 +145,14 @@ async fn a_panicking_handler_ends_only_its_connection() {
     let (_trigger, shutdown) = shutdown();
     let served = Arc::new(AtomicUsize::new(0));
     let count = Arc::clone(&served);
-    let brittle = move |wire: TcpStream, peer: Peer, shutdown: Shutdown| {
+    let brittle = move |stream: TcpStream, peer: Peer, shutdown: Shutdown| {
         let nth = count.fetch_add(1, Ordering::SeqCst);
         async move {
             assert!(nth > 0, "the first connection meets a bug");
-            echo(wire, peer, shutdown).await;
+            echo(stream, peer, shutdown).await;
         }
     };
-    tokio::spawn(listener.serve(Plain, shutdown, brittle));
+    tokio::spawn(listener.serve(PlainTcp, shutdown, brittle));
     let mut first = TcpStream::connect(address).await.unwrap();
     assert!(!echoes(&mut first).await);
     let mut second = TcpStream::connect(address).await.unwrap();
@@ -166,18 +173,18 @@ async fn a_port_in_use_is_reported_with_service_and_address() {
 
 #[tokio::test]
 async fn a_proxy_names_the_client_and_refused_networks_stay_out() {
-    let access = Access {
+    let access = AccessList {
         proxies: vec!["127.0.0.1/32".parse().unwrap()],
         refused: vec!["192.0.2.0/24".parse().unwrap()],
-        ..Access::default()
+        ..AccessList::default()
     };
-    let listener = bind(limits()).await.guarded(Arc::new(access), Queries::default());
+    let listener = bind(limits()).await.with_access(Arc::new(access), QueryRates::default());
     let address = listener.address();
     let (_trigger, shutdown) = shutdown();
-    let named = |mut wire: TcpStream, peer: Peer, _: Shutdown| async move {
-        wire.write_all(peer.address.to_string().as_bytes()).await.unwrap();
+    let named = |mut stream: TcpStream, peer: Peer, _: Shutdown| async move {
+        stream.write_all(peer.address.to_string().as_bytes()).await.unwrap();
     };
-    tokio::spawn(listener.serve(Plain, shutdown, named));
+    tokio::spawn(listener.serve(PlainTcp, shutdown, named));
     let answer = async |sent: &[u8]| {
         let mut client = TcpStream::connect(address).await.unwrap();
         client.write_all(sent).await.unwrap();

@@ -1,18 +1,23 @@
 //! TLS as a client sees it: versions, suites, client certificates, and certificate files that do not match their key.
 
-use std::fs;
-use std::path::PathBuf;
-use std::sync::Arc;
+use std::{fs, path::PathBuf, sync::Arc};
 
-use net::tls::{Identity, provider};
-use net::{Fingerprint, Tls, TlsInfo, Transport};
-use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
-use rustls::pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer, ServerName, UnixTime};
-use rustls::{CipherSuite, ClientConfig, DigitallySignedStruct, ProtocolVersion, SignatureScheme};
-use rustls::{SupportedProtocolVersion, version};
+use net::{
+    Fingerprint, Tls, TlsInfo, Transport,
+    tls::{ServerIdentity, provider},
+};
+use rustls::{
+    CipherSuite, ClientConfig, DigitallySignedStruct, ProtocolVersion, SignatureScheme,
+    SupportedProtocolVersion,
+    client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier},
+    pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer, ServerName, UnixTime},
+    version,
+};
 use tempfile::TempDir;
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::{TcpListener, TcpStream};
+use tokio::{
+    io::{AsyncReadExt, AsyncWriteExt},
+    net::{TcpListener, TcpStream},
+};
 use tokio_rustls::TlsConnector;
 
 struct Pem {
@@ -35,8 +40,8 @@ impl Pem {
     fn key_file(&self) -> PathBuf {
         self.dir.path().join("key.pem")
     }
-    fn identity(&self) -> Identity {
-        Identity::load(&self.chain(), &self.key_file()).unwrap()
+    fn identity(&self) -> ServerIdentity {
+        ServerIdentity::load(&self.chain(), &self.key_file()).unwrap()
     }
 }
 
@@ -103,7 +108,7 @@ async fn handshake(pem: &Pem, config: Arc<ClientConfig>) -> Option<(ProtocolVers
     let tls = Tls::new(pem.identity().server_config().unwrap());
     let server = tokio::spawn(async move {
         let (tcp, _) = listener.accept().await.unwrap();
-        tls.greet(tcp).await
+        tls.handshake(tcp).await
     });
     let tcp = TcpStream::connect(address).await.unwrap();
     let name = ServerName::try_from("localhost").unwrap();
@@ -142,9 +147,9 @@ async fn a_self_signed_client_certificate_is_accepted_and_reported_by_fingerprin
     }
 }
 
-/// Creates a certificate with at least `octets` octets, and at most a few hundred more.
-fn certificate_of(key: &rcgen::KeyPair, octets: usize) -> CertificateDer<'static> {
-    let names: Vec<String> = (0..octets / 32).map(|nth| format!("{nth:022}.invalid")).collect();
+/// Creates a certificate with at least `bytes` bytes, and at most a few hundred more.
+fn certificate_of(key: &rcgen::KeyPair, bytes: usize) -> CertificateDer<'static> {
+    let names: Vec<String> = (0..bytes / 32).map(|nth| format!("{nth:022}.invalid")).collect();
     rcgen::CertificateParams::new(names).unwrap().self_signed(key).unwrap().der().clone()
 }
 
@@ -152,7 +157,7 @@ fn certificate_of(key: &rcgen::KeyPair, octets: usize) -> CertificateDer<'static
 async fn a_client_certificate_or_chain_that_is_larger_than_any_in_use_is_refused() {
     let pem = Pem::new();
     let key = rcgen::KeyPair::generate().unwrap();
-    let [small, large] = [4_000, 8_192].map(|octets| certificate_of(&key, octets));
+    let [small, large] = [4_000, 8_192].map(|bytes| certificate_of(&key, bytes));
     assert!((4_000..5_000).contains(&small.len()) && large.len() > 8_192);
     let chains = [
         (vec![small.clone(); 3], true),
@@ -218,17 +223,17 @@ async fn a_replaced_certificate_is_for_new_handshakes_and_an_open_connection_goe
     assert_eq!(&heard, b"still here");
 }
 
-type Near = tokio_rustls::server::TlsStream<TcpStream>;
-type Far = tokio_rustls::client::TlsStream<TcpStream>;
+type ServerStream = tokio_rustls::server::TlsStream<TcpStream>;
+type ClientStream = tokio_rustls::client::TlsStream<TcpStream>;
 
 /// Opens a connection. Returns both ends and the fingerprint of the server's certificate.
-async fn connect(tls: &Tls) -> (Near, Far, Fingerprint) {
+async fn connect(tls: &Tls) -> (ServerStream, ClientStream, Fingerprint) {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap();
     let tls = tls.clone();
     let server = tokio::spawn(async move {
         let (tcp, _) = listener.accept().await.unwrap();
-        tls.greet(tcp).await.unwrap().0
+        tls.handshake(tcp).await.unwrap().0
     });
     let tcp = TcpStream::connect(address).await.unwrap();
     let name = ServerName::try_from("localhost").unwrap();
@@ -241,14 +246,14 @@ async fn connect(tls: &Tls) -> (Near, Far, Fingerprint) {
 fn errors_name_the_file() {
     let pem = Pem::new();
     let missing = pem.dir.path().join("missing.pem");
-    let error = Identity::load(&missing, &pem.key_file()).unwrap_err().to_string();
+    let error = ServerIdentity::load(&missing, &pem.key_file()).unwrap_err().to_string();
     assert!(error.contains("missing.pem") && error.contains("certificate"), "{error}");
 
-    let error = Identity::load(&pem.chain(), &pem.chain()).unwrap_err().to_string();
+    let error = ServerIdentity::load(&pem.chain(), &pem.chain()).unwrap_err().to_string();
     assert!(error.contains("chain.pem: no PEM private key in this file"), "{error}");
 
     let other = Pem::new();
-    let identity = Identity::load(&pem.chain(), &other.key_file()).unwrap();
+    let identity = ServerIdentity::load(&pem.chain(), &other.key_file()).unwrap();
     let error = identity.server_config().unwrap_err().to_string();
     assert!(error.contains("chain.pem") && error.contains("key.pem"), "{error}");
 }

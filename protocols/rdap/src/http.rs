@@ -4,37 +4,41 @@ use std::time::Instant;
 
 use bytes::Bytes;
 use http_body_util::Full;
-use hyper::header::{
-    ACCESS_CONTROL_ALLOW_ORIGIN, ALLOW, CONTENT_TYPE, HeaderValue, RETRY_AFTER, X_CONTENT_TYPE_OPTIONS,
+use hyper::{
+    Method, Request, Response, StatusCode, Uri,
+    header::{
+        ACCESS_CONTROL_ALLOW_ORIGIN, ALLOW, CONTENT_TYPE, HeaderValue, RETRY_AFTER, X_CONTENT_TYPE_OPTIONS,
+    },
 };
-use hyper::{Method, Request, Response, StatusCode, Uri};
-use net::Allowance;
+use net::RateLimit;
 use registry::{Backend, Freshness, Unavailable};
 use storage::View;
 use tracing::{error, warn};
 
-use crate::Site;
-use crate::answer::{Answer, Context, Problem};
-use crate::request::{Query, RequestFault};
+use crate::{
+    RdapService,
+    request::{Query, RequestError},
+    response::{RdapError, RdapResponse, ResponseContext},
+};
 
 /// Answers a request. HEAD is handled like GET; hyper leaves out the body.
 pub(crate) async fn respond<I>(
     request: &Request<I>,
     backend: &impl Backend,
-    site: &Site,
-    allowance: &Allowance,
+    service: &RdapService,
+    rate_limit: &RateLimit,
 ) -> Response<Full<Bytes>> {
-    let begun = Instant::now();
+    let started = Instant::now();
     let view = backend.view(Freshness::Local).await;
-    let context = Context::new(site, request.uri().path(), view.as_ref().ok());
-    let wait_s = allowance.take(1).err();
+    let context = ResponseContext::new(service, request.uri().path(), view.as_ref().ok());
+    let wait_s = rate_limit.take(1).err();
     let answer = match (wait_s, accept(request.method(), request.uri())) {
-        (Some(seconds), _) => Problem::TooMany { seconds }.answer(&context),
+        (Some(seconds), _) => RdapError::TooMany { seconds }.to_response(&context),
         (None, Ok(query)) => look_up(view, &context, &query),
-        (None, Err(problem)) => problem.answer(&context),
+        (None, Err(error)) => error.to_response(&context),
     };
-    site.answers.count(answer.word, 1);
-    site.answers.took(begun.elapsed());
+    service.responses.count(answer.label, 1);
+    service.responses.record_duration(started.elapsed());
     let mut response = Response::new(Full::new(answer.body));
     *response.status_mut() = answer.status;
     let headers = response.headers_mut();
@@ -50,32 +54,32 @@ pub(crate) async fn respond<I>(
     response
 }
 
-fn accept(method: &Method, uri: &Uri) -> Result<Query, Problem> {
+fn accept(method: &Method, uri: &Uri) -> Result<Query, RdapError> {
     if !matches!(*method, Method::GET | Method::HEAD) {
-        return Err(Problem::Method);
+        return Err(RdapError::Method);
     }
-    Query::read(uri.path()).map_err(|fault| match fault {
-        RequestFault::TooLong => Problem::UriTooLong,
-        RequestFault::NotOffered => Problem::NotOffered,
-        RequestFault::NotImplemented => Problem::NotImplemented,
-        fault => Problem::Malformed(fault),
+    Query::parse(uri.path()).map_err(|error| match error {
+        RequestError::TooLong => RdapError::UriTooLong,
+        RequestError::NotOffered => RdapError::NotOffered,
+        RequestError::NotImplemented => RdapError::NotImplemented,
+        error => RdapError::Malformed(error),
     })
 }
 
-fn look_up(view: Result<View, Unavailable>, context: &Context<'_>, query: &Query) -> Answer {
+fn look_up(view: Result<View, Unavailable>, context: &ResponseContext<'_>, query: &Query) -> RdapResponse {
     let view = match view {
         Ok(view) => view,
         Err(cause) => {
             warn!(service = "rdap", %cause, "the state can't be read");
-            return Problem::Unavailable.answer(context);
+            return RdapError::Unavailable.to_response(context);
         }
     };
     match context.look_up(&view, query) {
         Ok(Some(answer)) => answer,
-        Ok(None) => Problem::NotFound.answer(context),
+        Ok(None) => RdapError::NotFound.to_response(context),
         Err(stop) => {
             error!(service = "rdap", ?stop, "a query failed because the state is damaged");
-            Problem::Internal.answer(context)
+            RdapError::Internal.to_response(context)
         }
     }
 }

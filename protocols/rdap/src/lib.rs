@@ -6,33 +6,33 @@
 //! supported: searches, contacts as separate entities, limits on the number of queries (a listener limits connections),
 //! names of other registries.
 
-mod answer;
 mod connection;
 mod http;
 mod object;
 mod request;
-mod site;
+mod response;
+mod service;
 
 use std::sync::Arc;
 
 use net::{Listener, Peer, Shutdown, Transport};
 use registry::Backend;
 
-pub use site::{Site, SiteFault};
+pub use service::{RdapConfigError, RdapService};
 
 /// Answers queries until `shutdown` is requested. Uses TLS, or plain TCP behind a proxy that handles TLS.
 pub async fn serve<T: Transport, B: Backend>(
     listener: Listener,
     transport: T,
     backend: B,
-    site: Arc<Site>,
+    service: Arc<RdapService>,
     shutdown: Shutdown,
 ) {
-    let shared = Arc::new((backend, site));
-    let (patience, rates) = (listener.patience(), listener.rates());
-    let connection = move |wire, peer: Peer, shutdown| {
-        let allowance = rates.allowance(peer.address.ip());
-        connection::converse(wire, Arc::clone(&shared), allowance, patience, shutdown)
+    let shared = Arc::new((backend, service));
+    let (timeouts, rates) = (listener.timeouts(), listener.rate_limiter());
+    let connection = move |stream, peer: Peer, shutdown| {
+        let rate_limit = rates.for_client(peer.address.ip());
+        connection::serve_connection(stream, Arc::clone(&shared), rate_limit, timeouts, shutdown)
     };
     listener.serve(transport, shutdown, connection).await;
 }

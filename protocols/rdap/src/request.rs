@@ -2,12 +2,11 @@
 
 use std::fmt;
 
-use registry::name::NameFault;
-use registry::{DomainName, view};
+use registry::{DomainName, types::name::NameError, view};
 
-/// Longest path in octets. The longest name takes 253, or three times as many if percent-encoded.
+/// Longest path in bytes. The longest name takes 253, or three times as many if percent-encoded.
 const PATH_MAX: usize = 1024;
-/// Longest entity handle in octets.
+/// Longest entity handle in bytes.
 const HANDLE_MAX: usize = 255;
 
 #[derive(Debug, PartialEq, Eq)]
@@ -20,7 +19,7 @@ pub(crate) enum Query {
 
 /// Why a path is not a valid query.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) enum RequestFault {
+pub(crate) enum RequestError {
     TooLong,
     /// This service has no such resource.
     NotOffered,
@@ -28,19 +27,19 @@ pub(crate) enum RequestFault {
     NotImplemented,
     /// A `%` without two hexadecimal digits, or the decoded text is not UTF-8.
     PercentEncoding,
-    Name(NameFault),
+    Name(NameError),
     Handle,
 }
 
-impl fmt::Display for RequestFault {
+impl fmt::Display for RequestError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            RequestFault::TooLong => write!(f, "The path is longer than {PATH_MAX} octets."),
-            RequestFault::NotOffered => f.write_str("This service does not offer that resource."),
-            RequestFault::NotImplemented => f.write_str("This service does not support that kind of query."),
-            RequestFault::PercentEncoding => f.write_str("The path is not percent-encoded UTF-8."),
-            RequestFault::Name(fault) => write!(f, "The path has no valid domain name: {fault}."),
-            RequestFault::Handle => write!(f, "A handle has 1 to {HANDLE_MAX} printable characters."),
+            RequestError::TooLong => write!(f, "The path is longer than {PATH_MAX} octets."),
+            RequestError::NotOffered => f.write_str("This service does not offer that resource."),
+            RequestError::NotImplemented => f.write_str("This service does not support that kind of query."),
+            RequestError::PercentEncoding => f.write_str("The path is not percent-encoded UTF-8."),
+            RequestError::Name(error) => write!(f, "The path has no valid domain name: {error}."),
+            RequestError::Handle => write!(f, "A handle has 1 to {HANDLE_MAX} printable characters."),
         }
     }
 }
@@ -51,9 +50,9 @@ impl Query {
     ///
     /// # Errors
     /// Why the path is not a valid query.
-    pub(crate) fn read(path: &str) -> Result<Query, RequestFault> {
+    pub(crate) fn parse(path: &str) -> Result<Query, RequestError> {
         if path.len() > PATH_MAX {
-            return Err(RequestFault::TooLong);
+            return Err(RequestError::TooLong);
         }
         let path = path.trim_start_matches('/');
         let (kind, object) = match path.split_once('/') {
@@ -66,37 +65,37 @@ impl Query {
             ("nameserver", Some(object)) => Ok(Query::NameServer(name(object)?)),
             ("entity", Some(object)) => Ok(Query::Entity(handle(object)?)),
             ("ip" | "autnum", Some(_)) | ("domains" | "nameservers" | "entities", _) => {
-                Err(RequestFault::NotImplemented)
+                Err(RequestError::NotImplemented)
             }
-            _ => Err(RequestFault::NotOffered),
+            _ => Err(RequestError::NotOffered),
         }
     }
 }
 
-fn name(object: &str) -> Result<DomainName, RequestFault> {
-    view::name(&percent_decode(object)?).map_err(RequestFault::Name)
+fn name(object: &str) -> Result<DomainName, RequestError> {
+    view::parse_name(&percent_decode(object)?).map_err(RequestError::Name)
 }
 
-fn handle(object: &str) -> Result<String, RequestFault> {
+fn handle(object: &str) -> Result<String, RequestError> {
     let handle = percent_decode(object)?;
-    let fits = (1..=HANDLE_MAX).contains(&handle.len()) && !handle.contains(char::is_control);
-    if fits { Ok(handle) } else { Err(RequestFault::Handle) }
+    let is_valid = (1..=HANDLE_MAX).contains(&handle.len()) && !handle.contains(char::is_control);
+    if is_valid { Ok(handle) } else { Err(RequestError::Handle) }
 }
 
 /// RFC 3986 section 2.1.
-fn percent_decode(text: &str) -> Result<String, RequestFault> {
+fn percent_decode(text: &str) -> Result<String, RequestError> {
     let mut decoded = Vec::with_capacity(text.len());
-    let mut octets = text.bytes();
-    while let Some(octet) = octets.next() {
-        decoded.push(match octet {
-            b'%' => match (octets.next().and_then(hex), octets.next().and_then(hex)) {
+    let mut bytes = text.bytes();
+    while let Some(byte) = bytes.next() {
+        decoded.push(match byte {
+            b'%' => match (bytes.next().and_then(hex), bytes.next().and_then(hex)) {
                 (Some(high), Some(low)) => high << 4 | low,
-                _ => return Err(RequestFault::PercentEncoding),
+                _ => return Err(RequestError::PercentEncoding),
             },
-            octet => octet,
+            byte => byte,
         });
     }
-    String::from_utf8(decoded).map_err(|_| RequestFault::PercentEncoding)
+    String::from_utf8(decoded).map_err(|_| RequestError::PercentEncoding)
 }
 
 fn hex(digit: u8) -> Option<u8> {
@@ -127,34 +126,34 @@ mod tests {
             ("/entity/9995", Query::Entity("9995".into())),
             ("/entity/a%20b", Query::Entity("a b".into())),
         ] {
-            assert_eq!(Query::read(path), Ok(query), "{path}");
+            assert_eq!(Query::parse(path), Ok(query), "{path}");
         }
     }
 
     #[test]
     fn refuses_the_rest() {
         let long = format!("/domain/{}", "a".repeat(1020));
-        for (path, fault) in [
-            ("/", RequestFault::NotOffered),
-            ("*", RequestFault::NotOffered),
-            ("/help/more", RequestFault::NotOffered),
-            ("/domain", RequestFault::NotOffered),
-            ("/ip/192.0.2.1", RequestFault::NotImplemented),
-            ("/domains", RequestFault::NotImplemented),
-            ("/domain/", RequestFault::Name(NameFault::Empty)),
-            ("/domain//", RequestFault::Name(NameFault::Empty)),
-            ("/domain/a.test/b", RequestFault::Name(NameFault::LabelCharacter)),
-            ("/domain/a%2Fb.test", RequestFault::Name(NameFault::LabelCharacter)),
-            ("/domain/a%00.test", RequestFault::Name(NameFault::LabelCharacter)),
-            ("/domain/a..test", RequestFault::Name(NameFault::LabelEmpty)),
-            ("/domain/a%2", RequestFault::PercentEncoding),
-            ("/domain/%+1.test", RequestFault::PercentEncoding),
-            ("/domain/%FF.test", RequestFault::PercentEncoding),
-            ("/entity/", RequestFault::Handle),
-            ("/entity/a%0Ab", RequestFault::Handle),
-            (&long, RequestFault::TooLong),
+        for (path, error) in [
+            ("/", RequestError::NotOffered),
+            ("*", RequestError::NotOffered),
+            ("/help/more", RequestError::NotOffered),
+            ("/domain", RequestError::NotOffered),
+            ("/ip/192.0.2.1", RequestError::NotImplemented),
+            ("/domains", RequestError::NotImplemented),
+            ("/domain/", RequestError::Name(NameError::Empty)),
+            ("/domain//", RequestError::Name(NameError::Empty)),
+            ("/domain/a.test/b", RequestError::Name(NameError::LabelCharacter)),
+            ("/domain/a%2Fb.test", RequestError::Name(NameError::LabelCharacter)),
+            ("/domain/a%00.test", RequestError::Name(NameError::LabelCharacter)),
+            ("/domain/a..test", RequestError::Name(NameError::LabelEmpty)),
+            ("/domain/a%2", RequestError::PercentEncoding),
+            ("/domain/%+1.test", RequestError::PercentEncoding),
+            ("/domain/%FF.test", RequestError::PercentEncoding),
+            ("/entity/", RequestError::Handle),
+            ("/entity/a%0Ab", RequestError::Handle),
+            (&long, RequestError::TooLong),
         ] {
-            assert_eq!(Query::read(path), Err(fault), "{path}");
+            assert_eq!(Query::parse(path), Err(error), "{path}");
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Tests HTTP itself: methods, keep-alive, limits, closing.
 
-use crate::client::{Server, limited_server, parse, seed, server};
-use net::{Queries, metrics::exposition};
+use crate::support::{Server, limited_server, parse, seed, server};
+use net::{QueryRates, metrics::exposition};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
 fn counted(server: &Server, answer: &str) -> bool {
@@ -18,7 +18,7 @@ async fn head_is_get_without_a_body() {
     {
         let (head, get) = (server.request("HEAD", path).await, server.get(path).await);
         assert_eq!(head.status, get.status, "{path}");
-        assert_eq!(head.lasting_headers(), get.lasting_headers(), "{path}");
+        assert_eq!(head.stable_headers(), get.stable_headers(), "{path}");
         assert!(head.body.is_empty() && !get.body.is_empty(), "{path}");
         assert_eq!(get.header("content-length"), Some(get.body.len().to_string().as_str()));
     }
@@ -124,8 +124,8 @@ async fn a_shutdown_closes_idle_connections() {
 }
 
 #[tokio::test]
-async fn a_network_that_asks_too_much_is_asked_to_wait() {
-    let server = limited_server(seed::repository(), Queries { per_source: 1, per_network: 0 }).await;
+async fn rate_limited_network_gets_retry_after() {
+    let server = limited_server(seed::repository(), QueryRates { per_source: 1, per_network: 0 }).await;
     assert_eq!(server.get("/domain/example.test").await.status, 200);
     let limited = server.get("/domain/example.test").await;
     assert_eq!(limited.status, 429);

@@ -2,7 +2,7 @@
 
 #![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
 
-mod answers;
-mod client;
 mod http;
-mod popular;
+mod response_cache;
+mod responses;
+mod support;

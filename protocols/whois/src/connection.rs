@@ -2,35 +2,40 @@
 
 use std::time::{Duration, Instant};
 
-use net::{Allowance, Cut, LineError, Lines, Patience, Service, Shutdown};
+use net::{ClientTimeouts, CloseReason, LineError, LineReader, RateLimit, Service, Shutdown};
 use registry::{Backend, Freshness};
-use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
-use tokio::time::timeout;
+use tokio::{
+    io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt},
+    time::timeout,
+};
 use tracing::{debug, error, warn};
 
-use crate::answer::{self, Answer};
-use crate::query::Query;
-use crate::{Site, text};
+use crate::{
+    WhoisContext,
+    query::Query,
+    response::{self, WhoisResponse},
+    text_format,
+};
 
-/// Longest query in octets, without the line end.
+/// Longest query in bytes, without the line end.
 const QUERY_MAX: usize = 1024;
-/// How much of an over-long query is read and discarded, in octets and in time. Closing with unread octets would reset
-/// the connection, and the client could lose the answer.
+/// How much of an over-long query is read and discarded, in bytes and in time. Closing with unread bytes would reset
+/// the connection, and the client could lose the response.
 const DISCARD_MAX: u64 = 64 * 1024;
 const DISCARD_TIME: Duration = Duration::from_secs(2);
 
-pub(crate) async fn answer_one<W, B>(
-    wire: W,
+pub(crate) async fn serve_connection<W, B>(
+    stream: W,
     backend: &B,
-    site: &Site,
-    allowance: &Allowance,
-    patience: Patience,
+    context: &WhoisContext,
+    rate_limit: &RateLimit,
+    timeouts: ClientTimeouts,
     mut shutdown: Shutdown,
 ) where
     W: AsyncRead + AsyncWrite + Unpin,
     B: Backend,
 {
-    let mut lines = Lines::new(wire, QUERY_MAX, patience.idle);
+    let mut lines = LineReader::new(stream, QUERY_MAX, timeouts.idle);
     let line = tokio::select! {
         biased;
         // Read first: the query has usually arrived, and then there is no need to register for the shutdown.
@@ -38,32 +43,32 @@ pub(crate) async fn answer_one<W, B>(
         () = shutdown.requested() => return,
     };
     let mut unread = false;
-    let Answer { text, word } = match line {
-        Ok(Some(line)) => match allowance.take(1) {
+    let WhoisResponse { text, label } = match line {
+        Ok(Some(line)) => match rate_limit.take(1) {
             Ok(()) => {
-                let begun = Instant::now();
-                let answer = answer(backend, site, &line).await;
-                site.answers.took(begun.elapsed());
-                answer
+                let started = Instant::now();
+                let response = lookup(backend, context, &line).await;
+                context.responses.record_duration(started.elapsed());
+                response
             }
-            Err(seconds) => Answer::limited(seconds),
+            Err(seconds) => WhoisResponse::limited(seconds),
         },
         Ok(None) => return,
-        Err(LineError::TooLong(octets)) => {
+        Err(LineError::TooLong(bytes)) => {
             unread = true;
-            Answer::invalid(format!("the query is longer than {octets} octets"))
+            WhoisResponse::invalid(format!("the query is longer than {bytes} octets"))
         }
         Err(LineError::Idle) => {
-            site.metrics.cut(Service::Whois, Cut::Idle);
-            Answer::invalid("no complete query line came in time")
+            context.metrics.record_close(Service::Whois, CloseReason::Idle);
+            WhoisResponse::invalid("no complete query line came in time")
         }
         Err(LineError::Io(cause)) => return debug!(%cause, "a query could not be read"),
     };
-    site.answers.count(word, 1);
-    match timeout(patience.answer, send(lines.get_mut(), text.as_bytes())).await {
+    context.responses.count(label, 1);
+    match timeout(timeouts.write, send(lines.get_mut(), text.as_bytes())).await {
         Ok(Ok(())) => {}
         Ok(Err(cause)) => return debug!(%cause, "an answer could not be sent"),
-        Err(_) => return site.metrics.cut(Service::Whois, Cut::Stalled),
+        Err(_) => return context.metrics.record_close(Service::Whois, CloseReason::Stalled),
     }
     if unread {
         let mut rest = lines.get_mut().take(DISCARD_MAX);
@@ -71,66 +76,66 @@ pub(crate) async fn answer_one<W, B>(
     }
 }
 
-async fn send(wire: &mut (impl AsyncWrite + Unpin), octets: &[u8]) -> std::io::Result<()> {
-    wire.write_all(octets).await?;
-    wire.shutdown().await
+async fn send(stream: &mut (impl AsyncWrite + Unpin), bytes: &[u8]) -> std::io::Result<()> {
+    stream.write_all(bytes).await?;
+    stream.shutdown().await
 }
 
-async fn answer(backend: &impl Backend, site: &Site, line: &[u8]) -> Answer {
-    let query = match Query::read(line) {
+async fn lookup(backend: &impl Backend, context: &WhoisContext, line: &[u8]) -> WhoisResponse {
+    let query = match Query::parse(line) {
         Ok(query) => query,
-        Err(fault) => return Answer::invalid(fault),
+        Err(error) => return WhoisResponse::invalid(error),
     };
     let view = match backend.view(Freshness::Local).await {
         Ok(view) => view,
         Err(cause) => {
             warn!(service = "whois", %cause, "the state can't be read");
-            return Answer::unavailable();
+            return WhoisResponse::unavailable();
         }
     };
-    answer::to(&view, &query, site).unwrap_or_else(|stop| {
+    response::respond(&view, &query, context).unwrap_or_else(|stop| {
         error!(service = "whois", ?stop, "a query failed because the state is damaged");
-        Answer::unavailable()
+        WhoisResponse::unavailable()
     })
 }
 
-impl Answer {
-    fn invalid(why: impl std::fmt::Display) -> Answer {
-        Answer { text: text::error(&why), word: "invalid" }
+impl WhoisResponse {
+    fn invalid(reason: impl std::fmt::Display) -> WhoisResponse {
+        WhoisResponse { text: text_format::error(&reason), label: "invalid" }
     }
 
-    fn limited(seconds: u64) -> Answer {
-        let why = format!("too many queries from your network; try again in {seconds} s");
-        Answer { text: text::error(&why), word: "limited" }
+    fn limited(seconds: u64) -> WhoisResponse {
+        let reason = format!("too many queries from your network; try again in {seconds} s");
+        WhoisResponse { text: text_format::error(&reason), label: "limited" }
     }
 
-    fn unavailable() -> Answer {
-        let why = "the registry can't answer at the moment; try again in a minute";
-        Answer { text: text::error(&why), word: "error" }
+    fn unavailable() -> WhoisResponse {
+        let reason = "the registry can't answer at the moment; try again in a minute";
+        WhoisResponse { text: text_format::error(&reason), label: "error" }
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use net::Metrics;
-    use net::metrics::exposition;
+    use net::{Metrics, metrics::exposition};
     use prometheus_client::registry::Registry;
-    use registry::{Solo, Timestamp};
+    use registry::{Standalone, Timestamp};
     use std::sync::Arc;
     use tokio::io::{DuplexStream, duplex};
 
-    const PATIENCE: Patience = Patience { idle: Duration::from_secs(10), answer: Duration::from_secs(30) };
+    const TIMEOUTS: ClientTimeouts =
+        ClientTimeouts { idle: Duration::from_secs(10), write: Duration::from_secs(30) };
 
-    /// Serves a connection and returns the metrics. The pipe is smaller than an answer.
+    /// Serves a connection and returns the metrics. The pipe is smaller than a response.
     async fn counted(prepare: impl AsyncFnOnce(&mut DuplexStream)) -> String {
         let (mut client, server) = duplex(64);
         prepare(&mut client).await;
         let mut registry = Registry::default();
-        let site = Site::new("Terms.", Metrics::register(&mut registry));
-        let backend = Solo::memory(Arc::new(|| Timestamp(0)));
+        let context = WhoisContext::new("Terms.", Metrics::register(&mut registry));
+        let backend = Standalone::memory(Arc::new(|| Timestamp(0)));
         let (_trigger, shutdown) = net::shutdown();
-        answer_one(server, &backend, &site, &Allowance::UNLIMITED, PATIENCE, shutdown).await;
+        serve_connection(server, &backend, &context, &RateLimit::UNLIMITED, TIMEOUTS, shutdown).await;
         exposition(&registry).unwrap()
     }
 

@@ -5,39 +5,46 @@
 //! decides what the public may see. Not supported: limits on the number of queries (a listener limits connections),
 //! searches by address, names of other registries.
 
-mod answer;
 mod connection;
 mod query;
-mod text;
+mod response;
+mod text_format;
 
 use std::sync::Arc;
 
-use net::{Answers, Listener, Metrics, Peer, Plain, Service, Shutdown};
-use registry::{Backend, view::Kept};
+use net::{Listener, Metrics, Peer, PlainTcp, ResponseMetrics, Service, Shutdown};
+use registry::{Backend, view::ViewCache};
 
-/// What the answers need besides the registry's state.
-pub struct Site {
+/// What the responses need besides the registry's state.
+pub struct WhoisContext {
     terms: String,
-    answers: Answers,
+    responses: ResponseMetrics,
     metrics: Metrics,
-    kept: Kept,
+    cache: ViewCache,
 }
 
-impl Site {
-    /// `terms` are the last lines of every answer. They may be empty.
-    pub fn new(terms: impl Into<String>, metrics: Metrics) -> Site {
-        let answers = metrics.answers(Service::Whois, answer::WORDS);
-        Site { terms: terms.into(), answers, metrics, kept: Kept::default() }
+impl WhoisContext {
+    /// `terms` are the last lines of every response. They may be empty.
+    pub fn new(terms: impl Into<String>, metrics: Metrics) -> WhoisContext {
+        let answers = metrics.responses(Service::Whois, response::METRIC_LABELS);
+        WhoisContext { terms: terms.into(), responses: answers, metrics, cache: ViewCache::default() }
     }
 }
 
 /// Answers queries until `shutdown` is requested.
-pub async fn serve<B: Backend>(listener: Listener, backend: B, site: Arc<Site>, shutdown: Shutdown) {
-    let shared = Arc::new((backend, site));
-    let (patience, rates) = (listener.patience(), listener.rates());
-    let connection = move |wire, peer: Peer, shutdown| {
-        let (shared, allowance) = (Arc::clone(&shared), rates.allowance(peer.address.ip()));
-        async move { connection::answer_one(wire, &shared.0, &shared.1, &allowance, patience, shutdown).await }
+pub async fn serve<B: Backend>(
+    listener: Listener,
+    backend: B,
+    context: Arc<WhoisContext>,
+    shutdown: Shutdown,
+) {
+    let shared = Arc::new((backend, context));
+    let (timeouts, rates) = (listener.timeouts(), listener.rate_limiter());
+    let connection = move |stream, peer: Peer, shutdown| {
+        let (shared, rate_limit) = (Arc::clone(&shared), rates.for_client(peer.address.ip()));
+        async move {
+            connection::serve_connection(stream, &shared.0, &shared.1, &rate_limit, timeouts, shutdown).await
+        }
     };
-    listener.serve(Plain, shutdown, connection).await;
+    listener.serve(PlainTcp, shutdown, connection).await;
 }

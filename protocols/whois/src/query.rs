@@ -6,8 +6,7 @@
 
 use std::fmt;
 
-use registry::name::NameFault;
-use registry::{DomainName, view};
+use registry::{DomainName, types::name::NameError, view};
 
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Query {
@@ -21,7 +20,7 @@ pub(crate) enum Query {
 
 /// Why a line is not a valid query.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) enum QueryFault {
+pub(crate) enum QueryError {
     Empty,
     NotUtf8,
     ControlCharacter,
@@ -29,20 +28,20 @@ pub(crate) enum QueryFault {
     Flag,
     /// Several words without a keyword in front.
     Form,
-    Name(NameFault),
+    Name(NameError),
 }
 
-impl fmt::Display for QueryFault {
+impl fmt::Display for QueryError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            QueryFault::Empty => f.write_str("the query is empty; send a domain name"),
-            QueryFault::NotUtf8 => f.write_str("the query is not UTF-8"),
-            QueryFault::ControlCharacter => f.write_str("the query contains a control character"),
-            QueryFault::Flag => f.write_str("unknown flag; send only a domain name"),
-            QueryFault::Form => {
+            QueryError::Empty => f.write_str("the query is empty; send a domain name"),
+            QueryError::NotUtf8 => f.write_str("the query is not UTF-8"),
+            QueryError::ControlCharacter => f.write_str("the query contains a control character"),
+            QueryError::Flag => f.write_str("unknown flag; send only a domain name"),
+            QueryError::Form => {
                 f.write_str("send NAME, domain NAME, nameserver NAME or registrar NAME, one per line")
             }
-            QueryFault::Name(fault) => write!(f, "not a domain name: {fault}"),
+            QueryError::Name(error) => write!(f, "not a domain name: {error}"),
         }
     }
 }
@@ -52,47 +51,47 @@ impl Query {
     ///
     /// # Errors
     /// Why the line is not a valid query.
-    pub(crate) fn read(line: &[u8]) -> Result<Query, QueryFault> {
-        let line = std::str::from_utf8(line).map_err(|_| QueryFault::NotUtf8)?;
+    pub(crate) fn parse(line: &[u8]) -> Result<Query, QueryError> {
+        let line = std::str::from_utf8(line).map_err(|_| QueryError::NotUtf8)?;
         if line.contains(|c: char| c.is_control() && c != '\t') {
-            return Err(QueryFault::ControlCharacter);
+            return Err(QueryError::ControlCharacter);
         }
         let mut words = line.split_whitespace().peekable();
         while let Some(flag) = words.next_if(|word| word.starts_with('-')) {
-            pass_over(flag, &mut words)?;
+            skip_flag(flag, &mut words)?;
         }
         let words: Vec<&str> = words.collect();
         match words.as_slice() {
-            [] => Err(QueryFault::Empty),
-            [name] => Ok(Query::Any(read_name(name)?)),
+            [] => Err(QueryError::Empty),
+            [name] => Ok(Query::Any(parse_name(name)?)),
             [keyword, rest @ ..] => Query::with_keyword(&keyword.to_ascii_lowercase(), rest),
         }
     }
 
-    fn with_keyword(keyword: &str, rest: &[&str]) -> Result<Query, QueryFault> {
+    fn with_keyword(keyword: &str, rest: &[&str]) -> Result<Query, QueryError> {
         match (keyword, rest) {
-            ("domain", [name]) => Ok(Query::Domain(read_name(name)?)),
-            ("nameserver" | "host", [name]) => Ok(Query::NameServer(read_name(name)?)),
+            ("domain", [name]) => Ok(Query::Domain(parse_name(name)?)),
+            ("nameserver" | "host", [name]) => Ok(Query::NameServer(parse_name(name)?)),
             ("registrar", name) => Ok(Query::Registrar(name.join(" "))),
-            _ => Err(QueryFault::Form),
+            _ => Err(QueryError::Form),
         }
     }
 }
 
 /// Skips a flag. `-T dn` is a flag and its value in two words, `-Tdn` is both in one.
-fn pass_over<'a>(flag: &str, words: &mut impl Iterator<Item = &'a str>) -> Result<(), QueryFault> {
+fn skip_flag<'a>(flag: &str, words: &mut impl Iterator<Item = &'a str>) -> Result<(), QueryError> {
     match flag.as_bytes() {
         [b'-', b'T' | b'V' | b'C'] => {
             words.next();
             Ok(())
         }
         [b'-', b'T' | b'V' | b'C', ..] => Ok(()),
-        _ => Err(QueryFault::Flag),
+        _ => Err(QueryError::Flag),
     }
 }
 
-fn read_name(word: &str) -> Result<DomainName, QueryFault> {
-    view::name(word.strip_prefix('=').unwrap_or(word)).map_err(QueryFault::Name)
+fn parse_name(word: &str) -> Result<DomainName, QueryError> {
+    view::parse_name(word.strip_prefix('=').unwrap_or(word)).map_err(QueryError::Name)
 }
 
 #[cfg(test)]
@@ -118,25 +117,25 @@ mod tests {
             ("registrar", Query::Any(name("registrar"))),
             ("münchen.test", Query::Any(name("xn--mnchen-3ya.test"))),
         ] {
-            assert_eq!(Query::read(line.as_bytes()), Ok(query), "{line}");
+            assert_eq!(Query::parse(line.as_bytes()), Ok(query), "{line}");
         }
     }
 
     #[test]
     fn refuses_the_rest() {
-        for (line, fault) in [
-            (b"".as_slice(), QueryFault::Empty),
-            (b" \t ", QueryFault::Empty),
-            (b"-T dn", QueryFault::Empty),
-            (b"\xff.test", QueryFault::NotUtf8),
-            (b"a\x1b[31m.test", QueryFault::ControlCharacter),
-            (b"-x example.test", QueryFault::Flag),
-            (b"example.test other.test", QueryFault::Form),
-            (b"domain a.test b.test", QueryFault::Form),
-            (b"under_score.test", QueryFault::Name(NameFault::LabelCharacter)),
-            (b"192.0.2.1", QueryFault::Name(NameFault::AllNumericTld)),
+        for (line, error) in [
+            (b"".as_slice(), QueryError::Empty),
+            (b" \t ", QueryError::Empty),
+            (b"-T dn", QueryError::Empty),
+            (b"\xff.test", QueryError::NotUtf8),
+            (b"a\x1b[31m.test", QueryError::ControlCharacter),
+            (b"-x example.test", QueryError::Flag),
+            (b"example.test other.test", QueryError::Form),
+            (b"domain a.test b.test", QueryError::Form),
+            (b"under_score.test", QueryError::Name(NameError::LabelCharacter)),
+            (b"192.0.2.1", QueryError::Name(NameError::AllNumericTld)),
         ] {
-            assert_eq!(Query::read(line), Err(fault), "{}", String::from_utf8_lossy(line));
+            assert_eq!(Query::parse(line), Err(error), "{}", String::from_utf8_lossy(line));
         }
     }
 }

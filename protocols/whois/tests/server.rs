@@ -5,59 +5,61 @@
 
 mod seed;
 
-use std::net::SocketAddr;
-use std::path::Path;
-use std::sync::Arc;
-use std::time::Duration;
+use std::{net::SocketAddr, path::Path, sync::Arc, time::Duration};
 
-use net::{Limits, Listener, Metrics, Patience, Queries, Service, Trigger, metrics::exposition, shutdown};
+use net::{
+    ClientTimeouts, Listener, ListenerLimits, Metrics, QueryRates, Service, ShutdownTrigger,
+    metrics::exposition, shutdown,
+};
 use prometheus_client::registry::Registry;
-use registry::Solo;
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::TcpStream;
-use tokio::task::JoinHandle;
-use whois::Site;
+use registry::Standalone;
+use tokio::{
+    io::{AsyncReadExt, AsyncWriteExt},
+    net::TcpStream,
+    task::JoinHandle,
+};
+use whois::WhoisContext;
 
 const TERMS: &str = "Use of this data is subject to the terms of use.\nIt is refused for advertising.";
 
 struct Server {
     address: SocketAddr,
     registry: Registry,
-    trigger: Trigger,
+    trigger: ShutdownTrigger,
     task: JoinHandle<()>,
 }
 
 async fn server() -> Server {
-    server_of(seed::repository()).await
+    server_with(seed::repository()).await
 }
 
-async fn server_of(repository: Solo) -> Server {
-    limited_server(repository, Queries::default()).await
+async fn server_with(repository: Standalone) -> Server {
+    limited_server(repository, QueryRates::default()).await
 }
 
-async fn limited_server(repository: Solo, queries: Queries) -> Server {
+async fn limited_server(repository: Standalone, queries: QueryRates) -> Server {
     let mut registry = Registry::default();
     let metrics = Metrics::register(&mut registry);
-    let limits = Limits {
+    let limits = ListenerLimits {
         connections: 64,
         connections_per_source: 64,
         handshake: Duration::from_secs(60),
         drain: Duration::from_secs(60),
-        patience: Patience { idle: Duration::from_secs(60), answer: Duration::from_secs(60) },
+        timeout: ClientTimeouts { idle: Duration::from_secs(60), write: Duration::from_secs(60) },
     };
     let any = "127.0.0.1:0".parse().unwrap();
     let listener = Listener::bind(any, Service::Whois, limits, metrics.clone()).await.unwrap();
-    let listener = listener.guarded(Arc::default(), queries);
+    let listener = listener.with_access(Arc::default(), queries);
     let address = listener.address();
     let (trigger, shutdown) = shutdown();
-    let site = Arc::new(Site::new(TERMS, metrics));
-    let task = tokio::spawn(whois::serve(listener, repository, site, shutdown));
+    let context = Arc::new(WhoisContext::new(TERMS, metrics));
+    let task = tokio::spawn(whois::serve(listener, repository, context, shutdown));
     Server { address, registry, trigger, task }
 }
 
 impl Server {
-    /// Sends octets and returns the whole answer.
-    async fn answer(&self, sent: &[u8]) -> String {
+    /// Sends bytes and returns the whole response.
+    async fn query(&self, sent: &[u8]) -> String {
         let mut client = TcpStream::connect(self.address).await.unwrap();
         client.write_all(sent).await.unwrap();
         read_all(&mut client).await
@@ -71,9 +73,9 @@ impl Server {
 }
 
 async fn read_all(client: &mut TcpStream) -> String {
-    let mut octets = Vec::new();
-    client.read_to_end(&mut octets).await.unwrap();
-    String::from_utf8(octets).unwrap()
+    let mut bytes = Vec::new();
+    client.read_to_end(&mut bytes).await.unwrap();
+    String::from_utf8(bytes).unwrap()
 }
 
 /// Compares with `tests/golden/NAME.txt`, whose lines end with LF.
@@ -88,7 +90,7 @@ fn golden(name: &str, answer: &str) {
 }
 
 #[tokio::test]
-async fn answers_read_as_documented() {
+async fn responses_match_the_golden_files() {
     let server = server().await;
     for (file, query) in [
         ("domain-with-contacts", "example.test"),
@@ -105,22 +107,22 @@ async fn answers_read_as_documented() {
         ("reserved", "reserved.example"),
         ("invalid", "not_a_name.test"),
     ] {
-        golden(file, &server.answer(format!("{query}\r\n").as_bytes()).await);
+        golden(file, &server.query(format!("{query}\r\n").as_bytes()).await);
     }
 }
 
 #[tokio::test]
-async fn a_domain_is_shown_in_the_form_of_its_zone() {
-    let server = server_of(seed::other_forms()).await;
-    golden("domain-other-forms", &server.answer(b"example.shop\r\n").await);
+async fn domain_follows_the_data_model_of_its_tld() {
+    let server = server_with(seed::other_forms()).await;
+    golden("domain-other-forms", &server.query(b"example.shop\r\n").await);
 }
 
 #[tokio::test]
-async fn each_stage_of_a_life_has_its_statuses() {
-    let server = server_of(seed::life::repository()).await;
+async fn each_lifecycle_stage_has_its_statuses() {
+    let server = server_with(seed::lifecycle::repository()).await;
     let mut text = String::new();
-    for name in seed::life::NAMES {
-        let answer = server.answer(format!("{name}\r\n").as_bytes()).await;
+    for name in seed::lifecycle::NAMES {
+        let answer = server.query(format!("{name}\r\n").as_bytes()).await;
         let tells = |line: &&str| {
             ["Domain Name", "Registrar:", "Registry Expiry", "Domain Status", "No match"]
                 .iter()
@@ -135,24 +137,21 @@ async fn each_stage_of_a_life_has_its_statuses() {
 #[tokio::test]
 async fn one_query_has_many_spellings() {
     let server = server().await;
-    let expected = server.answer(b"example.test\r\n").await;
+    let expected = server.query(b"example.test\r\n").await;
     for spelling in
         ["example.test\n", "EXAMPLE.TEST.\r\n", "domain example.test\r\n", "-T dn example.test\r\n"]
     {
-        assert_eq!(server.answer(spelling.as_bytes()).await, expected, "{spelling:?}");
+        assert_eq!(server.query(spelling.as_bytes()).await, expected, "{spelling:?}");
     }
-    assert_eq!(
-        server.answer("bier.münchen\n".as_bytes()).await,
-        server.answer(b"bier.xn--mnchen-3ya\n").await
-    );
-    assert_eq!(server.answer(b"registrar ALPHA\n").await, server.answer(b"registrar 9995\n").await);
+    assert_eq!(server.query("bier.münchen\n".as_bytes()).await, server.query(b"bier.xn--mnchen-3ya\n").await);
+    assert_eq!(server.query(b"registrar ALPHA\n").await, server.query(b"registrar 9995\n").await);
 }
 
 #[tokio::test]
 async fn nothing_undisclosed_is_shown() {
     let server = server().await;
     for query in ["example.test\n", "team.test\n"] {
-        let answer = server.answer(query.as_bytes()).await;
+        let answer = server.query(query.as_bytes()).await;
         for secret in ["Jane", "John", "a note that"] {
             assert!(!answer.contains(secret), "{secret} in {answer}");
         }
@@ -165,11 +164,11 @@ async fn names_that_are_not_served_have_no_match() {
     for name in
         ["example.com", "test", "deep.example.test", "nameserver free.test", "domain ns1.example.test"]
     {
-        let answer = server.answer(format!("{name}\n").as_bytes()).await;
+        let answer = server.query(format!("{name}\n").as_bytes()).await;
         assert!(answer.starts_with("No match for \""), "{answer}");
         assert!(answer.contains("\r\n>>> Last update of WHOIS database: 2026-11-24T17:"), "{answer}");
     }
-    assert!(server.answer(b"blocked.example\n").await.starts_with("\"blocked.example\" is blocked"));
+    assert!(server.query(b"blocked.example\n").await.starts_with("\"blocked.example\" is blocked"));
 }
 
 #[tokio::test]
@@ -178,7 +177,7 @@ async fn bad_queries_get_one_error_line_and_no_echo() {
     let long = [b'a'; 1026];
     let flood = vec![b'a'; 40_000];
     for query in [b"\n".as_slice(), b"a\x1b[2J.test\n", b"\xff\xfe\n", b"a b c\n", &long, &flood] {
-        let answer = server.answer(query).await;
+        let answer = server.query(query).await;
         assert!(answer.starts_with("Error: ") && answer.ends_with("\r\n"), "{answer:?}");
         assert_eq!(answer.lines().count(), 1, "{answer:?}");
         assert!(!answer.contains('\x1b'));
@@ -190,23 +189,23 @@ async fn bad_queries_get_one_error_line_and_no_echo() {
 async fn a_line_of_the_full_length_is_read() {
     let server = server().await;
     let query = format!("example.test{}\r\n", " ".repeat(1024 - "example.test".len()));
-    assert!(server.answer(query.as_bytes()).await.starts_with("Domain Name: example.test\r\n"));
+    assert!(server.query(query.as_bytes()).await.starts_with("Domain Name: example.test\r\n"));
 }
 
 #[tokio::test]
 async fn answers_are_counted_by_kind() {
     let server = server().await;
     assert!(!server.counted("found"));
-    server.answer(b"example.test\n").await;
-    server.answer(b"free.test\n").await;
-    server.answer(b"reserved.example\n").await;
+    server.query(b"example.test\n").await;
+    server.query(b"free.test\n").await;
+    server.query(b"reserved.example\n").await;
     for kind in ["found", "not_found", "reserved"] {
         assert!(server.counted(kind), "{kind}");
     }
 }
 
 #[tokio::test]
-async fn a_connection_without_an_octet_is_no_query() {
+async fn empty_connection_is_not_a_query() {
     let server = server().await;
     let mut probe = TcpStream::connect(server.address).await.unwrap();
     probe.shutdown().await.unwrap();
@@ -229,23 +228,20 @@ async fn idle_clients_do_not_delay_the_shutdown() {
     let server = server().await;
     drop(TcpStream::connect(server.address).await.unwrap());
     let mut waiting = TcpStream::connect(server.address).await.unwrap();
-    server.answer(b"example.test\n").await;
+    server.query(b"example.test\n").await;
     server.trigger.request();
     server.task.await.unwrap();
     assert_eq!(read_all(&mut waiting).await, "");
 }
 
 #[tokio::test]
-async fn a_network_that_asks_too_much_is_asked_to_wait() {
-    let server = limited_server(seed::repository(), Queries { per_source: 2, per_network: 0 }).await;
+async fn rate_limited_network_is_asked_to_wait() {
+    let server = limited_server(seed::repository(), QueryRates { per_source: 2, per_network: 0 }).await;
     for _ in 0..2 {
-        assert!(server.answer(b"example.test\r\n").await.contains("Domain Name: example.test"));
+        assert!(server.query(b"example.test\r\n").await.contains("Domain Name: example.test"));
     }
     assert!(
-        server
-            .answer(b"example.test\r\n")
-            .await
-            .contains("too many queries from your network; try again in ")
+        server.query(b"example.test\r\n").await.contains("too many queries from your network; try again in ")
     );
     assert!(server.counted("limited"));
 }

@@ -1,12 +1,12 @@
 //! Calls peers. Keeps one connection for each peer and lane.
 
 use super::{
-    Standing, StandingOf,
+    CertificateStatusFn, PeerCertificateStatus,
     frame::{self, Frame},
-    socket, standing,
+    revocation, socket,
 };
 use crate::{
-    net::{CallError, Lane, Net},
+    net::{Lane, Network, PeerCallError},
     types::NodeInfo,
 };
 use rustls::{
@@ -33,28 +33,28 @@ use tokio_rustls::{TlsConnector, client::TlsStream};
 /// The most requests that can wait to be written on one connection.
 const QUEUE_MAX: usize = 1024;
 /// The limit for connecting and the handshake, whatever the call's own limit.
-const CONNECT_LIMIT: Duration = Duration::from_secs(2);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// How long a connection may be silent after a request before it is replaced.
-const SILENT: Duration = Duration::from_secs(1);
+const SILENT_AFTER: Duration = Duration::from_secs(1);
 
 /// The TLS configuration for connecting to a node, and the name that its certificate must have.
-pub type TlsFor = Arc<dyn Fn(u64) -> io::Result<(Arc<ClientConfig>, ServerName<'static>)> + Send + Sync>;
+pub type PeerTlsFn = Arc<dyn Fn(u64) -> io::Result<(Arc<ClientConfig>, ServerName<'static>)> + Send + Sync>;
 
 /// The network in production.
 #[derive(Clone)]
-pub struct PeerNet {
-    tls: TlsFor,
-    standing_of: StandingOf,
+pub struct TlsNetwork {
+    tls: PeerTlsFn,
+    certificate_status: CertificateStatusFn,
     slots: Arc<Mutex<Slots>>,
 }
 
 type Slot = tokio::sync::Mutex<Option<Connection>>;
 type Slots = BTreeMap<(u64, Lane), Arc<Slot>>;
 
-impl PeerNet {
-    pub fn new(tls: TlsFor, standing_of: StandingOf) -> PeerNet {
-        PeerNet { tls, standing_of, slots: Arc::default() }
+impl TlsNetwork {
+    pub fn new(tls: PeerTlsFn, certificate_status: CertificateStatusFn) -> TlsNetwork {
+        TlsNetwork { tls, certificate_status, slots: Arc::default() }
     }
 
     fn slot(&self, to: u64, lane: Lane) -> Arc<Slot> {
@@ -63,20 +63,20 @@ impl PeerNet {
     }
 
     /// Returns the open connection, or makes a new one.
-    async fn connection(&self, to: u64, address: &str, lane: Lane) -> Result<Connection, CallError> {
+    async fn connection(&self, to: u64, address: &str, lane: Lane) -> Result<Connection, PeerCallError> {
         let slot = self.slot(to, lane);
         let mut slot = slot.lock().await;
-        if let Some(living) = slot.as_ref().filter(|c| c.is_open() && c.address == address) {
-            return Ok(living.clone());
+        if let Some(open) = slot.as_ref().filter(|c| c.is_open() && c.address == address) {
+            return Ok(open.clone());
         }
         *slot = None;
-        let unreachable = |e: io::Error| CallError::Unreachable(format!("node {to} at {address}: {e}"));
-        let connected = timeout(CONNECT_LIMIT, self.connect(to, address)).await;
+        let unreachable = |e: io::Error| PeerCallError::Unreachable(format!("node {to} at {address}: {e}"));
+        let connected = timeout(CONNECT_TIMEOUT, self.connect(to, address)).await;
         let (stream, certificate) = connected
             .unwrap_or_else(|_| Err(io::Error::new(io::ErrorKind::TimedOut, "no connection in time")))
             .map_err(unreachable)?;
-        let standing_of = self.standing_of.clone();
-        let lost = async move { standing::lost(&standing_of, to, &certificate).await };
+        let certificate_status = self.certificate_status.clone();
+        let lost = async move { revocation::wait_until_revoked(&certificate_status, to, &certificate).await };
         let connection = Connection::run(stream, address, lost);
         *slot = Some(connection.clone());
         Ok(connection)
@@ -90,7 +90,7 @@ impl PeerNet {
             tracing::debug!(peer = to, ?lane, "this connection is silent; it is replaced");
             *slot = None;
         }
-        connection.hang_up();
+        connection.close();
     }
 
     /// Connects to a peer. Also returns the peer's certificate.
@@ -105,7 +105,9 @@ impl PeerNet {
         let stream = TlsConnector::from(config).connect(name, tcp).await?;
         let certificate = stream.get_ref().1.peer_certificates().and_then(|chain| chain.first());
         match certificate.map(|certificate| certificate.clone().into_owned()) {
-            Some(certificate) if (self.standing_of)(to, &certificate) != Standing::Withdrawn => {
+            Some(certificate)
+                if (self.certificate_status)(to, &certificate) != PeerCertificateStatus::Withdrawn =>
+            {
                 Ok((stream, certificate))
             }
             _ => Err(io::Error::new(io::ErrorKind::PermissionDenied, "its certificate was withdrawn")),
@@ -113,7 +115,7 @@ impl PeerNet {
     }
 }
 
-impl Net for PeerNet {
+impl Network for TlsNetwork {
     async fn call(
         &self,
         to: u64,
@@ -121,18 +123,19 @@ impl Net for PeerNet {
         lane: Lane,
         request: Vec<u8>,
         limit: Duration,
-    ) -> Result<Vec<u8>, CallError> {
-        let connection = timeout(limit, self.connection(to, &node.raft, lane))
-            .await
-            .unwrap_or_else(|_| Err(CallError::Unreachable(format!("node {to}: no connection in time"))))?;
-        let answer = timeout(limit, connection.ask(request)).await;
-        match answer {
-            Ok(answer) => answer,
+    ) -> Result<Vec<u8>, PeerCallError> {
+        let connection =
+            timeout(limit, self.connection(to, &node.raft, lane)).await.unwrap_or_else(|_| {
+                Err(PeerCallError::Unreachable(format!("node {to}: no connection in time")))
+            })?;
+        let response = timeout(limit, connection.call(request)).await;
+        match response {
+            Ok(response) => response,
             Err(_) => {
                 if connection.is_silent(limit) {
                     self.replace(to, lane, &connection).await;
                 }
-                Err(CallError::Lost(format!("node {to}: no answer in {limit:?}")))
+                Err(PeerCallError::Lost(format!("node {to}: no answer in {limit:?}")))
             }
         }
     }
@@ -152,16 +155,16 @@ struct Connection {
 struct Pending {
     waiting: Mutex<Waiting>,
     /// When a request was sent without anything being received since.
-    unheard: Mutex<Option<Instant>>,
-    over: Notify,
+    unanswered_since: Mutex<Option<Instant>>,
+    closed: Notify,
 }
 
-/// The requests that wait for an answer.
+/// The requests that wait for a response.
 #[derive(Default)]
 struct Waiting {
-    answers: BTreeMap<u64, oneshot::Sender<Vec<u8>>>,
+    responses: BTreeMap<u64, oneshot::Sender<Vec<u8>>>,
     /// Answers are no longer read, so no request may be added.
-    is_over: bool,
+    is_closed: bool,
 }
 
 impl Pending {
@@ -172,21 +175,21 @@ impl Pending {
     /// Ends all waiting requests and prevents new ones, which would wait until their time limit.
     fn end(&self) {
         let mut waiting = self.lock();
-        waiting.is_over = true;
-        waiting.answers.clear();
+        waiting.is_closed = true;
+        waiting.responses.clear();
     }
 
-    fn unheard(&self) -> MutexGuard<'_, Option<Instant>> {
-        self.unheard.lock().unwrap_or_else(PoisonError::into_inner)
+    fn unanswered_since(&self) -> MutexGuard<'_, Option<Instant>> {
+        self.unanswered_since.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-/// Removes a request from the list when nobody waits for its answer any more.
-struct Ticket<'a>(&'a Pending, u64);
+/// Removes a request from the list when nobody waits for its response any more.
+struct PendingGuard<'a>(&'a Pending, u64);
 
-impl Drop for Ticket<'_> {
+impl Drop for PendingGuard<'_> {
     fn drop(&mut self) {
-        self.0.lock().answers.remove(&self.1);
+        self.0.lock().responses.remove(&self.1);
     }
 }
 
@@ -196,65 +199,65 @@ impl Connection {
     fn run(
         stream: TlsStream<TcpStream>,
         address: &str,
-        lost: impl Future<Output = Standing> + Send + 'static,
+        lost: impl Future<Output = PeerCertificateStatus> + Send + 'static,
     ) -> Connection {
         let (reader, writer) = tokio::io::split(stream);
         let (requests, queue) = mpsc::channel(QUEUE_MAX);
         let pending = Arc::new(Pending::default());
         let writing = tokio::spawn(frame::write_all(writer, queue));
-        let (answers, address) = (pending.clone(), address.to_owned());
+        let (responses, address) = (pending.clone(), address.to_owned());
         let peer = address.clone();
         tokio::spawn(async move {
             tokio::select! {
                 biased;
-                () = answers.over.notified() => {}
+                () = responses.closed.notified() => {}
                 standing = lost => tracing::debug!(peer, ?standing, "closed the connection to a peer"),
-                () = read_all(reader, &answers) => {}
+                () = read_all(reader, &responses) => {}
             }
             writing.abort();
-            answers.end();
+            responses.end();
         });
         Connection { address, requests, pending, next: Arc::default() }
     }
 
     fn is_open(&self) -> bool {
-        !self.requests.is_closed() && !self.pending.lock().is_over
+        !self.requests.is_closed() && !self.pending.lock().is_closed
     }
 
     /// Whether nothing was received during a whole call, or for a second if the call was shorter. One late heartbeat
     /// must not cost a new handshake.
     fn is_silent(&self, limit: Duration) -> bool {
-        self.pending.unheard().is_some_and(|since| since.elapsed() >= limit.max(SILENT))
+        self.pending.unanswered_since().is_some_and(|since| since.elapsed() >= limit.max(SILENT_AFTER))
     }
 
-    fn hang_up(&self) {
-        self.pending.over.notify_one();
+    fn close(&self) {
+        self.pending.closed.notify_one();
     }
 
-    async fn ask(&self, payload: Vec<u8>) -> Result<Vec<u8>, CallError> {
+    async fn call(&self, payload: Vec<u8>) -> Result<Vec<u8>, PeerCallError> {
         let number = self.next.fetch_add(1, Ordering::Relaxed);
-        let (answered, answer) = oneshot::channel();
+        let (answered, response) = oneshot::channel();
         {
             let mut waiting = self.pending.lock();
-            if waiting.is_over {
-                return Err(CallError::Unreachable("the connection was closed".into()));
+            if waiting.is_closed {
+                return Err(PeerCallError::Unreachable("the connection was closed".into()));
             }
-            waiting.answers.insert(number, answered);
+            waiting.responses.insert(number, answered);
         }
-        self.pending.unheard().get_or_insert_with(Instant::now);
-        let _ticket = Ticket(&self.pending, number);
+        self.pending.unanswered_since().get_or_insert_with(Instant::now);
+        let _guard = PendingGuard(&self.pending, number);
         if self.requests.send(Frame { number, payload }).await.is_err() {
-            return Err(CallError::Unreachable("the connection was closed".into()));
+            return Err(PeerCallError::Unreachable("the connection was closed".into()));
         }
-        answer.await.map_err(|_| CallError::Lost("the connection broke".into()))
+        response.await.map_err(|_| PeerCallError::Lost("the connection broke".into()))
     }
 }
 
 async fn read_all(from: ReadHalf<TlsStream<TcpStream>>, pending: &Pending) {
     let mut from = BufReader::new(from);
-    while let Ok(Some(frame)) = frame::read_answer(&mut from).await {
-        *pending.unheard() = None;
-        let answered = pending.lock().answers.remove(&frame.number);
+    while let Ok(Some(frame)) = frame::read_response(&mut from).await {
+        *pending.unanswered_since() = None;
+        let answered = pending.lock().responses.remove(&frame.number);
         if let Some(answered) = answered {
             drop(answered.send(frame.payload));
         }

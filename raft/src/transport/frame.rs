@@ -7,24 +7,24 @@ use tokio::{
 };
 
 /// The longest payload of a frame. It is twice the codec's limit, so that a message that is too long still gets an
-/// error as its answer.
+/// error as its response.
 pub(super) const FRAME_MAX: usize = 32 << 20;
-/// The longest payload of an answer: enough for a list of all nodes.
-const ANSWER_MAX: usize = 1 << 20;
+/// The longest payload of a response: enough for a list of all nodes.
+const RESPONSE_MAX: usize = 1 << 20;
 
 pub(super) struct Frame {
     pub(super) number: u64,
     pub(super) payload: Vec<u8>,
 }
 
-pub(super) struct Head {
+pub(super) struct FrameHeader {
     pub(super) number: u64,
     /// Length of the following payload in bytes.
     pub(super) length: usize,
 }
 
 /// Reads a frame's header. Returns `None` if the peer closed the connection between frames.
-pub(super) async fn read_head<R: AsyncRead + Unpin>(from: &mut R) -> io::Result<Option<Head>> {
+pub(super) async fn read_header<R: AsyncRead + Unpin>(from: &mut R) -> io::Result<Option<FrameHeader>> {
     let length = match from.read_u32().await {
         Ok(length) => length as usize,
         Err(e) if e.kind() == io::ErrorKind::UnexpectedEof => return Ok(None),
@@ -33,19 +33,19 @@ pub(super) async fn read_head<R: AsyncRead + Unpin>(from: &mut R) -> io::Result<
     if length > FRAME_MAX {
         return Err(too_long(length));
     }
-    Ok(Some(Head { number: from.read_u64().await?, length }))
+    Ok(Some(FrameHeader { number: from.read_u64().await?, length }))
 }
 
-pub(super) async fn read_payload<R: AsyncRead + Unpin>(from: &mut R, head: Head) -> io::Result<Frame> {
+pub(super) async fn read_payload<R: AsyncRead + Unpin>(from: &mut R, head: FrameHeader) -> io::Result<Frame> {
     let mut payload = vec![0; head.length];
     from.read_exact(&mut payload).await?;
     Ok(Frame { number: head.number, payload })
 }
 
-/// Reads an answer. Returns `None` if the peer closed the connection between frames.
-pub(super) async fn read_answer<R: AsyncRead + Unpin>(from: &mut R) -> io::Result<Option<Frame>> {
-    match read_head(from).await? {
-        Some(head) if head.length > ANSWER_MAX => Err(too_long(head.length)),
+/// Reads a response. Returns `None` if the peer closed the connection between frames.
+pub(super) async fn read_response<R: AsyncRead + Unpin>(from: &mut R) -> io::Result<Option<Frame>> {
+    match read_header(from).await? {
+        Some(head) if head.length > RESPONSE_MAX => Err(too_long(head.length)),
         Some(head) => read_payload(from, head).await.map(Some),
         None => Ok(None),
     }
@@ -88,23 +88,23 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn frames_travel_and_limits_hold() {
+    async fn frames_round_trip_within_limits() {
         let (mut a, mut b) = tokio::io::duplex(1 << 16);
         write(&mut a, &Frame { number: 7, payload: b"hello".to_vec() }).await.unwrap();
-        let frame = read_answer(&mut b).await.unwrap().unwrap();
+        let frame = read_response(&mut b).await.unwrap().unwrap();
         assert_eq!((frame.number, frame.payload.as_slice()), (7, b"hello".as_slice()));
         a.write_u32(u32::MAX).await.unwrap();
-        assert!(read_answer(&mut b).await.is_err());
+        assert!(read_response(&mut b).await.is_err());
         drop(a);
-        assert!(read_answer(&mut b).await.unwrap().is_none());
+        assert!(read_response(&mut b).await.unwrap().is_none());
     }
 
     #[tokio::test]
-    async fn an_answer_claims_no_more_memory_than_answers_need() {
+    async fn oversized_response_is_rejected() {
         let (mut a, mut b) = tokio::io::duplex(1 << 16);
-        a.write_u32(u32::try_from(ANSWER_MAX + 1).unwrap()).await.unwrap();
+        a.write_u32(u32::try_from(RESPONSE_MAX + 1).unwrap()).await.unwrap();
         a.write_u64(7).await.unwrap();
         // without the limit, this would wait for the payload
-        assert!(read_answer(&mut b).await.is_err());
+        assert!(read_response(&mut b).await.is_err());
     }
 }

@@ -6,10 +6,10 @@
 
 mod client;
 mod frame;
+mod revocation;
 mod server;
 mod socket;
-mod standing;
 
-pub use client::PeerNet;
-pub use server::{Door, NodeOf, OnStranger, Places, serve};
-pub use standing::{Standing, StandingOf};
+pub use client::TlsNetwork;
+pub use revocation::{CertificateStatusFn, PeerCertificateStatus};
+pub use server::{HandshakePermitFn, NodeIdFn, PeerAcceptor, RejectedPeerCallback, serve};

@@ -1,11 +1,11 @@
 //! Verifies who a peer is, then answers its requests, many at a time on each connection.
 
 use super::{
-    Standing, StandingOf,
+    CertificateStatusFn, PeerCertificateStatus,
     frame::{self, Frame},
-    socket, standing,
+    revocation, socket,
 };
-use crate::net::Service;
+use crate::net::PeerService;
 use rustls::{ServerConfig, pki_types::CertificateDer};
 use std::{
     any::Any,
@@ -27,64 +27,69 @@ use tokio_rustls::{TlsAcceptor, server::TlsStream};
 /// The most requests of one connection that are answered at the same time.
 const IN_FLIGHT_MAX: usize = 1024;
 /// The most bytes of unanswered requests from one node, over all its connections.
-const OCTETS_MAX: usize = 2 * frame::FRAME_MAX;
+const BYTES_MAX: usize = 2 * frame::FRAME_MAX;
 /// The most connections: a few lanes for each of many nodes.
 const CONNECTIONS_MAX: usize = 512;
 /// The most connections of one node. A new one replaces the oldest, which may be dead.
-const CONNECTIONS_EACH: usize = 8;
+const CONNECTIONS_PER_NODE: usize = 8;
 /// The most simultaneous handshakes. Until they end, they don't count as connections of a node.
 const HANDSHAKES_MAX: usize = 128;
-const HANDSHAKE_LIMIT: Duration = Duration::from_secs(3);
+const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
 /// Pause after accepting a connection failed, for example because there were no file descriptors.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
 
 /// Returns the node id in a peer's certificate, or `None` if it isn't a node of this cluster.
-pub type NodeOf = Arc<dyn Fn(&CertificateDer<'_>) -> Option<u64> + Send + Sync>;
+pub type NodeIdFn = Arc<dyn Fn(&CertificateDer<'_>) -> Option<u64> + Send + Sync>;
 
 /// Called when a connection was refused because the peer did not prove to be a node.
-pub type OnStranger = Arc<dyn Fn() + Send + Sync>;
+pub type RejectedPeerCallback = Arc<dyn Fn() + Send + Sync>;
 
-/// Reserves room for an unverified connection from this address, until the result is dropped. `None` if the address has
+/// Reserves a permit for an unverified connection from this address, until the result is dropped. `None` if it has
 /// too many.
-pub type Places = Arc<dyn Fn(IpAddr) -> Option<Box<dyn Any + Send>> + Send + Sync>;
+pub type HandshakePermitFn = Arc<dyn Fn(IpAddr) -> Option<Box<dyn Any + Send>> + Send + Sync>;
 
 /// Decides which connections are accepted.
 #[derive(Clone)]
-pub struct Door {
+pub struct PeerAcceptor {
     pub tls: Arc<ServerConfig>,
-    pub node_of: NodeOf,
+    pub node_id: NodeIdFn,
     /// Checks whether a valid certificate is still accepted.
-    pub standing_of: StandingOf,
-    pub on_stranger: OnStranger,
+    pub certificate_status: CertificateStatusFn,
+    pub on_rejected: RejectedPeerCallback,
     /// Limits unverified connections per address, so that silent ones can't keep nodes out.
-    pub places: Places,
+    pub handshake_permit: HandshakePermitFn,
 }
 
 /// Serves peers until the task is dropped.
-pub async fn serve<S: Service>(listener: TcpListener, door: Door, service: S) {
+pub async fn serve<S: PeerService>(listener: TcpListener, acceptor: PeerAcceptor, service: S) {
     let handshakes = Arc::new(Semaphore::new(HANDSHAKES_MAX));
-    let seats = Arc::new(Seats::default());
+    let connections = Arc::new(Connections::default());
     loop {
         let Ok(handshake) = handshakes.clone().acquire_owned().await else { return };
         match listener.accept().await {
             Ok((tcp, peer)) => {
-                let Some(place) = (door.places)(peer.ip()) else {
+                let Some(permit) = (acceptor.handshake_permit)(peer.ip()) else {
                     tracing::debug!(%peer, "refused: too many unverified connections from this address");
-                    (door.on_stranger)();
+                    (acceptor.on_rejected)();
                     continue;
                 };
-                let (door, service, seats) = (door.clone(), service.clone(), seats.clone());
+                let (acceptor, service, connections) =
+                    (acceptor.clone(), service.clone(), connections.clone());
                 tokio::spawn(async move {
-                    let admitted = door.admit(tcp).await;
-                    drop((handshake, place));
+                    let admitted = acceptor.admit(tcp).await;
+                    drop((handshake, permit));
                     match admitted {
                         Ok((id, certificate, stream)) => {
-                            let lost = standing::lost(&door.standing_of, id, &certificate);
-                            seated(&seats, (id, peer), lost, stream, service).await;
+                            let lost = revocation::wait_until_revoked(
+                                &acceptor.certificate_status,
+                                id,
+                                &certificate,
+                            );
+                            serve_registered(&connections, (id, peer), lost, stream, service).await;
                         }
                         Err(error) => {
                             tracing::debug!(%peer, %error, "refused: not a node of this cluster");
-                            (door.on_stranger)();
+                            (acceptor.on_rejected)();
                         }
                     }
                 });
@@ -99,10 +104,10 @@ pub async fn serve<S: Service>(listener: TcpListener, door: Door, service: S) {
 
 /// The connections that are being served.
 #[derive(Default)]
-struct Seats(Mutex<Seated>);
+struct Connections(Mutex<ConnectionTable>);
 
 #[derive(Default)]
-struct Seated {
+struct ConnectionTable {
     taken: u64,
     /// By node and number of the connection. A node's oldest connection comes first.
     by_node: BTreeMap<(u64, u64), ServedConnection>,
@@ -112,75 +117,75 @@ struct Seated {
 #[derive(Clone)]
 struct ServedConnection {
     replaced: Arc<Notify>,
-    room: Arc<Semaphore>,
+    byte_budget: Arc<Semaphore>,
 }
 
 /// Counts a connection until it is dropped.
-struct Seat<'a> {
-    seats: &'a Seats,
+struct ConnectionGuard<'a> {
+    connections: &'a Connections,
     key: (u64, u64),
     served: ServedConnection,
 }
 
-impl Seats {
-    fn lock(&self) -> MutexGuard<'_, Seated> {
+impl Connections {
+    fn lock(&self) -> MutexGuard<'_, ConnectionTable> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Adds a connection of `node`. Replaces its oldest one if it has too many. `None` if the server has too many.
-    fn take(&self, node: u64) -> Option<Seat<'_>> {
-        let mut seated = self.lock();
-        let own: Vec<_> = seated.by_node.range((node, 0)..=(node, u64::MAX)).map(|(key, _)| *key).collect();
+    fn register(&self, node: u64) -> Option<ConnectionGuard<'_>> {
+        let mut table = self.lock();
+        let own: Vec<_> = table.by_node.range((node, 0)..=(node, u64::MAX)).map(|(key, _)| *key).collect();
         match own.first() {
-            Some(oldest) if own.len() >= CONNECTIONS_EACH => {
-                if let Some(served) = seated.by_node.remove(oldest) {
+            Some(oldest) if own.len() >= CONNECTIONS_PER_NODE => {
+                if let Some(served) = table.by_node.remove(oldest) {
                     served.replaced.notify_one();
                 }
             }
-            _ if seated.by_node.len() >= CONNECTIONS_MAX => return None,
+            _ if table.by_node.len() >= CONNECTIONS_MAX => return None,
             _ => {}
         }
-        seated.taken += 1;
-        let room = own.last().and_then(|newest| Some(seated.by_node.get(newest)?.room.clone()));
-        let room = room.unwrap_or_else(|| Arc::new(Semaphore::new(OCTETS_MAX)));
+        table.taken += 1;
+        let byte_budget = own.last().and_then(|newest| Some(table.by_node.get(newest)?.byte_budget.clone()));
+        let byte_budget = byte_budget.unwrap_or_else(|| Arc::new(Semaphore::new(BYTES_MAX)));
         let (key, served) =
-            ((node, seated.taken), ServedConnection { replaced: Arc::new(Notify::new()), room });
-        seated.by_node.insert(key, served.clone());
-        Some(Seat { seats: self, key, served })
+            ((node, table.taken), ServedConnection { replaced: Arc::new(Notify::new()), byte_budget });
+        table.by_node.insert(key, served.clone());
+        Some(ConnectionGuard { connections: self, key, served })
     }
 }
 
-impl Drop for Seat<'_> {
+impl Drop for ConnectionGuard<'_> {
     fn drop(&mut self) {
-        self.seats.lock().by_node.remove(&self.key);
+        self.connections.lock().by_node.remove(&self.key);
     }
 }
 
 /// Serves a connection until it ends, a newer one of the same node replaces it, or `lost` resolves because the
 /// certificate is no longer accepted.
-async fn seated<S: Service>(
-    seats: &Seats,
+async fn serve_registered<S: PeerService>(
+    connections: &Connections,
     (id, peer): (u64, SocketAddr),
-    lost: impl Future<Output = Standing>,
+    lost: impl Future<Output = PeerCertificateStatus>,
     stream: TlsStream<TcpStream>,
     service: S,
 ) {
-    let Some(seat) = seats.take(id) else {
+    let Some(guard) = connections.register(id) else {
         return tracing::warn!(%peer, node = id, "too many connections from peers");
     };
     tokio::select! {
         biased;
-        () = seat.served.replaced.notified() => {
+        () = guard.served.replaced.notified() => {
             tracing::debug!(%peer, node = id, "replaced by newer connections of the same node");
         }
         standing = lost => tracing::info!(%peer, node = id, ?standing, "closed the connection of a node"),
-        ended = connection(id, stream, service, seat.served.room.clone()) => if let Err(error) = ended {
+        ended = serve_connection(id, stream, service, guard.served.byte_budget.clone()) => if let Err(error) = ended {
             tracing::debug!(%peer, %error, "peer connection ended");
         },
     }
 }
 
-impl Door {
+impl PeerAcceptor {
     /// Does the handshake. Returns the peer's node id and certificate.
     async fn admit(
         &self,
@@ -189,12 +194,14 @@ impl Door {
         socket::prepare(&tcp)?;
         let address: SocketAddr = tcp.peer_addr()?;
         let handshake = TlsAcceptor::from(self.tls.clone()).accept(tcp);
-        let stream = timeout(HANDSHAKE_LIMIT, handshake).await??;
+        let stream = timeout(HANDSHAKE_TIMEOUT, handshake).await??;
         let certificate = stream.get_ref().1.peer_certificates().and_then(|c| c.first());
         let certificate = certificate.map(|c| c.clone().into_owned());
-        let known = certificate.and_then(|certificate| Some(((self.node_of)(&certificate)?, certificate)));
+        let known = certificate.and_then(|certificate| Some(((self.node_id)(&certificate)?, certificate)));
         match known {
-            Some((id, certificate)) if (self.standing_of)(id, &certificate) == Standing::Withdrawn => {
+            Some((id, certificate))
+                if (self.certificate_status)(id, &certificate) == PeerCertificateStatus::Withdrawn =>
+            {
                 tracing::debug!(%address, node = id, "refused a withdrawn certificate");
                 Err(io::Error::from(io::ErrorKind::PermissionDenied))
             }
@@ -207,35 +214,35 @@ impl Door {
     }
 }
 
-async fn connection<S: Service>(
+async fn serve_connection<S: PeerService>(
     peer: u64,
     stream: TlsStream<TcpStream>,
     service: S,
-    room: Arc<Semaphore>,
+    byte_budget: Arc<Semaphore>,
 ) -> io::Result<()> {
     let (reader, writer) = tokio::io::split(stream);
-    let (answers, queue) = mpsc::channel(IN_FLIGHT_MAX);
+    let (responses, queue) = mpsc::channel(IN_FLIGHT_MAX);
     // stops together with this connection, because later answers could not be sent
     let mut writing = JoinSet::new();
     writing.spawn(frame::write_all(writer, queue));
     let in_flight = Arc::new(Semaphore::new(IN_FLIGHT_MAX));
     let mut reader = BufReader::new(reader);
-    while let Some(head) = frame::read_head(&mut reader).await? {
-        let octets = u32::try_from(head.length).unwrap_or(u32::MAX);
+    while let Some(head) = frame::read_header(&mut reader).await? {
+        let bytes = u32::try_from(head.length).unwrap_or(u32::MAX);
         let (Ok(permit), Ok(space)) =
-            (in_flight.clone().acquire_owned().await, room.clone().acquire_many_owned(octets).await)
+            (in_flight.clone().acquire_owned().await, byte_budget.clone().acquire_many_owned(bytes).await)
         else {
             break;
         };
         let request = frame::read_payload(&mut reader, head).await?;
-        let (answers, service) = (answers.clone(), service.clone());
+        let (responses, service) = (responses.clone(), service.clone());
         tokio::spawn(async move {
-            let payload = service.answer(peer, request.payload).await;
-            drop(answers.send(Frame { number: request.number, payload }).await);
+            let payload = service.handle(peer, request.payload).await;
+            drop(responses.send(Frame { number: request.number, payload }).await);
             drop((permit, space));
         });
     }
-    drop(answers);
+    drop(responses);
     drop(writing.join_next().await);
     Ok(())
 }
@@ -246,27 +253,29 @@ mod tests {
 
     #[test]
     fn a_node_with_many_connections_loses_its_oldest_and_others_keep_theirs() {
-        let seats = Seats::default();
-        let of_another = seats.take(2).unwrap();
-        let mut own: Vec<_> = (0..CONNECTIONS_EACH + 3).map(|_| seats.take(1).unwrap()).collect();
-        assert_eq!(seats.lock().by_node.len(), CONNECTIONS_EACH + 1);
+        let connections = Connections::default();
+        let of_another = connections.register(2).unwrap();
+        let mut own: Vec<_> =
+            (0..CONNECTIONS_PER_NODE + 3).map(|_| connections.register(1).unwrap()).collect();
+        assert_eq!(connections.lock().by_node.len(), CONNECTIONS_PER_NODE + 1);
         assert!(
-            own.iter().all(|seat| Arc::ptr_eq(&seat.served.room, &own[0].served.room)),
+            own.iter().all(|guard| Arc::ptr_eq(&guard.served.byte_budget, &own[0].served.byte_budget)),
             "one room for a node"
         );
-        assert!(!Arc::ptr_eq(&of_another.served.room, &own[0].served.room));
-        assert!(seats.lock().by_node.contains_key(&of_another.key));
-        for seat in own.drain(..3) {
-            assert!(!seats.lock().by_node.contains_key(&seat.key), "the oldest go first");
+        assert!(!Arc::ptr_eq(&of_another.served.byte_budget, &own[0].served.byte_budget));
+        assert!(connections.lock().by_node.contains_key(&of_another.key));
+        for guard in own.drain(..3) {
+            assert!(!connections.lock().by_node.contains_key(&guard.key), "the oldest go first");
         }
         assert_eq!(
-            seats.lock().by_node.len(),
-            CONNECTIONS_EACH + 1,
+            connections.lock().by_node.len(),
+            CONNECTIONS_PER_NODE + 1,
             "a seat that was replaced frees no other"
         );
         drop(own);
-        assert_eq!(seats.lock().by_node.len(), 1);
-        let others: Vec<_> = (3..).map_while(|node| seats.take(node)).take(CONNECTIONS_MAX).collect();
+        assert_eq!(connections.lock().by_node.len(), 1);
+        let others: Vec<_> =
+            (3..).map_while(|node| connections.register(node)).take(CONNECTIONS_MAX).collect();
         assert_eq!(others.len(), CONNECTIONS_MAX - 1, "no room for more nodes than that");
     }
 }

@@ -6,7 +6,7 @@ use tokio::net::TcpStream;
 
 /// How long sent data or a probe may stay unacknowledged before the connection counts as dead. Without this limit, a
 /// silently dropped connection would hang for a quarter of an hour or longer.
-const UNHEARD_MAX: Duration = Duration::from_secs(5);
+const USER_TIMEOUT: Duration = Duration::from_secs(5);
 /// When a silent connection is probed first, how often after that, and how many probes may be lost.
 const PROBE_AFTER: Duration = Duration::from_secs(2);
 const PROBE_EVERY: Duration = Duration::from_secs(1);
@@ -19,8 +19,8 @@ pub(super) fn prepare(tcp: &TcpStream) -> io::Result<()> {
     sockopt::set_tcp_keepidle(tcp, PROBE_AFTER)?;
     sockopt::set_tcp_keepintvl(tcp, PROBE_EVERY)?;
     sockopt::set_tcp_keepcnt(tcp, PROBES_LOST)?;
-    let unheard_ms = u32::try_from(UNHEARD_MAX.as_millis()).unwrap_or(u32::MAX);
-    Ok(sockopt::set_tcp_user_timeout(tcp, unheard_ms)?)
+    let timeout_ms = u32::try_from(USER_TIMEOUT.as_millis()).unwrap_or(u32::MAX);
+    Ok(sockopt::set_tcp_user_timeout(tcp, timeout_ms)?)
 }
 
 #[cfg(test)]
@@ -29,12 +29,12 @@ mod tests {
     use tokio::net::TcpListener;
 
     #[tokio::test]
-    async fn a_peer_that_is_not_there_any_more_is_noticed_in_seconds() {
+    async fn keepalive_detects_a_dead_peer_in_seconds() {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let tcp = TcpStream::connect(listener.local_addr().unwrap()).await.unwrap();
         prepare(&tcp).unwrap();
         assert!(sockopt::socket_keepalive(&tcp).unwrap());
         assert_eq!(sockopt::tcp_user_timeout(&tcp).unwrap(), 5_000);
-        assert!(sockopt::tcp_keepidle(&tcp).unwrap() <= UNHEARD_MAX);
+        assert!(sockopt::tcp_keepidle(&tcp).unwrap() <= USER_TIMEOUT);
     }
 }

@@ -1,19 +1,19 @@
 //! The clients: registrars that register the same few names, and operators that write and read the same few labels. A
-//! client that gets no answer sends the same command again, through any node. The history records what each client was
+//! client that gets no response sends the same command again, through any node. The history records what each client was
 //! told and when; `judge` checks it.
 
 use super::{
-    mutant::Mutant,
+    injected_bugs::Mutant,
     runtime::Sim,
     world::{NODES, World},
 };
 use openraft::type_config::TypeConfigExt;
 use registry::{
-    Actor, Backend, DomainName, Freshness, Outcome, Reply, SvTrid, Unavailable, Verb,
-    authinfo::{NewAuthInfo, Strength},
+    Actor, Backend, Command, DomainName, Freshness, Outcome, Reply, SvTrid, Unavailable,
     domain::{DomainCreate, NameServers, SecDns},
-    tables::{DOMAIN, MARK},
-    tld::{MarkKind, MarkName, UnmarkName},
+    engine::tables::{DOMAIN, LABEL_ENTRY},
+    tld::{ReservationType, ReserveLabel, UnreserveLabel},
+    types::authinfo::{AuthInfoStrength, NewAuthInfo},
 };
 use std::{
     collections::BTreeMap,
@@ -28,18 +28,18 @@ use storage::{Read, View};
 /// The number of labels, small so that clients write the same ones.
 const LABELS: u64 = 4;
 /// A client gives up after this time, well before outcomes are forgotten.
-const PATIENCE: Duration = Duration::from_secs(40);
+const CLIENT_TIMEOUT: Duration = Duration::from_secs(40);
 
 /// A command as its client saw it. `begun` and `ended` count the events of the history.
-pub struct Sent {
-    pub verb: Verb,
+pub struct SentCommand {
+    pub command: Command,
     pub by: Actor,
     pub begun: u64,
     pub ended: Option<(u64, Outcome)>,
 }
 
 /// A read: the index of the view and the value found there.
-pub struct Seen {
+pub struct ObservedRead {
     pub object: Object,
     pub value: Option<String>,
     pub index: u64,
@@ -61,8 +61,8 @@ pub enum Object {
 pub struct History {
     clock: u64,
     next_seq: BTreeMap<u64, u64>,
-    pub sent: BTreeMap<SvTrid, Sent>,
-    pub seen: Vec<Seen>,
+    pub sent: BTreeMap<SvTrid, SentCommand>,
+    pub reads: Vec<ObservedRead>,
     pub tld: u64,
     pub registrars: Vec<u64>,
 }
@@ -73,12 +73,13 @@ impl History {
         self.clock
     }
 
-    pub fn begin(&mut self, node: u64, boot: u64, by: &Actor, verb: &Verb) -> SvTrid {
+    pub fn begin(&mut self, node: u64, boot: u64, by: &Actor, command: &Command) -> SvTrid {
         let seq = self.next_seq.entry(node).or_insert(0);
         *seq += 1;
         let svtrid = SvTrid { node, boot, seq: *seq };
         let begun = self.tick();
-        self.sent.insert(svtrid, Sent { verb: verb.clone(), by: by.clone(), begun, ended: None });
+        self.sent
+            .insert(svtrid, SentCommand { command: command.clone(), by: by.clone(), begun, ended: None });
         svtrid
     }
 
@@ -91,17 +92,17 @@ impl History {
 }
 
 /// Sends a command once, through one node. Returns `None` if the outcome is unknown.
-async fn attempt(world: &World, node: u64, svtrid: SvTrid, by: &Actor, verb: &Verb) -> Option<Outcome> {
+async fn attempt(world: &World, node: u64, svtrid: SvTrid, by: &Actor, command: &Command) -> Option<Outcome> {
     let (backend, group) = world.node(node)?;
-    let (by, verb) = (by.clone(), verb.clone());
+    let (by, command) = (by.clone(), command.clone());
     let limit = Duration::from_millis(world.lock().rng.between(300, 4000));
     // runs in the node's group, so that a power failure also ends its sessions. After a timeout this attempt continues
     // beside the next one
-    let asked = group.spawn(async move { backend.submit(verb, by, svtrid).await });
+    let asked = group.spawn(async move { backend.submit(command, by, svtrid).await });
     match Sim::timeout(limit, asked).await {
         Ok(Ok(Ok(outcome))) => Some(outcome),
-        Ok(Ok(Err(Unavailable::Fault(why)))) => {
-            world.lock().violation(format!("node {node} answered with a fault: {why}"));
+        Ok(Ok(Err(Unavailable::Storage(reason)))) => {
+            world.lock().violation(format!("node {node} answered with a fault: {reason}"));
             None
         }
         Ok(Ok(Err(_)) | Err(_)) | Err(_) => None,
@@ -109,32 +110,32 @@ async fn attempt(world: &World, node: u64, svtrid: SvTrid, by: &Actor, verb: &Ve
 }
 
 /// Sends an operator's command once. Returns `None` if the outcome is unknown.
-pub async fn once(world: &World, node: u64, verb: Verb) -> Option<Outcome> {
-    let (by, boot) = (Actor::operator("simulation"), world.lock().machines[&node].lives);
-    let svtrid = world.lock().history.begin(node, boot, &by, &verb);
-    let outcome = attempt(world, node, svtrid, &by, &verb).await?;
+pub async fn submit_once(world: &World, node: u64, command: Command) -> Option<Outcome> {
+    let (by, boot) = (Actor::operator("simulation"), world.lock().machines[&node].boots);
+    let svtrid = world.lock().history.begin(node, boot, &by, &command);
+    let outcome = attempt(world, node, svtrid, &by, &command).await?;
     world.lock().history.end(svtrid, outcome.clone());
     Some(outcome)
 }
 
 /// Sends a command until its outcome is known. Returns `None` if the client gave up.
-pub async fn submit(world: &World, mut node: u64, by: Actor, verb: Verb) -> Option<Outcome> {
-    let boot = world.lock().machines[&node].lives;
-    let svtrid = world.lock().history.begin(node, boot, &by, &verb);
-    let until = world.elapsed() + PATIENCE;
+pub async fn submit(world: &World, mut node: u64, by: Actor, command: Command) -> Option<Outcome> {
+    let boot = world.lock().machines[&node].boots;
+    let svtrid = world.lock().history.begin(node, boot, &by, &command);
+    let until = world.elapsed() + CLIENT_TIMEOUT;
     let mut again = false;
     while world.elapsed() < until {
-        let answer = attempt(world, node, svtrid, &by, &verb).await;
+        let response = attempt(world, node, svtrid, &by, &command).await;
         // In production the command's own node always sends it with the same date. Here each attempt has a new date, so
         // if one has expired, another may still succeed.
-        let answer = answer.filter(|answer| !again || *answer != Outcome::Expired);
+        let response = response.filter(|response| !again || *response != Outcome::Expired);
         again = true;
-        if let Some(outcome) = answer {
+        if let Some(outcome) = response {
             let mut inner = world.lock();
             inner.note(format_args!("client has {svtrid} {outcome:?}"));
             inner.history.end(svtrid, outcome.clone());
-            if let Outcome::Done(Reply::Marked { index, digest }) = outcome {
-                let checked = inner.truth.digest(index, digest);
+            if let Outcome::Done(Reply::Checkpoint { index, digest }) = outcome {
+                let checked = inner.invariants.digest(index, digest);
                 inner.check(checked);
             }
             return Some(outcome);
@@ -166,13 +167,13 @@ async fn read(world: &World, node: u64, object: Object, linearizable: bool) {
     let mut inner = world.lock();
     let ended = inner.history.tick();
     inner.note(format_args!("client reads {object:?} at {index} from {node}: {value:?}"));
-    inner.history.seen.push(Seen { object, value, index, begun, ended, linearizable });
+    inner.history.reads.push(ObservedRead { object, value, index, begun, ended, linearizable });
 }
 
 /// The value of an object in a view.
 pub fn value(view: &View, tld: u64, object: &Object) -> Option<String> {
     match object {
-        Object::Label(label) => view.get(&MARK, &(tld, label.clone())).unwrap().map(|mark| mark.note),
+        Object::Label(label) => view.get(&LABEL_ENTRY, &(tld, label.clone())).unwrap().map(|mark| mark.note),
         Object::Domain(name) => {
             let name = DomainName::parse(name).unwrap();
             view.get(&DOMAIN, &name).unwrap().map(|domain| domain.sponsor.to_string())
@@ -180,13 +181,13 @@ pub fn value(view: &View, tld: u64, object: &Object) -> Option<String> {
     }
 }
 
-enum Deed {
-    Send(Actor, Verb),
+enum Action {
+    Send(Actor, Command),
     Read(Object, bool),
 }
 
 impl World {
-    fn draw_deed(&self, number: u64) -> Deed {
+    fn random_action(&self, number: u64) -> Action {
         let second = self.elapsed().as_secs();
         let mut inner = self.lock();
         let operator = Actor::operator("simulation");
@@ -197,37 +198,42 @@ impl World {
         match inner.rng.below(100) {
             0..24 => {
                 let sponsor = inner.rng.pick(&registrars).unwrap();
-                Deed::Send(Actor::Registrar(sponsor), create(&domain))
+                Action::Send(Actor::Registrar(sponsor), create(&domain))
             }
-            24..44 => Deed::Send(operator, mark(&label, format!("note {number}"))),
-            44..52 => Deed::Send(operator, unmark(label)),
-            52..54 => Deed::Send(operator, Verb::Mark),
-            54..75 => Deed::Read(Object::Label(label), true),
-            75..85 => Deed::Read(Object::Domain(domain), true),
-            _ => Deed::Read(Object::Label(label), false),
+            24..44 => Action::Send(operator, reserve(&label, format!("note {number}"))),
+            44..52 => Action::Send(operator, unreserve(label)),
+            52..54 => Action::Send(operator, Command::Checkpoint),
+            54..75 => Action::Read(Object::Label(label), true),
+            75..85 => Action::Read(Object::Domain(domain), true),
+            _ => Action::Read(Object::Label(label), false),
         }
     }
 }
 
-pub fn create(name: &str) -> Verb {
-    Verb::DomainCreate(Box::new(DomainCreate {
+pub fn create(name: &str) -> Command {
+    Command::DomainCreate(Box::new(DomainCreate {
         name: name.into(),
         period: None,
         name_servers: NameServers::Objects(Vec::new()),
         registrant: None,
         contacts: Vec::new(),
-        authinfo: NewAuthInfo { strength: Strength::Empty, stored: None },
+        authinfo: NewAuthInfo { strength: AuthInfoStrength::Empty, stored: None },
         secdns: SecDns::default(),
         sponsor: None,
     }))
 }
 
-fn mark(label: &str, note: String) -> Verb {
-    Verb::MarkName(MarkName { tld: "example".into(), label: label.into(), kind: MarkKind::Reserved, note })
+fn reserve(label: &str, note: String) -> Command {
+    Command::ReserveLabel(ReserveLabel {
+        tld: "example".into(),
+        label: label.into(),
+        kind: ReservationType::Reserved,
+        note,
+    })
 }
 
-fn unmark(label: String) -> Verb {
-    Verb::UnmarkName(UnmarkName { tld: "example".into(), label, kind: MarkKind::Reserved })
+fn unreserve(label: String) -> Command {
+    Command::UnreserveLabel(UnreserveLabel { tld: "example".into(), label, kind: ReservationType::Reserved })
 }
 
 /// Runs one client of one node until `stop` is set. `number` makes the client's notes unique.
@@ -237,9 +243,9 @@ pub async fn run(world: Arc<World>, node: u64, number: u64, stop: Arc<AtomicBool
         round += 1;
         let pause = world.lock().rng.between(2, 60);
         Sim::sleep(Duration::from_millis(pause)).await;
-        match world.draw_deed(number * 1_000_000 + round) {
-            Deed::Send(by, verb) => drop(submit(&world, node, by, verb).await),
-            Deed::Read(object, linearizable) => read(&world, node, object, linearizable).await,
+        match world.random_action(number * 1_000_000 + round) {
+            Action::Send(by, command) => drop(submit(&world, node, by, command).await),
+            Action::Read(object, linearizable) => read(&world, node, object, linearizable).await,
         }
     }
 }

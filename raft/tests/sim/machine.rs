@@ -1,22 +1,26 @@
-//! A node's machine. Its two disks survive crashes. While it is up, it runs consensus, the log's writer, the drain and
+//! A node's machine. Its two disks survive crashes. While it is up, it runs consensus, the log's writer, the flush and
 //! the purge as tasks. The seed decides how their steps interleave.
 
 use super::{
-    mutant::{LyingDisk, Mutant, forget_outcomes},
+    injected_bugs::{LyingDisk, Mutant, forget_outcomes},
     net::SimNet,
     runtime::{Group, Sim},
     world::World,
 };
 use openraft::type_config::TypeConfigExt;
-use raft::{Bounds, Cluster, Jumps, Profile, RaftConfig, Release, StartError, Work};
-use registry::{backend::Clock, tables};
+use raft::{
+    ClockTolerance, Cluster, DiskWorkMode, NodeRelease, RaftConfig, StartError, TimingProfile, WriteLimits,
+};
+use registry::engine::{backend::Clock, tables};
 use std::{sync::Arc, time::Duration};
-use storage::{Disk, Drained, Fault, Log, LogOptions, Monotonic, Options, Read, SimDisk, Store};
+use storage::{
+    Disk, FlushOutcome, Log, LogOptions, MonotonicClock, Read, SimDisk, StorageError, Store, StoreOptions,
+};
 
 pub type Node = Cluster<Sim, SimNet>;
 
 /// How often the log's writer looks for work.
-const WRITER_LOOK: Duration = Duration::from_millis(1);
+const WRITER_POLL_INTERVAL: Duration = Duration::from_millis(1);
 
 pub struct Machine {
     pub log_disk: SimDisk,
@@ -24,15 +28,15 @@ pub struct Machine {
     pub running: Option<Running>,
     /// The last durable index of its log when it crashed.
     durable_at_crash: Option<u64>,
-    /// The end of the last generation that was drained. Installed snapshots don't count.
+    /// The end of the last memtable that was flushed. Installed snapshots don't count.
     drained: Option<u64>,
     /// The longest time that a sync takes.
     pub sync_ms: u64,
     /// The disk is full.
     pub full: bool,
-    pub lives: u64,
+    pub boots: u64,
     /// What it runs from its next start on.
-    pub release: Release,
+    pub release: NodeRelease,
 }
 
 pub struct Running {
@@ -42,7 +46,7 @@ pub struct Running {
     /// `None` until consensus has started.
     pub node: Option<Node>,
     lying: Option<LyingDisk>,
-    pub release: Release,
+    pub release: NodeRelease,
 }
 
 impl Machine {
@@ -55,8 +59,8 @@ impl Machine {
             drained: None,
             sync_ms: 2 + id % 2,
             full: false,
-            lives: 0,
-            release: Release::default(),
+            boots: 0,
+            release: NodeRelease::default(),
         }
     }
 
@@ -64,7 +68,7 @@ impl Machine {
         self.running.as_ref().map_or(self.durable_at_crash, |running| running.log.synced())
     }
 
-    fn open(&self, mutant: Mutant, clock: &Monotonic) -> Result<Running, Fault> {
+    fn open(&self, mutant: Mutant, clock: &MonotonicClock) -> Result<Running, StorageError> {
         let lying = (mutant == Mutant::AckBeforeSync).then(|| LyingDisk::new(self.log_disk.clone()));
         let disk: Arc<dyn Disk> = match &lying {
             Some(lying) => Arc::new(lying.clone()),
@@ -72,34 +76,34 @@ impl Machine {
         };
         let options = LogOptions {
             tail_bytes: 16 << 10,
-            segment_bytes: if self.lives.is_multiple_of(2) { 16 << 10 } else { 256 << 10 },
+            segment_bytes: if self.boots.is_multiple_of(2) { 16 << 10 } else { 256 << 10 },
             clock: clock.clone(),
             ..LogOptions::default()
         };
         let log = Arc::new(Log::open_with(disk, options)?);
         if let Some(lying) = &lying {
             lying.settle();
-            lying.lie();
+            lying.start_lying();
         }
-        let options = Options {
+        let options = StoreOptions {
             assert_fresh: true,
             freeze_rows: 60,
             freeze_age: Duration::from_secs(2),
             sync_every_bytes: 64 << 10,
             cache_bytes: 1 << 20,
             clock: clock.clone(),
-            ..Options::default()
+            ..StoreOptions::default()
         };
         let store = Arc::new(Store::open(Arc::new(self.state_disk.clone()), tables::ALL, options)?);
         Ok(Running { group: Group::default(), log, store, node: None, lying, release: self.release.clone() })
     }
 }
 
-/// Everything drained must be in the log or purged from it. (A snapshot is installed before the log is purged.)
-fn fits(drained: Option<u64>, log: &Log, store: &Store) -> Result<(), String> {
+/// Everything flushed must be in the log or purged from it. (A snapshot is installed before the log is purged.)
+fn check_log_covers_state(flushed: Option<u64>, log: &Log, store: &Store) -> Result<(), String> {
     let index = store.view().header().index;
     let covered = log.synced();
-    if drained != Some(index) || covered.is_some_and(|last| last >= index) {
+    if flushed != Some(index) || covered.is_some_and(|last| last >= index) {
         return Ok(());
     }
     Err(format!("the state was drained up to {index}, its log is durable only up to {covered:?}"))
@@ -109,21 +113,21 @@ impl World {
     /// Switches a machine on. Consensus starts in a separate task.
     pub fn boot(self: &Arc<Self>, id: u64) {
         let world = self.clone();
-        let clock: Monotonic = Arc::new(move || world.elapsed());
+        let clock: MonotonicClock = Arc::new(move || world.elapsed());
         let mut inner = self.lock();
         let machine = inner.machines.get_mut(&id).unwrap();
-        machine.lives += 1;
-        let lives = machine.lives;
-        let (before, drained) = (machine.durable_at_crash, machine.drained);
+        machine.boots += 1;
+        let boots = machine.boots;
+        let (before, flushed) = (machine.durable_at_crash, machine.drained);
         let running = match machine.open(self.mutant, &clock) {
             Ok(running) => running,
-            Err(fault) => return inner.violation(format!("node {id} can't open its files: {fault}")),
+            Err(error) => return inner.violation(format!("node {id} can't open its files: {error}")),
         };
         let (group, log, store, lying) =
             (running.group.clone(), running.log.clone(), running.store.clone(), running.lying.clone());
         machine.running = Some(running);
-        inner.note(format_args!("{id} boots, life {lives}, log durable {:?}", log.synced()));
-        inner.check(fits(drained, &log, &store).map_err(|e| format!("node {id}: {e}")));
+        inner.note(format_args!("{id} boots, life {boots}, log durable {:?}", log.synced()));
+        inner.check(check_log_covers_state(flushed, &log, &store).map_err(|e| format!("node {id}: {e}")));
         // for this mutant, the clients' history must reveal the bug
         if self.mutant != Mutant::AckBeforeSync && log.synced() < before {
             inner.violation(format!(
@@ -133,11 +137,11 @@ impl World {
         }
         drop(inner);
         drop(group.spawn(write_log(self.clone(), id, log.clone(), lying)));
-        drop(group.spawn(drain(self.clone(), id, log.clone(), store.clone())));
+        drop(group.spawn(flush_loop(self.clone(), id, log.clone(), store.clone())));
         drop(group.spawn(run(self.clone(), id, log, store)));
     }
 
-    fn drained(&self, id: u64, index: u64, rows: usize) {
+    fn flushed(&self, id: u64, index: u64, rows: usize) {
         let mut inner = self.lock();
         inner.note(format_args!("{id} drained {rows} rows up to {index}"));
         inner.machines.get_mut(&id).unwrap().drained = Some(index);
@@ -163,7 +167,7 @@ impl World {
             2 => {
                 machine.state_disk.fail_writes_after(after);
                 running.store.freeze();
-                drop(running.store.drain_commit(running.log.synced()));
+                drop(running.store.commit_flush(running.log.synced()));
             }
             _ => {}
         }
@@ -192,7 +196,7 @@ async fn write_log(world: Arc<World>, id: u64, log: Arc<Log>, lying: Option<Lyin
             (!full && log.has_work()).then(|| Duration::from_millis(inner.rng.between(0, sync_ms)))
         };
         let Some(sync) = sync else {
-            Sim::sleep(WRITER_LOOK).await;
+            Sim::sleep(WRITER_POLL_INTERVAL).await;
             continue;
         };
         if let Some(lying) = &lying {
@@ -206,8 +210,8 @@ async fn write_log(world: Arc<World>, id: u64, log: Arc<Log>, lying: Option<Lyin
     }
 }
 
-/// The drain. It also freezes at random times. Commit and adoption are separate steps.
-async fn drain(world: Arc<World>, id: u64, log: Arc<Log>, store: Arc<Store>) {
+/// The flush. It also freezes at random times. Commit and publication are separate steps.
+async fn flush_loop(world: Arc<World>, id: u64, log: Arc<Log>, store: Arc<Store>) {
     loop {
         let pause = world.lock().rng.between(1, 120);
         Sim::sleep(Duration::from_millis(pause)).await;
@@ -223,15 +227,15 @@ async fn drain(world: Arc<World>, id: u64, log: Arc<Log>, store: Arc<Store>) {
         if early {
             store.freeze();
         }
-        let synced = if world.mutant == Mutant::DrainPastLog { Some(u64::MAX) } else { log.synced() };
-        match store.drain_commit(synced) {
-            Ok(Drained::Done { header, rows }) => {
-                world.drained(id, header.index, rows);
+        let synced = if world.mutant == Mutant::FlushPastLog { Some(u64::MAX) } else { log.synced() };
+        match store.commit_flush(synced) {
+            Ok(FlushOutcome::Done { header, rows }) => {
+                world.flushed(id, header.index, rows);
                 Sim::sleep(Duration::from_millis(slow_ms)).await;
-                store.adopt();
+                store.publish_flush();
             }
             Ok(_) => {}
-            Err(fault) => return world.lock().violation(format!("node {id} can't drain: {fault}")),
+            Err(error) => return world.lock().violation(format!("node {id} can't drain: {error}")),
         }
     }
 }
@@ -245,17 +249,17 @@ async fn run(world: Arc<World>, id: u64, log: Arc<Log>, store: Arc<Store>) {
     if world.mutant == Mutant::OutcomesForgotten {
         forget_outcomes(&store);
     }
-    let lives = {
+    let boots = {
         let mut inner = world.lock();
         let machine = inner.machines.get_mut(&id).unwrap();
         machine.running.as_mut().unwrap().node = Some(node.clone());
-        machine.lives
+        machine.boots
     };
-    // after a restart the node founds or joins by itself; at the first start, the world does this for all nodes
-    if lives > 1 {
+    // after a restart the node bootstraps or joins by itself; at the first start, the world does this for all nodes
+    if boots > 1 {
         let (node, world) = (node.clone(), world.clone());
         drop(Sim::spawn(async move {
-            if let Err(e) = node.found(&world.founders()).await {
+            if let Err(e) = node.bootstrap(&world.initial_members()).await {
                 world.lock().violation(format!("node {id} has no place in the cluster: {e}"));
             }
         }));
@@ -264,17 +268,17 @@ async fn run(world: Arc<World>, id: u64, log: Arc<Log>, store: Arc<Store>) {
     let purging = async {
         loop {
             Sim::sleep(Duration::from_millis(700)).await;
-            if let Err(e) = node.retain(KEEP_OCTETS).await {
+            if let Err(e) = node.purge_log(KEEP_BYTES).await {
                 return e.to_string();
             }
         }
     };
-    let why = Sim::select2(watched.failed(), purging).await;
-    world.lock().violation(format!("consensus failed on node {id}: {why:?}"));
+    let reason = Sim::select2(watched.failed(), purging).await;
+    world.lock().violation(format!("consensus failed on node {id}: {reason:?}"));
 }
 
 /// So little that a node that was away needs a snapshot.
-const KEEP_OCTETS: u64 = 12 << 10;
+const KEEP_BYTES: u64 = 12 << 10;
 
 async fn start(world: &Arc<World>, id: u64, log: &Arc<Log>, store: &Arc<Store>) -> Result<Node, StartError> {
     let (clock, seen) = (world.clone(), world.clone());
@@ -288,7 +292,7 @@ async fn start(world: &Arc<World>, id: u64, log: &Arc<Log>, store: &Arc<Store>) 
             .map(|running| running.release.clone())
             .unwrap_or_default(),
         cluster: "simulation".into(),
-        profile: Profile::REGION,
+        profile: TimingProfile::REGION,
         incarnation: u128::from(id) + 100,
         clock: clock.clone(),
         time: clock,
@@ -297,9 +301,9 @@ async fn start(world: &Arc<World>, id: u64, log: &Arc<Log>, store: &Arc<Store>) 
                 seen.applied(id, batch.entries, &log, &store);
             }
         }),
-        work: Work::Inline,
-        jumps: Jumps::Small,
-        bounds: Bounds::default(),
+        work: DiskWorkMode::Inline,
+        tolerance: ClockTolerance::Strict,
+        bounds: WriteLimits::default(),
     };
     let net = SimNet { from: id, world: world.clone() };
     let node = Cluster::start(config, store.clone(), log.clone(), net).await?;

@@ -7,25 +7,25 @@
 
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
-mod books;
 mod client;
-mod judge;
-#[path = "../lies/mod.rs"]
-mod lies;
+mod fault_injection;
+mod fifo_watch;
+#[path = "../forged_messages/mod.rs"]
+mod forged_messages;
+mod injected_bugs;
+mod invariants;
+mod ledger;
+mod linearizability;
 mod machine;
-mod mutant;
-mod nemesis;
 mod net;
 mod rng;
 mod runtime;
 mod scenarios;
 mod trace;
-mod truth;
 mod upgrade;
-mod watch;
 mod world;
 
-use mutant::Mutant;
+use injected_bugs::Mutant;
 use openraft::{async_runtime::AsyncRuntime, type_config::TypeConfigExt};
 use runtime::Seeded;
 use std::{
@@ -40,8 +40,8 @@ use std::{
 use storage::Read;
 use world::{NODES, World};
 
-/// How long faults occur after the founding.
-const TORMENT: Duration = Duration::from_secs(12);
+/// How long faults occur after the bootstrap.
+const FAULT_PHASE: Duration = Duration::from_secs(12);
 /// How long a repaired cluster may take until all nodes are equal.
 const RECOVERY: Duration = Duration::from_secs(40);
 /// Clients of each node.
@@ -62,7 +62,7 @@ fn notice_panics() {
     ONCE.call_once(|| {
         let before = std::panic::take_hook();
         std::panic::set_hook(Box::new(move |info| {
-            if !registry::apply::inside_verb() {
+            if !registry::engine::apply::is_inside_rule() {
                 PANICKED.with_borrow_mut(|p| {
                     p.get_or_insert_with(|| info.to_string());
                 });
@@ -81,7 +81,7 @@ struct Report {
     /// Network calls for snapshots.
     parts: u64,
     last_index: u64,
-    lives: usize,
+    boots: usize,
 }
 
 impl Report {
@@ -91,21 +91,21 @@ impl Report {
             hash: inner.trace.hash(),
             commands: history.sent.len(),
             acknowledged: history.sent.values().filter(|sent| sent.ended.is_some()).count(),
-            reads: history.seen.len(),
-            parts: inner.weather.snapshot_calls,
-            last_index: inner.truth.last(),
-            lives: usize::try_from(inner.machines.values().map(|m| m.lives).sum::<u64>()).unwrap(),
+            reads: history.reads.len(),
+            parts: inner.network.snapshot_calls,
+            last_index: inner.invariants.last(),
+            boots: usize::try_from(inner.machines.values().map(|m| m.boots).sum::<u64>()).unwrap(),
         }
     }
 }
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Report { commands, acknowledged, reads, parts, last_index, lives, .. } = self;
+        let Report { commands, acknowledged, reads, parts, last_index, boots, .. } = self;
         write!(
             f,
             "{acknowledged} of {commands} commands acknowledged, {reads} reads, {last_index} entries, \
-             {parts} snapshot calls, {lives} lives"
+             {parts} snapshot calls, {boots} lives"
         )
     }
 }
@@ -126,21 +126,21 @@ impl fmt::Display for Failure {
 }
 
 fn run(seed: u64, mutant: Mutant) -> Result<Report, Failure> {
-    stage(seed, mutant, async |world| play(world).await)
+    run_scenario(seed, mutant, async |world| play(world).await)
 }
 
-/// Runs `scene` in a new world with virtual time.
-fn stage(
+/// Runs `scenario` in a new world with virtual time.
+fn run_scenario(
     seed: u64,
     mutant: Mutant,
-    scene: impl AsyncFnOnce(&Arc<World>) -> Result<(), String>,
+    scenario: impl AsyncFnOnce(&Arc<World>) -> Result<(), String>,
 ) -> Result<Report, Failure> {
     notice_panics();
     let runtime =
         tokio::runtime::Builder::new_current_thread().enable_time().start_paused(true).build().unwrap();
     runtime.block_on(Seeded::scope(seed, async {
         let world = World::new(seed, mutant);
-        let played = scene(&world).await.and_then(|()| world.stop_at_violation());
+        let played = scenario(&world).await.and_then(|()| world.stop_at_violation());
         let panicked = PANICKED.take().map_or(Ok(()), |p| Err(format!("a task panicked: {p}")));
         let result = panicked.and(played);
         let inner = world.lock();
@@ -151,40 +151,40 @@ fn stage(
 
 async fn play(world: &Arc<World>) -> Result<(), String> {
     under_load(world, async |world| {
-        let until = world.elapsed() + TORMENT;
-        world.torment(until).await
+        let until = world.elapsed() + FAULT_PHASE;
+        world.inject_faults(until).await
     })
     .await
 }
 
-/// Founds a cluster, runs clients on all nodes during `torment`, repairs everything, and compares the nodes.
+/// Bootstraps a cluster, runs clients on all nodes during `faults`, repairs everything, and compares the nodes.
 async fn under_load(
     world: &Arc<World>,
-    torment: impl AsyncFnOnce(&Arc<World>) -> Result<(), String>,
+    faults: impl AsyncFnOnce(&Arc<World>) -> Result<(), String>,
 ) -> Result<(), String> {
-    world.found().await?;
+    world.bootstrap().await?;
     let stop = Arc::new(AtomicBool::new(false));
     let clients: Vec<_> = (0..CLIENTS * NODES.len() as u64)
         .map(|n| (n, NODES[usize::try_from(n).unwrap() % NODES.len()]))
         .map(|(n, node)| Seeded::spawn(client::run(world.clone(), node, n, stop.clone())))
         .collect();
-    let tormented = torment(world).await;
+    let tormented = faults(world).await;
     stop.store(true, Ordering::Relaxed);
     tormented?;
-    world.mend(RECOVERY).await?;
+    world.repair(RECOVERY).await?;
     for client in clients {
         client.await.map_err(|e| e.to_string())?;
     }
     // by now the clients' last commands have arrived
-    world.mend(RECOVERY).await?;
+    world.repair(RECOVERY).await?;
     compare(world)
 }
 
 /// All nodes must be equal, also to a replay of the log, and must match the clients' history.
 fn compare(world: &Arc<World>) -> Result<(), String> {
     let mut inner = world.lock();
-    let world::Inner { rng, truth, history, machines, .. } = &mut *inner;
-    let replayed = truth.replay(|| rng.between(1, 40))?;
+    let world::Inner { rng, invariants, history, machines, .. } = &mut *inner;
+    let replayed = invariants.replay(|| rng.between(1, 40))?;
     let expected = replayed.view().header().clone();
     for (id, machine) in machines {
         let Some(running) = &machine.running else { return Err(format!("node {id} is down")) };
@@ -193,8 +193,8 @@ fn compare(world: &Arc<World>) -> Result<(), String> {
         if (header.index, header.digest) != (expected.index, expected.digest) {
             return Err(format!("node {id} ends at {header:?}, the log at {expected:?}"));
         }
-        storage::verify_digest(&view).map_err(|fault| format!("node {id}: {fault}"))?;
-        judge::judge(history, &view).map_err(|what| format!("node {id}: {what}"))?;
+        storage::verify_digest(&view).map_err(|error| format!("node {id}: {error}"))?;
+        linearizability::check_history(history, &view).map_err(|what| format!("node {id}: {what}"))?;
     }
     Ok(())
 }
@@ -204,23 +204,23 @@ fn number(name: &str) -> Option<u64> {
 }
 
 #[test]
-fn whatever_goes_wrong_nothing_acknowledged_is_lost_and_all_nodes_stay_equal() {
+fn random_faults_lose_nothing_and_nodes_stay_equal() {
     let seeds = match (number("NAMINGO_SEED"), number("NAMINGO_SEEDS")) {
         (Some(seed), _) => seed..seed + 1,
         (None, n) => 0..n.unwrap_or(SEEDS),
     };
-    let (mut runs, mut commands, mut lives, mut parts) = (0, 0, 0, 0);
+    let (mut runs, mut commands, mut boots, mut parts) = (0, 0, 0, 0);
     for seed in seeds {
         let report = run(seed, Mutant::None).unwrap_or_else(|failure| panic!("{failure}"));
         println!("seed {seed}: {report}");
         runs += 1;
         commands += report.acknowledged;
-        lives += report.lives;
+        boots += report.boots;
         parts += report.parts;
     }
-    println!("{runs} runs: {commands} commands acknowledged through {lives} lives");
+    println!("{runs} runs: {commands} commands acknowledged through {boots} lives");
     assert!(
-        commands > 100 * runs && lives > 5 * runs && parts > 0,
+        commands > 100 * runs && boots > 5 * runs && parts > 0,
         "runs in which little happens prove little"
     );
 }
@@ -229,7 +229,7 @@ fn whatever_goes_wrong_nothing_acknowledged_is_lost_and_all_nodes_stay_equal() {
 #[test]
 fn power_lost_on_all_nodes_again_and_again_loses_nothing() {
     let cycles = number("NAMINGO_CYCLES").unwrap_or(12);
-    let report = stage(1, Mutant::None, async |world: &Arc<World>| {
+    let report = run_scenario(1, Mutant::None, async |world: &Arc<World>| {
         under_load(world, async |world| {
             for _ in 0..cycles {
                 let pause = world.lock().rng.between(200, 3_000);
@@ -277,7 +277,7 @@ fn an_acknowledgement_before_the_sync_is_caught() {
         "another entry at index",
         "the journal has None",
         "was over before",
-        // the node drained entries that the log had falsely acknowledged
+        // the node flushed entries that the log had falsely acknowledged
         "the state was drained up to",
         // an assertion in openraft, only in debug builds
         "log reversion is not allowed",
@@ -286,8 +286,8 @@ fn an_acknowledgement_before_the_sync_is_caught() {
 }
 
 #[test]
-fn a_drain_past_the_synced_log_is_caught() {
-    is_caught(Mutant::DrainPastLog, &["the state was drained up to"]);
+fn flush_past_the_synced_log_is_caught() {
+    is_caught(Mutant::FlushPastLog, &["the state was drained up to"]);
 }
 
 #[test]

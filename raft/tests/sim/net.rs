@@ -8,16 +8,16 @@ use super::{
 use openraft::{async_runtime::AsyncRuntime, type_config::TypeConfigExt};
 use raft::{
     NodeInfo,
-    net::{CallError, Lane, Net, Service},
+    net::{Lane, Network, PeerCallError, PeerService},
 };
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
 use tokio::sync::oneshot;
 
 /// How often a delayed message checks whether the peer still hangs.
-const HELD_LOOK: Duration = Duration::from_millis(40);
+const HUNG_POLL_INTERVAL: Duration = Duration::from_millis(40);
 
 #[derive(Debug)]
-pub struct Weather {
+pub struct NetworkFaults {
     /// Cut connections (from, to): nothing gets through.
     pub cut: BTreeSet<(u64, u64)>,
     /// Messages from and to these nodes are delayed.
@@ -37,9 +37,9 @@ pub struct Weather {
     pub lies: u64,
 }
 
-impl Default for Weather {
-    fn default() -> Weather {
-        Weather {
+impl Default for NetworkFaults {
+    fn default() -> NetworkFaults {
+        NetworkFaults {
             cut: BTreeSet::new(),
             hung: BTreeSet::new(),
             lost_permille: 0,
@@ -54,7 +54,7 @@ impl Default for Weather {
     }
 }
 
-impl Weather {
+impl NetworkFaults {
     fn is_snapshot_withheld(&mut self, from: u64, request: &[u8]) -> bool {
         match &mut self.snapshot_calls_left {
             None => false,
@@ -76,95 +76,101 @@ pub struct SimNet {
     pub world: Arc<World>,
 }
 
-type Answer = Result<Vec<u8>, CallError>;
+type CallResult = Result<Vec<u8>, PeerCallError>;
 
-enum Fate {
+enum Delivery {
     Refused,
     Lost,
     Arrives { after_ms: u64, again_after_ms: Option<u64> },
 }
 
 impl SimNet {
-    fn fate(&self, to: u64, lane: Lane, request: &[u8]) -> Fate {
-        let octets = request.len();
+    fn plan_delivery(&self, to: u64, lane: Lane, request: &[u8]) -> Delivery {
+        let bytes = request.len();
         let mut inner = self.world.lock();
-        let Inner { rng, weather, .. } = &mut *inner;
-        let fate = if weather.cut.contains(&(self.from, to)) {
-            if rng.permille(500) { Fate::Refused } else { Fate::Lost }
-        } else if (lane == Lane::Snapshot && weather.is_snapshot_withheld(self.from, request))
-            || rng.permille(weather.lost_permille)
+        let Inner { rng, network, .. } = &mut *inner;
+        let fate = if network.cut.contains(&(self.from, to)) {
+            if rng.permille(500) { Delivery::Refused } else { Delivery::Lost }
+        } else if (lane == Lane::Snapshot && network.is_snapshot_withheld(self.from, request))
+            || rng.permille(network.lost_permille)
         {
-            Fate::Lost
+            Delivery::Lost
         } else {
-            let mut after = || rng.between(0, weather.delay_ms);
+            let mut after = || rng.between(0, network.delay_ms);
             let (after_ms, later) = (after(), 3 * after() + 5);
-            let repeated = rng.permille(weather.repeated_permille);
-            Fate::Arrives { after_ms, again_after_ms: repeated.then_some(later) }
+            let repeated = rng.permille(network.repeated_permille);
+            Delivery::Arrives { after_ms, again_after_ms: repeated.then_some(later) }
         };
-        weather.snapshot_calls += u64::from(lane == Lane::Snapshot);
+        network.snapshot_calls += u64::from(lane == Lane::Snapshot);
         let from = self.from;
         match &fate {
-            Fate::Arrives { after_ms, .. } => {
-                inner.message(format_args!("{from} > {to} {lane:?} {octets} octets, {after_ms} ms"));
+            Delivery::Arrives { after_ms, .. } => {
+                inner.message(format_args!("{from} > {to} {lane:?} {bytes} octets, {after_ms} ms"));
             }
-            Fate::Lost | Fate::Refused => inner.message(format_args!("{from} > {to} {lane:?} lost")),
+            Delivery::Lost | Delivery::Refused => inner.message(format_args!("{from} > {to} {lane:?} lost")),
         }
         fate
     }
 
-    /// Delivers one copy of a message. Sends the answer to `reply`, if set.
-    fn carry(&self, to: u64, request: Vec<u8>, after_ms: u64, reply: Option<oneshot::Sender<Answer>>) {
+    /// Delivers one copy of a message. Sends the response to `reply`, if set.
+    fn spawn_delivery(
+        &self,
+        to: u64,
+        request: Vec<u8>,
+        after_ms: u64,
+        reply: Option<oneshot::Sender<CallResult>>,
+    ) {
         let net = self.clone();
         drop(Seeded::spawn(async move {
             Sim::sleep(Duration::from_millis(after_ms)).await;
             while net.is_held(to) {
-                Sim::sleep(HELD_LOOK).await;
+                Sim::sleep(HUNG_POLL_INTERVAL).await;
             }
-            let answer = net.deliver(to, request).await;
-            let (back_ms, lost) = net.way_back(to);
+            let response = net.deliver(to, request).await;
+            let (back_ms, lost) = net.return_path(to);
             Sim::sleep(Duration::from_millis(back_ms)).await;
             if let (Some(reply), false) = (reply, lost) {
                 // the caller may have given up
-                let _ = reply.send(answer);
+                let _ = reply.send(response);
             }
         }));
     }
 
     fn is_held(&self, to: u64) -> bool {
         let inner = self.world.lock();
-        inner.weather.hung.contains(&to) || inner.weather.hung.contains(&self.from)
+        inner.network.hung.contains(&to) || inner.network.hung.contains(&self.from)
     }
 
-    /// The answer of a lying node.
-    fn lie(&self, to: u64) -> Option<Vec<u8>> {
+    /// The response of a lying node.
+    fn forged_response(&self, to: u64) -> Option<Vec<u8>> {
         let mut inner = self.world.lock();
-        let Inner { rng, weather, .. } = &mut *inner;
-        let (_, answers) = weather.liar.as_ref().filter(|(liar, _)| *liar == to)?;
-        weather.lies += 1;
-        rng.pick(answers)
+        let Inner { rng, network, .. } = &mut *inner;
+        let (_, responses) = network.liar.as_ref().filter(|(liar, _)| *liar == to)?;
+        network.lies += 1;
+        rng.pick(responses)
     }
 
-    async fn deliver(&self, to: u64, request: Vec<u8>) -> Answer {
-        if let Some(lie) = self.lie(to) {
-            return Ok(lie);
+    async fn deliver(&self, to: u64, request: Vec<u8>) -> CallResult {
+        if let Some(reason) = self.forged_response(to) {
+            return Ok(reason);
         }
         let Some((node, group)) = self.world.node(to) else {
-            return Err(CallError::Unreachable("nobody listens there".into()));
+            return Err(PeerCallError::Unreachable("nobody listens there".into()));
         };
         let from = self.from;
-        let answering = group.spawn(async move { node.answer(from, request).await });
-        answering.await.map_err(|_| CallError::Lost("the peer went away".into()))
+        let answering = group.spawn(async move { node.handle(from, request).await });
+        answering.await.map_err(|_| PeerCallError::Lost("the peer went away".into()))
     }
 
-    fn way_back(&self, to: u64) -> (u64, bool) {
+    fn return_path(&self, to: u64) -> (u64, bool) {
         let mut inner = self.world.lock();
-        let Inner { rng, weather, .. } = &mut *inner;
-        let lost = weather.cut.contains(&(to, self.from)) || rng.permille(weather.lost_permille);
-        (rng.between(0, weather.delay_ms), lost)
+        let Inner { rng, network, .. } = &mut *inner;
+        let lost = network.cut.contains(&(to, self.from)) || rng.permille(network.lost_permille);
+        (rng.between(0, network.delay_ms), lost)
     }
 }
 
-impl Net for SimNet {
+impl Network for SimNet {
     async fn call(
         &self,
         to: u64,
@@ -172,26 +178,26 @@ impl Net for SimNet {
         lane: Lane,
         request: Vec<u8>,
         limit: Duration,
-    ) -> Result<Vec<u8>, CallError> {
+    ) -> Result<Vec<u8>, PeerCallError> {
         let until = Sim::now() + limit;
         let (reply, replied) = oneshot::channel();
-        match self.fate(to, lane, &request) {
-            Fate::Refused => {
+        match self.plan_delivery(to, lane, &request) {
+            Delivery::Refused => {
                 Sim::sleep(Duration::from_millis(1)).await;
-                return Err(CallError::Unreachable("cut off".into()));
+                return Err(PeerCallError::Unreachable("cut off".into()));
             }
-            Fate::Lost => {}
-            Fate::Arrives { after_ms, again_after_ms } => {
+            Delivery::Lost => {}
+            Delivery::Arrives { after_ms, again_after_ms } => {
                 if let Some(again) = again_after_ms {
-                    self.carry(to, request.clone(), again, None);
+                    self.spawn_delivery(to, request.clone(), again, None);
                 }
-                self.carry(to, request, after_ms, Some(reply));
-                if let Ok(Ok(answer)) = Sim::timeout(limit, replied).await {
-                    return answer;
+                self.spawn_delivery(to, request, after_ms, Some(reply));
+                if let Ok(Ok(response)) = Sim::timeout(limit, replied).await {
+                    return response;
                 }
             }
         }
         Sim::sleep_until(until).await;
-        Err(CallError::Lost("no answer in time".into()))
+        Err(PeerCallError::Lost("no answer in time".into()))
     }
 }

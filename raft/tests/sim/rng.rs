@@ -21,9 +21,9 @@ impl Rng {
         self.next() % n
     }
 
-    /// A number from `least` to `most`, inclusive.
-    pub fn between(&mut self, least: u64, most: u64) -> u64 {
-        least + self.below(most - least + 1)
+    /// A number from `min` to `max`, inclusive.
+    pub fn between(&mut self, min: u64, max: u64) -> u64 {
+        min + self.below(max - min + 1)
     }
 
     /// True with a probability of `n` in a thousand.

@@ -1,13 +1,13 @@
 //! The runtime of a simulated node: tokio on one thread with paused time, seeded randomness and a fair watch channel.
 //! Tasks belong to a group, so that a crash ends all tasks of a node at once.
 
-use super::watch::FifoWatch;
+use super::fifo_watch::FifoWatch;
 use openraft::{
     OptionalSend, RaftTypeConfig, async_runtime::AsyncRuntime, declare_raft_types,
     rt::deterministic_rng::DeterministicRng,
 };
 use openraft_rt_tokio::TokioRuntime;
-use raft::{Live, NodeInfo};
+use raft::{LiveConfig, NodeInfo};
 use std::{
     fmt,
     future::Future,
@@ -19,7 +19,7 @@ use tokio::task::{AbortHandle, JoinHandle};
 
 declare_raft_types!(
     /// The production types with the simulated runtime.
-    pub Sim: D = <Live as RaftTypeConfig>::D, R = <Live as RaftTypeConfig>::R, NodeId = u64, Node = NodeInfo,
+    pub Sim: D = <LiveConfig as RaftTypeConfig>::D, R = <LiveConfig as RaftTypeConfig>::R, NodeId = u64, Node = NodeInfo,
         AsyncRuntime = SimRuntime
 );
 

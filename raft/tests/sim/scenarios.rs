@@ -1,20 +1,19 @@
 //! Long periods of time and wrong clocks as fixed scenarios. `torment` only meets them by chance.
 
 use super::{
-    client, lies,
+    client, forged_messages,
+    injected_bugs::Mutant,
     machine::Node,
-    mutant::Mutant,
-    number,
+    number, run_scenario,
     runtime::{Seeded, Sim},
-    stage,
     world::{NODES, VOTERS, World},
 };
 use openraft::{
     async_runtime::{AsyncRuntime, Select2},
     type_config::TypeConfigExt,
 };
-use raft::{ClockState, net::Service};
-use registry::{Actor, Outcome, Refusal, Reply, Verb, domain, name::DomainName};
+use raft::{ClockState, net::PeerService};
+use registry::{Actor, Command, Outcome, Refusal, Reply, domain, types::name::DomainName};
 use std::{sync::Arc, time::Duration};
 use storage::Read;
 
@@ -23,11 +22,11 @@ const YEAR_MS: i64 = 365 * 24 * 3_600_000;
 /// Longer than an election and the first comparison of clocks.
 const MOMENT: Duration = Duration::from_secs(4);
 
-fn play(scene: impl AsyncFnOnce(&Arc<World>) -> Result<(), String>) {
-    let played = stage(1, Mutant::None, async |world: &Arc<World>| {
-        world.found().await?;
+fn play(scenario: impl AsyncFnOnce(&Arc<World>) -> Result<(), String>) {
+    let played = run_scenario(1, Mutant::None, async |world: &Arc<World>| {
+        world.bootstrap().await?;
         Sim::sleep(MOMENT).await;
-        scene(world).await
+        scenario(world).await
     });
     if let Err(failure) = played {
         panic!("{failure}");
@@ -35,7 +34,7 @@ fn play(scene: impl AsyncFnOnce(&Arc<World>) -> Result<(), String>) {
 }
 
 /// Switches all machines off for this long.
-async fn sleep_through(world: &Arc<World>, time: Duration) {
+async fn power_off_for(world: &Arc<World>, time: Duration) {
     NODES.iter().for_each(|id| world.crash(*id));
     Sim::sleep(time).await;
     NODES.iter().for_each(|id| world.boot(*id));
@@ -47,7 +46,7 @@ async fn create(world: &World, name: &str) -> Option<Outcome> {
 }
 
 async fn mark(world: &World) -> Option<Outcome> {
-    client::submit(world, 2, Actor::operator("simulation"), Verb::Mark).await
+    client::submit(world, 2, Actor::operator("simulation"), Command::Checkpoint).await
 }
 
 /// Waits until `condition` is true for the node.
@@ -92,7 +91,7 @@ fn after_idle_days_the_next_command_is_taken_at_once() {
         let seconds = number("NAMINGO_IDLE_HOURS").map_or(600, |hours| 3600 * hours);
         for _ in 0..seconds {
             Sim::sleep(Duration::from_secs(1)).await;
-            let beat = client::submit(world, leader.id(), Actor::System, Verb::Beat).await;
+            let beat = client::submit(world, leader.id(), Actor::System, Command::Heartbeat).await;
             assert!(matches!(beat, Some(Outcome::Done(_))), "{beat:?}");
             world.stop_at_violation()?;
         }
@@ -112,7 +111,7 @@ fn after_idle_days_the_next_command_is_taken_at_once() {
 fn after_ten_days_of_downtime_the_first_command_is_taken() {
     play(async |world: &Arc<World>| {
         assert!(matches!(create(world, "early.example").await, Some(Outcome::Done(_))));
-        sleep_through(world, 10 * DAY).await;
+        power_off_for(world, 10 * DAY).await;
         let began = world.elapsed();
         let Some(Outcome::Done(Reply::DomainCreated { created, .. })) = create(world, "late.example").await
         else {
@@ -128,8 +127,8 @@ fn after_ten_days_of_downtime_the_first_command_is_taken() {
 fn after_a_year_time_waits_for_the_operator_and_names_were_renewed() {
     play(async |world: &Arc<World>| {
         assert!(matches!(create(world, "old.example").await, Some(Outcome::Done(_))));
-        sleep_through(world, 400 * DAY).await;
-        let patience = world.elapsed() + MOMENT;
+        power_off_for(world, 400 * DAY).await;
+        let timeout = world.elapsed() + MOMENT;
         let gap = |node: &Node| matches!(node.clock_state(), ClockState::Gap { .. });
         let held = async {
             while !world.nodes().iter().any(gap) {
@@ -139,7 +138,7 @@ fn after_a_year_time_waits_for_the_operator_and_names_were_renewed() {
         // the command waits meanwhile
         let waiting = Sim::select2(create(world, "new.example"), held).await;
         assert!(matches!(waiting, Select2::Second(())), "taken after a year");
-        assert!(world.elapsed() < patience);
+        assert!(world.elapsed() < timeout);
         // the earlier command may be accepted now too
         let taken = accepted(world, create(world, "newer.example")).await;
         assert!(matches!(taken, Some(Outcome::Done(_))), "{taken:?}");
@@ -147,7 +146,7 @@ fn after_a_year_time_waits_for_the_operator_and_names_were_renewed() {
         assert!(matches!(taken, Some(Outcome::Refused(Refusal::Exists { .. }))), "{taken:?}");
         let (node, _) = world.node(1).ok_or("node 1 is down")?;
         let name = DomainName::parse("old.example").unwrap();
-        let old = domain::settled(&node.store().view(), &name).unwrap().unwrap();
+        let old = domain::find_effective(&node.store().view(), &name).unwrap().unwrap();
         assert!(old.expiry.0 > world.true_ms(), "renewed at its expiry, not lost: {:?}", old.expiry);
         Ok(())
     });
@@ -166,19 +165,20 @@ fn a_node_a_year_ahead_neither_leads_nor_moves_state_time() {
         wait_until(world, wrong, |node| node.clock_state() == ClockState::Off).await?;
         world.crash(leader);
         Sim::sleep(MOMENT).await;
-        let heir = world.leader().ok_or("nobody leads after the leader's death")?;
-        assert_ne!(heir.id(), wrong, "a clock that is a year ahead must not lead");
-        let asked = heir.transfer(wrong).await;
+        let successor = world.leader().ok_or("nobody leads after the leader's death")?;
+        assert_ne!(successor.id(), wrong, "a clock that is a year ahead must not lead");
+        let asked = successor.transfer_leader(wrong).await;
         assert!(asked.is_err(), "leadership to the wrong clock");
         // `applied` checks the state time of everything that is accepted here
         for n in 0..20 {
             let by = Actor::Registrar(world.lock().history.registrars[0]);
-            let answer = client::submit(world, wrong, by, client::create(&format!("name{n}.example"))).await;
+            let response =
+                client::submit(world, wrong, by, client::create(&format!("name{n}.example"))).await;
             let led = world.leader().map(|node| node.id());
-            world.lock().note(format_args!("name{n} {answer:?}, led by {led:?}"));
+            world.lock().note(format_args!("name{n} {response:?}, led by {led:?}"));
         }
         mark(world).await.ok_or("a node with a wrong clock stops the cluster")?;
-        let state_time = heir.store().view().header().state_time;
+        let state_time = successor.store().view().header().state_time;
         assert!((state_time - world.true_ms()).abs() < 2_000, "{}", state_time - world.true_ms());
         // with a right clock it may lead again
         world.set_clock(wrong, 0);
@@ -199,8 +199,9 @@ fn a_leader_whose_clock_jumps_hands_over_before_it_stamps_anything() {
         world.set_clock(leader, 3_600_000);
         for n in 0..20 {
             let by = Actor::Registrar(world.lock().history.registrars[0]);
-            let answer = client::submit(world, leader, by, client::create(&format!("name{n}.example"))).await;
-            assert!(answer.is_some(), "another leader takes it");
+            let response =
+                client::submit(world, leader, by, client::create(&format!("name{n}.example"))).await;
+            assert!(response.is_some(), "another leader takes it");
         }
         assert_ne!(world.leader().ok_or("no leader")?.id(), leader);
         Ok(())
@@ -211,7 +212,7 @@ fn a_leader_whose_clock_jumps_hands_over_before_it_stamps_anything() {
 const TERMS: [u64; 4] = [2, 1_000, 1 << 40, u64::MAX - 1];
 
 /// Checks that every node accepts a command and that `leader` still leads in `term`.
-async fn goes_on(world: &Arc<World>, leader: &Node, term: u64, round: usize) -> Result<(), String> {
+async fn assert_available(world: &Arc<World>, leader: &Node, term: u64, round: usize) -> Result<(), String> {
     for id in VOTERS {
         let by = Actor::Registrar(world.lock().history.registrars[0]);
         let name = format!("name{round}-{id}.example");
@@ -233,34 +234,38 @@ fn a_learner_that_answers_anything_deposes_nobody_and_can_come_back() {
     play(async |world: &Arc<World>| {
         let leader = world.leader().ok_or("no leader")?;
         let term = leader.status().term;
-        let all = TERMS.iter().flat_map(|term| lies::answers(4, leader.id(), *term)).collect();
-        world.lock().weather.liar = Some((4, all));
+        let all =
+            TERMS.iter().flat_map(|term| forged_messages::forged_responses(4, leader.id(), *term)).collect();
+        world.lock().network.liar = Some((4, all));
         let mut round = 0;
-        while world.lock().weather.lies < LIES {
+        while world.lock().network.lies < LIES {
             round += 1;
-            goes_on(world, &leader, term, round).await?;
+            assert_available(world, &leader, term, round).await?;
         }
-        world.lock().weather.liar = None;
+        world.lock().network.liar = None;
         let goal = leader.status().committed;
         wait_until(world, 4, |node| node.status().applied >= goal).await?;
-        goes_on(world, &leader, term, 0).await
+        assert_available(world, &leader, term, 0).await
     });
 }
 
-/// From the start, an edge and a stranger tell all nodes whom to follow.
+/// From the start, an edge and an unknown peer tell all nodes whom to follow.
 #[test]
 fn nodes_follow_only_voters_while_they_found_and_join() {
     for seed in 1..=3 {
-        let played = stage(seed, Mutant::None, async |world: &Arc<World>| {
+        let played = run_scenario(seed, Mutant::None, async |world: &Arc<World>| {
             let liars = world.clone();
             let lying = Seeded::spawn(async move {
-                // each node hears from a member, in the role of an edge, or from a stranger
+                // each node hears from a member, in the role of an edge, or from an unknown peer
                 let all = NODES.map(|to| {
                     let from = if to == 4 { 9 } else { 4 };
                     (
                         from,
                         to,
-                        TERMS.iter().flat_map(|term| lies::demands(from, to, *term)).collect::<Vec<_>>(),
+                        TERMS
+                            .iter()
+                            .flat_map(|term| forged_messages::forged_requests(from, to, *term))
+                            .collect::<Vec<_>>(),
                     )
                 });
                 loop {
@@ -268,13 +273,13 @@ fn nodes_follow_only_voters_while_they_found_and_join() {
                         let demand = liars.lock().rng.pick(demands).unwrap_or_default();
                         if let Some((node, group)) = liars.node(*to) {
                             let from = *from;
-                            drop(group.spawn(async move { node.answer(from, demand).await }));
+                            drop(group.spawn(async move { node.handle(from, demand).await }));
                         }
                     }
                     Sim::sleep(Duration::from_millis(1)).await;
                 }
             });
-            world.found().await?;
+            world.bootstrap().await?;
             Sim::sleep(MOMENT).await;
             lying.abort();
             let leader = world.leader().ok_or("no leader")?;
@@ -283,7 +288,7 @@ fn nodes_follow_only_voters_while_they_found_and_join() {
             if term > 10 {
                 return Err(format!("founded, and in term {term} already"));
             }
-            goes_on(world, &leader, term, 0).await
+            assert_available(world, &leader, term, 0).await
         });
         if let Err(failure) = played {
             panic!("{failure}");
@@ -309,7 +314,8 @@ fn two_clocks_that_are_wrong_by_the_same_are_no_majority() {
         for id in [jumped, restarted] {
             let (node, _) = world.node(id).ok_or("it is down")?;
             assert_ne!(node.clock_state(), ClockState::Agrees, "node {id}");
-            let limited = Sim::timeout(MOMENT, client::submit(world, id, Actor::System, Verb::Beat)).await;
+            let limited =
+                Sim::timeout(MOMENT, client::submit(world, id, Actor::System, Command::Heartbeat)).await;
             assert!(!matches!(limited, Ok(Some(Outcome::Done(_)))), "stamped by a clock that is wrong");
             world.stop_at_violation()?;
         }
@@ -343,22 +349,23 @@ fn a_snapshot_whose_sender_falls_silent_is_dropped() {
             }
         }
         // the announcement gets through, but none of the parts
-        world.lock().weather.snapshot_calls_left = Some(1);
+        world.lock().network.snapshot_calls_left = Some(1);
         world.boot(away);
-        let node = wait_until(world, away, |_| world.lock().weather.withheld.is_some()).await?;
-        let Some((sender, part)) = world.lock().weather.withheld.clone() else {
+        let node = wait_until(world, away, |_| world.lock().network.withheld.is_some()).await?;
+        let Some((sender, part)) = world.lock().network.withheld.clone() else {
             return Err("no part".into());
         };
-        let answer = async || String::from_utf8_lossy(&node.answer(sender, part.clone()).await).into_owned();
-        let taken = answer().await;
+        let response =
+            async || String::from_utf8_lossy(&node.handle(sender, part.clone()).await).into_owned();
+        let taken = response().await;
         assert!(!taken.contains("part"), "the first part: {taken}");
-        let again = answer().await;
+        let again = response().await;
         assert!(again.contains("expected"), "the same once more: {again}");
         Sim::sleep(Duration::from_secs(200)).await;
-        let late = answer().await;
+        let late = response().await;
         assert!(late.contains("transfer was"), "after a long silence: {late}");
         // the next transfer works normally
-        world.lock().weather.snapshot_calls_left = None;
+        world.lock().network.snapshot_calls_left = None;
         let goal = leader.status().committed;
         for _ in 0..100 {
             if world.node(away).is_some_and(|(node, _)| node.status().applied >= goal) {

@@ -17,7 +17,7 @@ pub struct Trace {
 }
 
 impl Trace {
-    pub fn note(&mut self, at_ms: u64, event: fmt::Arguments<'_>) {
+    pub fn record(&mut self, at_ms: u64, event: fmt::Arguments<'_>) {
         let full = self.last.len() == KEPT;
         let line = if full { self.last.pop_front() } else { None };
         let line = self.hash_line(line.unwrap_or_default(), at_ms, event);
@@ -25,7 +25,7 @@ impl Trace {
     }
 
     /// Records an event only in the hash, because there are too many of its kind to show.
-    pub fn tally(&mut self, at_ms: u64, event: fmt::Arguments<'_>) {
+    pub fn record_hash_only(&mut self, at_ms: u64, event: fmt::Arguments<'_>) {
         let line = std::mem::take(&mut self.line);
         self.line = self.hash_line(line, at_ms, event);
     }

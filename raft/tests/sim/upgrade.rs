@@ -4,30 +4,33 @@
 
 use super::{
     client,
-    mutant::Mutant,
-    stage, under_load,
+    injected_bugs::Mutant,
+    run_scenario, under_load,
     world::{NODES, World},
 };
-use raft::Release;
+use raft::NodeRelease;
 use registry::{
-    Actor, Outcome, Refusal, Verb,
-    level::{self, FIRST, LevelRaise},
-    tld::{MarkKind, MarkName},
+    Actor, Command, Outcome, Refusal,
+    engine::{
+        feature_level,
+        feature_level::{FIRST, LevelRaise},
+    },
+    tld::{ReservationType, ReserveLabel},
 };
 use std::{sync::Arc, time::Duration};
 
-const NEXT: u8 = level::NEWEST + 1;
+const NEXT: u8 = feature_level::NEWEST + 1;
 
 /// A command of the next release. Other tests of this program don't use it.
-fn news(label: &str) -> Verb {
+fn next_level_command(label: &str) -> Command {
     let (tld, label, note) = ("example".into(), label.into(), "news".into());
-    Verb::MarkName(MarkName { tld, label, kind: MarkKind::Blocked, note })
+    Command::ReserveLabel(ReserveLabel { tld, label, kind: ReservationType::Blocked, note })
 }
 
 impl World {
     fn install(&self, id: u64, reads: u8) {
         self.lock().machines.get_mut(&id).unwrap().release =
-            Release { version: format!("level {reads}"), reads };
+            NodeRelease { version: format!("level {reads}"), reads };
     }
 
     /// Restarts a machine, so that it runs the release that was installed. It may be off already.
@@ -50,14 +53,14 @@ async fn upgrade(world: &Arc<World>) -> Result<(), String> {
     let mut raised = false;
     for round in 0_u64.. {
         let until = world.elapsed() + Duration::from_millis(900);
-        world.torment(until).await?;
-        // the torment ends with machines that are off
+        world.inject_faults(until).await?;
+        // the fault phase ends with machines that are off
         NODES.iter().filter(|id| world.is_down(**id)).for_each(|id| world.boot(*id));
         let (node, other) = {
             let mut inner = world.lock();
             (inner.rng.pick(&NODES).unwrap(), inner.rng.pick(&NODES).unwrap())
         };
-        match client::once(world, other, news(&format!("news{round}"))).await {
+        match client::submit_once(world, other, next_level_command(&format!("news{round}"))).await {
             Some(Outcome::Refused(Refusal::LevelNeeded { .. })) | None => {}
             Some(Outcome::Done(_)) if raised => {}
             other => return Err(format!("news before the level was raised came to {other:?}")),
@@ -77,7 +80,7 @@ async fn upgrade(world: &Arc<World>) -> Result<(), String> {
                 raised = true;
                 let operator = Actor::operator("simulation");
                 let outcome =
-                    client::submit(world, node, operator, Verb::LevelRaise(LevelRaise { to: NEXT })).await;
+                    client::submit(world, node, operator, Command::LevelRaise(LevelRaise { to: NEXT })).await;
                 world.lock().note(format_args!("the level rises: {outcome:?}"));
             }
         } else if world.elapsed() > begun + Duration::from_secs(12) {
@@ -89,15 +92,15 @@ async fn upgrade(world: &Arc<World>) -> Result<(), String> {
 
 #[test]
 fn nodes_of_two_releases_stay_equal_and_the_level_rises_only_for_all() {
-    level::rehearse(|verb| match verb {
-        Verb::MarkName(mark) if mark.kind == MarkKind::Blocked => NEXT,
+    feature_level::simulate_next_level(|command| match command {
+        Command::ReserveLabel(mark) if mark.kind == ReservationType::Blocked => NEXT,
         _ => FIRST,
     });
     for seed in 0..super::number("NAMINGO_SEEDS").unwrap_or(3) {
-        let report = stage(seed, Mutant::None, async |world: &Arc<World>| {
+        let report = run_scenario(seed, Mutant::None, async |world: &Arc<World>| {
             NODES.iter().for_each(|id| world.install(*id, FIRST));
             under_load(world, upgrade).await?;
-            let used = client::once(world, 1, news("at-last")).await;
+            let used = client::submit_once(world, 1, next_level_command("at-last")).await;
             match used {
                 Some(Outcome::Done(_)) => Ok(()),
                 other => Err(format!("after the upgrade, news came to {other:?}")),

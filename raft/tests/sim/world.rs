@@ -1,17 +1,17 @@
 //! Everything that the tasks of a run share: randomness, virtual time, the machines, the state of the network, the
-//! known truth, and the trace.
+//! invariants, and the trace.
 
 use super::{
     client::History,
+    injected_bugs::Mutant,
+    invariants::Invariants,
     machine::{Machine, Node},
-    mutant::Mutant,
-    net::Weather,
+    net::NetworkFaults,
     rng::Rng,
     runtime::Group,
     trace::Trace,
-    truth::Truth,
 };
-use raft::{Role, founding::Founder};
+use raft::{RaftRole, bootstrap::InitialMember};
 use registry::Timestamp;
 use std::{
     collections::BTreeMap,
@@ -46,8 +46,8 @@ pub struct Inner {
     pub rng: Rng,
     pub trace: Trace,
     pub machines: BTreeMap<u64, Machine>,
-    pub weather: Weather,
-    pub truth: Truth,
+    pub network: NetworkFaults,
+    pub invariants: Invariants,
     pub history: History,
     /// When the operator last confirmed the clocks.
     pub clocks_accepted_ms: u64,
@@ -59,13 +59,13 @@ impl Inner {
     /// Records an event. Stops after a violation, because later events don't explain it.
     pub fn note(&mut self, event: fmt::Arguments<'_>) {
         if self.violation.is_none() {
-            self.trace.note(self.now_ms, event);
+            self.trace.record(self.now_ms, event);
         }
     }
 
     /// Records a message: only in the hash.
     pub fn message(&mut self, event: fmt::Arguments<'_>) {
-        self.trace.tally(self.now_ms, event);
+        self.trace.record_hash_only(self.now_ms, event);
     }
 
     /// Records a violation. The first one ends the run.
@@ -93,8 +93,8 @@ impl World {
             rng,
             trace: Trace::default(),
             machines,
-            weather: Weather::default(),
-            truth: Truth::default(),
+            network: NetworkFaults::default(),
+            invariants: Invariants::default(),
             history: History::default(),
             clocks_accepted_ms: 0,
             now_ms: 0,
@@ -138,9 +138,9 @@ impl World {
         self.lock().violation.clone()
     }
 
-    pub fn founders(&self) -> BTreeMap<u64, Founder> {
-        let role = |id: &u64| if VOTERS.contains(id) { Role::Voter } else { Role::Standby };
-        NODES.iter().map(|id| (*id, Founder { role: role(id), raft: "127.0.0.1:1".into() })).collect()
+    pub fn initial_members(&self) -> BTreeMap<u64, InitialMember> {
+        let role = |id: &u64| if VOTERS.contains(id) { RaftRole::Voter } else { RaftRole::Standby };
+        NODES.iter().map(|id| (*id, InitialMember { role: role(id), raft: "127.0.0.1:1".into() })).collect()
     }
 
     /// A started node and the group of its tasks.

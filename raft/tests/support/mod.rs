@@ -2,22 +2,22 @@
 
 #![allow(dead_code, reason = "each test program uses a part of it")]
 
-#[path = "../lies/mod.rs"]
-pub mod lies;
+#[path = "../forged_messages/mod.rs"]
+pub mod forged_messages;
 
-use lies::PeerRequest;
+use forged_messages::PeerRequest;
 use openraft::type_config::TypeConfigExt;
 use raft::{
-    Bounds, Cluster, Jumps, Live, NodeInfo, Profile, RaftConfig, Release, Role, StartError, Work,
-    founding::Founder,
-    net::{CallError, Lane, Net, Service},
+    ClockTolerance, Cluster, DiskWorkMode, LiveConfig, NodeInfo, NodeRelease, RaftConfig, RaftRole,
+    StartError, TimingProfile, WriteLimits,
+    bootstrap::InitialMember,
+    net::{Lane, Network, PeerCallError, PeerService},
 };
 use registry::{
-    Actor, Backend, Outcome, Reply, SvTrid, SvTrids, Timestamp, Verb,
-    backend::Clock,
-    node::{NodeAllocate, NodeRemove, NodeRole},
-    repository::RepositoryFound,
-    tables,
+    Actor, Backend, Command, Outcome, Reply, SvTrid, SvTridGenerator, Timestamp,
+    cluster::node::{NodeAllocate, NodeRemove, NodeRole},
+    engine::{backend::Clock, tables},
+    tld::repository::RepositoryCreate,
 };
 use serde::{Deserialize, Serialize};
 use std::{
@@ -28,9 +28,9 @@ use std::{
     },
     time::{Duration, SystemTime, UNIX_EPOCH},
 };
-use storage::{Log, LogWriter, Options, SimDisk, Store, codec};
+use storage::{Log, LogWriter, SimDisk, Store, StoreOptions, codec};
 
-pub type Node = Cluster<Live, MemNet>;
+pub type Node = Cluster<LiveConfig, MemNet>;
 
 /// Delivers messages between registered nodes, unless one of them is cut off.
 #[derive(Clone)]
@@ -56,7 +56,7 @@ pub struct Hello {
 
 type Forgery = Arc<dyn Fn(&mut Hello) + Send + Sync>;
 /// A false answer of a node.
-type Lie = Arc<dyn Fn() -> Vec<u8> + Send + Sync>;
+type ForgedResponse = Arc<dyn Fn() -> Vec<u8> + Send + Sync>;
 
 #[derive(Default)]
 struct Shared {
@@ -66,12 +66,12 @@ struct Shared {
     dies_offered: BTreeSet<u64>,
     /// Changes to how some nodes introduce themselves.
     forged: BTreeMap<u64, Forgery>,
-    lies: BTreeMap<u64, Lie>,
+    lies: BTreeMap<u64, ForgedResponse>,
     /// Nodes that only one other node can reach.
-    besieged: BTreeMap<u64, u64>,
+    reachable_only_by: BTreeMap<u64, u64>,
 }
 
-impl Net for MemNet {
+impl Network for MemNet {
     async fn call(
         &self,
         to: u64,
@@ -79,33 +79,33 @@ impl Net for MemNet {
         _: Lane,
         request: Vec<u8>,
         limit: Duration,
-    ) -> Result<Vec<u8>, CallError> {
+    ) -> Result<Vec<u8>, PeerCallError> {
         let (node, forgery) = {
             let mut shared = self.shared.lock().unwrap();
             // the second byte, after the version, is the kind of request
             if shared.dies_offered.contains(&to) && request[1] == TRANSFER_LEADER {
                 shared.cut.insert(to);
-                return Err(CallError::Lost("nobody is there".into()));
+                return Err(PeerCallError::Lost("nobody is there".into()));
             }
-            let is_besieged = shared.besieged.get(&to).is_some_and(|only| *only != self.from);
+            let is_besieged = shared.reachable_only_by.get(&to).is_some_and(|only| *only != self.from);
             let cut = shared.cut.contains(&to) || shared.cut.contains(&self.from) || is_besieged;
-            if let Some(lie) = shared.lies.get(&to).filter(|_| !cut) {
-                return Ok(lie());
+            if let Some(forged) = shared.lies.get(&to).filter(|_| !cut) {
+                return Ok(forged());
             }
             (shared.nodes.get(&to).filter(|_| !cut).cloned(), shared.forged.get(&to).cloned())
         };
-        let node = node.ok_or_else(|| CallError::Unreachable("cut off".into()))?;
+        let node = node.ok_or_else(|| PeerCallError::Unreachable("cut off".into()))?;
         let forgery = forgery.filter(|_| request == codec::encode_record(&PeerRequest::Hello));
-        let answer = Live::timeout(limit, node.answer(self.from, request))
+        let response = LiveConfig::timeout(limit, node.handle(self.from, request))
             .await
-            .map_err(|_| CallError::Lost("late".into()))?;
+            .map_err(|_| PeerCallError::Lost("late".into()))?;
         Ok(match forgery {
             Some(forgery) => {
-                let mut hello: Result<Hello, String> = codec::decode_record(&answer).unwrap();
+                let mut hello: Result<Hello, String> = codec::decode_record(&response).unwrap();
                 forgery(hello.as_mut().unwrap());
                 codec::encode_record(&hello)
             }
-            None => answer,
+            None => response,
         })
     }
 }
@@ -120,7 +120,7 @@ pub struct Machine {
     /// How far its wall clock is ahead of the real time.
     pub ahead_ms: Arc<AtomicI64>,
     /// What it runs from its next start on.
-    pub release: Release,
+    pub release: NodeRelease,
 }
 
 struct Running {
@@ -128,8 +128,8 @@ struct Running {
     log: Arc<Log>,
     /// `None` while the log's disk is stalled.
     writer: Option<LogWriter>,
-    /// `None` while draining is stopped.
-    drain: Option<raft::Drain>,
+    /// `None` while flushing is stopped.
+    flusher: Option<raft::Flusher>,
 }
 
 impl Machine {
@@ -141,17 +141,17 @@ impl Machine {
             running: None,
             starts: 0,
             ahead_ms: Arc::default(),
-            release: Release::default(),
+            release: NodeRelease::default(),
         }
     }
 }
 
-pub struct Lab {
+pub struct Harness {
     shared: Arc<Mutex<Shared>>,
     pub machines: Vec<Machine>,
-    founders: BTreeMap<u64, Founder>,
-    ids: BTreeMap<u64, SvTrids>,
-    pub bounds: Bounds,
+    initial_members: BTreeMap<u64, InitialMember>,
+    ids: BTreeMap<u64, SvTridGenerator>,
+    pub bounds: WriteLimits,
 }
 
 pub fn now() -> Timestamp {
@@ -159,37 +159,38 @@ pub fn now() -> Timestamp {
     Timestamp(i64::try_from(since.as_millis()).unwrap())
 }
 
-impl Lab {
-    /// Founds a cluster with these roles, numbered from 1, and waits for a leader.
-    pub async fn new(roles: &[Role]) -> Lab {
-        Lab::with_bounds(roles, Bounds::default()).await
+impl Harness {
+    /// Bootstraps a cluster with these roles, numbered from 1, and waits for a leader.
+    pub async fn new(roles: &[RaftRole]) -> Harness {
+        Harness::with_limits(roles, WriteLimits::default()).await
     }
 
     /// The same with limits on writes.
-    pub async fn with_bounds(roles: &[Role], bounds: Bounds) -> Lab {
+    pub async fn with_limits(roles: &[RaftRole], bounds: WriteLimits) -> Harness {
         let ids = 1..=u64::try_from(roles.len()).unwrap();
-        let founder = |(id, role): (u64, &Role)| (id, Founder { role: *role, raft: "127.0.0.1:1".into() });
-        let founders = ids.clone().zip(roles).map(founder).collect();
+        let member =
+            |(id, role): (u64, &RaftRole)| (id, InitialMember { role: *role, raft: "127.0.0.1:1".into() });
+        let initial_members = ids.clone().zip(roles).map(member).collect();
         let machines = ids.clone().map(Machine::new).collect();
-        let ids = ids.map(|id| (id, SvTrids::new(id, 7))).collect();
-        let mut lab = Lab { shared: Arc::default(), machines, founders, ids, bounds };
-        for i in 0..lab.machines.len() {
-            lab.start(i).await;
+        let ids = ids.map(|id| (id, SvTridGenerator::new(id, 7))).collect();
+        let mut harness = Harness { shared: Arc::default(), machines, initial_members, ids, bounds };
+        for i in 0..harness.machines.len() {
+            harness.start(i).await;
         }
-        let founders = lab.founders.clone();
-        let founding: Vec<_> = lab
+        let initial_members = harness.initial_members.clone();
+        let bootstrap: Vec<_> = harness
             .nodes()
             .into_iter()
             .map(|node| {
-                let founders = founders.clone();
-                tokio::spawn(async move { node.found(&founders).await })
+                let initial_members = initial_members.clone();
+                tokio::spawn(async move { node.bootstrap(&initial_members).await })
             })
             .collect();
-        for founded in founding {
+        for founded in bootstrap {
             founded.await.unwrap().unwrap();
         }
-        lab.leader().await;
-        lab
+        harness.leader().await;
+        harness
     }
 
     pub async fn start(&mut self, i: usize) {
@@ -202,13 +203,13 @@ impl Lab {
         machine.starts += 1;
         let log = Arc::new(Log::open(Arc::new(machine.log_disk.clone())).unwrap());
         let (writer, kept) = (log.spawn_writer().unwrap(), log.clone());
-        let options = Options { assert_fresh: true, freeze_rows: 200, ..Options::default() };
+        let options = StoreOptions { assert_fresh: true, freeze_rows: 200, ..StoreOptions::default() };
         let store =
             Arc::new(Store::open(Arc::new(machine.state_disk.clone()), tables::ALL, options).unwrap());
-        let drain = raft::Drain::spawn(
+        let flusher = raft::Flusher::spawn(
             store.clone(),
             log.clone(),
-            Arc::new(|why| panic!("{why}")),
+            Arc::new(|reason| panic!("{reason}")),
             Arc::new(|_, _| {}),
         )
         .unwrap();
@@ -218,20 +219,20 @@ impl Lab {
             id: machine.id,
             release: machine.release.clone(),
             cluster: "lab".into(),
-            profile: Profile::REGION,
+            profile: TimingProfile::REGION,
             incarnation: u128::from(machine.id * 1_000 + machine.starts),
             clock: clock.clone(),
             time: clock,
             on_apply: Arc::new(|_| {}),
-            work: Work::Threads,
-            jumps: Jumps::Small,
+            work: DiskWorkMode::Threads,
+            tolerance: ClockTolerance::Strict,
             bounds: self.bounds,
         };
         let net = MemNet { from: machine.id, shared: self.shared.clone() };
         let node = Cluster::start(config, store, log, net).await?;
         drop(tokio::spawn(node.serve_reads()));
         self.shared.lock().unwrap().nodes.insert(machine.id, node.clone());
-        machine.running = Some(Running { node, log: kept, writer: Some(writer), drain: Some(drain) });
+        machine.running = Some(Running { node, log: kept, writer: Some(writer), flusher: Some(flusher) });
         Ok(())
     }
 
@@ -239,11 +240,11 @@ impl Lab {
     pub async fn crash(&mut self, i: usize) {
         let machine = &mut self.machines[i];
         self.shared.lock().unwrap().nodes.remove(&machine.id);
-        let Running { node, writer, drain, .. } = machine.running.take().unwrap();
+        let Running { node, writer, flusher, .. } = machine.running.take().unwrap();
         node.stop().await;
         machine.log_disk.crash();
         machine.state_disk.crash();
-        drop((node, writer, drain));
+        drop((node, writer, flusher));
     }
 
     /// Stalls the disk of the log: writes neither succeed nor fail.
@@ -251,9 +252,9 @@ impl Lab {
         self.machines[i].running.as_mut().unwrap().writer = None;
     }
 
-    /// Stops draining, as if the state's disk were full.
-    pub fn stop_draining(&mut self, i: usize) {
-        self.machines[i].running.as_mut().unwrap().drain = None;
+    /// Stops flushing, as if the state's disk were full.
+    pub fn stop_flushing(&mut self, i: usize) {
+        self.machines[i].running.as_mut().unwrap().flusher = None;
     }
 
     /// Ends a stall.
@@ -263,23 +264,23 @@ impl Lab {
     }
 
     /// Ends a node and replaces its disks with empty ones.
-    pub async fn lose(&mut self, i: usize) {
+    pub async fn wipe(&mut self, i: usize) {
         self.crash(i).await;
         let machine = &mut self.machines[i];
         (machine.log_disk, machine.state_disk) = (SimDisk::new(), SimDisk::new());
     }
 
-    /// Makes a founder go through the founding again.
-    pub async fn found(&self, id: u64) -> Result<(), StartError> {
-        self.node(id).found(&self.founders).await
+    /// Makes an initial member go through the bootstrap again.
+    pub async fn bootstrap(&self, id: u64) -> Result<(), StartError> {
+        self.node(id).bootstrap(&self.initial_members).await
     }
 
     /// Allocates a node id and starts a new machine with it. The node has not joined yet.
     pub async fn add(&mut self, role: NodeRole) -> u64 {
         let at_least = self.machines.iter().map(|m| m.id).max().unwrap_or(0);
         let leader = self.leader().await;
-        let verb = Verb::NodeAllocate(NodeAllocate { role, at_least });
-        let Ok(Outcome::Done(Reply::NodeAllocated { id })) = self.submit(&leader, verb).await else {
+        let command = Command::NodeAllocate(NodeAllocate { role, at_least });
+        let Ok(Outcome::Done(Reply::NodeAllocated { id })) = self.submit(&leader, command).await else {
             panic!("no number was allocated");
         };
         self.boot_new(id).await;
@@ -289,36 +290,36 @@ impl Lab {
     /// Starts a new machine with this id, which was not allocated.
     pub async fn boot_new(&mut self, id: u64) {
         self.machines.push(Machine::new(id));
-        self.ids.insert(id, SvTrids::new(id, 7));
+        self.ids.insert(id, SvTridGenerator::new(id, 7));
         self.start(self.machines.len() - 1).await;
     }
 
     /// Makes a new node join.
-    pub async fn join(&self, id: u64, role: Role) -> Result<(), StartError> {
-        let own = Founder { role, raft: "127.0.0.1:1".into() };
-        let voters = self.founders.iter().filter(|(_, founder)| founder.role == Role::Voter);
-        let contacts = voters.map(|(id, founder)| (*id, founder.raft.clone())).collect();
-        self.node(id).join(own, contacts, &self.founders).await
+    pub async fn join(&self, id: u64, role: RaftRole) -> Result<(), StartError> {
+        let own = InitialMember { role, raft: "127.0.0.1:1".into() };
+        let voters = self.initial_members.iter().filter(|(_, member)| member.role == RaftRole::Voter);
+        let contacts = voters.map(|(id, member)| (*id, member.raft.clone())).collect();
+        self.node(id).join(own, contacts, &self.initial_members).await
     }
 
     /// Removes a node permanently, as an operator would.
     pub async fn remove(&self, id: u64, role: NodeRole) {
         let leader = self.leader().await;
-        let gone = self.submit(&leader, Verb::NodeRemove(NodeRemove { id, role })).await;
+        let gone = self.submit(&leader, Command::NodeRemove(NodeRemove { id, role })).await;
         assert!(matches!(gone, Ok(Outcome::Done(_))), "{gone:?}");
-        while let Err(why) = leader.remove(id).await {
-            assert!(why.contains("under way"), "{why}");
+        while let Err(reason) = leader.remove(id).await {
+            assert!(reason.contains("under way"), "{reason}");
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     }
 
-    /// Purges the log of every running node down to `keep_octets`, and waits until each has purged something.
-    pub async fn purge(&self, keep_octets: u64) {
+    /// Purges the log of every running node down to `keep_bytes`, and waits until each has purged something.
+    pub async fn purge(&self, keep_bytes: u64) {
         for _ in 0..500 {
             let mut purged = true;
             for machine in self.machines.iter().filter(|m| m.running.is_some()) {
                 let Running { node, .. } = machine.running.as_ref().unwrap();
-                node.retain(keep_octets).await.unwrap();
+                node.purge_log(keep_bytes).await.unwrap();
                 purged &= node.status().purged > 0;
             }
             if purged {
@@ -335,20 +336,20 @@ impl Lab {
     }
 
     /// Makes a node answer every request with `lie`.
-    pub fn lie(&self, id: u64, lie: impl Fn() -> Vec<u8> + Send + Sync + 'static) {
-        self.shared.lock().unwrap().lies.insert(id, Arc::new(lie));
+    pub fn forge_responses(&self, id: u64, forged: impl Fn() -> Vec<u8> + Send + Sync + 'static) {
+        self.shared.lock().unwrap().lies.insert(id, Arc::new(forged));
     }
 
     /// From now on only `only` can reach node `id`. `None`: all can again.
-    pub fn besiege(&self, id: u64, only: Option<u64>) {
+    pub fn restrict_access(&self, id: u64, only: Option<u64>) {
         let mut shared = self.shared.lock().unwrap();
         match only {
-            Some(only) => shared.besieged.insert(id, only),
-            None => shared.besieged.remove(&id),
+            Some(only) => shared.reachable_only_by.insert(id, only),
+            None => shared.reachable_only_by.remove(&id),
         };
     }
 
-    /// Sends bytes as node `from` and ignores the answer.
+    /// Sends bytes as node `from` and ignores the response.
     pub async fn send(&self, from: u64, to: u64, request: Vec<u8>) {
         let net = MemNet { from, shared: self.shared.clone() };
         drop(net.call(to, &NodeInfo::default(), Lane::Raft, request, Duration::from_secs(5)).await);
@@ -359,15 +360,15 @@ impl Lab {
         let net = MemNet { from, shared: self.shared.clone() };
         let limit = Duration::from_secs(5);
         let request = codec::encode_record(request);
-        let answer = net.call(to, &NodeInfo::default(), Lane::Forward, request, limit).await.unwrap();
+        let response = net.call(to, &NodeInfo::default(), Lane::Forward, request, limit).await.unwrap();
         // the second byte, after the version, is 0 for a value and 1 for an error
-        answer[1] == 0
+        response[1] == 0
     }
 
     /// Waits until a node's state file contains everything applied. There must be no writes meanwhile, because a
-    /// generation ends between batches. And another node's answer doesn't prove that this one has applied its last
+    /// memtable ends between batches. And another node's response doesn't prove that this one has applied its last
     /// entry.
-    pub async fn drain(&self, id: u64) {
+    pub async fn wait_until_flushed(&self, id: u64) {
         let node = self.node(id);
         let mut applied = node.store().applied();
         loop {
@@ -379,7 +380,7 @@ impl Lab {
         }
         for _ in 0..500 {
             node.store().freeze();
-            if node.store().drained_index() >= applied {
+            if node.store().flushed_index() >= applied {
                 return;
             }
             tokio::time::sleep(Duration::from_millis(20)).await;
@@ -423,34 +424,37 @@ impl Lab {
         self.ids[&node].next()
     }
 
-    pub async fn submit(&self, node: &Node, verb: Verb) -> Result<Outcome, registry::Unavailable> {
-        node.submit(verb, Actor::operator("lab"), self.svtrid(node.id())).await
+    pub async fn submit(&self, node: &Node, command: Command) -> Result<Outcome, registry::Unavailable> {
+        node.submit(command, Actor::operator("lab"), self.svtrid(node.id())).await
     }
 
-    /// Founds the repository and creates the zone `.example`.
+    /// Bootstraps the repository and creates the TLD `.example`.
     pub async fn seed(&self) {
         let leader = self.leader().await;
-        let found = RepositoryFound {
+        let found = RepositoryCreate {
             name: "main".into(),
             roid_suffix: "LAB".into(),
             documentation_addresses: true,
             still_clock: false,
         };
-        assert!(matches!(self.submit(&leader, Verb::RepositoryFound(found)).await, Ok(Outcome::Done(_))));
+        assert!(matches!(self.submit(&leader, Command::RepositoryCreate(found)).await, Ok(Outcome::Done(_))));
         let tld = registry::tld::TldCreate {
             name: "example".into(),
             roid_suffix: "EXAMPLE".into(),
             policy: registry::tld::Policy::default(),
         };
-        assert!(matches!(self.submit(&leader, Verb::TldCreate(Box::new(tld))).await, Ok(Outcome::Done(_))));
+        assert!(matches!(
+            self.submit(&leader, Command::TldCreate(Box::new(tld))).await,
+            Ok(Outcome::Done(_))
+        ));
     }
 
-    /// A command that writes one name: it marks a label as reserved.
-    pub fn reserve(label: &str) -> Verb {
-        Verb::MarkName(registry::tld::MarkName {
+    /// A command that writes one name: it checkpoints a label as reserved.
+    pub fn reserve(label: &str) -> Command {
+        Command::ReserveLabel(registry::tld::ReserveLabel {
             tld: "example".into(),
             label: label.into(),
-            kind: registry::tld::MarkKind::Reserved,
+            kind: registry::tld::ReservationType::Reserved,
             note: String::new(),
         })
     }

@@ -1,9 +1,9 @@
 //! A contact's complete data, as a registrar sends it. Only nodes with keys can read it.
 
-use super::{Disclose, fold};
+use super::{Disclose, fold_handle};
 use crate::{
-    seal::{Context, Keys, NONCE, SealFault, Sealed},
-    verification::HolderKind,
+    crypto::seal::{Keys, NONCE_BYTES, SealContext, SealError, Sealed},
+    verification::RegistrantKind,
 };
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -13,12 +13,12 @@ use storage::codec;
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ContactData {
     /// One or two, of different kinds.
-    pub postal: Vec<Postal>,
+    pub postal: Vec<PostalInfo>,
     pub voice: Option<Phone>,
     pub fax: Option<Phone>,
     pub email: String,
     pub disclose: Option<Disclose>,
-    pub kind: HolderKind,
+    pub kind: RegistrantKind,
 }
 
 /// Prints no personal data.
@@ -30,7 +30,7 @@ impl fmt::Debug for ContactData {
 
 /// The form of a postal address. The order is replicated: append only.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum PostalKind {
+pub enum PostalInfoType {
     /// Internationalized: ASCII.
     Int,
     /// Localized: any script.
@@ -39,8 +39,8 @@ pub enum PostalKind {
 
 /// A postal address.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Postal {
-    pub kind: PostalKind,
+pub struct PostalInfo {
+    pub kind: PostalInfoType,
     pub name: String,
     pub org: Option<String>,
     /// At most three lines, some of which may be empty.
@@ -52,7 +52,7 @@ pub struct Postal {
     pub country: String,
 }
 
-impl Postal {
+impl PostalInfo {
     /// The street lines that are not blank.
     pub fn street_lines(&self) -> impl Iterator<Item = &String> {
         self.street.iter().filter(|line| !line.trim().is_empty())
@@ -66,8 +66,8 @@ pub struct Phone {
     pub extension: Option<String>,
 }
 
-fn context<'a>(repository: &'a str, handle: &'a str) -> Context<'a> {
-    Context { repository, kind: "contact", handle }
+fn contact_context<'a>(repository: &'a str, handle: &'a str) -> SealContext<'a> {
+    SealContext { repository, kind: "contact", handle }
 }
 
 /// Seals the complete data of the contact `handle` of a repository; `nonce` must be random.
@@ -78,19 +78,19 @@ pub(super) fn seal(
     keys: &Keys,
     repository: &str,
     handle: &str,
-    nonce: [u8; NONCE],
+    nonce: [u8; NONCE_BYTES],
     data: &ContactData,
-) -> Result<Sealed, SealFault> {
-    keys.seal(&context(repository, &fold(handle)), nonce, &codec::encode_record(data))
+) -> Result<Sealed, SealError> {
+    keys.seal(&contact_context(repository, &fold_handle(handle)), nonce, &codec::encode_record(data))
 }
 
 /// Decrypts what [`seal`] made.
 ///
 /// # Errors
 /// This node lacks the key, or the record can't be decrypted.
-pub fn open(keys: &Keys, repository: &str, handle: &str, sealed: &Sealed) -> Result<ContactData, SealFault> {
-    let plain = keys.open(&context(repository, &fold(handle)), sealed)?;
-    codec::decode_record(&plain).map_err(|_| SealFault::Broken { epoch: sealed.epoch })
+pub fn open(keys: &Keys, repository: &str, handle: &str, sealed: &Sealed) -> Result<ContactData, SealError> {
+    let plain = keys.open(&contact_context(repository, &fold_handle(handle)), sealed)?;
+    codec::decode_record(&plain).map_err(|_| SealError::Broken { epoch: sealed.epoch })
 }
 
 /// Seals a verifier's reference to its proof of a contact's claims; `nonce` must be random.
@@ -101,10 +101,10 @@ pub fn seal_reference(
     keys: &Keys,
     repository: &str,
     handle: &str,
-    nonce: [u8; NONCE],
+    nonce: [u8; NONCE_BYTES],
     reference: &str,
-) -> Result<Sealed, SealFault> {
-    keys.seal(&of_proof(repository, &fold(handle)), nonce, reference.as_bytes())
+) -> Result<Sealed, SealError> {
+    keys.seal(&evidence_context(repository, &fold_handle(handle)), nonce, reference.as_bytes())
 }
 
 /// Decrypts what [`seal_reference`] made.
@@ -116,11 +116,11 @@ pub fn open_reference(
     repository: &str,
     handle: &str,
     sealed: &Sealed,
-) -> Result<String, SealFault> {
-    let plain = keys.open(&of_proof(repository, &fold(handle)), sealed)?;
-    String::from_utf8(plain).map_err(|_| SealFault::Broken { epoch: sealed.epoch })
+) -> Result<String, SealError> {
+    let plain = keys.open(&evidence_context(repository, &fold_handle(handle)), sealed)?;
+    String::from_utf8(plain).map_err(|_| SealError::Broken { epoch: sealed.epoch })
 }
 
-fn of_proof<'a>(repository: &'a str, handle: &'a str) -> Context<'a> {
-    Context { repository, kind: "proof", handle }
+fn evidence_context<'a>(repository: &'a str, handle: &'a str) -> SealContext<'a> {
+    SealContext { repository, kind: "proof", handle }
 }

@@ -1,14 +1,16 @@
 //! Deletes a contact (RFC 5733 section 3.2.2).
 
-use super::{own, tell_operation, write};
+use super::{load_sponsored, notify_operation, write};
 use crate::{
-    domain::must_be_unused,
-    news::{Cause, Operation},
-    outcome::Reply,
-    refusal::{Refusal, Stop},
-    rule::{Act, Rule},
-    tables::DOMAIN_CONTACT,
-    transfer::TransferStatus,
+    domain::ensure_unlinked,
+    engine::{
+        outcome::Reply,
+        refusal::{Refusal, RuleError},
+        rule::{Rule, RuleContext},
+        tables::DOMAIN_CONTACT,
+    },
+    poll::message::{OperatorAction, TransferEndCause},
+    types::transfer::TransferStatus,
     verification,
 };
 use serde::{Deserialize, Serialize};
@@ -23,18 +25,18 @@ impl Rule for ContactDelete {
         self.handle.clone()
     }
 
-    fn apply(&self, act: &mut Act<'_>) -> Result<Reply, Stop> {
-        let (id, contact) = own(act, &self.handle)?;
-        if act.by.registrar().is_some() && contact.pending_transfer().is_some() {
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        let (id, contact) = load_sponsored(ctx, &self.handle)?;
+        if ctx.by.registrar().is_some() && contact.pending_transfer().is_some() {
             let (name, status) = (contact.handle, "pendingTransfer".into());
             return Err(Refusal::StatusProhibits { name, status }.into());
         }
-        contact.statuses.allow_delete(act.by, &contact.handle)?;
-        must_be_unused(act, &DOMAIN_CONTACT, id, &contact.handle)?;
-        contact.clone().end_transfer(act, TransferStatus::ServerCancelled, Cause::Delete)?;
-        tell_operation(act, &contact, Operation::Delete { gone: true });
-        verification::remove_all(act, id, &contact)?;
-        write(act, id, Some(&contact), None)?;
+        contact.statuses.ensure_delete_allowed(ctx.by, &contact.handle)?;
+        ensure_unlinked(ctx, &DOMAIN_CONTACT, id, &contact.handle)?;
+        contact.clone().end_transfer(ctx, TransferStatus::ServerCancelled, TransferEndCause::Delete)?;
+        notify_operation(ctx, &contact, OperatorAction::Delete { gone: true });
+        verification::remove_all(ctx, id, &contact)?;
+        write(ctx, id, Some(&contact), None)?;
         Ok(Reply::Ok)
     }
 }

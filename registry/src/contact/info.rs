@@ -1,20 +1,22 @@
 //! What a registrar sees of a contact (RFC 5733 section 3.1.2). These see everything: its sponsor, the operator,
 //! whoever proves the authInfo, and the sponsor of a domain that uses the contact. Others are refused.
 
-use super::{Contact, settled};
+use super::{Contact, find_effective};
 use crate::{
-    actor::Actor,
-    domain::{has_link_of, info::Standing},
-    name::DomainName,
-    refusal::{About, Refusal, Stop},
-    registrar, roid,
-    tables::DOMAIN_CONTACT,
+    domain::{info::Visibility, is_linked_by},
+    engine::{
+        actor::Actor,
+        refusal::{CommandField, Refusal, RuleError},
+        tables::DOMAIN_CONTACT,
+    },
+    registrar,
+    types::{name::DomainName, roid},
 };
 use storage::{Read, View};
 
-/// A contact with its computed parts. The caller has the keys and decrypts the sealed data.
+/// A contact with its derived values. The caller has the keys and decrypts the sealed data.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Info {
+pub struct ContactInfo {
     pub roid: String,
     pub contact: Contact,
     pub statuses: Vec<&'static str>,
@@ -27,26 +29,31 @@ pub struct Info {
 ///
 /// # Errors
 /// No such contact; a storage fault.
-pub fn find(db: &View, by: &Actor, handle: &str) -> Result<(u64, Contact, Standing), Stop> {
-    let missing = || Refusal::NotFound { about: About::Object, object: handle.into() };
-    let (id, contact) = settled(db, handle)?.ok_or_else(missing)?;
+pub fn find(db: &View, by: &Actor, handle: &str) -> Result<(u64, Contact, Visibility), RuleError> {
+    let missing = || Refusal::NotFound { about: CommandField::Object, object: handle.into() };
+    let (id, contact) = find_effective(db, handle)?.ok_or_else(missing)?;
     let full = match by.registrar() {
-        Some(registrar) => registrar == contact.sponsor || has_link_of(db, &DOMAIN_CONTACT, id, registrar)?,
+        Some(registrar) => registrar == contact.sponsor || is_linked_by(db, &DOMAIN_CONTACT, id, registrar)?,
         None => true,
     };
-    Ok((id, contact, if full { Standing::Full } else { Standing::Other }))
+    Ok((id, contact, if full { Visibility::Full } else { Visibility::Limited }))
 }
 
 /// # Errors
-/// The asker sponsors neither the contact nor a domain that uses it, and did not prove the authInfo; a storage fault.
-pub fn info(db: &impl Read, id: u64, contact: Contact, standing: Standing) -> Result<Info, Stop> {
-    if standing == Standing::Other {
-        return Err(Refusal::NotSponsor { about: About::Object, object: contact.handle }.into());
+/// The client sponsors neither the contact nor a domain that uses it, and did not prove the authInfo.
+pub fn info(
+    db: &impl Read,
+    id: u64,
+    contact: Contact,
+    visibility: Visibility,
+) -> Result<ContactInfo, RuleError> {
+    if visibility == Visibility::Limited {
+        return Err(Refusal::NotSponsor { about: CommandField::Object, object: contact.handle }.into());
     }
     let range = (id, DomainName::lowest())..(id + 1, DomainName::lowest());
     let linked = db.keys(&DOMAIN_CONTACT, range).next().transpose()?.is_some();
-    Ok(Info {
-        statuses: contact.status_words(linked),
+    Ok(ContactInfo {
+        statuses: contact.status_names(linked),
         roid: roid::contact(db, id, &contact)?,
         sponsor: registrar::handle_of(db, contact.sponsor)?,
         creator: registrar::handle_of(db, contact.creator)?,

@@ -1,26 +1,26 @@
-//! Prepares a contact's data for the state. The accepting node seals it, takes out what is public, and judges what the
-//! rules need to know, because they have no keys and never see the data.
+//! Prepares a contact's data for the state. The accepting node seals it, extracts the public part and validates it,
+//! because the rules have no keys and never see the data.
 
-use super::{ContactData, Facts, PostalKind, PublicContact, data, publish};
+use super::{ContactData, ContactSummary, PostalInfoType, PublicContact, data, public_data};
 use crate::{
-    repository::Repository,
-    seal::{Keys, NONCE, SealFault, Sealed},
-    verification::{Claim, Claims, HolderKind},
+    crypto::seal::{Keys, NONCE_BYTES, SealError, Sealed},
+    tld::repository::Repository,
+    verification::{Claim, Claims, RegistrantKind},
 };
 use serde::{Deserialize, Serialize};
-use storage::{Fault, Key};
+use storage::{Key, StorageError};
 
 /// A contact's data as the state keeps it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Prepared {
-    pub kind: HolderKind,
+pub struct PreparedContact {
+    pub kind: RegistrantKind,
     pub public: PublicContact,
-    pub facts: Facts,
-    pub values: Values,
+    pub summary: ContactSummary,
+    pub hashes: ClaimHashes,
     pub sealed: Sealed,
 }
 
-impl Prepared {
+impl PreparedContact {
     /// `nonce` must be random.
     ///
     /// # Errors
@@ -29,15 +29,15 @@ impl Prepared {
         keys: &Keys,
         repository: &Repository,
         handle: &str,
-        nonce: [u8; NONCE],
+        nonce: [u8; NONCE_BYTES],
         data: &ContactData,
-    ) -> Result<Prepared, SealFault> {
+    ) -> Result<PreparedContact, SealError> {
         let sealed = data::seal(keys, &repository.name, handle, nonce, data)?;
-        Ok(Prepared {
+        Ok(PreparedContact {
             kind: data.kind,
-            public: publish(data),
-            facts: Facts::of(data, &repository.rules.mail_domains),
-            values: Values::of(keys, sealed.epoch, data)?,
+            public: public_data(data),
+            summary: ContactSummary::new(data, &repository.settings.mail_domains),
+            hashes: ClaimHashes::new(keys, sealed.epoch, data)?,
             sealed,
         })
     }
@@ -48,38 +48,38 @@ impl Prepared {
 pub struct ValueHash(u64);
 
 impl ValueHash {
-    /// Stands for the address of a registrar. It has its own limit, which strangers can't use up.
+    /// Stands for the address of a registrar. It has its own mail quota, which others can't use up.
     pub(crate) fn of_registrar(id: u64) -> ValueHash {
         ValueHash(id)
     }
 }
 
 impl Key for ValueHash {
-    fn put(&self, out: &mut Vec<u8>) {
-        self.0.put(out);
+    fn encode(&self, out: &mut Vec<u8>) {
+        self.0.encode(out);
     }
 
-    fn take(b: &mut &[u8]) -> Result<ValueHash, Fault> {
-        u64::take(b).map(ValueHash)
+    fn decode(b: &mut &[u8]) -> Result<ValueHash, StorageError> {
+        u64::decode(b).map(ValueHash)
     }
 }
 
 /// The values of the four claims, hashed with the key of the epoch that sealed the data.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Values {
+pub struct ClaimHashes {
     claims: [ValueHash; 4],
     /// The hash of the e-mail address's [`mailbox`].
     mailbox: ValueHash,
 }
 
-impl Values {
+impl ClaimHashes {
     /// # Errors
     /// This node lacks the epoch's key.
-    pub(crate) fn of(keys: &Keys, epoch: u32, data: &ContactData) -> Result<Values, SealFault> {
+    pub(crate) fn new(keys: &Keys, epoch: u32, data: &ContactData) -> Result<ClaimHashes, SealError> {
         let mailbox = hash_text(keys, epoch, format!("mailbox\0{}", mailbox(&data.email)).as_bytes())?;
-        let mut values = Values { mailbox, ..Values::default() };
+        let mut values = ClaimHashes { mailbox, ..ClaimHashes::default() };
         for claim in Claim::ALL {
-            values.claims[claim as usize] = hash(keys, epoch, claim, data)?;
+            values.claims[claim as usize] = hash_claim(keys, epoch, claim, data)?;
         }
         Ok(values)
     }
@@ -89,13 +89,13 @@ impl Values {
     }
 
     /// The hashes of the mailbox and of the exact e-mail address.
-    pub(crate) fn mail(&self) -> (ValueHash, ValueHash) {
+    pub(crate) fn mail_hashes(&self) -> (ValueHash, ValueHash) {
         (self.mailbox, self.get(Claim::Email))
     }
 
     /// The claims whose values are the same in both.
     #[must_use]
-    pub fn equal(&self, other: &Values) -> Claims {
+    pub fn equal_claims(&self, other: &ClaimHashes) -> Claims {
         Claim::ALL.into_iter().filter(|claim| self.get(*claim) == other.get(*claim)).collect()
     }
 }
@@ -104,24 +104,24 @@ impl Values {
 ///
 /// # Errors
 /// This node lacks the epoch's key.
-pub(super) fn hash(
+pub(super) fn hash_claim(
     keys: &Keys,
     epoch: u32,
     claim: Claim,
     data: &ContactData,
-) -> Result<ValueHash, SealFault> {
+) -> Result<ValueHash, SealError> {
     let mut text = format!("claim\0{claim}\0").into_bytes();
-    for part in value(claim, data) {
-        text.extend_from_slice(fold(&part).as_bytes());
+    for part in claim_parts(claim, data) {
+        text.extend_from_slice(normalize(&part).as_bytes());
         text.push(0);
     }
     hash_text(keys, epoch, &text)
 }
 
-/// What limits on mails count by. All variants of an address (`ada+1@`, `ada+2@`, at Gmail `a.da@`) share one limit. The
-/// plain address has its own, so that letters to variants can't hold up its letters.
+/// The key of mail quotas. All variants of an address (`ada+1@`, `ada+2@`, at Gmail `a.da@`) share one quota. The plain
+/// address has its own, so that emails to variants can't delay its emails.
 pub(crate) fn mailbox(address: &str) -> String {
-    let address = fold(address);
+    let address = normalize(address);
     let Some((local, domain)) = address.rsplit_once('@') else { return address };
     let local = local.split('+').next().unwrap_or_default();
     let plain = match domain {
@@ -131,24 +131,24 @@ pub(crate) fn mailbox(address: &str) -> String {
     if plain == address { plain } else { format!("variant of {plain}") }
 }
 
-fn hash_text(keys: &Keys, epoch: u32, text: &[u8]) -> Result<ValueHash, SealFault> {
+fn hash_text(keys: &Keys, epoch: u32, text: &[u8]) -> Result<ValueHash, SealError> {
     let tag = keys.sign(epoch, text)?;
-    let mut octets = [0; 8];
-    octets.copy_from_slice(&tag.as_ref()[..8]);
-    Ok(ValueHash(u64::from_be_bytes(octets)))
+    let mut bytes = [0; 8];
+    bytes.copy_from_slice(&tag.as_ref()[..8]);
+    Ok(ValueHash(u64::from_be_bytes(bytes)))
 }
 
-/// The parts of a value that have to be the same. A name also belongs to a kind of holder: a firm's is no person's.
-fn value(claim: Claim, data: &ContactData) -> Vec<String> {
+/// The parts of a value that must be equal. A name includes the kind of registrant: a company is not an individual.
+fn claim_parts(claim: Claim, data: &ContactData) -> Vec<String> {
     let mut postal: Vec<_> = data.postal.iter().collect();
-    postal.sort_by_key(|postal| postal.kind == PostalKind::Loc);
+    postal.sort_by_key(|postal| postal.kind == PostalInfoType::Loc);
     match claim {
         Claim::Name => {
             let names = postal.iter().map(|postal| match &postal.org {
-                Some(org) if data.kind == HolderKind::Legal => org.clone(),
+                Some(org) if data.kind == RegistrantKind::Legal => org.clone(),
                 _ => postal.name.clone(),
             });
-            [data.kind.word().to_owned()].into_iter().chain(names).collect()
+            [data.kind.as_str().to_owned()].into_iter().chain(names).collect()
         }
         Claim::Address => {
             let parts = postal.iter().flat_map(|postal| {
@@ -164,6 +164,6 @@ fn value(claim: Claim, data: &ContactData) -> Vec<String> {
 }
 
 /// Case and spaces make no difference.
-fn fold(text: &str) -> String {
+fn normalize(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ").to_lowercase()
 }

@@ -1,47 +1,52 @@
-//! Seals everything of a contact again with the current epoch's key, and makes its hashes anew.
+//! Seals all of a contact's data again with the current epoch's key, and recomputes its hashes.
 
-use super::{Contact, Refuted, Values, data, open, open_reference, seal_reference};
+use super::{ClaimHashes, Contact, RefutedValue, data, open, open_reference, seal_reference};
 use crate::{
-    seal::{Keys, NONCE, SealFault, Sealed},
-    verification::{Claim, Mark},
+    crypto::seal::{Keys, NONCE_BYTES, SealError, Sealed},
+    verification::{Claim, VerifiedClaim},
 };
 use serde::{Deserialize, Serialize};
 
 /// The sealed parts and hashes of a contact, with the same content as before.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Resealed {
+pub struct ResealedParts {
     sealed: Sealed,
-    values: Values,
-    refuted: Vec<Refuted>,
-    waiting: Option<(Sealed, Values)>,
+    hashes: ClaimHashes,
+    refuted: Vec<RefutedValue>,
+    pending_email: Option<(Sealed, ClaimHashes)>,
     references: Vec<(Claim, Sealed)>,
 }
 
 impl Contact {
     /// Whether every part is sealed with this epoch's key.
     pub fn is_sealed_with(&self, epoch: u32) -> bool {
-        let references = Claim::ALL.iter().filter_map(|claim| self.holder.mark(*claim)?.reference.as_ref());
-        let waiting = self.waiting.iter().map(|waiting| &waiting.data.sealed);
+        let references = Claim::ALL
+            .iter()
+            .filter_map(|claim| self.verification.verified_claim(*claim)?.reference.as_ref());
+        let waiting = self.pending_email.iter().map(|waiting| &waiting.data.sealed);
         references.chain(waiting).chain([&self.sealed]).all(|sealed| sealed.epoch == epoch)
     }
 
-    /// The same contact with its parts sealed anew.
-    pub(crate) fn resealed(&self, parts: &Resealed) -> Contact {
+    /// The same contact with the resealed parts.
+    pub(crate) fn resealed(&self, parts: &ResealedParts) -> Contact {
         let mut new = self.clone();
-        (new.sealed, new.values) = (parts.sealed.clone(), parts.values);
+        (new.sealed, new.hashes) = (parts.sealed.clone(), parts.hashes);
         new.refuted.clone_from(&parts.refuted);
-        if let (Some(waiting), Some((sealed, values))) = (&mut new.waiting, &parts.waiting) {
-            (waiting.data.sealed, waiting.data.values) = (sealed.clone(), *values);
+        if let (Some(waiting), Some((sealed, values))) = (&mut new.pending_email, &parts.pending_email) {
+            (waiting.data.sealed, waiting.data.hashes) = (sealed.clone(), *values);
         }
         for (claim, reference) in &parts.references {
-            let mark = self.holder.mark(*claim).cloned();
-            new.holder.set(*claim, mark.map(|mark| Mark { reference: Some(reference.clone()), ..mark }));
+            let verified = self.verification.verified_claim(*claim).cloned();
+            new.verification.set(
+                *claim,
+                verified.map(|verified| VerifiedClaim { reference: Some(reference.clone()), ..verified }),
+            );
         }
         new
     }
 }
 
-/// Seals a contact's parts again; `random` draws nonces. A false value that the contact no longer has keeps its hash:
+/// Seals a contact's parts again; `random` generates nonces. A false value that the contact no longer has keeps its hash:
 /// nobody knows the value any more. It can be recognized until that key is gone.
 ///
 /// # Errors
@@ -50,28 +55,37 @@ pub fn reseal(
     keys: &Keys,
     repository: &str,
     contact: &Contact,
-    mut random: impl FnMut() -> [u8; NONCE],
-) -> Result<Resealed, SealFault> {
-    let (handle, false_now) = (&contact.handle, contact.found_false());
+    mut random: impl FnMut() -> [u8; NONCE_BYTES],
+) -> Result<ResealedParts, SealError> {
+    let (handle, false_now) = (&contact.handle, contact.refuted_claims());
     let mut again = |sealed: &Sealed| {
         let plain = open(keys, repository, handle, sealed)?;
         let sealed = data::seal(keys, repository, handle, random(), &plain)?;
-        let values = Values::of(keys, sealed.epoch, &plain)?;
+        let values = ClaimHashes::new(keys, sealed.epoch, &plain)?;
         Ok((sealed, values))
     };
     let (sealed, values) = again(&contact.sealed)?;
-    let waiting = contact.waiting.as_ref().map(|waiting| again(&waiting.data.sealed)).transpose()?;
+    let waiting = contact.pending_email.as_ref().map(|waiting| again(&waiting.data.sealed)).transpose()?;
     let mut references = Vec::new();
     for claim in Claim::ALL {
-        if let Some(reference) = contact.holder.mark(claim).and_then(|mark| mark.reference.as_ref()) {
+        if let Some(reference) =
+            contact.verification.verified_claim(claim).and_then(|verified| verified.reference.as_ref())
+        {
             let plain = open_reference(keys, repository, handle, reference)?;
             references.push((claim, seal_reference(keys, repository, handle, random(), &plain)?));
         }
     }
-    let is_present = |old: &Refuted| false_now.has(old.claim) && old.value == contact.values.get(old.claim);
+    let is_present =
+        |old: &RefutedValue| false_now.has(old.claim) && old.value == contact.hashes.get(old.claim);
     let refuted = contact.refuted.iter().map(|old| match is_present(old) {
-        true => Refuted { claim: old.claim, epoch: sealed.epoch, value: values.get(old.claim) },
+        true => RefutedValue { claim: old.claim, epoch: sealed.epoch, value: values.get(old.claim) },
         false => *old,
     });
-    Ok(Resealed { refuted: refuted.collect(), sealed, values, waiting, references })
+    Ok(ResealedParts {
+        refuted: refuted.collect(),
+        sealed,
+        hashes: values,
+        pending_email: waiting,
+        references,
+    })
 }

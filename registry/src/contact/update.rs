@@ -1,25 +1,27 @@
 //! Updates a contact (RFC 5733 section 3.2.5).
 
 use super::{
-    Contact, ContactData, Prepared, Values, Waiting, find, open, own, prepare, tell_operation, write,
+    ClaimHashes, Contact, ContactData, PendingEmailChange, PreparedContact, find, load_sponsored,
+    notify_operation, open, prepare, write,
 };
 use crate::{
-    authinfo::NewAuthInfo,
-    domain::{has_link_of, must_serve_alone},
-    journal::JournalKey,
-    mail::{self, Letter, LetterKind, To},
-    news::{Cause, Operation},
-    outcome::Reply,
-    refusal::{About, Refusal, Stop},
-    repository::{self, Repository},
-    rule::{Act, Rule},
-    seal::{Keys, NONCE, SealFault},
-    status::Status,
-    tables::DOMAIN_CONTACT,
-    time::Timestamp,
+    crypto::seal::{Keys, NONCE_BYTES, SealError},
+    domain::{ensure_linked_only_by, is_linked_by},
+    engine::{
+        journal::JournalKey,
+        outcome::Reply,
+        refusal::{CommandField, Refusal, RuleError},
+        rule::{Rule, RuleContext},
+        tables::DOMAIN_CONTACT,
+    },
+    mail,
+    mail::{MailNotice, MailNoticeKind, MailRecipient},
+    poll::message::{OperatorAction, TransferEndCause},
     tld,
-    transfer::TransferStatus,
-    verification::{self, Claim, Claims, Doubt, Proof},
+    tld::{repository, repository::Repository},
+    types::{authinfo::NewAuthInfo, status::Status, time::Timestamp, transfer::TransferStatus},
+    verification,
+    verification::{Claim, Claims, Evidence, RecheckReason},
 };
 use serde::{Deserialize, Serialize};
 
@@ -32,26 +34,25 @@ pub struct ContactUpdate {
     /// Statuses to add and to remove, as EPP words. They may include statuses that no client can set.
     pub add: Vec<String>,
     pub rem: Vec<String>,
-    pub data: Option<NewData>,
+    pub data: Option<UpdatedContactData>,
     /// An empty value unsets it.
     pub authinfo: Option<NewAuthInfo>,
-    /// What the registrar has verified. Whoever sponsors a name of this holder may send proofs and nothing else.
-    pub proofs: Vec<Proof>,
-    /// The client's identifier of the command. The message about the end of a waiting change repeats it.
+    /// What the registrar has verified. The sponsor of any domain of this registrant may send evidence and nothing else.
+    pub proofs: Vec<Evidence>,
+    /// The clTRID. The poll message about the result of a pending e-mail change repeats it.
     pub cltrid: Option<Box<str>>,
 }
 
 /// The complete data after the update. The accepting node decrypted the old data and applied the changes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct NewData {
+pub struct UpdatedContactData {
     /// [`super::Contact::row`] of the data that was changed.
-    pub built_on: JournalKey,
-    pub data: Prepared,
-    /// The same with the e-mail address that counts now; only if `data` has another one, and the present one is
-    /// verified.
-    pub kept: Option<Box<Prepared>>,
-    pub email: NewEmail,
-    /// The claims whose values differ from those that count now.
+    pub based_on: JournalKey,
+    pub data: PreparedContact,
+    /// The same with the current e-mail address; only if `data` has another one, and the current one is verified.
+    pub with_current_email: Option<Box<PreparedContact>>,
+    pub email: EmailChange,
+    /// The claims whose values differ from the current ones.
     pub changed: Claims,
     /// The claims whose new values were found false earlier.
     pub refuted: Claims,
@@ -59,19 +60,19 @@ pub struct NewData {
 
 /// The e-mail address of an update, compared with those that the contact has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum NewEmail {
-    /// The one that counts.
+pub enum EmailChange {
+    /// The current address.
     Same,
     New,
     /// The one that waits for its confirmation.
-    Again,
-    /// The client named none, and another one goes on waiting.
-    Unnamed,
+    Pending,
+    /// The client sent none, and another one stays pending.
+    Omitted,
 }
 
-impl NewData {
+impl UpdatedContactData {
     /// Compares and seals the data after an update. `names_email`: whether the client named an e-mail address; `random`
-    /// draws nonces.
+    /// generates nonces.
     ///
     /// # Errors
     /// This node lacks a key, or the contact's data can't be decrypted.
@@ -81,12 +82,12 @@ impl NewData {
         contact: &Contact,
         (old, mut new): (&ContactData, ContactData),
         names_email: bool,
-        mut random: impl FnMut() -> [u8; NONCE],
-    ) -> Result<NewData, SealFault> {
+        mut random: impl FnMut() -> [u8; NONCE_BYTES],
+    ) -> Result<UpdatedContactData, SealError> {
         let handle = &contact.handle;
-        let mut prepare = |data: &ContactData| Prepared::new(keys, repository, handle, random(), data);
+        let mut prepare = |data: &ContactData| PreparedContact::new(keys, repository, handle, random(), data);
         let waiting = contact
-            .waiting
+            .pending_email
             .as_ref()
             .map(|waiting| open(keys, &repository.name, handle, &waiting.data.sealed).map(|data| data.email));
         let waiting = waiting.transpose()?;
@@ -94,22 +95,30 @@ impl NewData {
             new.email.clone_from(email);
         }
         let data = prepare(&new)?;
-        let was = Values::of(keys, data.sealed.epoch, old)?;
-        let changed = Claims::ALL.without(data.values.equal(&was));
+        let was = ClaimHashes::new(keys, data.sealed.epoch, old)?;
+        let changed = Claims::ALL.without(data.hashes.equal_claims(&was));
         let email = match (changed.has(Claim::Email), names_email) {
-            (false, _) => NewEmail::Same,
-            (true, false) => NewEmail::Unnamed,
-            (true, true) if waiting.as_ref() == Some(&new.email) => NewEmail::Again,
-            (true, true) => NewEmail::New,
+            (false, _) => EmailChange::Same,
+            (true, false) => EmailChange::Omitted,
+            (true, true) if waiting.as_ref() == Some(&new.email) => EmailChange::Pending,
+            (true, true) => EmailChange::New,
         };
-        let is_kept = email != NewEmail::Same && contact.holder.mark(Claim::Email).is_some();
+        let is_kept =
+            email != EmailChange::Same && contact.verification.verified_claim(Claim::Email).is_some();
         let kept = is_kept.then(|| prepare(&ContactData { email: old.email.clone(), ..new.clone() }));
-        let is_false = |old: &&super::Refuted| {
-            prepare::hash(keys, old.epoch, old.claim, &new).is_ok_and(|value| value == old.value)
+        let is_false = |old: &&super::RefutedValue| {
+            prepare::hash_claim(keys, old.epoch, old.claim, &new).is_ok_and(|value| value == old.value)
         };
         let refuted = contact.refuted.iter().filter(is_false).map(|old| old.claim).collect();
         let kept = kept.transpose()?.map(Box::new);
-        Ok(NewData { built_on: contact.row, data, kept, email, changed, refuted })
+        Ok(UpdatedContactData {
+            based_on: contact.row,
+            data,
+            with_current_email: kept,
+            email,
+            changed,
+            refuted,
+        })
     }
 }
 
@@ -125,47 +134,52 @@ impl Rule for ContactUpdate {
 
     /// If another registrar's domain uses this contact, its data can't change until that registrar replaces the
     /// contact.
-    fn apply(&self, act: &mut Act<'_>) -> Result<Reply, Stop> {
-        let (id, old) = if self.is_proof() { self.attested(act)? } else { own(act, &self.handle)? };
-        if self.has_only_statuses() && old.statuses.is_tolerated_repeat(act, &self.add, &self.rem)? {
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        let (id, old) = if self.has_only_evidence() {
+            self.load_for_evidence(ctx)?
+        } else {
+            load_sponsored(ctx, &self.handle)?
+        };
+        if self.has_only_statuses() && old.statuses.is_tolerated_repeat(ctx, &self.add, &self.rem)? {
             return Ok(Reply::Ok);
         }
-        if !self.is_proof() {
-            old.statuses.allow_update(act.by, &old.handle, &self.rem)?;
+        if !self.has_only_evidence() {
+            old.statuses.ensure_update_allowed(ctx.by, &old.handle, &self.rem)?;
         }
         if self.is_empty() {
             return Err(Refusal::NothingToDo.into());
         }
         let mut new = old.clone();
-        let lock = Status::ClientTransferProhibited.word();
+        let lock = Status::ClientTransferProhibited.as_str();
         if old.pending_transfer().is_some() && self.add.iter().any(|word| word == lock) {
             return Err(Refusal::StatusConflict { status: lock.into() }.into());
         }
-        new.statuses = old.statuses.change(act, &self.add, &self.rem)?;
+        new.statuses = old.statuses.apply_update(ctx, &self.add, &self.rem)?;
         if let Some(data) = &self.data {
-            must_serve_alone(act, &DOMAIN_CONTACT, id, old.sponsor, &old.handle)?;
-            if data.built_on != old.row {
-                return Err(Stop::Superseded);
+            ensure_linked_only_by(ctx, &DOMAIN_CONTACT, id, old.sponsor, &old.handle)?;
+            if data.based_on != old.row {
+                return Err(RuleError::Superseded);
             }
-            if let Some(fault) = data.data.facts.faults.first() {
-                return Err(Refusal::ContactInvalid { fault: *fault }.into());
+            if let Some(error) = data.data.summary.errors.first() {
+                return Err(Refusal::ContactInvalid { fault: *error }.into());
             }
-            self.change(act, data, &mut new)?;
+            self.apply_data(ctx, data, &mut new)?;
         }
-        verification::attest(act, &mut new, &self.proofs)?;
+        verification::attest(ctx, &mut new, &self.proofs)?;
         if let Some(authinfo) = &self.authinfo {
             new.authinfo =
-                authinfo.accepted(&tld::contact_strengths(act)?, tld::authinfo_until(act, act.at)?)?;
+                authinfo.accepted(&tld::contact_strengths(ctx)?, tld::authinfo_until(ctx, ctx.at)?)?;
         }
         if new.statuses.has(Status::ServerTransferProhibited) {
-            new.end_transfer(act, TransferStatus::ServerCancelled, Cause::Lock)?;
+            new.end_transfer(ctx, TransferStatus::ServerCancelled, TransferEndCause::Lock)?;
         }
-        new.touch(act);
-        write(act, id, Some(&old), Some(&mut new))?;
-        self.follow(act, id, &old, &new)?;
-        tell_operation(act, &new, Operation::Update);
-        let waits = matches!(&self.data, Some(data) if matches!(data.email, NewEmail::New | NewEmail::Again));
-        Ok(if waits && new.waiting.is_some() { Reply::ContactWaits } else { Reply::Ok })
+        new.touch(ctx);
+        write(ctx, id, Some(&old), Some(&mut new))?;
+        self.follow_up(ctx, id, &old, &new)?;
+        notify_operation(ctx, &new, OperatorAction::Update);
+        let waits =
+            matches!(&self.data, Some(data) if matches!(data.email, EmailChange::New | EmailChange::Pending));
+        Ok(if waits && new.pending_email.is_some() { Reply::ContactUpdatePending } else { Reply::Ok })
     }
 }
 
@@ -178,94 +192,120 @@ impl ContactUpdate {
         self.data.is_none() && self.authinfo.is_none() && self.proofs.is_empty()
     }
 
-    /// Whether it has proofs and nothing else.
-    fn is_proof(&self) -> bool {
+    /// Whether it has evidence and nothing else.
+    fn has_only_evidence(&self) -> bool {
         !self.proofs.is_empty() && ContactUpdate { proofs: Vec::new(), ..self.clone() }.is_empty()
     }
 
-    /// The contact of an update that changes nothing: it may belong to the registrar that had a name of this holder
-    /// before.
-    fn attested(&self, act: &Act<'_>) -> Result<(u64, Contact), Stop> {
-        let missing = || Refusal::NotFound { about: About::Object, object: self.handle.clone() };
-        let (id, contact) = find(act, &self.handle)?.ok_or_else(missing)?;
-        let by = act.by.registrar().filter(|by| *by != contact.sponsor);
+    /// The contact of an update that only adds evidence. It may belong to the previous sponsor of a domain of this
+    /// registrant.
+    fn load_for_evidence(&self, ctx: &RuleContext<'_>) -> Result<(u64, Contact), RuleError> {
+        let missing = || Refusal::NotFound { about: CommandField::Object, object: self.handle.clone() };
+        let (id, contact) = find(ctx, &self.handle)?.ok_or_else(missing)?;
+        let by = ctx.by.registrar().filter(|by| *by != contact.sponsor);
         if let Some(registrar) = by
-            && !has_link_of(act, &DOMAIN_CONTACT, id, registrar)?
+            && !is_linked_by(ctx, &DOMAIN_CONTACT, id, registrar)?
         {
-            return Err(Refusal::NotSponsor { about: About::Object, object: self.handle.clone() }.into());
+            return Err(
+                Refusal::NotSponsor { about: CommandField::Object, object: self.handle.clone() }.into()
+            );
         }
         Ok((id, contact))
     }
 
     /// Applies new data. A verified e-mail address counts until the new one is confirmed, unless the registrar has
     /// verified that already.
-    fn change(&self, act: &Act<'_>, data: &NewData, new: &mut Contact) -> Result<(), Stop> {
-        let hours = repository::load(act)?.rules.email_change_hours;
+    fn apply_data(
+        &self,
+        ctx: &RuleContext<'_>,
+        data: &UpdatedContactData,
+        new: &mut Contact,
+    ) -> Result<(), RuleError> {
+        let hours = repository::load(ctx)?.settings.email_change_hours;
         let is_attested = self.proofs.iter().any(|proof| proof.claims.has(Claim::Email));
-        let lost = match data.kept.as_deref().filter(|_| hours > 0 && !is_attested) {
+        let lost = match data.with_current_email.as_deref().filter(|_| hours > 0 && !is_attested) {
             Some(kept) => {
-                new.take(kept.clone());
-                let before = new.waiting.take().filter(|_| data.email != NewEmail::New);
+                new.set_data(kept.clone());
+                let before = new.pending_email.take().filter(|_| data.email != EmailChange::New);
                 let data = data.data.clone();
-                new.waiting = Some(Box::new(match before {
-                    Some(before) => Waiting { data, ..*before },
-                    None => Waiting {
+                new.pending_email = Some(Box::new(match before {
+                    Some(before) => PendingEmailChange { data, ..*before },
+                    None => PendingEmailChange {
                         data,
-                        serial: new.holder.serials.draw(),
-                        until: act.at.plus_ms(i64::from(hours) * HOUR_MS),
+                        serial: new.verification.serials.generate(),
+                        until: ctx.at.plus_ms(i64::from(hours) * HOUR_MS),
                         cltrid: self.cltrid.clone(),
-                        svtrid: act.svtrid,
+                        svtrid: ctx.svtrid,
                     },
                 }));
                 Claims::only(Claim::Email)
             }
             None => {
-                new.waiting = None;
+                new.pending_email = None;
                 if data.changed.has(Claim::Email) {
-                    let serial = new.holder.serials.draw();
-                    new.holder.serials.change_to(serial);
+                    let serial = new.verification.serials.generate();
+                    new.verification.serials.change_to(serial);
                 }
-                new.take(data.data.clone());
+                new.set_data(data.data.clone());
                 Claims::NONE
             }
         };
-        new.holder.forget(data.changed.without(lost));
+        new.verification.forget(data.changed.without(lost));
         new.refute(data.refuted.without(lost));
         Ok(())
     }
 
-    /// Writes to the addresses, and asks for what is no longer verified.
-    fn follow(&self, act: &mut Act<'_>, id: u64, old: &Contact, new: &Contact) -> Result<(), Stop> {
-        let email = self.data.as_ref().map_or(NewEmail::Same, |data| data.email);
-        let was_verified = old.holder.mark(Claim::Email).is_some();
-        if email == NewEmail::New && was_verified {
-            let until = new.waiting.as_ref().map(|waiting| waiting.until);
+    /// Sends emails to the old and the new address, and requests verification of what is no longer verified.
+    fn follow_up(
+        &self,
+        ctx: &mut RuleContext<'_>,
+        id: u64,
+        old: &Contact,
+        new: &Contact,
+    ) -> Result<(), RuleError> {
+        let email = self.data.as_ref().map_or(EmailChange::Same, |data| data.email);
+        let was_verified = old.verification.verified_claim(Claim::Email).is_some();
+        if email == EmailChange::New && was_verified {
+            let until = new.pending_email.as_ref().map(|waiting| waiting.until);
             let is_refuted = self.data.as_ref().is_some_and(|data| data.refuted.has(Claim::Email));
-            if let Some(waiting) = new.waiting.as_ref().filter(|_| !is_refuted) {
-                let to = To::Waiting { serial: waiting.serial };
-                mail::post(
-                    act,
-                    waiting.data.values.mail(),
-                    letter(to, id, new, LetterKind::NewAddress, until),
+            if let Some(waiting) = new.pending_email.as_ref().filter(|_| !is_refuted) {
+                let to = MailRecipient::PendingAddress { serial: waiting.serial };
+                mail::send_or_queue(
+                    ctx,
+                    waiting.data.hashes.mail_hashes(),
+                    contact_email(to, id, new, MailNoticeKind::NewAddress, until),
                 )?;
             }
-            let to = To::Former { handle: old.handle.clone(), data: old.sealed.clone() };
-            mail::post(act, old.values.mail(), letter(to, id, new, LetterKind::OldAddress, until))?;
+            let to = MailRecipient::Former { handle: old.handle.clone(), data: old.sealed.clone() };
+            mail::send_or_queue(
+                ctx,
+                old.hashes.mail_hashes(),
+                contact_email(to, id, new, MailNoticeKind::OldAddress, until),
+            )?;
         }
         if let Some(data) = &self.data {
-            verification::revise(act, id, new, data.changed)?;
+            verification::revise(ctx, id, new, data.changed)?;
         }
-        verification::answered(act, id, new)?;
-        let lost = old.holder.verified().without(new.holder.verified());
+        verification::close_verified(ctx, id, new)?;
+        let lost = old.verification.verified().without(new.verification.verified());
         if !lost.is_empty() {
-            verification::ask_about_all(act, id, new, Doubt::Changed(lost))?;
-        } else if email == NewEmail::New && !was_verified && new.holder.mark(Claim::Email).is_none() {
-            verification::ask_again(act, id, new)?;
+            verification::recheck_all(ctx, id, new, RecheckReason::Changed(lost))?;
+        } else if email == EmailChange::New
+            && !was_verified
+            && new.verification.verified_claim(Claim::Email).is_none()
+        {
+            verification::resend_request(ctx, id, new)?;
         }
         Ok(())
     }
 }
 
-fn letter(to: To, contact: u64, of: &Contact, kind: LetterKind, until: Option<Timestamp>) -> Letter {
-    Letter { to, contact, kind, name: None, names: 0, registrar: Some(of.sponsor), until }
+fn contact_email(
+    to: MailRecipient,
+    contact: u64,
+    of: &Contact,
+    kind: MailNoticeKind,
+    until: Option<Timestamp>,
+) -> MailNotice {
+    MailNotice { to, contact, kind, name: None, names: 0, registrar: Some(of.sponsor), until }
 }

@@ -1,10 +1,10 @@
 //! Lets the requester collect the disclosed data.
 
-use super::{Code, TRIES, ask::must_be_node, find, missing, object, write};
-use crate::{
+use super::{CollectionCode, MAX_CODE_ATTEMPTS, find, not_found, object_name, submit::ensure_system, write};
+use crate::engine::{
     outcome::Reply,
-    refusal::Stop,
-    rule::{Act, Rule},
+    refusal::RuleError,
+    rule::{Rule, RuleContext},
 };
 use serde::{Deserialize, Serialize};
 
@@ -12,33 +12,33 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DisclosureCollect {
     pub number: u64,
-    pub code: Code,
+    pub code: CollectionCode,
 }
 
 impl Rule for DisclosureCollect {
     fn object(&self) -> String {
-        object(self.number)
+        object_name(self.number)
     }
 
     /// A wrong code is no refusal, because it must be counted. The last one closes the copy.
-    fn apply(&self, act: &mut Act<'_>) -> Result<Reply, Stop> {
-        must_be_node(act.by)?;
-        let old = find(act, self.number)?;
-        if old.papers.copy.is_none() {
-            return Err(missing(self.number).into());
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        ensure_system(ctx.by)?;
+        let old = find(ctx, self.number)?;
+        if old.documents.seal_copy.is_none() {
+            return Err(not_found(self.number).into());
         }
         let mut new = old.clone();
         let is_right = self.code == old.code;
         if is_right {
-            new.tries = TRIES;
-            new.collected = old.collected.or(Some(act.at));
+            new.attempts_left = MAX_CODE_ATTEMPTS;
+            new.collected = old.collected.or(Some(ctx.at));
         } else {
-            new.tries = old.tries.saturating_sub(1);
-            new.papers.copy = new.papers.copy.filter(|_| new.tries > 0);
+            new.attempts_left = old.attempts_left.saturating_sub(1);
+            new.documents.seal_copy = new.documents.seal_copy.filter(|_| new.attempts_left > 0);
         }
         if new != old {
-            write(act, self.number, Some(&old), Some(&new))?;
+            write(ctx, self.number, Some(&old), Some(&new))?;
         }
-        Ok(Reply::CodeChecked { is_right, left: new.tries })
+        Ok(Reply::CodeChecked { is_right, left: new.attempts_left })
     }
 }

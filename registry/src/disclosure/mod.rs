@@ -1,93 +1,99 @@
-//! The disclosure desk: people with a good reason ask for registration data that is not public, and get an answer within
-//! 72 hours. Article 28 of the NIS2 directive asks for this.
+//! Disclosure requests: anybody with a legitimate interest can request registration data that is not public, and gets a
+//! response within 72 hours. Article 28 of the NIS2 directive requires this.
 //!
-//! The policy of a zone says who can get what on which ground, and how many people decide ([`crate::tld::Ground`]).
-//! A missed deadline neither discloses nor refuses: a person must still decide. Everything that requesters, staff and
-//! holders write is sealed ([`papers`]). Rules see only fields, dates and the ground.
+//! A TLD's policy says who can get what on which legal basis, and how many users decide ([`crate::tld::LegalBasis`]).
+//! A missed deadline neither discloses nor refuses: staff must still decide. Everything that requesters, staff and
+//! registrants write is sealed ([`documents`]). Rules see only fields, dates and the legal basis.
 
 mod account;
-mod answer;
-mod ask;
 mod collect;
 mod decide;
-mod figures;
-mod holder;
-mod life;
-mod look;
-mod papers;
+mod documents;
+mod lifecycle;
+mod registrant;
+mod reveal;
+mod stats;
+mod submit;
+mod triage;
 
-pub use account::{Account, RequesterClose, RequesterOpen, RequesterToken, account, accounts};
-pub use answer::{Holder, Verdict, disclosed_at_once, holder, judge};
-pub use ask::{DisclosureAsk, DisclosureConfirm};
+pub use account::{
+    RequesterAccount, RequesterClose, RequesterOpen, RequesterToken, find_account, list_accounts,
+};
 pub use collect::DisclosureCollect;
 pub use decide::{DisclosureApprove, DisclosurePropose};
-pub use figures::{FEW, Figures, figures};
-pub use holder::{DisclosureObject, disclosed, heard};
-pub(crate) use life::turn;
-pub use look::DisclosureLook;
-pub use papers::{
-    Code, Copy, Papers, Part, Petition, Requested, WHY_MAX, address_hash, by_link, copy, extract, link, open,
-    open_account, reseal, reseal_account, seal, seal_account,
+pub use documents::{
+    CollectionCode, DisclosedData, DisclosedFields, DisclosureApplication, DisclosureDocuments, DocumentKind,
+    REASON_MAX, address_hash, by_link, extract, link, open, open_account, reseal, reseal_account, seal,
+    seal_account, seal_copy,
 };
+pub(crate) use lifecycle::run_task;
+pub use registrant::{DisclosureObjection, list_disclosed, list_objectable};
+pub use reveal::DisclosureReveal;
+pub use stats::{DisclosureStats, MIN_PUBLISHED_COUNT, yearly_stats};
+pub use submit::{DisclosureConfirm, DisclosureSubmit};
+pub use triage::{RegistrantContact, Triage, automatic_disclosure, evaluate, find_registrant};
 
 use crate::{
-    due::{self, Next, Object},
-    mail::{self, Letter, LetterKind, To},
-    name::DomainName,
-    refusal::{About, Refusal, Stop},
-    rule::Act,
-    tables::{CONTACT, REQUEST, REQUEST_HOLDER, REQUEST_OF, REQUEST_OPEN},
-    time::Timestamp,
-    tld::{Ground, Who},
+    engine::{
+        refusal::{CommandField, Refusal, RuleError},
+        rule::RuleContext,
+        scheduler,
+        scheduler::{ScheduledTask, TaskTarget},
+        tables::{CONTACT, DISCLOSURE, DISCLOSURE_BY_REGISTRANT, DISCLOSURE_BY_REQUESTER, DISCLOSURE_OPEN},
+    },
+    mail,
+    mail::{MailNotice, MailNoticeKind, MailRecipient},
+    tld::{LegalBasis, RequesterKind},
+    types::{name::DomainName, time::Timestamp},
     verification::Claims,
 };
 use serde::{Deserialize, Serialize};
-use storage::{Fault, Read, Record};
+use storage::{Read, Record, StorageError};
 
 const HOUR_MS: i64 = 3_600_000;
 /// How long an answer may take.
-const ANSWER_MS: i64 = 72 * HOUR_MS;
+const RESPONSE_MS: i64 = 72 * HOUR_MS;
 /// The same if a life is at stake or an attack is running.
 const URGENT_MS: i64 = 24 * HOUR_MS;
 /// How many thirds of that time staff are warned of.
 const WARNINGS: u8 = 3;
 /// How long a request waits until its e-mail address is confirmed.
 const CONFIRM_MS: i64 = 24 * HOUR_MS;
-/// How long the copy lies ready.
-const COPY_MS: i64 = 7 * 24 * HOUR_MS;
-/// How many years the sealed papers stay.
-const PAPERS_YEARS: u8 = 3;
-/// How many wrong codes close a copy.
-pub const TRIES: u8 = 5;
-/// How many requests of an account can be under way. [`crate::repository::Rules`] limits those of other people.
-pub const REQUESTS_OF_ACCOUNT: u16 = 500;
+/// How long the disclosed data can be collected.
+const COLLECT_MS: i64 = 7 * 24 * HOUR_MS;
+/// How many years the sealed documents are retained.
+const RETENTION_YEARS: u8 = 3;
+/// After this many wrong codes, the disclosed data is deleted.
+pub const MAX_CODE_ATTEMPTS: u8 = 5;
+/// How many open requests an account can have. [`crate::tld::repository::RepositorySettings`] limits those of other requesters.
+pub const MAX_OPEN_PER_ACCOUNT: u16 = 500;
 
 /// Who sent a request. The order is replicated: append only.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Requester {
     /// Somebody without an account: the HMAC of the e-mail address.
-    Person([u8; 32]),
+    Individual([u8; 32]),
     /// An account, by its name.
     Account(Box<str>),
 }
 
 impl Requester {
-    /// The key in [`REQUEST_OF`].
+    /// The key in [`DISCLOSURE_BY_REQUESTER`].
     fn key(&self) -> String {
         match self {
-            Requester::Person(hash) => crate::dnssec::hex(hash),
+            Requester::Individual(hash) => crate::types::dnssec::hex(hash),
             Requester::Account(name) => format!("account {name}"),
         }
     }
 }
 
-/// How a request stands.
+/// The state of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum State {
+pub enum DisclosureState {
     /// Its e-mail address is not confirmed yet.
     Unconfirmed,
     Open,
-    /// One person has decided; a second one must agree.
+    /// One user has decided; a second one must agree.
     Proposed,
     Granted,
     Refused,
@@ -97,75 +103,75 @@ pub enum State {
     NotHeld,
 }
 
-impl State {
-    pub const ALL: [State; 7] = [
-        State::Unconfirmed,
-        State::Open,
-        State::Proposed,
-        State::Granted,
-        State::Refused,
-        State::Public,
-        State::NotHeld,
+impl DisclosureState {
+    pub const ALL: [DisclosureState; 7] = [
+        DisclosureState::Unconfirmed,
+        DisclosureState::Open,
+        DisclosureState::Proposed,
+        DisclosureState::Granted,
+        DisclosureState::Refused,
+        DisclosureState::Public,
+        DisclosureState::NotHeld,
     ];
 
-    pub fn word(self) -> &'static str {
+    pub fn as_str(self) -> &'static str {
         match self {
-            State::Unconfirmed => "unconfirmed",
-            State::Open => "open",
-            State::Proposed => "proposed",
-            State::Granted => "granted",
-            State::Refused => "refused",
-            State::Public => "public",
-            State::NotHeld => "not_held",
+            DisclosureState::Unconfirmed => "unconfirmed",
+            DisclosureState::Open => "open",
+            DisclosureState::Proposed => "proposed",
+            DisclosureState::Granted => "granted",
+            DisclosureState::Refused => "refused",
+            DisclosureState::Public => "public",
+            DisclosureState::NotHeld => "not_held",
         }
     }
 }
 
 /// A request for data. Its number is its key.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Request {
+pub struct DisclosureRequest {
     pub requester: Requester,
-    pub who: Who,
+    pub requester_kind: RequesterKind,
     pub name: DomainName,
-    /// A word of the policy, or any other that the requester gave.
-    pub ground: Box<str>,
+    /// A legal basis of the policy, or any other that the requester named.
+    pub legal_basis: Box<str>,
     pub fields: Claims,
     /// A life is at stake, or an attack is running.
     pub is_urgent: bool,
-    /// The holder should not learn of it yet.
-    pub wants_silence: bool,
-    pub asked: Timestamp,
+    /// The registrant should not learn of it yet.
+    pub wants_secrecy: bool,
+    pub submitted: Timestamp,
     /// When its clock began.
     pub received: Option<Timestamp>,
     /// The row of the policy that was in force then.
-    pub terms: Option<Ground>,
+    pub terms: Option<LegalBasis>,
     /// How often staff were warned.
     pub warnings: u8,
-    pub hearing: Option<Hearing>,
-    pub proposal: Option<Proposal>,
-    pub answer: Option<Answer>,
+    pub objection_period: Option<ObjectionPeriod>,
+    pub proposal: Option<DisclosureProposal>,
+    pub decision: Option<DisclosureDecision>,
     /// The hash of the code that opens the copy.
-    pub code: Code,
-    /// How many wrong codes it still takes.
-    pub tries: u8,
+    pub code: CollectionCode,
+    /// How many more wrong codes are accepted.
+    pub attempts_left: u8,
     pub collected: Option<Timestamp>,
-    pub papers: Papers,
+    pub documents: DisclosureDocuments,
 }
 
-impl Record for Request {}
+impl Record for DisclosureRequest {}
 
-/// The holder is asked before anybody decides.
+/// The registrant can object before staff decide.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Hearing {
-    /// The number of its contact.
-    pub holder: u64,
+pub struct ObjectionPeriod {
+    /// The id of the registrant's contact.
+    pub registrant: u64,
     pub until: Timestamp,
-    pub answered: Option<Timestamp>,
+    pub list_decided: Option<Timestamp>,
 }
 
-/// What one person has decided.
+/// A decision that waits for approval.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Proposal {
+pub struct DisclosureProposal {
     pub by: Box<str>,
     pub at: Timestamp,
     /// Empty: the request is to be refused.
@@ -173,171 +179,187 @@ pub struct Proposal {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Answer {
-    pub state: State,
+pub struct DisclosureDecision {
+    pub state: DisclosureState,
     pub at: Timestamp,
-    /// What was given.
+    /// The disclosed fields.
     pub fields: Claims,
-    /// Who decided; nobody if it was answered by rule.
-    pub people: Vec<Box<str>>,
-    /// The number of the contact whose data was given.
-    pub holder: Option<u64>,
-    /// When the holder learns of it.
-    pub tell: Option<Timestamp>,
-    pub is_told: bool,
+    /// The users who decided; empty for an automatic decision.
+    pub deciders: Vec<Box<str>>,
+    /// The id of the contact whose data was disclosed.
+    pub registrant: Option<u64>,
+    /// When the registrant is notified.
+    pub notify_at: Option<Timestamp>,
+    pub is_notified: bool,
 }
 
-impl Request {
-    pub fn state(&self) -> State {
-        match (&self.answer, &self.proposal, self.received) {
+impl DisclosureRequest {
+    pub fn state(&self) -> DisclosureState {
+        match (&self.decision, &self.proposal, self.received) {
             (Some(answer), ..) => answer.state,
-            (None, Some(_), _) => State::Proposed,
-            (None, None, Some(_)) => State::Open,
-            (None, None, None) => State::Unconfirmed,
+            (None, Some(_), _) => DisclosureState::Proposed,
+            (None, None, Some(_)) => DisclosureState::Open,
+            (None, None, None) => DisclosureState::Unconfirmed,
         }
     }
 
     /// How long the answer may take.
-    fn span(&self) -> i64 {
-        if self.is_urgent { URGENT_MS } else { ANSWER_MS }
+    fn response_time_ms(&self) -> i64 {
+        if self.is_urgent { URGENT_MS } else { RESPONSE_MS }
     }
 
     /// When the answer is due, once the request was received.
     pub fn due(&self) -> Option<Timestamp> {
-        Some(self.received?.plus_ms(self.span()))
+        Some(self.received?.plus_ms(self.response_time_ms()))
     }
 
-    /// Whether it was answered after its time.
+    /// Whether it was answered after the deadline.
     pub fn is_late(&self) -> bool {
-        self.answer.as_ref().zip(self.due()).is_some_and(|(answer, due)| answer.at > due)
+        self.decision.as_ref().zip(self.due()).is_some_and(|(answer, due)| answer.at > due)
     }
 
-    /// When the holder's time to answer ends, unless it has answered.
-    pub fn hears_until(&self, at: Timestamp) -> Option<Timestamp> {
-        let hearing = self.hearing.filter(|hearing| hearing.answered.is_none() && at < hearing.until);
+    /// When the objection period ends, unless the registrant has responded.
+    pub fn objection_deadline(&self, at: Timestamp) -> Option<Timestamp> {
+        let hearing =
+            self.objection_period.filter(|hearing| hearing.list_decided.is_none() && at < hearing.until);
         hearing.map(|hearing| hearing.until)
     }
 
     /// Until when the copy can be read.
-    pub fn copy_until(&self) -> Option<Timestamp> {
-        self.papers.copy.as_ref().and(self.answer.as_ref()).map(|answer| answer.at.plus_ms(COPY_MS))
+    pub fn collectable_until(&self) -> Option<Timestamp> {
+        self.documents
+            .seal_copy
+            .as_ref()
+            .and(self.decision.as_ref())
+            .map(|answer| answer.at.plus_ms(COLLECT_MS))
     }
 
-    /// The number of the contact whose data was given, or who is asked first.
-    pub fn holder(&self) -> Option<u64> {
-        let of_answer = self.answer.as_ref().and_then(|answer| answer.holder);
-        of_answer.or(self.hearing.map(|hearing| hearing.holder))
+    /// The id of the contact whose data was disclosed, or who can object.
+    pub fn registrant(&self) -> Option<u64> {
+        let of_answer = self.decision.as_ref().and_then(|answer| answer.registrant);
+        of_answer.or(self.objection_period.map(|hearing| hearing.registrant))
     }
 
-    /// The fields that can be given.
-    pub fn allowed(&self) -> Claims {
-        self.terms.as_ref().map_or(Claims::NONE, |terms| self.fields.common(terms.claims()))
+    /// The fields that may be disclosed.
+    pub fn allowed_fields(&self) -> Claims {
+        self.terms.as_ref().map_or(Claims::NONE, |terms| self.fields.intersection(terms.claims()))
     }
 }
 
-/// Sends a letter about a request, to its requester or to the holder. A hearing begins when its mail goes out.
-fn send(act: &mut Act<'_>, number: u64, request: &mut Request, kind: LetterKind) -> Result<(), Stop> {
+/// Sends an email about a request to its requester or the registrant. An objection period begins when its email is sent.
+fn send_email(
+    ctx: &mut RuleContext<'_>,
+    number: u64,
+    request: &mut DisclosureRequest,
+    kind: MailNoticeKind,
+) -> Result<(), RuleError> {
     let until = match kind {
-        LetterKind::Confirm { .. } => Some(request.asked.plus_ms(CONFIRM_MS)),
-        LetterKind::Objection { .. } => request.hearing.map(|hearing| hearing.until),
+        MailNoticeKind::Confirm { .. } => Some(request.submitted.plus_ms(CONFIRM_MS)),
+        MailNoticeKind::Objection { .. } => request.objection_period.map(|hearing| hearing.until),
         _ => None,
     };
     let name = Some(request.name.clone());
-    let letter = |to, contact| Letter { to, contact, kind, name, names: 1, registrar: None, until };
-    if !matches!(kind, LetterKind::Objection { .. } | LetterKind::Disclosed { .. }) {
-        mail::reply(act, letter(To::Requester { request: number }, 0));
+    let letter = |to, contact| MailNotice { to, contact, kind, name, names: 1, registrar: None, until };
+    if !matches!(kind, MailNoticeKind::Objection { .. } | MailNoticeKind::Disclosed { .. }) {
+        mail::to_requester(ctx, letter(MailRecipient::Requester { request: number }, 0));
         return Ok(());
     }
-    // a contact may be gone when a long silence ends
-    let Some(contact) = request.holder() else { return Ok(()) };
-    let Some(holder) = act.get(&CONTACT, &contact)? else { return Ok(()) };
-    let until = mail::post(act, holder.values.mail(), letter(To::holder(&holder), contact))?;
-    if let (Some(hearing), Some(until)) = (&mut request.hearing, until) {
+    // a contact may be gone when a long secrecy period ends
+    let Some(contact) = request.registrant() else { return Ok(()) };
+    let Some(registrant) = ctx.get(&CONTACT, &contact)? else { return Ok(()) };
+    let until = mail::send_or_queue(
+        ctx,
+        registrant.hashes.mail_hashes(),
+        letter(MailRecipient::registrant(&registrant), contact),
+    )?;
+    if let (Some(hearing), Some(until)) = (&mut request.objection_period, until) {
         hearing.until = until;
     }
     Ok(())
 }
 
 /// A request by its number.
-///
-/// # Errors
-/// A storage fault.
-pub fn by_number(db: &impl Read, number: u64) -> Result<Option<Request>, Fault> {
-    db.get(&REQUEST, &number)
+pub fn by_number(db: &impl Read, number: u64) -> Result<Option<DisclosureRequest>, StorageError> {
+    db.get(&DISCLOSURE, &number)
 }
 
-fn missing(number: u64) -> Refusal {
-    Refusal::NotFound { about: About::Object, object: object(number) }
+fn not_found(number: u64) -> Refusal {
+    Refusal::NotFound { about: CommandField::Object, object: object_name(number) }
 }
 
 /// A request's name in the journal.
-fn object(number: u64) -> String {
+fn object_name(number: u64) -> String {
     format!("request {number}")
 }
 
 /// A request for a rule.
 ///
 /// # Errors
-/// There is none; [`Stop::Due`] if an overdue step must be done first; a storage fault.
-fn find(act: &Act<'_>, number: u64) -> Result<Request, Stop> {
-    let request = by_number(act, number)?.ok_or_else(|| missing(number))?;
-    match request.next() {
-        Some(next) if next.at <= act.at => Err(Stop::Due(Object::Request(number))),
+/// There is none; [`RuleError::Overdue`] if an overdue task must run first.
+fn find(ctx: &RuleContext<'_>, number: u64) -> Result<DisclosureRequest, RuleError> {
+    let request = by_number(ctx, number)?.ok_or_else(|| not_found(number))?;
+    match request.next_task() {
+        Some(next) if next.at <= ctx.at => Err(RuleError::Overdue(TaskTarget::Disclosure(number))),
         _ => Ok(request),
     }
 }
 
-/// The next step of a request.
-///
-/// # Errors
-/// A storage fault.
-pub(crate) fn next(db: &impl Read, number: u64) -> Result<Option<Next>, Fault> {
-    Ok(by_number(db, number)?.and_then(|request| request.next()))
+/// The next task of a request.
+pub(crate) fn next_task(db: &impl Read, number: u64) -> Result<Option<ScheduledTask>, StorageError> {
+    Ok(by_number(db, number)?.and_then(|request| request.next_task()))
 }
 
 /// The requests that wait for an answer, the most urgent first, at most `limit`.
-///
-/// # Errors
-/// A storage fault.
-pub fn waiting(db: &impl Read, limit: usize) -> Result<Vec<(u64, Request)>, Fault> {
-    let numbers: Vec<_> = db.keys(&REQUEST_OPEN, ..).take(limit).collect::<Result<_, _>>()?;
+pub fn list_open(db: &impl Read, limit: usize) -> Result<Vec<(u64, DisclosureRequest)>, StorageError> {
+    let numbers: Vec<_> = db.keys(&DISCLOSURE_OPEN, ..).take(limit).collect::<Result<_, _>>()?;
     let found = numbers.into_iter().map(|(_, number)| Ok(by_number(db, number)?.map(|r| (number, r))));
     found.filter_map(Result::transpose).collect()
 }
 
-/// How many requests wait for an answer; they are counted up to `most`.
-///
-/// # Errors
-/// A storage fault.
-pub fn count_waiting(db: &impl Read, most: usize) -> Result<usize, Fault> {
-    db.keys(&REQUEST_OPEN, ..).take(most).try_fold(0, |count, key| key.map(|_| count + 1))
+/// How many requests wait for an answer; they are counted up to `max`.
+pub fn count_open(db: &impl Read, max: usize) -> Result<usize, StorageError> {
+    db.keys(&DISCLOSURE_OPEN, ..).take(max).try_fold(0, |count, key| key.map(|_| count + 1))
 }
 
 /// The newest requests below `before` that were answered, newest first, at most `limit`.
-///
-/// # Errors
-/// A storage fault.
-pub fn answered(db: &impl Read, before: Option<u64>, limit: usize) -> Result<Vec<(u64, Request)>, Fault> {
-    let all = db.range_rev(&REQUEST, ..before.unwrap_or(u64::MAX));
-    all.filter(|item| item.as_ref().map_or(true, |(_, request)| request.answer.is_some()))
+pub fn list_decided(
+    db: &impl Read,
+    before: Option<u64>,
+    limit: usize,
+) -> Result<Vec<(u64, DisclosureRequest)>, StorageError> {
+    let all = db.range_rev(&DISCLOSURE, ..before.unwrap_or(u64::MAX));
+    all.filter(|item| item.as_ref().map_or(true, |(_, request)| request.decision.is_some()))
         .take(limit)
         .collect()
 }
 
 /// The only function that writes a request's row and its indexes: replaces `old` by `new`.
-fn write(act: &mut Act<'_>, number: u64, old: Option<&Request>, new: Option<&Request>) -> Result<(), Fault> {
+fn write(
+    ctx: &mut RuleContext<'_>,
+    number: u64,
+    old: Option<&DisclosureRequest>,
+    new: Option<&DisclosureRequest>,
+) -> Result<(), StorageError> {
     match (old, new) {
-        (None, Some(new)) => act.insert(&REQUEST, &number, new)?,
-        (Some(old), Some(new)) => act.replace(&REQUEST, &number, old, new)?,
-        (Some(old), None) => act.remove(&REQUEST, &number, old)?,
+        (None, Some(new)) => ctx.insert(&DISCLOSURE, &number, new)?,
+        (Some(old), Some(new)) => ctx.replace(&DISCLOSURE, &number, old, new)?,
+        (Some(old), None) => ctx.remove(&DISCLOSURE, &number, old)?,
         (None, None) => {}
     }
-    let under_way = |request: &Request| request.answer.is_none().then(|| (request.requester.key(), number));
-    act.reindex(&REQUEST_OF, old.and_then(under_way), new.and_then(under_way))?;
-    let open =
-        |request: &Request| request.due().filter(|_| request.answer.is_none()).map(|due| (due.0, number));
-    act.reindex(&REQUEST_OPEN, old.and_then(open), new.and_then(open))?;
-    let of_holder = |request: &Request| request.holder().map(|holder| (holder, number));
-    act.reindex(&REQUEST_HOLDER, old.and_then(of_holder), new.and_then(of_holder))?;
-    due::follow(act, &Object::Request(number), old.and_then(Request::next), new.and_then(Request::next))
+    let under_way =
+        |request: &DisclosureRequest| request.decision.is_none().then(|| (request.requester.key(), number));
+    ctx.reindex(&DISCLOSURE_BY_REQUESTER, old.and_then(under_way), new.and_then(under_way))?;
+    let open = |request: &DisclosureRequest| {
+        request.due().filter(|_| request.decision.is_none()).map(|due| (due.0, number))
+    };
+    ctx.reindex(&DISCLOSURE_OPEN, old.and_then(open), new.and_then(open))?;
+    let of_registrant =
+        |request: &DisclosureRequest| request.registrant().map(|registrant| (registrant, number));
+    ctx.reindex(&DISCLOSURE_BY_REGISTRANT, old.and_then(of_registrant), new.and_then(of_registrant))?;
+    scheduler::reschedule(
+        ctx,
+        &TaskTarget::Disclosure(number),
+        old.and_then(DisclosureRequest::next_task),
+        new.and_then(DisclosureRequest::next_task),
+    )
 }

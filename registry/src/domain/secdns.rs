@@ -1,15 +1,17 @@
-//! A domain's DNSSEC data in the form that its zone accepts (RFC 5910 section 4): DS records, or keys from which the
+//! A domain's DNSSEC data in the form that its TLD accepts (RFC 5910 section 4): DS records, or keys from which the
 //! registry computes the DS records. In either case, `ds` is what the zone publishes.
 
 use super::{
     Domain,
-    parts::{absent, present, remove},
+    contacts::{absent, present, remove},
 };
 use crate::{
-    dnssec::{DnsKey, Ds, DsFault},
-    name::DomainName,
-    refusal::{About, Refusal, Stop},
-    tld::{DS_MAX, DnssecForm},
+    engine::refusal::{CommandField, Refusal, RuleError},
+    tld::{DS_MAX, DnssecInterface},
+    types::{
+        dnssec::{DnsKey, Ds, DsError},
+        name::DomainName,
+    },
 };
 use serde::{Deserialize, Serialize};
 
@@ -19,15 +21,17 @@ pub struct SecDns {
     pub ds: Vec<Ds>,
     pub keys: Vec<DnsKey>,
     /// A DS record was sent together with its key.
-    pub key_beside: bool,
+    pub has_key_in_ds: bool,
     pub max_sig_life: bool,
 }
 
 impl SecDns {
-    fn check_form(&self, form: DnssecForm) -> Result<(), Refusal> {
+    fn ensure_interface(&self, form: DnssecInterface) -> Result<(), Refusal> {
         match form {
-            DnssecForm::Ds if self.key_beside || !self.keys.is_empty() => Err(Refusal::KeyDataUnsupported),
-            DnssecForm::Key if !self.ds.is_empty() => Err(Refusal::DsDataUnsupported),
+            DnssecInterface::Ds if self.has_key_in_ds || !self.keys.is_empty() => {
+                Err(Refusal::KeyDataUnsupported)
+            }
+            DnssecInterface::Key if !self.ds.is_empty() => Err(Refusal::DsDataUnsupported),
             _ if self.max_sig_life => Err(Refusal::MaxSigLifeUnsupported),
             _ => Ok(()),
         }
@@ -35,30 +39,32 @@ impl SecDns {
 }
 
 impl Domain {
-    /// Removes `rem`, then adds `add`. `own`: the domain's name, which is part of every digest.
+    /// Removes `rem`, then adds `add`. `owner`: the domain's name, which is part of every digest.
     pub(crate) fn change_dnssec(
         &mut self,
-        own: &DomainName,
-        form: DnssecForm,
+        owner: &DomainName,
+        form: DnssecInterface,
         rem: &SecDns,
         add: &SecDns,
-    ) -> Result<(), Stop> {
-        rem.check_form(form)?;
-        add.check_form(form)?;
+    ) -> Result<(), RuleError> {
+        rem.ensure_interface(form)?;
+        add.ensure_interface(form)?;
         match form {
-            DnssecForm::Ds => {
-                // keys from before the zone switched to DS records
+            DnssecInterface::Ds => {
+                // keys from before the TLD switched to DS records
                 self.keys.clear();
-                rem.ds.iter().try_for_each(|ds| remove(&mut self.ds, ds, || absent(About::Ds, &tag(ds))))?;
-                Ok(add_to(&mut self.ds, &add.ds, About::Ds, |ds| (ds.key_tag, ds.check()))?)
-            }
-            DnssecForm::Key => {
-                let known = |key: &DnsKey| key.tag().to_string();
-                rem.keys
+                rem.ds
                     .iter()
-                    .try_for_each(|key| remove(&mut self.keys, key, || absent(About::Key, &known(key))))?;
-                add_to(&mut self.keys, &add.keys, About::Key, |key| (key.tag(), key.check()))?;
-                self.ds = self.keys.iter().map(|key| key.ds(own)).collect();
+                    .try_for_each(|ds| remove(&mut self.ds, ds, || absent(CommandField::Ds, &tag(ds))))?;
+                Ok(add_to(&mut self.ds, &add.ds, CommandField::Ds, |ds| (ds.key_tag, ds.validate()))?)
+            }
+            DnssecInterface::Key => {
+                let known = |key: &DnsKey| key.tag().to_string();
+                rem.keys.iter().try_for_each(|key| {
+                    remove(&mut self.keys, key, || absent(CommandField::Key, &known(key)))
+                })?;
+                add_to(&mut self.keys, &add.keys, CommandField::Key, |key| (key.tag(), key.validate()))?;
+                self.ds = self.keys.iter().map(|key| key.ds(owner)).collect();
                 Ok(())
             }
         }
@@ -69,22 +75,22 @@ fn tag(ds: &Ds) -> String {
     ds.key_tag.to_string()
 }
 
-/// `look` returns an item's key tag, and what is wrong with it.
+/// `inspect` returns an item's key tag, and the result of its validation.
 fn add_to<T: Clone + PartialEq>(
     list: &mut Vec<T>,
     requested: &[T],
-    about: About,
-    look: impl Fn(&T) -> (u16, Result<(), DsFault>),
-) -> Result<(), Stop> {
+    about: CommandField,
+    inspect: impl Fn(&T) -> (u16, Result<(), DsError>),
+) -> Result<(), RuleError> {
     let before = list.len();
     if let Some(item) = requested.get(usize::from(DS_MAX).saturating_sub(before)) {
-        return Err(Refusal::TooManyDs { key_tag: look(item).0, most: DS_MAX }.into());
+        return Err(Refusal::TooManyDs { key_tag: inspect(item).0, max: DS_MAX }.into());
     }
     for item in requested {
-        let (key_tag, checked) = look(item);
-        checked.map_err(|fault| Refusal::DsInvalid { key_tag, fault })?;
+        let (key_tag, checked) = inspect(item);
+        checked.map_err(|error| Refusal::DsInvalid { key_tag, fault: error })?;
         match list.iter().position(|known| known == item) {
-            Some(place) if place < before => return Err(present(about, &key_tag.to_string())),
+            Some(index) if index < before => return Err(present(about, &key_tag.to_string())),
             Some(_) => return Err(Refusal::DsRepeated { key_tag }.into()),
             None => list.push(item.clone()),
         }

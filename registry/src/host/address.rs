@@ -4,12 +4,12 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
 /// Where an address can be reached.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Reach {
+pub enum AddressScope {
     Global,
     /// Reserved for documentation (RFC 5737, RFC 3849, RFC 9637): allowed in test repositories.
     Documentation,
     /// Private, loopback, multicast, reserved …: can't serve a zone.
-    None,
+    Unreachable,
 }
 
 /// An address block: first address as bits, prefix length.
@@ -54,23 +54,23 @@ const UNREACHABLE_6: [Block6; 11] = [
 ];
 
 /// Classifies an address.
-pub fn reach(address: &IpAddr) -> Reach {
+pub fn scope_of(address: &IpAddr) -> AddressScope {
     let (documentation, unreachable) = match address {
-        IpAddr::V4(a) => (in4(*a, &DOCUMENTATION_4), in4(*a, &UNREACHABLE_4)),
-        IpAddr::V6(a) => (in6(*a, &DOCUMENTATION_6), in6(*a, &UNREACHABLE_6)),
+        IpAddr::V4(a) => (in_blocks_v4(*a, &DOCUMENTATION_4), in_blocks_v4(*a, &UNREACHABLE_4)),
+        IpAddr::V6(a) => (in_blocks_v6(*a, &DOCUMENTATION_6), in_blocks_v6(*a, &UNREACHABLE_6)),
     };
     match (documentation, unreachable) {
-        (true, _) => Reach::Documentation,
-        (false, true) => Reach::None,
-        (false, false) => Reach::Global,
+        (true, _) => AddressScope::Documentation,
+        (false, true) => AddressScope::Unreachable,
+        (false, false) => AddressScope::Global,
     }
 }
 
-fn in4(address: Ipv4Addr, blocks: &[Block4]) -> bool {
+fn in_blocks_v4(address: Ipv4Addr, blocks: &[Block4]) -> bool {
     blocks.iter().any(|(first, bits)| (address.to_bits() ^ first.to_bits()) >> (32 - bits) == 0)
 }
 
-fn in6(address: Ipv6Addr, blocks: &[Block6]) -> bool {
+fn in_blocks_v6(address: Ipv6Addr, blocks: &[Block6]) -> bool {
     blocks.iter().any(|(first, bits)| (address.to_bits() ^ first.to_bits()) >> (128 - bits) == 0)
 }
 
@@ -79,29 +79,29 @@ mod tests {
     use super::*;
 
     #[test]
-    fn classifies() {
+    fn classifies_addresses() {
         let cases = [
-            ("208.77.190.196", Reach::Global),
-            ("2602:800:900e:1257::4", Reach::Global),
-            ("1080::8:800:200c:417a", Reach::Global),
-            ("2620:4f:8000::1", Reach::Global),
-            ("192.0.2.1", Reach::Documentation),
-            ("2001:db8::1", Reach::Documentation),
-            ("3fff:1::1", Reach::Documentation),
-            ("0.0.0.0", Reach::None),
-            ("10.1.2.3", Reach::None),
-            ("127.0.0.1", Reach::None),
-            ("224.0.0.1", Reach::None),
-            ("255.255.255.255", Reach::None),
-            ("::", Reach::None),
-            ("::1", Reach::None),
-            ("::ffff:208.77.190.196", Reach::None),
-            ("fe80::1", Reach::None),
-            ("fd00::1", Reach::None),
-            ("ff02::1", Reach::None),
+            ("208.77.190.196", AddressScope::Global),
+            ("2602:800:900e:1257::4", AddressScope::Global),
+            ("1080::8:800:200c:417a", AddressScope::Global),
+            ("2620:4f:8000::1", AddressScope::Global),
+            ("192.0.2.1", AddressScope::Documentation),
+            ("2001:db8::1", AddressScope::Documentation),
+            ("3fff:1::1", AddressScope::Documentation),
+            ("0.0.0.0", AddressScope::Unreachable),
+            ("10.1.2.3", AddressScope::Unreachable),
+            ("127.0.0.1", AddressScope::Unreachable),
+            ("224.0.0.1", AddressScope::Unreachable),
+            ("255.255.255.255", AddressScope::Unreachable),
+            ("::", AddressScope::Unreachable),
+            ("::1", AddressScope::Unreachable),
+            ("::ffff:208.77.190.196", AddressScope::Unreachable),
+            ("fe80::1", AddressScope::Unreachable),
+            ("fd00::1", AddressScope::Unreachable),
+            ("ff02::1", AddressScope::Unreachable),
         ];
         for (text, expected) in cases {
-            assert_eq!(reach(&text.parse().unwrap()), expected, "{text}");
+            assert_eq!(scope_of(&text.parse().unwrap()), expected, "{text}");
         }
     }
 }

@@ -1,18 +1,20 @@
-//! Updates a host (RFC 5732 section 3.2.5): its addresses, statuses and name. Domains refer to it by number, so a new
+//! Updates a host (RFC 5732 section 3.2.5): its addresses, statuses and name. Domains refer to it by id, so a new
 //! name applies to every delegation at once.
 
 use super::{
     Host,
-    create::{check_addresses, check_place, free, settled_superordinate},
-    info, own, tell_operation, write,
+    create::{current_superordinate, ensure_addresses_allowed, parse_free_name, validate_addresses},
+    info, load_sponsored, notify_operation, write,
 };
 use crate::{
-    domain::{is_used, must_serve_alone, sponsors},
-    news::{News, Operation},
-    outcome::Reply,
-    refusal::{About, Refusal, Stop},
-    rule::{Act, Rule},
-    tables::DOMAIN_HOST,
+    domain::{ensure_linked_only_by, is_used, linking_sponsors},
+    engine::{
+        outcome::Reply,
+        refusal::{CommandField, Refusal, RuleError},
+        rule::{Rule, RuleContext},
+        tables::DOMAIN_HOST,
+    },
+    poll::message::{OperatorAction, PollMessage},
 };
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
@@ -21,16 +23,16 @@ use std::net::IpAddr;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HostUpdate {
     pub name: String,
-    pub add: HostPart,
-    pub rem: HostPart,
+    pub add: HostAddRem,
+    pub rem: HostAddRem,
     pub new_name: Option<String>,
 }
 
 /// What to add, or to remove. `rem` is applied before `add`. A status may be in only one of them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct HostPart {
+pub struct HostAddRem {
     pub addresses: Vec<IpAddr>,
-    /// EPP words. They may include statuses that no client can set.
+    /// EPP status names. They may include statuses that no client can set.
     pub statuses: Vec<String>,
 }
 
@@ -39,51 +41,58 @@ impl Rule for HostUpdate {
         self.name.clone()
     }
 
-    fn apply(&self, act: &mut Act<'_>) -> Result<Reply, Stop> {
-        let (id, old, sponsor) = own(act, &self.name)?;
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        let (id, old, sponsor) = load_sponsored(ctx, &self.name)?;
         let has_only_statuses =
             self.new_name.is_none() && self.add.addresses.is_empty() && self.rem.addresses.is_empty();
         if has_only_statuses
-            && old.statuses.is_tolerated_repeat(act, &self.add.statuses, &self.rem.statuses)?
+            && old.statuses.is_tolerated_repeat(ctx, &self.add.statuses, &self.rem.statuses)?
         {
             return Ok(Reply::Ok);
         }
-        old.statuses.allow_update(act.by, old.name.as_str(), &self.rem.statuses)?;
-        if self.new_name.is_none() && self.add == HostPart::default() && self.rem == HostPart::default() {
+        old.statuses.ensure_update_allowed(ctx.by, old.name.as_str(), &self.rem.statuses)?;
+        if self.new_name.is_none() && self.add == HostAddRem::default() && self.rem == HostAddRem::default() {
             return Err(Refusal::NothingToDo.into());
         }
         let mut new = Host { sponsor, ..old.clone() };
         if let Some(name) = &self.new_name {
-            rename(act, id, &mut new, name)?;
+            rename(ctx, id, &mut new, name)?;
         }
         self.change_addresses(&mut new)?;
-        check_place(&new.name, new.superordinate.is_some(), &new.addresses)?;
-        check_addresses(act, &new.addresses)?;
-        if new.lacks_glue() && is_used(act, &DOMAIN_HOST, id)? {
-            return Err(Refusal::GlueMissing { about: About::Object, host: new.name.to_string() }.into());
+        ensure_addresses_allowed(&new.name, new.superordinate.is_some(), &new.addresses)?;
+        validate_addresses(ctx, &new.addresses)?;
+        if new.lacks_glue() && is_used(ctx, &DOMAIN_HOST, id)? {
+            return Err(
+                Refusal::GlueMissing { about: CommandField::Object, host: new.name.to_string() }.into()
+            );
         }
-        new.statuses = old.statuses.change(act, &self.add.statuses, &self.rem.statuses)?;
-        new.updater = act.by.registrar().or(old.updater);
-        new.updated = Some(act.at);
-        write(act, id, Some(&old), Some(&mut new))?;
+        new.statuses = old.statuses.apply_update(ctx, &self.add.statuses, &self.rem.statuses)?;
+        new.updater = ctx.by.registrar().or(old.updater);
+        new.updated = Some(ctx.at);
+        write(ctx, id, Some(&old), Some(&mut new))?;
         if new.name != old.name {
-            tell_users(act, id, &new, old.name.as_str())?;
+            notify_linking_sponsors(ctx, id, &new, old.name.as_str())?;
         }
-        tell_operation(act, id, new, Operation::Update)?;
+        notify_operation(ctx, id, new, OperatorAction::Update)?;
         Ok(Reply::Ok)
     }
 }
 
 /// Notifies the other registrars whose domains use the host, once each.
-fn tell_users(act: &mut Act<'_>, id: u64, new: &Host, was: &str) -> Result<(), Stop> {
+fn notify_linking_sponsors(
+    ctx: &mut RuleContext<'_>,
+    id: u64,
+    new: &Host,
+    was: &str,
+) -> Result<(), RuleError> {
     let others: Vec<_> =
-        sponsors(act, &DOMAIN_HOST, id)?.into_iter().filter(|id| *id != new.sponsor).collect();
+        linking_sponsors(ctx, &DOMAIN_HOST, id)?.into_iter().filter(|id| *id != new.sponsor).collect();
     if others.is_empty() {
         return Ok(());
     }
-    let host = Box::new(info::whole(act, id, new.clone(), true)?);
+    let host = Box::new(info::build(ctx, id, new.clone(), true)?);
     for registrar in others {
-        act.notify(registrar, News::HostRenamed { host: host.clone(), was: was.into() });
+        ctx.notify(registrar, PollMessage::HostRenamed { host: host.clone(), was: was.into() });
     }
     Ok(())
 }
@@ -91,13 +100,16 @@ fn tell_users(act: &mut Act<'_>, id: u64, new: &Host, was: &str) -> Result<(), S
 impl HostUpdate {
     fn change_addresses(&self, new: &mut Host) -> Result<(), Refusal> {
         for address in &self.rem.addresses {
-            let absent = || Refusal::Absent { about: About::Address, object: address.to_string() };
-            let place = new.addresses.iter().position(|known| known == address).ok_or_else(absent)?;
-            new.addresses.remove(place);
+            let absent = || Refusal::NotPresent { about: CommandField::Address, object: address.to_string() };
+            let index = new.addresses.iter().position(|known| known == address).ok_or_else(absent)?;
+            new.addresses.remove(index);
         }
         for address in &self.add.addresses {
             if new.addresses.contains(address) {
-                return Err(Refusal::Present { about: About::Address, object: address.to_string() });
+                return Err(Refusal::AlreadyPresent {
+                    about: CommandField::Address,
+                    object: address.to_string(),
+                });
             }
             new.addresses.push(*address);
         }
@@ -105,14 +117,14 @@ impl HostUpdate {
     }
 }
 
-/// The new name must be one that a new host could have. A host outside the zones served here can't be renamed while
-/// other registrars' domains use it.
-fn rename(act: &Act<'_>, id: u64, new: &mut Host, text: &str) -> Result<(), Stop> {
+/// The new name must be one that a new host could have. An external host can't be renamed while other registrars'
+/// domains use it.
+fn rename(ctx: &RuleContext<'_>, id: u64, new: &mut Host, text: &str) -> Result<(), RuleError> {
     if new.superordinate.is_none() {
-        must_serve_alone(act, &DOMAIN_HOST, id, new.sponsor, new.name.as_str())?;
+        ensure_linked_only_by(ctx, &DOMAIN_HOST, id, new.sponsor, new.name.as_str())?;
     }
-    let name = free(act, text)?;
-    new.superordinate = settled_superordinate(act, &name, new.sponsor)?;
+    let name = parse_free_name(ctx, text)?;
+    new.superordinate = current_superordinate(ctx, &name, new.sponsor)?;
     new.name = name;
     Ok(())
 }

@@ -1,15 +1,16 @@
 //! Contacts from another registry. Their data is sealed before it gets here.
 
-use super::{Past, past::Resolver};
+use super::{Provenance, provenance::Resolver};
 use crate::{
-    authinfo::NewAuthInfo,
-    contact::{Contact, Prepared, are_taken, by_handle, is_handle, write},
-    level,
-    refusal::{Refusal, Stop},
-    rule::Act,
-    status::Status,
+    contact::{Contact, PreparedContact, are_supported, by_handle, is_handle, write},
+    engine::{
+        feature_level,
+        refusal::{Refusal, RuleError},
+        rule::RuleContext,
+    },
     tld,
-    verification::Holder,
+    types::{authinfo::NewAuthInfo, status::Status},
+    verification::RegistrantVerification,
 };
 use serde::{Deserialize, Serialize};
 
@@ -23,64 +24,68 @@ const STATUSES: [Status; 6] = [
 ];
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ContactArrival {
+pub struct ImportedContact {
     pub handle: String,
-    pub past: Past,
-    pub data: Prepared,
+    pub provenance: Provenance,
+    pub data: PreparedContact,
     pub authinfo: NewAuthInfo,
 }
 
-impl ContactArrival {
-    /// A contact that is there already stays as it is, if it is the same one: the deposits of two zones both have it.
-    pub(super) fn enter(&self, act: &mut Act<'_>, resolver: &mut Resolver<'_>) -> Result<(), Stop> {
-        if !are_taken(act)? {
+impl ImportedContact {
+    /// An existing contact stays as it is, if it is the same one: the deposits of two TLDs both have it.
+    pub(super) fn import(
+        &self,
+        ctx: &mut RuleContext<'_>,
+        resolver: &mut Resolver<'_>,
+    ) -> Result<(), RuleError> {
+        if !are_supported(ctx)? {
             return Err(Refusal::ContactsUnsupported.into());
         }
         if !is_handle(&self.handle) {
             return Err(Refusal::HandleSyntax { handle: self.handle.clone() }.into());
         }
-        let known = resolver.know(act, &self.past, &STATUSES)?;
-        if let Some((_, old)) = by_handle(act, &self.handle)? {
-            let has_same_origin = old.roid == known.roid && old.created == known.created;
+        let resolved = resolver.resolve(ctx, &self.provenance, &STATUSES)?;
+        if let Some((_, old)) = by_handle(ctx, &self.handle)? {
+            let has_same_origin = old.roid == resolved.roid && old.created == resolved.created;
             // If the files lack the ROID or the creation date, the sponsor and the data decide.
-            let has_same_data = old.roid == known.roid
-                && self.past.created.is_none_or(|created| created == old.created)
-                && (old.sponsor, old.values) == (known.sponsor, self.data.values);
-            let is_same = has_same_origin && known.roid.is_some()
-                || has_same_data && (resolver.believes || level::of(act)? >= 3);
+            let has_same_data = old.roid == resolved.roid
+                && self.provenance.created.is_none_or(|created| created == old.created)
+                && (old.sponsor, old.hashes) == (resolved.sponsor, self.data.hashes);
+            let is_same = has_same_origin && resolved.roid.is_some()
+                || has_same_data && (resolver.is_dry_run || feature_level::current(ctx)? >= 3);
             return if is_same {
                 Ok(())
             } else {
                 Err(Refusal::Exists { object: self.handle.clone() }.into())
             };
         }
-        if let Some(fault) = self.data.facts.faults.first() {
-            return Err(Refusal::ContactInvalid { fault: *fault }.into());
+        if let Some(error) = self.data.summary.errors.first() {
+            return Err(Refusal::ContactInvalid { fault: *error }.into());
         }
-        let authinfo = self.authinfo.kept(tld::authinfo_until(act, act.at)?);
-        known.claim(act);
+        let authinfo = self.authinfo.stored_unchecked(tld::authinfo_until(ctx, ctx.at)?);
+        resolved.reserve_roid(ctx);
         let mut new = Contact {
             handle: self.handle.clone(),
-            sponsor: known.sponsor,
-            creator: known.creator,
-            created: known.created,
-            updater: known.updater,
-            updated: known.updated,
-            statuses: known.statuses,
-            transfer: known.transfer,
-            transferred: known.transferred,
-            holder: Holder::of_kind(self.data.kind),
-            roid: known.roid,
+            sponsor: resolved.sponsor,
+            creator: resolved.creator,
+            created: resolved.created,
+            updater: resolved.updater,
+            updated: resolved.updated,
+            statuses: resolved.statuses,
+            transfer: resolved.transfer,
+            transferred: resolved.transferred,
+            verification: RegistrantVerification::of_kind(self.data.kind),
+            roid: resolved.roid,
             public: self.data.public.clone(),
-            facts: self.data.facts.clone(),
-            values: self.data.values,
+            summary: self.data.summary.clone(),
+            hashes: self.data.hashes,
             refuted: Vec::new(),
             sealed: self.data.sealed.clone(),
-            waiting: None,
+            pending_email: None,
             authinfo,
-            row: act.row,
+            row: ctx.row,
         };
-        let id = act.next_id();
-        Ok(write(act, id, None, Some(&mut new))?)
+        let id = ctx.next_id();
+        Ok(write(ctx, id, None, Some(&mut new))?)
     }
 }

@@ -1,34 +1,34 @@
-//! Records that somebody takes a copy of whole zones, perhaps with personal data. Nothing else changes.
+//! Records that somebody exports whole TLDs, perhaps with personal data. Nothing else changes.
 
-use super::zone;
-use crate::{
+use super::load_tld;
+use crate::engine::{
     actor::Actor,
     outcome::Reply,
-    refusal::{Refusal, Stop},
-    rule::{Act, Rule},
+    refusal::{Refusal, RuleError},
+    rule::{Rule, RuleContext},
 };
 use serde::{Deserialize, Serialize};
 
-/// Must be carried out before the first object leaves.
+/// Must be committed before the first object is exported.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ExportBegin {
-    pub zones: Vec<String>,
-    /// Whether the copy has the contacts' data.
+    pub tlds: Vec<String>,
+    /// Whether the export includes the contacts' data.
     pub personal: bool,
 }
 
 impl Rule for ExportBegin {
     fn object(&self) -> String {
-        let zones = self.zones.join(" ");
-        if self.personal { format!("{zones}, with personal data") } else { zones }
+        let tlds = self.tlds.join(" ");
+        if self.personal { format!("{tlds}, with personal data") } else { tlds }
     }
 
-    fn apply(&self, act: &mut Act<'_>) -> Result<Reply, Stop> {
-        act.by.must_operate()?;
-        for text in &self.zones {
-            zone(act, text)?;
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        ctx.by.ensure_operator()?;
+        for text in &self.tlds {
+            load_tld(ctx, text)?;
         }
-        match act.by {
+        match ctx.by {
             Actor::Operator { reason, .. } if reason.is_empty() => Err(Refusal::ReasonMissing.into()),
             _ => Ok(Reply::Ok),
         }

@@ -1,15 +1,17 @@
 //! Hosts from another registry.
 
-use super::{Origin, Past, past::Resolver};
+use super::{DomainOrigin, Provenance, provenance::Resolver};
 use crate::{
     domain,
-    host::{self, Host, are_taken, check_addresses, check_room, possible, write},
-    level,
-    name::DomainName,
-    refusal::{About, Refusal, Stop},
-    rule::Act,
-    status::Status,
+    engine::{
+        feature_level,
+        refusal::{CommandField, Refusal, RuleError},
+        rule::RuleContext,
+    },
+    host,
+    host::{Host, are_supported, check_room, parse_name, validate_addresses, write},
     tld,
+    types::{name::DomainName, status::Status},
 };
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
@@ -22,63 +24,69 @@ const STATUSES: [Status; 4] = [
 ];
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct HostArrival {
+pub struct ImportedHost {
     pub name: String,
-    pub past: Past,
-    /// Those of a host outside of the zones served here are dropped, since nothing needs them.
+    pub provenance: Provenance,
+    /// Those of an external host are dropped, since nothing needs them.
     pub addresses: Vec<IpAddr>,
-    /// The domain above it, if the files have that too.
-    pub above: Option<Origin>,
+    /// Its superordinate domain, if the files have that too.
+    pub superordinate: Option<DomainOrigin>,
 }
 
-impl HostArrival {
-    /// A host that is there already stays as it is, if it is the same one, or if it lies outside of the import's
-    /// zones: then only its name matters. One that was external until its zone moved here takes the values of the files.
-    pub(super) fn enter(&self, act: &mut Act<'_>, resolver: &mut Resolver<'_>) -> Result<(), Stop> {
-        if !are_taken(act)? {
+impl ImportedHost {
+    /// An existing host stays as it is, if it is the same one, or if it lies outside of the import's TLDs: then only its
+    /// name matters. One that was external until its TLD was migrated here takes the values of the files.
+    pub(super) fn import(
+        &self,
+        ctx: &mut RuleContext<'_>,
+        resolver: &mut Resolver<'_>,
+    ) -> Result<(), RuleError> {
+        if !are_supported(ctx)? {
             return Err(Refusal::HostsUnsupported.into());
         }
-        let name = possible(act, About::Object, &self.name)?;
-        let known = resolver.know(act, &self.past, &STATUSES)?;
-        let superordinate = tld::place(act, &name)?.domain_above_hosts().cloned();
-        let (old, is_level_3) = (host::by_name(act, &name)?, level::of(act)? >= 3);
+        let name = parse_name(ctx, CommandField::Object, &self.name)?;
+        let resolved = resolver.resolve(ctx, &self.provenance, &STATUSES)?;
+        let superordinate = tld::locate(ctx, &name)?.superordinate_domain().cloned();
+        let (old, is_level_3) = (host::by_name(ctx, &name)?, feature_level::current(ctx)? >= 3);
         let is_adopted = |old: &Host| is_level_3 && old.superordinate.is_none() && superordinate.is_some();
         if let Some((_, old)) = old.as_ref().filter(|(_, old)| !is_adopted(old)) {
-            let zone = superordinate.as_ref().and_then(DomainName::parent);
-            let is_elsewhere = zone.is_some_and(|zone| resolver.must_fill(&zone).is_err());
+            let tld_name = superordinate.as_ref().and_then(DomainName::parent);
+            let is_elsewhere = tld_name.is_some_and(|tld_name| resolver.ensure_covers(&tld_name).is_err());
             let is_same = superordinate.is_none()
-                || is_elsewhere && (is_level_3 || resolver.believes)
-                || known.roid.is_some() && old.roid == known.roid && old.created == known.created;
+                || is_elsewhere && (is_level_3 || resolver.is_dry_run)
+                || resolved.roid.is_some() && old.roid == resolved.roid && old.created == resolved.created;
             return if is_same { Ok(()) } else { Err(Refusal::Exists { object: name.to_string() }.into()) };
         }
-        let addresses = if let Some(above) = &superordinate {
-            let missing = || Refusal::SuperordinateMissing { domain: above.to_string() };
-            match (domain::by_name(act, above)?, &self.above) {
-                (None, _) if !resolver.believes => return Err(missing().into()),
-                (Some(here), Some(origin)) => resolver.must_match(above, &here, origin)?,
+        let addresses = if let Some(superordinate_name) = &superordinate {
+            let missing = || Refusal::SuperordinateMissing { domain: superordinate_name.to_string() };
+            match (domain::by_name(ctx, superordinate_name)?, &self.superordinate) {
+                (None, _) if !resolver.is_dry_run => return Err(missing().into()),
+                (Some(here), Some(origin)) => {
+                    resolver.ensure_same_domain(superordinate_name, &here, origin)?
+                }
                 _ => {}
             }
-            check_room(act, above)?;
-            check_addresses(act, &self.addresses)?;
+            check_room(ctx, superordinate_name)?;
+            validate_addresses(ctx, &self.addresses)?;
             self.addresses.clone()
         } else {
             Vec::new()
         };
-        known.claim(act);
+        resolved.reserve_roid(ctx);
         let mut new = Host {
             name,
-            sponsor: known.sponsor,
-            creator: known.creator,
-            created: known.created,
-            updater: known.updater,
-            updated: known.updated,
+            sponsor: resolved.sponsor,
+            creator: resolved.creator,
+            created: resolved.created,
+            updater: resolved.updater,
+            updated: resolved.updated,
             addresses,
-            statuses: known.statuses,
+            statuses: resolved.statuses,
             superordinate,
-            roid: known.roid,
-            row: act.row,
+            roid: resolved.roid,
+            row: ctx.row,
         };
-        let id = old.as_ref().map_or_else(|| act.next_id(), |(id, _)| *id);
-        Ok(write(act, id, old.as_ref().map(|(_, old)| old), Some(&mut new))?)
+        let id = old.as_ref().map_or_else(|| ctx.next_id(), |(id, _)| *id);
+        Ok(write(ctx, id, old.as_ref().map(|(_, old)| old), Some(&mut new))?)
     }
 }

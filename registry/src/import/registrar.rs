@@ -1,41 +1,46 @@
 //! Registrars from another registry. They can't log in until the operator gives them a password.
 
-use super::part::invalid;
+use super::batch::invalid;
 use crate::{
     contact::is_handle,
-    refusal::{Refusal, Stop},
-    registrar::{self, Billing, Profile, Registrar, SESSIONS_DEFAULT, Suspension, check_profile, write},
-    rule::Act,
-    seal::Sealed,
-    time::Timestamp,
+    crypto::seal::Sealed,
+    engine::{
+        refusal::{Refusal, RuleError},
+        rule::RuleContext,
+    },
+    registrar,
+    registrar::{
+        BillingProfile, Registrar, RegistrarProfile, SESSIONS_DEFAULT, Suspension, validate_profile, write,
+    },
+    types::time::Timestamp,
 };
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RegistrarArrival {
+pub struct ImportedRegistrar {
     pub handle: String,
-    pub profile: Profile,
+    pub profile: RegistrarProfile,
     /// `None`: now.
     pub created: Option<Timestamp>,
     pub updated: Option<Timestamp>,
-    /// Why it may not work, if it may not.
+    /// The reason, if it is suspended.
     pub suspended: Option<String>,
-    /// One that nobody knows.
+    /// A random password that nobody knows.
     pub password: Sealed,
 }
 
-impl RegistrarArrival {
+impl ImportedRegistrar {
     /// A registrar that is there already stays as it is.
-    pub(super) fn enter(&self, act: &mut Act<'_>) -> Result<(), Stop> {
+    pub(super) fn import(&self, ctx: &mut RuleContext<'_>) -> Result<(), RuleError> {
         if !is_handle(&self.handle) {
             return Err(Refusal::HandleSyntax { handle: self.handle.clone() }.into());
         }
-        if registrar::by_handle(act, &self.handle)?.is_some() {
+        if registrar::by_handle(ctx, &self.handle)?.is_some() {
             return Ok(());
         }
-        check_profile(act, &self.profile, None)?;
-        let created = self.created.unwrap_or(act.at);
-        if created > act.at || self.updated.is_some_and(|updated| updated > act.at) {
+        validate_profile(ctx, &self.profile, None)?;
+        let created = self.created.unwrap_or(ctx.at);
+        if created > ctx.at || self.updated.is_some_and(|updated| updated > ctx.at) {
             return Err(invalid("created", "a date is in the future"));
         }
         let mut new = Registrar {
@@ -46,15 +51,15 @@ impl RegistrarArrival {
             password: self.password.clone(),
             certificates: Vec::new(),
             allow_from: Vec::new(),
-            suspended: self.suspended.clone().map(|note| Suspension { since: act.at, note }),
+            suspended: self.suspended.clone().map(|note| Suspension { since: ctx.at, note }),
             sessions_max: SESSIONS_DEFAULT,
             maximum_data: false,
-            billing: Billing::default(),
+            billing: BillingProfile::default(),
             attests: false,
             status_tolerance: false,
-            row: act.row,
+            row: ctx.row,
         };
-        let id = act.next_id();
-        Ok(write(act, id, None, &mut new)?)
+        let id = ctx.next_id();
+        Ok(write(ctx, id, None, &mut new)?)
     }
 }

@@ -1,44 +1,43 @@
-//! Mails to holders, requesters and registrars. A rule decides that one is sent, and leaves an [`Event::Mail`] in the journal. The
+//! Mails to registrants, requesters and registrars. A rule decides that one is sent, and leaves an [`Event::Mail`] in the journal. The
 //! leader follows the journal, opens the sealed address, writes the text, and sends it.
 //!
-//! One address gets a limited number of mails in a day, whoever named it. Further letters wait and come as one mail.
+//! One address gets a limited number of mails in a day, whoever named it. Further notices wait and come as one mail.
 
-mod reach;
+pub mod outbox;
+mod quota;
 
-pub use reach::Reach;
-pub(crate) use reach::{next, post, turn};
+pub use quota::RecipientQuota;
+pub(crate) use quota::{next_task, run_task, send_or_queue};
 
 use crate::{
     contact::{Contact, ValueHash},
-    event::Event,
-    name::DomainName,
+    crypto::seal::Sealed,
+    engine::{event::Event, rule::RuleContext},
     registrar,
-    rule::Act,
-    seal::Sealed,
-    time::Timestamp,
+    types::{name::DomainName, time::Timestamp},
     verification::Claim,
 };
 use serde::{Deserialize, Serialize};
-use storage::Fault;
+use storage::StorageError;
 
 /// One mail that has to be sent.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Mail {
-    /// The hash of the address that all its letters were written to. Requesters have none.
+    /// The hash of the address that all its notices were written to. Requesters have none.
     pub address: ValueHash,
-    /// What it says; never empty. Several letters have waited for each other.
-    pub letters: Vec<Letter>,
+    /// What it says; never empty. There are several if they waited for the recipient's quota.
+    pub notices: Vec<MailNotice>,
 }
 
-/// To which address a letter goes. The order is replicated: append only.
+/// To which address a notice goes. The order is replicated: append only.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum To {
-    /// The e-mail address of a holder that counts, by its number in [`crate::verification::Serials`].
-    Holder { serial: u32 },
-    /// The one that waits for its confirmation.
-    Waiting { serial: u32 },
-    /// One that counted until now, or still counts until the new one is confirmed. `data` is the contact's sealed data
-    /// with this address, for [`crate::contact::open`].
+pub enum MailRecipient {
+    /// The current email address of a registrant, by its number in [`crate::verification::EmailSerials`].
+    Registrant { serial: u32 },
+    /// The address that waits for its confirmation.
+    PendingAddress { serial: u32 },
+    /// An address that was current until now, or still is until the new one is confirmed. `data` is the contact's sealed
+    /// data with this address, for [`crate::contact::open`].
     Former { handle: String, data: Sealed },
     /// Whoever asked for the disclosure of data, by the number of the request.
     Requester { request: u64 },
@@ -46,63 +45,66 @@ pub enum To {
     Registrar { id: u64 },
 }
 
-impl To {
-    /// The address of a contact that counts now.
-    pub(crate) fn holder(contact: &Contact) -> To {
-        To::Holder { serial: contact.holder.serials.address }
+impl MailRecipient {
+    /// The current address of a contact.
+    pub(crate) fn registrant(contact: &Contact) -> MailRecipient {
+        MailRecipient::Registrant { serial: contact.verification.serials.address }
     }
 
     /// The contact's data with this address, and the present hash of the address. `None`: the contact has another one
     /// now, or it was found false.
     pub(crate) fn find<'c>(&self, contact: &'c Contact) -> Option<(&'c Sealed, ValueHash)> {
-        if *self == To::holder(contact) && !contact.found_false().has(Claim::Email) {
-            return Some((&contact.sealed, contact.values.get(Claim::Email)));
+        if *self == MailRecipient::registrant(contact) && !contact.refuted_claims().has(Claim::Email) {
+            return Some((&contact.sealed, contact.hashes.get(Claim::Email)));
         }
-        let waiting = contact.waiting.as_ref().filter(|new| *self == To::Waiting { serial: new.serial })?;
-        Some((&waiting.data.sealed, waiting.data.values.get(Claim::Email)))
+        let waiting = contact
+            .pending_email
+            .as_ref()
+            .filter(|new| *self == MailRecipient::PendingAddress { serial: new.serial })?;
+        Some((&waiting.data.sealed, waiting.data.hashes.get(Claim::Email)))
     }
 }
 
 /// A part of a mail: one thing that somebody has to know.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Letter {
-    pub to: To,
-    /// The contact that it is about, by its number; 0 for letters to requesters and registrars.
+pub struct MailNotice {
+    pub to: MailRecipient,
+    /// The contact that it is about, by its number; 0 for notices to requesters and registrars.
     pub contact: u64,
-    pub kind: LetterKind,
-    /// One of the names concerned, and how many there are. Large numbers are not counted to the end.
+    pub kind: MailNoticeKind,
+    /// One of the domains concerned, and how many there are. Large numbers are not counted to the end.
     pub name: Option<DomainName>,
     pub names: u32,
-    /// The registrar of that name.
+    /// The registrar of that domain.
     pub registrar: Option<u64>,
     /// Until when the reader has to do something, or can.
     pub until: Option<Timestamp>,
 }
 
-/// What a letter says. The order is replicated: append only.
+/// What a notice says. The order is replicated: append only.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum LetterKind {
-    /// Please confirm; after `until` the names leave the zone.
-    Ask,
-    /// The same again. `out`: the names are out of the zone, and are deleted after `until`.
+pub enum MailNoticeKind {
+    /// Please confirm; after `until` the domains leave the zone.
+    VerificationRequest,
+    /// The same again. `out`: the domains are out of the zone, and are deleted after `until`.
     Reminder { out: bool },
-    /// The names are out of the zone, and are deleted after `until`.
-    Held,
+    /// The domains are out of the zone, and are deleted after `until`.
+    Suspended,
     /// To a new address: please confirm it; after `until` the change is dropped.
     NewAddress,
     /// To the old address: it is to be replaced, which can be stopped before `until`. `None`: it was replaced.
     OldAddress,
-    /// Somebody asks for the holder's data; it can object before `until`.
+    /// Somebody asks for the registrant's data; it can object before `until`.
     Objection { request: u64 },
-    /// Somebody was given the holder's data.
+    /// Somebody was given the registrant's data.
     Disclosed { request: u64 },
     /// To a requester: please confirm the request before `until`.
     Confirm { request: u64 },
     /// To a requester: the request is answered.
-    Answer { request: u64 },
-    /// To a registrar: names of its customers are out of the zone, or leave it soon because data is false.
+    Decision { request: u64 },
+    /// To a registrar: domains of its customers are out of the zone, or leave it soon because data is false.
     Unverified,
-    /// To a registrar: another one asks for one of its names.
+    /// To a registrar: another one requests the transfer of one of its domains.
     Transfer,
     /// To a registrar: little or no money is left.
     Balance,
@@ -110,51 +112,55 @@ pub enum LetterKind {
     Prices,
 }
 
-impl LetterKind {
-    /// Whether it asks a holder for proofs.
-    pub fn is_asking(self) -> bool {
-        matches!(self, LetterKind::Ask | LetterKind::Reminder { .. } | LetterKind::Held)
+impl MailNoticeKind {
+    /// Whether it asks a registrant for evidence.
+    pub fn asks_for_verification(self) -> bool {
+        matches!(
+            self,
+            MailNoticeKind::VerificationRequest | MailNoticeKind::Reminder { .. } | MailNoticeKind::Suspended
+        )
     }
 
-    /// Whether the holder must get it even if its address has changed meanwhile.
-    pub(crate) fn follows_holder(self) -> bool {
-        matches!(self, LetterKind::Objection { .. } | LetterKind::Disclosed { .. })
+    /// Whether the registrant must get it even if its address has changed meanwhile.
+    pub(crate) fn follows_registrant(self) -> bool {
+        matches!(self, MailNoticeKind::Objection { .. } | MailNoticeKind::Disclosed { .. })
     }
 
-    pub fn word(self) -> &'static str {
+    pub fn as_str(self) -> &'static str {
         match self {
-            LetterKind::Ask => "ask",
-            LetterKind::Reminder { .. } => "reminder",
-            LetterKind::Held => "held",
-            LetterKind::NewAddress => "new-address",
-            LetterKind::OldAddress => "old-address",
-            LetterKind::Objection { .. } => "objection?",
-            LetterKind::Disclosed { .. } => "disclosed",
-            LetterKind::Confirm { .. } => "confirm",
-            LetterKind::Answer { .. } => "answer",
-            LetterKind::Unverified => "unverified",
-            LetterKind::Transfer => "transfer",
-            LetterKind::Balance => "balance",
-            LetterKind::Prices => "prices",
+            MailNoticeKind::VerificationRequest => "ask",
+            MailNoticeKind::Reminder { .. } => "reminder",
+            MailNoticeKind::Suspended => "held",
+            MailNoticeKind::NewAddress => "new-address",
+            MailNoticeKind::OldAddress => "old-address",
+            MailNoticeKind::Objection { .. } => "objection?",
+            MailNoticeKind::Disclosed { .. } => "disclosed",
+            MailNoticeKind::Confirm { .. } => "confirm",
+            MailNoticeKind::Decision { .. } => "answer",
+            MailNoticeKind::Unverified => "unverified",
+            MailNoticeKind::Transfer => "transfer",
+            MailNoticeKind::Balance => "balance",
+            MailNoticeKind::Prices => "prices",
         }
     }
 }
 
-/// Sends a letter to the requester of a disclosure. How many there can be is limited by the number of open requests.
-pub fn reply(act: &mut Act<'_>, letter: Letter) {
-    act.tell(Event::Mail(Box::new(Mail { address: ValueHash::default(), letters: vec![letter] })));
+/// Sends a notice to the requester of a disclosure. How many there can be is limited by the number of open requests.
+pub fn to_requester(ctx: &mut RuleContext<'_>, notice: MailNotice) {
+    ctx.emit(Event::Mail(Box::new(Mail { address: ValueHash::default(), notices: vec![notice] })));
 }
 
 /// Points a registrar to a message that it must not miss, if its profile has an address. It may have no poll client.
-///
-/// # Errors
-/// A storage fault.
-pub(crate) fn to_registrar(act: &mut Act<'_>, id: u64, kind: LetterKind) -> Result<(), Fault> {
-    if registrar::by_id(act, id)?.is_none_or(|found| found.profile.email.is_none()) {
+pub(crate) fn to_registrar(
+    ctx: &mut RuleContext<'_>,
+    id: u64,
+    kind: MailNoticeKind,
+) -> Result<(), StorageError> {
+    if registrar::by_id(ctx, id)?.is_none_or(|found| found.profile.email.is_none()) {
         return Ok(());
     }
-    let letter = Letter {
-        to: To::Registrar { id },
+    let notice = MailNotice {
+        to: MailRecipient::Registrar { id },
         contact: 0,
         kind,
         name: None,
@@ -163,5 +169,5 @@ pub(crate) fn to_registrar(act: &mut Act<'_>, id: u64, kind: LetterKind) -> Resu
         until: None,
     };
     let key = ValueHash::of_registrar(id);
-    post(act, (key, key), letter).map(drop)
+    send_or_queue(ctx, (key, key), notice).map(drop)
 }

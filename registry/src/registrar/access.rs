@@ -1,14 +1,14 @@
 //! The networks and client certificates from which a registrar may connect. They are checked at login and as long as a
 //! session lasts.
 //!
-//! The password is in `crate::password`. `epp` ends the sessions.
+//! The password is in `crate::crypto::password`. `epp` ends the sessions.
 
 use super::{Registrar, create::invalid};
-use crate::{refusal::Refusal, time::Timestamp};
+use crate::{engine::refusal::Refusal, types::time::Timestamp};
 use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
-use storage::{Fault, Read};
+use storage::{Read, StorageError};
 
 /// How many client certificates are accepted at a time: the one in use, and its replacement.
 pub const CERTIFICATES_MAX: usize = 2;
@@ -19,7 +19,7 @@ const MAPPED: u8 = 96;
 
 /// A client certificate that a registrar may log in with, together with its password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Certificate {
+pub struct AcceptedCertificate {
     /// SHA-256 of the certificate (DER).
     pub fingerprint: [u8; 32],
     /// The certificate is not accepted from this time on; `None`: only its fingerprint is known.
@@ -29,7 +29,7 @@ pub struct Certificate {
 /// Changes to the certificates and networks of a registrar.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AccessChange {
-    pub add_certificate: Option<Certificate>,
+    pub add_certificate: Option<AcceptedCertificate>,
     pub withdraw_certificate: Option<[u8; 32]>,
     /// Removes all certificates: the password alone is enough.
     pub no_certificate: bool,
@@ -41,7 +41,7 @@ pub struct AccessChange {
 
 /// The client of a session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Visitor {
+pub struct ClientInfo {
     pub address: IpAddr,
     /// The fingerprint of its client certificate.
     pub certificate: Option<[u8; 32]>,
@@ -49,15 +49,15 @@ pub struct Visitor {
 
 /// The access rules of a registrar's sessions.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Access {
+pub struct AccessRules {
     is_suspended: bool,
-    certificates: Vec<Certificate>,
+    certificates: Vec<AcceptedCertificate>,
     allow_from: Vec<IpNet>,
 }
 
-impl Access {
-    pub fn of(registrar: &Registrar) -> Access {
-        Access {
+impl AccessRules {
+    pub fn new(registrar: &Registrar) -> AccessRules {
+        AccessRules {
             is_suspended: registrar.suspended.is_some(),
             certificates: registrar.certificates.clone(),
             allow_from: registrar.allow_from.clone(),
@@ -68,17 +68,17 @@ impl Access {
     ///
     /// # Errors
     /// [`Refusal::Suspended`], [`Refusal::AddressNotAllowed`], [`Refusal::CertificateNotAccepted`].
-    pub fn judge(&self, visitor: &Visitor, at: Timestamp) -> Result<(), Refusal> {
+    pub fn validate(&self, client: &ClientInfo, at: Timestamp) -> Result<(), Refusal> {
         if self.is_suspended {
             return Err(Refusal::Suspended);
         }
-        self.judge_address(visitor.address)?;
-        self.judge_certificate(visitor.certificate, at)
+        self.validate_address(client.address)?;
+        self.validate_certificate(client.certificate, at)
     }
 
     /// # Errors
     /// [`Refusal::AddressNotAllowed`].
-    pub fn judge_address(&self, address: IpAddr) -> Result<(), Refusal> {
+    pub fn validate_address(&self, address: IpAddr) -> Result<(), Refusal> {
         let address = address.to_canonical();
         if self.allow_from.is_empty() || self.allow_from.iter().any(|network| network.contains(&address)) {
             return Ok(());
@@ -88,27 +88,25 @@ impl Access {
 
     /// # Errors
     /// [`Refusal::CertificateNotAccepted`].
-    pub fn judge_certificate(&self, presented: Option<[u8; 32]>, at: Timestamp) -> Result<(), Refusal> {
-        let lets_in =
-            |c: &Certificate| Some(c.fingerprint) == presented && c.until.is_none_or(|until| at < until);
+    pub fn validate_certificate(&self, presented: Option<[u8; 32]>, at: Timestamp) -> Result<(), Refusal> {
+        let lets_in = |c: &AcceptedCertificate| {
+            Some(c.fingerprint) == presented && c.until.is_none_or(|until| at < until)
+        };
         if self.certificates.is_empty() || self.certificates.iter().any(lets_in) {
             return Ok(());
         }
         Err(Refusal::CertificateNotAccepted)
     }
 
-    /// When the client's certificate ends, if it is one that the registrar must use.
-    pub fn end_of(&self, presented: Option<[u8; 32]>) -> Option<Timestamp> {
+    /// When the client's certificate expires, if it is one that the registrar must use.
+    pub fn certificate_expiry(&self, presented: Option<[u8; 32]>) -> Option<Timestamp> {
         self.certificates.iter().find(|c| Some(c.fingerprint) == presented)?.until
     }
 }
 
 /// The access rules of a registrar; `None`: there is no such registrar, so nobody may log in.
-///
-/// # Errors
-/// A storage fault.
-pub fn access(db: &impl Read, registrar: u64) -> Result<Option<Access>, Fault> {
-    Ok(super::by_id(db, registrar)?.map(|registrar| Access::of(&registrar)))
+pub fn access(db: &impl Read, registrar: u64) -> Result<Option<AccessRules>, StorageError> {
+    Ok(super::by_id(db, registrar)?.map(|registrar| AccessRules::new(&registrar)))
 }
 
 /// The stored form of a network: IPv4 addresses written as IPv6 become IPv4, and bits after the prefix are cleared.
@@ -147,16 +145,20 @@ fn allow(all: &mut Vec<IpNet>, requested: &[IpNet]) -> Result<(), Refusal> {
 /// Adds a certificate to those of a registrar.
 ///
 /// # Errors
-/// It has already ended, or there are too many.
-pub(super) fn accept(all: &mut Vec<Certificate>, new: Certificate, at: Timestamp) -> Result<(), Refusal> {
+/// It has already expired, or there are too many.
+pub(super) fn accept(
+    all: &mut Vec<AcceptedCertificate>,
+    new: AcceptedCertificate,
+    at: Timestamp,
+) -> Result<(), Refusal> {
     if let Some(ended) = new.until.filter(|until| *until <= at) {
         return Err(invalid("certificate", &format!("it ended on {ended}")));
     }
     all.retain(|old| old.fingerprint != new.fingerprint);
     all.push(new);
     if all.len() > CERTIFICATES_MAX {
-        let why = format!("{CERTIFICATES_MAX} are accepted at a time; withdraw one");
-        return Err(invalid("certificate", &why));
+        let reason = format!("{CERTIFICATES_MAX} are accepted at a time; withdraw one");
+        return Err(invalid("certificate", &reason));
     }
     Ok(())
 }
@@ -172,19 +174,19 @@ impl AccessChange {
         self.change_networks(&mut new.allow_from)
     }
 
-    fn change_certificates(&self, all: &mut Vec<Certificate>, at: Timestamp) -> Result<(), Refusal> {
+    fn change_certificates(&self, all: &mut Vec<AcceptedCertificate>, at: Timestamp) -> Result<(), Refusal> {
         if self.no_certificate {
             all.clear();
         }
         if let Some(gone) = self.withdraw_certificate {
-            let place = all.iter().position(|old| old.fingerprint == gone);
+            let index = all.iter().position(|old| old.fingerprint == gone);
             all.remove(
-                place.ok_or_else(|| invalid("certificate", "it is not among those that are accepted"))?,
+                index.ok_or_else(|| invalid("certificate", "it is not among those that are accepted"))?,
             );
             if all.is_empty() && self.add_certificate.is_none() {
-                let why = "it is the only one, and without any the password alone would let in: add the new one in the \
+                let reason = "it is the only one, and without any the password alone would let in: add the new one in the \
                            same command, suspend the registrar, or say that no certificate is demanded";
-                return Err(invalid("certificate", why));
+                return Err(invalid("certificate", reason));
             }
         }
         self.add_certificate.map_or(Ok(()), |new| accept(all, new, at))
@@ -195,13 +197,13 @@ impl AccessChange {
             all.clear();
         }
         for gone in self.disallow_from.iter().map(canonical) {
-            let place = all.iter().position(|old| *old == gone);
-            all.remove(place.ok_or_else(|| invalid("allow_from", &format!("{gone} is not in the list")))?);
+            let index = all.iter().position(|old| *old == gone);
+            all.remove(index.ok_or_else(|| invalid("allow_from", &format!("{gone} is not in the list")))?);
         }
         if all.is_empty() && !self.disallow_from.is_empty() && self.allow_from.is_empty() {
-            let why = "the list would be empty, and the registrar could come from anywhere: add a network in the same \
+            let reason = "the list would be empty, and the registrar could come from anywhere: add a network in the same \
                        command, or say that it may come from anywhere";
-            return Err(invalid("allow_from", why));
+            return Err(invalid("allow_from", reason));
         }
         allow(all, &self.allow_from)
     }
@@ -215,15 +217,15 @@ mod tests {
         texts.iter().map(|text| text.parse().unwrap()).collect()
     }
 
-    fn access(allow_from: &[&str], certificates: Vec<Certificate>) -> Access {
-        Access { is_suspended: false, certificates, allow_from: networks(&nets(allow_from)).unwrap() }
+    fn access(allow_from: &[&str], certificates: Vec<AcceptedCertificate>) -> AccessRules {
+        AccessRules { is_suspended: false, certificates, allow_from: networks(&nets(allow_from)).unwrap() }
     }
 
     #[test]
-    fn an_ipv4_address_is_the_same_however_it_is_written() {
+    fn ipv4_mapped_addresses_match_ipv4_networks() {
         let access = access(&["192.0.2.7/24", "::ffff:198.51.100.0/120", "2001:db8::1/64"], Vec::new());
         assert_eq!(access.allow_from, nets(&["192.0.2.0/24", "198.51.100.0/24", "2001:db8::/64"]));
-        let is_allowed = |address: &str| access.judge_address(address.parse().unwrap()).is_ok();
+        let is_allowed = |address: &str| access.validate_address(address.parse().unwrap()).is_ok();
         for address in ["192.0.2.255", "::ffff:192.0.2.1", "198.51.100.1", "2001:db8::ffff"] {
             assert!(is_allowed(address), "{address}");
         }
@@ -233,11 +235,11 @@ mod tests {
     }
 
     #[test]
-    fn a_certificate_lets_in_until_it_ends() {
-        let certificate = |octet, until| Certificate { fingerprint: [octet; 32], until };
+    fn certificate_is_accepted_until_it_expires() {
+        let certificate = |byte, until| AcceptedCertificate { fingerprint: [byte; 32], until };
         let access = access(&[], vec![certificate(1, Some(Timestamp(10))), certificate(2, None)]);
-        let is_accepted = |octet: u8, at| access.judge_certificate(Some([octet; 32]), Timestamp(at)).is_ok();
+        let is_accepted = |byte: u8, at| access.validate_certificate(Some([byte; 32]), Timestamp(at)).is_ok();
         assert!(is_accepted(1, 9) && !is_accepted(1, 10) && is_accepted(2, 10) && !is_accepted(3, 9));
-        assert!(access.judge_certificate(None, Timestamp(0)).is_err());
+        assert!(access.validate_certificate(None, Timestamp(0)).is_err());
     }
 }

@@ -1,36 +1,39 @@
-//! What a holder still has to prove in a zone, and by when. One case covers all the holder's names there, so one answer
-//! restores them all.
+//! What a registrant still has to prove in a TLD, and by when. One case covers all the registrant's domains there, so
+//! one verification restores them all.
 
 use super::Claims;
 use crate::{
-    contact::{self, Contact, fold},
+    contact,
+    contact::{Contact, fold_handle},
     domain::Domain,
-    due::{self, Kind, Next, Object},
-    event::Event,
-    name::DomainName,
-    refusal::Stop,
-    rule::Act,
-    tables::CASE,
-    time::Timestamp,
+    engine::{
+        event::Event,
+        refusal::RuleError,
+        rule::RuleContext,
+        scheduler,
+        scheduler::{ScheduledTask, TaskKind, TaskTarget},
+        tables::CASE,
+    },
     tld::{Policy, VerifyBy},
+    types::{name::DomainName, time::Timestamp},
 };
 use serde::{Deserialize, Serialize};
-use storage::{Fault, Read, Record};
+use storage::{Read, Record, StorageError};
 
 const DAY_MS: i64 = 86_400_000;
 
-/// Why a holder is asked. The order is replicated: append only.
+/// Why a case was opened. The order is replicated: append only.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Reason {
+pub enum CaseReason {
     /// A new name, or a restored one.
     Create,
-    /// A name got this holder.
+    /// A name got this registrant.
     Registrant,
     Transfer,
     Renew,
     /// A verified value changed.
     Change,
-    /// A mail came back.
+    /// An email bounced.
     Bounce,
     /// A claim was found false.
     False,
@@ -38,35 +41,35 @@ pub enum Reason {
     Report,
 }
 
-impl Reason {
-    pub fn word(self) -> &'static str {
+impl CaseReason {
+    pub fn as_str(self) -> &'static str {
         match self {
-            Reason::Create => "create",
-            Reason::Registrant => "registrant",
-            Reason::Transfer => "transfer",
-            Reason::Renew => "renew",
-            Reason::Change => "change",
-            Reason::Bounce => "bounce",
-            Reason::False => "false",
-            Reason::Report => "report",
+            CaseReason::Create => "create",
+            CaseReason::Registrant => "registrant",
+            CaseReason::Transfer => "transfer",
+            CaseReason::Renew => "renew",
+            CaseReason::Change => "change",
+            CaseReason::Bounce => "bounce",
+            CaseReason::False => "false",
+            CaseReason::Report => "report",
         }
     }
 }
 
-/// The open case of a holder in a zone.
+/// The open case of a registrant in a TLD.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Case {
-    /// Unique for this holder and zone.
+pub struct VerificationCase {
+    /// Unique for this registrant and TLD.
     pub number: u64,
-    /// Rises whenever `wanted` or a wanted value changes, so that late answers of a service can be recognized.
+    /// Rises whenever `wanted` or a wanted value changes, so that late responses of a provider can be recognized.
     pub revision: u32,
-    pub reason: Reason,
+    pub reason: CaseReason,
     /// The level of risk, as the policy called it; empty if none applied.
     pub level: Box<str>,
     pub opened: Timestamp,
     /// Never empty.
     pub wanted: Claims,
-    /// Whether it concerns all names of the holder in the zone, or only those whose rows name it.
+    /// Whether it affects all domains of the registrant in the TLD, or only those whose rows name it.
     pub all: bool,
     /// Whether some of its names wait outside of the zone since they were created.
     pub outside: bool,
@@ -74,18 +77,18 @@ pub struct Case {
     pub hold: Timestamp,
     /// When they are deleted; set when they leave the zone.
     pub delete: Option<Timestamp>,
-    /// Whether the brake keeps its names in the zone.
-    pub braked: bool,
-    /// Since when somebody looks at what the holder sent. Meanwhile no date passes.
+    /// Whether the daily suspension limit keeps its domains in the zone.
+    pub is_throttled: bool,
+    /// Since when staff review the registrant's evidence. Meanwhile no deadline passes.
     pub review: Option<Timestamp>,
-    /// The next reminder, or the date that runs.
+    /// The next reminder, or the current deadline.
     pub(super) next: Timestamp,
     /// How far the names are deleted, if that takes more than one step.
     pub(super) after: Option<DomainName>,
     pub(super) periods: Periods,
 }
 
-impl Record for Case {}
+impl Record for VerificationCase {}
 
 /// The periods of the policy when the case was opened. Later ones are for later cases.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -105,11 +108,11 @@ impl Periods {
     }
 }
 
-/// What a name's row says about the verification of its holder. The order is replicated: append only.
+/// What a domain's row says about the verification of its registrant. The order is replicated: append only.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Concern {
+pub enum VerificationStatus {
     /// The case with this number concerns the name, as long as it is open.
-    Asked {
+    Requested {
         case: u64,
         /// The name is not in the zone before the case is over.
         outside: bool,
@@ -120,24 +123,24 @@ pub enum Concern {
 
 /// Something that happened to a case, for those who follow the journal.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct CaseStep {
-    /// The number of the contact.
+pub struct CaseEvent {
+    /// The id of the contact.
     pub contact: u64,
-    pub zone: DomainName,
+    pub tld: DomainName,
     pub number: u64,
     pub revision: u32,
-    pub reason: Reason,
+    pub reason: CaseReason,
     pub level: Box<str>,
     pub opened: Timestamp,
     pub wanted: Claims,
-    pub step: Step,
+    pub step: CaseTransition,
     /// Whether names may have left the zone or come back by it.
-    pub moves: bool,
+    pub changes_zone: bool,
 }
 
 /// The order is replicated: append only.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Step {
+pub enum CaseTransition {
     Opened,
     /// Other claims are wanted now.
     Changed,
@@ -145,7 +148,7 @@ pub enum Step {
     Held,
     /// Everything is verified.
     Verified,
-    /// The operator withdrew it, or the zone verifies no more.
+    /// The operator withdrew it, or the TLD no longer verifies.
     Withdrawn,
     /// Names were deleted.
     Lapsed,
@@ -153,59 +156,60 @@ pub enum Step {
     Empty,
 }
 
-/// Whose case it is, and where.
+/// The registrant and the TLD of a case.
 #[derive(Clone, Debug)]
-pub(crate) struct Of {
+pub(crate) struct CaseKey {
     pub contact: u64,
     pub handle: String,
-    pub zone: DomainName,
+    pub tld: DomainName,
 }
 
-impl Of {
-    pub fn new(id: u64, contact: &Contact, zone: &DomainName) -> Of {
-        Of { contact: id, handle: contact.handle.clone(), zone: zone.clone() }
+impl CaseKey {
+    pub fn new(id: u64, contact: &Contact, tld_name: &DomainName) -> CaseKey {
+        CaseKey { contact: id, handle: contact.handle.clone(), tld: tld_name.clone() }
     }
 
-    fn object(&self) -> Object {
-        Object::Case(fold(&self.handle), self.zone.clone())
+    fn object(&self) -> TaskTarget {
+        TaskTarget::Case(fold_handle(&self.handle), self.tld.clone())
     }
 
-    fn key(&self) -> (u64, DomainName) {
-        (self.contact, self.zone.clone())
+    fn row_key(&self) -> (u64, DomainName) {
+        (self.contact, self.tld.clone())
     }
 }
 
-impl Case {
-    pub fn is_out(&self) -> bool {
+impl VerificationCase {
+    pub fn is_suspended(&self) -> bool {
         self.delete.is_some()
     }
 
-    /// Whether the case concerns a name of its holder.
-    pub fn concerns(&self, domain: &Domain) -> bool {
-        self.all || matches!(domain.concern, Some(Concern::Asked { case, .. }) if case == self.number)
+    /// Whether the case concerns a name of its registrant.
+    pub fn affects(&self, domain: &Domain) -> bool {
+        self.all
+            || matches!(domain.verification, Some(VerificationStatus::Requested { case, .. }) if case == self.number)
     }
 
-    /// Whether it keeps a name of its holder out of the zone.
-    pub fn keeps_out(&self, domain: &Domain) -> bool {
+    /// Whether it keeps a name of its registrant out of the zone.
+    pub fn suspends(&self, domain: &Domain) -> bool {
         let waits = matches!(
-            domain.concern,
-            Some(Concern::Asked { case, outside: true }) if case == self.number
+            domain.verification,
+            Some(VerificationStatus::Requested { case, outside: true }) if case == self.number
         );
-        waits || self.is_out() && self.concerns(domain)
+        waits || self.is_suspended() && self.affects(domain)
     }
 
-    /// When it goes on by time alone.
-    pub fn next(&self) -> Option<Next> {
-        self.review.is_none().then_some(Next { at: self.next, kind: Kind::Case })
+    /// Its next scheduled task.
+    pub fn next(&self) -> Option<ScheduledTask> {
+        self.review.is_none().then_some(ScheduledTask { at: self.next, kind: TaskKind::Verification })
     }
 
-    /// The date that runs.
+    /// The current deadline.
     pub fn deadline(&self) -> Timestamp {
         self.delete.unwrap_or(self.hold)
     }
 
-    /// Finds the next step after `at`: a reminder, or the date itself.
-    pub(super) fn plan(&mut self, at: Timestamp) {
+    /// Schedules the next task after `at`: a reminder, or the deadline itself.
+    pub(super) fn schedule(&mut self, at: Timestamp) {
         let deadline = self.deadline();
         let reminders =
             self.periods.remind_days.iter().map(|days| deadline.plus_ms(-i64::from(*days) * DAY_MS));
@@ -213,22 +217,28 @@ impl Case {
             reminders.filter(|reminder| *reminder > at && *reminder < deadline).min().unwrap_or(deadline);
     }
 
-    /// Ends a look at what the holder sent: the time that it took is not the holder's.
+    /// Ends a review. The deadline moves by the time that it took.
     pub(super) fn resume(&mut self, policy: &Policy, at: Timestamp) {
         let Some(since) = self.review.take() else { return };
         let taken = at.0 - since.0;
         match &mut self.delete {
             Some(delete) => *delete = delete.plus_ms(taken),
-            None => self.hold = policy.day_of_leaving(self.hold.plus_ms(taken)),
+            None => self.hold = policy.next_suspension_time(self.hold.plus_ms(taken)),
         }
-        self.plan(at);
+        self.schedule(at);
     }
 
-    pub(super) fn tell(&self, of: &Of, step: Step) -> Event {
-        let returns = matches!(step, Step::Verified | Step::Withdrawn | Step::Empty | Step::Changed);
-        Event::Case(Box::new(CaseStep {
-            contact: of.contact,
-            zone: of.zone.clone(),
+    pub(super) fn event(&self, key: &CaseKey, step: CaseTransition) -> Event {
+        let returns = matches!(
+            step,
+            CaseTransition::Verified
+                | CaseTransition::Withdrawn
+                | CaseTransition::Empty
+                | CaseTransition::Changed
+        );
+        Event::Case(Box::new(CaseEvent {
+            contact: key.contact,
+            tld: key.tld.clone(),
             number: self.number,
             revision: self.revision,
             reason: self.reason,
@@ -236,14 +246,14 @@ impl Case {
             opened: self.opened,
             wanted: self.wanted,
             step,
-            moves: step == Step::Held || returns && (self.outside || self.is_out()),
+            changes_zone: step == CaseTransition::Held || returns && (self.outside || self.is_suspended()),
         }))
     }
 }
 
 impl Policy {
     /// The first instant from `at` on at which names may leave the zone.
-    pub(super) fn day_of_leaving(&self, at: Timestamp) -> Timestamp {
+    pub(super) fn next_suspension_time(&self, at: Timestamp) -> Timestamp {
         if self.verify_weekdays.0.is_empty() {
             return at;
         }
@@ -261,49 +271,60 @@ impl Policy {
 /// Finds a case for a rule.
 ///
 /// # Errors
-/// [`Stop::Due`] if an overdue step must be done first; a storage fault.
-pub(crate) fn find(act: &Act<'_>, of: &Of) -> Result<Option<Case>, Stop> {
-    let found = act.get(&CASE, &of.key())?;
-    if let Some(next) = found.as_ref().and_then(Case::next)
-        && act.comes_after(next, || of.object())
+/// [`RuleError::Overdue`] if an overdue task must run first.
+pub(crate) fn find(ctx: &RuleContext<'_>, key: &CaseKey) -> Result<Option<VerificationCase>, RuleError> {
+    let found = ctx.get(&CASE, &key.row_key())?;
+    if let Some(next) = found.as_ref().and_then(VerificationCase::next)
+        && ctx.comes_after(next, || key.object())
     {
-        return Err(Stop::Due(of.object()));
+        return Err(RuleError::Overdue(key.object()));
     }
     Ok(found)
 }
 
 /// The only function that writes a case's row.
-pub(super) fn write(act: &mut Act<'_>, of: &Of, old: Option<&Case>, new: Option<&Case>) -> Result<(), Fault> {
+pub(super) fn write(
+    ctx: &mut RuleContext<'_>,
+    key: &CaseKey,
+    old: Option<&VerificationCase>,
+    new: Option<&VerificationCase>,
+) -> Result<(), StorageError> {
     match (old, new) {
-        (None, Some(new)) => act.insert(&CASE, &of.key(), new)?,
-        (Some(old), Some(new)) => act.replace(&CASE, &of.key(), old, new)?,
-        (Some(old), None) => act.remove(&CASE, &of.key(), old)?,
+        (None, Some(new)) => ctx.insert(&CASE, &key.row_key(), new)?,
+        (Some(old), Some(new)) => ctx.replace(&CASE, &key.row_key(), old, new)?,
+        (Some(old), None) => ctx.remove(&CASE, &key.row_key(), old)?,
         (None, None) => {}
     }
-    due::follow(act, &of.object(), old.and_then(Case::next), new.and_then(Case::next))
+    scheduler::reschedule(
+        ctx,
+        &key.object(),
+        old.and_then(VerificationCase::next),
+        new.and_then(VerificationCase::next),
+    )
 }
 
-/// The next step of a case.
-pub(crate) fn next(db: &impl Read, handle: &str, zone: &DomainName) -> Result<Option<Next>, Fault> {
+/// The next task of a case.
+pub(crate) fn next(
+    db: &impl Read,
+    handle: &str,
+    tld_name: &DomainName,
+) -> Result<Option<ScheduledTask>, StorageError> {
     let Some((id, _)) = contact::by_handle(db, handle)? else { return Ok(None) };
-    Ok(db.get(&CASE, &(id, zone.clone()))?.and_then(|case| case.next()))
+    Ok(db.get(&CASE, &(id, tld_name.clone()))?.and_then(|case| case.next()))
 }
 
-/// The cases of a holder, with their zones.
-///
-/// # Errors
-/// A storage fault.
-pub fn of_holder(db: &impl Read, contact: u64) -> Result<Vec<(DomainName, Case)>, Fault> {
+/// The cases of a registrant, with their TLDs.
+pub fn cases_of(db: &impl Read, contact: u64) -> Result<Vec<(DomainName, VerificationCase)>, StorageError> {
     let all = db.range(&CASE, (contact, DomainName::lowest())..(contact + 1, DomainName::lowest()));
-    all.map(|row| row.map(|((_, zone), case)| (zone, case))).collect()
+    all.map(|row| row.map(|((_, tld_name), case)| (tld_name, case))).collect()
 }
 
 /// Removes the cases of a contact that is deleted. It has no names any more.
-pub(crate) fn remove_all(act: &mut Act<'_>, id: u64, contact: &Contact) -> Result<(), Fault> {
-    for (zone, case) in of_holder(act, id)? {
-        let of = Of::new(id, contact, &zone);
-        write(act, &of, Some(&case), None)?;
-        act.tell(case.tell(&of, Step::Empty));
+pub(crate) fn remove_all(ctx: &mut RuleContext<'_>, id: u64, contact: &Contact) -> Result<(), StorageError> {
+    for (tld_name, case) in cases_of(ctx, id)? {
+        let key = CaseKey::new(id, contact, &tld_name);
+        write(ctx, &key, Some(&case), None)?;
+        ctx.emit(case.event(&key, CaseTransition::Empty));
     }
     Ok(())
 }

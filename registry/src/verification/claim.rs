@@ -1,9 +1,9 @@
-//! The details that a holder can be asked to prove, and the kinds of holder.
+//! The details that a registrant can be asked to prove, and the kinds of registrant.
 
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, fmt, str::FromStr};
 
-/// Something that a holder says of itself. The order is replicated: append only.
+/// A detail that a registrant states about itself. The order is replicated: append only.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Claim {
@@ -17,7 +17,7 @@ pub enum Claim {
 impl Claim {
     pub const ALL: [Claim; 4] = [Claim::Name, Claim::Address, Claim::Email, Claim::Phone];
 
-    pub fn word(self) -> &'static str {
+    pub fn as_str(self) -> &'static str {
         match self {
             Claim::Name => "name",
             Claim::Address => "address",
@@ -33,7 +33,7 @@ impl Claim {
 
 impl fmt::Display for Claim {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.word())
+        f.write_str(self.as_str())
     }
 }
 
@@ -41,7 +41,7 @@ impl FromStr for Claim {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Claim, String> {
-        let found = Claim::ALL.into_iter().find(|claim| claim.word() == text);
+        let found = Claim::ALL.into_iter().find(|claim| claim.as_str() == text);
         found.ok_or_else(|| format!("{text:?} is no claim; there are name, address, email and phone"))
     }
 }
@@ -67,7 +67,7 @@ impl Claims {
     }
 
     #[must_use]
-    pub const fn and(self, others: Claims) -> Claims {
+    pub const fn union(self, others: Claims) -> Claims {
         Claims(self.0 | others.0)
     }
 
@@ -78,7 +78,7 @@ impl Claims {
 
     /// Those that are in both.
     #[must_use]
-    pub const fn common(self, others: Claims) -> Claims {
+    pub const fn intersection(self, others: Claims) -> Claims {
         Claims(self.0 & others.0)
     }
 
@@ -89,7 +89,7 @@ impl Claims {
 
 impl FromIterator<Claim> for Claims {
     fn from_iter<I: IntoIterator<Item = Claim>>(claims: I) -> Claims {
-        claims.into_iter().fold(Claims::NONE, |all, claim| all.and(Claims::only(claim)))
+        claims.into_iter().fold(Claims::NONE, |all, claim| all.union(Claims::only(claim)))
     }
 }
 
@@ -102,47 +102,47 @@ impl From<&BTreeSet<Claim>> for Claims {
 /// The words, separated by commas.
 impl fmt::Display for Claims {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let words: Vec<_> = self.iter().map(Claim::word).collect();
+        let words: Vec<_> = self.iter().map(Claim::as_str).collect();
         f.write_str(&words.join(", "))
     }
 }
 
-/// What kind of holder a contact is, as its registrar says. The order is replicated: append only.
+/// What kind of registrant a contact is, as its registrar says. The order is replicated: append only.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum HolderKind {
+pub enum RegistrantKind {
     #[default]
     Unstated,
     Natural,
     Legal,
-    /// A person's own business.
+    /// A sole proprietorship.
     Sole,
 }
 
-impl HolderKind {
-    pub const ALL: [HolderKind; 4] =
-        [HolderKind::Unstated, HolderKind::Natural, HolderKind::Legal, HolderKind::Sole];
+impl RegistrantKind {
+    pub const ALL: [RegistrantKind; 4] =
+        [RegistrantKind::Unstated, RegistrantKind::Natural, RegistrantKind::Legal, RegistrantKind::Sole];
 
-    pub fn word(self) -> &'static str {
+    pub fn as_str(self) -> &'static str {
         match self {
-            HolderKind::Unstated => "unstated",
-            HolderKind::Natural => "natural",
-            HolderKind::Legal => "legal",
-            HolderKind::Sole => "sole",
+            RegistrantKind::Unstated => "unstated",
+            RegistrantKind::Natural => "natural",
+            RegistrantKind::Legal => "legal",
+            RegistrantKind::Sole => "sole",
         }
     }
 }
 
-impl fmt::Display for HolderKind {
+impl fmt::Display for RegistrantKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.word())
+        f.write_str(self.as_str())
     }
 }
 
-impl FromStr for HolderKind {
+impl FromStr for RegistrantKind {
     type Err = String;
 
-    fn from_str(text: &str) -> Result<HolderKind, String> {
-        let found = HolderKind::ALL.into_iter().find(|kind| kind.word() == text);
+    fn from_str(text: &str) -> Result<RegistrantKind, String> {
+        let found = RegistrantKind::ALL.into_iter().find(|kind| kind.as_str() == text);
         found.ok_or_else(|| {
             format!("{text:?} is no kind of holder; there are natural, legal, sole and unstated")
         })

@@ -1,43 +1,46 @@
-//! Verified holders (NIS2, Article 28): what the holder of a name must prove, by when, and what happens otherwise.
+//! Registrant verification (NIS2, Article 28): what a domain's registrant must prove, by when, and what happens otherwise.
 //!
-//! A contact keeps a [`Mark`] for each verified claim. A [`Case`] lists what a holder must still prove in a zone, and
-//! covers all affected names. `ask` opens cases, `turn` handles their deadlines, `answer` closes them, and `decide` has the
-//! actions of staff.
+//! A contact keeps a [`VerifiedClaim`] for each verified claim. A [`VerificationCase`] lists what a registrant must still prove in a TLD, and
+//! covers all affected domains. `triggers` opens cases, `lifecycle` handles their deadlines, and `results` closes them.
 
-mod answer;
-mod ask;
+mod affected_domains;
 mod case;
+mod case_list;
 mod claim;
-mod decide;
-mod distrust;
-pub mod figures;
-mod holder;
-mod link;
-mod list;
-mod mark;
-mod names;
-mod open;
+mod evidence;
+mod lifecycle;
+mod open_link;
+pub mod provider;
+mod registrant;
+mod results;
+mod revoke_attestations;
+mod signed_link;
+mod staff_actions;
 mod state;
-mod turn;
+pub mod stats;
+mod triggers;
 
-pub use answer::{Answer, HolderAnswer, HolderJudge, MailBounced};
-pub(crate) use answer::{answered, ask_again, attest, revise};
-pub(crate) use ask::{
-    Doubt, Occasion, ask, ask_about_all, copied, must_be_proved, renewed, restored, taken, transferred,
-};
-pub use case::{Case, CaseStep, Concern, Reason, Step, of_holder};
+pub use affected_domains::{case_affecting, is_suspended};
+pub(crate) use affected_domains::{ensure_current, next_date, overdue, preview_suspension};
+pub use case::{CaseEvent, CaseReason, CaseTransition, VerificationCase, VerificationStatus, cases_of};
 pub(crate) use case::{next, remove_all};
-pub use claim::{Claim, Claims, HolderKind};
-pub use decide::{CaseDecide, CaseOpen, Decision};
-pub use distrust::{Distrust, RegistrarDistrust};
-pub(crate) use distrust::{next_of_distrust, turn_of_distrust};
-pub use holder::{Holder, Serials};
-pub use link::{Link, Purpose};
-pub use list::{CaseItem, list};
-pub use mark::{Mark, Method, Proof, Verifier};
-pub use names::{case_about, is_out};
-pub(crate) use names::{foresee, must_be_settled, next_date, overdue};
-pub use open::{Joined, Opened, address_link, is_ours, join, open, open_all};
-pub use state::{CaseState, ClaimState, HolderEvent, HolderState, is_offered, state};
-pub use turn::Brake;
-pub(crate) use turn::{end_all, next_of_zone, turn, turn_of_zone, unlocked};
+pub use case_list::{CaseItem, list};
+pub use claim::{Claim, Claims, RegistrantKind};
+pub use evidence::{Evidence, VerificationMethod, VerifiedClaim, Verifier};
+pub use lifecycle::SuspensionLimit;
+pub(crate) use lifecycle::{end_all, next_tld_task, on_unlock, run_task, run_tld_task};
+pub use open_link::{
+    JoinedLink, OpenedLink, address_link, is_mailbox_unpublished, joined_link, open_joined_link, open_link,
+};
+pub use registrant::{EmailSerials, RegistrantVerification};
+pub use results::{LinkResponse, MailBounced, RegistrantResponse, VerificationReview};
+pub(crate) use results::{attest, close_verified, resend_request, revise};
+pub use revoke_attestations::{AttestationRevocation, RevokeAttestations};
+pub(crate) use revoke_attestations::{next_revocation_task, run_revocation_task};
+pub use signed_link::{LinkPurpose, SignedLink};
+pub use staff_actions::{CaseDecide, CaseDecision, CaseOpen};
+pub use state::{CaseState, ClaimState, RegistrantEvent, RegistrantState, is_offered, state};
+pub(crate) use triggers::{
+    RecheckReason, Trigger, ensure_verified, on_contact_copy, on_registrant_change, on_renew, on_restore,
+    on_transfer, recheck_all, request_verification,
+};

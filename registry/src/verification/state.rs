@@ -1,36 +1,33 @@
-//! A holder's verification status as registrars see it, and the messages about it.
+//! A registrant's verification status as registrars see it, and the messages about it.
 
 use super::{
-    Case, Claim, Claims, HolderKind,
-    case::{Of, of_holder},
-    names::{Names, concerned},
+    Claim, Claims, RegistrantKind, VerificationCase,
+    affected_domains::{AffectedDomains, affected},
+    case::{CaseKey, cases_of},
 };
 use crate::{
     contact::Contact,
-    event::Event,
-    mail::{self, Letter, LetterKind, To},
-    name::DomainName,
-    news::News,
-    refusal::Stop,
-    rule::Act,
-    tables::TLD,
-    time::Timestamp,
-    tld::{VerifyBy, Zones},
+    engine::{event::Event, refusal::RuleError, rule::RuleContext, tables::TLD},
+    mail,
+    mail::{MailNotice, MailNoticeKind, MailRecipient},
+    poll::message::PollMessage,
+    tld::{TldCache, VerifyBy},
+    types::{name::DomainName, time::Timestamp},
 };
 use serde::{Deserialize, Serialize};
-use storage::{Fault, Read};
+use storage::{Read, StorageError};
 
-/// How a holder stands.
+/// The verification state of a registrant.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct HolderState {
+pub struct RegistrantState {
     pub handle: String,
-    pub kind: HolderKind,
+    pub kind: RegistrantKind,
     /// All four.
     pub claims: Vec<(Claim, ClaimState)>,
     pub cases: Vec<CaseState>,
 }
 
-/// How a claim stands. The order is replicated: append only.
+/// The state of a claim. The order is replicated: append only.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ClaimState {
     /// Nobody asked for it.
@@ -43,7 +40,7 @@ pub enum ClaimState {
 }
 
 impl ClaimState {
-    pub fn word(self) -> &'static str {
+    pub fn as_str(self) -> &'static str {
         match self {
             ClaimState::Open => "open",
             ClaimState::Wanted => "wanted",
@@ -56,7 +53,7 @@ impl ClaimState {
 /// An open case, as registrars see it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CaseState {
-    pub zone: DomainName,
+    pub tld: DomainName,
     /// How many names it concerns. Very long lists are not counted to the end.
     pub names: u32,
     /// When they leave the zone, or left it.
@@ -67,7 +64,7 @@ pub struct CaseState {
 
 /// What a message to registrars is about. The order is replicated: append only.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum HolderEvent {
+pub enum RegistrantEvent {
     Wanted,
     Reminder,
     Held,
@@ -76,129 +73,125 @@ pub enum HolderEvent {
     Withdrawn,
 }
 
-impl HolderEvent {
+impl RegistrantEvent {
     /// The `event` of `verify:state`.
-    pub fn word(self) -> &'static str {
+    pub fn as_str(self) -> &'static str {
         match self {
-            HolderEvent::Wanted => "wanted",
-            HolderEvent::Reminder => "reminder",
-            HolderEvent::Held => "held",
-            HolderEvent::Failed => "failed",
-            HolderEvent::Verified => "verified",
-            HolderEvent::Withdrawn => "withdrawn",
+            RegistrantEvent::Wanted => "wanted",
+            RegistrantEvent::Reminder => "reminder",
+            RegistrantEvent::Held => "held",
+            RegistrantEvent::Failed => "failed",
+            RegistrantEvent::Verified => "verified",
+            RegistrantEvent::Withdrawn => "withdrawn",
         }
     }
 }
 
-/// Whether registrars are offered the extension about holders: some zone verifies, and none is under contract with
+/// Whether registrars are offered the verification extension: some TLD verifies, and none is under contract with
 /// ICANN, whose tests refuse extensions that IANA does not list.
-///
-/// # Errors
-/// A storage fault.
-pub fn is_offered(db: &impl Read) -> Result<bool, Fault> {
-    let zones = db.whole(TLD.meta(), Zones::of)?;
-    Ok(zones.verify && !zones.any(|policy| policy.icann))
+pub fn is_offered(db: &impl Read) -> Result<bool, StorageError> {
+    let tlds = db.cached(TLD.meta(), TldCache::load)?;
+    Ok(tlds.verify && !tlds.any(|policy| policy.icann))
 }
 
-/// How a holder stands, with all of its cases.
-///
-/// # Errors
-/// A storage fault.
-pub fn state(db: &impl Read, id: u64, contact: &Contact) -> Result<HolderState, Fault> {
+/// The verification state of a registrant, with all of its cases.
+pub fn state(db: &impl Read, id: u64, contact: &Contact) -> Result<RegistrantState, StorageError> {
     let mut all = Vec::new();
-    for (zone, case) in of_holder(db, id)? {
-        let names = concerned(db, id, &zone, Some(&case))?.count;
-        all.push((zone, case, names));
+    for (tld_name, case) in cases_of(db, id)? {
+        let names = affected(db, id, &tld_name, Some(&case))?.count;
+        all.push((tld_name, case, names));
     }
-    Ok(state_with(contact, all.iter().map(|(zone, case, names)| (zone, case, *names))))
+    Ok(state_with(contact, all.iter().map(|(tld_name, case, names)| (tld_name, case, *names))))
 }
 
 fn state_with<'c>(
     contact: &Contact,
-    cases: impl Iterator<Item = (&'c DomainName, &'c Case, u32)> + Clone,
-) -> HolderState {
-    let wanted = cases.clone().fold(Claims::NONE, |all, (_, case, _)| all.and(case.wanted));
-    let is_false = contact.found_false();
-    let stands = |claim| match contact.holder.mark(claim) {
-        Some(mark) => ClaimState::Verified { since: mark.since },
+    cases: impl Iterator<Item = (&'c DomainName, &'c VerificationCase, u32)> + Clone,
+) -> RegistrantState {
+    let wanted = cases.clone().fold(Claims::NONE, |all, (_, case, _)| all.union(case.wanted));
+    let is_false = contact.refuted_claims();
+    let stands = |claim| match contact.verification.verified_claim(claim) {
+        Some(verified_claim) => ClaimState::Verified { since: verified_claim.since },
         None if is_false.has(claim) => ClaimState::False,
         None if wanted.has(claim) => ClaimState::Wanted,
         None => ClaimState::Open,
     };
-    let of_case = |(zone, case, names): (&DomainName, &Case, u32)| CaseState {
-        zone: zone.clone(),
+    let of_case = |(tld_name, case, names): (&DomainName, &VerificationCase, u32)| CaseState {
+        tld: tld_name.clone(),
         names,
         hold: case.hold,
         delete: case.delete,
     };
-    HolderState {
+    RegistrantState {
         handle: contact.handle.clone(),
-        kind: contact.holder.kind,
+        kind: contact.verification.kind,
         claims: Claim::ALL.into_iter().map(|claim| (claim, stands(claim))).collect(),
         cases: cases.map(of_case).collect(),
     }
 }
 
-/// Tells the sponsors of the names concerned, one message each. Whoever acts gets none, except about what is wanted and
-/// what left the zone: a client without the extension can't see that in the answer.
+/// Notifies the sponsors of the affected domains, one message each. The actor gets none, except about what is required
+/// and what left the zone: a client without the extension can't see that in the response.
 pub(super) fn notify(
-    act: &mut Act<'_>,
-    of: &Of,
+    ctx: &mut RuleContext<'_>,
+    key: &CaseKey,
     contact: &Contact,
-    case: Option<&Case>,
-    names: &Names,
-    event: HolderEvent,
-) -> Result<(), Fault> {
+    case: Option<&VerificationCase>,
+    names: &AffectedDomains,
+    event: RegistrantEvent,
+) -> Result<(), StorageError> {
     for (to, (first, count)) in &names.sponsors {
-        let state = state_with(contact, case.into_iter().map(|case| (&of.zone, case, *count)));
-        let news = News::Holder {
+        let state = state_with(contact, case.into_iter().map(|case| (&key.tld, case, *count)));
+        let news = PollMessage::Registrant {
             event,
-            zone: of.zone.clone(),
+            tld: key.tld.clone(),
             name: Some(first.clone()),
             wanted: case.map_or(Claims::NONE, |case| case.wanted),
             state: Box::new(state),
         };
         match event {
-            HolderEvent::Wanted | HolderEvent::Held => act.tell(Event::Notice { to: *to, news }),
-            _ => act.notify(*to, news),
+            RegistrantEvent::Wanted | RegistrantEvent::Held => {
+                ctx.emit(Event::Notice { to: *to, message: news })
+            }
+            _ => ctx.notify(*to, news),
         }
-        if matches!(event, HolderEvent::Held | HolderEvent::Failed) {
-            mail::to_registrar(act, *to, LetterKind::Unverified)?;
+        if matches!(event, RegistrantEvent::Held | RegistrantEvent::Failed) {
+            mail::to_registrar(ctx, *to, MailNoticeKind::Unverified)?;
         }
     }
     Ok(())
 }
 
-/// Writes to the holder, unless its address was found false. Where registrars verify, the registry writes only at the
+/// Emails the registrant, unless its address was found false. Where registrars verify, the registry writes only at the
 /// last reminder and when names leave the zone.
-pub(super) fn write_to(
-    act: &mut Act<'_>,
-    of: &Of,
+pub(super) fn email_registrant(
+    ctx: &mut RuleContext<'_>,
+    key: &CaseKey,
     contact: &Contact,
-    case: &Case,
-    names: &Names,
-    kind: LetterKind,
-) -> Result<(), Stop> {
+    case: &VerificationCase,
+    names: &AffectedDomains,
+    kind: MailNoticeKind,
+) -> Result<(), RuleError> {
     let is_last = case.next == case.deadline();
     let is_ours = case.periods.by == VerifyBy::Registry;
     let is_due = match kind {
-        LetterKind::Ask => is_ours,
-        LetterKind::Reminder { .. } => is_ours || is_last,
+        MailNoticeKind::VerificationRequest => is_ours,
+        MailNoticeKind::Reminder { .. } => is_ours || is_last,
         _ => true,
     };
-    if !is_due || contact.found_false().has(Claim::Email) {
+    if !is_due || contact.refuted_claims().has(Claim::Email) {
         return Ok(());
     }
     let sponsor = names.sponsors.iter().find(|(_, (first, _))| Some(first) == names.first.as_ref());
-    let letter = Letter {
-        to: To::holder(contact),
-        contact: of.contact,
+    let letter = MailNotice {
+        to: MailRecipient::registrant(contact),
+        contact: key.contact,
         kind,
         name: names.first.clone(),
         names: names.count,
         registrar: sponsor.map(|(id, _)| *id),
         until: Some(case.deadline()),
     };
-    mail::post(act, contact.values.mail(), letter)?;
+    mail::send_or_queue(ctx, contact.hashes.mail_hashes(), letter)?;
     Ok(())
 }

@@ -1,21 +1,23 @@
 //! What the public may see. All privacy decisions for WHOIS, RDAP and DAS are made here. There are also lists of
-//! domains, for the people who run the registry.
+//! domains, for the users who run the registry.
 //!
 //! Everything here can be read without keys, so edge nodes can answer queries.
 
+mod cache;
 mod das;
 mod domain;
-mod domains;
+mod domain_search;
 mod host;
-mod kept;
-mod name;
-pub mod objects;
+mod idn;
+pub mod lists;
 mod registrar;
 
-pub use das::{Das, DasStatus, das};
-pub use domain::{ContactView, DomainView, HostObject, NameServerView, domain};
-pub use domains::{DOMAINS_MAX, DomainFilter, DomainItem, DomainPage, count_domains, count_few, domains};
-pub use host::{HostView, host};
-pub use kept::{Kept, Waiting};
-pub use name::{ascii, name, unicode};
-pub use registrar::{RegistrarView, registrars};
+pub use cache::{PollHead, ViewCache};
+pub use das::{DasLookup, DasStatus, das};
+pub use domain::{HostObject, NameServerView, PublicDomain, PublicDomainContact, domain};
+pub use domain_search::{
+    DOMAINS_MAX, DomainFilter, DomainItem, DomainPage, count_domains, count_up_to, domains,
+};
+pub use host::{PublicHost, host};
+pub use idn::{parse_name, to_ascii, to_unicode};
+pub use registrar::{PublicRegistrar, registrars};

@@ -2,24 +2,24 @@
 
 use crate::{
     Timestamp,
-    registrar::{self, Profile, Registrar},
+    registrar::{self, Registrar, RegistrarProfile},
 };
-use storage::{Fault, Read};
+use storage::{Read, StorageError};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct RegistrarView {
+pub struct PublicRegistrar {
     /// The number of the registrar.
     pub id: u64,
     /// The clID.
     pub handle: String,
-    pub profile: Profile,
+    pub profile: RegistrarProfile,
     pub created: Timestamp,
     pub updated: Option<Timestamp>,
 }
 
-impl RegistrarView {
-    fn of(id: u64, registrar: Registrar) -> RegistrarView {
-        RegistrarView {
+impl PublicRegistrar {
+    fn of(id: u64, registrar: Registrar) -> PublicRegistrar {
+        PublicRegistrar {
             id,
             handle: registrar.handle,
             profile: registrar.profile,
@@ -35,17 +35,14 @@ impl RegistrarView {
 }
 
 /// The registrar with a clID or IANA id, or all registrars with this full name.
-///
-/// # Errors
-/// A storage fault.
-pub fn registrars(db: &impl Read, text: &str) -> Result<Vec<RegistrarView>, Fault> {
-    Ok(registrar::find(db, text)?.into_iter().map(|(id, r)| RegistrarView::of(id, r)).collect())
+pub fn registrars(db: &impl Read, text: &str) -> Result<Vec<PublicRegistrar>, StorageError> {
+    Ok(registrar::search(db, text)?.into_iter().map(|(id, r)| PublicRegistrar::of(id, r)).collect())
 }
 
-pub(super) fn by_id(db: &impl Read, id: u64) -> Result<RegistrarView, Fault> {
-    registrar::by_id(db, id)?.map(|r| RegistrarView::of(id, r)).ok_or_else(|| Fault::Corrupt {
-        table: crate::tables::REGISTRAR.meta().name,
+pub(super) fn by_id(db: &impl Read, id: u64) -> Result<PublicRegistrar, StorageError> {
+    registrar::by_id(db, id)?.map(|r| PublicRegistrar::of(id, r)).ok_or_else(|| StorageError::Corrupt {
+        table: crate::engine::tables::REGISTRAR.meta().name,
         key: id.to_be_bytes().to_vec(),
-        why: "an object names a registrar that does not exist".into(),
+        reason: "an object names a registrar that does not exist".into(),
     })
 }

@@ -1,41 +1,40 @@
 //! Decides which records a name has in a zone, according to the present state of the registry.
 
 use crate::{
-    dnssec::Ds,
+    engine::tables::{DOMAIN, ZONE},
     host,
-    name::DomainName,
-    tables::{DOMAIN, ZONE},
-    tld::{HostModel, Place, Zones},
+    tld::{HostModel, NameLocation, TldCache},
+    types::{dnssec::Ds, name::DomainName},
     verification,
 };
 use std::net::IpAddr;
-use storage::{Fault, Read};
+use storage::{Read, StorageError};
 
 /// The name servers and DS records of a name. Without servers it is not delegated. A zone below another one is
 /// delegated to its own servers once it is in service.
 pub(super) fn delegation(
     db: &impl Read,
-    zones: &Zones,
+    tlds: &TldCache,
     zone: &DomainName,
     name: &DomainName,
-) -> Result<(Vec<DomainName>, Vec<Ds>), Fault> {
+) -> Result<(Vec<DomainName>, Vec<Ds>), StorageError> {
     if !name.is_child_of(zone) {
         return Ok(Default::default());
     }
-    if zones.zone(name).is_some() {
+    if tlds.get(name).is_some() {
         let servers =
             db.get(&ZONE, name)?.filter(|inner| inner.serial.is_some()).map(|inner| inner.dns.servers);
         return Ok((sorted(servers.into_iter().flatten().map(|server| server.name)), Vec::new()));
     }
     let Some(domain) = db.get(&DOMAIN, name)? else { return Ok(Default::default()) };
     let Some(delegation) = domain.delegation() else { return Ok(Default::default()) };
-    let policy = zones.zone(zone).map(|tld| &tld.policy);
-    if policy.map_or(Ok(false), |policy| verification::is_out(db, name, &domain, policy))? {
+    let policy = tlds.get(zone).map(|tld| &tld.policy);
+    if policy.map_or(Ok(false), |policy| verification::is_suspended(db, name, &domain, policy))? {
         return Ok(Default::default());
     }
     let mut servers: Vec<_> = delegation.attributes.iter().map(|server| server.name.clone()).collect();
     for id in delegation.hosts {
-        servers.push(host::linked(db, *id)?.name);
+        servers.push(host::load_linked(db, *id)?.name);
     }
     Ok((sorted(servers), sorted(delegation.ds.iter().cloned())))
 }
@@ -44,18 +43,18 @@ pub(super) fn delegation(
 /// Then the published addresses stay as long as a delegation needs them.
 pub(super) fn addresses(
     db: &impl Read,
-    zones: &Zones,
+    tlds: &TldCache,
     server: &DomainName,
-) -> Result<Option<Vec<IpAddr>>, Fault> {
-    match set_by_policy(zones, server) {
+) -> Result<Option<Vec<IpAddr>>, StorageError> {
+    match set_by_policy(tlds, server) {
         Some(addresses) => Ok(Some(sorted(addresses.iter().copied()))),
-        None => registered(db, zones, server),
+        None => registered(db, tlds, server),
     }
 }
 
 /// The addresses of a zone's own server, if its policy states them.
-pub(super) fn set_by_policy<'z>(zones: &'z Zones, server: &DomainName) -> Option<&'z [IpAddr]> {
-    let own = |above: DomainName| zones.zone(&above)?.policy.dns.server(server);
+pub(super) fn set_by_policy<'z>(tlds: &'z TldCache, server: &DomainName) -> Option<&'z [IpAddr]> {
+    let own = |above: DomainName| tlds.get(&above)?.policy.dns.server(server);
     let configured = server.suffixes().find_map(own);
     configured.map(|server| &*server.addresses).filter(|addresses| !addresses.is_empty())
 }
@@ -63,13 +62,13 @@ pub(super) fn set_by_policy<'z>(zones: &'z Zones, server: &DomainName) -> Option
 /// The addresses that a registrar set.
 pub(super) fn registered(
     db: &impl Read,
-    zones: &Zones,
+    tlds: &TldCache,
     server: &DomainName,
-) -> Result<Option<Vec<IpAddr>>, Fault> {
-    let (domain, tld) = match zones.place(server) {
-        Place::Registrable { name, tld, .. } => (name, tld),
-        Place::Below { domain, tld } => (domain, tld),
-        Place::Zone { .. } | Place::Foreign => return Ok(Some(Vec::new())),
+) -> Result<Option<Vec<IpAddr>>, StorageError> {
+    let (domain, tld) = match tlds.locate(server) {
+        NameLocation::Registrable { name, tld, .. } => (name, tld),
+        NameLocation::Below { domain, tld } => (domain, tld),
+        NameLocation::Tld { .. } | NameLocation::Foreign => return Ok(Some(Vec::new())),
     };
     if tld.policy.hosts == HostModel::Objects {
         return Ok(host::by_name(db, server)?.map(|(_, host)| sorted(host.addresses)));

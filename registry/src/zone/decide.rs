@@ -1,10 +1,10 @@
-//! Decisions of people about the publication of a zone.
+//! The operator's decisions about the publication of a zone.
 
-use super::{Concern, Held, Zone, publish::write, serial};
-use crate::{
+use super::{PublicationHold, PublishedZone, ZoneCheckFailure, publish::write, serial};
+use crate::engine::{
     outcome::Reply,
-    refusal::{About, Refusal, Stop},
-    rule::{Act, Rule},
+    refusal::{CommandField, Refusal, RuleError},
+    rule::{Rule, RuleContext},
     tables::ZONE,
 };
 use serde::{Deserialize, Serialize};
@@ -13,22 +13,22 @@ use storage::Read;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ZoneDecide {
     pub zone: String,
-    pub decision: Decision,
+    pub decision: ZoneDecision,
 }
 
 /// The order is replicated: append only.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Decision {
+pub enum ZoneDecision {
     /// Stops publication. The present version stays in service.
     Freeze,
-    Thaw,
-    /// What the guard stopped is correct, including all changes in the registry until now.
+    Unfreeze,
+    /// What the checks stopped is correct, including all changes in the registry until now.
     Approve,
-    /// What the guard stopped is never published. The zone is built again from the present state of the registry, and
+    /// What the checks stopped is never published. The zone is built again from the present state of the registry, and
     /// checked again.
     Discard,
     /// The next serial must be higher than this one, which a secondary has from before a restore.
-    After(u32),
+    RaiseSerial(u32),
 }
 
 impl Rule for ZoneDecide {
@@ -36,51 +36,53 @@ impl Rule for ZoneDecide {
         self.zone.clone()
     }
 
-    fn apply(&self, act: &mut Act<'_>) -> Result<Reply, Stop> {
-        act.by.must_operate()?;
-        let name = About::Object.name(&self.zone)?;
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        ctx.by.ensure_operator()?;
+        let name = CommandField::Object.parse_name(&self.zone)?;
         let missing = || self.refuse("it is not published: its policy's key dns names no name servers");
-        let old = act.get(&ZONE, &name)?.ok_or_else(missing)?;
+        let old = ctx.get(&ZONE, &name)?.ok_or_else(missing)?;
         let mut new = old.clone();
         match (self.decision, &old.held) {
-            (Decision::Freeze, _) if old.frozen => return Err(self.refuse("it is frozen already").into()),
-            (Decision::Thaw, _) if !old.frozen => return Err(self.refuse("it is not frozen").into()),
-            (Decision::Freeze | Decision::Thaw, _) => new.frozen = !old.frozen,
-            (Decision::Approve | Decision::Discard, None) => {
+            (ZoneDecision::Freeze, _) if old.frozen => {
+                return Err(self.refuse("it is frozen already").into());
+            }
+            (ZoneDecision::Unfreeze, _) if !old.frozen => return Err(self.refuse("it is not frozen").into()),
+            (ZoneDecision::Freeze | ZoneDecision::Unfreeze, _) => new.frozen = !old.frozen,
+            (ZoneDecision::Approve | ZoneDecision::Discard, None) => {
                 return Err(self.refuse("nothing was stopped that could be decided on").into());
             }
-            (Decision::Approve, Some(Held { concern, .. })) => {
-                self.check_approval(concern)?;
-                (new.held, new.approved) = (None, Some(act.row));
+            (ZoneDecision::Approve, Some(PublicationHold { failure, .. })) => {
+                self.check_approval(failure)?;
+                (new.held, new.approved) = (None, Some(ctx.row));
             }
-            (Decision::Discard, Some(_)) => new.held = None,
-            (Decision::After(least), _) => self.raise(&mut new, least, act)?,
+            (ZoneDecision::Discard, Some(_)) => new.held = None,
+            (ZoneDecision::RaiseSerial(min), _) => self.raise(&mut new, min, ctx)?,
         }
-        write(act, &name, Some(&old), &new)?;
+        write(ctx, &name, Some(&old), &new)?;
         Ok(Reply::Ok)
     }
 }
 
 impl ZoneDecide {
-    fn refuse(&self, why: &str) -> Refusal {
-        Refusal::ZoneState { zone: self.zone.clone(), why: why.into() }
+    fn refuse(&self, reason: &str) -> Refusal {
+        Refusal::ZoneState { zone: self.zone.clone(), reason: reason.into() }
     }
 
-    fn check_approval(&self, concern: &Concern) -> Result<(), Refusal> {
-        if concern.is_for_a_person() {
+    fn check_approval(&self, failure: &ZoneCheckFailure) -> Result<(), Refusal> {
+        if failure.is_approvable() {
             return Ok(());
         }
         Err(self
-            .refuse(&format!("{concern}; that can't be approved: mend it, then discard what was stopped")))
+            .refuse(&format!("{failure}; that can't be approved: mend it, then discard what was stopped")))
     }
 
-    fn raise(&self, zone: &mut Zone, least: u32, act: &Act<'_>) -> Result<(), Refusal> {
-        if !zone.serial.is_some_and(|serial| serial::is_later(least, serial)) {
+    fn raise(&self, zone: &mut PublishedZone, min: u32, ctx: &RuleContext<'_>) -> Result<(), Refusal> {
+        if !zone.serial.is_some_and(|serial| serial::is_later(min, serial)) {
             return Err(self.refuse("its serial is not below that one"));
         }
-        zone.serial = Some(serial::next(Some(least), act.at));
-        zone.at = act.at;
-        zone.forget();
+        zone.serial = Some(serial::next(Some(min), ctx.at));
+        zone.at = ctx.at;
+        zone.force_full_transfer();
         Ok(())
     }
 }

@@ -1,40 +1,46 @@
 //! The zones that name servers receive: which names are delegated, with which glue, under which serial.
 //!
 //! Only [`content`] decides which records a name has in a zone, based on the registry's tables. The published version
-//! has its own tables, so that every node serves the same bytes for the same serial. The leader's [`Follower`] reads
-//! the journal, and [`ZonePublish`] updates the published version in batches. [`guard`] checks each batch first.
+//! has its own tables, so that every node serves the same bytes for the same serial. The leader's [`ZoneFollower`] reads
+//! the journal, and [`ZonePublish`] updates the published version in batches. [`checks`] checks each batch first.
 //!
-//! [`Provider`]s receive the zones. The DNS protocol itself is not here.
+//! [`DnsProvider`]s receive the zones. The DNS protocol itself is not here.
 
+mod affected_names;
+mod checks;
 mod content;
 mod decide;
 mod draft;
-mod follow;
-mod guard;
+mod follower;
 mod provider;
 mod publish;
 mod read;
 mod serial;
-mod touched;
 
-pub use decide::{Decision, ZoneDecide};
-pub use follow::{Follower, Step};
-pub use guard::Concern;
+pub use checks::ZoneCheckFailure;
+pub use decide::{ZoneDecide, ZoneDecision};
+pub use follower::{FollowerStep, ZoneFollower};
 pub use provider::{
-    Provider, ProviderRemove, ProviderSet, SECRET, Secondary, open_secret, providers, reseal_secret,
-    seal_secret,
+    DnsProvider, ProviderRemove, ProviderSet, Secondary, TSIG_SECRET_LEN, open_secret, providers,
+    reseal_secret, seal_secret,
 };
 pub use publish::{BATCH_MAX, ZonePublish};
-pub use read::{Named, Since, all, by_name, catalogue, differences, nodes, records, waits_for};
+pub use read::{
+    NamedRecords, ZoneTransferKind, all, by_name, catalog, differences, missing_prerequisite, nodes, records,
+};
 
-use crate::{dnssec::Ds, journal::JournalKey, name::DomainName, time::Timestamp, tld::Dns};
+use crate::{
+    engine::journal::JournalKey,
+    tld::DnsPolicy,
+    types::{dnssec::Ds, name::DomainName, time::Timestamp},
+};
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
 use storage::Record;
 
 /// The records of one name, each list sorted.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Records {
+pub struct ZoneRecords {
     pub ns: Vec<DomainName>,
     pub ds: Vec<Ds>,
     pub addresses: Vec<IpAddr>,
@@ -42,19 +48,19 @@ pub struct Records {
 
 /// The data of one name in the zone.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Node {
-    pub records: Records,
+pub struct ZoneNode {
+    pub records: ZoneRecords,
     /// How many delegations in the zone use it as a name server, including the zone's own. While there are any, it
     /// keeps its addresses.
     pub uses: u64,
 }
 
-impl Record for Node {}
+impl Record for ZoneNode {}
 
 /// A published zone.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Zone {
-    /// The number of the zone's policy.
+pub struct PublishedZone {
+    /// The number of its TLD.
     pub id: u64,
     /// `None` while the first version is being built.
     pub serial: Option<u32>,
@@ -63,46 +69,46 @@ pub struct Zone {
     /// When the zone was first published.
     pub opened: Timestamp,
     /// The zone's own records.
-    pub dns: Dns,
+    pub dns: DnsPolicy,
     pub delegations: u64,
     /// All changes up to this journal row are in the zone.
     pub cursor: JournalKey,
-    /// Whether publication is stopped until somebody thaws the zone.
+    /// Whether publication is stopped until somebody unfreezes the zone.
     pub frozen: bool,
     /// Set while publication is stopped until somebody approves or discards the change.
-    pub held: Option<Held>,
+    pub held: Option<PublicationHold>,
     /// All changes up to this journal row were approved.
     pub approved: Option<JournalKey>,
     /// When counting began, at most about an hour ago, and the most delegations since then.
     pub peak: (Timestamp, u64),
     /// The numbers of the stored differences: the first, and the next new one.
-    pub kept: (u64, u64),
+    pub diff_range: (u64, u64),
     /// How many names the stored differences have.
-    pub kept_names: u64,
+    pub diff_names: u64,
 }
 
-impl Record for Zone {}
+impl Record for PublishedZone {}
 
-impl Zone {
-    fn new(id: u64, at: Timestamp) -> Zone {
-        Zone {
+impl PublishedZone {
+    fn new(id: u64, at: Timestamp) -> PublishedZone {
+        PublishedZone {
             id,
             serial: None,
             at,
             opened: at,
-            dns: Dns::default(),
+            dns: DnsPolicy::default(),
             delegations: 0,
             cursor: (0, 0),
             frozen: false,
             held: None,
             approved: None,
             peak: (at, 0),
-            kept: (0, 0),
-            kept_names: 0,
+            diff_range: (0, 0),
+            diff_names: 0,
         }
     }
 
-    /// Whether publication waits for a person.
+    /// Whether publication waits for a user.
     pub fn is_stopped(&self) -> bool {
         self.frozen || self.held.is_some()
     }
@@ -110,33 +116,33 @@ impl Zone {
 
 /// Why publication was stopped. The last good version stays in service.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Held {
+pub struct PublicationHold {
     pub at: Timestamp,
-    pub concern: Concern,
+    pub failure: ZoneCheckFailure,
 }
 
 /// The changes from one serial to the next.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Difference {
+pub struct ZoneDiff {
     pub from: u32,
     pub to: u32,
     /// In the order of the zone.
-    pub changes: Vec<Change>,
+    pub changes: Vec<RecordsChange>,
 }
 
-impl Record for Difference {}
+impl Record for ZoneDiff {}
 
 /// The records of a name before and after.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Change {
+pub struct RecordsChange {
     pub name: DomainName,
-    pub was: Records,
-    pub is: Records,
+    pub old: ZoneRecords,
+    pub new: ZoneRecords,
 }
 
 /// The sort key of a name in its zone. Labels are in reverse order, separated by spaces, so that names sort in the
 /// canonical order of RFC 4034 section 6.1.
-fn place(zone: &DomainName, name: &DomainName) -> String {
+fn sort_key(zone: &DomainName, name: &DomainName) -> String {
     let below = name.as_str().strip_suffix(zone.as_str()).unwrap_or_default();
     below.trim_end_matches('.').rsplit('.').collect::<Vec<_>>().join(" ")
 }
@@ -146,7 +152,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn places_sort_in_canonical_order() {
+    fn keys_sort_in_canonical_order() {
         let name = |text: &str| DomainName::parse(text).unwrap();
         // the example in RFC 4034 section 6.1, with names that hosts can have
         let names = [
@@ -158,8 +164,8 @@ mod tests {
             "zabc.a-b.example",
             "z.example",
         ];
-        let places: Vec<_> = names.iter().map(|text| place(&name("example"), &name(text))).collect();
-        assert!(places.is_sorted(), "{places:?}");
-        assert_eq!(place(&name("co.test"), &name("ns1.b.co.test")), "b ns1");
+        let keys: Vec<_> = names.iter().map(|text| sort_key(&name("example"), &name(text))).collect();
+        assert!(keys.is_sorted(), "{keys:?}");
+        assert_eq!(sort_key(&name("co.test"), &name("ns1.b.co.test")), "b ns1");
     }
 }

@@ -1,32 +1,34 @@
 //! Providers that receive the zones. Each has its own key, and the servers that fetch the zones from here.
 
 use crate::{
-    outcome::Reply,
-    refusal::{About, Refusal, Stop},
-    rule::{Act, Rule},
-    seal::{Context, Keys, NONCE, SealFault, Sealed},
-    tables::PROVIDER,
-    time::Timestamp,
+    crypto::seal::{Keys, NONCE_BYTES, SealContext, SealError, Sealed},
+    engine::{
+        outcome::Reply,
+        refusal::{CommandField, Refusal, RuleError},
+        rule::{Rule, RuleContext},
+        tables::PROVIDER,
+    },
+    types::time::Timestamp,
 };
 use serde::{Deserialize, Serialize};
 use std::net::SocketAddr;
-use storage::{Fault, Read, Record};
+use storage::{Read, Record, StorageError};
 
 /// How many providers there can be, and how many servers each can have.
 pub const PROVIDERS_MAX: usize = 16;
 pub const SECONDARIES_MAX: usize = 32;
-/// Length of a TSIG key's secret in octets.
-pub const SECRET: usize = 32;
+/// Length of a TSIG key's secret in bytes.
+pub const TSIG_SECRET_LEN: usize = 32;
 
 /// A provider. Its name is the key of its row, and the name of its TSIG key (hmac-sha256).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Provider {
+pub struct DnsProvider {
     pub created: Timestamp,
     pub secret: Sealed,
     pub secondaries: Vec<Secondary>,
 }
 
-impl Record for Provider {}
+impl Record for DnsProvider {}
 
 /// A server that is notified of each new serial.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -55,8 +57,8 @@ fn object(name: &str) -> String {
     format!("provider {name}")
 }
 
-fn missing(name: &str) -> Stop {
-    Refusal::NotFound { about: About::Object, object: object(name) }.into()
+fn missing(name: &str) -> RuleError {
+    Refusal::NotFound { about: CommandField::Object, object: object(name) }.into()
 }
 
 impl Rule for ProviderSet {
@@ -68,9 +70,9 @@ impl Rule for ProviderSet {
         [self.secret.as_ref().map(|secret| secret.epoch), None]
     }
 
-    fn apply(&self, act: &mut Act<'_>) -> Result<Reply, Stop> {
-        act.by.must_operate()?;
-        let invalid = |why: String| Refusal::ProviderInvalid { provider: self.name.clone(), why };
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        ctx.by.ensure_operator()?;
+        let invalid = |reason: String| Refusal::ProviderInvalid { provider: self.name.clone(), reason };
         let plain = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-';
         if !(1..=32).contains(&self.name.len()) || !self.name.bytes().all(plain) {
             return Err(invalid("a name is 1 to 32 lower-case letters, digits and hyphens".into()).into());
@@ -78,21 +80,21 @@ impl Rule for ProviderSet {
         if self.secondaries.len() > SECONDARIES_MAX {
             return Err(invalid(format!("it has {SECONDARIES_MAX} servers at most")).into());
         }
-        let old = act.get(&PROVIDER, &self.name)?;
+        let old = ctx.get(&PROVIDER, &self.name)?;
         match (old, &self.secret) {
             (None, None) => return Err(missing(&self.name)),
             (Some(_), Some(_)) => return Err(Refusal::Exists { object: object(&self.name) }.into()),
-            (None, Some(_)) if act.row_keys(&PROVIDER, ..).count() >= PROVIDERS_MAX => {
+            (None, Some(_)) if ctx.row_keys(&PROVIDER, ..).count() >= PROVIDERS_MAX => {
                 return Err(invalid(format!("there are {PROVIDERS_MAX} providers already")).into());
             }
             (None, Some(secret)) => {
                 let secondaries = self.secondaries.clone();
-                let new = Provider { created: act.at, secret: secret.clone(), secondaries };
-                act.insert(&PROVIDER, &self.name, &new)?;
+                let new = DnsProvider { created: ctx.at, secret: secret.clone(), secondaries };
+                ctx.insert(&PROVIDER, &self.name, &new)?;
             }
             (Some(old), None) => {
-                let new = Provider { secondaries: self.secondaries.clone(), ..old.clone() };
-                act.replace(&PROVIDER, &self.name, &old, &new)?;
+                let new = DnsProvider { secondaries: self.secondaries.clone(), ..old.clone() };
+                ctx.replace(&PROVIDER, &self.name, &old, &new)?;
             }
         }
         Ok(Reply::Ok)
@@ -104,24 +106,21 @@ impl Rule for ProviderRemove {
         object(&self.name)
     }
 
-    fn apply(&self, act: &mut Act<'_>) -> Result<Reply, Stop> {
-        act.by.must_operate()?;
-        let old = act.get(&PROVIDER, &self.name)?.ok_or_else(|| missing(&self.name))?;
-        act.remove(&PROVIDER, &self.name, &old)?;
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        ctx.by.ensure_operator()?;
+        let old = ctx.get(&PROVIDER, &self.name)?.ok_or_else(|| missing(&self.name))?;
+        ctx.remove(&PROVIDER, &self.name, &old)?;
         Ok(Reply::Ok)
     }
 }
 
 /// All providers, by name.
-///
-/// # Errors
-/// A storage fault.
-pub fn providers(db: &impl Read) -> Result<Vec<(String, Provider)>, Fault> {
+pub fn providers(db: &impl Read) -> Result<Vec<(String, DnsProvider)>, StorageError> {
     db.range(&PROVIDER, ..).collect()
 }
 
-fn context<'a>(repository: &'a str, provider: &'a str) -> Context<'a> {
-    Context { repository, kind: "tsig", handle: provider }
+fn context<'a>(repository: &'a str, provider: &'a str) -> SealContext<'a> {
+    SealContext { repository, kind: "tsig", handle: provider }
 }
 
 /// Seals the secret of a provider's key.
@@ -132,9 +131,9 @@ pub fn seal_secret(
     keys: &Keys,
     repository: &str,
     provider: &str,
-    nonce: [u8; NONCE],
-    secret: &[u8; SECRET],
-) -> Result<Sealed, SealFault> {
+    nonce: [u8; NONCE_BYTES],
+    secret: &[u8; TSIG_SECRET_LEN],
+) -> Result<Sealed, SealError> {
     keys.seal(&context(repository, provider), nonce, secret)
 }
 
@@ -145,7 +144,7 @@ pub fn open_secret(
     repository: &str,
     provider: &str,
     sealed: &Sealed,
-) -> Result<Vec<u8>, SealFault> {
+) -> Result<Vec<u8>, SealError> {
     keys.open(&context(repository, provider), sealed)
 }
 
@@ -155,8 +154,8 @@ pub fn reseal_secret(
     keys: &Keys,
     repository: &str,
     provider: &str,
-    nonce: [u8; NONCE],
+    nonce: [u8; NONCE_BYTES],
     sealed: &Sealed,
-) -> Result<Sealed, SealFault> {
+) -> Result<Sealed, SealError> {
     keys.reseal(&context(repository, provider), nonce, sealed)
 }

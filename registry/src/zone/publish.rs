@@ -1,30 +1,32 @@
 //! Publishes a zone: applies the registry's changes to it, under a new serial.
 
 use super::{
-    Change, Difference, Held, Node, Zone,
-    draft::{Draft, Pair},
-    guard, place, serial,
+    PublicationHold, PublishedZone, RecordsChange, ZoneDiff, ZoneNode, checks,
+    draft::{NodeChange, ZoneDraft},
+    serial, sort_key,
 };
 use crate::{
-    event::Event,
-    journal::JournalKey,
-    name::DomainName,
-    outcome::Reply,
-    refusal::{About, Refusal, Stop},
-    rule::{Act, Rule},
-    tables::{ZONE, ZONE_DIFFERENCE, ZONE_NODE},
+    engine::{
+        event::Event,
+        journal::JournalKey,
+        outcome::Reply,
+        refusal::{CommandField, Refusal, RuleError},
+        rule::{Rule, RuleContext},
+        tables::{ZONE, ZONE_DIFFERENCE, ZONE_NODE},
+    },
     tld,
+    types::name::DomainName,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use storage::{Fault, Read};
+use storage::{Read, StorageError};
 
 /// How many names one command can have; this takes some milliseconds, in which nothing else is written.
 pub const BATCH_MAX: usize = 500;
 /// How many differences are stored, and how many names they can have. Servers that are further behind get the whole
 /// zone.
-const KEPT_MAX: u64 = 5_000;
-const KEPT_NAMES_MAX: u64 = 100_000;
+const DIFFS_MAX: u64 = 5_000;
+const DIFF_NAMES_MAX: u64 = 100_000;
 /// How many old differences one command deletes.
 const DROP_MAX: usize = 8;
 
@@ -43,104 +45,113 @@ impl Rule for ZonePublish {
         self.zone.to_string()
     }
 
-    fn apply(&self, act: &mut Act<'_>) -> Result<Reply, Stop> {
-        act.by.must_operate()?;
-        let missing = || Refusal::NotFound { about: About::Object, object: self.zone.to_string() };
-        let tld = tld::by_name(act, &self.zone)?.ok_or_else(missing)?;
-        let old = act.get(&ZONE, &self.zone)?;
-        let was = old.clone().unwrap_or_else(|| Zone::new(tld.id, act.at));
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        ctx.by.ensure_operator()?;
+        let missing = || Refusal::NotFound { about: CommandField::Object, object: self.zone.to_string() };
+        let tld = tld::by_name(ctx, &self.zone)?.ok_or_else(missing)?;
+        let old = ctx.get(&ZONE, &self.zone)?;
+        let was = old.clone().unwrap_or_else(|| PublishedZone::new(tld.id, ctx.at));
         let is_unwanted = was.serial.is_none() && tld.policy.dns.servers.is_empty();
         if was.is_stopped() || is_unwanted || self.names.len() > BATCH_MAX {
-            return Err(Stop::Superseded);
+            return Err(RuleError::Superseded);
         }
-        let mut draft = Draft::new(&*act, &self.zone, tld.id)?;
+        let mut draft = ZoneDraft::new(&*ctx, &self.zone, tld.id)?;
         draft.visit_apex(&was.dns, &tld.policy.dns)?;
         self.names.iter().try_for_each(|name| draft.visit(name))?;
         let delegations = draft.delegations(was.delegations);
-        if let Some(concern) = guard::look(&mut draft, &was, &tld.policy, delegations, act.at)? {
-            let held = Some(Held { at: act.at, concern });
-            write(act, &self.zone, old.as_ref(), &Zone { held, ..was.clone() })?;
+        if let Some(failure) = checks::check_version(&mut draft, &was, &tld.policy, delegations, ctx.at)? {
+            let held = Some(PublicationHold { at: ctx.at, failure });
+            write(ctx, &self.zone, old.as_ref(), &PublishedZone { held, ..was.clone() })?;
             return Ok(Reply::Ok);
         }
         let (changes, nodes) = (draft.changes(), draft.nodes);
-        let mut new =
-            Zone { dns: tld.policy.dns, delegations, peak: guard::peak(&was, act.at), ..was.clone() };
-        new.move_cursor(self.upto, act);
-        let is_followed = new.dns == was.dns;
-        if new.serial.is_some() && !(changes.is_empty() && is_followed) {
-            new.succeed(act, changes, is_followed)?;
+        let mut new = PublishedZone {
+            dns: tld.policy.dns,
+            delegations,
+            peak: checks::peak(&was, ctx.at),
+            ..was.clone()
+        };
+        new.move_cursor(self.upto, ctx);
+        let is_incremental = new.dns == was.dns;
+        if new.serial.is_some() && !(changes.is_empty() && is_incremental) {
+            new.advance_serial(ctx, changes, is_incremental)?;
         }
         let opens = was.serial.is_none() && self.upto.is_some();
         if opens {
-            new.serial = Some(serial::next(None, act.at));
-            (new.at, new.opened) = (act.at, act.at);
+            new.serial = Some(serial::next(None, ctx.at));
+            (new.at, new.opened) = (ctx.at, ctx.at);
         }
-        if opens || (was.serial.is_some() && !is_followed) {
+        if opens || (was.serial.is_some() && !is_incremental) {
             // the zone above, if there is one, has to update its delegation
-            act.tell(Event::Delegation { name: self.zone.clone() });
+            ctx.emit(Event::Delegation { name: self.zone.clone() });
         }
-        write_nodes(act, &self.zone, tld.id, nodes)?;
-        write(act, &self.zone, old.as_ref(), &new)?;
+        write_nodes(ctx, &self.zone, tld.id, nodes)?;
+        write(ctx, &self.zone, old.as_ref(), &new)?;
         Ok(Reply::Ok)
     }
 }
 
-impl Zone {
-    fn move_cursor(&mut self, upto: Option<JournalKey>, act: &Act<'_>) {
+impl PublishedZone {
+    fn move_cursor(&mut self, upto: Option<JournalKey>, ctx: &RuleContext<'_>) {
         self.cursor = self.cursor.max(upto.unwrap_or_default());
         if self.approved.is_some_and(|approved| approved <= self.cursor) {
             // losses are counted from here on
-            (self.approved, self.peak) = (None, (act.at, self.delegations));
+            (self.approved, self.peak) = (None, (ctx.at, self.delegations));
         }
     }
 
     /// Assigns the next serial and stores the difference. If the zone's own records changed, there is no difference to
     /// store.
-    fn succeed(&mut self, act: &mut Act<'_>, changes: Vec<Change>, is_followed: bool) -> Result<(), Fault> {
-        let (from, to) = (self.serial.unwrap_or_default(), serial::next(self.serial, act.at));
-        (self.serial, self.at) = (Some(to), act.at);
-        if is_followed {
-            self.kept_names += changes.len() as u64;
-            act.insert(&ZONE_DIFFERENCE, &(self.id, self.kept.1), &Difference { from, to, changes })?;
-            self.kept.1 += 1;
+    fn advance_serial(
+        &mut self,
+        ctx: &mut RuleContext<'_>,
+        changes: Vec<RecordsChange>,
+        is_incremental: bool,
+    ) -> Result<(), StorageError> {
+        let (from, to) = (self.serial.unwrap_or_default(), serial::next(self.serial, ctx.at));
+        (self.serial, self.at) = (Some(to), ctx.at);
+        if is_incremental {
+            self.diff_names += changes.len() as u64;
+            ctx.insert(&ZONE_DIFFERENCE, &(self.id, self.diff_range.1), &ZoneDiff { from, to, changes })?;
+            self.diff_range.1 += 1;
         } else {
-            self.forget();
+            self.force_full_transfer();
         }
-        self.drop_old(act)
+        self.drop_old(ctx)
     }
 
     /// Makes every server fetch the whole zone once.
-    pub(super) fn forget(&mut self) {
-        (self.kept.0, self.kept_names) = (self.kept.1, 0);
+    pub(super) fn force_full_transfer(&mut self) {
+        (self.diff_range.0, self.diff_names) = (self.diff_range.1, 0);
     }
 
     /// Deletes some old differences: those above the limit, and those that no longer lead to the present serial.
-    fn drop_old(&mut self, act: &mut Act<'_>) -> Result<(), Fault> {
-        let oldest = act.range(&ZONE_DIFFERENCE, (self.id, 0)..(self.id, self.kept.1)).take(DROP_MAX);
-        let oldest: Vec<_> = match self.is_full() || self.has_remains(act)? {
+    fn drop_old(&mut self, ctx: &mut RuleContext<'_>) -> Result<(), StorageError> {
+        let oldest = ctx.range(&ZONE_DIFFERENCE, (self.id, 0)..(self.id, self.diff_range.1)).take(DROP_MAX);
+        let oldest: Vec<_> = match self.is_full() || self.has_stale_diffs(ctx)? {
             true => oldest.collect::<Result<_, _>>()?,
             false => return Ok(()),
         };
         for (key, difference) in oldest {
-            if key.1 >= self.kept.0 {
+            if key.1 >= self.diff_range.0 {
                 if !self.is_full() {
                     break;
                 }
-                self.kept.0 = key.1 + 1;
-                self.kept_names = self.kept_names.saturating_sub(difference.changes.len() as u64);
+                self.diff_range.0 = key.1 + 1;
+                self.diff_names = self.diff_names.saturating_sub(difference.changes.len() as u64);
             }
-            act.remove(&ZONE_DIFFERENCE, &key, &difference)?;
+            ctx.remove(&ZONE_DIFFERENCE, &key, &difference)?;
         }
         Ok(())
     }
 
     fn is_full(&self) -> bool {
-        self.kept.1 - self.kept.0 > KEPT_MAX || self.kept_names > KEPT_NAMES_MAX
+        self.diff_range.1 - self.diff_range.0 > DIFFS_MAX || self.diff_names > DIFF_NAMES_MAX
     }
 
-    fn has_remains(&self, act: &Act<'_>) -> Result<bool, Fault> {
-        match self.kept.0.checked_sub(1) {
-            Some(before) => act.has(&ZONE_DIFFERENCE, &(self.id, before)),
+    fn has_stale_diffs(&self, ctx: &RuleContext<'_>) -> Result<bool, StorageError> {
+        match self.diff_range.0.checked_sub(1) {
+            Some(before) => ctx.has(&ZONE_DIFFERENCE, &(self.id, before)),
             None => Ok(false),
         }
     }
@@ -148,39 +159,40 @@ impl Zone {
 
 /// The only function that writes a zone's row.
 pub(super) fn write(
-    act: &mut Act<'_>,
+    ctx: &mut RuleContext<'_>,
     name: &DomainName,
-    old: Option<&Zone>,
-    new: &Zone,
-) -> Result<(), Fault> {
+    old: Option<&PublishedZone>,
+    new: &PublishedZone,
+) -> Result<(), StorageError> {
     match old {
         Some(old) if old == new => Ok(()),
-        Some(old) => act.replace(&ZONE, name, old, new),
-        None => act.insert(&ZONE, name, new),
+        Some(old) => ctx.replace(&ZONE, name, old, new),
+        None => ctx.insert(&ZONE, name, new),
     }
 }
 
 fn write_nodes(
-    act: &mut Act<'_>,
+    ctx: &mut RuleContext<'_>,
     zone: &DomainName,
     id: u64,
-    nodes: BTreeMap<DomainName, Pair>,
-) -> Result<(), Fault> {
-    for (name, Pair { was, is }) in nodes.into_iter().filter(|(_, pair)| pair.was != pair.is) {
-        let key = (id, place(zone, &name));
+    nodes: BTreeMap<DomainName, NodeChange>,
+) -> Result<(), StorageError> {
+    for (name, NodeChange { old: was, new: is }) in nodes.into_iter().filter(|(_, pair)| pair.old != pair.new)
+    {
+        let key = (id, sort_key(zone, &name));
         let (was, is) = (Some(was).filter(|node| !node.is_empty()), Some(is).filter(|node| !node.is_empty()));
         match (was, is) {
-            (Some(was), Some(is)) => act.replace(&ZONE_NODE, &key, &was, &is)?,
-            (Some(was), None) => act.remove(&ZONE_NODE, &key, &was)?,
-            (None, Some(is)) => act.insert(&ZONE_NODE, &key, &is)?,
+            (Some(was), Some(is)) => ctx.replace(&ZONE_NODE, &key, &was, &is)?,
+            (Some(was), None) => ctx.remove(&ZONE_NODE, &key, &was)?,
+            (None, Some(is)) => ctx.insert(&ZONE_NODE, &key, &is)?,
             (None, None) => {}
         }
     }
     Ok(())
 }
 
-impl Node {
+impl ZoneNode {
     fn is_empty(&self) -> bool {
-        *self == Node::default()
+        *self == ZoneNode::default()
     }
 }

@@ -1,124 +1,112 @@
-//! Reads published zones, for name servers and for people.
+//! Reads published zones, for name servers and for the operator.
 
-use super::{Concern, Difference, Node, Records, Zone, draft::Draft, guard};
+use super::{PublishedZone, ZoneCheckFailure, ZoneDiff, ZoneNode, ZoneRecords, checks, draft::ZoneDraft};
 use crate::{
-    name::DomainName,
-    tables::{ZONE, ZONE_DIFFERENCE, ZONE_NODE},
-    time::Timestamp,
+    engine::tables::{ZONE, ZONE_DIFFERENCE, ZONE_NODE},
     tld,
+    types::{name::DomainName, time::Timestamp},
 };
 use std::cmp::Ordering;
-use storage::{Fault, Read};
+use storage::{Read, StorageError};
 
 /// A name of a zone with its records.
-pub type Named = (DomainName, Records);
+pub type NamedRecords = (DomainName, ZoneRecords);
 
 /// All zones of the repository with their published state; `None`: never published.
-///
-/// # Errors
-/// A storage fault.
-pub fn all(db: &impl Read) -> Result<Vec<(DomainName, Option<Zone>)>, Fault> {
+pub fn all(db: &impl Read) -> Result<Vec<(DomainName, Option<PublishedZone>)>, StorageError> {
     tld::all(db)?.into_iter().map(|(name, _)| Ok((name.clone(), db.get(&ZONE, &name)?))).collect()
 }
 
 /// A zone that is or was in service.
-///
-/// # Errors
-/// A storage fault.
-pub fn by_name(db: &impl Read, name: &DomainName) -> Result<Option<Zone>, Fault> {
+pub fn by_name(db: &impl Read, name: &DomainName) -> Result<Option<PublishedZone>, StorageError> {
     Ok(db.get(&ZONE, name)?.filter(|zone| zone.serial.is_some()))
 }
 
 /// What a zone that was never in service still needs. `None`: nothing, it is being built now.
-///
-/// # Errors
-/// A storage fault.
-pub fn waits_for(db: &impl Read, name: &DomainName) -> Result<Option<Concern>, Fault> {
+pub fn missing_prerequisite(
+    db: &impl Read,
+    name: &DomainName,
+) -> Result<Option<ZoneCheckFailure>, StorageError> {
     let Some(tld) = tld::by_name(db, name)? else { return Ok(None) };
-    guard::apex(&mut Draft::new(db, name, tld.id)?, &tld.policy.dns)
+    checks::check_apex(&mut ZoneDraft::new(db, name, tld.id)?, &tld.policy.dns)
 }
 
 /// All names below a zone's own, in canonical order, with their records.
 pub fn nodes<'d>(
     db: &'d impl Read,
     name: &'d DomainName,
-    zone: &Zone,
-) -> impl Iterator<Item = Result<Named, Fault>> + 'd {
+    zone: &PublishedZone,
+) -> impl Iterator<Item = Result<NamedRecords, StorageError>> + 'd {
     let rows = db.range(&ZONE_NODE, (zone.id, String::new())..(zone.id + 1, String::new()));
-    rows.map(|row| row.and_then(|((_, place), Node { records, .. })| Ok((name_at(name, &place)?, records))))
+    rows.map(|row| row.and_then(|((_, key), ZoneNode { records, .. })| Ok((name_at(name, &key)?, records))))
 }
 
 /// The published records of one name in the zone `origin`.
 pub fn records(
     db: &impl Read,
     origin: &DomainName,
-    zone: &Zone,
+    zone: &PublishedZone,
     name: &DomainName,
-) -> Result<Records, Fault> {
-    let node = db.get(&ZONE_NODE, &(zone.id, super::place(origin, name)))?;
+) -> Result<ZoneRecords, StorageError> {
+    let node = db.get(&ZONE_NODE, &(zone.id, super::sort_key(origin, name)))?;
     Ok(node.unwrap_or_default().records)
 }
 
 /// The name with this sort key.
-pub(super) fn name_at(zone: &DomainName, place: &str) -> Result<DomainName, Fault> {
-    let labels: Vec<_> = place.rsplit(' ').chain([zone.as_str()]).collect();
-    DomainName::parse(&labels.join(".")).map_err(|fault| Fault::Corrupt {
+pub(super) fn name_at(zone: &DomainName, key: &str) -> Result<DomainName, StorageError> {
+    let labels: Vec<_> = key.rsplit(' ').chain([zone.as_str()]).collect();
+    DomainName::parse(&labels.join(".")).map_err(|error| StorageError::Corrupt {
         table: ZONE_NODE.meta().name,
-        key: place.as_bytes().to_vec(),
-        why: fault.to_string(),
+        key: key.as_bytes().to_vec(),
+        reason: error.to_string(),
     })
 }
 
 /// What a server needs that has an older serial of a zone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Since {
+pub enum ZoneTransferKind {
     /// Nothing: it has this serial or a later one.
     Current,
     /// The differences from this number on.
     Differences(u64),
     /// The whole zone, because the differences are no longer stored.
-    Whole,
+    Full,
 }
 
-impl Zone {
-    /// # Errors
-    /// A storage fault.
-    pub fn since(&self, db: &impl Read, serial: u32) -> Result<Since, Fault> {
+impl PublishedZone {
+    pub fn transfer_kind(&self, db: &impl Read, serial: u32) -> Result<ZoneTransferKind, StorageError> {
         let behind = |serial: u32| self.serial.unwrap_or_default().wrapping_sub(serial);
         let wanted = behind(serial);
         if wanted == 0 || wanted >= 1 << 31 {
-            return Ok(Since::Current);
+            return Ok(ZoneTransferKind::Current);
         }
-        let (mut low, mut high) = self.kept;
+        let (mut low, mut high) = self.diff_range;
         while low < high {
             let middle = low + (high - low) / 2;
             let Some(found) = db.get(&ZONE_DIFFERENCE, &(self.id, middle))? else { break };
             match behind(found.from).cmp(&wanted) {
-                Ordering::Equal => return Ok(Since::Differences(middle)),
+                Ordering::Equal => return Ok(ZoneTransferKind::Differences(middle)),
                 Ordering::Greater => low = middle + 1,
                 Ordering::Less => high = middle,
             }
         }
-        Ok(Since::Whole)
+        Ok(ZoneTransferKind::Full)
     }
 }
 
 /// The differences of a zone from a number on, oldest first.
 pub fn differences<'d>(
     db: &'d impl Read,
-    zone: &Zone,
+    zone: &PublishedZone,
     from: u64,
-) -> impl Iterator<Item = Result<Difference, Fault>> + 'd {
-    let rows = db.range(&ZONE_DIFFERENCE, (zone.id, from)..(zone.id, zone.kept.1));
+) -> impl Iterator<Item = Result<ZoneDiff, StorageError>> + 'd {
+    let rows = db.range(&ZONE_DIFFERENCE, (zone.id, from)..(zone.id, zone.diff_range.1));
     rows.map(|row| row.map(|(_, difference)| difference))
 }
 
 /// The zones in service with their numbers, and a serial for the list. The serial rises whenever a zone is added. Zones
 /// are never removed.
-///
-/// # Errors
-/// A storage fault.
-pub fn catalogue(db: &impl Read) -> Result<(u32, Vec<(u64, DomainName)>), Fault> {
+pub fn catalog(db: &impl Read) -> Result<(u32, Vec<(u64, DomainName)>), StorageError> {
     let mut members = Vec::new();
     let mut last = Timestamp(0);
     for item in db.range(&ZONE, ..) {

@@ -1,6 +1,6 @@
 //! Serial numbers (RFC 1982): the time of publication in seconds, or the last serial plus one.
 
-use crate::time::Timestamp;
+use crate::types::time::Timestamp;
 
 /// Whether `new` comes after `old`.
 pub(super) fn is_later(new: u32, old: u32) -> bool {

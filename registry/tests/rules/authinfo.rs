@@ -1,17 +1,19 @@
 //! The strength that an authInfo needs, and what happens to a weaker one.
 
-use crate::{kit::*, refusals::life};
+use crate::{fixture::*, refusals::lifecycle};
 use registry::{
-    DomainName, Outcome, Refusal, Reply, Verb,
-    authinfo::{MinStrength, NewAuthInfo, Strength},
-    contact::{self, ContactCreate, ContactUpdate},
-    domain::{self, DomainCreate, DomainUpdate},
-    level,
-    tld::{self, DataModel, Policy, TldCreate},
+    Command, DomainName, Outcome, Refusal, Reply, contact,
+    contact::{ContactCreate, ContactUpdate},
+    domain,
+    domain::{DomainCreate, DomainUpdate},
+    engine::feature_level,
+    tld,
+    tld::{DataModel, Policy, TldCreate},
+    types::authinfo::{AuthInfoStrength, MinStrength, NewAuthInfo},
 };
 
 /// What the modules for WHMCS and FOSSBilling send.
-const OF_A_SHOP: &str = "Hk2!IFF9o6+ymYzf";
+const FROM_BILLING_SYSTEM: &str = "Hk2!IFF9o6+ymYzf";
 
 fn code(text: &str) -> NewAuthInfo {
     NewAuthInfo::new(&keys(), 3, [1; 16], text).unwrap()
@@ -19,26 +21,30 @@ fn code(text: &str) -> NewAuthInfo {
 
 fn bits(text: &str) -> u8 {
     match code(text).strength {
-        Strength::Estimated { bits, .. } => bits,
+        AuthInfoStrength::Estimated { bits, .. } => bits,
         other => panic!("{other:?}"),
     }
 }
 
-fn require(kit: &Kit, tld: &str, authinfo_bits: MinStrength, icann: bool) {
-    let old = tld::by_name(&kit.view(), &DomainName::parse(tld).unwrap()).unwrap().unwrap().policy;
-    kit.done(&operator(), set_policy(kit, tld, Policy { authinfo_bits, icann, ..old }));
+fn require(fixture: &Fixture, tld: &str, authinfo_bits: MinStrength, icann: bool) {
+    let old = tld::by_name(&fixture.view(), &DomainName::parse(tld).unwrap()).unwrap().unwrap().policy;
+    fixture.done(&operator(), set_policy(fixture, tld, Policy { authinfo_bits, icann, ..old }));
 }
 
-fn set(name: &str, text: &str) -> Verb {
-    life::update(DomainUpdate { name: name.into(), authinfo: Some(code(text)), ..DomainUpdate::default() })
+fn set(name: &str, text: &str) -> Command {
+    lifecycle::update(DomainUpdate {
+        name: name.into(),
+        authinfo: Some(code(text)),
+        ..DomainUpdate::default()
+    })
 }
 
-fn register(name: &str, text: &str) -> Verb {
+fn register(name: &str, text: &str) -> Command {
     create(DomainCreate { authinfo: code(text), ..domain(name) })
 }
 
-fn has_code(kit: &Kit, name: &str) -> bool {
-    domain::by_name(&kit.view(), &DomainName::parse(name).unwrap()).unwrap().unwrap().authinfo.is_some()
+fn has_code(fixture: &Fixture, name: &str) -> bool {
+    domain::by_name(&fixture.view(), &DomainName::parse(name).unwrap()).unwrap().unwrap().authinfo.is_some()
 }
 
 fn dropped(reply: Reply) -> Option<MinStrength> {
@@ -105,78 +111,91 @@ fn patterns_are_weak_whatever_their_length() {
 
 #[test]
 fn a_create_drops_a_weak_code_and_an_update_refuses_it() {
-    let kit = Kit::new();
-    require(&kit, "example", MinStrength::DEFAULT, false);
-    assert_eq!(dropped(kit.done(&ALPHA, register("a.example", "h7Kq2mZp9R"))), None);
-    assert_eq!(dropped(kit.done(&ALPHA, register("b.example", "2fooBAR"))), Some(MinStrength::DEFAULT));
-    assert_eq!(dropped(kit.done(&ALPHA, register("c.example", ""))), None);
+    let fixture = Fixture::new();
+    require(&fixture, "example", MinStrength::DEFAULT, false);
+    assert_eq!(dropped(fixture.done(&ALPHA, register("a.example", "h7Kq2mZp9R"))), None);
+    assert_eq!(dropped(fixture.done(&ALPHA, register("b.example", "2fooBAR"))), Some(MinStrength::DEFAULT));
+    assert_eq!(dropped(fixture.done(&ALPHA, register("c.example", ""))), None);
     assert_eq!(
-        ["a.example", "b.example", "c.example"].map(|name| has_code(&kit, name)),
+        ["a.example", "b.example", "c.example"].map(|name| has_code(&fixture, name)),
         [true, false, false]
     );
     let needed = MinStrength::DEFAULT;
-    assert_eq!(kit.refused(&ALPHA, set("b.example", "2fooBAR")), Refusal::AuthInfoWeak { needed });
-    kit.done(&ALPHA, set("b.example", OF_A_SHOP));
-    assert!(has_code(&kit, "b.example"));
+    assert_eq!(fixture.refused(&ALPHA, set("b.example", "2fooBAR")), Refusal::AuthInfoWeak { needed });
+    fixture.done(&ALPHA, set("b.example", FROM_BILLING_SYSTEM));
+    assert!(has_code(&fixture, "b.example"));
 }
 
 #[test]
 fn a_contract_with_icann_keeps_128_bits() {
-    let kit = Kit::new();
-    require(&kit, "example", MinStrength::DEFAULT, true);
+    let fixture = Fixture::new();
+    require(&fixture, "example", MinStrength::DEFAULT, true);
     let needed = MinStrength::RFC_9154;
-    assert_eq!(dropped(kit.done(&ALPHA, register("a.example", OF_A_SHOP))), Some(needed));
+    assert_eq!(dropped(fixture.done(&ALPHA, register("a.example", FROM_BILLING_SYSTEM))), Some(needed));
     assert_eq!(
-        kit.refused(&ALPHA, set("a.example", "h7Kq2mZp9RtW4bNcX3vLe")),
+        fixture.refused(&ALPHA, set("a.example", "h7Kq2mZp9RtW4bNcX3vLe")),
         Refusal::AuthInfoWeak { needed }
     );
-    kit.done(&ALPHA, set("a.example", "h7Kq2mZp9RtW4bNcX3vLeY"));
+    fixture.done(&ALPHA, set("a.example", "h7Kq2mZp9RtW4bNcX3vLeY"));
 }
 
 #[test]
 fn an_existing_tld_keeps_its_rule() {
-    let kit = Kit::new();
+    let fixture = Fixture::new();
     let weak = Refusal::AuthInfoWeak { needed: MinStrength::LEGACY };
     assert!(weak.to_string().contains("at least 22 random characters"));
-    assert_eq!(kit.refused(&ALPHA, register("a.example", "h7Kq2mZp9RtW4bNcX3vLe")), weak);
-    kit.done(&ALPHA, register("a.example", "h7Kq2mZp9RtW4bNcX3vLeY"));
-    assert_eq!(kit.refused(&ALPHA, set("a.example", OF_A_SHOP)), weak);
-    kit.done(&ALPHA, set("a.example", "aB3$aB3$aB3$aB3$aB3$"));
+    assert_eq!(fixture.refused(&ALPHA, register("a.example", "h7Kq2mZp9RtW4bNcX3vLe")), weak);
+    fixture.done(&ALPHA, register("a.example", "h7Kq2mZp9RtW4bNcX3vLeY"));
+    assert_eq!(fixture.refused(&ALPHA, set("a.example", FROM_BILLING_SYSTEM)), weak);
+    fixture.done(&ALPHA, set("a.example", "aB3$aB3$aB3$aB3$aB3$"));
 }
 
 #[test]
 fn contacts_follow_the_strictest_tld_that_takes_contacts() {
-    let kit = Kit::new();
-    let new = |handle| create_contact(ContactCreate { authinfo: code(OF_A_SHOP), ..contact(handle) });
-    assert_eq!(kit.refused(&ALPHA, new("c-1")), Refusal::AuthInfoWeak { needed: MinStrength::LEGACY });
+    let fixture = Fixture::new();
+    let new =
+        |handle| create_contact(ContactCreate { authinfo: code(FROM_BILLING_SYSTEM), ..contact(handle) });
+    assert_eq!(fixture.refused(&ALPHA, new("c-1")), Refusal::AuthInfoWeak { needed: MinStrength::LEGACY });
     // `example` is still "legacy", but takes no contacts
-    require(&kit, "test", MinStrength::DEFAULT, false);
-    assert_eq!(dropped(kit.done(&ALPHA, new("c-1"))), None);
+    require(&fixture, "test", MinStrength::DEFAULT, false);
+    assert_eq!(dropped(fixture.done(&ALPHA, new("c-1"))), None);
     let policy = Policy { icann: true, data: DataModel::Registrar, ..Policy::for_new_tld(3) };
-    kit.done(&operator(), create_tld(TldCreate { name: "shop".into(), roid_suffix: "SHOP".into(), policy }));
+    fixture
+        .done(&operator(), create_tld(TldCreate { name: "shop".into(), roid_suffix: "SHOP".into(), policy }));
     let needed = MinStrength::RFC_9154;
-    assert_eq!(dropped(kit.done(&ALPHA, new("c-2"))), Some(needed));
-    let stored = |handle| contact::by_handle(&kit.view(), handle).unwrap().unwrap().1.authinfo.is_some();
+    assert_eq!(dropped(fixture.done(&ALPHA, new("c-2"))), Some(needed));
+    let stored = |handle| contact::by_handle(&fixture.view(), handle).unwrap().unwrap().1.authinfo.is_some();
     assert_eq!(["c-1", "c-2"].map(stored), [true, false]);
-    let update =
-        ContactUpdate { handle: "c-2".into(), authinfo: Some(code(OF_A_SHOP)), ..Default::default() };
-    assert_eq!(kit.refused(&ALPHA, Verb::ContactUpdate(Box::new(update))), Refusal::AuthInfoWeak { needed });
+    let update = ContactUpdate {
+        handle: "c-2".into(),
+        authinfo: Some(code(FROM_BILLING_SYSTEM)),
+        ..Default::default()
+    };
+    assert_eq!(
+        fixture.refused(&ALPHA, Command::ContactUpdate(Box::new(update))),
+        Refusal::AuthInfoWeak { needed }
+    );
 }
 
 #[test]
 fn a_contact_that_outlasts_its_tlds_takes_no_weak_code() {
-    let kit = Kit::new();
-    kit.done(&ALPHA, create_contact(contact("c-1")));
-    kit.done(&operator(), set_policy(&kit, "test", zone("test", DataModel::Minimum, &[], "TEST").policy));
+    let fixture = Fixture::new();
+    fixture.done(&ALPHA, create_contact(contact("c-1")));
+    fixture.done(
+        &operator(),
+        set_policy(&fixture, "test", new_tld("test", DataModel::Minimum, &[], "TEST").policy),
+    );
     let update = ContactUpdate { handle: "c-1".into(), authinfo: Some(code("abc")), ..Default::default() };
     let weak = Refusal::AuthInfoWeak { needed: MinStrength::LEGACY };
-    assert_eq!(kit.refused(&ALPHA, Verb::ContactUpdate(Box::new(update))), weak);
+    assert_eq!(fixture.refused(&ALPHA, Command::ContactUpdate(Box::new(update))), weak);
 }
 
 #[test]
 fn the_estimate_and_the_new_defaults_wait_for_level_3() {
-    let kit = Kit::at_first_level();
-    let refusal = |verb| level::refuses(&kit.view(), &kit.command(&operator(), verb)).unwrap();
+    let fixture = Fixture::at_first_level();
+    let refusal = |command| {
+        feature_level::refusal_for(&fixture.view(), &fixture.request(&operator(), command)).unwrap()
+    };
     let new_tld = |level| {
         create_tld(TldCreate {
             name: "shop".into(),
@@ -187,10 +206,10 @@ fn the_estimate_and_the_new_defaults_wait_for_level_3() {
     let too_early = Some(Refusal::LevelNeeded { needed: 3, level: 1 });
     assert_eq!([1, 2, 3].map(|level| refusal(new_tld(level))), [None, None, too_early.clone()]);
     assert_eq!(refusal(register("a.example", "a")), too_early);
-    let authinfo = NewAuthInfo::new(&keys(), 2, [1; 16], OF_A_SHOP).unwrap();
-    let verb = create(DomainCreate { authinfo, ..domain("a.example") });
-    assert_eq!(refusal(verb.clone()), None);
-    let outcome = kit.run(&ALPHA, verb);
+    let authinfo = NewAuthInfo::new(&keys(), 2, [1; 16], FROM_BILLING_SYSTEM).unwrap();
+    let command = create(DomainCreate { authinfo, ..domain("a.example") });
+    assert_eq!(refusal(command.clone()), None);
+    let outcome = fixture.run(&ALPHA, command);
     assert_eq!(outcome, Outcome::Refused(Refusal::AuthInfoWeak { needed: MinStrength::LEGACY }));
     assert_eq!(storage::codec::level_of(&outcome), 1);
 }

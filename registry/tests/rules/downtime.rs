@@ -1,25 +1,27 @@
-//! Steps that became due during a downtime must have the same effect as if they had been done on time.
+//! Tasks that became due during a downtime must have the same effect as if they had run on time.
 
 use crate::{
     determinism::{Node, assert_consistent, event, log_of},
-    kit::*,
-    refusals::life,
+    fixture::*,
+    refusals::lifecycle,
 };
 use proptest::{collection::vec, prelude::*};
 use registry::{
-    Actor, Timestamp, Verb, apply::apply_batch, domain::Domain, event::Event as Told, tables::*,
-    verification::Concern,
+    Actor, Command, Timestamp,
+    domain::Domain,
+    engine::{apply::apply_batch, event::Event as Told, tables::*},
+    verification::VerificationStatus,
 };
 use storage::{Read, View};
 
 /// The content of a state, without the log positions at which things were done.
-fn essence(view: &View) -> Vec<String> {
+fn state_without_positions(view: &View) -> Vec<String> {
     let mut all: Vec<String> = view
         .range(&DOMAIN, ..)
         .map(|item| {
             let (name, mut domain): (_, Domain) = item.unwrap();
             domain.row = (0, 0);
-            if let Some(Concern::Asked { case, .. }) = &mut domain.concern {
+            if let Some(VerificationStatus::Requested { case, .. }) = &mut domain.verification {
                 *case = 0;
             }
             domain.graces.iter_mut().for_each(|grace| grace.charge.row = (0, 0));
@@ -31,9 +33,9 @@ fn essence(view: &View) -> Vec<String> {
         let (_, row) = item.unwrap();
         let at = row.due.unwrap_or(row.at);
         all.extend(row.events.into_iter().filter_map(|event| match event {
-            Told::Notice { to, news } => Some(format!("{at} to {to}: {news:?}")),
+            Told::Notice { to, message: news } => Some(format!("{at} to {to}: {news:?}")),
             Told::Mail(mail) => Some(format!("{at} {mail:?}")),
-            Told::Alert(alert) => Some(format!("{at} {alert:?}")),
+            Told::StaffAlert(alert) => Some(format!("{at} {alert:?}")),
             Told::Charge(payment) => Some(format!("{at} {payment:?}")),
             Told::Refund { payment, .. } => Some(format!("{at} back: {payment:?}")),
             _ => None,
@@ -59,23 +61,23 @@ proptest! {
         }
         let now = Timestamp(up.header().state_time);
         let end = now.plus_years(3);
-        // one node does each step when it is due
+        // one node runs each task when it is due
         let next = || up.store.view().keys(&DUE, ..).next().map(|row| Timestamp(row.unwrap().0)).filter(|at| *at <= end);
         while let Some(at) = next() {
-            up.run(at.max(now), Actor::System, Verb::Tick { limit: 500 });
+            up.run(at.max(now), Actor::System, Command::Tick { limit: 500 });
         }
         // the other returns after three years, and first gets commands for these names
         for object in touched {
             let name = ["a.example", "b.example", "a.test", "b.test"][object % 4];
-            down.run(end, GAMMA, life::renew(name, "", 1));
+            down.run(end, GAMMA, lifecycle::renew(name, "", 1));
         }
         for limit in limits.into_iter().chain(std::iter::repeat(500)) {
-            down.run(end, Actor::System, Verb::Tick { limit });
-            if !registry::due::is_due(&down.store.view(), end).unwrap() {
+            down.run(end, Actor::System, Command::Tick { limit });
+            if !registry::engine::scheduler::is_due(&down.store.view(), end).unwrap() {
                 break;
             }
         }
-        prop_assert_eq!(essence(&down.store.view()), essence(&up.store.view()));
+        prop_assert_eq!(state_without_positions(&down.store.view()), state_without_positions(&up.store.view()));
         assert_consistent(&down.store.view());
     }
 }

@@ -1,136 +1,152 @@
 //! The queue of mails: a new leader continues where the last one stopped, and a refused mail is tried for some days.
 
-use crate::kit::*;
+use crate::fixture::*;
 use registry::{
-    Actor, Outcome, Verb,
+    Actor, Command, Outcome,
     contact::ContactData,
     domain::DomainCreate,
-    outbox::{self, Fate, GIVE_UP_MS, MailDone, MailKey, MailOrder, MailPlace, Next},
-    tld::{AskedOn, DataModel, Level, Meanwhile, Policy},
+    mail::{
+        outbox,
+        outbox::{DeliveryResult, DueMail, GIVE_UP_MS, MailAdvance, MailDone, MailKey, MailQueueAction},
+    },
+    tld::{DataModel, PendingState, Policy, VerificationLevel, VerifyOn},
     verification::Claim,
 };
 
 const HOUR_MS: i64 = 3_600_000;
 
-/// A registry with a zone that asks each new holder, and so many mails in its journal.
-fn with_mails(number: usize) -> Kit {
-    let kit = Kit::new();
-    let level = Level { level: "low".into(), from: 0, want: [Claim::Email].into(), names: Meanwhile::In };
+/// A registry with a TLD that verifies each new registrant, and so many mails in its journal.
+fn with_mails(number: usize) -> Fixture {
+    let fixture = Fixture::new();
+    let level = VerificationLevel {
+        level: "low".into(),
+        from: 0,
+        want: [Claim::Email].into(),
+        names: PendingState::In,
+    };
     let policy = Policy {
         data: DataModel::Maximum,
         verify: vec![level],
-        verify_on: [AskedOn::Create].into(),
+        verify_on: [VerifyOn::Create].into(),
         ..Policy::default()
     };
-    let set = set_policy(&kit, "test", policy);
-    kit.done(&operator(), set);
+    let set = set_policy(&fixture, "test", policy);
+    fixture.done(&operator(), set);
     for n in 0..number {
         let handle = format!("holder-{n}");
-        let data = ContactData { email: format!("holder-{n}@example.com"), ..person() };
-        kit.done(&ALPHA, create_contact(contact_of(&handle, &data)));
+        let data = ContactData { email: format!("holder-{n}@example.com"), ..contact_data() };
+        fixture.done(&ALPHA, create_contact(contact_of(&handle, &data)));
         let name = DomainCreate { registrant: Some(handle), ..domain(&format!("name-{n}.test")) };
-        kit.done(&ALPHA, create(name));
+        fixture.done(&ALPHA, create(name));
     }
-    kit
+    fixture
 }
 
-fn next(kit: &Kit) -> Option<Next> {
-    let view = kit.view();
-    outbox::next_in_journal(&view, outbox::place(&view).unwrap().next).unwrap().ok()
+fn next(fixture: &Fixture) -> Option<DueMail> {
+    let view = fixture.view();
+    outbox::next_in_journal(&view, outbox::load_cursor(&view).unwrap().next).unwrap().ok()
 }
 
-fn done(mail: MailKey, fate: Fate, tries: Option<u16>) -> Verb {
-    Verb::MailDone(MailDone { mail, fate, tries, service: None })
+fn done(mail: MailKey, fate: DeliveryResult, tries: Option<u16>) -> Command {
+    Command::MailDone(MailDone { mail, result: fate, tries, provider_responded: None })
 }
 
-fn refused() -> Fate {
-    Fate::Refused { error: "450".into() }
+fn refused() -> DeliveryResult {
+    DeliveryResult::Refused { error: "450".into() }
 }
 
 #[test]
 fn each_mail_is_recorded_once_and_the_next_leader_continues() {
-    let kit = with_mails(3);
+    let fixture = with_mails(3);
     let mut sent = Vec::new();
-    while let Some(mail) = next(&kit) {
-        kit.done(&Actor::System, done(mail.key, Fate::Sent, None));
+    while let Some(mail) = next(&fixture) {
+        fixture.done(&Actor::System, done(mail.key, DeliveryResult::Sent, None));
         // the last leader comes late
-        assert_eq!(kit.run(&Actor::System, done(mail.key, Fate::Sent, None)), Outcome::Superseded);
+        assert_eq!(
+            fixture.run(&Actor::System, done(mail.key, DeliveryResult::Sent, None)),
+            Outcome::Superseded
+        );
         sent.push(outbox::message_id(mail.key, &mail.item));
     }
     sent.dedup();
     assert_eq!(sent.len(), 3);
-    assert_eq!(outbox::queue(&kit.view(), kit.now()).unwrap().today.sent, 3);
+    assert_eq!(outbox::queue(&fixture.view(), fixture.now()).unwrap().today.sent, 3);
     for id in &sent {
-        let found = outbox::by_message_id(&kit.view(), &format!("<{id}@registry.example>")).unwrap();
+        let found = outbox::by_message_id(&fixture.view(), &format!("<{id}@registry.example>")).unwrap();
         assert!(found.is_some());
-        let (place, digest) = id.rsplit_once('.').unwrap();
-        let forged = format!("{place}.{}", digest.chars().rev().collect::<String>());
-        assert_eq!(outbox::by_message_id(&kit.view(), &forged).unwrap(), None);
+        let (location, digest) = id.rsplit_once('.').unwrap();
+        let forged = format!("{location}.{}", digest.chars().rev().collect::<String>());
+        assert_eq!(outbox::by_message_id(&fixture.view(), &forged).unwrap(), None);
     }
 }
 
 #[test]
-fn a_refused_mail_waits_apart_and_is_given_up_after_five_days() {
-    let kit = with_mails(2);
-    let (first, begun) = (next(&kit).unwrap().key, kit.now());
-    kit.done(&Actor::System, done(first, refused(), None));
-    assert_ne!(next(&kit).unwrap().key, first, "the others go on");
+fn refused_mail_is_deferred_and_given_up_after_five_days() {
+    let fixture = with_mails(2);
+    let (first, begun) = (next(&fixture).unwrap().key, fixture.now());
+    fixture.done(&Actor::System, done(first, refused(), None));
+    assert_ne!(next(&fixture).unwrap().key, first, "the others go on");
     let due = || {
-        let (view, now) = (kit.view(), kit.now());
+        let (view, now) = (fixture.view(), fixture.now());
         (
             outbox::due(&view, now, MailKey::default()).unwrap().0,
             outbox::queue(&view, now).unwrap().waiting.len(),
         )
     };
     assert_eq!((due().0.len(), due().1), (0, 1));
-    kit.pass(1);
-    kit.done(&operator(), Verb::MailOrder(MailOrder::Retry));
+    fixture.advance(1);
+    fixture.done(&operator(), Command::MailQueueAction(MailQueueAction::Retry));
     assert_eq!(due().0.len(), 1, "an order makes it due");
-    kit.done(&Actor::System, done(first, refused(), Some(1)));
+    fixture.done(&Actor::System, done(first, refused(), Some(1)));
     assert_eq!(due().0.len(), 0, "once");
     let mut tries = 2;
     while due().1 > 0 {
-        kit.pass(HOUR_MS);
-        kit.beat();
+        fixture.advance(HOUR_MS);
+        fixture.heartbeat();
         for mail in due().0 {
             assert_eq!((mail.key, mail.tries), (first, Some(tries)));
-            kit.done(&Actor::System, done(first, refused(), Some(tries)));
-            assert_eq!(kit.run(&Actor::System, done(first, refused(), Some(tries))), Outcome::Superseded);
+            fixture.done(&Actor::System, done(first, refused(), Some(tries)));
+            assert_eq!(fixture.run(&Actor::System, done(first, refused(), Some(tries))), Outcome::Superseded);
             tries += 1;
         }
-        assert!(kit.now().0 - begun.0 <= GIVE_UP_MS + HOUR_MS);
+        assert!(fixture.now().0 - begun.0 <= GIVE_UP_MS + HOUR_MS);
     }
     assert!((10..20).contains(&tries), "{tries} tries");
 }
 
 #[test]
-fn a_closed_server_holds_the_place_and_a_restored_registry_can_drop_its_mails() {
-    let kit = with_mails(2);
-    let at = outbox::place(&kit.view()).unwrap().next;
-    let trouble =
-        |error: Option<&str>| Verb::MailPlace(MailPlace { from: at, to: at, trouble: error.map(Into::into) });
-    kit.done(&Actor::System, trouble(Some("no answer")));
-    let since = kit.now();
-    kit.pass(HOUR_MS);
-    kit.done(&Actor::System, trouble(Some("log-in: 535")));
-    let queue = outbox::queue(&kit.view(), kit.now()).unwrap();
-    assert_eq!((queue.new, queue.trouble), (2, Some((since, "log-in: 535".into()))));
-    kit.done(&operator(), Verb::MailOrder(MailOrder::Drop));
-    assert_eq!(next(&kit), None);
-    assert_eq!(kit.run(&Actor::System, trouble(None)), Outcome::Superseded);
+fn server_outage_holds_the_cursor_and_queued_mail_can_be_dropped() {
+    let fixture = with_mails(2);
+    let at = outbox::load_cursor(&fixture.view()).unwrap().next;
+    let trouble = |error: Option<&str>| {
+        Command::MailAdvance(MailAdvance { from: at, to: at, server_error: error.map(Into::into) })
+    };
+    fixture.done(&Actor::System, trouble(Some("no answer")));
+    let since = fixture.now();
+    fixture.advance(HOUR_MS);
+    fixture.done(&Actor::System, trouble(Some("log-in: 535")));
+    let queue = outbox::queue(&fixture.view(), fixture.now()).unwrap();
+    assert_eq!((queue.new, queue.server_error), (2, Some((since, "log-in: 535".into()))));
+    fixture.done(&operator(), Command::MailQueueAction(MailQueueAction::Drop));
+    assert_eq!(next(&fixture), None);
+    assert_eq!(fixture.run(&Actor::System, trouble(None)), Outcome::Superseded);
 }
 
 #[test]
 fn a_backlog_reads_a_long_journal_in_parts_and_only_once() {
-    let kit = with_mails(2);
+    let fixture = with_mails(2);
     for _ in 0..45_000 {
-        kit.refused(&ALPHA, create(domain("-.example")));
+        fixture.refused(&ALPHA, create(domain("-.example")));
     }
-    let mut backlog = outbox::Backlog::default();
-    let mut follow =
-        || (backlog.follow(&kit.view()).unwrap(), backlog.queue(&kit.view(), kit.now()).unwrap().new);
+    let mut backlog = outbox::MailBacklog::default();
+    let mut follow = || {
+        (
+            backlog.catch_up(&fixture.view()).unwrap(),
+            backlog.queue(&fixture.view(), fixture.now()).unwrap().new,
+        )
+    };
     assert_eq!(follow(), (false, 2));
     while !follow().0 {}
-    kit.done(&Actor::System, done(next(&kit).unwrap().key, Fate::Sent, None));
+    fixture.done(&Actor::System, done(next(&fixture).unwrap().key, DeliveryResult::Sent, None));
     assert_eq!(follow(), (true, 1));
 }

@@ -1,8 +1,8 @@
-//! Tests a zone's policy: invalid values, and requiring contacts when names have none.
+//! Tests a TLD's policy: invalid values, and requiring contacts when domains have none.
 
-use crate::kit::{ALPHA, Kit, create, domain, operator, thick};
+use crate::fixture::{ALPHA, Fixture, create, domain, operator, thick};
 use registry::{
-    DomainName, Outcome, Refusal, Verb,
+    Command, DomainName, Outcome, Refusal,
     tld::{self, DataModel, Policy, PolicySet},
 };
 use storage::Read;
@@ -56,7 +56,7 @@ fn contradictions_and_breaches_are_named_by_their_key() {
         ),
     ];
     for (keys, wrong) in cases {
-        let mut found: Vec<_> = policy(keys).faults().into_iter().map(|fault| fault.key).collect();
+        let mut found: Vec<_> = policy(keys).errors().into_iter().map(|error| error.key).collect();
         found.dedup();
         assert_eq!(found.join(" "), wrong, "{keys}");
     }
@@ -64,28 +64,34 @@ fn contradictions_and_breaches_are_named_by_their_key() {
 
 /// An earlier check has covered all names. The rule checks only those that changed since.
 #[test]
-fn a_name_without_contacts_keeps_a_zone_from_wanting_them() {
-    let kit = Kit::new();
+fn domain_without_contacts_blocks_requiring_them() {
+    let fixture = Fixture::new();
     let set = |complete| {
-        let row = tld::by_name(&kit.view(), &name("example")).unwrap().unwrap().row;
+        let row = tld::by_name(&fixture.view(), &name("example")).unwrap().unwrap().row;
         let policy = Policy { data: DataModel::Maximum, ..Policy::default() };
-        Verb::PolicySet(Box::new(PolicySet { zone: "example".into(), revision: row, policy, complete }))
+        Command::PolicySet(Box::new(PolicySet {
+            tld: "example".into(),
+            revision: row,
+            policy,
+            checked_at: complete,
+        }))
     };
     let is_refused =
         |outcome| matches!(outcome, Outcome::Refused(Refusal::TldInvalid { field, .. }) if field == "data");
-    assert!(is_refused(kit.run(&operator(), set(None))), "nobody looked");
-    let seen = kit.view().header().index;
-    kit.done(&ALPHA, create(domain("bare.example")));
-    assert!(is_refused(kit.run(&operator(), set(Some(seen)))));
+    assert!(is_refused(fixture.run(&operator(), set(None))), "nobody looked");
+    let seen = fixture.view().header().index;
+    fixture.done(&ALPHA, create(domain("bare.example")));
+    assert!(is_refused(fixture.run(&operator(), set(Some(seen)))));
     let wanted = policy("data = \"maximum\"");
-    let obstacle = |zone| tld::first_obstacle(&kit.view(), &name(zone), &Policy::default(), &wanted).unwrap();
+    let obstacle =
+        |zone| tld::first_obstacle(&fixture.view(), &name(zone), &Policy::default(), &wanted).unwrap();
     assert!(obstacle("example").is_some() && obstacle("test").is_none());
 
-    // names of other zones don't matter
-    let kit = Kit::new().with_contacts();
-    let seen = kit.view().header().index;
-    kit.done(&ALPHA, create(thick("full.test")));
-    let row = tld::by_name(&kit.view(), &name("example")).unwrap().unwrap().row;
-    let set = PolicySet { zone: "example".into(), revision: row, policy: wanted, complete: Some(seen) };
-    kit.done(&operator(), Verb::PolicySet(Box::new(set)));
+    // domains of other TLDs don't matter
+    let fixture = Fixture::new().with_contacts();
+    let seen = fixture.view().header().index;
+    fixture.done(&ALPHA, create(thick("full.test")));
+    let row = tld::by_name(&fixture.view(), &name("example")).unwrap().unwrap().row;
+    let set = PolicySet { tld: "example".into(), revision: row, policy: wanted, checked_at: Some(seen) };
+    fixture.done(&operator(), Command::PolicySet(Box::new(set)));
 }

@@ -2,21 +2,22 @@
 //! to.
 
 use crate::{
-    kit::*,
-    people::{locked, staff, unlock},
-    refusals::life::{ask, delete, right},
+    fixture::*,
+    refusals::lifecycle::{delete, transfer, valid_proof},
+    users::{locked, staff, unlock},
 };
 use registry::{
-    DomainName, Refusal, Verb,
-    authinfo::AuthProof,
-    domain::{DomainCreate, TransferOp, check::availability_with},
-    level::LevelRaise,
-    money::{
-        AccountSet, Books, Decimal, Discount, Money, Offer, Pay, Terms, TokenCreate, TokenHash, TokenTerms,
-        account,
+    Command, DomainName, Refusal,
+    billing::{
+        AccountSet, Decimal, Discount, FeeLimit, Money, PurchaseTerms, Reconciliation, RecordPayment,
+        TokenCreate, TokenHash, TokenTerms, account,
     },
-    tld::{self, MarkKind, NameClass, PolicySet},
-    view::Kept,
+    domain::{DomainCreate, TransferOp, check::availability_with},
+    engine::feature_level::LevelRaise,
+    tld,
+    tld::{PolicySet, ReservationType, SetPremiumClass},
+    types::authinfo::AuthProof,
+    view::ViewCache,
 };
 use storage::Read;
 use toml::Table;
@@ -30,25 +31,25 @@ price = [
 ]
 "#;
 
-/// Sets prices for the zone `example`.
-pub fn sell(kit: &Kit, policy: &str) -> Verb {
-    set_policy(kit, "example", crate::money::policy(&policy.parse::<Table>().unwrap(), START))
+/// Sets prices for the TLD `example`.
+pub fn sell(fixture: &Fixture, policy: &str) -> Command {
+    set_policy(fixture, "example", crate::billing_scenarios::policy(&policy.parse::<Table>().unwrap(), START))
 }
 
 /// Opens an account with 100.00 in it.
-pub fn open(kit: &Kit, registrar: &str, code: &str) {
+pub fn open(fixture: &Fixture, registrar: &str, code: &str) {
     let money = Money::parse(&format!("100.00 {code}")).unwrap();
     let (registrar, currency) = (registrar.to_owned(), money.currency);
     let account = AccountSet { registrar: registrar.clone(), currency, limit: None, warn: None };
-    kit.done(&operator(), Verb::AccountSet(account));
+    fixture.done(&operator(), Command::AccountSet(account));
     let reference = format!("begin {registrar} {code}");
-    kit.done(&operator(), Verb::Pay(Pay { registrar, money, reference }));
+    fixture.done(&operator(), Command::RecordPayment(RecordPayment { registrar, money, reference }));
 }
 
-pub fn token(terms: TokenTerms) -> Verb {
-    Verb::TokenCreate(Box::new(TokenCreate {
-        hash: TokenHash::of("open"),
-        zone: "example".into(),
+pub fn token(terms: TokenTerms) -> Command {
+    Command::TokenCreate(Box::new(TokenCreate {
+        hash: TokenHash::new("open"),
+        tld: "example".into(),
         terms,
         registrars: Vec::new(),
         uses: 1,
@@ -56,23 +57,26 @@ pub fn token(terms: TokenTerms) -> Verb {
 }
 
 #[test]
-fn a_check_judges_the_token_beside_it() {
-    let kit = Kit::new();
-    kit.done(&operator(), sell(&kit, PRICES));
-    open(&kit, "alpha", "EUR");
-    kit.done(&operator(), mark("bank", MarkKind::Token));
+fn check_validates_its_allocation_token() {
+    let fixture = Fixture::new();
+    fixture.done(&operator(), sell(&fixture, PRICES));
+    open(&fixture, "alpha", "EUR");
+    fixture.done(&operator(), reserve_label("bank", ReservationType::Token));
     let class = Some("gold".into());
-    kit.done(&operator(), Verb::NameClass(NameClass { tld: "example".into(), label: "ruby".into(), class }));
+    fixture.done(
+        &operator(),
+        Command::SetPremiumClass(SetPremiumClass { tld: "example".into(), label: "ruby".into(), class }),
+    );
     let terms = TokenTerms {
         labels: vec!["bank".into(), "ruby".into()],
         discount: Some(Discount::Percent(10)),
         ..TokenTerms::default()
     };
-    kit.done(&operator(), token(terms));
-    let view = kit.view();
+    fixture.done(&operator(), token(terms));
+    let view = fixture.view();
     let check = |name: &str, token: &str, asks_fees: bool| {
-        let token = Some(TokenHash::of(token));
-        let taken = availability_with(&view, &Kept::default(), &ALPHA, name, token, asks_fees).unwrap();
+        let token = Some(TokenHash::new(token));
+        let taken = availability_with(&view, &ViewCache::default(), &ALPHA, name, token, asks_fees).unwrap();
         taken.map(|refusal| refusal.reason())
     };
     assert_eq!(check("bank.example", "open", false), None);
@@ -85,26 +89,26 @@ fn a_check_judges_the_token_beside_it() {
 
 #[test]
 fn a_transfer_that_began_without_a_price_ends_without_one() {
-    let kit = Kit::new();
-    kit.done(&ALPHA, create(DomainCreate { authinfo: strong(), ..domain("a.example") }));
-    kit.done(&BETA, ask("a.example", TransferOp::Request, right(), None));
-    kit.done(&operator(), sell(&kit, PRICES));
+    let fixture = Fixture::new();
+    fixture.done(&ALPHA, create(DomainCreate { authinfo: strong(), ..domain("a.example") }));
+    fixture.done(&BETA, transfer("a.example", TransferOp::Request, valid_proof(), None));
+    fixture.done(&operator(), sell(&fixture, PRICES));
     // beta has no account; this must not affect alpha
-    kit.done(&ALPHA, ask("a.example", TransferOp::Approve, AuthProof::Missing, None));
-    let (view, euro) = (kit.view(), Money::parse("1.00 EUR").unwrap().currency);
+    fixture.done(&ALPHA, transfer("a.example", TransferOp::Approve, AuthProof::Missing, None));
+    let (view, euro) = (fixture.view(), Money::parse("1.00 EUR").unwrap().currency);
     assert_eq!(account(&view, 4, euro).unwrap(), None);
-    assert_eq!(Books::default().follow(&view).unwrap(), Vec::<String>::new());
+    assert_eq!(Reconciliation::default().advance(&view).unwrap(), Vec::<String>::new());
 }
 
 #[test]
-fn an_answer_tells_a_refund_in_the_currency_that_was_paid() {
-    let kit = Kit::new();
-    kit.done(&operator(), sell(&kit, PRICES));
-    open(&kit, "alpha", "USD");
-    kit.done(&ALPHA, create(domain("a.example")));
+fn reply_reports_a_refund_in_the_currency_paid() {
+    let fixture = Fixture::new();
+    fixture.done(&operator(), sell(&fixture, PRICES));
+    open(&fixture, "alpha", "USD");
+    fixture.done(&ALPHA, create(domain("a.example")));
     // from now on, alpha pays in euro
-    open(&kit, "alpha", "EUR");
-    let (_, bill) = kit.done(&ALPHA, delete("a.example")).apart();
+    open(&fixture, "alpha", "EUR");
+    let (_, bill) = fixture.done(&ALPHA, delete("a.example")).split_fees();
     let bill = bill.unwrap();
     assert_eq!((bill.currency.as_str(), bill.account), ("USD", Some((10_000, 0))));
     assert_eq!(bill.lines.iter().map(|line| line.units).collect::<Vec<_>>(), [-1300]);
@@ -112,16 +116,19 @@ fn an_answer_tells_a_refund_in_the_currency_that_was_paid() {
 
 #[test]
 fn no_amount_and_no_discount_is_out_of_bounds() {
-    let kit = Kit::new();
-    open(&kit, "alpha", "EUR");
+    let fixture = Fixture::new();
+    open(&fixture, "alpha", "EUR");
     let currency = Money::parse("1.00 EUR").unwrap().currency;
-    let field = |verb| match kit.refused(&operator(), verb) {
+    let field = |command| match fixture.refused(&operator(), command) {
         Refusal::MoneyInvalid { field, .. } => field,
         other => panic!("{other:?}"),
     };
     for units in [i64::MIN, -Money::MAX - 1, Money::MAX + 1, i64::MAX] {
         let (registrar, money) = ("alpha".into(), Money { units, currency });
-        assert_eq!(field(Verb::Pay(Pay { registrar, money, reference: "bank-1".into() })), "amount");
+        assert_eq!(
+            field(Command::RecordPayment(RecordPayment { registrar, money, reference: "bank-1".into() })),
+            "amount"
+        );
     }
     for discount in [Discount::Percent(101), Discount::Price(vec![(currency, -1)])] {
         let terms = TokenTerms { discount: Some(discount), ..TokenTerms::default() };
@@ -130,60 +137,64 @@ fn no_amount_and_no_discount_is_out_of_bounds() {
 }
 
 #[test]
-fn nobody_is_early_for_nothing() {
-    let kit = Kit::new();
+fn early_access_is_never_free() {
+    let fixture = Fixture::new();
     let early = "early_access = { from = 2026-01-01T00:00:00Z, hours = 24, EUR = [\"500.00\"] }";
-    kit.done(&operator(), sell(&kit, &format!("{PRICES}{early}")));
-    open(&kit, "alpha", "USD");
+    fixture.done(&operator(), sell(&fixture, &format!("{PRICES}{early}")));
+    open(&fixture, "alpha", "USD");
     let currency = Money::parse("1.00 USD").unwrap().currency;
     let not_sold = Refusal::NotForSale { class: "standard".into(), years: 1, currency };
-    assert_eq!(kit.refused(&ALPHA, create(domain("a.example"))), not_sold);
-    let taken = availability_with(&kit.view(), &Kept::default(), &ALPHA, "a.example", None, false).unwrap();
+    assert_eq!(fixture.refused(&ALPHA, create(domain("a.example"))), not_sold);
+    let taken =
+        availability_with(&fixture.view(), &ViewCache::default(), &ALPHA, "a.example", None, false).unwrap();
     assert_eq!(taken, Some(not_sold));
-    kit.pass(2 * DAY);
-    kit.done(&ALPHA, create(domain("a.example")));
+    fixture.advance(2 * DAY);
+    fixture.done(&ALPHA, create(domain("a.example")));
 }
 
 #[test]
 fn a_class_keeps_a_price_while_a_name_is_in_it() {
-    let kit = Kit::new();
-    kit.done(&operator(), sell(&kit, PRICES));
+    let fixture = Fixture::new();
+    fixture.done(&operator(), sell(&fixture, PRICES));
     let class = Some("gold".into());
-    kit.done(&operator(), Verb::NameClass(NameClass { tld: "example".into(), label: "ruby".into(), class }));
+    fixture.done(
+        &operator(),
+        Command::SetPremiumClass(SetPremiumClass { tld: "example".into(), label: "ruby".into(), class }),
+    );
     let without: String =
         PRICES.lines().filter(|line| !line.contains("gold")).map(|line| format!("{line}\n")).collect();
     let drop_gold = || {
-        let (view, zone) = (kit.view(), DomainName::parse("example").unwrap());
+        let (view, zone) = (fixture.view(), DomainName::parse("example").unwrap());
         let old = tld::by_name(&view, &zone).unwrap().unwrap();
-        let policy = crate::money::policy(&without.parse::<Table>().unwrap(), START);
+        let policy = crate::billing_scenarios::policy(&without.parse::<Table>().unwrap(), START);
         let obstacle = tld::first_obstacle(&view, &zone, &old.policy, &policy).unwrap();
         let complete = Some(view.header().index);
-        let set = PolicySet { zone: "example".into(), revision: old.row, policy, complete };
-        (obstacle, Verb::PolicySet(Box::new(set)))
+        let set = PolicySet { tld: "example".into(), revision: old.row, policy, checked_at: complete };
+        (obstacle, Command::PolicySet(Box::new(set)))
     };
     let (none, before) = drop_gold();
     assert_eq!(none, None);
-    open(&kit, "alpha", "EUR");
-    let gift = Terms { is_gift: true, ..Terms::default() };
+    open(&fixture, "alpha", "EUR");
+    let gift = PurchaseTerms { waives_fee: true, ..PurchaseTerms::default() };
     let ruby = DomainCreate { sponsor: Some("alpha".into()), ..domain("ruby.example") };
-    kit.done(&operator(), create(ruby).with_terms(gift));
-    let why = "must keep the class gold: ruby.example is in it".into();
-    let kept = Refusal::TldInvalid { field: "price".into(), why };
+    fixture.done(&operator(), create(ruby).with_terms(gift));
+    let reason = "must keep the class gold: ruby.example is in it".into();
+    let kept = Refusal::TldInvalid { field: "price".into(), reason };
     // registered after the names were checked
-    assert_eq!(kit.refused(&operator(), before), kept);
+    assert_eq!(fixture.refused(&operator(), before), kept);
     assert_eq!(drop_gold().0, Some(kept));
 }
 
 #[test]
-fn there_is_always_a_price_for_what_time_renews() {
-    let kit = Kit::new();
+fn auto_renewal_always_has_a_price() {
+    let fixture = Fixture::new();
     let row = |when: &str, renew: &str| {
         format!(
             "{{ currency = \"EUR\", {when} create = \"12.00\", renew = {renew}, transfer = \"9.50\", restore = \"60.00\" }}"
         )
     };
     let sell =
-        |rows: [String; 2]| sell(&kit, &format!("currencies = [\"EUR\"]\nprice = [{}]", rows.join(", ")));
+        |rows: [String; 2]| sell(&fixture, &format!("currencies = [\"EUR\"]\nprice = [{}]", rows.join(", ")));
     let (usual, until) = ("\"9.50\"", "until = 2026-06-01T00:00:00Z,");
     let (next, later) = ("from = 2026-06-01T00:00:00Z,", "from = 2026-06-02T00:00:00Z,");
     for rows in [
@@ -191,107 +202,114 @@ fn there_is_always_a_price_for_what_time_renews() {
         [row(next, usual), row(later, usual)],
         [row("", usual), row("registrar = \"alpha\",", "{ 2 = \"18.00\" }")],
     ] {
-        let refusal = kit.refused(&operator(), sell(rows));
+        let refusal = fixture.refused(&operator(), sell(rows));
         assert!(matches!(&refusal, Refusal::TldInvalid { field, .. } if field == "price"), "{refusal:?}");
     }
-    kit.done(&operator(), sell([row(until, usual), row(next, usual)]));
+    fixture.done(&operator(), sell([row(until, usual), row(next, usual)]));
 }
 
 #[test]
-fn a_transfer_that_comes_to_nothing_uses_no_promotion_up() {
-    let kit = Kit::new();
+fn failed_transfer_uses_no_promotion() {
+    let fixture = Fixture::new();
     let promotion = "promotion = [{ name = \"move\", from = 2026-01-01T00:00:00Z, until = 2027-01-01T00:00:00Z, \
                      on = [\"transfer\"], price = { EUR = \"4.00\" }, limit = 1 }]";
-    kit.done(&operator(), sell(&kit, &format!("{PRICES}{promotion}")));
-    ["alpha", "beta"].iter().for_each(|registrar| open(&kit, registrar, "EUR"));
+    fixture.done(&operator(), sell(&fixture, &format!("{PRICES}{promotion}")));
+    ["alpha", "beta"].iter().for_each(|registrar| open(&fixture, registrar, "EUR"));
     for name in ["a.example", "b.example"] {
-        kit.done(&ALPHA, create(DomainCreate { authinfo: strong(), ..domain(name) }));
+        fixture.done(&ALPHA, create(DomainCreate { authinfo: strong(), ..domain(name) }));
     }
     let euro = Money::parse("1.00 EUR").unwrap().currency;
-    let held = || account(&kit.view(), 4, euro).unwrap().unwrap().held;
+    let held = || account(&fixture.view(), 4, euro).unwrap().unwrap().held;
     for (op, by) in [(TransferOp::Reject, &ALPHA), (TransferOp::Cancel, &BETA), (TransferOp::Approve, &ALPHA)]
     {
-        kit.done(&BETA, ask("a.example", TransferOp::Request, right(), None));
+        fixture.done(&BETA, transfer("a.example", TransferOp::Request, valid_proof(), None));
         assert_eq!(held(), 400, "before {op:?}");
-        kit.done(by, ask("a.example", op, AuthProof::Missing, None));
+        fixture.done(by, transfer("a.example", op, AuthProof::Missing, None));
     }
-    kit.done(&BETA, ask("b.example", TransferOp::Request, right(), None));
+    fixture.done(&BETA, transfer("b.example", TransferOp::Request, valid_proof(), None));
     assert_eq!(held(), 950);
 }
 
 #[test]
-fn a_lock_stays_whatever_somebody_says_of_money() {
-    let kit = locked();
-    let fee = Some(Offer { amount: Decimal::default(), currency: None });
-    let unlocked = unlock("a.example").with_terms(Terms { fee, ..Terms::default() });
-    assert_eq!(kit.refused(&staff("ada"), unlocked), Refusal::SecondPersonNeeded);
+fn fee_terms_do_not_bypass_a_lock() {
+    let fixture = locked();
+    let fee = Some(FeeLimit { amount: Decimal::default(), currency: None });
+    let unlocked = unlock("a.example").with_terms(PurchaseTerms { fee, ..PurchaseTerms::default() });
+    assert_eq!(fixture.refused(&staff("ada"), unlocked), Refusal::ApprovalRequired);
 }
 
 #[test]
 fn a_transfer_without_a_year_spends_no_token() {
-    let kit = Kit::new();
-    kit.done(&operator(), sell(&kit, &format!("{PRICES}transfer_years = 0")));
-    ["alpha", "beta"].iter().for_each(|registrar| open(&kit, registrar, "EUR"));
-    kit.done(&ALPHA, create(DomainCreate { authinfo: strong(), ..domain("a.example") }));
+    let fixture = Fixture::new();
+    fixture.done(&operator(), sell(&fixture, &format!("{PRICES}transfer_years = 0")));
+    ["alpha", "beta"].iter().for_each(|registrar| open(&fixture, registrar, "EUR"));
+    fixture.done(&ALPHA, create(DomainCreate { authinfo: strong(), ..domain("a.example") }));
     let discount = Some(Discount::Percent(10));
-    kit.done(&operator(), token(TokenTerms { discount, is_for_transfer: true, ..TokenTerms::default() }));
+    fixture.done(&operator(), token(TokenTerms { discount, is_for_transfer: true, ..TokenTerms::default() }));
     let request = |period| {
-        let terms = Terms { token: Some(TokenHash::of("open")), ..Terms::default() };
-        ask("a.example", TransferOp::Request, right(), period).with_terms(terms)
+        let terms = PurchaseTerms { token: Some(TokenHash::new("open")), ..PurchaseTerms::default() };
+        transfer("a.example", TransferOp::Request, valid_proof(), period).with_terms(terms)
     };
-    assert_eq!(kit.refused(&BETA, request(None)), Refusal::TokenWrong);
-    kit.done(&BETA, request(years(1)));
+    assert_eq!(fixture.refused(&BETA, request(None)), Refusal::TokenWrong);
+    fixture.done(&BETA, request(years(1)));
 }
 
 #[test]
 fn a_currency_stays_while_a_registrar_has_no_other_one() {
-    let kit = Kit::new();
-    kit.done(&operator(), sell(&kit, PRICES));
-    open(&kit, "alpha", "USD");
+    let fixture = Fixture::new();
+    fixture.done(&operator(), sell(&fixture, PRICES));
+    open(&fixture, "alpha", "USD");
     let without = PRICES.replace("[\"EUR\", \"USD\"]", "[\"EUR\"]");
-    let why = "must keep USD: alpha has no account in another one".into();
-    let kept = Refusal::TldInvalid { field: "currencies".into(), why };
-    assert_eq!(kit.refused(&operator(), sell(&kit, &without)), kept);
-    open(&kit, "alpha", "EUR");
-    kit.done(&operator(), sell(&kit, &without));
+    let reason = "must keep USD: alpha has no account in another one".into();
+    let kept = Refusal::TldInvalid { field: "currencies".into(), reason };
+    assert_eq!(fixture.refused(&operator(), sell(&fixture, &without)), kept);
+    open(&fixture, "alpha", "EUR");
+    fixture.done(&operator(), sell(&fixture, &without));
 }
 
 #[test]
 fn nobody_gets_a_name_whose_renewals_it_could_not_pay() {
-    let kit = Kit::new();
-    kit.done(&operator(), sell(&kit, &format!("{PRICES}transfer_years = 0")));
-    open(&kit, "alpha", "EUR");
-    open(&kit, "beta", "USD");
+    let fixture = Fixture::new();
+    fixture.done(&operator(), sell(&fixture, &format!("{PRICES}transfer_years = 0")));
+    open(&fixture, "alpha", "EUR");
+    open(&fixture, "beta", "USD");
     let class = Some("gold".into());
-    kit.done(&operator(), Verb::NameClass(NameClass { tld: "example".into(), label: "ruby".into(), class }));
-    let gift = Terms { is_gift: true, ..Terms::default() };
+    fixture.done(
+        &operator(),
+        Command::SetPremiumClass(SetPremiumClass { tld: "example".into(), label: "ruby".into(), class }),
+    );
+    let gift = PurchaseTerms { waives_fee: true, ..PurchaseTerms::default() };
     let ruby = DomainCreate { sponsor: Some("alpha".into()), authinfo: strong(), ..domain("ruby.example") };
-    kit.done(&operator(), create(ruby).with_terms(gift));
-    let request = || ask("ruby.example", TransferOp::Request, right(), None);
+    fixture.done(&operator(), create(ruby).with_terms(gift));
+    let request = || transfer("ruby.example", TransferOp::Request, valid_proof(), None);
     let currency = Money::parse("1.00 USD").unwrap().currency;
     let not_sold = Refusal::NotForSale { class: "gold".into(), years: 1, currency };
-    assert_eq!(kit.refused(&BETA, request()), not_sold);
-    open(&kit, "beta", "EUR");
-    kit.done(&BETA, request());
+    assert_eq!(fixture.refused(&BETA, request()), not_sold);
+    open(&fixture, "beta", "EUR");
+    fixture.done(&BETA, request());
 }
 
 #[test]
 fn a_check_predicts_a_create_that_is_not_sold() {
-    let kit = Kit::new();
-    kit.done(&operator(), sell(&kit, &format!("registrars = [\"alpha\", \"beta\"]{PRICES}")));
-    open(&kit, "alpha", "USD");
-    open(&kit, "gamma", "EUR");
+    let fixture = Fixture::new();
+    fixture.done(&operator(), sell(&fixture, &format!("registrars = [\"alpha\", \"beta\"]{PRICES}")));
+    open(&fixture, "alpha", "USD");
+    open(&fixture, "gamma", "EUR");
     let class = Some("gold".into());
-    kit.done(&operator(), Verb::NameClass(NameClass { tld: "example".into(), label: "ruby".into(), class }));
+    fixture.done(
+        &operator(),
+        Command::SetPremiumClass(SetPremiumClass { tld: "example".into(), label: "ruby".into(), class }),
+    );
     let cases = [
         (ALPHA, "ruby.example", "not_for_sale"),
         (BETA, "a.example", "no_account"),
         (GAMMA, "a.example", "not_admitted"),
     ];
     for (by, name, reason) in cases {
-        assert_eq!(kit.refused(&by, create(domain(name))).reason(), reason);
+        assert_eq!(fixture.refused(&by, create(domain(name))).reason(), reason);
         for asks_fees in [false, true] {
-            let taken = availability_with(&kit.view(), &Kept::default(), &by, name, None, asks_fees).unwrap();
+            let taken = availability_with(&fixture.view(), &ViewCache::default(), &by, name, None, asks_fees)
+                .unwrap();
             assert_eq!(taken.map(|refusal| refusal.reason()), Some(reason));
         }
     }
@@ -299,27 +317,29 @@ fn a_check_predicts_a_create_that_is_not_sold() {
 
 #[test]
 fn a_premium_name_that_costs_nothing_needs_no_fee_from_level_3_on() {
-    let kit = Kit::at_second_level();
+    let fixture = Fixture::at_second_level();
     let free = r#"{ currency = "EUR", class = "gift", create = "0.00", renew = "standard", transfer = "standard", restore = "standard" },"#;
-    kit.done(&operator(), sell(&kit, &PRICES.replace("price = [", &format!("price = [{free}"))));
-    open(&kit, "alpha", "EUR");
+    fixture.done(&operator(), sell(&fixture, &PRICES.replace("price = [", &format!("price = [{free}"))));
+    open(&fixture, "alpha", "EUR");
     for (label, class) in [("ruby", "gold"), ("opal", "gift")] {
         let (tld, label, class) = ("example".into(), label.into(), Some(class.into()));
-        kit.done(&operator(), Verb::NameClass(NameClass { tld, label, class }));
+        fixture.done(&operator(), Command::SetPremiumClass(SetPremiumClass { tld, label, class }));
     }
     let (labels, discount) = (vec!["ruby".into()], Some(Discount::Percent(100)));
-    kit.done(&operator(), token(TokenTerms { labels, discount, ..TokenTerms::default() }));
-    let cases = [("ruby.example", Some(TokenHash::of("open"))), ("opal.example", None)];
-    let check =
-        |name, token| availability_with(&kit.view(), &Kept::default(), &ALPHA, name, token, false).unwrap();
-    let buy = |name, token| create(domain(name)).with_terms(Terms { token, ..Terms::default() });
+    fixture.done(&operator(), token(TokenTerms { labels, discount, ..TokenTerms::default() }));
+    let cases = [("ruby.example", Some(TokenHash::new("open"))), ("opal.example", None)];
+    let check = |name, token| {
+        availability_with(&fixture.view(), &ViewCache::default(), &ALPHA, name, token, false).unwrap()
+    };
+    let buy =
+        |name, token| create(domain(name)).with_terms(PurchaseTerms { token, ..PurchaseTerms::default() });
     for (name, token) in cases {
         assert_eq!(check(name, token).map(|refusal| refusal.reason()), Some("fee_required"));
-        assert_eq!(kit.refused(&ALPHA, buy(name, token)).reason(), "fee_required");
+        assert_eq!(fixture.refused(&ALPHA, buy(name, token)).reason(), "fee_required");
     }
-    kit.done(&operator(), Verb::LevelRaise(LevelRaise { to: 3 }));
+    fixture.done(&operator(), Command::LevelRaise(LevelRaise { to: 3 }));
     for (name, token) in cases {
         assert_eq!(check(name, token), None);
-        kit.done(&ALPHA, buy(name, token));
+        fixture.done(&ALPHA, buy(name, token));
     }
 }

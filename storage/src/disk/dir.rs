@@ -1,13 +1,15 @@
 //! A real directory. Opening it takes an exclusive lock until the value is dropped or the process ends. Don't use it on
 //! network file systems: their locks and syncs are less reliable.
 
-use super::{Disk, DiskFile, busy, plain};
-use crate::Fault;
-use std::fs::{DirBuilder, File, OpenOptions, TryLockError};
-use std::io;
-use std::os::unix::fs::{DirBuilderExt, FileExt, OpenOptionsExt};
-use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use super::{Disk, DiskFile, already_open, validate_name};
+use crate::StorageError;
+use std::{
+    fs::{DirBuilder, File, OpenOptions, TryLockError},
+    io,
+    os::unix::fs::{DirBuilderExt, FileExt, OpenOptionsExt},
+    path::{Path, PathBuf},
+    sync::Arc,
+};
 
 const LOCK_FILE: &str = "lock";
 
@@ -23,15 +25,15 @@ impl DirDisk {
     /// Opens the directory. Creates it and its parents if they are missing.
     ///
     /// # Errors
-    /// `Fault::Locked` if another process has it open, or another value in this process; otherwise `Fault::Io`.
-    pub fn open(path: impl AsRef<Path>) -> Result<DirDisk, Fault> {
+    /// `StorageError::Locked` if another process has it open, or another value in this process; otherwise `StorageError::Io`.
+    pub fn open(path: impl AsRef<Path>) -> Result<DirDisk, StorageError> {
         let path = path.as_ref().to_owned();
-        let io = |e: io::Error| Fault::io(&format!("open directory {}", path.display()), &e);
+        let io = |e: io::Error| StorageError::io(&format!("open directory {}", path.display()), &e);
         DirBuilder::new().recursive(true).mode(0o700).create(&path).map_err(io)?;
         let lock = open_file(&path.join(LOCK_FILE)).map_err(io)?;
         match lock.try_lock() {
             Ok(()) => {}
-            Err(TryLockError::WouldBlock) => return Err(Fault::Locked { directory: path }),
+            Err(TryLockError::WouldBlock) => return Err(StorageError::Locked { directory: path }),
             Err(TryLockError::Error(e)) => return Err(io(e)),
         }
         let directory = File::open(&path).map_err(io)?;
@@ -42,8 +44,8 @@ impl DirDisk {
         &self.path
     }
 
-    fn at(&self, name: &str) -> io::Result<PathBuf> {
-        plain(name).map(|n| self.path.join(n))
+    fn file_path(&self, name: &str) -> io::Result<PathBuf> {
+        validate_name(name).map(|n| self.path.join(n))
     }
 }
 
@@ -53,24 +55,24 @@ fn open_file(path: &Path) -> io::Result<File> {
 
 impl Disk for DirDisk {
     fn open(&self, name: &str) -> io::Result<Arc<dyn DiskFile>> {
-        let file = open_file(&self.at(name)?)?;
+        let file = open_file(&self.file_path(name)?)?;
         match file.try_lock() {
             Ok(()) => Ok(Arc::new(DirFile(file))),
-            Err(TryLockError::WouldBlock) => Err(busy(name)),
+            Err(TryLockError::WouldBlock) => Err(already_open(name)),
             Err(TryLockError::Error(e)) => Err(e),
         }
     }
 
     fn exists(&self, name: &str) -> io::Result<bool> {
-        self.at(name)?.try_exists()
+        self.file_path(name)?.try_exists()
     }
 
     fn remove(&self, name: &str) -> io::Result<()> {
-        std::fs::remove_file(self.at(name)?)
+        std::fs::remove_file(self.file_path(name)?)
     }
 
     fn rename(&self, from: &str, to: &str) -> io::Result<()> {
-        std::fs::rename(self.at(from)?, self.at(to)?)
+        std::fs::rename(self.file_path(from)?, self.file_path(to)?)
     }
 
     fn sync_dir(&self) -> io::Result<()> {

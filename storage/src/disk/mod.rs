@@ -1,19 +1,17 @@
 //! Disk access: named files in one directory, real or simulated. Nothing else in this crate opens a file.
 
-mod backend;
 mod dir;
+mod redb_backend;
 mod sim;
 mod space;
 
-pub(crate) use backend::Backend;
 pub use dir::DirDisk;
+pub(crate) use redb_backend::RedbBackend;
 pub use sim::SimDisk;
-pub use space::Space;
+pub use space::DiskSpace;
 pub(crate) use space::is_full;
 
-use std::fmt::Debug;
-use std::io;
-use std::sync::Arc;
+use std::{fmt::Debug, io, sync::Arc};
 
 /// One directory. No other process can use it while the value exists.
 pub trait Disk: Debug + Send + Sync + 'static {
@@ -71,13 +69,13 @@ pub trait DiskFile: Debug + Send + Sync + 'static {
     fn sync(&self) -> io::Result<()>;
 }
 
-fn busy(name: &str) -> io::Error {
+fn already_open(name: &str) -> io::Error {
     io::Error::new(io::ErrorKind::ResourceBusy, format!("{name} is already open: close it first"))
 }
 
 /// # Errors
 /// `InvalidInput` unless `name` is a plain file name, so that no access leaves the directory.
-fn plain(name: &str) -> io::Result<&str> {
+fn validate_name(name: &str) -> io::Result<&str> {
     let ok = !name.is_empty()
         && !name.starts_with('.')
         && name.bytes().all(|b| b.is_ascii_alphanumeric() || matches!(b, b'.' | b'-' | b'_'));

@@ -7,51 +7,53 @@
 //! After a power failure, only the last write of the last segment can be incomplete, and it was never acknowledged. If
 //! valid data follows damaged data, acknowledged data is lost, and the log refuses to open.
 
-use super::frame::{self, Begin, Facts, Op, Place};
-use super::recover::{self, Recovered};
-use super::segment::{Positions, Segment};
-use super::state::Job;
-use super::volume::{Slot, Volume};
-use super::{LogOptions, MetaKey};
-use crate::Fault;
-use crate::disk::Disk;
-use crate::sync::lock;
-use std::collections::{BTreeMap, VecDeque};
-use std::io;
-use std::ops::Range;
-use std::sync::{Arc, Mutex, MutexGuard};
+use super::{
+    LogMetaKey, LogOptions,
+    directory::{LogDirectory, SegmentFile},
+    frame::{self, FrameLocation, LogMetadata, Op, SegmentStart},
+    recover::{self, Recovered},
+    segment::{Positions, Segment},
+    state::WriteJob,
+};
+use crate::{StorageError, disk::Disk, lock::lock};
+use std::{
+    collections::{BTreeMap, VecDeque},
+    io,
+    ops::Range,
+    sync::{Arc, Mutex, MutexGuard},
+};
 
 /// How many freed segments are kept for reuse. Others are deleted.
-pub(super) const SPARE: usize = 2;
+pub(super) const SPARE_SEGMENTS_MAX: usize = 2;
 /// A write buffer that has grown larger than this is freed.
-const BUFFER: usize = 1 << 20;
+const BUFFER_MAX: usize = 1 << 20;
 
 /// The content of the log when it is opened.
-pub(super) struct Found {
+pub(super) struct LogContents {
     pub(super) purged: Option<(u64, Arc<[u8]>)>,
     /// Indexes of the readable entries, if any.
     pub(super) entries: Option<Range<u64>>,
-    pub(super) meta: BTreeMap<MetaKey, Arc<[u8]>>,
+    pub(super) meta: BTreeMap<LogMetaKey, Arc<[u8]>>,
 }
 
 pub(super) struct LogFile {
-    volume: Volume,
-    writer: Mutex<Writer>,
+    dir: LogDirectory,
+    writer: Mutex<WriterState>,
     /// Never locked during disk access.
-    index: Mutex<Index>,
+    index: Mutex<SegmentIndex>,
 }
 
 /// Data that only the writer uses.
-struct Writer {
+struct WriterState {
     /// Where the next frame begins.
     offset: u64,
-    facts: Facts,
-    spare: Vec<Slot>,
+    metadata: LogMetadata,
+    spare: Vec<SegmentFile>,
     buffer: Vec<u8>,
 }
 
 /// Which segment has which entries.
-pub(super) struct Index {
+pub(super) struct SegmentIndex {
     /// Oldest first. New frames go to the last one.
     pub(super) segments: VecDeque<IndexedSegment>,
     /// Positions in the last segment.
@@ -63,7 +65,7 @@ pub(super) struct IndexedSegment {
     /// The entries to read from this segment: those that no later segment has replaced.
     pub(super) live: Range<u64>,
     /// The segment's length once it is full.
-    pub(super) octets: u64,
+    pub(super) bytes: u64,
 }
 
 impl IndexedSegment {
@@ -78,20 +80,23 @@ impl LogFile {
     ///
     /// # Errors
     /// Damage, another format, or disk errors.
-    pub(super) fn open(disk: Arc<dyn Disk>, options: &LogOptions) -> Result<(LogFile, Found), Fault> {
-        let volume = Volume::new(disk, options);
-        let Recovered { facts, index, offset, spare } = recover::recover(&volume)?;
-        let found = Found {
-            purged: facts.purged.clone(),
-            entries: index.readable(facts.keep_from()),
-            meta: facts.meta.clone(),
+    pub(super) fn open(
+        disk: Arc<dyn Disk>,
+        options: &LogOptions,
+    ) -> Result<(LogFile, LogContents), StorageError> {
+        let dir = LogDirectory::new(disk, options);
+        let Recovered { metadata, index, offset, spare } = recover::recover(&dir)?;
+        let found = LogContents {
+            purged: metadata.purged.clone(),
+            entries: index.readable(metadata.keep_from()),
+            meta: metadata.meta.clone(),
         };
-        let writer = Mutex::new(Writer { offset, facts, spare, buffer: Vec::new() });
-        Ok((LogFile { volume, writer, index: Mutex::new(index) }, found))
+        let writer = Mutex::new(WriterState { offset, metadata, spare, buffer: Vec::new() });
+        Ok((LogFile { dir, writer, index: Mutex::new(index) }, found))
     }
 
     /// Collects what is needed to read `r` as it is now.
-    pub(super) fn reader(&self, r: Range<u64>) -> Reader {
+    pub(super) fn reader(&self, r: Range<u64>) -> EntryReader {
         let index = lock(&self.index);
         let mut parts = Vec::new();
         for (n, indexed) in index.segments.iter().enumerate() {
@@ -100,83 +105,88 @@ impl LogFile {
                 continue;
             }
             let is_last = n + 1 == index.segments.len();
-            let positions = is_last.then(|| index.positions.of(range.clone()));
-            parts.push(Part { segment: indexed.segment.clone(), range, octets: indexed.octets, positions });
+            let positions = is_last.then(|| index.positions.slice(range.clone()));
+            parts.push(SegmentRange {
+                segment: indexed.segment.clone(),
+                range,
+                bytes: indexed.bytes,
+                positions,
+            });
         }
-        Reader { parts, wanted: r }
+        EntryReader { parts, wanted: r }
     }
 
     /// Prepares the segment that follows the full one, and its first operation.
-    fn next_segment(&self, writer: &mut Writer) -> Result<(Arc<Segment>, Begin), Fault> {
+    fn next_segment(&self, writer: &mut WriterState) -> Result<(Arc<Segment>, SegmentStart), StorageError> {
         let (begin, number, names) = {
             let mut index = lock(&self.index);
             let previous = index.positions.summary(writer.offset);
-            index.current_mut().octets = writer.offset;
-            let begin = Begin { previous: Some(previous), facts: writer.facts.clone() };
+            index.current_mut().bytes = writer.offset;
+            let begin = SegmentStart { previous: Some(previous), metadata: writer.metadata.clone() };
             let names: Vec<String> =
-                index.segments.iter().map(|indexed| indexed.segment.slot.name.clone()).collect();
+                index.segments.iter().map(|indexed| indexed.segment.file.name.clone()).collect();
             (begin, index.current().segment.number + 1, names)
         };
-        let slot = match writer.spare.pop() {
-            Some(slot) => slot,
-            None => self.volume.new_slot(&names)?,
+        let segment_file = match writer.spare.pop() {
+            Some(segment_file) => segment_file,
+            None => self.dir.create_file(&names)?,
         };
-        Ok((Arc::new(Segment::new(slot, number)), begin))
+        Ok((Arc::new(Segment::new(segment_file, number)), begin))
     }
 
     /// Keeps a segment for reuse if nobody is reading it. Otherwise deletes its file, which lasts until its readers are
     /// done.
-    fn give_back(&self, segment: Arc<Segment>, spare: &mut Vec<Slot>) -> Result<(), Fault> {
-        let name = segment.slot.name.clone();
+    fn recycle(&self, segment: Arc<Segment>, spare: &mut Vec<SegmentFile>) -> Result<(), StorageError> {
+        let name = segment.file.name.clone();
         match Arc::into_inner(segment) {
-            Some(segment) if spare.len() < SPARE => spare.push(segment.slot),
-            _ => self.volume.remove(&name)?,
+            Some(segment) if spare.len() < SPARE_SEGMENTS_MAX => spare.push(segment.file),
+            _ => self.dir.remove(&name)?,
         }
         Ok(())
     }
 
     /// Waits until no one else is writing.
-    pub(super) fn writer(&self) -> WriteTurn<'_> {
-        WriteTurn { file: self, writer: lock(&self.writer) }
+    pub(super) fn writer(&self) -> WriteGuard<'_> {
+        WriteGuard { file: self, writer: lock(&self.writer) }
     }
 }
 
-pub(super) struct WriteTurn<'l> {
+pub(super) struct WriteGuard<'l> {
     file: &'l LogFile,
-    writer: MutexGuard<'l, Writer>,
+    writer: MutexGuard<'l, WriterState>,
 }
 
-impl WriteTurn<'_> {
+impl WriteGuard<'_> {
     /// Writes a batch and syncs it. Returns the last durable index, or the purge point if no entry is left.
-    pub(super) fn commit(&mut self, batch: &[Job]) -> Result<Option<u64>, Fault> {
+    pub(super) fn commit(&mut self, batch: &[WriteJob]) -> Result<Option<u64>, StorageError> {
         let (file, writer) = (self.file, &mut *self.writer);
         let mut ops: Vec<Op> = batch.iter().filter_map(op).collect();
-        let (current, octets) = (lock(&file.index).current().segment.clone(), writer.offset);
-        let begun = if octets >= file.volume.segment_bytes {
+        let (current, bytes) = (lock(&file.index).current().segment.clone(), writer.offset);
+        let begun = if bytes >= file.dir.segment_bytes {
             let (segment, begin) = file.next_segment(writer)?;
-            ops.insert(0, Op::Begin(begin));
+            ops.insert(0, Op::SegmentStart(begin));
             writer.offset = 0;
             Some(segment)
         } else {
             None
         };
         let segment = begun.as_ref().unwrap_or(&current);
-        let place = Place { number: segment.number, offset: writer.offset };
+        let location = FrameLocation { segment: segment.number, offset: writer.offset };
         let mut buffer = std::mem::take(&mut writer.buffer);
         buffer.clear();
-        let items = frame::write(&mut buffer, place, &ops, batch.iter().flat_map(entries));
+        let items = frame::write(&mut buffer, location, &ops, batch.iter().flat_map(entries));
         writer.offset += buffer.len() as u64;
-        file.volume.put(&segment.slot, place.offset, &mut buffer)?;
+        file.dir.write_and_sync(&segment.file, location.offset, &mut buffer)?;
         if begun.is_some() {
-            file.volume.sync_names()?;
-            file.volume.put_full(&current, octets)?;
+            file.dir.sync_dir()?;
+            file.dir.mark_full(&current, bytes)?;
         }
-        if buffer.capacity() <= BUFFER {
+        if buffer.capacity() <= BUFFER_MAX {
             writer.buffer = buffer;
         }
-        ops.iter().for_each(|op| writer.facts.apply(op));
-        let keep_from = writer.facts.keep_from();
-        // otherwise `give_back` would think that somebody is reading it
+        ops.iter().for_each(|op| writer.metadata.apply(op));
+        let keep_from = writer.metadata.keep_from();
+        // otherwise `recycle` would think that somebody is reading it
         drop(current);
         let (last, freed) = {
             let mut index = lock(&file.index);
@@ -187,34 +197,36 @@ impl WriteTurn<'_> {
             (index.last(), index.free(keep_from))
         };
         for segment in freed {
-            file.give_back(segment, &mut writer.spare)?;
+            file.recycle(segment, &mut writer.spare)?;
         }
         Ok(last.max(keep_from.checked_sub(1)))
     }
 }
 
-fn op(job: &Job) -> Option<Op> {
+fn op(job: &WriteJob) -> Option<Op> {
     Some(match job {
-        Job::Append { entries, .. } => Op::Append { first: entries.first()?.0, count: entries.len() as u64 },
-        Job::Truncate { last, .. } => Op::Truncate { last: *last },
-        Job::Purge { upto, id, .. } => Op::Purge { upto: *upto, id: id.clone() },
-        Job::Meta { key, v, .. } => Op::Meta { key: *key, value: v.clone() },
+        WriteJob::Append { entries, .. } => {
+            Op::Append { first: entries.first()?.0, count: entries.len() as u64 }
+        }
+        WriteJob::Truncate { last, .. } => Op::Truncate { last: *last },
+        WriteJob::Purge { upto, id, .. } => Op::Purge { upto: *upto, id: id.clone() },
+        WriteJob::Meta { key, v, .. } => Op::Meta { key: *key, value: v.clone() },
     })
 }
 
-fn entries(job: &Job) -> impl Iterator<Item = (u64, &[u8])> {
+fn entries(job: &WriteJob) -> impl Iterator<Item = (u64, &[u8])> {
     let entries = match job {
-        Job::Append { entries, .. } => entries.as_slice(),
+        WriteJob::Append { entries, .. } => entries.as_slice(),
         _ => &[],
     };
     entries.iter().map(|(index, bytes)| (*index, &**bytes))
 }
 
-impl Index {
+impl SegmentIndex {
     /// For a log with only this segment, before its first frame.
-    pub(super) fn new(segment: Arc<Segment>) -> Index {
-        let segments = VecDeque::from([IndexedSegment { segment, live: 0..0, octets: 0 }]);
-        Index { segments, positions: Positions::default() }
+    pub(super) fn new(segment: Arc<Segment>) -> SegmentIndex {
+        let segments = VecDeque::from([IndexedSegment { segment, live: 0..0, bytes: 0 }]);
+        SegmentIndex { segments, positions: Positions::default() }
     }
 
     pub(super) fn current(&self) -> &IndexedSegment {
@@ -229,7 +241,7 @@ impl Index {
     fn begin(&mut self, segment: Arc<Segment>) {
         let positions = std::mem::take(&mut self.positions);
         self.current().segment.set_positions(positions);
-        self.segments.push_back(IndexedSegment { segment, live: 0..0, octets: 0 });
+        self.segments.push_back(IndexedSegment { segment, live: 0..0, bytes: 0 });
     }
 
     /// Updates the index after a frame was added to the last segment.
@@ -278,20 +290,20 @@ impl Index {
 }
 
 /// Reads a range of entries as of one instant.
-pub(super) struct Reader {
-    parts: Vec<Part>,
+pub(super) struct EntryReader {
+    parts: Vec<SegmentRange>,
     wanted: Range<u64>,
 }
 
-struct Part {
+struct SegmentRange {
     segment: Arc<Segment>,
     range: Range<u64>,
-    octets: u64,
+    bytes: u64,
     /// Only for the last segment.
     positions: Option<Positions>,
 }
 
-impl Reader {
+impl EntryReader {
     pub(super) fn entries(self) -> io::Result<Vec<Arc<[u8]>>> {
         let mut found = Vec::new();
         for part in self.parts {
@@ -300,7 +312,7 @@ impl Reader {
             }
             let positions = match part.positions {
                 Some(positions) => positions,
-                None => part.segment.positions(part.octets).map_err(into_io)?.of(part.range),
+                None => part.segment.positions(part.bytes).map_err(into_io)?.slice(part.range),
             };
             part.segment.entries(&positions, &mut found).map_err(into_io)?;
         }
@@ -313,9 +325,9 @@ impl Reader {
     }
 }
 
-fn into_io(f: Fault) -> io::Error {
+fn into_io(f: StorageError) -> io::Error {
     match f {
-        Fault::Io(e) => e,
+        StorageError::Io(e) => e,
         other => io::Error::new(io::ErrorKind::InvalidData, other),
     }
 }

@@ -2,42 +2,46 @@
 //! the consensus layer.
 //!
 //! All writes go through one queue, because their order matters. One writer makes the queued jobs durable in a single
-//! write. Readers see a write at once; its callback (`Done`) runs after the sync. After a failed write, every later
+//! write. Readers see a write at once; its callback (`WriteCallback`) runs after the sync. After a failed write, every later
 //! operation fails until the process restarts. A full disk is not a failure: the writer waits for space.
 
+mod directory;
 mod file;
 mod frame;
 mod recover;
 mod segment;
 mod state;
-mod volume;
 mod writer;
 
-use crate::disk::{Disk, Space};
-use crate::store::Monotonic;
-use crate::sync::lock;
-use crate::{Fault, Options};
+use crate::{
+    StorageError, StoreOptions,
+    disk::{Disk, DiskSpace},
+    lock::lock,
+    store::MonotonicClock,
+};
 use file::LogFile;
 use serde::{Deserialize, Serialize};
-use state::{Job, State};
-use std::io;
-use std::ops::Range;
-use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::sync::{Arc, Condvar, Mutex};
-use std::time::Duration;
+use state::{LogState, WriteJob};
+use std::{
+    io,
+    ops::Range,
+    panic::{AssertUnwindSafe, catch_unwind},
+    sync::{Arc, Condvar, Mutex},
+    time::Duration,
+};
 
 pub use writer::LogWriter;
 
 /// Called once, on the writer's thread, when a write is durable or has failed. It must not write to the log or flush
 /// it. If one callback panics, the log fails, and the rest of its batch is not called.
-pub type Done = Box<dyn FnOnce(io::Result<()>) + Send>;
+pub type WriteCallback = Box<dyn FnOnce(io::Result<()>) + Send>;
 
 /// Called with the duration of each durable commit.
 pub type CommitObserver = Arc<dyn Fn(Duration) + Send + Sync>;
 
 /// The keys of the log's metadata records.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum MetaKey {
+pub enum LogMetaKey {
     /// This node's vote. It must be durable before it is used.
     Vote,
     /// The last known commit index: a hint that makes a start faster.
@@ -56,9 +60,9 @@ pub struct LogOptions {
     pub queue_bytes: usize,
     /// A segment is full at this many bytes. A purge frees whole segments.
     pub segment_bytes: u64,
-    pub clock: Monotonic,
+    pub clock: MonotonicClock,
     /// Shared with the same node's state.
-    pub space: Space,
+    pub space: DiskSpace,
     pub on_commit: Option<CommitObserver>,
 }
 
@@ -68,22 +72,22 @@ impl Default for LogOptions {
             tail_bytes: 64 << 20,
             queue_bytes: 128 << 20,
             segment_bytes: 32 << 20,
-            clock: Options::default().clock,
-            space: Space::default(),
+            clock: StoreOptions::default().clock,
+            space: DiskSpace::default(),
             on_commit: None,
         }
     }
 }
 
 /// Entries that were located; some still have to be read from files.
-struct Located {
-    old: Option<file::Reader>,
+struct LocatedEntries {
+    old: Option<file::EntryReader>,
     recent: Vec<Arc<[u8]>>,
 }
 
-impl Located {
+impl LocatedEntries {
     fn entries(self) -> io::Result<Vec<Arc<[u8]>>> {
-        let mut entries = self.old.map_or_else(|| Ok(Vec::new()), file::Reader::entries)?;
+        let mut entries = self.old.map_or_else(|| Ok(Vec::new()), file::EntryReader::entries)?;
         entries.extend(self.recent);
         Ok(entries)
     }
@@ -92,7 +96,7 @@ impl Located {
 /// One node's log. Shared as `Arc<Log>`. All methods return at once, except `write_step`, `flush` and reads of old
 /// entries.
 pub struct Log {
-    state: Mutex<State>,
+    state: Mutex<LogState>,
     work: Condvar,
     /// Readers look up their positions in it while they hold the lock on `state`.
     file: LogFile,
@@ -103,9 +107,9 @@ impl Log {
     /// Opens the log in `disk`, or creates an empty one.
     ///
     /// # Errors
-    /// `Fault::Format` if another version wrote the files, `Fault::Corrupt` if acknowledged data is lost, and
-    /// `Fault::Io` for disk errors.
-    pub fn open(disk: Arc<dyn Disk>) -> Result<Log, Fault> {
+    /// `StorageError::Format` if another version wrote the files, `StorageError::Corrupt` if acknowledged data is lost, and
+    /// `StorageError::Io` for disk errors.
+    pub fn open(disk: Arc<dyn Disk>) -> Result<Log, StorageError> {
         Log::open_with(disk, LogOptions::default())
     }
 
@@ -113,9 +117,9 @@ impl Log {
     ///
     /// # Errors
     /// As [`Log::open`].
-    pub fn open_with(disk: Arc<dyn Disk>, options: LogOptions) -> Result<Log, Fault> {
+    pub fn open_with(disk: Arc<dyn Disk>, options: LogOptions) -> Result<Log, StorageError> {
         let (file, found) = LogFile::open(disk, &options)?;
-        let state = State::new(found);
+        let state = LogState::new(found);
         Ok(Log { state: Mutex::new(state), work: Condvar::new(), file, options })
     }
 
@@ -129,11 +133,11 @@ impl Log {
     }
 
     /// Needs the state's lock, so that no purge can remove the entries first.
-    fn find(&self, s: &State, r: Range<u64>) -> io::Result<Located> {
+    fn find(&self, s: &LogState, r: Range<u64>) -> io::Result<LocatedEntries> {
         s.check()?;
         let (from_file, recent) = s.locate(&r);
         let old = (!from_file.is_empty()).then(|| self.file.reader(from_file));
-        Ok(Located { old, recent })
+        Ok(LocatedEntries { old, recent })
     }
 
     /// Where the log begins and ends: the id passed to the last purge, and the last entry with its index.
@@ -152,32 +156,33 @@ impl Log {
     }
 
     /// Appends entries. The first index must follow the last entry. An empty log accepts any index that was not purged.
-    pub fn append(&self, entries: Vec<(u64, Arc<[u8]>)>, done: Done) {
-        self.submit(Job::Append { entries, done });
+    pub fn append(&self, entries: Vec<(u64, Arc<[u8]>)>, done: WriteCallback) {
+        self.submit(WriteJob::Append { entries, done });
     }
 
     /// Removes all entries after `last`, or all entries for `None`.
-    pub fn truncate_after(&self, last: Option<u64>, done: Done) {
-        self.submit(Job::Truncate { last, done });
+    pub fn truncate_after(&self, last: Option<u64>, done: WriteCallback) {
+        self.submit(WriteJob::Truncate { last, done });
     }
 
     /// Removes the entries up to and including `upto`, which may be past the end. Afterwards `bounds` returns `id`.
-    pub fn purge(&self, upto: u64, id: Arc<[u8]>, done: Done) {
-        self.submit(Job::Purge { upto, id, done });
+    pub fn purge(&self, upto: u64, id: Arc<[u8]>, done: WriteCallback) {
+        self.submit(WriteJob::Purge { upto, id, done });
     }
 
     /// Sets a metadata record. If `durable`, `done` is called after the sync. Otherwise `done` is called at once, and
     /// the record is written with the next durable write, in the order of the queue.
-    pub fn put_meta(&self, key: MetaKey, v: Arc<[u8]>, durable: bool, done: Done) {
+    pub fn put_meta(&self, key: LogMetaKey, v: Arc<[u8]>, durable: bool, done: WriteCallback) {
         if durable {
-            self.submit(Job::Meta { key, v, done: Some(done) });
+            self.submit(WriteJob::Meta { key, v, done: Some(done) });
         } else {
-            let queued = lock(&self.state).push(Job::Meta { key, v, done: None }, self.options.queue_bytes);
+            let queued =
+                lock(&self.state).push(WriteJob::Meta { key, v, done: None }, self.options.queue_bytes);
             done(queued.map_err(|(_, e)| e));
         }
     }
 
-    pub fn get_meta(&self, key: MetaKey) -> Option<Arc<[u8]>> {
+    pub fn get_meta(&self, key: LogMetaKey) -> Option<Arc<[u8]>> {
         lock(&self.state).meta(key)
     }
 
@@ -199,7 +204,7 @@ impl Log {
     /// Waits until there is work, the writer should stop, or `timeout` has passed. Returns whether there is work.
     pub fn wait(&self, timeout: Duration) -> bool {
         let s = lock(&self.state);
-        let idle = |s: &mut State| !s.has_work() && !s.stopping;
+        let idle = |s: &mut LogState| !s.has_work() && !s.stopping;
         let waited = self.work.wait_timeout_while(s, timeout, idle);
         waited.unwrap_or_else(std::sync::PoisonError::into_inner).0.has_work()
     }
@@ -223,39 +228,39 @@ impl Log {
         let Some(batch) = lock(&self.state).take_batch(everything) else { return false };
         let started = (self.options.clock)();
         let written = catch_unwind(AssertUnwindSafe(|| writer.commit(&batch)))
-            .unwrap_or_else(|panic| Err(Fault::panicked(&*panic)));
+            .unwrap_or_else(|panic| Err(StorageError::panicked(&*panic)));
         match written {
             Ok(last) => {
                 if let Some(observe) = &self.options.on_commit {
                     observe((self.options.clock)().saturating_sub(started));
                 }
                 lock(&self.state).committed(last, self.options.tail_bytes);
-                batch.into_iter().filter_map(Job::into_done).for_each(|done| done(Ok(())));
+                batch.into_iter().filter_map(WriteJob::into_callback).for_each(|done| done(Ok(())));
             }
-            Err(fault) => self.fail(&fault, batch),
+            Err(error) => self.fail(&error, batch),
         }
         true
     }
 
     /// Reports the failure to all callers. After a failed sync nobody knows what is on the disk, so nothing may be
     /// acknowledged.
-    fn fail(&self, fault: &Fault, batch: Vec<Job>) {
-        tracing::error!(%fault, "the log can't be written: this node must stop");
-        let (queued, why) = {
+    fn fail(&self, error: &StorageError, batch: Vec<WriteJob>) {
+        tracing::error!(%error, "the log can't be written: this node must stop");
+        let (queued, reason) = {
             let mut s = lock(&self.state);
-            (s.fail(&fault.to_string()), fault.to_string())
+            (s.fail(&error.to_string()), error.to_string())
         };
-        for done in batch.into_iter().chain(queued).filter_map(Job::into_done) {
-            done(Err(state::failed(&why)));
+        for done in batch.into_iter().chain(queued).filter_map(WriteJob::into_callback) {
+            done(Err(state::failed(&reason)));
         }
     }
 
-    fn submit(&self, job: Job) {
+    fn submit(&self, job: WriteJob) {
         let refused = lock(&self.state).push(job, self.options.queue_bytes);
         match refused {
             Ok(()) => self.work.notify_all(),
             Err((job, e)) => {
-                if let Some(done) = job.into_done() {
+                if let Some(done) = job.into_callback() {
                     done(Err(e));
                 }
             }

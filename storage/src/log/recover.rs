@@ -1,27 +1,29 @@
 //! Reads the log's files when the log is opened.
 
-use super::file::{Index, IndexedSegment, SPARE};
-use super::frame::{self, Begin, Facts, Frame, Op, Place, Summary};
-use super::segment::Segment;
-use super::volume::{Slot, Volume};
-use crate::Fault;
+use super::{
+    directory::{LogDirectory, SegmentFile},
+    file::{IndexedSegment, SPARE_SEGMENTS_MAX, SegmentIndex},
+    frame::{self, Frame, FrameLocation, LogMetadata, Op, SegmentStart, SegmentSummary},
+    segment::Segment,
+};
+use crate::StorageError;
 use std::sync::Arc;
 
 /// The log file of an older format.
 const OLD_FILE: &str = "log.redb";
 
 pub(super) struct Recovered {
-    pub(super) facts: Facts,
-    pub(super) index: Index,
+    pub(super) metadata: LogMetadata,
+    pub(super) index: SegmentIndex,
     /// Where the next frame begins in the last segment.
     pub(super) offset: u64,
-    pub(super) spare: Vec<Slot>,
+    pub(super) spare: Vec<SegmentFile>,
 }
 
 /// A file with a valid first frame.
-struct Begun {
+struct StartedSegment {
     segment: Segment,
-    begin: Begin,
+    begin: SegmentStart,
 }
 
 /// Reads the first frame of every segment and all of the last segment. Makes the last write durable, because the
@@ -29,134 +31,136 @@ struct Begun {
 ///
 /// # Errors
 /// Damage, another format, or disk errors.
-pub(super) fn recover(volume: &Volume) -> Result<Recovered, Fault> {
-    if volume.has(OLD_FILE)? {
-        return Err(frame::other_format(OLD_FILE, "namingo log 2"));
+pub(super) fn recover(dir: &LogDirectory) -> Result<Recovered, StorageError> {
+    if dir.has(OLD_FILE)? {
+        return Err(frame::format_error(OLD_FILE, "namingo log 2"));
     }
-    let (mut begun, mut others) = (Vec::new(), Vec::new());
-    for slot in volume.slots()? {
+    let (mut started, mut others) = (Vec::new(), Vec::new());
+    for slot in dir.segment_files()? {
         match first_frame(&slot)? {
-            Some((number, begin)) => begun.push(Begun { segment: Segment::new(slot, number), begin }),
+            Some((number, begin)) => {
+                started.push(StartedSegment { segment: Segment::new(slot, number), begin })
+            }
             None => others.push(slot),
         }
     }
-    begun.sort_by_key(|found| found.segment.number);
-    if let Some([a, b]) = begun.array_windows().find(|[a, b]| a.segment.number == b.segment.number) {
-        let (a, b, number) = (&a.segment.slot.name, &b.segment.slot.name, a.segment.number);
-        return Err(Fault::corrupt(format!(
+    started.sort_by_key(|found| found.segment.number);
+    if let Some([a, b]) = started.array_windows().find(|[a, b]| a.segment.number == b.segment.number) {
+        let (a, b, number) = (&a.segment.file.name, &b.segment.file.name, a.segment.number);
+        return Err(StorageError::corrupt(format!(
             "the log files {a} and {b} are both segment {number}: one is a copy, so remove it"
         )));
     }
-    let last = begun.pop();
+    let last = started.pop();
     let number = last.as_ref().map_or(0, |last| last.segment.number);
     for slot in &others {
         // if a new segment was never acknowledged, nothing valid follows its lost beginning
-        if let Some(place) = frame::find(slot, number, 0)? {
+        if let Some(location) = frame::find(slot, number, 0)? {
             let text = format!(
                 "the beginning of {} is lost, but there is valid data at byte {}",
-                slot.name, place.offset
+                slot.name, location.offset
             );
             return Err(damaged(&text));
         }
     }
     match last {
-        None => found(volume, others),
-        Some(last) => resume(volume, begun, last, others),
+        None => create_empty(dir, others),
+        Some(last) => resume(dir, started, last, others),
     }
 }
 
-fn damaged(what: &str) -> Fault {
-    Fault::corrupt(format!("the log is damaged: {what}; replace this node"))
+fn damaged(what: &str) -> StorageError {
+    StorageError::corrupt(format!("the log is damaged: {what}; replace this node"))
 }
 
-fn missing(number: u64) -> Fault {
+fn missing(number: u64) -> StorageError {
     damaged(&format!("segment {number} is missing or its beginning is lost"))
 }
 
 /// A segment's number and its first operation.
-fn first_frame(slot: &Slot) -> Result<Option<(u64, Begin)>, Fault> {
-    let Some(number) = frame::number(slot)? else { return Ok(None) };
-    let frame = frame::read(slot, Place { number, offset: 0 })?;
+fn first_frame(slot: &SegmentFile) -> Result<Option<(u64, SegmentStart)>, StorageError> {
+    let Some(number) = frame::segment_number(slot)? else { return Ok(None) };
+    let frame = frame::read(slot, FrameLocation { segment: number, offset: 0 })?;
     Ok(frame.and_then(|frame| frame.begin().cloned()).map(|begin| (number, begin)))
 }
 
 /// Creates an empty log.
-fn found(volume: &Volume, mut spare: Vec<Slot>) -> Result<Recovered, Fault> {
+fn create_empty(dir: &LogDirectory, mut spare: Vec<SegmentFile>) -> Result<Recovered, StorageError> {
     let slot = match spare.pop() {
         Some(slot) => slot,
-        None => volume.new_slot(&[])?,
+        None => dir.create_file(&[])?,
     };
     let segment = Segment::new(slot, 1);
-    let ops = [Op::Begin(Begin { previous: None, facts: Facts::default() })];
-    let mut octets = Vec::new();
-    let place = Place { number: segment.number, offset: 0 };
-    frame::write(&mut octets, place, &ops, [].into_iter());
-    let offset = octets.len() as u64;
-    volume.put(&segment.slot, 0, &mut octets)?;
-    volume.sync_names()?;
-    let mut index = Index::new(Arc::new(segment));
+    let ops = [Op::SegmentStart(SegmentStart { previous: None, metadata: LogMetadata::default() })];
+    let mut bytes = Vec::new();
+    let location = FrameLocation { segment: segment.number, offset: 0 };
+    frame::write(&mut bytes, location, &ops, [].into_iter());
+    let offset = bytes.len() as u64;
+    dir.write_and_sync(&segment.file, 0, &mut bytes)?;
+    dir.sync_dir()?;
+    let mut index = SegmentIndex::new(Arc::new(segment));
     index.apply(&ops, &[]);
-    Ok(Recovered { facts: Facts::default(), index, offset, spare })
+    Ok(Recovered { metadata: LogMetadata::default(), index, offset, spare })
 }
 
 /// Opens a log whose last segment is known.
 fn resume(
-    volume: &Volume,
-    mut begun: Vec<Begun>,
-    last: Begun,
-    mut spare: Vec<Slot>,
-) -> Result<Recovered, Fault> {
-    let Begun { segment, begin } = last;
+    dir: &LogDirectory,
+    mut started: Vec<StartedSegment>,
+    last: StartedSegment,
+    mut spare: Vec<SegmentFile>,
+) -> Result<Recovered, StorageError> {
+    let StartedSegment { segment, begin } = last;
     let (mut number, mut previous) = (segment.number, begin.previous);
-    let (facts, mut index, offset) = replay(volume, segment)?;
-    volume.sync_names()?;
+    let (metadata, mut index, offset) = replay(dir, segment)?;
+    dir.sync_dir()?;
     // the full segments before it, newest first; each one is described by the segment after it
     let mut cut = index.positions.cut();
-    while let Some(Summary { octets, low, end, cut: cut_there }) = previous {
+    while let Some(SegmentSummary { bytes, low, end, cut: cut_there }) = previous {
         number -= 1;
-        let Some(found) = begun.pop_if(|found| found.segment.number == number) else {
-            if end.min(cut) > facts.keep_from() {
+        let Some(found) = started.pop_if(|found| found.segment.number == number) else {
+            if end.min(cut) > metadata.keep_from() {
                 return Err(missing(number));
             }
             break;
         };
-        let mut indexed = IndexedSegment { segment: Arc::new(found.segment), live: low..end, octets };
+        let mut indexed = IndexedSegment { segment: Arc::new(found.segment), live: low..end, bytes };
         indexed.cut(cut);
         if number + 1 == index.current().segment.number {
             // a power failure may have prevented this write
-            volume.put_full(&indexed.segment, octets)?;
+            dir.mark_full(&indexed.segment, bytes)?;
         }
         index.segments.push_front(indexed);
         (cut, previous) = (cut.min(cut_there), found.begin.previous);
     }
-    spare.extend(begun.into_iter().map(|found| found.segment.slot));
-    for slot in spare.drain(SPARE.min(spare.len())..) {
-        volume.remove(&slot.name)?;
+    spare.extend(started.into_iter().map(|found| found.segment.file));
+    for slot in spare.drain(SPARE_SEGMENTS_MAX.min(spare.len())..) {
+        dir.remove(&slot.name)?;
     }
-    Ok(Recovered { facts, index, offset, spare })
+    Ok(Recovered { metadata, index, offset, spare })
 }
 
-/// Reads the last segment. Returns its facts, its index and where it ends. Rewrites the last frame: if its sync failed
+/// Reads the last segment. Returns its metadata, its index and its end. Rewrites the last frame: if its sync failed
 /// or never happened, syncing again may not be enough.
-fn replay(volume: &Volume, segment: Segment) -> Result<(Facts, Index, u64), Fault> {
+fn replay(dir: &LogDirectory, segment: Segment) -> Result<(LogMetadata, SegmentIndex, u64), StorageError> {
     let segment = Arc::new(segment);
-    let mut index = Index::new(segment.clone());
-    let (mut facts, mut last_frame, mut offset) = (Facts::default(), 0, 0);
+    let mut index = SegmentIndex::new(segment.clone());
+    let (mut metadata, mut last_frame, mut offset) = (LogMetadata::default(), 0, 0);
     for frame in segment.frames() {
         let Frame { ops, items, end } = frame?;
         if ops.contains(&Op::Full) {
             return Err(missing(segment.number + 1));
         }
-        ops.iter().for_each(|op| facts.apply(op));
+        ops.iter().for_each(|op| metadata.apply(op));
         index.apply(&ops, &items);
         (last_frame, offset) = (offset, end);
     }
-    let slot = &segment.slot;
+    let slot = &segment.file;
     if frame::find(slot, segment.number, offset)?.is_some() {
         return Err(segment.damaged(offset));
     }
-    let mut octets = vec![0; (offset - last_frame) as usize];
-    slot.read(last_frame, &mut octets)?;
-    volume.put(slot, last_frame, &mut octets)?;
-    Ok((facts, index, offset))
+    let mut bytes = vec![0; (offset - last_frame) as usize];
+    slot.read(last_frame, &mut bytes)?;
+    dir.write_and_sync(slot, last_frame, &mut bytes)?;
+    Ok((metadata, index, offset))
 }

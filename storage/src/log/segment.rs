@@ -1,16 +1,19 @@
 //! Segments are the files of the log. This module also tracks where each entry is in them.
 
-use super::frame::{self, Frame, Op, Place, Summary};
-use super::volume::Slot;
-use crate::Fault;
-use crate::sync::lock;
-use std::ops::Range;
-use std::sync::{Arc, Mutex};
+use super::{
+    directory::SegmentFile,
+    frame::{self, Frame, FrameLocation, Op, SegmentSummary},
+};
+use crate::{StorageError, lock::lock};
+use std::{
+    ops::Range,
+    sync::{Arc, Mutex},
+};
 
 /// A file that is in use, with its segment number.
 #[derive(Debug)]
 pub(super) struct Segment {
-    pub(super) slot: Slot,
+    pub(super) file: SegmentFile,
     pub(super) number: u64,
     /// Known for a full segment once its entries were located.
     positions: Mutex<Option<Arc<Positions>>>,
@@ -22,20 +25,20 @@ pub(super) struct Positions {
     /// Index of the first entry. If there is none, the index of the next one.
     low: u64,
     /// 32 bits are enough, because a segment is smaller than 4 GiB.
-    at: Vec<u32>,
+    offsets: Vec<u32>,
     /// Entries of earlier segments from this index on are no longer valid.
     cut: u64,
 }
 
 impl Default for Positions {
     fn default() -> Positions {
-        Positions { low: 0, at: Vec::new(), cut: u64::MAX }
+        Positions { low: 0, offsets: Vec::new(), cut: u64::MAX }
     }
 }
 
 impl Positions {
     pub(super) fn range(&self) -> Range<u64> {
-        self.low..self.low + self.at.len() as u64
+        self.low..self.low + self.offsets.len() as u64
     }
 
     pub(super) fn cut(&self) -> u64 {
@@ -43,16 +46,16 @@ impl Positions {
     }
 
     /// What the next segment records about this one.
-    pub(super) fn summary(&self, octets: u64) -> Summary {
+    pub(super) fn summary(&self, bytes: u64) -> SegmentSummary {
         let Range { start: low, end } = self.range();
-        Summary { octets, low, end, cut: self.cut }
+        SegmentSummary { bytes, low, end, cut: self.cut }
     }
 
     /// The positions of the entries in `r`, which must all be here.
-    pub(super) fn of(&self, r: Range<u64>) -> Positions {
+    pub(super) fn slice(&self, r: Range<u64>) -> Positions {
         let from = (r.start - self.low) as usize;
-        let at = self.at[from..from + (r.end - r.start) as usize].to_vec();
-        Positions { low: r.start, at, cut: self.cut }
+        let at = self.offsets[from..from + (r.end - r.start) as usize].to_vec();
+        Positions { low: r.start, offsets: at, cut: self.cut }
     }
 
     /// Updates the positions after a frame.
@@ -64,7 +67,7 @@ impl Positions {
                     if self.range().end != *first {
                         self.restart(*first);
                     }
-                    self.at.extend(items.by_ref().take(*count as usize).map(|at| *at as u32));
+                    self.offsets.extend(items.by_ref().take(*count as usize).map(|at| *at as u32));
                 }
                 Op::Truncate { last } => {
                     let end = last.map_or(0, |last| last.saturating_add(1));
@@ -72,9 +75,9 @@ impl Positions {
                     if end < self.low {
                         self.restart(end);
                     }
-                    self.at.truncate((end - self.low) as usize);
+                    self.offsets.truncate((end - self.low) as usize);
                 }
-                Op::Begin(begin) => {
+                Op::SegmentStart(begin) => {
                     *self = Positions { low: begin.previous.map_or(0, |p| p.end), ..Positions::default() };
                 }
                 Op::Purge { .. } | Op::Meta { .. } | Op::Full => {}
@@ -84,13 +87,13 @@ impl Positions {
 
     fn restart(&mut self, low: u64) {
         self.low = low;
-        self.at.clear();
+        self.offsets.clear();
     }
 }
 
 impl Segment {
-    pub(super) fn new(slot: Slot, number: u64) -> Segment {
-        Segment { slot, number, positions: Mutex::default() }
+    pub(super) fn new(slot: SegmentFile, number: u64) -> Segment {
+        Segment { file: slot, number, positions: Mutex::default() }
     }
 
     /// Reads the frames from the beginning to the first invalid one.
@@ -102,8 +105,8 @@ impl Segment {
         *lock(&self.positions) = Some(Arc::new(positions));
     }
 
-    /// The positions of a full segment's entries. `octets` is the segment's length.
-    pub(super) fn positions(&self, octets: u64) -> Result<Arc<Positions>, Fault> {
+    /// The positions of a full segment's entries. `bytes` is the segment's length.
+    pub(super) fn positions(&self, bytes: u64) -> Result<Arc<Positions>, StorageError> {
         let mut known = lock(&self.positions);
         if let Some(positions) = &*known {
             return Ok(positions.clone());
@@ -113,28 +116,32 @@ impl Segment {
             let frame = frame?;
             positions.apply(&frame.ops, &frame.items);
             end = frame.end;
-            if end >= octets {
+            if end >= bytes {
                 break;
             }
         }
-        if end != octets {
+        if end != bytes {
             return Err(self.damaged(end));
         }
         Ok(known.insert(Arc::new(positions)).clone())
     }
 
-    pub(super) fn entries(&self, positions: &Positions, found: &mut Vec<Arc<[u8]>>) -> Result<(), Fault> {
-        for (at, index) in positions.at.iter().zip(positions.low..) {
-            let entry = frame::entry(&self.slot, u64::from(*at), index)?;
+    pub(super) fn entries(
+        &self,
+        positions: &Positions,
+        found: &mut Vec<Arc<[u8]>>,
+    ) -> Result<(), StorageError> {
+        for (at, index) in positions.offsets.iter().zip(positions.low..) {
+            let entry = frame::read_entry(&self.file, u64::from(*at), index)?;
             found.push(entry.ok_or_else(|| self.damaged(u64::from(*at)))?);
         }
         Ok(())
     }
 
-    pub(super) fn damaged(&self, offset: u64) -> Fault {
-        Fault::corrupt(format!(
+    pub(super) fn damaged(&self, offset: u64) -> StorageError {
+        StorageError::corrupt(format!(
             "the log file {} (segment {}) is damaged at byte {offset}: replace this node",
-            self.slot.name, self.number
+            self.file.name, self.number
         ))
     }
 }
@@ -145,11 +152,11 @@ pub(super) struct Frames<'s> {
 }
 
 impl Iterator for Frames<'_> {
-    type Item = Result<Frame, Fault>;
+    type Item = Result<Frame, StorageError>;
 
     fn next(&mut self) -> Option<Self::Item> {
-        let place = Place { number: self.segment.number, offset: self.offset };
-        let frame = frame::read(&self.segment.slot, place).transpose()?;
+        let location = FrameLocation { segment: self.segment.number, offset: self.offset };
+        let frame = frame::read(&self.segment.file, location).transpose()?;
         if let Ok(frame) = &frame {
             self.offset = frame.end;
         }

@@ -1,12 +1,13 @@
 //! The log's state in memory: its bounds, recent entries, and the writer's queue. One lock protects it, and nothing
 //! here accesses a file.
 
-use super::file::Found;
-use super::{Done, MetaKey};
-use std::collections::{BTreeMap, VecDeque};
-use std::io;
-use std::ops::Range;
-use std::sync::Arc;
+use super::{LogMetaKey, WriteCallback, file::LogContents};
+use std::{
+    collections::{BTreeMap, VecDeque},
+    io,
+    ops::Range,
+    sync::Arc,
+};
 
 /// The most bytes of entries in one commit, so that no sync takes too long.
 const BATCH_BYTES: usize = 8 << 20;
@@ -14,56 +15,58 @@ const BATCH_BYTES: usize = 8 << 20;
 /// Estimated memory per job besides its payload.
 const JOB_OVERHEAD: usize = 64;
 
-pub(super) enum Job {
+pub(super) enum WriteJob {
     Append {
         entries: Vec<(u64, Arc<[u8]>)>,
-        done: Done,
+        done: WriteCallback,
     },
     Truncate {
         last: Option<u64>,
-        done: Done,
+        done: WriteCallback,
     },
     Purge {
         upto: u64,
         id: Arc<[u8]>,
-        done: Done,
+        done: WriteCallback,
     },
     /// Without `done` it is written with the next durable write.
     Meta {
-        key: MetaKey,
+        key: LogMetaKey,
         v: Arc<[u8]>,
-        done: Option<Done>,
+        done: Option<WriteCallback>,
     },
 }
 
-impl Job {
-    pub(super) fn into_done(self) -> Option<Done> {
+impl WriteJob {
+    pub(super) fn into_callback(self) -> Option<WriteCallback> {
         match self {
-            Job::Append { done, .. } | Job::Truncate { done, .. } | Job::Purge { done, .. } => Some(done),
-            Job::Meta { done, .. } => done,
+            WriteJob::Append { done, .. }
+            | WriteJob::Truncate { done, .. }
+            | WriteJob::Purge { done, .. } => Some(done),
+            WriteJob::Meta { done, .. } => done,
         }
     }
 
     fn is_durable(&self) -> bool {
-        !matches!(self, Job::Meta { done: None, .. })
+        !matches!(self, WriteJob::Meta { done: None, .. })
     }
 
     fn cost(&self) -> usize {
         JOB_OVERHEAD
             + match self {
-                Job::Append { entries, .. } => entries.iter().map(|(_, b)| b.len() + JOB_OVERHEAD).sum(),
-                Job::Purge { id, .. } => id.len(),
-                Job::Meta { v, .. } => v.len(),
-                Job::Truncate { .. } => 0,
+                WriteJob::Append { entries, .. } => entries.iter().map(|(_, b)| b.len() + JOB_OVERHEAD).sum(),
+                WriteJob::Purge { id, .. } => id.len(),
+                WriteJob::Meta { v, .. } => v.len(),
+                WriteJob::Truncate { .. } => 0,
             }
     }
 }
 
-pub(super) fn failed(why: &str) -> io::Error {
-    io::Error::other(format!("the log has failed: restart the node ({why})"))
+pub(super) fn failed(reason: &str) -> io::Error {
+    io::Error::other(format!("the log has failed: restart the node ({reason})"))
 }
 
-pub(super) struct State {
+pub(super) struct LogState {
     /// First readable index. In an empty log it equals `tail_start`, and the tail is empty.
     first: u64,
     /// Entries before this index are read from the file. Later ones are in `tail`.
@@ -71,8 +74,8 @@ pub(super) struct State {
     tail: VecDeque<Arc<[u8]>>,
     tail_bytes: usize,
     purged: Option<(u64, Arc<[u8]>)>,
-    meta: BTreeMap<MetaKey, Arc<[u8]>>,
-    queue: VecDeque<Job>,
+    meta: BTreeMap<LogMetaKey, Arc<[u8]>>,
+    queue: VecDeque<WriteJob>,
     queued_bytes: usize,
     /// Queued jobs that have a callback waiting for the sync.
     durable_jobs: usize,
@@ -81,11 +84,11 @@ pub(super) struct State {
     failed: Option<String>,
 }
 
-impl State {
-    pub(super) fn new(found: Found) -> State {
+impl LogState {
+    pub(super) fn new(found: LogContents) -> LogState {
         let after_purge = found.purged.as_ref().map_or(0, |(upto, _)| upto + 1);
         let entries = found.entries.unwrap_or(after_purge..after_purge);
-        State {
+        LogState {
             first: entries.start,
             tail_start: entries.end,
             tail: VecDeque::new(),
@@ -102,7 +105,7 @@ impl State {
     }
 
     pub(super) fn check(&self) -> io::Result<()> {
-        self.failed.as_ref().map_or(Ok(()), |why| Err(failed(why)))
+        self.failed.as_ref().map_or(Ok(()), |reason| Err(failed(reason)))
     }
 
     fn end(&self) -> u64 {
@@ -117,7 +120,7 @@ impl State {
         self.purged.as_ref().map(|(_, id)| id.clone())
     }
 
-    pub(super) fn meta(&self, key: MetaKey) -> Option<Arc<[u8]>> {
+    pub(super) fn meta(&self, key: LogMetaKey) -> Option<Arc<[u8]>> {
         self.meta.get(&key).cloned()
     }
 
@@ -148,7 +151,7 @@ impl State {
     }
 
     /// Applies a job for readers and queues it for the writer. If it is refused, returns it with the reason.
-    pub(super) fn push(&mut self, job: Job, limit: usize) -> Result<(), (Job, io::Error)> {
+    pub(super) fn push(&mut self, job: WriteJob, limit: usize) -> Result<(), (WriteJob, io::Error)> {
         if let Err(e) = self.check() {
             return Err((job, e));
         }
@@ -158,14 +161,14 @@ impl State {
             return Err((job, io::Error::new(io::ErrorKind::StorageFull, text)));
         }
         match &job {
-            Job::Append { entries, .. } => {
-                if let Err(e) = self.show_append(entries) {
+            WriteJob::Append { entries, .. } => {
+                if let Err(e) = self.apply_append(entries) {
                     return Err((job, e));
                 }
             }
-            Job::Truncate { last, .. } => self.show_truncate(*last),
-            Job::Purge { upto, id, .. } => self.show_purge(*upto, id),
-            Job::Meta { key, v, .. } => {
+            WriteJob::Truncate { last, .. } => self.apply_truncate(*last),
+            WriteJob::Purge { upto, id, .. } => self.apply_purge(*upto, id),
+            WriteJob::Meta { key, v, .. } => {
                 self.meta.insert(*key, v.clone());
                 self.drop_superseded(*key, &job);
             }
@@ -177,14 +180,14 @@ impl State {
     }
 
     /// Removes the last queued record if the new one replaces it and nobody waits for it.
-    fn drop_superseded(&mut self, key: MetaKey, job: &Job) {
-        let same = matches!(self.queue.back(), Some(Job::Meta { key: k, done: None, .. }) if *k == key);
+    fn drop_superseded(&mut self, key: LogMetaKey, job: &WriteJob) {
+        let same = matches!(self.queue.back(), Some(WriteJob::Meta { key: k, done: None, .. }) if *k == key);
         if same && !job.is_durable() {
             self.queued_bytes -= self.queue.pop_back().map_or(0, |old| old.cost());
         }
     }
 
-    fn show_append(&mut self, entries: &[(u64, Arc<[u8]>)]) -> io::Result<()> {
+    fn apply_append(&mut self, entries: &[(u64, Arc<[u8]>)]) -> io::Result<()> {
         let Some(&(first, _)) = entries.first() else { return Ok(()) };
         let expected = match self.last() {
             Some(last) => last + 1,
@@ -207,7 +210,7 @@ impl State {
         Ok(())
     }
 
-    fn show_truncate(&mut self, last: Option<u64>) {
+    fn apply_truncate(&mut self, last: Option<u64>) {
         let end = last.map_or(0, |l| l.saturating_add(1)).max(self.first);
         while self.end() > end {
             match self.tail.pop_back() {
@@ -223,7 +226,7 @@ impl State {
         self.synced = self.synced.and_then(|s| end.checked_sub(1).map(|e| s.min(e)));
     }
 
-    fn show_purge(&mut self, upto: u64, id: &Arc<[u8]>) {
+    fn apply_purge(&mut self, upto: u64, id: &Arc<[u8]>) {
         if self.purged.as_ref().is_some_and(|(p, _)| *p >= upto) {
             return;
         }
@@ -241,7 +244,7 @@ impl State {
     }
 
     /// The next jobs to write; `None` if there is nothing to write now.
-    pub(super) fn take_batch(&mut self, everything: bool) -> Option<Vec<Job>> {
+    pub(super) fn take_batch(&mut self, everything: bool) -> Option<Vec<WriteJob>> {
         if self.failed.is_some() || !(self.has_work() || everything && !self.queue.is_empty()) {
             return None;
         }
@@ -260,7 +263,7 @@ impl State {
     pub(super) fn committed(&mut self, last: Option<u64>, tail_limit: usize) {
         self.synced = last;
         let truncated = self.queue.iter().filter_map(|j| match j {
-            Job::Truncate { last, .. } => Some(last.map_or(0, |l| l.saturating_add(1))),
+            WriteJob::Truncate { last, .. } => Some(last.map_or(0, |l| l.saturating_add(1))),
             _ => None,
         });
         if let Some(end) = truncated.min() {
@@ -275,8 +278,8 @@ impl State {
     }
 
     /// Marks the log as failed and returns the queued jobs.
-    pub(super) fn fail(&mut self, why: &str) -> VecDeque<Job> {
-        self.failed = Some(why.to_owned());
+    pub(super) fn fail(&mut self, reason: &str) -> VecDeque<WriteJob> {
+        self.failed = Some(reason.to_owned());
         (self.queued_bytes, self.durable_jobs) = (0, 0);
         std::mem::take(&mut self.queue)
     }

@@ -1,13 +1,14 @@
 //! The writer's thread for production. A simulation calls `write_step` itself.
 
 use super::Log;
-use crate::Fault;
-use crate::sync::lock;
-use std::io;
-use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::sync::Arc;
-use std::thread::JoinHandle;
-use std::time::Duration;
+use crate::{StorageError, lock::lock};
+use std::{
+    io,
+    panic::{AssertUnwindSafe, catch_unwind},
+    sync::Arc,
+    thread::JoinHandle,
+    time::Duration,
+};
 
 /// Runs `write_step` in a thread until it is stopped or dropped.
 pub struct LogWriter {
@@ -31,7 +32,7 @@ impl Log {
     /// Marks the log as failed if a callback panics. Otherwise the log would accept writes and never answer.
     fn run(&self) {
         if let Err(panic) = catch_unwind(AssertUnwindSafe(|| self.write_until_stopped())) {
-            self.fail(&Fault::panicked(&*panic), Vec::new());
+            self.fail(&StorageError::panicked(&*panic), Vec::new());
         }
     }
 

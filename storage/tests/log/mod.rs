@@ -3,11 +3,16 @@
 mod model;
 mod segments;
 
-use std::io;
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex, mpsc};
-use std::time::Duration;
-use storage::{DirDisk, Disk, Done, Fault, Log, LogOptions, MetaKey, SimDisk};
+use std::{
+    io,
+    sync::{
+        Arc, Mutex,
+        atomic::{AtomicUsize, Ordering},
+        mpsc,
+    },
+    time::Duration,
+};
+use storage::{DirDisk, Disk, Log, LogMetaKey, LogOptions, SimDisk, StorageError, WriteCallback};
 
 fn bytes(s: &str) -> Arc<[u8]> {
     s.as_bytes().into()
@@ -17,12 +22,12 @@ fn entry(index: u64, s: &str) -> (u64, Arc<[u8]>) {
     (index, bytes(s))
 }
 
-fn ignore() -> Done {
+fn ignore() -> WriteCallback {
     Box::new(|r| r.unwrap())
 }
 
 /// A callback that ignores the result, for tests that check it in another way.
-fn unchecked() -> Done {
+fn unchecked() -> WriteCallback {
     Box::new(|_| {})
 }
 
@@ -31,7 +36,7 @@ fn unchecked() -> Done {
 struct Results(Arc<Mutex<Vec<(&'static str, bool)>>>);
 
 impl Results {
-    fn done(&self, what: &'static str) -> Done {
+    fn done(&self, what: &'static str) -> WriteCallback {
         let results = self.0.clone();
         Box::new(move |r| results.lock().unwrap().push((what, r.is_ok())))
     }
@@ -65,12 +70,12 @@ fn an_entry_is_readable_at_once_and_acknowledged_after_the_sync() {
 }
 
 #[test]
-fn completions_come_in_the_order_of_the_calls() {
+fn callbacks_run_in_call_order() {
     let log = Log::open(Arc::new(SimDisk::new())).unwrap();
     let results = Results::default();
-    log.put_meta(MetaKey::Vote, bytes("v"), true, results.done("vote"));
+    log.put_meta(LogMetaKey::Vote, bytes("v"), true, results.done("vote"));
     log.append(vec![entry(3, "a"), entry(4, "b")], results.done("append"));
-    log.put_meta(MetaKey::Committed, bytes("c"), false, results.done("committed"));
+    log.put_meta(LogMetaKey::Committed, bytes("c"), false, results.done("committed"));
     log.truncate_after(Some(3), results.done("truncate"));
     log.purge(3, bytes("id"), results.done("purge"));
     assert_eq!(results.all(), [("committed", true)], "the commit index never waits for the disk");
@@ -84,25 +89,25 @@ fn completions_come_in_the_order_of_the_calls() {
 fn the_commit_index_is_written_with_the_next_entry() {
     let disk = SimDisk::new();
     let log = Log::open(Arc::new(disk.clone())).unwrap();
-    log.put_meta(MetaKey::Committed, bytes("1"), false, ignore());
-    log.put_meta(MetaKey::Committed, bytes("2"), false, ignore());
+    log.put_meta(LogMetaKey::Committed, bytes("1"), false, ignore());
+    log.put_meta(LogMetaKey::Committed, bytes("2"), false, ignore());
     assert!(!log.has_work() && !log.write_step(), "alone it is not worth a sync");
     assert_eq!(log.queued().0, 1, "of a run of them the newest is enough");
-    assert_eq!(log.get_meta(MetaKey::Committed), Some(bytes("2")));
+    assert_eq!(log.get_meta(LogMetaKey::Committed), Some(bytes("2")));
     log.append(vec![entry(0, "a")], ignore());
     write_all(&log);
     log.append(vec![entry(1, "b")], ignore());
-    log.put_meta(MetaKey::Committed, bytes("3"), false, ignore());
+    log.put_meta(LogMetaKey::Committed, bytes("3"), false, ignore());
     disk.crash();
     let log = Log::open(Arc::new(disk.clone())).unwrap();
     assert_eq!(
-        (log.get_meta(MetaKey::Committed), texts(&log, 0..9)),
+        (log.get_meta(LogMetaKey::Committed), texts(&log, 0..9)),
         (Some(bytes("2")), vec!["a".to_owned()])
     );
-    log.put_meta(MetaKey::Committed, bytes("4"), false, ignore());
+    log.put_meta(LogMetaKey::Committed, bytes("4"), false, ignore());
     log.flush().unwrap();
     disk.crash();
-    assert_eq!(Log::open(Arc::new(disk.clone())).unwrap().get_meta(MetaKey::Committed), Some(bytes("4")));
+    assert_eq!(Log::open(Arc::new(disk.clone())).unwrap().get_meta(LogMetaKey::Committed), Some(bytes("4")));
 }
 
 #[test]
@@ -219,8 +224,8 @@ fn a_failed_sync_fails_everything_after_it() {
     assert!(log.write_step());
     disk.heal();
     log.append(vec![entry(2, "late")], results.done("late"));
-    log.put_meta(MetaKey::Vote, bytes("v"), true, results.done("vote"));
-    log.put_meta(MetaKey::Committed, bytes("c"), false, results.done("committed"));
+    log.put_meta(LogMetaKey::Vote, bytes("v"), true, results.done("vote"));
+    log.put_meta(LogMetaKey::Committed, bytes("c"), false, results.done("committed"));
     assert_eq!(
         results.all(),
         [("kept", true), ("lost", false), ("late", false), ("vote", false), ("committed", false)]
@@ -271,19 +276,19 @@ fn the_writer_thread_acknowledges_and_stops_with_nothing_left() {
         }
         let acknowledged: Vec<(u64, bool)> = rx.iter().take(100).collect();
         assert_eq!(acknowledged, (0..100).map(|i| (i, true)).collect::<Vec<_>>());
-        log.put_meta(MetaKey::Committed, bytes("last"), false, ignore());
+        log.put_meta(LogMetaKey::Committed, bytes("last"), false, ignore());
         writer.stop().unwrap();
         assert!(commits.load(Ordering::Relaxed) > 0);
         log.append(vec![entry(100, "after the stop")], ignore());
         assert!(log.wait(Duration::ZERO) && log.write_step());
     }
     let log = Log::open(disk).unwrap();
-    assert_eq!(log.get_meta(MetaKey::Committed), Some(bytes("last")));
+    assert_eq!(log.get_meta(LogMetaKey::Committed), Some(bytes("last")));
     assert_eq!(texts(&log, 0..999).len(), 101);
 }
 
 #[test]
-fn a_completion_that_panics_fails_the_log() {
+fn panicking_callback_fails_the_log() {
     let log = Arc::new(Log::open(Arc::new(SimDisk::new())).unwrap());
     let writer = log.spawn_writer().unwrap();
     log.append(vec![entry(0, "x")], Box::new(|_| panic!("in a completion")));
@@ -301,6 +306,6 @@ fn another_format_is_refused() {
     let disk = SimDisk::new();
     disk.open("log.redb").unwrap();
     let e = Log::open(Arc::new(disk.clone())).map(|_| ()).unwrap_err();
-    assert!(matches!(e, Fault::Format { .. }), "{e}");
+    assert!(matches!(e, StorageError::Format { .. }), "{e}");
     assert_eq!(disk.list().unwrap(), ["log.redb"], "nothing was begun beside it");
 }

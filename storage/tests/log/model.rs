@@ -2,9 +2,8 @@
 
 use crate::log::{unchecked, write_all};
 use proptest::prelude::*;
-use std::collections::BTreeMap;
-use std::sync::Arc;
-use storage::{Log, LogOptions, MetaKey, SimDisk};
+use std::{collections::BTreeMap, sync::Arc};
+use storage::{Log, LogMetaKey, LogOptions, SimDisk};
 
 #[derive(Debug, Clone)]
 enum Step {
@@ -65,8 +64,8 @@ fn matches(log: &Log, m: &Model) -> bool {
     purged.map(|b| u64::from_be_bytes((*b).try_into().unwrap())) == m.purged
         && last.map(|(i, _)| i) == m.entries.keys().next_back().copied()
         && entries == m.entries.values().cloned().collect::<Vec<_>>()
-        && log.get_meta(MetaKey::Vote).map(|b| b[0]) == m.vote
-        && log.get_meta(MetaKey::Committed).map(|b| b[0]) == m.committed
+        && log.get_meta(LogMetaKey::Vote).map(|b| b[0]) == m.vote
+        && log.get_meta(LogMetaKey::Committed).map(|b| b[0]) == m.committed
 }
 
 fn check(log: &Log, m: &Model) {
@@ -74,21 +73,21 @@ fn check(log: &Log, m: &Model) {
     assert_eq!(purged.map(|b| u64::from_be_bytes((*b).try_into().unwrap())), m.purged);
     let expected = m.entries.last_key_value().map(|(i, b)| (*i, b.clone()));
     assert_eq!(last.map(|(i, b)| (i, b.to_vec())), expected);
-    assert_eq!(log.get_meta(MetaKey::Vote).map(|b| b[0]), m.vote);
-    assert_eq!(log.get_meta(MetaKey::Committed).map(|b| b[0]), m.committed);
+    assert_eq!(log.get_meta(LogMetaKey::Vote).map(|b| b[0]), m.vote);
+    assert_eq!(log.get_meta(LogMetaKey::Committed).map(|b| b[0]), m.committed);
 }
 
 /// Identical entries of up to 3 kB. Some take many sectors.
 fn entries(first: u64, n: u8, b: u8) -> Vec<(u64, Arc<[u8]>)> {
-    let octets = vec![b; usize::from(b) * usize::from(b % 5) * 3];
-    (first..first + u64::from(n)).map(|i| (i, octets.as_slice().into())).collect()
+    let bytes = vec![b; usize::from(b) * usize::from(b % 5) * 3];
+    (first..first + u64::from(n)).map(|i| (i, bytes.as_slice().into())).collect()
 }
 
 proptest! {
     #![proptest_config(ProptestConfig { cases: 256, ..ProptestConfig::default() })]
 
     #[test]
-    fn the_log_is_a_list(
+    fn log_matches_list_model(
         steps in proptest::collection::vec(step(), 1..60),
         tail_bytes in 0..40usize,
         segment_bytes in prop_oneof![1..8_000u64, Just(1 << 20)],
@@ -116,11 +115,11 @@ proptest! {
                     now.entries.retain(|i, _| *i > upto);
                 }
                 Step::Vote(v) => {
-                    log.put_meta(MetaKey::Vote, vec![v].into(), true, unchecked());
+                    log.put_meta(LogMetaKey::Vote, vec![v].into(), true, unchecked());
                     now.vote = Some(v);
                 }
                 Step::Committed(v) => {
-                    log.put_meta(MetaKey::Committed, vec![v].into(), false, unchecked());
+                    log.put_meta(LogMetaKey::Committed, vec![v].into(), false, unchecked());
                     now.committed = Some(v);
                 }
                 Step::Write => {

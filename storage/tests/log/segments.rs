@@ -1,9 +1,8 @@
 //! The log's files: reused, damaged, missing, copied, truncated.
 
 use crate::log::{bytes, entry, ignore, texts, unchecked, write_all};
-use std::io;
-use std::sync::Arc;
-use storage::{Disk, DiskFile, Fault, Log, LogOptions, SimDisk};
+use std::{io, sync::Arc};
+use storage::{Disk, DiskFile, Log, LogOptions, SimDisk, StorageError};
 
 /// A log with segments of about `segment_bytes`.
 fn segments(disk: &SimDisk, segment_bytes: u64) -> Log {
@@ -102,16 +101,16 @@ fn segments_with_only_removed_entries_are_not_needed() {
 /// Flips a bit in a file and syncs it, so that the damage survives a crash.
 fn damage(disk: &SimDisk, name: &str, at: u64) {
     let file = disk.open(name).unwrap();
-    let mut octet = [0];
-    file.read(at, &mut octet).unwrap();
-    file.write(at, &[octet[0] ^ 1]).unwrap();
+    let mut byte = [0];
+    file.read(at, &mut byte).unwrap();
+    file.write(at, &[byte[0] ^ 1]).unwrap();
     file.sync().unwrap();
 }
 
-fn refusal(disk: &SimDisk) -> String {
+fn open_error(disk: &SimDisk) -> String {
     let opened = Log::open(Arc::new(disk.clone()));
     match opened.map(|_| ()) {
-        Err(e @ Fault::Corrupt { .. }) => e.to_string(),
+        Err(e @ StorageError::Corrupt { .. }) => e.to_string(),
         other => panic!("{other:?}"),
     }
 }
@@ -126,12 +125,12 @@ fn damage_to_acknowledged_data_is_reported() {
     let (first, last) = (names[0].as_str(), names[names.len() - 1].as_str());
     // in the last segment, with valid data after it
     damage(&disk, last, 1_200);
-    let e = refusal(&disk);
+    let e = open_error(&disk);
     assert!(e.contains(last) && e.contains("byte 1024"), "{e}");
     damage(&disk, last, 1_200);
     // its beginning
     damage(&disk, last, 40);
-    let e = refusal(&disk);
+    let e = open_error(&disk);
     assert!(e.contains("beginning of ") && e.contains(last), "{e}");
     damage(&disk, last, 40);
     // in a full segment: found when it is read
@@ -157,7 +156,7 @@ fn a_missing_segment_is_reported() {
                 "removed" => disk.remove(&names[gone]).unwrap(),
                 _ => disk.open(&names[gone]).unwrap().set_size(0).unwrap(),
             }
-            let e = refusal(&disk);
+            let e = open_error(&disk);
             assert!(e.contains(&format!("segment {} is missing", gone + 1)), "{e}");
         }
     }
@@ -194,15 +193,15 @@ fn a_copy_beside_the_log_is_reported_or_ignored() {
     write_each(&segments(&disk, 1 << 20), 0..3);
     let copy = |to: &str| {
         let from = disk.open("log-000").unwrap();
-        let mut octets = vec![0; usize::try_from(from.size().unwrap()).unwrap()];
-        from.read(0, &mut octets).unwrap();
-        disk.open(to).unwrap().write(0, &octets).unwrap();
+        let mut bytes = vec![0; usize::try_from(from.size().unwrap()).unwrap()];
+        from.read(0, &mut bytes).unwrap();
+        disk.open(to).unwrap().write(0, &bytes).unwrap();
     };
     copy("log-000.bak");
     write_each(&segments(&disk, 1 << 20), 3..5);
     assert_eq!(numbers(&segments(&disk, 1 << 20), 0..9), [0, 1, 2, 3, 4]);
     copy("log-007");
-    let e = refusal(&disk);
+    let e = open_error(&disk);
     assert!(e.contains("log-000 and log-007") && e.contains("segment 1"), "{e}");
     disk.remove("log-007").unwrap();
     assert_eq!(numbers(&segments(&disk, 1 << 20), 0..9), [0, 1, 2, 3, 4]);
@@ -239,7 +238,7 @@ fn a_damaged_entry_is_never_returned() {
     write_each(&log, 0..20);
     drop(log);
     // read the entries once, so that their positions are known, then damage the file under the open log
-    let lying = Arc::new(Beneath(disk.clone()));
+    let lying = Arc::new(SharedDisk(disk.clone()));
     let options = LogOptions { segment_bytes: 4 << 10, tail_bytes: 0, ..LogOptions::default() };
     let log = Log::open_with(lying, options).unwrap();
     assert_eq!(numbers(&log, 0..20).len(), 20);
@@ -252,15 +251,15 @@ fn a_damaged_entry_is_never_returned() {
 
 /// A disk that allows a file to be opened more than once.
 #[derive(Debug)]
-struct Beneath(SimDisk);
+struct SharedDisk(SimDisk);
 
 /// Opens the file again for each operation.
 #[derive(Debug)]
-struct Reopened(SimDisk, String);
+struct ReopeningFile(SimDisk, String);
 
-impl Disk for Beneath {
+impl Disk for SharedDisk {
     fn open(&self, name: &str) -> io::Result<Arc<dyn DiskFile>> {
-        Ok(Arc::new(Reopened(self.0.clone(), name.to_owned())))
+        Ok(Arc::new(ReopeningFile(self.0.clone(), name.to_owned())))
     }
     fn exists(&self, name: &str) -> io::Result<bool> {
         self.0.exists(name)
@@ -279,7 +278,7 @@ impl Disk for Beneath {
     }
 }
 
-impl DiskFile for Reopened {
+impl DiskFile for ReopeningFile {
     fn size(&self) -> io::Result<u64> {
         self.0.open(&self.1)?.size()
     }

@@ -20,13 +20,13 @@ pub fn lines(old: &str, new: &str) -> Option<String> {
     }
     let (old, new): (Vec<&str>, Vec<&str>) = (old.lines().collect(), new.lines().collect());
     let script = script(&old, &new);
-    let near = |place: usize| {
-        let (from, to) = (place.saturating_sub(CONTEXT), (place + CONTEXT + 1).min(script.len()));
+    let near = |index: usize| {
+        let (from, to) = (index.saturating_sub(CONTEXT), (index + CONTEXT + 1).min(script.len()));
         script[from..to].iter().any(|(side, _)| *side != Side::Both)
     };
     let (mut out, mut number, mut quiet) = (String::new(), 1, true);
-    for (place, (side, line)) in script.iter().enumerate() {
-        if near(place) {
+    for (index, (side, line)) in script.iter().enumerate() {
+        if near(index) {
             let mark = match side {
                 Side::Both => ' ',
                 Side::Old => '-',
@@ -35,7 +35,7 @@ pub fn lines(old: &str, new: &str) -> Option<String> {
             let head = if quiet { format!("@ line {number}\n") } else { String::new() };
             let _ = writeln!(out, "{head}{mark} {line}");
         }
-        quiet = !near(place);
+        quiet = !near(index);
         number += usize::from(*side != Side::New);
     }
     if out.is_empty() {
@@ -84,12 +84,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn differences_stand_with_their_surroundings() {
+    fn differences_are_shown_with_context() {
         let old = "a\nb\nc\nd\ne\nf\ng\nh\n";
         assert_eq!(lines(old, old), None);
         let new = "a\nb\nc\nd\nE\nf\ng\nh\ni\n";
-        let told = lines(old, new).unwrap();
-        assert_eq!(told, "@ line 2\n  b\n  c\n  d\n- e\n+ E\n  f\n  g\n  h\n+ i\n");
+        let diff = lines(old, new).unwrap();
+        assert_eq!(diff, "@ line 2\n  b\n  c\n  d\n- e\n+ E\n  f\n  g\n  h\n+ i\n");
         let far = format!("{old}1\n2\n3\n4\n5\n");
         assert_eq!(lines(&format!("x\n{far}"), &format!("{far}y\n")).unwrap().matches("@ line").count(), 2);
         assert!(lines("a", "a\n").unwrap().contains("line ends"));

@@ -4,7 +4,7 @@ use std::{collections::BTreeMap, fs, path::Path};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Frame {
-    /// The lines of the frame. `\xNN` stands for an octet that can't appear in the text.
+    /// The lines of the frame. `\xNN` stands for a byte that can't appear in the text.
     Verbatim(Vec<String>),
     /// A template file with `{name}` or `{name=default}`, and the values for them.
     Template { file: String, values: BTreeMap<String, String> },
@@ -37,7 +37,7 @@ impl Frame {
     ///
     /// # Errors
     /// The template is missing, or the values do not match it.
-    pub fn octets(&self, folder: &Path, n: usize) -> Result<Vec<u8>, String> {
+    pub fn bytes(&self, folder: &Path, n: usize) -> Result<Vec<u8>, String> {
         match self {
             Frame::Verbatim(lines) => unescape(&lines.join("\n")),
             Frame::Template { file, values } => {
@@ -53,13 +53,13 @@ impl Frame {
 
 fn unescape(text: &str) -> Result<Vec<u8>, String> {
     let mut parts = text.split("\\x");
-    let mut octets = parts.next().unwrap_or_default().as_bytes().to_vec();
+    let mut bytes = parts.next().unwrap_or_default().as_bytes().to_vec();
     for part in parts {
         let digits = part.get(..2).ok_or("\\x needs two hexadecimal digits")?;
-        octets.push(u8::from_str_radix(digits, 16).map_err(|e| format!("\\x{digits}: {e}"))?);
-        octets.extend_from_slice(&part.as_bytes()[2..]);
+        bytes.push(u8::from_str_radix(digits, 16).map_err(|e| format!("\\x{digits}: {e}"))?);
+        bytes.extend_from_slice(&part.as_bytes()[2..]);
     }
-    Ok(octets)
+    Ok(bytes)
 }
 
 /// Inserts the values into a template.
@@ -112,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn octets_are_escaped() {
+    fn bytes_are_escaped() {
         assert_eq!(unescape("a\\x01\\xffé").unwrap(), b"a\x01\xff\xc3\xa9");
         assert!(unescape("\\x0").is_err() && unescape("\\xzz").is_err());
     }

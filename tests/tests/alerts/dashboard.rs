@@ -7,8 +7,8 @@ use std::{
     time::{Duration, Instant},
 };
 use tests::{
-    name_servers::{NameServer, Ports, are_installed},
-    process::{Registry, das, http, whois},
+    name_servers::{NameServer, NameServerPorts, are_installed},
+    test_cluster::{TestCluster, das, http, whois},
 };
 
 const DNS: &str = "{ servers = [\"ns1.demo-dns.example\", \"ns.elsewhere.invalid\"] }";
@@ -29,7 +29,7 @@ fn queries() -> Vec<(String, String)> {
 }
 
 /// Does a little of everything that is counted.
-fn use_it(registry: &Registry, round: u32) {
+fn generate_traffic(registry: &TestCluster, round: u32) {
     let name = format!("shown-{round}.example");
     let mut session = registry.session(1, "alpha");
     assert_eq!(session.create(&name).unwrap().code, 1000);
@@ -45,7 +45,7 @@ fn a_healthy_cluster_causes_no_alert_and_fills_the_dashboard() {
     if !are_installed(&["knotd", "kdig"]) {
         return;
     }
-    let mut registry = Registry::start(3, 1);
+    let mut registry = TestCluster::start(3, 1);
     assert!(registry.stop());
     let place = registry.data_dir.with_extension("backup");
     let config = registry.data_dir.join("cluster.toml");
@@ -53,8 +53,8 @@ fn a_healthy_cluster_causes_no_alert_and_fills_the_dashboard() {
         + &format!("\n[backup]\nto = {:?}\n", place.display().to_string());
     fs::write(&config, text).unwrap();
     registry.restart(3, 1);
-    let ports = Ports::default();
-    let secret = registry.provider("mole", &[ports.of("192.0.2.23")], &[]);
+    let ports = NameServerPorts::default();
+    let secret = registry.provider("mole", &[ports.address("192.0.2.23")], &[]);
     let knot = NameServer::start(&registry, ("knot-secondary.conf", "192.0.2.23"), &ports, ("mole", &secret));
     registry.set_policy("example", &[("dns", DNS)]);
     knot.wait_for(&["example", "SOA"], "SOA");
@@ -64,12 +64,12 @@ fn a_healthy_cluster_causes_no_alert_and_fills_the_dashboard() {
     let Some(prometheus) = Prometheus::watch_healthy(&registry) else { return };
     let (until, mut round) = (Instant::now() + Duration::from_secs(90), 0);
     loop {
-        use_it(&registry, round);
+        generate_traffic(&registry, round);
         round += 1;
-        let firing = prometheus.ask("ALERTS");
+        let firing = prometheus.query("ALERTS");
         assert!(firing.is_empty(), "{firing:#?}");
         let is_empty = |(_, query): &(String, String)| {
-            let values = prometheus.ask(query);
+            let values = prometheus.query(query);
             !values.iter().any(|value| value["value"][1].as_str().is_some_and(|number| number != "NaN"))
         };
         let empty: Vec<_> = queries().into_iter().filter(is_empty).collect();

@@ -2,7 +2,7 @@
 
 use crate::alerts::prometheus::Prometheus;
 use std::{fs, process::Command, thread};
-use tests::{process::Registry, small_disk::SmallDisk};
+use tests::{small_disk::SmallDisk, test_cluster::TestCluster};
 
 /// Replaces the functions of the C library that make writes durable by slower ones.
 const SLOW: &str = r#"
@@ -14,21 +14,21 @@ int fsync(int file) { usleep(400000); return syscall(SYS_fsync, file); }
 
 #[test]
 fn a_full_disk_is_noticed_before_and_when_it_happens() {
-    let mut registry = Registry::start(1, 0);
+    let mut registry = TestCluster::start(1, 0);
     let Some(prometheus) = Prometheus::watch(&registry) else { return };
     registry.kill_dev();
-    let Some(disk) = SmallDisk::of(&registry, 1) else { return };
-    registry.start_by_hand(1);
+    let Some(disk) = SmallDisk::mount(&registry, 1) else { return };
+    registry.start_node(1);
     disk.fill();
-    prometheus.fires("DiskAlmostFull");
-    prometheus.fires("DiskFull");
-    disk.make_room();
-    prometheus.ends("DiskFull");
+    prometheus.wait_firing("DiskAlmostFull");
+    prometheus.wait_firing("DiskFull");
+    disk.free_space();
+    prometheus.wait_resolved("DiskFull");
 }
 
 #[test]
 fn a_slow_disk_and_an_unread_log_are_noticed() {
-    let mut registry = Registry::start(1, 0);
+    let mut registry = TestCluster::start(1, 0);
     let Some(prometheus) = Prometheus::watch(&registry) else { return };
     registry.kill_dev();
     let (source, library) = (registry.data_dir.join("slow.c"), registry.data_dir.join("slow.so"));
@@ -51,9 +51,9 @@ fn a_slow_disk_and_an_unread_log_are_noticed() {
                 }
             });
         }
-        prometheus.fires("DiskSlow");
-        prometheus.fires("StateFileBehind");
-        prometheus.fires("TooManyWrites");
+        prometheus.wait_firing("DiskSlow");
+        prometheus.wait_firing("StateFileBehind");
+        prometheus.wait_firing("TooManyWrites");
     });
     registry.kill(1);
     registry.spawn_unread(1);
@@ -65,5 +65,5 @@ fn a_slow_disk_and_an_unread_log_are_noticed() {
             break;
         }
     }
-    prometheus.fires("LogLinesLost");
+    prometheus.wait_firing("LogLinesLost");
 }

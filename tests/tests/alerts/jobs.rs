@@ -7,11 +7,11 @@ use std::{fs, process::Command};
 struct Case<'a>(&'a [(&'a str, &'a str)], u32);
 
 impl Case<'_> {
-    fn fires(&self, alert: &str) {
+    fn assert_fires(&self, alert: &str) {
         self.expect(&[alert]);
     }
 
-    fn is_quiet(&self) {
+    fn assert_quiet(&self) {
         self.expect(&[]);
     }
 
@@ -42,21 +42,21 @@ fn one_alert_covers_any_overdue_job() {
         ("namingo_job_overdue{job=\"namingo\",instance=\"a\",name=\"some-later-job\"}", "0x9 1x9 0x9"),
         ("namingo_job_overdue{job=\"namingo\",instance=\"b\",name=\"some-later-job\"}", "0x30"),
     ];
-    Case(&series, 9).is_quiet();
-    Case(&series, 12).fires("JobOverdue");
-    Case(&series, 21).is_quiet();
+    Case(&series, 9).assert_quiet();
+    Case(&series, 12).assert_fires("JobOverdue");
+    Case(&series, 21).assert_quiet();
 }
 
 #[test]
 fn old_mail_and_refused_mail_are_noticed() {
     let oldest = "namingo_mail_oldest_seconds{job=\"namingo\"}";
     let enabled = "namingo_mail_enabled{job=\"namingo\"}";
-    Case(&[(oldest, "176400x9"), (enabled, "1x9")], 5).fires("MailStuck");
-    Case(&[(oldest, "600x9"), (enabled, "1x9")], 5).is_quiet();
+    Case(&[(oldest, "176400x9"), (enabled, "1x9")], 5).assert_fires("MailStuck");
+    Case(&[(oldest, "600x9"), (enabled, "1x9")], 5).assert_quiet();
     // A registry may do without a mail server.
-    Case(&[(oldest, "176400x9"), (enabled, "0x9")], 5).is_quiet();
+    Case(&[(oldest, "176400x9"), (enabled, "0x9")], 5).assert_quiet();
 
     let refused = "namingo_mail_refused{job=\"namingo\"}";
-    Case(&[(refused, "1000x60")], 31).fires("MailRefused");
-    Case(&[(refused, "1x20 0x40")], 31).is_quiet();
+    Case(&[(refused, "1000x60")], 31).assert_fires("MailRefused");
+    Case(&[(refused, "1x20 0x40")], 31).assert_quiet();
 }

@@ -2,23 +2,23 @@
 //!
 //! The rules are the project's own, only without their waiting times.
 
-mod damage;
+mod consensus;
+mod corruption;
 mod dashboard;
 mod disks;
+mod external;
 mod jobs;
-mod leaders;
-mod outside;
 pub mod prometheus;
 
 use std::collections::BTreeSet;
 
 /// The files with the tests that cause faults.
 const TESTS: [&str; 5] = [
-    include_str!("damage.rs"),
+    include_str!("corruption.rs"),
     include_str!("disks.rs"),
     include_str!("jobs.rs"),
-    include_str!("leaders.rs"),
-    include_str!("outside.rs"),
+    include_str!("consensus.rs"),
+    include_str!("external.rs"),
 ];
 
 /// The values of a key in the rules.
@@ -31,7 +31,7 @@ fn values<'a>(rules: &'a str, key: &str) -> Vec<&'a str> {
 }
 
 #[test]
-fn every_alert_is_tried_and_names_a_heading_that_helps() {
+fn every_alert_is_tested_and_names_a_runbook() {
     let rules = prometheus::read("prometheus/alerts.yml");
     let (alerts, helps) = (values(&rules, "alert:"), values(&rules, "docs:"));
     assert!(alerts.len() > 20 && alerts.len() == helps.len(), "{alerts:?} {helps:?}");

@@ -11,13 +11,13 @@ use std::{
     time::{Duration, Instant},
 };
 use tempfile::TempDir;
-use tests::process::{Registry, connect};
+use tests::test_cluster::{TestCluster, connect};
 
 /// How long anything may take on a busy machine.
-const LIMIT: Duration = Duration::from_secs(90);
+const TIMEOUT: Duration = Duration::from_secs(90);
 
 /// Limits of the rules that a test would wait for too long, and what it waits for instead.
-const SOONER: [(&str, &str); 7] = [
+const SHORTER_THRESHOLDS: [(&str, &str); 7] = [
     ("namingo_state_time_seconds > 10", "namingo_state_time_seconds > 2"),
     ("leader_id[1h])) > 10", "leader_id[1h])) > 2"),
     ("drained_index > 500000", "drained_index > 20"),
@@ -61,16 +61,19 @@ fn rules() -> String {
 
 impl Prometheus {
     /// Watches all nodes of a registry, which a test will damage. `None` if Prometheus is not installed.
-    pub fn watch(registry: &Registry) -> Option<Prometheus> {
-        Prometheus::with(registry, &SOONER.iter().fold(rules(), |text, (old, new)| replaced(&text, old, new)))
+    pub fn watch(registry: &TestCluster) -> Option<Prometheus> {
+        Prometheus::with(
+            registry,
+            &SHORTER_THRESHOLDS.iter().fold(rules(), |text, (old, new)| replaced(&text, old, new)),
+        )
     }
 
     /// Watches all nodes of a registry that stays healthy.
-    pub fn watch_healthy(registry: &Registry) -> Option<Prometheus> {
+    pub fn watch_healthy(registry: &TestCluster) -> Option<Prometheus> {
         Prometheus::with(registry, &rules())
     }
 
-    fn with(registry: &Registry, rules: &str) -> Option<Prometheus> {
+    fn with(registry: &TestCluster, rules: &str) -> Option<Prometheus> {
         if Command::new("prometheus").arg("--version").output().is_err() {
             println!("SKIPPED: prometheus is not installed, so no alert was tried; run tests/run");
             return None;
@@ -101,14 +104,14 @@ impl Prometheus {
             .spawn()
             .unwrap();
         let prometheus = Prometheus { at, child, dir };
-        prometheus.begins(nodes.len());
+        prometheus.wait_for_first_evaluation(nodes.len());
         Some(prometheus)
     }
 
-    /// Waits until Prometheus has judged all nodes. Before that, no node may seem to answer, or none to lead.
-    fn begins(&self, nodes: usize) {
-        let until = Instant::now() + LIMIT;
-        while self.ask("up == 1").len() < nodes {
+    /// Waits until Prometheus has evaluated all nodes. Before that, no node may seem to respond, or none to lead.
+    fn wait_for_first_evaluation(&self, nodes: usize) {
+        let until = Instant::now() + TIMEOUT;
+        while self.query("up == 1").len() < nodes {
             assert!(Instant::now() < until, "Prometheus does not see all nodes:\n{}", self.log());
             sleep(Duration::from_millis(200));
         }
@@ -124,8 +127,8 @@ impl Prometheus {
     }
 
     /// The values of an expression with their labels. Empty while Prometheus does not answer.
-    pub fn ask(&self, expression: &str) -> Vec<serde_json::Value> {
-        let query: String = expression.bytes().map(|octet| format!("%{octet:02X}")).collect();
+    pub fn query(&self, expression: &str) -> Vec<serde_json::Value> {
+        let query: String = expression.bytes().map(|byte| format!("%{byte:02X}")).collect();
         let found = self.get(&format!("/api/v1/query?query={query}")).unwrap_or_default();
         assert!(found["status"] != "error", "{expression}: {found}");
         found["data"]["result"].as_array().cloned().unwrap_or_default()
@@ -139,12 +142,12 @@ impl Prometheus {
                 alert["metric"].to_string(),
             )
         };
-        self.ask("ALERTS{alertstate=\"firing\"}").iter().map(name).collect()
+        self.query("ALERTS{alertstate=\"firing\"}").iter().map(name).collect()
     }
 
     /// Waits until an alert fires.
-    pub fn fires(&self, alert: &str) {
-        let until = Instant::now() + LIMIT;
+    pub fn wait_firing(&self, alert: &str) {
+        let until = Instant::now() + TIMEOUT;
         loop {
             let firing = self.firing();
             if firing.iter().any(|(name, _)| name == alert) {
@@ -156,8 +159,8 @@ impl Prometheus {
     }
 
     /// Waits until an alert has ended.
-    pub fn ends(&self, alert: &str) {
-        let until = Instant::now() + LIMIT;
+    pub fn wait_resolved(&self, alert: &str) {
+        let until = Instant::now() + TIMEOUT;
         while self.firing().iter().any(|(name, _)| name == alert) {
             assert!(Instant::now() < until, "{alert} does not end");
             sleep(Duration::from_millis(200));

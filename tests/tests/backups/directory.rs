@@ -3,11 +3,11 @@
 use super::{Shell, admin, change, configure, wait_until};
 use serde_json::Value;
 use std::{fs, path::Path, process::Child};
-use tests::process::Registry;
+use tests::test_cluster::TestCluster;
 
 #[test]
-fn every_change_comes_back_after_leaders_hand_over_and_die() {
-    let mut registry = Registry::start(3, 0);
+fn restores_every_change_across_leader_changes() {
+    let mut registry = TestCluster::start(3, 0);
     configure(&mut registry, "backup");
     registry.restart(3, 0);
     let shell = Shell::new(&registry, Vec::new());
@@ -32,7 +32,7 @@ fn every_change_comes_back_after_leaders_hand_over_and_die() {
 #[test]
 fn backups_of_0_2_0_are_restored_continued_and_pruned_without_a_gap() {
     let archive = Path::new(env!("CARGO_MANIFEST_DIR")).join("kept/backups/0.2.0.tar.gz");
-    let registry = Registry::unpacked(1, 0, |dir| {
+    let registry = TestCluster::start_with_data(1, 0, |dir| {
         let unpacked = std::process::Command::new("tar").arg("xzf").arg(&archive).arg("-C").arg(dir).status();
         assert!(unpacked.unwrap().success());
         assert!(
@@ -90,8 +90,8 @@ impl Drop for Node {
 }
 
 #[test]
-fn a_restored_copy_writes_nothing_until_it_is_released_and_then_is_the_registry() {
-    let mut registry = Registry::start(1, 0);
+fn restored_copy_writes_no_backup_until_released() {
+    let mut registry = TestCluster::start(1, 0);
     let place = registry.data_dir.join("backup");
     configure(&mut registry, place.to_str().unwrap());
     registry.restart(1, 0);

@@ -11,32 +11,32 @@ use std::{
     thread::sleep,
     time::{Duration, Instant},
 };
-use tests::process::{Registry, program};
+use tests::test_cluster::{TestCluster, program};
 
 /// How long any step may take on a busy machine.
-const LIMIT: Duration = Duration::from_secs(90);
+const TIMEOUT: Duration = Duration::from_secs(90);
 
-fn wait_until(registry: &Registry, what: &str, mut holds: impl FnMut() -> bool) {
-    let until = Instant::now() + LIMIT;
-    while !holds() {
+fn wait_until(registry: &TestCluster, what: &str, mut condition: impl FnMut() -> bool) {
+    let until = Instant::now() + TIMEOUT;
+    while !condition() {
         assert!(Instant::now() < until, "not true: {what}\n{}", registry.log());
         sleep(Duration::from_millis(100));
     }
 }
 
-fn admin(registry: &Registry, node: u64, words: &str) -> String {
+fn admin(registry: &TestCluster, node: u64, words: &str) -> String {
     let (done, said) = registry.admin(node, &words.split(' ').collect::<Vec<_>>());
     assert!(done, "{words}: {said}");
     said
 }
 
-/// Stops a new registry, gives it a place for backups, and exports its keys.
-fn configure(registry: &mut Registry, place: &str) {
+/// Stops a new registry, gives it a backup location, and exports its keys.
+fn configure(registry: &mut TestCluster, location: &str) {
     admin(registry, 1, &format!("keys export {}", registry.data_dir.join("exported.keys").display()));
     assert!(registry.stop());
     let config = registry.data_dir.join("cluster.toml");
     let text = fs::read_to_string(&config).unwrap();
-    fs::write(config, format!("{text}\n[backup]\nto = {place:?}\nlog_every_s = 1\n")).unwrap();
+    fs::write(config, format!("{text}\n[backup]\nto = {location:?}\nlog_every_s = 1\n")).unwrap();
 }
 
 /// A shell in the registry's directory.
@@ -45,7 +45,7 @@ struct Shell {
 }
 
 impl Shell {
-    fn new(registry: &Registry, environment: Vec<(&'static str, String)>) -> Shell {
+    fn new(registry: &TestCluster, environment: Vec<(&'static str, String)>) -> Shell {
         let programs = program("namingo-admin").parent().unwrap().display().to_string();
         let (dir, path) =
             (registry.data_dir.clone(), format!("{programs}:{}", std::env::var("PATH").unwrap()));
@@ -72,15 +72,15 @@ impl Shell {
     }
 
     /// Restores into a new directory, and returns the answer.
-    fn restore(&self, place: &str, more: &str) -> Value {
+    fn restore(&self, location: &str, more: &str) -> Value {
         self.json(&format!(
             "dir=$(mktemp -d restored.XXXXXX); cp cluster.toml $dir; \
-             namingo-admin backup restore --from {place} --keys exported.keys --config $dir/cluster.toml {more}"
+             namingo-admin backup restore --from {location} --keys exported.keys --config $dir/cluster.toml {more}"
         ))
     }
 
     /// Waits until the archive is complete, and reaches beyond an instant.
-    fn wait_archived(&self, registry: &Registry, instant: &str) {
+    fn wait_archived(&self, registry: &TestCluster, instant: &str) {
         wait_until(registry, "the log is archived", || {
             let verified = self.try_run("namingo-admin backup verify --json");
             let verified = verified.map(|text| serde_json::from_str::<Value>(&text).unwrap());
@@ -90,7 +90,7 @@ impl Shell {
 }
 
 /// Registers a domain. Returns an instant after that, with the digest of the state then.
-fn change(registry: &Registry, node: u64, name: &str) -> (String, Value) {
+fn change(registry: &TestCluster, node: u64, name: &str) -> (String, Value) {
     let answer = registry.session(node, "alpha").create(&format!("{name}.example")).unwrap();
     assert_eq!(answer.code, 1000, "{}", answer.xml);
     let digest = || {

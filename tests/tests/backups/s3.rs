@@ -1,26 +1,26 @@
 //! A node backs up to moto, through a proxy that causes faults.
 
 use super::{Shell, admin, change, configure, wait_until};
-use crate::worst_day::bucket::{Bucket, PLACE};
+use crate::runbooks::s3_mock::{LOCATION, S3Mock};
 use std::{collections::BTreeSet, fs, os::unix::fs::PermissionsExt};
 use tests::{
-    fault_proxy::{FaultProxy, Mode},
-    process::Registry,
+    fault_proxy::{FaultProxy, ProxyMode},
+    test_cluster::TestCluster,
 };
 
-const STALL: Mode = Mode::StallAfter("\r\n\r\n");
+const STALL: ProxyMode = ProxyMode::StallAfter("\r\n\r\n");
 const NO_DELETE: &str = r#"{"Version": "2012-10-17", "Statement": [
     {"Effect": "Allow", "Principal": "*", "Action": "s3:*", "Resource": "arn:aws:s3:::namingo/*"},
     {"Effect": "Deny", "Principal": "*", "Action": "s3:DeleteObject", "Resource": "arn:aws:s3:::namingo/*"}]}"#;
 
-fn send(bucket: &Bucket, method: &str, rest: &str, body: &str) -> String {
+fn send(bucket: &S3Mock, method: &str, rest: &str, body: &str) -> String {
     let response = bucket.request(method, rest, body).unwrap();
     assert!(response.starts_with("HTTP/1.1 20"), "{method} {rest}: {response}");
     response
 }
 
 /// The key of each upload that the bucket has ever taken.
-fn uploads(bucket: &Bucket) -> Vec<String> {
+fn uploads(bucket: &S3Mock) -> Vec<String> {
     let versions = send(bucket, "GET", "?versions", "");
     let key =
         |version: &str| version.split_once("<Key>").unwrap().1.split_once("</Key>").unwrap().0.to_owned();
@@ -28,7 +28,7 @@ fn uploads(bucket: &Bucket) -> Vec<String> {
 }
 
 /// Starts the node with its keys in a file.
-fn start(registry: &mut Registry, proxy: &FaultProxy) {
+fn start(registry: &mut TestCluster, proxy: &FaultProxy) {
     let file = registry.data_dir.join("credentials");
     fs::write(&file, "[default]\naws_access_key_id = test\naws_secret_access_key = test\n").unwrap();
     fs::set_permissions(&file, fs::Permissions::from_mode(0o600)).unwrap();
@@ -48,9 +48,9 @@ fn start(registry: &mut Registry, proxy: &FaultProxy) {
 }
 
 #[test]
-fn the_store_refuses_falls_silent_stalls_and_comes_back() {
-    let mut registry = Registry::start(1, 0);
-    let Some(bucket) = Bucket::open(7999 + registry.ports.offset) else { return };
+fn recovers_from_each_s3_fault() {
+    let mut registry = TestCluster::start(1, 0);
+    let Some(bucket) = S3Mock::open(7999 + registry.ports.offset) else { return };
     send(
         &bucket,
         "PUT",
@@ -58,7 +58,7 @@ fn the_store_refuses_falls_silent_stalls_and_comes_back() {
         "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>",
     );
     let proxy = FaultProxy::start(([127, 0, 0, 1], bucket.port).into());
-    configure(&mut registry, PLACE);
+    configure(&mut registry, LOCATION);
     let shell = Shell::new(&registry, bucket.environment());
 
     // Every job begins with a list, and gets half of it.
@@ -68,25 +68,27 @@ fn the_store_refuses_falls_silent_stalls_and_comes_back() {
     jobs.iter().for_each(|job| registry.wait_overdue(1, job));
     // The client is built once, so it doesn't need the file again.
     fs::remove_file(registry.data_dir.join("credentials")).unwrap();
-    proxy.set(Mode::Pass);
+    proxy.set(ProxyMode::Pass);
     jobs.iter().for_each(|job| registry.wait_not_overdue(1, job));
     shell.wait_archived(&registry, "");
 
     let mut session = registry.session(1, "alpha");
-    for (name, mode) in
-        [("refused", Mode::Refuse), ("silent", Mode::Silent), ("stalled", Mode::StallAfter(""))]
-    {
+    for (name, mode) in [
+        ("refused", ProxyMode::Refuse),
+        ("silent", ProxyMode::Silent),
+        ("stalled", ProxyMode::StallAfter("")),
+    ] {
         proxy.set(mode);
         assert_eq!(session.create(&format!("{name}.example")).unwrap().code, 1000);
         proxy.wait_hit();
         registry.wait_overdue(1, "backup-log");
-        proxy.set(Mode::Pass);
+        proxy.set(ProxyMode::Pass);
         registry.wait_not_overdue(1, "backup-log");
     }
     let (instant, digest) = change(&registry, 1, "last");
     assert_eq!(session.create("later.example").unwrap().code, 1000);
     shell.wait_archived(&registry, &instant);
-    assert_eq!(shell.restore(PLACE, &format!("--at {instant}"))["digest"], digest);
+    assert_eq!(shell.restore(LOCATION, &format!("--at {instant}"))["digest"], digest);
 
     // The last change and one heartbeat may still be on their way. Then the uploads stop.
     let applied = || registry.metric(1, "namingo_raft_applied_index");
@@ -100,7 +102,7 @@ fn the_store_refuses_falls_silent_stalls_and_comes_back() {
     a_refused_delete_alerts(&registry, &bucket, all[0].split('/').nth(1).unwrap());
 }
 
-fn a_refused_delete_alerts(registry: &Registry, bucket: &Bucket, cluster: &str) {
+fn a_refused_delete_alerts(registry: &TestCluster, bucket: &S3Mock, cluster: &str) {
     let leftover = format!("main/{cluster}/state/000000000001/part-00001");
     send(bucket, "PUT", &format!("/{leftover}"), "of a backup that was never completed");
     send(bucket, "PUT", "?policy", NO_DELETE);

@@ -10,7 +10,7 @@ use std::{
     thread::sleep,
     time::{Duration, Instant},
 };
-use tests::process::{self, Registry};
+use tests::test_cluster::{self, TestCluster};
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
     net::TcpSocket,
@@ -35,7 +35,7 @@ impl Drop for Proxy {
 }
 
 /// Starts HAProxy with the documented file, adapted to the nodes' ports. RDAP goes without TLS.
-fn start(haproxy: &Path, registry: &Registry) -> Proxy {
+fn start(haproxy: &Path, registry: &TestCluster) -> Proxy {
     let documented = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/haproxy.cfg");
     let mut text = fs::read_to_string(documented).unwrap();
     let [whois, das, rdap, epp] = [7501, 7502, 7503, 7504].map(|base| registry.at(1, base));
@@ -82,8 +82,8 @@ fn has_ipv6() -> bool {
     TcpListener::bind((Ipv6Addr::LOCALHOST, 0)).is_ok()
 }
 
-/// Sends octets from one of this machine's own addresses and returns the answer.
-fn ask(from: u8, at: SocketAddr, sent: &str) -> std::io::Result<String> {
+/// Sends bytes from one of this machine's own addresses and returns the answer.
+fn query(from: u8, at: SocketAddr, sent: &str) -> std::io::Result<String> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     runtime.block_on(async {
         let socket = TcpSocket::new_v4()?;
@@ -97,9 +97,9 @@ fn ask(from: u8, at: SocketAddr, sent: &str) -> std::io::Result<String> {
 }
 
 #[test]
-fn behind_haproxy_the_real_client_is_counted_and_the_public_services_outlive_the_majority() {
+fn proxy_protocol_counts_real_client_and_queries_survive_quorum_loss() {
     let Some(haproxy) = tool("haproxy") else { return };
-    let mut registry = Registry::start(3, 0);
+    let mut registry = TestCluster::start(3, 0);
     assert!(registry.stop());
     let access = "[access]\nproxies = [\"127.0.0.1\"]\nunlimited = [\"127.0.0.1\", \"::1\"]\n";
     registry.configure("[limits.whois]\n", &format!("{access}[limits.whois]\nqueries_per_minute = 2\n"));
@@ -124,17 +124,17 @@ fn behind_haproxy_the_real_client_is_counted_and_the_public_services_outlive_the
     }
     for ip in addresses {
         let at = |service: SocketAddr| SocketAddr::new(ip, service.port());
-        assert!(process::whois(at(proxy.whois), "example.test").unwrap().contains("Registry Domain ID"));
-        assert_eq!(process::http(at(proxy.rdap), "GET", "/domain/example.test").unwrap().0, 200);
+        assert!(test_cluster::whois(at(proxy.whois), "example.test").unwrap().contains("Registry Domain ID"));
+        assert_eq!(test_cluster::http(at(proxy.rdap), "GET", "/domain/example.test").unwrap().0, 200);
         let names = ["example.test".to_owned()];
-        assert_eq!(process::das(at(proxy.das), &names).unwrap(), ["registered"]);
+        assert_eq!(test_cluster::das(at(proxy.das), &names).unwrap(), ["registered"]);
     }
-    let whois = |from| ask(from, proxy.whois, "nothing.test\r\n").unwrap();
+    let whois = |from| query(from, proxy.whois, "nothing.test\r\n").unwrap();
     assert!(!whois(2).contains("too many queries") && !whois(2).contains("too many queries"));
     assert!(whois(2).contains("too many queries from your network"));
     assert!(!whois(3).contains("too many queries"), "another client notices nothing");
     let rdap = |from| {
-        ask(from, proxy.rdap, "GET /domain/nothing.test HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n")
+        query(from, proxy.rdap, "GET /domain/nothing.test HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n")
             .unwrap()
     };
     assert!(rdap(2).starts_with("HTTP/1.1 404"));
@@ -144,7 +144,7 @@ fn behind_haproxy_the_real_client_is_counted_and_the_public_services_outlive_the
 }
 
 /// Reads the greeting of EPP, whose TLS connection passes through the proxy.
-fn epp_client_greeting(proxy: &Proxy, registry: &Registry) -> String {
+fn epp_client_greeting(proxy: &Proxy, registry: &TestCluster) -> String {
     let authority = registry.data_dir.join("node-1/ca.crt");
     let at = proxy.epp.to_string();
     let mut command = Command::new("openssl");

@@ -2,11 +2,11 @@
 //! curl, OpenSSL. `tests/run` installs them. If one is missing, its test prints SKIPPED. The module `instant` tests the
 //! crate instant-epp.
 
-mod das_digit;
+mod das_single_digit;
 mod haproxy;
-mod instant;
-mod registrars_page;
-mod shop_module;
+mod instant_epp;
+mod registrar_guide;
+mod whmcs_module;
 
 use std::{
     env,
@@ -15,10 +15,10 @@ use std::{
     thread::sleep,
     time::{Duration, Instant},
 };
-use tests::process::{Registry, das};
+use tests::test_cluster::{TestCluster, das};
 
 /// How long a name may take to reach every node on a busy machine.
-const SPREAD_LIMIT: Duration = Duration::from_secs(30);
+const REPLICATION_TIMEOUT: Duration = Duration::from_secs(30);
 /// The first registrar registers a domain, the second receives it. Each with its password.
 const REGISTRARS: [&str; 4] = ["alpha", "alpha-secret", "beta", "beta-secret"];
 
@@ -59,15 +59,15 @@ fn output(command: &mut Command) -> String {
     said.into_owned()
 }
 
-/// Starts three nodes. The zone keeps every deleted name for a restore, which needs no report.
-fn registry(zone: &str) -> Registry {
-    let registry = Registry::start(3, 0);
-    registry.set_policy(zone, &[("add_grace_days", "0"), ("restore_report_days", "0")]);
+/// Starts three nodes. The TLD keeps every deleted domain for a restore, which needs no report.
+fn registry(tld: &str) -> TestCluster {
+    let registry = TestCluster::start(3, 0);
+    registry.set_policy(tld, &[("add_grace_days", "0"), ("restore_report_days", "0")]);
     registry
 }
 
-/// Runs an EPP client at node 2 that takes a domain through its whole life. Then asks every node for the name.
-fn whole_life(label: &str, command: impl FnOnce(&str, &Path) -> Command) {
+/// Runs an EPP client at node 2 that takes a domain through its lifecycle. Then queries every node for it.
+fn run_lifecycle(label: &str, command: impl FnOnce(&str, &Path) -> Command) {
     let registry = registry("test");
     let port = registry.at(2, 7700).port().to_string();
     let authority = registry.data_dir.join("node-2/ca.crt");
@@ -76,15 +76,15 @@ fn whole_life(label: &str, command: impl FnOnce(&str, &Path) -> Command) {
     let registered = Instant::now();
     let name = format!("{label}.test");
     for node in registry.nodes() {
-        is_public(&registry, node, &name, registered);
+        assert_public(&registry, node, &name, registered);
     }
     println!("{name}: answered by every node {} ms after the last command", registered.elapsed().as_millis());
 }
 
 /// Checks that a node's WHOIS, RDAP and DAS know the name, each with its usual client program.
-fn is_public(registry: &Registry, node: u64, name: &str, registered: Instant) {
+fn assert_public(registry: &TestCluster, node: u64, name: &str, registered: Instant) {
     while das(registry.at(node, 7044), &[name.to_owned()]).unwrap() != ["registered"] {
-        assert!(registered.elapsed() < SPREAD_LIMIT, "DAS of node {node} does not know {name}");
+        assert!(registered.elapsed() < REPLICATION_TIMEOUT, "DAS of node {node} does not know {name}");
         sleep(Duration::from_millis(1));
     }
     if let Some(whois) = tool("whois") {
@@ -104,7 +104,7 @@ fn is_public(registry: &Registry, node: u64, name: &str, registered: Instant) {
     }
 }
 
-fn rdap(curl: &Path, registry: &Registry, node: u64, name: &str) {
+fn rdap(curl: &Path, registry: &TestCluster, node: u64, name: &str) {
     let url = |path: &str| format!("http://{}/{path}", registry.at(node, 7080));
     let curl = || {
         let mut command = Command::new(curl);
@@ -134,14 +134,14 @@ fn rdap(curl: &Path, registry: &Registry, node: u64, name: &str) {
 }
 
 #[test]
-fn net_epp_leads_a_domain_through_its_life() {
+fn net_epp_runs_domain_lifecycle() {
     let Some(perl) = tool("perl") else { return };
     let loads = Command::new(&perl).args(["-MNet::EPP::Simple", "-e", "1"]).stderr(Stdio::null()).status();
     if !loads.is_ok_and(|status| status.success()) {
         println!("SKIPPED: Net::EPP is not installed (libnet-epp-perl); run tests/run");
         return;
     }
-    whole_life("netepp", |port, authority| {
+    run_lifecycle("netepp", |port, authority| {
         let mut command = Command::new(perl);
         command.arg(beside("clients/with_net_epp.pl")).args(["localhost", port]).args(REGISTRARS);
         command.arg(authority).arg("netepp");
@@ -150,9 +150,9 @@ fn net_epp_leads_a_domain_through_its_life() {
 }
 
 #[test]
-fn pyepp_leads_a_domain_through_its_life() {
+fn pyepp_runs_domain_lifecycle() {
     let Some(python) = python("pyepp") else { return };
-    whole_life("pyepp", |port, authority| {
+    run_lifecycle("pyepp", |port, authority| {
         let mut command = Command::new(python);
         command.arg(beside("clients/with_pyepp.py")).args(["localhost", port]).args(REGISTRARS).arg("pyepp");
         command.env("SSL_CERT_FILE", authority);
@@ -161,9 +161,9 @@ fn pyepp_leads_a_domain_through_its_life() {
 }
 
 #[test]
-fn epptools_leads_a_domain_through_its_life() {
+fn epptools_runs_domain_lifecycle() {
     let Some(python) = python("epptools") else { return };
-    whole_life("epptools", |port, authority| {
+    run_lifecycle("epptools", |port, authority| {
         let mut command = Command::new(python);
         command.arg(beside("clients/with_epptools.py")).args(["localhost", port]).args(REGISTRARS);
         command.arg(authority).arg("epptools");
@@ -174,9 +174,9 @@ fn epptools_leads_a_domain_through_its_life() {
 #[test]
 fn a_client_that_trusts_another_authority_does_not_connect() {
     let Some(python) = python("epptools") else { return };
-    let registry = Registry::start(1, 0);
+    let registry = TestCluster::start(1, 0);
     let port = registry.at(1, 7700).port().to_string();
-    let stranger = Registry::start(1, 0);
+    let stranger = TestCluster::start(1, 0);
     let run = Command::new(python)
         .arg(beside("clients/with_epptools.py"))
         .args(["localhost", &port])
@@ -190,7 +190,7 @@ fn a_client_that_trusts_another_authority_does_not_connect() {
 }
 
 /// Returns the output of `openssl s_client` with one version of TLS, up to the greeting or its end.
-fn greeting(openssl: &Path, registry: &Registry, version: &str) -> String {
+fn greeting(openssl: &Path, registry: &TestCluster, version: &str) -> String {
     let at = registry.at(1, 7700).to_string();
     let mut command = Command::new(openssl);
     command.args(["s_client", "-connect", &at, version, "-verify_return_error", "-servername", "localhost"]);
@@ -219,7 +219,7 @@ fn greeting(openssl: &Path, registry: &Registry, version: &str) -> String {
 #[test]
 fn openssl_gets_the_greeting_over_tls_1_2_and_1_3_only() {
     let Some(openssl) = tool("openssl") else { return };
-    let registry = Registry::start(1, 0);
+    let registry = TestCluster::start(1, 0);
     for (version, protocol) in [("-tls1_2", "New, TLSv1.2"), ("-tls1_3", "New, TLSv1.3")] {
         let seen = greeting(&openssl, &registry, version);
         assert!(seen.contains(protocol), "{seen}");

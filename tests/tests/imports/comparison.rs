@@ -1,6 +1,6 @@
 //! The comparison passes after a correct import, and fails for each value that was lost or changed.
 
-use super::{CONTACTS, Site, assert_has, noted};
+use super::{CONTACTS, Fixture, assert_has, noted};
 
 const DOMAINS: &str = "name,created,expiry,registrar,registrant,statuses,name_servers,ds,rgp,transfer_status,transfer_to,\
                        transfer_requested,transfer_answer_by,transfer_answer_at";
@@ -33,8 +33,8 @@ fn files() -> [(&'static str, String); 5] {
 }
 
 #[test]
-fn intended_changes_pass_and_every_fault_fails() {
-    let site = Site::start();
+fn intended_changes_pass_and_every_difference_fails() {
+    let fixture = Fixture::start();
     for line in [
         "tld create moved",
         "host create ns.old.invalid --registrar alpha --reason test",
@@ -42,16 +42,16 @@ fn intended_changes_pass_and_every_fault_fails() {
         "domain create user.example --registrar alpha",
         "domain update user.example --add-ns ns.idle.invalid --reason test",
     ] {
-        site.text(0, line);
+        fixture.text(0, line);
     }
     for (file, text) in files() {
-        site.write(&format!("files/{file}.csv"), &text);
+        fixture.write(&format!("files/{file}.csv"), &text);
     }
     let options = "files --mend --contact-prefix old-";
-    let text = site.text(0, &format!("import run {options} --add-registrars --reason test"));
+    let text = fixture.text(0, &format!("import run {options} --add-registrars --reason test"));
     assert_has(&text, &["import compare files --contact-prefix old- --mend"]);
     let compare = format!("import compare {options} --reason test");
-    let report = site.json(0, &compare);
+    let report = fixture.json(0, &compare);
     assert_eq!(noted(&report, "renewed", ""), ["expired.moved"]);
     assert_eq!(noted(&report, "assumed", "without a stage"), ["deleted.moved"]);
     assert_eq!(noted(&report, "changed", "ended at its deadline"), ["leaves.moved"]);
@@ -63,9 +63,9 @@ fn intended_changes_pass_and_every_fault_fails() {
     );
     let equal: u64 = report["equal"].as_object().unwrap().values().map(|n| n.as_u64().unwrap()).sum();
     assert_eq!(equal + report["changed"].as_u64().unwrap(), 14, "each row counts once: {report}");
-    assert_has(&site.text(0, &compare), &["Both sides are equal, apart from the intended differences."]);
+    assert_has(&fixture.text(0, &compare), &["Both sides are equal, apart from the intended differences."]);
 
-    for (file, old, new, fault) in [
+    for (file, old, new, error) in [
         ("domains", "serverHold clientHold", "clientHold", "statuses"),
         ("domains", "2030-01-01", "2031-01-01", "expiry"),
         ("domains", "2025-02-20", "2025-02-21", "expiry"),
@@ -89,20 +89,20 @@ fn intended_changes_pass_and_every_fault_fails() {
         ("reserved", "reserved,for", "blocked,for", "state"),
     ] {
         let (_, text) = files().into_iter().find(|(name, _)| *name == file).unwrap();
-        site.write(&format!("files/{file}.csv"), &text.replacen(old, new, 1));
-        let report = site.json(1, &compare);
-        assert!(report["first"][0]["what"].as_str().unwrap().starts_with(fault), "{old} -> {new}: {report}");
-        site.write(&format!("files/{file}.csv"), &text);
+        fixture.write(&format!("files/{file}.csv"), &text.replacen(old, new, 1));
+        let report = fixture.json(1, &compare);
+        assert!(report["first"][0]["what"].as_str().unwrap().starts_with(error), "{old} -> {new}: {report}");
+        fixture.write(&format!("files/{file}.csv"), &text);
     }
-    site.write("files/registrars.csv", &format!("{}idle,Idle Names,ok\n", files()[3].1));
-    assert_eq!(noted(&site.json(0, &compare), "ignored", "was not added"), ["idle"]);
-    site.text(0, "domain update a.moved --remove serverHold --reason test");
-    assert_has(&site.text(1, &compare), &["domain a.moved: statuses", "does not match"]);
+    fixture.write("files/registrars.csv", &format!("{}idle,Idle Names,ok\n", files()[3].1));
+    assert_eq!(noted(&fixture.json(0, &compare), "ignored", "was not added"), ["idle"]);
+    fixture.text(0, "domain update a.moved --remove serverHold --reason test");
+    assert_has(&fixture.text(1, &compare), &["domain a.moved: statuses", "does not match"]);
 }
 
 #[test]
-fn data_that_nobody_reads_fails_all_three_steps() {
-    let site = Site::start();
+fn unread_data_fails_all_three_steps() {
+    let fixture = Fixture::start();
     let table = |name: &str, fields: &str| {
         format!(
             "<rdeCsv:csv name=\"{name}\"><rdeCsv:fields>{fields}</rdeCsv:fields>\
@@ -116,15 +116,15 @@ fn data_that_nobody_reads_fails_all_three_steps() {
         table("domain", "<d:fName/><rdeCsv:fRoid/><rdeCsv:fClID/><rdeCsv:fCrDate/><rdeCsv:fExDate/>"),
         table("locks", "<d:fName parent=\"true\"/><d:fStatus/>"),
     );
-    site.write("files/deposit.xml", &deposit);
-    site.write("files/domain.csv", "a.example,D1-OLD,alpha,2020-01-01T00:00:00Z,2030-01-01T00:00:00Z\n");
-    site.write("files/locks.csv", "a.example,serverHold\n");
+    fixture.write("files/deposit.xml", &deposit);
+    fixture.write("files/domain.csv", "a.example,D1-OLD,alpha,2020-01-01T00:00:00Z,2030-01-01T00:00:00Z\n");
+    fixture.write("files/locks.csv", "a.example,serverHold\n");
     for step in ["try", "run --reason test", "run --without-refused --reason test", "compare --reason test"] {
-        let text = site.text(1, &format!("import {step} files"));
+        let text = fixture.text(1, &format!("import {step} files"));
         assert_has(&text, &["Data that is not read", "locks"]);
         assert!(!text.contains("Everything can come") && !text.contains("Both sides"), "{text}");
     }
-    let census = &site.json(1, "import compare files --reason test")["census"];
+    let census = &fixture.json(1, "import compare files --reason test")["census"];
     assert!(
         census.as_array().unwrap().iter().any(|count| count["found"] == 1 && count["read"] == 1),
         "{census}"

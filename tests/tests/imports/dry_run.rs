@@ -1,6 +1,6 @@
 //! The dry run names what the import ignores, assumes, changes or deletes, and the import does just that.
 
-use super::{Site, assert_has, noted};
+use super::{Fixture, assert_has, noted};
 use std::process::Command;
 
 fn deposit(watermark: &str, domains: &[(&str, &str)]) -> String {
@@ -20,25 +20,25 @@ fn deposit(watermark: &str, domains: &[(&str, &str)]) -> String {
 }
 
 #[test]
-fn deleted_and_expired_names_lose_no_time_unless_the_files_say_so() {
-    let site = Site::start();
+fn deleted_and_expired_domains_keep_their_periods() {
+    let fixture = Fixture::start();
     let domains = [
         ("unknown", ""),
         ("endless", "<d:rgpStatus s=\"redemptionPeriod\"/>"),
         ("late", "<d:rgpStatus s=\"redemptionPeriod\">until 2026-11-01T00:00:00Z</d:rgpStatus>"),
     ];
-    site.write("deposit.xml", &deposit("2026-12-01T00:00:00Z", &domains));
-    let report = site.import("deposit.xml");
+    fixture.write("deposit.xml", &deposit("2026-12-01T00:00:00Z", &domains));
+    let report = fixture.import("deposit.xml");
     assert_eq!(noted(&report, "assumed", "whole redemption period"), ["unknown.example"]);
     assert_eq!(noted(&report, "assumed", "the stage begins again"), ["endless.example", "late.example"]);
     assert_eq!(report["signed"], 0);
     for (name, _) in domains {
-        let row = site.exported("domains", &format!("{name}.example"));
+        let row = fixture.exported("domains", &format!("{name}.example"));
         assert_has(&row, &["rgp=redemptionPeriod until 2027-03-31T12:00:00.000Z"]);
     }
 
     let ds = format!("7 13 2 {}", "A5".repeat(32));
-    site.write(
+    fixture.write(
         "files/domains.csv",
         &format!(
             "name,created,expiry,registrar,rgp,name_servers,ds\n\
@@ -48,52 +48,52 @@ fn deleted_and_expired_names_lose_no_time_unless_the_files_say_so() {
              old.example,2020-02-20,2027-02-20,beta,,,\n"
         ),
     );
-    site.write(
+    fixture.write(
         "files/hosts.csv",
         "name,registrar,addresses\nns.gone.example,beta,192.0.2.1\nns.far.invalid,beta,\n",
     );
-    let text = site.text(0, "import try files --notes notes.txt");
+    let text = fixture.text(0, "import try files --notes notes.txt");
     assert_has(&text, &["Purged at once:", "the domain gone.example", "Signed with DNSSEC: 1 of 4 domains"]);
     assert!(!text.contains("Everything can come"), "{text}");
-    assert_has(&site.read("notes.txt"), &["domains.csv:5: domain old.example: has expired"]);
-    let report = site.import("files");
+    assert_has(&fixture.read("notes.txt"), &["domains.csv:5: domain old.example: has expired"]);
+    let report = fixture.import("files");
     assert_eq!(noted(&report, "purged", ""), ["ns.gone.example", "gone.example"]);
     assert_eq!(noted(&report, "deleted", "can't be restored"), ["over.example"]);
     assert_eq!(noted(&report, "renewed", ""), ["old.example"]);
     assert_eq!(noted(&report, "changed", "loses a name server"), ["user.example"]);
-    assert_has(&site.exported("domains", "user.example"), &["name_servers=ns.far.invalid\n"]);
-    site.text(1, "domain show gone.example");
+    assert_has(&fixture.exported("domains", "user.example"), &["name_servers=ns.far.invalid\n"]);
+    fixture.text(1, "domain show gone.example");
 
-    site.zone("held", "at_expiry = \"hold\"\nexpired_hold_days = 30\nauto_renew_grace_days = 0");
-    site.write("held/domains.csv", "name,created,expiry,registrar\na.held,2020-01-01,2026-01-01,beta\n");
-    assert_eq!(noted(&site.import("held"), "assumed", "its hold begins again"), ["a.held"]);
-    assert_has(&site.exported("domains", "a.held"), &["serverHold", "rgp=\n"]);
+    fixture.create_tld("held", "at_expiry = \"hold\"\nexpired_hold_days = 30\nauto_renew_grace_days = 0");
+    fixture.write("held/domains.csv", "name,created,expiry,registrar\na.held,2020-01-01,2026-01-01,beta\n");
+    assert_eq!(noted(&fixture.import("held"), "assumed", "its hold begins again"), ["a.held"]);
+    assert_has(&fixture.exported("domains", "a.held"), &["serverHold", "rgp=\n"]);
 }
 
 #[test]
-fn what_is_left_out_or_repaired_is_listed() {
-    let site = Site::start();
-    site.write(
+fn lists_skipped_and_repaired_values() {
+    let fixture = Fixture::start();
+    fixture.write(
         "files/registrars.csv",
         "id,name,status,city,country,whois_server\n\
          dollar,Names for $5 $(date),ok,Riga,LV,https://whois.example/\nclosed,Closed,terminated,,,\n",
     );
-    site.write(
+    fixture.write(
         "files/contacts.csv",
         "id,registrar,loc_name,loc_city,loc_country,email,voice,fax\n\
          phone1,alpha,Ann Lee,Reston,US,ann@mail.example,+1 202 555 0100 x123,555 0101\n",
     );
     let domains = "name,registrar,expiry,statuses\na.example,dollar,2030-01-01,pendingTransfer\n";
-    site.write("files/domains.csv", &format!("{domains}a.example,dollar,2030-01-01,pendingTransfer\n"));
+    fixture.write("files/domains.csv", &format!("{domains}a.example,dollar,2030-01-01,pendingTransfer\n"));
 
     // a shell gives the suggested command the name as it is
-    let text = site.text(1, "import try files --mend");
+    let text = fixture.text(1, "import try files --mend");
     let name = text.split("registrar create dollar --name ").nth(1).unwrap().lines().next().unwrap();
     let echoed = Command::new("sh").arg("-c").arg(format!("printf %s {name}")).output().unwrap();
     assert_eq!(String::from_utf8(echoed.stdout).unwrap(), "Names for $5 $(date)");
     assert_has(&text, &["the registrar closed: is readonly or terminated: it comes suspended"]);
 
-    let report = site.json(0, "import run files --mend --add-registrars --reason test");
+    let report = fixture.json(0, "import run files --mend --add-registrars --reason test");
     for (effect, words, name) in [
         ("changed", "suspended", "closed"),
         ("ignored", "address without a street", "dollar"),
@@ -107,46 +107,46 @@ fn what_is_left_out_or_repaired_is_listed() {
     }
     assert_eq!(noted(&report, "assumed", "no ROID"), ["phone1", "a.example"]);
     assert_eq!(report["brought"], 4);
-    assert_has(&site.exported("contacts", "phone1"), &["voice=+1.2025550100\n", "voice_extension=123\n"]);
-    assert_has(&site.exported("registrars", "closed"), &["status=readonly"]);
-    assert_has(&site.exported("registrars", "dollar"), &["status=ok"]);
-    let compared = site.json(0, "import compare files --mend --reason test");
+    assert_has(&fixture.exported("contacts", "phone1"), &["voice=+1.2025550100\n", "voice_extension=123\n"]);
+    assert_has(&fixture.exported("registrars", "closed"), &["status=readonly"]);
+    assert_has(&fixture.exported("registrars", "dollar"), &["status=ok"]);
+    let compared = fixture.json(0, "import compare files --mend --reason test");
     assert_eq!(noted(&compared, "changed", "telephone number"), ["phone1"]);
-    site.text(1, "import compare files --reason test");
+    fixture.text(1, "import compare files --reason test");
 }
 
 #[test]
 fn empty_files_large_rows_and_host_attributes() {
-    let site = Site::start();
+    let fixture = Fixture::start();
     for text in ["", "name,registrar,expiry\n"] {
-        site.write("empty/domains.csv", text);
+        fixture.write("empty/domains.csv", text);
         for step in ["try", "run --reason test", "compare --reason test"] {
-            assert_has(&site.text(1, &format!("import {step} empty")), &["the files have no domains"]);
+            assert_has(&fixture.text(1, &format!("import {step} empty")), &["the files have no domains"]);
         }
     }
 
     let row = |n| format!("n{n}.example,alpha,2030-01-01,{}\n", "x".repeat(5000));
-    site.write(
+    fixture.write(
         "large/domains.csv",
         &format!("name,registrar,expiry,auth_info\n{}", (0..500).map(row).collect::<String>()),
     );
-    assert_eq!(site.import("large")["objects"]["domain"], 500);
-    assert_eq!(site.json(0, "import list")[0]["domains"], 500);
+    assert_eq!(fixture.import("large")["objects"]["domain"], 500);
+    assert_eq!(fixture.json(0, "import list")[0]["domains"], 500);
 
-    site.zone("attr", "hosts = \"attributes\"");
-    site.write(
+    fixture.create_tld("attr", "hosts = \"attributes\"");
+    fixture.write(
         "attr/domains.csv",
         "name,registrar,expiry,name_servers\nmixed.attr,alpha,2030-01-01,ns1.mixed.attr=192.0.2.1 ns1.demo-dns.example\n\
          bare.attr,alpha,2030-01-01,ns1.bare.attr ns.nowhere.invalid\n",
     );
-    site.write("attr/hosts.csv", "name,registrar,addresses\nns1.bare.attr,alpha,192.0.2.2\n");
-    site.import("attr");
+    fixture.write("attr/hosts.csv", "name,registrar,addresses\nns1.bare.attr,alpha,192.0.2.2\n");
+    fixture.import("attr");
     assert_has(
-        &site.exported("domains", "mixed.attr"),
+        &fixture.exported("domains", "mixed.attr"),
         &["name_servers=ns1.mixed.attr=192.0.2.1 ns1.demo-dns.example=\n"],
     );
     assert_has(
-        &site.exported("domains", "bare.attr"),
+        &fixture.exported("domains", "bare.attr"),
         &["name_servers=ns1.bare.attr=192.0.2.2 ns.nowhere.invalid=\n"],
     );
 }

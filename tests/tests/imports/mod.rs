@@ -7,19 +7,22 @@ mod references;
 use serde_json::Value;
 use std::{fs, process::Command};
 use tempfile::TempDir;
-use tests::process::{Registry, program};
+use tests::test_cluster::{TestCluster, program};
 
 const CONTACTS: &str = "id,registrar,roid,created,int_name,int_city,int_country,email\n";
 
 /// A registry with the demonstration's objects and a clock that stands still, and a folder to work in.
-struct Site {
-    registry: Registry,
+struct Fixture {
+    registry: TestCluster,
     folder: TempDir,
 }
 
-impl Site {
-    fn start() -> Site {
-        Site { registry: Registry::start_still(1, "2027-03-01T12:00:00Z"), folder: TempDir::new().unwrap() }
+impl Fixture {
+    fn start() -> Fixture {
+        Fixture {
+            registry: TestCluster::start_with_fixed_clock(1, "2027-03-01T12:00:00Z"),
+            folder: TempDir::new().unwrap(),
+        }
     }
 
     fn write(&self, name: &str, text: &str) {
@@ -55,15 +58,15 @@ impl Site {
         serde_json::from_str(&self.output(status, &format!("--json {line}"))[0]).unwrap()
     }
 
-    /// Creates a zone with these lines in its policy.
-    fn zone(&self, name: &str, policy: &str) {
+    /// Creates a TLD with these lines in its policy.
+    fn create_tld(&self, name: &str, policy: &str) {
         self.write("zone.toml", &format!("zone = \"{name}\"\n{policy}\n"));
         let plan = self.text(0, "tld plan zone.toml");
         let number = plan.split("--plan ").nth(1).and_then(|rest| rest.split_whitespace().next()).unwrap();
         self.text(0, &format!("tld apply zone.toml --plan {number} --reason test"));
     }
 
-    /// Imports files that have no faults, compares them, and ends the import. Returns the dry run's report.
+    /// Imports files that have no errors, compares them, and ends the import. Returns the dry run's report.
     fn import(&self, files: &str) -> Value {
         let tried = self.json(0, &format!("import try {files}"));
         let run = self.json(0, &format!("import run {files} --reason test"));

@@ -1,6 +1,6 @@
-//! Moving into a registry that is not empty: a reference leads to the object in the files, and to no other.
+//! Importing into a registry that is not empty: a reference leads to the object in the files, and to no other.
 
-use super::{CONTACTS, Site, assert_has, noted};
+use super::{CONTACTS, Fixture, assert_has, noted};
 use admin::wire::ImportView;
 use serde_json::Value;
 use std::{
@@ -10,44 +10,47 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// The names in a report's list of refusals or faults.
+/// The names in a report's list of refusals or errors.
 fn names(lines: &Value) -> BTreeSet<String> {
     lines.as_array().unwrap().iter().map(|line| line["name"].as_str().unwrap().to_owned()).collect()
 }
 
 #[test]
-fn a_taken_handle_never_gives_a_name_to_another_person() {
-    let site = Site::start();
+fn handle_collision_never_changes_the_registrant() {
+    let fixture = Fixture::start();
     let domains = "name,expiry,registrar,registrant,admin,tech\nbo.test,2028-01-01,beta,demo-holder,demo-holder,demo-holder\n";
-    site.write("files/domains.csv", domains);
+    fixture.write("files/domains.csv", domains);
     assert_has(
-        &site.text(1, "import try files"),
+        &fixture.text(1, "import try files"),
         &["demo-holder is not in the files, and belongs to another registrar"],
     );
 
-    site.write(
+    fixture.write(
         "files/contacts.csv",
         &format!("{CONTACTS}demo-holder,beta,C5-OLD,2020-01-01,Bo Probe,Lund,SE,bo@mail.example\n"),
     );
-    assert_has(&site.text(1, "import try files"), &["--contact-prefix"]);
-    let run = site.json(1, "import run files --without-refused --reason test");
+    assert_has(&fixture.text(1, "import try files"), &["--contact-prefix"]);
+    let run = fixture.json(1, "import run files --without-refused --reason test");
     assert_eq!(names(&run["first_refused"]), ["bo.test".to_owned(), "demo-holder".to_owned()].into());
-    site.text(1, "domain show bo.test");
-    site.text(1, "import compare files --reason test");
+    fixture.text(1, "domain show bo.test");
+    fixture.text(1, "import compare files --reason test");
 
-    let report = site.import("files --contact-prefix old-");
+    let report = fixture.import("files --contact-prefix old-");
     assert_eq!(noted(&report, "changed", "prefix old-"), ["demo-holder"]);
     assert_has(
-        &site.exported("domains", "bo.test"),
+        &fixture.exported("domains", "bo.test"),
         &["registrant=old-demo-holder\n", "tech=old-demo-holder\n"],
     );
-    assert_has(&site.exported("contacts", "old-demo-holder"), &["int_name=Bo Probe\n", "registrar=beta\n"]);
-    assert_has(&site.exported("contacts", "demo-holder"), &["registrar=alpha\n"]);
+    assert_has(
+        &fixture.exported("contacts", "old-demo-holder"),
+        &["int_name=Bo Probe\n", "registrar=beta\n"],
+    );
+    assert_has(&fixture.exported("contacts", "demo-holder"), &["registrar=alpha\n"]);
 }
 
 #[test]
 fn an_interrupted_import_renames_the_same_contacts() {
-    let site = Site::start();
+    let fixture = Fixture::start();
     // without ROIDs and dates, so that nothing but the data tells the contacts apart
     let mut contacts = "id,registrar,int_name,int_city,int_country,email\n".to_owned();
     let mut domains = "name,expiry,registrar,registrant\n".to_owned();
@@ -56,101 +59,100 @@ fn an_interrupted_import_renames_the_same_contacts() {
         let _ = writeln!(contacts, "{handle},beta,Person {n},Lund,SE,p{n}@mail.example");
         let _ = writeln!(domains, "n{}.test,2028-01-01,beta,{handle}", 1099 - n);
     }
-    site.write("files/contacts.csv", &contacts);
+    fixture.write("files/contacts.csv", &contacts);
     let (header, rows) = domains.split_once('\n').unwrap();
-    site.write(
+    fixture.write(
         "files/domains.csv",
         &[header].into_iter().chain(rows.lines().rev()).collect::<Vec<_>>().join("\n"),
     );
     let run = "import run files --contact-prefix old- --reason test";
-    let imports = || serde_json::from_value::<Vec<ImportView>>(site.json(0, "import list")).unwrap();
-    let mut first = site.command(run).stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
+    let imports = || serde_json::from_value::<Vec<ImportView>>(fixture.json(0, "import list")).unwrap();
+    let mut first = fixture.command(run).stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
     let until = Instant::now() + Duration::from_secs(120);
     while imports().first().is_none_or(|import| import.parts == 0) {
         assert!(Instant::now() < until, "the import does not begin");
     }
     first.kill().unwrap();
     first.wait().unwrap();
-    assert_has(&site.text(0, run), &["goes on with part"]);
+    assert_has(&fixture.text(0, run), &["goes on with part"]);
     let import = imports().remove(0);
     assert_eq!((import.import, import.contacts, import.domains, import.refused), (1, 1100, 1100, 0));
-    assert_has(&site.text(0, "domain show n1099.test"), &["old-demo-holder"]);
-    site.text(0, "import compare files --contact-prefix old- --reason test");
+    assert_has(&fixture.text(0, "domain show n1099.test"), &["old-demo-holder"]);
+    fixture.text(0, "import compare files --contact-prefix old- --reason test");
 }
 
 #[test]
-fn a_tld_moves_in_above_hosts_that_are_in_use() {
-    let site = Site::start();
-    site.text(0, "domain create d.example --registrar beta");
+fn imports_a_tld_above_linked_hosts() {
+    let fixture = Fixture::start();
+    fixture.text(0, "domain create d.example --registrar beta");
     for host in ["ns1.provider.shop", "ns2.provider.shop", "ns.nobody.shop"] {
-        site.text(0, &format!("host create {host} --registrar alpha --reason test"));
-        site.text(0, &format!("domain update d.example --add-ns {host} --reason test"));
+        fixture.text(0, &format!("host create {host} --registrar alpha --reason test"));
+        fixture.text(0, &format!("domain update d.example --add-ns {host} --reason test"));
     }
-    site.write("shop.toml", "zone = \"shop\"\n");
+    fixture.write("shop.toml", "zone = \"shop\"\n");
     for line in ["tld plan shop.toml", "tld create shop"] {
         assert_has(
-            &site.text(1, line),
+            &fixture.text(1, line),
             &["ns.nobody.shop, ns1.provider.shop", "tld create shop --adopt-hosts"],
         );
     }
-    site.text(0, "tld create shop --adopt-hosts --minimum-data");
-    site.text(1, "domain create provider.shop --registrar gamma");
-    site.zone("shop", "redemption_days = 40");
+    fixture.text(0, "tld create shop --adopt-hosts --minimum-data");
+    fixture.text(1, "domain create provider.shop --registrar gamma");
+    fixture.create_tld("shop", "redemption_days = 40");
 
-    site.write(
+    fixture.write(
         "files/domains.csv",
         "name,expiry,registrar,name_servers\nprovider.shop,2028-01-01,gamma,ns1.provider.shop\n",
     );
-    site.write(
+    fixture.write(
         "files/hosts.csv",
         "name,registrar,roid,addresses\nns1.provider.shop,gamma,H1-OLD,192.0.2.1\n",
     );
-    let report = site.import("files");
+    let report = fixture.import("files");
     assert_eq!(noted(&report, "changed", "was an external host"), ["ns1.provider.shop"]);
     assert_eq!(noted(&report, "changed", "without addresses"), ["ns2.provider.shop"]);
     assert_eq!(noted(&report, "changed", "reserves the domain's name"), ["ns.nobody.shop"]);
     assert_has(
-        &site.exported("hosts", "ns1.provider.shop"),
+        &fixture.exported("hosts", "ns1.provider.shop"),
         &["addresses=192.0.2.1\n", "roid=H1-OLD", "registrar=gamma"],
     );
-    assert_has(&site.exported("hosts", "ns2.provider.shop"), &["registrar=gamma"]);
-    assert_has(&site.exported("hosts", "ns.nobody.shop"), &["registrar=alpha"]);
-    assert_has(&site.exported("reserved", "nobody.shop"), &["state=reserved"]);
+    assert_has(&fixture.exported("hosts", "ns2.provider.shop"), &["registrar=gamma"]);
+    assert_has(&fixture.exported("hosts", "ns.nobody.shop"), &["registrar=alpha"]);
+    assert_has(&fixture.exported("reserved", "nobody.shop"), &["state=reserved"]);
     assert_has(
-        &site.exported("domains", "d.example"),
+        &fixture.exported("domains", "d.example"),
         &["ns1.provider.shop ns2.provider.shop ns.nobody.shop"],
     );
 }
 
-/// Files with random faults, and a model of what must be refused.
+/// Files with random errors, and a model of what must be refused.
 #[derive(Default)]
-struct Faulty {
-    chance: u64,
+struct FaultyFiles {
+    rng: u64,
     /// Each object's name, and the names that it refers to.
     needs: Vec<(String, Vec<String>)>,
     bad: BTreeSet<String>,
 }
 
-impl Faulty {
+impl FaultyFiles {
     fn below(&mut self, end: u64) -> u64 {
-        self.chance =
-            self.chance.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        (self.chance >> 33) % end
+        self.rng = self.rng.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+        (self.rng >> 33) % end
     }
 
     /// Makes the object faulty once in `odds` times.
-    fn spoils(&mut self, name: &str, odds: u64) -> bool {
+    fn maybe_corrupt(&mut self, name: &str, odds: u64) -> bool {
         let is_bad = self.below(odds) == 0;
         self.bad.extend(is_bad.then(|| name.to_owned()));
         is_bad
     }
 
-    fn write(&mut self, site: &Site, seed: u64) {
+    fn write(&mut self, fixture: &Fixture, seed: u64) {
         let mut registrars =
             format!("id,name,email\nreg{seed}-0,Good,a@b.example\nreg{seed}-1,Bad,no address\n");
         self.bad.insert(format!("reg{seed}-1"));
         registrars += "alpha,Here,a@b.example\n";
-        let sponsor = |this: &mut Faulty| match this.below(30) {
+        let sponsor = |this: &mut FaultyFiles| match this.below(30) {
             0 => format!("reg{seed}-1"),
             n => [format!("reg{seed}-0"), "beta".into()][usize::from(n % 2 == 0)].clone(),
         };
@@ -158,9 +160,9 @@ impl Faulty {
         for n in 0..25 {
             let id = if n == 0 { "demo-holder".to_owned() } else { format!("c{seed}-{n}") };
             let (registrar, email) =
-                (sponsor(self), if self.spoils(&id, 25) { "nowhere" } else { "a@mail.example" });
+                (sponsor(self), if self.maybe_corrupt(&id, 25) { "nowhere" } else { "a@mail.example" });
             let _ = writeln!(contacts, "{id},{registrar},C{seed}x{n}-OLD,2020-01-01,Ada,Riga,LV,{email}");
-            if self.spoils(&id, 25) {
+            if self.maybe_corrupt(&id, 25) {
                 let _ = writeln!(contacts, "{id},{registrar},C{seed}y{n}-OLD,2020-01-01,Bo,Lund,SE,{email}");
             }
             self.needs.push((id.clone(), vec![registrar]));
@@ -173,7 +175,7 @@ impl Faulty {
         let mut without_glue = BTreeSet::new();
         for n in 0..15 {
             let name = format!("ns.{}", domain(n));
-            let mut address = if self.spoils(&name, 20) { "10.0.0.1" } else { "192.0.2.1" };
+            let mut address = if self.maybe_corrupt(&name, 20) { "10.0.0.1" } else { "192.0.2.1" };
             if !self.bad.contains(&name) && self.below(15) == 0 {
                 address = "";
                 without_glue.insert(name.clone());
@@ -193,7 +195,7 @@ impl Faulty {
                 self.bad.insert(name.clone());
             }
             let mut expiry = "2030-01-01";
-            if self.spoils(&name, 10) {
+            if self.maybe_corrupt(&name, 10) {
                 match self.below(4) {
                     0 => expiry = "2019-01-01",
                     1 => registrant = "nobody".into(),
@@ -211,7 +213,7 @@ impl Faulty {
         for (file, text) in
             [("registrars", registrars), ("contacts", contacts), ("hosts", hosts), ("domains", domains)]
         {
-            site.write(&format!("files/{file}.csv"), &text);
+            fixture.write(&format!("files/{file}.csv"), &text);
         }
     }
 
@@ -228,27 +230,27 @@ impl Faulty {
 }
 
 #[test]
-fn the_dry_run_and_the_import_refuse_the_same_objects_of_random_faulty_files() {
-    let site = Site::start();
-    site.write(
+fn dry_run_and_import_refuse_the_same_objects() {
+    let fixture = Fixture::start();
+    fixture.write(
         "live/domains.csv",
         "name,expiry,registrar,registrant\nlive.test,2030-01-01,alpha,demo-holder\n",
     );
-    site.import("live");
+    fixture.import("live");
     let mut domains = 0;
     for seed in 0..8 {
-        let mut faulty = Faulty { chance: seed, ..Faulty::default() };
-        faulty.write(&site, seed);
+        let mut faulty = FaultyFiles { rng: seed, ..FaultyFiles::default() };
+        faulty.write(&fixture, seed);
         let expected = faulty.refused();
-        let tried = site.json(1, "import try files");
+        let tried = fixture.json(1, "import try files");
         assert_eq!(names(&tried["first_refused"]), expected, "seed {seed}");
-        let run = site.json(1, "import run files --add-registrars --without-refused --reason test");
+        let run = fixture.json(1, "import run files --add-registrars --without-refused --reason test");
         assert_eq!(run["first_refused"], tried["first_refused"], "seed {seed}");
         // the registry took all that was sent, and has all that was not refused
-        let import = &site.json(0, "import list")[0];
+        let import = &fixture.json(0, "import list")[0];
         assert_eq!(import["refused"], 0, "seed {seed}");
-        // a registrar without objects is no fault
-        let compared = site.json(1, "import compare files --reason test");
+        // a registrar without objects is no error
+        let compared = fixture.json(1, "import compare files --reason test");
         let mut absent = names(&compared["first"]);
         absent.extend(noted(&compared, "ignored", "was not added").iter().map(ToString::to_string));
         assert_eq!(absent, expected, "seed {seed}");

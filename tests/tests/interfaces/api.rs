@@ -3,10 +3,10 @@
 
 use super::{
     Lines, check,
-    example::{STRINGS, TIME, examples},
-    fields, is_in,
+    example_values::{STRINGS, TIME, examples},
+    is_in, json_fields,
 };
-use admin::wire::{Failure, Operation, OperationVisitor};
+use admin::wire::{ApiError, Operation, OperationVisitor};
 use serde::{Serialize, de::DeserializeOwned};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -26,7 +26,7 @@ impl Api {
     pub fn describe() -> Api {
         let mut api = Api::default();
         admin::each_operation(&mut api);
-        api.add::<Failure>("failure reply");
+        api.add::<ApiError>("failure reply");
         api
     }
 
@@ -43,7 +43,7 @@ impl Api {
             _ if STRINGS.contains(&string) => "string".to_owned(),
             word => format!("{word:?}"),
         };
-        all.iter().for_each(|one| fields::list(&format!("{name} ."), one, &text, &mut self.lines));
+        all.iter().for_each(|one| json_fields::list(&format!("{name} ."), one, &text, &mut self.lines));
         all.swap_remove(0)
     }
 }

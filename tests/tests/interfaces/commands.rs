@@ -6,7 +6,7 @@
 
 use super::{Lines, check};
 use std::process::Command;
-use tests::process::program;
+use tests::test_cluster::program;
 
 pub const FILE: &str = "commands.txt";
 const PROGRAMS: [&str; 2] = ["namingo-admin", "namingo-node"];

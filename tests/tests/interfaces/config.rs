@@ -1,9 +1,9 @@
 //! `cluster.txt` and `policy.txt`: settings of `cluster.toml` and of policy files. Each line must be accepted alone.
-//! Settings that need each other share a line, separated by `; `. People write these files.
+//! Settings that need each other share a line, separated by `; `. These files are written by hand.
 
 use super::{check, read};
 use std::{collections::BTreeMap, fs, process::Command};
-use tests::process::{Registry, program};
+use tests::test_cluster::{TestCluster, program};
 
 pub const CLUSTER: &str = "cluster.txt";
 pub const POLICY: &str = "policy.txt";
@@ -43,7 +43,7 @@ fn keys_of_cluster_toml_are_still_accepted() {
 
 #[test]
 fn keys_of_policies_are_still_accepted() {
-    let registry = Registry::start(1, 0);
+    let registry = TestCluster::start(1, 0);
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join("golden.toml");
     fs::write(dir.path().join("premium.csv"), "label,class\nbank,gold\n").unwrap();
@@ -60,8 +60,8 @@ fn keys_of_policies_are_still_accepted() {
 }
 
 /// The keys that the programs know and the release's files don't have.
-pub fn left_out(release: &str) -> Vec<String> {
-    let registry = Registry::start(1, 0);
+pub fn missing_keys(release: &str) -> Vec<String> {
+    let registry = TestCluster::start(1, 0);
     let (_, exported) = registry.admin(1, &["tld", "export", "example"]);
     let policy = exported.parse::<toml::Table>().unwrap().into_iter().map(|(key, _)| (POLICY, key));
     let cluster = cluster_keys("").into_iter().map(|key| (CLUSTER, key));

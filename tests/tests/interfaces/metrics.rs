@@ -7,7 +7,7 @@ use std::{
     thread::sleep,
     time::{Duration, Instant},
 };
-use tests::process::{Registry, das, http, whois};
+use tests::test_cluster::{TestCluster, das, http, whois};
 
 pub const FILE: &str = "metrics.txt";
 /// The labels whose values depend on the installation.
@@ -17,8 +17,8 @@ const LIMIT: Duration = Duration::from_secs(60);
 const POLICY: &str = "zone = \"golden\"\ndns = { servers = [\"ns.example.net\"] }\n";
 
 /// Starts a cluster with everything that has metrics: several voters, backups, mail, and a zone with a provider.
-fn start() -> Registry {
-    let mut registry = Registry::start(3, 0);
+fn start() -> TestCluster {
+    let mut registry = TestCluster::start(3, 0);
     // Nobody listens at this port of the test's own range.
     let port = registry.ports.offset + 7925;
     assert!(registry.stop());

@@ -4,15 +4,15 @@
 //! The checks ask the programs, so they depend neither on help texts nor on names in the code.
 
 mod api;
+mod cli_session;
 mod commands;
 mod config;
-mod example;
-mod fields;
+mod example_values;
+mod json_fields;
 mod metrics;
 mod old_names;
 mod reasons;
 mod routes;
-mod session;
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -31,8 +31,8 @@ const FILES: [&str; 9] = [
     metrics::FILE,
     reasons::FILE,
     routes::FILE,
-    session::JSON,
-    session::SCRIPT,
+    cli_session::JSON,
+    cli_session::SCRIPT,
 ];
 /// The first release had no policy files.
 const FIRST: &str = "19076b0";
@@ -80,7 +80,7 @@ fn released(file: &str) -> BTreeMap<String, String> {
 /// Probes each released line of a file, and fails with all those that no longer hold.
 fn check(file: &str, mut probe: impl FnMut(&str) -> Result<(), String>) {
     let broken = released(file).into_iter().filter_map(|(line, release)| {
-        probe(&line).err().map(|why| format!("{release}/{file}: {line}: {why}"))
+        probe(&line).err().map(|reason| format!("{release}/{file}: {line}: {reason}"))
     });
     assert_none(&broken.collect::<Vec<_>>());
 }
@@ -103,7 +103,7 @@ fn every_release_has_the_files_that_are_checked_and_no_other() {
     }
 }
 
-/// Records the version of `Cargo.toml`, or `NAMINGO_RELEASE`. The files that people write begin as copies of the last
+/// Records the version of `Cargo.toml`, or `NAMINGO_RELEASE`. The hand-written files begin as copies of the last
 /// release's. If they leave something out, this fails and names it: add it, and run this again.
 #[test]
 #[ignore = "writes the files of a release: see tests/keep"]
@@ -111,7 +111,7 @@ fn record() {
     let release = std::env::var("NAMINGO_RELEASE").unwrap_or_else(|_| env!("CARGO_PKG_VERSION").to_owned());
     let (last, dir) = (root().join(releases().last().unwrap()), root().join(&release));
     fs::create_dir_all(&dir).unwrap();
-    for file in [config::CLUSTER, config::POLICY, session::SCRIPT] {
+    for file in [config::CLUSTER, config::POLICY, cli_session::SCRIPT] {
         if !dir.join(file).exists() {
             fs::copy(last.join(file), dir.join(file)).unwrap();
         }
@@ -125,8 +125,8 @@ fn record() {
     write(routes::FILE, routes::record());
     write(reasons::FILE, reasons::record());
     write(metrics::FILE, metrics::record());
-    write(session::JSON, session::record(&release));
-    let lacking = [config::left_out(&release), session::left_out(&release)].concat();
+    write(cli_session::JSON, cli_session::record(&release));
+    let lacking = [config::missing_keys(&release), cli_session::unused_commands(&release)].concat();
     assert!(
         lacking.is_empty(),
         "add these to {}, and run the last line of tests/keep again:\n  {}",

@@ -2,16 +2,16 @@
 
 use super::routes::call;
 use serde_json::{Value, json};
-use tests::process::Registry;
+use tests::test_cluster::TestCluster;
 
-fn post(registry: &Registry, name: &str, body: &Value) -> (u16, Value) {
+fn post(registry: &TestCluster, name: &str, body: &Value) -> (u16, Value) {
     let (status, reply) = call(registry, "POST", &format!("/v1/{name}"), &body.to_string());
     (status, serde_json::from_str(&reply).unwrap())
 }
 
 #[test]
 fn certificate_is_the_only_one_that_a_registrar_may_use() {
-    let registry = Registry::start(1, 0);
+    let registry = TestCluster::start(1, 0);
     let [a, b, c] = ["11", "22", "33"].map(|digits| digits.repeat(32));
     let update = |flags: &[&str]| registry.admin(1, &[&["registrar", "update", "alpha"], flags].concat()).0;
     let assert_accepted = |expected: &[&String]| {
@@ -41,7 +41,7 @@ fn certificate_is_the_only_one_that_a_registrar_may_use() {
 
 #[test]
 fn the_journal_takes_a_log_index_as_a_number_and_as_text() {
-    let registry = Registry::start(1, 0);
+    let registry = TestCluster::start(1, 0);
     let rows =
         |before: &Value| post(&registry, "journal", &json!({"rows": 5, "before": before})).1["rows"].take();
     let index = rows(&Value::Null)[0]["index"].as_u64().unwrap();

@@ -6,13 +6,13 @@
 
 use super::{Lines, check, is_in, names_in, root};
 use std::{fs, path::Path};
-use tests::process::{Registry, http};
+use tests::test_cluster::{TestCluster, http};
 
 pub const FILE: &str = "reasons.txt";
 
 /// A node counts each refusal from its start.
 fn refusals() -> Lines {
-    let registry = Registry::start(1, 0);
+    let registry = TestCluster::start(1, 0);
     let (_, metrics) = http(registry.at(1, 7090), "GET", "/metrics").unwrap();
     let words = metrics.lines().filter_map(|line| line.strip_prefix("namingo_epp_refusals_total{reason=\""));
     words.map(|rest| format!("refusal {}", rest.split('"').next().unwrap())).collect()

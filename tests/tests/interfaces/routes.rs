@@ -7,7 +7,7 @@ use std::{
     os::unix::net::UnixStream,
     time::Duration,
 };
-use tests::process::{Registry, connect, http};
+use tests::test_cluster::{TestCluster, connect, http};
 
 pub const FILE: &str = "routes.txt";
 /// The routes that no list in the code has.
@@ -35,23 +35,26 @@ fn exchange(mut stream: impl Read + Write, method: &str, path: &str, body: &str)
 }
 
 /// Sends a request to the API's socket. Returns status and body.
-pub fn call(registry: &Registry, method: &str, path: &str, body: &str) -> (u16, String) {
-    let socket = UnixStream::connect(::cluster::layout::admin_socket(&registry.data_dir, 1)).unwrap();
+pub fn call(registry: &TestCluster, method: &str, path: &str, body: &str) -> (u16, String) {
+    let socket = UnixStream::connect(::cluster::paths::admin_socket(&registry.data_dir, 1)).unwrap();
     socket.set_read_timeout(Some(Duration::from_secs(60))).unwrap();
     let (status, _, body) = exchange(socket, method, path, body);
     (status, body)
 }
 
 /// The methods of a path in the panel. No page takes PUT, so the answer lists them, also without a login.
-fn panel_methods(registry: &Registry, path: &str) -> String {
-    let tls = ClientConnection::new(tests::epp::trusting(None).unwrap(), "localhost".try_into().unwrap());
+fn panel_methods(registry: &TestCluster, path: &str) -> String {
+    let tls = ClientConnection::new(
+        tests::epp::insecure_tls_config(None).unwrap(),
+        "localhost".try_into().unwrap(),
+    );
     let stream = StreamOwned::new(tls.unwrap(), connect(registry.at(1, 7070)).unwrap());
     let (status, head, _) = exchange(stream, "PUT", path, "");
     let allow = head.lines().find_map(|line| line.strip_prefix("allow: "));
     allow.filter(|_| status == 405).unwrap_or_default().to_owned()
 }
 
-fn probe(registry: &Registry, line: &str) -> Result<(), String> {
+fn probe(registry: &TestCluster, line: &str) -> Result<(), String> {
     let (is_there, answer) = match line.split(' ').collect::<Vec<_>>()[..] {
         ["api", method, path] => {
             // Only an operation that exists reads its body.
@@ -73,7 +76,7 @@ fn probe(registry: &Registry, line: &str) -> Result<(), String> {
 
 #[test]
 fn routes_are_still_served() {
-    let registry = Registry::start(1, 0);
+    let registry = TestCluster::start(1, 0);
     for invented in
         ["api POST /v1/nothing", "panel GET /nothing", "panel POST /search", "status GET /nothing"]
     {

@@ -11,10 +11,10 @@ use std::{
     process::{Child, Command, Stdio},
     time::{Duration, Instant, SystemTime},
 };
-use tests::process::{Registry, connect};
+use tests::test_cluster::{TestCluster, connect};
 
 /// How long a page may take on a busy machine.
-const LIMIT: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 const TABS_MAX: usize = 60;
 
 pub struct Browser {
@@ -31,7 +31,7 @@ pub struct Browser {
 
 impl Browser {
     /// Starts a browser. If none is installed, says so and returns `None`.
-    pub async fn start(registry: &Registry, has_scripts: bool) -> Option<Browser> {
+    pub async fn start(registry: &TestCluster, has_scripts: bool) -> Option<Browser> {
         if env::var_os("NAMINGO_QUICK").is_some() {
             println!("SKIPPED: the control panel in a browser is left out of a quick run");
             return None;
@@ -57,7 +57,7 @@ impl Browser {
         }
         let wishes = json!({
             "acceptInsecureCerts": true,
-            "timeouts": { "pageLoad": LIMIT.as_millis() as u64, "script": LIMIT.as_millis() as u64 },
+            "timeouts": { "pageLoad": TIMEOUT.as_millis() as u64, "script": TIMEOUT.as_millis() as u64 },
             "goog:chromeOptions": chrome,
             "goog:loggingPrefs": { "browser": "ALL" },
         });
@@ -87,58 +87,59 @@ impl Browser {
         body.text().await.unwrap_or_default()
     }
 
-    pub async fn says(&self, text: &str) -> bool {
+    pub async fn contains(&self, text: &str) -> bool {
         // a style sheet may write headings in capitals
         self.text().await.to_lowercase().contains(&text.to_lowercase())
     }
 
     /// Waits for a condition. If it does not come, says where the browser is and what the page contains.
-    pub async fn until(&self, what: &str, is_so: impl AsyncFn() -> bool) {
-        let until = Instant::now() + LIMIT;
-        while !is_so().await {
+    pub async fn wait_until(&self, what: &str, condition: impl AsyncFn() -> bool) {
+        let until = Instant::now() + TIMEOUT;
+        while !condition().await {
             if Instant::now() > until {
                 let at = self.client.current_url().await.map(|at| at.to_string()).unwrap_or_default();
-                panic!("not within {} s: {what}. At {at}:\n{}", LIMIT.as_secs(), self.text().await);
+                panic!("not within {} s: {what}. At {at}:\n{}", TIMEOUT.as_secs(), self.text().await);
             }
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     }
 
     /// Waits until the page contains a text.
-    pub async fn see(&self, text: &str) {
-        self.until(&format!("{text:?} on the page"), async || self.says(text).await).await;
+    pub async fn wait_for_text(&self, text: &str) {
+        self.wait_until(&format!("{text:?} on the page"), async || self.contains(text).await).await;
     }
 
-    /// The same for a page that somebody else makes true: it is opened again until then.
-    pub async fn see_at(&self, path: &str, text: &str) {
+    /// Reloads a page until it contains a text.
+    pub async fn reload_until(&self, path: &str, text: &str) {
         let is_there = async || {
-            let is_there = self.says(text).await;
+            let is_there = self.contains(text).await;
             if !is_there {
                 self.open(path).await;
             }
             is_there
         };
-        self.until(&format!("{text:?} at {path}"), is_there).await;
+        self.wait_until(&format!("{text:?} at {path}"), is_there).await;
     }
 
     async fn find(&self, locator: Locator<'_>) -> Element {
         match self.client.find(locator).await {
             Ok(found) => found,
-            Err(why) => panic!("{locator:?}: {why}\n{}", self.text().await),
+            Err(reason) => panic!("{locator:?}: {reason}\n{}", self.text().await),
         }
     }
 
     /// Clicks or types something that opens another page, and waits until that is complete.
-    async fn leave(&self, element: Element, keys: Option<&str>) {
+    async fn navigate(&self, element: Element, keys: Option<&str>) {
         self.steps.set(self.steps.get() + 1);
         let old = self.find(Locator::Css("html")).await;
         match keys {
             Some(keys) => element.send_keys(keys).await.expect("a field that takes keys"),
             None => element.click().await.expect("something to click on"),
         }
-        self.until("another page", async || old.tag_name().await.is_err()).await;
+        self.wait_until("another page", async || old.tag_name().await.is_err()).await;
         // This is the last element of every page.
-        self.until("the end of the page", async || self.client.find(Locator::Id("said")).await.is_ok()).await;
+        self.wait_until("the end of the page", async || self.client.find(Locator::Id("said")).await.is_ok())
+            .await;
     }
 
     async fn link(&self, text: &str) -> Element {
@@ -148,20 +149,20 @@ impl Browser {
 
     /// Clicks a link on the page or in the menu.
     pub async fn follow(&self, text: &str) {
-        self.leave(self.link(text).await, None).await;
+        self.navigate(self.link(text).await, None).await;
     }
 
     /// Clicks a button that submits a form.
     pub async fn press(&self, text: &str) {
         let path = format!("//button[contains(normalize-space(.), '{text}')]");
         let button = self.find(Locator::XPath(&path)).await;
-        self.leave(button, None).await;
+        self.navigate(button, None).await;
     }
 
     /// Submits a text in the search field.
     pub async fn search(&self, text: &str) {
         let field = self.find(Locator::Id("q")).await;
-        self.leave(field, Some(&format!("{text}\u{e007}"))).await;
+        self.navigate(field, Some(&format!("{text}\u{e007}"))).await;
     }
 
     /// Fills in a field or selects an option.
@@ -180,10 +181,10 @@ impl Browser {
         self.steps.set(self.steps.get() + 1);
         let folder = tempfile::tempdir().expect("a temporary folder");
         let settings = json!({ "behavior": "allow", "downloadPath": folder.path() });
-        self.chrome("Browser.setDownloadBehavior", &settings).await;
+        self.devtools("Browser.setDownloadBehavior", &settings).await;
         self.link(text).await.click().await.expect("something to click on");
         let content = || fs::read_to_string(folder.path().join(file)).unwrap_or_default();
-        self.until(file, async || !content().is_empty()).await;
+        self.wait_until(file, async || !content().is_empty()).await;
         content()
     }
 
@@ -209,18 +210,18 @@ impl Browser {
             let focused = self.client.active_element().await.expect("something with the focus");
             let is_control = focused.tag_name().await.is_ok_and(|tag| tag == "a" || tag == "button");
             if is_control && focused.text().await.is_ok_and(|own| own.contains(text)) {
-                return self.leave(focused, Some("\u{e007}")).await;
+                return self.navigate(focused, Some("\u{e007}")).await;
             }
             for kind in ["keyDown", "keyUp"] {
                 let event = json!({ "type": kind, "key": "Tab", "windowsVirtualKeyCode": 9 });
-                self.chrome("Input.dispatchKeyEvent", &event).await;
+                self.devtools("Input.dispatchKeyEvent", &event).await;
             }
         }
         panic!("the keyboard does not reach {text:?}:\n{}", self.text().await);
     }
 
     /// Ticks a box.
-    pub async fn tick(&self, name: &str) {
+    pub async fn check(&self, name: &str) {
         let path = format!("main [name='{name}']");
         self.find(Locator::Css(&path)).await.click().await.expect("a box to tick");
     }
@@ -257,7 +258,7 @@ impl Browser {
         self.press("Continue").await;
         self.fill("code", &self.next_code(name).await).await;
         self.press("Sign in").await;
-        self.see(name).await;
+        self.wait_for_text(name).await;
         self.steps.set(0);
     }
 
@@ -266,32 +267,32 @@ impl Browser {
         self.open("/approvals").await;
         self.follow(request).await;
         self.press("Approve").await;
-        self.see("Nothing has changed yet").await;
+        self.wait_for_text("Nothing has changed yet").await;
         self.press("Approve").await;
-        self.see("The number of this change is").await;
+        self.wait_for_text("The number of this change is").await;
     }
 
     pub async fn log_out(&self) {
         self.open("/me").await;
         let button = self.find(Locator::Css("form[action='/logout'] button")).await;
-        self.leave(button, None).await;
-        self.see("User name").await;
+        self.navigate(button, None).await;
+        self.wait_for_text("User name").await;
     }
 
     /// Sends a command of Chrome's own protocol.
-    pub async fn chrome(&self, command: &str, parameters: &Value) -> Value {
-        self.ask("goog/cdp/execute", &json!({ "cmd": command, "params": parameters })).await
+    pub async fn devtools(&self, command: &str, parameters: &Value) -> Value {
+        self.driver_request("goog/cdp/execute", &json!({ "cmd": command, "params": parameters })).await
     }
 
     /// Returns the violations of the content security policy in the browser's log.
-    pub async fn violations(&self) -> Vec<String> {
-        let entries = self.ask("se/log", &json!({ "type": "browser" })).await;
+    pub async fn csp_violations(&self) -> Vec<String> {
+        let entries = self.driver_request("se/log", &json!({ "type": "browser" })).await;
         let text = |entry: &Value| entry["message"].as_str().unwrap_or_default().to_owned();
         let lines = entries.as_array().into_iter().flatten().map(text);
         lines.filter(|line| line.contains("Content Security Policy")).collect()
     }
 
-    async fn ask(&self, path: &str, body: &Value) -> Value {
+    async fn driver_request(&self, path: &str, body: &Value) -> Value {
         let (session, at, body) = (&self.session, ([127, 0, 0, 1], self.port).into(), body.to_string());
         let mut stream = connect(at).expect("chromedriver listens");
         let head = format!("POST /session/{session}/{path} HTTP/1.1\r\nHost: {at}");
@@ -309,9 +310,9 @@ impl Browser {
                 _ => {}
             }
         }
-        let mut octets = vec![0; length];
-        reader.read_exact(&mut octets).expect("the whole answer");
-        let mut answer: Value = serde_json::from_slice(&octets).unwrap_or_else(|e| panic!("{path}: {e}"));
+        let mut bytes = vec![0; length];
+        reader.read_exact(&mut bytes).expect("the whole answer");
+        let mut answer: Value = serde_json::from_slice(&bytes).unwrap_or_else(|e| panic!("{path}: {e}"));
         assert!(answer["value"]["error"].is_null(), "{path}: {answer}");
         answer["value"].take()
     }

@@ -3,9 +3,9 @@
 //!
 //! `tests/run` installs the browser and axe-core. If one is missing, the test prints SKIPPED.
 
+mod accessibility;
+mod billing;
 mod browser;
-mod desk;
+mod disclosure;
 mod failover;
-mod jobs;
-mod look;
-mod money;
+mod user_tasks;

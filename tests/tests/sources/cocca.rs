@@ -3,16 +3,16 @@
 use super::{NOW, admin, assert_contains, assert_row};
 use std::{fs, path::Path};
 use tempfile::TempDir;
-use tests::process::Registry;
+use tests::test_cluster::TestCluster;
 
 const FILES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/sources/cocca");
 
 #[test]
-fn a_registry_moves_in_from_cocca() {
-    let registry = Registry::start_still(1, NOW);
+fn imports_a_cocca_export() {
+    let registry = TestCluster::start_with_fixed_clock(1, NOW);
     admin(&registry, "tld create moved");
     let folder = TempDir::new().unwrap();
-    a_loss_is_no_success(&registry, folder.path());
+    assert_data_loss_fails(&registry, folder.path());
 
     let (_, dry_run) = registry.admin(1, &["import", "try", FILES, "--mend"]);
     let expected =
@@ -48,7 +48,7 @@ fn a_registry_moves_in_from_cocca() {
     );
 }
 
-fn a_loss_is_no_success(registry: &Registry, folder: &Path) {
+fn assert_data_loss_fails(registry: &TestCluster, folder: &Path) {
     let domains = "name,registrar_id,expiry_date,NameServer_1,key_tag\nsigned.moved,alpha,2028-01-01,,4711\n";
     fs::write(folder.join("Domains.csv"), domains).unwrap();
     let (_, output) = registry.admin(1, &["import", "try", folder.to_str().unwrap()]);

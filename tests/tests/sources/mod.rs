@@ -5,12 +5,12 @@ mod mariadb;
 mod php;
 
 use std::{fs, path::Path};
-use tests::process::Registry;
+use tests::test_cluster::TestCluster;
 
 const NOW: &str = "2027-03-01T12:00:00Z";
 
 /// Runs `namingo-admin` with arguments that contain no spaces. It must succeed.
-fn admin(registry: &Registry, line: &str) -> String {
+fn admin(registry: &TestCluster, line: &str) -> String {
     let (done, output) = registry.admin(1, &line.split(' ').collect::<Vec<_>>());
     assert!(done, "{line}\n{output}");
     output

@@ -4,7 +4,7 @@ use super::{NOW, admin, assert_contains, assert_row, mariadb::MariaDb};
 use serde_json::{Value, json};
 use std::{env, fs, os::unix::fs::PermissionsExt, path::Path, process::Command};
 use tempfile::TempDir;
-use tests::process::{Registry, das, http, program, whois};
+use tests::test_cluster::{TestCluster, das, http, program, whois};
 
 const DOMAIN: &str = "xmlns:domain=\"urn:ietf:params:xml:ns:domain-1.0\"";
 const CONTACT: &str = "xmlns:contact=\"urn:ietf:params:xml:ns:contact-1.0\"";
@@ -22,7 +22,7 @@ fn read(path: impl AsRef<Path>) -> String {
     fs::read_to_string(path).unwrap()
 }
 
-fn apply_policy(registry: &Registry, files: &Path) {
+fn apply_policy(registry: &TestCluster, files: &Path) {
     let file = files.join("moved.toml");
     let plan = admin(registry, &format!("tld plan {}", file.display()));
     let number = plan.split("--plan ").nth(1).unwrap().split_whitespace().next().unwrap();
@@ -30,7 +30,7 @@ fn apply_policy(registry: &Registry, files: &Path) {
 }
 
 #[test]
-fn a_registry_moves_in_from_the_php_version() {
+fn imports_from_the_php_version() {
     let Some(database) = MariaDb::start() else { return };
     database.sql(include_str!("php_tables.sql"));
     database.sql(include_str!("php_rows.sql"));
@@ -41,22 +41,22 @@ fn a_registry_moves_in_from_the_php_version() {
     assert_eq!(files.metadata().unwrap().permissions().mode() & 0o777, 0o700);
     let report = read(files.join("report.txt"));
     assert!(output.contains(&report), "{output}");
-    the_report_names_what_is_lost(&report);
+    assert_report_lists_losses(&report);
 
-    let registry = Registry::start_still(1, NOW);
+    let registry = TestCluster::start_with_fixed_clock(1, NOW);
     apply_policy(&registry, &files);
     admin(&registry, &format!("import run {} --add-registrars --reason test", files.display()));
     admin(&registry, &format!("import compare {} --reason test", files.display()));
     admin(&registry, "import end 1 --reason test");
     registrars_keep_their_data_and_access_rules(&registry, &files);
     domains_keep_their_values(&registry, folder.path());
-    a_hash_opens_no_transfer(&registry, &database);
+    assert_authinfo_hash_authorizes_no_transfer(&registry, &database);
 
     keys_and_periods_follow_the_options(&database, folder.path());
     other_databases_work_or_leave_no_files(&database, folder.path());
 }
 
-fn the_report_names_what_is_lost(report: &str) {
+fn assert_report_lists_losses(report: &str) {
     let subjects: Vec<_> = report.lines().map(|line| line.split(" row").next().unwrap()).collect();
     assert_eq!(
         subjects,
@@ -96,7 +96,7 @@ fn the_report_names_what_is_lost(report: &str) {
     );
 }
 
-fn registrars_keep_their_data_and_access_rules(registry: &Registry, files: &Path) {
+fn registrars_keep_their_data_and_access_rules(registry: &TestCluster, files: &Path) {
     let path =
         format!("{}:{}", program("namingo-admin").parent().unwrap().display(), env::var("PATH").unwrap());
     let mut script = Command::new("sh");
@@ -123,7 +123,7 @@ fn registrars_keep_their_data_and_access_rules(registry: &Registry, files: &Path
     assert_contains(&rdap, &["https://rdap.old.example/domain/clear.moved"]);
 }
 
-fn domains_keep_their_values(registry: &Registry, folder: &Path) {
+fn domains_keep_their_values(registry: &TestCluster, folder: &Path) {
     let copy = folder.join("copy");
     admin(registry, &format!("export {} --zone moved --reason test", copy.display()));
     let check = |file: &str, name: &str, parts: &[&str]| assert_row(&copy.join(file), name, parts);
@@ -167,7 +167,7 @@ fn domains_keep_their_values(registry: &Registry, folder: &Path) {
     assert_contains(&policy, &["create = { 1 = \"8.00\"", "2 = \"15.00\"", "restore = \"45.00\""]);
 }
 
-fn a_hash_opens_no_transfer(registry: &Registry, database: &MariaDb) {
+fn assert_authinfo_hash_authorizes_no_transfer(registry: &TestCluster, database: &MariaDb) {
     admin(registry, "money account beta EUR --limit 100.00");
     let hash = database.sql("SELECT authinfo FROM registry.domain_authInfo WHERE domain_id = 1");
     assert!(hash.starts_with("sha256$"), "{hash}");

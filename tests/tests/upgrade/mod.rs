@@ -1,37 +1,37 @@
 //! Tests upgrades of a running registry, and nodes that move to other addresses. The next release is this one with one
 //! more feature level: see `node/examples/next_release.rs`.
 
-mod formats;
-mod kept;
-mod pre_levels;
+mod before_feature_levels;
+mod data_formats;
+mod released_data;
 
-use registry::level::NEWEST;
+use registry::engine::feature_level::NEWEST;
 use std::{
     process::{Command, Stdio},
     thread::sleep,
     time::{Duration, Instant},
 };
 use tests::{
-    load::{Load, verify},
-    process::{NEXT_RELEASE, Registry, THIS_RELEASE, program},
+    test_cluster::{NEXT_RELEASE, THIS_RELEASE, TestCluster, program},
+    write_load::{WriteLoad, verify},
 };
 
 /// The feature level of the next release.
 const NEXT: u8 = NEWEST + 1;
 
 /// Asks a node of the next release for something that came with it.
-fn use_news(registry: &Registry, node: u64) -> (bool, String) {
+fn use_new_feature(registry: &TestCluster, node: u64) -> (bool, String) {
     registry.admin(node, &["token", "add", "example", "--label", "bank"])
 }
 
 /// All members have the same state.
-fn assert_equal(registry: &Registry, members: usize) {
+fn assert_equal(registry: &TestCluster, members: usize) {
     let (equal, said) = registry.equal_members(1);
     assert_eq!(equal, members, "{said}");
 }
 
 /// Starts a node that must refuse, and returns its message.
-fn refusal(registry: &Registry, node: u64) -> String {
+fn refusal(registry: &TestCluster, node: u64) -> String {
     let ended = Command::new(program(THIS_RELEASE))
         .args(["run", "--config"])
         .arg(registry.data_dir.join("cluster.toml"))
@@ -45,15 +45,15 @@ fn refusal(registry: &Registry, node: u64) -> String {
 }
 
 #[test]
-fn an_upgrade_loses_nothing_and_can_be_taken_back_until_the_level_rises() {
-    let _lock = kept::lock();
-    let mut registry = kept::last_release();
-    let load = Load::start(&registry, 3, "upgraded");
+fn upgrade_loses_nothing_and_rolls_back_until_level_is_raised() {
+    let _lock = released_data::lock();
+    let mut registry = released_data::last_release();
+    let load = WriteLoad::start(&registry, 3, "upgraded");
     for node in 1..=4 {
         registry.change_release(node, NEXT_RELEASE);
         load.wait_for(20, &registry);
         assert_equal(&registry, 4);
-        let (done, said) = use_news(&registry, node.min(3));
+        let (done, said) = use_new_feature(&registry, node.min(3));
         assert!(
             !done && said.contains(&format!("needs feature level {NEXT}, but the cluster is at level")),
             "{said}"
@@ -72,7 +72,7 @@ fn an_upgrade_loses_nothing_and_can_be_taken_back_until_the_level_rises() {
             registry.change_release(2, NEXT_RELEASE);
         }
     }
-    let (done, said) = use_news(&registry, 2);
+    let (done, said) = use_new_feature(&registry, 2);
     assert!(done, "{said}");
     load.wait_for(20, &registry);
     verify(&registry, &load.stop());
@@ -85,27 +85,27 @@ fn an_upgrade_loses_nothing_and_can_be_taken_back_until_the_level_rises() {
         said.lines().count() == 1 && said.contains(&format!("reads only up to level {NEWEST}")),
         "{said}"
     );
-    registry.start_by_hand(3);
+    registry.start_node(3);
     assert_equal(&registry, 4);
 }
 
 #[test]
 fn a_new_cluster_needs_no_upgrade() {
-    let (done, output) = Registry::start(1, 0).admin(1, &["cluster", "upgrade"]);
+    let (done, output) = TestCluster::start(1, 0).admin(1, &["cluster", "upgrade"]);
     assert!(done && output.contains(&format!("uses feature level {NEWEST}.")), "{output}");
 }
 
 #[test]
 fn nodes_move_to_other_addresses_and_names() {
-    let mut registry = Registry::start(3, 0);
+    let mut registry = TestCluster::start(3, 0);
     assert_eq!(registry.session(1, "alpha").create("before.example").unwrap().code, 1000);
-    let at = |registry: &Registry, port: u16| port + registry.ports.offset;
+    let at = |registry: &TestCluster, port: u16| port + registry.ports.offset;
     // one node moves to another address and port, another to a name
     for (node, old, new) in [(2, at(&registry, 7101), "127.0.0.2"), (3, at(&registry, 7201), "localhost")] {
         registry.kill(node);
         let (old, new) = (format!("127.0.0.1:{old}"), format!("{new}:{}", old + 5));
         registry.configure(&old, &new);
-        registry.start_by_hand(node);
+        registry.start_node(node);
         let until = Instant::now() + Duration::from_secs(30);
         while !registry.admin(1, &["cluster", "status"]).1.contains(&format!("raft {new}")) {
             assert!(
@@ -124,7 +124,7 @@ fn nodes_move_to_other_addresses_and_names() {
         let port = at(&registry, port.parse().unwrap());
         registry.configure(&format!("{host}:{port}"), &format!("127.0.0.{}:{}", node + 2, port + 5));
     }
-    registry.start_all_by_hand(&(1..=3).collect());
+    registry.start_nodes(&(1..=3).collect());
     assert_eq!(registry.session(2, "alpha").create("after.example").unwrap().code, 1000);
     assert_eq!(registry.session(3, "alpha").info("before.example").unwrap().code, 1000);
     assert_equal(&registry, 3);

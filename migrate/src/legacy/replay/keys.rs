@@ -1,18 +1,21 @@
 //! The old rules for key epochs.
 
-use super::{Applied, Context, RuleError, ensure};
+use super::{Applied, ReplayContext, RuleError, ensure};
 use crate::legacy::{
     commands::Reseal,
     rows::{AuthInfo, CONTACT, Contact, DOMAIN, Domain, REGISTRAR, Registrar, Reply},
 };
 use registry::{
     DomainName, Timestamp,
-    keys::{self, Fingerprint, KeyEpoch, Stage},
-    tables::KEY_EPOCH,
+    crypto::{
+        keys,
+        keys::{EpochStage, KeyEpoch, KeyFingerprint},
+    },
+    engine::tables::KEY_EPOCH,
 };
 use storage::Read;
 
-impl Context<'_> {
+impl ReplayContext<'_> {
     pub(super) fn accept_epoch(&self, epoch: u32) -> Result<(), RuleError> {
         let Some(known) = self.tx.get(&KEY_EPOCH, &epoch)? else { return Ok(()) };
         if known.is_over(self.at) || !known.is_needed() && keys::current(&*self.tx)?.is_some() {
@@ -21,14 +24,14 @@ impl Context<'_> {
         Ok(())
     }
 
-    pub(super) fn propose_key(&mut self, epoch: u32, fingerprint: Fingerprint) -> Applied {
+    pub(super) fn propose_key(&mut self, epoch: u32, fingerprint: KeyFingerprint) -> Applied {
         ensure(epoch == keys::next(&*self.tx)?)?;
-        self.put(&KEY_EPOCH, &epoch, &KeyEpoch { fingerprint, stage: Stage::Proposed })
+        self.put(&KEY_EPOCH, &epoch, &KeyEpoch { fingerprint, stage: EpochStage::Proposed })
     }
 
-    pub(super) fn activate_key(&mut self, epoch: u32, fingerprint: Fingerprint) -> Applied {
-        ensure(self.get(&KEY_EPOCH, &epoch)? == KeyEpoch { fingerprint, stage: Stage::Proposed })?;
-        self.put(&KEY_EPOCH, &epoch, &KeyEpoch { fingerprint, stage: Stage::Active { since: self.at } })
+    pub(super) fn activate_key(&mut self, epoch: u32, fingerprint: KeyFingerprint) -> Applied {
+        ensure(self.get(&KEY_EPOCH, &epoch)? == KeyEpoch { fingerprint, stage: EpochStage::Proposed })?;
+        self.put(&KEY_EPOCH, &epoch, &KeyEpoch { fingerprint, stage: EpochStage::Active { since: self.at } })
     }
 
     pub(super) fn reseal(&mut self, reseal: &Reseal) -> Applied {
@@ -52,12 +55,12 @@ impl Context<'_> {
         let old = self.get(&KEY_EPOCH, &epoch)?;
         ensure(at > self.at && !old.is_over(self.at) && keys::current(&*self.tx)? != Some(epoch))?;
         let (since, announced) = match old.stage {
-            Stage::Active { since } => (since, "none".to_owned()),
-            Stage::Retiring { since, at } => (since, at.to_string()),
-            Stage::Proposed | Stage::Retired { .. } => return Err(RuleError::Conflict),
+            EpochStage::Active { since } => (since, "none".to_owned()),
+            EpochStage::Retiring { since, at } => (since, at.to_string()),
+            EpochStage::Proposed | EpochStage::Retired { .. } => return Err(RuleError::Conflict),
         };
         self.changed("announced end", announced);
-        self.put(&KEY_EPOCH, &epoch, &KeyEpoch { stage: Stage::Retiring { since, at }, ..old })
+        self.put(&KEY_EPOCH, &epoch, &KeyEpoch { stage: EpochStage::Retiring { since, at }, ..old })
     }
 
     pub(super) fn unset_authinfo(&mut self, epoch: u32, domains: &[DomainName], contacts: &[u64]) -> Applied {
@@ -83,6 +86,6 @@ impl Context<'_> {
     pub(super) fn retire_key(&mut self, epoch: u32) -> Applied {
         let old = self.get(&KEY_EPOCH, &epoch)?;
         ensure(old.is_over(self.at))?;
-        self.put(&KEY_EPOCH, &epoch, &KeyEpoch { stage: Stage::Retired { at: self.at }, ..old })
+        self.put(&KEY_EPOCH, &epoch, &KeyEpoch { stage: EpochStage::Retired { at: self.at }, ..old })
     }
 }

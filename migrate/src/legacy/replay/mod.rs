@@ -11,19 +11,21 @@ mod registrars;
 mod tlds;
 
 use super::{
-    commands::{self, Entry, Verb},
+    commands::{self, Command, Entry},
     refusal::Refusal,
     rows::{Actor, Changes, JOURNAL, JournalRow, NODE, Node, Outcome, REPOSITORY, Reply},
 };
 use crate::Error;
 use registry::{
     DomainName, SvTrid, Timestamp,
-    journal::{EXPIRES_MS, REMEMBERED_MS, is_timely},
-    node::{ID_MAX, NodeRole, NodeState},
-    tables::REGISTRAR_SUSPENDED,
+    cluster::node::{ID_MAX, NodeRole, NodeState},
+    engine::{
+        journal::{EXPIRES_MS, OUTCOME_RETENTION_MS, is_timely},
+        tables::REGISTRAR_SUSPENDED,
+    },
 };
 use std::collections::BTreeMap;
-use storage::{Fault, Key, Read, Record, Table, Tx};
+use storage::{Key, Read, Record, StorageError, Table, Tx};
 
 pub struct Replay {
     /// When the recent commands were issued. One that is in the log twice counts once.
@@ -31,7 +33,7 @@ pub struct Replay {
 }
 
 /// One log entry while it is applied.
-struct Context<'a> {
+struct ReplayContext<'a> {
     tx: &'a mut Tx,
     entry: &'a Entry,
     index: u64,
@@ -47,14 +49,14 @@ enum RuleError {
     Superseded,
     /// It conflicts with another command in a rare way.
     Conflict,
-    Fault(Fault),
+    Storage(StorageError),
 }
 
 type Applied = Result<Reply, RuleError>;
 
-impl From<Fault> for RuleError {
-    fn from(fault: Fault) -> RuleError {
-        RuleError::Fault(fault)
+impl From<StorageError> for RuleError {
+    fn from(error: StorageError) -> RuleError {
+        RuleError::Storage(error)
     }
 }
 
@@ -64,8 +66,8 @@ impl From<Refusal> for RuleError {
     }
 }
 
-fn ensure(holds: bool) -> Result<(), RuleError> {
-    if holds { Ok(()) } else { Err(RuleError::Conflict) }
+fn ensure(condition: bool) -> Result<(), RuleError> {
+    if condition { Ok(()) } else { Err(RuleError::Conflict) }
 }
 
 fn parse(name: &str) -> Result<DomainName, RuleError> {
@@ -73,11 +75,11 @@ fn parse(name: &str) -> Result<DomainName, RuleError> {
 }
 
 impl Replay {
-    pub fn new(state: &Tx) -> Result<Replay, Fault> {
+    pub fn new(state: &Tx) -> Result<Replay, StorageError> {
         let (now, mut issued) = (Timestamp(state.header().state_time), BTreeMap::new());
         for item in state.range_rev(&JOURNAL, ..) {
             let (_, row) = item?;
-            if row.at.plus_ms(EXPIRES_MS + REMEMBERED_MS) < now {
+            if row.at.plus_ms(EXPIRES_MS + OUTCOME_RETENTION_MS) < now {
                 break;
             }
             if row.due.is_none() {
@@ -90,13 +92,13 @@ impl Replay {
     pub fn apply(&mut self, tx: &mut Tx, index: u64, entry: &Entry) -> Result<(), Error> {
         tx.set_state_time(entry.at.0);
         let at = Timestamp(tx.header().state_time);
-        let subject = entry.verb.subject();
+        let subject = entry.command.subject();
         let is_repeated =
-            self.issued.get(&entry.svtrid).is_some_and(|first| at <= first.plus_ms(REMEMBERED_MS));
+            self.issued.get(&entry.svtrid).is_some_and(|first| at <= first.plus_ms(OUTCOME_RETENTION_MS));
         if is_repeated || subject.is_some() && !is_timely(entry.issued, at) {
             return Ok(());
         }
-        let mut context = Context { tx, entry, index, at, step: 0, changes: Changes::new() };
+        let mut context = ReplayContext { tx, entry, index, at, step: 0, changes: Changes::new() };
         let outcome = match context.execute() {
             Ok(reply) => Outcome::Done(reply),
             Err(RuleError::Refused(refusal)) => Outcome::Refused(refusal),
@@ -104,7 +106,7 @@ impl Replay {
             Err(RuleError::Conflict) => {
                 return Err(commands::undecidable(index, "it conflicts with another one"));
             }
-            Err(RuleError::Fault(fault)) => return Err(fault.into()),
+            Err(RuleError::Storage(error)) => return Err(error.into()),
         };
         if let Some(subject) = subject {
             context.write_journal(subject, None, outcome)?;
@@ -114,45 +116,45 @@ impl Replay {
     }
 }
 
-impl Context<'_> {
+impl ReplayContext<'_> {
     fn execute(&mut self) -> Applied {
-        let Entry { by, verb, .. } = self.entry;
+        let Entry { by, command, .. } = self.entry;
         self.renew_touched()?;
         if let Actor::Registrar(id) = by
             && self.tx.contains(&REGISTRAR_SUSPENDED, id)?
         {
             return Err(Refusal::Suspended.into());
         }
-        verb.epochs().into_iter().flatten().try_for_each(|epoch| self.accept_epoch(epoch))?;
-        match verb {
-            Verb::Beat | Verb::Mark => Ok(Reply::Ok),
-            Verb::Tick { limit } => self.tick(*limit),
-            Verb::RepositoryFound(_) if self.tx.has(&REPOSITORY, &0)? => {
-                Err(Refusal::RepositoryFounded.into())
+        command.epochs().into_iter().flatten().try_for_each(|epoch| self.accept_epoch(epoch))?;
+        match command {
+            Command::Heartbeat | Command::Checkpoint => Ok(Reply::Ok),
+            Command::Tick { limit } => self.tick(*limit),
+            Command::RepositoryBootstrap(_) if self.tx.has(&REPOSITORY, &0)? => {
+                Err(Refusal::RepositoryExists.into())
             }
-            Verb::RepositoryFound(repository) => self.put(&REPOSITORY, &0, repository),
-            Verb::RegistrarCreate(create) => self.create_registrar(create),
-            Verb::RegistrarPassword { handle, password } => self.set_password(handle, password),
-            Verb::RegistrarUpdate(update) => self.update_registrar(update),
-            Verb::RegistrarSuspend { handle, note } => self.set_suspension(handle, Some(note)),
-            Verb::RegistrarResume { handle } => self.set_suspension(handle, None),
-            Verb::PollAck { message } => self.acknowledge(*message),
-            Verb::TldCreate(create) => self.create_tld(create),
-            Verb::MarkName { label, note } => self.mark(label, note),
-            Verb::UnmarkName(label) => self.unmark(label),
-            Verb::DomainCreate(create) => self.create_domain(create),
-            Verb::HostCreate(create) => self.create_host(create),
-            Verb::ContactCreate(create) => self.create_contact(create),
-            Verb::KeyPropose { epoch, fingerprint } => self.propose_key(*epoch, *fingerprint),
-            Verb::KeyActivate { epoch, fingerprint } => self.activate_key(*epoch, *fingerprint),
-            Verb::Reseal(reseal) => self.reseal(reseal),
-            Verb::KeyRetire { epoch, at } => self.announce_retirement(*epoch, *at),
-            Verb::AuthInfoUnset { epoch, domains, contacts } => {
+            Command::RepositoryBootstrap(repository) => self.put(&REPOSITORY, &0, repository),
+            Command::RegistrarCreate(create) => self.create_registrar(create),
+            Command::RegistrarPassword { handle, password } => self.set_password(handle, password),
+            Command::RegistrarUpdate(update) => self.update_registrar(update),
+            Command::RegistrarSuspend { handle, note } => self.set_suspension(handle, Some(note)),
+            Command::RegistrarResume { handle } => self.set_suspension(handle, None),
+            Command::PollAck { message } => self.acknowledge(*message),
+            Command::TldCreate(create) => self.create_tld(create),
+            Command::ReserveLabel { label, note } => self.reserve(label, note),
+            Command::UnreserveLabel(label) => self.unreserve(label),
+            Command::DomainCreate(create) => self.create_domain(create),
+            Command::HostCreate(create) => self.create_host(create),
+            Command::ContactCreate(create) => self.create_contact(create),
+            Command::KeyPropose { epoch, fingerprint } => self.propose_key(*epoch, *fingerprint),
+            Command::KeyActivate { epoch, fingerprint } => self.activate_key(*epoch, *fingerprint),
+            Command::Reseal(reseal) => self.reseal(reseal),
+            Command::KeyRetire { epoch, at } => self.announce_retirement(*epoch, *at),
+            Command::AuthInfoUnset { epoch, domains, contacts } => {
                 self.unset_authinfo(*epoch, domains, contacts)
             }
-            Verb::KeyRetired { epoch } => self.retire_key(*epoch),
-            Verb::NodeAllocate { role, at_least } => self.allocate_node(*role, *at_least),
-            Verb::NodeRemove { id, role } => self.remove_node(*id, *role),
+            Command::KeyRetired { epoch } => self.retire_key(*epoch),
+            Command::NodeAllocate { role, at_least } => self.allocate_node(*role, *at_least),
+            Command::NodeRemove { id, role } => self.remove_node(*id, *role),
         }
     }
 
@@ -177,14 +179,14 @@ impl Context<'_> {
 
     fn write_journal(
         &mut self,
-        (verb, object): (&str, String),
+        (command, object): (&str, String),
         due: Option<Timestamp>,
         outcome: Outcome,
-    ) -> Result<(), Fault> {
+    ) -> Result<(), StorageError> {
         let Entry { svtrid, issued, ref by, .. } = *self.entry;
         let by = if due.is_some() { Actor::System } else { by.clone() };
-        let (verb, changes) = (verb.to_owned(), std::mem::take(&mut self.changes));
-        let row = JournalRow { at: self.at, due, issued, svtrid, by, verb, object, outcome, changes };
+        let (command, changes) = (command.to_owned(), std::mem::take(&mut self.changes));
+        let row = JournalRow { at: self.at, due, issued, svtrid, by, command, object, outcome, changes };
         self.tx.insert(&JOURNAL, &(self.index, self.step), &row)?;
         self.step += 1;
         Ok(())

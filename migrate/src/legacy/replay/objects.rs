@@ -1,20 +1,22 @@
 //! The old rules for domains, hosts and contacts: creates, and the renewal at expiry.
 
-use super::{Applied, Context, RuleError, ensure, parse, tlds::Location};
+use super::{Applied, ReplayContext, RuleError, ensure, parse, tlds::Location};
 use crate::legacy::{
-    commands::{ContactCreate, DomainCreate, HostCreate, NameServers, Verb},
+    commands::{Command, ContactCreate, DomainCreate, HostCreate, NameServers},
     refusal::Refusal,
     rows::{
-        Actor, CONTACT, Contact, DOMAIN, DUE, Domain, EXPIRY, HOST, Host, MARK, Message, News, Origin,
-        Outcome, Reply,
+        Actor, CONTACT, Contact, DOMAIN, DUE, Domain, EXPIRY, HOST, Host, LABEL_ENTRY, Message, Origin,
+        Outcome, PollMessage, Reply,
     },
 };
 use registry::{
     DomainName,
-    contact::fold,
-    status::Statuses,
-    tables::{CONTACT_HANDLE, DOMAIN_CONTACT, DOMAIN_HOST, DOMAIN_SPONSOR, HOST_NAME, HOST_SUPERORDINATE},
-    tld::MarkKind,
+    contact::fold_handle,
+    engine::tables::{
+        CONTACT_HANDLE, DOMAIN_CONTACT, DOMAIN_HOST, DOMAIN_SPONSOR, HOST_NAME, HOST_SUPERORDINATE,
+    },
+    tld::ReservationType,
+    types::status::Statuses,
 };
 use std::collections::BTreeSet;
 use storage::Read;
@@ -22,7 +24,7 @@ use storage::Read;
 const SUBORDINATES_MAX: usize = 1000;
 const TICK_MAX: u16 = 500;
 
-impl Context<'_> {
+impl ReplayContext<'_> {
     fn origin(&self, named: Option<&str>) -> Result<Origin, RuleError> {
         let sponsor = self.sponsor(named)?;
         Ok(Origin { sponsor, creator: sponsor, created: self.at, updater: None, updated: None })
@@ -36,8 +38,8 @@ impl Context<'_> {
         if self.tx.has(&DOMAIN, name)? {
             return Err(Refusal::Exists { object: name.to_string() }.into());
         }
-        match self.tx.get(&MARK, &(tld, name.label().to_owned()))?.map(|mark| mark.kind) {
-            Some(MarkKind::Blocked) => Err(Refusal::Blocked { name: name.to_string() }.into()),
+        match self.tx.get(&LABEL_ENTRY, &(tld, name.label().to_owned()))?.map(|mark| mark.kind) {
+            Some(ReservationType::Blocked) => Err(Refusal::Blocked { name: name.to_string() }.into()),
             Some(_) if !matches!(self.entry.by, Actor::Operator(_)) => {
                 Err(Refusal::Reserved { name: name.to_string() }.into())
             }
@@ -50,7 +52,7 @@ impl Context<'_> {
         self.ensure_available(&name)?;
         let years =
             u8::try_from(create.period.map_or(1, |period| period.number)).map_err(|_| RuleError::Conflict)?;
-        let contact = |handle: &String| self.get(&CONTACT_HANDLE, &fold(handle));
+        let contact = |handle: &String| self.get(&CONTACT_HANDLE, &fold_handle(handle));
         let registrant = create.registrant.as_ref().map(contact).transpose()?;
         let contacts = create.contacts.iter().map(|(role, handle)| contact(handle).map(|id| (*role, id)));
         let contacts = contacts.collect::<Result<_, _>>()?;
@@ -102,7 +104,7 @@ impl Context<'_> {
     }
 
     pub(super) fn create_contact(&mut self, create: &ContactCreate) -> Applied {
-        if self.tx.has(&CONTACT_HANDLE, &fold(&create.handle))? {
+        if self.tx.has(&CONTACT_HANDLE, &fold_handle(&create.handle))? {
             return Err(Refusal::Exists { object: create.handle.clone() }.into());
         }
         let contact = Contact {
@@ -111,21 +113,21 @@ impl Context<'_> {
             revision: self.index,
             statuses: Statuses::default(),
             public: create.public.clone(),
-            facts: create.facts.clone(),
+            summary: create.summary.clone(),
             sealed: create.sealed.clone(),
             authinfo: create.authinfo.stored,
         };
         let id = self.tx.next_id();
         self.put(&CONTACT, &id, &contact)?;
-        self.put(&CONTACT_HANDLE, &fold(&contact.handle), &id)?;
+        self.put(&CONTACT_HANDLE, &fold_handle(&contact.handle), &id)?;
         Ok(Reply::ContactCreated { handle: contact.handle, created: self.at })
     }
 
     /// Renews the expired domain that a create touches, before anything is checked.
     pub(super) fn renew_touched(&mut self) -> Result<(), RuleError> {
-        let name = match &self.entry.verb {
-            Verb::DomainCreate(create) => parse(&create.name)?,
-            Verb::HostCreate(create) => match self.locate(&parse(&create.name)?)? {
+        let name = match &self.entry.command {
+            Command::DomainCreate(create) => parse(&create.name)?,
+            Command::HostCreate(create) => match self.locate(&parse(&create.name)?)? {
                 Location::Domain { name, .. } => name,
                 Location::External | Location::Tld => return Ok(()),
             },
@@ -153,9 +155,9 @@ impl Context<'_> {
         let (due, expiry) = ((old.expiry.0, EXPIRY, name.clone()), old.expiry.plus_years(1));
         ensure(expiry > old.expiry && self.tx.contains(&DUE, &due)?)?;
         self.put(&DOMAIN, name, &Domain { expiry, ..old.clone() })?;
-        self.tx.drop_key(&DUE, &due)?;
+        self.tx.remove_key(&DUE, &due)?;
         self.tx.add(&DUE, &(expiry.0, EXPIRY, name.clone()))?;
-        let news = News::DomainAutoRenewed { name: name.to_string(), expiry };
+        let news = PollMessage::DomainAutoRenewed { name: name.to_string(), expiry };
         self.notify(old.origin.sponsor, &Message { at: old.expiry, news })?;
         self.changed("expiry", old.expiry.to_string());
         Ok(self.write_journal(

@@ -1,23 +1,23 @@
 //! The old rules for registrars and their poll queues.
 
-use super::{Applied, Context, RuleError, ensure};
+use super::{Applied, ReplayContext, RuleError, ensure};
 use crate::legacy::{
     commands::{RegistrarCreate, RegistrarUpdate},
     refusal::Refusal,
     rows::{Actor, Message, POLL, REGISTRAR, Registrar, Reply},
 };
 use registry::{
-    dnssec::hex,
-    poll::Queue,
-    registrar::{PostalAddress, Suspension, fold},
-    seal::Sealed,
-    tables::{POLL_QUEUE, REGISTRAR_HANDLE, REGISTRAR_IANA, REGISTRAR_NAME, REGISTRAR_SUSPENDED},
+    crypto::seal::Sealed,
+    engine::tables::{POLL_QUEUE, REGISTRAR_HANDLE, REGISTRAR_IANA, REGISTRAR_NAME, REGISTRAR_SUSPENDED},
+    poll::queue::PollQueue,
+    registrar::{PostalAddress, Suspension, fold_handle},
+    types::dnssec::hex,
 };
 use storage::Read;
 
-impl Context<'_> {
+impl ReplayContext<'_> {
     fn registrar(&self, handle: &str) -> Result<(u64, Registrar), RuleError> {
-        let id = self.get(&REGISTRAR_HANDLE, &fold(handle))?;
+        let id = self.get(&REGISTRAR_HANDLE, &fold_handle(handle))?;
         Ok((id, self.get(&REGISTRAR, &id)?))
     }
 
@@ -30,7 +30,7 @@ impl Context<'_> {
     }
 
     pub(super) fn create_registrar(&mut self, create: &RegistrarCreate) -> Applied {
-        if self.tx.has(&REGISTRAR_HANDLE, &fold(&create.handle))? {
+        if self.tx.has(&REGISTRAR_HANDLE, &fold_handle(&create.handle))? {
             return Err(Refusal::Exists { object: create.handle.clone() }.into());
         }
         let id = self.tx.next_id();
@@ -44,7 +44,7 @@ impl Context<'_> {
             suspended: None,
             sessions_max: create.sessions_max,
         };
-        self.put(&REGISTRAR_HANDLE, &fold(&new.handle), &id)?;
+        self.put(&REGISTRAR_HANDLE, &fold_handle(&new.handle), &id)?;
         self.store_registrar(id, None, &new)?;
         Ok(Reply::RegistrarCreated { id })
     }
@@ -104,10 +104,10 @@ impl Context<'_> {
     fn store_registrar(&mut self, id: u64, old: Option<&Registrar>, new: &Registrar) -> Applied {
         let name = |registrar: &Registrar| (registrar.profile.name.trim().to_lowercase(), id);
         if let Some(old) = old {
-            self.tx.drop_key(&REGISTRAR_NAME, &name(old))?;
+            self.tx.remove_key(&REGISTRAR_NAME, &name(old))?;
             old.profile.iana_id.map_or(Ok(()), |iana_id| self.tx.remove(&REGISTRAR_IANA, &iana_id, &id))?;
             if old.suspended.is_some() {
-                self.tx.drop_key(&REGISTRAR_SUSPENDED, &id)?;
+                self.tx.remove_key(&REGISTRAR_SUSPENDED, &id)?;
             }
         }
         self.tx.add(&REGISTRAR_NAME, &name(new))?;
@@ -124,8 +124,8 @@ impl Context<'_> {
     pub(super) fn notify(&mut self, registrar: u64, message: &Message) -> Applied {
         let id = self.tx.next_id();
         self.put(&POLL, &(registrar, id), message)?;
-        let queue = self.tx.get(&POLL_QUEUE, &registrar)?.unwrap_or(Queue { waiting: 0, head: id });
-        self.put(&POLL_QUEUE, &registrar, &Queue { waiting: queue.waiting + 1, ..queue })
+        let queue = self.tx.get(&POLL_QUEUE, &registrar)?.unwrap_or(PollQueue { len: 0, head: id });
+        self.put(&POLL_QUEUE, &registrar, &PollQueue { len: queue.len + 1, ..queue })
     }
 
     pub(super) fn acknowledge(&mut self, id: u64) -> Applied {
@@ -136,8 +136,8 @@ impl Context<'_> {
         let old = self.get(&POLL_QUEUE, &registrar)?;
         let next =
             self.tx.row_keys(&POLL, (registrar, old.head)..=(registrar, u64::MAX)).next().transpose()?;
-        let (left, next) = (old.waiting.saturating_sub(1), next.map(|(_, id)| id));
-        self.put(&POLL_QUEUE, &registrar, &Queue { waiting: left, head: next.unwrap_or(id) })?;
+        let (left, next) = (old.len.saturating_sub(1), next.map(|(_, id)| id));
+        self.put(&POLL_QUEUE, &registrar, &PollQueue { len: left, head: next.unwrap_or(id) })?;
         Ok(Reply::Acknowledged { left, next })
     }
 }

@@ -1,13 +1,13 @@
 //! The old rules for TLDs and their reserved and blocked labels.
 
-use super::{Applied, Context, RuleError, ensure, parse};
+use super::{Applied, ReplayContext, RuleError, ensure, parse};
 use crate::legacy::{
     commands::{Label, TldCreate},
     refusal::Refusal,
-    rows::{DOMAIN, MARK, Mark, Reply, TLD, Tld},
+    rows::{DOMAIN, LABEL_ENTRY, LabelEntry, Reply, TLD, Tld},
 };
-use registry::{DomainName, tables::HOST_NAME};
-use storage::{Fault, Read};
+use registry::{DomainName, engine::tables::HOST_NAME};
+use storage::{Read, StorageError};
 
 /// Where a name is in relation to the TLDs.
 pub(super) enum Location {
@@ -20,8 +20,8 @@ pub(super) enum Location {
     },
 }
 
-impl Context<'_> {
-    pub(super) fn locate(&self, name: &DomainName) -> Result<Location, Fault> {
+impl ReplayContext<'_> {
+    pub(super) fn locate(&self, name: &DomainName) -> Result<Location, StorageError> {
         let mut below = None;
         for suffix in name.suffixes() {
             if let Some(tld) = self.tx.get(&TLD, &suffix)? {
@@ -40,13 +40,13 @@ impl Context<'_> {
             Location::External => {
                 for host in self.tx.row_keys(&HOST_NAME, ..) {
                     let host = host?;
-                    let is_inside = host == name || host.is_below(&name);
+                    let is_inside = host == name || host.is_subdomain_of(&name);
                     ensure(!is_inside || !matches!(self.locate(&host)?, Location::External))?;
                 }
             }
         }
         for other in self.tx.row_keys(&TLD, ..) {
-            if let Some(parent) = other?.parent().filter(|parent| parent.is_below(&name)) {
+            if let Some(parent) = other?.parent().filter(|parent| parent.is_subdomain_of(&name)) {
                 ensure(self.tx.has(&TLD, &parent)?)?;
             }
         }
@@ -62,39 +62,40 @@ impl Context<'_> {
         Ok(Reply::TldCreated { id })
     }
 
-    /// The key of a label's mark, and the full name.
-    fn mark_key(&self, label: &Label) -> Result<((u64, String), DomainName), RuleError> {
+    /// The key of a label's entry, and the full name.
+    fn label_key(&self, label: &Label) -> Result<((u64, String), DomainName), RuleError> {
         let tld = parse(&label.tld)?;
         let name = parse(&format!("{}.{tld}", label.label))?;
         Ok(((self.get(&TLD, &tld)?.id, name.label().to_owned()), name))
     }
 
-    fn mark_changed(&mut self, old: &Mark) {
-        self.changed("mark", old.kind.word());
+    fn record_label_change(&mut self, old: &LabelEntry) {
+        self.changed("mark", old.kind.as_str());
         self.changed("since", old.since.to_string());
         self.changed("note", &old.note);
     }
 
-    pub(super) fn mark(&mut self, label: &Label, note: &str) -> Applied {
-        let (key, name) = self.mark_key(label)?;
+    pub(super) fn reserve(&mut self, label: &Label, note: &str) -> Applied {
+        let (key, name) = self.label_key(label)?;
         let mut since = self.at;
-        if let Some(old) = self.tx.get(&MARK, &key)? {
+        if let Some(old) = self.tx.get(&LABEL_ENTRY, &key)? {
             if old.kind != label.kind {
-                return Err(Refusal::Marked { name: name.to_string(), kind: old.kind }.into());
+                return Err(Refusal::AlreadyListed { name: name.to_string(), kind: old.kind }.into());
             }
-            self.mark_changed(&old);
+            self.record_label_change(&old);
             since = old.since;
         }
-        self.put(&MARK, &key, &Mark { kind: label.kind, since, note: note.to_owned() })?;
-        Ok(Reply::NameMarked { registered: self.tx.has(&DOMAIN, &name)? })
+        self.put(&LABEL_ENTRY, &key, &LabelEntry { kind: label.kind, since, note: note.to_owned() })?;
+        Ok(Reply::LabelReserved { registered: self.tx.has(&DOMAIN, &name)? })
     }
 
-    pub(super) fn unmark(&mut self, label: &Label) -> Applied {
-        let (key, name) = self.mark_key(label)?;
-        let missing = || Refusal::NotMarked { name: name.to_string(), kind: label.kind };
-        let old = self.tx.get(&MARK, &key)?.filter(|old| old.kind == label.kind).ok_or_else(missing)?;
-        self.mark_changed(&old);
-        self.tx.remove(&MARK, &key, &old)?;
+    pub(super) fn unreserve(&mut self, label: &Label) -> Applied {
+        let (key, name) = self.label_key(label)?;
+        let missing = || Refusal::NotListed { name: name.to_string(), kind: label.kind };
+        let old =
+            self.tx.get(&LABEL_ENTRY, &key)?.filter(|old| old.kind == label.kind).ok_or_else(missing)?;
+        self.record_label_change(&old);
+        self.tx.remove(&LABEL_ENTRY, &key, &old)?;
         Ok(Reply::Ok)
     }
 }

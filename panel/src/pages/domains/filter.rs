@@ -3,35 +3,35 @@
 use registry::{Timestamp, view::DomainFilter};
 
 /// Reads a filter. A plain word is the beginning of the name. Between stars, it can be anywhere in the name.
-pub fn read(text: &str, now: Timestamp) -> DomainFilter {
+pub fn parse(text: &str, now: Timestamp) -> DomainFilter {
     let mut filter = DomainFilter::default();
     for word in text.split_whitespace() {
         let value = |value: &str| Some(value.to_owned());
         if let Some(span) = word.strip_prefix("expires<") {
-            filter.expires_before = instant(span, now);
+            filter.expires_before = parse_time(span, now);
         } else if let Some(span) = word.strip_prefix("expires>") {
-            filter.expires_from = instant(span, now);
+            filter.expires_from = parse_time(span, now);
         } else {
             match word.split_once(':') {
-                Some(("zone", zone)) => filter.zone = value(zone.trim_start_matches('.')),
+                Some(("zone", tld)) => filter.tld = value(tld.trim_start_matches('.')),
                 Some(("registrar" | "sponsor", handle)) => filter.registrar = value(handle),
                 Some(("status", status)) => filter.status = value(status),
                 Some(("ns", host)) => filter.name_server = value(host),
                 Some(("contact", handle)) => filter.contact = value(handle),
-                _ => filter.name = Some(name(word)),
+                _ => filter.name = Some(name_pattern(word)),
             }
         }
     }
     filter
 }
 
-fn name(word: &str) -> String {
-    let ascii = registry::view::ascii(word).map_or_else(|_| word.to_owned(), |name| name.into_owned());
+fn name_pattern(word: &str) -> String {
+    let ascii = registry::view::to_ascii(word).map_or_else(|_| word.to_owned(), |name| name.into_owned());
     if ascii.contains('*') { ascii } else { format!("{ascii}*") }
 }
 
 /// Reads a date, or a time span from now.
-fn instant(text: &str, now: Timestamp) -> Option<Timestamp> {
+fn parse_time(text: &str, now: Timestamp) -> Option<Timestamp> {
     Timestamp::parse(text).or_else(|| text.parse().ok().map(|span| now.after(span)))
 }
 
@@ -40,16 +40,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn filters_read_as_they_are_typed() {
+    fn parses_filters() {
         let now = Timestamp::parse("2026-11-24").unwrap();
-        let filter = read("salt zone:.test status:clientHold expires<30d ns:ns1.a.test", now);
+        let filter = parse("salt zone:.test status:clientHold expires<30d ns:ns1.a.test", now);
         assert_eq!(filter.name.as_deref(), Some("salt*"));
-        assert_eq!(filter.zone.as_deref(), Some("test"));
+        assert_eq!(filter.tld.as_deref(), Some("test"));
         assert_eq!(filter.status.as_deref(), Some("clientHold"));
         assert_eq!(filter.name_server.as_deref(), Some("ns1.a.test"));
         assert_eq!(filter.expires_before, Timestamp::parse("2026-12-24"));
-        assert_eq!(read("*salt*", now).name.as_deref(), Some("*salt*"));
-        assert_eq!(read("bücher", now).name.as_deref(), Some("xn--bcher-kva*"));
-        assert_eq!(read("", now), DomainFilter::default());
+        assert_eq!(parse("*salt*", now).name.as_deref(), Some("*salt*"));
+        assert_eq!(parse("bücher", now).name.as_deref(), Some("xn--bcher-kva*"));
+        assert_eq!(parse("", now), DomainFilter::default());
     }
 }

@@ -1,47 +1,51 @@
 //! Domains: the list, the page of one domain, and everything that can be done with them.
 
-mod acts;
+mod actions;
+mod bulk;
+mod charges;
+mod create;
 mod filter;
-mod life;
-mod many;
-mod money;
-mod new;
+mod lifecycle;
 mod show;
 
-pub use acts::{act, form};
-pub use filter::read as filter;
-pub use many::{act as act_on_many, form as many};
-pub use new::{new, register};
-pub use show::{history, history_table, show, who};
+pub use actions::{form, submit};
+pub use bulk::{form as many, submit as act_on_many};
+pub use create::{new, register};
+pub use filter::parse as filter;
+pub use show::{actor_label, history, history_table, show};
 
 use crate::{
-    ask::Ask,
-    export,
-    part::{Act, Bit, Block, Cell, Column, Form, Search, Shape, Sheet, Tab, Table, Tone},
-    part::{Line, Note, Page},
-    problem::Problem,
-    refuse,
-    reply::Answer,
-    routes::may_see,
-    server::escaped,
-    text::count,
+    components::{
+        Alert, Block, Button, Card, Cell, Column, Form, Inline, Line, Page, Search, Severity, Shape, Tab,
+        Table,
+    },
+    csv_export,
+    error::PageError,
+    error_text,
+    i18n::format_count,
+    request::RequestContext,
+    response::PageResult,
+    routes::can_open,
+    server::percent_encode,
 };
 use registry::{
-    Stop, registrar, tld, usage,
-    view::{self, DomainFilter, DomainItem, DomainPage, domains},
+    RuleError,
+    audit::usage,
+    registrar, tld, view,
+    view::{DomainFilter, DomainItem, DomainPage, domains},
 };
 
-/// The form for the chosen rows of the list.
-const CHOSEN: &str = "chosen";
-/// Names on a page.
+/// The id of the form for the selected rows.
+const SELECTION_FORM: &str = "chosen";
+/// Domains on a page.
 const ROWS: usize = 50;
-/// Names that a page counts itself.
-const COUNTED: usize = 1000;
-/// Names that an export reads at a time.
+/// The most domains that a page counts itself.
+const EXACT_COUNT_MAX: usize = 1000;
+/// Domains that an export reads at a time.
 const EXPORT_STEP: usize = 1000;
 /// Either hold takes a domain out of the zone.
 const ON_HOLD: &str = "status:clientHold,serverHold";
-/// Lists that people often need: their filters, and the ids of their names.
+/// Predefined filters, and the ids of their labels.
 const STAFF_LISTS: &[(&str, &str)] = &[
     ("", "list-all"),
     ("expires<30d", "list-expiring"),
@@ -62,153 +66,163 @@ pub fn path(name: &str) -> String {
     format!("/domains/{name}")
 }
 
-/// A name as people write it, with letters of their language.
+/// The name in Unicode (U-labels).
 pub fn unicode(name: &registry::DomainName) -> String {
-    view::unicode(name).unwrap_or_else(|| name.to_string())
+    view::to_unicode(name).unwrap_or_else(|| name.to_string())
 }
 
 /// The most important of a domain's statuses, in a word.
-pub fn state(ask: &Ask, statuses: &[&str]) -> Bit {
+pub fn status(ctx: &RequestContext, statuses: &[&str]) -> Inline {
     let has = |word: &str| statuses.contains(&word);
-    let (tone, shape, id) = match () {
-        () if has("pendingRestore") => (Tone::Warn, Shape::Triangle, "state-restoring"),
-        () if has("redemptionPeriod") => (Tone::Warn, Shape::Half, "state-restorable"),
-        () if has("pendingDelete") => (Tone::Bad, Shape::Square, "state-leaving"),
-        () if has("serverHold") || has("clientHold") => (Tone::Idle, Shape::Square, "state-hold"),
-        () if has("pendingTransfer") => (Tone::Warn, Shape::Half, "state-moving"),
-        () if has("inactive") => (Tone::Idle, Shape::Ring, "state-inactive"),
-        () => (Tone::Ok, Shape::Dot, "state-registered"),
+    let (severity, shape, id) = match () {
+        () if has("pendingRestore") => (Severity::Warn, Shape::Triangle, "state-restoring"),
+        () if has("redemptionPeriod") => (Severity::Warn, Shape::Half, "state-restorable"),
+        () if has("pendingDelete") => (Severity::Error, Shape::Square, "state-leaving"),
+        () if has("serverHold") || has("clientHold") => (Severity::Idle, Shape::Square, "state-hold"),
+        () if has("pendingTransfer") => (Severity::Warn, Shape::Half, "state-moving"),
+        () if has("inactive") => (Severity::Idle, Shape::Ring, "state-inactive"),
+        () => (Severity::Ok, Shape::Dot, "state-registered"),
     };
-    Bit::State(tone, shape, ask.say(id))
+    Inline::Status(severity, shape, ctx.t(id))
 }
 
-/// The requested filter, limited to the person's own registrar.
-fn own_filter(ask: &Ask, text: &str) -> Result<DomainFilter, Problem> {
-    let asked = filter(text, ask.site.state.now());
-    Ok(match ask.registrar() {
-        Some(id) => DomainFilter { registrar: Some(registrar::handle_of(&ask.view, id)?), ..asked },
-        None => asked,
+/// The requested filter, limited to the user's own registrar.
+fn tenant_filter(ctx: &RequestContext, text: &str) -> Result<DomainFilter, PageError> {
+    let requested = filter(text, ctx.panel.backend.now());
+    Ok(match ctx.registrar() {
+        Some(id) => DomainFilter { registrar: Some(registrar::handle_of(&ctx.view, id)?), ..requested },
+        None => requested,
     })
 }
 
-pub async fn list(ask: Ask) -> Answer {
-    let text = ask.query.get("q").to_owned();
-    let filter = own_filter(&ask, &text)?;
-    if ask.query.get("as") == "csv" {
-        return export(ask, text, filter).await;
+pub async fn list(ctx: RequestContext) -> PageResult {
+    let text = ctx.query.get("q").to_owned();
+    let filter = tenant_filter(&ctx, &text)?;
+    if ctx.query.get("as") == "csv" {
+        return export(ctx, text, filter).await;
     }
-    let after = ask.query.filled("from");
-    let found = match domains(&ask.view, &ask.site.kept, &filter, after.as_deref(), ROWS) {
+    let after = ctx.query.non_empty("from");
+    let found = match domains(&ctx.view, &ctx.panel.cache, &filter, after.as_deref(), ROWS) {
         Ok(found) => Ok(found),
-        Err(Stop::Refused(refusal)) => Err(refusal),
+        Err(RuleError::Refused(refusal)) => Err(refusal),
         Err(stop) => return Err(stop.into()),
     };
-    let here = |more: &str| format!("/domains?q={}{more}", escaped(&text));
+    let url = |more: &str| format!("/domains?q={}{more}", percent_encode(&text));
     let search = Search {
         action: "/domains".into(),
         swap: "names",
-        label: ask.say("domains-filter"),
+        label: ctx.t("domains-filter"),
         value: text.clone(),
-        hint: ask.say("domains-filter-hint").into(),
-        button: ask.say("find"),
+        hint: ctx.t("domains-filter-hint").into(),
+        button: ctx.t("find"),
     };
-    let mut sheet = Sheet::plain().part(search);
+    let mut card = Card::untitled().section(search);
     match found {
         Ok(DomainPage { domains, next }) => {
-            let caption = ask.tell("domains-caption", &[("n", (domains.len() as u64).into())]);
+            let caption = ctx.t_args("domains-caption", &[("n", (domains.len() as u64).into())]);
             if domains.is_empty() {
                 let empty =
                     if text.is_empty() && after.is_none() { "domains-none" } else { "domains-none-found" };
-                sheet = sheet.part(Line::from(ask.say(empty)));
+                card = card.section(Line::from(ctx.t(empty)));
             } else {
-                sheet = sheet.part(table(&ask, caption, &domains));
-                if may_see(&ask, "/bulk") {
-                    let button = ask.say("many-chosen");
-                    let form =
-                        Form { id: CHOSEN, action: "/bulk".into(), asks: true, button, ..Form::default() };
-                    sheet = sheet.part(form);
+                card = card.section(table(&ctx, caption, &domains));
+                if can_open(&ctx, "/bulk") {
+                    let button = ctx.t("many-chosen");
+                    let form = Form {
+                        id: SELECTION_FORM,
+                        action: "/bulk".into(),
+                        uses_get: true,
+                        button,
+                        ..Form::default()
+                    };
+                    card = card.section(form);
                 }
             }
-            sheet = sheet.foot(ask.tell("domains-shown", &[("n", (domains.len() as u64).into())]));
+            card = card.footer(ctx.t_args("domains-shown", &[("n", (domains.len() as u64).into())]));
             if let Some(next) = next {
-                let to = here(&format!("&from={}", escaped(&next)));
-                sheet =
-                    sheet.foot(Bit::Link { href: to, text: ask.tell("next-from", &[("name", next.into())]) });
+                let to = url(&format!("&from={}", percent_encode(&next)));
+                card = card.footer(Inline::Link {
+                    href: to,
+                    text: ctx.t_args("next-from", &[("name", next.into())]),
+                });
             }
         }
         Err(refusal) => {
-            let note = Note::new(Tone::Warn, refuse::sentence(ask.texts, &refusal));
-            sheet = sheet.part(note.line);
+            let alert = Alert::new(Severity::Warn, error_text::refusal_message(ctx.texts, &refusal));
+            card = card.section(alert.line);
         }
     }
-    let mut page = Page::new("domains", ask.say("menu-domains"))
-        .act(Act::new(here("&as=csv"), ask.say("export")).icon("down"));
-    if may_see(&ask, "/bulk") {
-        page = page.act(Act::new("/bulk", ask.say("many-open")).icon("checks"));
+    let mut page = Page::new("domains", ctx.t("menu-domains"))
+        .button(Button::new(url("&as=csv"), ctx.t("export")).icon("down"));
+    if can_open(&ctx, "/bulk") {
+        page = page.button(Button::new("/bulk", ctx.t("many-open")).icon("checks"));
     }
-    if may_see(&ask, "/domains/new") {
-        page = page.act(Act::new("/domains/new", ask.say("register-names")).icon("plus").first());
+    if can_open(&ctx, "/domains/new") {
+        page = page.button(Button::new("/domains/new", ctx.t("register-names")).icon("plus").primary());
     }
     let tab = |(filter, id): &(&str, &str)| Tab {
-        href: format!("/domains?q={}", escaped(filter)),
-        text: ask.say(id),
-        is_here: text == *filter,
+        href: format!("/domains?q={}", percent_encode(filter)),
+        text: ctx.t(id),
+        is_current: text == *filter,
     };
-    let lists = if ask.is_staff() { STAFF_LISTS } else { PORTAL_LISTS };
-    page.tabs = (ask.say("lists"), lists.iter().map(tab).collect());
-    Ok(page.block(Block::Swapped("names", vec![sheet.into()])).into())
+    let lists = if ctx.is_staff() { STAFF_LISTS } else { PORTAL_LISTS };
+    page.tabs = (ctx.t("lists"), lists.iter().map(tab).collect());
+    Ok(page.block(Block::Replaceable("names", vec![card.into()])).into())
 }
 
-fn table(ask: &Ask, caption: String, domains: &[DomainItem]) -> Table {
-    let staff = ask.is_staff();
-    let chooses = may_see(ask, "/bulk");
+fn table(ctx: &RequestContext, caption: String, domains: &[DomainItem]) -> Table {
+    let staff = ctx.is_staff();
+    let can_select = can_open(ctx, "/bulk");
     let mut columns = vec![
-        Column::key(ask.say("name")).sorted(),
-        Column::new(ask.say("life-cycle")).second(),
-        Column::number(ask.say("expiry")),
-        Column::new(ask.say("time-to-expiry")).third().untitled(),
+        Column::key(ctx.t("name")).sorted(),
+        Column::new(ctx.t("life-cycle")).secondary(),
+        Column::number(ctx.t("expiry")),
+        Column::new(ctx.t("time-to-expiry")).tertiary().untitled(),
     ];
     if staff {
-        columns.push(Column::new(ask.say("registrar")).second());
+        columns.push(Column::new(ctx.t("registrar")).secondary());
     }
-    if chooses {
-        columns.insert(0, Column::new(ask.say("choose")).untitled());
+    if can_select {
+        columns.insert(0, Column::new(ctx.t("choose")).untitled());
     }
-    let now = ask.site.state.now();
+    let now = ctx.panel.backend.now();
     let row = |item: &DomainItem| {
-        let state = state(ask, &item.statuses);
+        let state = status(ctx, &item.statuses);
         let sub =
             if staff { Line::from(state.clone()).and(item.registrar.as_str()) } else { state.clone().into() };
         let mut cells = vec![
-            Cell::from(Bit::name(path(item.name.as_str()), unicode(&item.name))).sub(sub),
+            Cell::from(Inline::object_link(path(item.name.as_str()), unicode(&item.name))).sub(sub),
             state.into(),
             item.expiry.date().into(),
-            Bit::Mute(ask.texts.distance(now, item.expiry)).into(),
+            Inline::Muted(ctx.texts.relative_time(now, item.expiry)).into(),
         ];
         if staff {
             cells.push(item.registrar.as_str().into());
         }
-        if chooses {
+        if can_select {
             let value = item.name.to_string();
-            cells.insert(0, Bit::Pick { form: CHOSEN, name: "pick", value, is_chosen: false }.into());
+            cells.insert(
+                0,
+                Inline::Checkbox { form: SELECTION_FORM, name: "pick", value, is_checked: false }.into(),
+            );
         }
         cells
     };
-    Table::new(caption, columns).with(domains.iter().map(row))
+    Table::new(caption, columns).with_rows(domains.iter().map(row))
 }
 
 /// Sends every name that matches the filter.
-async fn export(ask: Ask, text: String, filter: DomainFilter) -> Answer {
-    export::stream(
-        ask,
+async fn export(ctx: RequestContext, text: String, filter: DomainFilter) -> PageResult {
+    csv_export::stream(
+        ctx,
         "domains",
         &text,
         &["name", "registrar", "statuses", "created", "expiry"],
-        move |ask, rows| {
+        move |ctx, rows| {
             let mut from = None;
             loop {
                 let DomainPage { domains, next } =
-                    domains(&ask.view, &ask.site.kept, &filter, from.as_deref(), EXPORT_STEP)?;
+                    domains(&ctx.view, &ctx.panel.cache, &filter, from.as_deref(), EXPORT_STEP)?;
                 for item in domains {
                     let statuses = item.statuses.join(" ");
                     let (created, expiry) = (item.created.to_string(), item.expiry.to_string());
@@ -227,24 +241,24 @@ async fn export(ask: Ask, text: String, filter: DomainFilter) -> Answer {
     .await
 }
 
-/// How many names match a filter. Few are counted. For many there is a sum for each registrar and each zone, which is a
-/// minute old.
-pub fn counted(ask: &Ask, filter: &DomainFilter) -> Result<String, Problem> {
-    let of = match (&filter.registrar, &filter.zone) {
+/// How many domains match a filter. Small numbers are counted. Large ones come from the totals for each registrar and
+/// each TLD, which can be a minute old.
+pub fn count_label(ctx: &RequestContext, filter: &DomainFilter) -> Result<String, PageError> {
+    let of = match (&filter.registrar, &filter.tld) {
         (None, None) => Some(None),
-        (Some(handle), None) => registrar::by_handle(&ask.view, handle)?.map(|(id, _)| Some(id)),
-        (None, Some(zone)) => match registry::DomainName::parse(zone) {
-            Ok(zone) => tld::by_name(&ask.view, &zone)?.map(|tld| Some(tld.id)),
+        (Some(handle), None) => registrar::by_handle(&ctx.view, handle)?.map(|(id, _)| Some(id)),
+        (None, Some(tld_name)) => match registry::DomainName::parse(tld_name) {
+            Ok(tld_name) => tld::by_name(&ctx.view, &tld_name)?.map(|tld| Some(tld.id)),
             Err(_) => None,
         },
         (Some(_), Some(_)) => None,
     };
-    let sum = of.map_or(Ok(None), |of| usage::names(&ask.view, of))?;
-    if let Some(many) = sum.filter(|sum| *sum > COUNTED as u64) {
-        return Ok(count(many));
+    let sum = of.map_or(Ok(None), |of| usage::domain_count(&ctx.view, of))?;
+    if let Some(many) = sum.filter(|sum| *sum > EXACT_COUNT_MAX as u64) {
+        return Ok(format_count(many));
     }
-    Ok(match (view::count_few(&ask.view, &ask.site.kept, filter, COUNTED)?, sum) {
-        ((all, true), _) | (_, Some(all)) => count(all),
-        ((some, false), None) => ask.tell("at-least", &[("n", count(some).into())]),
+    Ok(match (view::count_up_to(&ctx.view, &ctx.panel.cache, filter, EXACT_COUNT_MAX)?, sum) {
+        ((all, true), _) | (_, Some(all)) => format_count(all),
+        ((some, false), None) => ctx.t_args("at-least", &[("n", format_count(some).into())]),
     })
 }

@@ -1,24 +1,28 @@
 //! The page of one domain: life cycle, details, public view, next events and history.
 
-use super::super::verification;
-use super::{acts, life, money, path, state, unicode};
+use super::{super::verification, actions, charges, lifecycle, path, status, unicode};
 use crate::{
-    ask::Ask,
-    part::{Bit, Block, Cell, Column, Fact, Line, Page, Part, Shape, Sheet, Table, Tone},
-    plan,
-    problem::Problem,
-    reply::Answer,
-    server::escaped,
+    components::{Block, Card, Cell, Column, Inline, Line, Page, Property, Section, Severity, Shape, Table},
+    error::PageError,
+    preview,
+    request::RequestContext,
+    response::PageResult,
+    server::percent_encode,
 };
 use registry::{
     Actor, DomainName, Timestamp,
-    domain::{
-        Domain, Stage,
-        info::{self, Hosts, Info, Standing},
+    audit::{
+        history,
+        history::{ChangeKind, HistoryEntry, ObjectKind},
     },
-    history::{self, Entry, ObjectKind, What},
-    tld::{self, Place, Tld},
-    view::{self, DasStatus},
+    domain::{
+        Domain, DomainStage, info,
+        info::{DomainInfo, HostsFilter, Visibility},
+    },
+    tld,
+    tld::{NameLocation, Tld},
+    view,
+    view::DasStatus,
 };
 use std::sync::Arc;
 
@@ -26,217 +30,237 @@ use std::sync::Arc;
 const LATEST: usize = 8;
 const ENTRIES: usize = 50;
 
-/// A domain that the reader may see.
-pub(super) struct Found {
+/// A domain that the user may see.
+pub(super) struct VisibleDomain {
     pub name: DomainName,
     pub domain: Domain,
     pub tld: Arc<Tld>,
 }
 
 /// # Errors
-/// The domain doesn't exist, or belongs to another registrar. The answer is the same.
-pub(super) fn find(ask: &Ask) -> Result<Found, Problem> {
-    let name = view::name(ask.path.get("name")).map_err(|_| Problem::Missing)?;
-    let (name, domain, _) = info::find(&ask.view, &Actor::System, name.as_str())?;
-    if !ask.tenant()?.covers(domain.sponsor) {
-        return Err(Problem::Missing);
+/// The domain doesn't exist, or belongs to another registrar. The error is the same.
+pub(super) fn find(ctx: &RequestContext) -> Result<VisibleDomain, PageError> {
+    let name = view::parse_name(ctx.path.get("name")).map_err(|_| PageError::NotFound)?;
+    let (name, domain, _) = info::find(&ctx.view, &Actor::System, name.as_str())?;
+    if !ctx.tenant()?.covers(domain.sponsor) {
+        return Err(PageError::NotFound);
     }
-    let Place::Registrable { tld, .. } = tld::place(&ask.view, &name)? else { return Err(Problem::Missing) };
-    Ok(Found { name, domain, tld })
+    let NameLocation::Registrable { tld, .. } = tld::locate(&ctx.view, &name)? else {
+        return Err(PageError::NotFound);
+    };
+    Ok(VisibleDomain { name, domain, tld })
 }
 
-pub async fn show(ask: Ask) -> Answer {
-    let Found { name, domain, tld } = find(&ask)?;
-    let info =
-        info::info(&ask.view, &ask.site.kept, name.clone(), domain.clone(), Standing::Full, Hosts::All)?;
-    let whole = unicode(&name);
-    let (label, zone) = whole.split_once('.').unwrap_or((&whole, ""));
-    let Some(public) = view::domain(&ask.view, &ask.site.kept, &name)? else { return Err(Problem::Missing) };
-    let mut page = Page::new("domains", whole.clone())
-        .heading(Bit::Domain(label.into(), zone.into()))
-        .below("/domains", ask.say("menu-domains"))
-        .lede(state(&ask, &public.statuses))
-        .lede(Line::from("ROID").and(Bit::Code(info.roid.clone())));
-    page.acts = acts::buttons(&ask, &name, &domain);
-    let life = Sheet::new("life", ask.say("life-cycle"))
-        .hint(ask.tell("life-hint", &[("zone", zone.into())]))
-        .part(Part::Life(life::stages(&ask, &domain, &tld.policy)));
-    let case = registry::verification::case_about(&ask.view, &name, &domain, &tld.policy)?;
-    let next = Sheet::new("next", ask.say("next-title")).part(Part::Todo(life::next(
-        &ask,
+pub async fn show(ctx: RequestContext) -> PageResult {
+    let VisibleDomain { name, domain, tld } = find(&ctx)?;
+    let info = info::info(
+        &ctx.view,
+        &ctx.panel.cache,
+        name.clone(),
+        domain.clone(),
+        Visibility::Full,
+        HostsFilter::All,
+    )?;
+    let unicode_name = unicode(&name);
+    let (label, tld_name) = unicode_name.split_once('.').unwrap_or((&unicode_name, ""));
+    let Some(public) = view::domain(&ctx.view, &ctx.panel.cache, &name)? else {
+        return Err(PageError::NotFound);
+    };
+    let mut page = Page::new("domains", unicode_name.clone())
+        .heading(Inline::Domain(label.into(), tld_name.into()))
+        .breadcrumb("/domains", ctx.t("menu-domains"))
+        .subtitle(status(&ctx, &public.statuses))
+        .subtitle(Line::from("ROID").and(Inline::Code(info.roid.clone())));
+    page.buttons = actions::buttons(&ctx, &name, &domain);
+    let lifecycle_card = Card::new("life", ctx.t("life-cycle"))
+        .hint(ctx.t_args("life-hint", &[("zone", tld_name.into())]))
+        .section(Section::Lifecycle(lifecycle::stages(&ctx, &domain, &tld.policy)));
+    let case = registry::verification::case_affecting(&ctx.view, &name, &domain, &tld.policy)?;
+    let next = Card::new("next", ctx.t("next-title")).section(Section::Todo(lifecycle::upcoming_events(
+        &ctx,
         &domain,
         &tld.policy,
         case.as_ref(),
     )));
-    let (entries, more) = entries(&ask, &name, &domain, None, ENTRIES)?;
+    let (entries, more) = visible_history(&ctx, &name, &domain, None, ENTRIES)?;
     let latest = &entries[..entries.len().min(LATEST)];
-    let mut past = Sheet::new("history", ask.say("history")).hint(ask.say("history-hint"));
+    let mut history_card = Card::new("history", ctx.t("history")).hint(ctx.t("history-hint"));
     if more.is_some() || entries.len() > LATEST {
-        past = past.end(Bit::link(format!("{}/history", path(name.as_str())), ask.say("all-entries")));
+        history_card = history_card
+            .header_end(Inline::link(format!("{}/history", path(name.as_str())), ctx.t("all-entries")));
     }
-    let left = vec![details(&ask, &info).into(), past.part(history_table(&ask, latest)).into()];
-    let mut right = vec![world(&ask, &name, &domain, &tld, &public.statuses)?.into(), next.into()];
-    right.extend(verification::of_domain(&ask, &name, &domain, &tld.policy)?.map(Block::Sheet));
-    right.extend(money::sheet(&ask, (&name, &domain), &entries)?.map(Block::Sheet));
-    Ok(page.block(life).block(Block::Columns("aside", left, right)).into())
+    let left =
+        vec![details_card(&ctx, &info).into(), history_card.section(history_table(&ctx, latest)).into()];
+    let mut right =
+        vec![public_services_card(&ctx, &name, &domain, &tld, &public.statuses)?.into(), next.into()];
+    right.extend(verification::domain_card(&ctx, &name, &domain, &tld.policy)?.map(Block::Card));
+    right.extend(charges::card(&ctx, (&name, &domain), &entries)?.map(Block::Card));
+    Ok(page.block(lifecycle_card).block(Block::Columns("aside", left, right)).into())
 }
 
-fn details(ask: &Ask, info: &Info) -> Sheet {
-    let (domain, texts) = (&info.domain, ask.texts);
+fn details_card(ctx: &RequestContext, info: &DomainInfo) -> Card {
+    let (domain, texts) = (&info.domain, ctx.texts);
     let hosts = info.hosts.iter().map(ToString::to_string);
     let hosts: Vec<String> =
         hosts.chain(domain.attributes.iter().map(|host| host.name.to_string())).collect();
-    let since = |at| Bit::Mute(texts.tell("since", &[("date", texts.day(at).into())]));
+    let since = |at| Inline::Muted(texts.t_args("since", &[("date", texts.date(at).into())]));
     let since_when = domain.transferred.unwrap_or(domain.created);
-    let mut facts = vec![
-        Fact::new(
-            ask.say("registrar"),
-            Line::from(super::super::registrar_link(ask, &info.sponsor)).and(since(since_when)),
+    let mut properties = vec![
+        Property::new(
+            ctx.t("registrar"),
+            Line::from(super::super::registrar_link(ctx, &info.sponsor)).and(since(since_when)),
         ),
-        Fact::new(ask.say("created"), texts.minute(domain.created)),
-        Fact::new(ask.say("expiry"), texts.minute(domain.expiry)),
+        Property::new(ctx.t("created"), texts.date_time(domain.created)),
+        Property::new(ctx.t("expiry"), texts.date_time(domain.expiry)),
     ];
-    let contact = |handle: &str| Bit::link(format!("/contacts/{handle}"), handle);
+    let contact = |handle: &str| Inline::link(format!("/contacts/{handle}"), handle);
     if let Some(handle) = &info.registrant {
-        facts.push(Fact::new(ask.say("owner"), contact(handle)));
+        properties.push(Property::new(ctx.t("owner"), contact(handle)));
     }
     for (role, handle) in &info.contacts {
-        facts.push(Fact::new(ask.say(&format!("contact-{role}")), contact(handle)));
+        properties.push(Property::new(ctx.t(&format!("contact-{role}")), contact(handle)));
     }
     let servers: Line = if hosts.is_empty() {
-        Bit::Mute(ask.say("no-name-servers")).into()
+        Inline::Muted(ctx.t("no-name-servers")).into()
     } else {
-        Bit::Codes(hosts).into()
+        Inline::Codes(hosts).into()
     };
-    facts.push(Fact::new(ask.say("name-servers"), servers).begins());
+    properties.push(Property::new(ctx.t("name-servers"), servers).starts_group());
     if !info.subordinates.is_empty() {
-        let below = info.subordinates.iter().take(20).map(ToString::to_string).collect();
-        facts.push(Fact::new(ask.say("hosts-below"), Bit::Codes(below)));
+        let subordinates = info.subordinates.iter().take(20).map(ToString::to_string).collect();
+        properties.push(Property::new(ctx.t("hosts-below"), Inline::Codes(subordinates)));
     }
     let keys: Vec<String> =
         domain.ds.iter().map(|ds| format!("{} {} {}", ds.key_tag, ds.algorithm, ds.digest_type)).collect();
     let signed: Line = if keys.is_empty() {
-        Bit::Mute(ask.say("not-signed")).into()
+        Inline::Muted(ctx.t("not-signed")).into()
     } else {
-        Line::from(ask.say("signed")).and(Bit::Codes(keys))
+        Line::from(ctx.t("signed")).and(Inline::Codes(keys))
     };
-    facts.push(Fact::new(ask.say("dnssec"), signed));
-    let code = if domain.authinfo.is_some_and(|set| set.lasts(ask.at())) { "code-set" } else { "code-unset" };
-    facts.push(Fact::new(ask.say("transfer-code"), ask.say(code)));
+    properties.push(Property::new(ctx.t("dnssec"), signed));
+    let code = if domain.authinfo.is_some_and(|set| set.is_valid_at(ctx.state_time())) {
+        "code-set"
+    } else {
+        "code-unset"
+    };
+    properties.push(Property::new(ctx.t("transfer-code"), ctx.t(code)));
     let meaning = |word: &&str| {
         let meaning = texts.find(&format!("status-{}", word.to_lowercase()), &[]).unwrap_or_default();
-        vec![Cell::from(Bit::Code((*word).to_owned())), meaning.into()]
+        vec![Cell::from(Inline::Code((*word).to_owned())), meaning.into()]
     };
-    let columns = vec![Column::key(ask.say("status")), Column::new(ask.say("meaning"))];
-    let statuses = Table::new(ask.say("statuses"), columns).with(info.statuses.iter().map(meaning));
-    Sheet::new("details", ask.say("details")).part(Part::Facts(facts)).part(statuses)
+    let columns = vec![Column::key(ctx.t("status")), Column::new(ctx.t("meaning"))];
+    let statuses = Table::new(ctx.t("statuses"), columns).with_rows(info.statuses.iter().map(meaning));
+    Card::new("details", ctx.t("details")).section(Section::Properties(properties)).section(statuses)
 }
 
-/// The answers of the public services.
-fn world(
-    ask: &Ask,
+/// What DNS, RDAP, WHOIS and DAS answer for the domain.
+fn public_services_card(
+    ctx: &RequestContext,
     name: &DomainName,
     domain: &Domain,
     tld: &Tld,
     statuses: &[&str],
-) -> Result<Sheet, Problem> {
-    let is_out = registry::verification::is_out(&ask.view, name, domain, &tld.policy)?;
+) -> Result<Card, PageError> {
+    let is_out = registry::verification::is_suspended(&ctx.view, name, domain, &tld.policy)?;
     let dns = match domain.delegation().filter(|_| !is_out) {
-        Some(_) => Bit::fine(ask.say("dns-yes")),
-        None => Bit::State(Tone::Idle, Shape::Ring, ask.say("dns-no")),
+        Some(_) => Inline::ok(ctx.t("dns-yes")),
+        None => Inline::Status(Severity::Idle, Shape::Ring, ctx.t("dns-no")),
     };
-    let tone = if matches!(domain.stage, Stage::Active) { Tone::Ok } else { Tone::Warn };
-    let shape = if tone == Tone::Ok { Shape::Dot } else { Shape::Triangle };
-    let rdap = Bit::State(tone, shape, statuses.first().copied().unwrap_or_default().to_owned());
-    let das = match view::das(&ask.view, name.as_str())? {
+    let severity = if matches!(domain.stage, DomainStage::Active) { Severity::Ok } else { Severity::Warn };
+    let shape = if severity == Severity::Ok { Shape::Dot } else { Shape::Triangle };
+    let rdap = Inline::Status(severity, shape, statuses.first().copied().unwrap_or_default().to_owned());
+    let das = match view::das(&ctx.view, name.as_str())? {
         DasStatus::Free => "das-free",
         DasStatus::Registered => "das-registered",
         _ => "das-other",
     };
-    let facts = vec![
-        Fact::new("DNS".into(), dns),
-        Fact::new("RDAP".into(), rdap.clone()),
-        Fact::new("WHOIS".into(), rdap),
-        Fact::new("DAS".into(), ask.say(das)),
+    let properties = vec![
+        Property::new("DNS".into(), dns),
+        Property::new("RDAP".into(), rdap.clone()),
+        Property::new("WHOIS".into(), rdap),
+        Property::new("DAS".into(), ctx.t(das)),
     ];
-    Ok(Sheet::new("world", ask.say("world")).end(Bit::Mute(ask.say("asked-now"))).part(Part::Facts(facts)))
+    Ok(Card::new("world", ctx.t("world"))
+        .header_end(Inline::Muted(ctx.t("asked-now")))
+        .section(Section::Properties(properties)))
 }
 
 /// The domain's history. A registrar sees only the time in which it was the sponsor.
-fn entries(
-    ask: &Ask,
+fn visible_history(
+    ctx: &RequestContext,
     name: &DomainName,
     domain: &Domain,
     from: Option<&str>,
-    most: usize,
-) -> Result<(Vec<Entry>, Option<String>), Problem> {
-    let page = history::history(&ask.view, ObjectKind::Domain, name.as_str(), from, most)?;
-    if ask.is_staff() {
+    max: usize,
+) -> Result<(Vec<HistoryEntry>, Option<String>), PageError> {
+    let page = history::history(&ctx.view, ObjectKind::Domain, name.as_str(), from, max)?;
+    if ctx.is_staff() {
         return Ok((page.entries, page.next));
     }
     let since = domain.transferred.unwrap_or(domain.created);
     let all = page.entries.len();
-    let own: Vec<Entry> = page.entries.into_iter().take_while(|entry| counted(entry) >= since).collect();
+    let own: Vec<HistoryEntry> =
+        page.entries.into_iter().take_while(|entry| effective_time(entry) >= since).collect();
     let next = page.next.filter(|_| own.len() == all);
     Ok((own, next))
 }
 
 /// When an entry took effect.
-fn counted(entry: &Entry) -> Timestamp {
+fn effective_time(entry: &HistoryEntry) -> Timestamp {
     entry.due.unwrap_or(entry.at)
 }
 
-pub async fn history(ask: Ask) -> Answer {
-    let Found { name, domain, .. } = find(&ask)?;
-    let from = ask.query.filled("from");
-    let (entries, next) = entries(&ask, &name, &domain, from.as_deref(), ENTRIES)?;
-    let mut sheet = Sheet::new("history", ask.say("history")).hint(ask.say("history-hint"));
-    sheet = sheet.part(history_table(&ask, &entries));
+pub async fn history(ctx: RequestContext) -> PageResult {
+    let VisibleDomain { name, domain, .. } = find(&ctx)?;
+    let from = ctx.query.non_empty("from");
+    let (entries, next) = visible_history(&ctx, &name, &domain, from.as_deref(), ENTRIES)?;
+    let mut card = Card::new("history", ctx.t("history")).hint(ctx.t("history-hint"));
+    card = card.section(history_table(&ctx, &entries));
     if let Some(next) = next {
-        let to = format!("{}/history?from={}", path(name.as_str()), escaped(&next));
-        sheet = sheet.foot(Bit::link(to, ask.say("older")));
+        let to = format!("{}/history?from={}", path(name.as_str()), percent_encode(&next));
+        card = card.footer(Inline::link(to, ctx.t("older")));
     }
-    let page = Page::new("domains", ask.tell("history-of", &[("name", unicode(&name).into())]));
+    let page = Page::new("domains", ctx.t_args("history-of", &[("name", unicode(&name).into())]));
     Ok(page
-        .below("/domains", ask.say("menu-domains"))
-        .below(path(name.as_str()), unicode(&name))
-        .block(sheet)
+        .breadcrumb("/domains", ctx.t("menu-domains"))
+        .breadcrumb(path(name.as_str()), unicode(&name))
+        .block(card)
         .into())
 }
 
 /// A table of changes, newest first.
-pub fn history_table(ask: &Ask, entries: &[Entry]) -> Table {
+pub fn history_table(ctx: &RequestContext, entries: &[HistoryEntry]) -> Table {
     let columns = vec![
-        Column::new(ask.say("time")).narrow(),
-        Column::key(ask.say("what")),
-        Column::new(ask.say("who")).second(),
+        Column::new(ctx.t("time")).narrow(),
+        Column::key(ctx.t("what")),
+        Column::new(ctx.t("who")).secondary(),
     ];
-    let row = |entry: &Entry| {
-        let who = who(ask, &entry.by);
-        let id = match entry.what {
-            What::Created => "did-created".to_owned(),
-            What::Deleted => "did-deleted".to_owned(),
-            What::Changed => format!("did-{}", entry.verb.replace('_', "-")),
+    let row = |entry: &HistoryEntry| {
+        let author = actor_label(ctx, &entry.by);
+        let id = match entry.change_kind {
+            ChangeKind::Created => "did-created".to_owned(),
+            ChangeKind::Deleted => "did-deleted".to_owned(),
+            ChangeKind::Changed => format!("did-{}", entry.command.replace('_', "-")),
         };
-        let title = ask.texts.find(&id, &[]).unwrap_or_else(|| ask.say("did-changed"));
+        let title = ctx.texts.find(&id, &[]).unwrap_or_else(|| ctx.t("did-changed"));
         let mut hint =
-            Line::from(ask.say("log-entry")).and(Bit::Code(format!("{}.{}", entry.row.0, entry.row.1)));
+            Line::from(ctx.t("log-entry")).and(Inline::Code(format!("{}.{}", entry.row.0, entry.row.1)));
         if !entry.reason.is_empty() {
-            hint = hint.and(ask.tell("reason-was", &[("reason", entry.reason.as_str().into())]));
+            hint = hint.and(ctx.t_args("reason-was", &[("reason", entry.reason.as_str().into())]));
         }
-        let table = plan::differences(ask, title.clone(), &entry.changes).small();
-        let more = Bit::More { summary: ask.say("what-changed"), table: Box::new(table), hint };
+        let table = preview::diff_table(ctx, title.clone(), &entry.changes).compact();
+        let more = Inline::Details { summary: ctx.t("what-changed"), table: Box::new(table), hint };
         let cell = Cell::from(Line::from(title).and((!entry.changes.is_empty()).then_some(more)));
-        vec![Cell::from(ask.texts.minute(counted(entry))), cell.sub(who.as_str()), who.into()]
+        vec![Cell::from(ctx.texts.date_time(effective_time(entry))), cell.sub(author.as_str()), author.into()]
     };
-    Table::new(ask.say("history"), columns).with(entries.iter().map(row))
+    Table::new(ctx.t("history"), columns).with_rows(entries.iter().map(row))
 }
 
-/// The author of a change. Registrars don't see the names of the registry's people.
-pub fn who(ask: &Ask, by: &str) -> String {
+/// The author of a change. Registrars don't see the names of staff.
+pub fn actor_label(ctx: &RequestContext, by: &str) -> String {
     match by {
-        "system" => ask.say("by-time"),
-        by if by.starts_with("operator (") && !ask.is_staff() => ask.say("by-registry"),
+        "system" => ctx.t("by-time"),
+        by if by.starts_with("operator (") && !ctx.is_staff() => ctx.t("by-registry"),
         by => by
             .trim_start_matches("operator (")
             .trim_end_matches(if by.starts_with("operator (") { ")" } else { "" })

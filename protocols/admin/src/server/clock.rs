@@ -1,45 +1,50 @@
 //! The registry's time, and the nodes' clocks.
 
-use super::{Context, Control, Handle};
-use crate::wire::{ClockAccept, ClockAccepted, ClockAdvance, ClockShow, ClockView, Failure, Instant, Kind};
-use registry::{Actor, Backend, Outcome, Reply, Timestamp, Verb, clock, due, repository};
+use super::{Context, Handle, NodeControl};
+use crate::wire::{
+    AcceptClock, AdvanceClock, ApiError, ApiErrorKind, ClockAccepted, ClockView, DateTime, ShowClock,
+};
+use registry::{
+    Actor, Backend, Command, Outcome, Reply, Timestamp, cluster::test_clock, engine::scheduler,
+    tld::repository,
+};
 use std::time::Duration;
 use storage::Read;
 
 /// How long to wait for the nodes to follow a clock that was moved, and how often to ask them.
-const FOLLOW_LIMIT: Duration = Duration::from_secs(10);
-const FOLLOW_LOOK: Duration = Duration::from_millis(5);
+const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(10);
+const CATCH_UP_INTERVAL: Duration = Duration::from_millis(5);
 
-impl<B: Backend, C: Control> Handle<B, C> for ClockShow {
-    async fn handle(self, context: &Context<B, C>) -> Result<ClockView, Failure> {
+impl<B: Backend, C: NodeControl> Handle<B, C> for ShowClock {
+    async fn handle(self, context: &Context<B, C>) -> Result<ClockView, ApiError> {
         let view = context.view().await?;
         let stands_still = repository::load(&view).is_ok_and(|repository| repository.still_clock);
-        Ok(ClockView { now: Instant(context.site().backend.now()), stands_still })
+        Ok(ClockView { now: DateTime(context.services().backend.now()), stands_still })
     }
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for ClockAdvance {
-    async fn handle(self, context: &Context<B, C>) -> Result<ClockView, Failure> {
+impl<B: Backend, C: NodeControl> Handle<B, C> for AdvanceClock {
+    async fn handle(self, context: &Context<B, C>) -> Result<ClockView, ApiError> {
         let time = |view: storage::View| Timestamp(view.header().state_time);
         let to = time(context.view().await?).after(self.by);
-        let moved = context.write(Verb::ClockAdvance(clock::ClockAdvance { to })).await;
-        // if the answer was lost, the clock shows whether it was moved
-        if let Err(failure) = moved
+        let moved = context.write(Command::ClockAdvance(test_clock::ClockAdvance { to })).await;
+        // if the response was lost, the clock shows whether it was moved
+        if let Err(error) = moved
             && time(context.view().await?) < to
         {
-            return Err(failure);
+            return Err(error);
         }
-        do_what_is_due(context).await?;
-        followed(context).await?;
-        ClockShow {}.handle(context).await
+        run_overdue(context).await?;
+        wait_for_followers(context).await?;
+        ShowClock {}.handle(context).await
     }
 }
 
-/// Does all overdue steps now. Otherwise the leader would do them a moment later.
-async fn do_what_is_due<B: Backend, C: Control>(context: &Context<B, C>) -> Result<(), Failure> {
-    let site = context.site();
+/// Runs all overdue tasks now. Otherwise the leader would run them a moment later.
+async fn run_overdue<B: Backend, C: NodeControl>(context: &Context<B, C>) -> Result<(), ApiError> {
+    let site = context.services();
     loop {
-        let tick = Verb::Tick { limit: due::TICK_MAX };
+        let tick = Command::Tick { limit: scheduler::TICK_MAX };
         match site.backend.submit(tick, Actor::System, site.svtrids.next()).await? {
             Outcome::Done(Reply::Ticked { more: true, .. }) => {}
             _ => return Ok(()),
@@ -48,29 +53,29 @@ async fn do_what_is_due<B: Backend, C: Control>(context: &Context<B, C>) -> Resu
 }
 
 /// Waits until every node that answers has applied what this one has, so that the public sees the new time everywhere.
-async fn followed<B: Backend, C: Control>(context: &Context<B, C>) -> Result<(), Failure> {
+async fn wait_for_followers<B: Backend, C: NodeControl>(context: &Context<B, C>) -> Result<(), ApiError> {
     let index = context.view().await?.header().index;
     let all = async {
         loop {
-            let members = context.site().control.status().await.members;
+            let members = context.services().control.cluster_status().await.members;
             if members.iter().all(|member| member.applied.is_none_or(|applied| applied >= index)) {
                 return;
             }
-            tokio::time::sleep(FOLLOW_LOOK).await;
+            tokio::time::sleep(CATCH_UP_INTERVAL).await;
         }
     };
-    tokio::time::timeout(FOLLOW_LIMIT, all).await.map_err(|_| {
+    tokio::time::timeout(CATCH_UP_TIMEOUT, all).await.map_err(|_| {
         let message =
             "the clock was moved, but a node has not followed yet; see `namingo-admin cluster status`";
-        Failure::new(Kind::Unavailable, "not_followed", message)
+        ApiError::new(ApiErrorKind::Unavailable, "not_followed", message)
     })
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for ClockAccept {
-    async fn handle(self, context: &Context<B, C>) -> Result<ClockAccepted, Failure> {
-        let accepted = context.site().control.accept_clock().await;
+impl<B: Backend, C: NodeControl> Handle<B, C> for AcceptClock {
+    async fn handle(self, context: &Context<B, C>) -> Result<ClockAccepted, ApiError> {
+        let accepted = context.services().control.accept_clock().await;
         accepted
             .map(|clock| ClockAccepted { clock })
-            .map_err(|why| Failure::new(Kind::Unavailable, "leader_not_told", why))
+            .map_err(|reason| ApiError::new(ApiErrorKind::Unavailable, "leader_not_told", reason))
     }
 }

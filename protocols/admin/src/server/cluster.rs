@@ -1,49 +1,49 @@
 //! The cluster's state and leadership.
 
-use super::{Context, Control, Handle};
+use super::{Context, Handle, NodeControl};
 use crate::wire::{
-    ClusterQuery, ClusterStatus, DigestQuery, DigestReport, Failure, Kind, LeaderTransfer, LevelRaise,
-    LevelRaised, Member, NewLeader,
+    ApiError, ApiErrorKind, ClusterStatus, CompareDigests, DigestReport, FeatureLevelRaised, MemberStatus,
+    NewLeader, RaiseFeatureLevel, ShowClusterStatus, TransferLeader,
 };
-use registry::{Backend, Verb, level};
+use registry::{Backend, Command, engine::feature_level};
 
-impl<B: Backend, C: Control> Handle<B, C> for ClusterQuery {
-    async fn handle(self, context: &Context<B, C>) -> Result<ClusterStatus, Failure> {
-        Ok(context.site().control.status().await)
+impl<B: Backend, C: NodeControl> Handle<B, C> for ShowClusterStatus {
+    async fn handle(self, context: &Context<B, C>) -> Result<ClusterStatus, ApiError> {
+        Ok(context.services().control.cluster_status().await)
     }
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for DigestQuery {
-    async fn handle(self, context: &Context<B, C>) -> Result<DigestReport, Failure> {
-        Ok(context.site().control.digest(self.recompute).await?)
+impl<B: Backend, C: NodeControl> Handle<B, C> for CompareDigests {
+    async fn handle(self, context: &Context<B, C>) -> Result<DigestReport, ApiError> {
+        Ok(context.services().control.digest(self.recompute).await?)
     }
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for LeaderTransfer {
-    async fn handle(self, context: &Context<B, C>) -> Result<NewLeader, Failure> {
-        let transfer = context.site().control.transfer(self.to).await;
+impl<B: Backend, C: NodeControl> Handle<B, C> for TransferLeader {
+    async fn handle(self, context: &Context<B, C>) -> Result<NewLeader, ApiError> {
+        let transfer = context.services().control.transfer_leader(self.to).await;
         transfer
             .map(|leader| NewLeader { leader })
-            .map_err(|why| Failure::new(Kind::Refused, "not_transferred", why))
+            .map_err(|reason| ApiError::new(ApiErrorKind::Refused, "not_transferred", reason))
     }
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for LevelRaise {
-    async fn handle(self, context: &Context<B, C>) -> Result<LevelRaised, Failure> {
-        let members = context.site().control.status().await.members;
-        let held_back: Vec<String> =
-            members.iter().filter_map(|member| holds_back(member, self.to)).collect();
-        if !held_back.is_empty() {
-            let why = format!("the feature level stays as it is: {}", held_back.join("; "));
-            return Err(Failure::new(Kind::Refused, "level_unreadable", why));
+impl<B: Backend, C: NodeControl> Handle<B, C> for RaiseFeatureLevel {
+    async fn handle(self, context: &Context<B, C>) -> Result<FeatureLevelRaised, ApiError> {
+        let members = context.services().control.cluster_status().await.members;
+        let blockers: Vec<String> =
+            members.iter().filter_map(|member| upgrade_blocker(member, self.to)).collect();
+        if !blockers.is_empty() {
+            let reason = format!("the feature level stays as it is: {}", blockers.join("; "));
+            return Err(ApiError::new(ApiErrorKind::Refused, "level_unreadable", reason));
         }
-        context.write(Verb::LevelRaise(level::LevelRaise { to: self.to })).await?;
-        Ok(LevelRaised { level: self.to })
+        context.write(Command::LevelRaise(feature_level::LevelRaise { to: self.to })).await?;
+        Ok(FeatureLevelRaised { level: self.to })
     }
 }
 
 /// Why the cluster can't use this feature level because of one member.
-fn holds_back(member: &Member, level: u8) -> Option<String> {
+fn upgrade_blocker(member: &MemberStatus, level: u8) -> Option<String> {
     match (member.reads, &member.version) {
         (Some(reads), _) if reads >= level => None,
         (Some(reads), Some(version)) => {

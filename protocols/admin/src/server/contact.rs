@@ -1,57 +1,61 @@
 //! Contacts: reading and changing them as the operator.
 
-use super::{Context, Control, Handle, password::keyless};
+use super::{Context, Handle, NodeControl, password::no_keys};
 use crate::wire::{
-    ContactDelete, ContactShow, ContactUpdate, ContactView, Failure, Instant, Kind, Postal, Written,
+    ApiError, ApiErrorKind, ContactView, DateTime, DeleteContact, PostalInfoView, Receipt, RevealContact,
+    UpdateContact,
 };
 use registry::{
-    Backend, Verb,
-    contact::{self, ContactData, ContactLook, Phone, PostalKind, info},
-    seal::SealFault,
+    Backend, Command, contact,
+    contact::{ContactData, ContactReveal, Phone, PostalInfoType, info},
+    crypto::seal::SealError,
 };
 
-impl<B: Backend, C: Control> Handle<B, C> for ContactShow {
+impl<B: Backend, C: NodeControl> Handle<B, C> for RevealContact {
     /// Shows the data only after the journal has recorded the access.
-    async fn handle(self, context: &Context<B, C>) -> Result<ContactView, Failure> {
-        let site = context.site();
+    async fn handle(self, context: &Context<B, C>) -> Result<ContactView, ApiError> {
+        let site = context.services();
         let (found, data) = {
             let view = context.view().await?;
-            let (id, found, standing) = info::find(&view, &context.by, &self.handle)?;
-            let found = info::info(&view, id, found, standing)?;
+            let (id, found, visibility) = info::find(&view, &context.actor, &self.handle)?;
+            let found = info::info(&view, id, found, visibility)?;
             let (handle, sealed) = (&found.contact.handle, &found.contact.sealed);
-            let data = contact::open(&site.keys, &site.repository, handle, sealed).map_err(closed)?;
+            let data = contact::open(&site.keys, &site.repository, handle, sealed).map_err(seal_error)?;
             (found, data)
         };
-        context.act(&self.reason, Verb::ContactLook(ContactLook { handle: self.handle })).await?;
+        context
+            .write_with_reason(&self.reason, Command::ContactReveal(ContactReveal { handle: self.handle }))
+            .await?;
         Ok(to_view(found, data))
     }
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for ContactUpdate {
-    async fn handle(self, context: &Context<B, C>) -> Result<Written, Failure> {
+impl<B: Backend, C: NodeControl> Handle<B, C> for UpdateContact {
+    async fn handle(self, context: &Context<B, C>) -> Result<Receipt, ApiError> {
         let (handle, add, rem) = (self.handle, self.add, self.remove);
         let update = contact::ContactUpdate { handle, add, rem, ..contact::ContactUpdate::default() };
-        let (svtrid, _) = context.act(&self.reason, Verb::ContactUpdate(Box::new(update))).await?;
-        Ok(Written { svtrid: svtrid.to_string() })
+        let (svtrid, _) =
+            context.write_with_reason(&self.reason, Command::ContactUpdate(Box::new(update))).await?;
+        Ok(Receipt { svtrid: svtrid.to_string() })
     }
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for ContactDelete {
-    async fn handle(self, context: &Context<B, C>) -> Result<Written, Failure> {
-        let delete = Verb::ContactDelete(contact::ContactDelete { handle: self.handle });
-        let (svtrid, _) = context.act(&self.reason, delete).await?;
-        Ok(Written { svtrid: svtrid.to_string() })
+impl<B: Backend, C: NodeControl> Handle<B, C> for DeleteContact {
+    async fn handle(self, context: &Context<B, C>) -> Result<Receipt, ApiError> {
+        let delete = Command::ContactDelete(contact::ContactDelete { handle: self.handle });
+        let (svtrid, _) = context.write_with_reason(&self.reason, delete).await?;
+        Ok(Receipt { svtrid: svtrid.to_string() })
     }
 }
 
-fn closed(fault: SealFault) -> Failure {
-    match fault {
-        SealFault::NoKey { .. } => keyless(),
-        SealFault::Broken { .. } => Failure::new(Kind::Internal, "internal", fault.to_string()),
+fn seal_error(error: SealError) -> ApiError {
+    match error {
+        SealError::NoKey { .. } => no_keys(),
+        SealError::Broken { .. } => ApiError::new(ApiErrorKind::Internal, "internal", error.to_string()),
     }
 }
 
-fn to_view(info: info::Info, data: ContactData) -> ContactView {
+fn to_view(info: info::ContactInfo, data: ContactData) -> ContactView {
     let phone = |phone: Phone| match phone.extension {
         Some(extension) => format!("{} ext. {extension}", phone.number),
         None => phone.number,
@@ -61,23 +65,23 @@ fn to_view(info: info::Info, data: ContactData) -> ContactView {
         roid: info.roid,
         statuses: info.statuses.into_iter().map(str::to_owned).collect(),
         sponsor: info.sponsor,
-        created: Instant(info.contact.created),
+        created: DateTime(info.contact.created),
         creator: info.creator,
-        updated: info.contact.updated.map(Instant),
+        updated: info.contact.updated.map(DateTime),
         updater: info.updater,
-        postal: data.postal.into_iter().map(postal).collect(),
+        postal: data.postal.into_iter().map(postal_view).collect(),
         voice: data.voice.map(phone),
         fax: data.fax.map(phone),
         email: data.email,
     }
 }
 
-fn postal(postal: contact::Postal) -> Postal {
+fn postal_view(postal: contact::PostalInfo) -> PostalInfoView {
     let kind = match postal.kind {
-        PostalKind::Int => "int",
-        PostalKind::Loc => "loc",
+        PostalInfoType::Int => "int",
+        PostalInfoType::Loc => "loc",
     };
-    Postal {
+    PostalInfoView {
         kind: kind.to_owned(),
         name: postal.name,
         org: postal.org,

@@ -1,100 +1,112 @@
 //! Domains: registering and showing them for the operator.
 
 use super::{
-    Context, Control, Handle,
-    life::life,
-    password::{keyless, random},
+    Context, Handle, NodeControl,
+    lifecycle::lifecycle_view,
+    password::{no_keys, random},
 };
-use crate::wire::{ContactLink, DomainCreate, DomainCreated, DomainShow, DomainView, Ds, Failure, Instant};
+use crate::wire::{
+    ApiError, ContactLink, CreateDomain, DateTime, DomainCreated, DomainView, DsRecord, ShowDomain,
+};
 use registry::{
-    Actor, Backend, DomainName, Refusal, Reply, Verb,
-    authinfo::{NewAuthInfo, Strength},
+    Actor, Backend, Command, DomainName, Refusal, Reply,
+    billing::PurchaseTerms,
     contact::ContactRole,
-    dnssec,
-    domain::{self, HostAttribute, NameServers, Period, SecDns, Unit, info},
-    money::Terms,
-    tld::{self, HostModel},
-    view::Kept,
+    domain,
+    domain::{HostAttribute, NameServers, Period, PeriodUnit, SecDns, info},
+    tld,
+    tld::HostModel,
+    types::{
+        authinfo::{AuthInfoStrength, NewAuthInfo},
+        dnssec,
+    },
+    view::ViewCache,
 };
 use storage::View;
 
-impl<B: Backend, C: Control> Handle<B, C> for DomainCreate {
-    async fn handle(self, context: &Context<B, C>) -> Result<DomainCreated, Failure> {
+impl<B: Backend, C: NodeControl> Handle<B, C> for CreateDomain {
+    async fn handle(self, context: &Context<B, C>) -> Result<DomainCreated, ApiError> {
         let authinfo = match &self.authinfo {
-            None => NewAuthInfo { strength: Strength::Empty, stored: None },
+            None => NewAuthInfo { strength: AuthInfoStrength::Empty, stored: None },
             Some(secret) => {
-                let level = registry::level::of(&context.view().await?)?;
-                NewAuthInfo::new(&context.site().keys, level, random()?, secret.expose())
-                    .map_err(|_| keyless())?
+                let level = registry::engine::feature_level::current(&context.view().await?)?;
+                NewAuthInfo::new(&context.services().keys, level, random()?, secret.expose())
+                    .map_err(|_| no_keys())?
             }
         };
-        let name_servers = name_servers(&context.view().await?, &self.name, self.name_servers)?;
+        let name_servers = parse_name_servers(&context.view().await?, &self.name, self.name_servers)?;
         let create = domain::DomainCreate {
             name: self.name,
-            period: self.years.map(|number| Period { number, unit: Unit::Year }),
+            period: self.years.map(|number| Period { number, unit: PeriodUnit::Year }),
             name_servers,
             registrant: self.registrant,
-            contacts: links(self.contacts),
+            contacts: contact_links(self.contacts),
             authinfo,
-            secdns: records(&self.ds)?,
+            secdns: parse_ds_records(&self.ds)?,
             sponsor: Some(self.sponsor),
         };
-        let verb = Verb::DomainCreate(Box::new(create)).with_terms(terms(self.free));
+        let command = Command::DomainCreate(Box::new(create)).with_terms(fee_terms(self.free));
         let written = if self.free {
-            context.act(&self.reason, verb).await?
+            context.write_with_reason(&self.reason, command).await?
         } else {
-            context.because(&self.reason)?.write(verb).await?
+            context.with_reason(&self.reason)?.write(command).await?
         };
         match written {
             (svtrid, Reply::DomainCreated { name, created, expiry, weak_authinfo }) => Ok(DomainCreated {
                 svtrid: svtrid.to_string(),
                 name,
-                created: Instant(created),
-                expiry: Instant(expiry),
+                created: DateTime(created),
+                expiry: DateTime(expiry),
                 warning: weak_authinfo.map(|needed| {
                     format!("the authInfo is too easy to guess and was not stored; to set one, {needed}")
                 }),
             }),
-            (svtrid, other) => Err(Failure::of_another_command(svtrid, &other)),
+            (svtrid, other) => Err(ApiError::unexpected_reply(svtrid, &other)),
         }
     }
 }
 
 /// The terms of a purchase that the operator makes for a registrar.
-pub(super) fn terms(is_gift: bool) -> Terms {
-    Terms { is_gift, ..Terms::default() }
+pub(super) fn fee_terms(waive_fee: bool) -> PurchaseTerms {
+    PurchaseTerms { waives_fee: waive_fee, ..PurchaseTerms::default() }
 }
 
-/// Converts name servers to the form that the domain's zone accepts. Host attributes may have addresses after the name,
+/// Converts name servers to the form that the domain's TLD accepts. Host attributes may have addresses after the name,
 /// separated by commas.
-pub(super) fn name_servers(view: &View, domain: &str, servers: Vec<String>) -> Result<NameServers, Failure> {
-    let place = DomainName::parse(domain).ok().map(|name| tld::place(view, &name)).transpose()?;
-    let Some(tld::Place::Registrable { tld, .. }) = place else { return Ok(NameServers::Objects(servers)) };
+pub(super) fn parse_name_servers(
+    view: &View,
+    domain: &str,
+    servers: Vec<String>,
+) -> Result<NameServers, ApiError> {
+    let place = DomainName::parse(domain).ok().map(|name| tld::locate(view, &name)).transpose()?;
+    let Some(tld::NameLocation::Registrable { tld, .. }) = place else {
+        return Ok(NameServers::Objects(servers));
+    };
     if tld.policy.hosts == HostModel::Objects {
         return Ok(NameServers::Objects(servers));
     }
     let attribute = |text: &String| {
         let mut parts = text.split(',');
         let name = parts.next().unwrap_or_default().to_owned();
-        let bad = || Failure::bad_request("address", format!("{text:?} is not NAME,ADDRESS,ADDRESS"));
+        let bad = || ApiError::bad_request("address", format!("{text:?} is not NAME,ADDRESS,ADDRESS"));
         let addresses = parts.map(|part| part.parse().map_err(|_| bad())).collect::<Result<_, _>>()?;
         Ok((name, addresses))
     };
-    Ok(NameServers::Attributes(servers.iter().map(attribute).collect::<Result<_, Failure>>()?))
+    Ok(NameServers::Attributes(servers.iter().map(attribute).collect::<Result<_, ApiError>>()?))
 }
 
 /// Converts contacts to roles and handles.
-pub(super) fn links(contacts: Vec<ContactLink>) -> Vec<(ContactRole, String)> {
+pub(super) fn contact_links(contacts: Vec<ContactLink>) -> Vec<(ContactRole, String)> {
     contacts.into_iter().map(|link| (link.role.into(), link.handle)).collect()
 }
 
-pub(super) fn records(ds: &[Ds]) -> Result<SecDns, Failure> {
-    Ok(SecDns { ds: ds.iter().map(record).collect::<Result<_, _>>()?, ..SecDns::default() })
+pub(super) fn parse_ds_records(ds: &[DsRecord]) -> Result<SecDns, ApiError> {
+    Ok(SecDns { ds: ds.iter().map(parse_ds).collect::<Result<_, _>>()?, ..SecDns::default() })
 }
 
-fn record(ds: &Ds) -> Result<dnssec::Ds, Failure> {
-    let digest = octets(&ds.digest).ok_or_else(|| {
-        Failure::bad_request("ds_digest", format!("the digest of DS {} is not hexadecimal", ds.key_tag))
+fn parse_ds(ds: &DsRecord) -> Result<dnssec::Ds, ApiError> {
+    let digest = decode_hex(&ds.digest).ok_or_else(|| {
+        ApiError::bad_request("ds_digest", format!("the digest of DS {} is not hexadecimal", ds.key_tag))
     })?;
     Ok(dnssec::Ds {
         key_tag: ds.key_tag,
@@ -104,8 +116,8 @@ fn record(ds: &Ds) -> Result<dnssec::Ds, Failure> {
     })
 }
 
-/// Parses hexadecimal digits, at most 64 octets.
-pub(super) fn octets(digits: &str) -> Option<Vec<u8>> {
+/// Parses hexadecimal digits, at most 64 bytes.
+pub(super) fn decode_hex(digits: &str) -> Option<Vec<u8>> {
     if !digits.is_ascii() || !digits.len().is_multiple_of(2) || digits.len() > 128 {
         return None;
     }
@@ -117,21 +129,21 @@ pub(super) fn octets(digits: &str) -> Option<Vec<u8>> {
     (0..digits.len()).step_by(2).map(pair).collect()
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for DomainShow {
-    async fn handle(self, context: &Context<B, C>) -> Result<DomainView, Failure> {
-        view_of(&context.view().await?, &context.by, &self.name)
+impl<B: Backend, C: NodeControl> Handle<B, C> for ShowDomain {
+    async fn handle(self, context: &Context<B, C>) -> Result<DomainView, ApiError> {
+        domain_view(&context.view().await?, &context.actor, &self.name)
     }
 }
 
 /// A domain in its present state.
-pub(super) fn view_of(view: &View, by: &Actor, name: &str) -> Result<DomainView, Failure> {
-    let (name, domain, standing) = info::find(view, by, name)?;
-    let info = info::info(view, &Kept::default(), name, domain, standing, info::Hosts::All)?;
-    let tld::Place::Registrable { tld, .. } = tld::place(view, &info.name)? else {
+pub(super) fn domain_view(view: &View, by: &Actor, name: &str) -> Result<DomainView, ApiError> {
+    let (name, domain, visibility) = info::find(view, by, name)?;
+    let info = info::info(view, &ViewCache::default(), name, domain, visibility, info::HostsFilter::All)?;
+    let tld::NameLocation::Registrable { tld, .. } = tld::locate(view, &info.name)? else {
         return Err(Refusal::NotServed { name: info.name.to_string() }.into());
     };
-    let mark = tld::mark_of(view, &tld, &info.name)?;
-    let life = life(view, by, &info.name, &info.domain, &tld.policy)?;
+    let mark = tld::label_entry(view, &tld, &info.name)?;
+    let lifecycle = lifecycle_view(view, by, &info.name, &info.domain, &tld.policy)?;
     let domain = info.domain;
     let names = |names: Vec<DomainName>| -> Vec<String> { names.iter().map(ToString::to_string).collect() };
     let attribute = |host: &HostAttribute| {
@@ -144,11 +156,11 @@ pub(super) fn view_of(view: &View, by: &Actor, name: &str) -> Result<DomainView,
         statuses: info.statuses.into_iter().map(str::to_owned).collect(),
         mark: mark.and_then(|mark| mark.kind).map(Into::into),
         sponsor: info.sponsor,
-        created: Instant(domain.created),
+        created: DateTime(domain.created),
         creator: info.creator,
-        updated: domain.updated.map(Instant),
+        updated: domain.updated.map(DateTime),
         updater: info.updater,
-        expiry: Instant(domain.expiry),
+        expiry: DateTime(domain.expiry),
         registrant: info.registrant,
         contacts: info
             .contacts
@@ -159,16 +171,16 @@ pub(super) fn view_of(view: &View, by: &Actor, name: &str) -> Result<DomainView,
         subordinate_hosts: names(info.subordinates),
         ds: domain.ds.iter().map(ds_view).collect(),
         authinfo_set: domain.authinfo.is_some(),
-        life,
+        life: lifecycle,
     })
 }
 
-fn ds_view(ds: &dnssec::Ds) -> Ds {
-    Ds {
+fn ds_view(ds: &dnssec::Ds) -> DsRecord {
+    DsRecord {
         key_tag: ds.key_tag,
         algorithm: ds.algorithm,
         digest_type: ds.digest_type,
-        digest: ds.digest.iter().map(|octet| format!("{octet:02X}")).collect(),
+        digest: ds.digest.iter().map(|byte| format!("{byte:02X}")).collect(),
     }
 }
 
@@ -177,11 +189,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn hexadecimal_digits_only() {
-        assert_eq!(octets("00fFa1"), Some(vec![0, 255, 161]));
-        assert_eq!(octets(""), Some(vec![]));
+    fn decodes_only_hexadecimal_digits() {
+        assert_eq!(decode_hex("00fFa1"), Some(vec![0, 255, 161]));
+        assert_eq!(decode_hex(""), Some(vec![]));
         for bad in ["0", "0g", "+1", "é0", &"0".repeat(130)] {
-            assert_eq!(octets(bad), None, "{bad}");
+            assert_eq!(decode_hex(bad), None, "{bad}");
         }
     }
 }

@@ -1,67 +1,67 @@
 //! Hosts: showing and changing them as the operator.
 
-use super::{Context, Control, Handle};
+use super::{Context, Handle, NodeControl};
 use crate::wire::{
-    Failure, HostActed, HostCreate, HostDelete, HostShow, HostUpdate, HostView, Instant, Kind,
+    ApiError, ApiErrorKind, CreateHost, DateTime, DeleteHost, HostChanged, HostView, ShowHost, UpdateHost,
 };
 use registry::{
-    Backend, Verb,
-    host::{self, HostPart, info},
+    Backend, Command,
+    host::{self, HostAddRem, info},
 };
 use storage::View;
 
-impl<B: Backend, C: Control> Handle<B, C> for HostShow {
-    async fn handle(self, context: &Context<B, C>) -> Result<HostView, Failure> {
-        view_of(&context.view().await?, &self.name)
+impl<B: Backend, C: NodeControl> Handle<B, C> for ShowHost {
+    async fn handle(self, context: &Context<B, C>) -> Result<HostView, ApiError> {
+        host_view(&context.view().await?, &self.name)
     }
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for HostCreate {
-    async fn handle(self, context: &Context<B, C>) -> Result<HostActed, Failure> {
+impl<B: Backend, C: NodeControl> Handle<B, C> for CreateHost {
+    async fn handle(self, context: &Context<B, C>) -> Result<HostChanged, ApiError> {
         let sponsor = Some(self.sponsor);
         let create = host::HostCreate { name: self.name.clone(), addresses: self.addresses, sponsor };
-        act(context, &self.name, &self.reason, Verb::HostCreate(Box::new(create))).await
+        change_host(context, &self.name, &self.reason, Command::HostCreate(Box::new(create))).await
     }
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for HostUpdate {
-    async fn handle(self, context: &Context<B, C>) -> Result<HostActed, Failure> {
+impl<B: Backend, C: NodeControl> Handle<B, C> for UpdateHost {
+    async fn handle(self, context: &Context<B, C>) -> Result<HostChanged, ApiError> {
         let update = host::HostUpdate {
             name: self.name.clone(),
-            add: HostPart { addresses: self.add_addresses, statuses: self.add },
-            rem: HostPart { addresses: self.remove_addresses, statuses: self.remove },
+            add: HostAddRem { addresses: self.add_addresses, statuses: self.add },
+            rem: HostAddRem { addresses: self.remove_addresses, statuses: self.remove },
             new_name: self.new_name.clone(),
         };
         let name = self.new_name.as_ref().unwrap_or(&self.name);
-        act(context, name, &self.reason, Verb::HostUpdate(Box::new(update))).await
+        change_host(context, name, &self.reason, Command::HostUpdate(Box::new(update))).await
     }
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for HostDelete {
-    async fn handle(self, context: &Context<B, C>) -> Result<HostActed, Failure> {
-        let delete = Verb::HostDelete(host::HostDelete { name: self.name.clone() });
-        act(context, &self.name, &self.reason, delete).await
+impl<B: Backend, C: NodeControl> Handle<B, C> for DeleteHost {
+    async fn handle(self, context: &Context<B, C>) -> Result<HostChanged, ApiError> {
+        let delete = Command::HostDelete(host::HostDelete { name: self.name.clone() });
+        change_host(context, &self.name, &self.reason, delete).await
     }
 }
 
-/// Carries out a command with a reason, and returns the host's new state.
-async fn act<B: Backend, C: Control>(
+/// Executes a command with a reason, and returns the host's new state.
+async fn change_host<B: Backend, C: NodeControl>(
     context: &Context<B, C>,
     name: &str,
     reason: &str,
-    verb: Verb,
-) -> Result<HostActed, Failure> {
-    let (svtrid, _) = context.act(reason, verb).await?;
-    let host = match view_of(&context.view().await?, name) {
+    command: Command,
+) -> Result<HostChanged, ApiError> {
+    let (svtrid, _) = context.write_with_reason(reason, command).await?;
+    let host = match host_view(&context.view().await?, name) {
         Ok(host) => Some(host),
-        Err(failure) if failure.kind == Kind::Refused => None,
-        Err(failure) => return Err(failure),
+        Err(error) if error.kind == ApiErrorKind::Refused => None,
+        Err(error) => return Err(error),
     };
-    Ok(HostActed { svtrid: svtrid.to_string(), host })
+    Ok(HostChanged { svtrid: svtrid.to_string(), host })
 }
 
-fn view_of(view: &View, name: &str) -> Result<HostView, Failure> {
-    let info::Info { roid, host, statuses, sponsor, creator, updater } = info::info(view, name)?;
+fn host_view(view: &View, name: &str) -> Result<HostView, ApiError> {
+    let info::HostInfo { roid, host, statuses, sponsor, creator, updater } = info::info(view, name)?;
     Ok(HostView {
         name: host.name.to_string(),
         roid,
@@ -69,9 +69,9 @@ fn view_of(view: &View, name: &str) -> Result<HostView, Failure> {
         addresses: host.addresses,
         sponsor,
         below: host.superordinate.map(|domain| domain.to_string()),
-        created: Instant(host.created),
+        created: DateTime(host.created),
         creator,
-        updated: host.updated.map(Instant),
+        updated: host.updated.map(DateTime),
         updater,
     })
 }

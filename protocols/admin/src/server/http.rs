@@ -1,13 +1,13 @@
 //! The HTTP/1.1 interface: `POST /v1/NAME` with a JSON object, answered by JSON. It limits body, time and header.
 
 use super::{
-    Control, Server,
-    author::Caller,
-    operations::{dispatch, read},
+    NodeControl, Server,
+    auth::Caller,
+    catalog::{decode, dispatch},
 };
 use crate::{
     PREFIX,
-    wire::{self, Failure, Kind, Operation, size},
+    wire::{self, ApiError, ApiErrorKind, Operation, size_limits},
 };
 use bytes::Bytes;
 use http_body_util::{BodyExt, LengthLimitError, Limited};
@@ -18,7 +18,7 @@ use hyper::{
     service::service_fn,
 };
 use net::{Shutdown, http::HttpLimits};
-use registry::{Backend, person::Permission};
+use registry::{Backend, auth::Permission};
 use std::{
     convert::Infallible,
     io,
@@ -36,95 +36,97 @@ use tracing::info;
 /// How many requests with long lists are served at a time. Each can take a gigabyte of memory.
 pub(super) const LONG_REQUESTS_MAX: usize = 2;
 /// Time limit for a request's header. An idle connection also ends after it.
-const HEADER_TIME: Duration = Duration::from_secs(30);
-/// Time limit for the client to receive an answer.
-const ANSWER_TIME: Duration = Duration::from_secs(30);
+const HEADER_TIMEOUT: Duration = Duration::from_secs(30);
+/// Time limit for the client to receive a response.
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(30);
 /// Time limit for a connection. A request that is being answered may finish.
-const CONNECTION_TIME: Duration = Duration::from_secs(3600);
+const CONNECTION_TIMEOUT: Duration = Duration::from_secs(3600);
 /// Time limit for a request's body.
-const BODY_TIME: Duration = Duration::from_secs(10);
+const BODY_TIMEOUT: Duration = Duration::from_secs(10);
 /// The same for a request with long lists.
-const LONG_BODY_TIME: Duration = Duration::from_secs(180);
+const LONG_BODY_TIMEOUT: Duration = Duration::from_secs(180);
 /// Time limit for the work. It is longer than any single command may take.
-const WORK_TIME: Duration = Duration::from_secs(300);
+const OPERATION_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// The limits of a connection.
 const LIMITS: HttpLimits = HttpLimits {
-    head: HEADER_TIME,
-    head_octets: 64 * 1024,
+    head_timeout: HEADER_TIMEOUT,
+    head_bytes: 64 * 1024,
     headers: 64,
-    answer: ANSWER_TIME,
-    connection: CONNECTION_TIME,
-    ending: WORK_TIME,
+    write_timeout: RESPONSE_TIMEOUT,
+    max_age: CONNECTION_TIMEOUT,
+    close_timeout: OPERATION_TIMEOUT,
 };
 
-/// The body of an answer.
-pub(super) enum Text {
-    Whole(Option<Bytes>),
+/// The body of a response.
+pub(super) enum ResponseBody {
+    Full(Option<Bytes>),
     /// Sent while it is being generated.
-    Pieces(mpsc::Receiver<io::Result<Bytes>>),
+    Streamed(mpsc::Receiver<io::Result<Bytes>>),
 }
 
-impl Body for Text {
+impl Body for ResponseBody {
     type Data = Bytes;
     type Error = io::Error;
 
     fn poll_frame(mut self: Pin<&mut Self>, waker: &mut Waker<'_>) -> Poll<Option<io::Result<Frame<Bytes>>>> {
         match &mut *self {
-            Text::Whole(text) => Poll::Ready(text.take().map(|text| Ok(Frame::data(text)))),
-            Text::Pieces(pieces) => {
-                pieces.poll_recv(waker).map(|piece| piece.map(|piece| piece.map(Frame::data)))
+            ResponseBody::Full(text) => Poll::Ready(text.take().map(|text| Ok(Frame::data(text)))),
+            ResponseBody::Streamed(chunks) => {
+                chunks.poll_recv(waker).map(|chunk| chunk.map(|chunk| chunk.map(Frame::data)))
             }
         }
     }
 
     fn is_end_stream(&self) -> bool {
-        matches!(self, Text::Whole(None))
+        matches!(self, ResponseBody::Full(None))
     }
 
     fn size_hint(&self) -> SizeHint {
         match self {
-            Text::Whole(text) => SizeHint::with_exact(text.as_ref().map_or(0, |text| text.len() as u64)),
-            Text::Pieces(_) => SizeHint::default(),
+            ResponseBody::Full(text) => {
+                SizeHint::with_exact(text.as_ref().map_or(0, |text| text.len() as u64))
+            }
+            ResponseBody::Streamed(_) => SizeHint::default(),
         }
     }
 }
 
 /// Serves one connection. When the node stops, the present request is still answered.
-pub(super) async fn converse<B: Backend, C: Control>(
+pub(super) async fn serve_connection<B: Backend, C: NodeControl>(
     server: Server<B, C>,
-    wire: impl AsyncRead + AsyncWrite + Unpin + Send + 'static,
+    stream: impl AsyncRead + AsyncWrite + Unpin + Send + 'static,
     caller: Caller,
     shutdown: Shutdown,
 ) {
-    let asked = server.clone();
+    let shared = server.clone();
     let service = service_fn(move |request: Request<Incoming>| {
-        let (server, caller) = (asked.clone(), caller.clone());
+        let (server, caller) = (shared.clone(), caller.clone());
         async move { Ok::<_, Infallible>(respond(&server, &caller, request).await) }
     });
-    net::http::converse(wire, service, LIMITS, &server.inner.tally, shutdown).await;
+    net::http::serve_connection(stream, service, LIMITS, &server.inner.tally, shutdown).await;
 }
 
-async fn respond<B: Backend, C: Control>(
+async fn respond<B: Backend, C: NodeControl>(
     server: &Server<B, C>,
     caller: &Caller,
     request: Request<Incoming>,
-) -> Response<Text> {
+) -> Response<ResponseBody> {
     let path = request.uri().path().to_owned();
-    let answered = match timeout(WORK_TIME, answer(server, caller, &path, request)).await {
-        Ok(answered) => answered,
-        Err(_) => Err(Failure::new(
-            Kind::Unknown,
+    let result = match timeout(OPERATION_TIMEOUT, handle_request(server, caller, &path, request)).await {
+        Ok(result) => result,
+        Err(_) => Err(ApiError::new(
+            ApiErrorKind::Unknown,
             "too_slow",
             "the operation did not end in time; parts of it may have been done: look, then repeat it",
         )),
     };
-    let (status, body) = match answered {
+    let (status, body) = match result {
         Ok(body) => (StatusCode::OK, body),
-        Err(failure) => {
-            info!(service = "admin", path, reason = failure.reason, "operation failed");
-            let body = serde_json::to_vec(&failure).unwrap_or_default();
-            (status_of(&failure), Text::Whole(Some(body.into())))
+        Err(error) => {
+            info!(service = "admin", path, reason = error.reason, "operation failed");
+            let body = serde_json::to_vec(&error).unwrap_or_default();
+            (status_code(&error), ResponseBody::Full(Some(body.into())))
         }
     };
     let mut response = Response::new(body);
@@ -140,50 +142,51 @@ async fn respond<B: Backend, C: Control>(
     response
 }
 
-fn status_of(failure: &Failure) -> StatusCode {
-    match (failure.kind, failure.reason.as_str()) {
-        (Kind::BadRequest, "no_such_operation") => StatusCode::NOT_FOUND,
-        (Kind::BadRequest, "method") => StatusCode::METHOD_NOT_ALLOWED,
-        (Kind::BadRequest, "body_too_large") => StatusCode::PAYLOAD_TOO_LARGE,
-        (Kind::BadRequest, _) => StatusCode::BAD_REQUEST,
-        (Kind::Forbidden, _) => StatusCode::FORBIDDEN,
-        (Kind::Refused, "not_found") => StatusCode::NOT_FOUND,
-        (Kind::Refused, _) => StatusCode::CONFLICT,
-        (Kind::Unavailable, _) => StatusCode::SERVICE_UNAVAILABLE,
-        (Kind::Unknown, _) => StatusCode::GATEWAY_TIMEOUT,
-        (Kind::Internal, _) => StatusCode::INTERNAL_SERVER_ERROR,
-        (Kind::Waiting, _) => StatusCode::ACCEPTED,
+fn status_code(error: &ApiError) -> StatusCode {
+    match (error.kind, error.reason.as_str()) {
+        (ApiErrorKind::BadRequest, "no_such_operation") => StatusCode::NOT_FOUND,
+        (ApiErrorKind::BadRequest, "method") => StatusCode::METHOD_NOT_ALLOWED,
+        (ApiErrorKind::BadRequest, "body_too_large") => StatusCode::PAYLOAD_TOO_LARGE,
+        (ApiErrorKind::BadRequest, _) => StatusCode::BAD_REQUEST,
+        (ApiErrorKind::Forbidden, _) => StatusCode::FORBIDDEN,
+        (ApiErrorKind::Refused, "not_found") => StatusCode::NOT_FOUND,
+        (ApiErrorKind::Refused, _) => StatusCode::CONFLICT,
+        (ApiErrorKind::Unavailable, _) => StatusCode::SERVICE_UNAVAILABLE,
+        (ApiErrorKind::Unknown, _) => StatusCode::GATEWAY_TIMEOUT,
+        (ApiErrorKind::Internal, _) => StatusCode::INTERNAL_SERVER_ERROR,
+        (ApiErrorKind::Waiting, _) => StatusCode::ACCEPTED,
     }
 }
 
-async fn answer<B: Backend, C: Control>(
+async fn handle_request<B: Backend, C: NodeControl>(
     server: &Server<B, C>,
     caller: &Caller,
     path: &str,
     request: Request<Incoming>,
-) -> Result<Text, Failure> {
+) -> Result<ResponseBody, ApiError> {
     let context = server.context(caller).await?;
     if request.method() != Method::POST {
-        return Err(Failure::bad_request("method", "every operation is a POST with a JSON object"));
+        return Err(ApiError::bad_request("method", "every operation is a POST with a JSON object"));
     }
     let name = path.strip_prefix(PREFIX).unwrap_or_default();
-    let is_short = request.body().size_hint().upper().is_some_and(|bytes| bytes <= size::BODY_MAX as u64);
-    let is_long = !is_short && size::request_max(name) > size::BODY_MAX;
+    let is_short =
+        request.body().size_hint().upper().is_some_and(|bytes| bytes <= size_limits::BODY_MAX as u64);
+    let is_long = !is_short && size_limits::request_max(name) > size_limits::BODY_MAX;
     let _permit = if is_long { server.inner.long_requests.acquire().await.ok() } else { None };
-    let body = body(request, name, if is_long { LONG_BODY_TIME } else { BODY_TIME }).await?;
-    if name == wire::ZoneExport::NAME {
-        let context = context.needing(Some(Permission::RulesRead)).await?;
-        return read::<wire::ZoneExport>(&body)?.stream(&context).await;
+    let body = read_body(request, name, if is_long { LONG_BODY_TIMEOUT } else { BODY_TIMEOUT }).await?;
+    if name == wire::ExportZone::NAME {
+        let context = context.requiring(Some(Permission::RulesRead)).await?;
+        return decode::<wire::ExportZone>(&body)?.stream(&context).await;
     }
-    if name == wire::Export::NAME {
-        let context = context.needing(Some(Permission::RegistryMove)).await?;
-        return read::<wire::Export>(&body)?.stream(&context).await;
+    if name == wire::ExportRegistry::NAME {
+        let context = context.requiring(Some(Permission::RegistryMove)).await?;
+        return decode::<wire::ExportRegistry>(&body)?.stream(&context).await;
     }
-    Ok(Text::Whole(Some(dispatch(context, name, &body).await?.into())))
+    Ok(ResponseBody::Full(Some(dispatch(context, name, &body).await?.into())))
 }
 
-async fn body(request: Request<Incoming>, name: &str, time: Duration) -> Result<Bytes, Failure> {
-    let (max, too_large) = (size::request_max(name), || size::too_large(name));
+async fn read_body(request: Request<Incoming>, name: &str, time: Duration) -> Result<Bytes, ApiError> {
+    let (max, too_large) = (size_limits::request_max(name), || size_limits::too_large(name));
     if request.body().size_hint().lower() > max as u64 {
         return Err(too_large());
     }
@@ -191,7 +194,7 @@ async fn body(request: Request<Incoming>, name: &str, time: Duration) -> Result<
     match collected.await {
         Ok(Ok(body)) => Ok(body.to_bytes()),
         Ok(Err(e)) if e.is::<LengthLimitError>() => Err(too_large()),
-        Ok(Err(e)) => Err(Failure::bad_request("body", format!("the body could not be read: {e}"))),
-        Err(_) => Err(Failure::bad_request("body", "the body did not arrive in time")),
+        Ok(Err(e)) => Err(ApiError::bad_request("body", format!("the body could not be read: {e}"))),
+        Err(_) => Err(ApiError::bad_request("body", "the body did not arrive in time")),
     }
 }

@@ -1,61 +1,69 @@
 //! The background jobs, what is held back since a restore, and how to release it.
 
-use super::{Context, Control, Handle};
-use crate::wire::{Failure, Instant, JobsDiscard, JobsDiscarded, JobsQuery, JobsResume, JobsStatus, Written};
-use registry::{
-    Backend, Freshness, Verb,
-    hold::{self, Hold},
-    outbox::MailOrder,
-    tables::OUTBOX,
-    zone::{self, Decision, Zone, ZoneDecide},
+use super::{Context, Handle, NodeControl};
+use crate::wire::{
+    ApiError, DateTime, DiscardHeldEffects, HeldEffectsDiscarded, JobsStatus, Receipt, ResumeJobs, ShowJobs,
 };
-use storage::{Fault, Read, View};
+use registry::{
+    Backend, Command, Freshness,
+    cluster::{restore_hold, restore_hold::RestoreHold},
+    engine::tables::OUTBOX,
+    mail::outbox::MailQueueAction,
+    zone,
+    zone::{PublishedZone, ZoneDecide, ZoneDecision},
+};
+use storage::{Read, StorageError, View};
 
 /// The published zones.
-fn published(view: &View) -> Result<Vec<(String, Zone)>, Fault> {
-    let published = |zone: &Zone| zone.serial.is_some();
+fn published_zones(view: &View) -> Result<Vec<(String, PublishedZone)>, StorageError> {
+    let published = |zone: &PublishedZone| zone.serial.is_some();
     let all = zone::all(view)?.into_iter();
     Ok(all.filter_map(|(name, zone)| Some((name.to_string(), zone.filter(published)?))).collect())
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for JobsQuery {
-    async fn handle(self, context: &Context<B, C>) -> Result<JobsStatus, Failure> {
-        let (jobs, unreachable_nodes) = context.site().control.jobs().await;
+impl<B: Backend, C: NodeControl> Handle<B, C> for ShowJobs {
+    async fn handle(self, context: &Context<B, C>) -> Result<JobsStatus, ApiError> {
+        let (jobs, unreachable_nodes) = context.services().control.jobs().await;
         // The jobs' errors matter most when the cluster doesn't work.
         let view = match context.view().await {
             Ok(view) => view,
-            Err(failure) => context.site().backend.view(Freshness::Local).await.map_err(|_| failure)?,
+            Err(error) => context.services().backend.view(Freshness::Local).await.map_err(|_| error)?,
         };
-        let zones = published(&view)?.into_iter().map(|(name, _)| name).collect();
-        Ok(JobsStatus { held_since: hold::since(&view)?.map(Instant), zones, jobs, unreachable_nodes })
+        let zones = published_zones(&view)?.into_iter().map(|(name, _)| name).collect();
+        Ok(JobsStatus {
+            held_since: restore_hold::since(&view)?.map(DateTime),
+            zones,
+            jobs,
+            unreachable_nodes,
+        })
     }
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for JobsResume {
-    async fn handle(self, context: &Context<B, C>) -> Result<Written, Failure> {
-        let (svtrid, _) = context.write(Verb::Hold(Hold { is_on: false })).await?;
-        Ok(Written { svtrid: svtrid.to_string() })
+impl<B: Backend, C: NodeControl> Handle<B, C> for ResumeJobs {
+    async fn handle(self, context: &Context<B, C>) -> Result<Receipt, ApiError> {
+        let (svtrid, _) = context.write(Command::RestoreHold(RestoreHold { is_on: false })).await?;
+        Ok(Receipt { svtrid: svtrid.to_string() })
     }
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for JobsDiscard {
-    async fn handle(self, context: &Context<B, C>) -> Result<JobsDiscarded, Failure> {
-        let zones = published(&context.view().await?)?;
+impl<B: Backend, C: NodeControl> Handle<B, C> for DiscardHeldEffects {
+    async fn handle(self, context: &Context<B, C>) -> Result<HeldEffectsDiscarded, ApiError> {
+        let zones = published_zones(&context.view().await?)?;
         let mut frozen = Vec::new();
         // freeze the zones first: otherwise changes could be published in between
         for (zone, _) in zones.into_iter().filter(|(_, zone)| !zone.frozen) {
-            let freeze = ZoneDecide { zone: zone.clone(), decision: Decision::Freeze };
-            context.write(Verb::ZoneDecide(freeze)).await?;
+            let freeze = ZoneDecide { zone: zone.clone(), decision: ZoneDecision::Freeze };
+            context.write(Command::ZoneDecide(freeze)).await?;
             frozen.push(zone);
         }
         // what the lost cluster may have sent is not sent again
         loop {
-            context.write(Verb::MailOrder(MailOrder::Drop)).await?;
+            context.write(Command::MailQueueAction(MailQueueAction::Drop)).await?;
             if context.view().await?.row_keys(&OUTBOX, ..).next().is_none() {
                 break;
             }
         }
-        let (svtrid, _) = context.write(Verb::Hold(Hold { is_on: false })).await?;
-        Ok(JobsDiscarded { frozen, svtrid: svtrid.to_string() })
+        let (svtrid, _) = context.write(Command::RestoreHold(RestoreHold { is_on: false })).await?;
+        Ok(HeldEffectsDiscarded { frozen, svtrid: svtrid.to_string() })
     }
 }

@@ -1,16 +1,17 @@
 //! Reads the journal: the outcome of one command, and the latest rows.
 
-use super::{Context, Control, Handle, scan};
+use super::{Context, Handle, NodeControl, scan};
 use crate::wire::{
-    self, Failure, Instant, JournalCursor, JournalQuery, JournalView, Kind, OutcomeQuery, OutcomeView,
-    Placed, Row, Since,
+    self, ApiError, ApiErrorKind, DateTime, FindOutcome, JournalCursor, JournalRowView, JournalView,
+    OutcomeView, PositionedJournalRow, SearchJournal, SearchStart,
 };
 use registry::{
-    Backend, Outcome, SvTrid, Timestamp, Verb,
-    audit::{self, Wanted},
-    history::show,
-    journal::{EXPIRES_MS, JournalKey, JournalRow, Searched, search},
-    tables,
+    Backend, Command, Outcome, SvTrid, Timestamp,
+    audit::{history::field_text, search, search::AuditFilter},
+    engine::{
+        journal::{EXPIRES_MS, JournalKey, JournalRow, JournalSearch, search},
+        tables,
+    },
 };
 use std::sync::{
     Arc,
@@ -22,63 +23,63 @@ use tokio::sync::Semaphore;
 const DAY_MS: i64 = 86_400_000;
 
 /// Limits the searches through the journal at this node: one at a time, and none for a client that has left.
-pub(super) struct Searches(Arc<Semaphore>);
+pub(super) struct SearchLimiter(Arc<Semaphore>);
 
-impl Default for Searches {
-    fn default() -> Searches {
-        Searches(Arc::new(Semaphore::new(1)))
+impl Default for SearchLimiter {
+    fn default() -> SearchLimiter {
+        SearchLimiter(Arc::new(Semaphore::new(1)))
     }
 }
 
 /// The client that waits for a search. Dropping it cancels the search.
-struct Asker(Arc<AtomicBool>);
+struct CancelOnDrop(Arc<AtomicBool>);
 
-impl Drop for Asker {
+impl Drop for CancelOnDrop {
     fn drop(&mut self) {
         self.0.store(true, Ordering::Relaxed);
     }
 }
 
-impl Searches {
+impl SearchLimiter {
     /// Runs a search, unless another one is running. The search can ask whether this future still exists, and stops
     /// when it was dropped.
     async fn run<T: Send + 'static>(
         &self,
         view: View,
-        work: impl FnOnce(&View, &dyn Fn() -> bool) -> Result<T, Failure> + Send + 'static,
-    ) -> Result<T, Failure> {
-        let place = Arc::clone(&self.0).try_acquire_owned().map_err(|_| {
+        work: impl FnOnce(&View, &dyn Fn() -> bool) -> Result<T, ApiError> + Send + 'static,
+    ) -> Result<T, ApiError> {
+        let permit = Arc::clone(&self.0).try_acquire_owned().map_err(|_| {
             let message =
                 "this node is searching the journal for somebody else; ask again later, or another node";
-            Failure::new(Kind::Unavailable, "busy", message)
+            ApiError::new(ApiErrorKind::Unavailable, "busy", message)
         })?;
-        let gone = Arc::new(AtomicBool::new(false));
-        let _asker = Asker(gone.clone());
+        let cancelled = Arc::new(AtomicBool::new(false));
+        let _cancel = CancelOnDrop(cancelled.clone());
         scan(view, move |view| {
-            let _place = place;
-            work(view, &|| !gone.load(Ordering::Relaxed))
+            let _permit = permit;
+            work(view, &|| !cancelled.load(Ordering::Relaxed))
         })
         .await
     }
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for OutcomeQuery {
+impl<B: Backend, C: NodeControl> Handle<B, C> for FindOutcome {
     /// Advances state time first. So a command that is old enough and not found can never be carried out later.
-    async fn handle(self, context: &Context<B, C>) -> Result<OutcomeView, Failure> {
-        let svtrid: SvTrid = self.svtrid.parse().map_err(|form| Failure::bad_request("svtrid", form))?;
-        context.write(Verb::Beat).await?;
+    async fn handle(self, context: &Context<B, C>) -> Result<OutcomeView, ApiError> {
+        let svtrid: SvTrid = self.svtrid.parse().map_err(|form| ApiError::bad_request("svtrid", form))?;
+        context.write(Command::Heartbeat).await?;
         let view = context.view().await?;
         let state_time = Timestamp(view.header().state_time);
         let since = match self.since {
-            Since::Days(days) => state_time.plus_ms(-DAY_MS * i64::from(days)),
-            Since::At(instant) => instant.0,
+            SearchStart::Days(days) => state_time.plus_ms(-DAY_MS * i64::from(days)),
+            SearchStart::At(instant) => instant.0,
         };
         let answer = move |view: &View, row: Option<JournalRow>| {
             Ok(OutcomeView {
                 row: row.map(|row| to_view(view, row)).transpose()?,
-                since: Instant(since),
-                settled_before: Instant(state_time.plus_ms(-EXPIRES_MS)),
-                state_time: Instant(state_time),
+                since: DateTime(since),
+                settled_before: DateTime(state_time.plus_ms(-EXPIRES_MS)),
+                state_time: DateTime(state_time),
             })
         };
         // a remembered outcome needs no search
@@ -87,59 +88,60 @@ impl<B: Backend, C: Control> Handle<B, C> for OutcomeQuery {
         }
         let searches = &context.inner.searches;
         let work = move |view: &View, wanted: &dyn Fn() -> bool| match search(view, &svtrid, since, wanted)? {
-            Searched::Found(row) => answer(view, Some(*row)),
-            Searched::Absent => answer(view, None),
-            Searched::GivenUp => {
-                Err(Failure::new(Kind::Unavailable, "given_up", "nobody waits for the answer"))
+            JournalSearch::Found(row) => answer(view, Some(*row)),
+            JournalSearch::Absent => answer(view, None),
+            JournalSearch::Cancelled => {
+                Err(ApiError::new(ApiErrorKind::Unavailable, "given_up", "nobody waits for the answer"))
             }
         };
         searches.run(view, work).await
     }
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for JournalQuery {
-    async fn handle(self, context: &Context<B, C>) -> Result<JournalView, Failure> {
-        if self.rows > JournalQuery::ROWS_MAX {
-            let most = JournalQuery::ROWS_MAX;
-            return Err(Failure::bad_request("too_many_rows", format!("at most {most} rows at a time")));
+impl<B: Backend, C: NodeControl> Handle<B, C> for SearchJournal {
+    async fn handle(self, context: &Context<B, C>) -> Result<JournalView, ApiError> {
+        if self.rows > SearchJournal::ROWS_MAX {
+            let max = SearchJournal::ROWS_MAX;
+            return Err(ApiError::bad_request("too_many_rows", format!("at most {max} rows at a time")));
         }
         let before = match &self.before {
             None => None,
             Some(JournalCursor::Index(index)) => Some((*index, 0)),
-            Some(JournalCursor::Text(text)) => Some(place(text)?),
+            Some(JournalCursor::Text(text)) => Some(parse_cursor(text)?),
         };
-        let wanted = Wanted {
+        let wanted = AuditFilter {
             since: self.since.map(|at| at.0),
             until: self.until.map(|at| at.0),
-            person: self.person,
+            user: self.person,
             object: self.object,
-            verb: self.verb,
+            command: self.verb,
         };
         scan(context.view().await?, move |view| {
-            let page = audit::page(view, &wanted, before, self.rows.into())?;
-            let rows = page
-                .rows
-                .into_iter()
-                .map(|((index, step), row)| Ok(Placed { index, step, row: to_view(view, row)? }));
+            let page = search::page(view, &wanted, before, self.rows.into())?;
+            let rows = page.rows.into_iter().map(|((index, step), row)| {
+                Ok(PositionedJournalRow { index, step, row: to_view(view, row)? })
+            });
             let next = page.next.map(|(index, step)| format!("{index}-{step}"));
-            Ok(JournalView { rows: rows.collect::<Result<_, Failure>>()?, next })
+            Ok(JournalView { rows: rows.collect::<Result<_, ApiError>>()?, next })
         })
         .await
     }
 }
 
 /// Parses a position in the journal: a log index, optionally followed by a hyphen and a step.
-fn place(text: &str) -> Result<JournalKey, Failure> {
+fn parse_cursor(text: &str) -> Result<JournalKey, ApiError> {
     let (index, step) = text.split_once('-').unwrap_or((text, "0"));
     let read = || Some((index.parse().ok()?, step.parse().ok()?));
     let form = format!("{text:?} is no place in the journal, such as 51234 or 51234-1");
-    read().ok_or_else(|| Failure::bad_request("before", form))
+    read().ok_or_else(|| ApiError::bad_request("before", form))
 }
 
-fn to_view(view: &View, row: JournalRow) -> Result<Row, Failure> {
-    let changes = row.fields(view)?.into_iter().map(|(field, old)| wire::Change { field, old }).collect();
-    let (by, reason) = show::actor(view, &row.by)?;
-    let approver = row.approver.as_ref().map(|by| show::actor(view, by)).transpose()?.map(|(name, _)| name);
+fn to_view(view: &View, row: JournalRow) -> Result<JournalRowView, ApiError> {
+    let changes =
+        row.fields(view)?.into_iter().map(|(field, old)| wire::PreviousValueView { field, old }).collect();
+    let (by, reason) = field_text::actor(view, &row.by)?;
+    let approver =
+        row.approver.as_ref().map(|by| field_text::actor(view, by)).transpose()?.map(|(name, _)| name);
     let (outcome, message) = match &row.outcome {
         Outcome::Done(_) => ("done", None),
         Outcome::Refused(refusal) => (refusal.reason(), Some(refusal.to_string())),
@@ -147,15 +149,15 @@ fn to_view(view: &View, row: JournalRow) -> Result<Row, Failure> {
         Outcome::Expired => ("expired", None),
         Outcome::Superseded => ("superseded", None),
     };
-    Ok(Row {
-        at: Instant(row.at),
-        due: row.due.map(Instant),
-        issued: Instant(row.issued),
+    Ok(JournalRowView {
+        at: DateTime(row.at),
+        due: row.due.map(DateTime),
+        issued: DateTime(row.issued),
         svtrid: row.svtrid.to_string(),
         by,
         reason,
         approver,
-        verb: row.verb.into(),
+        verb: row.command.into(),
         object: row.object.into(),
         outcome: outcome.to_owned(),
         message,
@@ -174,16 +176,16 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn one_search_at_a_time_and_none_for_somebody_who_is_gone() {
-        let searches = Arc::new(Searches::default());
+    async fn runs_one_search_at_a_time_and_cancels_it_on_drop() {
+        let searches = Arc::new(SearchLimiter::default());
         let (began, runs) = std::sync::mpsc::channel();
         let first = tokio::spawn({
             let searches = searches.clone();
             async move {
                 let endless = move |_: &View, wanted: &dyn Fn() -> bool| {
                     began.send(()).unwrap();
-                    let patience = std::time::Instant::now() + Duration::from_secs(10);
-                    while wanted() && std::time::Instant::now() < patience {
+                    let timeout = std::time::Instant::now() + Duration::from_secs(10);
+                    while wanted() && std::time::Instant::now() < timeout {
                         std::thread::yield_now();
                     }
                     assert!(!wanted(), "nobody waits, and it goes on");
@@ -193,8 +195,8 @@ mod tests {
             }
         });
         tokio::task::spawn_blocking(move || runs.recv().unwrap()).await.unwrap();
-        let failure = searches.run(view(), |_, _| Ok(())).await.unwrap_err();
-        assert_eq!((failure.kind, failure.reason.as_str()), (Kind::Unavailable, "busy"));
+        let error = searches.run(view(), |_, _| Ok(())).await.unwrap_err();
+        assert_eq!((error.kind, error.reason.as_str()), (ApiErrorKind::Unavailable, "busy"));
         first.abort();
         assert!(first.await.unwrap_err().is_cancelled());
         let over = async {

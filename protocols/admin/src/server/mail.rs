@@ -1,18 +1,18 @@
 //! What waits to be sent by mail, and what to do about mail that came back.
 
-use super::{Context, Control, Handle, scan};
+use super::{Context, Handle, NodeControl, scan};
 use crate::wire::{
-    Failure, Instant, Kind, MailQuery, MailQueue, MailReported, MailRetry, MailReturned, MailTest,
-    MailTested, RefusedMail, Written,
+    ApiError, ApiErrorKind, BounceReported, DateTime, MailQueueView, Receipt, RefusedMail, ReportBounce,
+    RetryMail, SendTestMail, ShowMailQueue, TestMailSent,
 };
 use registry::{
-    Backend, Verb,
-    outbox::{self, MailOrder},
+    Backend, Command,
+    mail::{outbox, outbox::MailQueueAction},
 };
 use std::future::Future;
 
 /// What the node provides for mail.
-pub trait Postmaster {
+pub trait MailControl {
     /// The mail server, if the node has one.
     fn mail_server(&self) -> Option<String>;
 
@@ -20,26 +20,26 @@ pub trait Postmaster {
     fn test_mail(&self, to: String) -> impl Future<Output = Result<(), String>> + Send;
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for MailQuery {
-    async fn handle(self, context: &Context<B, C>) -> Result<MailQueue, Failure> {
-        let now = context.site().backend.now();
+impl<B: Backend, C: NodeControl> Handle<B, C> for ShowMailQueue {
+    async fn handle(self, context: &Context<B, C>) -> Result<MailQueueView, ApiError> {
+        let now = context.services().backend.now();
         let queue = scan(context.view().await?, move |view| Ok(outbox::queue(view, now)?)).await?;
-        let refused = |((row, step, event), mail): (outbox::MailKey, outbox::Waiting)| RefusedMail {
+        let refused = |((row, step, event), mail): (outbox::MailKey, outbox::DeferredMail)| RefusedMail {
             mail: format!("{row}.{step}.{event}"),
-            since: Instant(mail.since),
+            since: DateTime(mail.since),
             tries: mail.tries,
-            next: Instant(mail.next),
+            next: DateTime(mail.next),
             error: mail.error.into(),
         };
         let (closed_since, error) =
-            queue.trouble.map(|(since, error)| (Instant(since), error.into())).unzip();
-        Ok(MailQueue {
-            server: context.site().control.mail_server(),
+            queue.server_error.map(|(since, error)| (DateTime(since), error.into())).unzip();
+        Ok(MailQueueView {
+            server: context.services().control.mail_server(),
             new: queue.new,
-            oldest: queue.oldest.map(Instant),
+            oldest: queue.oldest.map(DateTime),
             closed_since,
             error,
-            service_silent_since: queue.silence.map(Instant),
+            service_silent_since: queue.note_silence.map(DateTime),
             refused: queue.waiting.into_iter().map(refused).collect(),
             sent: queue.today.sent,
             given_up: queue.today.given_up,
@@ -48,26 +48,30 @@ impl<B: Backend, C: Control> Handle<B, C> for MailQuery {
     }
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for MailRetry {
-    async fn handle(self, context: &Context<B, C>) -> Result<Written, Failure> {
-        let (svtrid, _) = context.write(Verb::MailOrder(MailOrder::Retry)).await?;
-        Ok(Written { svtrid: svtrid.to_string() })
+impl<B: Backend, C: NodeControl> Handle<B, C> for RetryMail {
+    async fn handle(self, context: &Context<B, C>) -> Result<Receipt, ApiError> {
+        let (svtrid, _) = context.write(Command::MailQueueAction(MailQueueAction::Retry)).await?;
+        Ok(Receipt { svtrid: svtrid.to_string() })
     }
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for MailTest {
-    async fn handle(self, context: &Context<B, C>) -> Result<MailTested, Failure> {
-        let control = &context.site().control;
+impl<B: Backend, C: NodeControl> Handle<B, C> for SendTestMail {
+    async fn handle(self, context: &Context<B, C>) -> Result<TestMailSent, ApiError> {
+        let control = &context.services().control;
         let none = "this node has no section [mail] in its cluster.toml";
-        let server = control.mail_server().ok_or_else(|| Failure::new(Kind::Refused, "no_mail", none))?;
-        control.test_mail(self.to).await.map_err(|why| Failure::new(Kind::Refused, "mail_refused", why))?;
-        Ok(MailTested { server })
+        let server =
+            control.mail_server().ok_or_else(|| ApiError::new(ApiErrorKind::Refused, "no_mail", none))?;
+        control
+            .test_mail(self.to)
+            .await
+            .map_err(|reason| ApiError::new(ApiErrorKind::Refused, "mail_refused", reason))?;
+        Ok(TestMailSent { server })
     }
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for MailReturned {
-    async fn handle(self, context: &Context<B, C>) -> Result<MailReported, Failure> {
-        let ignored = |why: String| Ok(MailReported { contact: None, ignored: Some(why) });
+impl<B: Backend, C: NodeControl> Handle<B, C> for ReportBounce {
+    async fn handle(self, context: &Context<B, C>) -> Result<BounceReported, ApiError> {
+        let ignored = |reason: String| Ok(BounceReported { contact: None, ignored: Some(reason) });
         if !outbox::is_no_mailbox(&self.status) {
             return ignored(format!("{} does not mean that there is no such mailbox", self.status));
         }
@@ -75,15 +79,15 @@ impl<B: Backend, C: Control> Handle<B, C> for MailReturned {
         let Some(item) = outbox::by_message_id(&view, &self.message_id)? else {
             return ignored("this registry sent no such mail".into());
         };
-        let Some(verb) = outbox::bounced(&view, &context.site().keys, &item)? else {
+        let Some(command) = outbox::bounced(&view, &context.services().keys, &item)? else {
             return ignored(
                 "the mail went to no present address of a holder, or below a name that is out of the zone"
                     .into(),
             );
         };
         drop(view);
-        let contact = verb.object();
-        context.write(verb).await?;
-        Ok(MailReported { contact: Some(contact), ignored: None })
+        let contact = command.object();
+        context.write(command).await?;
+        Ok(BounceReported { contact: Some(contact), ignored: None })
     }
 }

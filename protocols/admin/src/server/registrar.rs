@@ -1,24 +1,24 @@
 //! Registrars and their credentials.
 
-use super::{Context, Control, Handle, access, scan};
+use super::{Context, Handle, NodeControl, certificate, scan};
 use crate::wire::{
-    Failure, Instant, RegistrarCreate, RegistrarList, RegistrarMoveAll, RegistrarMoved, RegistrarPassword,
-    RegistrarResume, RegistrarShow, RegistrarSuspend, RegistrarUpdate, RegistrarView, Seat, Suspension,
-    Written,
+    ApiError, CreateRegistrar, DateTime, ListRegistrars, MovePortfolio, PortfolioMoved, Receipt,
+    RegistrarAddress, RegistrarView, ResumeRegistrar, SetRegistrarPassword, ShowRegistrar, SuspendRegistrar,
+    SuspensionView, UpdateRegistrar,
 };
 use registry::{
-    About, Backend, Refusal, Reply, Verb,
-    registrar::{self, Edit, PostalAddress, Profile, Registrar, SESSIONS_DEFAULT},
+    Backend, Command, CommandField, Refusal, Reply,
+    registrar::{self, Edit, PostalAddress, Registrar, RegistrarProfile, SESSIONS_DEFAULT},
 };
 
-impl<B: Backend, C: Control> Handle<B, C> for RegistrarCreate {
-    async fn handle(self, context: &Context<B, C>) -> Result<Written, Failure> {
-        let certificate = self.certificate.as_deref().map(access::certificate).transpose()?;
-        let allow_from = access::networks(&self.allow_from)?;
-        let password = context.hashing().seal(&self.handle, self.password).await?;
+impl<B: Backend, C: NodeControl> Handle<B, C> for CreateRegistrar {
+    async fn handle(self, context: &Context<B, C>) -> Result<Receipt, ApiError> {
+        let certificate = self.certificate.as_deref().map(certificate::parse_certificate).transpose()?;
+        let allow_from = certificate::parse_networks(&self.allow_from)?;
+        let password = context.hasher().seal_for_registrar(&self.handle, self.password).await?;
         let create = registrar::RegistrarCreate {
             handle: self.handle,
-            profile: Profile {
+            profile: RegistrarProfile {
                 name: self.name,
                 iana_id: self.iana_id,
                 url: self.url,
@@ -26,7 +26,7 @@ impl<B: Backend, C: Control> Handle<B, C> for RegistrarCreate {
                 rdap_url: self.rdap_url,
                 abuse_email: self.abuse_email,
                 abuse_phone: self.abuse_phone,
-                address: self.address.map(address),
+                address: self.address.map(parse_address),
                 phone: self.phone,
                 fax: self.fax,
                 email: self.email,
@@ -36,14 +36,14 @@ impl<B: Backend, C: Control> Handle<B, C> for RegistrarCreate {
             allow_from,
             sessions_max: self.sessions_max.unwrap_or(SESSIONS_DEFAULT),
         };
-        let (svtrid, _) = context.write(Verb::RegistrarCreate(Box::new(create))).await?;
-        Ok(Written { svtrid: svtrid.to_string() })
+        let (svtrid, _) = context.write(Command::RegistrarCreate(Box::new(create))).await?;
+        Ok(Receipt { svtrid: svtrid.to_string() })
     }
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for RegistrarUpdate {
-    async fn handle(self, context: &Context<B, C>) -> Result<Written, Failure> {
-        let access = access::change(&self)?;
+impl<B: Backend, C: NodeControl> Handle<B, C> for UpdateRegistrar {
+    async fn handle(self, context: &Context<B, C>) -> Result<Receipt, ApiError> {
+        let access = certificate::access_change(&self)?;
         let update = registrar::RegistrarUpdate {
             handle: self.handle,
             name: self.name,
@@ -53,7 +53,7 @@ impl<B: Backend, C: Control> Handle<B, C> for RegistrarUpdate {
             rdap_url: edit(self.rdap_url),
             abuse_email: edit(self.abuse_email),
             abuse_phone: edit(self.abuse_phone),
-            address: self.address.map(|seat| Some(address(seat))),
+            address: self.address.map(|given| Some(parse_address(given))),
             phone: edit(self.phone),
             fax: edit(self.fax),
             email: edit(self.email),
@@ -63,8 +63,8 @@ impl<B: Backend, C: Control> Handle<B, C> for RegistrarUpdate {
             attests: self.attests,
             status_tolerance: self.status_tolerance,
         };
-        let (svtrid, _) = context.write(Verb::RegistrarUpdate(Box::new(update))).await?;
-        Ok(Written { svtrid: svtrid.to_string() })
+        let (svtrid, _) = context.write(Command::RegistrarUpdate(Box::new(update))).await?;
+        Ok(Receipt { svtrid: svtrid.to_string() })
     }
 }
 
@@ -73,57 +73,58 @@ fn edit(text: Option<String>) -> Edit<String> {
     text.map(|text| Some(text).filter(|text| !text.is_empty()))
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for RegistrarPassword {
-    async fn handle(self, context: &Context<B, C>) -> Result<Written, Failure> {
-        let password = context.hashing().seal(&self.handle, self.password).await?;
+impl<B: Backend, C: NodeControl> Handle<B, C> for SetRegistrarPassword {
+    async fn handle(self, context: &Context<B, C>) -> Result<Receipt, ApiError> {
+        let password = context.hasher().seal_for_registrar(&self.handle, self.password).await?;
         let change = registrar::RegistrarPassword { handle: self.handle, password };
-        let (svtrid, _) = context.write(Verb::RegistrarPassword(Box::new(change))).await?;
-        Ok(Written { svtrid: svtrid.to_string() })
+        let (svtrid, _) = context.write(Command::RegistrarPassword(Box::new(change))).await?;
+        Ok(Receipt { svtrid: svtrid.to_string() })
     }
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for RegistrarSuspend {
-    async fn handle(self, context: &Context<B, C>) -> Result<Written, Failure> {
+impl<B: Backend, C: NodeControl> Handle<B, C> for SuspendRegistrar {
+    async fn handle(self, context: &Context<B, C>) -> Result<Receipt, ApiError> {
         let suspend = registrar::RegistrarSuspend { handle: self.handle, note: self.note };
-        let (svtrid, _) = context.write(Verb::RegistrarSuspend(suspend)).await?;
-        Ok(Written { svtrid: svtrid.to_string() })
+        let (svtrid, _) = context.write(Command::RegistrarSuspend(suspend)).await?;
+        Ok(Receipt { svtrid: svtrid.to_string() })
     }
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for RegistrarResume {
-    async fn handle(self, context: &Context<B, C>) -> Result<Written, Failure> {
+impl<B: Backend, C: NodeControl> Handle<B, C> for ResumeRegistrar {
+    async fn handle(self, context: &Context<B, C>) -> Result<Receipt, ApiError> {
         let resume = registrar::RegistrarResume { handle: self.handle };
-        let (svtrid, _) = context.write(Verb::RegistrarResume(resume)).await?;
-        Ok(Written { svtrid: svtrid.to_string() })
+        let (svtrid, _) = context.write(Command::RegistrarResume(resume)).await?;
+        Ok(Receipt { svtrid: svtrid.to_string() })
     }
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for RegistrarMoveAll {
-    async fn handle(self, context: &Context<B, C>) -> Result<RegistrarMoved, Failure> {
+impl<B: Backend, C: NodeControl> Handle<B, C> for MovePortfolio {
+    async fn handle(self, context: &Context<B, C>) -> Result<PortfolioMoved, ApiError> {
         let step = registrar::RegistrarMoveAll { from: self.from, to: self.to };
         let checked = step.clone();
         scan(context.view().await?, move |view| Ok(checked.check_prices(view)?)).await?;
-        match context.act(&self.reason, Verb::RegistrarMoveAll(step)).await? {
+        match context.write_with_reason(&self.reason, Command::RegistrarMoveAll(step)).await? {
             (_, Reply::RegistrarMoved { domains, contacts, hosts, more }) => {
-                Ok(RegistrarMoved { domains, contacts, hosts, more })
+                Ok(PortfolioMoved { domains, contacts, hosts, more })
             }
-            (svtrid, other) => Err(Failure::of_another_command(svtrid, &other)),
+            (svtrid, other) => Err(ApiError::unexpected_reply(svtrid, &other)),
         }
     }
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for RegistrarList {
-    async fn handle(self, context: &Context<B, C>) -> Result<Vec<RegistrarView>, Failure> {
+impl<B: Backend, C: NodeControl> Handle<B, C> for ListRegistrars {
+    async fn handle(self, context: &Context<B, C>) -> Result<Vec<RegistrarView>, ApiError> {
         let mut all = registrar::all(&context.view().await?)?;
-        all.sort_by_cached_key(|(_, registrar)| registrar::fold(&registrar.handle));
+        all.sort_by_cached_key(|(_, registrar)| registrar::fold_handle(&registrar.handle));
         Ok(all.into_iter().map(|(_, registrar)| to_view(registrar)).collect())
     }
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for RegistrarShow {
-    async fn handle(self, context: &Context<B, C>) -> Result<RegistrarView, Failure> {
+impl<B: Backend, C: NodeControl> Handle<B, C> for ShowRegistrar {
+    async fn handle(self, context: &Context<B, C>) -> Result<RegistrarView, ApiError> {
         let found = registrar::by_handle(&context.view().await?, &self.handle)?;
-        let (_, registrar) = found.ok_or(Refusal::NotFound { about: About::Object, object: self.handle })?;
+        let (_, registrar) =
+            found.ok_or(Refusal::NotFound { about: CommandField::Object, object: self.handle })?;
         Ok(to_view(registrar))
     }
 }
@@ -139,16 +140,16 @@ fn to_view(registrar: Registrar) -> RegistrarView {
         rdap_url: profile.rdap_url,
         abuse_email: profile.abuse_email,
         abuse_phone: profile.abuse_phone,
-        address: profile.address.map(seat),
+        address: profile.address.map(address_view),
         phone: profile.phone,
         fax: profile.fax,
         email: profile.email,
-        certificate: registrar.certificates.last().map(|newest| access::to_view(newest).fingerprint),
-        certificates: registrar.certificates.iter().map(access::to_view).collect(),
+        certificate: registrar.certificates.last().map(|newest| certificate::to_view(newest).fingerprint),
+        certificates: registrar.certificates.iter().map(certificate::to_view).collect(),
         allow_from: registrar.allow_from.iter().map(ToString::to_string).collect(),
-        created: Instant(registrar.created),
-        updated: registrar.updated.map(Instant),
-        suspended: registrar.suspended.map(|s| Suspension { since: Instant(s.since), note: s.note }),
+        created: DateTime(registrar.created),
+        updated: registrar.updated.map(DateTime),
+        suspended: registrar.suspended.map(|s| SuspensionView { since: DateTime(s.since), note: s.note }),
         sessions_max: registrar.sessions_max,
         maximum_data: registrar.maximum_data,
         attests: registrar.attests,
@@ -156,13 +157,13 @@ fn to_view(registrar: Registrar) -> RegistrarView {
     }
 }
 
-fn address(s: Seat) -> PostalAddress {
-    let Seat { street, city, state, postal_code, country } = s;
+fn parse_address(s: RegistrarAddress) -> PostalAddress {
+    let RegistrarAddress { street, city, state, postal_code, country } = s;
     // ISO 3166-1 codes are upper case
     PostalAddress { street, city, state, postal_code, country: country.to_ascii_uppercase() }
 }
 
-fn seat(a: PostalAddress) -> Seat {
+fn address_view(a: PostalAddress) -> RegistrarAddress {
     let PostalAddress { street, city, state, postal_code, country } = a;
-    Seat { street, city, state, postal_code, country }
+    RegistrarAddress { street, city, state, postal_code, country }
 }

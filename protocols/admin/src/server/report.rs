@@ -1,15 +1,19 @@
-//! Monthly reports: what promotions, tokens, early access, premium names and own prices came to.
+//! Monthly reports on promotions, tokens, early access, premium names and registrar-specific prices.
 
-use super::{Context, Control, Handle, invoice::month, scan};
-use crate::wire::{Failure, Instant, MoneyReport, Report, ReportOn};
+use super::{Context, Handle, NodeControl, invoice::parse_month, scan};
+use crate::wire::{ApiError, BillingReport, DateTime, ReportSubject, ShowReport};
 use registry::{
     Backend, Timestamp,
-    event::{Event, Service},
-    history::{self, show},
-    money::{self, Booked, Buyer, Column, Currency, Kind, PricedBy, STANDARD, Whom, booked_since, charge_of},
-    registrar,
-    time::Month,
-    tld::{self, Policy, Tld},
+    audit::{history, history::field_text},
+    billing,
+    billing::{
+        Buyer, Currency, LedgerEntryKind, PostedEntry, PriceScope, PricedBy, PricedCommand, STANDARD,
+        charge_of, posted_since,
+    },
+    engine::event::{BillableService, Event},
+    registrar, tld,
+    tld::{Policy, Tld},
+    types::time::Month,
 };
 use std::collections::BTreeMap;
 use storage::View;
@@ -17,18 +21,20 @@ use storage::View;
 /// How many versions of a policy are searched for a price.
 const VERSIONS_MAX: usize = 1000;
 
-impl<B: Backend, C: Control> Handle<B, C> for MoneyReport {
-    async fn handle(self, context: &Context<B, C>) -> Result<Report, Failure> {
-        let month = month(&self.month)?;
+impl<B: Backend, C: NodeControl> Handle<B, C> for ShowReport {
+    async fn handle(self, context: &Context<B, C>) -> Result<BillingReport, ApiError> {
+        let month = parse_month(&self.month)?;
         scan(context.view().await?, move |view| {
-            let booked = booked_since(view, month)?
-                .take_while(|item| item.as_ref().map_or(true, |b| b.row.at < month.next().begins()));
+            let booked = posted_since(view, month)?
+                .take_while(|item| item.as_ref().map_or(true, |b| b.row.at < month.next().start()));
             match self.on {
-                ReportOn::Promotions => promotions(view, booked),
-                ReportOn::Tokens => tokens(view, month),
-                ReportOn::EarlyAccess => names(view, booked, |b| b.entry.kind == Kind::EarlyAccess),
-                ReportOn::Premium => names(view, booked, |b| b.entry.class.is_some()),
-                ReportOn::OwnPrices => own_prices(view, booked),
+                ReportSubject::Promotions => promotions(view, booked),
+                ReportSubject::Tokens => tokens(view, month),
+                ReportSubject::EarlyAccess => {
+                    by_domain(view, booked, |b| b.entry.kind == LedgerEntryKind::EarlyAccess)
+                }
+                ReportSubject::Premium => by_domain(view, booked, |b| b.entry.class.is_some()),
+                ReportSubject::OwnPrices => special_prices(view, booked),
             }
         })
         .await
@@ -44,26 +50,26 @@ struct Sum {
     refunded: i64,
 }
 
-fn report(heading: &[&str], rows: Vec<Vec<String>>) -> Report {
-    Report { heading: heading.iter().map(ToString::to_string).collect(), rows }
+fn report(heading: &[&str], rows: Vec<Vec<String>>) -> BillingReport {
+    BillingReport { heading: heading.iter().map(ToString::to_string).collect(), rows }
 }
 
 /// Uses by promotion, registrar and day. A refund counts for the day on which it went back.
 fn promotions(
     view: &View,
-    booked: impl Iterator<Item = Result<Booked, storage::Fault>>,
-) -> Result<Report, Failure> {
+    booked: impl Iterator<Item = Result<PostedEntry, storage::StorageError>>,
+) -> Result<BillingReport, ApiError> {
     let mut sums = BTreeMap::<(String, String, String, Currency), Sum>::new();
     for item in booked {
         let booked = item?;
         let money = booked.entry.money;
-        let is_refund = money.units > 0 || booked.entry.takes_back().is_some();
+        let is_refund = money.units > 0 || booked.entry.reverses().is_some();
         let charge = if is_refund {
             booked.entry.charge.map(|charge| charge_of(view, charge)).transpose()?
         } else {
             None
         };
-        let by = charge.flatten().map_or(booked.entry.by.clone(), |charge| charge.entry.by);
+        let by = charge.flatten().map_or(booked.entry.priced_by.clone(), |charge| charge.entry.priced_by);
         let PricedBy::Promotion(name) = by else { continue };
         let handle = registrar::handle_of(view, booked.entry.registrar)?;
         let sum = sums.entry((name.into(), handle, booked.at().date(), money.currency)).or_default();
@@ -71,13 +77,14 @@ fn promotions(
             sum.refunded += money.units;
         } else {
             sum.count += 1;
-            sum.list += booked.entry.list;
+            sum.list += booked.entry.list_price;
             sum.charged -= money.units;
         }
     }
     let mut totals = BTreeMap::<Currency, Sum>::new();
     let line = |texts: [String; 3], currency: Currency, sum: &Sum| {
-        let amounts = [sum.list - sum.charged, sum.charged, sum.refunded].map(|units| currency.show(units));
+        let amounts =
+            [sum.list - sum.charged, sum.charged, sum.refunded].map(|units| currency.format_amount(units));
         let rest = [vec![currency.to_string(), sum.count.to_string()], amounts.to_vec()].concat();
         [texts.to_vec(), rest].concat()
     };
@@ -99,13 +106,13 @@ fn promotions(
 }
 
 /// Tokens that were made, and those that were used. The tokens themselves are not known.
-fn tokens(view: &View, month: Month) -> Result<Report, Failure> {
+fn tokens(view: &View, month: Month) -> Result<BillingReport, ApiError> {
     let mut rows = Vec::new();
-    for item in money::rows_of(view, month)? {
+    for item in billing::rows_of(view, month)? {
         let (_, row) = item?;
-        let by = || show::actor(view, &row.by).map(|(name, _)| name);
-        let at = Instant(row.at).to_string();
-        if &*row.verb == "token_create"
+        let by = || field_text::actor(view, &row.by).map(|(name, _)| name);
+        let at = DateTime(row.at).to_string();
+        if &*row.command == "token_create"
             && let registry::Outcome::Done(registry::Reply::TokenCreated { id }) = row.outcome
         {
             rows.push(vec![at.clone(), id.to_string(), "made".into(), by()?, row.object.to_string()]);
@@ -119,19 +126,19 @@ fn tokens(view: &View, month: Month) -> Result<Report, Failure> {
     Ok(report(&["at", "token", "what", "by", "object"], rows))
 }
 
-/// The entries that `is` selects, name by name.
-fn names(
+/// The entries that the filter selects, domain by domain.
+fn by_domain(
     view: &View,
-    booked: impl Iterator<Item = Result<Booked, storage::Fault>>,
-    is: impl Fn(&Booked) -> bool,
-) -> Result<Report, Failure> {
+    booked: impl Iterator<Item = Result<PostedEntry, storage::StorageError>>,
+    filter: impl Fn(&PostedEntry) -> bool,
+) -> Result<BillingReport, ApiError> {
     let (mut rows, mut totals) = (Vec::new(), BTreeMap::<Currency, i64>::new());
     for item in booked {
         let booked = item?;
-        if !is(&booked) {
+        if !filter(&booked) {
             continue;
         }
-        let at = Instant(booked.at()).to_string();
+        let at = DateTime(booked.at()).to_string();
         let entry = &booked.entry;
         let (currency, units) = (entry.money.currency, -entry.money.units);
         *totals.entry(currency).or_default() += units;
@@ -142,71 +149,79 @@ fn names(
             entry.kind.to_string(),
             entry.class.as_deref().unwrap_or_default().into(),
             currency.to_string(),
-            currency.show(units),
+            currency.format_amount(units),
         ]);
     }
     let empty = String::new;
     rows.extend(totals.into_iter().map(|(currency, units)| {
-        vec!["total".into(), empty(), empty(), empty(), empty(), currency.to_string(), currency.show(units)]
+        vec![
+            "total".into(),
+            empty(),
+            empty(),
+            empty(),
+            empty(),
+            currency.to_string(),
+            currency.format_amount(units),
+        ]
     }));
     Ok(report(&["at", "name", "registrar", "kind", "class", "currency", "charged"], rows))
 }
 
-/// The policies of a zone, newest first, each with the instant from which it applied.
-fn policies(view: &View, zone: u64) -> Result<Vec<(Timestamp, Policy)>, Failure> {
-    let Some((name, now)) = tld::by_number(view, zone)? else { return Ok(Vec::new()) };
+/// The policies of a TLD, newest first, each with the instant from which it applied.
+fn policies(view: &View, zone: u64) -> Result<Vec<(Timestamp, Policy)>, ApiError> {
+    let Some((name, now)) = tld::by_id(view, zone)? else { return Ok(Vec::new()) };
     let all = history::versions::<Tld>(view, name.as_str(), Some(now), VERSIONS_MAX)?;
     Ok(all.into_iter().filter_map(|v| Some((v.row.at, v.values?.policy?))).collect())
 }
 
-fn own_prices(
+fn special_prices(
     view: &View,
-    booked: impl Iterator<Item = Result<Booked, storage::Fault>>,
-) -> Result<Report, Failure> {
+    booked: impl Iterator<Item = Result<PostedEntry, storage::StorageError>>,
+) -> Result<BillingReport, ApiError> {
     let (mut zones, mut rows) = (BTreeMap::new(), Vec::new());
     let mut totals = BTreeMap::<Currency, [i64; 2]>::new();
     for item in booked {
         let booked = item?;
         let entry = &booked.entry;
-        let PricedBy::List(nth) = entry.by else { continue };
-        if let std::collections::btree_map::Entry::Vacant(place) = zones.entry(entry.zone) {
-            place.insert(policies(view, entry.zone)?);
+        let PricedBy::List(nth) = entry.priced_by else { continue };
+        if let std::collections::btree_map::Entry::Vacant(place) = zones.entry(entry.tld) {
+            place.insert(policies(view, entry.tld)?);
         }
         let at = booked.at();
-        let Some((_, policy)) = zones[&entry.zone].iter().find(|(from, _)| *from <= at) else { continue };
-        let is_own = policy.price.get(usize::from(nth)).is_some_and(|row| row.whom != Whom::Everybody);
-        let Some(column) = column(entry.kind).filter(|_| is_own) else { continue };
+        let Some((_, policy)) = zones[&entry.tld].iter().find(|(from, _)| *from <= at) else { continue };
+        let is_own = policy.price.get(usize::from(nth)).is_some_and(|row| row.whom != PriceScope::Everybody);
+        let Some(column) = priced_command(entry.kind).filter(|_| is_own) else { continue };
         let (currency, buyer) = (entry.money.currency, Buyer::default());
         let class = entry.class.as_deref().unwrap_or(STANDARD);
-        let general = policy.market(currency, &buyer, at).total(class, column, entry.years);
-        let general = general.map_or(entry.list, |money| money.units);
+        let general = policy.pricing(currency, &buyer, at).total(class, column, entry.years);
+        let general = general.map_or(entry.list_price, |money| money.units);
         let total = totals.entry(currency).or_default();
         total[0] -= entry.money.units;
         total[1] += general;
         rows.push(vec![
-            Instant(at).to_string(),
+            DateTime(at).to_string(),
             booked.row.object.to_string(),
             registrar::handle_of(view, entry.registrar)?,
             entry.kind.to_string(),
             currency.to_string(),
-            currency.show(-entry.money.units),
-            currency.show(general),
+            currency.format_amount(-entry.money.units),
+            currency.format_amount(general),
         ]);
     }
     let empty = String::new;
     rows.extend(totals.into_iter().map(|(currency, [own, general])| {
-        let amounts = [own, general].map(|units| currency.show(units));
+        let amounts = [own, general].map(|units| currency.format_amount(units));
         [vec!["total".into(), empty(), empty(), empty(), currency.to_string()], amounts.to_vec()].concat()
     }));
     Ok(report(&["at", "name", "registrar", "kind", "currency", "charged", "general price"], rows))
 }
 
-fn column(kind: Kind) -> Option<Column> {
+fn priced_command(kind: LedgerEntryKind) -> Option<PricedCommand> {
     let service = match kind {
-        Kind::Create => Service::Create,
-        Kind::Renew | Kind::AutoRenew => Service::Renew,
-        Kind::Transfer => Service::Transfer,
-        Kind::Restore => Service::Restore,
+        LedgerEntryKind::Create => BillableService::Create,
+        LedgerEntryKind::Renew | LedgerEntryKind::AutoRenew => BillableService::Renew,
+        LedgerEntryKind::Transfer => BillableService::Transfer,
+        LedgerEntryKind::Restore => BillableService::Restore,
         _ => return None,
     };
     Some(service.into())

@@ -1,26 +1,26 @@
-//! Zones and their marked labels.
+//! TLDs, and their reserved and blocked labels.
 
-use super::{Context, Control, Handle, scan};
+use super::{Context, Handle, NodeControl, scan};
 use crate::wire::{
-    Failure, Instant, Kind, Mark, MarkKind, MarkList, MarkPage, Marked, Rejected, TldCreate, TldList,
-    TldMark, TldShow, TldUnmark, TldView, Written,
+    ApiError, ApiErrorKind, CreateTld, DateTime, LabelPage, LabelView, LabelsChanged, ListLabels, ListTlds,
+    Receipt, RejectedLabel, ReleaseLabels, ReservationKind, ReserveLabels, ShowTld, TldView,
 };
 use futures_util::{StreamExt, stream};
 use registry::{
-    About, Backend, DomainName, Refusal, Reply, Verb,
-    tld::{self, MarkName, Tld, UnmarkName},
+    Backend, Command, CommandField, DomainName, Refusal, Reply,
+    tld::{self, ReserveLabel, Tld, UnreserveLabel},
 };
 use storage::View;
 
 /// How many labels are processed at the same time: enough to fill the log's batches, but few compared to the commands
 /// of registrars.
-const AT_A_TIME: usize = 16;
-/// How many marks a page has.
+const CONCURRENCY: usize = 16;
+/// How many labels a page has.
 const PAGE: usize = 1000;
 
-impl<B: Backend, C: Control> Handle<B, C> for TldCreate {
-    async fn handle(self, context: &Context<B, C>) -> Result<Written, Failure> {
-        let level = registry::level::of(&context.view().await?)?;
+impl<B: Backend, C: NodeControl> Handle<B, C> for CreateTld {
+    async fn handle(self, context: &Context<B, C>) -> Result<Receipt, ApiError> {
+        let level = registry::engine::feature_level::current(&context.view().await?)?;
         let policy = tld::Policy {
             data: self.model.into(),
             contacts: self.contacts_required.into_iter().map(Into::into).collect(),
@@ -28,30 +28,31 @@ impl<B: Backend, C: Control> Handle<B, C> for TldCreate {
         };
         let create = tld::TldCreate { name: self.name, roid_suffix: self.roid_suffix, policy };
         let (name, create) = (create.name.clone(), Box::new(create));
-        let verb = if self.adopt_hosts {
+        let command = if self.adopt_hosts {
             let (zones, new_tld) = (vec![name.clone()], Some(create));
-            Verb::ImportBegin(registry::import::ImportBegin { zones, source: [0; 32], new_tld })
+            Command::ImportBegin(registry::import::ImportBegin { tlds: zones, source: [0; 32], new_tld })
         } else {
-            Verb::TldCreate(create)
+            Command::TldCreate(create)
         };
         let written = match self.adopt_hosts {
-            true => context.act("a new TLD adopts the hosts below it", verb).await,
-            false => context.write(verb).await,
+            true => context.write_with_reason("a new TLD adopts the hosts below it", command).await,
+            false => context.write(command).await,
         };
         let (svtrid, _) = match written {
-            Err(mut failure) if failure.reason == "names_below_tld" => {
-                let hint = scan(context.view().await?, move |view| super::moving::adoption_hint(view, &name));
-                failure.message += &hint.await?;
-                return Err(failure);
+            Err(mut error) if error.reason == "names_below_tld" => {
+                let hint =
+                    scan(context.view().await?, move |view| super::migration::adoption_hint(view, &name));
+                error.message += &hint.await?;
+                return Err(error);
             }
             written => written?,
         };
-        Ok(Written { svtrid: svtrid.to_string() })
+        Ok(Receipt { svtrid: svtrid.to_string() })
     }
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for TldList {
-    async fn handle(self, context: &Context<B, C>) -> Result<Vec<TldView>, Failure> {
+impl<B: Backend, C: NodeControl> Handle<B, C> for ListTlds {
+    async fn handle(self, context: &Context<B, C>) -> Result<Vec<TldView>, ApiError> {
         scan(context.view().await?, |view| {
             tld::all(view)?.into_iter().map(|(name, tld)| to_view(view, &name, tld)).collect()
         })
@@ -59,33 +60,33 @@ impl<B: Backend, C: Control> Handle<B, C> for TldList {
     }
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for TldShow {
-    async fn handle(self, context: &Context<B, C>) -> Result<TldView, Failure> {
+impl<B: Backend, C: NodeControl> Handle<B, C> for ShowTld {
+    async fn handle(self, context: &Context<B, C>) -> Result<TldView, ApiError> {
         scan(context.view().await?, move |view| {
-            let (name, tld) = find(view, &self.name)?;
+            let (name, tld) = find_tld(view, &self.name)?;
             to_view(view, &name, tld)
         })
         .await
     }
 }
 
-pub(super) fn find(view: &View, text: &str) -> Result<(DomainName, Tld), Failure> {
-    let name = DomainName::parse(text).map_err(|fault| Refusal::NameSyntax {
-        about: About::Object,
+pub(super) fn find_tld(view: &View, text: &str) -> Result<(DomainName, Tld), ApiError> {
+    let name = DomainName::parse(text).map_err(|error| Refusal::NameSyntax {
+        about: CommandField::Object,
         name: text.into(),
-        fault,
+        fault: error,
     })?;
     let tld = tld::by_name(view, &name)?
-        .ok_or_else(|| Refusal::NotFound { about: About::Object, object: name.to_string() })?;
+        .ok_or_else(|| Refusal::NotFound { about: CommandField::Object, object: name.to_string() })?;
     Ok((name, tld))
 }
 
-fn to_view(view: &View, name: &DomainName, tld: Tld) -> Result<TldView, Failure> {
+fn to_view(view: &View, name: &DomainName, tld: Tld) -> Result<TldView, ApiError> {
     let (mut reserved, mut blocked) = (0, 0);
-    for item in tld::marks(view, tld.id, String::new())? {
+    for item in tld::label_entries(view, tld.id, String::new())? {
         match item?.1.kind {
-            Some(tld::MarkKind::Reserved | tld::MarkKind::Token) => reserved += 1,
-            Some(tld::MarkKind::Blocked) => blocked += 1,
+            Some(tld::ReservationType::Reserved | tld::ReservationType::Token) => reserved += 1,
+            Some(tld::ReservationType::Blocked) => blocked += 1,
             None => {}
         }
     }
@@ -94,91 +95,94 @@ fn to_view(view: &View, name: &DomainName, tld: Tld) -> Result<TldView, Failure>
         model: tld.policy.data.into(),
         contacts_required: tld.policy.contacts.into_iter().map(Into::into).collect(),
         roid_suffix: tld.roid_suffix,
-        created: Instant(tld.created),
+        created: DateTime(tld.created),
         reserved,
         blocked,
     })
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for MarkList {
-    async fn handle(self, context: &Context<B, C>) -> Result<MarkPage, Failure> {
+impl<B: Backend, C: NodeControl> Handle<B, C> for ListLabels {
+    async fn handle(self, context: &Context<B, C>) -> Result<LabelPage, ApiError> {
         scan(context.view().await?, move |view| {
-            let (_, tld) = find(view, &self.name)?;
+            let (_, tld) = find_tld(view, &self.name)?;
             let mut marks = Vec::new();
-            for item in tld::marks(view, tld.id, self.after.unwrap_or_default())?.take(PAGE + 1) {
+            for item in tld::label_entries(view, tld.id, self.after.unwrap_or_default())?.take(PAGE + 1) {
                 let (label, mark) = item?;
-                let (kind, class) = (mark.kind.map(MarkKind::from), mark.class.map(Into::into));
-                marks.push(Mark { label, kind, since: Instant(mark.since), note: mark.note, class });
+                let (kind, class) = (mark.kind.map(ReservationKind::from), mark.class.map(Into::into));
+                marks.push(LabelView { label, kind, since: DateTime(mark.since), note: mark.note, class });
             }
             let more = marks.len() > PAGE;
             marks.truncate(PAGE);
-            Ok(MarkPage { marks, more })
+            Ok(LabelPage { marks, more })
         })
         .await
     }
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for TldMark {
-    async fn handle(self, context: &Context<B, C>) -> Result<Marked, Failure> {
-        let tld = zone(context, &self.name).await?;
+impl<B: Backend, C: NodeControl> Handle<B, C> for ReserveLabels {
+    async fn handle(self, context: &Context<B, C>) -> Result<LabelsChanged, ApiError> {
+        let tld = canonical_tld(context, &self.name).await?;
         let (kind, note) = (self.kind.into(), self.note);
-        let verbs = self.labels.into_iter().map(|label| {
-            let verb = MarkName { tld: tld.clone(), label: label.clone(), kind, note: note.clone() };
-            (label, Verb::MarkName(verb))
+        let commands = self.labels.into_iter().map(|label| {
+            let command = ReserveLabel { tld: tld.clone(), label: label.clone(), kind, note: note.clone() };
+            (label, Command::ReserveLabel(command))
         });
-        each(context, verbs).await
+        write_each_label(context, commands).await
     }
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for TldUnmark {
-    async fn handle(self, context: &Context<B, C>) -> Result<Marked, Failure> {
-        let (tld, kind) = (zone(context, &self.name).await?, self.kind.into());
-        let verbs = self.labels.into_iter().map(|label| {
-            let verb = UnmarkName { tld: tld.clone(), label: label.clone(), kind };
-            (label, Verb::UnmarkName(verb))
+impl<B: Backend, C: NodeControl> Handle<B, C> for ReleaseLabels {
+    async fn handle(self, context: &Context<B, C>) -> Result<LabelsChanged, ApiError> {
+        let (tld, kind) = (canonical_tld(context, &self.name).await?, self.kind.into());
+        let commands = self.labels.into_iter().map(|label| {
+            let command = UnreserveLabel { tld: tld.clone(), label: label.clone(), kind };
+            (label, Command::UnreserveLabel(command))
         });
-        each(context, verbs).await
+        write_each_label(context, commands).await
     }
 }
 
-/// Checks the zone's name once, so that the error is not repeated for each label.
-async fn zone<B: Backend, C: Control>(context: &Context<B, C>, text: &str) -> Result<String, Failure> {
-    find(&context.view().await?, text).map(|(name, _)| name.to_string())
+/// Checks the TLD's name once, so that the error is not repeated for each label.
+async fn canonical_tld<B: Backend, C: NodeControl>(
+    context: &Context<B, C>,
+    text: &str,
+) -> Result<String, ApiError> {
+    find_tld(&context.view().await?, text).map(|(name, _)| name.to_string())
 }
 
 /// Sends one command per label, several at a time. A refused label doesn't stop the others; an unavailable cluster
 /// does.
-async fn each<B: Backend, C: Control>(
+async fn write_each_label<B: Backend, C: NodeControl>(
     context: &Context<B, C>,
-    verbs: impl ExactSizeIterator<Item = (String, Verb)> + Send,
-) -> Result<Marked, Failure> {
-    let most = TldMark::LABELS_MAX;
-    if verbs.len() > most {
-        return Err(Failure::bad_request("too_many_labels", format!("at most {most} labels at a time")));
+    commands: impl ExactSizeIterator<Item = (String, Command)> + Send,
+) -> Result<LabelsChanged, ApiError> {
+    let max = ReserveLabels::LABELS_MAX;
+    if commands.len() > max {
+        return Err(ApiError::bad_request("too_many_labels", format!("at most {max} labels at a time")));
     }
-    let work: Vec<_> = verbs
-        .map(|(label, verb)| {
+    let work: Vec<_> = commands
+        .map(|(label, command)| {
             let context = context.clone();
-            async move { (label, context.write(verb).await) }
+            async move { (label, context.write(command).await) }
         })
         .collect();
-    let mut results = stream::iter(work).buffered(AT_A_TIME);
-    let mut marked = Marked::default();
+    let mut results = stream::iter(work).buffered(CONCURRENCY);
+    let mut marked = LabelsChanged::default();
     while let Some((label, result)) = results.next().await {
         match result {
             Ok((_, reply)) => {
                 marked.done += 1;
-                if reply == (Reply::NameMarked { registered: true }) {
+                if reply == (Reply::LabelReserved { registered: true }) {
                     marked.registered.push(label);
                 }
             }
-            Err(failure) if failure.kind == Kind::Refused => {
-                marked.rejected.push(Rejected { label, failure });
+            Err(error) if error.kind == ApiErrorKind::Refused => {
+                marked.rejected.push(RejectedLabel { label, failure: error });
             }
-            Err(failure) => {
+            Err(error) => {
                 let message =
-                    format!("at label {label:?}, after {} were done: {}", marked.done, failure.message);
-                return Err(Failure { message, ..failure });
+                    format!("at label {label:?}, after {} were done: {}", marked.done, error.message);
+                return Err(ApiError { message, ..error });
             }
         }
     }

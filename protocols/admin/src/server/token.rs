@@ -1,30 +1,36 @@
 //! Generates allocation tokens. Each is shown once.
 
-use super::{Context, Control, Handle, money::amount, password::random, scan, tld::find};
-use crate::wire::{Failure, Instant, TokenCreate, TokenCreated, TokenList, TokenRemove, TokenView, Written};
+use super::{Context, Handle, NodeControl, billing::parse_amount, password::random, scan, tld::find_tld};
+use crate::wire::{
+    ApiError, CreateToken, DateTime, ListTokens, Receipt, RemoveToken, TokenCreated, TokenView,
+};
 use registry::{
-    About, Backend, Refusal, Reply, Verb,
-    money::{self, Currency, Discount, Money, STANDARD, Token, TokenHash, TokenTerms},
+    Backend, Command, CommandField, Refusal, Reply, billing,
+    billing::{AllocationToken, Currency, Discount, Money, STANDARD, TokenHash, TokenTerms},
+    engine::tables::TOKEN,
     registrar,
-    tables::TOKEN,
 };
 use storage::{Read, View};
 
 /// Letters and digits that can't be confused with each other. Each has 5 bits.
-const LETTERS: &[u8; 32] = b"abcdefghijkmnpqrstuvwxyz23456789";
+const ALPHABET: &[u8; 32] = b"abcdefghijkmnpqrstuvwxyz23456789";
 
-impl<B: Backend, C: Control> Handle<B, C> for TokenCreate {
-    async fn handle(self, context: &Context<B, C>) -> Result<TokenCreated, Failure> {
-        let drawn: [u8; 26] = random()?;
-        let token: String = drawn.iter().map(|octet| char::from(LETTERS[usize::from(octet % 32)])).collect();
+impl<B: Backend, C: NodeControl> Handle<B, C> for CreateToken {
+    async fn handle(self, context: &Context<B, C>) -> Result<TokenCreated, ApiError> {
+        let entropy: [u8; 26] = random()?;
+        let token: String = entropy.iter().map(|byte| char::from(ALPHABET[usize::from(byte % 32)])).collect();
         let classes = if self.classes.is_empty() { vec![STANDARD.into()] } else { self.classes };
-        let prices = self.prices.iter().map(|text| amount(text).map(|price| (price.currency, price.units)));
+        let prices =
+            self.prices.iter().map(|text| parse_amount(text).map(|price| (price.currency, price.units)));
         let discount = match (self.percent, prices.collect::<Result<Vec<_>, _>>()?) {
             (None, prices) if prices.is_empty() => None,
             (Some(percent), prices) if prices.is_empty() => Some(Discount::Percent(percent)),
             (None, prices) => Some(Discount::Price(prices)),
             _ => {
-                return Err(Failure::bad_request("discount", "a token has a percentage or prices, not both"));
+                return Err(ApiError::bad_request(
+                    "discount",
+                    "a token has a percentage or prices, not both",
+                ));
             }
         };
         let terms = TokenTerms {
@@ -36,21 +42,22 @@ impl<B: Backend, C: Control> Handle<B, C> for TokenCreate {
             discount,
         };
         let (zone, registrars, uses) = (self.zone, self.registrars, self.uses);
-        let create = money::TokenCreate { hash: TokenHash::of(&token), zone, terms, registrars, uses };
-        let (svtrid, reply, waits) = context.write_or_wait(Verb::TokenCreate(Box::new(create))).await?;
+        let create =
+            billing::TokenCreate { hash: TokenHash::new(&token), tld: zone, terms, registrars, uses };
+        let (svtrid, reply, approval) = context.write_or_wait(Command::TokenCreate(Box::new(create))).await?;
         let id = if let Reply::TokenCreated { id } = reply { Some(id) } else { None };
-        Ok(TokenCreated { id, waits, token, svtrid: svtrid.to_string() })
+        Ok(TokenCreated { id, waits: approval, token, svtrid: svtrid.to_string() })
     }
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for TokenList {
-    async fn handle(self, context: &Context<B, C>) -> Result<Vec<TokenView>, Failure> {
+impl<B: Backend, C: NodeControl> Handle<B, C> for ListTokens {
+    async fn handle(self, context: &Context<B, C>) -> Result<Vec<TokenView>, ApiError> {
         scan(context.view().await?, move |view| {
-            let (_, zone) = find(view, &self.zone)?;
+            let (_, zone) = find_tld(view, &self.zone)?;
             let mut all = Vec::new();
             for item in view.range(&TOKEN, ..) {
                 let (_, token) = item?;
-                if token.zone == zone.id {
+                if token.tld == zone.id {
                     all.push(to_view(view, token)?);
                 }
             }
@@ -61,7 +68,7 @@ impl<B: Backend, C: Control> Handle<B, C> for TokenList {
     }
 }
 
-fn to_view(view: &View, token: Token) -> Result<TokenView, Failure> {
+fn to_view(view: &View, token: AllocationToken) -> Result<TokenView, ApiError> {
     let price =
         |(currency, units): &(Currency, i64)| Money { units: *units, currency: *currency }.to_string();
     let discount = token.terms.discount.map(|discount| match discount {
@@ -73,17 +80,17 @@ fn to_view(view: &View, token: Token) -> Result<TokenView, Failure> {
         id: token.id,
         labels: token.terms.labels,
         registrars: handles.collect::<Result<_, _>>()?,
-        left: token.left,
-        created: Instant(token.created),
-        until: token.terms.until.map(Instant),
+        left: token.uses_left,
+        created: DateTime(token.created),
+        until: token.terms.until.map(DateTime),
         classes: token.terms.classes.into_iter().map(Into::into).collect(),
         discount,
         for_transfer: token.terms.is_for_transfer,
     })
 }
 
-impl<B: Backend, C: Control> Handle<B, C> for TokenRemove {
-    async fn handle(self, context: &Context<B, C>) -> Result<Written, Failure> {
+impl<B: Backend, C: NodeControl> Handle<B, C> for RemoveToken {
+    async fn handle(self, context: &Context<B, C>) -> Result<Receipt, ApiError> {
         let hash = scan(context.view().await?, move |view| {
             for item in view.range(&TOKEN, ..) {
                 let (hash, token) = item?;
@@ -91,9 +98,10 @@ impl<B: Backend, C: Control> Handle<B, C> for TokenRemove {
                     return Ok(TokenHash(hash));
                 }
             }
-            Err(Refusal::NotFound { about: About::Object, object: format!("token {}", self.id) }.into())
+            Err(Refusal::NotFound { about: CommandField::Object, object: format!("token {}", self.id) }
+                .into())
         })
         .await?;
-        context.written(Verb::TokenRemove(money::TokenRemove { hash })).await
+        context.write_for_receipt(Command::TokenRemove(billing::TokenRemove { hash })).await
     }
 }

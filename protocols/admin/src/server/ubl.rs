@@ -1,9 +1,9 @@
 //! Writes invoices and credit notes as EN 16931 in UBL 2.1.
 
 use registry::{
-    money::{Invoice, Item, Kind, Money, STANDARD, Tax},
+    billing::{Invoice, InvoiceItem, LedgerEntryKind, Money, STANDARD, TaxTreatment},
     registrar::PostalAddress,
-    text::is_xml_char,
+    types::text::is_xml_char,
 };
 use std::fmt::Write;
 
@@ -12,13 +12,13 @@ const COMMON: &str = "xmlns:cac=\"urn:oasis:names:specification:ubl:schema:xsd:C
     xmlns:cbc=\"urn:oasis:names:specification:ubl:schema:xsd:CommonBasicComponents-2\"";
 
 /// Escapes text for XML. Characters that XML can't contain become U+FFFD: old invoices may have them.
-fn escaped(text: &str) -> String {
+fn escape(text: &str) -> String {
     let text = text.replace(|c| !is_xml_char(c), "\u{fffd}");
     text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
 }
 
 fn leaf(name: &str, text: &str) -> String {
-    format!("<cbc:{name}>{}</cbc:{name}>", escaped(text))
+    format!("<cbc:{name}>{}</cbc:{name}>", escape(text))
 }
 
 fn group(name: &str, content: &str) -> String {
@@ -26,7 +26,7 @@ fn group(name: &str, content: &str) -> String {
 }
 
 fn amount(name: &str, Money { units, currency }: Money) -> String {
-    format!("<cbc:{name} currencyID=\"{currency}\">{}</cbc:{name}>", currency.show(units))
+    format!("<cbc:{name} currencyID=\"{currency}\">{}</cbc:{name}>", currency.format_amount(units))
 }
 
 fn optional(name: &str, text: Option<&String>) -> String {
@@ -47,11 +47,11 @@ fn postal_address(address: &PostalAddress) -> String {
 }
 
 /// What a line is for.
-fn name(item: &Item) -> String {
+fn item_name(item: &InvoiceItem) -> String {
     let is_standard = item.class == STANDARD;
     match item.kind {
-        Kind::Payment if is_standard => return "payment in advance".into(),
-        Kind::Payment => return format!("taxed already with invoice {}", item.class),
+        LedgerEntryKind::Payment if is_standard => return "payment in advance".into(),
+        LedgerEntryKind::Payment => return format!("taxed already with invoice {}", item.class),
         _ => {}
     }
     let years = match item.years {
@@ -59,7 +59,7 @@ fn name(item: &Item) -> String {
         1 => ", 1 year".into(),
         years => format!(", {years} years"),
     };
-    let zone = if item.zone.is_empty() { String::new() } else { format!(" in .{}", item.zone) };
+    let zone = if item.tld.is_empty() { String::new() } else { format!(" in .{}", item.tld) };
     let class = if is_standard { String::new() } else { format!(", class {}", item.class) };
     format!("{}{zone}{years}{class}", item.kind.description())
 }
@@ -89,15 +89,16 @@ impl Document<'_> {
             (false, true) => "386",
             (false, false) => "380",
         };
-        let last = invoice.month.next().begins().plus_ms(-1);
+        let last = invoice.month.next().start().plus_ms(-1);
         let period =
-            [leaf("StartDate", &invoice.month.begins().date()), leaf("EndDate", &last.date())].concat();
+            [leaf("StartDate", &invoice.month.start().date()), leaf("EndDate", &last.date())].concat();
         let earlier =
-            invoice.of.map(|of| of.to_string()).into_iter().chain(invoice.deducts().map(str::to_owned));
+            invoice.corrects.map(|of| of.to_string()).into_iter().chain(invoice.deducts().map(str::to_owned));
         let refer = |number: String| {
             group("BillingReference", &group("InvoiceDocumentReference", &leaf("ID", &number)))
         };
-        let own_currency = invoice.tax_here().map(|tax| leaf("TaxCurrencyCode", tax.currency.as_str()));
+        let own_currency =
+            invoice.tax_in_seller_currency().map(|tax| leaf("TaxCurrencyCode", tax.currency.as_str()));
         let mut out = format!(
             "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<{root} xmlns=\"urn:oasis:names:specification:ubl:schema:xsd:{root}-2\" \
              {COMMON}>"
@@ -148,21 +149,25 @@ impl Document<'_> {
 
     /// If the sale is not taxable, neither party's VAT number is shown (BR-O-02).
     fn vat_id(&self, number: Option<&str>) -> String {
-        let Some(number) = number.filter(|_| self.invoice.tax != Tax::Outside) else { return String::new() };
+        let Some(number) = number.filter(|_| self.invoice.tax != TaxTreatment::Outside) else {
+            return String::new();
+        };
         group("PartyTaxScheme", &(leaf("CompanyID", number) + &group("TaxScheme", &leaf("ID", "VAT"))))
     }
 
     /// The tax category with its rate. If the sale is not taxable, there is no rate (BR-O-05).
     fn category(&self, element: &str, rate: u16, with_reason: bool) -> String {
         let percent = match self.invoice.tax {
-            Tax::Outside => String::new(),
-            Tax::Standard | Tax::Reverse => leaf("Percent", &format!("{}.{:02}", rate / 100, rate % 100)),
+            TaxTreatment::Outside => String::new(),
+            TaxTreatment::Standard | TaxTreatment::ReverseCharge => {
+                leaf("Percent", &format!("{}.{:02}", rate / 100, rate % 100))
+            }
         };
         let reason = match self.invoice.tax {
-            Tax::Reverse if with_reason => {
+            TaxTreatment::ReverseCharge if with_reason => {
                 leaf("TaxExemptionReasonCode", "VATEX-EU-AE") + &leaf("TaxExemptionReason", "Reverse charge")
             }
-            Tax::Outside if with_reason => {
+            TaxTreatment::Outside if with_reason => {
                 leaf("TaxExemptionReasonCode", "VATEX-EU-O")
                     + &leaf("TaxExemptionReason", "Not subject to VAT")
             }
@@ -178,7 +183,8 @@ impl Document<'_> {
             group("TaxSubtotal", &(amounts + &self.category("TaxCategory", rate, true)))
         };
         let totals: String = self.invoice.totals().into_iter().map(total).collect();
-        let own = self.invoice.tax_here().map(|tax| group("TaxTotal", &amount("TaxAmount", tax)));
+        let own =
+            self.invoice.tax_in_seller_currency().map(|tax| group("TaxTotal", &amount("TaxAmount", tax)));
         group("TaxTotal", &(self.amount("TaxAmount", self.invoice.tax_amount()) + &totals))
             + &own.unwrap_or_default()
     }
@@ -198,7 +204,7 @@ impl Document<'_> {
     }
 
     /// A price is never negative (BR-27), so a refund on an invoice has a negative quantity.
-    fn line(&self, out: &mut String, n: u32, item: &Item, count: i64) {
+    fn line(&self, out: &mut String, n: u32, item: &InvoiceItem, count: i64) {
         let is_credit = self.invoice.number.is_credit;
         let (line, quantity) = if is_credit {
             ("CreditNoteLine", "CreditedQuantity")
@@ -212,7 +218,7 @@ impl Document<'_> {
             self.amount("LineExtensionAmount", item.price * count),
             group(
                 "Item",
-                &(leaf("Name", &name(item)) + &self.category("ClassifiedTaxCategory", item.rate, false)),
+                &(leaf("Name", &item_name(item)) + &self.category("ClassifiedTaxCategory", item.rate, false)),
             ),
             group("Price", &self.amount("PriceAmount", item.price.abs())),
         ];
@@ -225,9 +231,9 @@ mod tests {
     use super::*;
     use registry::{
         Timestamp,
-        money::{BilledTo, Currency, Items, Number, Seller, VatAt},
-        time::Month,
+        billing::{BilledTo, Currency, InvoiceItems, InvoiceNumber, Seller, VatAt},
         tld::Amounts,
+        types::time::Month,
     };
     use roxmltree::Document as Tree;
     use std::{fs, path::Path, process::Command};
@@ -237,21 +243,21 @@ mod tests {
         PostalAddress { street, city: "City".into(), state: None, postal_code: None, country: country.into() }
     }
 
-    fn invoice(tax: Tax, is_credit: bool) -> Invoice {
-        let rate = if tax == Tax::Standard { 2100 } else { 0 };
-        let item = |price, years| Item {
-            zone: "example".into(),
-            kind: Kind::Create,
+    fn invoice(tax: TaxTreatment, is_credit: bool) -> Invoice {
+        let rate = if tax == TaxTreatment::Standard { 2100 } else { 0 };
+        let item = |price, years| InvoiceItem {
+            tld: "example".into(),
+            kind: LedgerEntryKind::Create,
             class: "standard".into(),
             years,
             price,
             rate,
         };
         let back = if is_credit { 500 } else { -500 };
-        let number = Number { is_credit, year: 2027, nth: 7 };
+        let number = InvoiceNumber { is_credit, year: 2027, nth: 7 };
         Invoice {
             number,
-            of: is_credit.then_some(Number { is_credit: false, ..number }),
+            corrects: is_credit.then_some(InvoiceNumber { is_credit: false, ..number }),
             issued: Timestamp::parse("2027-04-02").unwrap(),
             month: Month::parse("2027-03").unwrap(),
             currency: Currency::parse("EUR").unwrap(),
@@ -262,7 +268,7 @@ mod tests {
                 vat_id: Some("NL001234567B01".into()),
                 company_id: None,
                 rates: Vec::new(),
-                alone: Amounts::default(),
+                approval_threshold: Amounts::default(),
                 invoice_day: 2,
                 vat_at: VatAt::Invoice,
                 payment_days: 14,
@@ -275,15 +281,15 @@ mod tests {
                 vat_id: Some("DE123456789".into()),
             },
             tax,
-            items: Items::from([(item(999, 1), 3), (item(2150, 2), 1), (item(back, 1), 1)]),
+            items: InvoiceItems::from([(item(999, 1), 3), (item(2150, 2), 1), (item(back, 1), 1)]),
             payable: 0,
             rate: None,
         }
     }
 
     #[test]
-    fn stored_characters_that_xml_forbids_are_replaced() {
-        let mut invoice = invoice(Tax::Standard, false);
+    fn replaces_characters_that_xml_forbids() {
+        let mut invoice = invoice(TaxTreatment::Standard, false);
         invoice.seller.company_id = Some("12\u{ffff}34".into());
         invoice.buyer.name = "a\u{fffe}\u{1}b".into();
         let text = document(&invoice);
@@ -295,15 +301,18 @@ mod tests {
 
     /// Checks the EN 16931 rules about sums and tax categories, by name.
     #[test]
-    fn documents_keep_the_business_rules() {
-        for (tax, is_credit) in
-            [(Tax::Standard, false), (Tax::Reverse, false), (Tax::Outside, false), (Tax::Standard, true)]
-        {
+    fn documents_satisfy_the_business_rules() {
+        for (tax, is_credit) in [
+            (TaxTreatment::Standard, false),
+            (TaxTreatment::ReverseCharge, false),
+            (TaxTreatment::Outside, false),
+            (TaxTreatment::Standard, true),
+        ] {
             let text = document(&invoice(tax, is_credit));
             let tree = Tree::parse(&text).unwrap();
             let all = |name: &str| -> Vec<i64> {
                 let found = tree.descendants().filter(|node| node.tag_name().name() == name);
-                let units = |text: &str| Currency::parse("EUR").unwrap().read(text).unwrap();
+                let units = |text: &str| Currency::parse("EUR").unwrap().parse_amount(text).unwrap();
                 found.map(|node| units(node.text().unwrap())).collect()
             };
             let count = |name: &str| tree.descendants().filter(|node| node.tag_name().name() == name).count();
@@ -316,11 +325,15 @@ mod tests {
             assert_eq!(one("TaxInclusiveAmount"), lines[0] + one("TaxAmount"), "BR-CO-15");
             assert_eq!(one("PayableAmount"), one("TaxInclusiveAmount") - one("PrepaidAmount"), "BR-CO-16");
             assert!(all("PriceAmount").iter().all(|price| *price >= 0), "BR-27");
-            assert_eq!(count("CompanyID"), if tax == Tax::Outside { 0 } else { 2 }, "BR-AE-02, BR-O-02");
-            assert_eq!(count("Percent") == 0, tax == Tax::Outside, "BR-O-05");
+            assert_eq!(
+                count("CompanyID"),
+                if tax == TaxTreatment::Outside { 0 } else { 2 },
+                "BR-AE-02, BR-O-02"
+            );
+            assert_eq!(count("Percent") == 0, tax == TaxTreatment::Outside, "BR-O-05");
             assert_eq!(
                 count("TaxExemptionReasonCode") == 0,
-                tax == Tax::Standard,
+                tax == TaxTreatment::Standard,
                 "BR-S-10, BR-AE-10, BR-O-10"
             );
             assert_eq!(count("InvoiceDocumentReference"), usize::from(is_credit), "BR-55");
@@ -334,34 +347,35 @@ mod tests {
     /// Every kind of document that the registry issues.
     fn all() -> Vec<(&'static str, Invoice)> {
         let [euro, dollar] = ["EUR", "USD"].map(|code| Currency::parse(code).unwrap());
-        let standard = invoice(Tax::Standard, false);
-        let paid = |class: &str, price| Item {
-            zone: String::new(),
-            kind: Kind::Payment,
+        let standard = invoice(TaxTreatment::Standard, false);
+        let paid = |class: &str, price| InvoiceItem {
+            tld: String::new(),
+            kind: LedgerEntryKind::Payment,
             class: class.into(),
             years: 0,
             price,
             rate: 2100,
         };
-        let advance = Invoice { items: Items::from([(paid(STANDARD, 10_000), 1)]), ..standard.clone() };
+        let advance =
+            Invoice { items: InvoiceItems::from([(paid(STANDARD, 10_000), 1)]), ..standard.clone() };
         let mut deducts = standard.clone();
         deducts.items.insert(paid("2027-000003", -3000), 1);
         let mut foreign = Invoice { currency: dollar, rate: Some(921_700), ..standard.clone() };
         foreign.seller.currency = Some(euro);
-        let mut registered = invoice(Tax::Outside, false);
+        let mut registered = invoice(TaxTreatment::Outside, false);
         registered.seller.company_id = Some("12345678".into());
         let mut begins = standard.clone();
         begins.seller.rates = vec![(Timestamp(0), 0), (Timestamp::parse("2027-03-15").unwrap(), 2100)];
-        begins.items.insert(Item { kind: Kind::Renew, rate: 0, ..paid(STANDARD, 950) }, 1);
+        begins.items.insert(InvoiceItem { kind: LedgerEntryKind::Renew, rate: 0, ..paid(STANDARD, 950) }, 1);
         vec![
             ("tax-begins", begins),
             ("registered", registered),
             ("standard", standard.clone()),
-            ("reverse", invoice(Tax::Reverse, false)),
-            ("outside", invoice(Tax::Outside, false)),
-            ("credit-standard", invoice(Tax::Standard, true)),
-            ("credit-reverse", invoice(Tax::Reverse, true)),
-            ("credit-outside", invoice(Tax::Outside, true)),
+            ("reverse", invoice(TaxTreatment::ReverseCharge, false)),
+            ("outside", invoice(TaxTreatment::Outside, false)),
+            ("credit-standard", invoice(TaxTreatment::Standard, true)),
+            ("credit-reverse", invoice(TaxTreatment::ReverseCharge, true)),
+            ("credit-outside", invoice(TaxTreatment::Outside, true)),
             ("payable", Invoice { payable: 1000, ..standard }),
             ("advance", advance),
             ("deducts", deducts),
@@ -371,7 +385,7 @@ mod tests {
 
     /// Runs the schemas of UBL 2.1 and the rules of EN 16931 as their authors publish them.
     #[test]
-    fn documents_pass_the_official_rules() {
+    fn documents_pass_the_official_validators() {
         let tests = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests");
         let python = tests.join(".venv/bin/python");
         if !Command::new(&python)
@@ -390,13 +404,13 @@ mod tests {
             fs::write(&file, document(&invoice)).unwrap();
             file
         });
-        let judged = Command::new(python)
+        let validated = Command::new(python)
             .arg(tests.join("invoices/judge.py"))
             .args(files.collect::<Vec<_>>())
             .output();
-        let judged = judged.unwrap();
+        let validated = validated.unwrap();
         fs::remove_dir_all(&directory).unwrap();
-        let output = String::from_utf8_lossy(&judged.stdout);
-        assert!(judged.status.success(), "{output}{}", String::from_utf8_lossy(&judged.stderr));
+        let output = String::from_utf8_lossy(&validated.stdout);
+        assert!(validated.status.success(), "{output}{}", String::from_utf8_lossy(&validated.stderr));
     }
 }

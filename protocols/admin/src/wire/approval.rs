@@ -1,34 +1,34 @@
-//! Commands that wait for a second person.
+//! Commands that wait for four-eyes approval.
 
-use super::{FieldChange, Instant, Operation, PolicyChange, Written};
+use super::{DateTime, FieldChangeView, Operation, PolicyChange, Receipt};
 use serde::{Deserialize, Serialize};
 
-/// Lists the plans that wait now or, with `all`, also earlier ones, newest first.
+/// Lists the commands that wait for approval or, with `all`, also earlier ones, newest first.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct ApprovalList {
+pub struct ListApprovals {
     #[serde(default)]
     pub all: bool,
 }
 
-/// Shows one plan, with what it would change now.
+/// Shows one approval, with what its command would change now.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct ApprovalShow {
+pub struct ShowApproval {
     pub number: u64,
 }
 
-/// Carries out a plan in its author's name.
+/// Approves a command, which is then executed in its author's name.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct ApprovalGrant {
+pub struct GrantApproval {
     pub number: u64,
 }
 
-/// Rejects a plan. Nothing is done.
+/// Rejects a command. Nothing is done.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct ApprovalRefuse {
+pub struct RejectApproval {
     pub number: u64,
     /// For the journal.
     #[serde(default)]
@@ -38,41 +38,41 @@ pub struct ApprovalRefuse {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ApprovalView {
     pub number: u64,
-    /// The verb's name in the journal.
+    /// The command's name in the journal.
     pub verb: String,
     pub object: String,
-    /// Who planned it, and why.
+    /// Who requested it, and why.
     pub by: String,
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub reason: String,
-    pub requested: Instant,
-    pub until: Instant,
+    pub requested: DateTime,
+    pub until: DateTime,
     /// `waiting`, `approved`, `refused` or `over`.
     pub state: String,
     /// Who decided, and when.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub decided_by: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub decided: Option<Instant>,
+    pub decided: Option<DateTime>,
 }
 
-/// A plan with what it would change now.
+/// An approval with what its command would change now.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ApprovalPlan {
+pub struct ApprovalDetails {
     #[serde(flatten)]
     pub approval: ApprovalView,
     /// The changes, by object.
     pub objects: Vec<ObjectChange>,
-    /// What changes in a zone's policy and lists, as `tld/plan` says it.
+    /// What changes in a TLD's policy and lists, as `tld/plan` says it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub policy: Vec<PolicyChange>,
-    /// Consequences of that which are easy to miss.
+    /// Warnings: consequences of that which are easy to miss.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub thoughts: Vec<String>,
     /// What else it does, in words: amounts, limits and rights.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub effects: Vec<String>,
-    /// Why it can't be carried out as planned.
+    /// Why the command can't be executed any more.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub obstacle: Option<String>,
 }
@@ -80,25 +80,25 @@ pub struct ApprovalPlan {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ObjectChange {
     pub object: String,
-    pub changes: Vec<FieldChange>,
+    pub changes: Vec<FieldChangeView>,
 }
 
-impl Operation for ApprovalList {
+impl Operation for ListApprovals {
     const NAME: &'static str = "approval/list";
     type Reply = Vec<ApprovalView>;
 }
 
-impl Operation for ApprovalShow {
+impl Operation for ShowApproval {
     const NAME: &'static str = "approval/show";
-    type Reply = ApprovalPlan;
+    type Reply = ApprovalDetails;
 }
 
-impl Operation for ApprovalGrant {
+impl Operation for GrantApproval {
     const NAME: &'static str = "approval/approve";
-    type Reply = Written;
+    type Reply = Receipt;
 }
 
-impl Operation for ApprovalRefuse {
+impl Operation for RejectApproval {
     const NAME: &'static str = "approval/refuse";
-    type Reply = Written;
+    type Reply = Receipt;
 }

@@ -1,17 +1,17 @@
 //! Backups of the cluster.
 
-use super::{Instant, Operation};
+use super::{DateTime, Operation};
 use serde::{Deserialize, Serialize};
 
-/// Starts a backup at this node, unless it is already making one. Send [`BackupQuery`] until it is finished.
+/// Starts a backup at this node, unless it is already making one. Send [`ShowBackupStatus`] until it is finished.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct BackupCreate {}
+pub struct CreateBackup {}
 
 /// Requests the state of backups.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct BackupQuery {}
+pub struct ShowBackupStatus {}
 
 /// The state of backups, as a node sees it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -36,7 +36,7 @@ pub struct BackupView {
     /// The last log entry that it includes.
     pub index: u64,
     /// The registry's time at that entry.
-    pub time: Instant,
+    pub time: DateTime,
     /// The digest of the whole state, in hexadecimal.
     pub digest: String,
     pub octets: u64,
@@ -44,12 +44,12 @@ pub struct BackupView {
     pub keys: Vec<u32>,
 }
 
-impl Operation for BackupCreate {
+impl Operation for CreateBackup {
     const NAME: &'static str = "backup/create";
     type Reply = BackupStatus;
 }
 
-impl Operation for BackupQuery {
+impl Operation for ShowBackupStatus {
     const NAME: &'static str = "backup/status";
     type Reply = BackupStatus;
 }

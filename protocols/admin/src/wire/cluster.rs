@@ -1,13 +1,13 @@
 //! The cluster's state, and its leader.
 
-use super::{Instant, Operation};
+use super::{DateTime, Operation};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// Requests [`ClusterStatus`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct ClusterQuery {}
+pub struct ShowClusterStatus {}
 
 /// The cluster as one node sees it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -22,12 +22,12 @@ pub struct ClusterStatus {
     #[serde(default)]
     pub level: u8,
     /// By id.
-    pub members: Vec<Member>,
+    pub members: Vec<MemberStatus>,
 }
 
 /// One member. Indexes are log indexes. They are absent if the answering node doesn't know them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Member {
+pub struct MemberStatus {
     pub id: u64,
     /// `voter`, `standby` or `edge`.
     pub role: String,
@@ -48,7 +48,7 @@ pub struct Member {
     pub drained: Option<u64>,
     /// The member's state time, which shows how fresh its answers are.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub state_time: Option<Instant>,
+    pub state_time: Option<DateTime>,
     /// The member's own clock status.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub clock: Option<String>,
@@ -62,10 +62,10 @@ pub struct Member {
     pub reads: Option<u8>,
 }
 
-/// Compares the digests of all members' states. Members that differ from the majority withdraw themselves.
+/// Compares the digests of all members' states. Members that differ from the majority quarantine themselves.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct DigestQuery {
+pub struct CompareDigests {
     /// Whether each member also hashes all its rows again, which takes seconds for each million.
     #[serde(default)]
     pub recompute: bool,
@@ -97,19 +97,19 @@ pub struct MemberDigest {
 /// Raises the cluster's feature level, if every member can read it. It never falls.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct LevelRaise {
+pub struct RaiseFeatureLevel {
     pub to: u8,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LevelRaised {
+pub struct FeatureLevelRaised {
     pub level: u8,
 }
 
 /// Hands leadership to another voter.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct LeaderTransfer {
+pub struct TransferLeader {
     /// `None`: the most up-to-date voter.
     #[serde(default)]
     pub to: Option<u64>,
@@ -120,22 +120,22 @@ pub struct NewLeader {
     pub leader: u64,
 }
 
-impl Operation for ClusterQuery {
+impl Operation for ShowClusterStatus {
     const NAME: &'static str = "cluster/status";
     type Reply = ClusterStatus;
 }
 
-impl Operation for DigestQuery {
+impl Operation for CompareDigests {
     const NAME: &'static str = "cluster/digest";
     type Reply = DigestReport;
 }
 
-impl Operation for LevelRaise {
+impl Operation for RaiseFeatureLevel {
     const NAME: &'static str = "cluster/upgrade";
-    type Reply = LevelRaised;
+    type Reply = FeatureLevelRaised;
 }
 
-impl Operation for LeaderTransfer {
+impl Operation for TransferLeader {
     const NAME: &'static str = "cluster/transfer-leader";
     type Reply = NewLeader;
 }

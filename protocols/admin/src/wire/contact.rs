@@ -1,13 +1,13 @@
 //! Contacts: reading and changing them as the operator.
 
-use super::{Instant, Operation, Written};
+use super::{DateTime, Operation, Receipt};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
 /// Reads a contact. The journal keeps who read it, and why.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct ContactShow {
+pub struct RevealContact {
     pub handle: String,
     pub reason: String,
 }
@@ -15,7 +15,7 @@ pub struct ContactShow {
 /// Sets and removes server statuses.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
-pub struct ContactUpdate {
+pub struct UpdateContact {
     pub handle: String,
     /// EPP words, such as `serverDeleteProhibited`.
     pub add: Vec<String>,
@@ -26,7 +26,7 @@ pub struct ContactUpdate {
 /// Deletes a contact that no domain uses.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct ContactDelete {
+pub struct DeleteContact {
     pub handle: String,
     pub reason: String,
 }
@@ -38,11 +38,11 @@ pub struct ContactView {
     pub roid: String,
     pub statuses: Vec<String>,
     pub sponsor: String,
-    pub created: Instant,
+    pub created: DateTime,
     pub creator: String,
-    pub updated: Option<Instant>,
+    pub updated: Option<DateTime>,
     pub updater: Option<String>,
-    pub postal: Vec<Postal>,
+    pub postal: Vec<PostalInfoView>,
     pub voice: Option<String>,
     pub fax: Option<String>,
     pub email: String,
@@ -57,7 +57,7 @@ impl fmt::Debug for ContactView {
 
 /// One of the two forms of a postal address.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Postal {
+pub struct PostalInfoView {
     /// `int` (ASCII) or `loc`.
     pub kind: String,
     pub name: String,
@@ -69,17 +69,17 @@ pub struct Postal {
     pub country: String,
 }
 
-impl Operation for ContactShow {
+impl Operation for RevealContact {
     const NAME: &'static str = "contact/show";
     type Reply = ContactView;
 }
 
-impl Operation for ContactUpdate {
+impl Operation for UpdateContact {
     const NAME: &'static str = "contact/update";
-    type Reply = Written;
+    type Reply = Receipt;
 }
 
-impl Operation for ContactDelete {
+impl Operation for DeleteContact {
     const NAME: &'static str = "contact/delete";
-    type Reply = Written;
+    type Reply = Receipt;
 }

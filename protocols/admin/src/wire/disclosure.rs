@@ -1,29 +1,29 @@
-//! The disclosure desk: requests for data that is not public, and the accounts of those who ask often.
+//! The disclosure queue: requests for data that is not public, and the accounts of frequent requesters.
 
-use super::{Instant, Operation, Secret, Written};
+use super::{DateTime, Operation, Receipt, Secret};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
 /// Lists the requests that wait for an answer, the most urgent first; with `all` those that have one, newest first.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
-pub struct DisclosureList {
+pub struct ListDisclosures {
     pub all: bool,
 }
 
 /// Shows a request. With a reason also who asks and why, and the data that was asked for; the journal keeps who read it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct DisclosureShow {
+pub struct ShowDisclosure {
     pub number: u64,
     #[serde(default)]
     pub reason: Option<String>,
 }
 
-/// Gives some of the data, or refuses all of it. Where two people decide, this is the first half.
+/// Gives some of the data, or refuses all of it. Where two users decide, this is the first half.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct DisclosurePropose {
+pub struct ProposeDisclosure {
     pub number: u64,
     /// `name`, `address`, `email`, `phone`; empty: refuse.
     pub fields: Vec<String>,
@@ -31,27 +31,27 @@ pub struct DisclosurePropose {
     pub reason: String,
 }
 
-/// Agrees with another person's proposal.
+/// Agrees with another user's proposal.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct DisclosureApprove {
+pub struct ApproveDisclosure {
     pub number: u64,
-    /// [`RequestView::proposal`] of what this person has read.
+    /// [`DisclosureView::proposal`] of what this user has read.
     pub proposal: i64,
 }
 
-/// Opens an account for an authority, a team against attacks, or a provider of dispute resolution.
+/// Opens an account for an authority, a CSIRT, or a provider of dispute resolution.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct RequesterOpen {
+pub struct OpenRequesterAccount {
     pub name: String,
     /// `authority`, `csirt` or `dispute`.
     pub kind: String,
     pub organisation: String,
-    /// Who answers for the account there.
+    /// Who is responsible for the account there.
     pub person: String,
     pub email: String,
-    /// What the account shows with each request.
+    /// The bearer token that the account sends with each request.
     pub token: Secret,
     /// How staff checked who that is.
     pub reason: String,
@@ -59,7 +59,7 @@ pub struct RequesterOpen {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct RequesterToken {
+pub struct SetRequesterToken {
     pub name: String,
     pub token: Secret,
     pub reason: String,
@@ -67,18 +67,18 @@ pub struct RequesterToken {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct RequesterClose {
+pub struct CloseRequesterAccount {
     pub name: String,
     pub reason: String,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct RequesterList {}
+pub struct ListRequesterAccounts {}
 
 /// A request without personal data.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RequestView {
+pub struct DisclosureView {
     pub number: u64,
     pub name: String,
     /// `authority`, `csirt`, `dispute` or `anyone`.
@@ -88,19 +88,19 @@ pub struct RequestView {
     pub ground: String,
     pub fields: Vec<String>,
     pub urgent: bool,
-    /// The holder should not learn of it yet.
+    /// The registrant should not learn of it yet.
     pub quiet: bool,
     /// `open`, `proposed`, `granted`, `refused`, `public` or `not_held`.
     pub state: String,
-    pub received: Instant,
-    pub due: Instant,
-    /// What can be given, and how many people decide.
+    pub received: DateTime,
+    pub due: DateTime,
+    /// What can be given, and how many users decide.
     pub allowed: Vec<String>,
     pub people: u8,
-    /// Until when the holder can answer first.
+    /// The end of the registrant's objection period.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub hears_until: Option<Instant>,
-    /// What one person has decided; empty: to refuse.
+    pub hears_until: Option<DateTime>,
+    /// What one user has decided; empty: to refuse.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub proposed: Option<Vec<String>>,
     /// Identifies that proposal, for its approval.
@@ -109,19 +109,19 @@ pub struct RequestView {
     /// Who has decided so far.
     pub decided_by: Vec<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub answered: Option<Instant>,
+    pub answered: Option<DateTime>,
     pub granted: Vec<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub collected: Option<Instant>,
+    pub collected: Option<DateTime>,
 }
 
 /// What staff read to decide.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RequestPapers {
+pub struct DisclosureDocumentsView {
     pub person: String,
     pub email: String,
     pub why: String,
-    /// What the holder says.
+    /// The registrant's objection.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub objection: Option<String>,
     /// What the requester was told.
@@ -132,17 +132,17 @@ pub struct RequestPapers {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RequestPage {
-    pub request: RequestView,
+pub struct DisclosureDetails {
+    pub request: DisclosureView,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub papers: Option<RequestPapers>,
+    pub papers: Option<DisclosureDocumentsView>,
 }
 
 /// What became of a decision.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RequestDecided {
+pub struct DisclosureDecided {
     pub svtrid: String,
-    /// `proposed`: a second person must approve it.
+    /// `proposed`: a second user must approve it.
     pub state: String,
 }
 
@@ -151,9 +151,9 @@ pub struct RequesterView {
     pub name: String,
     pub kind: String,
     pub organisation: String,
-    pub opened: Instant,
+    pub opened: DateTime,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub closed: Option<Instant>,
+    pub closed: Option<DateTime>,
 }
 
 /// Prints no personal data.
@@ -165,44 +165,44 @@ macro_rules! quiet {
     })* };
 }
 
-quiet!(DisclosurePropose RequesterOpen RequestPapers);
+quiet!(ProposeDisclosure OpenRequesterAccount DisclosureDocumentsView);
 
-impl Operation for DisclosureList {
+impl Operation for ListDisclosures {
     const NAME: &'static str = "disclosure/list";
-    type Reply = Vec<RequestView>;
+    type Reply = Vec<DisclosureView>;
 }
 
-impl Operation for DisclosureShow {
+impl Operation for ShowDisclosure {
     const NAME: &'static str = "disclosure/show";
-    type Reply = RequestPage;
+    type Reply = DisclosureDetails;
 }
 
-impl Operation for DisclosurePropose {
+impl Operation for ProposeDisclosure {
     const NAME: &'static str = "disclosure/propose";
-    type Reply = RequestDecided;
+    type Reply = DisclosureDecided;
 }
 
-impl Operation for DisclosureApprove {
+impl Operation for ApproveDisclosure {
     const NAME: &'static str = "disclosure/approve";
-    type Reply = RequestDecided;
+    type Reply = DisclosureDecided;
 }
 
-impl Operation for RequesterOpen {
+impl Operation for OpenRequesterAccount {
     const NAME: &'static str = "disclosure/account/open";
-    type Reply = Written;
+    type Reply = Receipt;
 }
 
-impl Operation for RequesterToken {
+impl Operation for SetRequesterToken {
     const NAME: &'static str = "disclosure/account/token";
-    type Reply = Written;
+    type Reply = Receipt;
 }
 
-impl Operation for RequesterClose {
+impl Operation for CloseRequesterAccount {
     const NAME: &'static str = "disclosure/account/close";
-    type Reply = Written;
+    type Reply = Receipt;
 }
 
-impl Operation for RequesterList {
+impl Operation for ListRequesterAccounts {
     const NAME: &'static str = "disclosure/account/list";
     type Reply = Vec<RequesterView>;
 }

@@ -1,6 +1,6 @@
 //! Domains: registering and showing them for the operator.
 
-use super::{Instant, Life, MarkKind, Operation, Secret};
+use super::{DateTime, LifecycleView, Operation, ReservationKind, Secret};
 use registry::contact;
 use serde::{Deserialize, Serialize};
 use std::{fmt, str::FromStr};
@@ -8,7 +8,7 @@ use std::{fmt, str::FromStr};
 /// The role of a contact other than the registrant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum ContactRole {
+pub enum ContactType {
     Admin,
     Billing,
     Tech,
@@ -17,14 +17,14 @@ pub enum ContactRole {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ContactLink {
-    pub role: ContactRole,
+    pub role: ContactType,
     pub handle: String,
 }
 
 /// A DS record.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Ds {
+pub struct DsRecord {
     pub key_tag: u16,
     pub algorithm: u8,
     pub digest_type: u8,
@@ -35,7 +35,7 @@ pub struct Ds {
 /// Registers a domain for a registrar. The name may be reserved.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct DomainCreate {
+pub struct CreateDomain {
     pub name: String,
     /// The registrar that will sponsor it, by clID.
     pub sponsor: String,
@@ -46,11 +46,11 @@ pub struct DomainCreate {
     pub registrant: Option<String>,
     #[serde(default)]
     pub contacts: Vec<ContactLink>,
-    /// In a zone without host objects, addresses may follow the name: `NAME,ADDRESS,ADDRESS`.
+    /// In a TLD without host objects, addresses may follow the name: `NAME,ADDRESS,ADDRESS`.
     #[serde(default)]
     pub name_servers: Vec<String>,
     #[serde(default)]
-    pub ds: Vec<Ds>,
+    pub ds: Vec<DsRecord>,
     /// `None`: unset, which prevents transfers (RFC 9154).
     #[serde(default)]
     pub authinfo: Option<Secret>,
@@ -66,8 +66,8 @@ pub struct DomainCreate {
 pub struct DomainCreated {
     pub svtrid: String,
     pub name: String,
-    pub created: Instant,
-    pub expiry: Instant,
+    pub created: DateTime,
+    pub expiry: DateTime,
     /// Set if the authInfo was too weak to be stored.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub warning: Option<String>,
@@ -75,7 +75,7 @@ pub struct DomainCreated {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct DomainShow {
+pub struct ShowDomain {
     pub name: String,
 }
 
@@ -86,67 +86,67 @@ pub struct DomainView {
     pub roid: String,
     pub statuses: Vec<String>,
     /// Whether the label is reserved or blocked for new registrations.
-    pub mark: Option<MarkKind>,
+    pub mark: Option<ReservationKind>,
     pub sponsor: String,
-    pub created: Instant,
+    pub created: DateTime,
     pub creator: Option<String>,
-    pub updated: Option<Instant>,
+    pub updated: Option<DateTime>,
     pub updater: Option<String>,
-    pub expiry: Instant,
+    pub expiry: DateTime,
     pub registrant: Option<String>,
     pub contacts: Vec<ContactLink>,
     pub name_servers: Vec<String>,
-    /// Hosts below the domain.
+    /// Its subordinate hosts.
     pub subordinate_hosts: Vec<String>,
-    pub ds: Vec<Ds>,
+    pub ds: Vec<DsRecord>,
     pub authinfo_set: bool,
-    pub life: Life,
+    pub life: LifecycleView,
 }
 
-impl Operation for DomainCreate {
+impl Operation for CreateDomain {
     const NAME: &'static str = "domain/create";
     type Reply = DomainCreated;
 }
 
-impl Operation for DomainShow {
+impl Operation for ShowDomain {
     const NAME: &'static str = "domain/show";
     type Reply = DomainView;
 }
 
-impl From<contact::ContactRole> for ContactRole {
-    fn from(role: contact::ContactRole) -> ContactRole {
+impl From<contact::ContactRole> for ContactType {
+    fn from(role: contact::ContactRole) -> ContactType {
         match role {
-            contact::ContactRole::Admin => ContactRole::Admin,
-            contact::ContactRole::Billing => ContactRole::Billing,
-            contact::ContactRole::Tech => ContactRole::Tech,
+            contact::ContactRole::Admin => ContactType::Admin,
+            contact::ContactRole::Billing => ContactType::Billing,
+            contact::ContactRole::Tech => ContactType::Tech,
         }
     }
 }
 
-impl From<ContactRole> for contact::ContactRole {
-    fn from(role: ContactRole) -> contact::ContactRole {
+impl From<ContactType> for contact::ContactRole {
+    fn from(role: ContactType) -> contact::ContactRole {
         match role {
-            ContactRole::Admin => contact::ContactRole::Admin,
-            ContactRole::Billing => contact::ContactRole::Billing,
-            ContactRole::Tech => contact::ContactRole::Tech,
+            ContactType::Admin => contact::ContactRole::Admin,
+            ContactType::Billing => contact::ContactRole::Billing,
+            ContactType::Tech => contact::ContactRole::Tech,
         }
     }
 }
 
-impl fmt::Display for ContactRole {
+impl fmt::Display for ContactType {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         contact::ContactRole::from(*self).fmt(f)
     }
 }
 
-impl FromStr for ContactRole {
+impl FromStr for ContactType {
     type Err = &'static str;
 
-    fn from_str(s: &str) -> Result<ContactRole, Self::Err> {
+    fn from_str(s: &str) -> Result<ContactType, Self::Err> {
         match s {
-            "admin" => Ok(ContactRole::Admin),
-            "billing" => Ok(ContactRole::Billing),
-            "tech" => Ok(ContactRole::Tech),
+            "admin" => Ok(ContactType::Admin),
+            "billing" => Ok(ContactType::Billing),
+            "tech" => Ok(ContactType::Tech),
             _ => Err("a contact type is admin, billing or tech"),
         }
     }
@@ -163,16 +163,16 @@ impl FromStr for ContactLink {
 }
 
 /// `12345 13 2 49FD46E6…`, as in a zone file.
-impl fmt::Display for Ds {
+impl fmt::Display for DsRecord {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} {} {} {}", self.key_tag, self.algorithm, self.digest_type, self.digest)
     }
 }
 
-impl FromStr for Ds {
+impl FromStr for DsRecord {
     type Err = &'static str;
 
-    fn from_str(s: &str) -> Result<Ds, Self::Err> {
+    fn from_str(s: &str) -> Result<DsRecord, Self::Err> {
         const FORM: &str = "a DS reads \"KEYTAG ALGORITHM DIGESTTYPE DIGEST\", as in a zone file";
         let mut words = s.split_whitespace();
         let mut word = || words.next().ok_or(FORM);
@@ -184,7 +184,7 @@ impl FromStr for Ds {
         if digest.is_empty() {
             return Err(FORM);
         }
-        Ok(Ds { key_tag, algorithm, digest_type, digest })
+        Ok(DsRecord { key_tag, algorithm, digest_type, digest })
     }
 }
 
@@ -193,11 +193,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_ds_reads_as_in_a_zone_file() {
-        let ds: Ds = "12345 13 2 49FD46E6 C4B45C55".parse().unwrap();
+    fn parses_a_ds_record_as_in_a_zone_file() {
+        let ds: DsRecord = "12345 13 2 49FD46E6 C4B45C55".parse().unwrap();
         assert_eq!(ds.to_string(), "12345 13 2 49FD46E6C4B45C55");
         for bad in ["", "12345 13 2", "66000 13 2 49", "a 13 2 49", "1 300 2 49"] {
-            assert!(bad.parse::<Ds>().is_err(), "{bad}");
+            assert!(bad.parse::<DsRecord>().is_err(), "{bad}");
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Drills: deliberate faults, and how the cluster coped.
 
-use super::{Instant, Operation};
-use registry::drill::Drill;
+use super::{DateTime, Operation};
+use registry::cluster::drill::Drill;
 use serde::{Deserialize, Serialize};
 use std::{fmt, str::FromStr};
 
@@ -49,30 +49,30 @@ impl FromStr for DrillKind {
     }
 }
 
-/// Starts a drill. The node that gets this request watches, and is not affected. Send [`DrillQuery`] for progress.
+/// Starts a drill. The node that gets this request watches, and is not affected. Send [`ShowDrill`] for progress.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct DrillStart {
+pub struct StartDrill {
     pub kind: DrillKind,
 }
 
 /// Requests the last drill that this node watched.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct DrillQuery {}
+pub struct ShowDrill {}
 
 /// The progress or result of a drill. Every field is always present.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DrillReport {
     pub kind: DrillKind,
-    pub began: Option<Instant>,
+    pub began: Option<DateTime>,
     /// The watching node.
     pub watched_by: u64,
     pub running: bool,
-    /// Whether every moment happened and no write failed; false while the drill is running.
+    /// Whether every milestone was reached and no write failed; false while the drill is running.
     pub passed: bool,
     /// In the expected order.
-    pub moments: Vec<Moment>,
+    pub moments: Vec<Milestone>,
     /// The longest time without a write, in ms.
     pub write_gap_ms: u64,
     pub writes: u64,
@@ -85,17 +85,21 @@ pub struct DrillReport {
 
 impl DrillReport {
     /// The report as the registry keeps it for all nodes.
-    pub fn kept(&self) -> Drill {
+    pub fn to_record(&self) -> Drill {
         Drill {
             kind: self.kind.to_string(),
             watched_by: self.watched_by,
             is_running: self.running,
             has_passed: self.passed,
-            moments: self.moments.iter().map(|moment| (moment.what.clone(), moment.at_ms)).collect(),
+            milestones: self
+                .moments
+                .iter()
+                .map(|milestone| (milestone.what.clone(), milestone.at_ms))
+                .collect(),
             write_gap_ms: self.write_gap_ms,
             writes: self.writes,
             failed_writes: self.failed_writes,
-            pace: self.pace.clone(),
+            write_rate: self.pace.clone(),
             problems: self.problems.clone(),
         }
     }
@@ -103,18 +107,18 @@ impl DrillReport {
 
 /// An expected event.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Moment {
+pub struct Milestone {
     pub what: String,
     /// Milliseconds since the start; `None`: it has not happened.
     pub at_ms: Option<u64>,
 }
 
-impl Operation for DrillStart {
+impl Operation for StartDrill {
     const NAME: &'static str = "drill/start";
     type Reply = DrillReport;
 }
 
-impl Operation for DrillQuery {
+impl Operation for ShowDrill {
     const NAME: &'static str = "drill/status";
     type Reply = DrillReport;
 }

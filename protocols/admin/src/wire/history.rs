@@ -1,14 +1,14 @@
 //! The history of an object.
 
-use super::{Instant, Operation};
-use registry::history;
+use super::{DateTime, Operation};
+use registry::audit::history;
 use serde::{Deserialize, Serialize};
 
 /// Requests the changes of an object, newest first. The object may already be deleted.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct HistoryQuery {
-    pub kind: ObjectKind,
+pub struct ShowHistory {
+    pub kind: HistoryObjectKind,
     /// Its name, handle or clID.
     pub name: String,
     /// [`HistoryView::next`] of the previous page.
@@ -18,7 +18,7 @@ pub struct HistoryQuery {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum ObjectKind {
+pub enum HistoryObjectKind {
     Domain,
     Host,
     Contact,
@@ -30,39 +30,39 @@ pub enum ObjectKind {
 /// One page.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HistoryView {
-    pub entries: Vec<HistoryEntry>,
+    pub entries: Vec<HistoryEntryView>,
     /// Where the next page begins; `None`: this is the last one.
     pub next: Option<String>,
 }
 
 /// What one command or deadline did to the object.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct HistoryEntry {
+pub struct HistoryEntryView {
     /// The journal row: log index, and the step within it.
     pub index: u64,
     pub step: u16,
-    pub at: Instant,
-    /// For a step with a deadline, the instant at which it took effect.
+    pub at: DateTime,
+    /// For a scheduled task, the instant at which it took effect.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub due: Option<Instant>,
+    pub due: Option<DateTime>,
     /// A registrar's clID, `operator (…)`, or `system`.
     pub by: String,
     /// The operator's reason.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub reason: String,
-    /// The second person, if one had to approve it.
+    /// The second user, if one had to approve it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub approver: Option<String>,
     pub verb: String,
-    /// The object that the verb named. It can differ: a domain's purge also removes the hosts below it.
+    /// The object that the command named. It can differ: a domain's purge also removes the hosts below it.
     pub object: String,
-    pub what: What,
-    pub changes: Vec<FieldChange>,
+    pub what: HistoryAction,
+    pub changes: Vec<FieldChangeView>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum What {
+pub enum HistoryAction {
     Created,
     Changed,
     Deleted,
@@ -70,60 +70,60 @@ pub enum What {
 
 /// A field before and after. Both are absent if the field is secret.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct FieldChange {
+pub struct FieldChangeView {
     pub field: String,
     pub before: Option<String>,
     pub after: Option<String>,
 }
 
-impl Operation for HistoryQuery {
+impl Operation for ShowHistory {
     const NAME: &'static str = "history";
     type Reply = HistoryView;
 }
 
-impl From<ObjectKind> for history::ObjectKind {
-    fn from(kind: ObjectKind) -> history::ObjectKind {
+impl From<HistoryObjectKind> for history::ObjectKind {
+    fn from(kind: HistoryObjectKind) -> history::ObjectKind {
         match kind {
-            ObjectKind::Domain => history::ObjectKind::Domain,
-            ObjectKind::Host => history::ObjectKind::Host,
-            ObjectKind::Contact => history::ObjectKind::Contact,
-            ObjectKind::Registrar => history::ObjectKind::Registrar,
-            ObjectKind::Tld => history::ObjectKind::Tld,
-            ObjectKind::Person => history::ObjectKind::Person,
+            HistoryObjectKind::Domain => history::ObjectKind::Domain,
+            HistoryObjectKind::Host => history::ObjectKind::Host,
+            HistoryObjectKind::Contact => history::ObjectKind::Contact,
+            HistoryObjectKind::Registrar => history::ObjectKind::Registrar,
+            HistoryObjectKind::Tld => history::ObjectKind::Tld,
+            HistoryObjectKind::Person => history::ObjectKind::User,
         }
     }
 }
 
-impl From<history::What> for What {
-    fn from(what: history::What) -> What {
+impl From<history::ChangeKind> for HistoryAction {
+    fn from(what: history::ChangeKind) -> HistoryAction {
         match what {
-            history::What::Created => What::Created,
-            history::What::Changed => What::Changed,
-            history::What::Deleted => What::Deleted,
+            history::ChangeKind::Created => HistoryAction::Created,
+            history::ChangeKind::Changed => HistoryAction::Changed,
+            history::ChangeKind::Deleted => HistoryAction::Deleted,
         }
     }
 }
 
-impl From<history::Change> for FieldChange {
-    fn from(change: history::Change) -> FieldChange {
-        let history::Change { field, before, after } = change;
-        FieldChange { field: field.to_owned(), before, after }
+impl From<history::FieldChange> for FieldChangeView {
+    fn from(change: history::FieldChange) -> FieldChangeView {
+        let history::FieldChange { field, before, after } = change;
+        FieldChangeView { field: field.to_owned(), before, after }
     }
 }
 
-impl From<history::Entry> for HistoryEntry {
-    fn from(entry: history::Entry) -> HistoryEntry {
-        HistoryEntry {
+impl From<history::HistoryEntry> for HistoryEntryView {
+    fn from(entry: history::HistoryEntry) -> HistoryEntryView {
+        HistoryEntryView {
             index: entry.row.0,
             step: entry.row.1,
-            at: Instant(entry.at),
-            due: entry.due.map(Instant),
+            at: DateTime(entry.at),
+            due: entry.due.map(DateTime),
             by: entry.by,
             reason: entry.reason,
             approver: entry.approver,
-            verb: entry.verb,
+            verb: entry.command,
             object: entry.object,
-            what: entry.what.into(),
+            what: entry.change_kind.into(),
             changes: entry.changes.into_iter().map(Into::into).collect(),
         }
     }

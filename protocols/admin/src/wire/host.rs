@@ -1,19 +1,19 @@
 //! Hosts: showing and changing them as the operator.
 
-use super::{Instant, Operation};
+use super::{DateTime, Operation};
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct HostShow {
+pub struct ShowHost {
     pub name: String,
 }
 
 /// Creates a host for a registrar.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct HostCreate {
+pub struct CreateHost {
     pub name: String,
     /// The registrar that will sponsor it, by clID.
     pub sponsor: String,
@@ -25,7 +25,7 @@ pub struct HostCreate {
 /// Sets and removes server statuses, and changes addresses and the name like the sponsor could.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
-pub struct HostUpdate {
+pub struct UpdateHost {
     pub name: String,
     /// EPP words, such as `serverUpdateProhibited`.
     pub add: Vec<String>,
@@ -39,7 +39,7 @@ pub struct HostUpdate {
 /// Deletes a host that no domain uses.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct HostDelete {
+pub struct DeleteHost {
     pub name: String,
     pub reason: String,
 }
@@ -51,38 +51,38 @@ pub struct HostView {
     pub statuses: Vec<String>,
     pub addresses: Vec<IpAddr>,
     pub sponsor: String,
-    /// The domain above it, if its zone is served here.
+    /// Its superordinate domain, if that is in a TLD of this registry.
     pub below: Option<String>,
-    pub created: Instant,
+    pub created: DateTime,
     pub creator: String,
-    pub updated: Option<Instant>,
+    pub updated: Option<DateTime>,
     pub updater: Option<String>,
 }
 
-/// The command was carried out.
+/// The command was executed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct HostActed {
+pub struct HostChanged {
     pub svtrid: String,
     /// The host's new state; `None`: it was deleted.
     pub host: Option<HostView>,
 }
 
-impl Operation for HostShow {
+impl Operation for ShowHost {
     const NAME: &'static str = "host/show";
     type Reply = HostView;
 }
 
-impl Operation for HostCreate {
+impl Operation for CreateHost {
     const NAME: &'static str = "host/create";
-    type Reply = HostActed;
+    type Reply = HostChanged;
 }
 
-impl Operation for HostUpdate {
+impl Operation for UpdateHost {
     const NAME: &'static str = "host/update";
-    type Reply = HostActed;
+    type Reply = HostChanged;
 }
 
-impl Operation for HostDelete {
+impl Operation for DeleteHost {
     const NAME: &'static str = "host/delete";
-    type Reply = HostActed;
+    type Reply = HostChanged;
 }

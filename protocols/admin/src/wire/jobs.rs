@@ -1,19 +1,19 @@
 //! Background jobs, and their outgoing effects, such as zone changes, which are held back after a restore.
 
-use super::{Instant, Operation, Written};
+use super::{DateTime, Operation, Receipt};
 use serde::{Deserialize, Serialize};
 
 /// Requests [`JobsStatus`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct JobsQuery {}
+pub struct ShowJobs {}
 
 /// Whether outgoing effects are held back, and how the background jobs do.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct JobsStatus {
     /// Since when they are held back; absent if they are not.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub held_since: Option<Instant>,
+    pub held_since: Option<DateTime>,
     /// The published zones, whose changes wait in the meantime.
     pub zones: Vec<String>,
     /// The active jobs of all nodes that answered, by node and name.
@@ -35,12 +35,12 @@ pub struct JobView {
     /// Failed runs since the last success.
     pub consecutive_failures: u32,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub last_success: Option<Instant>,
+    pub last_success: Option<DateTime>,
     /// The last error and its time stay after the job has recovered.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_error: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub last_error_at: Option<Instant>,
+    pub last_error_at: Option<DateTime>,
 }
 
 impl JobView {
@@ -57,32 +57,32 @@ impl JobView {
 /// Releases everything that was held back.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct JobsResume {}
+pub struct ResumeJobs {}
 
-/// Discards the waiting changes: zones stay as last published until somebody thaws them.
+/// Discards the waiting changes: zones stay as last published until somebody unfreezes them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct JobsDiscard {}
+pub struct DiscardHeldEffects {}
 
 /// What was discarded.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct JobsDiscarded {
+pub struct HeldEffectsDiscarded {
     /// The zones that are frozen now.
     pub frozen: Vec<String>,
     pub svtrid: String,
 }
 
-impl Operation for JobsDiscard {
+impl Operation for DiscardHeldEffects {
     const NAME: &'static str = "jobs/discard";
-    type Reply = JobsDiscarded;
+    type Reply = HeldEffectsDiscarded;
 }
 
-impl Operation for JobsQuery {
+impl Operation for ShowJobs {
     const NAME: &'static str = "jobs/status";
     type Reply = JobsStatus;
 }
 
-impl Operation for JobsResume {
+impl Operation for ResumeJobs {
     const NAME: &'static str = "jobs/resume";
-    type Reply = Written;
+    type Reply = Receipt;
 }

@@ -1,41 +1,41 @@
 //! The outcome of a command, and the rows of the journal.
 
-use super::{Instant, Operation};
+use super::{DateTime, Operation};
 use serde::{Deserialize, Serialize};
 
 /// Requests the outcome of a command by its svTRID.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct OutcomeQuery {
+pub struct FindOutcome {
     pub svtrid: String,
     /// The maximum age of the command. Older rows are not searched.
     #[serde(default)]
-    pub since: Since,
+    pub since: SearchStart,
 }
 
 /// An instant, or a number of days before now.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Since {
+pub enum SearchStart {
     Days(u32),
-    At(Instant),
+    At(DateTime),
 }
 
-impl Default for Since {
-    fn default() -> Since {
-        Since::Days(7)
+impl Default for SearchStart {
+    fn default() -> SearchStart {
+        SearchStart::Days(7)
     }
 }
 
-impl std::str::FromStr for Since {
+impl std::str::FromStr for SearchStart {
     type Err = String;
 
     /// Parses a number of days, a date or an RFC 3339 instant.
-    fn from_str(text: &str) -> Result<Since, String> {
+    fn from_str(text: &str) -> Result<SearchStart, String> {
         if let Ok(days) = text.parse() {
-            return Ok(Since::Days(days));
+            return Ok(SearchStart::Days(days));
         }
-        text.parse().map(Since::At).map_err(|why| format!("{why}, nor a number of days"))
+        text.parse().map(SearchStart::At).map_err(|reason| format!("{reason}, nor a number of days"))
     }
 }
 
@@ -43,27 +43,27 @@ impl std::str::FromStr for Since {
 pub struct OutcomeView {
     /// `None`: no such command issued since [`OutcomeView::since`] was carried out or refused up to
     /// [`OutcomeView::state_time`].
-    pub row: Option<Row>,
+    pub row: Option<JournalRowView>,
     /// Commands issued before this were not searched.
-    pub since: Instant,
+    pub since: DateTime,
     /// A command that was issued before this and not found will never be carried out.
-    pub settled_before: Instant,
-    pub state_time: Instant,
+    pub settled_before: DateTime,
+    pub state_time: DateTime,
 }
 
 /// Searches the journal, newest rows first. An absent field matches everything.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct JournalQuery {
-    /// How many rows, at most [`JournalQuery::ROWS_MAX`].
+pub struct SearchJournal {
+    /// How many rows, at most [`SearchJournal::ROWS_MAX`].
     pub rows: u16,
     /// Only rows before this position: a log index, or [`JournalView::next`] of the previous page.
     #[serde(default)]
     pub before: Option<JournalCursor>,
     #[serde(default)]
-    pub since: Option<Instant>,
+    pub since: Option<DateTime>,
     #[serde(default)]
-    pub until: Option<Instant>,
+    pub until: Option<DateTime>,
     /// Who did or approved it, by name.
     #[serde(default)]
     pub person: Option<String>,
@@ -83,14 +83,14 @@ pub enum JournalCursor {
     Text(String),
 }
 
-impl JournalQuery {
+impl SearchJournal {
     pub const ROWS_MAX: u16 = 1000;
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct JournalView {
     /// A page may have fewer rows than requested, or none, even if it is not the last.
-    pub rows: Vec<Placed>,
+    pub rows: Vec<PositionedJournalRow>,
     /// Where the next page begins; absent on the last one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next: Option<String>,
@@ -98,30 +98,30 @@ pub struct JournalView {
 
 /// A row and its position.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Placed {
+pub struct PositionedJournalRow {
     /// Log index.
     pub index: u64,
-    /// The step within the log index: overdue steps come first, then the command.
+    /// The step within the log index: overdue tasks come first, then the command.
     pub step: u16,
     #[serde(flatten)]
-    pub row: Row,
+    pub row: JournalRowView,
 }
 
 /// One row of the journal.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Row {
-    pub at: Instant,
-    /// For a step with a deadline, the instant at which it took effect.
+pub struct JournalRowView {
+    pub at: DateTime,
+    /// For a scheduled task, the instant at which it took effect.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub due: Option<Instant>,
-    pub issued: Instant,
+    pub due: Option<DateTime>,
+    pub issued: DateTime,
     pub svtrid: String,
-    /// A registrar's clID, `operator (…)` with the name of a person or of a node's owner, or `system`.
+    /// A registrar's clID, `operator (…)` with the name of a user or of a node's owner, or `system`.
     pub by: String,
     /// The operator's reason.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub reason: String,
-    /// The second person, if one had to approve it.
+    /// The second user, if one had to approve it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub approver: Option<String>,
     pub verb: String,
@@ -131,22 +131,22 @@ pub struct Row {
     /// The refusal's sentence.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub message: Option<String>,
-    pub changes: Vec<Change>,
+    pub changes: Vec<PreviousValueView>,
 }
 
 /// A field that changed, and its old value.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Change {
+pub struct PreviousValueView {
     pub field: String,
     pub old: String,
 }
 
-impl Operation for OutcomeQuery {
+impl Operation for FindOutcome {
     const NAME: &'static str = "outcome";
     type Reply = OutcomeView;
 }
 
-impl Operation for JournalQuery {
+impl Operation for SearchJournal {
     const NAME: &'static str = "journal";
     type Reply = JournalView;
 }

@@ -1,12 +1,12 @@
 //! The epochs of the sealing keys. Secrets are never sent here: exporting and importing work on files.
 
-use super::{Instant, Operation, Written};
+use super::{DateTime, Operation, Receipt};
 use serde::{Deserialize, Serialize};
 
 /// Requests [`KeysView`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct KeysQuery {}
+pub struct ListKeys {}
 
 /// The epochs, how much is sealed with each, and which nodes have them.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -16,22 +16,22 @@ pub struct KeysView {
     /// Oldest first.
     pub epochs: Vec<EpochView>,
     /// Voters and standbys that did not report their keys, and why.
-    pub silent: Vec<SilentNode>,
+    pub silent: Vec<UnreachableNode>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EpochView {
     pub epoch: u32,
-    /// The first 8 octets of the secret's SHA-256, in hexadecimal digits; absent if no node has registered it.
+    /// The first 8 bytes of the secret's SHA-256, in hexadecimal digits; absent if no node has registered it.
     pub fingerprint: Option<String>,
     /// `proposed`, `active`, `retiring`, `retired`, or `unregistered`.
     pub stage: String,
     /// When it became active.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub since: Option<Instant>,
+    pub since: Option<DateTime>,
     /// When its authInfo will be, or was, unset.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub ends: Option<Instant>,
+    pub ends: Option<DateTime>,
     /// How many contacts are sealed with it.
     pub contacts: u64,
     /// How many registrar passwords are sealed with it.
@@ -47,7 +47,7 @@ pub struct EpochView {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct SilentNode {
+pub struct UnreachableNode {
     pub id: u64,
     pub why: String,
 }
@@ -55,7 +55,7 @@ pub struct SilentNode {
 /// Generates a new secret, distributes it to every voter and standby, and seals with it from then on.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct KeyRotate {}
+pub struct RotateKey {}
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KeyRotated {
@@ -69,22 +69,22 @@ pub struct KeyRotated {
 /// Announces when an epoch's authInfo will be unset. After that, the epoch is retired.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct KeyRetire {
+pub struct RetireKey {
     pub epoch: u32,
-    pub at: Instant,
+    pub at: DateTime,
 }
 
-impl Operation for KeysQuery {
+impl Operation for ListKeys {
     const NAME: &'static str = "keys/list";
     type Reply = KeysView;
 }
 
-impl Operation for KeyRotate {
+impl Operation for RotateKey {
     const NAME: &'static str = "keys/rotate";
     type Reply = KeyRotated;
 }
 
-impl Operation for KeyRetire {
+impl Operation for RetireKey {
     const NAME: &'static str = "keys/retire";
-    type Reply = Written;
+    type Reply = Receipt;
 }

@@ -1,106 +1,119 @@
-//! The format of requests and answers, with one struct per operation.
+//! The format of requests and responses, with one struct per operation.
 
-mod acts;
 mod approval;
 mod backup;
+mod billing;
 mod clock;
 mod cluster;
 mod contact;
 mod disclosure;
 mod domain;
+mod domain_list;
+mod domain_update;
 mod drill;
-mod failure;
+mod error;
 mod history;
 mod host;
 mod jobs;
 mod journal;
 mod keys;
-mod life;
-mod lists;
+mod lifecycle;
 mod mail;
-mod money;
-mod moving;
-mod nodes;
-mod person;
+mod membership;
+mod migration;
 mod policy;
 mod registrar;
 mod secret;
-pub(crate) mod size;
+pub(crate) mod size_limits;
 mod tld;
+mod user;
 mod verification;
 mod zone;
 
-pub use acts::{
-    Acted, DomainClass, DomainDelete, DomainMove, DomainRenew, DomainRestore, DomainTransfer, DomainUpdate,
-};
 pub use approval::{
-    ApprovalGrant, ApprovalList, ApprovalPlan, ApprovalRefuse, ApprovalShow, ApprovalView, ObjectChange,
+    ApprovalDetails, ApprovalView, GrantApproval, ListApprovals, ObjectChange, RejectApproval, ShowApproval,
 };
-pub use backup::{BackupCreate, BackupQuery, BackupStatus, BackupView};
-pub use clock::{ClockAccept, ClockAccepted, ClockAdvance, ClockShow, ClockView};
+pub use backup::{BackupStatus, BackupView, CreateBackup, ShowBackupStatus};
+pub use billing::{
+    AccountMonthView, AccountView, BillingReport, CheckPayments, CloseMonth, CreateToken, EntryPosted,
+    EntryView, InvoiceDocument, InvoiceView, ListAccounts, ListInvoices, ListTokens, MonthClosed,
+    MonthReconciled, NewEntry, PostEntries, PostEntry, PostPayment, ReconcileLedger, ReconcileMonth,
+    RemoveToken, ReportSubject, SetAccount, SetBillingProfile, SetSeller, ShowInvoice, ShowReport,
+    ShowSeller, ShowStatement, StatementPage, TokenCreated, TokenView,
+};
+pub use clock::{AcceptClock, AdvanceClock, ClockAccepted, ClockView, ShowClock};
 pub use cluster::{
-    ClusterQuery, ClusterStatus, DigestQuery, DigestReport, LeaderTransfer, LevelRaise, LevelRaised, Member,
-    MemberDigest, NewLeader,
+    ClusterStatus, CompareDigests, DigestReport, FeatureLevelRaised, MemberDigest, MemberStatus, NewLeader,
+    RaiseFeatureLevel, ShowClusterStatus, TransferLeader,
 };
-pub use contact::{ContactDelete, ContactShow, ContactUpdate, ContactView, Postal};
+pub use contact::{ContactView, DeleteContact, PostalInfoView, RevealContact, UpdateContact};
 pub use disclosure::{
-    DisclosureApprove, DisclosureList, DisclosurePropose, DisclosureShow, RequestDecided, RequestPage,
-    RequestPapers, RequestView, RequesterClose, RequesterList, RequesterOpen, RequesterToken, RequesterView,
+    ApproveDisclosure, CloseRequesterAccount, DisclosureDecided, DisclosureDetails, DisclosureDocumentsView,
+    DisclosureView, ListDisclosures, ListRequesterAccounts, OpenRequesterAccount, ProposeDisclosure,
+    RequesterView, SetRequesterToken, ShowDisclosure,
 };
-pub use domain::{ContactLink, ContactRole, DomainCreate, DomainCreated, DomainShow, DomainView, Ds};
-pub use drill::{DrillKind, DrillQuery, DrillReport, DrillStart, Moment};
-pub(crate) use failure::superseded;
-pub use failure::{Failure, Kind};
-pub use history::{FieldChange, HistoryEntry, HistoryQuery, HistoryView, ObjectKind, What};
-pub use host::{HostActed, HostCreate, HostDelete, HostShow, HostUpdate, HostView};
-pub use jobs::{JobView, JobsDiscard, JobsDiscarded, JobsQuery, JobsResume, JobsStatus};
+pub use domain::{ContactLink, ContactType, CreateDomain, DomainCreated, DomainView, DsRecord, ShowDomain};
+pub use domain_list::{
+    CountDomains, DomainCriteria, DomainListItem, DomainListPage, DomainsCounted, ListDomains,
+};
+pub use domain_update::{
+    DecideTransfer, DeleteDomain, DomainChanged, MoveDomain, RenewDomain, RestoreDomain, SetPriceClass,
+    UpdateDomain,
+};
+pub use drill::{DrillKind, DrillReport, Milestone, ShowDrill, StartDrill};
+pub(crate) use error::superseded;
+pub use error::{ApiError, ApiErrorKind};
+pub use history::{
+    FieldChangeView, HistoryAction, HistoryEntryView, HistoryObjectKind, HistoryView, ShowHistory,
+};
+pub use host::{CreateHost, DeleteHost, HostChanged, HostView, ShowHost, UpdateHost};
+pub use jobs::{DiscardHeldEffects, HeldEffectsDiscarded, JobView, JobsStatus, ResumeJobs, ShowJobs};
 pub use journal::{
-    Change, JournalCursor, JournalQuery, JournalView, OutcomeQuery, OutcomeView, Placed, Row, Since,
+    FindOutcome, JournalCursor, JournalRowView, JournalView, OutcomeView, PositionedJournalRow,
+    PreviousValueView, SearchJournal, SearchStart,
 };
-pub use keys::{EpochView, KeyRetire, KeyRotate, KeyRotated, KeysQuery, KeysView, SilentNode};
-pub use life::{DeleteNow, Life, PendingTransfer, Period, Refund, Upcoming};
-pub use lists::{DomainCount, DomainCounted, DomainFilter, DomainItem, DomainList, DomainPage};
+pub use keys::{EpochView, KeyRotated, KeysView, ListKeys, RetireKey, RotateKey, UnreachableNode};
+pub use lifecycle::{
+    DeletePreview, LifecycleView, NextDeadline, PendingTransferView, RefundView, RgpPeriodView,
+};
 pub use mail::{
-    MailQuery, MailQueue, MailReported, MailRetry, MailReturned, MailTest, MailTested, RefusedMail,
+    BounceReported, MailQueueView, RefusedMail, ReportBounce, RetryMail, SendTestMail, ShowMailQueue,
+    TestMailSent,
 };
-pub use money::{
-    AccountList, AccountMonth, AccountSet, AccountView, BillingSet, Book, BookAll, Booked, BooksCheck,
-    Closed, EntryView, InvoiceDocument, InvoiceList, InvoiceShow, InvoiceView, ManualEntry, MoneyReport,
-    MonthCheck, MonthClose, MonthReport, Pay, PaymentsCheck, Report, ReportOn, SellerSet, SellerShow,
-    Statement, StatementPage, TokenCreate, TokenCreated, TokenList, TokenRemove, TokenView,
+pub use membership::{
+    AllocateNode, CertifyNode, NewNodeRole, NodeAllocated, NodeCertified, NodeRemoved, RemoveNode,
 };
-pub use moving::{
-    Export, ExportHead, ImportBegin, ImportBegun, ImportBrought, ImportEffect, ImportEnd, ImportFind,
-    ImportList, ImportNote, ImportOrigin, ImportPart, ImportTried, ImportTry, ImportView, ImportZone,
-    ImportZones,
+pub use migration::{
+    BatchImported, BeginImport, DryRunImport, ExportHeader, ExportRegistry, FindExisting, FinishImport,
+    ImportBegun, ImportDryRun, ImportEffect, ImportNote, ImportOrigin, ImportTld, ImportView, ListImportTlds,
+    ListImports, SendImportBatch,
 };
-pub use nodes::{NodeAllocate, NodeAllocated, NodeCertified, NodeCertify, NodeRemove, NodeRemoved, Role};
-pub use person::{PersonAdd, PersonList, PersonPassword, PersonRemove, PersonShow, PersonUpdate, PersonView};
 pub use policy::{
-    Applied, LIST_BYTES_MAX, LIST_LINES_MAX, ListProgress, Mistake, POLICY_BYTES_MAX, Plan, Planned,
-    PolicyChange, PolicyText, PolicyVersion, TldApply, TldDiff, TldExport, TldHistory, TldPlan, TldProgress,
+    ApplyPolicy, DiffPolicy, ExportPolicy, FileDiagnostic, LIST_BYTES_MAX, LIST_LINES_MAX,
+    ListPolicyVersions, ListProgress, POLICY_BYTES_MAX, PlanPolicy, PolicyApplied, PolicyChange, PolicyPlan,
+    PolicyPlanned, PolicyText, PolicyVersion, ShowListProgress,
 };
 pub use registrar::{
-    RegistrarCertificate, RegistrarCreate, RegistrarList, RegistrarMoveAll, RegistrarMoved,
-    RegistrarPassword, RegistrarResume, RegistrarShow, RegistrarSuspend, RegistrarUpdate, RegistrarView,
-    Seat, Suspension,
+    CertificateView, CreateRegistrar, ListRegistrars, MovePortfolio, PortfolioMoved, RegistrarAddress,
+    RegistrarView, ResumeRegistrar, SetRegistrarPassword, ShowRegistrar, SuspendRegistrar, SuspensionView,
+    UpdateRegistrar,
 };
 pub use secret::Secret;
 pub use tld::{
-    DataModel, Mark, MarkKind, MarkList, MarkPage, Marked, Rejected, TldCreate, TldList, TldMark, TldShow,
-    TldUnmark, TldView,
+    ContactModel, CreateTld, LabelPage, LabelView, LabelsChanged, ListLabels, ListTlds, RejectedLabel,
+    ReleaseLabels, ReservationKind, ReserveLabels, ShowTld, TldView,
 };
+pub use user::{AddUser, ListUsers, RemoveUser, SetUserCredentials, ShowUser, UpdateUser, UserView};
 pub use verification::{
-    CaseList, CaseView, ClaimView, HolderView, RulesSet, RulesShow, RulesView, VerificationDistrust,
-    VerificationExtend, VerificationHold, VerificationJudge, VerificationList, VerificationOpen,
-    VerificationShow, VerificationWithdraw,
+    CaseList, CaseView, ClaimView, ExtendCase, HoldCase, ListCases, OpenCase, RegistrantView, ReviewClaims,
+    RevokeRegistrarAttestations, SettingsView, ShowSettings, ShowVerification, UpdateSettings, WithdrawCase,
 };
 pub use zone::{
-    Decision, ProviderAdd, ProviderAdded, ProviderChange, ProviderList, ProviderRemove, ProviderView,
-    SecondaryView, Server, ZoneDecide, ZoneExport, ZoneState, ZoneStatus, ZoneView,
+    AddProvider, DecideZone, ExportZone, ListProviders, ListZones, ProviderAdded, ProviderServer,
+    ProviderView, PublicationDecision, RemoveProvider, SecondaryView, UpdateProvider, ZoneState, ZoneView,
 };
 
-pub use registry::Span;
+pub use registry::TimeSpan;
 use registry::Timestamp;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
@@ -116,43 +129,43 @@ pub trait OperationVisitor {
     fn operation<O: Operation>(&mut self);
 }
 
-/// The answer to a write without further data.
+/// The response to a write without further data.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Written {
+pub struct Receipt {
     pub svtrid: String,
 }
 
 /// An instant as RFC 3339 text in UTC, in milliseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Instant(pub Timestamp);
+pub struct DateTime(pub Timestamp);
 
-impl Serialize for Instant {
+impl Serialize for DateTime {
     fn serialize<S: serde::Serializer>(&self, s: S) -> Result<S::Ok, S::Error> {
         s.collect_str(&self.0)
     }
 }
 
-impl<'de> Deserialize<'de> for Instant {
-    fn deserialize<D: serde::Deserializer<'de>>(d: D) -> Result<Instant, D::Error> {
+impl<'de> Deserialize<'de> for DateTime {
+    fn deserialize<D: serde::Deserializer<'de>>(d: D) -> Result<DateTime, D::Error> {
         let text = String::deserialize(d)?;
         Timestamp::parse(&text)
-            .map(Instant)
+            .map(DateTime)
             .ok_or_else(|| serde::de::Error::custom(format_args!("{text:?} is not an RFC 3339 instant")))
     }
 }
 
-impl std::str::FromStr for Instant {
+impl std::str::FromStr for DateTime {
     type Err = String;
 
     /// Parses an RFC 3339 instant, or a date, which means its first instant in UTC.
-    fn from_str(text: &str) -> Result<Instant, String> {
+    fn from_str(text: &str) -> Result<DateTime, String> {
         Timestamp::parse(text)
-            .map(Instant)
+            .map(DateTime)
             .ok_or_else(|| format!("{text:?} is neither a date nor an RFC 3339 instant"))
     }
 }
 
-impl std::fmt::Display for Instant {
+impl std::fmt::Display for DateTime {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         self.0.fmt(f)
     }

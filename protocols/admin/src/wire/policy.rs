@@ -1,6 +1,6 @@
-//! The policy of a zone: exporting it as a file, previewing the changes in a file, and applying them.
+//! The policy of a TLD: exporting it as a file, previewing the changes in a file, and applying them.
 
-use super::{Instant, Operation};
+use super::{DateTime, Operation};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -11,31 +11,31 @@ pub const LIST_BYTES_MAX: usize = 128 << 20;
 /// How many lines such a list can have besides its header.
 pub const LIST_LINES_MAX: usize = 2_000_000;
 
-/// Requests a zone's policy as a file.
+/// Requests a TLD's policy as a file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct TldExport {
+pub struct ExportPolicy {
     pub name: String,
     /// The policy at this time; `None`: the present one.
     #[serde(default)]
-    pub at: Option<Instant>,
+    pub at: Option<DateTime>,
     /// Whether to include its lists.
     #[serde(default)]
     pub lists: bool,
 }
 
-/// Lists the versions of a zone's policy, newest first.
+/// Lists the versions of a TLD's policy, newest first.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct TldHistory {
+pub struct ListPolicyVersions {
     pub name: String,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PolicyVersion {
-    pub from: Instant,
+    pub from: DateTime,
     pub by: String,
-    /// The second person, if one had to approve it.
+    /// The second user, if one had to approve it.
     pub approver: Option<String>,
     pub reason: String,
     pub svtrid: String,
@@ -43,15 +43,15 @@ pub struct PolicyVersion {
     pub keys: Vec<String>,
 }
 
-/// Compares the policies that a zone had at two times.
+/// Compares the policies that a TLD had at two times.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct TldDiff {
+pub struct DiffPolicy {
     pub name: String,
-    pub from: Instant,
+    pub from: DateTime,
     /// `None`: now.
     #[serde(default)]
-    pub to: Option<Instant>,
+    pub to: Option<DateTime>,
 }
 
 /// The text of a policy file.
@@ -66,7 +66,7 @@ pub struct PolicyText {
 /// Previews what a policy file would change. Nothing is changed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct TldPlan {
+pub struct PlanPolicy {
     pub file: String,
     /// The lists that the file refers to.
     #[serde(default)]
@@ -76,7 +76,7 @@ pub struct TldPlan {
 /// Applies a plan exactly as it was shown, or not at all.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct TldApply {
+pub struct ApplyPolicy {
     pub file: String,
     /// The lists that the file refers to.
     #[serde(default)]
@@ -90,35 +90,35 @@ pub struct TldApply {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Planned {
-    /// The mistakes in the files; of each file the first 1,000.
-    Mistakes(Vec<Mistake>),
-    Plan(Plan),
+pub enum PolicyPlanned {
+    /// The errors in the files; of each file the first 1,000.
+    Mistakes(Vec<FileDiagnostic>),
+    Plan(PolicyPlan),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Applied {
-    /// Nothing was changed, because the file has these mistakes.
-    Mistakes(Vec<Mistake>),
-    /// Nothing was changed, because the file or the zone has changed since the plan was made. This is the new plan.
-    Moved(Plan),
+pub enum PolicyApplied {
+    /// Nothing was changed, because the file has these errors.
+    Mistakes(Vec<FileDiagnostic>),
+    /// Nothing was changed, because the file or the TLD has changed since the plan was made. This is the new plan.
+    Moved(PolicyPlan),
     Done {
         svtrid: String,
-        plan: Plan,
+        plan: PolicyPlan,
     },
 }
 
-/// A mistake in a file, and how to correct it.
+/// An error in a file, and how to correct it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Mistake {
-    /// The list that has the mistake, as the policy file names it; `None`: the policy file itself.
+pub struct FileDiagnostic {
+    /// The list that has the error, as the policy file names it; `None`: the policy file itself.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub list: Option<String>,
     /// The line number, counted from 1.
     pub line: usize,
     pub message: String,
-    /// How many further mistakes of the same file are left out.
+    /// How many further errors of the same file are left out.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub more: usize,
 }
@@ -128,33 +128,33 @@ fn is_zero(number: &usize) -> bool {
     *number == 0
 }
 
-impl Mistake {
-    /// A mistake in the policy file itself.
-    pub fn at(line: usize, message: String) -> Mistake {
-        Mistake { list: None, line, message, more: 0 }
+impl FileDiagnostic {
+    /// An error in the policy file itself.
+    pub fn at(line: usize, message: String) -> FileDiagnostic {
+        FileDiagnostic { list: None, line, message, more: 0 }
     }
 }
 
 /// The changes that a policy file would make.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Plan {
+pub struct PolicyPlan {
     pub zone: String,
     /// `7f3c-22e1`: identifies the present policy and the new one.
     pub number: String,
-    /// Whether the zone doesn't exist yet and would be created.
+    /// Whether the TLD doesn't exist yet and would be created.
     pub is_new: bool,
-    /// The log index and the time at which the zone was read.
+    /// The log index and the time at which the TLD was read.
     pub index: u64,
-    pub at: Instant,
+    pub at: DateTime,
     /// In the order of the keys. Empty if the file matches the present policy.
     pub changes: Vec<PolicyChange>,
-    /// Consequences that are easy to miss.
+    /// Warnings: consequences that are easy to miss.
     #[serde(default)]
     pub thoughts: Vec<String>,
     /// How many registrars get a message about their prices.
     #[serde(default)]
     pub told: u64,
-    /// What it takes to apply the plan: a second person, a reason.
+    /// What it takes to apply the plan: a second user, a reason.
     #[serde(default)]
     pub needs: Vec<String>,
 }
@@ -162,7 +162,7 @@ pub struct Plan {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PolicyChange {
     pub key: String,
-    /// The old value, as in a policy file. For a new zone it is the default.
+    /// The old value, as in a policy file. For a new TLD it is the default.
     pub old: String,
     pub new: String,
     /// The rows of a list that are removed (`- …`), changed (`~ …`) or added (`+ …`).
@@ -177,10 +177,10 @@ pub struct PolicyChange {
     pub names: u64,
 }
 
-/// Asks how far a long change to a zone's lists is.
+/// Requests the progress of a long change to a TLD's lists.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct TldProgress {
+pub struct ShowListProgress {
     pub name: String,
 }
 
@@ -194,32 +194,32 @@ pub struct ListProgress {
     pub is_applied: bool,
 }
 
-impl Operation for TldProgress {
+impl Operation for ShowListProgress {
     const NAME: &'static str = "tld/progress";
     type Reply = ListProgress;
 }
 
-impl Operation for TldExport {
+impl Operation for ExportPolicy {
     const NAME: &'static str = "tld/export";
     type Reply = PolicyText;
 }
 
-impl Operation for TldHistory {
+impl Operation for ListPolicyVersions {
     const NAME: &'static str = "tld/history";
     type Reply = Vec<PolicyVersion>;
 }
 
-impl Operation for TldDiff {
+impl Operation for DiffPolicy {
     const NAME: &'static str = "tld/diff";
     type Reply = Vec<PolicyChange>;
 }
 
-impl Operation for TldPlan {
+impl Operation for PlanPolicy {
     const NAME: &'static str = "tld/plan";
-    type Reply = Planned;
+    type Reply = PolicyPlanned;
 }
 
-impl Operation for TldApply {
+impl Operation for ApplyPolicy {
     const NAME: &'static str = "tld/apply";
-    type Reply = Applied;
+    type Reply = PolicyApplied;
 }

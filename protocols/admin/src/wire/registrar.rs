@@ -1,12 +1,12 @@
 //! Registrars.
 
-use super::{Instant, Operation, Secret, Written};
+use super::{DateTime, Operation, Receipt, Secret};
 use serde::{Deserialize, Serialize};
 
 /// Creates a registrar.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct RegistrarCreate {
+pub struct CreateRegistrar {
     /// The clID, 3 to 16 characters.
     pub handle: String,
     /// The public name.
@@ -24,7 +24,7 @@ pub struct RegistrarCreate {
     #[serde(default)]
     pub abuse_phone: Option<String>,
     #[serde(default)]
-    pub address: Option<Seat>,
+    pub address: Option<RegistrarAddress>,
     #[serde(default)]
     pub phone: Option<String>,
     #[serde(default)]
@@ -48,7 +48,7 @@ pub struct RegistrarCreate {
 /// Changes a registrar. Absent fields stay as they are. An empty text, or IANA id 0, clears a field.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
-pub struct RegistrarUpdate {
+pub struct UpdateRegistrar {
     pub handle: String,
     pub name: Option<String>,
     pub iana_id: Option<u32>,
@@ -58,14 +58,14 @@ pub struct RegistrarUpdate {
     pub abuse_email: Option<String>,
     pub abuse_phone: Option<String>,
     /// Replaces the whole address.
-    pub address: Option<Seat>,
+    pub address: Option<RegistrarAddress>,
     pub phone: Option<String>,
     pub fax: Option<String>,
     pub email: Option<String>,
-    /// Makes this the only accepted certificate, as in [`RegistrarCreate`]; empty: none is required any more.
+    /// Makes this the only accepted certificate, as in [`CreateRegistrar`]; empty: none is required any more.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub certificate: Option<String>,
-    /// Adds an accepted certificate, as in [`RegistrarCreate`].
+    /// Adds an accepted certificate, as in [`CreateRegistrar`].
     pub add_certificate: Option<String>,
     /// Revokes a certificate: its sessions end on all nodes.
     pub withdraw_certificate: Option<String>,
@@ -78,9 +78,9 @@ pub struct RegistrarUpdate {
     /// Clears the list, so that it may connect from anywhere.
     pub allow_from_anywhere: bool,
     pub sessions_max: Option<u32>,
-    /// Whether its new domains have contacts, in zones with `data = "registrar"`.
+    /// Whether its new domains have contacts, in TLDs with `data = "registrar"`.
     pub maximum_data: Option<bool>,
-    /// Whether the registry takes its word for what it has verified of holders.
+    /// Whether the registry accepts its attestations that it has verified registrants.
     pub attests: Option<bool>,
     /// Whether it may add a status that is set, and remove one that is not.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -89,17 +89,17 @@ pub struct RegistrarUpdate {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct RegistrarList {}
+pub struct ListRegistrars {}
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct RegistrarShow {
+pub struct ShowRegistrar {
     pub handle: String,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct RegistrarPassword {
+pub struct SetRegistrarPassword {
     pub handle: String,
     pub password: Secret,
 }
@@ -107,7 +107,7 @@ pub struct RegistrarPassword {
 /// Suspends a registrar and ends its sessions on all nodes. If it is already suspended, only the note changes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct RegistrarSuspend {
+pub struct SuspendRegistrar {
     pub handle: String,
     /// For operators; at most 255 characters.
     #[serde(default)]
@@ -116,14 +116,14 @@ pub struct RegistrarSuspend {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct RegistrarResume {
+pub struct ResumeRegistrar {
     pub handle: String,
 }
 
-/// Moves everything that a registrar has to another one, a part with each request.
+/// Moves everything that a registrar has to another one, a batch with each request.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct RegistrarMoveAll {
+pub struct MovePortfolio {
     pub from: String,
     pub to: String,
     pub reason: String,
@@ -131,10 +131,10 @@ pub struct RegistrarMoveAll {
 
 /// How much was moved since the first request.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RegistrarMoved {
+pub struct PortfolioMoved {
     pub domains: u64,
     pub contacts: u64,
-    /// Only hosts outside the zones served here. Others move together with their domains.
+    /// Only external hosts. Subordinate hosts move together with their domains.
     pub hosts: u64,
     /// Whether to send the request again. It continues from there, even after a pause.
     pub more: bool,
@@ -143,7 +143,7 @@ pub struct RegistrarMoved {
 /// A registrar's postal address.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Seat {
+pub struct RegistrarAddress {
     /// One to three lines.
     pub street: Vec<String>,
     pub city: String,
@@ -157,18 +157,18 @@ pub struct Seat {
 
 /// When a registrar was suspended, and the operator's note.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Suspension {
-    pub since: Instant,
+pub struct SuspensionView {
+    pub since: DateTime,
     pub note: String,
 }
 
-/// A client certificate that a registrar may log in with.
+/// A client certificate that a registrar or a user may log in with.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RegistrarCertificate {
+pub struct CertificateView {
     /// SHA-256, in hexadecimal digits.
     pub fingerprint: String,
     /// When the certificate ends, unless only its fingerprint is known.
-    pub expires: Option<Instant>,
+    pub expires: Option<DateTime>,
 }
 
 /// A registrar without its credentials.
@@ -183,7 +183,7 @@ pub struct RegistrarView {
     pub abuse_email: Option<String>,
     pub abuse_phone: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub address: Option<Seat>,
+    pub address: Option<RegistrarAddress>,
     pub phone: Option<String>,
     pub fax: Option<String>,
     pub email: Option<String>,
@@ -191,19 +191,19 @@ pub struct RegistrarView {
     #[serde(default)]
     pub certificate: Option<String>,
     /// It must use one of these at login; empty: none is required.
-    pub certificates: Vec<RegistrarCertificate>,
+    pub certificates: Vec<CertificateView>,
     /// Networks that it may connect from; empty: anywhere.
     pub allow_from: Vec<String>,
-    pub created: Instant,
-    pub updated: Option<Instant>,
+    pub created: DateTime,
+    pub updated: Option<DateTime>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub suspended: Option<Suspension>,
+    pub suspended: Option<SuspensionView>,
     /// How many EPP sessions it may have on one node.
     pub sessions_max: u32,
-    /// Whether its domains have contacts, in zones with `data = "registrar"`.
+    /// Whether its domains have contacts, in TLDs with `data = "registrar"`.
     #[serde(default)]
     pub maximum_data: bool,
-    /// Whether the registry takes its word for what it has verified of holders.
+    /// Whether the registry accepts its attestations that it has verified registrants.
     #[serde(default)]
     pub attests: bool,
     /// Whether it may add a status that is set, and remove one that is not.
@@ -211,42 +211,42 @@ pub struct RegistrarView {
     pub status_tolerance: bool,
 }
 
-impl Operation for RegistrarCreate {
+impl Operation for CreateRegistrar {
     const NAME: &'static str = "registrar/create";
-    type Reply = Written;
+    type Reply = Receipt;
 }
 
-impl Operation for RegistrarUpdate {
+impl Operation for UpdateRegistrar {
     const NAME: &'static str = "registrar/update";
-    type Reply = Written;
+    type Reply = Receipt;
 }
 
-impl Operation for RegistrarList {
+impl Operation for ListRegistrars {
     const NAME: &'static str = "registrar/list";
     type Reply = Vec<RegistrarView>;
 }
 
-impl Operation for RegistrarShow {
+impl Operation for ShowRegistrar {
     const NAME: &'static str = "registrar/show";
     type Reply = RegistrarView;
 }
 
-impl Operation for RegistrarSuspend {
+impl Operation for SuspendRegistrar {
     const NAME: &'static str = "registrar/suspend";
-    type Reply = Written;
+    type Reply = Receipt;
 }
 
-impl Operation for RegistrarResume {
+impl Operation for ResumeRegistrar {
     const NAME: &'static str = "registrar/resume";
-    type Reply = Written;
+    type Reply = Receipt;
 }
 
-impl Operation for RegistrarMoveAll {
+impl Operation for MovePortfolio {
     const NAME: &'static str = "registrar/move-all";
-    type Reply = RegistrarMoved;
+    type Reply = PortfolioMoved;
 }
 
-impl Operation for RegistrarPassword {
+impl Operation for SetRegistrarPassword {
     const NAME: &'static str = "registrar/set-password";
-    type Reply = Written;
+    type Reply = Receipt;
 }

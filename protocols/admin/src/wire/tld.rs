@@ -1,24 +1,24 @@
-//! Zones, and the labels in them that are reserved or blocked.
+//! TLDs, and the labels in them that are reserved or blocked.
 
-use super::{ContactRole, Failure, Instant, Operation, Written};
+use super::{ApiError, ContactType, DateTime, Operation, Receipt};
 use registry::tld;
 use serde::{Deserialize, Serialize};
 use std::{fmt, str::FromStr};
 
-/// Whether domains of a zone have contacts.
+/// Whether domains of a TLD have contacts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum DataModel {
+pub enum ContactModel {
     Minimum,
     Maximum,
     /// Each registrar chooses.
     Registrar,
 }
 
-/// Who can register a marked label: only the operator, nobody, or somebody with a token for it.
+/// Who can register a listed label: only the operator, nobody, or somebody with a token for it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum MarkKind {
+pub enum ReservationKind {
     Reserved,
     Blocked,
     Token,
@@ -26,12 +26,12 @@ pub enum MarkKind {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct TldCreate {
+pub struct CreateTld {
     pub name: String,
-    pub model: DataModel,
+    pub model: ContactModel,
     /// Contact types that every domain needs besides the registrant.
     #[serde(default)]
-    pub contacts_required: Vec<ContactRole>,
+    pub contacts_required: Vec<ContactType>,
     /// The suffix of its domains' ROIDs.
     pub roid_suffix: String,
     /// Create it although hosts lie below it, and open an import that adopts them.
@@ -41,41 +41,41 @@ pub struct TldCreate {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct TldList {}
+pub struct ListTlds {}
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct TldShow {
+pub struct ShowTld {
     pub name: String,
 }
 
-/// A zone and its policy.
+/// A TLD and its policy.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TldView {
     pub name: String,
-    pub model: DataModel,
-    pub contacts_required: Vec<ContactRole>,
+    pub model: ContactModel,
+    pub contacts_required: Vec<ContactType>,
     pub roid_suffix: String,
-    pub created: Instant,
+    pub created: DateTime,
     /// How many labels are reserved.
     pub reserved: u64,
     /// How many labels are blocked.
     pub blocked: u64,
 }
 
-/// Reserves or blocks labels. A label that already has this mark gets the new note. Registered names stay registered.
+/// Reserves or blocks labels. A label that already is so gets the new note. Registered names stay registered.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct TldMark {
+pub struct ReserveLabels {
     pub name: String,
-    pub kind: MarkKind,
-    /// At most [`TldMark::LABELS_MAX`].
+    pub kind: ReservationKind,
+    /// At most [`ReserveLabels::LABELS_MAX`].
     pub labels: Vec<String>,
     #[serde(default)]
     pub note: String,
 }
 
-impl TldMark {
+impl ReserveLabels {
     /// How many labels one request can have. Send longer lists in parts.
     pub const LABELS_MAX: usize = 1000;
 }
@@ -83,33 +83,33 @@ impl TldMark {
 /// Removes reservations or blocks.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct TldUnmark {
+pub struct ReleaseLabels {
     pub name: String,
-    pub kind: MarkKind,
-    /// At most [`TldMark::LABELS_MAX`].
+    pub kind: ReservationKind,
+    /// At most [`ReserveLabels::LABELS_MAX`].
     pub labels: Vec<String>,
 }
 
 /// How many labels were changed, and which were rejected.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Marked {
+pub struct LabelsChanged {
     pub done: u64,
     /// The changed labels whose names are registered.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub registered: Vec<String>,
-    pub rejected: Vec<Rejected>,
+    pub rejected: Vec<RejectedLabel>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Rejected {
+pub struct RejectedLabel {
     pub label: String,
-    pub failure: Failure,
+    pub failure: ApiError,
 }
 
-/// Lists the marked labels of a zone in order, page by page.
+/// Lists the reserved, blocked and premium labels of a TLD in order, page by page.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct MarkList {
+pub struct ListLabels {
     pub name: String,
     /// The last label of the previous page.
     #[serde(default)]
@@ -117,122 +117,122 @@ pub struct MarkList {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct MarkPage {
-    pub marks: Vec<Mark>,
+pub struct LabelPage {
+    pub marks: Vec<LabelView>,
     pub more: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Mark {
+pub struct LabelView {
     pub label: String,
     /// `None`: the name is free, and only its price differs.
-    pub kind: Option<MarkKind>,
-    pub since: Instant,
+    pub kind: Option<ReservationKind>,
+    pub since: DateTime,
     pub note: String,
     /// Its price class, unless it is `standard`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub class: Option<String>,
 }
 
-impl Operation for TldCreate {
+impl Operation for CreateTld {
     const NAME: &'static str = "tld/create";
-    type Reply = Written;
+    type Reply = Receipt;
 }
 
-impl Operation for TldList {
+impl Operation for ListTlds {
     const NAME: &'static str = "tld/list";
     type Reply = Vec<TldView>;
 }
 
-impl Operation for TldShow {
+impl Operation for ShowTld {
     const NAME: &'static str = "tld/show";
     type Reply = TldView;
 }
 
-impl Operation for TldMark {
+impl Operation for ReserveLabels {
     const NAME: &'static str = "tld/mark";
-    type Reply = Marked;
+    type Reply = LabelsChanged;
 }
 
-impl Operation for TldUnmark {
+impl Operation for ReleaseLabels {
     const NAME: &'static str = "tld/unmark";
-    type Reply = Marked;
+    type Reply = LabelsChanged;
 }
 
-impl Operation for MarkList {
+impl Operation for ListLabels {
     const NAME: &'static str = "tld/marks";
-    type Reply = MarkPage;
+    type Reply = LabelPage;
 }
 
-impl From<tld::DataModel> for DataModel {
-    fn from(model: tld::DataModel) -> DataModel {
+impl From<tld::DataModel> for ContactModel {
+    fn from(model: tld::DataModel) -> ContactModel {
         match model {
-            tld::DataModel::Minimum => DataModel::Minimum,
-            tld::DataModel::Maximum => DataModel::Maximum,
-            tld::DataModel::Registrar => DataModel::Registrar,
+            tld::DataModel::Minimum => ContactModel::Minimum,
+            tld::DataModel::Maximum => ContactModel::Maximum,
+            tld::DataModel::Registrar => ContactModel::Registrar,
         }
     }
 }
 
-impl From<DataModel> for tld::DataModel {
-    fn from(model: DataModel) -> tld::DataModel {
+impl From<ContactModel> for tld::DataModel {
+    fn from(model: ContactModel) -> tld::DataModel {
         match model {
-            DataModel::Minimum => tld::DataModel::Minimum,
-            DataModel::Maximum => tld::DataModel::Maximum,
-            DataModel::Registrar => tld::DataModel::Registrar,
+            ContactModel::Minimum => tld::DataModel::Minimum,
+            ContactModel::Maximum => tld::DataModel::Maximum,
+            ContactModel::Registrar => tld::DataModel::Registrar,
         }
     }
 }
 
-impl From<tld::MarkKind> for MarkKind {
-    fn from(kind: tld::MarkKind) -> MarkKind {
+impl From<tld::ReservationType> for ReservationKind {
+    fn from(kind: tld::ReservationType) -> ReservationKind {
         match kind {
-            tld::MarkKind::Reserved => MarkKind::Reserved,
-            tld::MarkKind::Blocked => MarkKind::Blocked,
-            tld::MarkKind::Token => MarkKind::Token,
+            tld::ReservationType::Reserved => ReservationKind::Reserved,
+            tld::ReservationType::Blocked => ReservationKind::Blocked,
+            tld::ReservationType::Token => ReservationKind::Token,
         }
     }
 }
 
-impl From<MarkKind> for tld::MarkKind {
-    fn from(kind: MarkKind) -> tld::MarkKind {
+impl From<ReservationKind> for tld::ReservationType {
+    fn from(kind: ReservationKind) -> tld::ReservationType {
         match kind {
-            MarkKind::Reserved => tld::MarkKind::Reserved,
-            MarkKind::Blocked => tld::MarkKind::Blocked,
-            MarkKind::Token => tld::MarkKind::Token,
+            ReservationKind::Reserved => tld::ReservationType::Reserved,
+            ReservationKind::Blocked => tld::ReservationType::Blocked,
+            ReservationKind::Token => tld::ReservationType::Token,
         }
     }
 }
 
-impl fmt::Display for DataModel {
+impl fmt::Display for ContactModel {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            DataModel::Minimum => "minimum",
-            DataModel::Maximum => "maximum",
-            DataModel::Registrar => "registrar",
+            ContactModel::Minimum => "minimum",
+            ContactModel::Maximum => "maximum",
+            ContactModel::Registrar => "registrar",
         })
     }
 }
 
-impl FromStr for DataModel {
+impl FromStr for ContactModel {
     type Err = &'static str;
 
-    fn from_str(s: &str) -> Result<DataModel, Self::Err> {
+    fn from_str(s: &str) -> Result<ContactModel, Self::Err> {
         match s {
-            "minimum" => Ok(DataModel::Minimum),
-            "maximum" => Ok(DataModel::Maximum),
-            "registrar" => Ok(DataModel::Registrar),
+            "minimum" => Ok(ContactModel::Minimum),
+            "maximum" => Ok(ContactModel::Maximum),
+            "registrar" => Ok(ContactModel::Registrar),
             _ => Err("a data model is minimum (no contacts), maximum, or registrar (as each one does)"),
         }
     }
 }
 
-impl fmt::Display for MarkKind {
+impl fmt::Display for ReservationKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            MarkKind::Reserved => "reserved",
-            MarkKind::Blocked => "blocked",
-            MarkKind::Token => "reserved for a token",
+            ReservationKind::Reserved => "reserved",
+            ReservationKind::Blocked => "blocked",
+            ReservationKind::Token => "reserved for a token",
         })
     }
 }

@@ -1,13 +1,13 @@
-//! Verified holders: what waits, and what staff decide.
+//! Verification of registrants: open cases, and the decisions of staff.
 
-use super::{Instant, Operation, Written};
+use super::{DateTime, Operation, Receipt};
 use serde::{Deserialize, Serialize};
 
-/// Lists open cases: first those that wait for a person, then by date.
+/// Lists open cases: first those that wait for a user, then by date.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
-pub struct VerificationList {
-    /// Only cases of this zone.
+pub struct ListCases {
+    /// Only cases of this TLD.
     pub zone: Option<String>,
 }
 
@@ -17,7 +17,7 @@ pub struct CaseList {
     pub cases: Vec<CaseView>,
 }
 
-/// What a holder still has to prove in a zone.
+/// What a registrant still has to prove in a TLD.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CaseView {
     pub holder: String,
@@ -27,34 +27,35 @@ pub struct CaseView {
     pub wanted: Vec<String>,
     /// Why it was opened, such as `create`.
     pub reason: String,
-    pub opened: Instant,
-    /// `open`, `held` (its names are out of the zone), `review` (somebody looks) or `brake` (too many names would leave).
+    pub opened: DateTime,
+    /// `open`, `held` (its domains are out of the zone), `review` (staff must review it) or `brake` (the limit of
+    /// suspensions is reached).
     pub stands: String,
     /// When its names leave the zone, or left it.
-    pub hold: Instant,
+    pub hold: DateTime,
     /// When they are deleted; set while they are out of the zone.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub delete: Option<Instant>,
+    pub delete: Option<DateTime>,
 }
 
-/// Shows how a holder stands. This shows no personal data.
+/// Shows a registrant's verification status. This shows no personal data.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct VerificationShow {
+pub struct ShowVerification {
     pub holder: String,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct HolderView {
+pub struct RegistrantView {
     pub holder: String,
     pub registrar: String,
     /// `natural`, `legal`, `sole` or `unstated`.
     pub kind: String,
     pub claims: Vec<ClaimView>,
     pub cases: Vec<CaseView>,
-    /// When a name was last deleted because this holder did not answer.
+    /// When a name was last deleted because this registrant did not answer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub lapsed: Option<Instant>,
+    pub lapsed: Option<DateTime>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -67,34 +68,34 @@ pub struct ClaimView {
     pub proof: Option<String>,
 }
 
-/// Says whether claims are true.
+/// Records whether claims are true.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
-pub struct VerificationJudge {
+pub struct ReviewClaims {
     pub holder: String,
     #[serde(rename = "true")]
     pub good: Vec<String>,
     #[serde(rename = "false")]
     pub wrong: Vec<String>,
-    /// What the holder sent for these is not enough.
+    /// What the registrant sent for these is not enough.
     pub back: Vec<String>,
     pub reason: String,
 }
 
-/// Opens a case for one name, after somebody reported its holder.
+/// Opens a case for one name, after somebody reported its registrant.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct VerificationOpen {
+pub struct OpenCase {
     pub name: String,
-    /// A level of the zone's policy.
+    /// A level of the TLD's policy.
     pub level: String,
     pub reason: String,
 }
 
-/// Gives a holder more time.
+/// Gives a registrant more time.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct VerificationExtend {
+pub struct ExtendCase {
     pub holder: String,
     #[serde(default)]
     pub zone: Option<String>,
@@ -102,45 +103,45 @@ pub struct VerificationExtend {
     pub reason: String,
 }
 
-/// Takes a holder's names out of the zone now.
+/// Takes a registrant's names out of the zone now.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct VerificationHold {
+pub struct HoldCase {
     pub holder: String,
     #[serde(default)]
     pub zone: Option<String>,
     pub reason: String,
 }
 
-/// Wants nothing more from a holder. Its names are back in the zone.
+/// Closes a case without proof. The registrant's domains are back in the zone.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct VerificationWithdraw {
+pub struct WithdrawCase {
     pub holder: String,
     #[serde(default)]
     pub zone: Option<String>,
     pub reason: String,
 }
 
-/// Ends the proofs that a registrar sent since a day, and takes no more from it.
+/// Revokes the attestations that a registrar sent since a day, and accepts no more from it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct VerificationDistrust {
+pub struct RevokeRegistrarAttestations {
     /// Its clID.
     pub registrar: String,
-    pub since: Instant,
+    pub since: DateTime,
     pub reason: String,
 }
 
-/// Shows what holds for the holders of all zones.
+/// Shows the settings that hold for the registrants of all TLDs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct RulesShow {}
+pub struct ShowSettings {}
 
-/// Changes some of it; the others stay as they are.
+/// Changes some settings; the others stay as they are.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
-pub struct RulesSet {
+pub struct UpdateSettings {
     pub email_change_hours: Option<u16>,
     pub mails_a_day: Option<u8>,
     pub quiet_days: Option<u16>,
@@ -149,16 +150,16 @@ pub struct RulesSet {
     pub mail_domains: Option<Vec<String>>,
 }
 
-/// What holds for the holders of all zones.
+/// The settings that hold for the registrants of all TLDs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RulesView {
+pub struct SettingsView {
     /// How long a new e-mail address waits for its confirmation. 0: it counts at once.
     pub email_change_hours: u16,
     /// How many mails one address gets in a day.
     pub mails_a_day: u8,
-    /// How long a holder may not learn of a disclosure, if an authority asked for silence.
+    /// How long a registrant may not learn of a disclosure, if an authority asked for silence.
     pub quiet_days: u16,
-    /// How many requests for disclosure one person without an account can have under way.
+    /// How many requests for disclosure one user without an account can have under way.
     pub open_requests: u16,
     /// Domains of throwaway mailboxes.
     pub mail_domains: Vec<String>,
@@ -174,14 +175,14 @@ macro_rules! operations {
 }
 
 operations! {
-    VerificationList "verification/list" CaseList;
-    VerificationShow "verification/show" HolderView;
-    VerificationJudge "verification/judge" Written;
-    VerificationOpen "verification/open" Written;
-    VerificationExtend "verification/extend" Written;
-    VerificationHold "verification/hold" Written;
-    VerificationWithdraw "verification/withdraw" Written;
-    VerificationDistrust "verification/distrust" Written;
-    RulesShow "rules/show" RulesView;
-    RulesSet "rules/set" RulesView;
+    ListCases "verification/list" CaseList;
+    ShowVerification "verification/show" RegistrantView;
+    ReviewClaims "verification/judge" Receipt;
+    OpenCase "verification/open" Receipt;
+    ExtendCase "verification/extend" Receipt;
+    HoldCase "verification/hold" Receipt;
+    WithdrawCase "verification/withdraw" Receipt;
+    RevokeRegistrarAttestations "verification/distrust" Receipt;
+    ShowSettings "rules/show" SettingsView;
+    UpdateSettings "rules/set" SettingsView;
 }

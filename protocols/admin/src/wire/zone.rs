@@ -1,13 +1,13 @@
 //! Published zones, and the providers that receive them.
 
-use super::{Instant, Operation, Secret, Written};
+use super::{DateTime, Operation, Receipt, Secret};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
 /// Requests the state of all zones, and which serials the providers' servers have.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct ZoneStatus {}
+pub struct ListZones {}
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ZoneView {
@@ -16,7 +16,7 @@ pub struct ZoneView {
     /// The serial of the zone in service.
     pub serial: Option<u32>,
     /// When this serial was published.
-    pub published: Option<Instant>,
+    pub published: Option<DateTime>,
     pub delegations: u64,
     /// Why the zone is not being published.
     pub concern: Option<String>,
@@ -30,7 +30,7 @@ pub struct ZoneView {
 pub enum ZoneState {
     /// The zone follows the registry.
     Published,
-    /// The zone stays as it is until somebody thaws it.
+    /// The zone stays as it is until somebody unfreezes it.
     Frozen,
     /// A check stopped a change. The last good version stays in service.
     Held,
@@ -70,9 +70,9 @@ pub struct SecondaryView {
 /// Decides on the publication of a zone.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct ZoneDecide {
+pub struct DecideZone {
     pub zone: String,
-    pub decision: Decision,
+    pub decision: PublicationDecision,
     /// Why, for the journal.
     #[serde(default)]
     pub reason: String,
@@ -80,7 +80,7 @@ pub struct ZoneDecide {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Decision {
+pub enum PublicationDecision {
     Freeze,
     Thaw,
     Approve,
@@ -92,14 +92,14 @@ pub enum Decision {
 /// Requests the zone in service as a file. The answer is text of any length.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct ZoneExport {
+pub struct ExportZone {
     pub zone: String,
 }
 
 /// A server that is notified of new serials.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Server {
+pub struct ProviderServer {
     /// Address and port.
     pub address: String,
     /// Whether it gets the zone from a signer.
@@ -110,10 +110,10 @@ pub struct Server {
 /// Adds a provider. Its key is generated here and shown once.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct ProviderAdd {
+pub struct AddProvider {
     pub name: String,
     #[serde(default)]
-    pub servers: Vec<Server>,
+    pub servers: Vec<ProviderServer>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -130,59 +130,59 @@ pub struct ProviderAdded {
 /// Replaces a provider's servers.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct ProviderChange {
+pub struct UpdateProvider {
     pub name: String,
-    pub servers: Vec<Server>,
+    pub servers: Vec<ProviderServer>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct ProviderRemove {
+pub struct RemoveProvider {
     pub name: String,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct ProviderList {}
+pub struct ListProviders {}
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ProviderView {
     pub name: String,
-    pub created: Instant,
-    pub servers: Vec<Server>,
+    pub created: DateTime,
+    pub servers: Vec<ProviderServer>,
 }
 
-impl Operation for ZoneStatus {
+impl Operation for ListZones {
     const NAME: &'static str = "zone/status";
     type Reply = Vec<ZoneView>;
 }
 
-impl Operation for ZoneDecide {
+impl Operation for DecideZone {
     const NAME: &'static str = "zone/decide";
-    type Reply = Written;
+    type Reply = Receipt;
 }
 
-impl Operation for ZoneExport {
+impl Operation for ExportZone {
     const NAME: &'static str = "zone/export";
     type Reply = String;
 }
 
-impl Operation for ProviderAdd {
+impl Operation for AddProvider {
     const NAME: &'static str = "provider/add";
     type Reply = ProviderAdded;
 }
 
-impl Operation for ProviderChange {
+impl Operation for UpdateProvider {
     const NAME: &'static str = "provider/change";
-    type Reply = Written;
+    type Reply = Receipt;
 }
 
-impl Operation for ProviderRemove {
+impl Operation for RemoveProvider {
     const NAME: &'static str = "provider/remove";
-    type Reply = Written;
+    type Reply = Receipt;
 }
 
-impl Operation for ProviderList {
+impl Operation for ListProviders {
     const NAME: &'static str = "provider/list";
     type Reply = Vec<ProviderView>;
 }

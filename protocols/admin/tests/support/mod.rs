@@ -3,28 +3,30 @@
 
 #![allow(dead_code, reason = "each test program uses a part of it")]
 
-use admin::wire::{
-    BackupStatus, BackupView, ClusterStatus, DigestReport, DomainCreate, DrillKind, DrillReport, Instant,
-    Member, MemberDigest, Moment, Operation, RegistrarCreate, SecondaryView,
-};
 use admin::{
-    BackupKeeper, Client, Control, Driller, KeyHolder, Membership, NodeKeys, Postmaster, Server, Site,
-    TlsSocket, UnixSocket,
+    BackupControl, Client, ClusterMembership, DrillControl, KeyControl, MailControl, NodeControl, NodeKeys,
+    Server, Services, TlsSocket, UnixSocket,
+    wire::{
+        BackupStatus, BackupView, ClusterStatus, CreateDomain, CreateRegistrar, DateTime, DigestReport,
+        DrillKind, DrillReport, MemberDigest, MemberStatus, Milestone, Operation, SecondaryView,
+    },
 };
-use cluster::{Bundle, ClusterFile, Credentials, Issue, init, layout};
-use net::Trigger;
+use cluster::{ClusterFile, NodeBundle, PendingUserCertificate, TlsCredentials, init, paths};
+use net::ShutdownTrigger;
 use registry::{
-    Actor, DomainName, Outcome, Solo, SvTrid, SvTrids, Timestamp, Unavailable, Verb,
-    authinfo::{NewAuthInfo, Strength},
-    contact::{ContactCreate, ContactData, Phone, Postal, PostalKind, Prepared},
-    keys::Fingerprint,
-    level::{self, LevelRaise},
-    node::NodeRole,
-    person::{PersonAdd, Role},
-    registrar::Certificate,
-    repository::{self, RepositoryFound},
-    seal::{Keys, NONCE},
-    verification::HolderKind,
+    Actor, Command, DomainName, Outcome, Standalone, SvTrid, SvTridGenerator, Timestamp, Unavailable,
+    auth::{Role, UserAdd},
+    cluster::node::NodeRole,
+    contact::{ContactCreate, ContactData, Phone, PostalInfo, PostalInfoType, PreparedContact},
+    crypto::{
+        keys::KeyFingerprint,
+        seal::{Keys, NONCE_BYTES},
+    },
+    engine::{feature_level, feature_level::LevelRaise},
+    registrar::AcceptedCertificate,
+    tld::{repository, repository::RepositoryCreate},
+    types::authinfo::{AuthInfoStrength, NewAuthInfo},
+    verification::RegistrantKind,
     zone,
 };
 use serde_json::json;
@@ -37,7 +39,7 @@ use std::{
         atomic::{AtomicI64, Ordering},
     },
 };
-use storage::{Fault, View};
+use storage::{StorageError, View};
 use tokio::task::JoinHandle;
 
 pub static KEYS: LazyLock<Keys> = LazyLock::new(|| Keys::new(&BTreeMap::from([(1, [7; 64])])));
@@ -46,34 +48,34 @@ pub static KEYS: LazyLock<Keys> = LazyLock::new(|| Keys::new(&BTreeMap::from([(1
 pub struct TwoNodes;
 
 /// Node 1 stores generated secrets, node 2 does not answer, and the key of epoch 3 can't be distributed.
-impl KeyHolder for TwoNodes {
+impl KeyControl for TwoNodes {
     async fn node_keys(&self) -> BTreeMap<u64, NodeKeys> {
         let held = BTreeMap::from([(1, secret_of(1)), (2, secret_of(7))]);
         BTreeMap::from([(1, Ok(held)), (2, Err("not reachable".to_owned()))])
     }
 
-    async fn draw_key(&self, epoch: u32, _: Option<Fingerprint>) -> Result<Fingerprint, String> {
+    async fn generate_key(&self, epoch: u32, _: Option<KeyFingerprint>) -> Result<KeyFingerprint, String> {
         Ok(secret_of(epoch))
     }
 
-    async fn spread_key(&self, epoch: u32) -> Result<Vec<u64>, String> {
+    async fn distribute_key(&self, epoch: u32) -> Result<Vec<u64>, String> {
         if epoch == 3 { Err("node 2: not reachable".to_owned()) } else { Ok(vec![2, 1]) }
     }
 }
 
-impl BackupKeeper for TwoNodes {
-    async fn begin_backup(&self) -> Result<BackupStatus, String> {
-        self.backups().await
+impl BackupControl for TwoNodes {
+    async fn start_backup(&self) -> Result<BackupStatus, String> {
+        self.backup_status().await
     }
 
-    async fn backups(&self) -> Result<BackupStatus, String> {
-        let time = Instant(Timestamp(1_800_000_000_000));
+    async fn backup_status(&self) -> Result<BackupStatus, String> {
+        let time = DateTime(Timestamp(1_800_000_000_000));
         let last = BackupView { index: 7, time, digest: "00ff".into(), octets: 3 << 20, keys: vec![1] };
         Ok(BackupStatus { place: "backup".into(), begun: 1, last: Some(last), ..BackupStatus::default() })
     }
 }
 
-impl Postmaster for TwoNodes {
+impl MailControl for TwoNodes {
     fn mail_server(&self) -> Option<String> {
         Some("smtp.example:25".into())
     }
@@ -83,7 +85,7 @@ impl Postmaster for TwoNodes {
     }
 }
 
-impl Driller for TwoNodes {
+impl DrillControl for TwoNodes {
     async fn start_drill(&self, kind: DrillKind) -> Result<DrillReport, String> {
         match kind {
             DrillKind::KillLeader => Ok(DrillReport { running: true, ..DrillReport::default() }),
@@ -92,7 +94,7 @@ impl Driller for TwoNodes {
     }
 
     fn last_drill(&self) -> Option<DrillReport> {
-        let moments = vec![Moment { what: "another node leads".into(), at_ms: Some(1_731) }];
+        let moments = vec![Milestone { what: "another node leads".into(), at_ms: Some(1_731) }];
         Some(DrillReport {
             passed: true,
             moments,
@@ -104,24 +106,24 @@ impl Driller for TwoNodes {
 }
 
 /// The fingerprint of an epoch's secret in these tests.
-pub fn secret_of(epoch: u32) -> Fingerprint {
-    Fingerprint([u8::try_from(epoch).unwrap(); 8])
+pub fn secret_of(epoch: u32) -> KeyFingerprint {
+    KeyFingerprint([u8::try_from(epoch).unwrap(); 8])
 }
 
-impl Control for TwoNodes {
+impl NodeControl for TwoNodes {
     async fn jobs(&self) -> (Vec<admin::wire::JobView>, Vec<u64>) {
         (Vec::new(), vec![2])
     }
 
-    async fn status(&self) -> ClusterStatus {
-        let member = |id, reachable| Member {
+    async fn cluster_status(&self) -> ClusterStatus {
+        let member = |id, reachable| MemberStatus {
             id,
             role: "voter".into(),
             addresses: BTreeMap::from([("raft".into(), format!("127.0.0.{id}:7001"))]),
             reachable,
             applied: reachable.then_some(7),
-            state_time: reachable.then_some(Instant(Timestamp(0))),
-            ..Member::default()
+            state_time: reachable.then_some(DateTime(Timestamp(0))),
+            ..MemberStatus::default()
         };
         ClusterStatus {
             cluster_id: "00112233445566778899aabbccddeeff".into(),
@@ -134,7 +136,7 @@ impl Control for TwoNodes {
         }
     }
 
-    async fn transfer(&self, to: Option<u64>) -> Result<u64, String> {
+    async fn transfer_leader(&self, to: Option<u64>) -> Result<u64, String> {
         match to.unwrap_or(2) {
             id @ 1..=2 => Ok(id),
             id => Err(format!("node {id} is not a voter")),
@@ -153,21 +155,21 @@ impl Control for TwoNodes {
     }
 
     /// Nodes 1 and 2 vote, node 3 is an edge.
-    async fn membership(&self) -> Membership {
+    async fn membership(&self) -> ClusterMembership {
         let roles = [(1, NodeRole::Voter), (2, NodeRole::Voter), (3, NodeRole::Edge)];
         let at = |id: u64| format!("127.0.0.{id}:7001").parse().unwrap();
-        Membership {
+        ClusterMembership {
             cluster_id: "00112233445566778899aabbccddeeff".into(),
             highest: 3,
             roles: roles.into(),
             contacts: (1..=3).map(|id| (id, at(id))).collect(),
             voters: [1, 2].into(),
-            silent: [].into(),
+            unreachable: [].into(),
             leader: Some(1),
         }
     }
 
-    async fn remove(&self, id: u64) -> Result<(), String> {
+    async fn remove_node(&self, id: u64) -> Result<(), String> {
         if id == 3 { Err("a change of the membership is under way".to_owned()) } else { Ok(()) }
     }
 
@@ -194,7 +196,7 @@ impl Control for TwoNodes {
         view: &View,
         zone: &DomainName,
         out: &mut dyn FnMut(String) -> bool,
-    ) -> Result<(), Fault> {
+    ) -> Result<(), StorageError> {
         let Some(found) = zone::by_name(view, zone)? else { return Ok(()) };
         for node in zone::nodes(view, zone, &found) {
             let _ = out(format!("{}\n", node?.0));
@@ -202,7 +204,7 @@ impl Control for TwoNodes {
         Ok(())
     }
 
-    fn catalog(&self, repository: &str) -> String {
+    fn catalog_zone(&self, repository: &str) -> String {
         format!("{repository}.catalog.invalid")
     }
 }
@@ -210,10 +212,10 @@ impl Control for TwoNodes {
 pub struct Node {
     pub client: Client,
     pub socket: PathBuf,
-    pub solo: Solo,
-    server: Server<Solo, TwoNodes>,
+    pub backend: Standalone,
+    server: Server<Standalone, TwoNodes>,
     clock: Arc<AtomicI64>,
-    trigger: Trigger,
+    trigger: ShutdownTrigger,
     shutdown: net::Shutdown,
     serving: JoinHandle<()>,
     dir: tempfile::TempDir,
@@ -223,17 +225,22 @@ impl Node {
     pub async fn start() -> Node {
         let clock = Arc::new(AtomicI64::new(1_800_000_000_000));
         let reading = clock.clone();
-        let solo = Solo::memory(Arc::new(move || Timestamp(reading.load(Ordering::SeqCst))));
-        let svtrids = Arc::new(SvTrids::new(1, 0xb007));
-        let found = RepositoryFound {
+        let solo = Standalone::memory(Arc::new(move || Timestamp(reading.load(Ordering::SeqCst))));
+        let svtrids = Arc::new(SvTridGenerator::new(1, 0xb007));
+        let found = RepositoryCreate {
             name: "main".into(),
             roid_suffix: "TEST".into(),
             documentation_addresses: true,
             still_clock: false,
         };
-        solo.run(Verb::LevelRaise(LevelRaise { to: level::NEWEST }), Actor::System, svtrids.next()).unwrap();
-        solo.run(Verb::RepositoryFound(found), Actor::System, svtrids.next()).unwrap();
-        let server = Server::new(Site {
+        solo.run(
+            Command::LevelRaise(LevelRaise { to: feature_level::NEWEST }),
+            Actor::System,
+            svtrids.next(),
+        )
+        .unwrap();
+        solo.run(Command::RepositoryCreate(found), Actor::System, svtrids.next()).unwrap();
+        let server = Server::new(Services {
             backend: solo.clone(),
             control: TwoNodes,
             keys: Arc::new(Keys::new(&BTreeMap::from([(1, [7; 64])]))),
@@ -242,39 +249,39 @@ impl Node {
             metrics: net::Metrics::register(&mut prometheus_client::registry::Registry::default()),
         });
         let dir = tempfile::tempdir().unwrap();
-        let socket = layout::admin_socket(dir.path(), 1);
+        let socket = paths::admin_socket(dir.path(), 1);
         fs::create_dir(socket.parent().unwrap()).unwrap();
         let bound = UnixSocket::bind(&socket).unwrap();
         let (trigger, shutdown) = net::shutdown();
         let (serve, stop) = (server.clone(), shutdown.clone());
         let serving = tokio::spawn(async move { serve.serve_unix(bound, stop).await });
         let client = Client::socket(&socket);
-        Node { client, socket, solo, server, clock, trigger, shutdown, serving, dir }
+        Node { client, socket, backend: solo, server, clock, trigger, shutdown, serving, dir }
     }
 
     /// Sends a request given as JSON. Missing fields have their defaults.
-    pub async fn ask<O: Operation>(&self, request: serde_json::Value) -> O::Reply {
+    pub async fn request<O: Operation>(&self, request: serde_json::Value) -> O::Reply {
         self.client.call(&serde_json::from_value::<O>(request).unwrap()).await.unwrap()
     }
 
     /// Creates registrars.
-    pub async fn accredit(&self, handles: &[&str]) {
+    pub async fn create_registrars(&self, handles: &[&str]) {
         for handle in handles {
             let password = format!("{handle}-secret");
             let request = json!({"handle": handle, "name": handle, "password": password});
-            self.ask::<RegistrarCreate>(request).await;
+            self.request::<CreateRegistrar>(request).await;
         }
     }
 
     /// Registers a name for `alpha`.
     pub async fn register(&self, name: &str) {
-        self.ask::<DomainCreate>(json!({"name": name, "sponsor": "alpha"})).await;
+        self.request::<CreateDomain>(json!({"name": name, "sponsor": "alpha"})).await;
     }
 
     /// Creates a contact of `alpha`.
     pub fn create_contact(&self, handle: &str) {
-        let postal = Postal {
-            kind: PostalKind::Int,
+        let postal = PostalInfo {
+            kind: PostalInfoType::Int,
             name: "Ada Example".into(),
             org: None,
             street: vec!["1 Test Street".into()],
@@ -285,33 +292,34 @@ impl Node {
         };
         let voice = Phone { number: "+31.201234567".into(), extension: Some("12".into()) };
         let email = "ada@example.com".into();
-        let (voice, kind) = (Some(voice), HolderKind::default());
+        let (voice, kind) = (Some(voice), RegistrantKind::default());
         let data = ContactData { postal: vec![postal], voice, fax: None, email, disclose: None, kind };
-        let repository = repository::load(&self.solo.store().view()).unwrap();
-        let data = Prepared::new(&KEYS, &repository, handle, [3; NONCE], &data).unwrap();
-        let none = NewAuthInfo { strength: Strength::Empty, stored: None };
+        let repository = repository::load(&self.backend.store().view()).unwrap();
+        let data = PreparedContact::new(&KEYS, &repository, handle, [3; NONCE_BYTES], &data).unwrap();
+        let none = NewAuthInfo { strength: AuthInfoStrength::Empty, stored: None };
         let mut create = ContactCreate::new(handle.into(), data, none);
         create.sponsor = Some("alpha".into());
-        let svtrid = SvTrid { node: 7, boot: 7, seq: self.solo.store().applied() };
-        let outcome = self.solo.run(Verb::ContactCreate(Box::new(create)), Actor::System, svtrid).unwrap();
+        let svtrid = SvTrid { node: 7, boot: 7, seq: self.backend.store().applied() };
+        let outcome =
+            self.backend.run(Command::ContactCreate(Box::new(create)), Actor::System, svtrid).unwrap();
         assert!(matches!(outcome, Outcome::Done(_)), "{outcome:?}");
     }
 
-    /// Adds a person with this certificate.
-    pub fn appoint(&self, name: &str, role: Role, own: &Credentials) {
+    /// Adds a user with this certificate.
+    pub fn add_user(&self, name: &str, role: Role, own: &TlsCredentials) {
         let fingerprint = net::Fingerprint::of(own.certificate()).0;
-        let add = PersonAdd {
+        let add = UserAdd {
             name: name.into(),
             role,
             registrar: None,
             until: None,
-            certificate: Some(Certificate { fingerprint, until: None }),
+            certificate: Some(AcceptedCertificate { fingerprint, until: None }),
             language: "en".into(),
             password: None,
-            code_secret: None,
+            totp_secret: None,
         };
         let svtrid = SvTrid { node: 8, boot: 8, seq: u64::from(fingerprint[0]) };
-        let outcome = self.solo.run(Verb::PersonAdd(Box::new(add)), Actor::System, svtrid).unwrap();
+        let outcome = self.backend.run(Command::UserAdd(Box::new(add)), Actor::System, svtrid).unwrap();
         assert!(matches!(outcome, Outcome::Done(_)), "{outcome:?}");
     }
 
@@ -326,7 +334,7 @@ impl Node {
     }
 
     pub fn now(&self) -> Timestamp {
-        self.solo.now()
+        self.backend.now()
     }
 
     pub fn advance_ms(&self, ms: i64) {
@@ -355,32 +363,32 @@ impl Certificates {
         Certificates { _dir: dir, file }
     }
 
-    pub fn node(&self) -> Bundle {
-        Bundle::load(&self.file.node_dir(1), 1).unwrap()
+    pub fn node(&self) -> NodeBundle {
+        NodeBundle::load(&self.file.node_dir(1), 1).unwrap()
     }
 
     /// Makes the node serve TLS with these certificates, and returns its address.
     pub async fn serve(&self, node: &Node) -> std::net::SocketAddr {
-        let config = cluster::tls::server_config(&self.node()).unwrap();
+        let config = cluster::pki::tls::server_config(&self.node()).unwrap();
         let socket = TlsSocket::bind("127.0.0.1:0".parse().unwrap(), config).await.unwrap();
         let address = socket.address();
         node.serve_tls(socket);
         address
     }
 
-    pub fn admin(&self) -> Credentials {
-        credentials(&layout::admin_dir(&self.file.data_dir()))
+    pub fn admin(&self) -> TlsCredentials {
+        credentials(&paths::admin_dir(&self.file.data_dir()))
     }
 
-    /// Issues a certificate for a person.
-    pub fn issue(&self, person: &str) -> Credentials {
+    /// Issues a certificate for a user.
+    pub fn issue(&self, user: &str) -> TlsCredentials {
         self.file.write().unwrap();
-        credentials(&Issue::prepare(&self.file.path, person).unwrap().complete().unwrap())
+        credentials(&PendingUserCertificate::prepare(&self.file.path, user).unwrap().complete().unwrap())
     }
 }
 
-fn credentials(dir: &Path) -> Credentials {
+fn credentials(dir: &Path) -> TlsCredentials {
     let files =
-        [layout::ADMIN_CERTIFICATE, layout::ADMIN_KEY, layout::CA_CERTIFICATE].map(|name| dir.join(name));
-    Credentials::load(&files[0], &files[1], &files[2]).unwrap()
+        [paths::ADMIN_CERTIFICATE, paths::ADMIN_KEY, paths::CA_CERTIFICATE].map(|name| dir.join(name));
+    TlsCredentials::load(&files[0], &files[1], &files[2]).unwrap()
 }

@@ -3,13 +3,15 @@
 use registry::contact::availability;
 
 use super::handle;
-use crate::check::{self, Kind};
-use crate::read::Read;
-use crate::xml::{El, Ns, Syntax};
+use crate::{
+    check::{self, ObjectMapping},
+    read_command::ReadCommand,
+    xml::{Element, Ns, SyntaxError},
+};
 
 /// Parses `mIDType`: one or more handles.
-pub fn parse(element: &El<'_>) -> Result<Read, Syntax> {
+pub fn parse(element: &Element<'_>) -> Result<ReadCommand, SyntaxError> {
     let handles = element.seq(|s| s.many("id", 1..=usize::MAX, handle))?;
-    let kind = Kind { verb: "contact:check", ns: Ns::Contact, prefix: "contact", name: "id" };
-    Ok(check::of(kind, handles, |scene, handle| availability(scene.view, handle)))
+    let mapping = ObjectMapping { command: "contact:check", ns: Ns::Contact, prefix: "contact", name: "id" };
+    Ok(check::command(mapping, handles, |ctx, handle| availability(ctx.view, handle)))
 }

@@ -1,25 +1,34 @@
 //! `contact:create` (RFC 5733 section 3.2.1).
 
-use registry::contact::{ContactCreate, ContactData, Phone, Prepared};
-use registry::repository::Repository;
-use registry::{Reply, Timestamp, Verb};
+use registry::{
+    Command, Reply, Timestamp,
+    contact::{ContactCreate, ContactData, Phone, PreparedContact},
+    tld::repository::Repository,
+};
 
 use super::{disclose, handle, phone, postal};
-use crate::authinfo;
-use crate::denial::Denial;
-use crate::ext::{Extensions, verify};
-use crate::response::Answer;
-use crate::result::ResultCode;
-use crate::session::Client;
-use crate::site::Site;
-use crate::subject::Subject;
-use crate::write::Write;
-use crate::xml::types::{collapse, sized};
-use crate::xml::{El, Ns, Offender, Syntax, Writer};
+use crate::{
+    authinfo,
+    error::EppError,
+    ext::{Extensions, verify},
+    response::ResponseBody,
+    result_code::ResultCode,
+    service::EppService,
+    session::LoggedInClient,
+    subject::CommandSubject,
+    write_command::WriteCommand,
+    xml::{
+        Element, ErrorValue, Ns, SyntaxError, XmlWriter,
+        simple_types::{check_length, collapse},
+    },
+};
 
 /// Parses `createType`.
-pub fn parse(element: &El<'_>, extensions: &mut Extensions<'_, '_>) -> Result<Write, Syntax> {
-    let holder = extensions.opt(Ns::Verify, "holder", verify::holder)?.unwrap_or_default();
+pub fn parse(
+    element: &Element<'_>,
+    extensions: &mut Extensions<'_, '_>,
+) -> Result<WriteCommand, SyntaxError> {
+    let extension = extensions.opt(Ns::Verify, "holder", verify::parse)?.unwrap_or_default();
     element.seq(|s| {
         let handle = s.one("id", handle)?;
         let postal = s.many("postalInfo", 1..=2, postal)?;
@@ -29,53 +38,57 @@ pub fn parse(element: &El<'_>, extensions: &mut Extensions<'_, '_>) -> Result<Wr
         let email = s.one("email", email)?;
         let authinfo = s.one("authInfo", authinfo::parse)?;
         let disclose = s.opt("disclose", disclose)?;
-        let data = ContactData { postal, voice, fax, email, disclose, kind: holder.kind.unwrap_or_default() };
-        let subject = Subject::contact(handle.clone(), data.clone());
-        let make = move |site: &Site, client: &Client, repository: &Repository, level: u8| {
-            let authinfo = authinfo.hashed(site, level)?;
-            check_extensions(&data)?;
-            let prepared = Prepared::new(&site.keys, repository, &handle, site.draw(), &data)?;
-            let proofs = holder.proofs(site, &client.repository, &handle)?;
-            let create = ContactCreate { proofs, ..ContactCreate::new(handle, prepared, authinfo) };
-            Ok(Verb::ContactCreate(Box::new(create)))
-        };
-        Ok(Write::judged("contact:create", subject, make, answer))
+        let data =
+            ContactData { postal, voice, fax, email, disclose, kind: extension.kind.unwrap_or_default() };
+        let subject = CommandSubject::contact(handle.clone(), data.clone());
+        let build =
+            move |service: &EppService, client: &LoggedInClient, repository: &Repository, level: u8| {
+                let authinfo = authinfo.hashed(service, level)?;
+                check_extensions(&data)?;
+                let prepared =
+                    PreparedContact::new(&service.keys, repository, &handle, service.random_bytes(), &data)?;
+                let proofs = extension.proofs(service, &client.repository, &handle)?;
+                let create = ContactCreate { proofs, ..ContactCreate::new(handle, prepared, authinfo) };
+                Ok(Command::ContactCreate(Box::new(create)))
+            };
+        Ok(WriteCommand::validated("contact:create", subject, build, response))
     })
 }
 
 /// Parses `minTokenType`: any text that is not empty.
-pub(super) fn email(element: &El<'_>) -> Result<String, Syntax> {
-    element.leaf(|_, text| sized(element, collapse(text).into_owned(), 1, usize::MAX))
+pub(super) fn email(element: &Element<'_>) -> Result<String, SyntaxError> {
+    element.leaf(|_, text| check_length(element, collapse(text).into_owned(), 1, usize::MAX))
 }
 
 /// Longest telephone extension in characters. The schema has no limit.
 const EXTENSION_MAX: usize = 32;
 
 /// Refuses extensions that are too long. The error shows the number.
-pub(super) fn check_extensions(data: &ContactData) -> Result<(), Denial> {
+pub(super) fn check_extensions(data: &ContactData) -> Result<(), EppError> {
     let is_overlong =
         |phone: &Phone| phone.extension.as_ref().is_some_and(|x| x.chars().count() > EXTENSION_MAX);
     for (element, phone) in [("voice", &data.voice), ("fax", &data.fax)] {
         if let Some(phone) = phone.as_ref().filter(|phone| is_overlong(phone)) {
             let reason = format!("the extension of '{element}' is too long");
-            let offender = Offender::new(Ns::Contact, element, &phone.number);
-            return Err(Denial::new(ResultCode::ParameterSyntax, reason).at(offender));
+            let value = ErrorValue::new(Ns::Contact, element, &phone.number);
+            return Err(EppError::new(ResultCode::ParameterSyntax, reason).with_value(value));
         }
     }
     Ok(())
 }
 
-fn answer(reply: Reply) -> Answer {
+fn response(reply: Reply) -> ResponseBody {
     match reply {
-        Reply::ContactCreated { handle, created, weak_authinfo } => {
-            authinfo::note_dropped(Answer::with(move |w| render(w, &handle, created)), weak_authinfo)
-        }
-        _ => Answer::default(),
+        Reply::ContactCreated { handle, created, weak_authinfo } => authinfo::note_dropped(
+            ResponseBody::with_data(move |w| render(w, &handle, created)),
+            weak_authinfo,
+        ),
+        _ => ResponseBody::default(),
     }
 }
 
 /// Writes `creDataType`.
-fn render(w: &mut Writer, handle: &str, created: Timestamp) {
+fn render(w: &mut XmlWriter, handle: &str, created: Timestamp) {
     w.element("contact:creData", &[("xmlns:contact", Ns::Contact.uri())], |w| {
         w.leaf("contact:id", handle);
         w.plain("contact:crDate", created);

@@ -1,18 +1,19 @@
 //! `contact:delete` (RFC 5733 section 3.2.2).
 
-use registry::Verb;
-use registry::contact::ContactDelete;
+use registry::{Command, contact::ContactDelete};
 
 use super::handle;
-use crate::response::Answer;
-use crate::subject::Subject;
-use crate::write::Write;
-use crate::xml::{El, Ns, Syntax};
+use crate::{
+    response::ResponseBody,
+    subject::CommandSubject,
+    write_command::WriteCommand,
+    xml::{Element, Ns, SyntaxError},
+};
 
 /// Parses `sIDType`.
-pub fn parse(element: &El<'_>) -> Result<Write, Syntax> {
+pub fn parse(element: &Element<'_>) -> Result<WriteCommand, SyntaxError> {
     let handle = element.seq(|s| s.one("id", handle))?;
-    let subject = Subject::new(Ns::Contact, &*handle);
-    let delete = Verb::ContactDelete(ContactDelete { handle });
-    Ok(Write::new("contact:delete", subject, delete, |_| Answer::default()))
+    let subject = CommandSubject::new(Ns::Contact, &*handle);
+    let delete = Command::ContactDelete(ContactDelete { handle });
+    Ok(WriteCommand::new("contact:delete", subject, delete, |_| ResponseBody::default()))
 }

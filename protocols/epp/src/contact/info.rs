@@ -1,45 +1,55 @@
 //! `contact:info` (RFC 5733 section 3.1.2).
 
-use registry::Stop;
-use registry::contact::info::{self, Info};
-use registry::contact::{self, ContactData, Disclose, Item, Phone, Postal, PostalKind};
-use registry::domain::info::Standing;
+use registry::{
+    RuleError,
+    contact::{
+        self, ContactData, Disclose, DiscloseItem, Phone, PostalInfo, PostalInfoType,
+        info::{self, ContactInfo},
+    },
+    domain::info::Visibility,
+};
 
-use super::identified;
-use crate::authinfo::AuthInfo;
-use crate::denial::Trouble;
-use crate::ext::verify;
-use crate::read::{Read, Scene};
-use crate::response::Answer;
-use crate::subject::Subject;
-use crate::xml::{El, Ns, Syntax, Writer};
+use super::auth_id;
+use crate::{
+    authinfo::AuthInfoElement,
+    error::CommandError,
+    ext::verify,
+    read_command::{ReadCommand, ReadContext},
+    response::ResponseBody,
+    subject::CommandSubject,
+    xml::{Element, Ns, SyntaxError, XmlWriter},
+};
 
 /// Parses `authIDType`.
-pub fn parse(element: &El<'_>) -> Result<Read, Syntax> {
-    let (handle, authinfo) = identified(element)?;
-    let subject = Subject::new(Ns::Contact, &*handle);
-    Ok(Read::new("contact:info", subject, move |scene| look(scene, &handle, authinfo.as_ref())))
+pub fn parse(element: &Element<'_>) -> Result<ReadCommand, SyntaxError> {
+    let (handle, authinfo) = auth_id(element)?;
+    let subject = CommandSubject::new(Ns::Contact, &*handle);
+    Ok(ReadCommand::new("contact:info", subject, move |ctx| execute(ctx, &handle, authinfo.as_ref())))
 }
 
-fn look(scene: &Scene<'_>, handle: &str, supplied: Option<&AuthInfo>) -> Result<Answer, Trouble> {
-    let (id, found, mut standing) = info::find(scene.view, &scene.by(), handle)?;
-    if let Some((secret, _)) = supplied.map(AuthInfo::credentials).transpose()?.flatten() {
-        scene.must_match(found.authinfo.as_ref(), secret)?;
-        standing = Standing::Full;
+fn execute(
+    ctx: &ReadContext<'_>,
+    handle: &str,
+    supplied: Option<&AuthInfoElement>,
+) -> Result<ResponseBody, CommandError> {
+    let (id, found, mut visibility) = info::find(ctx.view, &ctx.actor(), handle)?;
+    if let Some((secret, _)) = supplied.map(AuthInfoElement::credentials).transpose()?.flatten() {
+        ctx.ensure_matches(found.authinfo.as_ref(), secret)?;
+        visibility = Visibility::Full;
     }
-    let found = info::info(scene.view, id, found, standing)?;
+    let found = info::info(ctx.view, id, found, visibility)?;
     let (handle, sealed) = (&found.contact.handle, &found.contact.sealed);
-    let data = contact::open(&scene.site.keys, &scene.client.repository, handle, sealed)?;
-    let state = verify::of_contact(scene.view, scene.client, handle).map_err(Stop::from)?;
-    let answer = Answer::with(move |w| render(w, &found, &data));
+    let data = contact::open(&ctx.service.keys, &ctx.client.repository, handle, sealed)?;
+    let state = verify::contact_state(ctx.view, ctx.client, handle).map_err(RuleError::from)?;
+    let response = ResponseBody::with_data(move |w| render(w, &found, &data));
     Ok(match state {
-        Some(state) => verify::tell(state, None, answer),
-        None => answer,
+        Some(state) => verify::extend(state, None, response),
+        None => response,
     })
 }
 
 /// Writes `infDataType`. The authInfo is never included (RFC 9154 section 4.3).
-fn render(w: &mut Writer, info: &Info, data: &ContactData) {
+fn render(w: &mut XmlWriter, info: &ContactInfo, data: &ContactData) {
     w.element("contact:infData", &[("xmlns:contact", Ns::Contact.uri())], |w| {
         w.leaf("contact:id", &info.contact.handle);
         w.leaf("contact:roid", &info.roid);
@@ -56,13 +66,13 @@ fn render(w: &mut Writer, info: &Info, data: &ContactData) {
 }
 
 /// Leaves out empty values, which earlier versions stored.
-fn write_postal(w: &mut Writer, postal: &Postal) {
-    let optional = |w: &mut Writer, name: &str, text: &Option<String>| {
+fn write_postal(w: &mut XmlWriter, postal: &PostalInfo) {
+    let optional = |w: &mut XmlWriter, name: &str, text: &Option<String>| {
         if let Some(text) = text.as_ref().filter(|text| !text.trim().is_empty()) {
             w.leaf(name, text);
         }
     };
-    w.element("contact:postalInfo", &[("type", word(postal.kind))], |w| {
+    w.element("contact:postalInfo", &[("type", postal_type(postal.kind))], |w| {
         w.leaf("contact:name", &postal.name);
         optional(w, "contact:org", &postal.org);
         w.element("contact:addr", &[], |w| {
@@ -75,7 +85,7 @@ fn write_postal(w: &mut Writer, postal: &Postal) {
     });
 }
 
-fn write_phone(w: &mut Writer, name: &str, phone: Option<&Phone>) {
+fn write_phone(w: &mut XmlWriter, name: &str, phone: Option<&Phone>) {
     match phone {
         None => {}
         Some(Phone { number, extension: Some(x) }) if !x.is_empty() => w.leaf_with(name, &[("x", x)], number),
@@ -83,7 +93,7 @@ fn write_phone(w: &mut Writer, name: &str, phone: Option<&Phone>) {
     }
 }
 
-fn write_history(w: &mut Writer, info: &Info) {
+fn write_history(w: &mut XmlWriter, info: &ContactInfo) {
     w.leaf("contact:clID", &info.sponsor);
     w.leaf("contact:crID", &info.creator);
     w.plain("contact:crDate", info.contact.created);
@@ -99,24 +109,24 @@ fn write_history(w: &mut Writer, info: &Info) {
 }
 
 /// Writes `disclose`. The items are already in the order of the schema.
-fn write_disclose(w: &mut Writer, disclose: &Disclose) {
+fn write_disclose(w: &mut XmlWriter, disclose: &Disclose) {
     w.element("contact:disclose", &[("flag", if disclose.show { "1" } else { "0" })], |w| {
         for item in &disclose.items {
             match item {
-                Item::Name(kind) => w.empty("contact:name", &[("type", word(*kind))]),
-                Item::Org(kind) => w.empty("contact:org", &[("type", word(*kind))]),
-                Item::Address(kind) => w.empty("contact:addr", &[("type", word(*kind))]),
-                Item::Voice => w.empty("contact:voice", &[]),
-                Item::Fax => w.empty("contact:fax", &[]),
-                Item::Email => w.empty("contact:email", &[]),
+                DiscloseItem::Name(kind) => w.empty("contact:name", &[("type", postal_type(*kind))]),
+                DiscloseItem::Org(kind) => w.empty("contact:org", &[("type", postal_type(*kind))]),
+                DiscloseItem::Address(kind) => w.empty("contact:addr", &[("type", postal_type(*kind))]),
+                DiscloseItem::Voice => w.empty("contact:voice", &[]),
+                DiscloseItem::Fax => w.empty("contact:fax", &[]),
+                DiscloseItem::Email => w.empty("contact:email", &[]),
             }
         }
     });
 }
 
-fn word(kind: PostalKind) -> &'static str {
+fn postal_type(kind: PostalInfoType) -> &'static str {
     match kind {
-        PostalKind::Int => "int",
-        PostalKind::Loc => "loc",
+        PostalInfoType::Int => "int",
+        PostalInfoType::Loc => "loc",
     }
 }

@@ -1,64 +1,81 @@
 //! `contact:transfer` (RFC 5733 sections 3.1.3 and 3.2.4).
 
-use registry::Reply;
-use registry::authinfo::AuthProof;
-use registry::contact::{ContactTransfer, info, transfer};
-use registry::transfer::{TransferInfo, TransferOp, TransferStatus};
+use registry::{
+    Reply,
+    contact::{ContactTransfer, info, transfer},
+    types::{
+        authinfo::AuthProof,
+        transfer::{TransferInfo, TransferOp, TransferStatus},
+    },
+};
 
-use super::identified;
-use crate::authinfo::AuthInfo;
-use crate::denial::Trouble;
-use crate::read::{Read, Scene};
-use crate::request::Verb;
-use crate::response::Answer;
-use crate::result::ResultCode;
-use crate::subject::Subject;
-use crate::write::Write;
-use crate::xml::{El, Ns, Syntax, Writer};
+use super::auth_id;
+use crate::{
+    authinfo::AuthInfoElement,
+    error::CommandError,
+    read_command::{ReadCommand, ReadContext},
+    request::CommandBody,
+    response::ResponseBody,
+    result_code::ResultCode,
+    subject::CommandSubject,
+    write_command::WriteCommand,
+    xml::{Element, Ns, SyntaxError, XmlWriter},
+};
 
 /// Parses `authIDType`.
-pub fn parse(element: &El<'_>, op: Option<TransferOp>) -> Result<Verb, Syntax> {
+pub fn parse(element: &Element<'_>, op: Option<TransferOp>) -> Result<CommandBody, SyntaxError> {
     const NAME: &str = "contact:transfer";
-    let (handle, authinfo) = identified(element)?;
-    let subject = Subject::new(Ns::Contact, &*handle);
-    let command = |op, handle, proof| registry::Verb::ContactTransfer(ContactTransfer { handle, op, proof });
+    let (handle, authinfo) = auth_id(element)?;
+    let subject = CommandSubject::new(Ns::Contact, &*handle);
+    let command =
+        |op, handle, proof| registry::Command::ContactTransfer(ContactTransfer { handle, op, proof });
     Ok(match op {
-        None => Read::new(NAME, subject, move |scene| query(scene, &handle, authinfo.as_ref())).into(),
+        None => ReadCommand::new(NAME, subject, move |ctx| query(ctx, &handle, authinfo.as_ref())).into(),
         Some(TransferOp::Request) => {
-            let make = move |scene: &Scene<'_>| {
-                let proof = proof(scene, &handle, authinfo.as_ref())?;
+            let build = move |ctx: &ReadContext<'_>| {
+                let proof = proof(ctx, &handle, authinfo.as_ref())?;
                 Ok(command(TransferOp::Request, handle, proof))
             };
-            Write::compared(NAME, subject, make, answer).into()
+            WriteCommand::compared(NAME, subject, build, response).into()
         }
-        Some(op) => Write::new(NAME, subject, command(op, handle, AuthProof::Missing), answer).into(),
+        Some(op) => {
+            WriteCommand::new(NAME, subject, command(op, handle, AuthProof::Missing), response).into()
+        }
     })
 }
 
-fn query(scene: &Scene<'_>, handle: &str, authinfo: Option<&AuthInfo>) -> Result<Answer, Trouble> {
-    let proof = proof(scene, handle, authinfo)?;
-    let found = transfer::query(scene.view, &scene.by(), handle, &proof)?;
-    Ok(Answer::with(move |w| render(w, &found)))
+fn query(
+    ctx: &ReadContext<'_>,
+    handle: &str,
+    authinfo: Option<&AuthInfoElement>,
+) -> Result<ResponseBody, CommandError> {
+    let proof = proof(ctx, handle, authinfo)?;
+    let found = transfer::query(ctx.view, &ctx.actor(), handle, &proof)?;
+    Ok(ResponseBody::with_data(move |w| render(w, &found)))
 }
 
 /// Checks an authInfo for the registry's rule. It must be that of the contact itself, so `roid` is ignored.
-fn proof(scene: &Scene<'_>, handle: &str, authinfo: Option<&AuthInfo>) -> Result<AuthProof, Trouble> {
-    let supplied = authinfo.map(AuthInfo::credentials).transpose()?.flatten();
+fn proof(
+    ctx: &ReadContext<'_>,
+    handle: &str,
+    authinfo: Option<&AuthInfoElement>,
+) -> Result<AuthProof, CommandError> {
+    let supplied = authinfo.map(AuthInfoElement::credentials).transpose()?.flatten();
     let Some((secret, _)) = supplied else { return Ok(AuthProof::Missing) };
-    let (_, contact, _) = info::find(scene.view, &scene.by(), handle)?;
-    scene.proof(contact.authinfo, secret)
+    let (_, contact, _) = info::find(ctx.view, &ctx.actor(), handle)?;
+    ctx.proof(contact.authinfo, secret)
 }
 
 /// Returns code 1001 while the other registrar has not decided yet.
-fn answer(reply: Reply) -> Answer {
-    let Reply::ContactTransferred(transfer) = reply else { return Answer::default() };
+fn response(reply: Reply) -> ResponseBody {
+    let Reply::ContactTransferred(transfer) = reply else { return ResponseBody::default() };
     let is_pending = transfer.status == TransferStatus::Pending;
-    let answer = Answer::with(move |w| render(w, &transfer));
-    answer.coded(if is_pending { ResultCode::OkPending } else { ResultCode::Ok })
+    let response = ResponseBody::with_data(move |w| render(w, &transfer));
+    response.with_code(if is_pending { ResultCode::OkPending } else { ResultCode::Ok })
 }
 
 /// Writes `trnDataType`. Poll messages about transfers use it too.
-pub(crate) fn render(w: &mut Writer, transfer: &TransferInfo) {
+pub(crate) fn render(w: &mut XmlWriter, transfer: &TransferInfo) {
     w.element("contact:trnData", &[("xmlns:contact", Ns::Contact.uri())], |w| {
         w.leaf("contact:id", &transfer.object);
         w.leaf("contact:trStatus", transfer.status.word());

@@ -1,26 +1,32 @@
 //! `contact:update` (RFC 5733 section 3.2.5). A contact's data is encrypted as a whole, so it is decrypted and changed
 //! here.
 
-use registry::contact::{
-    self, ContactData, ContactFault, ContactUpdate, Disclose, NewData, Phone, Postal, PostalKind, info,
+use registry::{
+    Command, Refusal, Reply, SvTrid, Timestamp,
+    contact::{
+        self, ContactData, ContactDataError, ContactUpdate, Disclose, Phone, PostalInfo, PostalInfoType,
+        UpdatedContactData, info,
+    },
+    domain::info::Visibility,
+    verification::RegistrantKind,
 };
-use registry::domain::info::Standing;
-use registry::verification::HolderKind;
-use registry::{Refusal, Reply, SvTrid, Timestamp, Verb};
 
-use super::create::{check_extensions, email};
-use super::{disclose, filled, handle, kind, phone, postal_address};
-use crate::authinfo::{self, AuthInfo};
-use crate::denial::Trouble;
-use crate::ext::{Extensions, verify};
-use crate::read::Scene;
-use crate::response::Answer;
-use crate::result::ResultCode;
-use crate::status;
-use crate::subject::Subject;
-use crate::write::Write;
-use crate::xml::types::line;
-use crate::xml::{El, Ns, Syntax, Writer};
+use super::{
+    create::{check_extensions, email},
+    disclose, handle, kind, non_empty, phone, postal_address,
+};
+use crate::{
+    authinfo::{self, AuthInfoElement},
+    error::CommandError,
+    ext::{Extensions, verify},
+    read_command::ReadContext,
+    response::ResponseBody,
+    result_code::ResultCode,
+    status,
+    subject::CommandSubject,
+    write_command::WriteCommand,
+    xml::{Element, Ns, SyntaxError, XmlWriter, simple_types::line},
+};
 
 /// The values of `statusValueType`.
 const STATUSES: [&str; 12] = [
@@ -46,56 +52,57 @@ struct Change {
     voice: Option<Phone>,
     fax: Option<Phone>,
     email: Option<String>,
-    authinfo: Option<AuthInfo>,
+    authinfo: Option<AuthInfoElement>,
     disclose: Option<Disclose>,
-    /// The kind of holder, from the extension.
-    holder: Option<HolderKind>,
+    /// The kind of registrant, from the extension.
+    registrant_kind: Option<RegistrantKind>,
 }
 
 struct PostalChange {
-    kind: PostalKind,
+    kind: PostalInfoType,
     name: Option<String>,
     org: Option<String>,
     /// Its name and organization are unused.
-    address: Option<Postal>,
+    address: Option<PostalInfo>,
 }
 
 /// Parses `updateType`.
 pub fn parse(
-    element: &El<'_>,
+    element: &Element<'_>,
     extensions: &mut Extensions<'_, '_>,
     cltrid: Option<&str>,
-) -> Result<Write, Syntax> {
-    let holder = extensions.opt(Ns::Verify, "holder", verify::holder)?.unwrap_or_default();
+) -> Result<WriteCommand, SyntaxError> {
+    let extension = extensions.opt(Ns::Verify, "holder", verify::parse)?.unwrap_or_default();
     let cltrid = cltrid.map(Into::into);
     element.seq(|s| {
         let handle = s.one("id", handle)?;
         let add = s.opt("add", add_or_remove)?.unwrap_or_default();
         let rem = s.opt("rem", add_or_remove)?.unwrap_or_default();
-        let change = Change { holder: holder.kind, ..s.opt("chg", change)?.unwrap_or_default() };
-        let subject = Subject::new(Ns::Contact, &*handle);
-        let make = move |scene: &Scene<'_>| {
-            let level = registry::level::of(scene.view).map_err(registry::Stop::Fault)?;
+        let change = Change { registrant_kind: extension.kind, ..s.opt("chg", change)?.unwrap_or_default() };
+        let subject = CommandSubject::new(Ns::Contact, &*handle);
+        let build = move |ctx: &ReadContext<'_>| {
+            let level =
+                registry::engine::feature_level::current(ctx.view).map_err(registry::RuleError::Storage)?;
             let authinfo =
-                change.authinfo.as_ref().map(|secret| secret.hashed(scene.site, level)).transpose()?;
-            let data = change.data(scene, &handle)?;
-            let proofs = holder.proofs(scene.site, &scene.client.repository, &handle)?;
+                change.authinfo.as_ref().map(|secret| secret.hashed(ctx.service, level)).transpose()?;
+            let data = change.data(ctx, &handle)?;
+            let proofs = extension.proofs(ctx.service, &ctx.client.repository, &handle)?;
             let update = ContactUpdate { handle, add, rem, data, authinfo, proofs, cltrid };
-            Ok(Verb::ContactUpdate(Box::new(update)))
+            Ok(Command::ContactUpdate(Box::new(update)))
         };
-        Ok(Write::compared("contact:update", subject, make, |reply| {
+        Ok(WriteCommand::compared("contact:update", subject, build, |reply| {
             // Pending until the new e-mail address is confirmed.
-            let waits = matches!(reply, Reply::ContactWaits);
-            Answer::default().coded(if waits { ResultCode::OkPending } else { ResultCode::Ok })
+            let waits = matches!(reply, Reply::ContactUpdatePending);
+            ResponseBody::default().with_code(if waits { ResultCode::OkPending } else { ResultCode::Ok })
         }))
     })
 }
 
-fn add_or_remove(element: &El<'_>) -> Result<Vec<String>, Syntax> {
+fn add_or_remove(element: &Element<'_>) -> Result<Vec<String>, SyntaxError> {
     element.seq(|s| s.many("status", 1..=7, |e| status::parse(e, &STATUSES).map(str::to_owned)))
 }
 
-fn change(element: &El<'_>) -> Result<Change, Syntax> {
+fn change(element: &Element<'_>) -> Result<Change, SyntaxError> {
     element.seq(|s| {
         Ok(Change {
             postal: s.many("postalInfo", 0..=2, changed_postal)?,
@@ -104,13 +111,13 @@ fn change(element: &El<'_>) -> Result<Change, Syntax> {
             email: s.opt("email", email)?,
             authinfo: s.opt("authInfo", authinfo::parse)?,
             disclose: s.opt("disclose", disclose)?,
-            holder: None,
+            registrant_kind: None,
         })
     })
 }
 
 /// Parses `chgPostalInfoType`.
-fn changed_postal(element: &El<'_>) -> Result<PostalChange, Syntax> {
+fn changed_postal(element: &Element<'_>) -> Result<PostalChange, SyntaxError> {
     element.seq(|s| {
         let kind = kind(element, &s.required_attr("type")?)?;
         let name = s.opt("name", line(1, 255))?;
@@ -122,27 +129,27 @@ fn changed_postal(element: &El<'_>) -> Result<PostalChange, Syntax> {
 impl Change {
     /// Decrypts the contact's data, applies the changes, and encrypts it again. Does not open the data of another
     /// registrar's contact, because the registry will refuse the command.
-    fn data(self, scene: &Scene<'_>, handle: &str) -> Result<Option<NewData>, Trouble> {
-        let (_, found, standing) = info::find(scene.view, &scene.by(), handle)?;
-        if !self.touches_data() || standing != Standing::Full {
+    fn data(self, ctx: &ReadContext<'_>, handle: &str) -> Result<Option<UpdatedContactData>, CommandError> {
+        let (_, found, visibility) = info::find(ctx.view, &ctx.actor(), handle)?;
+        if !self.touches_data() || visibility != Visibility::Full {
             return Ok(None);
         }
         if matches!(&self.postal[..], [first, second] if first.kind == second.kind) {
-            return Err(Refusal::ContactInvalid { fault: ContactFault::PostalRepeated }.into());
+            return Err(Refusal::ContactInvalid { fault: ContactDataError::PostalRepeated }.into());
         }
-        let (keys, repository) = (&scene.site.keys, &scene.client.repository);
+        let (keys, repository) = (&ctx.service.keys, &ctx.client.repository);
         let old = contact::open(keys, repository, &found.handle, &found.sealed)?;
         let (mut new, names_email) = (old.clone(), self.email.is_some());
         self.apply(&mut new);
         check_extensions(&new)?;
-        let repository = scene.site.kept.repository(scene.view)?;
-        let draw = || scene.site.draw();
-        Ok(Some(NewData::new(keys, &repository, &found, (&old, new), names_email, draw)?))
+        let repository = ctx.service.cache.repository(ctx.view)?;
+        let generate = || ctx.service.random_bytes();
+        Ok(Some(UpdatedContactData::new(keys, &repository, &found, (&old, new), names_email, generate)?))
     }
 
     fn touches_data(&self) -> bool {
         let phones = self.voice.is_some() || self.fax.is_some();
-        let others = self.email.is_some() || self.disclose.is_some() || self.holder.is_some();
+        let others = self.email.is_some() || self.disclose.is_some() || self.registrant_kind.is_some();
         !self.postal.is_empty() || phones || others
     }
 
@@ -157,31 +164,31 @@ impl Change {
             data.email = email;
         }
         data.disclose = self.disclose.or(data.disclose.take());
-        data.kind = self.holder.unwrap_or(data.kind);
+        data.kind = self.registrant_kind.unwrap_or(data.kind);
     }
 }
 
 impl PostalChange {
     /// Applies the changes. Elements that are missing stay as they were. A new kind of address needs all of them, and
     /// the registry refuses empty ones. A `postalInfo` without content removes that kind of address.
-    fn apply(self, all: &mut Vec<Postal>) {
+    fn apply(self, all: &mut Vec<PostalInfo>) {
         if self.name.is_none() && self.org.is_none() && self.address.is_none() {
             return all.retain(|postal| postal.kind != self.kind);
         }
-        let place = all.iter().position(|postal| postal.kind == self.kind).unwrap_or(all.len());
-        if place == all.len() {
+        let index = all.iter().position(|postal| postal.kind == self.kind).unwrap_or(all.len());
+        if index == all.len() {
             all.push(blank(self.kind));
         }
-        let postal = &mut all[place];
+        let postal = &mut all[index];
         let name = self.name.unwrap_or_else(|| std::mem::take(&mut postal.name));
-        let org = filled(self.org.or(postal.org.take()));
+        let org = non_empty(self.org.or(postal.org.take()));
         let address = self.address.unwrap_or_else(|| postal.clone());
-        *postal = Postal { name, org, ..address };
+        *postal = PostalInfo { name, org, ..address };
     }
 }
 
-fn blank(kind: PostalKind) -> Postal {
-    Postal {
+fn blank(kind: PostalInfoType) -> PostalInfo {
+    PostalInfo {
         kind,
         name: String::new(),
         org: None,
@@ -195,7 +202,7 @@ fn blank(kind: PostalKind) -> Postal {
 
 /// Writes `panDataType`: the change of the e-mail address that the update with these identifiers asked for has ended.
 pub(crate) fn render(
-    w: &mut Writer,
+    w: &mut XmlWriter,
     handle: &str,
     done: bool,
     cltrid: Option<&str>,

@@ -1,89 +1,97 @@
 //! `domain:check` (RFC 5731 section 3.1.1), with fees if the client asks for them (RFC 8748 section 3.1).
 
-use registry::domain::check::{availability, availability_with};
-use registry::money::TokenHash;
-use registry::money::ask::{Asker, ask};
-use registry::{Refusal, Stop};
+use registry::{
+    Refusal, RuleError,
+    billing::{
+        TokenHash,
+        pricing::fee_check::{FeeClient, check_fees},
+    },
+    domain::check::{availability, availability_with},
+};
 
 use super::label;
-use crate::check::{self, Kind};
-use crate::denial::{Denial, Trouble};
-use crate::dispatch::unknown_extension;
-use crate::ext::{Extensions, fee};
-use crate::pieces::in_pieces;
-use crate::read::{Read, Scene};
-use crate::response::Answer;
-use crate::result::ResultCode;
-use crate::subject::Subject;
-use crate::xml::{El, Ns, Syntax};
+use crate::{
+    check::{self, ObjectMapping},
+    dispatch::unknown_extension,
+    error::{CommandError, EppError},
+    ext::{Extensions, fee},
+    read_command::{ReadCommand, ReadContext},
+    response::ResponseBody,
+    result_code::ResultCode,
+    subject::CommandSubject,
+    xml::{Element, Ns, SyntaxError},
+    yielding::map_yielding,
+};
 
-const KIND: Kind = Kind { verb: "domain:check", ns: Ns::Domain, prefix: "domain", name: "name" };
+const MAPPING: ObjectMapping =
+    ObjectMapping { command: "domain:check", ns: Ns::Domain, prefix: "domain", name: "name" };
 
 /// A command may request this many prices for each name that a check may have. Without a limit, one frame could ask for
 /// millions.
-const PRICES_EACH: usize = 10;
+const PRICES_PER_NAME: usize = 10;
 
 /// Parses `mNameType`: one or more names.
 ///
 /// # Errors
 /// The content is not valid.
-pub fn parse(element: &El<'_>, extensions: &mut Extensions<'_, '_>) -> Result<Read, Syntax> {
+pub fn parse(element: &Element<'_>, extensions: &mut Extensions<'_, '_>) -> Result<ReadCommand, SyntaxError> {
     let names = element.seq(|s| s.many("name", 1..=usize::MAX, label))?;
     let fees = extensions.opt(Ns::Fee, "check", fee::check)?;
     let token = extensions.opt(Ns::AllocationToken, "allocationToken", fee::allocation_token)?;
-    let token = token.as_deref().map(TokenHash::of);
+    let token = token.as_deref().map(TokenHash::new);
     if fees.is_none() && token.is_none() {
-        return Ok(check::of(KIND, names, |scene, name| {
-            availability(scene.view, &scene.site.kept, &scene.by(), name)
+        return Ok(check::command(MAPPING, names, |ctx, name| {
+            availability(ctx.view, &ctx.service.cache, &ctx.actor(), name)
         }));
     }
-    let subject = Subject::new(Ns::Domain, names.first().cloned().unwrap_or_default());
-    Ok(Read::long(KIND.verb, subject, move |scene| Box::pin(look(scene, names, fees, token))))
+    let subject = CommandSubject::new(Ns::Domain, names.first().cloned().unwrap_or_default());
+    Ok(ReadCommand::yielding(MAPPING.command, subject, move |ctx| Box::pin(execute(ctx, names, fees, token))))
 }
 
-async fn look(
-    scene: &Scene<'_>,
+async fn execute(
+    ctx: &ReadContext<'_>,
     names: Vec<String>,
-    fees: Option<fee::Check>,
+    fees: Option<fee::FeeCheck>,
     token: Option<TokenHash>,
-) -> Result<Answer, Trouble> {
-    let Some(fee::Check { currency, asks, custom_names, subphase }) = fees else {
-        return check::look(scene, KIND, names, move |scene, name| available(scene, name, token, false))
+) -> Result<ResponseBody, CommandError> {
+    let Some(fee::FeeCheck { currency, queries: asks, custom_names, subphase }) = fees else {
+        return check::execute(ctx, MAPPING, names, move |ctx, name| available(ctx, name, token, false))
             .await;
     };
     match subphase {
         Some((false, _)) => {
-            return Err(Denial::new(ResultCode::ParameterMissing, "a subphase needs its phase").into());
+            return Err(EppError::new(ResultCode::ParameterMissing, "a subphase needs its phase").into());
         }
         Some((true, phase)) => return Err(Refusal::PhaseUnknown { phase }.into()),
         None => {}
     }
-    let most = PRICES_EACH * scene.site.limits.checks_max;
-    if names.len() * asks.len() > most {
-        let reason = format!("at most {most} prices can be asked for in one command: names times commands");
-        return Err(Denial::new(ResultCode::ParameterPolicy, reason).into());
+    let max = PRICES_PER_NAME * ctx.service.limits.checks_max;
+    if names.len() * asks.len() > max {
+        let reason = format!("at most {max} prices can be asked for in one command: names times commands");
+        return Err(EppError::new(ResultCode::ParameterPolicy, reason).into());
     }
-    let answer =
-        check::look(scene, KIND, names.clone(), move |scene, name| available(scene, name, token, true))
+    let response =
+        check::execute(ctx, MAPPING, names.clone(), move |ctx, name| available(ctx, name, token, true))
             .await?;
-    let asker = Asker { registrar: scene.client.id, currency: currency.as_deref(), token };
+    let asker = FeeClient { registrar: ctx.client.id, currency: currency.as_deref(), token };
     let price = |name: String| {
-        let prices = ask(scene.view, &asker, &name, &asks)?;
-        Ok::<_, Stop>((name, prices))
+        let prices = check_fees(ctx.view, &asker, &name, &asks)?;
+        Ok::<_, RuleError>((name, prices))
     };
-    let prices = in_pieces(names, price).await?;
+    let prices = map_yielding(names, price).await?;
     // without any currency, the extension has left the greeting since the login
-    let usual = scene.site.kept.zones(scene.view).map_err(Stop::from)?.first_currency();
-    let fallback =
-        currency.or(usual.map(|usual| usual.to_string())).ok_or_else(|| unknown_extension(Ns::Fee.uri()))?;
-    Ok(fee::tell_check(fallback, asks.into_iter().zip(custom_names).collect(), prices, answer))
+    let default = ctx.service.cache.tlds(ctx.view).map_err(RuleError::from)?.first_currency();
+    let fallback = currency
+        .or(default.map(|default| default.to_string()))
+        .ok_or_else(|| unknown_extension(Ns::Fee.uri()))?;
+    Ok(fee::extend_check(fallback, asks.into_iter().zip(custom_names).collect(), prices, response))
 }
 
 fn available(
-    scene: &Scene<'_>,
+    ctx: &ReadContext<'_>,
     name: &str,
     token: Option<TokenHash>,
-    asks_fees: bool,
-) -> Result<Option<Refusal>, Stop> {
-    availability_with(scene.view, &scene.site.kept, &scene.by(), name, token, asks_fees)
+    with_fees: bool,
+) -> Result<Option<Refusal>, RuleError> {
+    availability_with(ctx.view, &ctx.service.cache, &ctx.actor(), name, token, with_fees)
 }

@@ -1,85 +1,100 @@
 //! `domain:info` (RFC 5731 section 3.1.2, RFC 3915 section 4.1.2, RFC 5910 section 5.1.2).
 
-use registry::domain::info::{self, Hosts, Info, Standing};
-use registry::domain::{DomainState, HostAttribute};
-use registry::{DomainName, Stop, Timestamp, host};
+use registry::{
+    DomainName, RuleError, Timestamp,
+    domain::{
+        DomainState, HostAttribute,
+        info::{self, DomainInfo, HostsFilter, Visibility},
+    },
+    host,
+};
 
-use crate::authinfo::{self, AuthInfo};
-use crate::denial::Trouble;
-use crate::ext::{rgp, secdns, verify};
-use crate::host::write_address;
-use crate::pieces::in_pieces;
-use crate::read::{Read, Scene};
-use crate::response::Answer;
-use crate::subject::Subject;
-use crate::xml::types::{collapse, sized, word};
-use crate::xml::{El, Ns, Syntax, Writer};
+use crate::{
+    authinfo::{self, AuthInfoElement},
+    error::CommandError,
+    ext::{rgp, secdns, verify},
+    host::write_address,
+    read_command::{ReadCommand, ReadContext},
+    response::ResponseBody,
+    subject::CommandSubject,
+    xml::{
+        Element, Ns, SyntaxError, XmlWriter,
+        simple_types::{check_length, collapse, enumeration},
+    },
+    yielding::map_yielding,
+};
 
 /// Parses `infoType`.
-pub fn parse(element: &El<'_>) -> Result<Read, Syntax> {
+pub fn parse(element: &Element<'_>) -> Result<ReadCommand, SyntaxError> {
     element.seq(|s| {
         let (name, hosts) = s.one("name", name)?;
         let authinfo = s.opt("authInfo", authinfo::parse)?;
-        let subject = Subject::new(Ns::Domain, &*name);
-        Ok(Read::long("domain:info", subject, move |scene| Box::pin(look(scene, name, hosts, authinfo))))
+        let subject = CommandSubject::new(Ns::Domain, &*name);
+        Ok(ReadCommand::yielding("domain:info", subject, move |ctx| {
+            Box::pin(execute(ctx, name, hosts, authinfo))
+        }))
     })
 }
 
-fn name(element: &El<'_>) -> Result<(String, Hosts), Syntax> {
-    const WORDS: [(&str, Hosts); 4] =
-        [("all", Hosts::All), ("del", Hosts::Delegated), ("none", Hosts::None), ("sub", Hosts::Subordinate)];
+fn name(element: &Element<'_>) -> Result<(String, HostsFilter), SyntaxError> {
+    const WORDS: [(&str, HostsFilter); 4] = [
+        ("all", HostsFilter::All),
+        ("del", HostsFilter::Delegated),
+        ("none", HostsFilter::None),
+        ("sub", HostsFilter::Subordinate),
+    ];
     element.leaf(|s, text| {
         let hosts = match s.attr("hosts") {
-            Some(supplied) => word(element, "the attribute hosts", &supplied, &WORDS)?,
-            None => Hosts::All,
+            Some(supplied) => enumeration(element, "the attribute hosts", &supplied, &WORDS)?,
+            None => HostsFilter::All,
         };
-        Ok((sized(element, collapse(text).into_owned(), 1, 255)?, hosts))
+        Ok((check_length(element, collapse(text).into_owned(), 1, 255)?, hosts))
     })
 }
 
-async fn look(
-    scene: &Scene<'_>,
+async fn execute(
+    ctx: &ReadContext<'_>,
     name: String,
-    hosts: Hosts,
-    supplied: Option<AuthInfo>,
-) -> Result<Answer, Trouble> {
-    let (name, domain, mut standing) = info::find(scene.view, &scene.by(), &name)?;
-    if let Some((secret, roid)) = supplied.as_ref().map(AuthInfo::credentials).transpose()?.flatten() {
-        scene.must_match(info::authinfo_of(scene.view, &domain, roid)?.as_ref(), secret)?;
-        standing = Standing::Full;
+    hosts: HostsFilter,
+    supplied: Option<AuthInfoElement>,
+) -> Result<ResponseBody, CommandError> {
+    let (name, domain, mut visibility) = info::find(ctx.view, &ctx.actor(), &name)?;
+    if let Some((secret, roid)) = supplied.as_ref().map(AuthInfoElement::credentials).transpose()?.flatten() {
+        ctx.ensure_matches(info::authinfo_of(ctx.view, &domain, roid)?.as_ref(), secret)?;
+        visibility = Visibility::Full;
     }
-    let (hosts, below) = hosts.apart();
-    let mut found = info::info(scene.view, &scene.site.kept, name, domain, standing, hosts)?;
-    if below {
-        let hosts = info::below(scene.view, &found.name).map_err(Stop::from)?;
-        let name = |id| host::linked(scene.view, id).map(|host| host.name).map_err(Stop::from);
-        found.subordinates = in_pieces(hosts, name).await?;
+    let (hosts, with_subordinates) = hosts.split_subordinate();
+    let mut found = info::info(ctx.view, &ctx.service.cache, name, domain, visibility, hosts)?;
+    if with_subordinates {
+        let hosts = info::subordinate_ids(ctx.view, &found.name).map_err(RuleError::from)?;
+        let name = |id| host::load_linked(ctx.view, id).map(|host| host.name).map_err(RuleError::from);
+        found.subordinates = map_yielding(hosts, name).await?;
         found.subordinates.sort_unstable();
     }
     let state = match &found.registrant {
-        Some(handle) => verify::of_registrant(scene.view, scene.client, handle)?,
+        Some(handle) => verify::registrant_state(ctx.view, ctx.client, handle)?,
         None => None,
     };
-    let answer = answer(found, scene);
+    let answer = response(found, ctx);
     Ok(match state {
-        Some(state) => verify::tell(state, None, answer),
+        Some(state) => verify::extend(state, None, answer),
         None => answer,
     })
 }
 
-/// Creates the answer, with the data of extensions.
-fn answer(mut found: Info, scene: &Scene<'_>) -> Answer {
+/// Creates the response, with the data of extensions.
+fn response(mut found: DomainInfo, ctx: &ReadContext<'_>) -> ResponseBody {
     let (ds, keys) = (std::mem::take(&mut found.domain.ds), std::mem::take(&mut found.domain.keys));
     // the sponsor of a deleted name needs its deadlines
     let is_deleted = found.domain.stage.is_deleted();
-    let rgp = found.domain.rgp_statuses(scene.at()).into_iter();
-    let rgp = rgp.map(|status| (status.word, is_deleted.then_some(status.until))).collect();
-    let answer = Answer::with(move |w| render(w, &found));
-    rgp::tell("infData", rgp, secdns::tell(ds, keys, answer))
+    let rgp = found.domain.rgp_statuses(ctx.now()).into_iter();
+    let rgp = rgp.map(|status| (status.name, is_deleted.then_some(status.until))).collect();
+    let response = ResponseBody::with_data(move |w| render(w, &found));
+    rgp::extend("infData", rgp, secdns::extend(ds, keys, response))
 }
 
 /// Writes `infDataType`. The authInfo is never included (RFC 9154 section 4.3).
-fn render(w: &mut Writer, info: &Info) {
+fn render(w: &mut XmlWriter, info: &DomainInfo) {
     w.element("domain:infData", &[("xmlns:domain", Ns::Domain.uri())], |w| {
         w.leaf("domain:name", info.name.as_str());
         w.leaf("domain:roid", &info.roid);
@@ -95,13 +110,13 @@ fn render(w: &mut Writer, info: &Info) {
     });
 }
 
-fn write_hosts(w: &mut Writer, info: &Info) {
+fn write_hosts(w: &mut XmlWriter, info: &DomainInfo) {
     write_name_servers(w, &info.hosts, &info.domain.attributes);
     info.subordinates.iter().for_each(|name| w.leaf("domain:host", name.as_str()));
 }
 
-/// Writes `nsType`. A zone uses either host objects or host attributes.
-fn write_name_servers(w: &mut Writer, objects: &[DomainName], attributes: &[HostAttribute]) {
+/// Writes `nsType`. A TLD uses either host objects or host attributes.
+fn write_name_servers(w: &mut XmlWriter, objects: &[DomainName], attributes: &[HostAttribute]) {
     if objects.is_empty() && attributes.is_empty() {
         return;
     }
@@ -116,7 +131,7 @@ fn write_name_servers(w: &mut Writer, objects: &[DomainName], attributes: &[Host
     });
 }
 
-fn write_history(w: &mut Writer, info: &Info) {
+fn write_history(w: &mut XmlWriter, info: &DomainInfo) {
     w.leaf("domain:clID", &info.sponsor);
     if let Some(creator) = &info.creator {
         w.leaf("domain:crID", creator);
@@ -128,10 +143,10 @@ fn write_history(w: &mut Writer, info: &Info) {
     if let Some(updated) = info.domain.updated {
         w.plain("domain:upDate", updated);
     }
-    write_end(w, info.domain.expiry, info.domain.transferred);
+    write_expiry_and_transfer(w, info.domain.expiry, info.domain.transferred);
 }
 
-fn write_end(w: &mut Writer, expiry: Timestamp, transferred: Option<Timestamp>) {
+fn write_expiry_and_transfer(w: &mut XmlWriter, expiry: Timestamp, transferred: Option<Timestamp>) {
     w.plain("domain:exDate", expiry);
     if let Some(transferred) = transferred {
         w.plain("domain:trDate", transferred);
@@ -139,9 +154,9 @@ fn write_end(w: &mut Writer, expiry: Timestamp, transferred: Option<Timestamp>) 
 }
 
 /// Writes the domain as it was at the time of a message. Also `infDataType`.
-pub(crate) fn state(mut domain: DomainState) -> Answer {
+pub(crate) fn snapshot(mut domain: DomainState) -> ResponseBody {
     let rgp = std::mem::take(&mut domain.rgp).into_iter().map(|word| (word, None)).collect();
-    let answer = Answer::with(move |w| {
+    let response = ResponseBody::with_data(move |w| {
         w.element("domain:infData", &[("xmlns:domain", Ns::Domain.uri())], |w| {
             w.leaf("domain:name", domain.name.as_str());
             w.leaf("domain:roid", &domain.roid);
@@ -152,8 +167,8 @@ pub(crate) fn state(mut domain: DomainState) -> Answer {
             if let Some(updated) = domain.updated {
                 w.plain("domain:upDate", updated);
             }
-            write_end(w, domain.expiry, domain.transferred);
+            write_expiry_and_transfer(w, domain.expiry, domain.transferred);
         });
     });
-    rgp::tell("infData", rgp, answer)
+    rgp::extend("infData", rgp, response)
 }

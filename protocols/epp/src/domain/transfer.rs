@@ -1,21 +1,25 @@
 //! `domain:transfer` (RFC 5731 sections 3.1.3 and 3.2.4).
 
-use registry::Reply;
-use registry::authinfo::AuthProof;
-use registry::domain::{DomainTransfer, TransferInfo, TransferOp, TransferStatus, info, transfer};
-use registry::money::ask::pending_transfer;
+use registry::{
+    Reply,
+    billing::pricing::fee_check::pending_transfer,
+    domain::{DomainTransfer, TransferInfo, TransferOp, TransferStatus, info, transfer},
+    types::authinfo::AuthProof,
+};
 
 use super::{label, period};
-use crate::authinfo::{self, AuthInfo};
-use crate::denial::Trouble;
-use crate::ext::fee;
-use crate::read::{Read, Scene};
-use crate::request::Verb;
-use crate::response::Answer;
-use crate::result::ResultCode;
-use crate::subject::Subject;
-use crate::write::Write;
-use crate::xml::{El, Ns, Syntax, Writer};
+use crate::{
+    authinfo::{self, AuthInfoElement},
+    error::CommandError,
+    ext::fee,
+    read_command::{ReadCommand, ReadContext},
+    request::CommandBody,
+    response::ResponseBody,
+    result_code::ResultCode,
+    subject::CommandSubject,
+    write_command::WriteCommand,
+    xml::{Element, Ns, SyntaxError, XmlWriter},
+};
 
 /// The values of the attribute `op`. A query has no operation, because it changes nothing.
 pub const OPS: [(&str, Option<TransferOp>); 5] = [
@@ -27,57 +31,68 @@ pub const OPS: [(&str, Option<TransferOp>); 5] = [
 ];
 
 /// Parses `transferType`.
-pub fn parse(element: &El<'_>, op: Option<TransferOp>) -> Result<Verb, Syntax> {
+pub fn parse(element: &Element<'_>, op: Option<TransferOp>) -> Result<CommandBody, SyntaxError> {
     const NAME: &str = "domain:transfer";
     element.seq(|s| {
         let name = s.one("name", label)?;
         let period = s.opt("period", period)?;
         let authinfo = s.opt("authInfo", authinfo::parse)?;
-        let subject = Subject::new(Ns::Domain, &*name);
-        let command =
-            move |op, name, proof| registry::Verb::DomainTransfer(DomainTransfer { name, op, period, proof });
+        let subject = CommandSubject::new(Ns::Domain, &*name);
+        let command = move |op, name, proof| {
+            registry::Command::DomainTransfer(DomainTransfer { name, op, period, proof })
+        };
         Ok(match op {
-            None => Read::new(NAME, subject, move |scene| query(scene, &name, authinfo.as_ref())).into(),
+            None => ReadCommand::new(NAME, subject, move |ctx| query(ctx, &name, authinfo.as_ref())).into(),
             Some(TransferOp::Request) => {
-                let make = move |scene: &Scene<'_>| {
-                    let proof = proof(scene, &name, authinfo.as_ref())?;
+                let build = move |ctx: &ReadContext<'_>| {
+                    let proof = proof(ctx, &name, authinfo.as_ref())?;
                     Ok(command(TransferOp::Request, name, proof))
                 };
-                Write::compared(NAME, subject, make, answer).into()
+                WriteCommand::compared(NAME, subject, build, response).into()
             }
-            Some(op) => Write::new(NAME, subject, command(op, name, AuthProof::Missing), answer).into(),
+            Some(op) => {
+                WriteCommand::new(NAME, subject, command(op, name, AuthProof::Missing), response).into()
+            }
         })
     })
 }
 
-fn query(scene: &Scene<'_>, name: &str, authinfo: Option<&AuthInfo>) -> Result<Answer, Trouble> {
-    let proof = proof(scene, name, authinfo)?;
-    let found = transfer::query(scene.view, &scene.by(), name, &proof)?;
-    let answer = Answer::with(move |w| render(w, &found));
-    Ok(match pending_transfer(scene.view, scene.client.id, name)? {
-        Some((years, bill)) => fee::tell("domain:transfer", Some(years), bill, answer),
-        None => answer,
+fn query(
+    ctx: &ReadContext<'_>,
+    name: &str,
+    authinfo: Option<&AuthInfoElement>,
+) -> Result<ResponseBody, CommandError> {
+    let proof = proof(ctx, name, authinfo)?;
+    let found = transfer::query(ctx.view, &ctx.actor(), name, &proof)?;
+    let response = ResponseBody::with_data(move |w| render(w, &found));
+    Ok(match pending_transfer(ctx.view, ctx.client.id, name)? {
+        Some((years, fees)) => fee::extend("domain:transfer", Some(years), fees, response),
+        None => response,
     })
 }
 
 /// Checks an authInfo for the registry's rule.
-fn proof(scene: &Scene<'_>, name: &str, authinfo: Option<&AuthInfo>) -> Result<AuthProof, Trouble> {
-    let supplied = authinfo.map(AuthInfo::credentials).transpose()?.flatten();
+fn proof(
+    ctx: &ReadContext<'_>,
+    name: &str,
+    authinfo: Option<&AuthInfoElement>,
+) -> Result<AuthProof, CommandError> {
+    let supplied = authinfo.map(AuthInfoElement::credentials).transpose()?.flatten();
     let Some((secret, roid)) = supplied else { return Ok(AuthProof::Missing) };
-    let (_, domain, _) = info::find(scene.view, &scene.by(), name)?;
-    scene.proof(info::authinfo_of(scene.view, &domain, roid)?, secret)
+    let (_, domain, _) = info::find(ctx.view, &ctx.actor(), name)?;
+    ctx.proof(info::authinfo_of(ctx.view, &domain, roid)?, secret)
 }
 
 /// Returns code 1001 while the other registrar has not decided yet.
-fn answer(reply: Reply) -> Answer {
-    let Reply::DomainTransferred(transfer) = reply else { return Answer::default() };
+fn response(reply: Reply) -> ResponseBody {
+    let Reply::DomainTransferred(transfer) = reply else { return ResponseBody::default() };
     let is_pending = transfer.status == TransferStatus::Pending;
-    let answer = Answer::with(move |w| render(w, &transfer));
-    answer.coded(if is_pending { ResultCode::OkPending } else { ResultCode::Ok })
+    let response = ResponseBody::with_data(move |w| render(w, &transfer));
+    response.with_code(if is_pending { ResultCode::OkPending } else { ResultCode::Ok })
 }
 
 /// Writes `trnDataType`. Poll messages about transfers use it too.
-pub(crate) fn render(w: &mut Writer, transfer: &TransferInfo) {
+pub(crate) fn render(w: &mut XmlWriter, transfer: &TransferInfo) {
     w.element("domain:trnData", &[("xmlns:domain", Ns::Domain.uri())], |w| {
         w.leaf("domain:name", &transfer.object);
         w.leaf("domain:trStatus", transfer.status.word());

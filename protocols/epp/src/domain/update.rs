@@ -1,22 +1,25 @@
 //! `domain:update` (RFC 5731 section 3.2.5, RFC 5910 section 5.2.5). With `rgp:update` it restores the domain instead.
 
-use registry::contact::ContactRole;
-use registry::domain::{self, DomainUpdate, SecDnsUpdate};
-use registry::repository::Repository;
-use registry::{About, Verb};
+use registry::{
+    Command, CommandField,
+    contact::ContactRole,
+    domain::{self, DomainUpdate, SecDnsUpdate},
+    tld::repository::Repository,
+};
 
-use super::{Servers, contact, label, linked, restore, servers};
-use crate::authinfo::{self, AuthInfo};
-use crate::denial::Trouble;
-use crate::ext::{Extensions, rgp, secdns};
-use crate::response::Answer;
-use crate::session::Client;
-use crate::site::Site;
-use crate::status;
-use crate::subject::Subject;
-use crate::write::Write;
-use crate::xml::types::token;
-use crate::xml::{El, Ns, Syntax};
+use super::{Servers, contact, label, require_roles, restore, servers};
+use crate::{
+    authinfo::{self, AuthInfoElement},
+    error::CommandError,
+    ext::{Extensions, rgp, secdns},
+    response::ResponseBody,
+    service::EppService,
+    session::LoggedInClient,
+    status,
+    subject::CommandSubject,
+    write_command::WriteCommand,
+    xml::{Element, Ns, SyntaxError, simple_types::token},
+};
 
 /// The values of `statusValueType`.
 const STATUSES: [&str; 17] = [
@@ -41,15 +44,15 @@ const STATUSES: [&str; 17] = [
 
 pub(super) struct Update {
     pub name: String,
-    add: Part,
-    rem: Part,
+    add: AddRem,
+    rem: AddRem,
     change: Change,
     secdns: Option<SecDnsUpdate>,
 }
 
 /// What to add or remove.
 #[derive(Default)]
-struct Part {
+struct AddRem {
     servers: Servers,
     contacts: Vec<(Option<ContactRole>, String)>,
     statuses: Vec<&'static str>,
@@ -60,12 +63,15 @@ struct Change {
     /// An empty value removes the registrant.
     registrant: Option<String>,
     /// `Some(None)` removes it.
-    authinfo: Option<Option<AuthInfo>>,
+    authinfo: Option<Option<AuthInfoElement>>,
 }
 
 /// Parses `updateType`.
-pub fn parse(element: &El<'_>, extensions: &mut Extensions<'_, '_>) -> Result<Write, Syntax> {
-    let restores = extensions.opt(Ns::Rgp, "update", rgp::update)?;
+pub fn parse(
+    element: &Element<'_>,
+    extensions: &mut Extensions<'_, '_>,
+) -> Result<WriteCommand, SyntaxError> {
+    let request = extensions.opt(Ns::Rgp, "update", rgp::update)?;
     let secdns = extensions.opt(Ns::SecDns, "update", secdns::update)?;
     let update = element.seq(|s| {
         Ok(Update {
@@ -76,19 +82,19 @@ pub fn parse(element: &El<'_>, extensions: &mut Extensions<'_, '_>) -> Result<Wr
             secdns,
         })
     })?;
-    if let Some(restores) = restores {
-        return Ok(restore::write(update, restores));
+    if let Some(request) = request {
+        return Ok(restore::write(update, request));
     }
-    let subject = Subject::new(Ns::Domain, &*update.name);
-    let make = |site: &Site, _: &Client, _: &Repository, level: u8| {
-        Ok(Verb::DomainUpdate(Box::new(update.command(site, level)?)))
+    let subject = CommandSubject::new(Ns::Domain, &*update.name);
+    let build = |service: &EppService, _: &LoggedInClient, _: &Repository, level: u8| {
+        Ok(Command::DomainUpdate(Box::new(update.into_command(service, level)?)))
     };
-    Ok(Write::judged("domain:update", subject, make, |_| Answer::default()))
+    Ok(WriteCommand::validated("domain:update", subject, build, |_| ResponseBody::default()))
 }
 
-fn add_or_remove(element: &El<'_>) -> Result<Part, Syntax> {
+fn add_or_remove(element: &Element<'_>) -> Result<AddRem, SyntaxError> {
     element.seq(|s| {
-        Ok(Part {
+        Ok(AddRem {
             servers: s.opt("ns", servers)?.unwrap_or_default(),
             contacts: s.many("contact", 0..=usize::MAX, contact)?,
             statuses: s.many("status", 0..=11, |e| status::parse(e, &STATUSES))?,
@@ -96,7 +102,7 @@ fn add_or_remove(element: &El<'_>) -> Result<Part, Syntax> {
     })
 }
 
-fn change(element: &El<'_>) -> Result<Change, Syntax> {
+fn change(element: &Element<'_>) -> Result<Change, SyntaxError> {
     element.seq(|s| {
         let registrant = s.opt("registrant", token(0, 16))?;
         Ok(Change { registrant, authinfo: s.opt("authInfo", authinfo::parse_change)? })
@@ -104,16 +110,16 @@ fn change(element: &El<'_>) -> Result<Change, Syntax> {
 }
 
 impl Update {
-    fn command(self, site: &Site, level: u8) -> Result<DomainUpdate, Trouble> {
+    fn into_command(self, service: &EppService, level: u8) -> Result<DomainUpdate, CommandError> {
         let authinfo = match &self.change.authinfo {
             None => None,
-            Some(None) => Some(site.authinfo(level, "")?),
-            Some(Some(secret)) => Some(secret.hashed(site, level)?),
+            Some(None) => Some(service.hash_authinfo(level, "")?),
+            Some(Some(secret)) => Some(secret.hashed(service, level)?),
         };
         Ok(DomainUpdate {
             name: self.name,
-            add: self.add.command()?,
-            rem: self.rem.command()?,
+            add: self.add.into_command()?,
+            rem: self.rem.into_command()?,
             registrant: self.change.registrant,
             authinfo,
             secdns: self.secdns,
@@ -121,28 +127,28 @@ impl Update {
     }
 
     /// Returns the first change in the update: its kind and text.
-    pub fn first_change(&self) -> Option<(About, String)> {
-        let registrant = || self.change.registrant.clone().map(|handle| (About::Registrant, handle));
-        let authinfo = || self.change.authinfo.as_ref().map(|_| (About::AuthInfo, String::new()));
-        let ds = || self.secdns.as_ref().map(|_| (About::Ds, String::new()));
+    pub fn first_change(&self) -> Option<(CommandField, String)> {
+        let registrant = || self.change.registrant.clone().map(|handle| (CommandField::Registrant, handle));
+        let authinfo = || self.change.authinfo.as_ref().map(|_| (CommandField::AuthInfo, String::new()));
+        let ds = || self.secdns.as_ref().map(|_| (CommandField::Ds, String::new()));
         let parts = self.add.first().or_else(|| self.rem.first());
         parts.or_else(registrant).or_else(authinfo).or_else(ds)
     }
 }
 
-impl Part {
-    fn command(self) -> Result<domain::Part, Trouble> {
-        Ok(domain::Part {
-            hosts: self.servers.read()?,
-            contacts: linked(self.contacts)?,
+impl AddRem {
+    fn into_command(self) -> Result<domain::DomainAddRem, CommandError> {
+        Ok(domain::DomainAddRem {
+            hosts: self.servers.into_name_servers()?,
+            contacts: require_roles(self.contacts)?,
             statuses: self.statuses.into_iter().map(str::to_owned).collect(),
         })
     }
 
-    fn first(&self) -> Option<(About, String)> {
+    fn first(&self) -> Option<(CommandField, String)> {
         let host = self.servers.first().cloned();
-        let contact = || self.contacts.first().map(|(_, handle)| (About::Contact, handle.clone()));
-        let status = || self.statuses.first().map(|word| (About::Status, (*word).to_owned()));
-        host.map(|host| (About::NameServer, host)).or_else(contact).or_else(status)
+        let contact = || self.contacts.first().map(|(_, handle)| (CommandField::Contact, handle.clone()));
+        let status = || self.statuses.first().map(|word| (CommandField::Status, (*word).to_owned()));
+        host.map(|host| (CommandField::NameServer, host)).or_else(contact).or_else(status)
     }
 }

@@ -1,39 +1,43 @@
 //! `funds:info`, the balance query of PHP Namingo (`schema/funds-1.0.xsd`). As there, a client need not announce it at
 //! login.
 
-use registry::Stop;
-use registry::money::{Account, Currency};
-use registry::view::objects::primary_account;
+use registry::{
+    RuleError,
+    billing::{Currency, LedgerAccount},
+    view::lists::primary_account,
+};
 
-use crate::denial::Denial;
-use crate::read::Read;
-use crate::response::Answer;
-use crate::result::ResultCode;
-use crate::subject::Subject;
-use crate::xml::{El, Ns, Syntax, Writer};
+use crate::{
+    error::EppError,
+    read_command::ReadCommand,
+    response::ResponseBody,
+    result_code::ResultCode,
+    subject::CommandSubject,
+    xml::{Element, Ns, SyntaxError, XmlWriter},
+};
 
 /// Parses `info`, which is empty.
-pub fn parse(element: &El<'_>) -> Result<Read, Syntax> {
+pub fn parse(element: &Element<'_>) -> Result<ReadCommand, SyntaxError> {
     element.seq(|_| Ok(()))?;
-    Ok(Read::new("funds:info", Subject::new(Ns::Funds, ""), |scene| {
-        let Some((currency, account)) = primary_account(scene.view, scene.client.id).map_err(Stop::from)?
+    Ok(ReadCommand::new("funds:info", CommandSubject::new(Ns::Funds, ""), |ctx| {
+        let Some((currency, account)) = primary_account(ctx.view, ctx.client.id).map_err(RuleError::from)?
         else {
             let reason = "this registrar has no account; ask the registry to open one";
-            return Err(Denial::new(ResultCode::DoesNotExist, reason).into());
+            return Err(EppError::new(ResultCode::DoesNotExist, reason).into());
         };
-        Ok(Answer::with(move |w| render(w, currency, &account)))
+        Ok(ResponseBody::with_data(move |w| render(w, currency, &account)))
     }))
 }
 
-fn render(w: &mut Writer, currency: Currency, account: &Account) {
+fn render(w: &mut XmlWriter, currency: Currency, account: &LedgerAccount) {
     w.element("funds:infData", &[("xmlns:funds", Ns::Funds.uri())], |w| {
-        w.leaf("funds:balance", &currency.show(account.balance));
+        w.leaf("funds:balance", &currency.format_amount(account.balance));
         w.leaf("funds:currency", currency.as_str());
         // Clients expect the unused part of the credit limit, without a positive balance.
-        w.leaf("funds:availableCredit", &currency.show(account.available().min(account.limit)));
-        w.leaf("funds:creditLimit", &currency.show(account.limit));
+        w.leaf("funds:availableCredit", &currency.format_amount(account.available().min(account.limit)));
+        w.leaf("funds:creditLimit", &currency.format_amount(account.limit));
         w.element("funds:creditThreshold", &[], |w| {
-            w.leaf("funds:fixed", &currency.show(account.warn.unwrap_or(0)));
+            w.leaf("funds:fixed", &currency.format_amount(account.warn.unwrap_or(0)));
         });
     });
 }

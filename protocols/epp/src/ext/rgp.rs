@@ -1,35 +1,38 @@
 //! The extension `rgp-1.0` (RFC 3915): restores deleted names and shows grace period statuses.
 
-use registry::Timestamp;
-use registry::domain::RestoreOp;
+use registry::{Timestamp, domain::RestoreOp};
 
-use crate::response::Answer;
-use crate::xml::types::{collapse, language, word};
-use crate::xml::{El, Ns, Syntax, date_time};
+use crate::{
+    response::ResponseBody,
+    xml::{
+        Element, Ns, SyntaxError, date_time,
+        simple_types::{collapse, enumeration, language},
+    },
+};
 
 /// What `rgp:update` asks for.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Restore {
+pub struct RestoreRequest {
     pub op: RestoreOp,
     /// The texts of the report, each with the name of its element.
     pub report: Option<String>,
 }
 
 /// Parses `updateType`.
-pub fn update(element: &El<'_>) -> Result<Restore, Syntax> {
+pub fn update(element: &Element<'_>) -> Result<RestoreRequest, SyntaxError> {
     element.seq(|s| s.one("restore", restore))
 }
 
-fn restore(element: &El<'_>) -> Result<Restore, Syntax> {
+fn restore(element: &Element<'_>) -> Result<RestoreRequest, SyntaxError> {
     const OPS: [(&str, RestoreOp); 2] = [("report", RestoreOp::Report), ("request", RestoreOp::Request)];
     element.seq(|s| {
-        let op = word(element, "the attribute op", &s.required_attr("op")?, &OPS)?;
-        Ok(Restore { op, report: s.opt("report", report)? })
+        let op = enumeration(element, "the attribute op", &s.required_attr("op")?, &OPS)?;
+        Ok(RestoreRequest { op, report: s.opt("report", report)? })
     })
 }
 
 /// Parses `reportType`. The registrar's statements are stored, not checked.
-fn report(element: &El<'_>) -> Result<String, Syntax> {
+fn report(element: &Element<'_>) -> Result<String, SyntaxError> {
     element.seq(|s| {
         s.one("preData", mixed)?;
         s.one("postData", mixed)?;
@@ -43,31 +46,35 @@ fn report(element: &El<'_>) -> Result<String, Syntax> {
 }
 
 /// Parses `mixedType`: text and any elements.
-fn mixed(element: &El<'_>) -> Result<(), Syntax> {
+fn mixed(element: &Element<'_>) -> Result<(), SyntaxError> {
     element.mixed(|_| Ok(()))
 }
 
 /// Parses `reportTextType`.
-fn text(element: &El<'_>) -> Result<(), Syntax> {
+fn text(element: &Element<'_>) -> Result<(), SyntaxError> {
     element.mixed(|s| s.attr("lang").map_or(Ok(()), |tag| language(element, &tag).map(drop)))
 }
 
 /// Returns all text in an element, with that of its children at the end.
-fn inner_text(element: &El<'_>) -> String {
+fn inner_text(element: &Element<'_>) -> String {
     let own = collapse(&element.text);
     let own = if own.is_empty() { String::new() } else { format!(" {own}") };
     element.children.iter().map(inner_text).fold(own, |all, inner| all + &inner)
 }
 
-/// Adds `infData` or `upData` to an answer, if there is a status. A status's text says when it ends, if that is given.
-pub(crate) fn tell<W>(local: &'static str, statuses: Vec<(W, Option<Timestamp>)>, answer: Answer) -> Answer
+/// Adds `infData` or `upData` to a response, if there is a status. A status's text says when it ends, if that is given.
+pub(crate) fn extend<W>(
+    local: &'static str,
+    statuses: Vec<(W, Option<Timestamp>)>,
+    response: ResponseBody,
+) -> ResponseBody
 where
     W: AsRef<str> + Send + Sync + 'static,
 {
     if statuses.is_empty() {
-        return answer;
+        return response;
     }
-    answer.extended(Ns::Rgp, move |w| {
+    response.with_extension(Ns::Rgp, move |w| {
         w.element(&format!("rgp:{local}"), &[("xmlns:rgp", Ns::Rgp.uri())], |w| {
             for (word, until) in &statuses {
                 let attributes = [("s", word.as_ref())];

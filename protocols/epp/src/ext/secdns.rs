@@ -1,16 +1,21 @@
-//! The extension `secDNS-1.1` (RFC 5910). Each zone accepts either dsData or keyData.
+//! The extension `secDNS-1.1` (RFC 5910). Each TLD accepts either dsData or keyData.
 
-use base64::Engine;
-use base64::engine::general_purpose::STANDARD;
-use registry::dnssec::{DnsKey, Ds};
-use registry::domain::{SecDns, SecDnsUpdate};
+use base64::{Engine, engine::general_purpose::STANDARD};
+use registry::{
+    domain::{SecDns, SecDnsUpdate},
+    types::dnssec::{DnsKey, Ds},
+};
 
-use crate::response::Answer;
-use crate::xml::types::{base64, boolean, hex, number};
-use crate::xml::{El, Ns, Seq, Syntax, Writer};
+use crate::{
+    response::ResponseBody,
+    xml::{
+        Element, Ns, Seq, SyntaxError, XmlWriter,
+        simple_types::{base64, boolean, hex, number},
+    },
+};
 
 /// Parses `dsOrKeyType`, the content of `secDNS:create`.
-pub fn create(element: &El<'_>) -> Result<SecDns, Syntax> {
+pub fn create(element: &Element<'_>) -> Result<SecDns, SyntaxError> {
     element.seq(|s| {
         let max_sig_life = s.opt("maxSigLife", max_sig_life)?.is_some();
         records(s)?.map(|parsed| SecDns { max_sig_life, ..parsed }).ok_or_else(|| s.expected("dsData"))
@@ -18,7 +23,7 @@ pub fn create(element: &El<'_>) -> Result<SecDns, Syntax> {
 }
 
 /// Parses `updateType`.
-pub fn update(element: &El<'_>) -> Result<SecDnsUpdate, Syntax> {
+pub fn update(element: &Element<'_>) -> Result<SecDnsUpdate, SyntaxError> {
     element.seq(|s| {
         let urgent =
             s.attr("urgent").map(|urgent| boolean(element, &urgent)).transpose()?.unwrap_or_default();
@@ -31,7 +36,7 @@ pub fn update(element: &El<'_>) -> Result<SecDnsUpdate, Syntax> {
 }
 
 /// Parses `remType`: whether to remove all records, or which ones.
-fn remove(element: &El<'_>) -> Result<(bool, SecDns), Syntax> {
+fn remove(element: &Element<'_>) -> Result<(bool, SecDns), SyntaxError> {
     element.seq(|s| match s.opt("all", |all| all.leaf(|_, text| boolean(all, text)))? {
         Some(all) => Ok((all, SecDns::default())),
         None => records(s)?.map(|parsed| (false, parsed)).ok_or_else(|| s.expected("dsData")),
@@ -39,7 +44,7 @@ fn remove(element: &El<'_>) -> Result<(bool, SecDns), Syntax> {
 }
 
 /// Parses one or more `dsData` or `keyData`. `None` if there are neither.
-fn records(s: &mut Seq<'_, '_>) -> Result<Option<SecDns>, Syntax> {
+fn records(s: &mut Seq<'_, '_>) -> Result<Option<SecDns>, SyntaxError> {
     let ds = s.many("dsData", 0..=usize::MAX, ds_data)?;
     if ds.is_empty() {
         let keys = s.many("keyData", 0..=usize::MAX, key_data)?;
@@ -47,11 +52,11 @@ fn records(s: &mut Seq<'_, '_>) -> Result<Option<SecDns>, Syntax> {
     }
     let key_beside = ds.iter().any(|(_, with_key)| *with_key);
     let ds = ds.into_iter().map(|(ds, _)| ds).collect();
-    Ok(Some(SecDns { ds, key_beside, ..SecDns::default() }))
+    Ok(Some(SecDns { ds, has_key_in_ds: key_beside, ..SecDns::default() }))
 }
 
 /// Parses `dsDataType`. Also returns whether it contains a keyData.
-fn ds_data(element: &El<'_>) -> Result<(Ds, bool), Syntax> {
+fn ds_data(element: &Element<'_>) -> Result<(Ds, bool), SyntaxError> {
     element.seq(|s| {
         let ds = Ds {
             key_tag: s.one("keyTag", short)?,
@@ -64,7 +69,7 @@ fn ds_data(element: &El<'_>) -> Result<(Ds, bool), Syntax> {
 }
 
 /// Parses `keyDataType`.
-fn key_data(element: &El<'_>) -> Result<DnsKey, Syntax> {
+fn key_data(element: &Element<'_>) -> Result<DnsKey, SyntaxError> {
     element.seq(|s| {
         Ok(DnsKey {
             flags: s.one("flags", short)?,
@@ -76,26 +81,26 @@ fn key_data(element: &El<'_>) -> Result<DnsKey, Syntax> {
 }
 
 /// Parses `maxSigLifeType`, in seconds.
-fn max_sig_life(element: &El<'_>) -> Result<u32, Syntax> {
+fn max_sig_life(element: &Element<'_>) -> Result<u32, SyntaxError> {
     number(1..=i32::MAX.unsigned_abs())(element)
 }
 
 /// Parses `unsignedShort`.
-fn short(element: &El<'_>) -> Result<u16, Syntax> {
+fn short(element: &Element<'_>) -> Result<u16, SyntaxError> {
     number(0..=u16::MAX.into())(element).map(|value| u16::try_from(value).unwrap_or(u16::MAX))
 }
 
 /// Parses `unsignedByte`.
-fn byte(element: &El<'_>) -> Result<u8, Syntax> {
+fn byte(element: &Element<'_>) -> Result<u8, SyntaxError> {
     number(0..=u8::MAX.into())(element).map(|value| u8::try_from(value).unwrap_or(u8::MAX))
 }
 
-/// Adds DNSSEC data to an answer, if there is any. If the domain has keys, it adds them instead of the DS records.
-pub(crate) fn tell(records: Vec<Ds>, keys: Vec<DnsKey>, answer: Answer) -> Answer {
+/// Adds DNSSEC data to a response, if there is any. If the domain has keys, it adds them instead of the DS records.
+pub(crate) fn extend(records: Vec<Ds>, keys: Vec<DnsKey>, response: ResponseBody) -> ResponseBody {
     if records.is_empty() {
-        return answer;
+        return response;
     }
-    answer.extended(Ns::SecDns, move |w| {
+    response.with_extension(Ns::SecDns, move |w| {
         // `dsOrKeyType`
         w.element("secDNS:infData", &[("xmlns:secDNS", Ns::SecDns.uri())], |w| match &*keys {
             [] => records.iter().for_each(|ds| write_ds(w, ds)),
@@ -104,7 +109,7 @@ pub(crate) fn tell(records: Vec<Ds>, keys: Vec<DnsKey>, answer: Answer) -> Answe
     })
 }
 
-fn write_ds(w: &mut Writer, ds: &Ds) {
+fn write_ds(w: &mut XmlWriter, ds: &Ds) {
     w.element("secDNS:dsData", &[], |w| {
         w.plain("secDNS:keyTag", ds.key_tag);
         w.plain("secDNS:alg", ds.algorithm);
@@ -113,7 +118,7 @@ fn write_ds(w: &mut Writer, ds: &Ds) {
     });
 }
 
-fn write_key(w: &mut Writer, key: &DnsKey) {
+fn write_key(w: &mut XmlWriter, key: &DnsKey) {
     w.element("secDNS:keyData", &[], |w| {
         w.plain("secDNS:flags", key.flags);
         w.plain("secDNS:protocol", key.protocol);

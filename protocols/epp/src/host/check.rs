@@ -2,14 +2,16 @@
 
 use registry::host::check::availability;
 
-use crate::check::{self, Kind};
-use crate::domain::label;
-use crate::read::Read;
-use crate::xml::{El, Ns, Syntax};
+use crate::{
+    check::{self, ObjectMapping},
+    domain::label,
+    read_command::ReadCommand,
+    xml::{Element, Ns, SyntaxError},
+};
 
 /// Parses `mNameType`: one or more names.
-pub fn parse(element: &El<'_>) -> Result<Read, Syntax> {
+pub fn parse(element: &Element<'_>) -> Result<ReadCommand, SyntaxError> {
     let names = element.seq(|s| s.many("name", 1..=usize::MAX, label))?;
-    let kind = Kind { verb: "host:check", ns: Ns::Host, prefix: "host", name: "name" };
-    Ok(check::of(kind, names, |scene, name| availability(scene.view, &scene.by(), name)))
+    let mapping = ObjectMapping { command: "host:check", ns: Ns::Host, prefix: "host", name: "name" };
+    Ok(check::command(mapping, names, |ctx, name| availability(ctx.view, &ctx.actor(), name)))
 }

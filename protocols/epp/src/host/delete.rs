@@ -1,17 +1,20 @@
 //! `host:delete` (RFC 5732 section 3.2.2).
 
-use registry::Verb;
-use registry::host::HostDelete;
+use registry::{Command, host::HostDelete};
 
-use crate::domain::label;
-use crate::response::Answer;
-use crate::subject::Subject;
-use crate::write::Write;
-use crate::xml::{El, Ns, Syntax};
+use crate::{
+    domain::label,
+    response::ResponseBody,
+    subject::CommandSubject,
+    write_command::WriteCommand,
+    xml::{Element, Ns, SyntaxError},
+};
 
 /// Parses `sNameType`.
-pub fn parse(element: &El<'_>) -> Result<Write, Syntax> {
+pub fn parse(element: &Element<'_>) -> Result<WriteCommand, SyntaxError> {
     let name = element.seq(|s| s.one("name", label))?;
-    let subject = Subject::new(Ns::Host, &*name);
-    Ok(Write::new("host:delete", subject, Verb::HostDelete(HostDelete { name }), |_| Answer::default()))
+    let subject = CommandSubject::new(Ns::Host, &*name);
+    Ok(WriteCommand::new("host:delete", subject, Command::HostDelete(HostDelete { name }), |_| {
+        ResponseBody::default()
+    }))
 }

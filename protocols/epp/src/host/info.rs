@@ -1,25 +1,27 @@
 //! `host:info` (RFC 5732 section 3.1.2).
 
-use registry::host::info::{self, Info};
+use registry::host::info::{self, HostInfo};
 
 use super::write_address;
-use crate::domain::label;
-use crate::read::Read;
-use crate::response::Answer;
-use crate::subject::Subject;
-use crate::xml::{El, Ns, Syntax, Writer};
+use crate::{
+    domain::label,
+    read_command::ReadCommand,
+    response::ResponseBody,
+    subject::CommandSubject,
+    xml::{Element, Ns, SyntaxError, XmlWriter},
+};
 
 /// Parses `sNameType`: one name.
-pub fn parse(element: &El<'_>) -> Result<Read, Syntax> {
+pub fn parse(element: &Element<'_>) -> Result<ReadCommand, SyntaxError> {
     let name = element.seq(|s| s.one("name", label))?;
-    Ok(Read::new("host:info", Subject::new(Ns::Host, &*name), move |scene| {
-        let found = info::info(scene.view, &name)?;
-        Ok(Answer::with(move |w| render(w, &found)))
+    Ok(ReadCommand::new("host:info", CommandSubject::new(Ns::Host, &*name), move |ctx| {
+        let found = info::info(ctx.view, &name)?;
+        Ok(ResponseBody::with_data(move |w| render(w, &found)))
     }))
 }
 
 /// Writes `infDataType`. Poll messages about renamed hosts use it too.
-pub(crate) fn render(w: &mut Writer, info: &Info) {
+pub(crate) fn render(w: &mut XmlWriter, info: &HostInfo) {
     w.element("host:infData", &[("xmlns:host", Ns::Host.uri())], |w| {
         w.leaf("host:name", info.host.name.as_str());
         w.leaf("host:roid", &info.roid);

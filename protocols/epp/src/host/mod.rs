@@ -1,4 +1,4 @@
-//! Host commands in XML (RFC 5732). The `parse` function of each verb reads the command and defines how it is answered.
+//! Host commands in XML (RFC 5732). The `parse` function of each command reads the command and defines how it is answered.
 //!
 //! Not here: who may create which host (`registry::host`). Hosts have no renew and no transfer.
 
@@ -10,14 +10,18 @@ pub mod update;
 
 use std::net::IpAddr;
 
-use crate::denial::Denial;
-use crate::result::ResultCode;
-use crate::xml::types::{collapse, sized, word};
-use crate::xml::{El, Ns, Offender, Syntax, Writer};
+use crate::{
+    error::EppError,
+    result_code::ResultCode,
+    xml::{
+        Element, ErrorValue, Ns, SyntaxError, XmlWriter,
+        simple_types::{check_length, collapse, enumeration},
+    },
+};
 
 /// An address from a client. The schema limits its length but does not check its format.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Address {
+pub struct RawAddress {
     pub version: IpVersion,
     pub text: String,
 }
@@ -31,7 +35,7 @@ pub enum IpVersion {
 /// The element for addresses of host objects.
 const ADDR: (Ns, &str) = (Ns::Host, "addr");
 
-impl Address {
+impl RawAddress {
     /// Parses the text. `None` if it is not an address of this version.
     fn parse(&self) -> Option<IpAddr> {
         match self.version {
@@ -42,15 +46,18 @@ impl Address {
 }
 
 /// Parses `addrType`.
-pub fn address(element: &El<'_>) -> Result<Address, Syntax> {
+pub fn address(element: &Element<'_>) -> Result<RawAddress, SyntaxError> {
     element.leaf(|s, text| {
         let version = match s.attr("ip") {
-            Some(raw) => {
-                word(element, "the attribute ip", &raw, &[("v4", IpVersion::V4), ("v6", IpVersion::V6)])?
-            }
+            Some(raw) => enumeration(
+                element,
+                "the attribute ip",
+                &raw,
+                &[("v4", IpVersion::V4), ("v6", IpVersion::V6)],
+            )?,
             None => IpVersion::V4,
         };
-        Ok(Address { version, text: sized(element, collapse(text).into_owned(), 3, 45)? })
+        Ok(RawAddress { version, text: check_length(element, collapse(text).into_owned(), 3, 45)? })
     })
 }
 
@@ -58,18 +65,18 @@ pub fn address(element: &El<'_>) -> Result<Address, Syntax> {
 ///
 /// # Errors
 /// A text is not an address of its version.
-pub(crate) fn addresses(parsed: &[Address], element: &(Ns, &str)) -> Result<Vec<IpAddr>, Denial> {
-    let of_its_version = |address: &Address| {
+pub(crate) fn addresses(parsed: &[RawAddress], element: &(Ns, &str)) -> Result<Vec<IpAddr>, EppError> {
+    let of_its_version = |address: &RawAddress| {
         let (text, (ns, local)) = (&address.text, element);
         let reason = format!("'{text}' is not an IP address of the given version");
-        let offender = || Offender::new(ns.clone(), local, text);
-        address.parse().ok_or_else(|| Denial::new(ResultCode::ParameterSyntax, reason).at(offender()))
+        let value = || ErrorValue::new(ns.clone(), local, text);
+        address.parse().ok_or_else(|| EppError::new(ResultCode::ParameterSyntax, reason).with_value(value()))
     };
     parsed.iter().map(of_its_version).collect()
 }
 
 /// Writes `addrType`.
-pub(crate) fn write_address(w: &mut Writer, element: &str, address: &IpAddr) {
+pub(crate) fn write_address(w: &mut XmlWriter, element: &str, address: &IpAddr) {
     let version = if address.is_ipv4() { "v4" } else { "v6" };
     w.leaf_with(element, &[("ip", version)], &address.to_string());
 }

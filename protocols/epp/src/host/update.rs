@@ -1,18 +1,22 @@
 //! `host:update` (RFC 5732 section 3.2.5): addresses, statuses, and the name.
 
-use registry::Verb;
-use registry::host::{HostPart, HostUpdate};
+use registry::{
+    Command,
+    host::{HostAddRem, HostUpdate},
+};
 
-use super::{ADDR, Address, address, addresses};
-use crate::denial::Denial;
-use crate::domain::label;
-use crate::response::Answer;
-use crate::session::Client;
-use crate::site::Site;
-use crate::status;
-use crate::subject::Subject;
-use crate::write::Write;
-use crate::xml::{El, Ns, Syntax};
+use super::{ADDR, RawAddress, address, addresses};
+use crate::{
+    domain::label,
+    error::EppError,
+    response::ResponseBody,
+    service::EppService,
+    session::LoggedInClient,
+    status,
+    subject::CommandSubject,
+    write_command::WriteCommand,
+    xml::{Element, Ns, SyntaxError},
+};
 
 /// The values of `statusValueType`.
 const STATUSES: [&str; 10] = [
@@ -30,37 +34,37 @@ const STATUSES: [&str; 10] = [
 
 /// What to add or remove.
 #[derive(Default)]
-struct Part {
-    addresses: Vec<Address>,
+struct AddRem {
+    addresses: Vec<RawAddress>,
     statuses: Vec<&'static str>,
 }
 
 /// Parses `updateType`.
-pub fn parse(element: &El<'_>) -> Result<Write, Syntax> {
+pub fn parse(element: &Element<'_>) -> Result<WriteCommand, SyntaxError> {
     element.seq(|s| {
         let name = s.one("name", label)?;
         let add = s.opt("add", add_or_remove)?.unwrap_or_default();
         let rem = s.opt("rem", add_or_remove)?.unwrap_or_default();
         let new_name = s.opt("chg", |chg| chg.seq(|s| s.one("name", label)))?;
-        let subject = Subject::new(Ns::Host, &*name);
-        let make = move |_: &Site, _: &Client| {
-            let (add, rem) = (add.command()?, rem.command()?);
-            Ok(Verb::HostUpdate(Box::new(HostUpdate { name, add, rem, new_name })))
+        let subject = CommandSubject::new(Ns::Host, &*name);
+        let build = move |_: &EppService, _: &LoggedInClient| {
+            let (add, rem) = (add.to_command()?, rem.to_command()?);
+            Ok(Command::HostUpdate(Box::new(HostUpdate { name, add, rem, new_name })))
         };
-        Ok(Write::sealed("host:update", subject, make, |_| Answer::default()))
+        Ok(WriteCommand::sealed("host:update", subject, build, |_| ResponseBody::default()))
     })
 }
 
-fn add_or_remove(element: &El<'_>) -> Result<Part, Syntax> {
+fn add_or_remove(element: &Element<'_>) -> Result<AddRem, SyntaxError> {
     element.seq(|s| {
         let addresses = s.many("addr", 0..=usize::MAX, address)?;
-        Ok(Part { addresses, statuses: s.many("status", 0..=7, |e| status::parse(e, &STATUSES))? })
+        Ok(AddRem { addresses, statuses: s.many("status", 0..=7, |e| status::parse(e, &STATUSES))? })
     })
 }
 
-impl Part {
-    fn command(&self) -> Result<HostPart, Denial> {
+impl AddRem {
+    fn to_command(&self) -> Result<HostAddRem, EppError> {
         let statuses = self.statuses.iter().map(ToString::to_string).collect();
-        Ok(HostPart { addresses: addresses(&self.addresses, &ADDR)?, statuses })
+        Ok(HostAddRem { addresses: addresses(&self.addresses, &ADDR)?, statuses })
     }
 }

@@ -1,9 +1,9 @@
 //! Tests login security (RFC 8807): the place of the password, which new ones are accepted, and the warnings.
 
-use crate::kit::{Kit, OBJECTS, login, login_with};
+use crate::support::{OBJECTS, TestServer, login, login_with};
 
 const LOGIN_SEC: &str = "urn:ietf:params:xml:ns:epp:loginSec-1.0";
-const ELSEWHERE: &str = "[LOGIN-SECURITY]";
+const PLACEHOLDER: &str = "[LOGIN-SECURITY]";
 
 /// Returns a login as alpha that announces and uses the extension.
 fn extended(password: &str, new_password: &str, inside: &str) -> String {
@@ -15,37 +15,37 @@ fn extended(password: &str, new_password: &str, inside: &str) -> String {
 
 #[tokio::test]
 async fn a_long_password_is_set_and_used() {
-    let kit = Kit::new();
+    let server = TestServer::new();
     let long = "a passphrase of several words, sm\u{f6}rg\u{e5}s";
-    let set = extended("alpha-secret", ELSEWHERE, &format!("<newPW>{long}</newPW>"));
-    kit.connect().await.expect(&set, 1000).await;
-    let mut client = kit.connect().await;
+    let set = extended("alpha-secret", PLACEHOLDER, &format!("<newPW>{long}</newPW>"));
+    server.connect().await.expect(&set, 1000).await;
+    let mut client = server.connect().await;
     client.expect(&login("alpha", "alpha-secret"), 2200).await;
     // The same characters in another Unicode form, and with more white space.
     let typed = long.replace('\u{f6}', "o\u{308}").replace(", ", ",\n  ");
-    client.expect(&extended(ELSEWHERE, "", &format!("<pw>{typed}</pw>")), 1000).await;
-    client.judge();
+    client.expect(&extended(PLACEHOLDER, "", &format!("<pw>{typed}</pw>")), 1000).await;
+    client.assert_schema_valid();
 }
 
 #[tokio::test]
-async fn one_password_is_meant_and_one_only() {
-    let kit = Kit::new();
-    let mut client = kit.connect().await;
-    client.expect(&extended(ELSEWHERE, "", "<userAgent><os>Linux</os></userAgent>"), 2003).await;
-    client.expect(&login("alpha", ELSEWHERE), 2003).await;
+async fn password_must_be_in_exactly_one_place() {
+    let server = TestServer::new();
+    let mut client = server.connect().await;
+    client.expect(&extended(PLACEHOLDER, "", "<userAgent><os>Linux</os></userAgent>"), 2003).await;
+    client.expect(&login("alpha", PLACEHOLDER), 2003).await;
     client.expect(&extended("alpha-secret", "", "<pw>alpha-secret</pw>"), 2306).await;
     client.expect(&extended("alpha-secret", "", "<userAgent/>"), 2001).await;
-    let unannounced = extended(ELSEWHERE, "", "<pw>alpha-secret</pw>")
+    let unannounced = extended(PLACEHOLDER, "", "<pw>alpha-secret</pw>")
         .replace(&format!("<svcExtension><extURI>{LOGIN_SEC}</extURI></svcExtension>"), "");
     client.expect(&unannounced, 2103).await;
-    client.expect(&extended(ELSEWHERE, "", "<pw>alpha-secret</pw>"), 1000).await;
-    client.judge();
+    client.expect(&extended(PLACEHOLDER, "", "<pw>alpha-secret</pw>"), 1000).await;
+    client.assert_schema_valid();
 }
 
 #[tokio::test]
-async fn a_poor_new_password_is_refused_and_changes_nothing() {
-    let kit = Kit::new();
-    let mut client = kit.connect().await;
+async fn weak_new_password_is_refused() {
+    let server = TestServer::new();
+    let mut client = server.connect().await;
     for poor in ["foo-BAR", "aaaaaaaaaa", "alpha-secret"] {
         let answer =
             client.expect(&extended("alpha-secret", poor, "<userAgent><os>x</os></userAgent>"), 2306).await;
@@ -54,23 +54,23 @@ async fn a_poor_new_password_is_refused_and_changes_nothing() {
     let plain = login_with("alpha", "alpha-secret", "foo-BAR", ("1.0", "en"), &OBJECTS, &[]);
     assert!(!client.expect(&plain, 2306).await.contains("loginSec"));
     client.expect(&login("alpha", "alpha-secret"), 1000).await;
-    client.judge();
+    client.assert_schema_valid();
 }
 
 #[tokio::test]
-async fn failed_logins_are_told_once_to_who_wants_to_know() {
-    let kit = Kit::new();
+async fn failed_logins_are_reported_once_if_announced() {
+    let server = TestServer::new();
     let announced = || login_with("alpha", "alpha-secret", "", ("1.0", "en"), &OBJECTS, &[LOGIN_SEC]);
     for _ in 0..2 {
-        kit.connect().await.expect(&login("alpha", "wrong-secret"), 2200).await;
+        server.connect().await.expect(&login("alpha", "wrong-secret"), 2200).await;
     }
-    let mut client = kit.connect().await;
+    let mut client = server.connect().await;
     let answer = client.expect(&announced(), 1000).await;
     assert!(answer.contains("type=\"stat\" name=\"failedLogins\" level=\"warning\" value=\"2\""), "{answer}");
-    let mut second = kit.connect().await;
+    let mut second = server.connect().await;
     assert!(!second.expect(&announced(), 1000).await.contains("<extension>"));
-    kit.connect().await.expect(&login("alpha", "wrong-secret"), 2200).await;
-    let mut plain = kit.connect().await;
+    server.connect().await.expect(&login("alpha", "wrong-secret"), 2200).await;
+    let mut plain = server.connect().await;
     assert!(!plain.expect(&login("alpha", "alpha-secret"), 1000).await.contains("<extension>"));
-    client.judge();
+    client.assert_schema_valid();
 }

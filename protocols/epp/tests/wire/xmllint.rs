@@ -1,9 +1,6 @@
 //! Validates documents against the schemas. Each run of xmllint checks many documents, because it starts slowly.
 
-use std::collections::BTreeSet;
-use std::fs;
-use std::path::PathBuf;
-use std::process::Command;
+use std::{collections::BTreeSet, fs, path::PathBuf, process::Command};
 
 use tempfile::TempDir;
 
@@ -22,18 +19,18 @@ fn driver() -> Option<PathBuf> {
 
 /// Returns for each document whether it is valid. `None` if xmllint or the schemas are missing.
 pub fn valid(documents: &[Vec<u8>]) -> Option<Vec<bool>> {
-    judge(documents, &["--schema".into(), driver()?.into()]).map(|(verdicts, _)| verdicts)
+    run_xmllint(documents, &["--schema".into(), driver()?.into()]).map(|(verdicts, _)| verdicts)
 }
 
 /// Panics with the message of xmllint if a document is not valid.
-pub fn must_be_valid(documents: &[Vec<u8>]) {
+pub fn assert_valid(documents: &[Vec<u8>]) {
     let Some(driver) = driver() else { return };
-    let Some((verdicts, said)) = judge(documents, &["--schema".into(), driver.into()]) else { return };
+    let Some((verdicts, said)) = run_xmllint(documents, &["--schema".into(), driver.into()]) else { return };
     let Some(bad) = verdicts.iter().position(|valid| !valid) else { return };
     panic!("document {bad} is not valid:\n{}\n{said}", String::from_utf8_lossy(&documents[bad]));
 }
 
-fn judge(documents: &[Vec<u8>], options: &[std::ffi::OsString]) -> Option<(Vec<bool>, String)> {
+fn run_xmllint(documents: &[Vec<u8>], options: &[std::ffi::OsString]) -> Option<(Vec<bool>, String)> {
     let dir = TempDir::new().unwrap();
     for (nth, document) in documents.iter().enumerate() {
         fs::write(dir.path().join(format!("{nth}.xml")), document).unwrap();

@@ -81,11 +81,11 @@ struct Extension<'a>(&'a str);
 
 impl fmt::Display for Extension<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.bytes().try_for_each(|octet| {
-            if octet.is_ascii_alphanumeric() || b"-_.!~*'()".contains(&octet) {
-                f.write_char(octet.into())
+        self.0.bytes().try_for_each(|byte| {
+            if byte.is_ascii_alphanumeric() || b"-_.!~*'()".contains(&byte) {
+                f.write_char(byte.into())
             } else {
-                write!(f, "%{octet:02X}")
+                write!(f, "%{byte:02X}")
             }
         })
     }

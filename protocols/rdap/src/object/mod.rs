@@ -1,5 +1,5 @@
 //! The JSON objects of RFC 9083 and RFC 9537, one struct each. Members have the order of the fields, and absent ones
-//! are left out. The same data always gives the same octets.
+//! are left out. The same data always gives the same bytes.
 
 mod jcard;
 
@@ -10,7 +10,7 @@ use serde::{Serialize, Serializer};
 
 pub(crate) use jcard::{Address, JCard};
 
-/// The media type of this service's answers.
+/// The media type of this service's responses.
 pub(crate) const JSON: &str = "application/rdap+json";
 pub(crate) const HTML: &str = "text/html";
 
@@ -38,21 +38,21 @@ pub(crate) struct Notice<'a> {
 #[serde(rename_all = "camelCase")]
 pub(crate) struct Event<'a> {
     pub event_action: &'static str,
-    pub event_date: Instant<'a>,
+    pub event_date: EventDate<'a>,
 }
 
-/// A time in an answer, as in RFC 3339 and in UTC.
-pub(crate) enum Instant<'a> {
-    Of(Timestamp),
+/// A time in a response, as in RFC 3339 and in UTC.
+pub(crate) enum EventDate<'a> {
+    Timestamp(Timestamp),
     /// Already formatted.
-    Written(&'a str),
+    Formatted(&'a str),
 }
 
-impl Serialize for Instant<'_> {
+impl Serialize for EventDate<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         match self {
-            Instant::Of(at) => serializer.collect_str(at),
-            Instant::Written(text) => serializer.serialize_str(text),
+            EventDate::Timestamp(at) => serializer.collect_str(at),
+            EventDate::Formatted(text) => serializer.serialize_str(text),
         }
     }
 }
@@ -190,14 +190,14 @@ pub(crate) struct Redaction {
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) enum RedactedName {
-    Type(Words),
-    Description(Words),
+    Type(JoinedText),
+    Description(JoinedText),
 }
 
 /// Three texts that are joined.
-pub(crate) struct Words(pub [&'static str; 3]);
+pub(crate) struct JoinedText(pub [&'static str; 3]);
 
-impl Serialize for Words {
+impl Serialize for JoinedText {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let [a, b, c] = self.0;
         serializer.collect_str(&format_args!("{a}{b}{c}"))
@@ -207,13 +207,13 @@ impl Serialize for Words {
 /// A JSONPath into an entity of the main object.
 #[derive(Clone, Copy)]
 pub(crate) struct Path {
-    pub entity: Place,
+    pub entity: EntitySelector,
     /// The path inside the entity.
     pub rest: &'static str,
 }
 
 #[derive(Clone, Copy)]
-pub(crate) enum Place {
+pub(crate) enum EntitySelector {
     Role(&'static str),
     Index(usize),
 }
@@ -222,10 +222,12 @@ impl Serialize for Path {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let rest = self.rest;
         match self.entity {
-            Place::Role(role) => {
+            EntitySelector::Role(role) => {
                 serializer.collect_str(&format_args!("$.entities[?(@.roles[0]=='{role}')]{rest}"))
             }
-            Place::Index(index) => serializer.collect_str(&format_args!("$.entities[{index}]{rest}")),
+            EntitySelector::Index(index) => {
+                serializer.collect_str(&format_args!("$.entities[{index}]{rest}"))
+            }
         }
     }
 }

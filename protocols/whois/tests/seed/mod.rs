@@ -1,51 +1,63 @@
 //! A small sample repository, the same in every run. The golden answers show it. The tests of the other query services
 //! use it too.
 //!
-//! The zone `test` requires contacts, `example` accepts none, and `münchen` is internationalized. Time begins at
+//! The TLD `test` requires contacts, `example` accepts none, and `münchen` is internationalized. Time begins at
 //! 2026-11-24T17:00:00Z and advances one minute with each command.
 
 #![allow(dead_code, reason = "each test file uses its part")]
 
-pub mod life;
+pub mod lifecycle;
 
-use std::collections::BTreeMap;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicI64, Ordering};
+use std::{
+    collections::BTreeMap,
+    sync::{
+        Arc,
+        atomic::{AtomicI64, Ordering},
+    },
+};
 
-use registry::authinfo::{NewAuthInfo, SALT};
-use registry::contact::{ContactCreate, ContactData, ContactRole, Disclose, Item, Phone, Postal};
-use registry::contact::{PostalKind, Prepared};
-use registry::dnssec::{DnsKey, Ds};
-use registry::domain::{DomainCreate, NameServers, Period, SecDns, Unit};
-use registry::host::HostCreate;
-use registry::registrar::{PostalAddress, Profile, RegistrarCreate};
-use registry::repository::{self, RepositoryFound};
-use registry::seal::{Context, Keys, NONCE, SECRET};
-use registry::tld::{DataModel, DnssecForm, HostModel, MarkKind, MarkName, Policy, TldCreate};
-use registry::verification::HolderKind;
-use registry::{Actor, Outcome, Solo, SvTrids, Timestamp, Verb};
+use registry::{
+    Actor, Command, Outcome, Standalone, SvTridGenerator, Timestamp,
+    contact::{
+        ContactCreate, ContactData, ContactRole, Disclose, DiscloseItem, Phone, PostalInfo, PostalInfoType,
+        PreparedContact,
+    },
+    crypto::seal::{Keys, NONCE_BYTES, SECRET_LEN, SealContext},
+    domain::{DomainCreate, NameServers, Period, PeriodUnit, SecDns},
+    host::HostCreate,
+    registrar::{PostalAddress, RegistrarCreate, RegistrarProfile},
+    tld::{
+        DataModel, DnssecInterface, HostModel, Policy, ReservationType, ReserveLabel, TldCreate, repository,
+        repository::RepositoryCreate,
+    },
+    types::{
+        authinfo::{NewAuthInfo, SALT_LEN},
+        dnssec::{DnsKey, Ds},
+    },
+    verification::RegistrantKind,
+};
 
 const REPOSITORY: &str = "main";
 const MINUTE_MS: i64 = 60_000;
 
 /// Creates the sample repository.
-pub fn repository() -> Solo {
+pub fn repository() -> Standalone {
     let seed = Seed::new();
     seed.policy();
     seed.contacts();
-    seed.names();
+    seed.domains();
     seed.namesakes();
     seed.solo
 }
 
-/// Creates the domain `example.shop`. Its zone uses host attributes and DNSSEC keys.
-pub fn other_forms() -> Solo {
+/// Creates the domain `example.shop`. Its TLD uses host attributes and DNSSEC keys.
+pub fn other_forms() -> Standalone {
     let seed = Seed::new();
     seed.policy();
-    let (hosts, dnssec) = (HostModel::Attributes, DnssecForm::Key);
+    let (hosts, dnssec) = (HostModel::Attributes, DnssecInterface::Key);
     let policy = Policy { hosts, dnssec, ..Policy::default() };
     let create = TldCreate { name: "shop".into(), roid_suffix: "SHOP".into(), policy };
-    seed.run(Verb::TldCreate(Box::new(create)));
+    seed.run(Command::TldCreate(Box::new(create)));
     let glue = vec!["192.0.2.53".parse().unwrap(), "2001:db8::53".parse().unwrap()];
     let mut domain = minimal("example.shop", "alpha");
     domain.name_servers = NameServers::Attributes(vec![
@@ -53,14 +65,14 @@ pub fn other_forms() -> Solo {
         ("ns.provider.net".into(), Vec::new()),
     ]);
     domain.secdns.keys = vec![DnsKey { flags: 257, protocol: 3, algorithm: 15, key: [0xA5; 32].into() }];
-    seed.run(Verb::DomainCreate(Box::new(domain)));
+    seed.run(Command::DomainCreate(Box::new(domain)));
     seed.solo
 }
 
 struct Seed {
-    solo: Solo,
+    solo: Standalone,
     keys: Keys,
-    ids: SvTrids,
+    ids: SvTridGenerator,
 }
 
 impl Seed {
@@ -68,17 +80,17 @@ impl Seed {
         let begin = Timestamp::parse("2026-11-24T17:00:00Z").unwrap().0;
         let now = AtomicI64::new(begin);
         let clock = move || Timestamp(now.fetch_add(MINUTE_MS, Ordering::SeqCst));
-        Seed { solo: Solo::memory(Arc::new(clock)), keys: keys(), ids: SvTrids::new(1, 1) }
+        Seed { solo: Standalone::memory(Arc::new(clock)), keys: keys(), ids: SvTridGenerator::new(1, 1) }
     }
 
-    fn run(&self, verb: Verb) {
+    fn run(&self, command: Command) {
         let by = Actor::operator("seed");
-        let outcome = self.solo.run(verb, by, self.ids.next()).unwrap();
+        let outcome = self.solo.run(command, by, self.ids.next()).unwrap();
         assert!(matches!(outcome, Outcome::Done(_)), "{outcome:?}");
     }
 
     fn policy(&self) {
-        self.run(Verb::RepositoryFound(RepositoryFound {
+        self.run(Command::RepositoryCreate(RepositoryCreate {
             name: REPOSITORY.into(),
             roid_suffix: "NAMINGO".into(),
             documentation_addresses: true,
@@ -89,7 +101,7 @@ impl Seed {
         self.tld("xn--mnchen-3ya", DataModel::Minimum, "MUENCHEN");
         self.registrar(
             "alpha",
-            Profile {
+            RegistrarProfile {
                 name: "Alpha Names Ltd.".into(),
                 iana_id: Some(9995),
                 url: Some("https://alpha.example/".into()),
@@ -109,9 +121,12 @@ impl Seed {
                 email: Some("info@alpha.example".into()),
             },
         );
-        self.registrar("beta", Profile { name: "Beta & Söhne".into(), ..Profile::default() });
-        self.mark("reserved", MarkKind::Reserved);
-        self.mark("blocked", MarkKind::Blocked);
+        self.registrar(
+            "beta",
+            RegistrarProfile { name: "Beta & Söhne".into(), ..RegistrarProfile::default() },
+        );
+        self.reserve("reserved", ReservationType::Reserved);
+        self.reserve("blocked", ReservationType::Blocked);
     }
 
     fn tld(&self, name: &str, data: DataModel, roid_suffix: &str) {
@@ -122,51 +137,57 @@ impl Seed {
         // Names are transferred a year after their authInfo was set.
         let policy = Policy { icann: name == "test", data, contacts, authinfo_days: 0, ..Policy::default() };
         let (name, roid_suffix) = (name.into(), roid_suffix.into());
-        self.run(Verb::TldCreate(Box::new(TldCreate { name, roid_suffix, policy })));
+        self.run(Command::TldCreate(Box::new(TldCreate { name, roid_suffix, policy })));
     }
 
-    fn registrar(&self, handle: &str, profile: Profile) {
-        let context = Context { repository: REPOSITORY, kind: "password", handle };
-        let password = self.keys.seal(&context, [1; NONCE], b"not used here").unwrap();
+    fn registrar(&self, handle: &str, profile: RegistrarProfile) {
+        let context = SealContext { repository: REPOSITORY, kind: "password", handle };
+        let password = self.keys.seal(&context, [1; NONCE_BYTES], b"not used here").unwrap();
         let handle = handle.into();
         let (certificate, allow_from, sessions_max) = (None, Vec::new(), 100);
         let create = RegistrarCreate { handle, profile, password, certificate, allow_from, sessions_max };
-        self.run(Verb::RegistrarCreate(Box::new(create)));
+        self.run(Command::RegistrarCreate(Box::new(create)));
     }
 
-    fn mark(&self, label: &str, kind: MarkKind) {
+    fn reserve(&self, label: &str, kind: ReservationType) {
         let (tld, label, note) = ("example".into(), label.into(), "a note that is not public".into());
-        self.run(Verb::MarkName(MarkName { tld, label, kind, note }));
+        self.run(Command::ReserveLabel(ReserveLabel { tld, label, kind, note }));
     }
 
     /// Creates contacts: `jane` discloses nothing, `desk` everything, `firm` its organization and phone numbers.
     fn contacts(&self) {
-        let jane = person("Jane Doe", None);
+        let jane = contact_data("Jane Doe", None);
         self.contact("jane", &jane);
-        let int = PostalKind::Int;
-        let all = vec![Item::Name(int), Item::Org(int), Item::Address(int), Item::Voice, Item::Email];
-        let mut desk = person("Help Desk", Some("Alpha Names Ltd."));
+        let int = PostalInfoType::Int;
+        let all = vec![
+            DiscloseItem::Name(int),
+            DiscloseItem::Org(int),
+            DiscloseItem::Address(int),
+            DiscloseItem::Voice,
+            DiscloseItem::Email,
+        ];
+        let mut desk = contact_data("Help Desk", Some("Alpha Names Ltd."));
         desk.disclose = Some(Disclose { show: true, items: all });
         self.contact("desk", &desk);
-        let mut firm = person("John Doe", Some("Example B.V."));
-        let items = vec![Item::Org(int), Item::Voice, Item::Fax];
+        let mut firm = contact_data("John Doe", Some("Example B.V."));
+        let items = vec![DiscloseItem::Org(int), DiscloseItem::Voice, DiscloseItem::Fax];
         firm.disclose = Some(Disclose { show: true, items });
         self.contact("firm", &firm);
     }
 
     fn contact(&self, handle: &str, data: &ContactData) {
         let repository = repository::load(&self.solo.store().view()).unwrap();
-        let data = Prepared::new(&self.keys, &repository, handle, [2; NONCE], data).unwrap();
+        let data = PreparedContact::new(&self.keys, &repository, handle, [2; NONCE_BYTES], data).unwrap();
         let mut create = ContactCreate::new(handle.into(), data, self.authinfo());
         create.sponsor = Some("alpha".into());
-        self.run(Verb::ContactCreate(Box::new(create)));
+        self.run(Command::ContactCreate(Box::new(create)));
     }
 
     fn authinfo(&self) -> NewAuthInfo {
-        NewAuthInfo::make(&self.keys, [3; SALT], "").unwrap()
+        NewAuthInfo::for_import(&self.keys, [3; SALT_LEN], "").unwrap()
     }
 
-    fn names(&self) {
+    fn domains(&self) {
         self.host("ns1.provider.net", "alpha", &[]);
         self.host("ns2.provider.net", "alpha", &[]);
         let servers = ["ns1.provider.net", "ns2.provider.net"];
@@ -176,32 +197,33 @@ impl Seed {
         thick.registrant = Some("jane".into());
         let admin = (ContactRole::Admin, "firm".into());
         thick.contacts = vec![admin, (ContactRole::Tech, "desk".into())];
-        self.run(Verb::DomainCreate(Box::new(thick)));
+        self.run(Command::DomainCreate(Box::new(thick)));
         self.host("ns1.example.test", "alpha", &["192.0.2.53", "2001:db8::53"]);
         let mut team = self.domain("team.test", "alpha", &["ns1.example.test"]);
         team.registrant = Some("firm".into());
         let both = [(ContactRole::Tech, "jane".into()), (ContactRole::Tech, "desk".into())];
         team.contacts = vec![(ContactRole::Admin, "jane".into())];
         team.contacts.extend(both);
-        self.run(Verb::DomainCreate(Box::new(team)));
+        self.run(Command::DomainCreate(Box::new(team)));
         let thin = self.domain("plain.example", "beta", &[]);
-        self.run(Verb::DomainCreate(Box::new(thin)));
+        self.run(Command::DomainCreate(Box::new(thin)));
         let bier = self.domain("bier.xn--mnchen-3ya", "beta", &["ns1.provider.net", "ns1.example.test"]);
-        self.run(Verb::DomainCreate(Box::new(bier)));
+        self.run(Command::DomainCreate(Box::new(bier)));
     }
 
     /// Creates two registrars with the same name. One of them has an RDAP service.
     fn namesakes(&self) {
-        let profile = |iana_id| Profile { name: "Twin Names".into(), iana_id, ..Profile::default() };
+        let profile =
+            |iana_id| RegistrarProfile { name: "Twin Names".into(), iana_id, ..RegistrarProfile::default() };
         self.registrar("twin-1", profile(None));
         let rdap_url = Some("https://rdap.twin.example/".into());
-        self.registrar("twin-2", Profile { rdap_url, ..profile(Some(1234)) });
+        self.registrar("twin-2", RegistrarProfile { rdap_url, ..profile(Some(1234)) });
     }
 
     fn host(&self, name: &str, sponsor: &str, addresses: &[&str]) {
         let addresses = addresses.iter().map(|a| a.parse().unwrap()).collect();
         let create = HostCreate { name: name.into(), addresses, sponsor: Some(sponsor.into()) };
-        self.run(Verb::HostCreate(Box::new(create)));
+        self.run(Command::HostCreate(Box::new(create)));
     }
 
     fn domain(&self, name: &str, sponsor: &str, servers: &[&str]) -> DomainCreate {
@@ -214,24 +236,24 @@ impl Seed {
 pub fn minimal(name: &str, sponsor: &str) -> DomainCreate {
     DomainCreate {
         name: name.into(),
-        period: Some(Period { number: 2, unit: Unit::Year }),
+        period: Some(Period { number: 2, unit: PeriodUnit::Year }),
         name_servers: NameServers::Objects(vec![]),
         registrant: None,
         contacts: vec![],
-        authinfo: NewAuthInfo::make(&keys(), [3; SALT], "").unwrap(),
+        authinfo: NewAuthInfo::for_import(&keys(), [3; SALT_LEN], "").unwrap(),
         secdns: SecDns::default(),
         sponsor: Some(sponsor.into()),
     }
 }
 
 fn keys() -> Keys {
-    Keys::new(&BTreeMap::from([(1, [7; SECRET])]))
+    Keys::new(&BTreeMap::from([(1, [7; SECRET_LEN])]))
 }
 
-fn person(name: &str, org: Option<&str>) -> ContactData {
+fn contact_data(name: &str, org: Option<&str>) -> ContactData {
     ContactData {
-        postal: vec![Postal {
-            kind: PostalKind::Int,
+        postal: vec![PostalInfo {
+            kind: PostalInfoType::Int,
             name: name.into(),
             org: org.map(Into::into),
             street: vec!["1 Canal Street".into(), "Third Floor".into()],
@@ -244,6 +266,6 @@ fn person(name: &str, org: Option<&str>) -> ContactData {
         fax: None,
         email: "someone@mail.example".into(),
         disclose: None,
-        kind: HolderKind::default(),
+        kind: RegistrantKind::default(),
     }
 }

@@ -1,34 +1,34 @@
 //! Tests refusals about node numbers.
 
-use super::{Case, agree};
-use crate::{kit::*, nodes::*};
+use super::{Case, assert_cases};
+use crate::{fixture::*, node_ids::*};
 use registry::{
     Refusal,
-    level::NEWEST,
-    node::{ID_MAX, NodeRole},
+    cluster::node::{ID_MAX, NodeRole},
+    engine::feature_level::NEWEST,
 };
 
-fn invalid(id: u64, why: &str) -> Refusal {
-    Refusal::NodeInvalid { id, why: why.into() }
+fn invalid(id: u64, reason: &str) -> Refusal {
+    Refusal::NodeInvalid { id, reason: reason.into() }
 }
 
 #[test]
 fn nodes_are_refused() {
-    agree(nodes());
+    assert_cases(nodes());
 }
 
 pub fn nodes() -> Vec<Case> {
-    let kit = Kit::new();
+    let fixture = Fixture::new();
     let beyond = "is beyond 1000000, the highest number of a node";
     let mut cases = vec![
-        (kit.refused(&ALPHA, allocate(NodeRole::Edge, 3)), Refusal::NotOperator),
-        (kit.refused(&operator(), allocate(NodeRole::Edge, ID_MAX)), invalid(ID_MAX + 1, beyond)),
-        (kit.refused(&ALPHA, remove(1)), Refusal::NotOperator),
-        (kit.refused(&ALPHA, raise(2)), Refusal::NotOperator),
-        (kit.refused(&operator(), raise(1)), Refusal::LevelNotHigher { level: NEWEST, to: 1 }),
-        (kit.refused(&operator(), remove(0)), invalid(0, "is not the number of a node")),
+        (fixture.refused(&ALPHA, allocate(NodeRole::Edge, 3)), Refusal::NotOperator),
+        (fixture.refused(&operator(), allocate(NodeRole::Edge, ID_MAX)), invalid(ID_MAX + 1, beyond)),
+        (fixture.refused(&ALPHA, remove(1)), Refusal::NotOperator),
+        (fixture.refused(&ALPHA, raise(2)), Refusal::NotOperator),
+        (fixture.refused(&operator(), raise(1)), Refusal::LevelNotHigher { level: NEWEST, to: 1 }),
+        (fixture.refused(&operator(), remove(0)), invalid(0, "is not the number of a node")),
     ];
-    kit.done(&operator(), remove(1));
-    cases.push((kit.refused(&operator(), remove(1)), invalid(1, "is removed already")));
+    fixture.done(&operator(), remove(1));
+    cases.push((fixture.refused(&operator(), remove(1)), invalid(1, "is removed already")));
     cases
 }

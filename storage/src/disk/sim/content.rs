@@ -8,24 +8,24 @@ const PAGE: usize = 4096;
 pub(super) const SECTOR: usize = 512;
 
 #[derive(Debug, Default)]
-pub(super) struct Content {
-    pub(super) now: Vec<u8>,
+pub(super) struct FileContent {
+    pub(super) current: Vec<u8>,
     synced: Vec<u8>,
     /// Pages that differ between the two, so that a sync copies only these.
     dirty: BTreeSet<usize>,
-    /// The value of `Inner::life` when the open handle was made.
+    /// The value of `Inner::crashes` when the open handle was made.
     pub(super) open_in: Option<u64>,
 }
 
-impl Content {
-    pub(super) fn touch(&mut self, from: usize, to: usize) {
+impl FileContent {
+    pub(super) fn mark_dirty(&mut self, from: usize, to: usize) {
         self.dirty.extend(from / PAGE..to.div_ceil(PAGE));
     }
 
     pub(super) fn resize(&mut self, len: usize) {
-        let old = self.now.len();
-        self.now.resize(len, 0);
-        self.touch(old.min(len), old.max(len));
+        let old = self.current.len();
+        self.current.resize(len, 0);
+        self.mark_dirty(old.min(len), old.max(len));
     }
 
     fn copy_dirty(pages: &BTreeSet<usize>, from: &[u8], to: &mut Vec<u8>) {
@@ -36,27 +36,27 @@ impl Content {
         }
     }
 
-    pub(super) fn keep(&mut self) {
+    pub(super) fn sync(&mut self) {
         let dirty = std::mem::take(&mut self.dirty);
-        Content::copy_dirty(&dirty, &self.now, &mut self.synced);
+        FileContent::copy_dirty(&dirty, &self.current, &mut self.synced);
     }
 
     /// Writes some sectors to the disk without a sync, and perhaps the new length. `keep` chooses.
     pub(super) fn tear(&mut self, keep: &mut impl FnMut() -> bool) {
-        if self.now.len() != self.synced.len() && keep() {
-            self.synced.resize(self.now.len(), 0);
+        if self.current.len() != self.synced.len() && keep() {
+            self.synced.resize(self.current.len(), 0);
         }
-        let len = self.now.len().min(self.synced.len());
+        let len = self.current.len().min(self.synced.len());
         for sector in self.dirty.iter().flat_map(|p| (p * PAGE..(p + 1) * PAGE).step_by(SECTOR)) {
             let range = sector.min(len)..(sector + SECTOR).min(len);
             if keep() {
-                self.synced[range.clone()].copy_from_slice(&self.now[range]);
+                self.synced[range.clone()].copy_from_slice(&self.current[range]);
             }
         }
     }
 
     pub(super) fn revert(&mut self) {
         let dirty = std::mem::take(&mut self.dirty);
-        Content::copy_dirty(&dirty, &self.synced, &mut self.now);
+        FileContent::copy_dirty(&dirty, &self.synced, &mut self.current);
     }
 }

@@ -2,12 +2,14 @@
 
 mod content;
 
-use super::{Disk, DiskFile, busy, plain};
-use crate::sync::lock;
-use content::Content;
-use std::collections::BTreeMap;
-use std::io;
-use std::sync::{Arc, Mutex};
+use super::{Disk, DiskFile, already_open, validate_name};
+use crate::lock::lock;
+use content::FileContent;
+use std::{
+    collections::BTreeMap,
+    io,
+    sync::{Arc, Mutex},
+};
 
 /// A simulated directory. Clones share it, so a clone can crash it and open it again.
 #[derive(Debug, Clone, Default)]
@@ -17,14 +19,14 @@ pub struct SimDisk(Arc<Mutex<Inner>>);
 struct Inner {
     names: BTreeMap<String, usize>,
     synced_names: BTreeMap<String, usize>,
-    files: Vec<Content>,
+    files: Vec<FileContent>,
     /// The number of crashes. Handles from before a crash no longer work.
-    life: u64,
+    crashes: u64,
     writes_left: Option<u64>,
     syncs_left: Option<u64>,
     steps_left: Option<u64>,
     /// Bytes that can still be written before the disk is full.
-    room: Option<u64>,
+    free_bytes: Option<u64>,
 }
 
 impl SimDisk {
@@ -50,7 +52,7 @@ impl SimDisk {
 
     fn crash_keeping(&self, mut keep: impl FnMut() -> bool) {
         let mut d = lock(&self.0);
-        d.life += 1;
+        d.crashes += 1;
         d.names = d.synced_names.clone();
         d.heal();
         for c in &mut d.files {
@@ -77,7 +79,7 @@ impl SimDisk {
     /// Makes the disk full after `bytes` more were written. Overwriting counts too. Writes and new files then fail with
     /// `StorageFull`, until [`SimDisk::heal`].
     pub fn full_after(&self, bytes: u64) {
-        lock(&self.0).room = Some(bytes);
+        lock(&self.0).free_bytes = Some(bytes);
     }
 
     /// Clears planned failures and frees space.
@@ -88,29 +90,29 @@ impl SimDisk {
 
 impl Inner {
     fn find(&self, name: &str) -> io::Result<usize> {
-        self.names.get(plain(name)?).copied().ok_or_else(|| {
+        self.names.get(validate_name(name)?).copied().ok_or_else(|| {
             io::Error::new(io::ErrorKind::NotFound, format!("{name}: no such file on the simulated disk"))
         })
     }
 
     fn heal(&mut self) {
-        (self.writes_left, self.syncs_left, self.steps_left, self.room) = (None, None, None, None);
+        (self.writes_left, self.syncs_left, self.steps_left, self.free_bytes) = (None, None, None, None);
     }
 
-    fn may_write(&mut self, bytes: u64) -> io::Result<()> {
-        if let Some(room) = &mut self.room {
-            *room = room.checked_sub(bytes.max(1)).ok_or(io::ErrorKind::StorageFull)?;
+    fn check_write(&mut self, bytes: u64) -> io::Result<()> {
+        if let Some(free_bytes) = &mut self.free_bytes {
+            *free_bytes = free_bytes.checked_sub(bytes.max(1)).ok_or(io::ErrorKind::StorageFull)?;
         }
-        self.may_rename()
+        self.check_rename()
     }
 
     /// Names can change even on a full disk.
-    fn may_rename(&mut self) -> io::Result<()> {
+    fn check_rename(&mut self) -> io::Result<()> {
         spend(&mut self.writes_left, "write")?;
         spend(&mut self.steps_left, "write")
     }
 
-    fn may_sync(&mut self) -> io::Result<()> {
+    fn check_sync(&mut self) -> io::Result<()> {
         spend(&mut self.syncs_left, "sync")?;
         spend(&mut self.steps_left, "sync")
     }
@@ -130,31 +132,31 @@ fn spend(left: &mut Option<u64>, what: &str) -> io::Result<()> {
 impl Disk for SimDisk {
     fn open(&self, name: &str) -> io::Result<Arc<dyn DiskFile>> {
         let mut d = lock(&self.0);
-        let file = match d.names.get(plain(name)?) {
+        let file = match d.names.get(validate_name(name)?) {
             Some(&file) => file,
             None => {
-                d.may_write(0)?;
-                d.files.push(Content::default());
+                d.check_write(0)?;
+                d.files.push(FileContent::default());
                 let file = d.files.len() - 1;
                 d.names.insert(name.to_owned(), file);
                 file
             }
         };
-        let life = d.life;
-        if d.files[file].open_in.replace(life) == Some(life) {
-            return Err(busy(name));
+        let crashes = d.crashes;
+        if d.files[file].open_in.replace(crashes) == Some(crashes) {
+            return Err(already_open(name));
         }
-        Ok(Arc::new(SimFile { disk: self.clone(), file, life }))
+        Ok(Arc::new(SimFile { disk: self.clone(), file, crashes }))
     }
 
     fn exists(&self, name: &str) -> io::Result<bool> {
-        Ok(lock(&self.0).names.contains_key(plain(name)?))
+        Ok(lock(&self.0).names.contains_key(validate_name(name)?))
     }
 
     fn remove(&self, name: &str) -> io::Result<()> {
         let mut d = lock(&self.0);
         d.find(name)?;
-        d.may_rename()?;
+        d.check_rename()?;
         d.names.remove(name);
         Ok(())
     }
@@ -162,8 +164,8 @@ impl Disk for SimDisk {
     fn rename(&self, from: &str, to: &str) -> io::Result<()> {
         let mut d = lock(&self.0);
         let file = d.find(from)?;
-        plain(to)?;
-        d.may_rename()?;
+        validate_name(to)?;
+        d.check_rename()?;
         d.names.remove(from);
         d.names.insert(to.to_owned(), file);
         Ok(())
@@ -171,7 +173,7 @@ impl Disk for SimDisk {
 
     fn sync_dir(&self) -> io::Result<()> {
         let mut d = lock(&self.0);
-        d.may_sync()?;
+        d.check_sync()?;
         d.synced_names = d.names.clone();
         Ok(())
     }
@@ -185,13 +187,13 @@ impl Disk for SimDisk {
 struct SimFile {
     disk: SimDisk,
     file: usize,
-    life: u64,
+    crashes: u64,
 }
 
 impl SimFile {
     fn with<T>(&self, f: impl FnOnce(&mut Inner, usize) -> io::Result<T>) -> io::Result<T> {
         let mut d = lock(&self.disk.0);
-        if d.life != self.life {
+        if d.crashes != self.crashes {
             return Err(io::Error::other("the simulated disk crashed after this file was opened"));
         }
         f(&mut d, self.file)
@@ -201,25 +203,25 @@ impl SimFile {
 impl Drop for SimFile {
     fn drop(&mut self) {
         let mut d = lock(&self.disk.0);
-        if d.life == self.life {
+        if d.crashes == self.crashes {
             d.files[self.file].open_in = None;
         }
     }
 }
 
-fn place(offset: u64) -> io::Result<usize> {
+fn to_usize(offset: u64) -> io::Result<usize> {
     usize::try_from(offset).map_err(|_| io::Error::from(io::ErrorKind::InvalidInput))
 }
 
 impl DiskFile for SimFile {
     fn size(&self) -> io::Result<u64> {
-        self.with(|d, f| Ok(d.files[f].now.len() as u64))
+        self.with(|d, f| Ok(d.files[f].current.len() as u64))
     }
 
     fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
-        let from = place(offset)?;
+        let from = to_usize(offset)?;
         self.with(|d, f| {
-            let now = &d.files[f].now;
+            let now = &d.files[f].current;
             let part = from.checked_add(out.len()).and_then(|to| now.get(from..to));
             out.copy_from_slice(part.ok_or(io::ErrorKind::UnexpectedEof)?);
             Ok(())
@@ -227,25 +229,25 @@ impl DiskFile for SimFile {
     }
 
     fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
-        let from = place(offset)?;
+        let from = to_usize(offset)?;
         self.with(|d, f| {
-            d.may_write(data.len() as u64)?;
+            d.check_write(data.len() as u64)?;
             let c = &mut d.files[f];
             let to = from + data.len();
-            if c.now.len() < to {
+            if c.current.len() < to {
                 c.resize(to);
             }
-            c.now[from..to].copy_from_slice(data);
-            c.touch(from, to);
+            c.current[from..to].copy_from_slice(data);
+            c.mark_dirty(from, to);
             Ok(())
         })
     }
 
     fn set_size(&self, size: u64) -> io::Result<()> {
-        let len = place(size)?;
+        let len = to_usize(size)?;
         self.with(|d, f| {
-            let more = len.saturating_sub(d.files[f].now.len());
-            d.may_write(more as u64)?;
+            let more = len.saturating_sub(d.files[f].current.len());
+            d.check_write(more as u64)?;
             d.files[f].resize(len);
             Ok(())
         })
@@ -253,8 +255,8 @@ impl DiskFile for SimFile {
 
     fn sync(&self) -> io::Result<()> {
         self.with(|d, f| {
-            d.may_sync()?;
-            d.files[f].keep();
+            d.check_sync()?;
+            d.files[f].sync();
             Ok(())
         })
     }

@@ -1,7 +1,6 @@
 //! Tests of what survives a crash.
 
-use super::content::SECTOR;
-use super::*;
+use super::{content::SECTOR, *};
 
 fn content(disk: &SimDisk, name: &str) -> Vec<u8> {
     let f = disk.open(name).unwrap();
@@ -32,7 +31,7 @@ fn a_crash_drops_unsynced_bytes_and_lengths() {
 }
 
 #[test]
-fn a_torn_crash_keeps_some_sectors_and_repeats_itself() {
+fn torn_crash_keeps_some_sectors_deterministically() {
     let torn = |seed| {
         let disk = SimDisk::new();
         let f = disk.open("a").unwrap();
@@ -74,7 +73,7 @@ fn names_need_a_directory_sync() {
 }
 
 #[test]
-fn planned_failures_come_and_go() {
+fn injected_failures_start_and_clear() {
     let disk = SimDisk::new();
     let f = disk.open("a").unwrap();
     disk.fail_writes_after(1);
@@ -90,7 +89,7 @@ fn planned_failures_come_and_go() {
 }
 
 #[test]
-fn a_disk_stays_in_its_directory() {
+fn rejects_names_outside_the_directory() {
     for name in ["", "..", "a/b", "/a", "a\0", ".hidden"] {
         assert!(SimDisk::new().open(name).is_err(), "{name:?}");
     }

@@ -1,75 +1,77 @@
-//! Finds the mistakes in a file that depend on the registry's state. A rule would stop at the first one, and knows no lines.
+//! Finds the errors in a file that depend on the registry's state. A rule would stop at the first one, and knows no lines.
 
-use super::{file::PolicyFile, idle};
-use crate::wire::{Failure, Mistake};
+use super::{file::PolicyFile, lints};
+use crate::wire::{ApiError, FileDiagnostic};
 use registry::{
-    Actor, DomainName, Refusal, Stop, Timestamp,
-    tld::{self, Comparison, Policy, early_rise},
+    Actor, DomainName, Refusal, RuleError, Timestamp,
+    tld::{self, Policy, PriceComparison, early_rise},
 };
 use std::cmp::Reverse;
 use storage::{Read, View};
 
-/// `old` is `None` for a new zone.
-pub fn all(
+/// `old` is `None` for a new TLD.
+pub fn find(
     view: &View,
     by: &Actor,
     zone: &DomainName,
     old: Option<&Policy>,
     file: &PolicyFile,
-) -> Result<Vec<Mistake>, Failure> {
+) -> Result<Vec<FileDiagnostic>, ApiError> {
     let (new, now) = (&file.policy, Timestamp(view.header().state_time));
-    let mut mistakes = file.locate(&[new.conflicts(view, old, now)?, idle::faults(old, new, now)].concat());
-    let Some(old) = old else { return Ok(mistakes) };
-    if (old.icann || new.icann || by.must_say_why().is_err())
-        && file.is_read("price")
-        && file.is_read("phases")
+    let mut diagnostics =
+        file.locate(&[new.conflicts(view, old, now)?, lints::check(old, new, now)].concat());
+    let Some(old) = old else { return Ok(diagnostics) };
+    if (old.icann || new.icann || by.ensure_reason().is_err())
+        && file.is_parsed("price")
+        && file.is_parsed("phases")
     {
-        mistakes.extend(early_rises(view, old, file, now)?);
+        diagnostics.extend(early_increases(view, old, file, now)?);
     }
-    if tld::KEYS.iter().all(|key| file.is_read(key.name)) {
-        mistakes.extend(tld::first_obstacle(view, zone, old, new)?.map(|no| refused(file, &no)));
+    if tld::KEYS.iter().all(|key| file.is_parsed(key.name)) {
+        diagnostics
+            .extend(tld::first_obstacle(view, zone, old, new)?.map(|refusal| locate_refusal(file, &refusal)));
     }
-    Ok(mistakes)
+    Ok(diagnostics)
 }
 
-/// One mistake for each row that raises a price too soon. It names the price that needs the longest notice.
-fn early_rises(
+/// One diagnostic for each row that raises a price too soon. It names the price that needs the longest notice.
+fn early_increases(
     view: &View,
     old: &Policy,
     file: &PolicyFile,
     now: Timestamp,
-) -> Result<Vec<Mistake>, Failure> {
-    let all = match Comparison::new(old, &file.policy, now).all(view) {
-        Err(Stop::Refused(no)) => return Ok(vec![refused(file, &no)]),
+) -> Result<Vec<FileDiagnostic>, ApiError> {
+    let all = match PriceComparison::new(old, &file.policy, now).all(view) {
+        Err(RuleError::Refused(refusal)) => return Ok(vec![locate_refusal(file, &refusal)]),
         all => all?,
     };
     let mut changes: Vec<_> =
         all.iter().flat_map(|(kind, changes)| changes.iter().map(move |change| (kind, change))).collect();
     changes.sort_by_key(|(_, change)| (Reverse(change.notice_days(old)), change.years));
     let sooner = if old.icann || file.policy.icann { "" } else { "; sooner only with --reason" };
-    let mut mistakes: Vec<Mistake> = Vec::new();
+    let mut diagnostics: Vec<FileDiagnostic> = Vec::new();
     for (kind, change) in changes {
-        let Some(no) = early_rise(old, now, [change]) else { continue };
+        let Some(refusal) = early_rise(old, now, [change]) else { continue };
         let buyer = kind.buyer();
-        let market = file.policy.market(kind.currency, &buyer, change.from);
+        let market = file.policy.pricing(kind.currency, &buyer, change.from);
         let parts = market.parts(&change.class, change.column, change.years).unwrap_or_default();
         let line = parts.last().and_then(|part| file.row_line("price", part.row.into()));
         let line = line.unwrap_or_else(|| file.line("price"));
-        // a row with another mistake may only seem to raise a price
-        if file.mistakes.iter().chain(&mistakes).all(|known| known.line != line) {
-            mistakes.push(Mistake::at(line, format!("{no}{sooner}")));
+        // a row with another error may only seem to raise a price
+        if file.diagnostics.iter().chain(&diagnostics).all(|known| known.line != line) {
+            diagnostics.push(FileDiagnostic::at(line, format!("{refusal}{sooner}")));
         }
     }
-    Ok(mistakes)
+    Ok(diagnostics)
 }
 
 /// A rule's refusal, at the key that it is about.
-pub fn refused(file: &PolicyFile, no: &Refusal) -> Mistake {
-    match no {
-        Refusal::TldInvalid { field, why } if file.has(field) => {
-            file.mistake(field, why.strip_prefix("must ").unwrap_or(&format!("be {why}")))
+pub fn locate_refusal(file: &PolicyFile, refusal: &Refusal) -> FileDiagnostic {
+    match refusal {
+        Refusal::TldInvalid { field, reason } if file.has(field) => {
+            file.diagnostic(field, reason.strip_prefix("must ").unwrap_or(&format!("be {reason}")))
         }
-        Refusal::PriceNotice { .. } => Mistake::at(file.line("price"), no.to_string()),
-        no => Mistake::at(file.line("zone"), no.to_string()),
+        Refusal::PriceNotice { .. } => FileDiagnostic::at(file.line("price"), refusal.to_string()),
+        refusal => FileDiagnostic::at(file.line("zone"), refusal.to_string()),
     }
 }

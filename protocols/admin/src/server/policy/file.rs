@@ -1,10 +1,10 @@
-//! Reads a policy file: TOML with the keys of [`registry::tld::KEYS`], and the zone that they are for. All mistakes are
+//! Reads a policy file: TOML with the keys of [`registry::tld::KEYS`], and the TLD that they are for. All errors are
 //! found at once, with their lines.
 
-use crate::wire::Mistake;
+use crate::wire::FileDiagnostic;
 use registry::{
     Timestamp,
-    tld::{KEYS, Plain, Policy, PolicyFault, Reader, Tld, Written},
+    tld::{KEYS, Policy, PolicyError, PolicyReader, RawValue, SpannedValue, Tld},
 };
 use std::{collections::BTreeMap, fmt::Write, ops::Range};
 use toml::{
@@ -12,19 +12,19 @@ use toml::{
     de::{DeTable, DeValue, ValueDeserializer},
 };
 
-/// How many characters of a value a mistake repeats.
+/// How many characters of a value a diagnostic quotes.
 const QUOTED_MAX: usize = 40;
-/// The column at which remarks start, without the space before them.
-const REMARKS_AT: usize = 33;
+/// The column at which comments start, without the space before them.
+const COMMENT_COLUMN: usize = 33;
 /// The parser's message for a duplicate key.
-const TWICE: &str = "duplicate key";
+const DUPLICATE_KEY: &str = "duplicate key";
 const TEXT: &str = "be a text in quotes";
 const ROID_SUFFIX: &str = "the end of its domains' ROIDs; never changes";
 
-/// The content of a file, and its mistakes.
+/// The content of a file, and its errors.
 #[derive(Debug, Default)]
 pub struct PolicyFile {
-    pub zone: Option<String>,
+    pub tld: Option<String>,
     pub roid_suffix: Option<String>,
     /// The names of the lists that belong to it.
     pub premium: Option<String>,
@@ -33,83 +33,84 @@ pub struct PolicyFile {
     pub policy: Policy,
     /// Sorted by line: invalid TOML; unknown, duplicate or missing keys; values that are malformed or conflict with
     /// others.
-    pub mistakes: Vec<Mistake>,
+    pub diagnostics: Vec<FileDiagnostic>,
     /// The line of each key, and its value as written.
-    places: BTreeMap<String, (usize, String)>,
+    locations: BTreeMap<String, (usize, String)>,
     /// The lines of a list's rows.
     rows: BTreeMap<String, Vec<usize>>,
     /// Keys whose value could not be read.
-    unread: Vec<String>,
+    unparsed: Vec<String>,
     /// Whether the parser found every key.
     is_toml: bool,
 }
 
 pub fn read(text: &str) -> PolicyFile {
     let (table, errors) = DeTable::parse_recoverable(text);
-    let mistakes: Vec<_> = errors.iter().map(|error| malformed(text, error)).collect();
-    let malformed: Vec<_> = mistakes.iter().map(|mistake| mistake.line).collect();
-    let mut file = PolicyFile { mistakes, ..PolicyFile::default() };
+    let diagnostics: Vec<_> = errors.iter().map(|error| syntax_error(text, error)).collect();
+    let malformed: Vec<_> = diagnostics.iter().map(|diagnostic| diagnostic.line).collect();
+    let mut file = PolicyFile { diagnostics, ..PolicyFile::default() };
     for (key, value) in table.into_inner() {
         let line = line_at(text, key.span().start);
         // a broken line is only reported once
         if malformed.contains(&line) {
-            file.unread.push(key.get_ref().to_string());
+            file.unparsed.push(key.get_ref().to_string());
         } else {
-            file.places.insert(key.get_ref().to_string(), (line, quoted(text, value.span())));
-            file.take(text, key.get_ref(), value);
+            file.locations.insert(key.get_ref().to_string(), (line, quoted(text, value.span())));
+            file.read_key(text, key.get_ref(), value);
         }
     }
     // otherwise a key on a broken line would count as missing
-    file.is_toml = errors.iter().all(|error| error.message() == TWICE);
+    file.is_toml = errors.iter().all(|error| error.message() == DUPLICATE_KEY);
     if file.is_toml {
         file.check();
     }
-    file.mistakes.sort_by_key(|mistake| mistake.line);
+    file.diagnostics.sort_by_key(|diagnostic| diagnostic.line);
     file
 }
 
 impl PolicyFile {
-    /// Reads the value of a key, or records its mistakes.
-    fn take(&mut self, text: &str, key: &str, value: Spanned<DeValue<'_>>) {
-        let (read, mut reader) = (written(&value), Reader::default());
+    /// Reads the value of a key, or records its errors.
+    fn read_key(&mut self, text: &str, key: &str, value: Spanned<DeValue<'_>>) {
+        let (read, mut reader) = (to_spanned(&value), PolicyReader::default());
         if self.policy.read(key, &read, &mut reader) {
             if reader.gave_up {
-                self.unread.push(key.to_owned());
+                self.unparsed.push(key.to_owned());
             }
-            let mistakes = reader.slips.into_iter();
-            let mistakes = mistakes.map(|slip| Mistake::at(line_at(text, slip.at), slip.message));
-            self.mistakes.extend(mistakes);
-            if let Plain::List(rows) = &read.value {
+            let diagnostics = reader.diagnostics.into_iter();
+            let diagnostics =
+                diagnostics.map(|error| FileDiagnostic::at(line_at(text, error.at), error.message));
+            self.diagnostics.extend(diagnostics);
+            if let RawValue::List(rows) = &read.value {
                 let lines = rows.iter().map(|row| line_at(text, row.at)).collect();
                 self.rows.insert(key.to_owned(), lines);
             }
             return;
         }
         let known = KEYS.iter().find(|known| known.name == key);
-        let (is_right, form) = match (key, known) {
-            ("zone", _) => (string(&mut self.zone, &value), TEXT),
+        let (is_valid, form) = match (key, known) {
+            ("zone", _) => (string(&mut self.tld, &value), TEXT),
             ("roid_suffix", _) => (string(&mut self.roid_suffix, &value), TEXT),
             ("premium", _) => (string(&mut self.premium, &value), TEXT),
             ("reserved", _) => (string(&mut self.reserved, &value), TEXT),
             (_, Some(known)) => (self.policy.set(key, ValueDeserializer::from(value)), known.form),
             (_, None) => {
                 let message = format!("{key}: there is no such key; `tld export` shows all");
-                return self.mistakes.push(Mistake::at(self.line(key), message));
+                return self.diagnostics.push(FileDiagnostic::at(self.line(key), message));
             }
         };
-        if !is_right {
-            self.unread.push(key.to_owned());
-            self.mistakes.push(self.mistake(key, form));
+        if !is_valid {
+            self.unparsed.push(key.to_owned());
+            self.diagnostics.push(self.diagnostic(key, form));
         }
     }
 
-    /// Finds mistakes that involve several keys. Values that could not be read are left out.
+    /// Finds errors that involve several keys. Values that could not be read are left out.
     fn check(&mut self) {
         if !self.has("zone") {
             let message = "zone is missing: say which zone this policy is for, as in zone = \"example\"";
-            self.mistakes.push(Mistake::at(1, message.to_owned()));
+            self.diagnostics.push(FileDiagnostic::at(1, message.to_owned()));
         }
-        self.mistakes.extend(self.locate(&self.policy.faults()));
+        self.diagnostics.extend(self.locate(&self.policy.errors()));
     }
 
     /// Takes the keys of feature level 3 that the file leaves out from another policy.
@@ -122,15 +123,16 @@ impl PolicyFile {
     }
 
     /// Whether the policy has what the file says about a key. Prices mean nothing without their currencies.
-    pub(super) fn is_read(&self, key: &str) -> bool {
+    pub(super) fn is_parsed(&self, key: &str) -> bool {
         let spoils = |unread: &String| unread == key || (key == "price" && unread == "currencies");
-        self.is_toml && !self.unread.iter().any(spoils)
+        self.is_toml && !self.unparsed.iter().any(spoils)
     }
 
-    /// Finds the line of each fault. Those of values that could not be read are left out.
-    pub(super) fn locate(&self, faults: &[PolicyFault]) -> Vec<Mistake> {
-        let real = faults.iter().filter(|fault| self.is_read(fault.key) && self.is_read(fault.beside));
-        real.map(|fault| self.fault(fault)).collect()
+    /// Finds the line of each error. Those of values that could not be read are left out.
+    pub(super) fn locate(&self, faults: &[PolicyError]) -> Vec<FileDiagnostic> {
+        let real =
+            faults.iter().filter(|error| self.is_parsed(error.key) && self.is_parsed(error.conflicts_with));
+        real.map(|error| self.locate_one(error)).collect()
     }
 
     /// The line of a list's row.
@@ -138,56 +140,56 @@ impl PolicyFile {
         self.rows.get(key)?.get(nth).copied()
     }
 
-    /// If a missing key is at fault, the mistake is shown at the other key that it conflicts with.
-    fn fault(&self, fault: &PolicyFault) -> Mistake {
-        if let Some(line) = fault.nth.and_then(|nth| self.row_line(fault.key, nth)) {
-            return Mistake::at(line, format!("{}: must {}", fault.key, fault.must));
+    /// An error in a missing key is shown at the other key that it conflicts with.
+    fn locate_one(&self, error: &PolicyError) -> FileDiagnostic {
+        if let Some(line) = error.nth.and_then(|nth| self.row_line(error.key, nth)) {
+            return FileDiagnostic::at(line, format!("{}: must {}", error.key, error.must));
         }
-        if self.has(fault.key) {
-            return self.mistake(fault.key, &fault.must);
+        if self.has(error.key) {
+            return self.diagnostic(error.key, &error.must);
         }
-        let usual = Policy::default().pairs().into_iter().find(|(key, _)| *key == fault.key);
-        let usual = usual.map(|(_, value)| value).unwrap_or_default();
-        let message = format!("{} is left out, and so {usual}: must {}", fault.key, fault.must);
-        Mistake::at(self.line(fault.beside), message)
+        let default = Policy::default().pairs().into_iter().find(|(key, _)| *key == error.key);
+        let default = default.map(|(_, value)| value).unwrap_or_default();
+        let message = format!("{} is left out, and so {default}: must {}", error.key, error.must);
+        FileDiagnostic::at(self.line(error.conflicts_with), message)
     }
 
-    /// A mistake in a key, with its value.
-    pub fn mistake(&self, key: &str, must: &str) -> Mistake {
-        let value = self.places.get(key).map_or("", |(_, value)| value);
-        Mistake::at(self.line(key), format!("{key} = {value}: must {must}"))
+    /// A diagnostic for a key, with its value.
+    pub fn diagnostic(&self, key: &str, must: &str) -> FileDiagnostic {
+        let value = self.locations.get(key).map_or("", |(_, value)| value);
+        FileDiagnostic::at(self.line(key), format!("{key} = {value}: must {must}"))
     }
 
     pub fn has(&self, key: &str) -> bool {
-        self.places.contains_key(key)
+        self.locations.contains_key(key)
     }
 
     /// The line of a key, or the first line if the key is missing.
     pub fn line(&self, key: &str) -> usize {
-        self.places.get(key).map_or(1, |(line, _)| *line)
+        self.locations.get(key).map_or(1, |(line, _)| *line)
     }
 }
 
 /// Converts a value with its position for the registry.
-fn written(value: &Spanned<DeValue<'_>>) -> Written {
+fn to_spanned(value: &Spanned<DeValue<'_>>) -> SpannedValue {
     let plain = match value.get_ref() {
-        DeValue::String(text) => Plain::Text(text.to_string()),
+        DeValue::String(text) => RawValue::Text(text.to_string()),
         DeValue::Integer(number) => {
-            i64::from_str_radix(number.as_str(), number.radix()).map_or(Plain::Other, Plain::Number)
+            i64::from_str_radix(number.as_str(), number.radix()).map_or(RawValue::Other, RawValue::Number)
         }
-        DeValue::Boolean(flag) => Plain::Flag(*flag),
-        DeValue::Datetime(at) => Timestamp::parse(&at.to_string()).map_or(Plain::Other, Plain::Time),
-        DeValue::Array(items) => Plain::List(items.iter().map(written).collect()),
-        DeValue::Table(table) => Plain::Table(
-            table.iter().map(|(key, value)| (key.get_ref().to_string(), written(value))).collect(),
+        DeValue::Boolean(flag) => RawValue::Flag(*flag),
+        DeValue::Datetime(at) => Timestamp::parse(&at.to_string()).map_or(RawValue::Other, RawValue::Time),
+        DeValue::Array(items) => RawValue::List(items.iter().map(to_spanned).collect()),
+        DeValue::Table(table) => RawValue::Table(
+            table.iter().map(|(key, value)| (key.get_ref().to_string(), to_spanned(value))).collect(),
         ),
-        DeValue::Float(_) => Plain::Other,
+        DeValue::Float(_) => RawValue::Other,
     };
-    Written { at: value.span().start, value: plain }
+    SpannedValue { at: value.span().start, value: plain }
 }
 
 fn line_at(text: &str, offset: usize) -> usize {
-    text.as_bytes()[..offset.min(text.len())].split(|octet| *octet == b'\n').count()
+    text.as_bytes()[..offset.min(text.len())].split(|byte| *byte == b'\n').count()
 }
 
 fn string(into: &mut Option<String>, value: &Spanned<DeValue<'_>>) -> bool {
@@ -195,14 +197,14 @@ fn string(into: &mut Option<String>, value: &Spanned<DeValue<'_>>) -> bool {
     into.is_some()
 }
 
-fn malformed(text: &str, error: &toml::de::Error) -> Mistake {
+fn syntax_error(text: &str, error: &toml::de::Error) -> FileDiagnostic {
     let span = error.span().unwrap_or_default();
     let line = line_at(text, span.start);
     let message = match error.message() {
-        TWICE => format!("{} is there twice: leave one of them", quoted(text, span)),
+        DUPLICATE_KEY => format!("{} is there twice: leave one of them", quoted(text, span)),
         other => format!("this is not TOML: {other}"),
     };
-    Mistake::at(line, message)
+    FileDiagnostic::at(line, message)
 }
 
 /// The text of a value, shortened to fit on a line.
@@ -212,7 +214,7 @@ fn quoted(text: &str, span: Range<usize>) -> String {
     if short.len() < whole.len() { short + "…" } else { short }
 }
 
-/// Writes a zone's policy as a file. Reading it gives the same policy.
+/// Writes a TLD's policy as a file. Reading it gives the same policy.
 pub fn write<'l>(zone: &str, when: &str, tld: &Tld, lists: impl Iterator<Item = &'l String>) -> String {
     let mut out = format!(
         "# The policy of .{zone}, {when}. To change it, edit this file and see what would change:\n\
@@ -230,7 +232,7 @@ pub fn write<'l>(zone: &str, when: &str, tld: &Tld, lists: impl Iterator<Item = 
         let _ = if value.contains('\n') {
             writeln!(out, "# {remark}\n{key} = {value}")
         } else {
-            writeln!(out, "{:<REMARKS_AT$} # {remark}", format!("{key} = {value}"))
+            writeln!(out, "{:<COMMENT_COLUMN$} # {remark}", format!("{key} = {value}"))
         };
     }
     for name in lists {

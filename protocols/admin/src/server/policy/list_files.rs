@@ -1,52 +1,56 @@
 //! Reads and writes the files of premium and reserved names.
 
 use super::file::PolicyFile;
-use crate::{lists, wire::Mistake};
+use crate::{label_csv, wire::FileDiagnostic};
 use registry::{
     DomainName,
-    money::STANDARD,
-    tld::{self, MarkKind, NOTE_MAX},
+    billing::STANDARD,
+    tld::{self, NOTE_MAX, ReservationType},
 };
 use std::{
     collections::{BTreeMap, BTreeSet, btree_map::Entry},
     io,
 };
-use table::{Cell, Error, Layout, Reader, Row, Source, Writer};
+use table::{CsvCell, CsvWriter, Error, TableLayout, TableReader, TableRow, TableSource};
 
 /// The words in a list of reserved names. The first word of a kind is the one that is written.
-const KINDS: [(&str, MarkKind); 4] = [
-    ("operator", MarkKind::Reserved),
-    ("reserved", MarkKind::Reserved),
-    ("blocked", MarkKind::Blocked),
-    ("token", MarkKind::Token),
+const KINDS: [(&str, ReservationType); 4] = [
+    ("operator", ReservationType::Reserved),
+    ("reserved", ReservationType::Reserved),
+    ("blocked", ReservationType::Blocked),
+    ("token", ReservationType::Token),
 ];
 
 /// A list with its name in the policy file.
-pub struct List<'a> {
+pub struct LabelFile<'a> {
     pub name: &'a str,
-    pub text: &'a str,
-    pub zone: &'a str,
+    pub to_csv: &'a str,
+    pub tld: &'a str,
 }
 
-impl List<'_> {
-    /// What the list says about each label. Wrong rows are added to `mistakes`, and what was skipped to `notices`.
+impl LabelFile<'_> {
+    /// What the list says about each label. Invalid rows are added to `diagnostics`, and what was skipped to `notices`.
     pub fn read<T>(
         &self,
-        layout: &Layout,
-        mistakes: &mut Vec<Mistake>,
+        layout: &TableLayout,
+        diagnostics: &mut Vec<FileDiagnostic>,
         notices: &mut Vec<String>,
-        value: impl Fn(&str, &Row) -> Result<T, String>,
+        value: impl Fn(&str, &TableRow) -> Result<T, String>,
     ) -> BTreeMap<String, T> {
         let mut found = BTreeMap::new();
         let mut refuse = |error: Error| {
             let line = error.line.unwrap_or(1) as usize;
-            mistakes.push(Mistake { list: Some(self.name.to_owned()), ..Mistake::at(line, error.message) });
+            diagnostics.push(FileDiagnostic {
+                list: Some(self.name.to_owned()),
+                ..FileDiagnostic::at(line, error.message)
+            });
         };
-        let Ok(mut reader) = Reader::new(Source::text(self.text), layout).map_err(&mut refuse) else {
+        let Ok(mut reader) = TableReader::new(TableSource::text(self.to_csv), layout).map_err(&mut refuse)
+        else {
             return found;
         };
-        let mut add = |row: &Row| {
-            let (label, zone) = (lists::label(row.get("label"), self.zone), self.zone);
+        let mut add = |row: &TableRow| {
+            let (label, zone) = (label_csv::normalize_label(row.get("label"), self.tld), self.tld);
             if label.contains('.') || DomainName::parse(&format!("{label}.{zone}")).is_err() {
                 return Err(format!("{label:?} is not a label of the zone"));
             }
@@ -58,7 +62,7 @@ impl List<'_> {
             Ok(())
         };
         for row in reader.by_ref() {
-            row.and_then(|row| add(&row).map_err(|why| Error::of_row(row.line, why)))
+            row.and_then(|row| add(&row).map_err(|reason| Error::in_row(row.line, reason)))
                 .unwrap_or_else(&mut refuse);
         }
         notices.extend(reader.notices().iter().map(|notice| format!("{}, {notice}.", self.name)));
@@ -67,13 +71,13 @@ impl List<'_> {
 }
 
 /// Reads a row of premium names. The class is spelled as in the prices.
-pub fn class(file: &PolicyFile, label: &str, row: &Row) -> Result<Box<str>, String> {
+pub fn parse_class(file: &PolicyFile, label: &str, row: &TableRow) -> Result<Box<str>, String> {
     let class = row.get("class");
     if class.is_empty() {
         return Err(format!("{label} has no class: a row is label,class"));
     }
     let priced = || file.policy.price.iter().map(|row| &*row.class);
-    if !file.is_read("price") || priced().any(|known| known == class) {
+    if !file.is_parsed("price") || priced().any(|known| known == class) {
         return Ok(class.into());
     }
     let mut alike = priced().filter(|known| known.eq_ignore_ascii_case(class));
@@ -86,7 +90,7 @@ pub fn class(file: &PolicyFile, label: &str, row: &Row) -> Result<Box<str>, Stri
 }
 
 /// Reads a row of reserved names.
-pub fn restriction(label: &str, row: &Row) -> Result<(MarkKind, String), String> {
+pub fn parse_reservation(label: &str, row: &TableRow) -> Result<(ReservationType, String), String> {
     let (word, note) = (row.get("kind"), row.exact("note"));
     let Some((_, kind)) = KINDS.iter().find(|(known, _)| table::same_word(known, word)) else {
         return Err(format!(
@@ -99,33 +103,33 @@ pub fn restriction(label: &str, row: &Row) -> Result<(MarkKind, String), String>
     Ok((*kind, note.to_owned()))
 }
 
-/// The lists of a zone as files, by name. Empty lists are left out.
-pub fn write(name: &str, lists: &tld::Lists) -> io::Result<BTreeMap<String, String>> {
+/// The lists of a TLD as files, by name. Empty lists are left out.
+pub fn write(name: &str, lists: &tld::LabelLists) -> io::Result<BTreeMap<String, String>> {
     let premium = lists
         .iter()
-        .filter_map(|(label, listed)| Some([Cell::Plain(label), Cell::Text(listed.class.as_ref()?)]));
+        .filter_map(|(label, listed)| Some([CsvCell::Plain(label), CsvCell::Text(listed.class.as_ref()?)]));
     let reserved = lists.iter().filter_map(|(label, listed)| {
         let (word, _) = KINDS.iter().find(|(_, kind)| Some(*kind) == listed.kind)?;
-        Some([Cell::Plain(label), Cell::Plain(word), Cell::Text(&listed.note)])
+        Some([CsvCell::Plain(label), CsvCell::Plain(word), CsvCell::Text(&listed.note)])
     });
     let files = [
-        ("premium", text(["label", "class"], premium)?),
-        ("reserved", text(["label", "kind", "note"], reserved)?),
+        ("premium", to_csv(["label", "class"], premium)?),
+        ("reserved", to_csv(["label", "kind", "note"], reserved)?),
     ];
     Ok(files.into_iter().filter_map(|(list, text)| Some((format!("{name}-{list}.csv"), text?))).collect())
 }
 
 /// `None` without rows. The file has the column `escaped` only if a cell needs it.
-fn text<'t, const N: usize>(
+fn to_csv<'t, const N: usize>(
     header: [&str; N],
-    rows: impl Iterator<Item = [Cell<'t>; N]> + Clone,
+    rows: impl Iterator<Item = [CsvCell<'t>; N]> + Clone,
 ) -> io::Result<Option<String>> {
     if rows.clone().next().is_none() {
         return Ok(None);
     }
-    let mut writer = match rows.clone().flatten().any(Cell::needs_escape) {
-        true => Writer::export(Vec::new(), &header)?,
-        false => Writer::report(Vec::new(), &header)?,
+    let mut writer = match rows.clone().flatten().any(CsvCell::needs_escape) {
+        true => CsvWriter::export(Vec::new(), &header)?,
+        false => CsvWriter::report(Vec::new(), &header)?,
     };
     for row in rows {
         writer.row(row)?;

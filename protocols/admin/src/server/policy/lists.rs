@@ -2,54 +2,57 @@
 
 use super::{
     file::PolicyFile,
-    list_files::{List, class, restriction},
+    list_files::{LabelFile, parse_class, parse_reservation},
 };
-use crate::wire::Mistake;
-use registry::tld::{self, Listed, MarkKind};
+use crate::wire::FileDiagnostic;
+use registry::tld::{self, ListEntry, ReservationType};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Marks by label.
-pub type Marks = Vec<(String, Listed)>;
+/// New entries, by label.
+pub type LabelChanges = Vec<(String, ListEntry)>;
 
-/// The content of the lists. If a file refers to no list, the existing marks of that kind stay.
+/// The content of the lists. If a file refers to no list, the existing entries of that kind stay.
 #[derive(Debug, Default)]
-pub struct Lists {
+pub struct PolicyLists {
     premium: Option<BTreeMap<String, Box<str>>>,
-    reserved: Option<BTreeMap<String, (MarkKind, String)>>,
-    pub mistakes: Vec<Mistake>,
+    reserved: Option<BTreeMap<String, (ReservationType, String)>>,
+    pub diagnostics: Vec<FileDiagnostic>,
     /// What the reader skipped or assumed.
     pub notices: Vec<String>,
 }
 
-impl Lists {
+impl PolicyLists {
     /// Reads the lists that a file refers to, from the texts sent with it.
-    pub fn read(file: &PolicyFile, texts: &BTreeMap<String, String>) -> Lists {
-        let mut lists = Lists::default();
+    pub fn read(file: &PolicyFile, texts: &BTreeMap<String, String>) -> PolicyLists {
+        let mut lists = PolicyLists::default();
         let mut source = |key: &str, name: &Option<String>| {
             let name = name.as_deref()?;
             if !texts.contains_key(name) {
                 let message = format!("{key} = {name:?}: there is no such file beside this one");
-                lists.mistakes.push(Mistake::at(file.line(key), message));
+                lists.diagnostics.push(FileDiagnostic::at(file.line(key), message));
             }
             texts.get_key_value(name)
         };
         let (premium, reserved) = (source("premium", &file.premium), source("reserved", &file.reserved));
-        let zone = file.zone.as_deref().unwrap_or_default();
-        let (mistakes, notices) = (&mut lists.mistakes, &mut lists.notices);
+        let zone = file.tld.as_deref().unwrap_or_default();
+        let (diagnostics, notices) = (&mut lists.diagnostics, &mut lists.notices);
         if let Some((name, text)) = premium {
             let (list, class) =
-                (List { name, text, zone }, |label: &str, row: &table::Row| class(file, label, row));
-            lists.premium = Some(list.read(&crate::lists::premium(), mistakes, notices, class));
+                (LabelFile { name, to_csv: text, tld: zone }, |label: &str, row: &table::TableRow| {
+                    parse_class(file, label, row)
+                });
+            lists.premium = Some(list.read(&crate::label_csv::premium(), diagnostics, notices, class));
         }
         if let Some((name, text)) = reserved {
-            let list = List { name, text, zone };
-            lists.reserved = Some(list.read(&crate::lists::reserved(), mistakes, notices, restriction));
+            let list = LabelFile { name, to_csv: text, tld: zone };
+            lists.reserved =
+                Some(list.read(&crate::label_csv::reserved(), diagnostics, notices, parse_reservation));
         }
         lists
     }
 
-    /// The differences from a zone's marks.
-    pub fn differences(&self, old: &tld::Lists) -> Marks {
+    /// The differences from a TLD's entries.
+    pub fn differences(&self, old: &tld::LabelLists) -> LabelChanges {
         let listed = self.premium.iter().flat_map(|list| list.keys());
         let listed = listed.chain(self.reserved.iter().flat_map(|list| list.keys()));
         let labels: BTreeSet<&String> = old.keys().chain(listed).collect();
@@ -74,11 +77,11 @@ impl Lists {
         all
     }
 
-    /// The mistake if a file without a premium list leaves a name of the present one without a price.
-    pub fn unpriced(&self, file: &PolicyFile, old: &tld::Lists) -> Option<Mistake> {
+    /// The error if a file without a premium list leaves a name of the present one without a price.
+    pub fn unpriced(&self, file: &PolicyFile, old: &tld::LabelLists) -> Option<FileDiagnostic> {
         if self.premium.is_some()
             || file.premium.is_some()
-            || !file.is_read("price")
+            || !file.is_parsed("price")
             || !file.policy.is_priced()
         {
             return None;
@@ -90,6 +93,6 @@ impl Lists {
             "price: must keep the class {class}, since {label} is on the premium list. `tld export --to DIR` writes that \
              list, so that you can change it too"
         );
-        Some(Mistake::at(file.line("price"), message))
+        Some(FileDiagnostic::at(file.line("price"), message))
     }
 }

@@ -1,0 +1,129 @@
+//! `namingo-admin approval …`
+
+use crate::{
+    commands::tld::policy,
+    output::{
+        columns::{KeyValues, columns},
+        result::{CliError, CommandOutput},
+    },
+    target_node::TargetNode,
+};
+use admin::wire::{
+    ApprovalDetails, ApprovalView, GrantApproval, ListApprovals, ObjectChange, RejectApproval, ShowApproval,
+};
+use clap::Subcommand;
+
+#[derive(Debug, Subcommand)]
+pub enum ApprovalCommand {
+    /// List the commands that wait for four-eyes approval.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin approval list\n  \
+        namingo-admin approval list --all")]
+    List {
+        /// Also show those that were decided or have expired
+        #[arg(long)]
+        all: bool,
+    },
+    /// Show a pending command, and what it would change now.
+    #[command(after_long_help = "Example:\n  namingo-admin approval show 3")]
+    Show {
+        /// The number of the approval
+        number: u64,
+    },
+    /// Approve another user's command, and execute it in that user's name.
+    ///
+    /// If the objects have changed since, nothing happens. The author must then submit the command again.
+    #[command(after_long_help = "Example:\n  namingo-admin approval approve 3")]
+    Approve {
+        /// The number of the approval
+        number: u64,
+    },
+    /// Reject a pending command. Its author can do this, too.
+    #[command(after_long_help = "Example:\n  namingo-admin approval refuse 3 --reason \"wrong price\"")]
+    Refuse {
+        /// The number of the approval
+        number: u64,
+        /// The reason, kept in the journal
+        #[arg(long, value_name = "TEXT", default_value = "")]
+        reason: String,
+    },
+}
+
+impl ApprovalCommand {
+    pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
+        let client = target.client()?;
+        match self {
+            ApprovalCommand::List { all } => {
+                let approvals = client.call(&ListApprovals { all }).await?;
+                let rows: Vec<_> = approvals.iter().map(row).collect();
+                CommandOutput::new(&approvals, columns(["NUMBER", "COMMAND", "BY", "UNTIL", "STATE"], &rows))
+            }
+            ApprovalCommand::Show { number } => {
+                let pending = client.call(&ShowApproval { number }).await?;
+                CommandOutput::new(&pending, render(&pending))
+            }
+            ApprovalCommand::Approve { number } => {
+                let receipt = client.call(&GrantApproval { number }).await?;
+                CommandOutput::new(&receipt, format!("approval {number}: done (svTRID {})", receipt.svtrid))
+            }
+            ApprovalCommand::Refuse { number, reason } => {
+                let receipt = client.call(&RejectApproval { number, reason }).await?;
+                CommandOutput::new(
+                    &receipt,
+                    format!("approval {number}: refused (svTRID {})", receipt.svtrid),
+                )
+            }
+        }
+    }
+}
+
+fn row(pending: &ApprovalView) -> [String; 5] {
+    [
+        pending.number.to_string(),
+        format!("{} {}", pending.verb, pending.object),
+        author(pending),
+        pending.until.to_string(),
+        pending.state.clone(),
+    ]
+}
+
+fn author(pending: &ApprovalView) -> String {
+    if pending.reason.is_empty() { pending.by.clone() } else { format!("{}: {}", pending.by, pending.reason) }
+}
+
+fn render(pending: &ApprovalDetails) -> String {
+    let approval = &pending.approval;
+    let lines = |object: &ObjectChange| {
+        let name = object.object.clone();
+        let line = move |change: &admin::wire::FieldChangeView| match (&change.before, &change.after) {
+            (None, None) => format!("{name}: {} changes", change.field),
+            (before, after) => {
+                let [before, after] = [before, after].map(|value| value.as_deref().unwrap_or("none"));
+                format!("{name}: {} {before} -> {after}", change.field)
+            }
+        };
+        let is_below = |field: &str| pending.policy.iter().any(|change| change.key == field);
+        object.changes.iter().filter(|change| !is_below(&change.field)).map(line).collect::<Vec<_>>()
+    };
+    let fields = KeyValues::default()
+        .with("approval", &approval.number)
+        .with("command", &format!("{} {}", approval.verb, approval.object))
+        .with("by", &author(approval))
+        .with("asked", &approval.requested)
+        .with("until", &approval.until)
+        .with("state", &approval.state)
+        .with_optional("decided by", approval.decided_by.as_ref())
+        .with_optional("decided", approval.decided)
+        .with_each("would change", pending.objects.iter().flat_map(lines))
+        .with_each("would", pending.effects.iter())
+        .with_optional("but", pending.obstacle.as_ref())
+        .text();
+    if pending.policy.is_empty() {
+        return fields;
+    }
+    format!(
+        "{fields}\n{}{}",
+        policy::render_pending_changes(&pending.policy),
+        policy::render_warnings(&pending.thoughts)
+    )
+}

@@ -1,0 +1,343 @@
+//! `namingo-admin backup …`
+
+use crate::{
+    output::{
+        Progress,
+        columns::columns,
+        result::{CliError, CommandOutput},
+    },
+    target_node::TargetNode,
+};
+use admin::wire::{BackupStatus, BackupView, CreateBackup, DateTime, ShowBackupStatus};
+use backup::{BackupLocation, BackupManifest, ClusterSelector, RestoredCluster, SelectedCluster};
+use clap::{Args, Subcommand};
+use cluster::{ClusterFile, NodeBundle, command_hint::quote};
+use registry::Timestamp;
+use serde::Serialize;
+use std::{
+    collections::BTreeMap,
+    fmt::Write,
+    path::PathBuf,
+    sync::{Mutex, PoisonError},
+    time::{Duration, SystemTime, UNIX_EPOCH},
+};
+
+/// How often to ask a node whether its backup is finished.
+const POLL_INTERVAL: Duration = Duration::from_millis(300);
+/// After how many files the progress is updated.
+const PROGRESS_FILES: u64 = 50;
+const DAY_MS: i64 = 24 * 3_600_000;
+
+#[derive(Debug, Subcommand)]
+pub enum BackupCommand {
+    /// Make a backup now, on the node you ask, and wait until it is done.
+    ///
+    /// [backup] in cluster.toml says where it goes. Registrars can go on working meanwhile.
+    #[command(after_long_help = "Example:\n  namingo-admin --data-dir data/cluster backup create")]
+    Create,
+    /// List the backups of a cluster (works without a node).
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin backup list\n  \
+        namingo-admin backup list --from s3://namingo/backup")]
+    List(BackupSourceArgs),
+    /// Read every file of the backups and of the archived log, and name those that are damaged (works without a node).
+    #[command(after_long_help = "Example:\n  namingo-admin backup verify --from /media/backup")]
+    Verify(BackupSourceArgs),
+    /// Remove old backups and their part of the log. The newest backup always stays (works without a node).
+    ///
+    /// The last backup before the N days stays too, because their first hours are restored from it. The cluster does the
+    /// same by itself.
+    #[command(after_long_help = "Example:\n  namingo-admin backup prune --keep-days 30")]
+    Prune {
+        #[command(flatten)]
+        source: BackupSourceArgs,
+        /// Keep what is needed to restore any second of the last N days
+        #[arg(long, value_name = "N")]
+        keep_days: u32,
+    },
+    /// Create a new cluster from a backup (works without a node).
+    ///
+    /// Describe the new cluster in a file like cluster.toml, with its own data_dir and addresses. Its nodes get new
+    /// numbers, which are written to that file. Zones are not published until you run `namingo-admin jobs resume`.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin backup restore --from /media/backup --keys namingo.keys --config new.toml\n  \
+        namingo-admin backup restore --from /media/backup --keys namingo.keys --config new.toml \\\n    \
+        --at 2027-03-01T12:00:00Z")]
+    Restore(RestoreBackupArgs),
+}
+
+#[derive(Debug, Args)]
+pub struct BackupSourceArgs {
+    /// A directory or s3://BUCKET/PREFIX [default: what [backup] in the cluster's file says]
+    #[arg(long, value_name = "PLACE")]
+    from: Option<String>,
+    /// The cluster's configuration file, which says where the backups are [env: NAMINGO_CONFIG]
+    /// [default: cluster.toml, or else /etc/namingo/cluster.toml]
+    #[arg(long, value_name = "FILE", default_value_os_t = crate::target_node::cluster_file(), hide_default_value = true)]
+    config: PathBuf,
+    /// Which cluster's backups, if the location holds several [default: the live registry's]
+    #[arg(long, value_name = "ID")]
+    cluster: Option<String>,
+}
+
+#[derive(Debug, Args)]
+pub struct RestoreBackupArgs {
+    /// A directory or s3://BUCKET/PREFIX
+    #[arg(long, value_name = "PLACE")]
+    from: String,
+    /// What `keys export` wrote
+    #[arg(long, value_name = "FILE")]
+    keys: PathBuf,
+    /// The file of the new cluster
+    #[arg(long, value_name = "FILE")]
+    config: PathBuf,
+    /// Restore the state of this instant, such as 2027-03-01T12:00:00Z [default: the newest]
+    #[arg(long, value_name = "TIME")]
+    at: Option<DateTime>,
+    /// Try the whole restore in a temporary directory, and change nothing
+    #[arg(long)]
+    dry_run: bool,
+    /// Which cluster's backups, if the location holds several [default: the live registry's]
+    #[arg(long, value_name = "ID")]
+    cluster: Option<String>,
+}
+
+/// The result of a restore, as JSON.
+#[derive(Serialize)]
+struct RestoreReport<'a> {
+    cluster_id: &'a str,
+    index: u64,
+    time: String,
+    digest: &'a str,
+    first_node: u64,
+    nodes: &'a [u64],
+    /// The new number of each node section in the configuration file, by its old number.
+    renumbered: &'a BTreeMap<u64, u64>,
+}
+
+/// The result of `verify`, as JSON.
+#[derive(Serialize)]
+struct VerifyReport {
+    sound: Vec<BackupView>,
+    until: Option<DateTime>,
+    damage: Vec<String>,
+}
+
+impl BackupCommand {
+    pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
+        match self {
+            BackupCommand::Create => create(target).await,
+            BackupCommand::List(source) => {
+                let SelectedCluster { catalog: catalogue, notice } = source.select().await?;
+                let all: Vec<BackupView> = catalogue.backups.iter().map(to_view).collect();
+                CommandOutput::new(&all, notice + &render_table(&all))
+            }
+            BackupCommand::Verify(source) => verify(&source).await,
+            BackupCommand::Prune { source, keep_days } => {
+                let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
+                let now = Timestamp(i64::try_from(now.as_millis()).unwrap_or(i64::MAX));
+                let before = now.plus_ms(-i64::from(keep_days) * DAY_MS);
+                let SelectedCluster { catalog: catalogue, notice } = source.select().await?;
+                if !notice.is_empty() && !source.is_own_cluster(&catalogue) {
+                    return Err(CliError::Failed(format!(
+                        "{notice}Nothing was removed, because {} does not describe that cluster; name the one to \
+                         prune with --cluster",
+                        source.config.display()
+                    )));
+                }
+                let pruned = backup::prune(&catalogue, before).await?;
+                let gone: Vec<BackupView> = pruned.backups.iter().map(to_view).collect();
+                let (backups, files) = (gone.len(), pruned.log_files);
+                CommandOutput::new(
+                    &gone,
+                    format!("{notice}removed {backups} backups and {files} files of the archived log"),
+                )
+            }
+            BackupCommand::Restore(restore) => {
+                let location = open_location(&restore.from)?;
+                let at = restore.at.map(|at| at.0);
+                let selector = ClusterSelector { cluster: restore.cluster.as_deref(), configured: None, at };
+                let SelectedCluster { catalog: there, notice } = backup::select(&location, selector).await?;
+                if restore.dry_run {
+                    let dry_run = backup::restore_dry_run(&there, at, &restore.keys, &restore.config).await?;
+                    let answer = crate::commands::cluster::recover::render_dry_run(&dry_run)?;
+                    return Ok(CommandOutput { text: notice + &answer.text, ..answer });
+                }
+                let bootstrapped = backup::restore(&there, at, &restore.keys, &restore.config).await?;
+                render_bootstrap(
+                    &bootstrapped,
+                    &restore.config,
+                    &(notice + &crate::commands::cluster::recover::render_skipped(&bootstrapped)),
+                )
+            }
+        }
+    }
+}
+
+impl BackupSourceArgs {
+    /// Whether these are the backups of the configuration's own cluster.
+    fn is_own_cluster(&self, catalogue: &backup::BackupCatalog) -> bool {
+        let configured = ClusterFile::load(&self.config).ok().as_ref().and_then(cluster_id);
+        catalogue.backups.iter().all(|backup| Some(&backup.owner.cluster_id) == configured.as_ref())
+    }
+
+    async fn select(&self) -> Result<SelectedCluster, CliError> {
+        let file = ClusterFile::load(&self.config);
+        let configured = file.as_ref().ok().and_then(cluster_id);
+        let location = match &self.from {
+            Some(location) => location.clone(),
+            None => {
+                let missing =
+                    || format!("{} has no [backup]; name a place with --from", self.config.display());
+                file.map_err(|e| CliError::Usage(e.to_string()))?
+                    .backup_location()
+                    .ok_or_else(|| CliError::Usage(missing()))?
+            }
+        };
+        let selector =
+            ClusterSelector { cluster: self.cluster.as_deref(), configured: configured.as_deref(), at: None };
+        Ok(backup::select(&open_location(&location)?, selector).await?)
+    }
+}
+
+/// The ID of the cluster that a file describes, if one of its nodes is on this machine.
+fn cluster_id(file: &ClusterFile) -> Option<String> {
+    let bundle = file.nodes.keys().find_map(|id| NodeBundle::load(&file.node_dir(*id), *id).ok())?;
+    Some(bundle.cluster_id().to_owned())
+}
+
+async fn create(target: &TargetNode) -> Result<CommandOutput, CliError> {
+    let client = target.client()?;
+    let BackupStatus { begun, .. } = client.call(&CreateBackup {}).await?;
+    loop {
+        let status = client.call(&ShowBackupStatus {}).await?;
+        if status.running && status.begun == begun {
+            tokio::time::sleep(POLL_INTERVAL).await;
+            continue;
+        }
+        if let Some(reason) = status.failure {
+            return Err(CliError::Failed(format!("no backup was made: {reason}")));
+        }
+        let text = match &status.last {
+            Some(last) => {
+                format!(
+                    "{} holds a new backup:\n\n{}",
+                    status.place,
+                    render_table(std::slice::from_ref(last))
+                )
+            }
+            None => return Err(CliError::Failed(format!("{} holds no backup", status.place))),
+        };
+        return CommandOutput::new(&status, text);
+    }
+}
+
+async fn verify(source: &BackupSourceArgs) -> Result<CommandOutput, CliError> {
+    let SelectedCluster { catalog: catalogue, notice } = source.select().await?;
+    let found = backup::verify(&catalogue).await?;
+    let checked = VerifyReport {
+        sound: found.intact.iter().map(to_view).collect(),
+        until: found.until.map(DateTime),
+        damage: found.damage.iter().map(ToString::to_string).collect(),
+    };
+    let mut text = notice + &render_table(&checked.sound);
+    if let (Some(first), Some(until)) = (checked.sound.first(), checked.until) {
+        let until = format!("\nAny second from {} to {until} can be restored.\n", first.time);
+        text.push_str(if checked.damage.is_empty() { &until } else { "" });
+    }
+    for damage in &checked.damage {
+        // Writing into a String can't fail.
+        let _ = writeln!(text, "DAMAGED: {damage}");
+    }
+    Ok(CommandOutput::new(&checked, text)?
+        .with_success(checked.damage.is_empty() && !checked.sound.is_empty()))
+}
+
+/// The next steps for a new cluster that was bootstrapped from another cluster's data.
+pub fn render_bootstrap(
+    bootstrapped: &RestoredCluster,
+    config: &std::path::Path,
+    before: &str,
+) -> Result<CommandOutput, CliError> {
+    let RestoredCluster { cluster: made, first, renumbered, index, time, digest } = bootstrapped;
+    let changes: Vec<String> =
+        renumbered.iter().map(|(old, new)| format!("[node.{old}] is now [node.{new}]")).collect();
+    let start = |id: u64| format!("  namingo-node run --config {} --id {id}\n", quote(config));
+    let mut text = format!(
+        "{before}The new cluster {} goes on after entry {index} of {time} (digest {digest}).\n\
+         Updated {}: {}.\n\
+         Start node {first}, which has the data:\n{}",
+        made.cluster_id,
+        config.display(),
+        changes.join(", "),
+        start(*first)
+    );
+    let others: Vec<u64> = made.nodes.iter().copied().filter(|id| id != first).collect();
+    if !others.is_empty() {
+        let folders: Vec<String> = others.iter().map(|id| format!("node-{id}/")).collect();
+        // Writing into a String can't fail.
+        let _ = writeln!(
+            text,
+            "Copy {} and {} of {} to their machines and start them as well; they join by themselves:",
+            config.display(),
+            folders.join(", "),
+            made.data_dir.display()
+        );
+        text.extend(others.into_iter().map(start));
+    }
+    let options = format!("--data-dir {} --node {first}", quote(&made.data_dir));
+    let _ = write!(
+        text,
+        "Zones, mail and automatic backups are on hold. Check the registry, and release them unless this is a practice \
+         copy:\n  namingo-admin {options} jobs status\n  namingo-admin {options} jobs resume\n"
+    );
+    let restored = RestoreReport {
+        cluster_id: &made.cluster_id,
+        index: *index,
+        time: time.to_string(),
+        digest,
+        first_node: *first,
+        nodes: &made.nodes,
+        renumbered,
+    };
+    CommandOutput::new(&restored, text)
+}
+
+/// Opens a backup location, and shows progress while it is used.
+fn open_location(name: &str) -> Result<BackupLocation, CliError> {
+    let state = Mutex::new((Progress::default(), 0_u64));
+    Ok(BackupLocation::open(name)?.with_progress(move || {
+        let (progress, count) = &mut *state.lock().unwrap_or_else(PoisonError::into_inner);
+        *count += 1;
+        if count.is_multiple_of(PROGRESS_FILES) {
+            progress.show(&format!("{count} files listed, read or deleted"));
+        }
+    }))
+}
+
+fn to_view(backup: &BackupManifest) -> BackupView {
+    BackupView {
+        index: backup.index,
+        time: DateTime(backup.at()),
+        digest: backup.digest.clone(),
+        octets: backup.bytes(),
+        keys: backup.keys.keys().copied().collect(),
+    }
+}
+
+fn render_table(backups: &[BackupView]) -> String {
+    let rows: Vec<[String; 5]> = backups
+        .iter()
+        .map(|backup| {
+            let keys: Vec<String> = backup.keys.iter().map(u32::to_string).collect();
+            [
+                backup.time.to_string(),
+                backup.index.to_string(),
+                format!("{:.1} MiB", backup.octets as f64 / f64::from(1 << 20)),
+                keys.join(","),
+                backup.digest.clone(),
+            ]
+        })
+        .collect();
+    columns(["TIME", "ENTRY", "SIZE", "KEYS", "DIGEST"], &rows)
+}

@@ -1,0 +1,362 @@
+//! `namingo-admin billing …`: accounts, payments, manual entries, statements and invoices.
+
+pub(crate) mod month_end;
+pub(crate) mod payment_file;
+pub(crate) mod seller;
+
+use crate::{
+    output::{
+        columns::{columns, or_dash},
+        result::{CliError, CommandOutput},
+    },
+    target_node::TargetNode,
+};
+use admin::{
+    Client,
+    wire::{
+        DateTime, EntryView, InvoiceView, ListAccounts, ListInvoices, PostEntry, PostPayment, SetAccount,
+        SetBillingProfile, ShowInvoice, ShowStatement,
+    },
+};
+use clap::{Args, Subcommand};
+use seller::SellerArgs;
+use std::path::PathBuf;
+
+#[derive(Debug, Subcommand)]
+pub enum BillingCommand {
+    /// List the registrars' balances and available credit.
+    #[command(
+        after_long_help = "Examples:\n  namingo-admin money accounts\n  namingo-admin money accounts alpha"
+    )]
+    Accounts {
+        /// Only this registrar's
+        registrar: Option<String>,
+    },
+    /// Open an account, or change its credit limit and the threshold of its warning.
+    ///
+    /// A registrar pays in the first currency of a TLD in which it has an account.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin money account alpha EUR\n  \
+        namingo-admin money account alpha EUR --limit 500.00 --warn 100.00")]
+    Account(AccountArgs),
+    /// Set a registrar's price group and VAT number.
+    ///
+    /// An invoice waits if the VAT number lacks the prefix or the form of the registrar's country. The registry does not
+    /// look numbers up in VIES: do that yourself, and keep the result.
+    #[command(
+        after_long_help = "Example:\n  namingo-admin money billing alpha --vat-id NL001234567B01 --group volume"
+    )]
+    Billing(ProfileArgs),
+    /// Post a payment. Each bank reference is posted only once.
+    ///
+    /// Use a negative amount for a payment that the bank reversed. A file is CSV or .xlsx with the columns
+    /// REGISTRAR,AMOUNT,CURRENCY,REFERENCE. It is checked completely before anything is posted. Lines that were posted
+    /// already are skipped. A known reference with another amount or registrar is an error.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin money pay alpha \"250.00 EUR\" --reference NL91-2027-03-01-77\n  \
+        namingo-admin money pay --file payments.csv")]
+    Pay(PayArgs),
+    /// Post a manual entry. Large amounts need four-eyes approval.
+    ///
+    /// To reverse a wrong manual entry, post the opposite amount and name the entry with --entry. A file can have 1,000
+    /// entries.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin money book alpha \"50.00 EUR\" --reason \"outage of 12 February\"\n  \
+        namingo-admin money book alpha \"2.00 EUR\" --of 1042.0.3 --reason \"agreed by telephone\"\n  \
+        namingo-admin money book alpha \"-2.00 EUR\" --of 1057.0.0 --reason \"wrong name\"")]
+    Book(AdjustArgs),
+    /// The entries of an account as CSV, the newest first.
+    ///
+    /// The column "invoice" has the invoice or credit note of an entry. There is no column for the clTRID, because the
+    /// journal does not keep it: match commands by their svTRID.
+    ///
+    /// The price rule "price 3" means the third row of the TLD's price list at that time. Rows can change later. To
+    /// see the list as it was, run `tld export TLD --at TIME` with the time of the entry. For a transfer, use the time
+    /// of its request.
+    #[command(after_long_help = "Example:\n  namingo-admin money statement alpha EUR > alpha.csv")]
+    Statement {
+        /// The registrar
+        registrar: String,
+        /// The currency of the account
+        currency: String,
+    },
+    /// Show or change the seller's details for invoices.
+    ///
+    /// Only what you give changes. The first time, give at least the name and the address.
+    ///
+    /// Invoices within your country wait until a tax rate covers their entries. If you charge no VAT, set the rate 0.
+    /// Invoices with tax or reverse charge wait until you have a VAT number.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin money seller\n  \
+        namingo-admin money seller --rate 2028-01-01=22\n  \
+        namingo-admin money seller --name \"Example Registry\" --street \"1 Quay\" --postal-code \"1011 AB\" \\\n    \
+        --city Amsterdam --country NL --vat-id NL001234567B01 --rate 2027-01-01=21 --alone \"50.00 EUR\"")]
+    Seller(SellerArgs),
+    /// Close a month: issue its invoices and credit notes. On the seller's invoice day this happens by itself.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin money close 2027-03 --dry-run\n  \
+        namingo-admin money close 2027-03\n  \
+        namingo-admin money close 2027-03 --rate USD=0.9217")]
+    Close(month_end::CloseArgs),
+    /// List invoices, the newest first.
+    #[command(
+        after_long_help = "Examples:\n  namingo-admin money invoices\n  namingo-admin money invoices --credit-notes"
+    )]
+    Invoices {
+        /// Credit notes in place of invoices
+        #[arg(long)]
+        credit_notes: bool,
+        /// Those before this number
+        #[arg(long, value_name = "NUMBER")]
+        before: Option<String>,
+    },
+    /// One invoice or credit note as XML (EN 16931, UBL 2.1).
+    #[command(after_long_help = "Example:\n  namingo-admin money invoice 2027-000123 > 2027-000123.xml")]
+    Invoice {
+        /// Its number
+        number: String,
+    },
+    /// Recalculate the ledger from the journal, and report any differences.
+    ///
+    /// For a month, it also compares each account's balance and entries with the invoices, and lists anything unusual.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin money check\n  \
+        namingo-admin money check 2027-03")]
+    Check(month_end::ReconcileArgs),
+    /// A month's promotions, tokens, early access fees, premium names or own prices, as CSV.
+    #[command(after_long_help = "Example:\n  namingo-admin money report promotions 2027-03 > promotions.csv")]
+    Report(month_end::ReportArgs),
+}
+
+#[derive(Debug, Args)]
+pub struct AccountArgs {
+    /// The registrar
+    registrar: String,
+    /// The currency, as EUR
+    currency: String,
+    /// How far below zero purchases may take the balance
+    #[arg(long, value_name = "AMOUNT")]
+    limit: Option<String>,
+    /// Warn the registrar when its available credit falls to this amount; "" removes it
+    #[arg(long, value_name = "AMOUNT")]
+    warn: Option<String>,
+}
+
+#[derive(Debug, Args)]
+pub struct ProfileArgs {
+    /// The registrar
+    registrar: String,
+    /// Its VAT number, with the country prefix; "" removes it
+    #[arg(long, value_name = "NUMBER")]
+    vat_id: Option<String>,
+    /// Its price group; "" removes it
+    #[arg(long, value_name = "NAME")]
+    group: Option<String>,
+}
+
+#[derive(Debug, Args)]
+pub struct PayArgs {
+    /// The registrar
+    #[arg(required_unless_present = "file", requires = "amount")]
+    registrar: Option<String>,
+    /// The amount, as "250.00 EUR"
+    #[arg(requires = "reference", allow_hyphen_values = true)]
+    amount: Option<String>,
+    /// The bank's reference for the payment
+    #[arg(long, value_name = "TEXT")]
+    reference: Option<String>,
+    /// Payments as lines of a file, "-" for standard input
+    #[arg(long, value_name = "FILE", conflicts_with = "registrar")]
+    file: Option<PathBuf>,
+}
+
+#[derive(Debug, Args)]
+pub struct AdjustArgs {
+    /// The registrar
+    #[arg(required_unless_present = "file", requires = "amount")]
+    registrar: Option<String>,
+    /// The amount, as "50.00 EUR"; a negative amount debits the registrar
+    #[arg(allow_hyphen_values = true)]
+    amount: Option<String>,
+    /// The charge to refund in part, or the manual entry to reverse, from the "entry" column of a statement
+    #[arg(long, value_name = "ENTRY")]
+    of: Option<String>,
+    /// A CSV or .xlsx file with the columns REGISTRAR,AMOUNT,CURRENCY and optionally ENTRY, "-" for standard input:
+    /// all are posted, or none
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["registrar", "of"])]
+    file: Option<PathBuf>,
+    /// The reason, kept in the journal and shown in the statement
+    #[arg(long, value_name = "TEXT")]
+    reason: String,
+}
+
+impl BillingCommand {
+    pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
+        let client = target.client()?;
+        match self {
+            BillingCommand::Accounts { registrar } => list_accounts(&client, registrar).await,
+            BillingCommand::Account(AccountArgs { registrar, currency, limit, warn }) => {
+                let set = SetAccount { registrar, currency, limit, warn };
+                let receipt = client.call(&set).await?;
+                let text = format!(
+                    "{} has an account in {} (svTRID {})",
+                    set.registrar, set.currency, receipt.svtrid
+                );
+                CommandOutput::new(&receipt, text)
+            }
+            BillingCommand::Billing(ProfileArgs { registrar, vat_id, group }) => {
+                let receipt = client.call(&SetBillingProfile { registrar, vat_id, group }).await?;
+                CommandOutput::new(&receipt, format!("changed (svTRID {})", receipt.svtrid))
+            }
+            BillingCommand::Pay(payment) => payment.run(&client).await,
+            BillingCommand::Book(adjustment) => adjustment.run(&client).await,
+            BillingCommand::Statement { registrar, currency } => {
+                statement(&client, registrar, currency).await
+            }
+            BillingCommand::Seller(seller) => seller.run(&client).await,
+            BillingCommand::Close(close) => close.run(&client).await,
+            BillingCommand::Invoices { credit_notes, before } => {
+                let all = client.call(&ListInvoices { credit_notes, before }).await?;
+                CommandOutput::new(&all, render_invoices(&all))
+            }
+            BillingCommand::Invoice { number } => {
+                let found = client.call(&ShowInvoice { number }).await?;
+                CommandOutput::data(&found, found.xml.clone())
+            }
+            BillingCommand::Check(check) => check.run(&client).await,
+            BillingCommand::Report(report) => report.run(&client).await,
+        }
+    }
+}
+
+async fn list_accounts(client: &Client, registrar: Option<String>) -> Result<CommandOutput, CliError> {
+    let all = client.call(&ListAccounts { registrar }).await?;
+    let rows: Vec<_> = all
+        .iter()
+        .map(|a| {
+            let warn = or_dash(a.warn.as_ref());
+            [
+                a.registrar.clone(),
+                a.balance.clone(),
+                a.held.clone(),
+                a.limit.clone(),
+                a.available.clone(),
+                warn,
+            ]
+        })
+        .collect();
+    CommandOutput::new(
+        &all,
+        columns(["REGISTRAR", "BALANCE", "SET ASIDE", "LIMIT", "AVAILABLE", "WARNED AT"], &rows),
+    )
+}
+
+/// A tax category of EN 16931 in words.
+fn tax_category_name(category: &str) -> &str {
+    match category {
+        "S" => "standard rate",
+        "AE" => "reverse charge",
+        "O" => "not taxable",
+        other => other,
+    }
+}
+
+pub fn render_invoices(all: &[InvoiceView]) -> String {
+    let rows: Vec<_> = all
+        .iter()
+        .map(|i| {
+            let text = |text: &String| text.clone();
+            [
+                text(&i.number),
+                text(&i.registrar),
+                text(&i.month),
+                text(&i.net),
+                tax_category_name(&i.category).to_owned(),
+                text(&i.tax),
+                text(&i.total),
+                or_dash(i.of.as_ref()),
+            ]
+        })
+        .collect();
+    columns(["NUMBER", "REGISTRAR", "MONTH", "NET", "TAXED", "TAX", "TOTAL", "CORRECTS"], &rows)
+}
+
+impl AdjustArgs {
+    async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
+        let reason = self.reason;
+        let posted = match (self.registrar, self.amount) {
+            (Some(registrar), Some(amount)) => {
+                client.call(&PostEntry { registrar, amount, of: self.of, reason }).await?
+            }
+            _ => {
+                payment_file::post_manual_entries(client, &self.file.unwrap_or_else(|| "-".into()), reason)
+                    .await?
+            }
+        };
+        match posted.waits {
+            Some(number) => {
+                Ok(CommandOutput::new(&posted, format!("waits for a second person as approval {number}"))?
+                    .awaiting_approval())
+            }
+            None => CommandOutput::new(&posted, format!("booked (svTRID {})", posted.svtrid)),
+        }
+    }
+}
+
+impl PayArgs {
+    async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
+        if let (Some(registrar), Some(amount), Some(reference)) =
+            (self.registrar, self.amount, self.reference)
+        {
+            let receipt = client.call(&PostPayment { registrar, amount, reference }).await?;
+            return CommandOutput::new(&receipt, format!("booked (svTRID {})", receipt.svtrid));
+        }
+        payment_file::post_payments(client, &self.file.unwrap_or_else(|| "-".into())).await
+    }
+}
+
+async fn statement(client: &Client, registrar: String, currency: String) -> Result<CommandOutput, CliError> {
+    let mut all: Vec<EntryView> = Vec::new();
+    let mut from = None;
+    loop {
+        let (registrar, currency) = (registrar.clone(), currency.clone());
+        let page = client.call(&ShowStatement { registrar, currency, from }).await?;
+        all.extend(page.entries);
+        from = page.next;
+        if from.is_none() {
+            break;
+        }
+    }
+    let heading = "entry,at,account,currency,kind,object,years,from,until,amount,balance,price rule,list price,charge,\
+                   reference,invoice,reason,svTRID\n";
+    let text = all
+        .iter()
+        .fold(heading.to_owned(), |text, entry| text + &statement_line(&registrar, &currency, entry));
+    CommandOutput::data(&all, text)
+}
+
+fn statement_line(registrar: &str, currency: &str, e: &EntryView) -> String {
+    let instant = |at: Option<DateTime>| at.map(|at| at.to_string()).unwrap_or_default();
+    let years = if e.years > 0 { e.years.to_string() } else { String::new() };
+    let cells = [
+        &e.entry,
+        &e.at.to_string(),
+        registrar,
+        currency,
+        &e.kind,
+        &e.object,
+        &years,
+        &instant(e.from),
+        &instant(e.until),
+        &e.amount,
+        &e.balance,
+        &e.price_rule,
+        &e.list_price,
+        e.charge.as_deref().unwrap_or_default(),
+        &e.reference,
+        e.invoice.as_deref().unwrap_or_default(),
+        &e.reason,
+        &e.svtrid,
+    ];
+    table::line(cells.map(table::CsvCell::number_or_text))
+}

@@ -1,0 +1,134 @@
+//! `namingo-admin billing close`, `reconcile` and `report`: the end of a month.
+
+use crate::{
+    commands::billing::render_invoices,
+    output::{
+        columns::columns,
+        result::{CliError, CommandOutput},
+    },
+};
+use admin::{
+    Client,
+    wire::{CloseMonth, MonthReconciled, ReconcileLedger, ReconcileMonth, ReportSubject, ShowReport},
+};
+use clap::{Args, ValueEnum};
+use cluster::command_hint;
+use std::fmt::Write;
+
+#[derive(Debug, Args)]
+pub struct CloseArgs {
+    /// The month, as 2027-03
+    month: String,
+    /// What one unit of a currency costs in the seller's currency, as USD=0.9217; may be repeated
+    #[arg(long, value_name = "CURRENCY=RATE")]
+    rate: Vec<String>,
+    /// Only print what would be issued
+    #[arg(long)]
+    dry_run: bool,
+}
+
+#[derive(Debug, Args)]
+pub struct ReconcileArgs {
+    /// The month, as 2027-03 [default: only whether the ledger balances]
+    month: Option<String>,
+}
+
+#[derive(Debug, Args)]
+pub struct ReportArgs {
+    /// What it lists
+    on: ReportKind,
+    /// The month, as 2027-03
+    month: String,
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+enum ReportKind {
+    /// Uses, discounts and refunds, by registrar and day
+    Promotions,
+    /// Tokens that were made or used
+    Tokens,
+    /// Early access fees
+    EarlyAccess,
+    /// Names with a price class
+    Premium,
+    /// Special prices of registrars and groups, next to the list prices
+    OwnPrices,
+}
+
+impl CloseArgs {
+    pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
+        let rate =
+            |text: &String| text.split_once('=').map(|(code, rate)| (code.to_owned(), rate.to_owned()));
+        let form = || CliError::Usage("a rate is written as USD=0.9217".into());
+        let rates = self.rate.iter().map(rate).collect::<Option<_>>().ok_or_else(form)?;
+        let closed = client.call(&CloseMonth { month: self.month, rates, dry_run: self.dry_run }).await?;
+        let waiting: String = closed.held.iter().map(|of| format!("waits for a person: {of}\n")).collect();
+        let complete = closed.held.is_empty();
+        let issued = if closed.invoices.is_empty() {
+            command_hint::complete(
+                "No new invoices. `namingo-admin money invoices` lists the earlier ones.\n",
+            )
+        } else if self.dry_run {
+            render_invoices(&closed.invoices)
+                + "This is a draft. Nothing was issued, and the numbers can still change.\n"
+        } else {
+            render_invoices(&closed.invoices)
+        };
+        Ok(CommandOutput::new(&closed, issued + &waiting)?.with_success(complete))
+    }
+}
+
+impl ReconcileArgs {
+    pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
+        let Some(month) = self.month else {
+            let discrepancies = client.call(&ReconcileLedger {}).await?;
+            let text =
+                if discrepancies.is_empty() { "the books balance".into() } else { discrepancies.join("\n") };
+            return Ok(CommandOutput::new(&discrepancies, text)?.with_success(discrepancies.is_empty()));
+        };
+        let report = client.call(&ReconcileMonth { month }).await?;
+        let complete = report.wrong.is_empty();
+        Ok(CommandOutput::new(&report, render(&report))?.with_success(complete))
+    }
+}
+
+fn render(report: &MonthReconciled) -> String {
+    let rows: Vec<_> = report
+        .accounts
+        .iter()
+        .map(|a| [a.name.clone(), a.opening.clone(), a.moved.clone(), a.closing.clone()])
+        .collect();
+    let mut text = columns(["ACCOUNT", "BEFORE", "IN THE MONTH", "AFTER"], &rows);
+    if !report.union_sales.is_empty() {
+        text += "\nSales with reversed charge, for the sales list:\n";
+        text += &columns(["REGISTRAR", "VAT NUMBER", "NET"], &report.union_sales);
+    }
+    text += "\nCompare the bank's account with its statement.\n";
+    for (mark, lines) in [("look at", &report.look), ("WRONG", &report.wrong)] {
+        for line in lines {
+            // Writing into a String can't fail.
+            let _ = writeln!(text, "{mark}: {}", command_hint::complete(line));
+        }
+    }
+    if report.wrong.is_empty() {
+        text += "Accounts, entries and invoices agree.\n";
+    }
+    text
+}
+
+impl ReportArgs {
+    pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
+        let on = match self.on {
+            ReportKind::Promotions => ReportSubject::Promotions,
+            ReportKind::Tokens => ReportSubject::Tokens,
+            ReportKind::EarlyAccess => ReportSubject::EarlyAccess,
+            ReportKind::Premium => ReportSubject::Premium,
+            ReportKind::OwnPrices => ReportSubject::OwnPrices,
+        };
+        let report = client.call(&ShowReport { on, month: self.month }).await?;
+        let line =
+            |cells: &Vec<String>| table::line(cells.iter().map(|text| table::CsvCell::number_or_text(text)));
+        let text: String = std::iter::once(&report.heading).chain(&report.rows).map(line).collect();
+        CommandOutput::data(&report, text)
+    }
+}

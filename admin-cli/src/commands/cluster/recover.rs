@@ -1,0 +1,139 @@
+//! `namingo-admin cluster recover`
+
+use crate::{
+    commands::backup::render_bootstrap,
+    output::{
+        columns::{columns, or_dash},
+        result::{CliError, CommandOutput},
+    },
+};
+use backup::{RecoveryLoss, RestoredCluster, UncertainCommand};
+use clap::Args;
+use cluster::command_hint::quote;
+use serde::Serialize;
+use std::path::PathBuf;
+
+#[derive(Debug, Args)]
+pub struct RecoverArgs {
+    /// The directory of the surviving node, for example data/cluster/node-1
+    #[arg(long, value_name = "DIR")]
+    from: PathBuf,
+    /// The file of the new cluster: like cluster.toml, with another data_dir
+    #[arg(long, value_name = "FILE")]
+    config: PathBuf,
+    /// What `keys export` wrote, if the directory is that of an edge
+    #[arg(long, value_name = "FILE")]
+    keys: Option<PathBuf>,
+    /// Execute the recovery. Without this, the command makes a dry run in a temporary directory, and shows what
+    /// would be lost
+    #[arg(long)]
+    yes: bool,
+}
+
+/// What the disk says about the loss, as JSON.
+#[derive(Serialize)]
+struct LossReport {
+    cluster_id: String,
+    index: u64,
+    time: String,
+    uncertain: Vec<UncertainCommandReport>,
+}
+
+#[derive(Serialize)]
+struct UncertainCommandReport {
+    index: u64,
+    time: String,
+    svtrid: String,
+    verb: &'static str,
+    object: String,
+    registrar: Option<String>,
+}
+
+impl RecoverArgs {
+    pub async fn run(self) -> Result<CommandOutput, CliError> {
+        let work = tokio::task::spawn_blocking(move || self.run_blocking());
+        work.await.map_err(|e| CliError::Failed(e.to_string()))?
+    }
+
+    fn run_blocking(self) -> Result<CommandOutput, CliError> {
+        let RecoverArgs { from, config, keys, yes } = self;
+        let (loss, bootstrapped) = backup::recover(&from, keys.as_deref(), &config, !yes)?;
+        let text = render_loss(&loss) + &render_skipped(&bootstrapped);
+        if yes {
+            return render_bootstrap(&bootstrapped, &config, &text);
+        }
+        let keys = keys.map(|file| format!(" --keys {}", quote(file))).unwrap_or_default();
+        let (from, config) = (quote(from), quote(config));
+        let more = format!(
+            "Nothing is changed yet. Compare other disks that are left. To recover from this one:\n  \
+             namingo-admin cluster recover --from {from} --config {config}{keys} --yes"
+        );
+        CommandOutput::new(&loss_report(&loss), text + &more)
+    }
+}
+
+/// Says which sections of the file the new cluster does not get.
+pub fn render_skipped(bootstrapped: &RestoredCluster) -> String {
+    let line = |id| format!("[node.{id}] is left out, because the old cluster had removed node {id}.\n");
+    bootstrapped.cluster.skipped.iter().map(line).collect()
+}
+
+/// The result of a restore with `--dry-run`.
+pub fn render_dry_run(bootstrapped: &RestoredCluster) -> Result<CommandOutput, CliError> {
+    let RestoredCluster { index, time, digest, cluster: made, .. } = bootstrapped;
+    let json = serde_json::json!({
+        "index": index, "time": time.to_string(), "digest": digest, "nodes": made.nodes, "dry_run": true,
+    });
+    let text = format!(
+        "{}The restore would succeed, up to entry {index} of {time} (digest {digest}). Nothing was changed.",
+        render_skipped(bootstrapped)
+    );
+    CommandOutput::new(&json, text)
+}
+
+fn loss_report(loss: &RecoveryLoss) -> LossReport {
+    let command = |u: &UncertainCommand| UncertainCommandReport {
+        index: u.index,
+        time: u.at.to_string(),
+        svtrid: u.svtrid.clone(),
+        verb: u.command,
+        object: u.object.clone(),
+        registrar: u.registrar.clone(),
+    };
+    LossReport {
+        cluster_id: loss.cluster_id.clone(),
+        index: loss.index,
+        time: loss.time.to_string(),
+        uncertain: loss.uncertain.iter().map(command).collect(),
+    }
+}
+
+fn render_loss(loss: &RecoveryLoss) -> String {
+    let mut text = format!(
+        "This disk ends with entry {} of {}. What other nodes acknowledged after it is lost.\n",
+        loss.index, loss.time
+    );
+    if loss.uncertain.is_empty() {
+        text.push_str("No command on it is uncertain.\n");
+        return text;
+    }
+    text.push_str(
+        "These last commands are kept, but their registrars may have got no answer, or another one:\n\n",
+    );
+    let rows: Vec<[String; 5]> = loss
+        .uncertain
+        .iter()
+        .map(|u| {
+            [
+                u.at.to_string(),
+                or_dash(u.registrar.as_ref()),
+                u.command.to_owned(),
+                u.object.clone(),
+                u.svtrid.clone(),
+            ]
+        })
+        .collect();
+    text.push_str(&columns(["TIME", "REGISTRAR", "COMMAND", "OBJECT", "SVTRID"], &rows));
+    text.push('\n');
+    text
+}

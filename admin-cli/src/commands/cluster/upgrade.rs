@@ -1,0 +1,106 @@
+//! `namingo-admin cluster upgrade`
+
+use crate::{
+    output::{
+        columns::{columns, or_dash},
+        result::{CliError, CommandOutput},
+    },
+    target_node::TargetNode,
+};
+use admin::wire::{ClusterStatus, MemberStatus, RaiseFeatureLevel, ShowClusterStatus};
+use clap::Args;
+use cluster::command_hint;
+use serde::Serialize;
+
+#[derive(Debug, Args)]
+pub struct UpgradeArgs {
+    /// Raise the level. Without this, the command only says what it would do
+    #[arg(long)]
+    yes: bool,
+}
+
+/// What can be done now, as JSON.
+#[derive(Debug, PartialEq, Eq, Serialize)]
+struct UpgradePlan {
+    level: u8,
+    /// The newest level that any node can read.
+    newest: u8,
+    /// The nodes that can't read it yet, or don't answer.
+    lacking: Vec<u64>,
+}
+
+impl UpgradePlan {
+    fn from_status(status: &ClusterStatus) -> UpgradePlan {
+        let newest = status.members.iter().filter_map(|member| member.reads).max().unwrap_or(status.level);
+        let lacks = |member: &&MemberStatus| member.reads.is_none_or(|reads| reads < newest);
+        let lacking = status.members.iter().filter(lacks).map(|member| member.id).collect();
+        UpgradePlan { level: status.level, newest, lacking }
+    }
+
+    fn is_done(&self) -> bool {
+        self.newest == self.level
+    }
+}
+
+impl UpgradeArgs {
+    pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
+        let client = target.client()?;
+        let status = client.call(&ShowClusterStatus {}).await?;
+        let plan = UpgradePlan::from_status(&status);
+        if self.yes && !plan.is_done() && plan.lacking.is_empty() {
+            let raised = client.call(&RaiseFeatureLevel { to: plan.newest }).await?;
+            return CommandOutput::new(&raised, format!("The cluster uses feature level {}.", raised.level));
+        }
+        Ok(CommandOutput::new(&plan, render(&status, &plan))?.with_success(!self.yes || plan.is_done()))
+    }
+}
+
+fn render(status: &ClusterStatus, plan: &UpgradePlan) -> String {
+    let row = |member: &MemberStatus| {
+        [member.id.to_string(), or_dash(member.version.as_deref()), or_dash(member.reads)]
+    };
+    let rows: Vec<_> = status.members.iter().map(row).collect();
+    let table = columns(["NODE", "VERSION", "READS UP TO LEVEL"], &rows);
+    let UpgradePlan { level, newest, lacking } = plan;
+    let nodes: Vec<String> = lacking.iter().map(u64::to_string).collect();
+    let verdict = match lacking.is_empty() {
+        _ if plan.is_done() => "There is nothing to do: no node knows a newer level.".to_owned(),
+        true => format!(
+            "Every node can read level {newest}. Once it is used, no node can go back to an earlier version.\n\
+             To use it: namingo-admin cluster upgrade --yes"
+        ),
+        false => {
+            format!("Level {newest} waits for these nodes, which need a newer version: {}", nodes.join(", "))
+        }
+    };
+    format!("The cluster uses feature level {level}.\n\n{table}\n{}", command_hint::complete(&verdict))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn planned(level: u8, reads: &[Option<u8>]) -> UpgradePlan {
+        let member =
+            |(id, reads): (u64, &Option<u8>)| MemberStatus { id, reads: *reads, ..MemberStatus::default() };
+        let members = (1..).zip(reads).map(member).collect();
+        let (cluster_id, cluster_name) = (String::new(), String::new());
+        UpgradePlan::from_status(&ClusterStatus {
+            cluster_id,
+            cluster_name,
+            node: 1,
+            leader: None,
+            term: 1,
+            level,
+            members,
+        })
+    }
+
+    #[test]
+    fn a_level_waits_for_every_node() {
+        assert_eq!(planned(1, &[Some(2), Some(1), None]).lacking, [2, 3]);
+        assert_eq!(planned(1, &[Some(2), Some(2)]), UpgradePlan { level: 1, newest: 2, lacking: vec![] });
+        assert!(planned(2, &[Some(2), Some(2)]).is_done());
+        assert!(planned(1, &[None, None]).is_done());
+    }
+}

@@ -1,0 +1,153 @@
+//! `namingo-admin outcome` and `namingo-admin journal`
+
+use crate::{
+    output::{
+        columns::{KeyValues, columns},
+        result::{CliError, CommandOutput},
+    },
+    target_node::TargetNode,
+};
+use admin::wire::{
+    DateTime, FindOutcome, JournalCursor, JournalRowView, JournalView, OutcomeView, PositionedJournalRow,
+    SearchJournal, SearchStart,
+};
+use clap::Args;
+
+/// Find the outcome of a command whose response was lost.
+///
+/// A command that is not found may still be on its way for 60 seconds after it was issued; after that the answer "not
+/// found" is final. Exit status 1 means "not found". The journal is searched as far back as --since says; a node searches
+/// for one operator at a time.
+#[derive(Debug, Args)]
+#[command(after_long_help = "Examples:\n  \
+    namingo-admin outcome 1-00c0ffee00c0ffee-42\n  \
+    namingo-admin outcome 1-00c0ffee00c0ffee-42 --since 2026-11-24")]
+pub struct OutcomeArgs {
+    /// The svTRID that the error message gave
+    svtrid: String,
+    /// How old the command may be: a number of days, a date, or an instant as 2026-11-24T12:00:00Z
+    #[arg(long, value_name = "TIME", default_value = "7")]
+    since: SearchStart,
+}
+
+/// Show who did what: the last commands, or those that match, newest first.
+///
+/// Refused commands are there, too. If a second user approved a command, both are named.
+#[derive(Debug, Args)]
+#[command(after_long_help = "Examples:\n  \
+    namingo-admin journal\n  \
+    namingo-admin journal --person ada --since 2026-11-01 --until 2026-12-01\n  \
+    namingo-admin journal --verb policy_set --object example --json\n  \
+    namingo-admin journal --rows 100 --before 51234")]
+pub struct JournalArgs {
+    /// How many rows, at most 1000
+    #[arg(long, value_name = "N", default_value_t = 20, value_parser = clap::value_parser!(u16).range(1..=1000))]
+    rows: u16,
+    /// Only rows before this cursor: the end of the last page, or a log index
+    #[arg(long, value_name = "PLACE")]
+    before: Option<String>,
+    /// From this time on: a date or an instant
+    #[arg(long, value_name = "TIME")]
+    since: Option<DateTime>,
+    /// Before this time
+    #[arg(long, value_name = "TIME")]
+    until: Option<DateTime>,
+    /// Done or approved by this user
+    #[arg(long, value_name = "NAME")]
+    person: Option<String>,
+    /// About this object
+    #[arg(long, value_name = "NAME")]
+    object: Option<String>,
+    /// This command, as the journal names it: domain_update
+    #[arg(long, value_name = "WORD")]
+    verb: Option<String>,
+}
+
+impl OutcomeArgs {
+    pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
+        let view =
+            target.client()?.call(&FindOutcome { svtrid: self.svtrid.clone(), since: self.since }).await?;
+        let found = view.row.is_some();
+        Ok(CommandOutput::new(&view, render_lookup(&self.svtrid, &view))?.with_success(found))
+    }
+}
+
+fn render_lookup(svtrid: &str, view: &OutcomeView) -> String {
+    let Some(row) = &view.row else {
+        return format!(
+            "{svtrid} is not a write, or was not carried out up to {}.\nA write that was issued before {} (60 s earlier) \
+             never will be; otherwise ask again in a minute.\nThe journal was searched for writes issued since {}; for \
+             an older one say --since.",
+            view.state_time, view.settled_before, view.since
+        );
+    };
+    KeyValues::default()
+        .with("outcome", &render_outcome(row))
+        .with("command", &format!("{} {}", row.verb, row.object))
+        .with("by", &author(row))
+        .with("issued", &row.issued)
+        .with("carried out", &row.at)
+        .with("svTRID", &row.svtrid)
+        .with_each("before", row.changes.iter().map(|change| format!("{}: {}", change.field, change.old)))
+        .text()
+}
+
+/// Who did it, who approved it, and why.
+fn author(row: &JournalRowView) -> String {
+    let approver = row.approver.iter().map(|approver| format!(", approved by {approver}"));
+    let reason = Some(&row.reason).filter(|reason| !reason.is_empty()).map(|reason| format!(": {reason}"));
+    [row.by.clone()].into_iter().chain(approver).chain(reason).collect()
+}
+
+fn render_outcome(row: &JournalRowView) -> String {
+    match &row.message {
+        Some(message) => format!("{}: {message}", row.outcome),
+        None => row.outcome.clone(),
+    }
+}
+
+impl JournalArgs {
+    pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
+        let (client, wanted) = (target.client()?, usize::from(self.rows));
+        let mut query = SearchJournal {
+            rows: self.rows,
+            before: self.before.map(JournalCursor::Text),
+            since: self.since,
+            until: self.until,
+            person: self.person,
+            object: self.object,
+            verb: self.verb,
+        };
+        let mut view = client.call(&query).await?;
+        // a page may end early if many rows had to be searched
+        while view.rows.len() < wanted
+            && let Some(next) = view.next.take()
+        {
+            query.rows = u16::try_from(wanted - view.rows.len()).unwrap_or(self.rows);
+            query.before = Some(JournalCursor::Text(next));
+            let page = client.call(&query).await?;
+            view.rows.extend(page.rows);
+            view.next = page.next;
+        }
+        let mut text = columns(["INDEX", "AT", "BY", "COMMAND", "OUTCOME", "SVTRID"], &table_rows(&view));
+        if let Some(next) = &view.next {
+            text.push_str(&format!("\nEarlier ones: --before {next}\n"));
+        }
+        CommandOutput::new(&view, text)
+    }
+}
+
+fn table_rows(view: &JournalView) -> Vec<[String; 6]> {
+    let row = |placed: &PositionedJournalRow| {
+        let row = &placed.row;
+        [
+            placed.index.to_string(),
+            row.at.to_string(),
+            author(row),
+            format!("{} {}", row.verb, row.object),
+            row.outcome.clone(),
+            row.svtrid.clone(),
+        ]
+    };
+    view.rows.iter().map(row).collect()
+}

@@ -1,0 +1,134 @@
+//! The dry run: prints what the files have, and what an import would do with it.
+
+use super::{
+    SourceArgs,
+    findings::ImportFinding,
+    notes::{NoteGroup, ReadSummary},
+    plan::ImportPlan,
+    source::ImportSource,
+};
+use crate::output::{
+    columns::columns,
+    quote,
+    result::{CliError, CommandOutput},
+};
+use admin::{Client, wire::ImportEffect};
+use escrow::RecordKind;
+use serde::Serialize;
+use std::{collections::BTreeMap, fmt::Write};
+
+#[derive(Serialize)]
+struct DryRunReport<'r> {
+    form: String,
+    zones: &'r BTreeMap<String, u64>,
+    objects: &'r BTreeMap<RecordKind, u64>,
+    signed: u64,
+    refused: u64,
+    missing_registrars: Vec<&'r String>,
+    first_refused: &'r [ImportFinding],
+    /// The texts and counts of `notes`.
+    remarks: Vec<(&'r String, u64)>,
+    notes: Vec<&'r NoteGroup>,
+    #[serde(flatten)]
+    reading: &'r ReadSummary,
+}
+
+pub async fn run(client: &Client, files: &SourceArgs) -> Result<CommandOutput, CliError> {
+    let (input, notes) = ImportSource::open(client, files).await?;
+    let resumed = input.find_interrupted(client, &[false, true]).await?.map(|import| import.import);
+    let mut plan = ImportPlan::build(client, input.clone(), notes, resumed).await?;
+    plan.refused.finish()?;
+    let index = &input.index;
+    let is_clean = plan.refused.count == 0 && plan.missing.is_empty() && index.reading.unread.is_empty();
+    let conclusion = if !index.reading.unread.is_empty() {
+        " Data that is not read stops `import run`: rename or remove it in the files."
+    } else if !files.mend && plan.refused.first.iter().any(|line| line.kind == RecordKind::Contact) {
+        " With --mend, common errors in phone numbers, countries and addresses are repaired."
+    } else if !is_clean {
+        ""
+    } else if plan.notes.has_at_least(ImportEffect::Deleted) {
+        " Nothing is refused, but some names would be deleted at once."
+    } else if plan.notes.has_at_least(ImportEffect::Assumed) || !index.reading.notices.is_empty() {
+        " Everything can come, as noted above."
+    } else {
+        " Everything can come."
+    };
+    let text = format!(
+        "{}{}{}{}\nNothing was changed.{conclusion}\n",
+        render_contents(&plan),
+        render_missing_registrars(&plan),
+        plan.refused.text("Refused"),
+        plan.notes_text(),
+    );
+    let report = DryRunReport {
+        form: input.source.format().to_string(),
+        zones: &index.domains_by_tld,
+        objects: &index.counts,
+        signed: index.signed,
+        refused: plan.refused.count,
+        missing_registrars: plan.missing.keys().collect(),
+        first_refused: &plan.refused.first,
+        remarks: plan.notes.groups().into_iter().map(|group| (&group.what, group.count)).collect(),
+        notes: plan.notes.groups(),
+        reading: &index.reading,
+    };
+    CommandOutput::new(&report, admin::command_hint::complete(&text))
+        .map(|answer| answer.with_success(is_clean))
+}
+
+impl ImportPlan {
+    /// Everything that the import ignores, assumes or changes.
+    pub fn notes_text(&self) -> String {
+        let index = &self.input.index;
+        [index.reading.text(), self.notes.text(), index.lifted_holds()].concat()
+    }
+}
+
+fn render_contents(plan: &ImportPlan) -> String {
+    let ImportSource { source, index, .. } = &*plan.input;
+    let mut out = source.format().to_string();
+    if let Some(watermark) = source.watermark() {
+        let _ = write!(out, " of {watermark}");
+    }
+    out.push_str("\n\n");
+    let count = |list: &BTreeMap<RecordKind, u64>, kind| list.get(&kind).copied().unwrap_or_default();
+    let row = |kind: RecordKind| {
+        let promised = index.announced.iter().find(|(known, _)| *known == kind);
+        [
+            kind.plural().to_owned(),
+            count(&index.counts, kind).to_string(),
+            promised.map_or_else(|| "-".to_owned(), |(_, count)| count.to_string()),
+            count(&plan.refused.by_kind, kind).to_string(),
+        ]
+    };
+    out += &columns(["", "FOUND", "ANNOUNCED", "REFUSED"], &RecordKind::ALL.map(row));
+    out += "\nDomains by zone:\n";
+    for (zone, domains) in &index.domains_by_tld {
+        let _ = write!(out, "  {zone}  {domains}");
+        if !index.served_tlds.contains_key(zone) {
+            let _ = write!(out, "  not served here: first namingo-admin tld create {}", quote(zone));
+        }
+        out.push('\n');
+    }
+    let domains: u64 = index.domains_by_tld.values().sum();
+    let _ = writeln!(out, "\nSigned with DNSSEC: {} of {domains} domains", index.signed);
+    if index.signed == 0 && domains > 0 {
+        out += "The files have no DS records and no keys. If the old zone has some, they are missing from the export.\n";
+    }
+    out
+}
+
+fn render_missing_registrars(plan: &ImportPlan) -> String {
+    let mut out = String::new();
+    if !plan.missing.is_empty() {
+        out += "\nThese registrars are missing. `import run --add-registrars` adds those that the files have;\n\
+                give the others' names to somebody with --registrar OLD=NEW, or add them yourself:\n";
+    }
+    for (id, objects) in &plan.missing {
+        let name = plan.input.index.registrars.get(&id.to_ascii_lowercase());
+        let (id, name) = (quote(id), name.map_or_else(|| "NAME".to_owned(), quote));
+        let _ =
+            writeln!(out, "  namingo-admin registrar create {id} --name {name}   # has {objects} objects");
+    }
+    out
+}

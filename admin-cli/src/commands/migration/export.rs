@@ -1,0 +1,140 @@
+//! `namingo-admin export`
+
+use crate::{
+    output::{
+        columns::columns,
+        result::{CliError, CommandOutput},
+    },
+    target_node::TargetNode as Node,
+};
+use admin::{
+    Client,
+    wire::{ExportHeader, ExportRegistry as Wire},
+};
+use clap::{Args, ValueEnum};
+use escrow::{DataFormat, DepositHeader, ObjectRecord, RecordTime, RecordWriter};
+use std::{io, path::PathBuf};
+
+/// Write all objects of your TLDs to files: to migrate away, as evidence, or as an escrow deposit.
+///
+/// All objects are of one moment, and nobody has to wait meanwhile. Registrars' passwords and authInfo are not in the
+/// files: the registry only has hashes. The journal keeps who took the copy, and why.
+#[derive(Debug, Args)]
+#[command(after_long_help = "Examples:\n  \
+    namingo-admin export copy --reason \"yearly test of leaving\"\n  \
+    namingo-admin export deposit --form deposit --zone example --reason escrow")]
+pub struct ExportArgs {
+    /// A new folder for the files
+    folder: PathBuf,
+    /// The format
+    #[arg(long, value_enum, default_value_t = ExportFormat::Plain)]
+    form: ExportFormat,
+    /// Only this TLD; may be repeated. A deposit has one [default: all]
+    #[arg(long, value_name = "ZONE")]
+    zone: Vec<String>,
+    /// Leave out contacts, so that the copy has no personal data
+    #[arg(long)]
+    without_contacts: bool,
+    /// The reason, kept in the journal
+    #[arg(long, value_name = "TEXT")]
+    reason: String,
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+enum ExportFormat {
+    /// Plain CSV files with simple column names
+    Plain,
+    /// An escrow deposit in one XML file (RFC 9022)
+    Deposit,
+    /// An escrow deposit in CSV files (RFC 9022)
+    DepositCsv,
+}
+
+/// What the registry speaks over EPP, as deposits say it.
+const OBJECTS: [&str; 3] = ["domain-1.0", "host-1.0", "contact-1.0"];
+const EXTENSIONS: [&str; 2] = ["secDNS-1.1", "rgp-1.0"];
+
+impl ExportArgs {
+    pub async fn run(self, node: &Node) -> Result<CommandOutput, CliError> {
+        let client = node.client()?;
+        let form = match self.form {
+            ExportFormat::Plain => DataFormat::PlainCsv,
+            ExportFormat::Deposit => DataFormat::XmlDeposit,
+            ExportFormat::DepositCsv => DataFormat::CsvDeposit,
+        };
+        if form != DataFormat::PlainCsv && self.zone.len() != 1 {
+            return Err(CliError::Usage("a deposit has one zone: name it with --zone".into()));
+        }
+        let request = Wire { zones: self.zone, contacts: !self.without_contacts, reason: self.reason };
+        let mut out = None;
+        receive(&client, &request, |piece| {
+            match piece {
+                ExportItem::Head(head) => {
+                    out = Some(RecordWriter::create(&self.folder, form, &deposit_header(&head))?)
+                }
+                ExportItem::Object(object) => out.as_mut().map_or(Ok(()), |out| out.add(&object))?,
+            }
+            Ok(())
+        })
+        .await?;
+        let counts = out.ok_or_else(|| CliError::Failed("the node sent nothing".into()))?.finish()?;
+        let rows: Vec<_> =
+            counts.iter().map(|(kind, count)| [kind.plural().to_owned(), count.to_string()]).collect();
+        let text = format!("{} is complete\n\n{}", self.folder.display(), columns(["", "COUNT"], &rows));
+        CommandOutput::new(&counts, text)
+    }
+}
+
+fn deposit_header(head: &ExportHeader) -> DepositHeader {
+    let date: String = head.at.to_string().chars().filter(char::is_ascii_digit).take(8).collect();
+    let uri = |name: &&str| format!("urn:ietf:params:xml:ns:{name}");
+    DepositHeader {
+        id: format!("{date}001"),
+        watermark: RecordTime(head.at.0.0),
+        tld: head.zones.first().cloned().unwrap_or_default(),
+        objects: OBJECTS.iter().map(uri).collect(),
+        extensions: EXTENSIONS.iter().map(uri).collect(),
+    }
+}
+
+/// A part of an export.
+pub enum ExportItem {
+    Head(ExportHeader),
+    Object(ObjectRecord),
+}
+
+/// Reads an export while it arrives.
+pub async fn receive(
+    client: &Client,
+    request: &Wire,
+    mut each: impl FnMut(ExportItem) -> Result<(), CliError>,
+) -> Result<(), CliError> {
+    let (mut rest, mut is_first, mut stopped) = (Vec::new(), true, None);
+    let mut line = |line: &[u8]| {
+        let garbled =
+            |cause: serde_json::Error| CliError::Failed(format!("the node's answer can't be read: {cause}"));
+        let piece = match std::mem::replace(&mut is_first, false) {
+            true => ExportItem::Head(serde_json::from_slice(line).map_err(garbled)?),
+            false => ExportItem::Object(serde_json::from_slice(line).map_err(garbled)?),
+        };
+        each(piece)
+    };
+    let streamed = client.stream(request, |piece| {
+        rest.extend_from_slice(piece);
+        let Some(end) = rest.iter().rposition(|byte| *byte == b'\n') else { return Ok(()) };
+        let whole: Vec<u8> = rest.drain(..=end).collect();
+        for text in whole.split(|byte| *byte == b'\n').filter(|text| !text.is_empty()) {
+            if let Err(error) = line(text) {
+                let reason = error.to_string();
+                stopped = Some(error);
+                return Err(io::Error::other(reason));
+            }
+        }
+        Ok(())
+    });
+    let ended = streamed.await;
+    match stopped {
+        Some(error) => Err(error),
+        None => Ok(ended?),
+    }
+}

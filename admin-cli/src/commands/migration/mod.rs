@@ -1,0 +1,173 @@
+//! `namingo-admin import …` and `namingo-admin export`: migrating a whole registry in or out.
+//!
+//! `source` reads the files for all three steps. `plan` decides what becomes of each object, `dry_run` prints that,
+//! `import` executes it, and `compare` checks the result.
+
+mod batches;
+mod compare;
+mod dry_run;
+mod expected_state;
+mod export;
+mod findings;
+mod import;
+mod normalize;
+mod notes;
+mod plan;
+mod references;
+mod repair;
+mod rewrite;
+mod source;
+mod source_index;
+mod spool;
+
+pub use export::ExportArgs;
+
+use crate::{
+    output::{
+        columns::{columns, or_dash},
+        result::{CliError, CommandOutput},
+    },
+    target_node::TargetNode,
+};
+use admin::{
+    Client,
+    wire::{FinishImport, ListImports},
+};
+use clap::{Args, Subcommand};
+use escrow::SourceError;
+use std::path::PathBuf;
+
+#[derive(Debug, Subcommand)]
+pub enum ImportCommand {
+    /// Show what an import of the files would do, without changing anything.
+    ///
+    /// The files are an escrow deposit (RFC 8909 and RFC 9022, XML or CSV) or a folder with plain CSV files.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin import try deposit.xml\n  \
+        namingo-admin import try files --zone example --list refused.txt")]
+    Try(SourceArgs),
+    /// Import the files. After an interruption, run the same command to continue.
+    ///
+    /// Until `import finish`, nobody can register domains in the TLDs, and their zones are not published.
+    #[command(after_long_help = "Example:\n  \
+        namingo-admin import run deposit.xml --add-registrars --reason \"we move here\"")]
+    Run(import::ImportArgs),
+    /// Compare the files with the registry, object by object, and list intended changes apart from mismatches.
+    #[command(after_long_help = "Example:\n  \
+        namingo-admin import compare deposit.xml --reason \"proof of the move\"")]
+    Compare(compare::CompareArgs),
+    /// Finish an import: domains can be registered again, and the zones are published.
+    #[command(after_long_help = "Example:\n  namingo-admin import end 1 --reason \"all names are here\"")]
+    End {
+        /// The number of the import
+        import: u64,
+        /// The reason, kept in the journal
+        #[arg(long, value_name = "TEXT")]
+        reason: String,
+    },
+    /// List all imports, the newest first.
+    #[command(after_long_help = "Example:\n  namingo-admin import list")]
+    List,
+}
+
+#[derive(Clone, Debug, Args)]
+pub struct SourceArgs {
+    /// The XML file of a deposit, or a folder
+    path: PathBuf,
+    /// Only import this TLD; may be repeated [default: all TLDs that the files have]
+    #[arg(long, value_name = "ZONE")]
+    zone: Vec<String>,
+    /// Assign the objects of registrar OLD to registrar NEW; may be repeated
+    #[arg(long, value_name = "OLD=NEW", value_parser = parse_registrar_mapping)]
+    registrar: Vec<(String, String)>,
+    /// Put this before the handle of each contact whose handle belongs to another contact here
+    #[arg(long, value_name = "PREFIX", value_parser = parse_prefix, conflicts_with = "without_contacts")]
+    contact_prefix: Option<String>,
+    /// Leave out contacts, for TLDs that keep none
+    #[arg(long)]
+    without_contacts: bool,
+    /// Repair obvious errors in contacts: misplaced addresses and badly formatted telephone numbers
+    #[arg(long)]
+    mend: bool,
+    /// Write every refused object, or every mismatch of a comparison, to this file
+    #[arg(long, value_name = "FILE")]
+    list: Option<PathBuf>,
+    /// Write everything that is ignored, assumed or changed to this file, object by object
+    #[arg(long, value_name = "FILE")]
+    notes: Option<PathBuf>,
+}
+
+fn parse_prefix(text: &str) -> Result<String, String> {
+    match !text.is_empty() && registry::contact::is_handle(&format!("{text}123")) {
+        true => Ok(text.to_owned()),
+        false => {
+            Err("use 1 to 13 letters, digits, hyphens, dots or underscores; a handle has 16 at most".into())
+        }
+    }
+}
+
+fn parse_registrar_mapping(text: &str) -> Result<(String, String), String> {
+    let (old, new) = text.split_once('=').ok_or("write OLD=NEW, with two clIDs")?;
+    Ok((old.trim().to_owned(), new.trim().to_owned()))
+}
+
+impl ImportCommand {
+    pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
+        let client = target.client()?;
+        match self {
+            ImportCommand::Try(files) => dry_run::run(&client, &files).await,
+            ImportCommand::Run(run) => run.run(&client).await,
+            ImportCommand::Compare(compare) => compare.run(&client).await,
+            ImportCommand::End { import, reason } => {
+                let receipt = client.call(&FinishImport { import, reason }).await?;
+                CommandOutput::new(
+                    &receipt,
+                    format!("import {import} is closed: its zones are open for registrations"),
+                )
+            }
+            ImportCommand::List => list(&client).await,
+        }
+    }
+}
+
+async fn list(client: &Client) -> Result<CommandOutput, CliError> {
+    let all = client.call(&ListImports {}).await?;
+    let rows: Vec<[String; 7]> = all
+        .iter()
+        .map(|it| {
+            [
+                it.import.to_string(),
+                it.zones.join(" "),
+                it.begun.to_string(),
+                or_dash(it.ended),
+                it.domains.to_string(),
+                it.contacts.to_string(),
+                it.refused.to_string(),
+            ]
+        })
+        .collect();
+    CommandOutput::new(
+        &all,
+        columns(["IMPORT", "ZONES", "BEGUN", "ENDED", "DOMAINS", "CONTACTS", "REFUSED"], &rows),
+    )
+}
+
+impl From<SourceError> for CliError {
+    fn from(error: SourceError) -> CliError {
+        CliError::Failed(error.to_string())
+    }
+}
+
+impl SourceArgs {
+    /// The arguments that make another command see the same objects.
+    fn arguments(&self) -> Vec<String> {
+        let mut all = vec![self.path.display().to_string()];
+        let mut option = |name: &str, value: String| all.extend([name.to_owned(), value]);
+        self.zone.iter().for_each(|zone| option("--zone", zone.clone()));
+        self.registrar.iter().for_each(|(old, new)| option("--registrar", format!("{old}={new}")));
+        self.contact_prefix.iter().for_each(|prefix| option("--contact-prefix", prefix.clone()));
+        all.extend(self.without_contacts.then(|| "--without-contacts".to_owned()));
+        all.extend(self.mend.then(|| "--mend".to_owned()));
+        all
+    }
+}

@@ -1,0 +1,260 @@
+//! An index of the source files: names, TLDs and counts.
+
+use super::{
+    SourceArgs,
+    batches::BATCH_BYTES,
+    findings::ImportFinding,
+    normalize::loses_hold,
+    notes::{Notes, ReadSummary, note},
+};
+use crate::output::result::CliError;
+use admin::wire::{ImportEffect::Ignored, ImportTld};
+use escrow::{FileLocation, ObjectRecord, ParsedRecord, RecordKind, RecordMeta, RecordSource};
+use std::{
+    collections::{BTreeMap, BTreeSet, HashMap, HashSet},
+    hash::{DefaultHasher, Hash, Hasher},
+};
+
+/// Everything that is needed to know before the objects are sent. It holds little more than names.
+#[derive(Debug, Default)]
+pub struct SourceIndex {
+    /// A hash of each object, by kind and name.
+    objects: BTreeMap<RecordKind, HashMap<String, u64>>,
+    /// Objects that are there several times, always the same.
+    pub repeated: HashSet<(RecordKind, String)>,
+    /// Objects that were read, but are among the `lost`.
+    pub unusable: HashSet<(RecordKind, String)>,
+    /// Objects that can't be read or sent, contradict each other, or are announced and missing.
+    pub lost: Vec<ImportFinding>,
+    unreadable: BTreeSet<RecordKind>,
+    /// The names of the files' registrars, by clID in lower case.
+    pub registrars: BTreeMap<String, String>,
+    /// How many objects each registrar has here. Those that only made or changed something have none.
+    pub objects_by_registrar: BTreeMap<String, u64>,
+    /// Domains by TLD. Those in no TLD of the registry are under the name after their first label.
+    pub domains_by_tld: BTreeMap<String, u64>,
+    /// Domains with subordinate hosts.
+    pub parents: HashSet<String>,
+    /// The addresses of hosts in TLDs with host attributes.
+    pub glue: HashMap<String, Vec<String>>,
+    /// The price classes of reserved names.
+    pub classes: HashMap<String, String>,
+    pub counts: BTreeMap<RecordKind, u64>,
+    /// How many objects the files say that they have.
+    pub announced: Vec<(RecordKind, u64)>,
+    /// Domains with DS records or keys.
+    pub signed: u64,
+    /// Domains whose only hold is a computed one, which is not imported.
+    held: Vec<String>,
+    /// The TLDs of the registry.
+    pub served_tlds: BTreeMap<String, ImportTld>,
+    /// The TLDs of the reserved names.
+    reserved_tlds: BTreeSet<String>,
+    pub reading: ReadSummary,
+}
+
+impl SourceIndex {
+    /// `notes` gets the objects that are left out.
+    pub fn build(
+        zones: Vec<ImportTld>,
+        files: &SourceArgs,
+        source: &RecordSource,
+        notes: &mut Notes,
+    ) -> Result<SourceIndex, CliError> {
+        let served = zones.into_iter().map(|zone| (zone.name.clone(), zone)).collect();
+        let mut index = SourceIndex { served_tlds: served, ..SourceIndex::default() };
+        let mut present = BTreeMap::<RecordKind, u64>::new();
+        let audit = source.audit::<CliError>(|ParsedRecord { location, kind, object }| {
+            *present.entry(kind).or_default() += 1;
+            match object {
+                Ok(object) => index.add(files, &location, object, notes)?,
+                Err(reason) => index.lost.push(ImportFinding::new(&location, kind, "", reason)),
+            }
+            Ok(())
+        })?;
+        let header = FileLocation { file: files.path.display().to_string().into(), line: 0 };
+        for (kind, announced) in &audit.summary.counts {
+            let count = present.get(kind).copied().unwrap_or_default();
+            if count < *announced {
+                let what = format!("the header announces {announced}, but the deposit has only {count}");
+                index.lost.push(ImportFinding::new(&header, *kind, "", what));
+            }
+        }
+        index.lost.retain(|line| line.kind != RecordKind::Contact || !files.without_contacts);
+        index.unreadable =
+            index.lost.iter().filter(|line| line.name.is_empty()).map(|line| line.kind).collect();
+        index.reading = ReadSummary::from_audit(&audit);
+        index.announced = audit.summary.counts;
+        if index.domains_by_tld.is_empty() && index.reserved_tlds.is_empty() && index.lost.is_empty() {
+            let chosen = if files.zone.is_empty() { "" } else { " in the zones that --zone names" };
+            let reason = format!("the files have no domains{chosen}\n{}", index.reading.text());
+            return Err(CliError::Failed(reason.trim_end().to_owned()));
+        }
+        Ok(index)
+    }
+
+    fn add(
+        &mut self,
+        files: &SourceArgs,
+        location: &FileLocation,
+        mut object: ObjectRecord,
+        notes: &mut Notes,
+    ) -> Result<(), CliError> {
+        let (kind, name, mut own) = (object.kind(), object.name(), Vec::new());
+        if !files.normalize(&mut object, &mut own) {
+            return notes.add(location, kind, &name, own);
+        }
+        if !self.is_selected(files, &object) {
+            return notes.add(location, kind, &name, vec![note(Ignored, "is in another zone (--zone)")]);
+        }
+        *self.counts.entry(kind).or_default() += 1;
+        let json = serde_json::to_vec(&object).map_err(|cause| CliError::Failed(cause.to_string()))?;
+        let mut hasher = DefaultHasher::new();
+        json.hash(&mut hasher);
+        let error = match self.objects.entry(kind).or_default().insert(name.clone(), hasher.finish()) {
+            Some(hash) if hash == hasher.finish() => {
+                self.repeated.insert((kind, name.clone()));
+                return notes.add(
+                    location,
+                    kind,
+                    &name,
+                    vec![note(Ignored, "is there again, with the same values")],
+                );
+            }
+            Some(_) => "is there twice, with different values: remove the wrong one".to_owned(),
+            None => {
+                self.record(&name, &object);
+                if json.len() <= BATCH_BYTES {
+                    return Ok(());
+                }
+                format!("has {} bytes, and an object can have {BATCH_BYTES}", json.len())
+            }
+        };
+        self.lost.push(ImportFinding::new(location, kind, &name, error));
+        self.unusable.insert((kind, name));
+        Ok(())
+    }
+
+    fn record(&mut self, name: &str, object: &ObjectRecord) {
+        match object {
+            ObjectRecord::Registrar(registrar) => {
+                self.registrars.insert(name.to_owned(), registrar.name.clone());
+            }
+            ObjectRecord::Reserved(reserved) => {
+                self.reserved_tlds.insert(self.tld_of(name).to_owned());
+                self.classes.extend(reserved.class.clone().map(|class| (name.to_owned(), class)));
+            }
+            ObjectRecord::Contact(contact) => self.count_registrars(&contact.past),
+            ObjectRecord::Host(host) => {
+                self.count_registrars(&host.past);
+                self.parents.extend(self.superordinate(name).map(str::to_owned));
+                if self.tld_policy(name).is_some_and(|zone| zone.has_host_attributes) {
+                    self.glue.insert(name.to_owned(), host.addresses.clone());
+                }
+            }
+            ObjectRecord::Domain(domain) => {
+                self.count_registrars(&domain.past);
+                if loses_hold(&domain.past) {
+                    self.held.push(name.to_owned());
+                }
+                self.signed += u64::from(!domain.ds.is_empty() || !domain.keys.is_empty());
+                *self.domains_by_tld.entry(self.tld_of(name).to_owned()).or_default() += 1;
+            }
+        }
+    }
+
+    /// Whether the files have an object. `name` is in lower case.
+    pub fn has(&self, kind: RecordKind, name: &str) -> bool {
+        self.objects.get(&kind).is_some_and(|names| names.contains_key(name))
+    }
+
+    /// Whether some rows of this kind can't be read, or are missing.
+    pub fn has_unreadable(&self, kind: RecordKind) -> bool {
+        self.unreadable.contains(&kind)
+    }
+
+    pub fn names(&self, kind: RecordKind) -> impl Iterator<Item = &String> {
+        self.objects.get(&kind).into_iter().flat_map(HashMap::keys)
+    }
+
+    /// Whether an object belongs to the selected TLDs.
+    pub fn is_selected(&self, files: &SourceArgs, object: &ObjectRecord) -> bool {
+        if files.zone.is_empty() || !matches!(object, ObjectRecord::Domain(_) | ObjectRecord::Reserved(_)) {
+            return true;
+        }
+        let name = object.name();
+        files.zone.iter().any(|zone| zone.trim_matches('.').eq_ignore_ascii_case(self.tld_of(&name)))
+    }
+
+    fn count_registrars(&mut self, provenance: &RecordMeta) {
+        *self.objects_by_registrar.entry(provenance.registrar.clone()).or_default() += 1;
+        for other in registrars(provenance) {
+            if !self.objects_by_registrar.contains_key(other) {
+                self.objects_by_registrar.insert(other.clone(), 0);
+            }
+        }
+    }
+
+    /// The longest TLD of the registry that a name ends with; else what follows the first label.
+    fn tld_of<'n>(&self, name: &'n str) -> &'n str {
+        let above = suffixes(name).skip(1).find(|suffix| self.served_tlds.contains_key(*suffix));
+        above.or_else(|| suffixes(name).nth(1)).unwrap_or(name)
+    }
+
+    /// The TLD of the registry that a name is in.
+    pub fn tld_policy(&self, name: &str) -> Option<&ImportTld> {
+        self.served_tlds.get(self.tld_of(name))
+    }
+
+    /// The superordinate domain of a host, if that is in a TLD of the registry with host objects.
+    pub fn superordinate<'n>(&self, host: &'n str) -> Option<&'n str> {
+        let mut below = None;
+        for suffix in suffixes(host) {
+            if let Some(zone) = self.served_tlds.get(suffix) {
+                return below.filter(|_| !zone.has_host_attributes);
+            }
+            below = Some(suffix);
+        }
+        None
+    }
+
+    /// A warning about the holds that the import lifts; empty if there are none.
+    pub fn lifted_holds(&self) -> String {
+        let count = match self.held.len() {
+            0 => return String::new(),
+            1 => "1 name".to_owned(),
+            many => format!("{many} names"),
+        };
+        let first = self.held[..self.held.len().min(10)].join(", ");
+        format!(
+            "\n{count} on hold will return to the zone, unless expired and held by the policy. The first: {first}\n\
+             The files have serverHold as a computed status there, and verification cases are not imported.\n\
+             To keep a name out, before `import end`: namingo-admin domain hold NAME --reason TEXT\n"
+        )
+    }
+
+    /// Whether the import adds to the TLD that a name is in.
+    pub fn imports_into(&self, name: &str) -> bool {
+        let zone = self.tld_of(name);
+        self.served_tlds.contains_key(zone)
+            && (self.domains_by_tld.contains_key(zone) || self.reserved_tlds.contains(zone))
+    }
+
+    /// The TLDs that the import adds to.
+    pub fn target_tlds(&self) -> Vec<String> {
+        let is_filled =
+            |zone: &&String| self.domains_by_tld.contains_key(*zone) || self.reserved_tlds.contains(*zone);
+        self.served_tlds.keys().filter(is_filled).cloned().collect()
+    }
+}
+
+/// Every registrar that an object names.
+pub fn registrars(provenance: &RecordMeta) -> impl Iterator<Item = &String> {
+    let transfer = provenance.transfer.iter().flat_map(|it| [&it.gaining, &it.acting]);
+    [&provenance.registrar].into_iter().chain(&provenance.creator).chain(&provenance.updater).chain(transfer)
+}
+
+/// `a.b.c`, `b.c`, `c`
+fn suffixes(name: &str) -> impl Iterator<Item = &str> {
+    std::iter::successors(Some(name), |name| name.split_once('.').map(|(_, rest)| rest))
+}

@@ -1,0 +1,352 @@
+//! `namingo-admin tld …`
+
+pub(crate) mod list_progress;
+pub(crate) mod policy;
+
+use crate::{
+    input::name_file,
+    output::{
+        columns::{KeyValues, columns},
+        result::{CliError, CommandOutput},
+    },
+    target_node::TargetNode,
+};
+use admin::{
+    CallError, Client,
+    wire::{
+        ApiError, ContactModel, ContactType, CreateTld, LabelView, LabelsChanged, ListLabels, ListTlds,
+        ReleaseLabels, ReservationKind, ReserveLabels, ShowTld, TldView,
+    },
+};
+use clap::{Args, Subcommand};
+use serde::Serialize;
+use std::{fmt::Write, path::PathBuf};
+
+/// How many labels one request has. The node accepts up to [`ReserveLabels::LABELS_MAX`].
+const BATCH_SIZE: usize = 500;
+/// How many labels with a remark are printed. JSON has all of them.
+const PRINTED_MAX: usize = 20;
+
+#[derive(Debug, Subcommand)]
+pub enum TldCommand {
+    /// Add a TLD to the repository, with the default policy of a gTLD.
+    ///
+    /// To start with a different policy, write a policy file and use `tld plan`.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin tld create example --minimum-data\n  \
+        namingo-admin tld create test --require admin,tech --roid-suffix TEST")]
+    Create(CreateTldArgs),
+    /// List all TLDs.
+    #[command(after_long_help = "Example:\n  namingo-admin tld list")]
+    List,
+    /// Show a TLD: its policy, and how many names are reserved and blocked.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin tld show example\n  \
+        namingo-admin tld show example --names --json")]
+    Show {
+        /// The TLD
+        tld: String,
+        /// List the reserved and blocked names, too
+        #[arg(long)]
+        names: bool,
+    },
+    /// Write the policy of a TLD as a file, with every key explained.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin tld export example > example.toml\n  \
+        namingo-admin tld export example --at 2027-03-01")]
+    Export(policy::ExportPolicyArgs),
+    /// Show what a policy file would change, and for how many domains. Nothing is changed.
+    ///
+    /// Change the policy of a TLD in three steps: write it to a file with `tld export`, edit the file, and read the
+    /// plan. It ends with the command that applies it. A file for a TLD that does not exist yet creates the TLD.
+    ///
+    /// A policy file can have 1 MiB, and each of its lists 2,000,000 lines and 128 MiB. Below feature level 3, one plan
+    /// can change 20,000 names.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin tld export example > example.toml\n  \
+        namingo-admin tld plan example.toml")]
+    Plan(policy::PlanArgs),
+    /// Apply a plan: exactly what `tld plan` showed, or nothing.
+    ///
+    /// If the file or the TLD changed since, nothing happens and the new plan is shown; the exit status is 1 then.
+    ///
+    /// Long lists are stored in batches first, and then take effect at once with the policy. If the command is
+    /// interrupted, run it again: it continues where it stopped.
+    #[command(after_long_help = "Example:\n  \
+        namingo-admin tld apply example.toml --plan 7f3c-22e1 --reason \"board decision 4/27\"")]
+    Apply(policy::ApplyArgs),
+    /// List the versions of a TLD's policy: since when, by whom, why, and what changed.
+    #[command(after_long_help = "Example:\n  namingo-admin tld history example")]
+    History {
+        /// The TLD
+        tld: String,
+    },
+    /// Show what changed in a TLD's policy and its lists between two dates, or since a date.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin tld diff example 2027-03-01\n  \
+        namingo-admin tld diff example 2027-03-01 2027-06-01")]
+    Diff(policy::DiffArgs),
+    /// Reserve names: registrars can't register them, the operator can.
+    ///
+    /// Registered domains stay registered; the output lists them. Unblock a blocked name first.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin tld reserve example nic www --note \"for the registry\"\n  \
+        namingo-admin tld reserve example --file reserved.txt")]
+    Reserve(ReserveArgs),
+    /// Block names: nobody can register them.
+    ///
+    /// Registered domains stay registered; the output lists them. Unreserve a reserved name first.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin tld block example offensive --note \"court order 12/26\"\n  \
+        namingo-admin tld block example --file blocked.txt")]
+    Block(ReserveArgs),
+    /// End reservations.
+    #[command(after_long_help = "Example:\n  namingo-admin tld unreserve example nic")]
+    Unreserve(LabelArgs),
+    /// End blocks.
+    #[command(after_long_help = "Example:\n  namingo-admin tld unblock example offensive")]
+    Unblock(LabelArgs),
+}
+
+#[derive(Debug, Args)]
+pub struct CreateTldArgs {
+    /// The TLD; more than one label is possible (co.example)
+    tld: String,
+    /// Domains carry neither registrant nor contacts; otherwise a registrant is required
+    #[arg(long)]
+    minimum_data: bool,
+    /// Contact types that every domain needs: admin, billing, tech
+    #[arg(long, value_name = "TYPE", value_delimiter = ',', conflicts_with = "minimum_data")]
+    require: Vec<ContactType>,
+    /// The suffix of its domains' ROIDs: 1 to 8 letters, digits, underscores [default: the TLD's last label, if valid]
+    #[arg(long, value_name = "SUFFIX")]
+    roid_suffix: Option<String>,
+    /// Create it although there are hosts in it. It stays closed until an import has adopted them and is finished
+    #[arg(long)]
+    adopt_hosts: bool,
+}
+
+#[derive(Debug, Args)]
+pub struct LabelArgs {
+    /// The TLD
+    tld: String,
+    /// The labels: "nic" for nic.example
+    #[arg(required_unless_present = "file")]
+    labels: Vec<String>,
+    /// A text, CSV or .xlsx file with one label or name per line, "-" for standard input; lines that begin with # are skipped
+    #[arg(long, value_name = "FILE")]
+    file: Option<PathBuf>,
+}
+
+#[derive(Debug, Args)]
+pub struct ReserveArgs {
+    #[command(flatten)]
+    names: LabelArgs,
+    /// A remark for operators, not public
+    #[arg(long, default_value = "", hide_default_value = true)]
+    note: String,
+}
+
+/// A TLD with its reserved, blocked and premium labels.
+#[derive(Serialize)]
+struct TldWithLabels<'a> {
+    #[serde(flatten)]
+    tld: &'a TldView,
+    names: &'a [LabelView],
+}
+
+impl TldCommand {
+    pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
+        let client = target.client()?;
+        match self {
+            TldCommand::Create(create) => create.run(&client).await,
+            TldCommand::List => list(&client).await,
+            TldCommand::Show { tld, names } => show(&client, tld, names).await,
+            TldCommand::Export(export) => export.run(&client).await,
+            TldCommand::Plan(look) => look.run(&client).await,
+            TldCommand::Apply(apply) => apply.run(&client).await,
+            TldCommand::History { tld } => policy::history(&client, tld).await,
+            TldCommand::Diff(diff) => diff.run(&client).await,
+            TldCommand::Reserve(args) => args.run(&client, ReservationKind::Reserved).await,
+            TldCommand::Block(args) => args.run(&client, ReservationKind::Blocked).await,
+            TldCommand::Unreserve(names) => names.release(&client, ReservationKind::Reserved).await,
+            TldCommand::Unblock(names) => names.release(&client, ReservationKind::Blocked).await,
+        }
+    }
+}
+
+impl CreateTldArgs {
+    async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
+        let roid_suffix = match self.roid_suffix {
+            Some(explicit) => explicit,
+            None => default_roid_suffix(&self.tld)?,
+        };
+        let create = CreateTld {
+            model: if self.minimum_data { ContactModel::Minimum } else { ContactModel::Maximum },
+            contacts_required: self.require,
+            roid_suffix,
+            name: self.tld,
+            adopt_hosts: self.adopt_hosts,
+        };
+        let receipt = client.call(&create).await?;
+        if self.adopt_hosts {
+            let text = format!(
+                "the zone {} is created (svTRID {}). It stays closed until its import ends: see `namingo-admin import list`",
+                create.name, receipt.svtrid
+            );
+            return CommandOutput::new(&receipt, text);
+        }
+        CommandOutput::new(
+            &receipt,
+            format!("the zone {} is served (svTRID {})", create.name, receipt.svtrid),
+        )
+    }
+}
+
+/// The TLD's last label in upper case, if it is a valid suffix for ROIDs.
+fn default_roid_suffix(tld: &str) -> Result<String, CliError> {
+    let last = tld.rsplit('.').next().unwrap_or_default();
+    if (1..=8).contains(&last.len()) && last.bytes().all(|b| b.is_ascii_alphanumeric()) {
+        return Ok(last.to_ascii_uppercase());
+    }
+    let reason = format!(
+        "{last:?} is not a valid ROID suffix; give --roid-suffix, 1 to 8 letters, digits and underscores"
+    );
+    Err(CliError::Usage(reason))
+}
+
+async fn list(client: &Client) -> Result<CommandOutput, CliError> {
+    let all = client.call(&ListTlds {}).await?;
+    let row = |tld: &TldView| {
+        [
+            tld.name.clone(),
+            tld.model.to_string(),
+            render_roles(&tld.contacts_required),
+            tld.reserved.to_string(),
+            tld.blocked.to_string(),
+            tld.created.to_string(),
+        ]
+    };
+    let rows: Vec<_> = all.iter().map(row).collect();
+    CommandOutput::new(&all, columns(["ZONE", "DATA", "REQUIRES", "RESERVED", "BLOCKED", "CREATED"], &rows))
+}
+
+fn render_roles(roles: &[ContactType]) -> String {
+    match roles {
+        [] => "-".to_owned(),
+        roles => roles.iter().map(ToString::to_string).collect::<Vec<_>>().join(","),
+    }
+}
+
+async fn show(client: &Client, name: String, names: bool) -> Result<CommandOutput, CliError> {
+    let tld = client.call(&ShowTld { name: name.clone() }).await?;
+    let mut text = KeyValues::default()
+        .with("zone", &tld.name)
+        .with("data", &tld.model)
+        .with("requires", &render_roles(&tld.contacts_required))
+        .with("ROID suffix", &tld.roid_suffix)
+        .with("created", &tld.created)
+        .with("reserved", &tld.reserved)
+        .with("blocked", &tld.blocked)
+        .text();
+    if !names {
+        return CommandOutput::new(&tld, text);
+    }
+    let entries = list_all_labels(client, name).await?;
+    let rows: Vec<_> = entries
+        .iter()
+        .map(|m| {
+            let class = m.class.as_ref().map(|class| format!("of class {class}"));
+            let is: Vec<_> = m.kind.map(|kind| kind.to_string()).into_iter().chain(class).collect();
+            [format!("{}.{}", m.label, tld.name), is.join(", "), m.since.to_string(), m.note.clone()]
+        })
+        .collect();
+    text.push('\n');
+    text.push_str(&columns(["NAME", "IS", "SINCE", "NOTE"], &rows));
+    CommandOutput::new(&TldWithLabels { tld: &tld, names: &entries }, text)
+}
+
+async fn list_all_labels(client: &Client, name: String) -> Result<Vec<LabelView>, CliError> {
+    let mut entries: Vec<LabelView> = Vec::new();
+    loop {
+        let after = entries.last().map(|entry| entry.label.clone());
+        let page = client.call(&ListLabels { name: name.clone(), after }).await?;
+        let ended = !page.more || page.marks.is_empty();
+        entries.extend(page.marks);
+        if ended {
+            return Ok(entries);
+        }
+    }
+}
+
+impl ReserveArgs {
+    async fn run(self, client: &Client, kind: ReservationKind) -> Result<CommandOutput, CliError> {
+        let labels = self.names.labels()?;
+        let part =
+            |labels| ReserveLabels { name: self.names.tld.clone(), kind, labels, note: self.note.clone() };
+        render_result(&send_in_batches(client, labels, part).await?, &kind.to_string(), &self.names.tld)
+    }
+}
+
+impl LabelArgs {
+    async fn release(self, client: &Client, kind: ReservationKind) -> Result<CommandOutput, CliError> {
+        let labels = self.labels()?;
+        let part = |labels| ReleaseLabels { name: self.tld.clone(), kind, labels };
+        render_result(&send_in_batches(client, labels, part).await?, &format!("no longer {kind}"), &self.tld)
+    }
+
+    fn labels(&self) -> Result<Vec<String>, CliError> {
+        let mut labels = self.labels.clone();
+        if let Some(file) = &self.file {
+            labels.extend(name_file::read_labels(file, &self.tld)?);
+        }
+        Ok(labels)
+    }
+}
+
+/// Sends a list in batches and adds up the responses.
+async fn send_in_batches<O: admin::wire::Operation<Reply = LabelsChanged>>(
+    client: &Client,
+    labels: Vec<String>,
+    part: impl Fn(Vec<String>) -> O,
+) -> Result<LabelsChanged, CliError> {
+    let mut sum = LabelsChanged::default();
+    for some in labels.chunks(BATCH_SIZE) {
+        match client.call(&part(some.to_vec())).await {
+            Ok(marked) => {
+                sum.done += marked.done;
+                sum.registered.extend(marked.registered);
+                sum.rejected.extend(marked.rejected);
+            }
+            Err(CallError::Failed(failure)) if sum.done > 0 => {
+                let message = format!("after {} labels of earlier parts: {}", sum.done, failure.message);
+                return Err(CallError::Failed(ApiError { message, ..failure }).into());
+            }
+            Err(error) => return Err(error.into()),
+        }
+    }
+    Ok(sum)
+}
+
+fn render_result(marked: &LabelsChanged, what: &str, tld: &str) -> Result<CommandOutput, CliError> {
+    let mut text = match marked.done {
+        1 => format!("1 name is {what} in {tld}\n"),
+        n => format!("{n} names are {what} in {tld}\n"),
+    };
+    let registered = marked.registered.iter().map(|label| format!("registered, and stays so: {label}.{tld}"));
+    let rejected = marked.rejected.iter().map(|r| format!("refused: {}: {}", r.label, r.failure));
+    write_truncated(&mut text, registered, "registered");
+    write_truncated(&mut text, rejected, "refused");
+    Ok(CommandOutput::new(marked, text)?.with_success(marked.rejected.is_empty()))
+}
+
+/// Prints the first lines, and how many more there are.
+fn write_truncated(text: &mut String, mut lines: impl ExactSizeIterator<Item = String>, what: &str) {
+    for line in lines.by_ref().take(PRINTED_MAX) {
+        // Writing into a String can't fail.
+        let _ = writeln!(text, "{line}");
+    }
+    if lines.len() > 0 {
+        let _ = writeln!(text, "and {} more are {what}; --json lists all", lines.len());
+    }
+}

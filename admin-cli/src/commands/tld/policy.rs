@@ -1,0 +1,289 @@
+//! `namingo-admin tld export`, `tld plan` and `tld apply`: a TLD's policy as a file.
+
+use crate::{
+    commands::tld::list_progress::ListProgressWatcher,
+    input,
+    input::table_file,
+    output::{
+        columns::columns,
+        result::{CliError, CommandOutput},
+    },
+};
+use admin::{
+    CallError, Client, read_policy,
+    wire::{
+        ApplyPolicy, DateTime, DiffPolicy, ExportPolicy, FileDiagnostic, ListPolicyVersions, PlanPolicy,
+        PolicyApplied, PolicyChange, PolicyPlan, PolicyPlanned, PolicyVersion,
+    },
+};
+use clap::Args;
+use cluster::command_hint;
+use std::{
+    collections::BTreeMap,
+    fmt::Write,
+    fs,
+    path::{Path, PathBuf},
+};
+
+/// How many removed, changed and added rows of a list are printed, each.
+const ROWS_MAX: usize = 50;
+/// How many errors of each file are printed.
+const ERRORS_MAX: usize = 20;
+
+#[derive(Debug, Args)]
+pub struct ExportPolicyArgs {
+    /// The TLD
+    tld: String,
+    /// Export the policy in force at this time: a date, or an instant as 2027-11-24T12:00:00Z
+    #[arg(long, value_name = "TIME")]
+    at: Option<DateTime>,
+    /// Write it to this directory, with its lists of premium and reserved names beside it
+    #[arg(long, value_name = "DIR")]
+    to: Option<PathBuf>,
+}
+
+#[derive(Debug, Args)]
+pub struct PlanArgs {
+    /// The policy file, "-" for standard input
+    #[arg(value_name = "FILE")]
+    file: PathBuf,
+}
+
+#[derive(Debug, Args)]
+pub struct ApplyArgs {
+    /// The policy file, "-" for standard input
+    #[arg(value_name = "FILE")]
+    file: PathBuf,
+    /// The number that `tld plan` showed
+    #[arg(long, value_name = "NUMBER")]
+    plan: String,
+    /// The reason, kept in the journal
+    #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
+    reason: String,
+}
+
+#[derive(Debug, Args)]
+pub struct DiffArgs {
+    /// The TLD
+    tld: String,
+    /// The earlier date, or an instant as 2027-11-24T12:00:00Z
+    from: DateTime,
+    /// The later one [default: now]
+    to: Option<DateTime>,
+}
+
+impl DiffArgs {
+    pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
+        let changes = client.call(&DiffPolicy { name: self.tld, from: self.from, to: self.to }).await?;
+        if changes.is_empty() {
+            return CommandOutput::new(&changes, "The policy is the same.");
+        }
+        CommandOutput::new(&changes, render_diff(["KEY", "THEN", "LATER", ""], &changes))
+    }
+}
+
+pub async fn history(client: &Client, name: String) -> Result<CommandOutput, CliError> {
+    let all = client.call(&ListPolicyVersions { name }).await?;
+    let row = |(n, version): (usize, &PolicyVersion)| {
+        let by = match &version.approver {
+            Some(second) => format!("{} and {second}", version.by),
+            None => version.by.clone(),
+        };
+        let keys = match &version.keys[..] {
+            [] if n + 1 == all.len() => "the first version".into(),
+            [] => "-".into(),
+            keys => keys.join(", "),
+        };
+        [version.from.to_string(), by, keys, version.reason.clone()]
+    };
+    let rows: Vec<_> = all.iter().enumerate().map(row).collect();
+    CommandOutput::new(&all, columns(["SINCE", "BY", "CHANGED", "REASON"], &rows))
+}
+
+impl ExportPolicyArgs {
+    pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
+        let lists = self.to.is_some();
+        let text = client.call(&ExportPolicy { name: self.tld.clone(), at: self.at, lists }).await?;
+        let Some(directory) = self.to else { return CommandOutput::data(&text, text.file.clone()) };
+        let policy = (format!("{}.toml", self.tld), text.file.clone());
+        fs::create_dir_all(&directory)
+            .map_err(|e| CliError::Usage(format!("{}: {e}", directory.display())))?;
+        let mut written = String::new();
+        for (name, content) in text.lists.clone().into_iter().chain([policy]) {
+            let path = directory.join(name);
+            fs::write(&path, content).map_err(|e| CliError::Usage(format!("{}: {e}", path.display())))?;
+            written += &format!("{}\n", path.display());
+        }
+        CommandOutput::new(&text, written)
+    }
+}
+
+/// The lists that a policy file refers to, from the file's directory. The node reports missing ones.
+fn read_lists(file: &Path, policy: &str) -> Result<BTreeMap<String, String>, CliError> {
+    let policy = read_policy(policy);
+    let mut texts = BTreeMap::new();
+    for (name, layout) in
+        [(policy.premium, admin::label_csv::premium()), (policy.reserved, admin::label_csv::reserved())]
+    {
+        let Some(name) = name.filter(|name| file.with_file_name(name).exists()) else { continue };
+        let path = file.with_file_name(&name);
+        let bytes = input::read_bytes(&path, admin::wire::LIST_BYTES_MAX as u64)?;
+        let (text, notices) = table::to_text(&bytes, &layout)
+            .map_err(|error| CliError::Usage(table_file::located(&path, error.line, &error.message)))?;
+        table_file::print_notices(&path, &notices);
+        if texts.get(&name).is_some_and(|premium| *premium != text) {
+            let reason =
+                "one file can't be both the premium and the reserved list: save each sheet as a file";
+            return Err(CliError::Usage(table_file::located(&path, None, &reason)));
+        }
+        texts.insert(name, text);
+    }
+    Ok(texts)
+}
+
+impl PlanArgs {
+    pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
+        let file = read_policy_file(&self.file)?;
+        let plan = PlanPolicy { lists: read_lists(&self.file, &file)?, file };
+        let planned = ListProgressWatcher::new(client, &plan.file).during(client.call(&plan)).await?;
+        match &planned {
+            PolicyPlanned::Mistakes(errors) => render_errors(&planned, &self.file, errors),
+            PolicyPlanned::Plan(plan) => CommandOutput::new(
+                &planned,
+                format!("{} Nothing is changed yet.\n{}", title(plan), render_next_step(plan, &self.file)),
+            ),
+        }
+    }
+}
+
+impl ApplyArgs {
+    pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
+        let file = read_policy_file(&self.file)?;
+        let apply =
+            ApplyPolicy { lists: read_lists(&self.file, &file)?, file, plan: self.plan, reason: self.reason };
+        let mut watcher = ListProgressWatcher::new(client, &apply.file);
+        let applied = watcher.during(client.call(&apply)).await.map_err(interrupted)?;
+        if matches!(applied, PolicyApplied::Done { .. }) {
+            watcher.until_written().await;
+        }
+        match &applied {
+            PolicyApplied::Mistakes(errors) => render_errors(&applied, &self.file, errors),
+            PolicyApplied::Moved(plan) => {
+                let text = format!(
+                    "Nothing was changed: {} is not the plan for this file and the zone as it is now. This is:\n\n{}\n{}",
+                    apply.plan,
+                    title(plan),
+                    render_next_step(plan, &self.file)
+                );
+                Ok(CommandOutput::new(&applied, text)?.with_success(false))
+            }
+            PolicyApplied::Done { svtrid, plan } => {
+                let what = if plan.is_new { "the zone is served" } else { "the new policy holds" };
+                CommandOutput::new(
+                    &applied,
+                    format!(".{}: {what} (svTRID {svtrid})\n{}", plan.zone, render_changes(plan)),
+                )
+            }
+        }
+    }
+}
+
+/// Says what to do if the response to an apply is lost.
+fn interrupted(error: CallError) -> CallError {
+    let CallError::Broken { endpoint, reason } = error else { return error };
+    let reason =
+        format!("{reason}; the same command continues the apply, or says that there is nothing to apply");
+    CallError::Broken { endpoint, reason }
+}
+
+fn read_policy_file(file: &Path) -> Result<String, CliError> {
+    input::read_text(file, input::SMALL_FILE_MAX)
+}
+
+fn render_errors(
+    reply: &impl serde::Serialize,
+    file: &Path,
+    errors: &[FileDiagnostic],
+) -> Result<CommandOutput, CliError> {
+    let (mut text, mut total) = (String::new(), 0);
+    for of_file in errors.chunk_by(|one, next| one.list == next.list) {
+        let file = of_file[0].list.as_ref().map_or_else(|| file.to_owned(), |list| file.with_file_name(list));
+        for error in of_file.iter().take(ERRORS_MAX) {
+            // Writing into a String can't fail.
+            let _ = writeln!(text, "{}:{}: {}", file.display(), error.line, error.message);
+        }
+        let count: usize = of_file.iter().map(|error| 1 + error.more).sum();
+        if count > ERRORS_MAX {
+            let _ = writeln!(text, "{}: and {} more errors", file.display(), count - ERRORS_MAX);
+        }
+        total += count;
+    }
+    let count = if total == 1 { "1 error".to_owned() } else { format!("{total} errors") };
+    Ok(CommandOutput::new(reply, format!("{text}{count}; nothing was changed."))?.with_success(false))
+}
+
+fn title(plan: &PolicyPlan) -> String {
+    if plan.is_new {
+        return format!(".{} is not served yet; this would create it.", plan.zone);
+    }
+    format!(".{} as it is at {} (index {}).", plan.zone, plan.at, plan.index)
+}
+
+/// The changes, and the command that applies them.
+fn render_next_step(plan: &PolicyPlan, file: &Path) -> String {
+    if plan.changes.is_empty() && !plan.is_new {
+        return "\nThe file says what holds already: there is nothing to apply.\n".to_owned();
+    }
+    let mut about = render_warnings(&plan.thoughts);
+    if plan.told > 0 {
+        let whom = if plan.told == 1 { "registrar" } else { "registrars" };
+        // Writing into a String can't fail.
+        let _ = writeln!(about, "Told: {} {whom}, by message and mail, when it is applied.", plan.told);
+    }
+    if !plan.needs.is_empty() {
+        let _ = writeln!(about, "Needed: {}.", plan.needs.join("; "));
+    }
+    let apply = format!("namingo-admin tld apply {} --plan {}", command_hint::quote(file), plan.number);
+    format!("\n{}{about}\nTo do exactly this: {}\n", render_changes(plan), command_hint::complete(&apply))
+}
+
+fn render_changes(plan: &PolicyPlan) -> String {
+    if plan.changes.is_empty() {
+        return "Its policy is the usual one of a gTLD.\n".to_owned();
+    }
+    if plan.is_new {
+        let bare = |change: &PolicyChange| PolicyChange { effect: String::new(), ..change.clone() };
+        return render_diff(["KEY", "USUAL", "HERE", ""], &Vec::from_iter(plan.changes.iter().map(bare)));
+    }
+    render_pending_changes(&plan.changes)
+}
+
+/// Changes to the present policy.
+pub fn render_pending_changes(changes: &[PolicyChange]) -> String {
+    render_diff(["KEY", "NOW", "NEW", "TAKES EFFECT"], changes)
+        + "Periods and deadlines that run already keep their end.\n"
+}
+
+pub fn render_warnings(warnings: &[String]) -> String {
+    warnings.iter().map(|warning| format!("Look at: {warning}\n")).collect()
+}
+
+/// One line for each change, then the rows that differ in each list.
+fn render_diff(heading: [&str; 4], changes: &[PolicyChange]) -> String {
+    let line =
+        |change: &PolicyChange| [&change.key, &change.old, &change.new, &change.effect].map(String::clone);
+    let mut text = columns(heading, &Vec::from_iter(changes.iter().map(line)));
+    for change in changes.iter().filter(|change| !change.rows.is_empty()) {
+        text += &format!("{}:\n", change.key);
+        for alike in change.rows.chunk_by(|one, next| one.get(..1) == next.get(..1)) {
+            text.extend(alike.iter().take(ROWS_MAX).map(|row| format!("  {row}\n")));
+            let omitted = alike[0].get(..1).and_then(|sign| change.omitted.get(sign)).copied().unwrap_or(0);
+            let more = alike.len().saturating_sub(ROWS_MAX) as u64 + omitted;
+            if more > 0 {
+                let json = if omitted == 0 { "all".to_owned() } else { format!("the first {}", alike.len()) };
+                text += &format!("    and {more} more; --json shows {json}\n");
+            }
+        }
+    }
+    text
+}

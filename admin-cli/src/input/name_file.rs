@@ -1,0 +1,36 @@
+//! Reads a file of names.
+
+use crate::{input::table_file, output::result::CliError};
+use admin::label_csv;
+use std::{collections::HashSet, path::Path};
+use table::{TableNotice, same_word};
+
+/// The labels in a file, each once. The node checks whether they are valid.
+pub fn read_labels(file: &Path, tld: &str) -> Result<Vec<String>, CliError> {
+    let layout = label_csv::layout([label_csv::LABEL]);
+    let mut rows = table_file::read(file, &layout, "Nothing was changed.", |row| match row.get("label") {
+        "" => Err("the name is empty".to_owned()),
+        name => Ok(Some((row.line, name.to_owned()))),
+    })?;
+    // A header of one word is a valid label, too. It can only be told apart above whole names.
+    if let [(line, first), rest @ ..] = &rows[..]
+        && !rest.is_empty()
+        && ["label", "labels", "name", "names", "domain", "domains", "sld"]
+            .iter()
+            .any(|word| same_word(word, first))
+    {
+        let is_header = rest.iter().all(|(_, name)| name.contains('.'));
+        let message = match is_header {
+            true => format!("skipped the header {first:?}"),
+            false => format!("{first:?} is taken as a name. If it is a header, put # before it"),
+        };
+        table_file::print_notices(file, &[TableNotice::at(*line, message)]);
+        rows.drain(..usize::from(is_header));
+    }
+    let mut seen = HashSet::new();
+    Ok(rows
+        .iter()
+        .map(|(_, name)| label_csv::normalize_label(name, tld))
+        .filter(|label| seen.insert(label.clone()))
+        .collect())
+}

@@ -1,0 +1,75 @@
+//! Reads a table that a command names, and reports on it as `FILE:LINE: message`.
+
+use crate::{input, output, output::result::CliError};
+use std::{fmt::Display, path::Path};
+use table::{Error, TableLayout, TableNotice, TableReader, TableRow, TableSource};
+
+/// How many errors of a file are printed.
+const ERRORS_MAX: usize = 50;
+
+/// The value of each row that has one. If any row is wrong, the error lists the wrong rows and ends with `outcome`.
+pub fn read<T>(
+    file: &Path,
+    layout: &TableLayout,
+    outcome: &str,
+    mut parse: impl FnMut(&TableRow) -> Result<Option<T>, String>,
+) -> Result<Vec<T>, CliError> {
+    let bytes = input::read_bytes(file, input::FILE_MAX)?;
+    let (mut values, mut errors) = (Vec::new(), FileErrors::new(file));
+    match TableReader::new(TableSource::bytes(&bytes), layout) {
+        Ok(mut reader) => {
+            for row in reader.by_ref() {
+                match row.and_then(|row| parse(&row).map_err(|reason| Error::in_row(row.line, reason))) {
+                    Ok(value) => values.extend(value),
+                    Err(error) => errors.add(error.line, &error.message),
+                }
+            }
+            print_notices(file, &reader.notices());
+            if values.is_empty() && errors.count == 0 {
+                output::note(&located(file, None, &"the file has no rows"));
+            }
+        }
+        Err(error) => errors.add(error.line, &error.message),
+    }
+    errors.report(outcome).map_or(Ok(values), |report| Err(CliError::Usage(report)))
+}
+
+pub fn located(file: &Path, line: Option<u64>, message: &dyn Display) -> String {
+    let line = line.map(|line| format!(":{line}")).unwrap_or_default();
+    format!("{}{line}: {}", file.display(), output::one_line(&message.to_string()))
+}
+
+pub fn print_notices(file: &Path, notices: &[TableNotice]) {
+    for notice in notices {
+        output::note(&located(file, notice.line, &notice.message));
+    }
+}
+
+/// The first errors of a file, and their total number.
+pub struct FileErrors<'p> {
+    file: &'p Path,
+    text: String,
+    count: usize,
+}
+
+impl<'p> FileErrors<'p> {
+    pub fn new(file: &'p Path) -> FileErrors<'p> {
+        FileErrors { file, text: String::new(), count: 0 }
+    }
+
+    pub fn add(&mut self, line: Option<u64>, message: &dyn Display) {
+        self.count += 1;
+        if self.count <= ERRORS_MAX {
+            self.text += &(located(self.file, line, message) + "\n");
+        }
+    }
+
+    /// `None` if there are no errors.
+    pub fn report(self, outcome: &str) -> Option<String> {
+        match self.count {
+            0 => None,
+            1..=ERRORS_MAX => Some(self.text + outcome),
+            count => Some(format!("{}and {} more errors. {outcome}", self.text, count - ERRORS_MAX)),
+        }
+    }
+}

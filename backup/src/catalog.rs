@@ -1,0 +1,52 @@
+//! Lists the backups of a cluster. The archived log has far more files, so it is listed only where it is read.
+
+use crate::{BackupError, BackupLocation, BackupManifest, manifest::STATES};
+use registry::Timestamp;
+
+/// The backups of one cluster.
+#[derive(Debug)]
+pub struct BackupCatalog {
+    pub(crate) location: BackupLocation,
+    /// Oldest first.
+    pub backups: Vec<BackupManifest>,
+    /// Folders of backups that were never completed.
+    pub(crate) unfinished: Vec<String>,
+    /// One error for each backup whose manifest can't be read. The others are not affected.
+    pub damaged: Vec<BackupError>,
+}
+
+impl BackupCatalog {
+    /// Reads the catalog of one cluster, which may be empty.
+    ///
+    /// # Errors
+    /// The location can't be read.
+    pub async fn load(location: BackupLocation) -> Result<BackupCatalog, BackupError> {
+        let (mut backups, mut unfinished, mut damaged) = (Vec::new(), Vec::new(), Vec::new());
+        for index in location.folders(STATES).await? {
+            match BackupManifest::read(&location, &index).await {
+                Ok(Some(manifest)) => backups.push(manifest),
+                Ok(None) => unfinished.push(format!("{STATES}/{index}")),
+                Err(damage @ BackupError::Damaged { .. }) => damaged.push(damage),
+                Err(other) => return Err(other),
+            }
+        }
+        Ok(BackupCatalog { location, backups, unfinished, damaged })
+    }
+
+    /// The newest backup made at or before an instant.
+    ///
+    /// # Errors
+    /// There is none.
+    pub(crate) fn newest(&self, at: Option<Timestamp>) -> Result<&BackupManifest, BackupError> {
+        let early_enough = |backup: &&BackupManifest| at.is_none_or(|at| backup.at() <= at);
+        self.backups.iter().rfind(early_enough).ok_or_else(|| {
+            let oldest = self.backups.first().map(|oldest| format!("; the oldest is of {}", oldest.time));
+            let when = at.map(|at| format!(" of {at} or before")).unwrap_or_default();
+            BackupError::Refused(format!(
+                "{} has no backup{when}{}",
+                self.location,
+                oldest.unwrap_or_default()
+            ))
+        })
+    }
+}

@@ -1,0 +1,76 @@
+//! Configures the S3 client of `object_store`.
+
+use super::{
+    credentials::{self, CredentialEnvironment, CredentialSource, is_true},
+    root_cause,
+};
+use object_store::{
+    ClientConfigKey::{AllowHttp, ConnectTimeout, NoSystemCertificates, Timeout},
+    Error, ObjectStore, RetryConfig,
+    aws::{AmazonS3Builder, AmazonS3ConfigKey as Key},
+};
+use std::{sync::Arc, time::Duration};
+
+/// `Timeout` covers a request up to the last byte of its response. A request carries at most 8 MiB.
+const DEFAULTS: [(Key, &str); 2] = [(Key::Client(ConnectTimeout), "10s"), (Key::Client(Timeout), "120s")];
+const RETRIES: usize = 3;
+/// No retry begins later than this after the first try.
+const RETRY_TIMEOUT: Duration = Duration::from_secs(150);
+
+/// How to reach a bucket. It contains secrets.
+pub struct S3Settings {
+    builder: AmazonS3Builder,
+    pub credentials: CredentialSource,
+}
+
+impl S3Settings {
+    /// Reads the `AWS_` variables and, if they name no credentials, the credentials file. Nothing is sent.
+    ///
+    /// # Errors
+    /// There are no credentials, or the endpoint has no TLS although that is not allowed.
+    pub fn new(machine: &CredentialEnvironment) -> Result<S3Settings, String> {
+        let (found, credentials) = credentials::resolve(machine)?;
+        let mut builder = AmazonS3Builder::new();
+        for (key, value) in DEFAULTS {
+            builder = builder.with_config(key, value);
+        }
+        if credentials::endpoint(&found).is_some_and(|endpoint| endpoint.starts_with("http://")) {
+            if !found.get(&Key::Client(AllowHttp)).is_some_and(|value| is_true(value)) {
+                return Err(
+                    "the endpoint uses HTTP without TLS; set AWS_ALLOW_HTTP=true to allow it".to_owned()
+                );
+            }
+            // Otherwise the client can't be built on a machine without root certificates, although it needs none.
+            if credentials != CredentialSource::Role {
+                builder = builder.with_config(Key::Client(NoSystemCertificates), "true");
+            }
+        }
+        // `DefaultRegion` applies only while no region is set, so the order doesn't matter.
+        for (key, value) in found {
+            builder = builder.with_config(key, value);
+        }
+        let retry =
+            RetryConfig { max_retries: RETRIES, retry_timeout: RETRY_TIMEOUT, ..RetryConfig::default() };
+        Ok(S3Settings { builder: builder.with_retry(retry), credentials })
+    }
+
+    pub(super) fn open(self, url: &str) -> Result<Arc<dyn ObjectStore>, String> {
+        // reqwest takes the process's default provider, and panics without one. An error means that there is one.
+        drop(rustls::crypto::ring::default_provider().install_default());
+        if self.credentials == CredentialSource::Ec2 {
+            tracing::warn!(
+                "no S3 keys are set, so the role of this EC2 instance is used; set AWS_EC2_METADATA_DISABLED=false to \
+                 confirm that"
+            );
+        }
+        Ok(Arc::new(self.builder.with_url(url).build().map_err(|e| root_cause(&e))?))
+    }
+}
+
+/// Whether a store lacks a feature that a request used. The library doesn't expose the status code.
+pub(super) fn is_not_implemented(error: &Error) -> bool {
+    let text = error.to_string();
+    matches!(error, Error::NotImplemented { .. })
+        || text.contains("501 Not Implemented")
+        || text.contains("<Code>NotImplemented</Code>")
+}

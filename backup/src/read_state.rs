@@ -1,0 +1,76 @@
+//! Reads a state from a backup. Every part is checked before it is used.
+
+use crate::{BackupError, BackupLocation, BackupManifest, checksum};
+use bytes::{Buf, Bytes};
+use std::{io, sync::Arc};
+use storage::Store;
+use tokio::sync::mpsc;
+
+/// How many parts are read ahead.
+const PARTS_AHEAD: usize = 2;
+
+/// Reads a part, and checks that it is unchanged.
+pub(crate) async fn read_part(
+    location: &BackupLocation,
+    manifest: &BackupManifest,
+    number: usize,
+) -> Result<Bytes, BackupError> {
+    let file = manifest.part_file(number);
+    let named = format!("{location}/{file}");
+    let known = &manifest.parts[number - 1];
+    let bytes = location.get(&file).await?;
+    if bytes.len() as u64 != known.octets {
+        let reason = format!("it has {} octets instead of {}", bytes.len(), known.octets);
+        return Err(BackupError::damaged(&named, reason));
+    }
+    if checksum::sha256_hex(&bytes) != known.sha256 {
+        return Err(BackupError::damaged(&named, "its content was changed"));
+    }
+    Ok(bytes)
+}
+
+/// Loads a backup's state into `store`, which must be new.
+pub(crate) async fn into_store(
+    location: &BackupLocation,
+    manifest: &BackupManifest,
+    store: &Arc<Store>,
+) -> Result<(), BackupError> {
+    let header = manifest.header(location)?;
+    let (parts, queue) = mpsc::channel(PARTS_AHEAD);
+    let into = store.clone();
+    let building = tokio::task::spawn_blocking(move || {
+        into.import(&mut PartReader { queue, current: Bytes::new() }, &header)
+    });
+    let read = async {
+        for number in 1..=manifest.parts.len() {
+            if parts.send(read_part(location, manifest, number).await?).await.is_err() {
+                // the import has stopped, and returns the reason
+                break;
+            }
+        }
+        Ok::<(), BackupError>(())
+    };
+    let read = read.await;
+    drop(parts);
+    let built = building.await?;
+    read?;
+    Ok(built?)
+}
+
+/// The parts as one stream.
+struct PartReader {
+    queue: mpsc::Receiver<Bytes>,
+    current: Bytes,
+}
+
+impl io::Read for PartReader {
+    fn read(&mut self, out: &mut [u8]) -> io::Result<usize> {
+        while self.current.is_empty() {
+            let Some(next) = self.queue.blocking_recv() else { return Ok(0) };
+            self.current = next;
+        }
+        let taken = out.len().min(self.current.len());
+        self.current.copy_to_slice(&mut out[..taken]);
+        Ok(taken)
+    }
+}

@@ -1,0 +1,191 @@
+//! Chooses among the clusters that have backups in one location.
+//!
+//! Each restore and each recovery creates a cluster with a folder of its own. A cluster that went live after all earlier
+//! ones had stopped is their *successor*. One that is held, or went live beside an earlier one, is a *copy*. The last
+//! successor is the registry:
+//!
+//! ```text
+//!   A ──────────────────┤              the first cluster
+//!         B ──┤                        a copy: A went on
+//!                          C ───────   the successor
+//! ```
+
+use crate::{BackupCatalog, BackupError, BackupLocation, BackupManifest, ClusterMarker, log_archive};
+use registry::Timestamp;
+use std::{collections::BTreeSet, fmt};
+
+/// The archives of two running clusters end at most this far apart, because an idle one uploads rarely.
+const RUNNING_MS: i64 = 15 * 60_000;
+
+/// What is known about the wanted cluster.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct ClusterSelector<'a> {
+    /// The ID that the operator named.
+    pub cluster: Option<&'a str>,
+    /// The cluster of the configuration file. It is taken unless it has a successor.
+    pub configured: Option<&'a str>,
+    /// The instant to restore, which may be before a successor began.
+    pub at: Option<Timestamp>,
+}
+
+#[derive(Debug)]
+pub struct SelectedCluster {
+    pub catalog: BackupCatalog,
+    /// Lines for the operator, if there were other clusters to choose from. Otherwise empty.
+    pub notice: String,
+}
+
+/// A cluster with backups.
+struct Candidate {
+    id: String,
+    catalog: BackupCatalog,
+    marker: Option<ClusterMarker>,
+    since: Timestamp,
+    until: Timestamp,
+    keys: BTreeSet<String>,
+}
+
+/// Reads the catalog of the wanted cluster.
+///
+/// # Errors
+/// There is no such cluster; there are several, and the choice is not clear; the location can't be read.
+pub async fn select(
+    location: &BackupLocation,
+    selector: ClusterSelector<'_>,
+) -> Result<SelectedCluster, BackupError> {
+    let mut ids = location.folders("").await?;
+    // A disk also has folders such as lost+found.
+    ids.retain(|id| id.bytes().all(|byte| byte.is_ascii_hexdigit()) || selector.cluster == Some(id.as_str()));
+    let only = ids.first().filter(|_| ids.len() == 1).map(String::as_str);
+    if let Some(id) = selector.cluster.or(only).filter(|id| ids.iter().any(|known| known == id)) {
+        return Ok(SelectedCluster {
+            catalog: BackupCatalog::load(location.for_cluster(id)).await?,
+            notice: String::new(),
+        });
+    }
+    let mut all = Vec::new();
+    for id in ids {
+        all.extend(Candidate::read(location, id).await?);
+    }
+    all.sort_by_key(|candidate| candidate.since);
+    let refusal = match (selector.cluster, all.is_empty()) {
+        (None, true) => format!("{location} holds no backup"),
+        (Some(id), true) => format!("{location} holds no backup of cluster {id}"),
+        (Some(id), false) => format!("{location} holds no backup of cluster {id}. It has:{}", list(&all)),
+        (None, false) => match choose(&all, selector) {
+            Some(at) => return Ok(selected(all, at)),
+            None => {
+                format!(
+                    "{location} holds backups of several clusters, name one with --cluster:{}",
+                    list(&all)
+                )
+            }
+        },
+    };
+    Err(BackupError::Refused(refusal))
+}
+
+fn selected(mut all: Vec<Candidate>, at: usize) -> SelectedCluster {
+    let chosen = all.remove(at);
+    let notice = if all.is_empty() {
+        String::new()
+    } else {
+        format!("Using the backups of cluster {}. There are others:{}\n\n", chosen.id, list(&all))
+    };
+    SelectedCluster { catalog: chosen.catalog, notice }
+}
+
+fn list(all: &[Candidate]) -> String {
+    all.iter().map(|candidate| format!("\n  {candidate}")).collect::<Vec<_>>().concat()
+}
+
+/// Returns a position in `all`, which is sorted by `since`. `None`: the operator must choose.
+fn choose(all: &[Candidate], selector: ClusterSelector<'_>) -> Option<usize> {
+    let position = |id: &str| all.iter().position(|candidate| candidate.id == id);
+    let configured = selector.configured.and_then(position);
+    let is_wanted = |candidate: &&Candidate| configured.is_none_or(|at| all[at].is_related(candidate));
+    let live: Vec<&Candidate> =
+        all.iter().filter(|candidate| !candidate.is_held()).filter(is_wanted).collect();
+    // A cluster on hold takes registrations too, so one that outlived the registry may have taken its place.
+    let is_outlived = |last: &Candidate| {
+        let end = last.until.plus_ms(RUNNING_MS);
+        all.iter().any(|other| other.is_held() && other.is_related(last) && other.until > end)
+    };
+    let line = succession(&live).filter(|line| line.last().is_none_or(|last| !is_outlived(last)));
+    let Some(line) = line else { return configured.or((all.len() == 1).then_some(0)) };
+    if configured.is_some_and(|at| line.iter().all(|candidate| candidate.id != all[at].id)) {
+        return configured;
+    }
+    let covers = |candidate: &&&Candidate| {
+        selector.at.is_none_or(|at| candidate.since <= at) && candidate.catalog.newest(selector.at).is_ok()
+    };
+    position(&line.iter().rfind(covers).or(line.first())?.id)
+}
+
+/// The first cluster and its successors. `None` if it is not certain that the last of them is the registry.
+fn succession<'a>(live: &[&'a Candidate]) -> Option<Vec<&'a Candidate>> {
+    let is_successor = |at: &usize| live[..*at].iter().all(|earlier| earlier.until <= live[*at].since);
+    let line: Vec<&Candidate> = (0..live.len()).filter(is_successor).map(|at| live[at]).collect();
+    let last = line.last()?;
+    // A copy that outlived the registry may have taken its place.
+    let outlives =
+        |other: &Candidate| other.since > last.until || other.until > last.until.plus_ms(RUNNING_MS);
+    let is_in_doubt = |other: &&Candidate| {
+        other.catalog.backups.is_empty()
+            || other.id != last.id && (!other.is_related(last) || outlives(other))
+    };
+    // Without a marker, a later cluster may be a copy that was never released.
+    let is_known = line.len() == 1 || last.marker.is_some();
+    (is_known && !live.iter().any(is_in_doubt)).then_some(line)
+}
+
+impl Candidate {
+    /// `None` if no backup in the folder was ever completed.
+    async fn read(location: &BackupLocation, id: String) -> Result<Option<Candidate>, BackupError> {
+        let catalog = BackupCatalog::load(location.for_cluster(&id)).await?;
+        let BackupCatalog { location, backups, damaged, .. } = &catalog;
+        if backups.is_empty() && damaged.is_empty() {
+            return Ok(None);
+        }
+        let marker = ClusterMarker::read(location).await?;
+        let since = marker
+            .as_ref()
+            .map(|marker| Timestamp(marker.since_ms))
+            .or(backups.first().map(BackupManifest::at));
+        let logged =
+            log_archive::last_time(location, backups.last().map_or(0, |newest| newest.index)).await?;
+        let until = logged.max(backups.last().map(BackupManifest::at)).max(since);
+        let mut keys = marker.as_ref().map(|marker| marker.keys.clone()).unwrap_or_default();
+        for backup in backups {
+            keys.extend(backup.keys.values().cloned());
+        }
+        let (since, until) = (since.unwrap_or_default(), until.unwrap_or_default());
+        Ok(Some(Candidate { id, catalog, marker, since, until, keys }))
+    }
+
+    fn is_held(&self) -> bool {
+        self.marker.as_ref().is_some_and(|marker| marker.is_held)
+    }
+
+    /// Whether both have the data of the same registry.
+    fn is_related(&self, other: &Candidate) -> bool {
+        self.id == other.id || !self.keys.is_disjoint(&other.keys)
+    }
+}
+
+impl fmt::Display for Candidate {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (Candidate { id, until, .. }, backups) = (self, &self.catalog.backups);
+        let (Some(oldest), Some(newest)) = (backups.first(), backups.last()) else {
+            return write!(f, "--cluster {id}  all its backups are damaged");
+        };
+        let (name, repository) = (&newest.owner.cluster_name, &newest.owner.repository);
+        let mib = newest.bytes() as f64 / f64::from(1 << 20);
+        let held = if self.is_held() { ", a restored copy that was never released" } else { "" };
+        write!(
+            f,
+            "--cluster {id}  {name}/{repository}, {} to {until}, newest backup {mib:.1} MiB{held}",
+            oldest.time
+        )
+    }
+}

@@ -1,0 +1,19 @@
+//! Tests a restore without bootstrapping a cluster: checks that the newest backup and the archived log give a state
+//! that matches its digest.
+
+use crate::{BackupCatalog, BackupError, restore::load};
+use std::{path::Path, sync::Arc};
+use storage::{DirDisk, Store, StoreOptions};
+
+/// Builds the newest state in a directory and hashes all its rows. The caller deletes the directory.
+///
+/// # Errors
+/// Something is damaged or missing, or the directory can't be used.
+pub async fn test_restore(catalog: &BackupCatalog, dir: &Path) -> Result<(), BackupError> {
+    let backup = catalog.newest(None)?;
+    let disk = Arc::new(DirDisk::open(dir)?);
+    let store = Arc::new(Store::open(disk, registry::engine::tables::ALL, StoreOptions::default())?);
+    load(catalog, backup, None, &store).await?;
+    tokio::task::spawn_blocking(move || storage::verify_digest(&store.view())).await??;
+    Ok(())
+}

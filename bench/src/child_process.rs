@@ -1,0 +1,161 @@
+//! Programs that this one starts: the registry, reference servers, etcd. Each one is ended by its process id, at the
+//! latest when its handle is dropped.
+
+use crate::process_stats;
+use rustix::process::{Pid, Signal, kill_process};
+use std::{
+    env,
+    error::Error,
+    fs::{self, File},
+    path::{Path, PathBuf},
+    process::{Child, Command, Stdio},
+    thread::sleep,
+    time::{Duration, Instant},
+};
+
+/// How long a program may take to stop.
+const STOP_TIMEOUT: Duration = Duration::from_secs(30);
+/// How long the kernel may take to clean up a killed process.
+const KILL_TIMEOUT: Duration = Duration::from_secs(30);
+const POLL_INTERVAL: Duration = Duration::from_millis(5);
+
+/// A running program.
+pub struct ChildProcess {
+    child: Child,
+    log: PathBuf,
+}
+
+/// The path of another program of this project, which is in the same directory as this one.
+///
+/// # Errors
+/// It was not built. The message tells how to build it.
+pub fn sibling_binary(name: &str) -> Result<PathBuf, Box<dyn Error>> {
+    let path = env::current_exe()?.with_file_name(name);
+    if path.is_file() {
+        return Ok(path);
+    }
+    Err(format!("{} is not built: cargo build --release --workspace --bins", path.display()).into())
+}
+
+impl ChildProcess {
+    /// Starts a program. Its output replaces the content of `log`.
+    ///
+    /// # Errors
+    /// It can't be started.
+    pub fn start(command: &mut Command, log: &Path) -> Result<ChildProcess, Box<dyn Error>> {
+        let output = File::create(log).map_err(|e| format!("{}: {e}", log.display()))?;
+        command.stdin(Stdio::null()).stdout(output.try_clone()?).stderr(output);
+        let child = command.spawn().map_err(|e| format!("{}: {e}", command.get_program().display()))?;
+        Ok(ChildProcess { child, log: log.to_owned() })
+    }
+
+    pub fn id(&self) -> u32 {
+        self.child.id()
+    }
+
+    /// Checks that the program is still running.
+    ///
+    /// # Errors
+    /// It has ended. The message includes its last output.
+    pub fn ensure_running(&mut self) -> Result<(), Box<dyn Error>> {
+        let Some(status) = self.child.try_wait()? else { return Ok(()) };
+        let text = fs::read_to_string(&self.log).unwrap_or_default();
+        let lines: Vec<&str> = text.lines().rev().take(5).collect();
+        let last: Vec<&str> = lines.into_iter().rev().collect();
+        Err(format!("a program ended ({status}); {}:\n{}", self.log.display(), last.join("\n")).into())
+    }
+
+    /// Asks it to stop and waits for it.
+    ///
+    /// # Errors
+    /// It didn't stop in time, or not cleanly.
+    pub fn stop(mut self) -> Result<(), Box<dyn Error>> {
+        signal(self.id(), Signal::TERM);
+        let until = Instant::now() + STOP_TIMEOUT;
+        while Instant::now() < until {
+            match self.child.try_wait()? {
+                Some(status) if status.success() => return Ok(()),
+                Some(status) => return Err(format!("it ended with {status} when asked to stop").into()),
+                None => sleep(POLL_INTERVAL),
+            }
+        }
+        Err("it did not stop in time and was killed".into())
+    }
+
+    /// Kills it and its children at once. This is like a power failure, except that the disk keeps unsynced data. Waits
+    /// until they have released their files and ports.
+    pub fn kill(mut self) {
+        let ids: Vec<u32> = process_stats::children(self.id()).chain([self.id()]).collect();
+        for id in &ids {
+            signal(*id, Signal::KILL);
+        }
+        // fails only if the process has already ended
+        let _ = self.child.wait();
+        let until = Instant::now() + KILL_TIMEOUT;
+        while ids.iter().any(|id| process_stats::holds_files(*id)) && Instant::now() < until {
+            sleep(POLL_INTERVAL);
+        }
+    }
+}
+
+impl Drop for ChildProcess {
+    fn drop(&mut self) {
+        if matches!(self.child.try_wait(), Ok(Some(_))) {
+            return;
+        }
+        signal(self.id(), Signal::TERM);
+        let until = Instant::now() + STOP_TIMEOUT;
+        while matches!(self.child.try_wait(), Ok(None)) && Instant::now() < until {
+            sleep(POLL_INTERVAL);
+        }
+        // both fail if the process has already ended, which is fine
+        let _ = self.child.kill();
+        let _ = self.child.wait();
+    }
+}
+
+/// Sends a signal. Does nothing if the process has ended.
+pub fn signal(id: u32, signal: Signal) {
+    if let Some(id) = i32::try_from(id).ok().and_then(Pid::from_raw) {
+        let _ = kill_process(id, signal);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn sleeper(dir: &Path) -> ChildProcess {
+        ChildProcess::start(Command::new("sleep").arg("600"), &dir.join("log")).unwrap()
+    }
+
+    #[test]
+    fn a_program_ends_with_its_handle() {
+        let dir = tempfile::tempdir().unwrap();
+        for kill in [true, false] {
+            let mut program = sleeper(dir.path());
+            program.ensure_running().unwrap();
+            let id = program.id();
+            if kill {
+                program.kill();
+            } else {
+                drop(program);
+            }
+            assert!(!Path::new(&format!("/proc/{id}")).exists());
+        }
+    }
+
+    #[test]
+    fn an_error_includes_the_last_output_of_a_program() {
+        let dir = tempfile::tempdir().unwrap();
+        let mut command = Command::new("sh");
+        command.args(["-c", "echo the reason >&2; exit 3"]);
+        let mut program = ChildProcess::start(&mut command, &dir.path().join("log")).unwrap();
+        let error = loop {
+            if let Err(error) = program.ensure_running() {
+                break error.to_string();
+            }
+        };
+        assert!(error.contains("the reason") && error.contains('3'), "{error}");
+    }
+}

@@ -1,0 +1,193 @@
+//! Compares the product with a reference in one run. Both take turns in short slices, so that disturbances on the
+//! machine affect both. The median slice of each counts.
+
+mod create;
+mod query;
+mod reference;
+
+use crate::{
+    clients::epp::Accounts,
+    dev_cluster::{DevCluster, DevClusterArgs},
+    load::{self, LoadPlan, Measurement, Target},
+    load_commands::BenchResult,
+    name_generator::Population,
+    process_stats::Processes,
+    registrars,
+    report::{self, ReportRow, ReportTable, grouped},
+    seed::{Seeds, seed},
+};
+use std::{error::Error, pin::Pin, sync::Arc};
+
+/// What to compare.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+pub enum Comparison {
+    /// WHOIS, compared with fixed responses
+    Whois,
+    /// RDAP, compared with a fixed body from hyper
+    Rdap,
+    /// DAS, one query at a time, compared with fixed lines
+    Das,
+    /// DAS, 32 queries at a time, compared with fixed lines
+    DasPipelined,
+    /// EPP check on the leader and on a follower, compared with fixed frames over TLS
+    EppCheck,
+    /// EPP info, in the same way
+    EppInfo,
+    /// EPP create on three voters, compared with puts into three members of etcd
+    EppCreate,
+}
+
+#[derive(Debug, clap::Args)]
+pub struct Settings {
+    what: Comparison,
+    #[command(flatten)]
+    home: DevClusterArgs,
+    #[command(flatten)]
+    population: Population,
+    #[command(flatten)]
+    accounts: Accounts,
+    /// Use names in .test with three contacts and two name servers, instead of .example without any
+    #[arg(long)]
+    thick: bool,
+    /// Connections; can be repeated for several comparisons [default: 32, for creates also 128]
+    #[arg(long)]
+    connections: Vec<u32>,
+    /// Slices of each side
+    #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u16).range(1..=1000))]
+    slices: u16,
+    /// Seconds of a slice [default: 20 for creates, otherwise 5]
+    #[arg(long)]
+    seconds: Option<f64>,
+    /// Seconds of load before each slice
+    #[arg(long, default_value_t = 1.0)]
+    warm_up: f64,
+    /// Operations per second for each side, even if no connection is free (open loop) [default: as fast as connections
+    /// become free]
+    #[arg(long)]
+    rate: Option<f64>,
+    /// Print JSON instead of tables
+    #[arg(long)]
+    json: bool,
+}
+
+impl Settings {
+    /// Starts everything needed, compares, and stops it.
+    ///
+    /// # Errors
+    /// A program doesn't start, or the registry can't be seeded.
+    pub async fn run(self) -> BenchResult {
+        let (folder, _temporary) = self.home.folder()?;
+        let dev = DevCluster::start(&folder, self.nodes(), self.home.port_offset).await?;
+        let accounts = registrars::ensure(&self.accounts, &dev.data_dir)?;
+        let seeds = Seeds { names: self.population.names, thick: self.thick, own: false };
+        seed(&dev.endpoints, seeds, accounts.clone()).await?;
+        let term = dev.endpoints.term().await?;
+        let mut tables = match self.what {
+            Comparison::EppCreate => create::compare(&self, &dev, accounts).await?,
+            _ => query::compare(&self, &dev, accounts).await?,
+        };
+        let elections = dev.endpoints.term().await? - term;
+        let memory = dev.processes().peak_memory() >> 20;
+        let note =
+            format!("in the whole run: {elections} elections, at most {memory} MiB of memory in a process");
+        tables.iter_mut().for_each(|table| table.notes.push(note.clone()));
+        report::print(&tables, self.json)?;
+        dev.stop()
+    }
+
+    /// The number of voters. A single node answers public queries; EPP needs a cluster.
+    fn nodes(&self) -> u16 {
+        match self.what {
+            Comparison::Whois | Comparison::Rdap | Comparison::Das | Comparison::DasPipelined => 1,
+            Comparison::EppCheck | Comparison::EppInfo | Comparison::EppCreate => 3,
+        }
+    }
+
+    fn plans(&self) -> Vec<LoadPlan> {
+        let usual = if self.what == Comparison::EppCreate { 20.0 } else { 5.0 };
+        let connections = match (self.what, self.connections.as_slice()) {
+            (Comparison::EppCreate, []) => vec![32, 128],
+            (_, []) => vec![32],
+            (_, asked) => asked.to_vec(),
+        };
+        let plan = |connections| LoadPlan {
+            connections,
+            seconds: self.seconds.unwrap_or(usual),
+            warm_up: self.warm_up,
+            rate: self.rate,
+            threads: None,
+        };
+        connections.into_iter().map(plan).collect()
+    }
+
+    /// Runs the contestants in turns, for each number of connections. Returns tables of the medians.
+    async fn compare_in_turns(&self, about: &str, candidates: &[Candidate]) -> Tables {
+        let mut tables = Vec::new();
+        for plan in self.plans() {
+            let rows = take_turns(candidates, &plan, self.slices).await?;
+            let LoadPlan { connections, seconds, .. } = plan;
+            let (names, slices) = (grouped(self.population.names), self.slices);
+            let title = format!(
+                "{about}; {names} names, {connections} connections, {slices} slices of {seconds} s each"
+            );
+            tables.push(ReportTable::compared(title, rows));
+        }
+        Ok(tables)
+    }
+
+    /// Describes for a title how names are drawn.
+    fn drawn(&self) -> String {
+        self.population.zipf.map_or_else(|| "uniform".into(), |exponent| format!("Zipf {exponent}"))
+    }
+}
+
+type Tables = Result<Vec<ReportTable>, Box<dyn Error>>;
+type Slice = Pin<Box<dyn Future<Output = Result<Measurement, Box<dyn Error>>>>>;
+
+/// A server to measure in slices.
+pub struct Candidate {
+    what: String,
+    load: Box<dyn Fn(&LoadPlan) -> Slice>,
+}
+
+impl Candidate {
+    pub fn new<T: Target>(what: impl Into<String>, target: T, servers: Processes) -> Candidate {
+        let shared = Arc::new((Arc::new(target), servers));
+        let load = Box::new(move |plan: &LoadPlan| -> Slice {
+            let (shared, plan) = (shared.clone(), plan.clone());
+            Box::pin(async move { load::run(shared.0.clone(), &plan, &shared.1).await })
+        });
+        Candidate { what: what.into(), load }
+    }
+
+    pub fn name(&self) -> &str {
+        &self.what
+    }
+
+    /// Measures one slice.
+    pub async fn slice(&self, plan: &LoadPlan) -> Result<ReportRow, Box<dyn Error>> {
+        let measured = (self.load)(plan).await?;
+        Ok(ReportRow::new(&self.what, &measured))
+    }
+}
+
+/// The median row of each contestant.
+async fn take_turns(
+    candidates: &[Candidate],
+    plan: &LoadPlan,
+    slices: u16,
+) -> Result<Vec<ReportRow>, Box<dyn Error>> {
+    let mut rows: Vec<Vec<ReportRow>> = candidates.iter().map(|_| Vec::new()).collect();
+    for slice in 1..=slices {
+        for (contestant, rows) in candidates.iter().zip(&mut rows) {
+            let row = contestant.slice(plan).await?;
+            eprintln!("slice {slice} of {slices}, {}: {:.0} a second", row.what, row.rate);
+            rows.push(row);
+        }
+    }
+    Ok(candidates
+        .iter()
+        .zip(&rows)
+        .map(|(contestant, rows)| ReportRow::median(&contestant.what, rows))
+        .collect())
+}

@@ -1,0 +1,67 @@
+//! Changes TLDs as an operator does, with `namingo-admin`: their policies, and their DNS providers.
+
+use crate::registrars::admin;
+use serde_json::Value;
+use std::{error::Error, net::SocketAddr, path::Path};
+
+/// The provider that takes the zones. Its key has the same name.
+pub const PROVIDER: &str = "bench";
+
+/// Gives keys of a TLD's policy other values. If "zone" is one of the keys, creates that TLD with the same policy.
+///
+/// # Errors
+/// `namingo-admin` reports an error.
+pub fn change(data_dir: &Path, zone: &str, keys: &[(&str, &str)]) -> Result<(), Box<dyn Error>> {
+    let file = edited(&admin(data_dir, &["tld", "export", zone], "")?, keys);
+    let planned: Value = serde_json::from_str(&admin(data_dir, &["tld", "plan", "-", "--json"], &file)?)?;
+    let plan = &planned["plan"];
+    let number = plan["number"].as_str().ok_or_else(|| format!("no plan: {planned}"))?;
+    let holds_already = plan["is_new"] == false && plan["changes"].as_array().is_some_and(Vec::is_empty);
+    if !holds_already {
+        admin(data_dir, &["tld", "apply", "-", "--plan", number], &file)?;
+    }
+    Ok(())
+}
+
+/// The policy file with other values for these keys.
+fn edited(file: &str, keys: &[(&str, &str)]) -> String {
+    let is_kept = |line: &&str| !keys.iter().any(|(key, _)| line.split([' ', '=']).next() == Some(key));
+    let kept = file.lines().filter(is_kept).map(str::to_owned);
+    let new = keys.iter().map(|(key, value)| format!("{key} = {value}"));
+    kept.chain(new).map(|line| line + "\n").collect()
+}
+
+/// Names servers for the zone, so that it is published.
+///
+/// # Errors
+/// `namingo-admin` reports an error.
+pub fn publish(data_dir: &Path, zone: &str) -> Result<(), Box<dyn Error>> {
+    let dns = format!(r#"{{ servers = ["ns1.nic.{zone} 127.0.0.1", "ns.elsewhere.invalid"] }}"#);
+    change(data_dir, zone, &[("dns", &dns)])
+}
+
+/// Lets servers take the zones, and tells them of changes. Returns the secret of [`PROVIDER`]'s key in base64.
+///
+/// # Errors
+/// `namingo-admin` reports an error.
+pub fn add_provider(data_dir: &Path, servers: &[SocketAddr]) -> Result<String, Box<dyn Error>> {
+    // fails if no earlier run left one
+    let _ = admin(data_dir, &["zone", "provider", "remove", PROVIDER], "");
+    let servers: Vec<String> = servers.iter().map(ToString::to_string).collect();
+    let mut arguments = vec!["zone", "provider", "add", PROVIDER, "--json"];
+    arguments.extend(servers.iter().flat_map(|server| ["--server", server.as_str()]));
+    let added: Value = serde_json::from_str(&admin(data_dir, &arguments, "")?)?;
+    Ok(added["secret"].as_str().ok_or("a new provider has no secret")?.to_owned())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_named_keys_change() {
+        let file = "# text\nzone = \"example\"\ndns = { }      # servers\ndns_shrink_max = 1\n";
+        let expected = "# text\nzone = \"example\"\ndns_shrink_max = 1\ndns = { servers = [] }\n";
+        assert_eq!(edited(file, &[("dns", "{ servers = [] }")]), expected);
+    }
+}

@@ -1,0 +1,249 @@
+//! `cluster init`: creates the certificate authority, the administrator's certificate and a bundle for each node.
+//!
+//! All files are written and synced in a temporary directory and then moved into place. So a failure leaves nothing
+//! behind. Existing files are never overwritten, because lost sealing keys can't be made again.
+
+use crate::{
+    BootstrapManifest, BundleError, CertificateSubject, ClusterFile, ConfigError, JoinManifest, NodeAddress,
+    NodeAddresses, NodeSpec, PeerIdentity, SealingKeys,
+    bootstrap::staging_dir::{PRIVATE, PUBLIC, StagingDir, create_private_dir, sync_dir, write_new},
+    command_hint, paths,
+    pki::{
+        authority::{CertificateAuthority, CertificatePurpose},
+        pem::PemPair,
+        sealing_keys::SECRET_LEN,
+    },
+};
+use ring::rand::{SecureRandom, SystemRandom};
+use std::{
+    collections::BTreeMap,
+    fmt, io,
+    net::IpAddr,
+    path::{Path, PathBuf},
+};
+
+/// The first administrator, as its certificate names it.
+pub const OPERATOR: &str = "operator";
+
+/// What `cluster init` created.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct InitializedCluster {
+    pub cluster_id: String,
+    /// The cluster's file.
+    pub config: PathBuf,
+    pub data_dir: PathBuf,
+    /// The new directories, `ca` first.
+    pub written: Vec<PathBuf>,
+    pub nodes: Vec<u64>,
+    /// Nodes that an earlier cluster had removed, and whose sections were dropped from the file.
+    pub skipped: Vec<u64>,
+}
+
+/// Creates certificates, keys and bundles for every node in the file, inside its data directory.
+///
+/// # Errors
+/// A directory exists already, the files can't be written, or there are no random numbers. Nothing is left behind.
+pub fn init(file: &ClusterFile) -> Result<InitializedCluster, InitError> {
+    file.validate_bootstrap().map_err(InitError::Config)?;
+    let data_dir = file.data_dir();
+    let mut names = vec!["ca".to_owned(), "admin".to_owned()];
+    names.extend(file.nodes.keys().map(|id| format!("node-{id}")));
+    for name in &names {
+        let path = data_dir.join(name);
+        if path.symlink_metadata().is_ok() {
+            return Err(InitError::Exists(path));
+        }
+    }
+    let manifest = new_manifest(file)?;
+    let staging = StagingDir::open(&data_dir, &hex(&random_bytes::<8>()?))?;
+    let mut keys = SealingKeys::default();
+    keys.insert(1, random_bytes::<SECRET_LEN>()?);
+    write_cluster_files(staging.dir(), &manifest, &BTreeMap::new(), &keys)?;
+    Ok(InitializedCluster {
+        cluster_id: manifest.cluster_id,
+        written: staging.commit(&names)?,
+        skipped: Vec::new(),
+        config: file.path.clone(),
+        data_dir,
+        nodes: file.nodes.keys().copied().collect(),
+    })
+}
+
+fn new_manifest(file: &ClusterFile) -> Result<BootstrapManifest, InitError> {
+    let cluster_id = hex(&random_bytes::<16>()?);
+    let node = file
+        .nodes
+        .iter()
+        .map(|(id, node)| (*id, NodeSpec { role: node.role, addresses: node.addresses.clone() }))
+        .collect();
+    let (cluster_name, repository) = (file.name.clone(), file.repository.clone());
+    Ok(BootstrapManifest { cluster_id, cluster_name, operator: None, repository, node })
+}
+
+/// Creates the files of all bootstrap nodes, and of the nodes that join them.
+pub(crate) fn write_cluster_files(
+    staging: &Path,
+    manifest: &BootstrapManifest,
+    joining: &BTreeMap<u64, JoinManifest>,
+    secrets: &SealingKeys,
+) -> Result<(), InitError> {
+    let (authority, ca_pem) = CertificateAuthority::new(&manifest.cluster_name, &manifest.cluster_id)?;
+    let ca = ca_pem.certificate.as_str();
+    let subject = |identity| CertificateSubject { cluster_id: manifest.cluster_id.clone(), identity };
+    let admin =
+        authority.issue(&CertificatePurpose::Admin(&subject(PeerIdentity::Admin(OPERATOR.into()))))?;
+    let manifest = BootstrapManifest { operator: Some(admin.fingerprint()?), ..manifest.clone() };
+    let manifest_text = manifest.to_toml().map_err(|e| InitError::Internal(e.to_string()))?;
+
+    let dir = create_private_dir(&paths::ca_dir(staging))?;
+    write_new(&dir.join(paths::CA_CERTIFICATE), ca.as_bytes(), PUBLIC)?;
+    write_new(&dir.join(paths::CA_KEY), ca_pem.key.as_bytes(), PRIVATE)?;
+    write_new(&dir.join(paths::BOOTSTRAP_MANIFEST), manifest_text.as_bytes(), PUBLIC)?;
+    sync_dir(&dir)?;
+
+    let dir = create_private_dir(&paths::admin_dir(staging))?;
+    write_pair(&dir, (paths::ADMIN_CERTIFICATE, paths::ADMIN_KEY), &admin)?;
+    write_new(&dir.join(paths::CA_CERTIFICATE), ca.as_bytes(), PUBLIC)?;
+    sync_dir(&dir)?;
+
+    let joins = joining.iter().map(|(id, joining)| (id, &joining.node));
+    for (id, spec) in manifest.node.iter().chain(joins) {
+        let dir = create_private_dir(&paths::node_dir(staging, *id))?;
+        write_new(&dir.join(paths::BOOTSTRAP_MANIFEST), manifest_text.as_bytes(), PUBLIC)?;
+        write_new(&dir.join(paths::CA_CERTIFICATE), ca.as_bytes(), PUBLIC)?;
+        write_certificates(&dir, &authority, &subject(PeerIdentity::Node(*id)), spec)?;
+        if let Some(joining) = joining.get(id) {
+            let text = joining.to_toml().map_err(|e| InitError::Internal(e.to_string()))?;
+            write_new(&dir.join(paths::JOIN_MANIFEST), text.as_bytes(), PUBLIC)?;
+        }
+        if spec.role.holds_keys() {
+            for (epoch, secret) in secrets.by_epoch() {
+                SealingKeys::store(&dir, *epoch, secret).map_err(InitError::Keys)?;
+            }
+        }
+        sync_dir(&dir)?;
+    }
+    Ok(())
+}
+
+pub(crate) fn write_certificates(
+    dir: &Path,
+    authority: &CertificateAuthority,
+    subject: &CertificateSubject,
+    spec: &NodeSpec,
+) -> Result<(), InitError> {
+    write_node_certificate(dir, authority, subject, &spec.addresses)?;
+    let Some(epp) = spec.addresses.epp else { return Ok(()) };
+    let address = [epp.ip()];
+    let addresses = if epp.ip().is_unspecified() { &[][..] } else { &address[..] };
+    let epp = authority.issue(&CertificatePurpose::Epp { names: &["localhost".to_owned()], addresses })?;
+    write_pair(dir, (paths::EPP_CERTIFICATE, paths::EPP_KEY), &epp)
+}
+
+/// Writes the certificate that a node presents to its peers and to administrators.
+pub(crate) fn write_node_certificate(
+    dir: &Path,
+    authority: &CertificateAuthority,
+    subject: &CertificateSubject,
+    addresses: &NodeAddresses,
+) -> Result<(), InitError> {
+    let mut addresses: Vec<IpAddr> =
+        [&addresses.raft, &addresses.admin].into_iter().filter_map(NodeAddress::ip).collect();
+    addresses.dedup();
+    let node = authority.issue(&CertificatePurpose::Node { subject, addresses: &addresses })?;
+    write_pair(dir, (paths::NODE_CERTIFICATE, paths::NODE_KEY), &node)
+}
+
+pub(crate) fn hex(bytes: &[u8]) -> String {
+    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
+}
+
+pub(crate) fn random_bytes<const N: usize>() -> Result<[u8; N], InitError> {
+    let mut bytes = [0; N];
+    SystemRandom::new().fill(&mut bytes).map_err(|_| InitError::NoRandomness)?;
+    Ok(bytes)
+}
+
+pub(crate) fn write_pair(
+    dir: &Path,
+    (certificate, key): (&str, &str),
+    pem: &PemPair,
+) -> Result<(), InitError> {
+    write_new(&dir.join(certificate), pem.certificate.as_bytes(), PUBLIC)?;
+    write_new(&dir.join(key), pem.key.as_bytes(), PRIVATE)
+}
+
+impl fmt::Display for InitializedCluster {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        writeln!(f, "Cluster {} is prepared in {}:", self.cluster_id, self.data_dir.display())?;
+        writeln!(
+            f,
+            "  ca/       the certificate authority. Keep it offline: its key can add nodes and administrators."
+        )?;
+        writeln!(
+            f,
+            "  admin/    the administrator's certificate, to manage the cluster from other machines."
+        )?;
+        for id in &self.nodes {
+            let name = format!("node-{id}/");
+            writeln!(f, "  {name:<9} certificate, keys and list of founders for node {id}.")?;
+        }
+        writeln!(
+            f,
+            "Keep a copy of one node's keys/ in a safe place. If all keys are lost, nobody can read the contacts."
+        )?;
+        writeln!(
+            f,
+            "Copy {} and node-N/ (owned by the node's user, mode 0700) to the machine of node N,",
+            self.config.display()
+        )?;
+        writeln!(f, "into the same data_dir, then start each of them:")?;
+        for id in &self.nodes {
+            writeln!(f, "  namingo-node run --config {} --id {id}", command_hint::quote(&self.config))?;
+        }
+        Ok(())
+    }
+}
+
+#[derive(Debug)]
+pub enum InitError {
+    Config(ConfigError),
+    Exists(PathBuf),
+    Io { path: PathBuf, cause: io::Error },
+    Certificate(rcgen::Error),
+    NoRandomness,
+    Keys(BundleError),
+    Internal(String),
+}
+
+impl InitError {
+    pub(crate) fn io(path: &Path, cause: io::Error) -> InitError {
+        InitError::Io { path: path.to_owned(), cause }
+    }
+}
+
+impl From<rcgen::Error> for InitError {
+    fn from(e: rcgen::Error) -> InitError {
+        InitError::Certificate(e)
+    }
+}
+
+impl fmt::Display for InitError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            InitError::Config(e) => e.fmt(f),
+            InitError::Exists(path) => write!(
+                f,
+                "{} exists already and is never overwritten; name another data_dir, or move it away",
+                path.display()
+            ),
+            InitError::Io { path, cause } => write!(f, "{}: {cause}", path.display()),
+            InitError::Certificate(e) => write!(f, "a certificate could not be created: {e}"),
+            InitError::Keys(e) => e.fmt(f),
+            InitError::NoRandomness => f.write_str("the system's random source failed"),
+            InitError::Internal(reason) => write!(f, "the list of founders could not be written: {reason}"),
+        }
+    }
+}
+
+impl std::error::Error for InitError {}

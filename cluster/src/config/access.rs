@@ -1,0 +1,24 @@
+//! Networks with special treatment by the public services: the section `[access]` of `cluster.toml`.
+
+use ipnet::IpNet;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct AccessConfig {
+    /// Proxies: each of their connections begins with a PROXY header (version 2) that names the client.
+    pub proxies: Vec<IpNet>,
+    /// Their connections are closed at once.
+    pub refused: Vec<IpNet>,
+    /// They may send any number of queries.
+    pub unlimited: Vec<IpNet>,
+}
+
+impl Default for AccessConfig {
+    /// By default only this machine has no limits.
+    fn default() -> AccessConfig {
+        let loopback = [
+            IpNet::new_assert([127, 0, 0, 0].into(), 8),
+            IpNet::new_assert([0, 0, 0, 0, 0, 0, 0, 1].into(), 128),
+        ];
+        AccessConfig { proxies: Vec::new(), refused: Vec::new(), unlimited: loopback.into() }
+    }
+}

@@ -1,0 +1,165 @@
+//! `cluster.toml`: the nodes that bootstrap the cluster and the addresses they use.
+//!
+//! Parses the text into a [`ClusterFile`], validates it, writes it with comments, and compares two versions. Every
+//! error names file, line and key.
+
+mod access;
+mod backup;
+mod diff;
+pub(crate) mod edit;
+mod error;
+mod limits;
+mod mail;
+mod parse;
+mod validate;
+mod write;
+
+pub use error::ConfigError;
+
+use crate::{
+    AccessConfig, BackupConfig, ConfiguredRole, ElectionProfile, LimitsConfig, MailConfig, NodeAddresses,
+    RepositoryConfig, ServiceConfig, paths,
+};
+use std::{
+    collections::BTreeMap,
+    fs, io,
+    path::{Path, PathBuf},
+};
+
+pub const DEFAULT_LOG_KEEP_MIB: u32 = 1024;
+
+pub const DEFAULT_DAS_MEMORY_MIB: u32 = 256;
+
+pub const DEFAULT_STATE_CACHE_MIB: u32 = 1024;
+
+/// The contents of `cluster.toml`. Paths are relative to the file, as written there.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ClusterFile {
+    pub path: PathBuf,
+    /// The cluster's display name. It also appears in certificates.
+    pub name: String,
+    pub data_dir: PathBuf,
+    pub profile: ElectionProfile,
+    /// How much log a node keeps beyond what a restart needs, in MiB. A node that was away catches up from this log. If
+    /// it missed more than that, it needs a snapshot.
+    pub log_keep_mib: u32,
+    /// Memory for the fingerprints that DAS answers from, in MiB. Each name takes about 8 bytes. If they don't fit, or
+    /// with 0, DAS reads the state file.
+    pub das_memory_mib: u32,
+    /// Whether DAS answers one digit and closes the connection, as that of PHP Namingo.
+    pub das_single_digit: bool,
+    /// Page cache of the state file, in MiB.
+    pub state_cache_mib: u32,
+    /// Whether `namingo-admin drill` may cause faults here.
+    pub drills: bool,
+    pub repository: RepositoryConfig,
+    pub terms: TermsOfUse,
+    pub access: AccessConfig,
+    pub limits: LimitsConfig,
+    /// `None` if there are no backups.
+    pub backup: Option<BackupConfig>,
+    /// `None` if this registry sends no mail.
+    pub mail: Option<MailConfig>,
+    /// `None` if no outside service verifies registrants.
+    pub service: Option<ServiceConfig>,
+    /// By node ID.
+    pub nodes: BTreeMap<u64, NodeSection>,
+}
+
+/// The terms of use in the responses of WHOIS and RDAP on this node. Defaults apply to what is absent.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct TermsOfUse {
+    pub text: Option<String>,
+    /// The address of the full terms.
+    pub url: Option<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NodeSection {
+    pub role: ConfiguredRole,
+    pub addresses: NodeAddresses,
+    /// The operator's own certificate for EPP. Replaces the one from `cluster init`.
+    pub epp_certificate: Option<PathBuf>,
+    pub epp_key: Option<PathBuf>,
+}
+
+impl ClusterFile {
+    /// Reads and checks a file.
+    ///
+    /// # Errors
+    /// The first error, with file, line and key.
+    pub fn load(path: &Path) -> Result<ClusterFile, ConfigError> {
+        let whole = |reason: String| ConfigError::new(path, None, "", reason);
+        let text = crate::bounded_read::read_text(path).map_err(|e| match e.kind() {
+            io::ErrorKind::NotFound => whole("no such file; select one with --config".into()),
+            _ => whole(format!("cannot be read: {e}")),
+        })?;
+        ClusterFile::parse(path, &text)
+    }
+
+    /// Parses and checks `text` as the contents of `path`.
+    ///
+    /// # Errors
+    /// As [`ClusterFile::load`].
+    pub fn parse(path: &Path, text: &str) -> Result<ClusterFile, ConfigError> {
+        let (file, lines) = parse::read(path, text)?;
+        validate::validate(&file, &lines)?;
+        Ok(file)
+    }
+
+    /// Checks that the nodes in the file can bootstrap a cluster. This does not apply to a running cluster, whose file
+    /// may list more or fewer voters.
+    ///
+    /// # Errors
+    /// The number of voters is wrong.
+    pub fn validate_bootstrap(&self) -> Result<(), ConfigError> {
+        let voters = self.nodes.values().filter(|node| node.role == ConfiguredRole::Voter).count();
+        if [1, 3, 5].contains(&voters) {
+            return Ok(());
+        }
+        let reason = format!("a new cluster needs 1, 3 or 5 voters, not {voters}");
+        Err(ConfigError::new(&self.path, None, "node", reason))
+    }
+
+    /// Returns the text of one `[node.N]` section, with comments.
+    pub(crate) fn section(id: u64, node: &NodeSection) -> String {
+        write::SectionText(id, node).to_string()
+    }
+
+    /// Writes the file, with comments, to its `path`. Replaces an existing file.
+    pub fn write(&self) -> io::Result<()> {
+        fs::write(&self.path, self.to_string())
+    }
+
+    /// Resolves a path that is relative to the file.
+    pub fn resolve(&self, path: &Path) -> PathBuf {
+        self.path.parent().unwrap_or(Path::new("")).join(path)
+    }
+
+    /// The location of the backups: a directory, relative to the working directory, or the URL of a bucket.
+    pub fn backup_location(&self) -> Option<String> {
+        let config = self.backup.as_ref()?;
+        let directory = || self.resolve(Path::new(&config.to)).to_string_lossy().into_owned();
+        Some(if config.is_directory() { directory() } else { config.to.clone() })
+    }
+
+    /// The directory with all nodes' directories.
+    pub fn data_dir(&self) -> PathBuf {
+        self.resolve(&self.data_dir)
+    }
+
+    pub fn node_dir(&self, id: u64) -> PathBuf {
+        paths::node_dir(&self.data_dir(), id)
+    }
+
+    /// The files with the certificate chain and the key for EPP on node `id`. `None` if it does not serve EPP.
+    pub fn epp_identity(&self, id: u64) -> Option<(PathBuf, PathBuf)> {
+        let node = self.nodes.get(&id)?;
+        node.addresses.epp?;
+        let dir = self.node_dir(id);
+        Some(match (&node.epp_certificate, &node.epp_key) {
+            (Some(certificate), Some(key)) => (self.resolve(certificate), self.resolve(key)),
+            _ => (dir.join(paths::EPP_CERTIFICATE), dir.join(paths::EPP_KEY)),
+        })
+    }
+}

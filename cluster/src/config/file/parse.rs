@@ -1,0 +1,373 @@
+//! Parses a `cluster.toml`. Unknown keys are errors, because a misspelt key could otherwise silently turn off a
+//! service.
+
+use super::{
+    ClusterFile, ConfigError, DEFAULT_DAS_MEMORY_MIB, DEFAULT_LOG_KEEP_MIB, DEFAULT_STATE_CACHE_MIB,
+    NodeSection, TermsOfUse, access, backup, limits, mail,
+};
+use crate::{ElectionProfile, NodeAddress, NodeAddresses, RepositoryConfig};
+use std::{
+    collections::BTreeMap,
+    net::SocketAddr,
+    ops::RangeInclusive,
+    path::{Path, PathBuf},
+};
+use toml::{
+    Spanned,
+    de::{DeTable, DeValue},
+};
+
+const SECTIONS: &[&str] = &["cluster", "repository", "access", "limits", "backup", "mail", "service", "node"];
+/// With a smaller cache, each query would read the same pages again. The maximum is 1 TiB.
+const STATE_CACHE_MIB: RangeInclusive<u32> = 16..=1_048_576;
+
+const CLUSTER: &[&str] = &[
+    "name",
+    "data_dir",
+    "profile",
+    "log_keep_mib",
+    "das_memory_mib",
+    "das_single_digit",
+    "state_cache_mib",
+    "drills",
+];
+const REPOSITORY: &[&str] = &["name", "roid_suffix", "documentation_addresses", "terms", "terms_url"];
+const NODE: &[&str] = &[
+    "role",
+    "raft",
+    "admin",
+    "metrics",
+    "epp",
+    "whois",
+    "das",
+    "rdap",
+    "dns",
+    "panel",
+    "rdap_url",
+    "epp_certificate",
+    "epp_key",
+];
+
+/// The line of every key, for errors that are found after parsing.
+#[derive(Debug)]
+pub(super) struct KeyLines {
+    file: PathBuf,
+    lines: BTreeMap<String, usize>,
+}
+
+impl KeyLines {
+    pub fn error(&self, key: &str, reason: impl Into<String>) -> ConfigError {
+        ConfigError::new(&self.file, self.line_of(key), key, reason)
+    }
+
+    pub fn line_of(&self, key: &str) -> Option<usize> {
+        self.lines.get(key).copied()
+    }
+}
+
+pub(super) fn read(path: &Path, text: &str) -> Result<(ClusterFile, KeyLines), ConfigError> {
+    let line_at = |offset: usize| text.as_bytes()[..offset].iter().filter(|b| **b == b'\n').count() + 1;
+    let root = DeTable::parse(text).map_err(|e| {
+        let line = e.span().map(|span| line_at(span.start.min(text.len())));
+        ConfigError::new(path, line, "", e.message())
+    })?;
+    let mut lines = KeyLines { file: path.to_owned(), lines: BTreeMap::new() };
+    record_lines(root.get_ref(), "", &line_at, &mut lines.lines);
+    let root = Section::new(&lines, String::new(), root.get_ref(), SECTIONS)?;
+    let file = read_file(path, &root)?;
+    Ok((file, lines))
+}
+
+/// Records the lines of all keys in a table and its subtables.
+fn record_lines(
+    table: &DeTable<'_>,
+    prefix: &str,
+    line_at: &impl Fn(usize) -> usize,
+    lines: &mut BTreeMap<String, usize>,
+) {
+    for (key, value) in table {
+        let name = dotted(prefix, key.get_ref());
+        if let DeValue::Table(inner) = value.get_ref() {
+            record_lines(inner, &name, line_at, lines);
+        }
+        lines.insert(name, line_at(key.span().start));
+    }
+}
+
+fn dotted(prefix: &str, key: &str) -> String {
+    if prefix.is_empty() { key.to_owned() } else { format!("{prefix}.{key}") }
+}
+
+fn read_file(path: &Path, root: &Section<'_>) -> Result<ClusterFile, ConfigError> {
+    let cluster = root.section("cluster", CLUSTER)?;
+    let repository = root.section("repository", REPOSITORY)?;
+    Ok(ClusterFile {
+        path: path.to_owned(),
+        name: cluster.text("name")?.to_owned(),
+        data_dir: PathBuf::from(cluster.text("data_dir")?),
+        profile: cluster.parsed::<ElectionProfile>("profile")?.unwrap_or_default(),
+        log_keep_mib: cluster.integer("log_keep_mib")?.unwrap_or(DEFAULT_LOG_KEEP_MIB),
+        das_memory_mib: cluster.integer("das_memory_mib")?.unwrap_or(DEFAULT_DAS_MEMORY_MIB),
+        das_single_digit: cluster.flag("das_single_digit")?.unwrap_or(false),
+        state_cache_mib: cluster
+            .integer_in("state_cache_mib", &STATE_CACHE_MIB)?
+            .unwrap_or(DEFAULT_STATE_CACHE_MIB),
+        drills: cluster.flag("drills")?.unwrap_or(false),
+        repository: RepositoryConfig {
+            name: repository.text("name")?.to_owned(),
+            roid_suffix: repository.text("roid_suffix")?.to_owned(),
+            documentation_addresses: repository.flag("documentation_addresses")?.unwrap_or(false),
+        },
+        terms: TermsOfUse {
+            text: repository.optional_text("terms")?.map(str::to_owned),
+            url: repository.optional_text("terms_url")?.map(str::to_owned),
+        },
+        access: access::read(root)?,
+        limits: limits::read(root)?,
+        backup: backup::read(root)?,
+        mail: mail::read(root)?,
+        service: mail::read_service(root)?,
+        nodes: nodes(root)?,
+    })
+}
+
+fn nodes(root: &Section<'_>) -> Result<BTreeMap<u64, NodeSection>, ConfigError> {
+    let Some(table) = root.table("node")? else {
+        return Err(root.lines.error("node", "no [node.N] section; each node of the cluster needs one"));
+    };
+    let mut nodes = BTreeMap::new();
+    for (key, value) in table {
+        let name = dotted("node", key.get_ref());
+        let id = key.get_ref().parse::<u64>().ok().filter(|id| *id > 0 && id.to_string() == **key.get_ref());
+        let Some(id) = id else {
+            return Err(root.lines.error(&name, "a node ID must be a whole number from 1, as in [node.1]"));
+        };
+        let DeValue::Table(table) = value.get_ref() else {
+            return Err(root.lines.error(&name, "expected a section, [node.N]"));
+        };
+        nodes.insert(id, node(&Section::new(root.lines, name, table, NODE)?)?);
+    }
+    Ok(nodes)
+}
+
+fn node(section: &Section<'_>) -> Result<NodeSection, ConfigError> {
+    Ok(NodeSection {
+        role: section.required("role", section.parsed("role")?)?,
+        addresses: NodeAddresses {
+            raft: section.required("raft", section.node_address("raft")?)?,
+            admin: section.required("admin", section.node_address("admin")?)?,
+            metrics: section.socket_address("metrics")?,
+            epp: section.socket_address("epp")?,
+            whois: section.socket_address("whois")?,
+            das: section.socket_address("das")?,
+            rdap: section.socket_address("rdap")?,
+            dns: section.socket_address("dns")?,
+            panel: section.socket_address("panel")?,
+            rdap_url: section.optional_text("rdap_url")?.map(str::to_owned),
+        },
+        epp_certificate: section.optional_text("epp_certificate")?.map(PathBuf::from),
+        epp_key: section.optional_text("epp_key")?.map(PathBuf::from),
+    })
+}
+
+/// A table that has only known keys.
+pub(super) struct Section<'a> {
+    lines: &'a KeyLines,
+    name: String,
+    table: &'a DeTable<'a>,
+}
+
+impl<'a> Section<'a> {
+    fn new(
+        lines: &'a KeyLines,
+        name: String,
+        table: &'a DeTable<'a>,
+        known: &[&str],
+    ) -> Result<Section<'a>, ConfigError> {
+        for key in table.keys() {
+            if !known.contains(&key.get_ref().as_ref()) {
+                let reason = match nearest(key.get_ref(), known) {
+                    Some(near) => format!("unknown key; did you mean {near}?"),
+                    None => format!("unknown key; valid keys are {}", known.join(", ")),
+                };
+                return Err(lines.error(&dotted(&name, key.get_ref()), reason));
+            }
+        }
+        Ok(Section { lines, name, table })
+    }
+
+    fn key(&self, key: &str) -> String {
+        dotted(&self.name, key)
+    }
+
+    fn value(&self, key: &str) -> Option<&'a DeValue<'a>> {
+        self.table.get(key).map(Spanned::get_ref)
+    }
+
+    fn type_error(&self, key: &str, expected: &str, found: &DeValue<'_>) -> ConfigError {
+        self.lines.error(&self.key(key), format!("expected {expected}, found {}", found.type_str()))
+    }
+
+    fn table(&self, key: &str) -> Result<Option<&'a DeTable<'a>>, ConfigError> {
+        match self.value(key) {
+            None => Ok(None),
+            Some(DeValue::Table(table)) => Ok(Some(table)),
+            Some(other) => Err(self.type_error(key, "a section", other)),
+        }
+    }
+
+    fn section(&self, key: &str, known: &[&str]) -> Result<Section<'a>, ConfigError> {
+        let missing = || self.error(key, format!("the section [{key}] is missing"));
+        self.optional_section(key, known)?.ok_or_else(missing)
+    }
+
+    pub(super) fn optional_section(
+        &self,
+        key: &str,
+        known: &[&str],
+    ) -> Result<Option<Section<'a>>, ConfigError> {
+        let Some(table) = self.table(key)? else { return Ok(None) };
+        Section::new(self.lines, self.key(key), table, known).map(Some)
+    }
+
+    /// Returns an error about the value of a key.
+    pub(super) fn error(&self, key: &str, reason: impl Into<String>) -> ConfigError {
+        self.lines.error(&self.key(key), reason)
+    }
+
+    pub(super) fn optional_text(&self, key: &str) -> Result<Option<&'a str>, ConfigError> {
+        match self.value(key) {
+            None => Ok(None),
+            Some(DeValue::String(text)) => Ok(Some(text)),
+            Some(other) => Err(self.type_error(key, "text in quotes", other)),
+        }
+    }
+
+    /// Reads a list of texts.
+    pub(super) fn texts(&self, key: &str) -> Result<Option<Vec<&'a str>>, ConfigError> {
+        let Some(value) = self.value(key) else { return Ok(None) };
+        let DeValue::Array(all) = value else {
+            return Err(self.type_error(key, "a list of texts in quotes", value));
+        };
+        let text = |value: &'a Spanned<DeValue<'a>>| match value.get_ref() {
+            DeValue::String(text) => Ok(&**text),
+            other => Err(self.type_error(key, "texts in quotes", other)),
+        };
+        all.iter().map(text).collect::<Result<_, _>>().map(Some)
+    }
+
+    fn required<T>(&self, key: &str, value: Option<T>) -> Result<T, ConfigError> {
+        value.ok_or_else(|| {
+            let line = self.lines.line_of(&self.name);
+            let reason = format!("missing in [{}]", self.name);
+            ConfigError::new(&self.lines.file, line, &self.key(key), reason)
+        })
+    }
+
+    pub(super) fn text(&self, key: &str) -> Result<&'a str, ConfigError> {
+        self.required(key, self.optional_text(key)?)
+    }
+
+    fn integer(&self, key: &str) -> Result<Option<u32>, ConfigError> {
+        match self.value(key) {
+            None => Ok(None),
+            Some(DeValue::Integer(number)) => match number.as_str().parse() {
+                Ok(number) => Ok(Some(number)),
+                Err(_) => {
+                    Err(self.lines.error(&self.key(key), "expected a whole number from 0 to 4294967295"))
+                }
+            },
+            Some(other) => Err(self.type_error(key, "a whole number", other)),
+        }
+    }
+
+    /// Reads a whole number and checks its range.
+    pub(super) fn integer_in(
+        &self,
+        key: &str,
+        range: &RangeInclusive<u32>,
+    ) -> Result<Option<u32>, ConfigError> {
+        let number = self.integer(key)?;
+        match number {
+            Some(number) if !range.contains(&number) => {
+                let (min, max) = (range.start(), range.end());
+                Err(self.error(key, format!("{number} is not a number from {min} to {max}")))
+            }
+            fine => Ok(fine),
+        }
+    }
+
+    fn flag(&self, key: &str) -> Result<Option<bool>, ConfigError> {
+        match self.value(key) {
+            None => Ok(None),
+            Some(DeValue::Boolean(flag)) => Ok(Some(*flag)),
+            Some(other) => Err(self.type_error(key, "true or false", other)),
+        }
+    }
+
+    pub(super) fn parsed<T: std::str::FromStr<Err = &'static str>>(
+        &self,
+        key: &str,
+    ) -> Result<Option<T>, ConfigError> {
+        let Some(text) = self.optional_text(key)? else { return Ok(None) };
+        let parsed =
+            text.parse().map_err(|reason| self.lines.error(&self.key(key), format!("{text:?}: {reason}")));
+        parsed.map(Some)
+    }
+
+    /// Reads an address or a host name, with a port.
+    fn node_address(&self, key: &str) -> Result<Option<NodeAddress>, ConfigError> {
+        let Some(text) = self.optional_text(key)? else { return Ok(None) };
+        text.parse().map(Some).map_err(|reason| self.error(key, format!("{text:?} {reason}")))
+    }
+
+    /// Reads an address with a port.
+    fn socket_address(&self, key: &str) -> Result<Option<SocketAddr>, ConfigError> {
+        match self.node_address(key)? {
+            Some(NodeAddress::Name(host, _)) => Err(self.error(
+                key,
+                format!("{host:?} is a name, but this service needs an IP address of the machine"),
+            )),
+            Some(NodeAddress::Ip(address)) => Ok(Some(address)),
+            None => Ok(None),
+        }
+    }
+}
+
+/// Returns the known word that `word` probably misspells.
+fn nearest<'k>(word: &str, known: &[&'k str]) -> Option<&'k str> {
+    let (distance, near) = known.iter().map(|k| (edit_distance(word, k), *k)).min()?;
+    (distance <= near.len().div_ceil(3)).then_some(near)
+}
+
+/// Counts the insertions, deletions, replacements and swaps of neighbours between two words (restricted edit distance).
+fn edit_distance(a: &str, b: &str) -> usize {
+    let (a, b): (Vec<char>, Vec<char>) = (a.chars().take(64).collect(), b.chars().collect());
+    let mut rows = vec![(0..=b.len()).collect::<Vec<_>>()];
+    for i in 1..=a.len() {
+        let mut row = vec![i];
+        for j in 1..=b.len() {
+            let replaced = rows[i - 1][j - 1] + usize::from(a[i - 1] != b[j - 1]);
+            let mut min = replaced.min(rows[i - 1][j] + 1).min(row[j - 1] + 1);
+            if i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1] {
+                min = min.min(rows[i - 2][j - 2] + 1);
+            }
+            row.push(min);
+        }
+        rows.push(row);
+    }
+    rows[a.len()][b.len()]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn suggests_the_nearest_key() {
+        assert_eq!(nearest("whios", NODE), Some("whois"));
+        assert_eq!(nearest("rdap-url", NODE), Some("rdap_url"));
+        assert_eq!(nearest("nodes", SECTIONS), Some("node"));
+        assert_eq!(nearest("firewall", NODE), None);
+    }
+}

@@ -1,0 +1,126 @@
+//! Writes a `cluster.toml` with explanatory comments. Parsing the text gives the same value again.
+
+use super::{ClusterFile, NodeSection, access, backup, limits, mail};
+use std::fmt::{self, Display, Formatter, Write};
+
+impl Display for ClusterFile {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        f.write_str(
+            "# The nodes that found a cluster. `namingo-admin cluster init --config cluster.toml` creates their\n\
+             # certificates and keys. `namingo-node run --config cluster.toml --id 1` starts node 1. Once the cluster is\n\
+             # founded, it keeps its own list of members. This file then only says where the nodes listen.\n\n\
+             [cluster]\n",
+        )?;
+        key(f, "name", &quoted(&self.name), "for people; also in certificates")?;
+        key(
+            f,
+            "data_dir",
+            &quoted(&self.data_dir.to_string_lossy()),
+            "relative to this file; contains node-N/",
+        )?;
+        key(f, "profile", &quoted(&self.profile.to_string()), "election times: region or continent")?;
+        let keep = self.log_keep_mib.to_string();
+        key(f, "log_keep_mib", &keep, "log kept for nodes that were away, in MiB")?;
+        let memory = self.das_memory_mib.to_string();
+        key(f, "das_memory_mib", &memory, "memory for DAS, in MiB; if it is too small, DAS reads from disk")?;
+        if self.das_single_digit {
+            key(f, "das_single_digit", "true", "DAS answers one digit and closes, as in PHP Namingo")?;
+        }
+        let cache = self.state_cache_mib.to_string();
+        key(f, "state_cache_mib", &cache, "page cache of the state file, in MiB")?;
+        if self.drills {
+            key(f, "drills", "true", "`drill` may cause faults")?;
+        }
+        f.write_str("\n[repository]\n")?;
+        let repository = &self.repository;
+        key(f, "name", &quoted(&repository.name), "the directory of the data inside node-N/")?;
+        key(f, "roid_suffix", &quoted(&repository.roid_suffix), "of the ROIDs of hosts and contacts")?;
+        key(
+            f,
+            "documentation_addresses",
+            &repository.documentation_addresses.to_string(),
+            "true allows host addresses such as 192.0.2.1, for tests",
+        )?;
+        if let Some(text) = &self.terms.text {
+            key(f, "terms", &quoted(text), "part of every answer of WHOIS and RDAP")?;
+        }
+        if let Some(url) = &self.terms.url {
+            key(f, "terms_url", &quoted(url), "the page with the full terms")?;
+        }
+        access::write(f, &self.access)?;
+        limits::write(f, &self.limits)?;
+        if let Some(config) = &self.backup {
+            backup::write(f, config)?;
+        }
+        if let Some(config) = &self.mail {
+            mail::write(f, config)?;
+        }
+        if let Some(config) = &self.service {
+            mail::write_service(f, config)?;
+        }
+        self.nodes.iter().try_for_each(|(id, node)| SectionText(*id, node).fmt(f))
+    }
+}
+
+/// Writes an empty line and one section.
+pub(super) struct SectionText<'a>(pub u64, pub &'a NodeSection);
+
+impl Display for SectionText<'_> {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        section(f, self.0, self.1)
+    }
+}
+
+fn section(f: &mut Formatter<'_>, id: u64, node: &NodeSection) -> fmt::Result {
+    write!(f, "\n[node.{id}]\n")?;
+    key(f, "role", &quoted(&node.role.to_string()), "voter, standby or edge")?;
+    for (name, address) in node.addresses.named() {
+        key(f, name, &quoted(&address.to_string()), purpose(name))?;
+    }
+    if let Some(url) = &node.addresses.rdap_url {
+        key(f, "rdap_url", &quoted(url), "the public base URL of RDAP")?;
+    }
+    if let (Some(certificate), Some(secret)) = (&node.epp_certificate, &node.epp_key) {
+        key(f, "epp_certificate", &quoted(&certificate.to_string_lossy()), "PEM chain")?;
+        key(f, "epp_key", &quoted(&secret.to_string_lossy()), "PEM")?;
+    }
+    Ok(())
+}
+
+fn purpose(service: &str) -> &'static str {
+    match service {
+        "raft" => "other nodes connect here, with mutual TLS",
+        "admin" => "administrators connect here, with mutual TLS",
+        "metrics" => "plain HTTP: /metrics, /healthz, /readyz",
+        "epp" => "TLS",
+        "whois" => "usually port 43",
+        "das" => "one name per line",
+        "rdap" => "plain HTTP, behind a proxy that handles TLS",
+        "dns" => "zones for name servers, over TCP and UDP",
+        "panel" => "the control panel, HTTPS with the certificate of EPP",
+        _ => "",
+    }
+}
+
+pub(super) fn key(f: &mut Formatter<'_>, name: &str, value: &str, comment: &str) -> fmt::Result {
+    let assignment = format!("{name} = {value}");
+    writeln!(f, "{assignment:<32} # {comment}")
+}
+
+/// Quotes a text as a TOML basic string.
+pub(super) fn quoted(text: &str) -> String {
+    let mut out = String::with_capacity(text.len() + 2);
+    out.push('"');
+    for c in text.chars() {
+        match c {
+            '"' | '\\' => out.extend(['\\', c]),
+            c if c.is_control() => {
+                // Writing to a String can't fail.
+                let _ = write!(out, "\\u{:04X}", u32::from(c));
+            }
+            c => out.push(c),
+        }
+    }
+    out.push('"');
+    out
+}

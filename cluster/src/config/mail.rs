@@ -1,0 +1,72 @@
+//! The SMTP server for the registry's mail, and the external provider that verifies registrants: the sections `[mail]`
+//! and `[service]` of `cluster.toml`. The leader uses them, so every voter needs the same ones.
+
+use std::{fmt, path::PathBuf, str::FromStr};
+
+/// How the connection to the mail server is encrypted.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum MailTls {
+    /// From the beginning.
+    Tls,
+    /// After STARTTLS.
+    #[default]
+    StartTls,
+    None,
+}
+
+impl MailTls {
+    /// The port that such servers usually have.
+    pub fn default_port(self) -> u16 {
+        match self {
+            MailTls::Tls => 465,
+            MailTls::StartTls => 587,
+            MailTls::None => 25,
+        }
+    }
+}
+
+impl fmt::Display for MailTls {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            MailTls::Tls => "tls",
+            MailTls::StartTls => "starttls",
+            MailTls::None => "none",
+        })
+    }
+}
+
+impl FromStr for MailTls {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<MailTls, &'static str> {
+        let all = [MailTls::Tls, MailTls::StartTls, MailTls::None];
+        all.into_iter().find(|tls| tls.to_string() == text).ok_or("must be tls, starttls or none")
+    }
+}
+
+/// How mail is sent.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct MailConfig {
+    /// The server's name or address.
+    pub server: String,
+    pub port: u16,
+    pub tls: MailTls,
+    /// The user name, and the file with the password.
+    pub login: Option<(String, PathBuf)>,
+    /// `Example Registry <noreply@registry.example>`
+    pub from: String,
+    /// The address that undeliverable mail returns to; absent: that of `from`.
+    pub returns: Option<String>,
+    /// The address of the registry's staff.
+    pub staff: Option<String>,
+    /// The base URL of the control panel as registrants reach it.
+    pub pages: String,
+}
+
+/// The external verification provider.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ServiceConfig {
+    pub url: String,
+    /// The file with the secret that both sides sign with.
+    pub secret_file: PathBuf,
+}

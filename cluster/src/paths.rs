@@ -1,0 +1,79 @@
+//! The names and paths of all files of nodes and of the certificate authority.
+
+use std::path::{Path, PathBuf};
+
+/// The list of bootstrap nodes, the same in every bundle.
+pub const BOOTSTRAP_MANIFEST: &str = "founding.toml";
+/// How a node joins that was added later. Only in its own bundle.
+pub const JOIN_MANIFEST: &str = "joining.toml";
+/// The number of the node that `cluster replace-node` replaced with this one.
+pub const REPLACES: &str = "replaces";
+/// Says why a node may not start again. Other nodes don't have this file.
+pub const QUARANTINE_MARKER: &str = "withdrawn";
+/// The certificate of the cluster's authority.
+pub const CA_CERTIFICATE: &str = "ca.crt";
+/// The node's own certificate, for its peers and for administrators.
+pub const NODE_CERTIFICATE: &str = "node.crt";
+pub const NODE_KEY: &str = "node.key";
+/// The EPP certificate that `cluster init` issued.
+pub const EPP_CERTIFICATE: &str = "epp.crt";
+pub const EPP_KEY: &str = "epp.key";
+/// The directory of sealing keys.
+pub const KEYS: &str = "keys";
+/// The commands that registrars sent to the node.
+pub const COMMAND_LOG: &str = "activity";
+pub const ADMIN_SOCKET: &str = "admin.sock";
+pub const ADMIN_CERTIFICATE: &str = "admin.crt";
+pub const ADMIN_KEY: &str = "admin.key";
+pub const CA_KEY: &str = "ca.key";
+
+pub fn node_dir(data_dir: &Path, id: u64) -> PathBuf {
+    data_dir.join(format!("node-{id}"))
+}
+
+/// The directory with the administrator's certificate.
+pub fn admin_dir(data_dir: &Path) -> PathBuf {
+    data_dir.join("admin")
+}
+
+/// The directory with the authority's key.
+pub fn ca_dir(data_dir: &Path) -> PathBuf {
+    data_dir.join("ca")
+}
+
+/// The password of a demonstration registrar. `dev` saves it for `namingo-admin epp`.
+pub fn registrar_password(data_dir: &Path, registrar: &str) -> PathBuf {
+    data_dir.join("registrars").join(format!("{registrar}.password"))
+}
+
+pub fn admin_socket(data_dir: &Path, id: u64) -> PathBuf {
+    node_dir(data_dir, id).join(ADMIN_SOCKET)
+}
+
+/// The socket of a node in its `--socket-dir`, for users who may not enter the data directory.
+pub fn shared_socket(socket_dir: &Path, id: u64) -> PathBuf {
+    socket_dir.join(format!("node-{id}.sock"))
+}
+
+pub fn epoch_file(epoch: u32) -> String {
+    format!("epoch-{epoch}.key")
+}
+
+/// Returns the epoch of a file in [`KEYS`].
+pub(crate) fn epoch_of(file_name: &str) -> Option<u32> {
+    let epoch = file_name.strip_prefix("epoch-")?.strip_suffix(".key")?.parse().ok()?;
+    (epoch_file(epoch) == file_name && epoch > 0).then_some(epoch)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn epochs_are_read_from_exact_names_only() {
+        assert_eq!(epoch_of(&epoch_file(12)), Some(12));
+        for other in ["epoch-0.key", "epoch-01.key", "epoch-1.key~", "epoch-.key", "epoch-x.key", "1.key"] {
+            assert_eq!(epoch_of(other), None, "{other}");
+        }
+    }
+}

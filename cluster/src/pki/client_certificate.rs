@@ -1,0 +1,79 @@
+//! Finds a client's certificate in a user's input: PEM or DER, alone or with its chain and key, in any order.
+
+use base64::{Engine, engine::general_purpose::STANDARD};
+use rustls::pki_types::{CertificateDer, pem::PemObject};
+use std::fmt;
+use x509_parser::prelude::{FromDer, X509Certificate};
+
+/// A certificate that has issued no other one in its file.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ClientCertificate {
+    pub der: CertificateDer<'static>,
+    /// The end of its validity, in seconds since 1970.
+    pub not_after_s: i64,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CertificateError {
+    Missing,
+    /// There are several certificates, and they are not one chain.
+    Ambiguous,
+}
+
+impl ClientCertificate {
+    /// # Errors
+    /// [`CertificateError`].
+    pub fn find(file: &[u8]) -> Result<ClientCertificate, CertificateError> {
+        let mut all = match X509Certificate::from_der(file) {
+            Ok(([], _)) => vec![CertificateDer::from(file.to_vec())],
+            _ => CertificateDer::pem_slice_iter(plain_lines(file).as_bytes())
+                .collect::<Result<Vec<_>, _>>()
+                .map_err(|_| CertificateError::Missing)?,
+        };
+        all.sort_by(|one, other| one[..].cmp(&other[..]));
+        all.dedup();
+        let parsed = all.iter().map(|der| X509Certificate::from_der(der).map(|(_, parsed)| parsed));
+        let parsed = parsed.collect::<Result<Vec<_>, _>>().map_err(|_| CertificateError::Missing)?;
+        let is_issuer = |n: usize| {
+            let own = &parsed[n];
+            parsed.iter().enumerate().any(|(m, other)| {
+                m != n
+                    && other.issuer().as_raw() == own.subject().as_raw()
+                    && (own.is_ca() || other.subject().as_raw() != own.subject().as_raw())
+            })
+        };
+        match (0..all.len()).filter(|n| !is_issuer(*n)).collect::<Vec<_>>()[..] {
+            [n] => Ok(ClientCertificate {
+                der: all[n].clone(),
+                not_after_s: parsed[n].validity().not_after.timestamp(),
+            }),
+            _ if all.is_empty() => Err(CertificateError::Missing),
+            _ => Err(CertificateError::Ambiguous),
+        }
+    }
+
+    pub fn to_pem(&self) -> String {
+        let lines: Vec<_> = self.der.chunks(48).map(|line| STANDARD.encode(line)).collect();
+        format!("-----BEGIN CERTIFICATE-----\n{}\n-----END CERTIFICATE-----\n", lines.join("\n"))
+    }
+}
+
+/// PEM is ASCII. Dropping all other bytes undoes byte order marks and UTF-16. Pasted text may also be indented.
+fn plain_lines(file: &[u8]) -> String {
+    let ascii: String =
+        file.iter().filter(|byte| (1..128).contains(*byte)).map(|byte| char::from(*byte)).collect();
+    ascii.split(['\r', '\n']).flat_map(|line| [line.trim(), "\n"]).collect()
+}
+
+impl fmt::Display for CertificateError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            CertificateError::Missing => "there is no X.509 certificate in PEM or DER",
+            CertificateError::Ambiguous => {
+                "there are several certificates that are not one chain; give only the client's"
+            }
+        })
+    }
+}
+
+impl std::error::Error for CertificateError {}

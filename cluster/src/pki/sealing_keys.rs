@@ -1,0 +1,129 @@
+//! The sealing keys of a node: 64 random bytes for each epoch, in a file that only its owner can read.
+
+use crate::{
+    BundleError,
+    bootstrap::staging_dir::{PRIVATE, chown_like, create_private_dir, sync_dir, write_new},
+    paths,
+};
+use ring::digest::{SHA256, digest};
+use std::{collections::BTreeMap, fmt, fs, io, os::unix::fs::PermissionsExt, path::Path};
+use zeroize::Zeroize;
+
+/// Length of a secret in bytes.
+pub const SECRET_LEN: usize = 64;
+/// More epochs than a registry ever needs. Guards against a directory full of other files.
+const MAX_EPOCHS: usize = 1000;
+
+/// Returns the first 8 bytes of a secret's SHA-256. It distinguishes secrets without revealing them.
+pub fn fingerprint(secret: &[u8; SECRET_LEN]) -> [u8; 8] {
+    let mut first = [0; 8];
+    first.copy_from_slice(&digest(&SHA256, secret).as_ref()[..8]);
+    first
+}
+
+/// Secrets by epoch. They are never printed, and are erased from memory when dropped.
+#[derive(Clone, Default, PartialEq, Eq)]
+pub struct SealingKeys(BTreeMap<u32, [u8; SECRET_LEN]>);
+
+impl SealingKeys {
+    pub fn by_epoch(&self) -> &BTreeMap<u32, [u8; SECRET_LEN]> {
+        &self.0
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    pub fn fingerprints(&self) -> BTreeMap<u32, [u8; 8]> {
+        self.0.iter().map(|(epoch, secret)| (*epoch, fingerprint(secret))).collect()
+    }
+
+    pub(crate) fn insert(&mut self, epoch: u32, secret: [u8; SECRET_LEN]) {
+        self.0.insert(epoch, secret);
+    }
+
+    /// Saves the secret of an epoch in a node's directory and replaces an older one. The write is atomic and durable.
+    pub fn store(node_dir: &Path, epoch: u32, secret: &[u8; SECRET_LEN]) -> Result<(), BundleError> {
+        let failed = |e: crate::InitError| BundleError::new(node_dir, e.to_string());
+        let dir = create_private_dir(&node_dir.join(paths::KEYS)).map_err(failed)?;
+        // Write the draft outside of the key directory, which has only complete keys. Remove one that a crash left
+        // behind.
+        let draft = node_dir.join(format!(".{}", paths::epoch_file(epoch)));
+        let _ = fs::remove_file(&draft);
+        write_new(&draft, secret, PRIVATE).map_err(failed)?;
+        let path = dir.join(paths::epoch_file(epoch));
+        fs::rename(&draft, &path).map_err(|e| BundleError::new(&path, format!("cannot be written: {e}")))?;
+        chown_like(&dir, node_dir).map_err(failed)?;
+        sync_dir(&dir).map_err(failed)
+    }
+
+    /// Reads the keys of a node: every `epoch-N.key` in its key directory. Without that directory there are no keys.
+    ///
+    /// # Errors
+    /// A file can't be read, is readable by other users, is not 64 bytes long, or has another name.
+    pub fn load_for_node(node_dir: &Path) -> Result<SealingKeys, BundleError> {
+        SealingKeys::load(&node_dir.join(paths::KEYS))
+    }
+
+    fn load(dir: &Path) -> Result<SealingKeys, BundleError> {
+        let mut keys = SealingKeys::default();
+        let entries = match fs::read_dir(dir) {
+            Ok(entries) => entries,
+            Err(e) if e.kind() == io::ErrorKind::NotFound => return Ok(keys),
+            Err(e) => return Err(BundleError::unreadable(dir, &e)),
+        };
+        for entry in entries {
+            let path = entry.map_err(|e| BundleError::unreadable(dir, &e))?.path();
+            if keys.0.len() == MAX_EPOCHS {
+                return Err(BundleError::new(dir, format!("more than {MAX_EPOCHS} files")));
+            }
+            let epoch = path.file_name().and_then(|name| paths::epoch_of(&name.to_string_lossy()));
+            let Some(epoch) = epoch else {
+                return Err(BundleError::new(
+                    &path,
+                    "only files named epoch-N.key may be in this directory; move the file elsewhere",
+                ));
+            };
+            keys.0.insert(epoch, read_secret(&path)?);
+        }
+        Ok(keys)
+    }
+}
+
+fn read_secret(path: &Path) -> Result<[u8; SECRET_LEN], BundleError> {
+    ensure_private(path)?;
+    let mut bytes = crate::bounded_read::read_bytes(path).map_err(|e| BundleError::unreadable(path, &e))?;
+    let secret = <[u8; SECRET_LEN]>::try_from(bytes.as_slice());
+    let length = bytes.len();
+    bytes.zeroize();
+    secret.map_err(|_| {
+        let reason =
+            format!("a sealing key has {SECRET_LEN} octets, but this one has {length}; remove it and run `namingo-admin keys import namingo.keys` with the file that `keys export` wrote");
+        BundleError::new(path, reason)
+    })
+}
+
+/// Refuses a secret that other users can open.
+pub(crate) fn ensure_private(path: &Path) -> Result<(), BundleError> {
+    let mode = fs::metadata(path).map_err(|e| BundleError::unreadable(path, &e))?.permissions().mode();
+    if mode & 0o077 != 0 {
+        let mode = mode & 0o777;
+        return Err(BundleError::new(
+            path,
+            format!("contains a secret, but other users can open it (mode {mode:04o}); run chmod 600 on it"),
+        ));
+    }
+    Ok(())
+}
+
+impl fmt::Debug for SealingKeys {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "SealingKeys(epochs {:?})", self.0.keys().collect::<Vec<_>>())
+    }
+}
+
+impl Drop for SealingKeys {
+    fn drop(&mut self) {
+        self.0.values_mut().for_each(Zeroize::zeroize);
+    }
+}

@@ -1,0 +1,179 @@
+//! The descriptions of CSV files in a deposit (RFC 9022 section 4.6).
+
+use super::xml_element::Element;
+use crate::{
+    diagnostics::sanitize,
+    error::{self, FileLocation, SourceError},
+    folder::file_name,
+};
+use ring::digest::{Context, SHA256};
+use std::{
+    fmt::Write,
+    fs::File,
+    io::Read,
+    path::{Path, PathBuf},
+    sync::Arc,
+};
+
+/// How many fields a file may have. A row has a bit for each.
+const FIELDS_MAX: usize = 100;
+
+/// One kind of record, and the files that hold it.
+#[derive(Debug)]
+pub(super) struct CsvDefinition {
+    /// `domain`, `domainContacts` and so on.
+    pub name: String,
+    /// Where it is described.
+    pub location: FileLocation,
+    pub separator: char,
+    /// `csvDomain:fName`, `csvContact:fStreet 0`, …: the namespace, the name, and the index or custom name if there is one.
+    pub fields: Vec<String>,
+    pub files: Vec<CsvFile>,
+}
+
+#[derive(Debug)]
+pub(super) struct CsvFile {
+    pub path: PathBuf,
+    /// What messages call it.
+    pub name: Arc<str>,
+    /// The algorithm and the value.
+    checksum: Option<(String, String)>,
+}
+
+impl CsvDefinition {
+    pub fn is(&self, name: &str) -> bool {
+        self.name.eq_ignore_ascii_case(name)
+    }
+
+    pub fn has(&self, field: &str) -> bool {
+        self.fields.iter().any(|own| own == field)
+    }
+
+    /// Checks that the files are there, and have their checksums.
+    pub fn verify(&self) -> Result<(), SourceError> {
+        let invalid =
+            |message| SourceError::at(&self.location, format!("{}: {message}", sanitize(&self.name)));
+        self.files.iter().try_for_each(|file| file.verify().map_err(invalid))
+    }
+}
+
+impl CsvFile {
+    fn verify(&self) -> Result<(), String> {
+        let name = sanitize(&file_name(&self.path));
+        if !self.path.is_file() {
+            return Err(format!("the file {name} is missing: put it beside the XML file"));
+        }
+        let Some((algorithm, expected)) = &self.checksum else { return Ok(()) };
+        let found = match algorithm.to_ascii_uppercase().as_str() {
+            "CRC32" => crc32(&self.path),
+            "SHA256" | "SHA-256" => sha256(&self.path),
+            _ => return Err(format!("{name}: the checksum {algorithm:?} is unknown; use CRC32 or SHA256")),
+        };
+        let found = found.map_err(|cause| format!("{name}: {cause}"))?;
+        if !found.trim_start_matches('0').eq_ignore_ascii_case(expected.trim_start_matches('0')) {
+            return Err(format!("{name} is damaged: its checksum is {found}, not {}", sanitize(expected)));
+        }
+        Ok(())
+    }
+}
+
+/// Reads an element such as `csvDomain:contents`.
+pub(super) fn tables(
+    contents: &Element,
+    xml: &Path,
+    location: &FileLocation,
+) -> Result<Vec<CsvDefinition>, SourceError> {
+    let mut found = Vec::new();
+    for csv in contents.all("csv") {
+        let name = csv.attribute("name").unwrap_or_default().to_owned();
+        let invalid = |message: &str| SourceError::at(location, format!("{}: {message}", sanitize(&name)));
+        let separator = match csv.raw_attribute("sep").unwrap_or(",").chars().collect::<Vec<_>>()[..] {
+            [one] if !matches!(one, '"' | '\r' | '\n') => one,
+            ['\\', 't'] => '\t',
+            _ => {
+                return Err(invalid(
+                    "the separator must be one character, and no quote; write a tab as &#9;",
+                ));
+            }
+        };
+        let described = csv.child("fields").map_or(&[][..], |all| &all.children);
+        if described.is_empty() || described.len() > FIELDS_MAX {
+            return Err(invalid(&format!("the table has no fields, or more than {FIELDS_MAX}")));
+        }
+        let files = csv.child("files").into_iter().flat_map(|all| all.all("file")).map(|one| file(one, xml));
+        let files = files.collect::<Result<_, _>>().map_err(|message| invalid(&message))?;
+        found.push(CsvDefinition {
+            name,
+            location: location.clone(),
+            separator,
+            fields: fields(described),
+            files,
+        });
+    }
+    contents.check_repeats().map_err(|message| SourceError::at(location, message))?;
+    Ok(found)
+}
+
+fn fields(described: &[Element]) -> Vec<String> {
+    let mut streets = 0;
+    let field = |element: &Element| {
+        // these only restrict the values, which the registry checks anyway
+        for name in ["type", "isRequired", "isLoc", "parent"] {
+            element.mark_read().attribute(name);
+        }
+        let mut name = format!("{}:{}", element.namespace, element.name);
+        if let Some(detail) = element.attribute("index").or_else(|| element.attribute("name")) {
+            let _ = write!(name, " {detail}");
+        } else if element.name == "fStreet" {
+            let _ = write!(name, " {streets}");
+            streets += 1;
+        }
+        name
+    };
+    described.iter().map(field).collect()
+}
+
+/// The name is untrusted, so the file must be beside the XML file.
+fn file(element: &Element, xml: &Path) -> Result<CsvFile, String> {
+    let name = element.text().ok_or("a file without a name")?;
+    if name.contains(['/', '\\']) || name.starts_with('.') {
+        return Err(format!("the file {name:?} must be beside the XML file, and be named without a folder"));
+    }
+    if let Some(how) = element.attribute("compression").filter(|how| !how.is_empty()) {
+        return Err(format!("{name:?} is compressed ({how:?}): unpack it, and remove this attribute"));
+    }
+    let is_unicode =
+        |label: &str| ["UTF-8", "UTF-16", "US-ASCII"].iter().any(|known| table::same_word(known, label));
+    if element.attribute("encoding").is_some_and(|label| !is_unicode(label)) {
+        return Err(format!("{name:?} must be in UTF-8 or UTF-16: convert it with iconv"));
+    }
+    let algorithm = element.attribute("cksumAlg").unwrap_or("CRC32").to_owned();
+    let checksum = element.attribute("cksum").map(|sum| (algorithm, sum.to_owned()));
+    let path = xml.with_file_name(&name);
+    Ok(CsvFile { name: error::display_name(&path), path, checksum })
+}
+
+fn for_each_chunk(path: &Path, mut visit: impl FnMut(&[u8])) -> std::io::Result<()> {
+    let (mut file, mut buffer) = (File::open(path)?, vec![0; 1 << 20]);
+    loop {
+        match file.read(&mut buffer)? {
+            0 => return Ok(()),
+            read => visit(&buffer[..read]),
+        }
+    }
+}
+
+pub(super) fn crc32(path: &Path) -> std::io::Result<String> {
+    let mut sum = crc32fast::Hasher::new();
+    for_each_chunk(path, |chunk| sum.update(chunk))?;
+    Ok(format!("{:08X}", sum.finalize()))
+}
+
+fn sha256(path: &Path) -> std::io::Result<String> {
+    let mut sum = Context::new(&SHA256);
+    for_each_chunk(path, |chunk| sum.update(chunk))?;
+    Ok(sum.finish().as_ref().iter().fold(String::new(), |mut text, byte| {
+        let _ = write!(text, "{byte:02X}");
+        text
+    }))
+}

@@ -1,0 +1,250 @@
+//! Which columns each file has, and what they mean.
+
+use super::cells::Cells;
+use crate::{
+    ContactRecord, DiscloseRecord, DomainRecord, DsDataRecord, HostAttrRecord, HostRecord, KeyDataRecord,
+    ObjectRecord, PostalRecord, RecordKind, RegistrarRecord, ReservedRecord, RgpRecord,
+    diagnostics::sanitize, keywords,
+};
+
+/// Each column, and whether a file must have it.
+type Column = (&'static str, bool);
+
+const REGISTRARS: &[Column] = &[
+    ("id", true),
+    ("name", true),
+    ("iana_id", false),
+    ("status", false),
+    ("street1", false),
+    ("street2", false),
+    ("street3", false),
+    ("city", false),
+    ("state", false),
+    ("postal_code", false),
+    ("country", false),
+    ("phone", false),
+    ("fax", false),
+    ("email", false),
+    ("url", false),
+    ("whois_server", false),
+    ("rdap_url", false),
+    ("abuse_email", false),
+    ("abuse_phone", false),
+    ("created", false),
+    ("updated", false),
+];
+
+const RESERVED: &[Column] =
+    &[("name", true), ("state", false), ("price_class", false), ("note", false), ("created", false)];
+
+/// What contacts, hosts and domains have in common.
+const META: &[Column] = &[
+    ("roid", false),
+    ("registrar", true),
+    ("creator", false),
+    ("created", false),
+    ("updater", false),
+    ("updated", false),
+    ("transferred", false),
+    ("statuses", false),
+    ("computed_statuses", false),
+];
+
+const TRANSFER: &[Column] = &[
+    ("transfer_status", false),
+    ("transfer_to", false),
+    ("transfer_requested", false),
+    ("transfer_answer_by", false),
+    ("transfer_answer_at", false),
+    ("transfer_expiry", false),
+];
+
+const CONTACTS: &[Column] = &[
+    ("id", true),
+    ("int_name", false),
+    ("int_org", false),
+    ("int_street1", false),
+    ("int_street2", false),
+    ("int_street3", false),
+    ("int_city", false),
+    ("int_state", false),
+    ("int_postal_code", false),
+    ("int_country", false),
+    ("loc_name", false),
+    ("loc_org", false),
+    ("loc_street1", false),
+    ("loc_street2", false),
+    ("loc_street3", false),
+    ("loc_city", false),
+    ("loc_state", false),
+    ("loc_postal_code", false),
+    ("loc_country", false),
+    ("voice", false),
+    ("voice_extension", false),
+    ("fax", false),
+    ("fax_extension", false),
+    ("email", false),
+    ("show", false),
+    ("hide", false),
+    ("kind", false),
+    ("auth_info", false),
+];
+
+const HOSTS: &[Column] = &[("name", true), ("addresses", false)];
+
+const DOMAINS: &[Column] = &[
+    ("name", true),
+    ("expiry", true),
+    ("registrant", false),
+    ("admin", false),
+    ("tech", false),
+    ("billing", false),
+    ("name_servers", false),
+    ("ds", false),
+    ("keys", false),
+    ("rgp", false),
+    ("price_class", false),
+    ("auth_info", false),
+];
+
+/// The columns of a file, in the order in which we write them.
+pub(super) fn columns(kind: RecordKind) -> Vec<Column> {
+    let parts: &[&[Column]] = match kind {
+        RecordKind::Registrar => &[REGISTRARS],
+        RecordKind::Reserved => &[RESERVED],
+        RecordKind::Contact => &[CONTACTS, META, TRANSFER],
+        RecordKind::Host => &[HOSTS, META],
+        RecordKind::Domain => &[DOMAINS, META, TRANSFER],
+    };
+    parts.concat()
+}
+
+pub(super) fn object(kind: RecordKind, row: &Cells<'_>) -> Result<ObjectRecord, String> {
+    Ok(match kind {
+        RecordKind::Registrar => ObjectRecord::Registrar(Box::new(RegistrarRecord {
+            id: row.required("id")?,
+            name: row.text("name").ok_or("the column name is empty")?,
+            iana_id: row.number("iana_id")?,
+            status: row.get("status").map(|text| keywords::registrar_status(&text, row.at)).transpose()?,
+            address: row.address(""),
+            phone: row.get("phone"),
+            fax: row.get("fax"),
+            email: row.get("email"),
+            url: row.get("url"),
+            whois_server: row.get("whois_server"),
+            rdap_url: row.get("rdap_url"),
+            abuse_email: row.get("abuse_email"),
+            abuse_phone: row.get("abuse_phone"),
+            created: row.time("created")?,
+            updated: row.time("updated")?,
+        })),
+        RecordKind::Reserved => ObjectRecord::Reserved(reserved(row)?),
+        RecordKind::Contact => ObjectRecord::Contact(Box::new(contact(row)?)),
+        RecordKind::Host => ObjectRecord::Host(Box::new(HostRecord {
+            name: row.required("name")?,
+            past: row.meta()?,
+            addresses: row.words("addresses"),
+        })),
+        RecordKind::Domain => ObjectRecord::Domain(Box::new(domain(row)?)),
+    })
+}
+
+fn reserved(row: &Cells<'_>) -> Result<ReservedRecord, String> {
+    let (note, class) = (row.get("note"), row.get("price_class"));
+    let mut state = row.get("state").unwrap_or_default().to_ascii_lowercase();
+    match state.as_str() {
+        "reserved" | "blocked" | "token" => {}
+        "" if class.is_none() => {
+            row.at.assumed("a name without a state and a price class is reserved");
+            state = "reserved".into();
+        }
+        "" if !row.has("state") => {
+            row.at.assumed("a name with a price class and without a state can be registered at that price");
+        }
+        "" => {}
+        _ => return Err(format!("state: {state:?} is none of reserved, blocked and token")),
+    }
+    Ok(ReservedRecord { name: row.required("name")?, state, note, class, created: row.time("created")? })
+}
+
+fn contact(row: &Cells<'_>) -> Result<ContactRecord, String> {
+    let postal = |prefix: &str, is_local| {
+        let (name, org) = (row.get(&format!("{prefix}name")), row.get(&format!("{prefix}org")));
+        let address = row.address(prefix);
+        if name.is_none() && org.is_none() && address.is_none() {
+            return None;
+        }
+        let name = row.text(&format!("{prefix}name")).unwrap_or_default();
+        Some(PostalRecord { is_local, name, org, address: address.unwrap_or_default() })
+    };
+    let items = |column| row.words(column).iter().map(|item| keywords::disclosed(item)).collect::<Vec<_>>();
+    let (show, hide) = (items("show"), items("hide"));
+    let disclose = match (show.is_empty(), hide.is_empty()) {
+        (true, true) => None,
+        (false, true) => Some(DiscloseRecord { show: true, items: show }),
+        (true, false) => Some(DiscloseRecord { show: false, items: hide }),
+        (false, false) => return Err("only one of the columns show and hide can have a value".into()),
+    };
+    Ok(ContactRecord {
+        id: row.required("id")?,
+        past: row.meta()?,
+        postal: [postal("int_", false), postal("loc_", true)].into_iter().flatten().collect(),
+        voice: row.phone("voice", "voice_extension")?,
+        fax: row.phone("fax", "fax_extension")?,
+        email: row.get("email").unwrap_or_default(),
+        disclose,
+        kind: row.get("kind").map(|kind| keywords::contact_kind(&kind)),
+        authinfo: row.get("auth_info"),
+    })
+}
+
+fn domain(row: &Cells<'_>) -> Result<DomainRecord, String> {
+    let mut contacts = Vec::new();
+    for role in ["admin", "tech", "billing"] {
+        contacts.extend(row.words(role).into_iter().map(|handle| (role.to_owned(), handle)));
+    }
+    let text = row.get("name_servers").unwrap_or_default();
+    let mut attributes =
+        HostAttrRecord::parse_list(&text).map_err(|error| format!("name_servers: {error}"))?;
+    // beside a host attribute, a bare name is one without addresses
+    let are_attributes = text.contains('=') || attributes.iter().any(|server| !server.addresses.is_empty());
+    let hosts = if are_attributes { Vec::new() } else { attributes.drain(..).map(|one| one.name).collect() };
+    Ok(DomainRecord {
+        name: row.required("name")?,
+        past: row.meta()?,
+        expiry: row.time("expiry")?,
+        registrant: row.get("registrant"),
+        contacts,
+        hosts,
+        attributes,
+        ds: row.items("ds", "KEYTAG ALGORITHM DIGESTTYPE DIGEST", DsDataRecord::parse)?,
+        keys: row.items("keys", "FLAGS PROTOCOL ALGORITHM KEY", KeyDataRecord::parse)?,
+        rgp: rgp(row)?,
+        class: row.get("price_class"),
+        authinfo: row.get("auth_info"),
+    })
+}
+
+/// `addPeriod until 2026-01-31, 2 years | renewPeriod`, or a list of bare statuses.
+fn rgp(row: &Cells<'_>) -> Result<Vec<RgpRecord>, String> {
+    let (text, mut periods) = (row.get("rgp").unwrap_or_default(), Vec::new());
+    for item in text.split(['|', ';', '\n']).map(str::trim) {
+        if keywords::items(item).all(keywords::is_rgp_status) {
+            let bare = |word| RgpRecord { status: keywords::rgp_status(word), until: None, years: None };
+            periods.extend(keywords::items(item).map(bare));
+            continue;
+        }
+        let (status, rest) = match item.split_once([' ', ',']) {
+            Some(both) if !keywords::is_rgp_status(item) => both,
+            _ => (item, ""),
+        };
+        let invalid = |error| {
+            format!(
+                "rgp: {:?} is not of the form addPeriod until 2026-01-31, 2 years: {error}",
+                sanitize(item)
+            )
+        };
+        periods.push(RgpRecord::parse(status, rest, row.at).map_err(invalid)?);
+    }
+    Ok(periods)
+}

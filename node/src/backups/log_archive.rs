@@ -1,0 +1,124 @@
+//! The job that archives the log.
+
+use super::{BackupService, BoxError};
+use backup::{BackupCatalog, BackupError, BackupLocation, LogArchiver};
+use job::{Job, JobProgress};
+use registry::Timestamp;
+use std::{collections::BTreeSet, sync::Arc};
+use storage::{Read, StateHeader};
+
+/// Bytes of log that go into one file.
+const SEGMENT_BYTES: usize = 4 << 20;
+/// How many earlier log entries are included when a node starts to save the log.
+const LOOKBACK_ENTRIES: u64 = 10_000;
+
+/// What the job remembers between runs.
+struct ArchiveCursor {
+    location: BackupLocation,
+    archive: LogArchiver,
+    term: u64,
+    /// The peers that needed a snapshot at the last run.
+    lagging: BTreeSet<u64>,
+}
+
+impl BackupService {
+    /// Runs until the task is dropped.
+    pub(super) async fn archive_log(self: Arc<Self>, mut job: Job) {
+        let (progress, mut cursor) = (job.progress(), None);
+        loop {
+            if job.wait().await.was_interrupted {
+                cursor = None;
+            }
+            // After a failure, the position is read from the backup location again.
+            cursor = job.run(self.archive(cursor.take(), &progress)).await;
+            self.metrics.set_backup_failing("log", cursor.is_none());
+        }
+    }
+
+    /// Saves all log entries that are applied by now, except for heartbeats that can wait.
+    async fn archive(
+        &self,
+        cursor: Option<ArchiveCursor>,
+        progress: &JobProgress,
+    ) -> Result<ArchiveCursor, BoxError> {
+        let status = self.cluster.status();
+        // In another term, another node may have been the leader, and may have saved log entries.
+        let ArchiveCursor { location, mut archive, term, lagging: were_lagging } =
+            match cursor.filter(|cursor| cursor.term == status.term) {
+                Some(cursor) => cursor,
+                None => {
+                    let location = self.location_with_progress(progress).await?;
+                    let archive = self.resume(&location).await?;
+                    ArchiveCursor { location, archive, term: status.term, lagging: BTreeSet::new() }
+                }
+            };
+        let is_behind =
+            |id: &u64| *id != status.id && status.matched.get(id).copied().unwrap_or(0) < status.purged;
+        let lagging: BTreeSet<u64> = status.members.keys().copied().filter(is_behind).collect();
+        // A peer that got a snapshot lacks the entries before it. If it became the leader, it could not archive them.
+        let may_wait = were_lagging.is_subset(&lagging);
+        let StateHeader { index: end, state_time, .. } = *self.cluster.store().view().header();
+        while archive.next() <= end {
+            let (cluster, next) = (self.cluster.clone(), archive.next());
+            let from = self.first_retained_index(next);
+            let entries =
+                tokio::task::spawn_blocking(move || cluster.read_entries(from, SEGMENT_BYTES)).await??;
+            let Some((first, _)) = entries.first() else {
+                return Err(format!("entry {next} is no longer in this node's log").into());
+            };
+            if *first != next {
+                tracing::error!(
+                    from = next,
+                    to = first - 1,
+                    "entries left the log before they were archived"
+                );
+                self.state().gaps += 1;
+                archive = LogArchiver::begin(&location, status.id, *first);
+            }
+            let is_all = entries.last().is_some_and(|(last, _)| *last >= end);
+            if may_wait && is_all && archive.can_wait(&entries) {
+                break;
+            }
+            archive.append(&entries).await?;
+        }
+        self.metrics.set_backup_time("log", Timestamp(state_time));
+        Ok(ArchiveCursor { location, archive, term, lagging })
+    }
+
+    /// The first entry from `index` on that was not purged. The log of a restored cluster begins far from 0.
+    fn first_retained_index(&self, index: u64) -> u64 {
+        match self.cluster.status().purged {
+            0 => index,
+            purged => index.max(purged + 1),
+        }
+    }
+
+    async fn resume(&self, location: &BackupLocation) -> Result<LogArchiver, BoxError> {
+        let (node, store) = (self.cluster.id(), self.cluster.store());
+        match LogArchiver::resume(location, node, store.applied()).await {
+            Ok(Some(archive)) => Ok(archive),
+            Ok(None) => {
+                // A backup that is new or in progress needs the entries right after it.
+                // An older one may have been made on request while the cluster was on hold.
+                let needed = BackupCatalog::load(location.clone())
+                    .await?
+                    .backups
+                    .last()
+                    .map(|newest| newest.index + 1);
+                let wanted = self.first_retained_index(
+                    store.applied().saturating_sub(LOOKBACK_ENTRIES).min(needed.unwrap_or(u64::MAX)),
+                );
+                let first = self.cluster.read_entries(wanted, 0)?.first().map_or(wanted, |(first, _)| *first);
+                self.state().gaps += u64::from(needed.is_some_and(|needed| needed < first));
+                Ok(LogArchiver::begin(location, node, first))
+            }
+            Err(damage @ BackupError::Damaged { .. }) => {
+                tracing::error!(%damage, "the archived log goes on behind the damage, with a new backup");
+                let archive = LogArchiver::begin(location, node, store.applied());
+                self.state().gaps += 1;
+                Ok(archive)
+            }
+            Err(other) => Err(other.into()),
+        }
+    }
+}

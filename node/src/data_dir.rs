@@ -1,0 +1,195 @@
+//! A node's files: `DIR/node-N/REPOSITORY/` has the log and the state. It is locked while the node runs.
+
+use crate::{error::FatalError, metrics::NodeMetrics};
+use cluster::{ClusterFile, NodeBundle};
+use migrate::CheckedDataDir;
+use raft::Flusher;
+use registry::engine::tables;
+use std::{
+    fs::{self, File},
+    io,
+    path::Path,
+    sync::Arc,
+};
+use storage::{
+    DirDisk, DiskSpace, ErrorCallback, FingerprintOptions, Log, LogOptions, LogWriter, SleepFn, StorageError,
+    Store, StoreOptions,
+};
+use tokio::sync::mpsc;
+
+/// Says which node the files belong to.
+const OWNER_FILE: &str = "owner";
+
+/// The open log with its writer, and the open state with its flusher.
+pub struct NodeData {
+    pub log: Arc<Log>,
+    pub store: Arc<Store>,
+    writer: LogWriter,
+    flusher: Flusher,
+}
+
+/// Memory for the state, in addition to rows that are not on disk yet.
+#[derive(Clone, Copy, Debug)]
+pub struct MemoryLimits {
+    /// Fingerprints for DAS.
+    pub das_bytes: usize,
+    /// Page cache of the state file.
+    pub cache_bytes: usize,
+}
+
+impl MemoryLimits {
+    pub fn from_config(file: &ClusterFile) -> MemoryLimits {
+        let bytes = |mib: u32| (mib as usize) << 20;
+        MemoryLimits { das_bytes: bytes(file.das_memory_mib), cache_bytes: bytes(file.state_cache_mib) }
+    }
+}
+
+impl NodeData {
+    /// Opens or creates the files of the bundle's node. If a flush fails, `errors` receives the reason.
+    ///
+    /// # Errors
+    /// The files are locked by another process, belong to another cluster or node, have another format, are damaged, or
+    /// can't be written.
+    pub fn open(
+        bundle: &NodeBundle,
+        memory: MemoryLimits,
+        metrics: &NodeMetrics,
+        errors: mpsc::UnboundedSender<String>,
+    ) -> Result<NodeData, FatalError> {
+        let dir = bundle.dir.join(&bundle.manifest.repository.name);
+        run_migration(bundle.node, check(bundle)?)?;
+        let disk = Arc::new(DirDisk::open(&dir)?);
+        ensure_file(&dir, OWNER_FILE, &owner_line(bundle))?;
+        // It only improves an error message, so a full disk must not end the node here.
+        if let Err(error) = ensure_file(&dir, migrate::VERSION_FILE, &format!("{}\n", migrate::VERSION)) {
+            tracing::warn!(%error, "the version could not be recorded");
+        }
+        // Log and state are on the same disk, so they share this.
+        let space = DiskSpace::default();
+        let synced = metrics.clone();
+        let log_options = LogOptions {
+            on_commit: Some(Arc::new(move |took| synced.observe_fsync(took))),
+            space: space.clone(),
+            ..LogOptions::default()
+        };
+        let log = Arc::new(Log::open_with(disk.clone(), log_options)?);
+        let thread = |e: std::io::Error| FatalError::with_context("a thread could not be started", e);
+        let writer = log.spawn_writer().map_err(thread)?;
+        let error_sender = errors.clone();
+        let on_fault: ErrorCallback = Arc::new(move |fault| drop(error_sender.send(fault.to_string())));
+        let fingerprints = FingerprintOptions { tables: tables::FINGERPRINTED, bytes_max: memory.das_bytes };
+        let sleep: SleepFn = Arc::new(std::thread::sleep);
+        let options = StoreOptions {
+            on_error: Some(on_fault),
+            space,
+            fingerprints,
+            sleep: Some(sleep),
+            cache_bytes: memory.cache_bytes,
+            ..StoreOptions::default()
+        };
+        let store = Arc::new(Store::open(disk, tables::ALL, options)?);
+        let flush_metrics = metrics.clone();
+        let flusher = Flusher::spawn(
+            store.clone(),
+            log.clone(),
+            Arc::new(move |reason| drop(errors.send(reason))),
+            Arc::new(move |rows, took| flush_metrics.observe_flush(rows, took)),
+        )
+        .map_err(thread)?;
+        Ok(NodeData { log, store, writer, flusher })
+    }
+
+    /// Whether this node ever belonged to a cluster. Until the first flush, only its log shows it.
+    pub fn is_initialized(&self) -> Result<bool, StorageError> {
+        let (purged, last) = self.log.bounds().map_err(StorageError::Io)?;
+        Ok(purged.is_some() || last.is_some())
+    }
+
+    /// Writes everything to disk and closes the files.
+    pub fn close(self) -> Result<(), FatalError> {
+        self.flusher.finish()?;
+        self.writer.stop().map_err(|e| FatalError::with_context("the log", e))
+    }
+}
+
+/// Checks that the files belong to the bundle's node, and that this version can read them. Writes nothing.
+///
+/// # Errors
+/// As [`NodeData::open`].
+pub fn check(bundle: &NodeBundle) -> Result<CheckedDataDir, FatalError> {
+    let dir = bundle.dir.join(&bundle.manifest.repository.name);
+    ensure_owner(&dir, &owner_line(bundle))?;
+    Ok(migrate::check(&dir, bundle.node)?)
+}
+
+/// Migrates the files of a node if they need that, and unlocks them.
+///
+/// # Errors
+/// The disk failed or is full, or the files are damaged.
+pub fn run_migration(node: u64, files: CheckedDataDir) -> Result<(), FatalError> {
+    if files.needs_migration() {
+        tracing::info!(node, "the data is from before feature levels, and is migrated now");
+    }
+    Ok(files.migrate(&mut |step| tracing::info!(node, "migration: {step}"))?)
+}
+
+fn owner_line(bundle: &NodeBundle) -> String {
+    format!("cluster {}, node {}\n", bundle.cluster_id(), bundle.node)
+}
+
+/// Makes sure that a small file has this text.
+fn ensure_file(dir: &Path, name: &str, text: &str) -> Result<(), FatalError> {
+    let path = dir.join(name);
+    if fs::read_to_string(&path).is_ok_and(|found| found == text) {
+        return Ok(());
+    }
+    write_durably(dir, &path, text).map_err(|e| FatalError::with_context(path.display(), e))
+}
+
+/// Checks that the files belong to this cluster and node. With another node's log, this node would vote wrongly.
+fn ensure_owner(dir: &Path, owner: &str) -> Result<(), FatalError> {
+    let path = dir.join(OWNER_FILE);
+    match fs::read_to_string(&path) {
+        Ok(found) if found == owner => Ok(()),
+        Ok(found) => Err(FatalError::with_context(
+            dir.display(),
+            format!(
+                "holds the data of {}, this is {}; use the directory that belongs to it",
+                found.trim_end(),
+                owner.trim_end()
+            ),
+        )),
+        Err(e) if e.kind() == io::ErrorKind::NotFound => Ok(()),
+        Err(e) => Err(FatalError::with_context(path.display(), e)),
+    }
+}
+
+/// Writes a file in `dir` atomically, even if the machine stops.
+pub fn write_durably(dir: &Path, path: &Path, text: &str) -> io::Result<()> {
+    let temporary = path.with_extension("new");
+    fs::write(&temporary, text)?;
+    File::open(&temporary)?.sync_all()?;
+    fs::rename(&temporary, path)?;
+    File::open(dir)?.sync_all()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn refuses_data_of_another_cluster() {
+        let dir = std::env::temp_dir().join(format!("namingo-owner-{}", std::process::id()));
+        fs::create_dir_all(&dir).unwrap();
+        ensure_owner(&dir, "cluster a, node 1\n").unwrap();
+        ensure_file(&dir, OWNER_FILE, "cluster a, node 1\n").unwrap();
+        ensure_owner(&dir, "cluster a, node 1\n").unwrap();
+        let refused = ensure_owner(&dir, "cluster b, node 1\n").unwrap_err().to_string();
+        assert!(
+            refused.contains("holds the data of cluster a, node 1, this is cluster b, node 1;"),
+            "{refused}"
+        );
+        assert_eq!(refused.lines().count(), 1);
+        fs::remove_dir_all(&dir).unwrap();
+    }
+}

@@ -1,0 +1,103 @@
+//! Requests that inject faults in other nodes, and their responses.
+
+use super::DrillRunner;
+use crate::{fault_injection::FAULT_DURATION_MAX, process};
+use raft::RaftRole;
+use serde::{Deserialize, Serialize};
+use std::time::Duration;
+use storage::codec;
+use tokio::time::sleep;
+
+/// The first byte of a request about drills. Other requests begin with a version.
+pub const DRILL_REQUEST: u8 = 0xD0;
+/// How long a node may take to respond.
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(1);
+/// Time to send the response before the process ends.
+const KILL_DELAY: Duration = Duration::from_millis(50);
+
+/// A request to a node. The order is the wire format: append only.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) enum DrillRequest {
+    /// Only asks for the node's status.
+    Tell,
+    /// The process ends at once, as if killed, and starts again later.
+    Die {
+        down_ms: u64,
+    },
+    /// The node stops gracefully and starts again.
+    Restart,
+    Cut {
+        ms: u64,
+    },
+    FillDisk {
+        ms: u64,
+    },
+    ShiftClock {
+        by_ms: u64,
+        ms: u64,
+    },
+}
+
+/// The status of a node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct DrillResponse {
+    /// Changes with each start.
+    pub(super) boot: u64,
+    pub(super) ready: bool,
+}
+
+impl DrillRunner {
+    /// Sends a request to a member.
+    pub(super) async fn send_request(&self, to: u64, order: DrillRequest) -> Result<DrillResponse, String> {
+        let mut request = vec![DRILL_REQUEST];
+        request.extend(codec::encode_record(&order));
+        let response = self.cluster.request(to, request, RESPONSE_TIMEOUT).await?;
+        codec::decode_record(&response).map_err(|_| "an answer that can't be read".to_owned())
+    }
+
+    /// Handles a member's request, which begins with [`DRILL_REQUEST`].
+    ///
+    /// # Errors
+    /// The member may not ask this, or drills are not allowed here.
+    pub async fn handle_request(&self, from: u64, role: RaftRole, request: &[u8]) -> Result<Vec<u8>, String> {
+        if role == RaftRole::Edge {
+            return Err("an edge starts no drills".into());
+        }
+        let order = codec::decode_record(&request[1..]).map_err(|_| "the order can't be read")?;
+        if order != DrillRequest::Tell {
+            if !self.allowed {
+                return Err(super::FORBIDDEN.into());
+            }
+            tracing::warn!(from, ?order, "a drill begins here");
+            self.inject_fault(order);
+        }
+        let response = DrillResponse { boot: self.boot_id, ready: self.readiness.is_ready() };
+        Ok(codec::encode_record(&response))
+    }
+
+    fn inject_fault(&self, order: DrillRequest) {
+        let ms = |ms| Duration::from_millis(ms).min(FAULT_DURATION_MAX);
+        match order {
+            DrillRequest::Tell => {}
+            DrillRequest::Die { down_ms } => {
+                tokio::spawn(async move {
+                    sleep(KILL_DELAY).await;
+                    let error = process::restart(ms(down_ms));
+                    tracing::error!(%error, "this node could not be killed for the drill; it goes on");
+                });
+            }
+            // Ignore errors: the node may already be stopping.
+            DrillRequest::Restart => drop(self.restart.send(())),
+            DrillRequest::Cut { ms: length } => self.faults.partition(ms(length)),
+            DrillRequest::FillDisk { ms: length } => self.cluster.store().space().simulate_full(ms(length)),
+            DrillRequest::ShiftClock { by_ms, ms: length } => {
+                self.faults.shift_clock(Duration::from_millis(by_ms), ms(length));
+                let cluster = self.cluster.clone();
+                tokio::spawn(async move {
+                    sleep(ms(length)).await;
+                    cluster.accept_own_clock();
+                });
+            }
+        }
+    }
+}

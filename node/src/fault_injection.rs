@@ -1,0 +1,163 @@
+//! Faults that a drill causes in this node. Each ends automatically, because the node that asked for it may be gone by
+//! then.
+
+use crate::error::FatalError;
+use cluster::ClusterFile;
+use job::Speedup;
+use raft::{
+    NodeInfo,
+    net::{Lane, Network, PeerCallError, PeerService},
+    transport::TlsNetwork,
+};
+use registry::Timestamp;
+use std::{
+    sync::{
+        Arc,
+        atomic::{AtomicI64, AtomicU64, Ordering},
+    },
+    time::{Duration, Instant},
+};
+use tokio::time::sleep;
+
+/// The longest fault.
+pub const FAULT_DURATION_MAX: Duration = Duration::from_secs(60);
+
+/// The environment variable with which tests shorten the deadlines of jobs.
+const JOB_SPEEDUP: &str = "NAMINGO_JOB_SPEEDUP";
+
+/// Reads [`JOB_SPEEDUP`]. Short deadlines cause failures, so it needs the same permission as drills.
+///
+/// # Errors
+/// It is malformed, or drills are not allowed.
+pub fn job_speedup(file: &ClusterFile) -> Result<Speedup, FatalError> {
+    let text = std::env::var(JOB_SPEEDUP).unwrap_or_default();
+    if !text.is_empty() && !file.drills {
+        return Err(FatalError::with_context(
+            JOB_SPEEDUP,
+            "this is for tests; unset it, or set drills = true in [cluster]",
+        ));
+    }
+    text.parse().map_err(|reason: String| FatalError::with_context(JOB_SPEEDUP, reason))
+}
+
+/// The current faults of a node. Clones share them.
+#[derive(Clone, Debug)]
+pub struct FaultInjector(Arc<Inner>);
+
+#[derive(Debug)]
+struct Inner {
+    start: Instant,
+    /// In ms since the start. 0 means never.
+    partition_until: AtomicU64,
+    clock_until: AtomicU64,
+    clock_ahead_ms: AtomicI64,
+}
+
+impl Default for FaultInjector {
+    fn default() -> FaultInjector {
+        FaultInjector(Arc::new(Inner {
+            start: Instant::now(),
+            partition_until: AtomicU64::new(0),
+            clock_until: AtomicU64::new(0),
+            clock_ahead_ms: AtomicI64::new(0),
+        }))
+    }
+}
+
+impl FaultInjector {
+    fn now_ms(&self) -> u64 {
+        self.0.start.elapsed().as_millis() as u64
+    }
+
+    fn deadline_after(&self, length: Duration) -> u64 {
+        self.now_ms() + length.min(FAULT_DURATION_MAX).as_millis() as u64
+    }
+
+    /// Disconnects this node from all others.
+    pub fn partition(&self, length: Duration) {
+        self.0.partition_until.store(self.deadline_after(length), Ordering::Relaxed);
+    }
+
+    /// Makes this node's clock run ahead.
+    pub fn shift_clock(&self, by: Duration, length: Duration) {
+        self.0.clock_ahead_ms.store(by.as_millis() as i64, Ordering::Relaxed);
+        self.0.clock_until.store(self.deadline_after(length), Ordering::Release);
+    }
+
+    /// How long this node remains disconnected.
+    fn partition_remaining(&self) -> Option<Duration> {
+        let until = self.0.partition_until.load(Ordering::Relaxed);
+        // Read the clock only during a fault, because this runs for every message.
+        let left = if until == 0 { 0 } else { until.saturating_sub(self.now_ms()) };
+        (left > 0).then(|| Duration::from_millis(left))
+    }
+
+    /// The current time according to this node.
+    pub fn wall(&self) -> Timestamp {
+        let until = self.0.clock_until.load(Ordering::Acquire);
+        let is_ahead = until != 0 && self.now_ms() < until;
+        crate::clock::now().plus_ms(if is_ahead { self.0.clock_ahead_ms.load(Ordering::Relaxed) } else { 0 })
+    }
+}
+
+/// Sends messages to other nodes, unless this node is disconnected.
+#[derive(Clone)]
+pub struct FaultyNet {
+    pub peers: TlsNetwork,
+    pub faults: FaultInjector,
+}
+
+impl Network for FaultyNet {
+    async fn call(
+        &self,
+        to: u64,
+        node: &NodeInfo,
+        lane: Lane,
+        request: Vec<u8>,
+        limit: Duration,
+    ) -> Result<Vec<u8>, PeerCallError> {
+        match self.faults.partition_remaining() {
+            None => self.peers.call(to, node, lane, request, limit).await,
+            Some(left) => {
+                sleep(left.min(limit)).await;
+                Err(PeerCallError::Unreachable("cut off by a drill".into()))
+            }
+        }
+    }
+}
+
+/// Serves other nodes. While this node is disconnected, their messages are delayed, as in a slow network.
+#[derive(Clone)]
+pub struct FaultyService<S> {
+    pub service: S,
+    pub faults: FaultInjector,
+}
+
+impl<S: PeerService> PeerService for FaultyService<S> {
+    async fn handle(&self, from: u64, request: Vec<u8>) -> Vec<u8> {
+        if let Some(left) = self.faults.partition_remaining() {
+            sleep(left).await;
+        }
+        self.service.handle(from, request).await
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn fault_duration_is_capped() {
+        let faults = FaultInjector::default();
+        assert!(faults.partition_remaining().is_none());
+        faults.partition(Duration::from_secs(3600));
+        assert!(faults.partition_remaining().is_some_and(|left| left <= FAULT_DURATION_MAX));
+        faults.partition(Duration::ZERO);
+        assert!(faults.partition_remaining().is_none());
+        let hour = Duration::from_secs(3600);
+        faults.shift_clock(hour, hour);
+        assert!(faults.wall().0 - crate::clock::now().0 > 3_000_000);
+        faults.shift_clock(hour, Duration::ZERO);
+        assert!(faults.wall().0 - crate::clock::now().0 < 3_000_000);
+    }
+}

@@ -1,0 +1,63 @@
+//! The leader copies the contacts of transferred domains for their new registrars.
+
+use super::Jobs;
+use crate::random::{random, random_u64};
+use futures_util::future::join_all;
+use job::{JobProgress, JobSpec};
+use registry::{Actor, Command, DomainName, Outcome, domain::contact_copies};
+use std::time::Duration;
+
+/// EPP sessions wait for the copies, so the pauses are short.
+const SPEC: JobSpec =
+    JobSpec { every: Duration::from_millis(25), retry_max: Duration::from_secs(1), ..JobSpec::DEFAULT };
+/// How many commands are under way at a time.
+const BATCH: usize = 16;
+
+impl Jobs {
+    /// Runs until the task is dropped.
+    pub async fn copy_contacts(self) {
+        let mut job = self.leader_job("contact-copies", SPEC);
+        let progress = job.progress();
+        loop {
+            job.wait().await;
+            job.run(self.copy_queued(&progress)).await;
+        }
+    }
+
+    /// Goes through the queue once. A domain that fails doesn't hold up the others.
+    async fn copy_queued(&self, progress: &JobProgress) -> Result<(), String> {
+        let (mut after, mut result) = (None, Ok(()));
+        while self.cluster.is_leader() {
+            let names = contact_copies::queued(&self.cluster.store().view(), after, BATCH);
+            let names = names.map_err(|error| error.to_string())?;
+            after = names.last().cloned();
+            if after.is_none() {
+                break;
+            }
+            let results = join_all(names.iter().map(|name| async move {
+                self.copy_for(name).await.map_err(|reason| format!("{name}: {reason}"))
+            }));
+            result = results.await.into_iter().fold(result, Result::and);
+            progress.report();
+        }
+        result
+    }
+
+    async fn copy_for(&self, name: &DomainName) -> Result<(), String> {
+        let fresh = |_: &str| (new_handle(), random());
+        let prepared =
+            contact_copies::prepare(&self.cluster.store().view(), self.key_ring.keys(), name.clone(), fresh);
+        let command = prepared.map_err(|stop| format!("{stop:?}"))?.map_err(|error| error.to_string())?;
+        match self.submit(Command::ContactsCopy(command), Actor::System).await {
+            // a superseded command is prepared again in the next pass
+            Ok(Outcome::Done(_) | Outcome::Superseded) => Ok(()),
+            Ok(other) => Err(format!("{other:?}")),
+            Err(reason) => Err(reason.to_string()),
+        }
+    }
+}
+
+/// A random handle, so that no registrar can take it first.
+fn new_handle() -> String {
+    format!("C{:015X}", random_u64() >> 4)
+}

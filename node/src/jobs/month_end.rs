@@ -1,0 +1,58 @@
+//! Closes months automatically: on the seller's invoice day, and later if the cluster was down on that day. The leader
+//! computes the totals on a view and sends one command for each account. The rule checks them, so a change of the leader
+//! in between issues no invoice twice.
+
+use super::Jobs;
+use job::{JobProgress, JobSpec};
+use registry::{Actor, Backend, Command, Freshness, Outcome, RuleError, billing};
+use std::time::Duration;
+use storage::View;
+
+/// Adding up a month is one step, which takes long in a large registry.
+const SPEC: JobSpec = JobSpec {
+    every: Duration::from_mins(1),
+    deadline: Duration::from_mins(30),
+    retry: Duration::from_mins(1),
+    retry_max: Duration::from_mins(10),
+    grace: Duration::from_hours(1),
+};
+
+impl Jobs {
+    /// Runs until the task is dropped.
+    pub(super) async fn close_months(self) {
+        let mut job = self.outgoing_job("invoices", SPEC);
+        let progress = job.progress();
+        loop {
+            job.wait().await;
+            job.run(self.close_due(&progress)).await;
+        }
+    }
+
+    async fn close_due(&self, progress: &JobProgress) -> Result<(), String> {
+        let view = self.cluster.view(Freshness::Linearizable).await.map_err(|reason| reason.to_string())?;
+        let found =
+            tokio::task::spawn_blocking(move || due_closings(&view)).await.map_err(|e| e.to_string())?;
+        let (closings, waiting) = found.map_err(|reason| format!("{reason:?}"))?;
+        if self.metrics.set_invoices_waiting(waiting) < waiting {
+            tracing::warn!(waiting, "invoices wait for a person; `money check` with their month says why");
+        }
+        for closing in closings {
+            let month = closing.month;
+            match self.submit(Command::MonthClose(Box::new(closing)), Actor::System).await {
+                Ok(Outcome::Done(_)) => progress.report(),
+                // it is tried again with new sums
+                other => return Err(format!("an account could not be closed for {month}: {other:?}")),
+            }
+        }
+        Ok(())
+    }
+}
+
+/// The accounts of the oldest month that can be closed now, and how many others wait for staff.
+fn due_closings(view: &View) -> Result<(Vec<billing::MonthClose>, usize), RuleError> {
+    let month = billing::next_to_close(view)?;
+    let closings = month
+        .map(|month| billing::prepare_month_end(view, month, &billing::ExchangeRates::new()))
+        .transpose()?;
+    Ok((closings.unwrap_or_default(), billing::overdue_invoices(view)?.len()))
+}

@@ -1,0 +1,169 @@
+//! The leader's jobs for the sealing keys. It registers the first epoch, sends keys to members that lack them, encrypts
+//! old data again with the current key, and retires an epoch after its announced end.
+//!
+//! A pass goes through all contacts, passwords and restore reports, and also through the domains if authInfo must be
+//! removed. One command changes a few hundred objects. For a minute after a rotation, commands that were encrypted
+//! before it may still arrive. So the work is complete when a pass that began after that minute finds nothing.
+
+mod scan;
+#[cfg(test)]
+mod tests;
+
+use super::Jobs;
+use crate::{consensus::RaftNode, keys::FIRST_EPOCH};
+use job::{JobProgress, JobSpec};
+use registry::{
+    Actor, Command, Outcome,
+    crypto::{
+        keys,
+        keys::{AuthInfoUnset, KeyActivate, KeyPropose, KeyRetired},
+        seal::Keys,
+    },
+    tld::repository,
+};
+use scan::{Batch, ReencryptGoal, ScanCursor, scan};
+use std::{sync::Arc, time::Duration};
+use storage::Read;
+use tokio::time::sleep;
+
+const SPEC: JobSpec =
+    JobSpec { every: Duration::from_millis(250), retry: RECHECK_INTERVAL, ..JobSpec::DEFAULT };
+/// Pause between two batches, so that registrars' commands come first.
+const BATCH_PAUSE: Duration = Duration::from_millis(20);
+/// Pause between two passes with the same goal, and between two checks for missing keys.
+const RECHECK_INTERVAL: Duration = Duration::from_secs(5);
+/// The result of a pass.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+struct PassStats {
+    changed: usize,
+    stuck: usize,
+}
+
+impl Jobs {
+    /// Runs until the task is dropped. Works only on the leader.
+    pub async fn reencrypt(self) {
+        let mut job = self.leader_job("reencryption", SPEC);
+        let (progress, mut reached) = (job.progress(), None);
+        loop {
+            if job.wait().await.was_interrupted {
+                reached = None;
+            }
+            if job.run(self.reencrypt_step(&mut reached, &progress)).await == Some(true) {
+                job.next_in(RECHECK_INTERVAL);
+            }
+        }
+    }
+
+    /// Sends keys to members that lack them, until the task is dropped. Works only on the leader.
+    pub async fn hand_over_keys(self) {
+        let mut job = self.leader_job("key-handover", JobSpec { retry_max: RECHECK_INTERVAL, ..SPEC });
+        loop {
+            job.wait().await;
+            if job.run(self.key_ring.hand_over(&self.cluster)).await.is_some() {
+                job.next_in(RECHECK_INTERVAL);
+            }
+        }
+    }
+
+    /// Does what is necessary now. Returns whether to repeat it later.
+    async fn reencrypt_step(
+        &self,
+        reached: &mut Option<ReencryptGoal>,
+        progress: &JobProgress,
+    ) -> Result<bool, String> {
+        self.register_first_epoch().await?;
+        let view = self.cluster.store().view();
+        let begun = view.header().state_time;
+        let goal = ReencryptGoal::from_view(&view).map_err(|error| error.to_string())?;
+        drop(view);
+        let Some(goal) = goal.filter(|goal| reached.as_ref() != Some(goal)) else { return Ok(false) };
+        let stats = self.run_pass(&goal, progress).await?;
+        if stats.changed > 0 {
+            tracing::info!(epoch = goal.current, objects = stats.changed, "sealed anew or unset");
+            return Ok(false);
+        }
+        if stats.stuck > 0 {
+            return Err(format!("{} records can't be decrypted; the log names them", stats.stuck));
+        }
+        for epoch in &goal.expired {
+            self.execute(Command::KeyRetired(KeyRetired { epoch: *epoch })).await?;
+            tracing::info!(epoch, "nothing is left of this key epoch: it is retired, its key may be removed");
+        }
+        if begun >= goal.stable_from {
+            *reached = Some(goal);
+            return Ok(false);
+        }
+        Ok(goal.expired.is_empty())
+    }
+
+    /// Registers the epoch that the cluster was bootstrapped with.
+    async fn register_first_epoch(&self) -> Result<(), String> {
+        let is_wanted = {
+            let view = self.cluster.store().view();
+            repository::load(&view).is_ok() && matches!(keys::current(&view), Ok(None))
+        };
+        let Some(fingerprint) =
+            self.key_ring.key_fingerprints().get(&FIRST_EPOCH).copied().filter(|_| is_wanted)
+        else {
+            return Ok(());
+        };
+        self.execute(Command::KeyPropose(KeyPropose { epoch: FIRST_EPOCH, fingerprint })).await?;
+        self.execute(Command::KeyActivate(KeyActivate { epoch: FIRST_EPOCH, fingerprint })).await
+    }
+
+    /// Goes through all objects once.
+    async fn run_pass(&self, goal: &ReencryptGoal, progress: &JobProgress) -> Result<PassStats, String> {
+        let mut stats = PassStats::default();
+        let mut cursor = Some(ScanCursor::Contacts { after: None });
+        while let Some(at) = cursor {
+            if !self.cluster.is_leader() {
+                return Err("another node leads now".into());
+            }
+            let batch = scan_blocking(&self.cluster, self.key_ring.keys().clone(), goal.clone(), at).await?;
+            cursor = batch.next.clone();
+            stats.changed += batch.object_count();
+            stats.stuck += batch.record_failure;
+            self.send(goal, batch).await?;
+            progress.report();
+            sleep(BATCH_PAUSE).await;
+        }
+        Ok(stats)
+    }
+
+    async fn send(&self, goal: &ReencryptGoal, batch: Batch) -> Result<(), String> {
+        let (reseal, unset) = batch.into_commands(goal.current);
+        if let Some(reseal) = reseal {
+            self.execute(Command::Reseal(Box::new(reseal))).await?;
+        }
+        for (epoch, (domains, contacts)) in unset {
+            self.execute(Command::AuthInfoUnset(Box::new(AuthInfoUnset { epoch, domains, contacts })))
+                .await?;
+        }
+        Ok(())
+    }
+
+    async fn execute(&self, command: Command) -> Result<(), String> {
+        let name = command.name();
+        match self.submit(command, Actor::System).await {
+            Ok(Outcome::Done(_)) => Ok(()),
+            Ok(other) => Err(format!("{name}: {other:?}")),
+            Err(reason) => Err(format!("{name}: {reason}")),
+        }
+    }
+}
+
+/// Runs [`scan`] on another thread, so that it does not delay the servers.
+async fn scan_blocking(
+    cluster: &RaftNode,
+    keys: Arc<Keys>,
+    goal: ReencryptGoal,
+    cursor: ScanCursor,
+) -> Result<Batch, String> {
+    let store = cluster.store().clone();
+    let batch = tokio::task::spawn_blocking(move || {
+        let view = store.view();
+        let repository = repository::load(&view).map_err(|_| "the repository is not founded")?.name;
+        scan(&view, (&keys, &repository), &goal, cursor).map_err(|error| error.to_string())
+    });
+    batch.await.map_err(|e| e.to_string())?
+}

@@ -1,0 +1,283 @@
+//! Runs a node: opens files, starts consensus, servers and jobs, and later stops them in reverse order.
+//!
+//! Only `main` and `dev` use this module.
+
+use crate::{
+    backups::BackupService,
+    consensus::{self, RaftNode},
+    data_dir::{MemoryLimits, NodeData},
+    dev_mode::DevMode,
+    dns_notify::ZoneCollector,
+    drills::DrillRunner,
+    error::{FatalError, NodeResult},
+    fault_injection::FaultInjector,
+    jobs::Jobs,
+    keys::KeyRing,
+    mail,
+    membership::{bootstrap_or_join, catch_up, step_down},
+    metrics::NodeMetrics,
+    node_control,
+    panel_control::PanelControl,
+    peer_requests, process, quarantine,
+    random::random_u64,
+    reload,
+    runtimes::Runtimes,
+    servers::{self, Servers},
+    shutdown,
+    status_http::{Readiness, StatusServer},
+};
+use activity::CommandLog;
+use cluster::{ClusterFile, NodeBundle, NodeSection, command_hint, paths::COMMAND_LOG};
+use prometheus_client::registry::Registry;
+use registry::SvTridGenerator;
+use std::{path::Path, sync::Arc, time::Duration};
+use tokio::{runtime, sync::mpsc, task::JoinSet};
+
+/// Runs a node until it is asked to stop.
+///
+/// # Errors
+/// Why it could not start, or why it stopped.
+pub fn run(config: &Path, id: u64, socket_dir: Option<&Path>, demo: DevMode) -> NodeResult {
+    demo.exit_with_parent()?;
+    let file = ClusterFile::load(config)?;
+    hint_options(&file, id).install();
+    let bundle = load_bundle(&file, id)?;
+    let threads = Runtimes::start()?;
+    let result = threads.serve.block_on(serve(&file, &bundle, socket_dir, demo, threads.consensus.handle()));
+    threads.shutdown();
+    match result? {
+        AfterStop::Exit => Ok(()),
+        AfterStop::Restart => {
+            Err(FatalError::with_context("this node can't start again", process::restart(Duration::ZERO)))
+        }
+    }
+}
+
+/// The options for the commands that this node prints. Its log is read in any directory, so paths are absolute.
+fn hint_options(file: &ClusterFile, id: u64) -> command_hint::ConnectionOptions {
+    let absolute = |path: &Path| std::path::absolute(path).ok();
+    let (config, data_dir) = (absolute(&file.path), absolute(&file.data_dir()));
+    command_hint::ConnectionOptions {
+        config,
+        data_dir,
+        node: Some(id),
+        ..command_hint::ConnectionOptions::default()
+    }
+}
+
+/// Publishes the node's addresses and when its certificates expire.
+fn publish_node_info(cluster: &RaftNode, section: &NodeSection, bundle: &NodeBundle, metrics: &NodeMetrics) {
+    cluster.set_service_addresses(
+        section.addresses.named().map(|(service, at)| (service.to_owned(), at.to_string())).collect(),
+    );
+    for (name, certificate) in
+        [("node", bundle.credentials.certificate()), ("authority", bundle.credentials.authority())]
+    {
+        metrics.set_certificate_expiry(name, cluster::expiry_of(certificate));
+    }
+}
+
+/// What to do after a graceful stop.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum AfterStop {
+    Exit,
+    Restart,
+}
+
+/// Loads the node's bundle and checks that the node may start with it.
+fn load_bundle(file: &ClusterFile, id: u64) -> Result<NodeBundle, FatalError> {
+    if !file.nodes.contains_key(&id) {
+        let known: Vec<String> = file.nodes.keys().map(u64::to_string).collect();
+        let reason = format!("there is no [node.{id}]; known are {}", known.join(", "));
+        return Err(FatalError::with_context(file.path.display(), reason));
+    }
+    let bundle = NodeBundle::load(&file.node_dir(id), id)?;
+    quarantine::ensure_not_quarantined(&bundle.dir, id)?;
+    if bundle.manifest.cluster_name != file.name {
+        let holds =
+            format!("{}: belongs to the cluster \"{}\"", bundle.dir.display(), bundle.manifest.cluster_name);
+        return Err(FatalError::with_context(
+            holds,
+            format!("{} describes \"{}\"", file.path.display(), file.name),
+        ));
+    }
+    Ok(bundle)
+}
+
+/// Checks that an initial member listens where the others expect it. Until there is a cluster, they know no other address.
+fn ensure_bootstrap_address(file: &ClusterFile, bundle: &NodeBundle) -> Result<(), FatalError> {
+    let configured = &file.nodes[&bundle.node].addresses.raft;
+    match bundle.manifest.node.get(&bundle.node).map(|listed| &listed.addresses.raft) {
+        Some(listed) if listed != configured => Err(FatalError::with_context(
+            format!("{}: node.{}.raft", file.path.display(), bundle.node),
+            format!(
+                "{configured} is not where the other founders look for this node: its bundle says {listed}. It can \
+                 move once it is a member"
+            ),
+        )),
+        _ => Ok(()),
+    }
+}
+
+async fn serve(
+    file: &ClusterFile,
+    bundle: &NodeBundle,
+    socket_dir: Option<&Path>,
+    demo: DevMode,
+    raft_threads: &runtime::Handle,
+) -> Result<AfterStop, FatalError> {
+    let section = &file.nodes[&bundle.node];
+    process::prepare(&file.limits);
+    let hangups = reload::listen_for_sighup(demo)?;
+    let mut registry = Registry::default();
+    let node_metrics = NodeMetrics::register(&mut registry);
+    let service_metrics = net::Metrics::register(&mut registry);
+    let (error_sender, mut errors) = mpsc::unbounded_channel();
+
+    // Bind the ports for peers and operators first, so that a second process for the same node ends here.
+    let peer_listener = consensus::listen(section.addresses.raft.listen_address()).await?;
+    servers::preflight(file, bundle.node).await?;
+    let mail_settings = mail::settings(file)?;
+    let data = NodeData::open(bundle, MemoryLimits::from_config(file), &node_metrics, error_sender)?;
+    if !data.is_initialized()? {
+        ensure_bootstrap_address(file, bundle)?;
+    }
+    let ring = KeyRing::open(bundle, section.role.holds_keys(), data.store.clone());
+    let injector = FaultInjector::default();
+    let cluster =
+        consensus::start(file, bundle, demo, &data, &injector, (&node_metrics, raft_threads)).await?;
+    publish_node_info(&cluster, section, bundle, &node_metrics);
+    let mut tasks = JoinSet::new();
+    tasks.spawn(cluster.serve_reads());
+    let for_peers = (&service_metrics, raft_threads);
+    consensus::serve_peers(&mut tasks, peer_listener, bundle, &cluster, &injector, for_peers)?;
+    let command_log = open_command_log(bundle, section.addresses.epp.is_some());
+    let readiness = Arc::new(Readiness::default());
+    let svtrids = Arc::new(SvTridGenerator::new(bundle.node, random_u64()));
+    let jobs = build_jobs(file, &cluster, &ring, &svtrids, &readiness, &node_metrics)?;
+    jobs.start(&mut tasks, (file, bundle, demo), command_log.clone(), mail_settings.clone());
+    let backups = BackupService::start(&mut tasks, file, bundle, &jobs);
+    let (drills, mut restarts) = DrillRunner::prepare(file, bundle, &jobs, injector, &backups)?;
+    peer_requests::register_handler(&jobs, &drills, command_log.clone());
+    let (trigger, shutdown) = net::shutdown();
+    let endpoint = (section.addresses.admin.listen_address(), service_metrics.clone());
+    let (sealing, watch) = ((ring.clone(), svtrids.clone()), Arc::new(dns::SecondaryMonitor::default()));
+    let (kept, monitoring) = (
+        (backups, drills, mail_settings.clone()),
+        (watch.clone(), node_metrics.clone(), jobs.job_registry.clone()),
+    );
+    let controller = node_control::NodeController::new(cluster.clone(), bundle, sealing, kept, monitoring);
+    tasks.spawn(
+        node_control::serve(bundle, socket_dir, endpoint, controller.clone(), shutdown.clone()).await?,
+    );
+    register_collectors(&mut registry, &jobs, &watch, mail_settings.is_some());
+    if let Some(address) = section.addresses.metrics {
+        let (readiness, metrics) = (readiness.clone(), service_metrics.clone());
+        let page = StatusServer { registry, readiness, metrics, dir: bundle.dir.join(&file.repository.name) };
+        tasks.spawn(page.open(address, cluster.clone()).await?);
+    }
+
+    let mut open = None;
+    let serving = async {
+        bootstrap_or_join(&cluster, bundle, &section.addresses.raft).await?;
+        catch_up(&cluster, section.role).await;
+        ring.ensure_complete().await?;
+        jobs.reseal_migrated().await?;
+        if demo != DevMode::Off {
+            jobs.wait_for_demo_data().await;
+        }
+        let (keys, metrics) = (ring.keys().clone(), service_metrics);
+        let service = mail_settings.and_then(|mail_settings| mail_settings.provider);
+        let panel_control = PanelControl {
+            controller,
+            cluster: cluster.clone(),
+            command_log,
+            elections: jobs.elections.clone(),
+        };
+        let parts = servers::ServerDependencies {
+            keys,
+            svtrids,
+            metrics,
+            node_metrics,
+            hangups,
+            watch,
+            panel_control,
+            verification_provider: service,
+        };
+        let servers = open.insert(Servers::open(file, bundle.node, &jobs, parts, &shutdown).await?);
+        readiness.set_serving(true);
+        tracing::info!(node = bundle.node, "ready");
+        Err(servers.wait_for_failure().await)
+    };
+    let result = tokio::select! {
+        biased;
+        result = shutdown::wait_for_stop(&cluster, &mut errors, &bundle.dir, &mut tasks) => result.map(|()| AfterStop::Exit),
+        Some(()) = restarts.recv() => Ok(AfterStop::Restart),
+        result = serving => result,
+    };
+    tracing::info!(node = bundle.node, "stopping");
+    readiness.set_serving(false);
+    cluster.begin_shutdown();
+    trigger.request();
+    if let Some(servers) = open {
+        servers.join().await;
+    }
+    step_down(&cluster).await;
+    tasks.shutdown().await;
+    let closed = close(&cluster, data).await;
+    result.and_then(|then| closed.map(|()| then))
+}
+
+/// The background jobs, before they start.
+fn build_jobs(
+    file: &ClusterFile,
+    cluster: &RaftNode,
+    ring: &Arc<KeyRing>,
+    svtrids: &Arc<SvTridGenerator>,
+    readiness: &Arc<Readiness>,
+    metrics: &NodeMetrics,
+) -> Result<Jobs, FatalError> {
+    Ok(Jobs {
+        job_registry: job::JobRegistry::new(crate::fault_injection::job_speedup(file)?),
+        elections: crate::jobs::Elections::default(),
+        cluster: cluster.clone(),
+        svtrids: svtrids.clone(),
+        key_ring: ring.clone(),
+        readiness: readiness.clone(),
+        metrics: metrics.clone(),
+    })
+}
+
+/// Adds the metrics that are read from the state.
+fn register_collectors(
+    registry: &mut Registry,
+    jobs: &Jobs,
+    watch: &Arc<dns::SecondaryMonitor>,
+    has_mail_server: bool,
+) {
+    let store = jobs.cluster.store();
+    registry.register_collector(Box::new(ZoneCollector { store: store.clone(), watch: watch.clone() }));
+    registry.register_collector(Box::new(mail::MailCollector::new(store.clone(), has_mail_server)));
+    registry.register_collector(Box::new(jobs.job_registry.clone()));
+}
+
+/// Opens the command log, if this node serves EPP.
+fn open_command_log(bundle: &NodeBundle, serves_epp: bool) -> Option<CommandLog> {
+    let dir = bundle.dir.join(COMMAND_LOG);
+    let opened = serves_epp.then(|| CommandLog::open(&dir, activity::RetentionLimits::default()))?;
+    opened
+        .inspect_err(
+            |reason| tracing::warn!(%reason, dir = %dir.display(), "no commands are kept for the panel"),
+        )
+        .ok()
+}
+
+async fn close(cluster: &RaftNode, data: NodeData) -> NodeResult {
+    if cluster.disk_is_full() {
+        // Consensus may be waiting for this write and would not notice that it must stop.
+        cluster.store().space().give_up();
+    }
+    cluster.stop().await;
+    let closed = tokio::task::spawn_blocking(move || data.close()).await;
+    closed.unwrap_or_else(|e| Err(FatalError::with_context("closing the files", e)))
+}

@@ -1,0 +1,336 @@
+//! Gives the administration API access to consensus. Also opens its sockets: `DIR/node-N/admin.sock` and mutual TLS.
+
+use crate::{
+    backups::BackupService, consensus::RaftNode, drills::DrillRunner, error::FatalError, keys::KeyRing,
+    metrics::NodeMetrics,
+};
+use admin::{
+    BackupControl, ClusterMembership, DrillControl, KeyControl, MailControl, NodeControl, NodeKeys, Server,
+    Services, TlsSocket, UnixSocket,
+    wire::{
+        BackupStatus, ClusterStatus, DateTime, DigestReport, DrillKind, DrillReport, MemberDigest,
+        MemberStatus, SecondaryView,
+    },
+};
+use cluster::{BootstrapManifest, NodeBundle, paths};
+use futures_util::future::OptionFuture;
+use net::Shutdown;
+use raft::{DigestReply, NodeInfo, RaftStatus};
+use registry::{DomainName, SvTridGenerator, Unavailable, crypto::keys::KeyFingerprint};
+use std::{collections::BTreeMap, future::Future, net::SocketAddr, path::Path, sync::Arc, time::Duration};
+use storage::{StorageError, View};
+
+/// How long a member may take to report its status.
+const STATUS_TIMEOUT: Duration = Duration::from_millis(500);
+/// How often a removal is tried, and the delay between tries. It can fail while another change is in progress or the
+/// leader is new.
+const REMOVE_ATTEMPTS: u32 = 25;
+const REMOVE_RETRY_DELAY: Duration = Duration::from_millis(200);
+
+/// What the administration API can do with this node and its cluster.
+#[derive(Clone)]
+pub struct NodeController {
+    cluster: RaftNode,
+    bootstrap: Arc<BootstrapManifest>,
+    svtrids: Arc<SvTridGenerator>,
+    key_ring: Arc<KeyRing>,
+    backups: Arc<BackupService>,
+    drills: Arc<DrillRunner>,
+    /// `None` if this node sends no mail.
+    mail: Option<mail::MailSettings>,
+    watch: Arc<dns::SecondaryMonitor>,
+    metrics: NodeMetrics,
+    job_registry: job::JobRegistry,
+}
+
+impl NodeController {
+    pub fn new(
+        cluster: RaftNode,
+        bundle: &NodeBundle,
+        (key_ring, svtrids): (Arc<KeyRing>, Arc<SvTridGenerator>),
+        (backups, drills, mail): (Arc<BackupService>, Arc<DrillRunner>, Option<mail::MailSettings>),
+        (watch, metrics, job_registry): (Arc<dns::SecondaryMonitor>, NodeMetrics, job::JobRegistry),
+    ) -> NodeController {
+        NodeController {
+            cluster,
+            bootstrap: Arc::new(bundle.manifest.clone()),
+            svtrids,
+            key_ring,
+            backups,
+            drills,
+            mail,
+            watch,
+            metrics,
+            job_registry,
+        }
+    }
+
+    /// Whether `cluster.toml` allows drills.
+    pub fn allows_drills(&self) -> bool {
+        self.drills.allowed
+    }
+
+    /// Asks a member for its status. `leader` adds what the leader knows about it.
+    async fn member_status(&self, id: u64, node: &NodeInfo, leader: Option<&RaftStatus>) -> MemberStatus {
+        let reported = self.cluster.status_of(id, STATUS_TIMEOUT).await.ok();
+        let stat = |of: fn(&RaftStatus) -> u64| reported.as_ref().map(of);
+        MemberStatus {
+            id,
+            role: node.role.to_string(),
+            addresses: addresses(node, reported.as_ref()),
+            reachable: reported.is_some(),
+            matched: leader
+                .and_then(|l| if l.id == id { Some(l.last_log) } else { l.matched.get(&id).copied() }),
+            committed: stat(|s| s.committed),
+            applied: stat(|s| s.applied),
+            drained: stat(|s| s.flushed),
+            state_time: reported.as_ref().map(|s| DateTime(s.state_time)),
+            clock: reported.as_ref().map(|s| s.clock.to_string()),
+            disk_full: reported.as_ref().is_some_and(|s| s.disk_full),
+            version: reported.as_ref().map(|s| s.release.version.clone()),
+            reads: reported.as_ref().map(|s| s.release.reads),
+        }
+    }
+}
+
+impl NodeControl for NodeController {
+    async fn cluster_status(&self) -> ClusterStatus {
+        let own = self.cluster.status();
+        let leader = match own.leader {
+            Some(id) => self.cluster.status_of(id, STATUS_TIMEOUT).await.ok(),
+            None => None,
+        };
+        let reported = own.members.iter().map(|(id, node)| self.member_status(*id, node, leader.as_ref()));
+        let members = futures_util::future::join_all(reported).await;
+        ClusterStatus {
+            cluster_id: self.bootstrap.cluster_id.clone(),
+            cluster_name: self.bootstrap.cluster_name.clone(),
+            node: own.id,
+            leader: own.leader.filter(|id| has_quorum(*id, &members)),
+            term: own.term,
+            level: own.level,
+            members,
+        }
+    }
+
+    async fn transfer_leader(&self, to: Option<u64>) -> Result<u64, String> {
+        let to = match to {
+            Some(to) => to,
+            None => self.best_successor().await?,
+        };
+        self.cluster.transfer_leader(to).await?;
+        Ok(to)
+    }
+
+    async fn digest(&self, recompute: bool) -> Result<DigestReport, Unavailable> {
+        let found = self.cluster.compare_digests(self.svtrids.next(), recompute).await?;
+        self.metrics.set_differing_nodes(found.differing().len());
+        let withdrawn = found.to_withdraw();
+        let members =
+            found.members.iter().map(|(id, reply)| member_digest(*id, reply, withdrawn.contains(id)));
+        Ok(DigestReport {
+            index: found.index,
+            majority: found.majority.map(to_hex),
+            members: members.collect(),
+        })
+    }
+
+    async fn accept_clock(&self) -> Result<String, String> {
+        self.cluster.accept_clock().await.map_err(|e| e.to_string())?;
+        Ok(self.cluster.clock_state().to_string())
+    }
+
+    async fn membership(&self) -> ClusterMembership {
+        // Consensus names the last leader until there is a new one, even if it is dead.
+        let ClusterStatus { leader, members: reported, .. } = self.cluster_status().await;
+        let RaftStatus { members, voters, .. } = self.cluster.status();
+        let known = members.keys().chain(self.bootstrap.node.keys());
+        ClusterMembership {
+            cluster_id: self.bootstrap.cluster_id.clone(),
+            highest: known.copied().max().unwrap_or(0),
+            roles: members.iter().map(|(id, member)| (*id, member.role.into())).collect(),
+            contacts: members
+                .iter()
+                .filter(|(id, _)| voters.contains(id))
+                // the text comes from a `cluster.toml`, which has only valid ones
+                .filter_map(|(id, member)| Some((*id, member.raft.parse().ok()?)))
+                .collect(),
+            voters,
+            unreachable: reported.iter().filter(|member| !member.reachable).map(|member| member.id).collect(),
+            leader,
+        }
+    }
+
+    async fn remove_node(&self, id: u64) -> Result<(), String> {
+        let mut attempts = 0;
+        loop {
+            match self.cluster.remove(id).await {
+                Err(reason) if attempts < REMOVE_ATTEMPTS => {
+                    tracing::debug!(node = id, reason, "not removed yet")
+                }
+                result => return result,
+            }
+            attempts += 1;
+            tokio::time::sleep(REMOVE_RETRY_DELAY).await;
+        }
+    }
+
+    async fn jobs(&self) -> (Vec<admin::wire::JobView>, Vec<u64>) {
+        crate::jobs::status::cluster_jobs(&self.cluster, &self.job_registry).await
+    }
+
+    fn secondaries(&self) -> Vec<SecondaryView> {
+        let view = |seen: dns::SecondaryStatus| SecondaryView {
+            zone: seen.zone.to_string(),
+            provider: seen.provider,
+            address: seen.at.to_string(),
+            behind_signer: seen.behind_signer,
+            signed: seen.is_signed,
+            serial: seen.serial,
+            behind_s: seen.behind.map(|behind| behind.as_secs()),
+            error: seen.error,
+        };
+        self.watch.statuses().into_iter().map(view).collect()
+    }
+
+    fn catalog_zone(&self, repository: &str) -> String {
+        dns::catalog_name(repository)
+    }
+
+    fn zone_file(
+        &self,
+        view: &View,
+        zone: &DomainName,
+        out: &mut dyn FnMut(String) -> bool,
+    ) -> Result<(), StorageError> {
+        match dns::zone_file::write(view, zone, out) {
+            Ok(()) | Err(dns::zone_file::ZoneFileError::Cancelled) => Ok(()),
+            Err(dns::zone_file::ZoneFileError::Storage(error)) => Err(error),
+        }
+    }
+}
+
+/// Returns the addresses that a member reports. If it does not answer, only its address for peers is certain.
+fn addresses(node: &NodeInfo, reported: Option<&RaftStatus>) -> BTreeMap<String, String> {
+    let known = reported.map(|status| status.services.clone()).filter(|services| !services.is_empty());
+    known.unwrap_or_else(|| BTreeMap::from([("raft".to_owned(), node.raft.clone())]))
+}
+
+/// Whether the supposed leader answers, and a majority of the voters too.
+fn has_quorum(leader: u64, members: &[MemberStatus]) -> bool {
+    let voters = members.iter().filter(|m| m.role == raft::RaftRole::Voter.to_string());
+    let (all, answer) = voters.fold((0, 0), |(all, answer), m| (all + 1, answer + usize::from(m.reachable)));
+    members.iter().any(|m| m.id == leader && m.reachable) && answer > all / 2
+}
+
+fn member_digest(id: u64, reply: &Result<DigestReply, String>, differs: bool) -> MemberDigest {
+    let (digest, remark) = match reply {
+        Err(reason) => (None, Some(reason.clone())),
+        Ok(DigestReply { recorded: None, .. }) => {
+            (None, Some("the entry came to it before it could record".into()))
+        }
+        Ok(DigestReply { recorded, recomputed }) => {
+            let remark =
+                recomputed.as_ref().map(|r| r.clone().err().unwrap_or_else(|| "recomputed: equal".into()));
+            (*recorded, remark)
+        }
+    };
+    MemberDigest { id, digest: digest.map(to_hex), differs, remark }
+}
+
+fn to_hex(digest: u128) -> String {
+    format!("{digest:032x}")
+}
+
+impl BackupControl for NodeController {
+    async fn start_backup(&self) -> Result<BackupStatus, String> {
+        self.backups.start_backup().await
+    }
+
+    async fn backup_status(&self) -> Result<BackupStatus, String> {
+        self.backups.status().await
+    }
+}
+
+impl DrillControl for NodeController {
+    async fn start_drill(&self, kind: DrillKind) -> Result<DrillReport, String> {
+        self.drills.start(kind).await
+    }
+
+    fn last_drill(&self) -> Option<DrillReport> {
+        self.drills.last()
+    }
+}
+
+impl MailControl for NodeController {
+    fn mail_server(&self) -> Option<String> {
+        self.mail.as_ref().map(|mail| format!("{:?}", mail.server))
+    }
+
+    async fn test_mail(&self, to: String) -> Result<(), String> {
+        let mail = self.mail.as_ref().ok_or("this node sends no mail")?;
+        mail.send_test_mail(&to).await
+    }
+}
+
+impl KeyControl for NodeController {
+    async fn node_keys(&self) -> BTreeMap<u64, NodeKeys> {
+        self.key_ring.keys_by_node(&self.cluster).await
+    }
+
+    async fn generate_key(
+        &self,
+        epoch: u32,
+        proposed: Option<KeyFingerprint>,
+    ) -> Result<KeyFingerprint, String> {
+        let key_ring = self.key_ring.clone();
+        let drawn = tokio::task::spawn_blocking(move || key_ring.generate(epoch, proposed)).await;
+        drawn.map_err(|e| e.to_string())?
+    }
+
+    async fn distribute_key(&self, epoch: u32) -> Result<Vec<u64>, String> {
+        self.key_ring.distribute(&self.cluster, epoch).await
+    }
+}
+
+impl NodeController {
+    async fn best_successor(&self) -> Result<u64, String> {
+        let leader = self.cluster.leader().ok_or("the cluster has no leader at the moment")?;
+        let status = self.cluster.status_of(leader, STATUS_TIMEOUT).await.map_err(|e| e.to_string())?;
+        status.successor().ok_or_else(|| "there is no other voter that could lead".into())
+    }
+}
+
+/// Binds the sockets. The returned future serves them until the shutdown is requested.
+///
+/// # Errors
+/// A port is in use, or a socket path is too long.
+pub async fn serve(
+    bundle: &NodeBundle,
+    socket_dir: Option<&Path>,
+    (address, metrics): (SocketAddr, net::Metrics),
+    controller: NodeController,
+    shutdown: Shutdown,
+) -> Result<impl Future<Output = ()> + use<>, FatalError> {
+    let unix = UnixSocket::bind(&bundle.dir.join(paths::ADMIN_SOCKET))?;
+    let shared =
+        socket_dir.map(|dir| UnixSocket::bind(&paths::shared_socket(dir, bundle.node))).transpose()?;
+    let tls = TlsSocket::bind(address, cluster::pki::tls::server_config(bundle)?).await?;
+    let server = Server::new(Services {
+        backend: controller.cluster.clone(),
+        keys: controller.key_ring.keys().clone(),
+        repository: bundle.manifest.repository.name.clone(),
+        svtrids: controller.svtrids.clone(),
+        control: controller,
+        metrics,
+    });
+    Ok(async move {
+        let ending = shutdown.clone();
+        let others = shared.map(|socket| server.serve_unix(socket, shutdown.clone()));
+        tokio::join!(
+            server.serve_unix(unix, shutdown),
+            OptionFuture::from(others),
+            server.serve_tls(tls, ending)
+        );
+    })
+}

@@ -1,0 +1,32 @@
+//! Dispatches the requests of other nodes that are not about consensus.
+
+use crate::{
+    drills::{DRILL_REQUEST, DrillRunner},
+    jobs::{
+        Jobs,
+        status::{JOB_STATUS_REQUEST, job_status},
+    },
+    panel_control::{self, COMMAND_LOG_REQUEST},
+};
+use activity::CommandLog;
+use raft::RequestHandler;
+use std::sync::Arc;
+use zeroize::Zeroizing;
+
+/// Starts to answer other nodes.
+pub fn register_handler(jobs: &Jobs, drills: &Arc<DrillRunner>, command_log: Option<CommandLog>) {
+    let (ring, drills, frame) = (jobs.key_ring.clone(), drills.clone(), jobs.job_registry.clone());
+    let handler: RequestHandler = Arc::new(move |from, role, request| {
+        let (ring, drills, command_log) = (ring.clone(), drills.clone(), command_log.clone());
+        let frame = frame.clone();
+        Box::pin(async move {
+            match request.first() {
+                Some(&COMMAND_LOG_REQUEST) => panel_control::handle_request(command_log, &request).await,
+                Some(&DRILL_REQUEST) => drills.handle_request(from, role, &request).await,
+                Some(&JOB_STATUS_REQUEST) => Ok(job_status(&frame)),
+                _ => ring.handle_request(from, role, Zeroizing::new(request)).await,
+            }
+        })
+    });
+    jobs.cluster.set_request_handler(handler);
+}

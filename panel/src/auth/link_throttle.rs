@@ -1,0 +1,89 @@
+//! Slows down sources that open too many invalid links. Registrants with a valid link are not affected.
+
+use std::{
+    collections::HashMap,
+    net::IpAddr,
+    sync::{Mutex, MutexGuard, PoisonError},
+    time::Duration,
+};
+use tokio::time::Instant;
+
+/// Invalid links that one source may open in one window.
+const FAILURES_MAX: u32 = 10;
+/// How many sources are remembered at most.
+const CAPACITY: usize = 10_000;
+
+/// Counts invalid links, or other costly requests, by IPv4 address and IPv6 /64.
+#[derive(Debug, Default)]
+pub struct LinkThrottle<const WINDOW_S: u64 = 60> {
+    sources: Mutex<HashMap<IpAddr, (u32, Instant)>>,
+}
+
+impl<const WINDOW_S: u64> LinkThrottle<WINDOW_S> {
+    const WINDOW: Duration = Duration::from_secs(WINDOW_S);
+
+    fn lock(&self) -> MutexGuard<'_, HashMap<IpAddr, (u32, Instant)>> {
+        self.sources.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Whether this source has reached the limit.
+    pub fn is_blocked(&self, peer: IpAddr) -> bool {
+        let sources = self.lock();
+        sources
+            .get(&net::source_block(peer))
+            .is_some_and(|(failures, started)| *failures >= FAILURES_MAX && started.elapsed() < Self::WINDOW)
+    }
+
+    /// The seconds until the limit of this source ends; at least 1.
+    pub fn retry_after_s(&self, peer: IpAddr) -> u64 {
+        let elapsed_s = self
+            .lock()
+            .get(&net::source_block(peer))
+            .map_or(WINDOW_S, |(_, started)| started.elapsed().as_secs());
+        WINDOW_S.saturating_sub(elapsed_s).max(1)
+    }
+
+    pub fn record_failure(&self, peer: IpAddr) {
+        self.admit(peer);
+    }
+
+    /// Counts a request, and says whether it is within the limit. That is one step, so parallel requests can't pass.
+    pub fn admit(&self, peer: IpAddr) -> bool {
+        let mut sources = self.lock();
+        if sources.len() >= CAPACITY {
+            sources.retain(|_, (_, started)| started.elapsed() < Self::WINDOW);
+        }
+        let source = net::source_block(peer);
+        if sources.len() < CAPACITY || sources.contains_key(&source) {
+            let (failures, started) = sources.entry(source).or_insert((0, Instant::now()));
+            if started.elapsed() >= Self::WINDOW {
+                (*failures, *started) = (0, Instant::now());
+            }
+            *failures = failures.saturating_add(1);
+            return *failures <= FAILURES_MAX;
+        }
+        true
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use tokio::time::advance;
+
+    #[tokio::test(start_paused = true)]
+    async fn ten_failures_block_one_source_for_a_minute() {
+        let throttle: LinkThrottle = LinkThrottle::default();
+        let [eve, neighbour, bob] =
+            ["2001:db8::1", "2001:db8::2", "2001:db8:0:1::1"].map(|ip| ip.parse().unwrap());
+        for _ in 0..10 {
+            assert!(!throttle.is_blocked(eve));
+            throttle.record_failure(eve);
+        }
+        assert!(throttle.is_blocked(eve) && throttle.is_blocked(neighbour) && !throttle.is_blocked(bob));
+        advance(Duration::from_secs(60)).await;
+        assert!(!throttle.is_blocked(eve));
+        throttle.record_failure(eve);
+        assert!(!throttle.is_blocked(eve));
+    }
+}

@@ -1,0 +1,145 @@
+//! Throttles logins. Only a few passwords are hashed at a time, and each failure delays the next attempt. Concurrent
+//! attempts wait one after the other.
+
+use std::{
+    collections::HashMap,
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    time::Duration,
+};
+use tokio::{
+    sync::{OwnedSemaphorePermit, Semaphore},
+    time::{Instant, sleep_until, timeout},
+};
+
+/// How many passwords are hashed at a time. A flood of logins must leave processor time for EPP.
+const WORKERS: usize = 2;
+/// How long a login waits for a permit.
+const ACQUIRE_TIMEOUT: Duration = Duration::from_secs(PAUSE_MAX_S + 5);
+/// How many failures of a name or an address have no effect, and how long they count.
+const FREE_FAILURES: u32 = 5;
+const WINDOW: Duration = Duration::from_secs(60);
+/// The longest pause, in seconds.
+const PAUSE_MAX_S: u64 = 10;
+/// The same for a key that an attacker can use too. It is shorter, so that one source can't lock out a user name.
+const SHARED_PAUSE_MAX_S: u64 = 2;
+/// How many names and addresses are remembered.
+const CAPACITY: usize = 10_000;
+
+/// The recent failures of a name or an address.
+#[derive(Debug)]
+struct Failures {
+    count: u32,
+    last: Instant,
+    /// No attempt begins before this.
+    next: Instant,
+    pause_max_s: u64,
+}
+
+impl Failures {
+    fn pause(&self) -> Duration {
+        let extra = self.count.checked_sub(FREE_FAILURES).filter(|_| self.last.elapsed() < WINDOW);
+        Duration::from_secs(extra.map_or(0, |extra| 2_u64.saturating_pow(extra).min(self.pause_max_s)))
+    }
+}
+
+#[derive(Debug)]
+pub struct LoginThrottle {
+    failures: Mutex<HashMap<String, Failures>>,
+    workers: Arc<Semaphore>,
+}
+
+impl Default for LoginThrottle {
+    fn default() -> LoginThrottle {
+        LoginThrottle { failures: Mutex::default(), workers: Arc::new(Semaphore::new(WORKERS)) }
+    }
+}
+
+impl LoginThrottle {
+    fn lock(&self) -> MutexGuard<'_, HashMap<String, Failures>> {
+        self.failures.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Waits for a permit, and for the pause that earlier failures caused. `None`: too many others wait. Record a failure
+    /// before the permit is dropped, so that it counts for the next attempt.
+    pub async fn acquire(&self, keys: &[String]) -> Option<OwnedSemaphorePermit> {
+        let wait = async {
+            loop {
+                let permit = self.workers.clone().acquire_owned().await.ok()?;
+                let Err(next) = self.try_begin(keys) else { return Some(permit) };
+                drop(permit);
+                sleep_until(next).await;
+            }
+        };
+        timeout(ACQUIRE_TIMEOUT, wait).await.ok()?
+    }
+
+    /// Begins an attempt, and with it the next pause. The error says when the current pause ends.
+    fn try_begin(&self, keys: &[String]) -> Result<(), Instant> {
+        let (mut all, now) = (self.lock(), Instant::now());
+        let next = keys.iter().filter_map(|key| Some(all.get(key)?.next)).max();
+        if let Some(next) = next.filter(|next| *next > now) {
+            return Err(next);
+        }
+        for key in keys {
+            if let Some(failures) = all.get_mut(key) {
+                failures.next = now + failures.pause();
+            }
+        }
+        Ok(())
+    }
+
+    /// Counts a failure. The first key names who tried; the others are shared, like the user name that was tried.
+    pub fn record_failure(&self, keys: &[String]) {
+        let (mut all, now) = (self.lock(), Instant::now());
+        for (position, key) in keys.iter().enumerate() {
+            let pause_max_s = if position == 0 { PAUSE_MAX_S } else { SHARED_PAUSE_MAX_S };
+            // a full table must not make further guesses free
+            if all.len() >= CAPACITY
+                && let Some(oldest) = all.values().map(|failures| failures.last).min()
+            {
+                all.retain(|_, failures| failures.last > oldest && now - failures.last < WINDOW);
+            }
+            let failures =
+                all.entry(key.clone()).or_insert(Failures { count: 0, last: now, next: now, pause_max_s });
+            failures.count = if now - failures.last < WINDOW { failures.count + 1 } else { 1 };
+            failures.last = now;
+            failures.next = now + failures.pause();
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use tokio::time::advance;
+
+    impl LoginThrottle {
+        fn pause(&self, key: &str) -> Duration {
+            self.lock().get(key).map(Failures::pause).unwrap_or_default()
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn pause_grows_with_failures_and_expires() {
+        let (throttle, eve) = (LoginThrottle::default(), ["eve".to_owned()]);
+        let mut pauses = Vec::new();
+        for _ in 0..11 {
+            pauses.push(throttle.pause("eve").as_secs());
+            throttle.record_failure(&eve);
+        }
+        assert_eq!(pauses, [0, 0, 0, 0, 0, 1, 2, 4, 8, 10, 10]);
+        assert_eq!(throttle.pause("bob").as_secs(), 0);
+        advance(WINDOW).await;
+        assert_eq!(throttle.pause("eve").as_secs(), 0);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn attacker_cannot_lock_out_a_user() {
+        let throttle = LoginThrottle::default();
+        let [eve, ada] =
+            ["eve's address", "ada's address"].map(|source| [source.to_owned(), "ada".to_owned()]);
+        (0..20).for_each(|_| throttle.record_failure(&eve));
+        advance(Duration::from_secs(SHARED_PAUSE_MAX_S)).await;
+        assert!(throttle.try_begin(&eve).is_err() && throttle.try_begin(&ada).is_ok());
+    }
+}

@@ -1,0 +1,423 @@
+//! Preview and confirmation for many domains at once. Each domain gets its own command and svTRID, so some can be
+//! refused while others succeed. Confirming again, after a failure or a second click, skips the commands that were done.
+//! Commands that need four-eyes approval wait one by one, and the approver decides on them in bulk too.
+
+use crate::{
+    auth::login,
+    components::{
+        Alert, Block, Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Severity, Stat, Table,
+    },
+    csv_export::CsvRow,
+    error::PageError,
+    error_text,
+    i18n::{format_count, group_digits},
+    preview,
+    preview::{dry_run, find_outcomes, fingerprint},
+    request::RequestContext,
+    response::{PageResponse, PageResult, csv},
+    sealed_field,
+};
+use futures_util::future::join_all;
+use registry::{
+    Command, Freshness, Outcome, Reply as RegistryReply, SvTrid, Timestamp,
+    audit::history::{CommandPreview, FieldChange},
+    auth,
+    auth::approval::ApprovalRequest,
+    billing::{Currency, LedgerEntry, Money},
+};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use storage::View;
+
+/// The most domains in one bulk action.
+pub const NAMES_MAX: usize = 500;
+/// Above this many domains, staff always need four-eyes approval, and other users need step-up authentication.
+const APPROVAL_THRESHOLD: usize = 100;
+/// Commands that are submitted at a time.
+const CONCURRENCY: usize = 32;
+const SEAL_KIND: &str = "panel batch";
+
+/// A bulk action that a user wants to perform.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct BulkProposal {
+    pub title: String,
+    pub button: String,
+    /// Staff must give a reason; for others it is empty.
+    pub reason: String,
+    /// Whether it stops something or can't be undone.
+    pub stops: bool,
+    /// The page with the form.
+    pub back: String,
+    /// Each domain as it was typed, with its command.
+    pub verbs: Vec<(String, Command)>,
+    /// Names without a command, because they are not registered.
+    pub missing: Vec<String>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct BulkTicket {
+    batch: BulkProposal,
+    /// For each command, its svTRID and the fingerprint of its preview.
+    planned: Vec<(SvTrid, [u8; 32])>,
+    at: Timestamp,
+    /// Whether the commands need four-eyes approval.
+    asks: bool,
+}
+
+/// A domain that is skipped, and the reason.
+struct Skipped {
+    name: String,
+    reason: String,
+}
+
+/// A domain that is included, and its command's effects.
+struct Included {
+    name: String,
+    effects: CommandPreview,
+}
+
+async fn run_blocking<T: Send + 'static>(
+    work: impl FnOnce() -> Result<T, PageError> + Send + 'static,
+) -> Result<T, PageError> {
+    tokio::task::spawn_blocking(work).await.map_err(|error| PageError::Internal(error.to_string()))?
+}
+
+/// Shows what the commands would do. Domains whose command would be refused are skipped.
+pub async fn preview(ctx: &RequestContext, batch: BulkProposal) -> PageResult {
+    let (ctx, view) = (ctx.clone(), ctx.latest_view().await);
+    run_blocking(move || preview_page(&ctx, &view, batch, None).map(PageResponse::from)).await
+}
+
+fn preview_page(
+    ctx: &RequestContext,
+    view: &View,
+    mut batch: BulkProposal,
+    alert: Option<Alert>,
+) -> Result<Page, PageError> {
+    let (mut included, mut skipped, mut planned) = (Vec::new(), Vec::new(), Vec::new());
+    let (mut commands, mut needs_approval) = (Vec::new(), false);
+    skipped.extend(
+        batch.missing.iter().map(|name| Skipped { name: name.clone(), reason: ctx.t("batch-missing") }),
+    );
+    for (name, mut command) in std::mem::take(&mut batch.verbs) {
+        let (effects, requires_approval) = preview::dry_run_with_fee(ctx, view, &mut command, &batch.reason)?;
+        match &effects.outcome {
+            Outcome::Refused(refusal) => {
+                skipped.push(Skipped { name, reason: error_text::refusal_message(ctx.texts, refusal) });
+            }
+            _ => {
+                needs_approval |= requires_approval;
+                planned.push((ctx.panel.svtrids.next(), fingerprint(&effects)));
+                commands.push((name.clone(), command));
+                included.push(Included { name, effects });
+            }
+        }
+    }
+    batch.verbs = commands;
+    needs_approval |= exceeds_approval_threshold(ctx, view, &batch)?;
+    let mut page = Page::new("domains", batch.title.clone()).subtitle(ctx.t("plan-lede"));
+    page.blocks.extend(alert.map(Block::Alert));
+    let last = if needs_approval { "plan-step-colleague" } else { "plan-step-done" };
+    let steps = ["plan-step-form", "plan-step-read", last].map(|id| ctx.t(id)).into();
+    page = page.block(Block::Steps { label: ctx.t("plan-steps"), steps, current: 1 });
+    page = page.block(Block::Stats(summary_stats(ctx, &included, skipped.len(), needs_approval)?));
+    if !skipped.is_empty() {
+        page = page.block(skipped_card(ctx, skipped));
+    }
+    if included.is_empty() {
+        return Ok(page.button(Button::new(batch.back, ctx.t("back")).primary()));
+    }
+    page = page.block(included_card(ctx, &included));
+    let ticket = BulkTicket { batch, planned, at: ctx.panel.backend.now(), asks: needs_approval };
+    Ok(page.block(Block::ConfirmBar(confirm_form(ctx, &ticket, button_label(ctx, &ticket))?)))
+}
+
+fn exceeds_approval_threshold(
+    ctx: &RequestContext,
+    view: &View,
+    batch: &BulkProposal,
+) -> Result<bool, PageError> {
+    match batch.verbs.get(APPROVAL_THRESHOLD).filter(|_| ctx.is_staff()) {
+        None | Some((_, Command::ApprovalGrant(_) | Command::ApprovalReject(_))) => Ok(false),
+        Some((_, command)) => Ok(auth::has_approver(
+            view,
+            &ctx.current_user()?.user.actor(""),
+            command,
+            ctx.panel.backend.now(),
+        )?),
+    }
+}
+
+fn button_label(ctx: &RequestContext, ticket: &BulkTicket) -> String {
+    if ticket.asks { ctx.t("send-for-approval") } else { ticket.batch.button.clone() }
+}
+
+fn open_ticket(ctx: &RequestContext, text: &str) -> Result<BulkTicket, PageError> {
+    sealed_field::open(ctx, (SEAL_KIND, &ctx.current_user()?.user.name), text).ok_or(PageError::NotFound)
+}
+
+/// Shows the confirmation button again, after a failure or step-up authentication.
+///
+/// # Errors
+/// The ticket was altered, or belongs to another user.
+pub fn confirm_page(ctx: &RequestContext, text: &str, alert: Alert) -> Result<Page, PageError> {
+    let ticket = open_ticket(ctx, text)?;
+    let form = confirm_form(ctx, &ticket, button_label(ctx, &ticket))?;
+    Ok(Page::new("domains", ticket.batch.title).block(alert).block(Block::ConfirmBar(form)))
+}
+
+fn confirm_form(ctx: &RequestContext, ticket: &BulkTicket, button: String) -> Result<Form, PageError> {
+    let sealed = sealed_field::seal(ctx, (SEAL_KIND, &ctx.current_user()?.user.name), ticket)?;
+    Ok(Form {
+        action: "/apply-all".into(),
+        fields: vec![Field::hidden("ticket", sealed)],
+        button,
+        destructive: ticket.batch.stops && !ticket.asks,
+        hint: ctx.t("batch-hint"),
+        back: Some(Button::new(ticket.batch.back.clone(), ctx.t("back"))),
+        is_confirmation: true,
+        ..Form::default()
+    })
+}
+
+/// The sum of the ledger entries in each currency.
+fn totals_by_currency<'e>(entries: impl Iterator<Item = &'e LedgerEntry>) -> BTreeMap<Currency, i64> {
+    let mut sums = BTreeMap::new();
+    for entry in entries {
+        *sums.entry(entry.money.currency).or_default() += entry.money.units;
+    }
+    sums
+}
+
+fn summary_stats(
+    ctx: &RequestContext,
+    included: &[Included],
+    skipped: usize,
+    needs_approval: bool,
+) -> Result<Vec<Stat>, PageError> {
+    let left = match skipped {
+        0 => ctx.t("batch-all"),
+        n => ctx.t_args("batch-left-out", &[("n", (n as u64).into())]),
+    };
+    let mut all = vec![Stat::new(ctx.t("names"), format_count(included.len() as u64), left)];
+    let sums = totals_by_currency(included.iter().flat_map(|item| &item.effects.entries));
+    let charged = |units: i64| if units > 0 { "plan-refunded" } else { "plan-charged" };
+    for (currency, units) in &sums {
+        let sum = group_digits(&currency.format_amount(units.abs()));
+        let left = match ctx.registrar() {
+            Some(own) => registry::billing::account(&ctx.view, own, *currency)?.map(|account| {
+                let left = Money { units: account.available() + units, currency: *currency };
+                ctx.t_args("batch-funds", &[("amount", group_digits(&left.to_string()).into())])
+            }),
+            None => None,
+        };
+        let stat = Stat::new(ctx.t(charged(*units)), sum, left.unwrap_or_default());
+        all.push(Stat { unit: currency.to_string(), ..stat });
+    }
+    if sums.is_empty() {
+        all.push(Stat::new(ctx.t("plan-charged"), ctx.t("nothing"), ctx.t("plan-charged-nothing")));
+    }
+    let approval = if needs_approval { "plan-approval-one" } else { "plan-approval-none" };
+    all.push(Stat::new(ctx.t("plan-approval"), ctx.t(approval), ctx.t(&format!("{approval}-text"))));
+    Ok(all)
+}
+
+fn skipped_card(ctx: &RequestContext, skipped: Vec<Skipped>) -> Card {
+    let title = ctx.t_args("batch-left-out", &[("n", (skipped.len() as u64).into())]);
+    let columns = vec![Column::key(ctx.t("name")), Column::new(ctx.t("why"))];
+    let rows = skipped.into_iter().map(|item| vec![Cell::from(item.name), Inline::Muted(item.reason).into()]);
+    Card::new("left-out", title.clone()).section(Table::new(title, columns).with_rows(rows))
+}
+
+fn describe_change(ctx: &RequestContext, change: &FieldChange) -> String {
+    let field = preview::field_label(ctx, change.field);
+    let value = |value: &Option<String>| {
+        value.as_deref().map_or_else(|| ctx.t("none"), |text| preview::format_timestamps(ctx, text))
+    };
+    match (&change.before, &change.after) {
+        (None, None) => field,
+        (before, after) => format!("{field}: {} → {}", value(before), value(after)),
+    }
+}
+
+fn included_card(ctx: &RequestContext, included: &[Included]) -> Card {
+    let title = ctx.t_args("batch-names", &[("n", (included.len() as u64).into())]);
+    let columns =
+        vec![Column::key(ctx.t("name")), Column::new(ctx.t("what-changes")), Column::number(ctx.t("amount"))];
+    let row = |Included { name, effects }: &Included| {
+        let fields = effects.objects.iter().flat_map(|object| &object.changes);
+        let changes = fields.map(|change| describe_change(ctx, change)).collect::<Vec<_>>().join("; ");
+        let sums = totals_by_currency(effects.entries.iter()).into_iter();
+        let sums = sums.map(|(currency, units)| group_digits(&Money { units: -units, currency }.to_string()));
+        vec![
+            Cell::from(name.as_str()),
+            Inline::Muted(changes).into(),
+            sums.collect::<Vec<_>>().join(", ").into(),
+        ]
+    };
+    Card::new("names", title.clone()).section(Table::new(title, columns).with_rows(included.iter().map(row)))
+}
+
+/// The outcome for one domain.
+enum ItemOutcome {
+    Done,
+    AwaitsApproval,
+    /// It was refused, or the domain changed after the preview.
+    Failed(String),
+    /// The outcome is unknown. Confirming again resolves it.
+    Unknown(String),
+}
+
+/// Executes the previewed commands that are not done yet.
+pub async fn apply(ctx: RequestContext) -> PageResult {
+    let text = ctx.form.get("ticket");
+    let ticket = open_ticket(&ctx, text)?;
+    let view = match ctx.panel.backend.view(Freshness::Linearizable).await {
+        Ok(view) => view,
+        Err(error) => {
+            let alert = Alert::new(Severity::Warn, error_text::unavailable_message(ctx.texts, &error));
+            return Ok(PageResponse::InvalidForm(Box::new(confirm_page(&ctx, text, alert)?)));
+        }
+    };
+    let ids = ticket.planned.iter().map(|(id, _)| *id).collect();
+    let known = find_outcomes(&ctx, view.clone(), ids, ticket.at).await?;
+    if preview::is_expired(&ctx, ticket.at) && known.is_empty() {
+        let (task, alert) = (ctx.clone(), Alert::new(Severity::Warn, ctx.t("plan-stale")));
+        let page = run_blocking(move || preview_page(&task, &view, ticket.batch, Some(alert))).await?;
+        return Ok(PageResponse::InvalidForm(Box::new(page)));
+    }
+    let needs_code = ctx.is_staff() || ticket.planned.len() > APPROVAL_THRESHOLD;
+    if needs_code
+        && known.len() < ticket.planned.len()
+        && !ctx.current_user()?.session.is_stepped_up(ctx.panel.backend.now())
+    {
+        return Ok(login::step_up_page(&ctx, ("batch", text), None).into());
+    }
+    let mut outcomes = Vec::with_capacity(ticket.planned.len());
+    let all: Vec<_> = ticket.batch.verbs.iter().zip(&ticket.planned).collect();
+    for chunk in all.chunks(CONCURRENCY) {
+        let chunk = chunk.iter().map(|((_, command), (id, version))| {
+            execute(&ctx, &view, &ticket, command, (*id, version), known.get(id).cloned())
+        });
+        for end in join_all(chunk).await {
+            outcomes.push(end?);
+        }
+    }
+    // the next pages must show the changes
+    ctx.latest_view().await;
+    result_page(&ctx, &ticket, &outcomes)
+}
+
+async fn execute(
+    ctx: &RequestContext,
+    view: &View,
+    ticket: &BulkTicket,
+    command: &Command,
+    (svtrid, planned): (SvTrid, &[u8; 32]),
+    known: Option<Outcome>,
+) -> Result<ItemOutcome, PageError> {
+    let reason = &ticket.batch.reason;
+    let outcome = match known {
+        Some(outcome) => outcome,
+        None => {
+            let (effects, _) = dry_run(ctx, view, command, reason)?;
+            if !matches!(effects.outcome, Outcome::Refused(_)) && fingerprint(&effects) != *planned {
+                return Ok(ItemOutcome::Failed(ctx.t("batch-changed")));
+            }
+            let command = match ticket.asks {
+                true => Command::ApprovalRequest(ApprovalRequest { command: Box::new(command.clone()) }),
+                false => command.clone(),
+            };
+            match ctx.panel.backend.submit(command, ctx.current_user()?.user.actor(reason), svtrid).await {
+                Ok(outcome) => outcome,
+                Err(error) => {
+                    return Ok(ItemOutcome::Unknown(error_text::unavailable_message(ctx.texts, &error)));
+                }
+            }
+        }
+    };
+    Ok(match outcome {
+        Outcome::Done(RegistryReply::ApprovalRequested { .. }) => ItemOutcome::AwaitsApproval,
+        Outcome::Done(_) => ItemOutcome::Done,
+        Outcome::Refused(refusal) => ItemOutcome::Failed(error_text::refusal_message(ctx.texts, &refusal)),
+        Outcome::Internal => ItemOutcome::Failed(ctx.t("outcome-internal")),
+        Outcome::Expired | Outcome::Superseded => ItemOutcome::Failed(ctx.t("outcome-late")),
+    })
+}
+
+fn result_page(ctx: &RequestContext, ticket: &BulkTicket, outcomes: &[ItemOutcome]) -> PageResult {
+    let words = |end: &ItemOutcome| match end {
+        ItemOutcome::Done => (ctx.t("done"), String::new()),
+        ItemOutcome::AwaitsApproval => (ctx.t("waits"), String::new()),
+        ItemOutcome::Failed(error) => (ctx.t("not-done"), error.clone()),
+        ItemOutcome::Unknown(error) => (ctx.t("not-known-yet"), error.clone()),
+    };
+    let all = || ticket.batch.verbs.iter().zip(outcomes);
+    if ctx.form.get("as") == "csv" {
+        let head: CsvRow = ["name", "outcome", "reason"].map(Into::into).into();
+        let rows = all().map(|((name, _), end)| {
+            let (outcome, error) = words(end);
+            vec![name.clone().into(), outcome.into(), error.into()]
+        });
+        return Ok(PageResponse::Csv { name: "names".into(), text: csv([head].into_iter().chain(rows)) });
+    }
+    let number = |wanted: fn(&ItemOutcome) -> bool| outcomes.iter().filter(|end| wanted(end)).count() as u64;
+    let (done, unknown) = (
+        number(|end| matches!(end, ItemOutcome::Done | ItemOutcome::AwaitsApproval)),
+        number(|end| matches!(end, ItemOutcome::Unknown(_))),
+    );
+    let id = if ticket.asks { "batch-waits" } else { "batch-done" };
+    let text = ctx.t_args(id, &[("n", done.into()), ("all", (outcomes.len() as u64).into())]);
+    let mut page = Page::new("domains", ticket.batch.title.clone())
+        .breadcrumb("/domains", ctx.t("menu-domains"))
+        .block(Alert::new(if done == outcomes.len() as u64 { Severity::Ok } else { Severity::Warn }, text));
+    let columns = vec![
+        Column::key(ctx.t("name")),
+        Column::new(ctx.t("outcome")),
+        Column::new(ctx.t("why")).secondary(),
+    ];
+    let row = |((name, _), end): (&(String, Command), &ItemOutcome)| {
+        let (outcome, error) = words(end);
+        let state =
+            if matches!(end, ItemOutcome::Done) { Inline::ok(outcome) } else { Inline::warning(outcome) };
+        let path = registry::view::to_ascii(name).map_or_else(|_| name.clone(), |name| name.into_owned());
+        vec![
+            Cell::from(Inline::object_link(format!("/domains/{path}"), name.as_str())).sub(error.as_str()),
+            state.into(),
+            error.into(),
+        ]
+    };
+    let table = Table::new(ctx.t("outcome"), columns).with_rows(all().map(row));
+    page = page.block(Card::new("outcome", ctx.t("outcome")).section(table));
+    let again = if unknown > 0 { "batch-go-on" } else { "export" };
+    let mut form = confirm_form(ctx, ticket, ctx.t(again))?;
+    if unknown == 0 {
+        form.fields.push(Field::hidden("as", "csv"));
+        (form.destructive, form.hint) = (false, String::new());
+    } else {
+        form.hint = ctx.t("batch-go-on-hint");
+    }
+    Ok(page.block(Block::ConfirmBar(form)).into())
+}
+
+/// Removes duplicates from typed names, and pairs each with its stored form.
+///
+/// # Errors
+/// There are none, or too many. The error is the message for the form.
+pub fn normalize_names(ctx: &RequestContext, words: Vec<String>) -> Result<Vec<(String, String)>, Line> {
+    let mut names: Vec<(String, String)> = Vec::new();
+    for word in words {
+        let word = word.trim_end_matches('.').to_lowercase();
+        let stored = registry::view::to_ascii(&word).map_or_else(|_| word.clone(), |name| name.into_owned());
+        if !names.iter().any(|(_, known)| *known == stored) {
+            names.push((word, stored));
+        }
+    }
+    match names.len() {
+        0 => Err(ctx.t("batch-empty").into()),
+        1..=NAMES_MAX => Ok(names),
+        n => Err(ctx
+            .t_args("batch-too-many", &[("n", (n as u64).into()), ("most", (NAMES_MAX as u64).into())])
+            .into()),
+    }
+}

@@ -1,0 +1,171 @@
+//! Cards: boxes with a title and sections.
+
+use super::{Button, Chart, Form, Line, Severity, Shape, Table};
+use askama::Template;
+use std::borrow::Cow;
+
+#[derive(Clone, Debug, Default, Template)]
+#[template(path = "sheet.html")]
+pub struct Card {
+    /// Unique on the page, for links and labels.
+    id: Cow<'static, str>,
+    title: String,
+    hint: String,
+    /// Text at the end of the title's line.
+    header_end: Line,
+    sections: Vec<Section>,
+    footer: Vec<Line>,
+}
+
+impl Card {
+    pub fn new(id: impl Into<Cow<'static, str>>, title: String) -> Card {
+        Card { id: id.into(), title, ..Card::default() }
+    }
+
+    /// A card without a title, because the page's heading is enough.
+    pub fn untitled() -> Card {
+        Card::default()
+    }
+
+    #[must_use]
+    pub fn title(self, title: String) -> Card {
+        Card { title, ..self }
+    }
+
+    pub fn hint(self, hint: String) -> Card {
+        Card { hint, ..self }
+    }
+
+    #[must_use]
+    pub fn header_end(self, end: impl Into<Line>) -> Card {
+        Card { header_end: end.into(), ..self }
+    }
+
+    #[must_use]
+    pub fn section(mut self, section: impl Into<Section>) -> Card {
+        self.sections.push(section.into());
+        self
+    }
+
+    #[must_use]
+    pub fn footer(mut self, line: impl Into<Line>) -> Card {
+        self.footer.push(line.into());
+        self
+    }
+}
+
+/// A label with its value.
+#[derive(Clone, Debug)]
+pub struct Property {
+    label: String,
+    line: Line,
+    /// Whether a line separates it from the property above.
+    starts_group: bool,
+}
+
+impl Property {
+    pub fn new(label: String, line: impl Into<Line>) -> Property {
+        Property { label, line: line.into(), starts_group: false }
+    }
+
+    #[must_use]
+    pub fn starts_group(self) -> Property {
+        Property { starts_group: true, ..self }
+    }
+}
+
+/// A task, or an event that will happen.
+#[derive(Clone, Debug)]
+pub struct TodoItem {
+    pub severity: Severity,
+    pub shape: Shape,
+    pub title: Line,
+    pub text: String,
+    pub when: Line,
+}
+
+#[derive(Clone, Debug)]
+pub struct CheckItem {
+    pub severity: Severity,
+    pub shape: Shape,
+    pub title: Line,
+    pub text: Line,
+}
+
+/// A stage of a domain's lifecycle, drawn as a bar.
+#[derive(Clone, Debug)]
+pub struct StageBar {
+    pub title: String,
+    pub lines: Vec<String>,
+    /// How much of it has passed, in percent; `None`: it lies ahead.
+    pub done: Option<u8>,
+}
+
+impl StageBar {
+    fn class(&self) -> &'static str {
+        match self.done {
+            None => "next",
+            Some(100) => "past",
+            Some(_) => "here",
+        }
+    }
+}
+
+/// The search field of a list.
+#[derive(Clone, Debug)]
+pub struct Search {
+    pub action: String,
+    /// The id of the element that scripts replace while the user types.
+    pub swap: &'static str,
+    pub label: String,
+    pub value: String,
+    pub hint: Line,
+    pub button: String,
+}
+
+#[derive(Clone, Debug, Template)]
+#[template(path = "part.html")]
+pub enum Section {
+    Table(Table),
+    Properties(Vec<Property>),
+    /// Properties with amounts that add up.
+    Totals(Vec<Property>),
+    Definitions(Vec<(String, String)>),
+    Todo(Vec<TodoItem>),
+    Checks(Vec<CheckItem>),
+    Paragraphs(Vec<Line>),
+    /// The most important sentence, in large letters.
+    Lead(Line),
+    Instructions {
+        title: String,
+        steps: Vec<Line>,
+    },
+    Lifecycle(Vec<StageBar>),
+    Chart(Chart),
+    Form(Form),
+    Search(Search),
+    /// Preformatted text, such as an EPP frame.
+    Preformatted {
+        id: &'static str,
+        title: String,
+        text: String,
+        hint: String,
+    },
+    Buttons(Vec<Button>),
+}
+
+macro_rules! into_section {
+    ($($type:ident),*) => { $(impl From<$type> for Section {
+        fn from(part: $type) -> Section {
+            Section::$type(part)
+        }
+    })* };
+}
+
+into_section!(Table, Chart, Form, Search);
+
+impl From<Line> for Section {
+    fn from(line: Line) -> Section {
+        Section::Paragraphs(vec![line])
+    }
+}

@@ -1,0 +1,123 @@
+//! Forms and their fields, with hints and errors.
+
+use super::{Button, Shape};
+use askama::Template;
+
+#[derive(Clone, Debug)]
+pub enum FieldKind {
+    /// The `type` of an input element.
+    Input(&'static str),
+    /// A text area with this many rows.
+    TextArea(u8),
+    /// The value and text of each option.
+    Select(Vec<(String, String)>),
+    Checkbox,
+    /// Sent with the form, but not visible.
+    Hidden,
+}
+
+#[derive(Clone, Debug, Template)]
+#[template(path = "field.html")]
+pub struct Field {
+    name: &'static str,
+    label: String,
+    kind: FieldKind,
+    value: String,
+    hint: String,
+    error: String,
+    /// Tells the browser what to fill in, as `username`.
+    autocomplete: &'static str,
+    required: bool,
+    /// The id of its form, if another form of the page has a field with this name.
+    form: &'static str,
+}
+
+impl Field {
+    pub fn new(name: &'static str, label: String, value: impl Into<String>) -> Field {
+        Field {
+            name,
+            label,
+            kind: FieldKind::Input("text"),
+            value: value.into(),
+            hint: String::new(),
+            error: String::new(),
+            autocomplete: "off",
+            required: false,
+            form: "",
+        }
+    }
+
+    pub fn hidden(name: &'static str, value: impl Into<String>) -> Field {
+        Field::new(name, String::new(), value).kind(FieldKind::Hidden)
+    }
+
+    #[must_use]
+    pub fn kind(self, kind: FieldKind) -> Field {
+        Field { kind, ..self }
+    }
+
+    #[must_use]
+    pub fn hint(self, hint: String) -> Field {
+        Field { hint, ..self }
+    }
+
+    #[must_use]
+    pub fn autocomplete(self, autocomplete: &'static str) -> Field {
+        Field { autocomplete, ..self }
+    }
+
+    #[must_use]
+    pub fn required(self) -> Field {
+        Field { required: true, ..self }
+    }
+
+    #[must_use]
+    pub fn in_form(self, form: &'static str) -> Field {
+        Field { form, ..self }
+    }
+
+    /// An id that is unique on the page.
+    fn id(&self) -> String {
+        format!("{}{}", self.form, self.name)
+    }
+
+    /// Adds an error if this is the field with that name.
+    #[must_use]
+    pub fn error_if_named(self, name: &str, error: &str) -> Field {
+        if self.name == name { Field { error: error.into(), ..self } } else { self }
+    }
+
+    fn is_code(&self) -> bool {
+        self.autocomplete == "one-time-code"
+    }
+
+    fn is_wide(&self) -> bool {
+        matches!(self.kind, FieldKind::TextArea(_))
+    }
+
+    fn is_selected(&self, value: &str) -> bool {
+        self.value == value
+    }
+}
+
+/// A form with its fields and its button.
+#[derive(Clone, Debug, Default, Template)]
+#[template(path = "form.html")]
+pub struct Form {
+    /// An id, so that fields elsewhere on the page can belong to it.
+    pub id: &'static str,
+    pub action: String,
+    /// Whether it is sent with GET, because it changes nothing.
+    pub uses_get: bool,
+    pub fields: Vec<Field>,
+    pub button: String,
+    /// Whether it stops something.
+    pub destructive: bool,
+    /// Whether it is the main form of the page. Its button is filled.
+    pub is_primary: bool,
+    /// The text beside the button.
+    pub hint: String,
+    pub back: Option<Button>,
+    /// Whether it confirms a change. Then it is a bar at the end of the page.
+    pub is_confirmation: bool,
+}

@@ -1,0 +1,22 @@
+//! The components of pages. A page's file says which components it has; `templates/` defines how each looks.
+
+mod card;
+pub mod chart;
+mod form;
+mod inline;
+mod page;
+mod table;
+
+pub use card::{Card, Property, Search, Section, StageBar, TodoItem};
+pub use chart::Chart;
+pub use form::{Field, FieldKind, Form};
+pub use inline::{Icon, Inline, Line, Severity, Shape};
+pub use page::{Alert, Block, Button, Page, Stat, Tab};
+pub use table::{Cell, Column, Row, Table};
+
+/// Marks these types as HTML that is escaped already.
+macro_rules! html_safe {
+    ($($type:ty),*) => { $(impl askama::filters::HtmlSafe for $type {})* };
+}
+
+html_safe!(Inline, Icon, Line, Block, Button, Alert, Section, Card, Table, Chart, Form, Field, Shape);

@@ -1,0 +1,193 @@
+//! A page, and its blocks from top to bottom.
+
+use super::{Card, Form, Icon, Inline, Line, Severity, Shape};
+use askama::Template;
+
+/// A link that looks like a button.
+#[derive(Clone, Debug, Template)]
+#[template(
+    ext = "html",
+    source = r#"<a class="btn{% if !class.is_empty() %} {{ class }}{% endif %}" href="{{ href }}"{% if prints %} data-print{% endif %}>{% if !icon.is_empty() %}{{ Icon(icon) }}{% endif %}{{ text }}</a>"#
+)]
+pub struct Button {
+    href: String,
+    text: String,
+    icon: &'static str,
+    class: &'static str,
+    prints: bool,
+}
+
+impl Button {
+    pub fn new(href: impl Into<String>, text: String) -> Button {
+        Button { href: href.into(), text, icon: "", class: "", prints: false }
+    }
+
+    /// Prints the page. It is hidden without scripts, because only they can print.
+    pub fn print(text: String) -> Button {
+        Button { prints: true, icon: "print", ..Button::new("#main", text) }
+    }
+
+    #[must_use]
+    pub fn icon(self, icon: &'static str) -> Button {
+        Button { icon, ..self }
+    }
+
+    /// The main button of a page, which is filled.
+    #[must_use]
+    pub fn primary(self) -> Button {
+        Button { class: "go", ..self }
+    }
+
+    /// For actions that stop something.
+    #[must_use]
+    pub fn destructive(self) -> Button {
+        Button { class: "stop", ..self }
+    }
+}
+
+/// A message at the top of a page.
+#[derive(Clone, Debug, Template)]
+#[template(
+    ext = "html",
+    source = r#"<div class="note {{ severity.class() }}"{% if severity == Severity::Error %} role="alert"{% endif %}>{{ shape }}<div>{{ line }}</div></div>"#
+)]
+pub struct Alert {
+    pub severity: Severity,
+    pub shape: Shape,
+    pub line: Line,
+}
+
+impl Alert {
+    pub fn new(severity: Severity, line: impl Into<Line>) -> Alert {
+        let shape = match severity {
+            Severity::Ok => Shape::Dot,
+            Severity::Warn => Shape::Triangle,
+            Severity::Error => Shape::Square,
+            Severity::Neutral | Severity::Idle | Severity::Info => Shape::Ring,
+        };
+        Alert { severity, shape, line: line.into() }
+    }
+}
+
+/// A large number with its label.
+#[derive(Clone, Debug)]
+pub struct Stat {
+    pub label: String,
+    pub value: String,
+    /// In small letters after the value.
+    pub unit: String,
+    pub text: String,
+}
+
+impl Stat {
+    pub fn new(label: String, value: impl Into<String>, text: String) -> Stat {
+        Stat { label, value: value.into(), unit: String::new(), text }
+    }
+}
+
+#[derive(Clone, Debug)]
+pub struct Tab {
+    pub href: String,
+    pub text: String,
+    pub is_current: bool,
+}
+
+#[derive(Clone, Debug, Template)]
+#[template(path = "block.html")]
+pub enum Block {
+    Alert(Alert),
+    Stats(Vec<Stat>),
+    Card(Card),
+    /// The letterhead of a printed document: sender and subject. Screens don't show it.
+    Letterhead(Vec<String>, Vec<String>),
+    /// Side by side on wide screens, as `aside`, `even` or `split`.
+    Columns(&'static str, Vec<Block>, Vec<Block>),
+    /// The steps of a change, and the current one.
+    Steps {
+        label: String,
+        steps: Vec<String>,
+        current: usize,
+    },
+    /// The form that confirms a change.
+    ConfirmBar(Form),
+    /// A small form on a page without a menu, such as the login form, and the text below it.
+    StandaloneForm {
+        form: Form,
+        footer: Line,
+    },
+    /// Blocks that scripts refresh every few seconds.
+    Live(Vec<Block>),
+    /// Blocks that scripts replace while the user types.
+    Replaceable(&'static str, Vec<Block>),
+}
+
+impl From<Card> for Block {
+    fn from(card: Card) -> Block {
+        Block::Card(card)
+    }
+}
+
+impl From<Alert> for Block {
+    fn from(alert: Alert) -> Block {
+        Block::Alert(alert)
+    }
+}
+
+/// A page without its frame.
+#[derive(Clone, Debug, Default)]
+pub struct Page {
+    pub title: String,
+    /// Its entry in the menu.
+    pub menu_key: &'static str,
+    /// Links to the pages above it.
+    pub breadcrumbs: Vec<(String, String)>,
+    pub heading: Line,
+    pub subtitle: Vec<Line>,
+    pub buttons: Vec<Button>,
+    /// The tabs, with a name for all of them.
+    pub tabs: (String, Vec<Tab>),
+    pub blocks: Vec<Block>,
+    /// Whether a public page uses the full width, instead of a small box.
+    pub is_wide: bool,
+}
+
+impl Page {
+    pub fn new(menu_key: &'static str, title: String) -> Page {
+        Page { heading: Inline::Text(title.clone()).into(), title, menu_key, ..Page::default() }
+    }
+
+    #[must_use]
+    pub fn heading(self, heading: impl Into<Line>) -> Page {
+        Page { heading: heading.into(), ..self }
+    }
+
+    #[must_use]
+    pub fn breadcrumb(mut self, href: impl Into<String>, text: impl Into<String>) -> Page {
+        self.breadcrumbs.push((href.into(), text.into()));
+        self
+    }
+
+    #[must_use]
+    pub fn subtitle(mut self, line: impl Into<Line>) -> Page {
+        self.subtitle.push(line.into());
+        self
+    }
+
+    #[must_use]
+    pub fn button(mut self, button: impl Into<Option<Button>>) -> Page {
+        self.buttons.extend(button.into());
+        self
+    }
+
+    /// Gives a public page the full width.
+    #[must_use]
+    pub fn wide(self) -> Page {
+        Page { is_wide: true, ..self }
+    }
+
+    #[must_use]
+    pub fn block(mut self, block: impl Into<Block>) -> Page {
+        self.blocks.push(block.into());
+        self
+    }
+}

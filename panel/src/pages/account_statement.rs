@@ -1,0 +1,482 @@
+//! A registrar's account statement: the balance, and every ledger entry of a month. All amounts on the page add up.
+
+use super::{domains::unicode, invoices, registrars};
+use crate::{
+    components::{
+        Alert, Block, Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Row, Section, Severity,
+        Stat, Tab, Table,
+    },
+    csv_export::{self, CsvRow},
+    error::PageError,
+    i18n::{format_count, group_digits},
+    preview::{self, Proposal},
+    request::RequestContext,
+    response::{PageResponse, PageResult},
+};
+use registry::{
+    Command, DomainName,
+    auth::Permission,
+    billing,
+    billing::{
+        AccountSet, Currency, InvoiceFinder, InvoiceNumber, LedgerAccount, LedgerEntry, LedgerEntryKind,
+        Money, PostedEntry, RecordPayment,
+    },
+    engine::{event::EventKey, tables::SELLER},
+    registrar,
+    registrar::Registrar,
+    tld,
+    types::time::Month,
+    view::lists,
+};
+use std::collections::BTreeMap;
+use storage::Read;
+
+/// The most entries on one page.
+const ENTRIES_MAX: usize = 20_000;
+
+/// The owner of the account, and the path of the page.
+struct AccountOwner {
+    id: u64,
+    registrar: Registrar,
+    path: String,
+}
+
+fn own_account(ctx: &RequestContext) -> Result<AccountOwner, PageError> {
+    let id = ctx.registrar().ok_or(PageError::Forbidden)?;
+    let registrar = registrar::by_id(&ctx.view, id)?.ok_or(PageError::NotFound)?;
+    Ok(AccountOwner { id, registrar, path: "/account".into() })
+}
+
+fn account_in_path(ctx: &RequestContext) -> Result<AccountOwner, PageError> {
+    let found = registrar::by_handle(&ctx.view, ctx.path.get("handle"))?;
+    let (id, registrar) = found.ok_or(PageError::NotFound)?;
+    let path = format!("{}/account", registrars::path(&registrar.handle));
+    Ok(AccountOwner { id, registrar, path })
+}
+
+pub async fn show(ctx: RequestContext) -> PageResult {
+    statement_page(&ctx, &own_account(&ctx)?)
+}
+
+pub async fn show_for_registrar(ctx: RequestContext) -> PageResult {
+    statement_page(&ctx, &account_in_path(&ctx)?)
+}
+
+/// The entries of one month, newest first, and where the earlier ones begin.
+struct Statement {
+    month: Month,
+    entries: Vec<PostedEntry>,
+    older: Option<EventKey>,
+    is_complete: bool,
+}
+
+/// The newest entry that the link asks for. `None`: the newest of all.
+fn start_cursor(ctx: &RequestContext) -> Result<Option<EventKey>, PageError> {
+    ctx.query.non_empty("from").map(|text| parse_cursor(&text).ok_or(PageError::NotFound)).transpose()
+}
+
+fn load_statement(ctx: &RequestContext, id: u64, currency: Currency) -> Result<Option<Statement>, PageError> {
+    let from = start_cursor(ctx)?;
+    let mut entries = Vec::new();
+    let mut month = None;
+    for booked in billing::entries(&ctx.view, id, currency, from) {
+        let booked = booked?;
+        if booked.entry.registrar != id {
+            return Err(PageError::NotFound);
+        }
+        let own = Month::of(booked.at());
+        if *month.get_or_insert(own) != own || entries.len() == ENTRIES_MAX {
+            let is_complete = entries.len() < ENTRIES_MAX;
+            return Ok(month.map(|month| Statement { month, entries, older: Some(booked.key), is_complete }));
+        }
+        entries.push(booked);
+    }
+    Ok(month.map(|month| Statement { month, entries, older: None, is_complete: true }))
+}
+
+/// Parses the cursor in a link: `ROW-STEP-EVENT`.
+fn parse_cursor(text: &str) -> Option<EventKey> {
+    let mut parts = text.split('-');
+    let key = EventKey {
+        row: (parts.next()?.parse().ok()?, parts.next()?.parse().ok()?),
+        n: parts.next()?.parse().ok()?,
+    };
+    parts.next().is_none().then_some(key)
+}
+
+fn cursor_url(path: &str, currency: Currency, key: EventKey) -> String {
+    format!("{path}?in={currency}&from={}-{}-{}", key.row.0, key.row.1, key.n)
+}
+
+/// An amount in readable form: `−1,022.50`.
+pub(super) fn format_amount(currency: Currency, units: i64) -> String {
+    group_digits(&currency.format_amount(units))
+}
+
+/// The same, with a plus sign for money that came in.
+pub(super) fn format_signed(currency: Currency, units: i64) -> String {
+    let plus = if units > 0 { "+" } else { "" };
+    format!("{plus}{}", format_amount(currency, units))
+}
+
+fn statement_page(ctx: &RequestContext, owner: &AccountOwner) -> PageResult {
+    let accounts = lists::accounts(&ctx.view, owner.id)?;
+    let all_invoices = match ctx.is_staff() {
+        true => format!("/invoices?registrar={}", owner.registrar.handle),
+        false => "/invoices".to_owned(),
+    };
+    let wanted = ctx.query.get("in");
+    let chosen = accounts.iter().find(|(currency, _)| currency.as_str() == wanted).or(accounts.first());
+    let mut page = Page::new(if ctx.is_staff() { "registrars" } else { "account" }, ctx.t("menu-account"));
+    if ctx.is_staff() {
+        page = page
+            .breadcrumb("/registrars", ctx.t("menu-registrars"))
+            .breadcrumb(registrars::path(&owner.registrar.handle), owner.registrar.profile.name.clone());
+    }
+    page = page.button(Button::new(all_invoices, ctx.t("menu-invoices")).icon("file"));
+    let Some((currency, account)) = chosen else {
+        page = page.block(Alert::new(Severity::Info, ctx.t("account-none")));
+        return Ok(with_billing_forms(ctx, owner, None, page).into());
+    };
+    let currency = *currency;
+    if ctx.query.get("as") == "csv" {
+        return export(ctx, owner, currency);
+    }
+    let found = load_statement(ctx, owner.id, currency)?;
+    let limit = ctx.t_args("account-limit", &[("amount", format_amount(currency, account.limit).into())]);
+    page = page
+        .subtitle(ctx.t_args("account-of", &[("name", owner.registrar.profile.name.as_str().into())]))
+        .subtitle(limit);
+    if accounts.len() > 1 {
+        let tab = |(one, _): &(Currency, LedgerAccount)| Tab {
+            href: format!("{}?in={one}", owner.path),
+            text: one.to_string(),
+            is_current: *one == currency,
+        };
+        page.tabs = (ctx.t("currency"), accounts.iter().map(tab).collect());
+    }
+    page = page.block(Block::Stats(balance_stats(ctx, currency, account)));
+    let Some(found) = found else {
+        page = page.block(Alert::new(Severity::Info, ctx.t("entries-none")));
+        return Ok(with_billing_forms(ctx, owner, Some(currency), page).into());
+    };
+    if let Some(first) = found.entries.first() {
+        let to = format!("{}&as=csv", cursor_url(&owner.path, currency, first.key));
+        page =
+            page.button(Button::new(to, ctx.t("export")).icon("down")).button(Button::print(ctx.t("print")));
+    }
+    let title = month_name(ctx, found.month);
+    page.blocks.insert(0, letterhead(ctx, owner, currency, &title)?);
+    let mut list = Card::new("entries", ctx.t_args("entries-of", &[("month", title.clone().into())]))
+        .section(daily_table(ctx, currency, &found.entries)?);
+    if let Some(older) = found.older {
+        list = list.footer(Inline::link(cursor_url(&owner.path, currency, older), ctx.t("older")));
+    }
+    let sums = Card::new("sums", title.clone()).section(summary_table(ctx, currency, &found, title));
+    page = page.block(Block::Columns("aside", vec![list.into()], vec![sums.into()]));
+    Ok(with_billing_forms(ctx, owner, Some(currency), page).into())
+}
+
+/// The letterhead of the printed statement.
+fn letterhead(
+    ctx: &RequestContext,
+    owner: &AccountOwner,
+    currency: Currency,
+    month: &str,
+) -> Result<Block, PageError> {
+    let seller = ctx.view.get(&SELLER, &0)?;
+    let from = seller.map(|seller| invoices::letterhead(ctx, &seller));
+    let args = [("month", month.into()), ("currency", currency.to_string().into())];
+    let Registrar { profile, handle, .. } = &owner.registrar;
+    let about = vec![
+        ctx.t("statement"),
+        ctx.t_args("statement-of", &args),
+        format!("{}, {} {handle}", profile.name, ctx.t("client-id")),
+    ];
+    Ok(Block::Letterhead(from.unwrap_or_else(|| vec![ctx.t("registry")]), about))
+}
+
+pub(super) fn month_name(ctx: &RequestContext, month: Month) -> String {
+    let text = ctx.texts.date(month.start());
+    text.split_once(' ').map_or_else(|| month.to_string(), |(_, rest)| rest.to_owned())
+}
+
+fn balance_stats(ctx: &RequestContext, currency: Currency, account: &LedgerAccount) -> Vec<Stat> {
+    let unit = currency.to_string();
+    let stat = |term: &str, units: i64, text: &str| {
+        let stat = Stat::new(ctx.t(term), format_amount(currency, units), ctx.t(text));
+        Stat { unit: unit.clone(), ..stat }
+    };
+    let mut all = vec![
+        stat("balance", account.balance, "balance-text"),
+        stat("funds", account.available(), "funds-text"),
+    ];
+    if account.held != 0 {
+        all.push(stat("set-aside", account.held, "set-aside-text"));
+    }
+    if let Some(warn) = account.warn {
+        all.push(stat("warned-at", warn, "warned-at-text"));
+    }
+    all
+}
+
+pub(super) fn kind_label(ctx: &RequestContext, kind: LedgerEntryKind) -> String {
+    ctx.t(&format!("entry-{}", kind.as_str().replace('_', "-")))
+}
+
+pub(super) fn entry_label(ctx: &RequestContext, entry: &LedgerEntry) -> String {
+    let is_refund = entry.money.units > 0
+        && !matches!(entry.kind, LedgerEntryKind::Payment | LedgerEntryKind::Manual | LedgerEntryKind::Vat);
+    if is_refund {
+        return ctx.t("entry-refund");
+    }
+    kind_label(ctx, entry.kind)
+}
+
+/// The entries of one kind on one day.
+struct DayGroup {
+    name: String,
+    tld: u64,
+    number: u64,
+    units: i64,
+    balance: i64,
+}
+
+fn tld_names(ctx: &RequestContext) -> Result<BTreeMap<u64, DomainName>, PageError> {
+    Ok(tld::all(&ctx.view)?.into_iter().map(|(name, tld)| (tld.id, name)).collect())
+}
+
+/// The sums of each day, newest first.
+fn daily_table(
+    ctx: &RequestContext,
+    currency: Currency,
+    entries: &[PostedEntry],
+) -> Result<Table, PageError> {
+    let tlds = tld_names(ctx)?;
+    let columns = vec![
+        Column::key(ctx.t("entry")),
+        Column::number(ctx.t("how-many")).secondary(),
+        Column::number(ctx.t("amount")),
+        Column::number(ctx.t("balance-after")),
+    ];
+    let mut table = Table::new(ctx.t("entries"), columns);
+    for day in entries.chunk_by(|a, b| a.at().0.div_euclid(86_400_000) == b.at().0.div_euclid(86_400_000)) {
+        let mut groups: Vec<DayGroup> = Vec::new();
+        for PostedEntry { entry, .. } in day {
+            let name = entry_label(ctx, entry);
+            let found = groups.iter_mut().find(|group| group.name == name && group.tld == entry.tld);
+            if let Some(group) = found {
+                group.number += 1;
+                group.units += entry.money.units;
+            } else {
+                let (tld, units, balance) = (entry.tld, entry.money.units, entry.balance);
+                groups.push(DayGroup { name, tld, number: 1, units, balance });
+            }
+        }
+        let sum: i64 = groups.iter().map(|group| group.units).sum();
+        let head = vec![
+            Cell::from(day.first().map(|first| ctx.texts.date(first.at())).unwrap_or_default()),
+            Cell::default(),
+            Inline::Strong(format_signed(currency, sum)).into(),
+            Cell::default(),
+        ];
+        table.push(Row::from(head).class("day"));
+        for group in groups {
+            let tld = tlds.get(&group.tld).map(|name| Inline::Muted(format!(".{}", unicode(name))));
+            table.push(vec![
+                Cell::from(Line::from(group.name).and(tld)),
+                format_count(group.number).into(),
+                format_signed(currency, group.units).into(),
+                format_amount(currency, group.balance).into(),
+            ]);
+        }
+    }
+    Ok(table)
+}
+
+/// A summary of the month, from the opening to the closing balance.
+fn summary_table(ctx: &RequestContext, currency: Currency, found: &Statement, caption: String) -> Table {
+    let columns = ["entry", "how-many", "amount"].map(|id| ctx.t(id));
+    let [entry, number, sum] = columns;
+    let columns = vec![Column::key(entry), Column::number(number), Column::number(sum)];
+    let mut kinds: BTreeMap<String, (u64, i64)> = BTreeMap::new();
+    for PostedEntry { entry, .. } in &found.entries {
+        let known = kinds.entry(entry_label(ctx, entry)).or_default();
+        known.0 += 1;
+        known.1 += entry.money.units;
+    }
+    let first = found.entries.last().map_or(0, |booked| booked.entry.balance - booked.entry.money.units);
+    let last = found.entries.first().map_or(0, |booked| booked.entry.balance);
+    let line = |name: String, number: String, units: String| {
+        vec![Cell::from(name), Inline::Muted(number).into(), units.into()]
+    };
+    let before = if found.is_complete { "balance-before" } else { "balance-earlier" };
+    let mut table = Table::new(caption, columns).headless();
+    table.push(line(ctx.t(before), String::new(), format_amount(currency, first)));
+    for (name, (number, units)) in kinds {
+        table.push(line(name, format_count(number), format_signed(currency, units)));
+    }
+    table.total(line(ctx.t("balance-after"), String::new(), format_amount(currency, last)))
+}
+
+/// All entries of the month as CSV, also those that don't fit on a page.
+fn export(ctx: &RequestContext, owner: &AccountOwner, currency: Currency) -> PageResult {
+    const HEAD: [&str; 17] = [
+        "time",
+        "entry",
+        "object",
+        "zone",
+        "years",
+        "from",
+        "until",
+        "amount",
+        "balance",
+        "currency",
+        "reference",
+        "svtrid",
+        "number",
+        "price rule",
+        "list price",
+        "charge",
+        "invoice",
+    ];
+    let (id, from, tlds) = (owner.id, start_cursor(ctx)?, tld_names(ctx)?);
+    let newest = billing::entries(&ctx.view, id, currency, from).next().transpose()?;
+    if newest.as_ref().is_some_and(|booked| booked.entry.registrar != id) {
+        return Err(PageError::NotFound);
+    }
+    let month = Month::of(newest.map_or(ctx.state_time(), |booked| booked.at()));
+    let name = format!("account-{}-{currency}-{month}", owner.registrar.handle);
+    csv_export::stream_unaudited(ctx.clone(), &name, &HEAD, move |ctx, rows| {
+        let mut invoices = InvoiceFinder::default();
+        for booked in billing::entries(&ctx.view, id, currency, from) {
+            let booked = booked?;
+            let invoice = invoices.find(&ctx.view, &booked)?;
+            if Month::of(booked.at()) != month || !rows.add(csv_row(ctx, &tlds, &booked, invoice)) {
+                break;
+            }
+        }
+        Ok(())
+    })
+}
+
+fn csv_row(
+    ctx: &RequestContext,
+    tlds: &BTreeMap<u64, DomainName>,
+    booked: &PostedEntry,
+    invoice: Option<InvoiceNumber>,
+) -> CsvRow {
+    let entry = &booked.entry;
+    let currency = entry.money.currency;
+    let (from, until) = entry.period.map(|(from, until)| (from.date(), until.date())).unwrap_or_default();
+    let cells = [
+        booked.at().to_string(),
+        entry_label(ctx, entry),
+        booked.row.object.to_string(),
+        tlds.get(&entry.tld).map(ToString::to_string).unwrap_or_default(),
+        entry.years.to_string(),
+        from,
+        until,
+        currency.format_amount(entry.money.units),
+        currency.format_amount(entry.balance),
+        currency.to_string(),
+        entry.reference.to_string(),
+        booked.row.svtrid.to_string(),
+        booked.key.to_string(),
+        entry.priced_by.to_string(),
+        currency.format_amount(entry.list_price),
+        entry.charge_at(booked.key).map(|key| key.to_string()).unwrap_or_default(),
+        invoice.map(|number| number.to_string()).unwrap_or_default(),
+    ];
+    cells.map(Into::into).to_vec()
+}
+
+/// Adds the forms for payments and for the credit limit, for staff who may use them.
+fn with_billing_forms(
+    ctx: &RequestContext,
+    owner: &AccountOwner,
+    currency: Option<Currency>,
+    page: Page,
+) -> Page {
+    if !ctx.is_staff() || !ctx.has_permission(Permission::AccountCredit) {
+        return page;
+    }
+    let code = currency.map(|currency| currency.to_string()).unwrap_or_default();
+    let input = |name: &'static str, id: &str, default: &str| {
+        let value = if ctx.form.has(name) { ctx.form.get(name) } else { default };
+        Field::new(name, ctx.t(id), value)
+    };
+    let form = |fields, hint: &str| {
+        Section::Form(Form {
+            action: owner.path.clone(),
+            fields,
+            button: ctx.t("see-the-plan"),
+            hint: ctx.t(hint),
+            ..Form::default()
+        })
+    };
+    let allow = vec![
+        input("currency", "currency", &code).hint(ctx.t("currency-hint")).required(),
+        input("limit", "credit-limit", "").hint(ctx.t("amount-hint")),
+        input("warn", "warn-at", "").hint(ctx.t("warned-at-hint")),
+        Field::new("reason", ctx.t("reason"), ctx.form.get("reason")).required(),
+    ];
+    let allow = Card::new("allow", ctx.t("account-change")).section(form(allow, "account-change-hint"));
+    let Some(_) = currency else { return page.block(allow) };
+    let pay = vec![
+        input("amount", "amount", "").hint(ctx.t("amount-hint")).required(),
+        Field::hidden("currency", code),
+        input("reference", "reference", "").hint(ctx.t("reference-hint")).required(),
+        Field::new("reason", ctx.t("reason"), ctx.form.get("reason")).in_form("pay").required(),
+    ];
+    let pay = Card::new("pay", ctx.t("payment-enter")).section(form(pay, "payment-hint"));
+    page.block(Block::Columns("even", vec![pay.into()], vec![allow.into()]))
+}
+
+/// The command in the form. `None`: an amount or the currency can't be parsed.
+fn parse_command(ctx: &RequestContext, handle: &str) -> Option<(Command, &'static str)> {
+    let currency = Currency::parse(&ctx.form.get("currency").to_uppercase())?;
+    let read = |name: &str| ctx.form.amount(name, currency);
+    let registrar = handle.to_owned();
+    if ctx.form.has("amount") {
+        let money = Money { units: read("amount")?, currency };
+        return Some((
+            Command::RecordPayment(RecordPayment {
+                registrar,
+                money,
+                reference: ctx.form.get("reference").into(),
+            }),
+            "payment",
+        ));
+    }
+    let optional = |name: &str| if ctx.form.get(name).is_empty() { Some(None) } else { read(name).map(Some) };
+    let set =
+        AccountSet { registrar, currency, limit: optional("limit")?, warn: optional("warn")?.map(Some) };
+    Some((Command::AccountSet(set), "account"))
+}
+
+pub async fn change(ctx: RequestContext) -> PageResult {
+    let owner = account_in_path(&ctx)?;
+    let PageResponse::Page(mut page) = statement_page(&ctx, &owner)? else { return Err(PageError::NotFound) };
+    let Some((mut command, word)) = parse_command(&ctx, &owner.registrar.handle) else {
+        return Ok(PageResponse::form_error(*page, ctx.t("amount-unreadable")));
+    };
+    if let Command::RecordPayment(pay) = &mut command {
+        pay.reference = admin::payment_reference::resolve(&ctx.view, pay.money.currency, &pay.reference)?;
+    }
+    let name = owner.registrar.profile.name.as_str();
+    let proposal = Proposal {
+        verb: command,
+        reason: ctx.form.get("reason").into(),
+        title: ctx.t_args(&format!("{word}-title"), &[("name", name.into())]),
+        button: ctx.t("save"),
+        stops: false,
+        back: owner.path.clone(),
+        done: owner.path.clone(),
+    };
+    preview::show_or_form(&ctx, proposal, |refusal| {
+        page.blocks.insert(0, preview::refusal_alert(&ctx, refusal).into());
+        *page
+    })
+    .await
+}

@@ -1,0 +1,407 @@
+//! The disclosure queue: pending requests, and one request with what staff need to decide. Personal data is shown
+//! only for a reason, which the journal records.
+
+use super::{
+    disclosure_request::{
+        checked_claims, claim_checkboxes, claim_label, claim_labels, decision_reason, legal_basis_label,
+        seal_error, sealing_context,
+    },
+    domains::unicode,
+};
+use crate::{
+    components::{
+        Alert, Block, Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property,
+        Section, Severity, Shape, Table,
+    },
+    error::PageError,
+    preview::{self, Proposal},
+    request::RequestContext,
+    response::{PageResponse, PageResult},
+};
+use registry::{
+    Command, Outcome,
+    auth::Permission,
+    contact,
+    disclosure::{
+        self, DisclosedData, DisclosureApplication, DisclosureApprove, DisclosurePropose, DisclosureRequest,
+        DisclosureReveal, DisclosureState, DocumentKind as Paper, Requester,
+    },
+    verification::Claims,
+};
+
+const ROWS: usize = 100;
+const HOUR_MS: i64 = 3_600_000;
+/// Less than a third of the usual time.
+const SOON_MS: i64 = 24 * HOUR_MS;
+
+fn path(number: u64) -> String {
+    format!("/disclosure/{number}")
+}
+
+fn status(ctx: &RequestContext, request: &DisclosureRequest) -> Inline {
+    let state = request.state();
+    let (severity, shape) = match state {
+        DisclosureState::Unconfirmed | DisclosureState::Open => (Severity::Warn, Shape::Ring),
+        DisclosureState::Proposed => (Severity::Warn, Shape::Half),
+        DisclosureState::Granted => (Severity::Ok, Shape::Dot),
+        DisclosureState::Refused | DisclosureState::Public | DisclosureState::NotHeld => {
+            (Severity::Idle, Shape::Square)
+        }
+    };
+    Inline::Status(severity, shape, ctx.t(&format!("request-{}-state", state.as_str().replace('_', "-"))))
+}
+
+/// The hours that are left, or that it is late.
+fn time_left(ctx: &RequestContext, request: &DisclosureRequest) -> Line {
+    let Some(due) = request.due() else { return Line::default() };
+    let ms = due.0 - ctx.panel.backend.now().0;
+    if ms <= 0 {
+        let late = ctx.t_args("desk-late", &[("n", (-ms / HOUR_MS).into())]);
+        return Inline::Status(Severity::Error, Shape::Square, late).into();
+    }
+    let text = ctx.t_args("desk-left", &[("n", (ms / HOUR_MS).into())]);
+    if ms < SOON_MS { Inline::warning(text).into() } else { text.into() }
+}
+
+fn requester(ctx: &RequestContext, request: &DisclosureRequest) -> Line {
+    let kind = ctx.t(&format!("who-{}", request.requester_kind));
+    match &request.requester {
+        Requester::Account(name) => Line::from(kind).and(Inline::Muted(name.to_string())),
+        Requester::Individual(_) => kind.into(),
+    }
+}
+
+fn table(ctx: &RequestContext, caption: String, all: &[(u64, DisclosureRequest)]) -> Table {
+    let columns = vec![
+        Column::key(ctx.t("domain-name")),
+        Column::new(ctx.t("desk-time")),
+        Column::new(ctx.t("state")),
+        Column::new(ctx.t("desk-who")).secondary(),
+        Column::new(ctx.t("ask-ground")).secondary(),
+        Column::new(ctx.t("request-fields")).tertiary(),
+    ];
+    let row = |(number, request): &(u64, DisclosureRequest)| {
+        let time = match &request.decision {
+            Some(answer) => ctx.texts.date_time(answer.at).into(),
+            None => time_left(ctx, request),
+        };
+        let urgent = request.is_urgent.then(|| Inline::Tag(Severity::Error, ctx.t("urgent")));
+        vec![
+            Cell::from(Line::from(Inline::object_link(path(*number), unicode(&request.name))).and(urgent)),
+            time.into(),
+            status(ctx, request).into(),
+            requester(ctx, request).into(),
+            legal_basis_label(ctx, &request.legal_basis).into(),
+            claim_labels(ctx, request.fields).into(),
+        ]
+    };
+    Table::new(caption, columns).with_rows(all.iter().map(row))
+}
+
+pub async fn list(ctx: RequestContext) -> PageResult {
+    let (waiting, answered) =
+        (disclosure::list_open(&ctx.view, ROWS)?, disclosure::list_decided(&ctx.view, None, ROWS / 4)?);
+    let card = |id, title: &str, none: &str, all: &[(u64, DisclosureRequest)]| {
+        let (title, card) = (ctx.t(title), Card::new(id, ctx.t(title)));
+        match all.is_empty() {
+            true => card.section(Line::from(ctx.t(none))),
+            false => card.section(table(&ctx, title, all)),
+        }
+    };
+    let count = ctx.t_args("desk-lede", &[("n", (waiting.len() as u64).into())]);
+    Ok(Page::new("disclosure", ctx.t("menu-disclosure"))
+        .subtitle(count)
+        .button(Button::new("/requesters", ctx.t("requesters")).icon("key"))
+        .block(card("waiting", "desk-waiting", "desk-waiting-none", &waiting))
+        .block(card("answered", "desk-answered", "desk-answered-none", &answered))
+        .into())
+}
+
+fn find(ctx: &RequestContext) -> Result<(u64, DisclosureRequest), PageError> {
+    let number = ctx.path.get("id").parse().map_err(|_| PageError::NotFound)?;
+    let found = disclosure::by_number(&ctx.view, number)?.filter(|request| request.received.is_some());
+    Ok((number, found.ok_or(PageError::NotFound)?))
+}
+
+pub async fn show(ctx: RequestContext) -> PageResult {
+    let (number, request) = find(&ctx)?;
+    Ok(page(&ctx, number, &request, None)?.into())
+}
+
+/// Reveals the requester, the justification and the requested data. The journal first records who reads them.
+pub async fn reveal(ctx: RequestContext) -> PageResult {
+    let (number, request) = find(&ctx)?;
+    let documents = document_cards(&ctx, &request)?;
+    let by = ctx.current_user()?.user.actor(ctx.form.get("reason"));
+    let command = Command::DisclosureReveal(DisclosureReveal { number });
+    match ctx.panel.backend.submit(command, by, ctx.panel.svtrids.next()).await? {
+        Outcome::Done(_) => {
+            let mut page = page(&ctx, number, &request, Some(documents))?;
+            page.blocks.insert(0, Alert::new(Severity::Info, ctx.t("look-noted")).into());
+            Ok(page.into())
+        }
+        Outcome::Refused(refusal) => {
+            let mut page = page(&ctx, number, &request, None)?;
+            page.blocks.insert(0, preview::refusal_alert(&ctx, &refusal).into());
+            Ok(PageResponse::InvalidForm(Box::new(page)))
+        }
+        Outcome::Internal | Outcome::Expired | Outcome::Superseded => Err(PageError::Busy),
+    }
+}
+
+/// What staff read to decide: the application, and only those fields of the registrant that could be disclosed.
+fn document_cards(ctx: &RequestContext, request: &DisclosureRequest) -> Result<[Card; 2], PageError> {
+    let repository = ctx.panel.repository(&ctx.view)?;
+    let (keys, documents) = (sealing_context(ctx, &repository), &request.documents);
+    let application = documents.application.as_ref();
+    let application: Option<DisclosureApplication> = application
+        .map(|sealed| disclosure::open(keys, (&request.code, Paper::Application), sealed))
+        .transpose()
+        .map_err(seal_error)?;
+    let objection: Option<String> = (documents.objection.as_ref())
+        .map(|sealed| disclosure::open(keys, (&request.code, Paper::Objection), sealed))
+        .transpose()
+        .map_err(seal_error)?;
+    let application = application.unwrap_or_default();
+    let mut properties = vec![
+        Property::new(ctx.t("ask-name"), application.name),
+        Property::new(ctx.t("email"), application.email),
+        Property::new(ctx.t("ask-why"), application.reason),
+    ];
+    properties.extend(objection.map(|text| Property::new(ctx.t("desk-objection"), text).starts_group()));
+    let mut data = Vec::new();
+    if let Some((_, registrant)) =
+        disclosure::find_registrant(&ctx.view, &request.name)?.filter(|_| request.decision.is_none())
+    {
+        let all = contact::open(&ctx.panel.keys, &repository, &registrant.handle, &registrant.sealed)
+            .map_err(seal_error)?;
+        for (claim, lines) in disclosure::extract(&all, request.allowed_fields()) {
+            data.push(Property::new(claim_label(ctx, claim), lines.join("; ")));
+        }
+    }
+    let data_card = Card::new("data", ctx.t("desk-data")).hint(ctx.t("desk-data-hint"));
+    let data_card = if data.is_empty() {
+        data_card.section(Line::from(ctx.t("nothing")))
+    } else {
+        data_card.section(Section::Properties(data))
+    };
+    Ok([Card::new("petition", ctx.t("desk-petition")).section(Section::Properties(properties)), data_card])
+}
+
+fn page(
+    ctx: &RequestContext,
+    number: u64,
+    request: &DisclosureRequest,
+    documents: Option<[Card; 2]>,
+) -> Result<Page, PageError> {
+    let mut page = Page::new("disclosure", unicode(&request.name))
+        .breadcrumb("/disclosure", ctx.t("menu-disclosure"))
+        .subtitle(status(ctx, request));
+    if request.decision.is_none() {
+        page = page.subtitle(time_left(ctx, request));
+    }
+    let mut left = vec![
+        Card::new("request", ctx.t("details"))
+            .section(Section::Properties(request_properties(ctx, request)?))
+            .into(),
+    ];
+    let has_documents = documents.is_some();
+    left.extend(documents.into_iter().flatten().map(Block::from));
+    let mut right = Vec::new();
+    if !has_documents && ctx.has_permission(Permission::DisclosurePropose) {
+        right.push(reveal_form(ctx, number).into());
+    }
+    if request.decision.is_none() {
+        right.extend(decision_forms(ctx, number, request).map(Block::from));
+    }
+    Ok(page.block(Block::Columns("aside", left, right)))
+}
+
+fn request_properties(ctx: &RequestContext, request: &DisclosureRequest) -> Result<Vec<Property>, PageError> {
+    let minute = |at| ctx.texts.date_time(at);
+    let mut properties = vec![
+        Property::new(ctx.t("desk-who"), requester(ctx, request)),
+        Property::new(ctx.t("ask-ground"), legal_basis_label(ctx, &request.legal_basis)),
+        Property::new(ctx.t("request-fields"), claim_labels(ctx, request.fields)),
+        Property::new(ctx.t("desk-allowed"), claim_labels(ctx, request.allowed_fields())),
+    ];
+    if let Some(terms) = &request.terms {
+        let users = ctx.t_args("desk-people", &[("n", i64::from(terms.people).into())]);
+        properties.push(Property::new(ctx.t("desk-decides"), users));
+        properties.push(Property::new(ctx.t("desk-holder"), ctx.t(&format!("tell-{}", terms.tell.as_str()))));
+    }
+    let marks = [(request.is_urgent, "urgent-text"), (request.wants_secrecy, "quiet-text")];
+    properties.extend(
+        marks.into_iter().filter(|(is, _)| *is).map(|(_, id)| Property::new(ctx.t("note"), ctx.t(id))),
+    );
+    properties
+        .extend(request.received.map(|at| Property::new(ctx.t("desk-received"), minute(at)).starts_group()));
+    properties.extend(request.due().map(|at| Property::new(ctx.t("answer-until"), minute(at))));
+    if let Some(until) = request.objection_deadline(ctx.panel.backend.now()) {
+        properties.push(Property::new(ctx.t("desk-heard"), minute(until)));
+    }
+    if let Some(proposal) = &request.proposal {
+        let what = if proposal.fields.is_empty() {
+            ctx.t("desk-refuse")
+        } else {
+            claim_labels(ctx, proposal.fields)
+        };
+        properties.push(Property::new(
+            ctx.t("desk-proposed"),
+            Line::from(what).and(Inline::Muted(proposal.by.to_string())),
+        ));
+    }
+    if let Some(answer) = &request.decision {
+        properties.push(Property::new(ctx.t("desk-answered-on"), minute(answer.at)).starts_group());
+        properties.push(Property::new(ctx.t("request-given"), claim_labels(ctx, answer.fields)));
+        properties.push(Property::new(
+            ctx.t("decided-by"),
+            match answer.deciders.is_empty() {
+                true => ctx.t("desk-by-rule"),
+                false => answer.deciders.join(", "),
+            },
+        ));
+        properties.extend(answer.notify_at.map(|at| Property::new(ctx.t("desk-holder-knows"), minute(at))));
+        properties.extend(request.collected.map(|at| Property::new(ctx.t("desk-read"), minute(at))));
+        let reason = if ctx.has_permission(Permission::DisclosurePropose) {
+            decision_reason(ctx, request)?
+        } else {
+            None
+        };
+        properties.extend(reason.map(|reason| Property::new(ctx.t("reason"), reason)));
+    }
+    Ok(properties)
+}
+
+fn reveal_form(ctx: &RequestContext, number: u64) -> Card {
+    let field = Field::new("reason", ctx.t("reason"), "").hint(ctx.t("look-reason-hint"));
+    let form = Form {
+        action: format!("{}/look", path(number)),
+        fields: vec![field.in_form("look").required()],
+        button: ctx.t("look-button"),
+        ..Form::default()
+    };
+    Card::new("look", ctx.t("personal-data")).section(form)
+}
+
+/// The forms that the user can use now.
+fn decision_forms(
+    ctx: &RequestContext,
+    number: u64,
+    request: &DisclosureRequest,
+) -> impl Iterator<Item = Card> {
+    let is_in_objection_period = request.objection_deadline(ctx.panel.backend.now()).is_some();
+    let is_self = |name: &str| ctx.current_user.as_ref().is_some_and(|who| who.user.name == name);
+    let other = request.proposal.as_ref().filter(|proposal| !is_self(&proposal.by));
+    let approve = other
+        .filter(|_| ctx.has_permission(Permission::DisclosureApprove) && !is_in_objection_period)
+        .map(|proposal| {
+            let what = if proposal.fields.is_empty() {
+                ctx.t("desk-refuse")
+            } else {
+                claim_labels(ctx, proposal.fields)
+            };
+            let form = Form {
+                action: format!("{}/approve", path(number)),
+                button: ctx.t("see-the-plan"),
+                hint: what,
+                ..Form::default()
+            };
+            Card::new("approve", ctx.t("desk-approve")).section(form)
+        });
+    let propose = (ctx.has_permission(Permission::DisclosurePropose) && !is_in_objection_period).then(|| {
+        let reason =
+            Field::new("reason", ctx.t("reason"), ctx.form.get("reason")).kind(FieldKind::TextArea(4));
+        let reason = reason.in_form("propose").required().hint(ctx.t("desk-reason-hint"));
+        let form = Form {
+            action: format!("{}/propose", path(number)),
+            fields: claim_checkboxes(ctx, request.allowed_fields()).chain([reason]).collect(),
+            button: ctx.t("see-the-plan"),
+            hint: ctx.t("desk-propose-hint"),
+            ..Form::default()
+        };
+        Card::new("propose", ctx.t("your-decision")).section(form)
+    });
+    approve.into_iter().chain(propose)
+}
+
+/// The registrant's current data, sealed for the requester.
+fn disclosed_data(
+    ctx: &RequestContext,
+    request: &DisclosureRequest,
+    fields: Claims,
+) -> Result<Option<DisclosedData>, PageError> {
+    let repository = ctx.panel.repository(&ctx.view)?;
+    let Some(registrant) =
+        disclosure::find_registrant(&ctx.view, &request.name)?.filter(|_| !fields.is_empty())
+    else {
+        return Ok(None);
+    };
+    let copy = disclosure::seal_copy(
+        sealing_context(ctx, &repository),
+        &request.code,
+        ctx.panel.random_bytes(),
+        &registrant,
+        fields,
+    );
+    copy.map(Some).map_err(seal_error)
+}
+
+pub async fn propose(ctx: RequestContext) -> PageResult {
+    let (number, request) = find(&ctx)?;
+    let (disclosed, text) = (checked_claims(&ctx), ctx.form.get("reason"));
+    if text.is_empty() || text.chars().count() > disclosure::REASON_MAX {
+        let page = page(&ctx, number, &request, None)?;
+        return Ok(PageResponse::form_error(page, ctx.t("desk-reason-missing")));
+    }
+    let repository = ctx.panel.repository(&ctx.view)?;
+    let reason = disclosure::seal(
+        sealing_context(&ctx, &repository),
+        (&request.code, Paper::Reason),
+        ctx.panel.random_bytes(),
+        text,
+    );
+    let reason = reason.map_err(seal_error)?;
+    let copy = if request.requires_approval() { None } else { disclosed_data(&ctx, &request, disclosed)? };
+    let command = DisclosurePropose { number, fields: disclosed, reason, copy };
+    decide(&ctx, number, &request, disclosed, Command::DisclosurePropose(Box::new(command))).await
+}
+
+pub async fn approve(ctx: RequestContext) -> PageResult {
+    let (number, request) = find(&ctx)?;
+    let Some(proposal) = &request.proposal else { return Err(PageError::NotFound) };
+    let copy = disclosed_data(&ctx, &request, proposal.fields)?;
+    let command = DisclosureApprove { number, proposed: proposal.at, copy };
+    decide(&ctx, number, &request, proposal.fields, Command::DisclosureApprove(Box::new(command))).await
+}
+
+async fn decide(
+    ctx: &RequestContext,
+    number: u64,
+    request: &DisclosureRequest,
+    disclosed: Claims,
+    command: Command,
+) -> PageResult {
+    let name = unicode(&request.name);
+    let title = match disclosed.is_empty() {
+        true => ctx.t_args("desk-refuse-title", &[("name", name.into())]),
+        false => ctx.t_args(
+            "desk-give-title",
+            &[("name", name.into()), ("fields", claim_labels(ctx, disclosed).into())],
+        ),
+    };
+    let proposal = Proposal {
+        verb: command,
+        reason: String::new(),
+        title: title.clone(),
+        button: ctx.t("desk-confirm"),
+        stops: disclosed.is_empty(),
+        back: path(number),
+        done: path(number),
+    };
+    preview::show_or_form(ctx, proposal, |refusal| {
+        let back = Button::new(path(number), ctx.t("back"));
+        Page::new("disclosure", title).block(preview::refusal_alert(ctx, refusal)).button(back)
+    })
+    .await
+}

@@ -1,0 +1,119 @@
+//! What differs between two policies: prices as a table, everything else line by line.
+
+use crate::{
+    components::{Card, Cell, Column, Inline, Line, Severity, Table},
+    error::PageError,
+    i18n::group_digits,
+    request::RequestContext,
+};
+use registry::{
+    billing::Money,
+    tld::{BuyerKind, Policy, PriceChange, PriceComparison},
+};
+
+/// Keys that the table of prices shows.
+const PRICE_KEY: &str = "price";
+
+pub fn cards(ctx: &RequestContext, old: &Policy, new: &Policy) -> Result<Vec<Card>, PageError> {
+    let prices: Vec<(BuyerKind, PriceChange)> = PriceComparison::new(old, new, ctx.state_time())
+        .all(&ctx.view)?
+        .into_iter()
+        .flat_map(|(kind, changes)| changes.into_iter().map(move |change| (kind.clone(), change)))
+        .collect();
+    let mut cards = Vec::new();
+    if !prices.is_empty() {
+        let title = ctx.t("prices-that-change");
+        cards.push(
+            Card::new("new-prices", title.clone())
+                .hint(ctx.t("prices-hint"))
+                .section(price_table(ctx, title, &prices)),
+        );
+    }
+    let title = ctx.t("rules-that-change");
+    let columns = ["rule", "before", "after"].map(|id| ctx.t(id));
+    let [rule, before, after] = columns;
+    let mut table =
+        Table::new(title.clone(), vec![Column::key(rule), Column::new(before), Column::new(after)])
+            .diff_style();
+    for ((key, was), (_, is)) in old.pairs().into_iter().zip(new.pairs()) {
+        if was == is || (key == PRICE_KEY && !prices.is_empty()) {
+            continue;
+        }
+        let [removed, added] = [lines_only_in(&was, &is), lines_only_in(&is, &was)];
+        table.push(vec![
+            Cell::from(Inline::Code(key.to_owned())),
+            Inline::Muted(removed).into(),
+            Inline::Strong(added).into(),
+        ]);
+    }
+    if !table.is_empty() {
+        cards.push(Card::new("new-rules", title).section(table));
+    }
+    Ok(cards)
+}
+
+/// The lines of one value that another one does not have.
+fn lines_only_in(own: &str, other: &str) -> String {
+    if !own.contains('\n') && !other.contains('\n') {
+        return own.to_owned();
+    }
+    let is_new =
+        |line: &&str| !matches!(*line, "[" | "]" | "[]") && !other.lines().any(|known| known == *line);
+    own.lines().filter(is_new).map(str::trim).collect::<Vec<_>>().join("\n")
+}
+
+fn price_table(ctx: &RequestContext, title: String, prices: &[(BuyerKind, PriceChange)]) -> Table {
+    let columns = vec![
+        Column::key(ctx.t("price-of")),
+        Column::new(ctx.t("price-from")),
+        Column::number(ctx.t("price-was")),
+        Column::number(ctx.t("price-is")),
+        Column::number(ctx.t("price-difference")).secondary(),
+    ];
+    let money = |money: Option<Money>| {
+        money.map_or_else(
+            || ctx.t("not-offered"),
+            |money| group_digits(&money.currency.format_amount(money.units)),
+        )
+    };
+    let row = |(kind, change): &(BuyerKind, PriceChange)| {
+        let scope = kind.registrar.as_deref().or(kind.group.as_deref());
+        let what = Line::from(change.describe()).and(Inline::Muted(kind.currency.to_string()));
+        let from =
+            if change.from <= ctx.state_time() { ctx.t("at-once") } else { ctx.texts.date(change.from) };
+        let difference = change.tenths_of_percent().map(format_percent).unwrap_or_default();
+        let severity = if difference.starts_with('+') { Severity::Warn } else { Severity::Ok };
+        vec![
+            Cell::from(what.and(scope.map(|scope| Inline::Muted(scope.to_owned())))),
+            from.into(),
+            Inline::Muted(money(change.was)).into(),
+            Inline::Strong(money(change.is)).into(),
+            if difference.is_empty() {
+                Line::default()
+            } else {
+                Inline::Colored(severity, difference).into()
+            }
+            .into(),
+        ]
+    };
+    Table::new(title, columns).with_rows(prices.iter().map(row))
+}
+
+/// `+7.4 %`
+fn format_percent(tenths: i64) -> String {
+    let sign = if tenths < 0 { "−" } else { "+" };
+    format!("{sign}{}.{} %", tenths.abs() / 10, tenths.abs() % 10)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn formats_percentages_and_changed_lines() {
+        assert_eq!(format_percent(74), "+7.4 %");
+        assert_eq!(format_percent(-500), "−50.0 %");
+        assert_eq!(lines_only_in("[\n  a,\n  b,\n]", "[\n  a,\n]"), "b,");
+        assert_eq!(lines_only_in("5", "10"), "5");
+    }
+}

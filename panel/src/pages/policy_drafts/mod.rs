@@ -1,0 +1,279 @@
+//! Drafts of a TLD's policy: prices, promotions, phases and all other keys. A draft is saved, and colleagues can continue
+//! it. Its page is the preview of what would change. From there the draft goes to four-eyes approval.
+
+mod diff;
+mod editor;
+mod policy_form;
+mod price_form;
+mod promotion_and_phase_forms;
+
+pub use diff::cards as changes;
+pub use policy_form::{form as rules, save as save_rules};
+pub use price_form::{form as prices, save as save_prices};
+pub use promotion_and_phase_forms::{add_phase, add_promotion, phase_form, promotion_form};
+
+use super::tlds;
+use crate::{
+    components::{
+        Alert, Block, Button, Card, Cell, Column, Form, Inline, Line, Page, Section, Severity, Shape, Table,
+    },
+    error::PageError,
+    error_text,
+    preview::{self, PreviewOutcome, Proposal},
+    request::RequestContext,
+    response::{PageResponse, PageResult},
+};
+use editor::merge;
+use registry::{
+    Command, DomainName, Outcome, Refusal,
+    auth::{Permission, approval},
+    tld,
+    tld::{DraftDrop, DraftKey, Policy, PolicyDraft, PolicySet, Tld},
+};
+use storage::Read;
+
+fn path(number: u64) -> String {
+    format!("/drafts/{number}")
+}
+
+enum DraftStatus {
+    Open,
+    /// Waits for approval, under this number.
+    AwaitsApproval(u64),
+    /// All its values are in force.
+    InForce,
+}
+
+impl DraftStatus {
+    fn to_inline(&self, ctx: &RequestContext) -> Inline {
+        match self {
+            DraftStatus::Open => Inline::Status(Severity::Neutral, Shape::Ring, ctx.t("draft-open")),
+            DraftStatus::AwaitsApproval(_) => {
+                Inline::Status(Severity::Warn, Shape::Half, ctx.t("draft-waits"))
+            }
+            DraftStatus::InForce => Inline::ok(ctx.t("draft-in-force")),
+        }
+    }
+}
+
+fn draft_status(ctx: &RequestContext, draft: &PolicyDraft, tld: &Tld) -> Result<DraftStatus, PageError> {
+    let Ok(policy) = merge(tld, draft) else { return Ok(DraftStatus::Open) };
+    if policy == tld.policy {
+        return Ok(DraftStatus::InForce);
+    }
+    let is_this = |command: &Command| match command {
+        Command::PolicySet(set) => set.tld == draft.tld && set.policy == policy,
+        _ => false,
+    };
+    let waiting = approval::pending(&ctx.view, ctx.state_time())?;
+    let found = waiting.into_iter().find(|(_, waits)| waits.planned.as_deref().is_some_and(is_this));
+    Ok(found.map_or(DraftStatus::Open, |(number, _)| DraftStatus::AwaitsApproval(number)))
+}
+
+fn draft_tld(ctx: &RequestContext, draft: &PolicyDraft) -> Result<(DomainName, Tld), PageError> {
+    let name = DomainName::parse(&draft.tld).map_err(|_| PageError::NotFound)?;
+    let tld = tld::by_name(&ctx.view, &name)?.ok_or(PageError::NotFound)?;
+    Ok((name, tld))
+}
+
+pub async fn list(ctx: RequestContext) -> PageResult {
+    let columns = vec![
+        Column::key(ctx.t("draft-title")),
+        Column::new(ctx.t("zone")),
+        Column::new(ctx.t("state")),
+        Column::new(ctx.t("who")).secondary(),
+        Column::new(ctx.t("changed-on")).tertiary(),
+    ];
+    let row = |(number, draft): &(u64, PolicyDraft)| {
+        let (_, tld) = draft_tld(&ctx, draft)?;
+        Ok::<_, PageError>(vec![
+            Cell::from(Inline::object_link(path(*number), draft.title.as_str())),
+            format!(".{}", draft.tld).into(),
+            draft_status(&ctx, draft, &tld)?.to_inline(&ctx).into(),
+            draft.editor.as_str().into(),
+            ctx.texts.date_time(draft.changed).into(),
+        ])
+    };
+    let rows = tld::drafts(&ctx.view)?.iter().map(row).collect::<Result<Vec<_>, _>>()?;
+    let title = ctx.t("menu-drafts");
+    let card = match rows.is_empty() {
+        true => Card::untitled()
+            .section(Line::from(ctx.t("drafts-none")).and(Inline::link("/zones", ctx.t("menu-zones")))),
+        false => Card::untitled().section(Table::new(title.clone(), columns).with_rows(rows)),
+    };
+    Ok(Page::new("drafts", title).subtitle(ctx.t("drafts-lede")).block(card).into())
+}
+
+fn find(ctx: &RequestContext) -> Result<(u64, PolicyDraft), PageError> {
+    let number = ctx.path.get("id").parse().map_err(|_| PageError::NotFound)?;
+    Ok((number, tld::draft(&ctx.view, number)?))
+}
+
+pub async fn show(ctx: RequestContext) -> PageResult {
+    let (number, draft) = find(&ctx)?;
+    let (name, tld) = draft_tld(&ctx, &draft)?;
+    let about = |page: Page| {
+        page.breadcrumb("/drafts", ctx.t("menu-drafts"))
+            .breadcrumb(tlds::path(&name), format!(".{name}"))
+            .subtitle(ctx.t_args(
+                "draft-saved",
+                &[
+                    ("name", draft.editor.as_str().into()),
+                    ("date", ctx.texts.date_time(draft.changed).into()),
+                ],
+            ))
+    };
+    let plain = || about(Page::new("drafts", draft.title.clone()));
+    let end = |page: Page| with_discard_form(&ctx, number, with_edit_buttons(&ctx, page, &name, number));
+    let policy = match merge(&tld, &draft) {
+        Ok(policy) => policy,
+        Err(errors) => {
+            let alerts = errors.into_iter().map(|message| Alert::new(Severity::Error, message));
+            return Ok(end(alerts.fold(plain(), Page::block)).into());
+        }
+    };
+    let differences = diff::cards(&ctx, &tld.policy, &policy)?;
+    let with = |page: Page, blocks: Vec<Card>| blocks.into_iter().fold(page, Page::block);
+    let state = draft_status(&ctx, &draft, &tld)?;
+    match &state {
+        DraftStatus::InForce => {
+            let alert = Alert::new(Severity::Ok, ctx.t("draft-in-force-text"));
+            return Ok(
+                with_discard_form(&ctx, number, plain().subtitle(state.to_inline(&ctx)).block(alert)).into()
+            );
+        }
+        DraftStatus::AwaitsApproval(approval) => {
+            let link = Inline::link(format!("/approvals/{approval}"), ctx.t("draft-see-approval"));
+            let alert = Alert::new(Severity::Warn, Line::from(ctx.t("draft-waits-text")).and(link));
+            return Ok(with(plain().subtitle(state.to_inline(&ctx)).block(alert), differences).into());
+        }
+        DraftStatus::Open => {}
+    }
+    let conflicts = conflicts_card(&ctx, &tld.policy, &draft);
+    if !ctx.has_permission(Permission::RulesDraft) {
+        return Ok(with(plain().subtitle(state.to_inline(&ctx)), differences).into());
+    }
+    let outcome = match check_domains(&ctx, &name, &tld.policy, &policy).await? {
+        Ok(complete) => {
+            let set = PolicySet { tld: draft.tld.clone(), revision: tld.row, policy, checked_at: complete };
+            let proposal = Proposal {
+                verb: Command::PolicySet(Box::new(set)),
+                reason: draft.title.clone(),
+                title: draft.title.clone(),
+                button: ctx.t("put-in-force"),
+                stops: false,
+                back: tlds::path(&name),
+                done: path(number),
+            };
+            preview::build(&ctx, proposal).await?
+        }
+        Err(refusal) => PreviewOutcome::Refused(refusal),
+    };
+    let page = match outcome {
+        PreviewOutcome::Refused(refusal) => {
+            with(plain().block(preview::refusal_alert(&ctx, &refusal)), differences)
+        }
+        PreviewOutcome::Page(mut previewed) => {
+            // this page shows the differences better than the general preview does
+            previewed.blocks.retain(|block| !matches!(block, Block::Card(_)));
+            let last = previewed.blocks.len().saturating_sub(1);
+            let cards = conflicts.into_iter().chain(differences).map(Block::Card);
+            previewed.blocks.splice(last..last, cards);
+            about(Page { menu_key: "drafts", ..*previewed })
+        }
+    };
+    Ok(end(page).into())
+}
+
+/// The forms that change the draft.
+fn with_edit_buttons(ctx: &RequestContext, page: Page, tld_name: &DomainName, number: u64) -> Page {
+    let links = [("prices", "tag"), ("promotion", "percent"), ("phase", "clock"), ("rules", "gear")];
+    links.into_iter().fold(page, |page, (word, icon)| {
+        let to = format!("{}/{word}?draft={number}", tlds::path(tld_name));
+        page.button(Button::new(to, ctx.t(&format!("draft-add-{word}"))).icon(icon))
+    })
+}
+
+fn with_discard_form(ctx: &RequestContext, number: u64, page: Page) -> Page {
+    if !ctx.has_permission(Permission::RulesDraft) {
+        return page;
+    }
+    let form = Form {
+        action: path(number),
+        button: ctx.t("draft-drop"),
+        destructive: true,
+        hint: ctx.t("draft-drop-hint"),
+        ..Form::default()
+    };
+    page.block(Card::new("drop", ctx.t("draft-drop")).section(Section::Form(form)))
+}
+
+/// Some changes need a scan of all domains first, to check that each meets the new policy.
+async fn check_domains(
+    ctx: &RequestContext,
+    tld_name: &DomainName,
+    old: &Policy,
+    new: &Policy,
+) -> Result<Result<Option<u64>, Refusal>, PageError> {
+    if new.key_needing_domain_scan(old).is_none() {
+        return Ok(Ok(None));
+    }
+    let (view, tld_name, old, new) = (ctx.view.clone(), tld_name.clone(), old.clone(), new.clone());
+    let scan = move || Ok((tld::first_obstacle(&view, &tld_name, &old, &new)?, view.header().index));
+    let found = tokio::task::spawn_blocking(scan)
+        .await
+        .map_err(|message| PageError::Internal(message.to_string()))?;
+    let (obstacle, index) = found.map_err(|error: storage::StorageError| PageError::from(error))?;
+    Ok(obstacle.map_or(Ok(Some(index)), Err))
+}
+
+/// Keys that a colleague changed after this draft did, with the original value, theirs and the draft's.
+fn conflicts_card(ctx: &RequestContext, policy: &Policy, draft: &PolicyDraft) -> Option<Card> {
+    let now = policy.pairs();
+    let theirs =
+        |key: &DraftKey| now.iter().find(|(name, _)| *name == key.key).map(|(_, value)| value.clone());
+    let changed: Vec<_> = draft
+        .keys
+        .iter()
+        .filter_map(|key| Some((key, theirs(key)?)))
+        .filter(|(key, theirs)| *theirs != key.was && *theirs != key.value)
+        .collect();
+    if changed.is_empty() {
+        return None;
+    }
+    let columns = ["rule", "draft-was", "draft-theirs", "draft-yours"].map(|id| ctx.t(id));
+    let [rule, was, theirs, yours] = columns;
+    let columns = vec![Column::key(rule), Column::new(was), Column::new(theirs), Column::new(yours)];
+    let rows = changed.into_iter().map(|(key, theirs)| {
+        vec![
+            Cell::from(Inline::Code(key.key.clone())),
+            Inline::Muted(key.was.clone()).into(),
+            theirs.into(),
+            Inline::Strong(key.value.clone()).into(),
+        ]
+    });
+    let title = ctx.t("draft-conflict");
+    let table = Table::new(title.clone(), columns).with_rows(rows);
+    Some(Card::new("conflict", title).hint(ctx.t("draft-conflict-text")).section(table))
+}
+
+pub async fn discard(ctx: RequestContext) -> PageResult {
+    let (number, draft) = find(&ctx)?;
+    let command = Command::DraftDrop(DraftDrop { number });
+    match ctx
+        .panel
+        .backend
+        .submit(command, ctx.current_user()?.user.actor(""), ctx.panel.svtrids.next())
+        .await?
+    {
+        Outcome::Done(_) => {
+            ctx.latest_view().await;
+            Ok(PageResponse::Redirect(format!("/zones/{}", draft.tld)))
+        }
+        Outcome::Refused(refusal) => {
+            let alert = Alert::new(Severity::Error, error_text::refusal_message(ctx.texts, &refusal));
+            Ok(PageResponse::InvalidForm(Box::new(Page::new("drafts", draft.title).block(alert))))
+        }
+        Outcome::Internal | Outcome::Expired | Outcome::Superseded => Err(PageError::Busy),
+    }
+}

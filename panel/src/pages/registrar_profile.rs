@@ -1,0 +1,206 @@
+//! The forms for a registrar's data, prices and EPP password.
+
+use super::registrars::path;
+use crate::{
+    components::{Alert, Button, Card, Field, FieldKind, Form, Page, Section, Severity},
+    error::PageError,
+    preview::{self, Proposal},
+    request::RequestContext,
+    response::{PageResponse, PageResult},
+};
+use registry::{
+    Command,
+    auth::Permission,
+    crypto::password,
+    registrar,
+    registrar::{Edit, PostalAddress, Registrar, RegistrarPassword, RegistrarSetBilling, RegistrarUpdate},
+};
+
+fn find(ctx: &RequestContext) -> Result<Registrar, PageError> {
+    let found = registrar::by_handle(&ctx.view, ctx.path.get("handle"))?;
+    Ok(found.ok_or(PageError::NotFound)?.1)
+}
+
+fn input(ctx: &RequestContext, name: &'static str, id: &str, default: Option<&str>) -> Field {
+    let value = if ctx.form.has(name) { ctx.form.get(name) } else { default.unwrap_or_default() };
+    Field::new(name, ctx.t(id), value)
+}
+
+fn reason_field(ctx: &RequestContext, form: &'static str) -> Field {
+    Field::new("reason", ctx.t("reason"), ctx.form.get("reason")).in_form(form).required()
+}
+
+fn page(ctx: &RequestContext, registrar: &Registrar) -> Page {
+    let (profile, to) = (&registrar.profile, path(&registrar.handle));
+    let text = |name, id: &str, value: &Option<String>| input(ctx, name, id, value.as_deref());
+    let iana = profile.iana_id.map(|id| id.to_string());
+    let address = profile.address.as_ref();
+    let street = address.map(|address| address.street.join("\n"));
+    let part = |of: fn(&PostalAddress) -> Option<String>| address.and_then(of);
+    let data = vec![
+        input(ctx, "name", "full-name", Some(&profile.name)).required(),
+        text("iana", "iana-id", &iana),
+        text("url", "website", &profile.url),
+        text("rdap_url", "rdap-url", &profile.rdap_url),
+        text("email", "email", &profile.email).kind(FieldKind::Input("email")),
+        text("phone", "phone", &profile.phone).hint(ctx.t("phone-hint")),
+        text("abuse_email", "abuse-email", &profile.abuse_email).kind(FieldKind::Input("email")),
+        text("abuse_phone", "abuse-phone", &profile.abuse_phone).hint(ctx.t("phone-hint")),
+        text("street", "street", &street).kind(FieldKind::TextArea(2)),
+        text("city", "city", &part(|a| Some(a.city.clone()))),
+        text("postal_code", "postal-code", &part(|a| a.postal_code.clone())),
+        text("state", "state-or-province", &part(|a| a.state.clone())),
+        text("country", "country", &part(|a| Some(a.country.clone()))).hint(ctx.t("country-hint")),
+        input(ctx, "sessions", "epp-sessions", Some(&registrar.sessions_max.to_string())),
+        reason_field(ctx, "data"),
+    ];
+    let form = |word: &str, fields| {
+        let (action, button) = (format!("{to}/{word}"), ctx.t("see-the-plan"));
+        Section::Form(Form { action, fields, button, is_primary: word == "update", ..Form::default() })
+    };
+    let billing = vec![
+        text("vat_id", "vat-number", &registrar.billing.vat_id),
+        text("group", "price-group-name", &registrar.billing.group).hint(ctx.t("price-group-hint")),
+        reason_field(ctx, "billing"),
+    ];
+    let mut page = Page::new(
+        "registrars",
+        ctx.t_args("registrar-edit-title", &[("name", profile.name.as_str().into())]),
+    )
+    .breadcrumb("/registrars", ctx.t("menu-registrars"))
+    .breadcrumb(to.clone(), profile.name.clone())
+    .block(Card::new("data", ctx.t("profile")).section(form("update", data)))
+    .block(Card::new("billing", ctx.t("group-money")).section(form("billing", billing)));
+    if ctx.has_permission(Permission::RegistrarAccess) {
+        let fields = vec![password_field(ctx), reason_field(ctx, "password")];
+        page = page.block(Card::new("password", ctx.t("epp-password")).section(form("password", fields)));
+    }
+    page
+}
+
+pub fn password_field(ctx: &RequestContext) -> Field {
+    Field::new("password", ctx.t("epp-password"), ctx.form.raw("password"))
+        .hint(ctx.t("epp-password-hint"))
+        .required()
+}
+
+pub async fn edit(ctx: RequestContext) -> PageResult {
+    Ok(page(&ctx, &find(&ctx)?).into())
+}
+
+async fn propose(
+    ctx: &RequestContext,
+    command: Command,
+    registrar: &Registrar,
+    mut page: Page,
+) -> PageResult {
+    let to = path(&registrar.handle);
+    let proposal = Proposal {
+        verb: command,
+        reason: ctx.form.get("reason").into(),
+        title: ctx.t_args("registrar-edit-title", &[("name", registrar.profile.name.as_str().into())]),
+        button: ctx.t("save"),
+        stops: false,
+        back: format!("{to}/update"),
+        done: to,
+    };
+    preview::show_or_form(ctx, proposal, |refusal| {
+        page.blocks.insert(0, preview::refusal_alert(ctx, refusal).into());
+        page
+    })
+    .await
+}
+
+/// The change of a field: `None` if the form has the old value.
+fn field_change(ctx: &RequestContext, name: &str, old: &Option<String>) -> Edit<String> {
+    let new = ctx.form.non_empty(name);
+    (new != *old).then_some(new)
+}
+
+pub async fn update(ctx: RequestContext) -> PageResult {
+    let registrar = find(&ctx)?;
+    let (form, old) = (&ctx.form, &registrar.profile);
+    let (iana, sessions) = match (ctx.number("iana", "iana-id"), ctx.number("sessions", "epp-sessions")) {
+        (Ok(iana), Ok(sessions)) => (iana, sessions),
+        (Err(error), _) | (_, Err(error)) => {
+            return Ok(PageResponse::form_error(page(&ctx, &registrar), error));
+        }
+    };
+    let address = form.non_empty("city").map(|city| PostalAddress {
+        street: form.lines("street"),
+        city,
+        state: form.non_empty("state"),
+        postal_code: form.non_empty("postal_code"),
+        country: form.get("country").to_ascii_uppercase(),
+    });
+    let update = RegistrarUpdate {
+        handle: registrar.handle.clone(),
+        name: form.non_empty("name").filter(|name| *name != old.name),
+        iana_id: (iana != old.iana_id).then_some(iana),
+        url: field_change(&ctx, "url", &old.url),
+        rdap_url: field_change(&ctx, "rdap_url", &old.rdap_url),
+        email: field_change(&ctx, "email", &old.email),
+        phone: field_change(&ctx, "phone", &old.phone),
+        abuse_email: field_change(&ctx, "abuse_email", &old.abuse_email),
+        abuse_phone: field_change(&ctx, "abuse_phone", &old.abuse_phone),
+        address: (address != old.address).then_some(address),
+        sessions_max: sessions.filter(|max| *max != registrar.sessions_max),
+        ..RegistrarUpdate::default()
+    };
+    let page = page(&ctx, &registrar);
+    propose(&ctx, Command::RegistrarUpdate(Box::new(update)), &registrar, page).await
+}
+
+pub async fn update_billing(ctx: RequestContext) -> PageResult {
+    let registrar = find(&ctx)?;
+    let set = RegistrarSetBilling {
+        handle: registrar.handle.clone(),
+        vat_id: field_change(&ctx, "vat_id", &registrar.billing.vat_id),
+        group: field_change(&ctx, "group", &registrar.billing.group),
+    };
+    let page = page(&ctx, &registrar);
+    propose(&ctx, Command::RegistrarSetBilling(set), &registrar, page).await
+}
+
+/// The command that sets the password in the form, or what is wrong with the password.
+///
+/// # Errors
+/// This node has no keys.
+pub async fn password_command(
+    ctx: &RequestContext,
+    handle: &str,
+) -> Result<Result<Command, String>, PageError> {
+    let secret = ctx.form.raw("password").to_owned();
+    if let Err(error) = password::validate(&secret, handle) {
+        return Ok(Err(error.to_owned()));
+    }
+    let (panel, repository, folded) =
+        (ctx.panel.clone(), ctx.panel.repository(&ctx.view)?, registrar::fold_handle(handle));
+    let seal = move || {
+        password::seal(
+            &panel.keys,
+            &repository,
+            &folded,
+            (panel.random_bytes(), panel.random_bytes()),
+            &secret,
+        )
+    };
+    let sealed =
+        tokio::task::spawn_blocking(seal).await.map_err(|error| PageError::Internal(error.to_string()))?;
+    let password = sealed.map_err(|error| PageError::Internal(error.to_string()))?;
+    Ok(Ok(Command::RegistrarPassword(Box::new(RegistrarPassword { handle: handle.to_owned(), password }))))
+}
+
+pub async fn change_password(ctx: RequestContext) -> PageResult {
+    let registrar = find(&ctx)?;
+    let mut page = page(&ctx, &registrar);
+    match password_command(&ctx, &registrar.handle).await? {
+        Ok(command) => propose(&ctx, command, &registrar, page).await,
+        Err(error) => {
+            page.blocks.insert(0, Alert::new(Severity::Error, error).into());
+            Ok(PageResponse::InvalidForm(Box::new(
+                page.button(Button::new(path(&registrar.handle), ctx.t("back"))),
+            )))
+        }
+    }
+}

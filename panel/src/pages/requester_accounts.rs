@@ -1,0 +1,206 @@
+//! Accounts of frequent requesters of registration data.
+
+use super::disclosure_request::{seal_error, sealing_context};
+use crate::{
+    components::{
+        Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Section, Severity, Shape,
+        Table,
+    },
+    error::PageError,
+    preview::{self, Proposal},
+    request::RequestContext,
+    response::{PageResponse, PageResult},
+};
+use registry::{
+    Command, auth,
+    auth::Permission,
+    disclosure,
+    disclosure::{DisclosureApplication, RequesterAccount, RequesterClose, RequesterOpen, RequesterToken},
+    tld::RequesterKind,
+    types::dnssec::hex,
+};
+
+const LIST_PATH: &str = "/requesters";
+const NEW_PATH: &str = "/requesters/new";
+const TOKEN_BYTES: usize = 16;
+
+fn path(name: &str) -> String {
+    format!("{LIST_PATH}/{name}/change")
+}
+
+pub fn kind_label(ctx: &RequestContext, kind: RequesterKind) -> String {
+    ctx.t(&format!("who-{kind}"))
+}
+
+fn page(ctx: &RequestContext, title: String) -> Page {
+    Page::new("disclosure", title).breadcrumb("/disclosure", ctx.t("menu-disclosure"))
+}
+
+pub async fn list(ctx: RequestContext) -> PageResult {
+    let may_change = ctx.has_permission(Permission::DisclosureApprove);
+    let columns = vec![
+        Column::key(ctx.t("requester-name")),
+        Column::new(ctx.t("organisation")),
+        Column::new(ctx.t("kind")).secondary(),
+        Column::new(ctx.t("state")),
+        Column::new(ctx.t("since-when")).tertiary(),
+    ];
+    let row = |(name, account): (String, RequesterAccount)| {
+        let state = match account.closed {
+            Some(_) => Inline::Status(Severity::Idle, Shape::Square, ctx.t("requester-closed")),
+            None => Inline::ok(ctx.t("active")),
+        };
+        let is_link = may_change && account.closed.is_none();
+        vec![
+            Cell::from(if is_link { Inline::object_link(path(&name), name) } else { Inline::Text(name) }),
+            account.organisation.into(),
+            kind_label(&ctx, account.kind).into(),
+            state.into(),
+            ctx.texts.date(account.closed.unwrap_or(account.opened)).into(),
+        ]
+    };
+    let table = Table::new(ctx.t("requesters"), columns)
+        .with_rows(disclosure::list_accounts(&ctx.view)?.into_iter().map(row));
+    let card = match table.is_empty() {
+        true => Card::untitled().section(Line::from(ctx.t("requesters-none"))),
+        false => Card::untitled().section(table),
+    };
+    let mut page = page(&ctx, ctx.t("requesters")).subtitle(ctx.t("requesters-lede")).block(card);
+    if may_change {
+        page = page.button(Button::new(NEW_PATH, ctx.t("requester-new")).icon("plus").primary());
+    }
+    Ok(page.into())
+}
+
+fn required_input(ctx: &RequestContext, name: &'static str, label: &str) -> Field {
+    Field::new(name, ctx.t(label), ctx.form.get(name)).required()
+}
+
+/// The fields that give somebody access: a new token, and how staff checked who gets it.
+fn access_fields(ctx: &RequestContext) -> Vec<Field> {
+    let text = ctx.form.non_empty("token").filter(|_| token_hash(ctx).is_some());
+    let text = text.unwrap_or_else(|| hex(&ctx.panel.random_bytes::<TOKEN_BYTES>()));
+    vec![
+        Field::new("token", ctx.t("requester-secret"), text).hint(ctx.t("requester-secret-hint")).required(),
+        required_input(ctx, "reason", "reason").hint(ctx.t("requester-reason-hint")),
+    ]
+}
+
+/// The hash of the token in the form. `None`: it is not like those that the form offers.
+fn token_hash(ctx: &RequestContext) -> Option<[u8; 32]> {
+    let text = ctx.form.get("token");
+    let is_valid = text.len() == 2 * TOKEN_BYTES && text.bytes().all(|byte| byte.is_ascii_hexdigit());
+    is_valid.then(|| auth::token(text.as_bytes()))
+}
+
+fn form(ctx: &RequestContext, action: String, fields: Vec<Field>) -> Form {
+    Form { action, fields, button: ctx.t("see-the-plan"), ..Form::default() }
+}
+
+fn new_page(ctx: &RequestContext) -> Page {
+    let kinds = [RequesterKind::Authority, RequesterKind::Csirt, RequesterKind::Dispute]
+        .map(|who| (who.to_string(), kind_label(ctx, who)));
+    let mut fields = vec![
+        required_input(ctx, "name", "requester-name").hint(ctx.t("requester-name-hint")),
+        required_input(ctx, "kind", "kind").kind(FieldKind::Select(kinds.into())),
+        required_input(ctx, "organisation", "organisation"),
+        required_input(ctx, "person", "requester-person"),
+        required_input(ctx, "email", "email").kind(FieldKind::Input("email")),
+    ];
+    fields.extend(access_fields(ctx));
+    page(ctx, ctx.t("requester-open"))
+        .breadcrumb(LIST_PATH, ctx.t("requesters"))
+        .block(preview::form_card(form(ctx, NEW_PATH.into(), fields)))
+}
+
+pub async fn new(ctx: RequestContext) -> PageResult {
+    Ok(new_page(&ctx).into())
+}
+
+pub async fn create(ctx: RequestContext) -> PageResult {
+    let (name, page) = (ctx.form.get("name"), new_page(&ctx));
+    let owner = DisclosureApplication {
+        name: ctx.form.get("person").into(),
+        email: ctx.form.get("email").into(),
+        reason: "-".into(),
+        language: "en".into(),
+    };
+    if let Some(field) = owner.invalid_field() {
+        return Ok(PageResponse::form_error(page, ctx.t(&format!("ask-{field}-wrong"))));
+    }
+    let Some(token) = token_hash(&ctx) else {
+        return Ok(PageResponse::form_error(page, ctx.t("requester-secret-wrong")));
+    };
+    let repository = ctx.panel.repository(&ctx.view)?;
+    let open = RequesterOpen {
+        name: name.into(),
+        kind: RequesterKind::parse(ctx.form.get("kind")).unwrap_or(RequesterKind::Anyone),
+        organisation: ctx.form.get("organisation").into(),
+        token,
+        owner: disclosure::seal_account(
+            sealing_context(&ctx, &repository),
+            name,
+            ctx.panel.random_bytes(),
+            &owner,
+        )
+        .map_err(seal_error)?,
+    };
+    propose(&ctx, ("open", name), Command::RequesterOpen(Box::new(open)), page).await
+}
+
+fn edit_page(ctx: &RequestContext) -> Result<Page, PageError> {
+    let name = ctx.path.get("id");
+    let account = disclosure::find_account(&ctx.view, name)?.filter(|account| account.closed.is_none());
+    let account = account.ok_or(PageError::NotFound)?;
+    let card = |word: &'static str, mut fields: Vec<Field>| {
+        fields.push(Field::hidden("act", word));
+        Card::new(word, ctx.t(&format!("requester-{word}"))).section(Section::Form(form(
+            ctx,
+            path(name),
+            fields,
+        )))
+    };
+    Ok(page(ctx, account.organisation)
+        .breadcrumb(LIST_PATH, ctx.t("requesters"))
+        .subtitle(kind_label(ctx, account.kind))
+        .subtitle(Inline::Code(name.into()))
+        .block(card("replace", access_fields(ctx)))
+        .block(card("close", vec![required_input(ctx, "reason", "reason").in_form("close")])))
+}
+
+pub async fn edit(ctx: RequestContext) -> PageResult {
+    Ok(edit_page(&ctx)?.into())
+}
+
+pub async fn change(ctx: RequestContext) -> PageResult {
+    let (name, page) = (ctx.path.get("id"), edit_page(&ctx)?);
+    let (word, command) = match (ctx.form.get("act"), token_hash(&ctx)) {
+        ("close", _) => ("close", Command::RequesterClose(RequesterClose { name: name.into() })),
+        (_, Some(token)) => ("replace", Command::RequesterToken(RequesterToken { name: name.into(), token })),
+        (_, None) => return Ok(PageResponse::form_error(page, ctx.t("requester-secret-wrong"))),
+    };
+    propose(&ctx, (word, name), command, page).await
+}
+
+async fn propose(
+    ctx: &RequestContext,
+    (word, name): (&str, &str),
+    command: Command,
+    mut page: Page,
+) -> PageResult {
+    let button = ctx.t(&format!("requester-{word}"));
+    let proposal = Proposal {
+        verb: command,
+        reason: ctx.form.get("reason").into(),
+        title: format!("{button}: {name}"),
+        button,
+        stops: word == "close",
+        back: if word == "open" { NEW_PATH.into() } else { path(name) },
+        done: LIST_PATH.into(),
+    };
+    preview::show_or_form(ctx, proposal, |refusal| {
+        page.blocks.insert(0, preview::refusal_alert(ctx, refusal).into());
+        page
+    })
+    .await
+}

@@ -1,0 +1,122 @@
+//! Reserved and blocked names of the TLDs.
+
+use crate::{
+    components::{Block, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Section, Table},
+    error::PageError,
+    preview::{self, Proposal},
+    request::RequestContext,
+    response::PageResult,
+};
+use registry::{
+    Command,
+    auth::Permission,
+    tld::{self, LabelEntry, ReservationType, ReserveLabel, UnreserveLabel},
+};
+
+/// The most labels that the page shows for each TLD.
+const ROWS: usize = 500;
+
+fn page(ctx: &RequestContext) -> Result<Page, PageError> {
+    let tlds = tld::all(&ctx.view)?;
+    let columns = || {
+        vec![
+            Column::key(ctx.t("name")),
+            Column::new(ctx.t("kind")),
+            Column::new(ctx.t("note")).secondary(),
+            Column::new(ctx.t("since-when")).tertiary(),
+        ]
+    };
+    let mut table = Table::new(ctx.t("menu-reserved"), columns());
+    let mut truncation_notices = Vec::new();
+    for (tld_name, tld) in &tlds {
+        for (n, row) in tld::label_entries(&ctx.view, tld.id, String::new())?.enumerate() {
+            if n == ROWS {
+                let export = admin::command_hint::complete(&format!(
+                    "namingo-admin tld export {tld_name} --to {tld_name}"
+                ));
+                truncation_notices.push(ctx.t_args(
+                    "reserved-more",
+                    &[
+                        ("n", (ROWS as u64).into()),
+                        ("zone", tld_name.to_string().into()),
+                        ("command", export.into()),
+                    ],
+                ));
+                break;
+            }
+            let (label, LabelEntry { kind, since, note, .. }) = row?;
+            let kind = kind
+                .map_or("class", |kind| if kind == ReservationType::Token { "token" } else { kind.as_str() });
+            let kind = ctx.t(&format!("mark-{kind}"));
+            table.push(vec![
+                Cell::from(Inline::Strong(format!("{label}.{tld_name}"))),
+                kind.into(),
+                Inline::Muted(note).into(),
+                ctx.texts.date(since).into(),
+            ]);
+        }
+    }
+    let mut card = truncation_notices.into_iter().map(Line::from).fold(Card::untitled(), Card::section);
+    card =
+        if table.is_empty() { card.section(Line::from(ctx.t("reserved-none"))) } else { card.section(table) };
+    let page = Page::new("reserved", ctx.t("menu-reserved")).subtitle(ctx.t("reserved-lede"));
+    if !ctx.has_permission(Permission::RulesDraft) {
+        return Ok(page.block(card));
+    }
+    let choice =
+        |all: &[&str]| all.iter().map(|word| ((*word).to_owned(), ctx.t(&format!("mark-{word}")))).collect();
+    let form = Form {
+        action: "/reserved".into(),
+        fields: vec![
+            Field::new("name", ctx.t("name"), ctx.form.get("name")).required(),
+            Field::new("kind", ctx.t("kind"), ctx.form.get("kind")).kind(FieldKind::Select(choice(&[
+                "reserved",
+                "blocked",
+                "free-reserved",
+                "free-blocked",
+            ]))),
+            Field::new("note", ctx.t("note"), ctx.form.get("note")),
+        ],
+        button: ctx.t("see-the-plan"),
+        ..Form::default()
+    };
+    let change = Card::new("change", ctx.t("change")).section(Section::Form(form));
+    Ok(page.block(Block::Columns("aside", vec![card.into()], vec![change.into()])))
+}
+
+pub async fn list(ctx: RequestContext) -> PageResult {
+    Ok(page(&ctx)?.into())
+}
+
+pub async fn change(ctx: RequestContext) -> PageResult {
+    let (name, note) = (ctx.form.get("name").to_ascii_lowercase(), ctx.form.get("note").to_owned());
+    let (label, tld_name) = name.split_once('.').unwrap_or((&name, ""));
+    let (label, tld) = (label.to_owned(), tld_name.to_owned());
+    let word = ctx.form.get("kind");
+    let (kind, is_freed) = match word {
+        "reserved" => (ReservationType::Reserved, false),
+        "blocked" => (ReservationType::Blocked, false),
+        "free-reserved" => (ReservationType::Reserved, true),
+        "free-blocked" => (ReservationType::Blocked, true),
+        _ => return Err(PageError::NotFound),
+    };
+    let command = match is_freed {
+        true => Command::UnreserveLabel(UnreserveLabel { tld, label, kind }),
+        false => Command::ReserveLabel(ReserveLabel { tld, label, kind, note: note.clone() }),
+    };
+    let proposal = Proposal {
+        verb: command,
+        reason: note,
+        title: format!("{}: {name}", ctx.t(&format!("mark-{word}"))),
+        button: ctx.t("save"),
+        stops: false,
+        back: "/reserved".into(),
+        done: "/reserved".into(),
+    };
+    let mut page = page(&ctx)?;
+    preview::show_or_form(&ctx, proposal, |refusal| {
+        page.blocks.insert(0, preview::refusal_alert(&ctx, refusal).into());
+        page
+    })
+    .await
+}

@@ -1,0 +1,486 @@
+//! Every change is previewed on the newest state and shown to the user. Only after confirmation is it executed,
+//! exactly once.
+//!
+//! The preview page contains the whole command, sealed. So any node can execute exactly what the user read, and
+//! nothing is lost while there is no leader. The page also contains the command's svTRID: a second click returns the
+//! outcome of the first one.
+
+use crate::{
+    auth::login,
+    components::{
+        Alert, Block, Button, Card, Cell, Column, Field, Form, Inline, Page, Section, Severity, Stat, Table,
+    },
+    effects,
+    error::PageError,
+    error_text,
+    i18n::group_digits,
+    request::RequestContext,
+    response::{PageResponse, PageResult},
+    sealed_field,
+};
+use registry::{
+    Actor, Command, Freshness, Outcome, Refusal, Reply as RegistryReply, SvTrid, Timestamp,
+    audit::{
+        history,
+        history::{ChangeKind, CommandPreview, FieldChange, ObjectDiff},
+    },
+    auth,
+    auth::{approval::ApprovalRequest, required_permission},
+    billing::{Decimal, FeeLimit, LedgerEntry, LedgerEntryKind, Money, PurchaseTerms},
+    engine::{
+        event::{BillableService, Payment},
+        journal,
+        tables::JOURNAL,
+    },
+};
+use ring::digest::{SHA256, digest};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+use storage::{Read, View};
+
+/// How long a preview can be confirmed. An older one is computed and shown again.
+const PREVIEW_TTL_MS: i64 = 30 * 60_000;
+/// Outcomes of older commands may be forgotten. Then the journal is searched.
+const OUTCOME_CACHE_MS: i64 = journal::OUTCOME_RETENTION_MS - 30_000;
+
+/// A command that a user wants to execute.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Proposal {
+    pub verb: Command,
+    /// Staff must give a reason; for others it is empty.
+    pub reason: String,
+    /// `Renew example.test`
+    pub title: String,
+    pub button: String,
+    /// Whether it stops something or can't be undone.
+    pub stops: bool,
+    /// The page with the form, and the page that follows when the command is done.
+    pub back: String,
+    pub done: String,
+}
+
+/// What the browser keeps until the user confirms.
+#[derive(Serialize, Deserialize)]
+struct Ticket {
+    proposal: Proposal,
+    svtrid: SvTrid,
+    at: Timestamp,
+    /// The fingerprint of everything that the command would change, and of its price.
+    version: [u8; 32],
+    /// Whether it needs four-eyes approval.
+    asks: bool,
+}
+
+/// A preview page, or the refusal with which the form is shown again.
+pub enum PreviewOutcome {
+    Page(Box<Page>),
+    Refused(Refusal),
+}
+
+const SEAL_KIND: &str = "panel plan";
+
+fn open_ticket(ctx: &RequestContext, text: &str) -> Result<Ticket, PageError> {
+    let owner = &ctx.current_user()?.user.name;
+    sealed_field::open(ctx, (SEAL_KIND, owner), text).ok_or(PageError::NotFound)
+}
+
+/// Builds the page that shows what a command would do.
+pub async fn build(ctx: &RequestContext, mut proposal: Proposal) -> Result<PreviewOutcome, PageError> {
+    let view = ctx.latest_view().await;
+    let (preview, needs_approval) = dry_run_with_fee(ctx, &view, &mut proposal.verb, &proposal.reason)?;
+    if let Outcome::Refused(refusal) = preview.outcome {
+        return Ok(PreviewOutcome::Refused(refusal));
+    }
+    let (svtrid, at) = (ctx.panel.svtrids.next(), ctx.panel.backend.now());
+    let ticket = Ticket { proposal, svtrid, at, version: fingerprint(&preview), asks: needs_approval };
+    Ok(PreviewOutcome::Page(Box::new(preview_page(ctx, &ticket, &preview, None)?)))
+}
+
+/// Dry-runs a command. If it must state its fee, the fee is added: the user sees it in the preview, and pays no more.
+pub fn dry_run_with_fee(
+    ctx: &RequestContext,
+    view: &View,
+    command: &mut Command,
+    reason: &str,
+) -> Result<(CommandPreview, bool), PageError> {
+    let attempt = dry_run(ctx, view, command, reason)?;
+    let Outcome::Refused(Refusal::FeeRequired { total, .. }) = &attempt.0.outcome else { return Ok(attempt) };
+    let amount = Decimal::parse(&total.currency.format_amount(total.units)).unwrap_or_default();
+    let fee = Some(FeeLimit { amount, currency: Some(total.currency.as_str().into()) });
+    *command = command.clone().with_terms(PurchaseTerms { fee, ..PurchaseTerms::default() });
+    dry_run(ctx, view, command, reason)
+}
+
+/// The effects of a command, and whether it needs four-eyes approval.
+pub fn dry_run(
+    ctx: &RequestContext,
+    view: &View,
+    command: &Command,
+    reason: &str,
+) -> Result<(CommandPreview, bool), PageError> {
+    let by = ctx.current_user()?.user.actor(reason);
+    let at = ctx.panel.backend.now();
+    let preview = history::preview_command(view, &by, command, at)?;
+    if !lacks_only_approval(command, &preview.outcome) {
+        return Ok((preview, false));
+    }
+    // the effects once it is approved
+    let preview = history::preview_command(view, &Actor::operator("plan").with_reason(reason), command, at)?;
+    Ok((preview, true))
+}
+
+/// Whether only an approval is missing. Authors who approve their own request get the same refusal, which is final.
+fn lacks_only_approval(command: &Command, outcome: &Outcome) -> bool {
+    *outcome == Outcome::Refused(Refusal::ApprovalRequired) && !matches!(command, Command::ApprovalGrant(_))
+}
+
+/// A fingerprint that stays equal until somebody changes one of the objects, or the price.
+pub fn fingerprint(preview: &CommandPreview) -> [u8; 32] {
+    let objects: Vec<_> = preview.objects.iter().map(|o| (o.kind, &o.name, o.before)).collect();
+    let money: Vec<_> = preview.entries.iter().map(|entry| (entry.registrar, entry.money)).collect();
+    let text = format!("{objects:?} {:?} {:?} {money:?}", preview.charges, preview.refunds);
+    let mut bytes = [0; 32];
+    bytes.copy_from_slice(digest(&SHA256, text.as_bytes()).as_ref());
+    bytes
+}
+
+fn preview_page(
+    ctx: &RequestContext,
+    ticket: &Ticket,
+    preview: &CommandPreview,
+    alert: Option<Alert>,
+) -> Result<Page, PageError> {
+    let Ticket { proposal, asks: needs_approval, .. } = ticket;
+    let owner = &ctx.current_user()?.user.name;
+    let sealed = sealed_field::seal(ctx, (SEAL_KIND, owner), ticket)?;
+    let steps = [
+        "plan-step-form",
+        "plan-step-read",
+        if *needs_approval { "plan-step-colleague" } else { "plan-step-done" },
+    ];
+    let mut page = Page::new("", proposal.title.clone()).subtitle(ctx.t("plan-lede"));
+    if let Some(alert) = alert {
+        page = page.block(alert);
+    }
+    page = page.block(Block::Steps {
+        label: ctx.t("plan-steps"),
+        steps: steps.map(|id| ctx.t(id)).into(),
+        current: 1,
+    });
+    page = page.block(Block::Stats(summary_stats(ctx, preview, *needs_approval)));
+    page.blocks.extend(effects::effects_card(ctx, &proposal.verb)?.map(Block::Card));
+    for (at, object) in preview.objects.iter().enumerate() {
+        page = page.block(object_card(ctx, object, at));
+    }
+    let form = Form {
+        action: "/apply".into(),
+        fields: vec![Field::hidden("ticket", sealed)],
+        button: if *needs_approval { ctx.t("send-for-approval") } else { proposal.button.clone() },
+        destructive: proposal.stops && !needs_approval,
+        hint: ctx.t("plan-hint"),
+        back: Some(Button::new(proposal.back.clone(), ctx.t("back"))),
+        is_confirmation: true,
+        ..Form::default()
+    };
+    Ok(page.block(Block::ConfirmBar(form)))
+}
+
+fn summary_stats(ctx: &RequestContext, preview: &CommandPreview, needs_approval: bool) -> Vec<Stat> {
+    let paid = |all: &[Payment]| {
+        let one = |payment: &Payment| {
+            let years = i64::from(payment.years);
+            ctx.t_args(&format!("service-{}", service_name(payment.service)), &[("years", years.into())])
+        };
+        all.iter().map(one).collect::<Vec<_>>().join(", ")
+    };
+    let stat = |term: &str, value: String, text: String| Stat::new(ctx.t(term), value, text);
+    let charged = match (preview.charges.is_empty(), sum_entries(preview, |entry| entry.money.units < 0)) {
+        (true, _) => stat("plan-charged", ctx.t("nothing"), ctx.t("plan-charged-nothing")),
+        (false, None) => stat("plan-charged", paid(&preview.charges), ctx.t("plan-charged-text")),
+        (false, Some(sum)) => stat("plan-charged", sum, paid(&preview.charges)),
+    };
+    let mut all = vec![charged];
+    if !preview.refunds.is_empty() {
+        let sum = sum_entries(preview, |entry| entry.money.units > 0);
+        let (value, text) = match sum {
+            Some(sum) => (sum, paid(&preview.refunds)),
+            None => (paid(&preview.refunds), ctx.t("plan-refunded-text")),
+        };
+        all.push(stat("plan-refunded", value, text));
+    }
+    if let Some(sum) = sum_entries(preview, |entry| matches!(entry.kind, LedgerEntryKind::Payment)) {
+        all.push(stat("plan-booked", sum, ctx.t("plan-booked-text")));
+    }
+    let approval = if needs_approval { "plan-approval-one" } else { "plan-approval-none" };
+    all.push(stat("plan-approval", ctx.t(approval), ctx.t(&format!("{approval}-text"))));
+    let notified = preview.notices.len() as u64;
+    let text = ctx.t_args("plan-told-text", &[("n", notified.into())]);
+    all.push(stat(
+        "plan-told",
+        if notified == 0 { ctx.t("nobody") } else { crate::i18n::format_count(notified) },
+        text,
+    ));
+    all
+}
+
+/// The sum of some entries.
+pub fn sum_entries(preview: &CommandPreview, which: fn(&LedgerEntry) -> bool) -> Option<String> {
+    let all: Vec<Money> =
+        preview.entries.iter().filter(|entry| which(entry)).map(|entry| entry.money).collect();
+    let currency = all.first()?.currency;
+    let units = all.iter().map(|money| money.units).sum::<i64>().abs();
+    Some(group_digits(&Money { units, currency }.to_string()))
+}
+
+pub fn service_name(what: BillableService) -> &'static str {
+    match what {
+        BillableService::Create => "create",
+        BillableService::Renew => "renew",
+        BillableService::AutoRenew => "auto-renew",
+        BillableService::Transfer => "transfer",
+        BillableService::Restore => "restore",
+    }
+}
+
+/// The changes to one object.
+pub fn object_card(ctx: &RequestContext, object: &ObjectDiff, at: usize) -> Card {
+    let title = match object.change_kind {
+        ChangeKind::Created => "plan-created",
+        ChangeKind::Changed => "plan-changed",
+        ChangeKind::Deleted => "plan-deleted",
+    };
+    let title = ctx.t_args(title, &[("name", object.name.as_str().into())]);
+    Card::new(format!("change-{at}"), title.clone())
+        .section(diff_table(ctx, title, &object.changes).diff_style())
+}
+
+/// The label of a field of the history.
+pub fn field_label(ctx: &RequestContext, field: &str) -> String {
+    let id = format!("field-{}", field.to_lowercase().replace(' ', "-"));
+    ctx.texts.find(&id, &[]).unwrap_or_else(|| field.to_owned())
+}
+
+/// Whether a preview is so old that the user must see it again.
+pub fn is_expired(ctx: &RequestContext, planned: Timestamp) -> bool {
+    ctx.panel.backend.now().0 - planned.0 > PREVIEW_TTL_MS
+}
+
+/// The fields that change, with their values before and after.
+pub fn diff_table(ctx: &RequestContext, caption: String, changes: &[FieldChange]) -> Table {
+    let columns = ["field", "before", "after"].map(|id| ctx.t(id));
+    let [field, before, after] = columns;
+    let table = Table::new(caption, vec![Column::key(field), Column::new(before), Column::new(after)]);
+    let value = |value: &Option<String>| {
+        value.as_deref().map_or_else(|| ctx.t("none"), |text| format_timestamps(ctx, text))
+    };
+    let row = |change: &FieldChange| {
+        let name = field_label(ctx, change.field);
+        let [old, new] = match (&change.before, &change.after) {
+            (None, None) => [Inline::Muted(ctx.t("hidden")), Inline::Strong(ctx.t("changed"))],
+            (old, new) => [Inline::Muted(value(old)), Inline::Strong(value(new))],
+        };
+        vec![Cell::from(name), old.into(), new.into()]
+    };
+    table.with_rows(changes.iter().map(row))
+}
+
+/// Formats the timestamps in a text of the journal.
+pub fn format_timestamps(ctx: &RequestContext, text: &str) -> String {
+    const INSTANT: usize = "2026-01-01T00:00:00.000Z".len();
+    let mut out = String::with_capacity(text.len());
+    let mut rest = text;
+    while let Some(first) = rest.chars().next() {
+        let instant = rest.get(..INSTANT).filter(|found| found.ends_with('Z')).and_then(Timestamp::parse);
+        if let Some(at) = instant {
+            out.push_str(&ctx.texts.date_time(at));
+            rest = &rest[INSTANT..];
+        } else {
+            out.push(first);
+            rest = &rest[first.len_utf8()..];
+        }
+    }
+    out
+}
+
+/// Shows a preview again, after step-up authentication.
+///
+/// # Errors
+/// The ticket was altered, or belongs to another user.
+pub async fn reopen(ctx: &RequestContext, text: &str) -> Result<Page, PageError> {
+    let ticket = open_ticket(ctx, text)?;
+    let Proposal { verb: command, reason, .. } = &ticket.proposal;
+    let (preview, _) = dry_run(ctx, &ctx.latest_view().await, command, reason)?;
+    preview_page(ctx, &ticket, &preview, None)
+}
+
+/// Executes a confirmed command.
+pub async fn apply(ctx: RequestContext) -> PageResult {
+    let text = ctx.form.get("ticket").to_owned();
+    let (ticket, current) = (open_ticket(&ctx, &text)?, ctx.current_user()?);
+    let Proposal { verb: command, reason, .. } = &ticket.proposal;
+    let now = ctx.panel.backend.now();
+    if !current.session.is_stepped_up(now)
+        && (requires_step_up(&ticket)
+            || auth::requires_approval(&ctx.view, &current.user.actor(reason), command, now)?)
+    {
+        return Ok(login::step_up_page(&ctx, ("ticket", &text), None).into());
+    }
+    let alert = |severity, text: String| Some(Alert::new(severity, text));
+    let view = match ctx.panel.backend.view(Freshness::Linearizable).await {
+        Ok(view) => view,
+        Err(error) => {
+            let (preview, _) = dry_run(&ctx, &ctx.view, command, reason)?;
+            let warning = alert(Severity::Warn, error_text::unavailable_message(ctx.texts, &error));
+            return Ok(PageResponse::InvalidForm(Box::new(preview_page(&ctx, &ticket, &preview, warning)?)));
+        }
+    };
+    let mut known = find_outcomes(&ctx, view.clone(), [ticket.svtrid].into(), ticket.at).await?;
+    if let Some(outcome) = known.remove(&ticket.svtrid) {
+        return outcome_response(&ctx, &ticket, outcome).await;
+    }
+    let (preview, needs_approval) = dry_run(&ctx, &view, command, reason)?;
+    if let Outcome::Refused(_) = preview.outcome {
+        return outcome_response(&ctx, &ticket, preview.outcome).await;
+    }
+    if fingerprint(&preview) != ticket.version || needs_approval != ticket.asks || is_expired(&ctx, ticket.at)
+    {
+        let fresh = Ticket {
+            svtrid: ctx.panel.svtrids.next(),
+            at: now,
+            version: fingerprint(&preview),
+            asks: needs_approval,
+            ..ticket
+        };
+        let warning = alert(Severity::Warn, ctx.t("plan-stale"));
+        return Ok(PageResponse::InvalidForm(Box::new(preview_page(&ctx, &fresh, &preview, warning)?)));
+    }
+    drop(view);
+    let by = current.user.actor(reason);
+    let command = match ticket.asks {
+        true => Command::ApprovalRequest(ApprovalRequest { command: Box::new(command.clone()) }),
+        false => command.clone(),
+    };
+    match ctx.panel.backend.submit(command, by, ticket.svtrid).await {
+        Ok(outcome) => outcome_response(&ctx, &ticket, outcome).await,
+        Err(error) => {
+            let warning = alert(Severity::Warn, error_text::unavailable_message(ctx.texts, &error));
+            Ok(PageResponse::InvalidForm(Box::new(preview_page(&ctx, &ticket, &preview, warning)?)))
+        }
+    }
+}
+
+/// The outcomes of the commands that were submitted already. `since`: when they were previewed.
+pub async fn find_outcomes(
+    ctx: &RequestContext,
+    view: View,
+    mut ids: BTreeSet<SvTrid>,
+    since: Timestamp,
+) -> Result<BTreeMap<SvTrid, Outcome>, PageError> {
+    let mut found = BTreeMap::new();
+    for id in &ids {
+        found.extend(journal::remembered(&view, id)?.map(|outcome| (*id, outcome)));
+    }
+    ids.retain(|id| !found.contains_key(id));
+    let age = ctx.panel.backend.now().0 - since.0;
+    if ids.is_empty() || !(OUTCOME_CACHE_MS..=PREVIEW_TTL_MS + OUTCOME_CACHE_MS).contains(&age) {
+        return Ok(found);
+    }
+    let search = move || {
+        for row in view.range_rev(&JOURNAL, ..) {
+            let (_, row) = row?;
+            if ids.is_empty() || row.at < since {
+                break;
+            }
+            if row.due.is_none() && ids.remove(&row.svtrid) {
+                found.insert(row.svtrid, row.outcome);
+            }
+        }
+        Ok::<_, PageError>(found)
+    };
+    tokio::task::spawn_blocking(search).await.map_err(|error| PageError::Internal(error.to_string()))?
+}
+
+/// Commands that grant rights or money, or that reveal protected data. The user must enter a code first.
+fn requires_step_up(ticket: &Ticket) -> bool {
+    ticket.asks
+        || matches!(
+            ticket.proposal.verb,
+            Command::RegistrarUpdate(_)
+                | Command::RegistrarPassword(_)
+                | Command::RegistrarCreate(_)
+                | Command::UserAdd(_)
+                | Command::UserUpdate(_)
+                | Command::UserSecrets(_)
+                | Command::UserRemove(_)
+                | Command::RoleChange(_)
+                | Command::PolicySet(_)
+                | Command::ApprovalGrant(_)
+        )
+}
+
+async fn outcome_response(ctx: &RequestContext, ticket: &Ticket, outcome: Outcome) -> PageResult {
+    let Proposal { title, back, done, .. } = &ticket.proposal;
+    let failed = |text: String| {
+        let button = Button::new(back.clone(), ctx.t("back")).primary();
+        let alert = Alert::new(Severity::Error, text);
+        Ok(PageResponse::InvalidForm(Box::new(
+            Page::new("", title.clone()).subtitle(ctx.t("plan-failed")).block(alert).button(button),
+        )))
+    };
+    let outcome = match outcome {
+        Outcome::Done(reply) => Outcome::Done(reply.split_fees().0),
+        other => other,
+    };
+    let to = match outcome {
+        Outcome::Refused(refusal) => return failed(error_text::refusal_message(ctx.texts, &refusal)),
+        Outcome::Internal => return failed(ctx.t("outcome-internal")),
+        Outcome::Expired | Outcome::Superseded => return failed(ctx.t("outcome-late")),
+        Outcome::Done(RegistryReply::ApprovalRequested { number, .. }) => format!("/approvals/{number}"),
+        Outcome::Done(RegistryReply::DomainDeleted { pending: false }) => "/domains".to_owned(),
+        Outcome::Done(_) => done.clone(),
+    };
+    // the next page must show the change
+    ctx.latest_view().await;
+    let sign = if to.contains('?') { '&' } else { '?' };
+    Ok(PageResponse::Redirect(format!("{to}{sign}done={}", ticket.svtrid)))
+}
+
+/// Whether the command would be accepted now. Pages have no buttons for commands that would be refused.
+pub fn would_succeed(ctx: &RequestContext, command: &Command) -> bool {
+    let Some(current) = &ctx.current_user else { return false };
+    let by = current.user.actor("");
+    if required_permission(command, &by).is_some_and(|permission| !ctx.has_permission(permission)) {
+        return false;
+    }
+    match registry::engine::apply::dry_run(&ctx.view, &by, command, ctx.panel.backend.now()) {
+        Ok((Outcome::Done(_) | Outcome::Refused(Refusal::FeeRequired { .. }), _)) => true,
+        Ok((outcome, _)) => lacks_only_approval(command, &outcome),
+        Err(_) => false,
+    }
+}
+
+/// Shows the preview, or the form again with the refusal.
+pub async fn show_or_form(
+    ctx: &RequestContext,
+    proposal: Proposal,
+    form: impl FnOnce(&Refusal) -> Page,
+) -> PageResult {
+    match build(ctx, proposal).await? {
+        PreviewOutcome::Page(page) => Ok(PageResponse::Page(page)),
+        PreviewOutcome::Refused(refusal) => Ok(PageResponse::InvalidForm(Box::new(form(&refusal)))),
+    }
+}
+
+/// The alert above a form that was refused.
+pub fn refusal_alert(ctx: &RequestContext, refusal: &Refusal) -> Alert {
+    let advice = error_text::advice(ctx.texts, refusal.reason());
+    Alert::new(
+        Severity::Error,
+        crate::components::Line::from(error_text::refusal_message(ctx.texts, refusal)).and(advice),
+    )
+}
+
+/// The main form of a page.
+pub fn form_card(form: Form) -> Card {
+    Card::untitled().section(Section::Form(Form { is_primary: true, ..form }))
+}

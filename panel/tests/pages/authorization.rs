@@ -1,0 +1,187 @@
+//! Every page with every role and two registrars: nobody sees or changes what is not theirs, and no page has a link or a
+//! button that would be refused.
+
+use crate::support::{Harness, TestResponse, employers, user_with_role};
+use panel::routes::{self, Method, Route, RouteAccess};
+use registry::auth::Role;
+use std::collections::BTreeSet;
+
+/// The route's path with its parameters filled in, for an object of `registrar`.
+fn path(route: &Route, registrar: &str) -> String {
+    let places = [
+        ("{zone}", "test".to_owned()),
+        (
+            "{handle}",
+            if route.path.starts_with("/registrars") {
+                registrar.into()
+            } else {
+                format!("{registrar}-owner")
+            },
+        ),
+        (
+            "{name}",
+            match () {
+                () if route.path.starts_with("/people") => format!("{registrar}-owner"),
+                () if route.path.starts_with("/roles") => "support".into(),
+                () if route.path.starts_with("/hosts") => format!("ns1.{registrar}-dns.example"),
+                () => format!("{registrar}-name.test"),
+            },
+        ),
+        ("{act}", "renew".into()),
+        ("{id}", "999999".into()),
+        ("{link}", "r1-1-00".into()),
+    ];
+    places.iter().fold(route.path.to_owned(), |path, (place, value)| path.replace(place, value))
+}
+
+fn is_allowed(route: &Route, role: Role) -> bool {
+    let has = |permission| role.permissions().contains(&permission);
+    match route.access {
+        RouteAccess::Anyone | RouteAccess::Public | RouteAccess::Token | RouteAccess::LoggedIn => true,
+        RouteAccess::AnyStaff => role.is_staff(),
+        RouteAccess::Requires(permission) => has(permission),
+        RouteAccess::Either(one, other) => has(one) || has(other),
+        RouteAccess::Staff(permission) => has(permission) && role.is_staff(),
+        RouteAccess::Portal(permission) => has(permission) && !role.is_staff(),
+    }
+}
+
+/// Whether a page is about an object of one registrar.
+fn is_owned(route: &Route) -> bool {
+    ["{name}", "{handle}", "{act}"].iter().any(|place| route.path.contains(place))
+}
+
+/// Every path that a page leads to, and every one to which it sends a form.
+fn targets(page: &TestResponse) -> BTreeSet<(&'static str, String)> {
+    let mut all = BTreeSet::new();
+    for (method, mark) in [("GET", "href=\""), ("POST", "action=\"")] {
+        for piece in page.text.split(mark).skip(1) {
+            let target = piece.split('"').next().unwrap_or_default().replace("&#38;", "&");
+            let asks = method == "POST"
+                && piece.split('>').next().is_some_and(|tag| !tag.contains("method=\"post\""));
+            if target.starts_with('/') && !target.starts_with("/static/") {
+                all.insert((if asks { "GET" } else { method }, target));
+            }
+        }
+    }
+    all
+}
+
+#[tokio::test]
+async fn every_page_checks_permission_and_tenant() {
+    let harness = Harness::new();
+    for role in Role::ALL {
+        for employer in employers(role) {
+            let user_name = user_with_role(role, employer);
+            let for_users =
+                |route: &&Route| route.method == Method::Get && route.access != RouteAccess::Public;
+            for route in routes::all().iter().filter(for_users) {
+                for owner in ["alpha", "beta"] {
+                    let path = path(route, owner);
+                    let page = harness.get(&user_name, &path).await;
+                    let is_foreign = is_owned(route) && employer.is_some_and(|own| own != owner);
+                    let expected: &[u16] = match () {
+                        () if !is_allowed(route, role) => &[403],
+                        () if is_foreign => &[404],
+                        () if route.path.contains("{id}") || route.path.contains("{link}") => &[404],
+                        // there may be nothing to do with the object, or nothing that this role does
+                        () if route.path.contains("{act}") || route.path.ends_with("/update") => &[200, 403],
+                        () => &[200, 303],
+                    };
+                    assert!(
+                        expected.contains(&page.status),
+                        "{user_name} {path}: {} {}",
+                        page.status,
+                        page.text
+                    );
+                    let Some(own) = employer else { continue };
+                    let other = if own == "alpha" { "beta" } else { "alpha" };
+                    let said = page.text.replace(&path, "");
+                    assert!(
+                        !said.contains(&format!("of {other}")) && !said.contains(&format!("{other}-")),
+                        "{user_name} {path}: {said}"
+                    );
+                }
+            }
+        }
+    }
+}
+
+#[tokio::test]
+async fn no_page_links_to_a_forbidden_action() {
+    let harness = Harness::new();
+    for role in Role::ALL {
+        let employer = employers(role)[0];
+        let user_name = user_with_role(role, employer);
+        let (mut seen, mut open) = (BTreeSet::new(), vec!["/".to_owned()]);
+        while let Some(path) = open.pop() {
+            if !seen.insert(path.clone()) || seen.len() > 400 {
+                continue;
+            }
+            let page = harness.get(&user_name, &path).await;
+            assert!([200, 303].contains(&page.status), "{user_name} is led to {path}: {}", page.status);
+            for (method, target) in targets(&page) {
+                if method == "GET" {
+                    open.push(target);
+                } else if target != "/logout" && target != "/me/sessions" && target != "/cluster/leader" {
+                    let answer = harness.post(&user_name, &target, &[]).await;
+                    assert!(
+                        ![403, 404, 405].contains(&answer.status)
+                            || target == "/apply"
+                            || target == "/prove"
+                            || answer.status == 404,
+                        "{user_name} {path} has a form for {target}: {}",
+                        answer.status
+                    );
+                }
+            }
+        }
+        assert!(seen.len() > 3, "{user_name} saw {seen:?}");
+    }
+}
+
+#[tokio::test]
+async fn registrar_cannot_change_objects_of_another() {
+    let harness = Harness::new();
+    let before = harness.index();
+    for role in [Role::Owner, Role::Engineer, Role::Accountant, Role::Reader] {
+        let user_name = user_with_role(role, Some("alpha"));
+        for route in routes::all().iter().filter(|route| route.method == Method::Post && is_owned(route)) {
+            let path = path(route, "beta");
+            let page = harness.post(&user_name, &path, &[("reason", "a"), ("years", "1")]).await;
+            assert!([403, 404].contains(&page.status), "{user_name} {path}: {}", page.status);
+        }
+    }
+    assert_eq!(harness.index(), before);
+}
+
+#[tokio::test]
+async fn anonymous_visitor_is_redirected_to_login() {
+    let harness = Harness::new();
+    let is_closed = |route: &&Route| {
+        !matches!(route.access, RouteAccess::Anyone | RouteAccess::Public | RouteAccess::Token)
+    };
+    for route in routes::all().iter().filter(is_closed) {
+        let path = path(route, "alpha");
+        let page = match route.method {
+            Method::Get => harness.get("", &path).await,
+            Method::Post => harness.post("", &path, &[]).await,
+        };
+        assert!(page.status == 303 && page.location.starts_with("/login?to="), "{path}: {}", page.status);
+    }
+}
+
+#[tokio::test]
+async fn every_response_has_security_headers() {
+    let harness = Harness::new();
+    for path in ["/", "/login", "/nowhere", "/domains", "/domains?as=csv", "/static/x/panel.css"] {
+        let page = harness.get("administrator", path).await;
+        let policy = page.headers.get("content-security-policy").map(String::as_str).unwrap_or_default();
+        let sources = ["script-src 'self';", "style-src 'self';"];
+        assert!(sources.iter().all(|source| policy.contains(source)), "{path}: {policy}");
+        assert_eq!(page.headers["x-content-type-options"], "nosniff", "{path}");
+        for forbidden in ["<style", " style=", "onclick", "javascript:"] {
+            assert!(!page.text.contains(forbidden), "{path} has {forbidden}");
+        }
+    }
+}

@@ -1,0 +1,163 @@
+//! Accounts, statements and invoices: they add up, and each belongs to one registrar.
+
+use crate::support::{Harness, hidden_field};
+use registry::{
+    Actor, Command,
+    billing::{Currency, Money, Price, PriceRow, PriceScope, RecordPayment, Seller, SellerSet, VatAt},
+    engine::tables::SELLER,
+    tld::{DataModel, Policy, TldCreate},
+};
+use storage::Read;
+
+#[tokio::test]
+async fn invoice_is_visible_to_its_registrar_and_finance() {
+    let harness = Harness::new();
+    let (own, other) = ("/invoices/2026-000001", "/invoices/2026-000002");
+    for user_name in ["alpha-owner", "alpha-accountant", "finance", "auditor"] {
+        let page = harness.get(user_name, own).await;
+        assert_eq!(page.status, 200, "{user_name}");
+        for text in ["Registry of .test", "Names of alpha", "1,234.50", "21 % of 1,234.50", "1,493.75 EUR"] {
+            assert!(page.text.contains(text), "{user_name}: no {text} in {}", page.text);
+        }
+    }
+    assert_eq!(harness.get("alpha-owner", other).await.status, 404);
+    assert_eq!(harness.get("alpha-engineer", own).await.status, 403);
+    assert_eq!(harness.get("finance", other).await.status, 200);
+}
+
+#[tokio::test]
+async fn lists_show_only_own_items() {
+    let harness = Harness::new();
+    let has = |text: &str, number| text.contains(&format!("/invoices/2026-00000{number}"));
+    for (user_name, path, expected) in [
+        ("alpha-accountant", "/invoices", [true, false]),
+        ("alpha-accountant", "/invoices?registrar=beta", [true, false]),
+        ("finance", "/invoices", [true, true]),
+        ("finance", "/invoices?registrar=beta", [false, true]),
+        ("finance", "/invoices?registrar=beta&kind=credit", [false, false]),
+        ("finance", "/invoices?from=2026-000002", [true, false]),
+    ] {
+        let page = harness.get(user_name, path).await;
+        assert_eq!([has(&page.text, 1), has(&page.text, 2)], expected, "{user_name} {path}: {}", page.text);
+    }
+}
+
+#[tokio::test]
+async fn a_registrar_finds_its_advance_invoices() {
+    let (harness, operator) = (Harness::new(), Actor::operator("test"));
+    let seller = harness.backend.store().view().get(&SELLER, &0).unwrap().unwrap();
+    let seller = Seller { vat_at: VatAt::Payment, ..seller };
+    harness.run_ok(&operator, Command::SellerSet(Box::new(SellerSet { seller })));
+    let money = Money::parse("2000.00 EUR").unwrap();
+    harness.run_ok(
+        &operator,
+        Command::RecordPayment(RecordPayment {
+            registrar: "alpha".into(),
+            money,
+            reference: "bank-1".into(),
+        }),
+    );
+    for (user_name, expected) in [("alpha-owner", true), ("beta-owner", false)] {
+        assert_eq!(
+            harness.get(user_name, "/invoices").await.text.contains("/invoices/2026-000003"),
+            expected
+        );
+    }
+}
+
+#[tokio::test]
+async fn csv_has_the_same_amounts() {
+    let harness = Harness::new();
+    let statement = harness.get("alpha-accountant", "/account?as=csv").await;
+    let name = &statement.headers["content-disposition"];
+    assert!(name.contains("account-alpha-EUR-2026-01.csv"), "{name}");
+    assert!(statement.text.contains(",-259.25,-1493.75,EUR,2026-000001,"), "{}", statement.text);
+    let invoice = harness.get("alpha-accountant", "/invoices/2026-000001?as=csv").await;
+    assert!(invoice.text.contains("Correction,standard,,0,1,1234.50,1234.50,21 %,EUR"), "{}", invoice.text);
+}
+
+#[tokio::test]
+async fn domain_page_shows_charges_and_refund() {
+    let harness = Harness::new();
+    let currency = Currency::parse("EUR").unwrap();
+    let each = Some(Price::Year(1050));
+    let row = PriceRow {
+        currency,
+        class: "standard".into(),
+        whom: PriceScope::Everybody,
+        phase: None,
+        from: None,
+        until: None,
+        create: each.clone(),
+        renew: each.clone(),
+        transfer: each.clone(),
+        restore: each,
+    };
+    let policy = Policy {
+        data: DataModel::Minimum,
+        currencies: vec![currency],
+        price: vec![row],
+        ..Policy::default()
+    };
+    let create = TldCreate { name: "shop".into(), roid_suffix: "SHOP".into(), policy };
+    harness.run_ok(&Actor::operator("test"), Command::TldCreate(Box::new(create)));
+    let preview = harness.post("alpha-owner", "/domains/new", &[("pick", "salt.shop"), ("years", "2")]).await;
+    assert!(preview.text.contains("21.00"), "{}", preview.text);
+    let done = harness.post("alpha-owner", "/apply", &[("ticket", &hidden_field(&preview, "ticket"))]).await;
+    assert_eq!(done.status, 303, "{}", done.text);
+    for user_name in ["alpha-owner", "auditor"] {
+        let page = harness.get(user_name, "/domains/salt.shop").await;
+        for text in ["A delete gives back", ">21.00 EUR<", "−21.00 EUR", "2 years"] {
+            assert!(page.text.contains(text), "{user_name}: no {text} in {}", page.text);
+        }
+    }
+    let page = harness.get("alpha-engineer", "/domains/salt.shop").await;
+    assert!(page.status == 200 && !page.text.contains("21.00"), "{}", page.text);
+}
+
+#[tokio::test]
+async fn invoice_shows_amount_due_and_downloads_as_xml() {
+    let harness = Harness::new();
+    let page = harness.get("alpha-accountant", "/invoices/2026-000001").await;
+    assert!(page.text.contains("Please pay 1,493.75 EUR by"), "{}", page.text);
+    let xml = harness.get("alpha-accountant", "/invoices/2026-000001?as=xml").await;
+    assert!(xml.text.contains(">1493.75</cbc:PayableAmount>"), "{}", xml.text);
+    assert_eq!(harness.get("alpha-accountant", "/invoices/2026-000002?as=xml").await.status, 404);
+}
+
+#[tokio::test]
+async fn a_statement_as_csv_has_more_entries_than_fit_on_a_page() {
+    const PAYMENTS: usize = 20_001;
+    let (harness, money) = (Harness::new(), Money::parse("1.00 EUR").unwrap());
+    for n in 0..PAYMENTS {
+        let pay = RecordPayment { registrar: "alpha".into(), money, reference: format!("bank-{n}") };
+        harness.run_ok(&Actor::operator("test"), Command::RecordPayment(pay));
+    }
+    let statement = harness.get("alpha-accountant", "/account?as=csv").await;
+    assert_eq!(statement.text.matches(",bank-").count(), PAYMENTS);
+}
+
+#[tokio::test]
+async fn registrar_never_sees_prices_of_another() {
+    let harness = Harness::new();
+    let file = admin::read_policy(
+        r#"zone = "shop"
+        currencies = ["EUR"]
+        price = [
+          { currency = "EUR", create = "12.00", renew = "9.50", transfer = "9.50", restore = "60.00" },
+          { currency = "EUR", registrar = "beta", renew = "7.77" },
+        ]
+        promotion = [{ name = "loyalty", from = 2026-02-01T00:00:00Z, until = 2027-02-01T00:00:00Z, on = ["create"], percent = 33 }]"#,
+    );
+    let mut policy = file.policy;
+    policy.promotion[0].whom = vec![PriceScope::Registrar("beta".into())];
+    let create = TldCreate { name: "shop".into(), roid_suffix: "SHOP".into(), policy };
+    harness.run_ok(&Actor::operator("test"), Command::TldCreate(Box::new(create)));
+    for path in ["/prices", "/zones/shop"] {
+        for (user_name, expected) in [("alpha-owner", false), ("beta-owner", true), ("auditor", true)] {
+            let page = harness.get(user_name, path).await;
+            let found = ["9.50", "7.77", "loyalty"].map(|text| page.text.contains(text));
+            assert_eq!(found, [true, expected, expected], "{user_name} {path}: {}", page.text);
+        }
+    }
+}

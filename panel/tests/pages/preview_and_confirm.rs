@@ -1,0 +1,117 @@
+//! A change is previewed, confirmed, and executed once.
+
+use crate::support::{Harness, hidden_field};
+use registry::{DomainName, domain};
+
+fn expiry(harness: &Harness, name: &str) -> String {
+    let name = DomainName::parse(name).unwrap();
+    domain::by_name(&harness.backend.store().view(), &name).unwrap().unwrap().expiry.date()
+}
+
+#[tokio::test]
+async fn repeated_confirmation_renews_once() {
+    let harness = Harness::new();
+    let user_name = "alpha-engineer";
+    let preview = harness
+        .post(user_name, "/domains/alpha-name.test/renew", &[("years", "2"), ("from", "2027-01-01")])
+        .await;
+    assert_eq!(preview.status, 200, "{}", preview.text);
+    assert_eq!(expiry(&harness, "alpha-name.test"), "2027-01-01", "a plan changes nothing");
+    let ticket = hidden_field(&preview, "ticket");
+    for wait in [0, 1000, 200_000, 600_000] {
+        harness.advance(wait);
+        let done = harness.post(user_name, "/apply", &[("ticket", &ticket)]).await;
+        assert!(done.status == 303 && done.location.starts_with("/domains/alpha-name.test"), "{}", done.text);
+        assert_eq!(expiry(&harness, "alpha-name.test"), "2029-01-01");
+    }
+}
+
+#[tokio::test]
+async fn only_the_author_can_confirm_a_preview() {
+    let harness = Harness::new();
+    let preview = harness.post("alpha-engineer", "/domains/alpha-name.test/delete", &[]).await;
+    let ticket = hidden_field(&preview, "ticket");
+    for (user_name, ticket) in [
+        ("beta-engineer", ticket.clone()),
+        ("alpha-owner", ticket.clone()),
+        ("alpha-engineer", ticket.replace(&ticket[40..60], &ticket[39..59])),
+    ] {
+        assert_eq!(
+            harness.post(user_name, "/apply", &[("ticket", &ticket)]).await.status,
+            404,
+            "{user_name}"
+        );
+    }
+}
+
+#[tokio::test]
+async fn stale_preview_is_shown_again() {
+    let harness = Harness::new();
+    let user_name = "alpha-engineer";
+    let preview = async |act: &str| {
+        let fields = [("years", "1"), ("from", "2027-01-01")];
+        hidden_field(
+            &harness.post(user_name, &format!("/domains/alpha-name.test/{act}"), &fields).await,
+            "ticket",
+        )
+    };
+    let (renew, hold) = (preview("renew").await, preview("hold").await);
+    assert_eq!(harness.post(user_name, "/apply", &[("ticket", &renew)]).await.status, 303);
+    let index = harness.index();
+    let stale = harness.post(user_name, "/apply", &[("ticket", &hold)]).await;
+    assert_eq!((stale.status, harness.index()), (422, index), "nothing is done");
+    let again = harness.post(user_name, "/apply", &[("ticket", &hidden_field(&stale, "ticket"))]).await;
+    assert_eq!(again.status, 303, "{}", again.text);
+}
+
+#[tokio::test]
+async fn a_refused_form_keeps_its_text_and_says_why() {
+    let harness = Harness::new();
+    let fields = [
+        ("pick", "new-name.test"),
+        ("years", "1"),
+        ("owner", "nobody-here"),
+        ("servers", "ns1.alpha-dns.example"),
+    ];
+    let page = harness.post("alpha-engineer", "/domains/new", &fields).await;
+    assert_eq!(page.status, 422);
+    for text in ["nobody-here", "ns1.alpha-dns.example", "role=\"alert\""] {
+        assert!(page.text.contains(text), "{text} is missing in {}", page.text);
+    }
+}
+
+#[tokio::test]
+async fn sensitive_change_needs_step_up_and_approval() {
+    let harness = Harness::new();
+    let reason = [("role", "support"), ("reason", "new task")];
+    let preview = harness.post("administrator", "/people/operator/role", &reason).await;
+    assert_eq!(preview.status, 200, "{}", preview.text);
+    harness.advance(6 * 60_000);
+    let proof =
+        harness.post("administrator", "/apply", &[("ticket", &hidden_field(&preview, "ticket"))]).await;
+    assert!(proof.text.contains("action=\"/prove\""), "{}", proof.text);
+}
+
+#[tokio::test]
+async fn unparsable_input_is_reported() {
+    let harness = Harness::new();
+    let others = [
+        ("currency", "EUR"),
+        ("from", "2030-01-01"),
+        ("until", "2030-02-01"),
+        ("percent", "10"),
+        ("reason", "test"),
+    ];
+    for (user_name, path, field, text, expected) in [
+        ("finance", "/registrars/alpha/account", "amount", "9,50", "1250.00 and EUR"),
+        ("administrator", "/zones/test/prices", "renew", "1.250,00", "1250.00 and EUR"),
+        ("administrator", "/zones/test/promotion", "limit", "1,000", "not a whole number"),
+        ("administrator", "/registrars/alpha/update", "iana", "99x", "not a whole number"),
+        ("administrator", "/registrars/new", "iana", "99x", "not a whole number"),
+        ("alpha-engineer", "/domains/alpha-name.test/update", "ds", "1 13 2 ABC", "not a DS record"),
+    ] {
+        let page = harness.post(user_name, path, &[&[(field, text)], &others[..]].concat()).await;
+        assert!(page.status == 422 && page.text.contains(expected), "{path}: {}", page.text);
+        assert!(page.text.contains(text), "{path} lost {text}");
+    }
+}

@@ -1,0 +1,190 @@
+//! Writes the command log: one thread appends to the newest file, and the oldest ones are deleted.
+
+use crate::{CommandMatches, CommandQuery, CommandRecord, search};
+use std::{
+    collections::BTreeMap,
+    fs::{self, File, OpenOptions},
+    io::{self, BufWriter, Write},
+    path::{Path, PathBuf},
+    sync::{
+        Arc, Mutex, PoisonError,
+        atomic::{AtomicU64, Ordering},
+        mpsc::{Receiver, RecvTimeoutError, SyncSender, sync_channel},
+    },
+    thread,
+    time::{Duration, SystemTime},
+};
+
+/// How many records can wait to be written. Beyond that they are dropped and counted, because no command may wait for a
+/// disk.
+const QUEUE_CAPACITY: usize = 8192;
+const DAY_MS: i64 = 86_400_000;
+/// How long it takes at most until a search can find a record.
+const FLUSH_INTERVAL: Duration = Duration::from_secs(1);
+
+/// How much is stored.
+#[derive(Clone, Copy, Debug)]
+pub struct RetentionLimits {
+    /// Maximum size in bytes of one file, and of all files together.
+    pub file_bytes: u64,
+    pub total_bytes: u64,
+    pub age: Duration,
+}
+
+impl Default for RetentionLimits {
+    fn default() -> RetentionLimits {
+        RetentionLimits { file_bytes: 16 << 20, total_bytes: 2 << 30, age: Duration::from_secs(90 * 86_400) }
+    }
+}
+
+/// (registrar, day since 1970) → all commands, and refused ones.
+type DailyCounts = BTreeMap<(u64, i64), (u64, u64)>;
+
+/// The log of the EPP commands that a node answered. Clones share it.
+#[derive(Clone, Debug)]
+pub struct CommandLog {
+    dir: Arc<Path>,
+    queue: SyncSender<CommandRecord>,
+    dropped: Arc<AtomicU64>,
+    counts: Arc<Mutex<DailyCounts>>,
+}
+
+/// How many commands a registrar sent on one day.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct DailyCount {
+    pub registrar: u64,
+    /// Days since 1970.
+    pub day: i64,
+    pub commands: u64,
+    pub refused: u64,
+}
+
+impl CommandLog {
+    /// Opens the files in `dir`, and creates the directory if it is missing.
+    ///
+    /// # Errors
+    /// The directory can't be written.
+    pub fn open(dir: &Path, limits: RetentionLimits) -> io::Result<CommandLog> {
+        fs::create_dir_all(dir)?;
+        let (queue, records) = sync_channel(QUEUE_CAPACITY);
+        let counts = Arc::default();
+        let writer = Writer { dir: dir.to_owned(), limits, current: None, counts: Arc::clone(&counts) };
+        thread::Builder::new().name("activity".into()).spawn(move || writer.run(&records))?;
+        Ok(CommandLog { dir: dir.into(), queue, dropped: Arc::default(), counts })
+    }
+
+    /// Stores a record soon. Never waits.
+    pub fn append(&self, record: CommandRecord) {
+        if self.queue.try_send(record).is_err() {
+            self.dropped.fetch_add(1, Ordering::Relaxed);
+        }
+    }
+
+    /// The commands counted since the last call.
+    pub fn take_counts(&self) -> Vec<DailyCount> {
+        let counts = std::mem::take(&mut *self.counts.lock().unwrap_or_else(PoisonError::into_inner));
+        let count =
+            |((registrar, day), (commands, refused))| DailyCount { registrar, day, commands, refused };
+        counts.into_iter().map(count).collect()
+    }
+
+    /// How many records were dropped because the queue was full.
+    pub fn dropped(&self) -> u64 {
+        self.dropped.load(Ordering::Relaxed)
+    }
+
+    /// The matching records, newest first. This reads files, so don't call it on a thread that serves sessions.
+    ///
+    /// # Errors
+    /// The files can't be read.
+    pub fn search(&self, query: &CommandQuery) -> io::Result<CommandMatches> {
+        search::search(&self.dir, query)
+    }
+}
+
+/// The files, oldest first: their names are increasing numbers.
+pub(crate) fn list_files(dir: &Path) -> io::Result<Vec<PathBuf>> {
+    let entries = fs::read_dir(dir)?.map(|entry| entry.map(|entry| entry.path()));
+    let mut files = entries.collect::<io::Result<Vec<_>>>()?;
+    files.retain(|path| path.extension().is_some_and(|extension| extension == "jsonl"));
+    files.sort_unstable();
+    Ok(files)
+}
+
+struct Writer {
+    dir: PathBuf,
+    limits: RetentionLimits,
+    /// The newest file, and its length.
+    current: Option<(BufWriter<File>, u64)>,
+    counts: Arc<Mutex<DailyCounts>>,
+}
+
+impl Writer {
+    /// Runs until the last [`CommandLog`] is dropped. If a record can't be written, it is skipped, and a warning is
+    /// logged once: EPP must go on.
+    fn run(mut self, records: &Receiver<CommandRecord>) {
+        let mut is_failing = false;
+        loop {
+            let done = match records.recv_timeout(FLUSH_INTERVAL) {
+                Ok(record) => self.write(&record),
+                Err(RecvTimeoutError::Timeout) => self.flush(),
+                Err(RecvTimeoutError::Disconnected) => break,
+            };
+            if let Err(reason) = &done
+                && !is_failing
+            {
+                tracing::warn!(%reason, "commands can't be kept for the control panel");
+            }
+            is_failing = done.is_err();
+            if is_failing {
+                self.current = None;
+            }
+        }
+        // the process is ending
+        let _ = self.flush();
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.current.as_mut().map_or(Ok(()), |(file, _)| file.flush())
+    }
+
+    fn write(&mut self, record: &CommandRecord) -> io::Result<()> {
+        self.count(record);
+        let mut line = serde_json::to_vec(record)?;
+        line.push(b'\n');
+        if self.current.as_ref().is_none_or(|(_, length)| *length >= self.limits.file_bytes) {
+            self.flush()?;
+            self.current = None;
+            self.prune()?;
+            let path = self.dir.join(format!("{:020}.jsonl", record.at));
+            let file = OpenOptions::new().create(true).append(true).open(path)?;
+            let length = file.metadata()?.len();
+            self.current = Some((BufWriter::new(file), length));
+        }
+        let Some((file, length)) = &mut self.current else { return Ok(()) };
+        *length += line.len() as u64;
+        file.write_all(&line)
+    }
+
+    fn count(&self, record: &CommandRecord) {
+        let mut counts = self.counts.lock().unwrap_or_else(PoisonError::into_inner);
+        let (commands, refused) = counts.entry((record.registrar, record.at.div_euclid(DAY_MS))).or_default();
+        *commands += 1;
+        *refused += u64::from(record.is_refused());
+    }
+
+    /// Deletes files that are too old, or that exceed the total size.
+    fn prune(&self) -> io::Result<()> {
+        let files = list_files(&self.dir)?;
+        let mut total = self.limits.file_bytes;
+        for path in files.into_iter().rev() {
+            let metadata = fs::metadata(&path)?;
+            total += metadata.len();
+            let age = SystemTime::now().duration_since(metadata.modified()?).unwrap_or_default();
+            if total > self.limits.total_bytes || age > self.limits.age {
+                fs::remove_file(path)?;
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,71 @@
+//! What the connections of a listener share: the backend, the cached TLDs and the metrics. None of it needs a lock.
+
+use crate::DasFormat;
+use net::{CloseReason, Metrics, ResponseMetrics, Service};
+use registry::{
+    Backend, Freshness, Unavailable,
+    view::{DasStatus, ViewCache},
+};
+use std::{io, time::Duration};
+use storage::View;
+
+/// The metrics label of lines that could not be answered. The other labels are the statuses.
+const ERROR: &str = "error";
+
+/// How often each status was answered.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct StatusCounts([u64; DasStatus::ALL.len()]);
+
+impl StatusCounts {
+    pub(crate) fn increment(&mut self, status: DasStatus) {
+        self.0[status as usize] += 1;
+    }
+}
+
+pub(crate) struct DasContext<B> {
+    backend: B,
+    pub(crate) format: DasFormat,
+    pub(crate) cache: ViewCache,
+    responses: ResponseMetrics,
+    metrics: Metrics,
+}
+
+impl<B: Backend> DasContext<B> {
+    pub(crate) fn new(backend: B, format: DasFormat, metrics: Metrics) -> DasContext<B> {
+        let words: Vec<_> = DasStatus::ALL.iter().map(|s| s.as_str()).chain([ERROR]).collect();
+        DasContext {
+            backend,
+            format,
+            cache: ViewCache::default(),
+            responses: metrics.responses(Service::Das, &words),
+            metrics,
+        }
+    }
+
+    /// Returns this node's own state, without asking the leader.
+    pub(crate) async fn view(&self) -> Result<View, Unavailable> {
+        self.backend.view(Freshness::Local).await
+    }
+
+    /// Adds a batch to the metrics.
+    pub(crate) fn record_statuses(&self, counts: &StatusCounts) {
+        for (status, count) in DasStatus::ALL.iter().zip(counts.0).filter(|(_, count)| *count > 0) {
+            self.responses.count(status.as_str(), count);
+        }
+    }
+
+    /// Records how long a batch took.
+    pub(crate) fn record_duration(&self, time: Duration) {
+        self.responses.record_duration(time);
+    }
+
+    /// Counts a connection that ended because of what its client did or failed to do.
+    pub(crate) fn record_close(&self, reason: CloseReason) -> io::Error {
+        self.metrics.record_close(Service::Das, reason);
+        io::ErrorKind::TimedOut.into()
+    }
+
+    pub(crate) fn record_error(&self) {
+        self.responses.count(ERROR, 1);
+    }
+}

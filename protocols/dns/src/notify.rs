@@ -1,0 +1,247 @@
+//! Watches the providers' servers. The leader notifies each server of a new serial until the server has it (RFC 1996).
+//! Every node checks which version the servers have.
+
+mod messages;
+mod probe;
+mod secondary;
+mod socket;
+
+use crate::{DnsContext, records::DnsRecord, tsig_keys::key_name, zone::ServedZone};
+use domain::base::Message;
+use messages::{Request, Response};
+use probe::Probes;
+use registry::{
+    Backend, DomainName, Freshness,
+    cluster::restore_hold,
+    engine::tables::{PROVIDER, ZONE},
+    zone,
+};
+use ring::rand::{SecureRandom, SystemRandom};
+use secondary::{SecondaryState, Target};
+use socket::Sockets;
+use std::{
+    collections::{BTreeMap, HashMap},
+    io,
+    net::{IpAddr, SocketAddr},
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    time::{Duration, Instant},
+};
+use storage::{RevisionCache, StorageError, View};
+use tokio::time::timeout;
+use tracing::debug;
+
+/// How often to check which messages are due.
+const TICK: Duration = Duration::from_millis(20);
+/// Time limit for an answer.
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// The state of a provider's server for one zone, as this node sees it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SecondaryStatus {
+    pub zone: DomainName,
+    pub provider: String,
+    pub at: SocketAddr,
+    pub behind_signer: bool,
+    /// Whether it serves a signed zone, whose serials are the signer's.
+    pub is_signed: bool,
+    /// The serial in its last answer.
+    pub serial: Option<u32>,
+    /// For how long it has not had the newest version; `None`: it has it.
+    pub behind: Option<Duration>,
+    /// What is wrong with the server.
+    pub error: Option<String>,
+}
+
+/// The state of all providers' servers.
+#[derive(Debug, Default)]
+pub struct SecondaryMonitor {
+    states: Mutex<BTreeMap<Target, SecondaryState>>,
+}
+
+/// A request that waits for its response.
+struct PendingRequest {
+    target: Target,
+    request: Request,
+    /// The right records for a probe.
+    expected: Vec<DnsRecord>,
+    /// When it was sent, and the zone's serial then.
+    sent: (Instant, u32),
+}
+
+impl SecondaryMonitor {
+    fn states(&self) -> MutexGuard<'_, BTreeMap<Target, SecondaryState>> {
+        self.states.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The state of all servers, by zone.
+    pub fn statuses(&self) -> Vec<SecondaryStatus> {
+        let (states, now) = (self.states(), Instant::now());
+        states.iter().filter_map(|(target, state)| state.status(target, now)).collect()
+    }
+
+    fn receive(&self, pending: &PendingRequest, response: Response) {
+        if let Some(state) = self.states().get_mut(&pending.target) {
+            state.receive(&pending.request, pending.sent, response, Instant::now());
+        }
+    }
+
+    /// Adds new zones, serials and servers, and removes deleted ones.
+    fn sync_targets(&self, view: &View, context: &DnsContext, now: Instant) -> Result<(), StorageError> {
+        let mut serials: Vec<(Option<DomainName>, u32)> = Vec::new();
+        for (name, found) in zone::all(view)? {
+            serials.extend(found.and_then(|zone| zone.serial).map(|serial| (Some(name), serial)));
+        }
+        let catalog = crate::catalog_name(&context.repository);
+        serials.extend(
+            ServedZone::find(view, &context.repository, &catalog)?.map(|served| (None, served.serial())),
+        );
+        let mut states = self.states();
+        let mut old = std::mem::take(&mut *states);
+        for (provider, found) in zone::providers(view)? {
+            for secondary in &found.secondaries {
+                for (zone, serial) in &serials {
+                    let target = Target { zone: zone.clone(), provider: provider.clone(), at: secondary.at };
+                    let mut state = old.remove(&target).unwrap_or_else(|| SecondaryState::new(now));
+                    state.behind_signer = secondary.behind_signer;
+                    state.set_serial(*serial, now);
+                    states.insert(target, state);
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Sends the notifications and queries, and keeps a [`SecondaryMonitor`] up to date.
+pub struct Notifier {
+    monitor: Arc<SecondaryMonitor>,
+    context: Arc<DnsContext>,
+    sockets: Sockets,
+    pending: HashMap<u16, PendingRequest>,
+    tables: RevisionCache<()>,
+    revision: Option<u64>,
+    was_notifying: bool,
+}
+
+impl Notifier {
+    /// `source` is the address at which this node serves its zones.
+    ///
+    /// # Errors
+    /// No socket could be opened.
+    pub async fn bind(
+        monitor: Arc<SecondaryMonitor>,
+        context: Arc<DnsContext>,
+        source: IpAddr,
+    ) -> io::Result<Notifier> {
+        let (sockets, tables) =
+            (Sockets::bind(source).await?, RevisionCache::new(&[ZONE.meta(), PROVIDER.meta()], 1));
+        Ok(Notifier {
+            monitor,
+            context,
+            sockets,
+            pending: HashMap::new(),
+            tables,
+            revision: None,
+            was_notifying: false,
+        })
+    }
+
+    /// Sends what is due, and receives responses for a moment. Only the leader notifies.
+    ///
+    /// # Errors
+    /// The zones can't be read.
+    pub async fn step<B: Backend>(&mut self, backend: &B, is_leader: bool) -> io::Result<()> {
+        let view = backend.view(Freshness::Local).await.map_err(io::Error::other)?;
+        let messages = self.messages(&view, is_leader).map_err(io::Error::other)?;
+        drop(view);
+        for (message, to) in messages {
+            if let Err(cause) = self.sockets.send(&message, to).await {
+                debug!(service = "dns", %to, %cause, "a message could not be sent");
+            }
+        }
+        self.listen().await;
+        Ok(())
+    }
+
+    /// The messages to send now.
+    fn messages(&mut self, view: &View, is_leader: bool) -> Result<Vec<(Vec<u8>, SocketAddr)>, StorageError> {
+        let (now, context, revision) = (Instant::now(), &self.context, Some(self.tables.revision(view)?));
+        if self.revision != revision {
+            self.monitor.sync_targets(view, context, now)?;
+            self.revision = revision;
+        }
+        // after a restore, nobody is notified until an operator has checked the registry
+        let notifies = is_leader && restore_hold::since(view)?.is_none();
+        let begins_to_notify = notifies && !self.was_notifying;
+        self.was_notifying = notifies;
+        let mut due = Vec::new();
+        for (target, state) in self.monitor.states().iter_mut() {
+            if begins_to_notify {
+                state.notify_again(now);
+            }
+            let mut requests =
+                Vec::from_iter(notifies.then(|| state.notify_due(target.zone.is_none(), now)).flatten());
+            if let Some(origin) = &target.zone {
+                let probes = || match zone::by_name(view, origin)? {
+                    Some(zone) => Probes::for_zone(view, origin, &zone),
+                    None => Ok(Probes::default()),
+                };
+                requests.extend(state.queries_due(now, probes)?);
+            }
+            due.extend(requests.into_iter().map(|request| (target.clone(), request)));
+        }
+        let mut messages = Vec::new();
+        for (target, request) in due {
+            let name = target
+                .zone
+                .as_ref()
+                .map_or_else(|| crate::catalog_name(&context.repository), ToString::to_string);
+            let Some(served) = ServedZone::find(view, &context.repository, &name)? else { continue };
+            let expected = match (&request, &served) {
+                (Request::Probe(probe), ServedZone::Zone(origin, zone)) => {
+                    probe.expected(view, origin, zone)?
+                }
+                _ => Vec::new(),
+            };
+            let ring = context.keys.ring(view)?;
+            let key = key_name(&target.provider).and_then(|name| ring.get(&name).cloned());
+            let id = random_id();
+            if let Some(message) = messages::build(id, &served.soa(), &request, key) {
+                messages.push((message, target.at));
+                self.pending
+                    .insert(id, PendingRequest { target, request, expected, sent: (now, served.serial()) });
+            }
+        }
+        Ok(messages)
+    }
+
+    /// Receives responses for one tick.
+    async fn listen(&mut self) {
+        let until = Instant::now() + TICK;
+        while let Some(left) = until.checked_duration_since(Instant::now()).filter(|left| !left.is_zero()) {
+            let Ok(received) = timeout(left, self.sockets.receive()).await else { break };
+            let Ok((bytes, from)) = received else { continue };
+            let Some(message) = Message::from_octets(&bytes[..]).ok().filter(|m| m.header().qr()) else {
+                continue;
+            };
+            let id = message.header().id();
+            if self.pending.get(&id).is_some_and(|pending| pending.target.at == from)
+                && let Some(pending) = self.pending.remove(&id)
+            {
+                self.monitor
+                    .receive(&pending, messages::parse(&message, &pending.request, &pending.expected));
+            }
+        }
+        for (_, pending) in self.pending.extract_if(|_, pending| pending.sent.0.elapsed() >= RESPONSE_TIMEOUT)
+        {
+            self.monitor.receive(&pending, Response::Timeout);
+        }
+    }
+}
+
+fn random_id() -> u16 {
+    let mut bytes = [0; 2];
+    // if this fails, the id can be guessed, and somebody could fake an answer that the server is current
+    let _ = SystemRandom::new().fill(&mut bytes);
+    u16::from_be_bytes(bytes)
+}

@@ -1,0 +1,144 @@
+//! Ends the sessions of registrars that have lost their access. On every node, one task checks all sessions against the
+//! node's current state. A session ends if its registrar is suspended, its certificate is withdrawn, or its address is
+//! no longer allowed.
+//!
+//! Not here: `session` checks the same before each command.
+
+use std::{
+    collections::BTreeMap,
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    time::Duration,
+};
+
+use registry::{Backend, Freshness, Timestamp, registrar::ClientInfo, view::ViewCache};
+use storage::{StorageError, View};
+use tokio::{sync::Notify, time::sleep};
+use tracing::{info, warn};
+
+/// How often the task checks. Idle sessions end within a second.
+const CHECK_INTERVAL: Duration = Duration::from_millis(250);
+
+/// The sessions at this node that are logged in, by registrar. Clones share them. The listener limits their total
+/// number, and the operator sets a limit for each registrar.
+#[derive(Clone, Debug, Default)]
+pub struct OpenSessions(Arc<Mutex<SessionTable>>);
+
+#[derive(Debug, Default)]
+struct SessionTable {
+    next: u64,
+    by_registrar: BTreeMap<u64, BTreeMap<u64, OpenSession>>,
+}
+
+#[derive(Debug)]
+struct OpenSession {
+    client_info: ClientInfo,
+    end: Arc<Notify>,
+}
+
+/// A session's entry in the list. Dropping it removes the entry.
+#[derive(Debug)]
+pub(crate) struct SessionGuard {
+    sessions: OpenSessions,
+    registrar: u64,
+    number: u64,
+    end: Arc<Notify>,
+}
+
+impl OpenSessions {
+    fn lock(&self) -> MutexGuard<'_, SessionTable> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Adds a session of `registrar`, unless it already has `max`.
+    pub(crate) fn register(&self, registrar: u64, client_info: ClientInfo, max: u32) -> Option<SessionGuard> {
+        let mut table = self.lock();
+        let open_count = table.by_registrar.get(&registrar).map_or(0, BTreeMap::len);
+        if open_count >= usize::try_from(max).unwrap_or(usize::MAX) {
+            return None;
+        }
+        let number = table.next;
+        table.next += 1;
+        let end = Arc::new(Notify::new());
+        let session = OpenSession { client_info, end: Arc::clone(&end) };
+        table.by_registrar.entry(registrar).or_default().insert(number, session);
+        drop(table);
+        Some(SessionGuard { sessions: self.clone(), registrar, number, end })
+    }
+
+    /// Checks all sessions repeatedly, until the task is dropped.
+    pub async fn watch<B: Backend>(&self, backend: &B, cache: &ViewCache) {
+        loop {
+            sleep(CHECK_INTERVAL).await;
+            let Ok(view) = backend.view(Freshness::Local).await else { continue };
+            if let Err(error) = self.check_all(&view, cache, backend.now()) {
+                warn!(%error, "registrars can't be read");
+            }
+        }
+    }
+
+    fn check_all(&self, view: &View, cache: &ViewCache, at: Timestamp) -> Result<(), StorageError> {
+        let present: Vec<u64> = self.lock().by_registrar.keys().copied().collect();
+        for registrar in present {
+            if let Some(access) = &*cache.access(view, registrar)? {
+                self.end(registrar, |client_info| {
+                    access.validate(client_info, at).err().map(|refusal| refusal.reason())
+                });
+            }
+        }
+        Ok(())
+    }
+
+    /// Asks a registrar's sessions to finish if `reason` returns one.
+    fn end(&self, registrar: u64, reason: impl Fn(&ClientInfo) -> Option<&'static str>) {
+        let table = self.lock();
+        for session in table.by_registrar.get(&registrar).into_iter().flat_map(BTreeMap::values) {
+            if let Some(why) = reason(&session.client_info) {
+                info!(registrar, address = %session.client_info.address, why, "a session ends");
+                session.end.notify_one();
+            }
+        }
+    }
+}
+
+impl SessionGuard {
+    /// Completes when the session must end. Safe to cancel.
+    pub(crate) async fn ended(&self) {
+        self.end.notified().await;
+    }
+}
+
+impl Drop for SessionGuard {
+    fn drop(&mut self) {
+        let mut table = self.sessions.lock();
+        if let Some(sessions) = table.by_registrar.get_mut(&self.registrar) {
+            sessions.remove(&self.number);
+            if sessions.is_empty() {
+                table.by_registrar.remove(&self.registrar);
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn ends_only_revoked_sessions_and_frees_their_slots() {
+        let sessions = OpenSessions::default();
+        let client_info = |certificate| ClientInfo { address: [192, 0, 2, 1].into(), certificate };
+        let enter = |registrar, byte| sessions.register(registrar, client_info(Some([byte; 32])), 2);
+        let [old, new, other] =
+            [(3, 1), (3, 2), (4, 1)].map(|(registrar, byte)| enter(registrar, byte).unwrap());
+        assert!(enter(3, 1).is_none());
+        sessions.end(3, |client_info| (client_info.certificate == Some([1; 32])).then_some("withdrawn"));
+        old.ended().await;
+        for stays in [&new, &other] {
+            assert!(tokio::time::timeout(Duration::from_millis(1), stays.ended()).await.is_err());
+        }
+        drop(old);
+        drop(enter(3, 1).unwrap());
+        drop((new, other));
+        assert!(sessions.lock().by_registrar.is_empty());
+    }
+}

@@ -1,0 +1,150 @@
+//! Commands that change something. The file of each command creates a [`WriteCommand`], and this module executes it.
+
+use std::{fmt, future::ready};
+
+use registry::{
+    Backend, Command, Freshness, Reply, SvTrid, billing::PurchaseTerms, engine::feature_level,
+    tld::repository::Repository,
+};
+
+use crate::{
+    error::{CommandError, EppError, from_outcome, from_rule_error, unavailable},
+    ext::fee,
+    read_command::{ReadContext, ReadFn},
+    response::ResponseBody,
+    service::EppService,
+    session::{LoggedInClient, Session},
+    subject::CommandSubject,
+};
+
+/// A parsed command that changes something.
+pub struct WriteCommand {
+    /// The name for logs and metrics, such as `domain:renew`.
+    pub name: &'static str,
+    subject: CommandSubject,
+    build: Builder,
+    respond: fn(Reply) -> ResponseBody,
+    /// The fee and the token from the client.
+    pub(crate) terms: PurchaseTerms,
+}
+
+type SealFn = Box<dyn FnOnce(&EppService, &LoggedInClient) -> Result<Command, CommandError> + Send>;
+
+/// Creates the registry's command.
+enum Builder {
+    /// Hashes secrets and encrypts personal data first, because neither may enter the log.
+    Sealed(SealFn),
+    /// The same, for data that is validated by the registry's present rules. This node's own state is fresh enough.
+    Validated(ValidateFn),
+    /// Compares secrets with the state first, because the registry's rules have no keys.
+    Compared(ReadFn<Command>),
+}
+
+type ValidateFn =
+    Box<dyn FnOnce(&EppService, &LoggedInClient, &Repository, u8) -> Result<Command, CommandError> + Send>;
+
+impl WriteCommand {
+    /// Creates a command without secrets. A refusal is reported for `subject`, unless it names something else.
+    pub(crate) fn new(
+        name: &'static str,
+        subject: CommandSubject,
+        command: Command,
+        response: fn(Reply) -> ResponseBody,
+    ) -> WriteCommand {
+        WriteCommand::sealed(name, subject, |_, _| Ok(command), response)
+    }
+
+    /// Creates a command with secrets or personal data.
+    pub(crate) fn sealed(
+        name: &'static str,
+        subject: CommandSubject,
+        build: impl FnOnce(&EppService, &LoggedInClient) -> Result<Command, CommandError> + Send + 'static,
+        response: fn(Reply) -> ResponseBody,
+    ) -> WriteCommand {
+        WriteCommand {
+            name,
+            subject,
+            build: Builder::Sealed(Box::new(build)),
+            respond: response,
+            terms: PurchaseTerms::default(),
+        }
+    }
+
+    /// Creates a command with personal data or an authInfo, which are validated before they are encrypted or hashed.
+    /// `build` also gets the feature level.
+    pub(crate) fn validated(
+        name: &'static str,
+        subject: CommandSubject,
+        build: impl FnOnce(&EppService, &LoggedInClient, &Repository, u8) -> Result<Command, CommandError>
+        + Send
+        + 'static,
+        response: fn(Reply) -> ResponseBody,
+    ) -> WriteCommand {
+        WriteCommand {
+            name,
+            subject,
+            build: Builder::Validated(Box::new(build)),
+            respond: response,
+            terms: PurchaseTerms::default(),
+        }
+    }
+
+    /// Creates a command whose authInfo must match the stored one.
+    pub(crate) fn compared(
+        name: &'static str,
+        subject: CommandSubject,
+        build: impl FnOnce(&ReadContext<'_>) -> Result<Command, CommandError> + Send + 'static,
+        response: fn(Reply) -> ResponseBody,
+    ) -> WriteCommand {
+        let build = Builder::Compared(Box::new(|ctx| Box::pin(ready(build(ctx)))));
+        WriteCommand { name, subject, build, respond: response, terms: PurchaseTerms::default() }
+    }
+}
+
+impl WriteCommand {
+    /// The name or handle of the command's object.
+    pub(crate) fn object_name(&self) -> &str {
+        self.subject.name()
+    }
+}
+
+impl fmt::Debug for WriteCommand {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.name)
+    }
+}
+
+impl<B: Backend> Session<B> {
+    pub(crate) async fn write(
+        &self,
+        request: WriteCommand,
+        client: &LoggedInClient,
+        svtrid: SvTrid,
+    ) -> Result<ResponseBody, EppError> {
+        let built = match request.build {
+            Builder::Sealed(build) => build(&self.service, client),
+            Builder::Validated(build) => {
+                let view = self.backend.view(Freshness::Local).await.map_err(|cause| unavailable(&cause))?;
+                let repository = self.service.cache.repository(&view).map_err(from_rule_error)?;
+                let level = feature_level::current(&view).map_err(|fault| from_rule_error(fault.into()))?;
+                build(&self.service, client, &repository, level)
+            }
+            Builder::Compared(build) => self.with_view(build, &request.subject, client).await?,
+        };
+        let command =
+            built.map_err(|error| error.into_epp_error(&request.subject))?.with_terms(request.terms);
+        let outcome = registry::execute(&self.backend, command, client.actor(), svtrid).await;
+        let (reply, fees) = from_outcome(outcome, &request.subject)?.split_fees();
+        if matches!(&reply, Reply::DomainTransferred(transfer) if transfer.status.is_approval()) {
+            self.wait_for_copies(request.subject.name()).await;
+        }
+        let response = self
+            .add_registrant_state(request.name, request.subject.name(), client, (request.respond)(reply))
+            .await;
+        Ok(match fees {
+            Some(fees) => fee::extend(request.name, None, fees, response),
+            // DEVIATION: RFC 8748 section 3.5 wants the balance for hosts and contacts, too.
+            None => response,
+        })
+    }
+}

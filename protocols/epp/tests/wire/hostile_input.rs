@@ -1,0 +1,182 @@
+//! Tests the parser with hostile input: it never panics, and no frame takes it long.
+//!
+//! Set `NAMINGO_MUTATIONS` for more frames and `NAMINGO_SEED` for other ones.
+
+use std::{
+    fmt::Write,
+    time::{Duration, Instant},
+};
+
+use epp::{
+    error::EppError,
+    request::parse,
+    response::Response,
+    xml::{ParseStage, XmlLimits, parse_document},
+};
+use registry::{Refusal, SvTrid};
+
+use crate::{
+    mutation::{SeededRng, seeded_rng},
+    schema_conformance::{env_number, golden},
+};
+
+/// Pieces of markup, valid and broken.
+const TOKENS: [&str; 56] = [
+    "\u{FEFF}",
+    "\u{FFFE}",
+    "\0",
+    "\r",
+    "\n",
+    "\t",
+    " ",
+    "<",
+    ">",
+    "</",
+    "/>",
+    "<>",
+    "</>",
+    "<a",
+    "<a>",
+    "</a>",
+    "<a/>",
+    "<é>",
+    "</é>",
+    "=",
+    "\"",
+    "'",
+    " a=\"1\"",
+    " xmlns=\"u\"",
+    " xmlns:a=\"u\"",
+    " xmlns:=''",
+    "<a:b",
+    ":",
+    "/",
+    "&",
+    ";",
+    "&#",
+    "&#x",
+    "&#65;",
+    "&amp;",
+    "&\u{FEFF};",
+    "<!",
+    "<!-",
+    "<!--",
+    "--",
+    "-->",
+    "--->",
+    "<![CDATA[",
+    "<![",
+    "]",
+    "]]>",
+    "<?",
+    "?>",
+    "<??>",
+    "<?>",
+    "<?xml",
+    "<?xml version=\"1.0\"?>",
+    "<!DOCTYPE",
+    "<!DOCTYPE a [",
+    "😀",
+    "text",
+];
+
+/// Returns a valid frame with a few random changes.
+fn damaged(frame: &[u8], rng: &mut SeededRng) -> Vec<u8> {
+    let mut bytes = frame.to_vec();
+    for _ in 0..=rng.below(4) {
+        let at = rng.below(bytes.len() + 1);
+        let end = (at + rng.below(9)).min(bytes.len());
+        match rng.below(5) {
+            0 => drop(bytes.splice(at..end, rng.choose(&TOKENS).bytes())),
+            1 => drop(bytes.splice(at..at, rng.choose(&TOKENS).bytes())),
+            2 => bytes.truncate(at.max(1)),
+            3 => drop(bytes.splice(at..end, [u8::try_from(rng.below(256)).unwrap()])),
+            _ => drop(bytes.splice(0..0, rng.choose(&TOKENS).bytes())),
+        }
+    }
+    bytes
+}
+
+#[test]
+fn no_bytes_make_the_parser_panic() {
+    let (count, mut rng) =
+        (env_number("NAMINGO_MUTATIONS", 20_000), seeded_rng(env_number("NAMINGO_SEED", 1)));
+    let golden = golden();
+    for nth in 0..count {
+        let bytes = match nth % 2 {
+            0 => (0..rng.below(12)).flat_map(|_| rng.choose(&TOKENS).bytes()).collect(),
+            _ => damaged(&rng.choose(&golden).1, &mut rng),
+        };
+        let read = std::panic::catch_unwind(|| parse(&bytes).cltrid);
+        assert!(read.is_ok(), "{:?}", String::from_utf8_lossy(&bytes));
+    }
+}
+
+#[test]
+fn a_second_byte_order_mark_is_refused() {
+    let root = "<a/>";
+    let read = |marks: usize| {
+        parse_document(format!("{}{root}", "\u{FEFF}".repeat(marks)).as_bytes(), &XmlLimits::default())
+            .is_ok()
+    };
+    assert!(read(0) && read(1));
+    assert!(!read(2) && !read(3));
+}
+
+/// Builds a frame of 1 MiB that is slow to parse: each attribute has a prefix that was declared `depth` elements
+/// further out, so each look-up has to search all declarations.
+fn bomb(depth: usize) -> String {
+    let mut frame = String::new();
+    for level in 0..depth {
+        frame.push_str("<a");
+        for nth in 0..32 {
+            write!(frame, " xmlns:n{:04}='u'", level * 32 + nth).unwrap();
+        }
+        frame.push('>');
+    }
+    let attributes: String = (10..42).map(|nth| format!(" n0000:a{nth}=''")).collect();
+    let end = "</a>".repeat(depth);
+    while frame.len() + attributes.len() + 4 + end.len() < 1 << 20 {
+        write!(frame, "<a{attributes}/>").unwrap();
+    }
+    frame.push_str(&end);
+    frame
+}
+
+#[test]
+fn a_frame_of_too_many_namespaces_is_refused_at_once() {
+    // A frame at the limit is parsed, and then refused because it is not EPP.
+    assert_eq!(parse(bomb(2).as_bytes()).request.unwrap_err().stage, ParseStage::Schema);
+    let frame = bomb(31);
+    let begun = Instant::now();
+    let refused = parse(frame.as_bytes()).request.unwrap_err();
+    let took = begun.elapsed();
+    assert_eq!(refused.stage, ParseStage::WellFormed, "{refused}");
+    assert!(took < Duration::from_millis(100), "it took {took:?}");
+}
+
+/// A frame may have 1 MiB. The response that refuses it is short, even if the text it repeats must be escaped.
+#[test]
+fn a_refusal_is_short_whatever_the_frame() {
+    let answer = |refused: EppError| {
+        let svtrid = SvTrid { node: 1, boot: 1, seq: 1 };
+        Response { result: Err(refused), cltrid: None, svtrid }.to_xml().len()
+    };
+    let much = |text: &str| text.repeat((1 << 20) / text.len());
+    for frame in [
+        format!("<x xmlns='{}'/>", much("\"")),
+        format!("<{}/>", much("x")),
+        format!("<x a='{}'/>", much("&")),
+        format!("<x></{}>", much("&")),
+        format!("<x>&{};</x>", much(">")),
+        format!(
+            "<epp xmlns=\"urn:ietf:params:xml:ns:epp-1.0\"><command><poll op='{}'/></command></epp>",
+            much(">")
+        ),
+    ] {
+        let bytes = answer(parse(frame.as_bytes()).request.unwrap_err().into());
+        assert!(bytes < 16 << 10, "{bytes} octets for {}", &frame[..20]);
+    }
+    let bytes = answer(EppError::refused(&Refusal::MessageNotFound { id: much("&") }));
+    assert!(bytes < 16 << 10, "{bytes} octets for a message that is not there");
+}

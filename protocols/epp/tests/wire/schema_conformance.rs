@@ -1,0 +1,126 @@
+//! Compares the parser with the schemas. Sample frames of every command must be accepted. For thousands of random changes
+//! to them, the parser and xmllint must agree.
+//!
+//! Known differences are excluded below, each with its reason. Set `NAMINGO_MUTATIONS` for more changes and
+//! `NAMINGO_SEED` for other ones.
+
+use std::{fmt::Write, fs, path::Path};
+
+use epp::{
+    request::{CommandBody, EppRequest, parse},
+    xml::{Ns, XmlLimits, parse_document},
+};
+
+use crate::{
+    mutation::{Node, scramble, seeded_rng},
+    xmllint,
+};
+
+pub fn golden() -> Vec<(String, Vec<u8>)> {
+    let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/wire/frames");
+    let mut frames: Vec<_> = fs::read_dir(dir)
+        .unwrap()
+        .map(|entry| entry.unwrap().path())
+        .map(|path| (path.file_stem().unwrap().to_str().unwrap().to_owned(), fs::read(path).unwrap()))
+        .collect();
+    frames.sort();
+    frames
+}
+
+/// Returns whether the parser accepts a frame. `None` if the two need not agree.
+fn accepts(frame: &[u8]) -> Option<bool> {
+    match parse(frame).request {
+        // The schema accepts repeated extensions, because its `extension` allows any elements.
+        Err(syntax) if syntax.reason == "an extension is given twice" => None,
+        // libxml2 ignores invalid base64 instead of refusing it.
+        Err(syntax) if syntax.reason == "'pubKey' is not base64" => None,
+        Err(_) => Some(false),
+        Ok(EppRequest::Hello) => Some(true),
+        Ok(EppRequest::EppCommand(command)) => match &command.body {
+            CommandBody::Foreign(_) => None,
+            // The schema allows only version 1.0. The parser accepts others, which then get result 2100.
+            CommandBody::Login(login) if login.version != "1.0" => None,
+            // XML Schema accepts any text as a URI, but libxml2 is stricter.
+            CommandBody::Login(login)
+                if login.objects.iter().chain(&login.extensions).any(|uri| !is_known(uri)) =>
+            {
+                None
+            }
+            _ if command.extension.unknown.is_some() => None,
+            _ => Some(true),
+        },
+    }
+}
+
+fn is_known(uri: &str) -> bool {
+    !matches!(Ns::from_uri(uri), Ns::Other(_))
+}
+
+#[test]
+fn golden_frames_parse_as_their_commands() {
+    let expect = |name: &str| match name {
+        "poll-req" => "poll:req".to_owned(),
+        "poll-ack" => "poll:ack".to_owned(),
+        name => name
+            .replace("-attributes", "")
+            .replace("-report", "")
+            .replace("-security", "")
+            .replacen('-', ":", 1),
+    };
+    let frames = golden();
+    assert_eq!(frames.len(), 28);
+    for (name, frame) in frames {
+        let read = parse(&frame);
+        match read.request {
+            Ok(EppRequest::Hello) => assert_eq!(name, "hello"),
+            Ok(EppRequest::EppCommand(command)) => {
+                assert_eq!(command.body.name(), expect(&name));
+                assert!(command.extension.unknown.is_none(), "{name}");
+                assert_eq!(read.cltrid.as_deref(), Some("ABC-12345"), "{name}");
+            }
+            Err(syntax) => panic!("{name}: {syntax}"),
+        }
+    }
+}
+
+/// Reads a number from the environment, or returns `default`.
+pub fn env_number(name: &str, default: u64) -> u64 {
+    std::env::var(name).map_or(default, |value| value.parse().unwrap())
+}
+
+#[test]
+fn parser_and_schemas_agree_on_mutations() {
+    let (count, seed) = (env_number("NAMINGO_MUTATIONS", 3_000), env_number("NAMINGO_SEED", 1));
+    let golden = golden();
+    let mut rng = seeded_rng(seed);
+    let mut frames = Vec::new();
+    while frames.len() < usize::try_from(count).unwrap() {
+        let (_, frame) = rng.choose(&golden);
+        let mut root = Node::from_element(&parse_document(frame, &XmlLimits::default()).unwrap());
+        for _ in 0..=rng.below(2) {
+            root.mutate(&mut rng);
+        }
+        let mutant = match rng.below(4) {
+            0 => scramble(&String::from_utf8_lossy(frame), &mut rng),
+            _ => root.xml(),
+        };
+        if let Some(verdict) = accepts(mutant.as_bytes()) {
+            frames.push((verdict, mutant.into_bytes()));
+        }
+    }
+    let (ours, documents): (Vec<bool>, Vec<Vec<u8>>) = frames.into_iter().unzip();
+    let Some(theirs) = xmllint::valid(&documents) else { return };
+    assert!(
+        theirs.iter().filter(|valid| **valid).count() > documents.len() / 10,
+        "the mutations are too wild"
+    );
+    let mut differ = String::new();
+    for ((ours, theirs), document) in ours.iter().zip(&theirs).zip(&documents) {
+        if ours != theirs {
+            let said = parse(document).request.err().map(|syntax| syntax.to_string());
+            let text = String::from_utf8_lossy(document);
+            writeln!(differ, "parser {ours} ({said:?}), xmllint {theirs}:\n{text}\n").unwrap();
+        }
+    }
+    assert!(differ.is_empty(), "{differ}");
+}

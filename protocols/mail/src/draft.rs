@@ -1,0 +1,326 @@
+//! Drafts a mail from its journal entry and the current state, and decrypts the address. Mails that are no longer
+//! needed are skipped.
+
+use crate::{
+    EncodedMail, MailHeaders, MailSender, MailSettings, compose,
+    provider::ProviderRequest,
+    template::{MailContent as Text, MailLanguage, TemplateArg, TemplateSection},
+};
+use registry::{
+    DomainName, RuleError, Timestamp,
+    crypto::seal::Keys,
+    engine::event::StaffAlert,
+    mail::{
+        MailNotice, MailNoticeKind, MailRecipient, outbox,
+        outbox::{Addressee, DueMail, OutboxItem},
+    },
+    registrar, verification,
+    verification::{Claims, LinkPurpose},
+};
+use storage::{Read, StorageError, View};
+
+const HOUR_MS: i64 = 3_600_000;
+/// Where they are in `2027-03-01T12:00:00.000Z`.
+const HOUR_AND_MINUTE: std::ops::Range<usize> = 11..16;
+
+/// A mail that only needs to be put together, or why there is none.
+#[derive(Debug)]
+pub(crate) enum DraftOutcome {
+    Ready(Box<MailDraft>),
+    /// Nothing of it is true any more.
+    Outdated,
+    /// This node can't open the address.
+    Unreadable(String),
+}
+
+/// The address and content of a mail.
+pub(crate) struct MailDraft {
+    to: String,
+    message_id: String,
+    at: Timestamp,
+    text: Text,
+    /// If the verification provider verifies the registrant, its link is used instead of ours.
+    pub provider_request: Option<ProviderRequest>,
+}
+
+/// Prints no address.
+impl std::fmt::Debug for MailDraft {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "Draft({})", self.message_id)
+    }
+}
+
+impl MailDraft {
+    pub fn with_link(&mut self, link: String) {
+        self.text.link = Some(link);
+    }
+
+    /// # Errors
+    /// The address is malformed.
+    pub fn compose(&self, sender: &MailSender) -> Result<EncodedMail, String> {
+        let (subject, words) = self.text.render();
+        let headers = MailHeaders {
+            to: &self.to,
+            subject: &subject,
+            message_id: &self.message_id,
+            language: self.text.language.tag(),
+            at: self.at,
+        };
+        compose(sender, headers, &words)
+    }
+}
+
+pub(crate) fn prepare(
+    view: &View,
+    keys: &Keys,
+    settings: &MailSettings,
+    next: &DueMail,
+) -> Result<DraftOutcome, RuleError> {
+    let (to, text, question) = match &next.item {
+        OutboxItem::Mail(mail) if is_stale(view, mail, next.at) => return Ok(DraftOutcome::Outdated),
+        OutboxItem::Mail(mail) => match registrant_mail(view, keys, settings, mail)? {
+            Ok(Some(written)) => written,
+            Ok(None) => return Ok(DraftOutcome::Outdated),
+            Err(reason) => return Ok(DraftOutcome::Unreadable(reason)),
+        },
+        OutboxItem::Alert(alert) => match &settings.staff {
+            Some(staff) => (staff.clone(), staff_mail(alert, Timestamp(view.header().state_time)), None),
+            None => return Ok(DraftOutcome::Outdated),
+        },
+    };
+    let message_id = format!("{}@{}", outbox::message_id(next.key, &next.item), settings.domain());
+    Ok(DraftOutcome::Ready(Box::new(MailDraft {
+        to,
+        message_id,
+        at: next.at,
+        text,
+        provider_request: question,
+    })))
+}
+
+/// Whether a mail to a registrar comes too late. A registry may run for years before it gets a mail server.
+fn is_stale(view: &View, mail: &registry::mail::Mail, written: Timestamp) -> bool {
+    let is_old = written.plus_ms(outbox::GIVE_UP_MS) < Timestamp(view.header().state_time);
+    is_old && mail.notices.iter().all(|letter| matches!(letter.to, MailRecipient::Registrar { .. }))
+}
+
+/// The address, the content, and the request for the verification provider.
+type DraftParts = (String, Text, Option<ProviderRequest>);
+
+/// Opens the address of a registrant, and writes what is still true. `None`: nobody must get this mail any more.
+fn registrant_mail(
+    view: &View,
+    keys: &Keys,
+    settings: &MailSettings,
+    mail: &registry::mail::Mail,
+) -> Result<Result<Option<DraftParts>, String>, RuleError> {
+    let (reader, addressed) = match outbox::open(view, keys, mail)? {
+        Ok(Some(delivery)) => delivery,
+        Ok(None) => return Ok(Ok(None)),
+        Err(reason) => return Ok(Err(reason)),
+    };
+    let language = match &reader {
+        Addressee::Registrant(data) => {
+            MailLanguage::from_country(data.postal.first().map_or("", |postal| &postal.country))
+        }
+        Addressee::Requester(petition) => MailLanguage::from_tag(&petition.language),
+        Addressee::Registrar(profile) => {
+            MailLanguage::from_country(profile.address.as_ref().map_or("", |address| &address.country))
+        }
+    };
+    let mut letters = Vec::new();
+    for letter in addressed {
+        if is_current(view, letter)? {
+            letters.push(letter);
+        }
+    }
+    if letters.is_empty() {
+        return Ok(Ok(None));
+    }
+    let link = match link(view, keys, &letters, reader.address())? {
+        Ok(link) => link.map(|link| format!("{}{link}", settings.pages)),
+        Err(reason) => return Ok(Err(reason)),
+    };
+    let question = match (&settings.provider, letters.as_slice(), &reader) {
+        (Some(service), [letter], Addressee::Registrant(data)) if letter.kind.asks_for_verification() => {
+            service.build_request(view, (letter.contact, data), language.tag())?
+        }
+        _ => None,
+    };
+    let (parts, registrar) = (sections(view, &letters, language)?, common_registrar(view, &letters)?);
+    Ok(Ok(Some((reader.address().to_owned(), Text { language, sections: parts, link, registrar }, question))))
+}
+
+/// `now` is when the mail is sent, which may be long after the alert.
+fn staff_mail(alert: &StaffAlert, now: Timestamp) -> Text {
+    let language = MailLanguage::from_tag("en");
+    // Registrars choose contact IDs, and staff paste them into a shell.
+    let quoted =
+        |id: &str| -> TemplateArg { ("quoted", shlex::try_quote(id).unwrap_or_default().as_ref().into()) };
+    let about = |registrant: &str, zone: &DomainName, names: u32| -> Vec<TemplateArg> {
+        vec![
+            ("holder", registrant.into()),
+            quoted(registrant),
+            ("zone", zone.to_string().into()),
+            ("names", u64::from(names).into()),
+        ]
+    };
+    let (text, args) = match alert {
+        StaffAlert::SuspensionLimit { registrant, tld: zone, names } => {
+            ("alert-brake", about(registrant, zone, *names))
+        }
+        StaffAlert::Locked { registrant, tld: zone, names } => {
+            ("alert-locked", about(registrant, zone, *names))
+        }
+        StaffAlert::DisclosureDeadline { request, name, due } => {
+            let hours = (due.0 - now.0 + HOUR_MS / 2).max(0).unsigned_abs() / HOUR_MS.unsigned_abs();
+            let args = vec![
+                ("name", name.to_string().into()),
+                ("request", request.to_string().into()),
+                ("date", day(*due, language).into()),
+                ("time", due.to_string()[HOUR_AND_MINUTE].to_owned().into()),
+                ("hours", hours.into()),
+            ];
+            (if now < *due { "request-due" } else { "request-late" }, args)
+        }
+        StaffAlert::NoticesDropped { registrant } => {
+            ("letters-dropped", vec![("holder", registrant.as_str().into()), quoted(registrant)])
+        }
+        StaffAlert::ProviderSilent { since } => {
+            ("service-silent", vec![("date", day(*since, language).into())])
+        }
+    };
+    Text { language, sections: vec![TemplateSection { template: text, args }], link: None, registrar: None }
+}
+
+/// Whether a notice is still true. Nobody is asked for what was answered meanwhile.
+fn is_current(view: &View, letter: &MailNotice) -> Result<bool, StorageError> {
+    Ok(!letter.kind.asks_for_verification() || !unverified_claims(view, letter.contact)?.is_empty())
+}
+
+/// What a registrant still has to prove, in all TLDs.
+fn unverified_claims(view: &View, contact: u64) -> Result<Claims, StorageError> {
+    let cases = verification::cases_of(view, contact)?;
+    Ok(cases.iter().fold(Claims::NONE, |all, (_, case)| all.union(case.wanted)))
+}
+
+/// The name of the template for a notice.
+fn template_name(letter: &MailNotice) -> &'static str {
+    match letter.kind {
+        MailNoticeKind::VerificationRequest => "ask",
+        MailNoticeKind::Reminder { out: false } => "reminder",
+        MailNoticeKind::Reminder { out: true } => "last-reminder",
+        MailNoticeKind::Suspended => "held",
+        MailNoticeKind::NewAddress => "new-address",
+        MailNoticeKind::OldAddress if letter.until.is_some() => "old-address",
+        MailNoticeKind::OldAddress => "old-address-gone",
+        MailNoticeKind::Objection { .. } => "objection",
+        MailNoticeKind::Disclosed { .. } => "disclosed",
+        MailNoticeKind::Confirm { .. } => "confirm",
+        MailNoticeKind::Decision { .. } => "answer",
+        MailNoticeKind::Unverified
+        | MailNoticeKind::Transfer
+        | MailNoticeKind::Balance
+        | MailNoticeKind::Prices => letter.kind.as_str(),
+    }
+}
+
+/// Equal notices are merged, with the number of domains and the earliest date.
+fn sections(
+    view: &View,
+    letters: &[&MailNotice],
+    language: MailLanguage,
+) -> Result<Vec<TemplateSection>, StorageError> {
+    let mut parts: Vec<TemplateSection> = Vec::new();
+    for first in letters {
+        let text = template_name(first);
+        if parts.iter().any(|part| part.template == text) {
+            continue;
+        }
+        let same = || letters.iter().filter(|letter| template_name(letter) == text);
+        let names: u64 = same().map(|letter| u64::from(letter.names.max(1))).sum();
+        let until = same().filter_map(|letter| letter.until).min();
+        let mut claims = Claims::NONE;
+        for letter in same() {
+            claims = claims.union(unverified_claims(view, letter.contact)?);
+        }
+        let claims = claims.iter().map(|claim| language.t(&format!("claim-{claim}"))).collect();
+        let args: Vec<TemplateArg> = vec![
+            ("name", first.name.as_ref().map(ToString::to_string).unwrap_or_default().into()),
+            ("others", names.saturating_sub(1).into()),
+            ("claims", language.list(claims).into()),
+            ("date", until.map(|at| day(at, language)).unwrap_or_default().into()),
+        ];
+        parts.push(TemplateSection { template: text, args });
+    }
+    Ok(parts)
+}
+
+fn day(at: Timestamp, language: MailLanguage) -> String {
+    language.day(&at.date())
+}
+
+/// The registrar, if all notices are about domains of one.
+fn common_registrar(view: &View, letters: &[&MailNotice]) -> Result<Option<String>, StorageError> {
+    let first = letters.first().and_then(|letter| letter.registrar);
+    let Some(id) = first.filter(|id| letters.iter().all(|letter| letter.registrar == Some(*id))) else {
+        return Ok(None);
+    };
+    Ok(registrar::by_id(view, id)?.map(|registrar| registrar.profile.name))
+}
+
+/// The path of the page for a mail. If notices need different pages, the first one wins: it links to the others.
+fn link(
+    view: &View,
+    keys: &Keys,
+    letters: &[&MailNotice],
+    address: &str,
+) -> Result<Result<Option<String>, String>, StorageError> {
+    let pages = letters.iter().filter_map(|letter| Some((purpose(letter)?, *letter)));
+    let Some(((purpose, path, _), _)) = pages.clone().min_by_key(|((purpose, ..), _)| rank(*purpose)) else {
+        return Ok(Ok(None));
+    };
+    let same = pages.filter(|((other, ..), _)| *other == purpose);
+    let (mut numbers, letters): (Vec<_>, Vec<_>) =
+        same.map(|((.., number), letter)| (number, letter)).unzip();
+    numbers.sort_unstable();
+    numbers.dedup();
+    let link = match purpose {
+        LinkPurpose::Address => verification::address_link(view, keys, &letters, address)?,
+        _ => verification::joined_link(keys, purpose, &numbers, address),
+    };
+    Ok(link.map(|link| Some(format!("{path}{link}"))).map_err(|reason| reason.to_string()))
+}
+
+fn rank(purpose: LinkPurpose) -> u8 {
+    match purpose {
+        LinkPurpose::Stop => 0,
+        LinkPurpose::Address => 1,
+        LinkPurpose::Objection => 2,
+        LinkPurpose::Log => 3,
+        LinkPurpose::Request => 4,
+    }
+}
+
+/// What the page linked by a notice does, where it is, and the number of its object.
+fn purpose(letter: &MailNotice) -> Option<(LinkPurpose, &'static str, u64)> {
+    Some(match letter.kind {
+        MailNoticeKind::VerificationRequest
+        | MailNoticeKind::Reminder { .. }
+        | MailNoticeKind::Suspended
+        | MailNoticeKind::NewAddress => (LinkPurpose::Address, "verify/", letter.contact),
+        MailNoticeKind::OldAddress if letter.until.is_some() => {
+            (LinkPurpose::Stop, "verify/", letter.contact)
+        }
+        MailNoticeKind::OldAddress
+        | MailNoticeKind::Unverified
+        | MailNoticeKind::Transfer
+        | MailNoticeKind::Balance
+        | MailNoticeKind::Prices => return None,
+        MailNoticeKind::Objection { request } => (LinkPurpose::Objection, "holder/", request),
+        MailNoticeKind::Disclosed { .. } => (LinkPurpose::Log, "holder/", letter.contact),
+        MailNoticeKind::Confirm { request } | MailNoticeKind::Decision { request } => {
+            (LinkPurpose::Request, "disclosure/r/", request)
+        }
+    })
+}

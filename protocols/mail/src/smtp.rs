@@ -1,0 +1,289 @@
+//! Sends mail over SMTP (RFC 5321). Errors say what the server refused. They never quote its reply, which often contains
+//! the address.
+
+use crate::{
+    EncodedMail,
+    bounce_classification::{is_status, missing_recipient},
+};
+use lettre::{
+    Address,
+    transport::smtp::{
+        Error,
+        authentication::{Credentials, Mechanism},
+        client::{AsyncSmtpConnection, TlsParameters},
+        commands::{Data, Mail as From, Rcpt, Rset},
+        extension::{ClientId, Extension, MailBodyParameter, MailParameter},
+        response::{Response, Severity},
+    },
+};
+use std::{
+    error::Error as _,
+    fmt, fs,
+    path::{Path, PathBuf},
+    time::Duration,
+};
+use tokio::time::timeout;
+
+/// Time limit for connecting, with TLS and log-in.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(30);
+/// Time limit for one reply. After the message the server may take long to check it (RFC 5321 section 4.5.3.2.6).
+const REPLY_TIMEOUT: Duration = Duration::from_secs(60);
+const DATA_TIMEOUT: Duration = Duration::from_secs(600);
+/// Time limit for QUIT, whose reply changes nothing.
+const QUIT_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// How a connection is encrypted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SmtpTls {
+    /// From the first byte on, usually port 465.
+    Implicit,
+    /// After STARTTLS, usually port 587 or 25. Without it nothing is sent.
+    StartTls,
+    /// Not at all.
+    None,
+}
+
+/// The mail server that takes our mail.
+#[derive(Clone)]
+pub struct SmtpServer {
+    pub host: String,
+    pub port: u16,
+    pub tls: SmtpTls,
+    /// User, and the file with the password. It is read for each connection, so it can be changed at any time.
+    pub login: Option<(String, PathBuf)>,
+    /// The name that we greet with.
+    pub helo_name: String,
+    /// Divides the time limits: 1, except in tests.
+    pub speedup: u32,
+}
+
+/// Prints no password.
+impl fmt::Debug for SmtpServer {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}:{}", self.host, self.port)
+    }
+}
+
+/// Why a mail was not delivered.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum DeliveryError {
+    /// The server takes no mail from us at the moment, whoever gets it.
+    Unavailable(String),
+    /// It did not take this mail. It may take it later, or after somebody has changed the server's settings.
+    Refused(String),
+    /// There is no such mailbox, or no such domain.
+    NoMailbox(String),
+    /// The connection broke or fell silent after the recipient was named. That may be the fault of this one recipient.
+    Interrupted(String),
+    /// The connection broke after the message was sent. The server may have it.
+    Unknown(String),
+}
+
+impl fmt::Display for DeliveryError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (DeliveryError::Unavailable(reason)
+        | DeliveryError::Refused(reason)
+        | DeliveryError::NoMailbox(reason)
+        | DeliveryError::Interrupted(reason)
+        | DeliveryError::Unknown(reason)) = self;
+        f.write_str(reason)
+    }
+}
+
+/// An open connection to a mail server.
+pub struct SmtpConnection {
+    stream: AsyncSmtpConnection,
+    speedup: u32,
+}
+
+impl SmtpServer {
+    /// Connects and logs in.
+    pub async fn open(&self) -> Result<SmtpConnection, String> {
+        match timeout(CONNECT_TIMEOUT / self.speedup, self.connect()).await {
+            Ok(connected) => connected,
+            Err(_) => Err(format!("{self:?} did not answer within {} s", CONNECT_TIMEOUT.as_secs())),
+        }
+    }
+
+    async fn connect(&self) -> Result<SmtpConnection, String> {
+        let failed = |step: &str, error: Error| format!("{self:?}: {step}: {}", CommandError::Smtp(error));
+        let helo_name = ClientId::Domain(self.helo_name.clone());
+        let tls = match self.tls {
+            SmtpTls::None => None,
+            SmtpTls::Implicit | SmtpTls::StartTls => {
+                Some(TlsParameters::new(self.host.clone()).map_err(|e| failed("TLS", e))?)
+            }
+        };
+        let implicit_tls = tls.clone().filter(|_| self.tls == SmtpTls::Implicit);
+        let address = (self.host.as_str(), self.port);
+        let connected =
+            AsyncSmtpConnection::connect_tokio1(address, None, &helo_name, implicit_tls, None).await;
+        let mut stream = connected.map_err(|e| failed("connecting", e))?;
+        if let Some(tls) = tls.filter(|_| self.tls == SmtpTls::StartTls) {
+            if !stream.can_starttls() {
+                stream.abort().await;
+                return Err(format!("{self:?} does not offer STARTTLS; set tls to \"tls\" or \"none\""));
+            }
+            stream.starttls(tls, &helo_name).await.map_err(|e| failed("STARTTLS", e))?;
+        }
+        if let Some((user, file)) = &self.login {
+            let credentials = Credentials::new(user.clone(), read_password(file)?);
+            let mechanisms = [Mechanism::Plain, Mechanism::Login];
+            if let Err(error) = stream.auth(&mechanisms, &credentials).await {
+                stream.abort().await;
+                return Err(failed("log-in", error));
+            }
+        }
+        Ok(SmtpConnection { stream, speedup: self.speedup })
+    }
+}
+
+/// Reads a password: the first line of a file.
+///
+/// # Errors
+/// The file can't be read, or is empty.
+pub fn read_password(file: &Path) -> Result<String, String> {
+    let text = fs::read_to_string(file).map_err(|e| format!("{}: {e}", file.display()))?;
+    let password = text.lines().next().unwrap_or_default().trim_end();
+    if password.is_empty() {
+        Err(format!("{}: the first line is empty", file.display()))
+    } else {
+        Ok(password.into())
+    }
+}
+
+impl SmtpConnection {
+    /// Whether another mail can be sent over this connection.
+    pub fn is_usable(&self) -> bool {
+        !self.stream.has_broken()
+    }
+
+    /// Sends a mail to one recipient.
+    ///
+    /// # Errors
+    /// [`DeliveryError`]. After some of them the connection is closed: see [`SmtpConnection::is_usable`].
+    pub async fn send(&mut self, mail: &EncodedMail) -> Result<(), DeliveryError> {
+        let address = |text: &str| {
+            text.parse::<Address>().map_err(|_| DeliveryError::NoMailbox("the address is malformed".into()))
+        };
+        let (from, to) = (address(&mail.sender)?, address(&mail.to)?);
+        let takes_eight_bits = self.stream.server_info().supports_feature(Extension::EightBitMime);
+        let body = MailParameter::Body(MailBodyParameter::EightBitMime);
+        let body = (!mail.bytes.is_ascii() && takes_eight_bits).then_some(body);
+        if let Err(error) = self.send_command(From::new(Some(from), body.into_iter().collect())).await {
+            self.abort().await;
+            return Err(DeliveryError::Unavailable(error.describe("MAIL FROM")));
+        }
+        if let Err(error) = self.send_command(Rcpt::new(to, Vec::new())).await {
+            return Err(self.classify_error("RCPT TO", &error).await);
+        }
+        match self.send_command(Data).await {
+            Ok(Severity::PositiveIntermediate) => {}
+            // This is not the answer to DATA. The server would read the message as commands.
+            Ok(_) => {
+                self.abort().await;
+                return Err(DeliveryError::Interrupted("the server answers out of turn".into()));
+            }
+            Err(error) => return Err(self.classify_error("DATA", &error).await),
+        }
+        match with_timeout(DATA_TIMEOUT / self.speedup, self.stream.message(&mail.bytes)).await {
+            Ok(Severity::PositiveCompletion) => Ok(()),
+            Err(error) if error.code().is_some() => Err(self.classify_error("the message", &error).await),
+            unclear => {
+                self.abort().await;
+                let reason = unclear.err().map_or_else(|| "an answer out of turn".into(), |e| e.to_string());
+                Err(DeliveryError::Unknown(format!("the server may have the message: {reason}")))
+            }
+        }
+    }
+
+    async fn send_command(&mut self, command: impl fmt::Display) -> Result<Severity, CommandError> {
+        with_timeout(REPLY_TIMEOUT / self.speedup, self.stream.command(command)).await
+    }
+
+    /// What an error about one mail means. The connection stays open if the server still listens.
+    async fn classify_error(&mut self, step: &str, error: &CommandError) -> DeliveryError {
+        let reason = error.describe(step);
+        let Some(code) = error.code() else {
+            self.abort().await;
+            return DeliveryError::Interrupted(reason);
+        };
+        // With 421 the server closes the connection (RFC 5321 section 3.8), but it may do so for one recipient only.
+        if code == 421 || self.send_command(Rset).await.is_err() {
+            self.abort().await;
+        }
+        match missing_recipient(None, &format!("{code} {}", error.text().unwrap_or_default()), "") {
+            Ok(_) if code >= 500 => DeliveryError::NoMailbox(reason),
+            _ => DeliveryError::Refused(reason),
+        }
+    }
+
+    /// Sends QUIT.
+    pub async fn close(mut self) {
+        self.abort().await;
+    }
+
+    /// Makes the connection unusable. lettre sends QUIT and would wait for its answer without a limit.
+    async fn abort(&mut self) {
+        drop(timeout(QUIT_TIMEOUT / self.speedup, self.stream.abort()).await);
+    }
+}
+
+/// A command that failed.
+enum CommandError {
+    /// There was no answer in time.
+    Timeout,
+    Smtp(Error),
+}
+
+async fn with_timeout(
+    limit: Duration,
+    reply: impl Future<Output = Result<Response, Error>>,
+) -> Result<Severity, CommandError> {
+    match timeout(limit, reply).await {
+        Ok(result) => result.map(|reply| reply.code().severity).map_err(CommandError::Smtp),
+        Err(_) => Err(CommandError::Timeout),
+    }
+}
+
+impl CommandError {
+    /// Describes the error as that of a step of the transaction.
+    fn describe(&self, step: &str) -> String {
+        format!("{step} {}: {self}", if self.code().is_some() { "was refused" } else { "failed" })
+    }
+
+    /// The code of a refusal.
+    fn code(&self) -> Option<u16> {
+        match self {
+            CommandError::Smtp(error) => error.status().map(u16::from),
+            CommandError::Timeout => None,
+        }
+    }
+
+    /// The text of a refusal, which must not be logged.
+    fn text(&self) -> Option<String> {
+        let CommandError::Smtp(error) = self else { return None };
+        Some(error.status().and(error.source())?.to_string())
+    }
+
+    /// The status (RFC 3463) at the beginning of a refusal.
+    fn status(&self) -> Option<String> {
+        self.text()?.split_whitespace().next().filter(|word| is_status(word)).map(str::to_owned)
+    }
+}
+
+/// Replies of servers contain addresses, so only their codes are repeated.
+impl fmt::Display for CommandError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let error = match self {
+            CommandError::Timeout => return f.write_str("no answer in time"),
+            CommandError::Smtp(error) => error,
+        };
+        match (error.status(), self.status(), error.source()) {
+            (Some(code), Some(status), _) => write!(f, "{code} {status}"),
+            (Some(code), None, _) => write!(f, "{code}"),
+            (None, _, Some(source)) if !error.is_response() => write!(f, "{source}"),
+            (None, ..) => f.write_str("the answer is not SMTP"),
+        }
+    }
+}

@@ -1,0 +1,89 @@
+//! The contacts in a domain's response, with the data that each discloses. A TLD with minimum data has none.
+
+use registry::{
+    contact::{ContactRole, PublicPostal},
+    view::{PublicDomain, PublicDomainContact},
+};
+
+use crate::object::{Address, Entity, JCard};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Role {
+    Registrant,
+    Contact(ContactRole),
+}
+
+impl Role {
+    /// The role's name in RDAP (RFC 9083 section 10.2.4).
+    pub(super) fn as_str(self) -> &'static str {
+        match self {
+            Role::Registrant => "registrant",
+            Role::Contact(ContactRole::Admin) => "administrative",
+            Role::Contact(ContactRole::Tech) => "technical",
+            Role::Contact(ContactRole::Billing) => "billing",
+        }
+    }
+
+    /// The role's name in the names of redactions.
+    pub(super) fn label(self) -> &'static str {
+        match self {
+            Role::Registrant => "Registrant",
+            Role::Contact(ContactRole::Admin) => "Admin",
+            Role::Contact(ContactRole::Tech) => "Tech",
+            Role::Contact(ContactRole::Billing) => "Billing",
+        }
+    }
+}
+
+/// Selects the contacts for the answer. ICANN's profile covers the registrant and the technical contact, so both appear
+/// even if redacted. It has no redactions for the other roles, so those appear only if they disclose who they are.
+pub(super) fn visible(domain: &PublicDomain) -> Vec<(Role, &PublicDomainContact)> {
+    let registrant = domain.registrant.iter().map(|found| (Role::Registrant, found));
+    let others =
+        domain.contacts.iter().filter(|(role, found)| *role == ContactRole::Tech || found.roid.is_some());
+    registrant.chain(others.map(|(role, found)| (Role::Contact(*role), found))).collect()
+}
+
+pub(super) fn entity(role: Role, contact: &PublicDomainContact) -> Entity<'_> {
+    Entity {
+        object_class_name: "entity",
+        handle: contact.roid.clone(),
+        roles: [role.as_str()],
+        public_ids: Vec::new(),
+        vcard_array: card(contact),
+        entities: Vec::new(),
+        events: Vec::new(),
+        links: Vec::new(),
+    }
+}
+
+fn card(contact: &PublicDomainContact) -> JCard<'_> {
+    let public = &contact.public;
+    let postal = public.preferred();
+    let mut card = JCard::new(postal.and_then(|p| p.name.as_deref()).unwrap_or_default());
+    if let Some(org) = postal.and_then(|p| p.org.as_deref()) {
+        card.organization(org);
+    }
+    if let Some(postal) = postal {
+        card.address(address(postal));
+    }
+    if let Some(email) = &public.email {
+        card.email(email);
+    }
+    for (kind, number) in [("voice", &public.voice), ("fax", &public.fax)] {
+        if let Some(number) = number {
+            card.telephone(kind, number);
+        }
+    }
+    card
+}
+
+fn address(postal: &PublicPostal) -> Address<'_> {
+    Address {
+        street: &postal.street,
+        city: postal.city.as_deref().unwrap_or_default(),
+        region: postal.state.as_deref().unwrap_or_default(),
+        code: postal.postal_code.as_deref().unwrap_or_default(),
+        country: &postal.country,
+    }
+}

@@ -1,0 +1,163 @@
+//! A registered domain (RFC 9083 section 5.3; response profile, section 2).
+
+use std::sync::Arc;
+
+use base64::{Engine, engine::general_purpose::STANDARD};
+use registry::{
+    DomainName, RuleError, Timestamp,
+    types::dnssec::{DnsKey, Ds},
+    view::{self, PublicDomain, PublicDomainContact, to_unicode},
+};
+use storage::{Read, View};
+
+use super::{
+    RdapResponse, ResponseContext, Template, contact, events, redaction, status,
+    template::{encode_onto, extend},
+};
+use crate::object::{DomainBegin, DomainEnd, DsData, JSON, KeyData, Link, Redaction, SecureDns};
+
+/// A domain with its visible contacts and what is redacted of them.
+struct VisibleDomain<'a> {
+    domain: &'a PublicDomain,
+    contacts: Vec<(contact::Role, &'a PublicDomainContact)>,
+    redacted: Vec<Redaction>,
+}
+
+impl<'a> VisibleDomain<'a> {
+    fn new(domain: &'a PublicDomain) -> VisibleDomain<'a> {
+        let contacts = contact::visible(domain);
+        VisibleDomain { redacted: redaction::for_contacts(&contacts, 1), contacts, domain }
+    }
+}
+
+/// An encoded response in parts, in the order in which they follow the head.
+pub(crate) struct EncodedDomain {
+    icann: bool,
+    is_redacted: bool,
+    write_start: Box<[u8]>,
+    registrar: Arc<Template<1>>,
+    /// Has gaps for the URI and the time of the data.
+    write_end: Template<2>,
+}
+
+impl EncodedDomain {
+    /// Size in bytes. Includes the registrar's part, although answers share it until it changes.
+    pub(crate) fn len(&self) -> usize {
+        self.write_start.len() + self.registrar.len() + self.write_end.len()
+    }
+}
+
+impl ResponseContext<'_> {
+    /// Returns the response for a domain, or `None` if it is not registered.
+    pub(super) fn domain(&self, db: &View, name: &DomainName) -> Result<Option<RdapResponse>, RuleError> {
+        let (cache, at) = (&self.service.response_cache, Timestamp(db.header().state_time));
+        if let Some(cached) = cache.find(db, name, at)? {
+            return Ok(Some(self.assemble(&cached.parts, at)));
+        }
+        let Some(domain) = view::domain(db, &self.service.cache, name)? else { return Ok(None) };
+        let registrar = self.registrar_template(db, &domain.registrar)?;
+        let visible = VisibleDomain::new(&domain);
+        if cache.is_repeated(db, name)? {
+            let parts = self.encode(&visible, registrar);
+            let response = self.assemble(&parts, at);
+            cache.insert(db, &domain, at, parts)?;
+            return Ok(Some(response));
+        }
+        let mut body = self.domain_head(domain.icann, !visible.redacted.is_empty());
+        write_start(&mut body, &domain);
+        registrar.fill(&mut body, [&self.escaped]);
+        self.write_end(&mut body, &visible, &at.to_string());
+        Ok(Some(RdapResponse::found(body)))
+    }
+
+    fn encode(&self, visible: &VisibleDomain<'_>, registrar: Arc<Template<1>>) -> EncodedDomain {
+        let mut first = Vec::new();
+        write_start(&mut first, visible.domain);
+        let end = Template::new(|[uri, at]| {
+            let mut end = Vec::new();
+            ResponseContext::for_uri(self.service, uri.to_owned()).write_end(&mut end, visible, at);
+            end
+        });
+        let (icann, is_redacted) = (visible.domain.icann, !visible.redacted.is_empty());
+        EncodedDomain { icann, is_redacted, write_start: first.into(), registrar, write_end: end }
+    }
+
+    fn assemble(&self, parts: &EncodedDomain, at: Timestamp) -> RdapResponse {
+        let mut body = self.domain_head(parts.icann, parts.is_redacted);
+        body.extend_from_slice(&parts.write_start);
+        parts.registrar.fill(&mut body, [&self.escaped]);
+        parts.write_end.fill(&mut body, [&self.escaped, &at.to_string()]);
+        RdapResponse::found(body)
+    }
+
+    fn domain_head(&self, icann: bool, is_redacted: bool) -> Vec<u8> {
+        let heads = self.service.preambles(icann);
+        self.begin(if is_redacted { &heads.redacted } else { &heads.domain })
+    }
+
+    /// Writes what follows the registrar, without the closing brace. `at` is the time of the data as text.
+    fn write_end(&self, out: &mut Vec<u8>, visible: &VisibleDomain<'_>, at: &str) {
+        for (role, found) in &visible.contacts {
+            out.push(b',');
+            encode_onto(out, &contact::entity(*role, found));
+        }
+        out.push(b']');
+        let domain = visible.domain;
+        let dated = [
+            ("registration", Some(domain.created)),
+            ("expiration", Some(domain.expiry)),
+            ("last changed", domain.updated),
+            ("transfer", domain.transferred),
+        ];
+        let end = DomainEnd {
+            events: events(&dated, at),
+            nameservers: domain.name_servers.iter().map(|server| self.inner_name_server(server)).collect(),
+            secure_dns: secure_dns(&domain.ds, &domain.keys),
+            links: self.domain_links(domain),
+            redacted: &visible.redacted,
+        };
+        extend(out, &end);
+    }
+
+    /// Returns the links to this response and to the registrar's own response for the domain.
+    fn domain_links(&self, domain: &PublicDomain) -> Vec<Link<'_>> {
+        let mut links = vec![self.topmost_self("domain", domain.name.as_str())];
+        if let Some(base) = &domain.registrar.profile.rdap_url {
+            links.push(self.link("related", format!("{base}domain/{}", domain.name), JSON));
+        }
+        links
+    }
+}
+
+/// Writes what is between the head and the registrar, which is the first entity.
+fn write_start(out: &mut Vec<u8>, domain: &PublicDomain) {
+    let begin = DomainBegin {
+        object_class_name: "domain",
+        handle: &domain.roid,
+        ldh_name: domain.name.as_str(),
+        unicode_name: to_unicode(&domain.name),
+        status: status::from_epp(&domain.statuses),
+    };
+    extend(out, &begin);
+    out.extend_from_slice(b",\"entities\":[");
+}
+
+fn secure_dns(ds: &[Ds], keys: &[DnsKey]) -> SecureDns {
+    let ds_data = |ds: &Ds| DsData {
+        key_tag: ds.key_tag,
+        algorithm: ds.algorithm,
+        digest_type: ds.digest_type,
+        digest: ds.digest_hex(),
+    };
+    let key_data = |key: &DnsKey| KeyData {
+        flags: key.flags,
+        protocol: key.protocol,
+        public_key: STANDARD.encode(&key.key),
+        algorithm: key.algorithm,
+    };
+    SecureDns {
+        delegation_signed: !ds.is_empty(),
+        ds_data: ds.iter().map(ds_data).collect(),
+        key_data: keys.iter().map(key_data).collect(),
+    }
+}

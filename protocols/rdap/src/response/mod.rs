@@ -1,0 +1,152 @@
+//! Answers a query from one view of the state.
+
+mod cache;
+mod contact;
+mod domain;
+mod entity;
+mod error;
+mod name_server;
+mod notice;
+mod redaction;
+mod status;
+mod template;
+
+use std::borrow::Cow;
+
+use bytes::Bytes;
+use hyper::StatusCode;
+use registry::{RuleError, Timestamp, view};
+use serde::Serialize;
+use storage::{Read, View};
+
+pub(crate) use cache::ResponseCache;
+pub(crate) use error::RdapError;
+pub(crate) use notice::{Preambles, Terms};
+pub(crate) use template::Template;
+
+use template::{escaped, extend};
+
+use crate::{
+    RdapService,
+    object::{Event, EventDate, JSON, Link},
+    request::Query,
+};
+
+/// Typical size of a domain's response in bytes.
+const BODY_CAPACITY: usize = 4096;
+
+/// The labels of responses in the metrics.
+pub(crate) const METRIC_LABELS: &[&str] = &["found", "not_found", "invalid", "limited", "error"];
+
+pub(crate) struct RdapResponse {
+    pub status: StatusCode,
+    pub body: Bytes,
+    /// The response's label in the metrics, one of [`METRIC_LABELS`].
+    pub label: &'static str,
+}
+
+/// The service and the URI of the query.
+pub(crate) struct ResponseContext<'a> {
+    service: &'a RdapService,
+    /// Whether any TLD here is under contract with ICANN. If so, responses that belong to no TLD follow ICANN's rules
+    /// too.
+    icann: bool,
+    uri: String,
+    /// The URI, escaped for [`Template::fill`].
+    escaped: String,
+}
+
+impl<'a> ResponseContext<'a> {
+    /// `path` is that of the request, unchanged. `db` is `None` if the state can't be read.
+    pub(crate) fn new(service: &'a RdapService, path: &str, db: Option<&View>) -> ResponseContext<'a> {
+        let relative = path.strip_prefix('/').unwrap_or(path);
+        let tlds = db.and_then(|db| service.cache.tlds(db).ok());
+        let icann = tlds.is_some_and(|tlds| tlds.any(|policy| policy.icann));
+        ResponseContext {
+            icann,
+            ..ResponseContext::for_uri(service, format!("{}{relative}", service.base_url))
+        }
+    }
+
+    /// For parts of responses, which have no preamble.
+    fn for_uri(service: &'a RdapService, uri: String) -> ResponseContext<'a> {
+        ResponseContext { service, icann: false, escaped: escaped(&uri), uri }
+    }
+
+    /// Answers a query. `None` if the object does not exist.
+    pub(crate) fn look_up(&self, db: &View, query: &Query) -> Result<Option<RdapResponse>, RuleError> {
+        let written = || Timestamp(db.header().state_time).to_string();
+        Ok(match query {
+            Query::Domain(name) => self.domain(db, name)?,
+            Query::NameServer(name) => {
+                view::host(db, name)?.map(|found| self.name_server(&found, &written()))
+            }
+            Query::Entity(handle) => self.entity(db, handle, &written())?,
+            Query::Help => Some(self.help()),
+        })
+    }
+
+    fn help(&self) -> RdapResponse {
+        RdapResponse::found(self.begin(&self.service.preambles(self.icann).help))
+    }
+
+    /// Returns a response with a preamble and an object.
+    fn found(&self, object: &impl Serialize) -> RdapResponse {
+        RdapResponse::found(self.document(object))
+    }
+
+    /// Writes a preamble and an object, without the closing brace.
+    fn document(&self, object: &impl Serialize) -> Vec<u8> {
+        let mut body = self.begin(&self.service.preambles(self.icann).other);
+        extend(&mut body, object);
+        body
+    }
+
+    fn begin(&self, head: &Template<1>) -> Vec<u8> {
+        let mut body = Vec::with_capacity(BODY_CAPACITY);
+        head.fill(&mut body, [&self.escaped]);
+        body
+    }
+
+    /// Returns a link from the URI of the query.
+    fn link<'b>(&'b self, rel: &'static str, href: impl Into<Cow<'b, str>>, media: &'static str) -> Link<'b> {
+        Link { value: Cow::Borrowed(&self.uri), rel, href: href.into(), media }
+    }
+
+    /// Returns the `self` link of the main object.
+    fn topmost_self(&self, kind: &str, handle: &str) -> Link<'_> {
+        self.link("self", self.object_url(kind, handle), JSON)
+    }
+
+    /// Returns the `self` link of an object inside another one.
+    fn inner_self(&self, kind: &str, handle: &str) -> Link<'_> {
+        let url = self.object_url(kind, handle);
+        Link { value: url.clone().into(), rel: "self", href: url.into(), media: JSON }
+    }
+
+    fn object_url(&self, kind: &str, handle: &str) -> String {
+        format!("{}{kind}/{handle}", self.service.base_url)
+    }
+}
+
+impl RdapResponse {
+    /// `body` must lack the closing brace.
+    fn found(body: Vec<u8>) -> RdapResponse {
+        RdapResponse::with(StatusCode::OK, "found", body)
+    }
+
+    fn with(status: StatusCode, label: &'static str, mut body: Vec<u8>) -> RdapResponse {
+        body.push(b'}');
+        RdapResponse { status, body: body.into(), label }
+    }
+}
+
+/// Returns the events that have a date, and the time of the data, which is already text. The names are those of RFC
+/// 9083 section 10.2.3.
+fn events<'a>(dated: &[(&'static str, Option<Timestamp>)], at: &'a str) -> Vec<Event<'a>> {
+    let event = |&(event_action, at): &(_, Option<Timestamp>)| {
+        at.map(|at| Event { event_action, event_date: EventDate::Timestamp(at) })
+    };
+    let last = Event { event_action: "last update of RDAP database", event_date: EventDate::Formatted(at) };
+    dated.iter().filter_map(event).chain([last]).collect()
+}

@@ -1,0 +1,55 @@
+//! Name servers, on their own and in a domain's response.
+
+use std::net::IpAddr;
+
+use registry::{
+    DomainName,
+    view::{NameServerView, PublicHost, to_unicode},
+};
+
+use super::{RdapResponse, ResponseContext, events, status};
+use crate::object::{IpAddresses, NameServer};
+
+impl ResponseContext<'_> {
+    pub(super) fn name_server(&self, host: &PublicHost, at: &str) -> RdapResponse {
+        let link = self.topmost_self("nameserver", host.name.as_str());
+        let mut object = plain(&host.name, &host.addresses);
+        object.handle = Some(&host.roid);
+        object.status = status::from_epp(&host.statuses);
+        object.links.push(link);
+        object.entities.push(self.inner_registrar(&host.registrar));
+        let dated = [("registration", Some(host.created)), ("last changed", host.updated)];
+        object.events = events(&dated, at);
+        self.found(&object)
+    }
+
+    /// Returns a name server for a domain's response. Only host objects have a link, because only they can be queried.
+    pub(super) fn inner_name_server<'b>(&'b self, server: &'b NameServerView) -> NameServer<'b> {
+        let mut result = plain(&server.name, &server.addresses);
+        if let Some(object) = &server.object {
+            result.handle = Some(&object.roid);
+            result.status = status::from_epp(&object.statuses);
+            result.links.push(self.inner_self("nameserver", server.name.as_str()));
+        }
+        result
+    }
+}
+
+fn plain<'a>(name: &'a DomainName, addresses: &[IpAddr]) -> NameServer<'a> {
+    NameServer {
+        object_class_name: "nameserver",
+        handle: None,
+        ldh_name: name.as_str(),
+        unicode_name: to_unicode(name),
+        ip_addresses: ip_addresses(addresses),
+        status: Vec::new(),
+        entities: Vec::new(),
+        events: Vec::new(),
+        links: Vec::new(),
+    }
+}
+
+fn ip_addresses(addresses: &[IpAddr]) -> Option<IpAddresses> {
+    let of = |v4: bool| addresses.iter().filter(|a| a.is_ipv4() == v4).map(IpAddr::to_string).collect();
+    (!addresses.is_empty()).then(|| IpAddresses { v4: of(true), v6: of(false) })
+}

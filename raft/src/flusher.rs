@@ -1,0 +1,150 @@
+//! The thread that flushes frozen memtables to disk. It never flushes more than the log has made durable.
+
+use std::{
+    io,
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
+    thread::{self, JoinHandle},
+    time::{Duration, Instant},
+};
+use storage::{FlushOutcome, Log, StorageError, Store};
+
+/// How often the thread looks for a frozen memtable.
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
+/// How long a stop waits for the log to become durable.
+const STOP_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// Called with the error that ended flushing. The node must then stop.
+pub type FlushErrorCallback = Arc<dyn Fn(String) + Send + Sync>;
+/// Called after each flush with its rows and duration.
+pub type FlushCallback = Arc<dyn Fn(usize, Duration) + Send + Sync>;
+
+/// The flush thread. Dropping it stops the thread without a last flush.
+pub struct Flusher {
+    stop: Arc<AtomicBool>,
+    store: Arc<Store>,
+    log: Arc<Log>,
+    thread: Option<JoinHandle<()>>,
+}
+
+impl Flusher {
+    /// Starts the thread.
+    ///
+    /// # Errors
+    /// The system can't create a thread.
+    pub fn spawn(
+        store: Arc<Store>,
+        log: Arc<Log>,
+        on_error: FlushErrorCallback,
+        on_flush: FlushCallback,
+    ) -> io::Result<Flusher> {
+        store.space().resume();
+        store.set_stopping(false);
+        let stop = Arc::new(AtomicBool::new(false));
+        let (s, l, halt) = (store.clone(), log.clone(), stop.clone());
+        let thread = thread::Builder::new().name("drain".into()).spawn(move || {
+            while !halt.load(Ordering::Acquire) {
+                if let Err(error) = step(&s, &l, &on_flush) {
+                    on_error(error.to_string());
+                    return;
+                }
+                thread::sleep(POLL_INTERVAL);
+            }
+        })?;
+        Ok(Flusher { stop, store, log, thread: Some(thread) })
+    }
+
+    /// Stops the thread and makes everything applied durable, so that the next start has nothing to redo.
+    ///
+    /// # Errors
+    /// A storage error, or a log that doesn't become durable in time.
+    pub fn finish(mut self) -> Result<(), StorageError> {
+        self.halt();
+        // the log never had an entry, for example before the bootstrap: there is nothing to flush
+        if self.log.synced().is_none() {
+            return Ok(());
+        }
+        let until = Instant::now() + STOP_TIMEOUT;
+        let none: FlushCallback = Arc::new(|_, _| {});
+        // twice: first what was already frozen, then the rest
+        for _ in 0..2 {
+            self.store.freeze();
+            while step(&self.store, &self.log, &none)? == StepOutcome::WaitingForLog {
+                if Instant::now() > until {
+                    return Err(StorageError::Io(io::Error::new(
+                        io::ErrorKind::TimedOut,
+                        "the log does not become durable",
+                    )));
+                }
+                thread::sleep(Duration::from_millis(2));
+            }
+        }
+        Ok(())
+    }
+
+    /// If a flush waits for disk space, it gives up: the log still has its data.
+    fn halt(&mut self) {
+        self.stop.store(true, Ordering::Release);
+        self.store.space().give_up();
+        self.store.set_stopping(true);
+        if let Some(thread) = self.thread.take() {
+            drop(thread.join());
+        }
+    }
+}
+
+impl Drop for Flusher {
+    fn drop(&mut self) {
+        self.halt();
+    }
+}
+
+#[derive(PartialEq, Eq)]
+enum StepOutcome {
+    Done,
+    WaitingForLog,
+}
+
+fn step(store: &Store, log: &Log, on_flush: &FlushCallback) -> Result<StepOutcome, StorageError> {
+    let began = Instant::now();
+    match store.flush(log.synced())? {
+        FlushOutcome::LogBehind { .. } => Ok(StepOutcome::WaitingForLog),
+        FlushOutcome::Done { rows, .. } => {
+            on_flush(rows, began.elapsed());
+            Ok(StepOutcome::Done)
+        }
+        FlushOutcome::Nothing | FlushOutcome::Cancelled => Ok(StepOutcome::Done),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use registry::engine::tables;
+    use storage::{SimDisk, StoreOptions};
+
+    #[test]
+    fn flush_waiting_for_space_can_be_stopped() {
+        let disk = SimDisk::new();
+        let log = Arc::new(Log::open(Arc::new(SimDisk::new())).unwrap());
+        log.append(vec![(1, Arc::from(*b"entry"))], Box::new(|r| r.unwrap()));
+        log.flush().unwrap();
+        let store = Store::open(Arc::new(disk.clone()), tables::ALL, StoreOptions::default()).unwrap();
+        let store = Arc::new(store);
+        store.begin().commit(1, Arc::default());
+        assert!(store.freeze());
+        disk.full_after(0);
+        let failed = Arc::new(AtomicBool::new(false));
+        let flag = failed.clone();
+        let on_error: FlushErrorCallback = Arc::new(move |_| flag.store(true, Ordering::Release));
+        let flusher = Flusher::spawn(store.clone(), log, on_error, Arc::new(|_, _| {})).unwrap();
+        while !store.space().is_full() {
+            thread::sleep(Duration::from_millis(1));
+        }
+        assert!(!failed.load(Ordering::Acquire), "waiting is no fault");
+        assert!(flusher.finish().is_err(), "and what is not written is not called durable");
+        assert_eq!(store.flushed_index(), 0);
+    }
+}

@@ -1,0 +1,194 @@
+//! Implements openraft's network interface with [`Network`].
+
+use crate::{
+    batching::batch_requests,
+    leader_state::LeaderState,
+    net::{Lane, Network, PeerCallError},
+    snapshot::{DiskWorkMode, OutgoingSnapshot},
+    snapshot_sender::SnapshotSender,
+    state_machine::{Snapshot, SnapshotHandle},
+    types::{NodeInfo, TypeConfig, Vote},
+    validate::{self, InvalidMessage, SentAppend},
+    wire::{self, PeerRequest},
+};
+use futures_util::{Stream, future::BoxFuture, stream::BoxStream};
+use openraft::{
+    OptionalSend,
+    errors::{NetworkError, RPCError, ReplicationClosed, StreamingError, Unreachable},
+    network::{Backoff, RPCOption, RaftNetworkFactory, stream_append_sequential, v2::RaftNetworkV2},
+    raft::{
+        AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, StreamAppendResult,
+        TransferLeaderError, TransferLeaderRequest, VoteRequest, VoteResponse,
+    },
+};
+use serde::de::DeserializeOwned;
+use std::{
+    future::Future,
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
+    time::Duration,
+};
+
+/// The shortest time limit for an append, because answers from a distant edge can take longer than the heartbeat
+/// interval. openraft limits heartbeats itself.
+const APPEND_TIMEOUT: Duration = Duration::from_secs(2);
+/// Pause before a peer that did not answer is tried again.
+const BACKOFF: Duration = Duration::from_millis(200);
+
+/// Creates clients for peers.
+#[derive(Clone)]
+pub(crate) struct PeerClientFactory<C: TypeConfig, N> {
+    pub(crate) net: N,
+    pub(crate) snapshot_sender: Arc<SnapshotSender<C>>,
+    pub(crate) leader_state: Arc<LeaderState<C>>,
+    pub(crate) work: DiskWorkMode,
+}
+
+impl<C: TypeConfig, N: Network> RaftNetworkFactory<C> for PeerClientFactory<C, N> {
+    type Network = PeerClient<C, N>;
+
+    async fn new_client(&mut self, target: u64, node: &NodeInfo) -> PeerClient<C, N> {
+        PeerClient {
+            net: self.net.clone(),
+            id: target,
+            node: node.clone(),
+            snapshot_sender: self.snapshot_sender.clone(),
+            leader_state: self.leader_state.clone(),
+            work: self.work,
+            acknowledged: None,
+            is_logged: AtomicBool::new(false),
+        }
+    }
+}
+
+pub(crate) struct PeerClient<C: TypeConfig, N> {
+    net: N,
+    id: u64,
+    node: NodeInfo,
+    snapshot_sender: Arc<SnapshotSender<C>>,
+    leader_state: Arc<LeaderState<C>>,
+    work: DiskWorkMode,
+    /// The highest index that the peer has acknowledged to this client.
+    acknowledged: Option<u64>,
+    /// A warning about implausible answers was logged.
+    is_logged: AtomicBool,
+}
+
+impl<C: TypeConfig, N: Network> PeerClient<C, N> {
+    async fn call<T: DeserializeOwned>(
+        &self,
+        request: &PeerRequest<C>,
+        limit: Duration,
+    ) -> Result<T, RPCError<C>> {
+        let node = self.leader_state.locate(self.id, &self.node);
+        let called = self.net.call(self.id, &node, Lane::Raft, wire::encode(request), limit).await;
+        let bytes = called.map_err(|e| match e {
+            PeerCallError::Unreachable(_) | PeerCallError::Refused(_) => {
+                RPCError::Unreachable(Unreachable::new(&e))
+            }
+            PeerCallError::Lost(_) => RPCError::Network(NetworkError::new(&e)),
+        })?;
+        let response = wire::decode_response(&bytes).map_err(|e| RPCError::Network(NetworkError::new(&e)))?;
+        response.map_err(|reason| RPCError::Unreachable(Unreachable::from_string(reason)))
+    }
+
+    /// Treats a peer with an implausible answer as unreachable. Logs it once, unless the vote that it `reported` shows
+    /// that the response is only late.
+    fn reject_response(&self, reason: InvalidMessage, reported: Option<&Vote>) -> RPCError<C> {
+        let is_late =
+            reported.is_some_and(|vote| validate::is_late(reason, vote, self.leader_state.campaign_term()));
+        if !is_late && !self.is_logged.swap(true, Ordering::Relaxed) {
+            tracing::warn!(peer = self.id, reason, "rejected an answer from this peer");
+        }
+        RPCError::Unreachable(Unreachable::from_string(reason))
+    }
+}
+
+impl<C: TypeConfig, N: Network> RaftNetworkV2<C> for PeerClient<C, N> {
+    type SnapshotData = SnapshotHandle;
+
+    async fn append_entries(
+        &mut self,
+        rpc: AppendEntriesRequest<C>,
+        option: RPCOption,
+    ) -> Result<AppendEntriesResponse<C>, RPCError<C>> {
+        if let Some(committed) = &rpc.leader_commit {
+            self.leader_state.announce(committed.index);
+        }
+        let timed = (!rpc.entries.is_empty()).then(|| self.leader_state.begin_append(self.id));
+        let limit = option.soft_ttl().max(APPEND_TIMEOUT);
+        let (sent, last) = (SentAppend::new(&rpc), rpc.entries.last().map(|entry| entry.log_id.index));
+        let response = self.call(&PeerRequest::Append(rpc), limit).await?;
+        let has = || self.leader_state.matched(self.id).max(self.acknowledged);
+        let reported =
+            if let AppendEntriesResponse::HigherVote(vote) = &response { Some(vote) } else { None };
+        sent.validate(self.node.role, &response, has)
+            .map_err(|reason| self.reject_response(reason, reported))?;
+        if let Some(timed) = timed {
+            timed.answered();
+        }
+        if response.is_success() {
+            self.acknowledged = self.acknowledged.max(last);
+        }
+        Ok(response)
+    }
+
+    fn stream_append<'s, S>(
+        &'s mut self,
+        requests: S,
+        option: RPCOption,
+    ) -> BoxFuture<'s, Result<BoxStream<'s, Result<StreamAppendResult<C>, RPCError<C>>>, RPCError<C>>>
+    where
+        S: Stream<Item = AppendEntriesRequest<C>> + OptionalSend + Unpin + 'static,
+    {
+        let batched = Box::pin(batch_requests(self.leader_state.clone(), self.id, requests));
+        stream_append_sequential(self, batched, option)
+    }
+
+    async fn vote(&mut self, rpc: VoteRequest<C>, option: RPCOption) -> Result<VoteResponse<C>, RPCError<C>> {
+        self.leader_state.campaign(rpc.vote.leader_id.term);
+        let response = self.call(&PeerRequest::Vote(rpc.clone()), option.soft_ttl()).await?;
+        validate::validate_vote_response(self.node.role, &rpc, &response, false)
+            .map_err(|reason| self.reject_response(reason, Some(&response.vote)))?;
+        Ok(response)
+    }
+
+    async fn pre_vote(
+        &mut self,
+        rpc: VoteRequest<C>,
+        option: RPCOption,
+    ) -> Result<VoteResponse<C>, RPCError<C>> {
+        let response = self.call(&PeerRequest::PreVote(rpc.clone()), option.soft_ttl()).await?;
+        validate::validate_vote_response(self.node.role, &rpc, &response, true)
+            .map_err(|reason| self.reject_response(reason, Some(&response.vote)))?;
+        Ok(response)
+    }
+
+    async fn full_snapshot(
+        &mut self,
+        vote: Vote,
+        snapshot: Snapshot,
+        cancel: impl Future<Output = ReplicationClosed> + OptionalSend + 'static,
+        _option: RPCOption,
+    ) -> Result<SnapshotResponse<C>, StreamingError<C>> {
+        let PeerClient { net, id, node, snapshot_sender, leader_state, work, .. } = self;
+        OutgoingSnapshot { net, id: *id, node, snapshot_sender, leader_state, work: *work }
+            .send(vote, snapshot, cancel)
+            .await
+    }
+
+    /// openraft only logs the response.
+    async fn transfer_leader(
+        &mut self,
+        rpc: TransferLeaderRequest<C>,
+        option: RPCOption,
+    ) -> Result<Result<(), TransferLeaderError<C>>, RPCError<C>> {
+        self.call(&PeerRequest::TransferLeader(rpc), option.soft_ttl()).await
+    }
+
+    fn backoff(&self) -> Option<Backoff> {
+        Some(Backoff::new(std::iter::repeat(BACKOFF)))
+    }
+}

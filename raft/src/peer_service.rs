@@ -1,0 +1,102 @@
+//! Answers the requests of peers.
+
+use crate::{
+    cluster::{Cluster, Inner},
+    net::{Network, PeerService},
+    types::TypeConfig,
+    wire::{self, PeerRequest},
+};
+use openraft::type_config::TypeConfigExt;
+use serde::Serialize;
+use std::{fmt::Display, sync::Arc};
+
+impl<C: TypeConfig, N: Network> PeerService for Cluster<C, N> {
+    async fn handle(&self, from: u64, request: Vec<u8>) -> Vec<u8> {
+        match wire::decode(&request) {
+            // once consensus has stopped, each request would add an error to the log
+            Ok(_) if self.inner.node.progress.is_stopping() => {
+                encode_error(format_args!("node {} is stopping", self.inner.node.id))
+            }
+            Ok(request) => match self.inner.members.authorize(from, &request) {
+                Ok(()) => self.inner.handle(from, request).await,
+                Err(reason) => encode_error(reason),
+            },
+            Err(error) => {
+                self.inner.members.warn_once(from, &error.to_string());
+                encode_error(error)
+            }
+        }
+    }
+}
+
+impl<C: TypeConfig, N: Network> Inner<C, N> {
+    async fn handle(self: &Arc<Self>, from: u64, request: PeerRequest<C>) -> Vec<u8> {
+        match request {
+            // heartbeats are still answered; the leader sends the entries again later
+            PeerRequest::Append(rpc) if !rpc.entries.is_empty() && self.eligibility.is_behind() => {
+                encode_error("this node's disk is full, or far behind")
+            }
+            PeerRequest::Append(rpc) => encode_result(self.node.raft.append_entries(rpc).await),
+            PeerRequest::Vote(rpc) => encode_result(self.node.raft.vote(rpc).await),
+            PeerRequest::PreVote(rpc) => encode_result(self.node.raft.pre_vote(rpc).await),
+            // a node that must not stand for election can't accept leadership either
+            PeerRequest::TransferLeader(rpc)
+                if *rpc.to_node_id() == self.node.id && !self.eligibility.may_lead() =>
+            {
+                encode_error("this node may not lead now: look at its clock and its disk")
+            }
+            PeerRequest::TransferLeader(rpc) => {
+                encode_result(self.node.raft.handle_transfer_leader(rpc).await)
+            }
+            PeerRequest::Submit { command, sent } => encode_value(&self.propose(*command, sent).await),
+            PeerRequest::ReadIndex { follows } => {
+                encode_value(&self.node.read_index_for_peer(follows.map(|leader| (from, leader))).await)
+            }
+            PeerRequest::Follows => encode_value(&self.node.voted_for()),
+            PeerRequest::Hello => encode_value(&self.members.bootstrap.hello(&self.node, from)),
+            PeerRequest::Status => encode_value(&self.eligibility.status()),
+            PeerRequest::Time => encode_value(&self.eligibility.reply()),
+            PeerRequest::Digest { index, recompute } => {
+                encode_result(self.digests.reply(index, recompute).await)
+            }
+            PeerRequest::Withdraw { index } => {
+                let inner = self.clone();
+                drop(C::spawn(async move { inner.digests.handle_withdrawal(index).await }));
+                encode_value(&())
+            }
+            PeerRequest::AcceptClock => encode_value(&self.eligibility.clocks.accept()),
+            PeerRequest::SnapshotBegin(announced) => encode_result(self.inbox.begin(from, *announced).await),
+            PeerRequest::SnapshotPart { transfer, number, bytes } => {
+                encode_result(self.inbox.part(from, transfer, number, bytes).await)
+            }
+            PeerRequest::SnapshotEnd { transfer } => encode_result(self.inbox.end(from, transfer).await),
+            PeerRequest::HandOver { to } => {
+                // a separate task, because it asks another node, and answering that can involve asking again
+                let eligibility = self.eligibility.clone();
+                let handed = C::spawn(async move { eligibility.transfer_leader(to).await }).await;
+                encode_value(&handed.unwrap_or_else(|_| Err("this node is stopping".into())))
+            }
+            PeerRequest::Application { bytes: octets } => {
+                encode_value(&self.handler.run(&self.node, from, octets).await)
+            }
+            PeerRequest::Moved { raft } => {
+                encode_value(&self.members.handle_address_change(from, raft).await)
+            }
+            PeerRequest::Join(join) => encode_value(&self.members.admit(from, join).await),
+            PeerRequest::Expel { id } => encode_value(&self.members.remove_as_leader(id).await),
+        }
+    }
+}
+
+fn encode_value<T: Serialize>(value: &T) -> Vec<u8> {
+    wire::encode(&Ok::<&T, String>(value))
+}
+
+/// A value or an error. To consensus, a node that answers with an error is unreachable.
+fn encode_result<T: Serialize, E: Display>(outcome: Result<T, E>) -> Vec<u8> {
+    wire::encode(&outcome.map_err(|e| e.to_string()))
+}
+
+fn encode_error(reason: impl Display) -> Vec<u8> {
+    wire::encode(&Err::<(), String>(reason.to_string()))
+}

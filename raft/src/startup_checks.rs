@@ -1,0 +1,138 @@
+//! Checks before consensus starts: log and state must belong to this node and to each other.
+
+use crate::{log, release::NodeRelease, state_machine};
+use registry::engine::feature_level;
+use std::{fmt, sync::Arc};
+use storage::{Log, LogMetaKey, Read, StorageError, Store, codec};
+use tokio::sync::oneshot;
+
+/// Why a node can't start or join.
+#[derive(Debug)]
+pub enum StartError {
+    Storage(StorageError),
+    Config(String),
+    /// openraft refused to start with this log and state.
+    Raft(String),
+    /// This node has no log, but the cluster knows it with one. What it had acknowledged is lost.
+    LogLost {
+        id: u64,
+        /// The node that knows it; `None` if the node's own state does.
+        known_by: Option<u64>,
+    },
+    /// There is a gap between state and log. The state was lost, or restored from an old copy.
+    StateLost {
+        id: u64,
+        /// The last entry in the state.
+        state: u64,
+        /// The last entry that was purged from the log.
+        purged: u64,
+    },
+    /// The cluster uses a feature level that this release can't read. Says so.
+    Newer(String),
+    Removed {
+        id: u64,
+    },
+    NotAdmitted {
+        id: u64,
+        reason: String,
+    },
+}
+
+impl fmt::Display for StartError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            StartError::Storage(error) => write!(f, "{error}"),
+            StartError::Config(reason) => write!(f, "{reason}"),
+            StartError::Raft(reason) => write!(f, "consensus can't start: {reason}"),
+            StartError::LogLost { id, known_by } => {
+                write!(f, "node {id} has lost its log and what it acknowledged: ")?;
+                match known_by {
+                    Some(peer) => write!(f, "node {peer} knows it with another log")?,
+                    None => f.write_str("its state belongs to another log")?,
+                }
+                f.write_str(", and what it acknowledged then it can't stand for any more")?;
+                write_replace_hint(f, *id)
+            }
+            StartError::StateLost { id, state, purged } => {
+                write!(
+                    f,
+                    "node {id} has lost its state or has an old copy: the state ends at entry {state}, but the log begins \
+                     after entry {purged}"
+                )?;
+                write_replace_hint(f, *id)?;
+                f.write_str("; if it is the only voter, restore the state that belongs to this log instead")
+            }
+            StartError::Newer(reason) => f.write_str(reason),
+            StartError::Removed { id } => write!(
+                f,
+                "node {id} was removed from the cluster permanently; start its replacement, or create one with \
+                 `namingo-admin cluster replace-node {id}`"
+            ),
+            StartError::NotAdmitted { id, reason } => {
+                write!(f, "node {id} may not join the cluster: {reason}")
+            }
+        }
+    }
+}
+
+/// Tells how to replace a node that can't return under its old id.
+fn write_replace_hint(f: &mut fmt::Formatter<'_>, id: u64) -> fmt::Result {
+    write!(f, "; replace it: `namingo-admin cluster replace-node {id}`")
+}
+
+impl std::error::Error for StartError {}
+
+impl From<StorageError> for StartError {
+    fn from(error: StorageError) -> Self {
+        StartError::Storage(error)
+    }
+}
+
+/// Checks that the log belongs to the state. A new log beside an older state lacks the node's vote and what it
+/// acknowledged. (At a first start both are new.)
+pub(crate) fn ensure_own_log(id: u64, log: &Log, store: &Store) -> Result<(), StartError> {
+    let (_, membership) = state_machine::replication_meta(store.view().header())?;
+    let known = membership.membership().get_node(&id).map(|member| member.incarnation);
+    let own = log.get_meta(LogMetaKey::Incarnation).map(|bytes| codec::decode_record(&bytes)).transpose()?;
+    let lost = match own {
+        None => !store.view().header().is_new(),
+        Some(own) => known.is_some_and(|known: u128| known != own),
+    };
+    if lost { Err(StartError::LogLost { id, known_by: None }) } else { Ok(()) }
+}
+
+/// Checks that the log continues where the state ends. Nobody would send missing entries again, because the cluster
+/// believes that this node has them.
+pub(crate) fn ensure_no_gap(id: u64, log: &Log, store: &Store) -> Result<(), StartError> {
+    let state = store.view().header().index;
+    match log::purged(log).map_err(StorageError::Io)? {
+        Some(purged) if purged.index > state => {
+            Err(StartError::StateLost { id, state, purged: purged.index })
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Checks that this release can read the state and the end of the log.
+pub(crate) fn ensure_readable(log: &Log, store: &Store, release: &NodeRelease) -> Result<(), StartError> {
+    let (_, last) = log.bounds().map_err(StorageError::Io)?;
+    // a record begins with its level
+    let logged = last.and_then(|(_, entry)| entry.first().copied()).unwrap_or_default();
+    let level = feature_level::current(&store.view())?.max(logged);
+    release.unsupported_reason(level).map_or(Ok(()), |reason| Err(StartError::Newer(reason)))
+}
+
+/// Returns the log's incarnation, or stores a new one. A node that loses its log also loses its incarnation.
+pub(crate) async fn load_incarnation(log: &Arc<Log>, fresh: u128) -> Result<u128, StartError> {
+    if let Some(bytes) = log.get_meta(LogMetaKey::Incarnation) {
+        return Ok(codec::decode_record(&bytes)?);
+    }
+    let (sender, response) = oneshot::channel();
+    let bytes = codec::encode_record(&fresh).into();
+    log.put_meta(LogMetaKey::Incarnation, bytes, true, Box::new(move |result| drop(sender.send(result))));
+    match response.await {
+        Ok(Ok(())) => Ok(fresh),
+        Ok(Err(e)) => Err(StorageError::Io(e).into()),
+        Err(_) => Err(StartError::Raft("the log writer is not running".into())),
+    }
+}

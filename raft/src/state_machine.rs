@@ -1,0 +1,304 @@
+//! openraft's state machine: applies batches of committed entries as transactions of the registry.
+//!
+//! Apply doesn't wait for the disk. Memtables are frozen between batches and flushed in the background (`flusher.rs`).
+//! A snapshot is a handle on the flushed state; `snapshot.rs` transfers it.
+
+use crate::{
+    apply_progress::ApplyProgress,
+    release::NodeRelease,
+    types::{AppliedOutcome, Leader, LogId, Membership, Meta, NodeInfo, Payload, RaftEntry, TypeConfig},
+};
+use futures_util::{Stream, StreamExt};
+use openraft::{
+    OptionalSend, RaftSnapshotBuilder,
+    storage::{ApplyResponder, EntryResponder, RaftStateMachine},
+    type_config::TypeConfigExt,
+};
+use registry::{
+    Command, Outcome, Reply, StampedRequest,
+    engine::{
+        apply::{CommittedEntry, apply_batch},
+        feature_level, journal, scheduler,
+        trace::TraceSpans,
+    },
+};
+use std::{io, marker::PhantomData, sync::Arc, time::Duration};
+use storage::{Read, SnapshotError, StorageError, Store, WritePressure, codec};
+
+/// The most entries in one transaction, so that no transaction takes too long.
+const BATCH_MAX: usize = 1024;
+
+/// A node's state, as driven by openraft.
+pub struct StateMachine<C> {
+    store: Arc<Store>,
+    progress: Arc<ApplyProgress>,
+    on_apply: ApplyCallback,
+    /// Log id and membership of the applied state. Stored with every batch.
+    head: ReplicationMeta,
+    release: NodeRelease,
+    _config: PhantomData<fn() -> C>,
+}
+
+/// The data that replication stores in every header.
+pub(crate) type ReplicationMeta = (Option<LogId>, Membership);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ApplyStats {
+    pub entries: usize,
+    /// Commands and scheduled tasks that failed because of a bug in the registry.
+    pub internal: usize,
+    pub took: Duration,
+}
+
+/// Called after each batch.
+pub type ApplyCallback = Arc<dyn Fn(ApplyStats) + Send + Sync>;
+
+/// The data of a snapshot. On the sender: a handle on the flushed state. On the receiver: a file beside the state file.
+pub enum SnapshotHandle {
+    Flushed(Arc<storage::Snapshot>),
+    Staged(Box<storage::StagedSnapshot>),
+}
+
+/// openraft's snapshot: what it covers, and its data.
+pub(crate) type Snapshot = openraft::Snapshot<Leader, u64, NodeInfo, SnapshotHandle>;
+
+impl<C: TypeConfig> StateMachine<C> {
+    /// # Errors
+    /// The replication data in the header can't be read.
+    pub fn new(
+        store: Arc<Store>,
+        progress: Arc<ApplyProgress>,
+        on_apply: ApplyCallback,
+    ) -> Result<StateMachine<C>, StorageError> {
+        let head = replication_meta(store.view().header())?;
+        Ok(StateMachine {
+            store,
+            progress,
+            on_apply,
+            head,
+            release: NodeRelease::default(),
+            _config: PhantomData,
+        })
+    }
+
+    pub(crate) fn with_release(self, release: NodeRelease) -> StateMachine<C> {
+        StateMachine { release, ..self }
+    }
+
+    /// Stops this node before it applies anything of a feature level that it can't read.
+    fn ensure_readable(&self, level: u8) -> io::Result<()> {
+        let Some(reason) = self.release.unsupported_reason(level) else { return Ok(()) };
+        self.progress.set_unsupported_level(&reason);
+        Err(io::Error::other(reason))
+    }
+
+    fn apply_chunk(&mut self, chunk: Vec<EntryResponder<C>>) -> io::Result<()> {
+        let began = C::now();
+        let progress = self.progress.clone();
+        let _guard = progress.state_lock()?;
+        let mut steps = Vec::with_capacity(chunk.len());
+        let mut responders: Vec<Option<ApplyResponder<C>>> = Vec::with_capacity(chunk.len());
+        let mut traced = TraceSpans::new("apply");
+        for (entry, responder) in chunk {
+            if let Payload::Normal(StampedRequest { request: command, .. }) = &entry.payload
+                && let Command::LevelRaise(raise) = &command.command
+            {
+                self.ensure_readable(raise.to)?;
+            }
+            let step = self.step(entry);
+            step.entry.iter().for_each(|entry| traced.add(&entry.request));
+            steps.push(step);
+            responders.push(responder);
+        }
+        let outcomes = apply_batch(&self.store, &steps).map_err(|error| {
+            tracing::error!(%error, "the state can't be written; this node stops");
+            io::Error::other(error)
+        })?;
+        // answer the proposer first: who gets the outcome elsewhere stops waiting for consensus
+        for (responder, outcome) in responders.into_iter().zip(&outcomes) {
+            if let Some(responder) = responder {
+                responder.send(AppliedOutcome(outcome.clone()));
+            }
+        }
+        for (step, outcome) in steps.iter().zip(&outcomes) {
+            if let (Some(entry), Some(outcome)) = (&step.entry, outcome) {
+                self.progress.resolve(&entry.request.svtrid, outcome);
+            }
+        }
+        if let Some(last) = steps.last() {
+            self.progress.reached(last.index);
+        }
+        if self.store.should_freeze() {
+            self.store.freeze();
+        }
+        let internal = self.count_internal_errors(&steps, &outcomes).map_err(io::Error::other)?;
+        (self.on_apply)(ApplyStats { entries: steps.len(), internal, took: C::now() - began });
+        Ok(())
+    }
+
+    /// How many commands and scheduled tasks met a bug in the registry.
+    fn count_internal_errors(
+        &self,
+        steps: &[CommittedEntry],
+        outcomes: &[Option<Outcome>],
+    ) -> Result<usize, StorageError> {
+        let defects = |(step, outcome): (&CommittedEntry, &Option<Outcome>)| match outcome {
+            Some(Outcome::Internal) => Ok(1),
+            Some(Outcome::Done(Reply::Ticked { done: 1.., .. })) => {
+                scheduler::postponed_count(&self.store.view(), step.index)
+            }
+            _ => Ok(0),
+        };
+        steps.iter().zip(outcomes).map(defects).sum()
+    }
+
+    fn step(&mut self, entry: RaftEntry) -> CommittedEntry {
+        let id = entry.log_id;
+        self.head.0 = Some(id);
+        let command = match entry.payload {
+            Payload::Blank => None,
+            Payload::Normal(entry) => Some(entry),
+            Payload::Membership(m) => {
+                self.head.1 = Membership::new(Some(id), m);
+                None
+            }
+        };
+        CommittedEntry { index: id.index, meta: codec::encode_record(&self.head).into(), entry: command }
+    }
+
+    fn snapshot(&self) -> io::Result<Snapshot> {
+        let snapshot = self.store.snapshot();
+        let (last_log_id, last_membership) = replication_meta(snapshot.header()).map_err(io::Error::other)?;
+        Ok(Snapshot {
+            meta: Meta { last_log_id, last_membership },
+            snapshot: SnapshotHandle::Flushed(Arc::new(snapshot)),
+        })
+    }
+}
+
+/// Rebuilds the remembered outcomes from the journal. They exist only in memory, so this runs at every start.
+///
+/// # Errors
+/// An error of the state.
+pub fn rebuild_outcomes(store: &Store) -> Result<(), StorageError> {
+    let header = store.view().header().clone();
+    let mut tx = store.begin();
+    let count = journal::rebuild(&mut tx)?;
+    tx.commit(header.index, header.meta);
+    tracing::debug!(count, "outcomes rebuilt from the journal");
+    Ok(())
+}
+
+pub(crate) fn replication_meta(header: &storage::StateHeader) -> Result<ReplicationMeta, StorageError> {
+    if header.meta.is_empty() { Ok(ReplicationMeta::default()) } else { codec::decode_record(&header.meta) }
+}
+
+impl<C: TypeConfig> RaftStateMachine<C> for StateMachine<C> {
+    type SnapshotData = SnapshotHandle;
+    type SnapshotBuilder = SnapshotBuilder<C>;
+
+    async fn applied_state(&mut self) -> io::Result<(Option<LogId>, Membership)> {
+        Ok(self.head.clone())
+    }
+
+    async fn apply<S>(&mut self, mut entries: S) -> io::Result<()>
+    where
+        S: Stream<Item = io::Result<EntryResponder<C>>> + Unpin + OptionalSend,
+    {
+        let mut chunk = Vec::new();
+        while let Some(item) = entries.next().await {
+            chunk.push(item?);
+            if chunk.len() == BATCH_MAX {
+                self.apply_chunk(std::mem::take(&mut chunk))?;
+            }
+        }
+        if !chunk.is_empty() {
+            self.apply_chunk(chunk)?;
+        }
+        // a last resort: normally the leader stops proposing, and followers stop accepting, long before memory is full.
+        // A node that is stopping must not wait for its disk
+        while self.store.pressure() == WritePressure::Full && !self.progress.is_stopping() {
+            C::sleep(Duration::from_millis(1)).await;
+        }
+        Ok(())
+    }
+
+    async fn try_create_snapshot_builder(&mut self, _force: bool) -> Option<SnapshotBuilder<C>> {
+        Some(SnapshotBuilder(StateMachine {
+            store: self.store.clone(),
+            progress: self.progress.clone(),
+            on_apply: self.on_apply.clone(),
+            head: self.head.clone(),
+            release: self.release.clone(),
+            _config: PhantomData,
+        }))
+    }
+
+    async fn get_snapshot_builder(&mut self) -> SnapshotBuilder<C> {
+        self.try_create_snapshot_builder(true).await.expect("a forced builder is always made")
+    }
+
+    /// Replaces the state durably before it returns. Existing readers keep the old state.
+    async fn install_snapshot(&mut self, _meta: &Meta, snapshot: SnapshotHandle) -> io::Result<()> {
+        let progress = self.progress.clone();
+        let _guard = progress.state_lock()?;
+        install(&self.store, snapshot).map_err(io::Error::other)?;
+        self.ensure_readable(feature_level::current(&self.store.view()).map_err(io::Error::other)?)?;
+        rebuild_outcomes(&self.store).map_err(io::Error::other)?;
+        let header = self.store.view().header().clone();
+        self.head = replication_meta(&header).map_err(io::Error::other)?;
+        self.progress.reached(header.index);
+        Ok(())
+    }
+
+    async fn get_current_snapshot(&mut self) -> io::Result<Option<Snapshot>> {
+        let snapshot = self.snapshot()?;
+        Ok(snapshot.meta.last_log_id.is_some().then_some(snapshot))
+    }
+}
+
+/// Replaces the state with a snapshot. One that was not received is read from its source.
+fn install(store: &Store, snapshot: SnapshotHandle) -> Result<(), SnapshotError> {
+    match snapshot {
+        SnapshotHandle::Staged(staged) => store.install(*staged),
+        SnapshotHandle::Flushed(source) => {
+            let mut all = Vec::new();
+            source.write(&mut all)?;
+            store.import(&mut all.as_slice(), source.header())
+        }
+    }
+}
+
+/// Waits until the flush thread has written everything that is applied now to the state file.
+///
+/// # Errors
+/// Consensus has stopped on this node.
+pub(crate) async fn wait_until_flushed<C: TypeConfig>(
+    store: &Store,
+    progress: &ApplyProgress,
+) -> io::Result<()> {
+    let target = store.view().header().clone();
+    // a state without entries has index 0, and so does the first entry: only `meta` distinguishes them
+    let covers = |flushed: &storage::StateHeader| flushed.index > target.index || flushed.meta == target.meta;
+    while !covers(&store.flushed_header()) {
+        {
+            let _guard = progress.state_lock()?;
+            store.freeze();
+        }
+        C::sleep(Duration::from_millis(2)).await;
+    }
+    Ok(())
+}
+
+/// Builds snapshots that cover everything applied at the time of the request, because openraft then purges the log up
+/// to there.
+pub struct SnapshotBuilder<C>(StateMachine<C>);
+
+impl<C: TypeConfig> RaftSnapshotBuilder<C> for SnapshotBuilder<C> {
+    type SnapshotData = SnapshotHandle;
+
+    async fn build_snapshot(&mut self) -> io::Result<Snapshot> {
+        wait_until_flushed::<C>(&self.0.store, &self.0.progress).await?;
+        self.0.snapshot()
+    }
+}

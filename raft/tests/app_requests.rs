@@ -1,0 +1,31 @@
+//! Application requests between members: the handler learns who sent them.
+
+use crate::support::Harness;
+use raft::{RaftRole, RequestHandler};
+use std::{sync::Arc, time::Duration};
+
+const LIMIT: Duration = Duration::from_secs(20);
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_handler_learns_the_sender_and_its_errors_are_returned() {
+    let harness = Harness::new(&[RaftRole::Voter, RaftRole::Voter, RaftRole::Voter]).await;
+    harness.seed().await;
+    let (a, b) = (harness.node(1), harness.node(2));
+    let early = a.request(2, b"hello".to_vec(), LIMIT).await.unwrap_err();
+    assert!(early.contains("still starting"), "{early}");
+    let handler: RequestHandler = Arc::new(|from, role, request| {
+        Box::pin(async move {
+            match request.as_slice() {
+                b"refuse" => Err("no".to_owned()),
+                b"long" => Ok(vec![0; (64 << 10) + 1]),
+                other => Ok(format!("{from} {role} {}", String::from_utf8_lossy(other)).into_bytes()),
+            }
+        })
+    });
+    b.set_request_handler(handler);
+    assert_eq!(a.request(2, b"hello".to_vec(), LIMIT).await.unwrap(), b"1 voter hello");
+    assert_eq!(a.request(2, b"refuse".to_vec(), LIMIT).await.unwrap_err(), "no");
+    assert!(a.request(2, b"long".to_vec(), LIMIT).await.unwrap_err().contains("at most"));
+    assert!(a.request(2, vec![0; (64 << 10) + 1], LIMIT).await.unwrap_err().contains("at most"));
+    assert!(a.request(9, b"hello".to_vec(), LIMIT).await.unwrap_err().contains("not a member"));
+}

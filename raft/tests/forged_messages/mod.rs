@@ -1,0 +1,123 @@
+//! Messages of a lying peer, encoded: requests and answers of every kind, with very small and very large numbers.
+
+#![allow(dead_code, reason = "each test program uses a part of it")]
+
+use openraft::{
+    Entry, EntryPayload, LogId,
+    impls::leader_id_adv::LeaderId,
+    raft::{
+        AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, TransferLeaderRequest, VoteRequest,
+        VoteResponse,
+    },
+};
+use raft::{LiveConfig, NodeInfo};
+use serde::Serialize;
+use storage::codec;
+
+type Leader = LeaderId<u64, u64>;
+type Vote = openraft::impls::Vote<Leader>;
+
+/// The requests between nodes, as encoded. Some variants leave out their content.
+#[derive(Serialize)]
+pub enum PeerRequest {
+    Append(AppendEntriesRequest<LiveConfig>),
+    Vote(VoteRequest<LiveConfig>),
+    PreVote(VoteRequest<LiveConfig>),
+    TransferLeader(TransferLeaderRequest<LiveConfig>),
+    Submit,
+    ReadIndex { follows: Option<Leader> },
+    Hello,
+    Status,
+    HandOver { to: u64 },
+    SnapshotBegin(SnapshotOffer),
+    SnapshotPart { transfer: u64, number: u64, bytes: Vec<u8> },
+    SnapshotEnd { transfer: u64 },
+    Time,
+    AcceptClock,
+    Digest { index: u64, recompute: bool },
+}
+
+/// Announces a snapshot.
+#[derive(Serialize)]
+pub struct SnapshotOffer {
+    vote: Vote,
+    meta: openraft::SnapshotMeta<Leader, u64, NodeInfo>,
+    index: u64,
+    state_time: i64,
+    next_id: u64,
+    digest: u128,
+    head: Vec<u8>,
+}
+
+fn vote(term: u64, node_id: u64, committed: bool) -> Vote {
+    Vote { leader_id: LeaderId { term, node_id }, committed }
+}
+
+fn id(term: u64, node_id: u64, index: u64) -> LogId<Leader> {
+    LogId::new(LeaderId { term, node_id }, index)
+}
+
+/// Everything that `from` could send to `to` to make somebody else lead in `term`.
+pub fn forged_requests(from: u64, to: u64, term: u64) -> Vec<Vec<u8>> {
+    let mut all = Vec::new();
+    for (leader, committed) in [(from, true), (from, false), (to, true), (to, false), (u64::MAX, true)] {
+        let vote = vote(term, leader, committed);
+        let last = id(term, leader, u64::MAX);
+        let entry = Entry { log_id: last, payload: EntryPayload::Blank };
+        let ask = |last_log_id| VoteRequest { vote, last_log_id, leadership_transfer: true };
+        let append = |prev_log_id, entries, leader_commit| {
+            PeerRequest::Append(AppendEntriesRequest { vote, prev_log_id, entries, leader_commit })
+        };
+        let meta = openraft::SnapshotMeta { last_log_id: Some(last), last_membership: Default::default() };
+        let (index, state_time, next_id, digest, head) = (u64::MAX, i64::MIN, u64::MAX, u128::MAX, vec![]);
+        let asked = [
+            PeerRequest::PreVote(ask(Some(last))),
+            PeerRequest::Vote(ask(Some(last))),
+            PeerRequest::Vote(ask(Some(id(0, 0, 1 << 40)))),
+            append(None, vec![], None),
+            append(Some(last), vec![], Some(last)),
+            append(None, vec![entry], Some(last)),
+            PeerRequest::TransferLeader(TransferLeaderRequest::new(vote, to, Some(last))),
+            PeerRequest::SnapshotBegin(SnapshotOffer {
+                vote,
+                meta,
+                index,
+                state_time,
+                next_id,
+                digest,
+                head,
+            }),
+            PeerRequest::SnapshotPart { transfer: u64::MAX, number: u64::MAX, bytes: vec![0; 9] },
+            PeerRequest::SnapshotEnd { transfer: 1 },
+        ];
+        all.extend(asked.iter().map(codec::encode_record));
+    }
+    all
+}
+
+/// Everything that node `from` could answer to `leader`, to make somebody else lead in `term` or to make the leader
+/// believe something impossible.
+pub fn forged_responses(from: u64, leader: u64, term: u64) -> Vec<Vec<u8>> {
+    let encoded =
+        |response: AppendEntriesResponse<LiveConfig>| codec::encode_record(&Ok::<_, String>(response));
+    let mut all = vec![
+        encoded(AppendEntriesResponse::Conflict),
+        encoded(AppendEntriesResponse::PartialSuccess(None)),
+        encoded(AppendEntriesResponse::PartialSuccess(Some(id(term, from, u64::MAX)))),
+        codec::encode_record(&Err::<(), _>("\u{1b}]0;gone\u{7}".repeat(10_000))),
+        codec::encode_record(&Ok::<_, String>(u64::MAX)),
+        vec![0xff; 64],
+        vec![],
+    ];
+    for (node, committed) in [(from, true), (from, false), (leader, true), (leader, false), (u64::MAX, true)]
+    {
+        let (vote, last_log_id) = (vote(term, node, committed), Some(id(term, node, u64::MAX)));
+        all.push(encoded(AppendEntriesResponse::HigherVote(vote)));
+        all.push(codec::encode_record(&Ok::<_, String>(SnapshotResponse::<LiveConfig>::new(vote))));
+        for vote_granted in [true, false] {
+            let response = VoteResponse::<LiveConfig> { vote, vote_granted, last_log_id };
+            all.push(codec::encode_record(&Ok::<_, String>(response)));
+        }
+    }
+    all
+}

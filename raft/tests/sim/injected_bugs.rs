@@ -1,0 +1,130 @@
+//! Bugs that are added to the simulation, never to the product. Each removes one protection, and the checks must
+//! notice. Otherwise the simulation proves nothing.
+
+use registry::engine::tables::{OUTCOME, OUTCOME_UNTIL};
+use std::{
+    io,
+    sync::{
+        Arc, Mutex, MutexGuard, PoisonError, Weak,
+        atomic::{AtomicBool, Ordering},
+    },
+};
+use storage::{Disk, DiskFile, Read, SimDisk, Store};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Mutant {
+    /// The product without changes.
+    None,
+    /// The log's disk reports a sync before it has happened.
+    AckBeforeSync,
+    /// A memtable is flushed before the log is durable up to its end.
+    FlushPastLog,
+    /// A restarted node has forgotten which commands it has executed.
+    OutcomesForgotten,
+    /// Linearizable reads use the local view.
+    LocalReads,
+}
+
+/// A disk whose syncs return at once but only happen in [`LyingDisk::settle`].
+#[derive(Clone, Debug)]
+pub struct LyingDisk {
+    disk: SimDisk,
+    files: Arc<Mutex<Vec<Weak<LyingFile>>>>,
+    honest: Arc<AtomicBool>,
+}
+
+#[derive(Debug)]
+struct LyingFile {
+    file: Arc<dyn DiskFile>,
+    honest: Arc<AtomicBool>,
+}
+
+impl LyingDisk {
+    /// Syncs work normally until [`LyingDisk::start_lying`], so that the log can be opened.
+    pub fn new(disk: SimDisk) -> LyingDisk {
+        LyingDisk { disk, files: Arc::default(), honest: Arc::new(AtomicBool::new(true)) }
+    }
+
+    pub fn start_lying(&self) {
+        self.honest.store(false, Ordering::Relaxed);
+    }
+
+    /// Does the syncs that were only reported.
+    pub fn settle(&self) {
+        for file in self.open_files().iter().filter_map(Weak::upgrade) {
+            // a file from before a crash can't be synced
+            drop(file.file.sync());
+        }
+    }
+
+    fn open_files(&self) -> MutexGuard<'_, Vec<Weak<LyingFile>>> {
+        self.files.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Disk for LyingDisk {
+    fn open(&self, name: &str) -> io::Result<Arc<dyn DiskFile>> {
+        let file = Arc::new(LyingFile { file: self.disk.open(name)?, honest: self.honest.clone() });
+        let mut files = self.open_files();
+        files.retain(|file| file.strong_count() > 0);
+        files.push(Arc::downgrade(&file));
+        Ok(file)
+    }
+
+    fn exists(&self, name: &str) -> io::Result<bool> {
+        self.disk.exists(name)
+    }
+
+    fn remove(&self, name: &str) -> io::Result<()> {
+        self.disk.remove(name)
+    }
+
+    fn rename(&self, from: &str, to: &str) -> io::Result<()> {
+        self.disk.rename(from, to)
+    }
+
+    fn sync_dir(&self) -> io::Result<()> {
+        self.disk.sync_dir()
+    }
+
+    fn list(&self) -> io::Result<Vec<String>> {
+        self.disk.list()
+    }
+}
+
+impl DiskFile for LyingFile {
+    fn size(&self) -> io::Result<u64> {
+        self.file.size()
+    }
+
+    fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
+        self.file.read(offset, out)
+    }
+
+    fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
+        self.file.write(offset, data)
+    }
+
+    fn set_size(&self, size: u64) -> io::Result<()> {
+        self.file.set_size(size)
+    }
+
+    fn sync(&self) -> io::Result<()> {
+        if self.honest.load(Ordering::Relaxed) { self.file.sync() } else { Ok(()) }
+    }
+}
+
+/// Deletes all remembered outcomes.
+pub fn forget_outcomes(store: &Store) {
+    let header = store.view().header().clone();
+    let mut tx = store.begin();
+    let known: Vec<_> = tx.range(&OUTCOME, ..).collect::<Result<_, _>>().unwrap();
+    for (svtrid, key) in known {
+        tx.remove(&OUTCOME, &svtrid, &key).unwrap();
+    }
+    let until: Vec<_> = tx.keys(&OUTCOME_UNTIL, ..).collect::<Result<_, _>>().unwrap();
+    for key in until {
+        tx.remove_key(&OUTCOME_UNTIL, &key).unwrap();
+    }
+    tx.commit(header.index, header.meta);
+}

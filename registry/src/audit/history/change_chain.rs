@@ -1,0 +1,171 @@
+//! Follows an object's changes back through the journal: each change names the row of the previous one.
+
+use crate::{
+    engine::{
+        journal::{JournalKey, JournalRow},
+        record::{Previous, RecordChange, Recorded},
+        tables::{ENDED, JOURNAL},
+    },
+    types::{dnssec::hex, time::Timestamp},
+};
+use storage::{Read, StorageError, View, codec};
+
+/// The changes of an object, newest first.
+pub(super) struct ChangeChain<'v, R: Recorded> {
+    view: &'v View,
+    /// The name that the history was requested for.
+    requested_name: String,
+    /// The object's name at the current point of the chain.
+    name: String,
+    /// The row in which the object was renamed to the requested name, if it had another name before.
+    renamed_at: Option<JournalKey>,
+    next: Option<Position<R>>,
+}
+
+/// A row that changed the object, and the object's values after it.
+type Position<R> = (JournalKey, Option<<R as Recorded>::Previous>);
+
+/// The change that one row made.
+pub(super) struct ChainLink<R: Recorded> {
+    pub(super) key: JournalKey,
+    pub(super) row: JournalRow,
+    pub(super) before: Option<R::Previous>,
+    pub(super) after: Option<R::Previous>,
+    pub(super) secrets: Vec<&'static str>,
+}
+
+impl<'v, R: Recorded> ChangeChain<'v, R> {
+    /// Starts at an object's present state. `None`: starts at the end of the last object that had the name.
+    pub(super) fn begin(
+        view: &'v View,
+        name: &str,
+        now: Option<R>,
+    ) -> Result<ChangeChain<'v, R>, StorageError> {
+        let name = name.to_ascii_lowercase();
+        let mut chain =
+            ChangeChain { view, requested_name: name.clone(), name, renamed_at: None, next: None };
+        chain.next = match now {
+            Some(now) => Some((now.row(), Some(now.snapshot()))),
+            None => chain.end_before((u64::MAX, u16::MAX))?,
+        };
+        Ok(chain)
+    }
+
+    /// Continues at a position that [`ChangeChain::cursor`] returned.
+    pub(super) fn resume(view: &'v View, name: &str, cursor: &str) -> Option<ChangeChain<'v, R>> {
+        let byte = |at| u8::from_str_radix(cursor.get(at..at + 2)?, 16).ok();
+        let bytes: Vec<u8> = (0..cursor.len()).step_by(2).map(byte).collect::<Option<_>>()?;
+        let (called, renamed_at, next) = codec::decode(&bytes).ok()?;
+        Some(ChangeChain {
+            view,
+            requested_name: name.to_ascii_lowercase(),
+            name: called,
+            renamed_at,
+            next: Some(next),
+        })
+    }
+
+    /// The current position as text. It contains the object's values, so that nobody has to follow the chain again to
+    /// get there.
+    pub(super) fn cursor(&self) -> Option<String> {
+        self.next.as_ref().map(|next| hex(&codec::encode(&(&self.name, self.renamed_at, next))))
+    }
+
+    /// The end of the previous object with this name, before that row.
+    fn end_before(&self, row: JournalKey) -> Result<Option<Position<R>>, StorageError> {
+        let key = |row| (R::KIND as u8, self.requested_name.clone(), row);
+        let last = self.view.keys_rev(&ENDED, key((0, 0))..key(row)).next().transpose()?;
+        Ok(last.map(|(.., row)| (row, None)))
+    }
+
+    fn step(&mut self, (key, after): Position<R>) -> Result<Option<ChainLink<R>>, StorageError> {
+        let Some(row) = self.view.get(&JOURNAL, &key)? else { return Ok(None) };
+        let (mut before, mut secrets, mut next) = (after.clone(), Vec::new(), None);
+        // a row may change an object more than once
+        for event in row.events.iter().rev() {
+            let Some(change) = R::change(event, &self.name) else { continue };
+            next = Some(match change {
+                RecordChange::Created => {
+                    before = None;
+                    self.name.clone_from(&self.requested_name);
+                    let renamed_at = self.renamed_at.take().unwrap_or(key);
+                    self.end_before(renamed_at)?
+                }
+                RecordChange::Updated { was, before: row } => {
+                    was.undo(before.get_or_insert_default());
+                    secrets.extend(was.secrets());
+                    if let Some(name) = was.name() {
+                        self.name = name;
+                        self.renamed_at.get_or_insert(key);
+                    }
+                    Some((*row, before.clone()))
+                }
+                RecordChange::Deleted { was, before: row } => {
+                    before = Some((**was).clone());
+                    Some((*row, before.clone()))
+                }
+            });
+        }
+        let Some(next) = next else { return Ok(None) };
+        self.next = next;
+        secrets.sort_unstable();
+        secrets.dedup();
+        Ok(Some(ChainLink { key, row, before, after, secrets }))
+    }
+}
+
+impl<R: Recorded> Iterator for ChangeChain<'_, R> {
+    type Item = Result<ChainLink<R>, StorageError>;
+
+    fn next(&mut self) -> Option<Self::Item> {
+        let cursor = self.next.take()?;
+        self.step(cursor).transpose()
+    }
+}
+
+/// The values that an object had at an instant, if it existed then. `now` is its record. This reads one journal row for
+/// each change since then.
+pub fn values_at<R: Recorded>(
+    view: &View,
+    name: &str,
+    now: Option<R>,
+    instant: Timestamp,
+) -> Result<Option<R::Previous>, StorageError> {
+    for link in ChangeChain::begin(view, name, now)? {
+        let link = link?;
+        if link.row.due.unwrap_or(link.row.at) <= instant {
+            return Ok(link.after);
+        }
+    }
+    Ok(None)
+}
+
+/// A version of an object, with the row that began it.
+pub struct ObjectVersion<R: Recorded> {
+    pub key: JournalKey,
+    pub row: JournalRow,
+    /// Its values; `None`: the object was gone.
+    pub values: Option<R::Previous>,
+}
+
+/// The newest versions of an object, newest first. `now` is its record.
+pub fn versions<R: Recorded>(
+    view: &View,
+    name: &str,
+    now: Option<R>,
+    max: usize,
+) -> Result<Vec<ObjectVersion<R>>, StorageError> {
+    let chain = ChangeChain::begin(view, name, now)?.take(max);
+    chain
+        .map(|link| link.map(|ChainLink { key, row, after, .. }| ObjectVersion { key, row, values: after }))
+        .collect()
+}
+
+/// The values that an object had before each of its changes, newest first, back to its creation. `now` is its record.
+pub(crate) fn earlier_values<'v, R: Recorded + 'v>(
+    view: &'v View,
+    name: &str,
+    now: R,
+) -> Result<impl Iterator<Item = Result<R::Previous, StorageError>> + use<'v, R>, StorageError> {
+    Ok(ChangeChain::begin(view, name, Some(now))?.map_while(|link| link.map(|link| link.before).transpose()))
+}

@@ -1,0 +1,185 @@
+//! The history of an object: its changes, newest first. It starts at the journal row that the object's record names,
+//! goes back to the object's creation, and on to earlier objects of the same name.
+//!
+//! Overdue tasks that have not run yet are not part of it. Refused commands are only in [`crate::engine::journal`].
+
+mod change_chain;
+pub mod field_text;
+mod preview;
+
+pub(crate) use change_chain::earlier_values;
+pub use change_chain::{ObjectVersion, values_at, versions};
+pub use preview::{CommandPreview, ObjectDiff, preview_command};
+
+use crate::{
+    auth, contact, domain,
+    engine::{
+        journal::JournalKey,
+        record::{Fields, Previous, Recorded},
+        refusal::{CommandField, Refusal, RuleError},
+    },
+    host, registrar, tld,
+    types::time::Timestamp,
+};
+use change_chain::{ChainLink, ChangeChain};
+use serde::{Deserialize, Serialize};
+use std::fmt;
+use storage::View;
+
+/// How many entries a page has at most.
+pub const PAGE_MAX: usize = 100;
+
+/// Kinds of objects that have a history. The numbers are part of keys, so they are never reused.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[repr(u8)]
+pub enum ObjectKind {
+    Domain = 1,
+    Host = 2,
+    Contact = 3,
+    Registrar = 4,
+    Tld = 5,
+    User = 6,
+    RoleSet = 7,
+}
+
+/// A page of a history.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct HistoryPage {
+    /// The newest first.
+    pub entries: Vec<HistoryEntry>,
+    /// Where the next page begins; `None`: this is the last one.
+    pub next: Option<String>,
+}
+
+/// Everything that one journal row did to an object.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct HistoryEntry {
+    pub row: JournalKey,
+    /// State time when it was carried out.
+    pub at: Timestamp,
+    /// For a scheduled task, the instant at which it took effect; `None` for a command.
+    pub due: Option<Timestamp>,
+    /// A clID, `operator (NAME)` or `system`.
+    pub by: String,
+    /// The operator's reason; may be empty.
+    pub reason: String,
+    /// The second user, if one had to approve it.
+    pub approver: Option<String>,
+    /// The command's name in the journal.
+    pub command: String,
+    /// The object that the command named. It can differ: a domain's purge also removes its subordinate hosts.
+    pub object: String,
+    pub change_kind: ChangeKind,
+    pub changes: Vec<FieldChange>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ChangeKind {
+    Created,
+    Changed,
+    Deleted,
+}
+
+/// A field that changed, in words. Both values are `None` if the field is secret.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FieldChange {
+    pub field: &'static str,
+    pub before: Option<String>,
+    pub after: Option<String>,
+}
+
+impl fmt::Display for FieldChange {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let FieldChange { field, before, after } = self;
+        match (before.as_deref(), after.as_deref()) {
+            (None, None) => write!(f, "{field} changed"),
+            (before, after) => {
+                write!(f, "{field} {} -> {}", before.unwrap_or("none"), after.unwrap_or("none"))
+            }
+        }
+    }
+}
+
+/// A page of an object's history, at most `limit` entries; `from` is [`HistoryPage::next`] of the previous page.
+///
+/// # Errors
+/// No object ever had this name, or `from` is invalid; a storage fault.
+pub fn history(
+    view: &View,
+    kind: ObjectKind,
+    name: &str,
+    from: Option<&str>,
+    limit: usize,
+) -> Result<HistoryPage, RuleError> {
+    let of = (view, name, from, limit);
+    let parsed = || CommandField::Object.parse_name(name);
+    match kind {
+        ObjectKind::Domain => page(of, domain::by_name(view, &parsed()?)?),
+        ObjectKind::Host => page(of, host::by_name(view, &parsed()?)?.map(|(_, host)| host)),
+        ObjectKind::Contact => page(of, contact::by_handle(view, name)?.map(|(_, contact)| contact)),
+        ObjectKind::Registrar => page(of, registrar::by_handle(view, name)?.map(|(_, registrar)| registrar)),
+        ObjectKind::Tld => page(of, tld::by_name(view, &parsed()?)?),
+        ObjectKind::User => page(of, auth::user_by_name(view, name)?),
+        ObjectKind::RoleSet => page(of, auth::changed_role(view, name)?),
+    }
+}
+
+fn page<R: Recorded>(
+    (view, name, from, limit): (&View, &str, Option<&str>, usize),
+    now: Option<R>,
+) -> Result<HistoryPage, RuleError> {
+    let missing = |object: &str| Refusal::NotFound { about: CommandField::Object, object: object.into() };
+    let mut chain = match from {
+        Some(from) => {
+            ChangeChain::<R>::resume(view, name, from).ok_or_else(|| missing("this place in the history"))?
+        }
+        None => ChangeChain::begin(view, name, now)?,
+    };
+    let link = chain.by_ref().take(limit.clamp(1, PAGE_MAX));
+    let entries = link.map(|link| entry(view, link?)).collect::<Result<Vec<_>, _>>()?;
+    if entries.is_empty() {
+        return Err(missing(name).into());
+    }
+    Ok(HistoryPage { entries, next: chain.cursor() })
+}
+
+fn entry<R: Recorded>(view: &View, link: ChainLink<R>) -> Result<HistoryEntry, storage::StorageError> {
+    let ChainLink { key, row, before, after, secrets } = link;
+    let change_kind = match (&before, &after) {
+        (None, _) => ChangeKind::Created,
+        (_, None) => ChangeKind::Deleted,
+        _ => ChangeKind::Changed,
+    };
+    let fields = |values: &Option<R::Previous>| {
+        values.as_ref().map_or(Ok(Fields::new()), |values| values.fields(view))
+    };
+    let mut changes = changes(fields(&before)?, fields(&after)?);
+    changes.extend(secrets.into_iter().map(|field| FieldChange { field, before: None, after: None }));
+    let (by, reason) = field_text::actor(view, &row.by)?;
+    Ok(HistoryEntry {
+        row: key,
+        at: row.at,
+        due: row.due,
+        by,
+        reason,
+        approver: row.approver.map(|by| field_text::actor(view, &by)).transpose()?.map(|(name, _)| name),
+        command: row.command.into(),
+        object: row.object.into(),
+        change_kind,
+        changes,
+    })
+}
+
+/// The fields that differ, in their usual order.
+fn changes(before: Fields, after: Fields) -> Vec<FieldChange> {
+    let new = after.into_iter().map(|(field, after)| FieldChange { field, before: None, after });
+    let mut changes: Vec<FieldChange> = new.collect();
+    for (field, before) in before {
+        match changes.iter_mut().find(|change| change.field == field) {
+            Some(change) => change.before = before,
+            None => changes.push(FieldChange { field, before, after: None }),
+        }
+    }
+    changes.retain(|change| change.before != change.after);
+    changes
+}

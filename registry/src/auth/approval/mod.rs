@@ -1,0 +1,117 @@
+//! Four-eyes approval. A command is stored as its author prepared it: with secrets hashed and personal data sealed,
+//! and with the versions of everything that it would change. A second user approves exactly that, and the same log
+//! entry executes it. If anything has changed since, nothing happens and the author has to ask again.
+//!
+//! Which commands need approval is decided in [`crate::auth`].
+
+mod decide;
+mod fingerprint;
+mod request;
+
+pub use decide::{ApprovalGrant, ApprovalReject};
+pub use request::ApprovalRequest;
+
+use crate::{
+    engine::{
+        actor::Actor,
+        command::Command,
+        journal::JournalSubject,
+        refusal::{CommandField, Refusal, RuleError},
+        tables::APPROVAL,
+    },
+    types::time::Timestamp,
+};
+use serde::{Deserialize, Serialize};
+use storage::{Read, Record, StorageError};
+
+/// How long an approval waits for a decision: 7 days.
+pub const LIFETIME_MS: i64 = 7 * DAY_MS;
+/// How many approvals of the registry's staff can be pending at the same time.
+pub const PENDING_MAX: usize = 1000;
+/// The same limit for each registrar. Registrars don't count against the registry's limit.
+const PENDING_PER_REGISTRAR_MAX: usize = 20;
+
+const DAY_MS: i64 = 86_400_000;
+
+/// A command that needs approval, and the decision. Its number is its key.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Approval {
+    /// The command; removed once a decision is made.
+    pub planned: Option<Box<Command>>,
+    /// The command's name in the journal.
+    pub command_name: String,
+    pub object: String,
+    /// Who requested it, and why.
+    pub author: Actor,
+    pub requested: Timestamp,
+    pub until: Timestamp,
+    /// Fingerprint of the versions that the command is based on.
+    pub fingerprint: [u8; 32],
+    pub decision: Option<ApprovalDecision>,
+}
+
+impl Record for Approval {}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ApprovalDecision {
+    pub is_approved: bool,
+    pub by: Actor,
+    pub at: Timestamp,
+}
+
+impl Approval {
+    /// Whether somebody can still decide on it.
+    pub fn is_pending(&self, at: Timestamp) -> bool {
+        self.decision.is_none() && at < self.until
+    }
+}
+
+/// An approval by its number; refused if there is none.
+pub fn by_number(db: &impl Read, number: u64) -> Result<Approval, RuleError> {
+    Ok(db.get(&APPROVAL, &number)?.ok_or_else(|| not_found(number))?)
+}
+
+fn not_found(number: u64) -> Refusal {
+    Refusal::NotFound { about: CommandField::Object, object: format!("approval {number}") }
+}
+
+/// The newest approvals below number `before`, newest first, at most `limit`.
+pub fn newest(
+    db: &impl Read,
+    before: Option<u64>,
+    limit: usize,
+) -> Result<Vec<(u64, Approval)>, StorageError> {
+    db.range_rev(&APPROVAL, ..before.unwrap_or(u64::MAX)).take(limit).collect()
+}
+
+/// The pending approvals, newest first.
+pub fn pending(db: &impl Read, at: Timestamp) -> Result<Vec<(u64, Approval)>, StorageError> {
+    let mut all = Vec::new();
+    for item in db.range_rev(&APPROVAL, ..) {
+        let (number, approval) = item?;
+        // earlier approvals are older, so they have expired, too
+        if approval.until <= at {
+            break;
+        }
+        if approval.is_pending(at) {
+            all.push((number, approval));
+        }
+    }
+    Ok(all)
+}
+
+/// What the journal records if this command grants an approval: the approved command, in its author's name.
+pub(crate) fn journal_subject(
+    db: &impl Read,
+    command: &Command,
+    by: &Actor,
+) -> Result<Option<JournalSubject>, StorageError> {
+    let Command::ApprovalGrant(grant) = command else { return Ok(None) };
+    let found = db.get(&APPROVAL, &grant.number)?;
+    Ok(found.map(|approval| JournalSubject {
+        by: approval.author,
+        approver: Some(by.clone()),
+        command: approval.command_name.into(),
+        object: approval.object.into(),
+    }))
+}

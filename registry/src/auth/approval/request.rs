@@ -1,0 +1,108 @@
+//! Requests four-eyes approval for a command.
+
+use super::{
+    Approval, DAY_MS, LIFETIME_MS, PENDING_MAX, PENDING_PER_REGISTRAR_MAX, fingerprint::fingerprint, pending,
+};
+use crate::{
+    billing,
+    engine::{
+        command::Command,
+        outcome::Reply,
+        refusal::{Refusal, RuleError},
+        rule::{Rule, RuleContext},
+        tables::APPROVAL,
+    },
+};
+use serde::{Deserialize, Deserializer, Serialize, de::Error};
+use std::cell::Cell;
+use storage::Read;
+
+/// How long an approval stays readable after it expires. The journal keeps the result.
+const RETENTION_MS: i64 = 90 * DAY_MS;
+/// How many old approvals each new one deletes at most. It is more than one, so their number falls.
+const PURGE_MAX: usize = 4;
+/// How deeply commands may be nested when they are read. Only the innermost can ever be carried out.
+const DEPTH_MAX: u8 = 8;
+
+thread_local! {
+    /// How many nested commands this thread is reading.
+    static DEPTH: Cell<u8> = const { Cell::new(0) };
+}
+
+/// A command that waits for a second user.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ApprovalRequest {
+    #[serde(deserialize_with = "inner")]
+    pub command: Box<Command>,
+}
+
+/// Reads the command. Each level of nesting takes one byte, so anyone with a node's certificate could send millions of
+/// levels and overflow the stack.
+fn inner<'de, D: Deserializer<'de>>(from: D) -> Result<Box<Command>, D::Error> {
+    let depth = DEPTH.get();
+    if depth >= DEPTH_MAX {
+        return Err(D::Error::custom("too many commands within each other"));
+    }
+    DEPTH.set(depth + 1);
+    let command = Box::deserialize(from);
+    DEPTH.set(depth);
+    command
+}
+
+impl Rule for ApprovalRequest {
+    fn object(&self) -> String {
+        format!("{} {}", self.command.name(), self.command.object())
+    }
+
+    fn epochs(&self) -> [Option<u32>; 2] {
+        self.command.rule().map_or([None; 2], Rule::epochs)
+    }
+
+    /// Tries the command, so that one that would be refused is refused now.
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        let can_wait = match *self.command {
+            Command::ApprovalRequest(_) | Command::ApprovalGrant(_) | Command::ApprovalReject(_) => false,
+            // moving the clock can't be undone
+            Command::ClockAdvance(_) => false,
+            _ => true,
+        };
+        let rule = self.command.rule().filter(|_| can_wait).ok_or(Refusal::NothingToDo)?;
+        let reply = rule.apply(ctx)?;
+        billing::post_charges(ctx, rule, reply)?;
+        let plan = fingerprint(&std::mem::take(&mut ctx.events));
+        ctx.undo();
+
+        let registrar = ctx.by.registrar();
+        let max = if registrar.is_some() { PENDING_PER_REGISTRAR_MAX } else { PENDING_MAX };
+        let is_own = |(_, other): &&(u64, Approval)| other.author.registrar() == registrar;
+        if pending(ctx, ctx.at)?.iter().filter(is_own).count() >= max {
+            let reason = format!("can't be made: {max} wait already");
+            return Err(Refusal::ApprovalInvalid { number: 0, reason }.into());
+        }
+        // read before old approvals are deleted, so that no number is reused
+        let last = ctx.range_rev(&APPROVAL, ..).next().transpose()?;
+        let (number, until) = (last.map_or(1, |(number, _)| number + 1), ctx.at.plus_ms(LIFETIME_MS));
+        purge_expired(ctx)?;
+        let new = Approval {
+            planned: Some(self.command.clone()),
+            command_name: self.command.name().into(),
+            object: self.command.object(),
+            author: ctx.by.clone(),
+            requested: ctx.at,
+            until,
+            fingerprint: plan,
+            decision: None,
+        };
+        ctx.insert(&APPROVAL, &number, &new)?;
+        Ok(Reply::ApprovalRequested { number, until })
+    }
+}
+
+fn purge_expired(ctx: &mut RuleContext<'_>) -> Result<(), RuleError> {
+    let oldest: Vec<_> = ctx.range(&APPROVAL, ..).take(PURGE_MAX).collect::<Result<_, _>>()?;
+    let is_old = |approval: &Approval| approval.until.plus_ms(RETENTION_MS) <= ctx.at;
+    for (number, old) in oldest.into_iter().filter(|(_, approval)| is_old(approval)).collect::<Vec<_>>() {
+        ctx.remove(&APPROVAL, &number, &old)?;
+    }
+    Ok(())
+}

@@ -1,0 +1,200 @@
+//! Users, roles, permissions and sessions: who works for the registry or for a registrar, how they log in, and what
+//! they may do.
+//!
+//! The journal names users, so a name is never reused: a removed user stays as a name without rights. Full names and
+//! addresses are not stored. Passwords and the secrets of one-time codes are sealed, so that edges can't read any.
+//!
+//! Four-eyes approval is in [`crate::auth::approval`]. The servers count failed logins.
+
+pub mod approval;
+mod authorize;
+mod credentials;
+mod permission;
+mod roles;
+mod session;
+mod user_add;
+mod user_remove;
+mod user_secrets;
+mod user_update;
+
+pub(crate) use authorize::{ensure_no_approval_needed, ensure_permitted, ensure_waiver_needs_no_approval};
+pub use authorize::{has_approver, required_permission, requires_approval};
+pub use credentials::{
+    Credentials, TOTP_SECRET_LEN, TotpSecret, authenticate, reseal, seal_password, seal_totp_secret,
+    validate_password, verify_totp,
+};
+pub use permission::{Permission, Role, Tenant};
+pub use roles::{
+    ROLES_MAX, RoleChange, RoleSet, RoleSetPrevious, changed_role, permissions, role_by_name, role_name,
+    roles,
+};
+pub use session::{
+    PanelSession, SESSIONS_MAX, STEP_UP_MS, SessionBegin, SessionEnd, SessionStepUp, SessionToken,
+    SessionTouch, session, sessions, token,
+};
+pub use user_add::UserAdd;
+pub use user_remove::UserRemove;
+pub use user_secrets::UserSecrets;
+pub use user_update::UserUpdate;
+
+use crate::{
+    audit::history::field_text,
+    crypto::seal::Sealed,
+    engine::{
+        actor::{Actor, Staff},
+        record::record,
+        refusal::{Refusal, RuleError},
+        rule::RuleContext,
+        tables::{USER, USER_BY_TENANT, USER_CREDENTIAL},
+    },
+    registrar::AcceptedCertificate,
+    types::{dnssec::hex, time::Timestamp},
+};
+use storage::{Read, StorageError};
+
+/// How many users the registry and each registrar can have.
+pub const USERS_MAX: usize = 500;
+/// How many certificates a user can have: the one in use, and its replacement.
+pub const CERTIFICATES_MAX: usize = 2;
+/// How many Unix users a user can have.
+pub const UNIX_USERS_MAX: usize = 8;
+
+record! {
+    /// A user.
+    pub struct User, UserPrevious named by String {
+        name: String,
+        /// The registrar that the user works for; `None`: the registry.
+        registrar: Option<u64> => "registrar" field_text::employer,
+        role: Role => "role" field_text::role,
+        created: Timestamp,
+        /// From this time on, the user has no access.
+        until: Option<Timestamp> => "until" field_text::optional,
+        removed: Option<Timestamp> => "removed" field_text::optional,
+        /// Client certificates for the operator's API from other machines.
+        certificates: Vec<AcceptedCertificate> => "certificates" field_text::certificates,
+        /// Unix users that may use the operator's API on a node's machine.
+        unix_users: Vec<String> => "Unix users" field_text::texts,
+        /// The language of the control panel, as `en`.
+        language: String => "language" field_text::text,
+    }
+    secret {
+        password: Option<Sealed> => "password",
+        /// The secret of the user's one-time codes.
+        totp_secret: Option<Sealed> => "one-time codes",
+    }
+}
+
+impl User {
+    /// Whether the user has access.
+    pub fn is_active(&self, at: Timestamp) -> bool {
+        self.removed.is_none() && self.until.is_none_or(|until| at < until)
+    }
+
+    /// The user as the author of commands.
+    pub fn actor(&self, reason: &str) -> Actor {
+        let name = self.name.as_str().into();
+        match self.registrar {
+            Some(registrar) => Actor::User { registrar, name },
+            None => Actor::Operator { who: Staff::User(name), reason: reason.into() },
+        }
+    }
+
+    /// The keys in [`USER_CREDENTIAL`] that identify the user at the operator's API.
+    fn credential_keys(&self) -> Vec<String> {
+        let certificates = self.certificates.iter().map(|c| certificate_key(&c.fingerprint));
+        certificates.chain(self.unix_users.iter().map(|user| unix_user_key(user))).collect()
+    }
+}
+
+/// The prefix of a certificate's key in [`USER_CREDENTIAL`].
+const CERTIFICATE: &str = "certificate ";
+
+fn certificate_key(fingerprint: &[u8; 32]) -> String {
+    format!("{CERTIFICATE}{}", hex(fingerprint))
+}
+
+fn unix_user_key(user: &str) -> String {
+    format!("user {user}")
+}
+
+/// Finds a user by name, including removed ones.
+pub fn user_by_name(db: &impl Read, name: &str) -> Result<Option<User>, StorageError> {
+    db.get(&USER, &name.to_owned())
+}
+
+/// A user who has access.
+pub fn active_user(db: &impl Read, name: &str, at: Timestamp) -> Result<Option<User>, StorageError> {
+    Ok(user_by_name(db, name)?.filter(|user| user.is_active(at)))
+}
+
+/// The user who owns a certificate, if it is still accepted.
+pub fn user_by_certificate(
+    db: &impl Read,
+    fingerprint: &[u8; 32],
+    at: Timestamp,
+) -> Result<Option<User>, StorageError> {
+    let found = user_by_credential(db, &certificate_key(fingerprint), at)?;
+    let accepts =
+        |c: &AcceptedCertificate| c.fingerprint == *fingerprint && c.until.is_none_or(|until| at < until);
+    Ok(found.filter(|user| user.certificates.iter().any(accepts)))
+}
+
+/// The user that this Unix account stands for.
+pub fn user_by_unix_user(db: &impl Read, user: &str, at: Timestamp) -> Result<Option<User>, StorageError> {
+    user_by_credential(db, &unix_user_key(user), at)
+}
+
+fn user_by_credential(
+    db: &impl Read,
+    credential: &String,
+    at: Timestamp,
+) -> Result<Option<User>, StorageError> {
+    db.get(&USER_CREDENTIAL, credential)?.map_or(Ok(None), |name| active_user(db, &name, at))
+}
+
+/// The users of a registrar, or of the registry, by name, without removed ones.
+pub fn users_of_tenant(db: &impl Read, registrar: Option<u64>) -> Result<Vec<User>, StorageError> {
+    let mut users = Vec::new();
+    for key in db.keys(&USER_BY_TENANT, tenant_range(registrar)) {
+        users.extend(user_by_name(db, &key?.1)?);
+    }
+    Ok(users)
+}
+
+/// The range of a registrar's users in [`USER_BY_TENANT`]. The registry's users use the number 0, which no registrar has.
+fn tenant_range(registrar: Option<u64>) -> std::ops::Range<(u64, String)> {
+    let id = registrar.unwrap_or(0);
+    (id, String::new())..(id + 1, String::new())
+}
+
+/// A user whom the author of a command may manage. The registry's users manage everybody, others only their own
+/// colleagues.
+fn load_managed(ctx: &RuleContext<'_>, name: &str) -> Result<User, RuleError> {
+    let missing = || Refusal::UserUnknown { name: name.into() };
+    let user = user_by_name(ctx, name)?.filter(|user| user.removed.is_none()).ok_or_else(missing)?;
+    match ctx.by {
+        Actor::Registrar(_) => Err(Refusal::NotOperator.into()),
+        Actor::User { registrar, .. } if user.registrar != Some(*registrar) => Err(missing().into()),
+        Actor::User { .. } | Actor::Operator { .. } | Actor::System => Ok(user),
+    }
+}
+
+/// The only function that writes a user's row and its indexes. `old` is `None` for a new user.
+fn write(ctx: &mut RuleContext<'_>, old: Option<&User>, new: &mut User) -> Result<(), StorageError> {
+    let name = new.name.clone();
+    ctx.save(&USER, &name, &name, old, Some(new))?;
+    let tenant_key = |p: &User| p.removed.is_none().then(|| (p.registrar.unwrap_or(0), p.name.clone()));
+    ctx.reindex(&USER_BY_TENANT, old.and_then(tenant_key), tenant_key(new))?;
+    let (had, has) = (old.map(User::credential_keys).unwrap_or_default(), new.credential_keys());
+    // keep revoked certificates, so that they can't be used again
+    had.iter()
+        .filter(|credential| !has.contains(credential) && !credential.starts_with(CERTIFICATE))
+        .try_for_each(|credential| ctx.remove(&USER_CREDENTIAL, credential, &name))?;
+    has.iter()
+        .filter(|credential| !had.contains(credential))
+        .try_for_each(|credential| ctx.insert(&USER_CREDENTIAL, credential, &name))
+}
+
+fn invalid(field: &str, reason: impl Into<String>) -> Refusal {
+    Refusal::UserInvalid { field: field.into(), reason: reason.into() }
+}

@@ -1,0 +1,210 @@
+//! Invoices and credit notes as issued: they never change.
+
+use super::vat_id::is_in_eu;
+use crate::{
+    billing::{Currency, LedgerEntryKind, Money, STANDARD, Seller},
+    engine::tables::INVOICE,
+    registrar::PostalAddress,
+    types::time::{Month, Timestamp},
+};
+use serde::{Deserialize, Serialize};
+use std::{collections::BTreeMap, fmt};
+use storage::{Read, Record, StorageError};
+
+/// `2027-000123`, or `C2027-000004` for a credit note. The numbers of a year have no gaps.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct InvoiceNumber {
+    pub is_credit: bool,
+    pub year: u32,
+    pub nth: u64,
+}
+
+impl Record for InvoiceNumber {}
+
+impl InvoiceNumber {
+    pub fn key(self) -> (u8, u32, u64) {
+        (u8::from(self.is_credit), self.year, self.nth)
+    }
+
+    pub fn parse(text: &str) -> Option<InvoiceNumber> {
+        let (is_credit, rest) = text.strip_prefix('C').map_or((false, text), |rest| (true, rest));
+        let (year, nth) = rest.split_once('-')?;
+        Some(InvoiceNumber { is_credit, year: year.parse().ok()?, nth: nth.parse().ok()? })
+    }
+}
+
+impl fmt::Display for InvoiceNumber {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let series = if self.is_credit { "C" } else { "" };
+        write!(f, "{series}{:04}-{:06}", self.year, self.nth)
+    }
+}
+
+/// An invoice line: domains that cost the same.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct InvoiceItem {
+    /// Empty if it belongs to no TLD.
+    pub tld: String,
+    pub kind: LedgerEntryKind,
+    pub class: String,
+    pub years: u8,
+    /// The price of one name, without tax. On a credit note, the refund for one name.
+    pub price: i64,
+    /// In hundredths of a percent.
+    pub rate: u16,
+}
+
+/// Items with the number of names in each.
+pub type InvoiceItems = BTreeMap<InvoiceItem, u32>;
+
+/// How a sale is taxed. The order is replicated: append only.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum TaxTreatment {
+    /// In the registry's country.
+    Standard,
+    /// Elsewhere in the European Union: the buyer owes the tax (VAT directive, articles 44 and 196).
+    ReverseCharge,
+    /// Not taxable here: the buyer is outside the European Union, or the seller charges no VAT.
+    Outside,
+}
+
+impl TaxTreatment {
+    /// The tax category code of EN 16931.
+    pub fn code(self) -> &'static str {
+        match self {
+            TaxTreatment::Standard => "S",
+            TaxTreatment::ReverseCharge => "AE",
+            TaxTreatment::Outside => "O",
+        }
+    }
+}
+
+/// `None`: staff must decide, because the buyer is in the European Union but has no VAT number.
+pub fn tax_of(seller: &Seller, country: &str, vat_id: Option<&str>) -> Option<TaxTreatment> {
+    if country == seller.address.country {
+        Some(TaxTreatment::Standard)
+    } else if !is_in_eu(country) || !is_in_eu(&seller.address.country) {
+        Some(TaxTreatment::Outside)
+    } else {
+        vat_id.map(|_| TaxTreatment::ReverseCharge)
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BilledTo {
+    pub handle: String,
+    pub name: String,
+    pub address: PostalAddress,
+    pub vat_id: Option<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Invoice {
+    pub number: InvoiceNumber,
+    /// The invoice that a credit note corrects.
+    pub corrects: Option<InvoiceNumber>,
+    pub issued: Timestamp,
+    pub month: Month,
+    pub currency: Currency,
+    pub registrar: u64,
+    pub seller: Seller,
+    pub buyer: BilledTo,
+    pub tax: TaxTreatment,
+    pub items: InvoiceItems,
+    /// What the balance did not cover, with tax.
+    pub payable: i64,
+    /// What one unit of its currency costs in the seller's one, in millionths.
+    pub rate: Option<u64>,
+}
+
+impl Record for Invoice {}
+
+impl Invoice {
+    /// Rate, net and tax. Tax is calculated once, on the total of each rate.
+    pub fn totals(&self) -> Vec<(u16, i64, i64)> {
+        let mut nets = BTreeMap::<u16, i64>::new();
+        for (item, count) in &self.items {
+            *nets.entry(item.rate).or_default() += item.price * i64::from(*count);
+        }
+        nets.into_iter().map(|(rate, net)| (rate, net, tax_on(net, rate))).collect()
+    }
+
+    /// The tax in the seller's currency, if the invoice is in another one.
+    pub fn tax_in_seller_currency(&self) -> Option<Money> {
+        let currency = self.seller.currency.filter(|own| *own != self.currency)?;
+        let scale = |currency: Currency| 10_i128.pow(currency.decimals().into());
+        let exact = i128::from(self.tax_amount()) * i128::from(self.rate?) * scale(currency);
+        let unit = 1_000_000 * scale(self.currency);
+        let units = (exact + exact.signum() * unit / 2) / unit;
+        Some(Money { units: i64::try_from(units).ok()?, currency })
+    }
+
+    /// When the payable amount is due. If there is none, the time of issue.
+    pub fn due(&self) -> Timestamp {
+        let days = if self.payable > 0 { self.seller.payment_days } else { 0 };
+        self.issued.plus_ms(i64::from(days) * 86_400_000)
+    }
+
+    /// The net sum of what was sold, without advances that were deducted.
+    pub fn sold(&self) -> i64 {
+        let sold = self.items.iter().filter(|(item, _)| item.kind != LedgerEntryKind::Payment);
+        sold.map(|(item, count)| item.price * i64::from(*count)).sum()
+    }
+
+    /// Whether it is for a payment that came in, before anything was bought.
+    pub fn is_advance(&self) -> bool {
+        self.items.keys().all(|item| item.kind == LedgerEntryKind::Payment)
+    }
+
+    /// Whether the buyer is in the seller's country, and the rate of everything is 0.
+    pub(super) fn is_untaxed_domestic(&self) -> bool {
+        self.tax == TaxTreatment::Standard && self.items.keys().all(|item| item.rate == 0)
+    }
+
+    /// The tax category of the items with this rate. In a month in which the seller begins or ceases to charge VAT, those
+    /// without it are zero rated: EN 16931 allows neither `S` (BR-S-05) nor `O` (BR-O-11) for them.
+    pub fn category(&self, rate: u16) -> &'static str {
+        let rates = || self.seller.rates.iter().map(|(_, rate)| *rate);
+        let has_changed = rates().any(|rate| rate == 0) && rates().any(|rate| rate > 0);
+        if self.tax == TaxTreatment::Standard && rate == 0 && has_changed { "Z" } else { self.tax.code() }
+    }
+
+    /// The advance invoices that it deducts.
+    pub fn deducts(&self) -> impl Iterator<Item = &str> {
+        let deducted = self
+            .items
+            .keys()
+            .filter(|item| item.kind == LedgerEntryKind::Payment && *item.class != *STANDARD);
+        deducted.map(|item| &*item.class)
+    }
+
+    pub fn net(&self) -> i64 {
+        self.totals().iter().map(|(_, net, _)| net).sum()
+    }
+
+    pub fn tax_amount(&self) -> i64 {
+        self.totals().iter().map(|(.., tax)| tax).sum()
+    }
+}
+
+/// The tax on a sum, half a unit rounded up.
+pub(super) fn tax_on(net: i64, rate: u16) -> i64 {
+    // in two parts, so that large sums don't overflow
+    let rate = i64::from(rate);
+    net / 10_000 * rate + (net % 10_000 * rate + 5000 * net.signum()) / 10_000
+}
+
+pub fn by_number(db: &impl Read, number: InvoiceNumber) -> Result<Option<Invoice>, StorageError> {
+    db.get(&INVOICE, &number.key())
+}
+
+/// Invoices or credit notes before `before`, newest first.
+pub fn newest(
+    db: &impl Read,
+    is_credit: bool,
+    before: Option<InvoiceNumber>,
+) -> impl Iterator<Item = Result<Invoice, StorageError>> {
+    let first = InvoiceNumber { is_credit, year: 0, nth: 0 }.key();
+    let end = before.map_or((first.0, u32::MAX, u64::MAX), InvoiceNumber::key);
+    db.range_rev(&INVOICE, first..end).map(|item| item.map(|(_, invoice)| invoice))
+}

@@ -1,0 +1,215 @@
+//! Entries: an amount that moves between a registrar's account and another one. An entry is part of the journal row
+//! that caused it, so there is no charge without its effect.
+
+use crate::{
+    billing::{AccountOwner, Currency, Money, PricedBy, account},
+    engine::{
+        event::{BillableService, Event, EventKey},
+        journal::JournalRow,
+        tables::JOURNAL,
+    },
+    types::time::{Month, Timestamp},
+};
+use serde::{Deserialize, Serialize};
+use std::fmt;
+use storage::{Read, StorageError};
+
+/// The order is replicated: append only.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum LedgerEntryKind {
+    Create,
+    Renew,
+    AutoRenew,
+    Transfer,
+    Restore,
+    /// The early access fee, on top of a create.
+    EarlyAccess,
+    /// Names deleted in their add grace period beyond the monthly limit: charged again.
+    AddGrace,
+    Payment,
+    /// A manual entry.
+    Manual,
+    Vat,
+}
+
+impl LedgerEntryKind {
+    pub fn as_str(self) -> &'static str {
+        match self {
+            LedgerEntryKind::Create => "create",
+            LedgerEntryKind::Renew => "renew",
+            LedgerEntryKind::AutoRenew => "auto_renew",
+            LedgerEntryKind::Transfer => "transfer",
+            LedgerEntryKind::Restore => "restore",
+            LedgerEntryKind::EarlyAccess => "early_access",
+            LedgerEntryKind::AddGrace => "agp",
+            LedgerEntryKind::Payment => "payment",
+            LedgerEntryKind::Manual => "manual",
+            LedgerEntryKind::Vat => "vat",
+        }
+    }
+
+    /// The description in replies and on invoices.
+    pub fn description(self) -> &'static str {
+        match self {
+            LedgerEntryKind::Create => "registration",
+            LedgerEntryKind::Renew => "renewal",
+            LedgerEntryKind::AutoRenew => "automatic renewal",
+            LedgerEntryKind::Transfer => "transfer",
+            LedgerEntryKind::Restore => "restore",
+            LedgerEntryKind::EarlyAccess => "early access",
+            LedgerEntryKind::AddGrace => "deleted in the add grace period, beyond the free ones",
+            LedgerEntryKind::Payment => "payment",
+            LedgerEntryKind::Manual => "correction",
+            LedgerEntryKind::Vat => "tax",
+        }
+    }
+
+    /// Whether it belongs on an invoice.
+    pub fn is_invoiced(self) -> bool {
+        !matches!(self, LedgerEntryKind::Payment | LedgerEntryKind::Vat)
+    }
+}
+
+impl fmt::Display for LedgerEntryKind {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.as_str())
+    }
+}
+
+impl From<BillableService> for LedgerEntryKind {
+    fn from(service: BillableService) -> LedgerEntryKind {
+        match service {
+            BillableService::Create => LedgerEntryKind::Create,
+            BillableService::Renew => LedgerEntryKind::Renew,
+            BillableService::AutoRenew => LedgerEntryKind::AutoRenew,
+            BillableService::Transfer => LedgerEntryKind::Transfer,
+            BillableService::Restore => LedgerEntryKind::Restore,
+        }
+    }
+}
+
+/// One movement.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LedgerEntry {
+    pub registrar: u64,
+    pub kind: LedgerEntryKind,
+    /// The TLD on the other side; 0: none.
+    pub tld: u64,
+    /// From the registrar's point of view: a charge is negative.
+    pub money: Money,
+    /// The registrar's balance afterwards.
+    pub balance: i64,
+    /// The previous entry of the account.
+    pub previous: Option<EventKey>,
+    pub years: u8,
+    /// `None`: `standard`, or no name at all.
+    pub class: Option<Box<str>>,
+    /// The charge itself, or the charge that this entry refunds.
+    pub charge: Option<EventKey>,
+    /// The period that was bought: from when until when.
+    pub period: Option<(Timestamp, Timestamp)>,
+    pub list_price: i64,
+    pub priced_by: PricedBy,
+    /// The bank's reference, the number of an invoice, or the manual entry that this one reverses.
+    pub reference: Box<str>,
+    /// The month whose invoice includes it.
+    pub month: Month,
+}
+
+impl LedgerEntry {
+    /// The charge of the entry at `key`. A fee that buys no service has no event of its own, and goes by its entry.
+    pub fn charge_at(&self, key: EventKey) -> Option<EventKey> {
+        self.charge
+            .or(matches!(self.kind, LedgerEntryKind::EarlyAccess | LedgerEntryKind::AddGrace).then_some(key))
+    }
+
+    /// The manual entry that this one reverses.
+    pub fn reverses(&self) -> Option<EventKey> {
+        if self.kind == LedgerEntryKind::Manual { EventKey::parse(&self.reference) } else { None }
+    }
+
+    /// The account on the other side.
+    pub fn counterparty(&self) -> AccountOwner {
+        match self.kind {
+            LedgerEntryKind::Payment => AccountOwner::Bank,
+            LedgerEntryKind::Vat => AccountOwner::Tax,
+            LedgerEntryKind::Manual => AccountOwner::Corrections,
+            _ => AccountOwner::Tld(self.tld),
+        }
+    }
+}
+
+/// An entry with its position in the journal.
+#[derive(Clone, Debug)]
+pub struct PostedEntry {
+    pub key: EventKey,
+    pub entry: LedgerEntry,
+    pub row: JournalRow,
+}
+
+impl PostedEntry {
+    /// When it took effect.
+    pub fn at(&self) -> Timestamp {
+        self.row.due.unwrap_or(self.row.at)
+    }
+}
+
+/// The entries of a registrar's account, newest first, starting with `from` if given.
+pub fn entries<'d>(
+    db: &'d impl Read,
+    registrar: u64,
+    currency: Currency,
+    from: Option<EventKey>,
+) -> impl Iterator<Item = Result<PostedEntry, StorageError>> + 'd {
+    let mut next = match from {
+        Some(from) => Ok(Some(from)),
+        None => account(db, registrar, currency).map(|account| account.and_then(|account| account.last)),
+    };
+    std::iter::from_fn(move || {
+        let key = match std::mem::replace(&mut next, Ok(None)) {
+            Ok(key) => key?,
+            Err(error) => return Some(Err(error)),
+        };
+        let posted = load_entry(db, key);
+        if let Ok(PostedEntry { entry, .. }) = &posted {
+            next = Ok(entry.previous);
+        }
+        Some(posted)
+    })
+}
+
+/// The entry of a charge; `None` if the charge had no price.
+pub fn charge_of(db: &impl Read, charge: EventKey) -> Result<Option<PostedEntry>, StorageError> {
+    let Some(row) = db.get(&JOURNAL, &charge.row)? else { return Ok(None) };
+    let found = (0..).zip(&row.events).find_map(|(n, event)| match event {
+        Event::LedgerEntry(entry)
+            if entry.charge_at(EventKey { n, ..charge }) == Some(charge) && entry.money.units <= 0 =>
+        {
+            Some((EventKey { row: charge.row, n }, (**entry).clone()))
+        }
+        _ => None,
+    });
+    Ok(found.map(|(key, entry)| PostedEntry { key, entry, row }))
+}
+
+/// The entry at a position in the journal.
+///
+/// # Errors
+/// A storage fault, also if there is no entry.
+pub fn load_entry(db: &impl Read, key: EventKey) -> Result<PostedEntry, StorageError> {
+    let corrupt = || StorageError::Corrupt {
+        table: JOURNAL.meta().name,
+        key: key.row.0.to_be_bytes().to_vec(),
+        reason: "an account points to an entry that is none".into(),
+    };
+    find_entry(db, key)?.ok_or_else(corrupt)
+}
+
+/// Like [`load_entry`], for a position that a user has named.
+pub(super) fn find_entry(db: &impl Read, key: EventKey) -> Result<Option<PostedEntry>, StorageError> {
+    let Some(row) = db.get(&JOURNAL, &key.row)? else { return Ok(None) };
+    Ok(match row.events.get(usize::from(key.n)) {
+        Some(Event::LedgerEntry(entry)) => Some(PostedEntry { key, entry: (**entry).clone(), row }),
+        _ => None,
+    })
+}

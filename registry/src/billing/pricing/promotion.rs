@@ -1,0 +1,127 @@
+//! Promotions, launch phases, and the early access fee.
+
+use super::price_list::{PricePart, PriceScope};
+use crate::{
+    billing::{Currency, Money},
+    engine::event::BillableService,
+    types::time::Timestamp,
+};
+use serde::{Deserialize, Serialize};
+use storage::Record;
+
+/// A temporary price. Its name is never reused in its TLD.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Promotion {
+    pub name: Box<str>,
+    pub from: Timestamp,
+    pub until: Timestamp,
+    pub on: Vec<BillableService>,
+    pub discount: Discount,
+    /// How many years of a purchase it discounts, counted from the first.
+    pub years: u8,
+    pub classes: Vec<Box<str>>,
+    /// Empty: for everybody.
+    pub whom: Vec<PriceScope>,
+    /// How often it can be used in total, and by each registrar. A refund doesn't restore a use.
+    pub limit: Option<u32>,
+    pub limit_each: Option<u32>,
+}
+
+/// The order is replicated: append only.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Discount {
+    Percent(u8),
+    /// A fixed price per year.
+    Price(Vec<(Currency, i64)>),
+}
+
+impl Record for Promotion {}
+
+impl Promotion {
+    pub(super) fn is_for(&self, class: &str) -> bool {
+        self.classes.iter().any(|known| **known == *class)
+    }
+}
+
+impl Discount {
+    /// Whether the resulting price can't be negative or too large.
+    pub fn is_valid(&self) -> bool {
+        match self {
+            Discount::Percent(percent) => *percent <= 100,
+            Discount::Price(prices) => prices.iter().all(|(_, units)| (0..=Money::MAX).contains(units)),
+        }
+    }
+
+    /// The discounted price. Each year is rounded separately, half a unit up, so that a year costs the same in every
+    /// period. `None`: the promotion has no price in this currency.
+    pub fn reduced(&self, parts: &[PricePart<'_>], currency: Currency, years: u8) -> Option<i64> {
+        let (mut left, mut total) = (years, 0);
+        for part in parts {
+            let count = if part.is_whole { part.years } else { part.years.min(left) };
+            if count > left || count == 0 {
+                total += part.total();
+                continue;
+            }
+            left -= count;
+            let (cheap, full) = (i64::from(count), i64::from(part.years - count));
+            total += match self {
+                Discount::Percent(percent) => {
+                    let price = (part.price * i64::from(100 - percent) + 50) / 100;
+                    if part.is_whole { price } else { price * cheap + part.price * full }
+                }
+                Discount::Price(prices) => {
+                    let (_, price) = prices.iter().find(|(known, _)| *known == currency)?;
+                    price * cheap + part.price * full
+                }
+            };
+        }
+        Some(total)
+    }
+}
+
+/// A phase of a TLD's launch (RFC 8334). Outside all phases, the TLD is open to everybody.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LaunchPhase {
+    pub phase: Box<str>,
+    pub from: Timestamp,
+    pub until: Timestamp,
+}
+
+/// The phase in which only trademark owners can register. There is no way to prove a trademark yet.
+pub const SUNRISE: &str = "sunrise";
+/// The name for the time outside all phases.
+pub const OPEN: &str = "open";
+
+/// The phase at an instant.
+pub fn phase_at(phases: &[LaunchPhase], at: Timestamp) -> Option<&LaunchPhase> {
+    phases.iter().find(|phase| phase.from <= at && at < phase.until)
+}
+
+/// An extra fee that falls in steps.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct EarlyAccess {
+    pub from: Timestamp,
+    /// The length of a step.
+    pub hours: u16,
+    pub steps: Vec<(Currency, Vec<i64>)>,
+}
+
+impl EarlyAccess {
+    pub fn fee(&self, currency: Currency, at: Timestamp) -> Option<i64> {
+        let (_, steps) = self.steps.iter().find(|(known, _)| *known == currency)?;
+        let passed = (at.0 - self.from.0).div_euclid(i64::from(self.hours.max(1)) * 3_600_000);
+        steps.get(usize::try_from(passed).ok()?).copied()
+    }
+
+    /// When the last step ends.
+    pub fn until(&self) -> Timestamp {
+        let steps = self.steps.iter().map(|(_, steps)| steps.len()).max().unwrap_or_default();
+        let steps = i64::from(u16::try_from(steps).unwrap_or(u16::MAX));
+        self.from.plus_ms(steps * i64::from(self.hours.max(1)) * 3_600_000)
+    }
+
+    /// Whether a fee applies now, but has no amount in this currency.
+    pub fn lacks_currency(&self, currency: Currency, at: Timestamp) -> bool {
+        self.fee(currency, at).is_none() && self.steps.iter().any(|(other, _)| self.fee(*other, at).is_some())
+    }
+}

@@ -1,0 +1,107 @@
+//! All nodes that the cluster ever had, by number: which may join, in which role, and which were removed for good.
+//!
+//! A number is never reused. A node that was removed, or that lost its disks, comes back with a new number, so that
+//! nobody mistakes it for the old node. The initial nodes have no row until they are removed or get a new certificate.
+//!
+//! Who takes part in consensus now is up to membership, in the replication layer. Certificates and addresses are not
+//! here either.
+
+mod allocate;
+mod certify;
+mod remove;
+
+pub use allocate::NodeAllocate;
+pub use certify::NodeCertify;
+pub use remove::NodeRemove;
+
+use crate::engine::{
+    event::Event,
+    outcome::Reply,
+    refusal::{Refusal, RuleError},
+    rule::RuleContext,
+    tables::NODE,
+};
+use serde::{Deserialize, Serialize};
+use std::fmt;
+use storage::{Read, Record, StorageError};
+
+/// The highest node number. svTRIDs and certificates have room for far more, but a registry with this many nodes has a
+/// problem.
+pub const ID_MAX: u64 = 1_000_000;
+
+/// The role that a node was allocated for. The order is replicated: append only.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum NodeRole {
+    Voter,
+    Standby,
+    Edge,
+}
+
+impl fmt::Display for NodeRole {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            NodeRole::Voter => "voter",
+            NodeRole::Standby => "standby",
+            NodeRole::Edge => "edge",
+        })
+    }
+}
+
+/// Whether a node may belong to the cluster. The order is replicated: append only.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum NodeState {
+    /// It may join, or has joined.
+    Allocated,
+    /// Removed for good.
+    Removed,
+}
+
+/// One node; its number is its key.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Node {
+    pub role: NodeRole,
+    pub state: NodeState,
+    /// SHA-256 of the only certificate (DER) accepted for it; `None`: any that the cluster's authority issued to it.
+    pub certificate: Option<[u8; 32]>,
+}
+
+impl Record for Node {}
+
+pub fn find(db: &impl Read, id: u64) -> Result<Option<Node>, StorageError> {
+    db.get(&NODE, &id)
+}
+
+/// Whether the number was removed for good.
+pub fn is_removed(db: &impl Read, id: u64) -> Result<bool, StorageError> {
+    Ok(find(db, id)?.is_some_and(|node| node.state == NodeState::Removed))
+}
+
+/// Changes a node for the operator. An initial node gets its row here, with `role`. `if_removed` is the reason to
+/// refuse if the node was removed.
+fn update(
+    ctx: &mut RuleContext<'_>,
+    id: u64,
+    role: NodeRole,
+    if_removed: &str,
+    change: impl FnOnce(Node) -> Node,
+) -> Result<Reply, RuleError> {
+    ctx.by.ensure_operator()?;
+    if id == 0 {
+        return Err(invalid(id, "is not the number of a node"));
+    }
+    match find(ctx, id)? {
+        Some(Node { state: NodeState::Removed, .. }) => return Err(invalid(id, if_removed)),
+        Some(old) => {
+            ctx.replace(&NODE, &id, &old, &change(old))?;
+            ctx.emit(Event::Node(old));
+        }
+        None => {
+            ctx.insert(&NODE, &id, &change(Node { role, state: NodeState::Allocated, certificate: None }))?;
+        }
+    }
+    Ok(Reply::Ok)
+}
+
+fn invalid(id: u64, reason: impl Into<String>) -> RuleError {
+    Refusal::NodeInvalid { id, reason: reason.into() }.into()
+}

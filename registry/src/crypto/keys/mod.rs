@@ -1,0 +1,177 @@
+//! The epochs of the sealing keys: which exist, which one new records are sealed with, and how one is retired. The
+//! secrets themselves are never here; nodes keep them in files.
+//!
+//! An epoch is proposed while its secret is distributed to every node that seals. Then it becomes current, and the
+//! leader's background job reseals records of older epochs. AuthInfo can't be resealed, since only its HMAC is stored.
+//! It is unset when the epoch's announced end has come. Then the epoch is retired and its secret is no longer needed.
+//!
+//! Sealing itself is in `seal`. The node distributes the secrets.
+
+mod reseal;
+mod retire;
+mod rotate;
+
+pub use reseal::{
+    Reseal, ResealedContact, ResealedDisclosure, ResealedPassword, ResealedProvider, ResealedReport,
+    ResealedRequester, ResealedUser,
+};
+pub use retire::{AuthInfoUnset, KeyRetire, KeyRetired};
+pub use rotate::{KeyActivate, KeyPropose};
+
+use crate::{
+    engine::{
+        event::Event,
+        outcome::Reply,
+        refusal::{CommandField, Refusal, RuleError},
+        rule::RuleContext,
+        tables::KEY_EPOCH,
+    },
+    types::time::Timestamp,
+};
+use serde::{Deserialize, Serialize};
+use std::fmt;
+use storage::{Read, Record, StorageError};
+
+/// How many objects one command of the background job changes at most.
+pub const BATCH_MAX: usize = 500;
+
+/// The first 8 bytes of the SHA-256 of an epoch's secret: enough to tell two secrets apart, and useless for anything
+/// else.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct KeyFingerprint(pub [u8; 8]);
+
+impl fmt::Display for KeyFingerprint {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.iter().try_for_each(|byte| write!(f, "{byte:02x}"))
+    }
+}
+
+impl fmt::Debug for KeyFingerprint {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "Fingerprint({self})")
+    }
+}
+
+/// An epoch as the cluster knows it; its number is its key.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct KeyEpoch {
+    pub fingerprint: KeyFingerprint,
+    pub stage: EpochStage,
+}
+
+impl Record for KeyEpoch {}
+
+/// The stages of an epoch. The order is replicated: append only.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum EpochStage {
+    /// Its secret is being distributed; nothing is sealed with it.
+    Proposed,
+    /// Records may be sealed with it; the newest such epoch is current.
+    Active { since: Timestamp },
+    /// Active until `at`; then its authInfo is unset and it is retired.
+    Retiring { since: Timestamp, at: Timestamp },
+    /// Nothing is sealed with it any more.
+    Retired { at: Timestamp },
+}
+
+impl fmt::Display for EpochStage {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            EpochStage::Proposed => f.write_str("proposed"),
+            EpochStage::Active { since } => write!(f, "active since {since}"),
+            EpochStage::Retiring { at, .. } => write!(f, "to be retired at {at}"),
+            EpochStage::Retired { at } => write!(f, "retired at {at}"),
+        }
+    }
+}
+
+impl KeyEpoch {
+    /// Whether nodes that seal need the secret.
+    pub fn is_needed(&self) -> bool {
+        matches!(self.stage, EpochStage::Active { .. } | EpochStage::Retiring { .. })
+    }
+
+    /// Whether the announced end has come at state time `now`, so that the epoch's remaining authInfo may be unset.
+    pub fn is_over(&self, now: Timestamp) -> bool {
+        matches!(self.stage, EpochStage::Retiring { at, .. } if at <= now)
+    }
+}
+
+/// All epochs, oldest first.
+pub fn all(db: &impl Read) -> Result<Vec<(u32, KeyEpoch)>, StorageError> {
+    db.range(&KEY_EPOCH, ..).collect()
+}
+
+/// The epoch that new records are sealed with; `None` before the first one is registered.
+pub fn current(db: &impl Read) -> Result<Option<u32>, StorageError> {
+    for item in db.range_rev(&KEY_EPOCH, ..) {
+        let (number, epoch) = item?;
+        if matches!(epoch.stage, EpochStage::Active { .. }) {
+            return Ok(Some(number));
+        }
+    }
+    Ok(None)
+}
+
+/// The number for the next rotation: that of an unfinished proposal, otherwise a new one.
+pub fn next(db: &impl Read) -> Result<u32, StorageError> {
+    let last = db.range_rev(&KEY_EPOCH, ..).next().transpose()?;
+    Ok(match last {
+        Some((number, KeyEpoch { stage: EpochStage::Proposed, .. })) => number,
+        Some((number, _)) => number.saturating_add(1),
+        None => 1,
+    })
+}
+
+/// Whether records sealed with `epoch` are still accepted. The accepting node seals with the epoch that it knows as
+/// current, which is one of the newest. Only a command that was delayed for very long can arrive after the end of its
+/// epoch.
+///
+/// # Errors
+/// [`RuleError::Superseded`] if the epoch has ended: the accepting node seals again. A storage fault.
+pub(crate) fn ensure_epoch_in_use(db: &impl Read, epoch: u32) -> Result<(), RuleError> {
+    let now = Timestamp(db.header().state_time);
+    match db.get(&KEY_EPOCH, &epoch)? {
+        Some(known) if known.is_over(now) => Err(RuleError::Superseded),
+        // the first epoch never had another secret, so its records are accepted before and while it is registered
+        Some(known) if !known.is_needed() && current(db)?.is_some() => Err(RuleError::Superseded),
+        Some(_) | None => Ok(()),
+    }
+}
+
+/// The epoch of a command that registrars may not issue.
+fn load_for_operator(ctx: &RuleContext<'_>, epoch: u32) -> Result<KeyEpoch, RuleError> {
+    ctx.by.ensure_operator()?;
+    let missing =
+        || Refusal::NotFound { about: CommandField::Object, object: format!("key {}", object(epoch)) };
+    ctx.get(&KEY_EPOCH, &epoch)?.ok_or_else(|| missing().into())
+}
+
+/// An epoch's name in the journal.
+fn object(epoch: u32) -> String {
+    format!("epoch {epoch}")
+}
+
+/// Writes the next stage of an epoch, and reports the old one as an event.
+fn advance(
+    ctx: &mut RuleContext<'_>,
+    epoch: u32,
+    old: KeyEpoch,
+    stage: EpochStage,
+) -> Result<Reply, RuleError> {
+    ctx.replace(&KEY_EPOCH, &epoch, &old, &KeyEpoch { stage, ..old })?;
+    ctx.emit(Event::KeyEpoch(old));
+    Ok(Reply::Ok)
+}
+
+/// Refuses more than [`BATCH_MAX`] objects.
+fn ensure_batch_size(epoch: u32, objects: usize) -> Result<(), RuleError> {
+    if objects > BATCH_MAX {
+        return Err(invalid(epoch, format!("more than {BATCH_MAX} objects in one command")));
+    }
+    Ok(())
+}
+
+fn invalid(epoch: u32, reason: impl Into<String>) -> RuleError {
+    Refusal::KeyEpochInvalid { epoch, reason: reason.into() }.into()
+}

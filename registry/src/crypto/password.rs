@@ -1,0 +1,166 @@
+//! Registrar passwords: hashed with argon2id, then sealed, so that no credentials can be read from an edge's files.
+//!
+//! Hashing is slow on purpose. Callers run it on a bounded pool, never on a thread that serves sessions.
+//!
+//! Equivalent Unicode forms of a password are the same password (RFC 8807 refers to the profile OpaqueString of RFC
+//! 8265).
+
+use crate::crypto::seal::{Keys, NONCE_BYTES, SealContext, SealError, Sealed};
+use argon2::{
+    Algorithm, Argon2, Params, PasswordHash, PasswordHasher, PasswordVerifier, Version,
+    password_hash::SaltString,
+};
+use icu_normalizer::ComposingNormalizerBorrowed;
+use std::{collections::BTreeSet, ops::RangeInclusive};
+
+/// Length of a salt in bytes.
+pub const SALT_LEN: usize = 16;
+/// Length of a new password in characters. Plain EPP can send at most 16, loginSec-1.0 all of them.
+const LENGTH: RangeInclusive<usize> = 8..=128;
+/// How many different characters a new password needs.
+const DISTINCT_CHARS_MIN: usize = 5;
+
+/// Checks a new password. The errors say what it should be like. Length matters; no particular kinds of characters are
+/// required (NIST SP 800-63B).
+///
+/// # Errors
+/// Too short, too long, too simple, or the clID.
+pub fn validate(password: &str, handle: &str) -> Result<(), &'static str> {
+    let password = normalize(password);
+    let different: BTreeSet<char> = password.chars().collect();
+    if !LENGTH.contains(&password.chars().count()) {
+        Err("a password has 8 to 128 characters")
+    } else if different.len() < DISTINCT_CHARS_MIN {
+        Err("a password has at least 5 different characters")
+    } else if password.eq_ignore_ascii_case(handle) {
+        Err("a password is not the clID")
+    } else {
+        Ok(())
+    }
+}
+
+/// Normalizes a password before hashing: composed characters (NFC), and every white space becomes U+0020.
+fn normalize(password: &str) -> String {
+    let spaced: String = password.chars().map(|c| if c.is_whitespace() { ' ' } else { c }).collect();
+    ComposingNormalizerBorrowed::new_nfc().normalize(&spaced).into_owned()
+}
+
+/// 19 MiB, two passes, one lane: the parameters that OWASP recommends for argon2id.
+fn argon2() -> Argon2<'static> {
+    let params = Params::new(19 * 1024, 2, 1, None).expect("the parameters are within argon2's bounds");
+    Argon2::new(Algorithm::Argon2id, Version::V0x13, params)
+}
+
+fn context<'a>(repository: &'a str, handle: &'a str) -> SealContext<'a> {
+    SealContext { repository, kind: "password", handle }
+}
+
+/// Hashes and seals a password. `salt` and `nonce` must be random; `handle` is the folded clID. Takes about
+/// 20 ms of one core.
+///
+/// # Errors
+/// This node has no keys.
+pub fn seal(
+    keys: &Keys,
+    repository: &str,
+    handle: &str,
+    (salt, nonce): ([u8; SALT_LEN], [u8; NONCE_BYTES]),
+    password: &str,
+) -> Result<Sealed, SealError> {
+    seal_hash(keys, repository, handle, nonce, &hash(salt, password))
+}
+
+/// Hashes a password, which takes about 20 ms of one core.
+pub fn hash(salt: [u8; SALT_LEN], password: &str) -> String {
+    let salt = SaltString::encode_b64(&salt).expect("16 octets are a valid salt");
+    let hash = argon2().hash_password(normalize(password).as_bytes(), &salt);
+    hash.expect("argon2 fails only on lengths that are fixed here").to_string()
+}
+
+/// Seals what [`hash`] returned.
+///
+/// # Errors
+/// This node has no keys.
+pub fn seal_hash(
+    keys: &Keys,
+    repository: &str,
+    handle: &str,
+    nonce: [u8; NONCE_BYTES],
+    hash: &str,
+) -> Result<Sealed, SealError> {
+    keys.seal(&context(repository, handle), nonce, hash.as_bytes())
+}
+
+/// Whether `password` is the one that was sealed. Takes about 20 ms of one core.
+///
+/// # Errors
+/// This node lacks the key, or the record can't be decrypted.
+pub fn verify(
+    keys: &Keys,
+    repository: &str,
+    handle: &str,
+    sealed: &Sealed,
+    password: &str,
+) -> Result<bool, SealError> {
+    let broken = SealError::Broken { epoch: sealed.epoch };
+    let hash = String::from_utf8(keys.open(&context(repository, handle), sealed)?).map_err(|_| broken)?;
+    let hash = PasswordHash::new(&hash).map_err(|_| broken)?;
+    Ok(argon2().verify_password(normalize(password).as_bytes(), &hash).is_ok())
+}
+
+/// Seals a password hash again with the current epoch's key. The password itself stays unknown.
+///
+/// # Errors
+/// This node lacks the key of either epoch, or the record can't be decrypted.
+pub fn reseal(
+    keys: &Keys,
+    repository: &str,
+    handle: &str,
+    nonce: [u8; NONCE_BYTES],
+    sealed: &Sealed,
+) -> Result<Sealed, SealError> {
+    keys.reseal(&context(repository, handle), nonce, sealed)
+}
+
+/// Takes as long as [`verify`], for a registrar that does not exist, so that the response time reveals nothing.
+pub fn verify_dummy(password: &str) {
+    let salt = SaltString::encode_b64(&[0; SALT_LEN]).expect("16 octets are a valid salt");
+    let spent = argon2().hash_password(password.as_bytes(), &salt).is_ok();
+    std::hint::black_box(spent);
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::collections::BTreeMap;
+
+    #[test]
+    fn verifies_the_right_password_of_the_right_registrar() {
+        let keys = Keys::new(&BTreeMap::from([(1, [3; 64])]));
+        let sealed = seal(&keys, "main", "alpha", ([1; SALT_LEN], [2; NONCE_BYTES]), "alpha-secret").unwrap();
+        assert!(verify(&keys, "main", "alpha", &sealed, "alpha-secret").unwrap());
+        assert!(!verify(&keys, "main", "alpha", &sealed, "alpha-secreT").unwrap());
+        assert!(verify(&keys, "main", "beta", &sealed, "alpha-secret").is_err());
+    }
+
+    #[test]
+    fn equivalent_unicode_forms_are_the_same_password() {
+        let keys = Keys::new(&BTreeMap::from([(1, [3; 64])]));
+        let sealed =
+            seal(&keys, "main", "alpha", ([1; SALT_LEN], [2; NONCE_BYTES]), "sm\u{f6}rg\u{e5}s bord")
+                .unwrap();
+        let decomposed = "smo\u{308}rga\u{30a}s\u{a0}bord";
+        assert!(verify(&keys, "main", "alpha", &sealed, decomposed).unwrap());
+        assert!(!verify(&keys, "main", "alpha", &sealed, "smorgas bord").unwrap());
+    }
+
+    #[test]
+    fn a_new_password_has_length_and_variety() {
+        for good in ["foo-BAR2", "alpha-secret", &"four words of mine ".repeat(6)] {
+            assert_eq!(validate(good, "alpha"), Ok(()), "{good}");
+        }
+        for bad in ["foo-BAR", "aaaaaaaaaaaa", "abababababab", "Registrar-1", &"0123456789".repeat(13)] {
+            assert!(validate(bad, "registrar-1").is_err(), "{bad}");
+        }
+    }
+}

@@ -1,0 +1,91 @@
+//! The registrant's side: who received their data, and their response before staff decide.
+
+use super::{DisclosureRequest, by_number, find, not_found, object_name, submit::ensure_system, write};
+use crate::{
+    crypto::seal::Sealed,
+    engine::{
+        outcome::Reply,
+        refusal::{Refusal, RuleError},
+        rule::{Rule, RuleContext},
+        tables::DISCLOSURE_BY_REGISTRANT,
+    },
+    types::time::Timestamp,
+};
+use serde::{Deserialize, Serialize};
+use storage::{Read, StorageError};
+
+/// How many disclosures a registrant sees.
+const LOG_MAX: usize = 200;
+
+/// The registrant responds before staff decide. This ends the objection period.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DisclosureObjection {
+    pub number: u64,
+    /// The id of the registrant's contact, which its link proves.
+    pub registrant: u64,
+    /// What it says to staff.
+    pub text: Option<Sealed>,
+}
+
+impl Rule for DisclosureObjection {
+    fn object(&self) -> String {
+        object_name(self.number)
+    }
+
+    fn epochs(&self) -> [Option<u32>; 2] {
+        [self.text.as_ref().map(|text| text.epoch), None]
+    }
+
+    /// Also accepted after the objection period, as long as staff have not decided.
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        ensure_system(ctx.by)?;
+        let old = find(ctx, self.number)?;
+        let asked = old.objection_period.filter(|hearing| hearing.registrant == self.registrant);
+        let mut hearing = asked.ok_or_else(|| not_found(self.number))?;
+        if old.decision.is_some() {
+            return Err(Refusal::RequestDecided { number: self.number }.into());
+        }
+        hearing.list_decided = Some(ctx.at);
+        let mut new = DisclosureRequest { objection_period: Some(hearing), ..old.clone() };
+        new.documents.objection.clone_from(&self.text);
+        write(ctx, self.number, Some(&old), Some(&new))?;
+        Ok(Reply::Ok)
+    }
+}
+
+fn list_for_registrant(
+    db: &impl Read,
+    registrant: u64,
+) -> Result<Vec<(u64, DisclosureRequest)>, StorageError> {
+    let numbers: Vec<_> = db
+        .keys_rev(&DISCLOSURE_BY_REGISTRANT, (registrant, 0)..=(registrant, u64::MAX))
+        .take(LOG_MAX)
+        .collect::<Result<_, _>>()?;
+    let found = numbers.into_iter().map(|(_, number)| Ok(by_number(db, number)?.map(|r| (number, r))));
+    found.filter_map(Result::transpose).collect()
+}
+
+/// The disclosures that a registrant may know of at `at`, newest first.
+pub fn list_disclosed(
+    db: &impl Read,
+    registrant: u64,
+    at: Timestamp,
+) -> Result<Vec<(u64, DisclosureRequest)>, StorageError> {
+    let is_known = |request: &DisclosureRequest| {
+        let answer = request.decision.as_ref().filter(|answer| answer.registrant == Some(registrant));
+        answer.and_then(|answer| answer.notify_at).is_some_and(|tell| tell <= at)
+    };
+    Ok(list_for_registrant(db, registrant)?.into_iter().filter(|(_, request)| is_known(request)).collect())
+}
+
+/// The requests to which a registrant can still object.
+pub fn list_objectable(
+    db: &impl Read,
+    registrant: u64,
+) -> Result<Vec<(u64, DisclosureRequest)>, StorageError> {
+    let is_asked = |request: &DisclosureRequest| {
+        request.decision.is_none()
+            && request.objection_period.is_some_and(|hearing| hearing.registrant == registrant)
+    };
+    Ok(list_for_registrant(db, registrant)?.into_iter().filter(|(_, request)| is_asked(request)).collect())
+}

@@ -1,0 +1,259 @@
+//! The lifecycle of a domain: when its next task is due, and what the task does.
+//!
+//! The time of a task follows from the record alone: a period that has begun keeps its end, even if the policy changes.
+//! What the task does follows from the policy at that time.
+
+use super::{Domain, TransferStatus, write};
+use crate::{
+    engine::{
+        event::BillableService,
+        refusal::RuleError,
+        rule::RuleContext,
+        scheduler::{ScheduledTask, TaskKind},
+        tables::RESTORE_REPORT,
+    },
+    host,
+    poll::message::{PollMessage, TransferEndCause},
+    tld,
+    tld::{AtExpiry, Policy, Tld},
+    types::{name::DomainName, status::Status, svtrid::SvTrid, time::Timestamp},
+    verification,
+    verification::VerificationStatus,
+};
+use serde::{Deserialize, Serialize};
+use storage::Read;
+
+/// The stage of a domain's lifecycle, and when it ends. The order is replicated: append only.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum DomainStage {
+    /// Registered, until its expiry.
+    Active,
+    /// Expired and out of the zone; it can be renewed.
+    OnHold { until: Timestamp },
+    /// Deleted; it can be restored.
+    Redemption { until: Timestamp, deleted_by: DeletedBy },
+    /// Restored, but the restore report is missing.
+    PendingRestore { until: Timestamp, deleted_by: DeletedBy },
+    /// It can no longer be restored.
+    PendingDelete { until: Timestamp, deleted_by: DeletedBy },
+}
+
+impl DomainStage {
+    pub fn is_deleted(&self) -> bool {
+        !matches!(self, DomainStage::Active | DomainStage::OnHold { .. })
+    }
+}
+
+/// Who began the deletion. This decides how the sponsor is notified of the purge. The order is replicated: append only.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum DeletedBy {
+    /// The identifiers of the delete command. The message about the purge repeats them (RFC 5731 section 3.3).
+    Sponsor {
+        cltrid: Option<Box<str>>,
+        svtrid: SvTrid,
+    },
+    Operator,
+    Scheduler,
+}
+
+/// Days in milliseconds.
+pub const fn days(number: u16) -> i64 {
+    number as i64 * 86_400_000
+}
+
+impl Domain {
+    /// The next deadline; `None` if there is none in the present state.
+    pub fn next_task(&self) -> Option<ScheduledTask> {
+        let deadline =
+            self.pending_transfer().map(|t| ScheduledTask { at: t.action, kind: TaskKind::Transfer });
+        let stage = self.next_stage().map(|at| ScheduledTask { at, kind: TaskKind::Lifecycle });
+        [deadline, stage].into_iter().flatten().min()
+    }
+
+    fn next_stage(&self) -> Option<Timestamp> {
+        match self.stage {
+            // the latest possible expiry, in the year 9999, is never reached
+            DomainStage::Active => Some(self.expiry).filter(|expiry| expiry.plus_years(1) > *expiry),
+            DomainStage::OnHold { .. } if self.statuses.has(Status::ServerDeleteProhibited) => None,
+            DomainStage::OnHold { until }
+            | DomainStage::Redemption { until, .. }
+            | DomainStage::PendingRestore { until, .. }
+            | DomainStage::PendingDelete { until, .. } => Some(until),
+        }
+    }
+
+    pub fn is_due(&self, at: Timestamp) -> bool {
+        self.next_task().is_some_and(|next| next.at <= at)
+    }
+}
+
+/// Runs the domain's task that is due at this instant. Returns the task's name in the journal.
+pub(crate) fn run_task(
+    ctx: &mut RuleContext<'_>,
+    name: &DomainName,
+    old: &Domain,
+) -> Result<&'static str, RuleError> {
+    let tld = tld::for_domain(ctx, name)?;
+    // if both are due at the same instant, the transfer comes first
+    if let Some(transfer) = old.pending_transfer().filter(|transfer| transfer.action <= ctx.at) {
+        let mut new = old.clone();
+        new.end_transfer(ctx, name, &tld, transfer.unanswered, TransferEndCause::Deadline)?;
+        write(ctx, name, Some(old), Some(&mut new))?;
+        return Ok("transfer_deadline");
+    }
+    match (&old.stage, tld.policy.at_expiry) {
+        (DomainStage::Active, AtExpiry::Renew) => auto_renew(ctx, name, old, &tld),
+        (DomainStage::Active, AtExpiry::Hold) => expire(ctx, name, old, &tld),
+        (DomainStage::OnHold { .. }, _) => auto_delete(ctx, name, old, &tld, DeletedBy::Scheduler),
+        (DomainStage::PendingRestore { deleted_by, .. }, _) => {
+            auto_delete(ctx, name, old, &tld, deleted_by.clone())
+        }
+        (DomainStage::Redemption { deleted_by, .. }, _) if tld.policy.pending_delete_days > 0 => {
+            let until = ctx.at.plus_ms(days(tld.policy.pending_delete_days));
+            let mut new = Domain {
+                stage: DomainStage::PendingDelete { until, deleted_by: deleted_by.clone() },
+                ..old.clone()
+            };
+            write(ctx, name, Some(old), Some(&mut new))?;
+            Ok("pending_delete")
+        }
+        (DomainStage::Redemption { deleted_by, .. } | DomainStage::PendingDelete { deleted_by, .. }, _) => {
+            if !host::unlink_subordinates(ctx, name)? {
+                return Ok("purge_hosts");
+            }
+            let message = match deleted_by {
+                DeletedBy::Sponsor { cltrid, svtrid } => PollMessage::DomainDeleted {
+                    name: name.to_string(),
+                    cltrid: cltrid.clone(),
+                    svtrid: *svtrid,
+                },
+                DeletedBy::Operator | DeletedBy::Scheduler => {
+                    PollMessage::DomainAutoPurged { domain: old.state(ctx, name, &tld, ctx.at)? }
+                }
+            };
+            ctx.notify(old.sponsor, message);
+            purge(ctx, name, old)?;
+            Ok("purge")
+        }
+    }
+}
+
+/// Renews even if a status prohibits renewals or puts the name on hold. Those stop requests, and must not make anybody
+/// lose a name.
+fn auto_renew(
+    ctx: &mut RuleContext<'_>,
+    name: &DomainName,
+    old: &Domain,
+    tld: &Tld,
+) -> Result<&'static str, RuleError> {
+    let (mut new, policy) = (old.clone(), &tld.policy);
+    let expiry = old.expiry.plus_years(1);
+    new.extend(ctx, tld, (BillableService::AutoRenew, 1), expiry, policy.auto_renew_grace_days)?;
+    let grace = Some(policy.auto_renew_grace_days).filter(|days| *days > 0);
+    let refund_until = grace.map(|wait| ctx.at.plus_ms(days(wait)));
+    ctx.notify(old.sponsor, PollMessage::DomainAutoRenewed { name: name.to_string(), expiry, refund_until });
+    verification::on_renew(ctx, name, tld, &mut new)?;
+    write(ctx, name, Some(old), Some(&mut new))?;
+    Ok("auto_renew")
+}
+
+fn expire(
+    ctx: &mut RuleContext<'_>,
+    name: &DomainName,
+    old: &Domain,
+    tld: &Tld,
+) -> Result<&'static str, RuleError> {
+    let wait = tld.policy.expired_hold_days;
+    if wait == 0 && !old.statuses.has(Status::ServerDeleteProhibited) {
+        return auto_delete(ctx, name, old, tld, DeletedBy::Scheduler);
+    }
+    let until = ctx.at.plus_ms(days(wait));
+    let mut new = Domain { stage: DomainStage::OnHold { until }, ..old.clone() };
+    write(ctx, name, Some(old), Some(&mut new))?;
+    ctx.notify(old.sponsor, PollMessage::DomainExpired { domain: new.state(ctx, name, tld, ctx.at)?, until });
+    Ok("expire")
+}
+
+/// Deletes a domain without a command from the sponsor: its hold has ended, or its restore report did not arrive.
+fn auto_delete(
+    ctx: &mut RuleContext<'_>,
+    name: &DomainName,
+    old: &Domain,
+    tld: &Tld,
+    deleted_by: DeletedBy,
+) -> Result<&'static str, RuleError> {
+    let stage = stage_after_delete(ctx.at, &tld.policy, deleted_by);
+    // before any notification: this may take several steps
+    if stage.is_none() && !host::unlink_subordinates(ctx, name)? {
+        return Ok("purge_hosts");
+    }
+    let mut new = old.clone();
+    new.end_transfer(ctx, name, tld, TransferStatus::ServerCancelled, TransferEndCause::Expiry)?;
+    begin_deletion(ctx, name, tld, (old, new), stage)
+}
+
+/// Deletes a domain because its registrant was not verified in time. This is a delete at this instant: open grace
+/// periods are refunded. `false`: another step is needed.
+pub(crate) fn delete_unverified(
+    ctx: &mut RuleContext<'_>,
+    name: &DomainName,
+    old: &Domain,
+    status: VerificationStatus,
+) -> Result<bool, RuleError> {
+    let tld = tld::for_domain(ctx, name)?;
+    let is_new = old.open_graces(ctx.at).any(|grace| grace.service == BillableService::Create);
+    let stage = stage_after_delete(ctx.at, &tld.policy, DeletedBy::Scheduler).filter(|_| !is_new);
+    if stage.is_none() && !host::unlink_subordinates(ctx, name)? {
+        return Ok(false);
+    }
+    let mut new = old.clone();
+    new.end_transfer(ctx, name, &tld, TransferStatus::ServerCancelled, TransferEndCause::Unverified)?;
+    new.close_graces(ctx, &tld, |_| true)?;
+    new.verification = Some(status);
+    begin_deletion(ctx, name, &tld, (old, new), stage)?;
+    Ok(true)
+}
+
+/// Moves a domain to the first stage of its deletion, or removes it if there is none.
+fn begin_deletion(
+    ctx: &mut RuleContext<'_>,
+    name: &DomainName,
+    tld: &Tld,
+    (old, mut new): (&Domain, Domain),
+    stage: Option<DomainStage>,
+) -> Result<&'static str, RuleError> {
+    let Some(stage) = stage else {
+        let domain = old.state(ctx, name, tld, ctx.at)?;
+        ctx.notify(old.sponsor, PollMessage::DomainAutoDeleted { domain, until: None, gone: true });
+        purge(ctx, name, old)?;
+        return Ok("purge");
+    };
+    new.stage = stage;
+    write(ctx, name, Some(old), Some(&mut new))?;
+    let until = if let DomainStage::Redemption { until, .. } = new.stage { Some(until) } else { None };
+    let domain = new.state(ctx, name, tld, ctx.at)?;
+    ctx.notify(old.sponsor, PollMessage::DomainAutoDeleted { domain, until, gone: false });
+    Ok("auto_delete")
+}
+
+/// The stage that follows a delete; `None`: the name is free at once.
+pub(super) fn stage_after_delete(
+    at: Timestamp,
+    policy: &Policy,
+    deleted_by: DeletedBy,
+) -> Option<DomainStage> {
+    match (policy.redemption_days, policy.pending_delete_days) {
+        (0, 0) => None,
+        (0, wait) => Some(DomainStage::PendingDelete { until: at.plus_ms(days(wait)), deleted_by }),
+        (wait, _) => Some(DomainStage::Redemption { until: at.plus_ms(days(wait)), deleted_by }),
+    }
+}
+
+/// Removes a domain and everything that belongs to it.
+pub(super) fn purge(ctx: &mut RuleContext<'_>, name: &DomainName, old: &Domain) -> Result<(), RuleError> {
+    host::purge_subordinates(ctx, name)?;
+    if let Some(report) = ctx.get(&RESTORE_REPORT, name)? {
+        ctx.remove(&RESTORE_REPORT, name, &report)?;
+    }
+    Ok(write(ctx, name, Some(old), None)?)
+}

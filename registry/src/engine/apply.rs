@@ -1,0 +1,255 @@
+//! The only way to change state. The same entries applied to the same state give the same outcomes on every node,
+//! however they are batched.
+//!
+//! A rule works on a draft. The draft is kept if the rule succeeds. It is discarded if the rule refuses or panics. It
+//! is also discarded if the rule meets an object with an overdue task: that task runs first, and the rule starts
+//! again. So a command that panics harms only itself, never a node, and no rule has to declare what it touches.
+//! A panic inside a storage call is a storage error, and the node stops.
+
+use crate::{
+    Actor, Command, Outcome, Refusal, Reply, RuleError, StampedRequest, Timestamp, auth,
+    auth::approval,
+    billing,
+    crypto::keys,
+    engine::{
+        event::Event,
+        journal,
+        journal::{JournalSubject, JournalWriter},
+        rule::{Rule, RuleContext},
+        scheduler,
+        scheduler::{OverdueResult, TaskKind, TaskTarget},
+    },
+    registrar,
+};
+use std::{
+    cell::Cell,
+    panic::{AssertUnwindSafe, catch_unwind},
+    sync::Arc,
+};
+use storage::{Read, StorageError, Store, Tx, View};
+
+/// One log entry, as consensus delivers it.
+#[derive(Clone, Debug)]
+pub struct CommittedEntry {
+    pub index: u64,
+    /// Data that the replication layer commits with this entry; opaque here.
+    pub meta: Arc<[u8]>,
+    /// `None`: an entry that belongs to the replication layer.
+    pub entry: Option<StampedRequest>,
+}
+
+/// How many old outcomes each command deletes at most. It is more than a command adds, so their number falls.
+const PURGE_MAX: usize = 4;
+/// The same limit for entries that no client waits for. They also arrive when the registry is idle.
+const PURGE_MAX_IDLE: usize = 2000;
+
+thread_local! {
+    static IN_RULE: Cell<bool> = const { Cell::new(false) };
+}
+
+#[cfg(test)]
+thread_local! {
+    /// A hook for tests, called at the end of every rule.
+    static PANIC_HOOK: Cell<fn(&[Event])> = const { Cell::new(|_| {}) };
+}
+
+/// Whether this thread is running a rule. A panic hook leaves such panics to [`apply_batch`].
+pub fn is_inside_rule() -> bool {
+    IN_RULE.get()
+}
+
+/// Applies a batch and publishes it. The outcomes are in the order of the entries. The replication layer's own entries
+/// yield `None`.
+///
+/// # Errors
+/// After a storage error the node must stop, and nothing of the batch is published.
+pub fn apply_batch(store: &Store, steps: &[CommittedEntry]) -> Result<Vec<Option<Outcome>>, StorageError> {
+    let Some(last) = steps.last() else { return Ok(Vec::new()) };
+    let mut batch = store.begin();
+    let outcome = |step: &CommittedEntry| {
+        step.entry.as_ref().map(|entry| apply(&mut batch, step.index, entry)).transpose()
+    };
+    let outcomes = steps.iter().map(outcome).collect::<Result<_, _>>()?;
+    batch.commit(last.index, last.meta.clone());
+    Ok(outcomes)
+}
+
+fn apply(tx: &mut Tx, index: u64, entry: &StampedRequest) -> Result<Outcome, StorageError> {
+    let request = &entry.request;
+    // state time never runs backwards
+    let at = entry.at.max(Timestamp(tx.header().state_time));
+    tx.set_state_time(at.0);
+    if let Some(outcome) = journal::remembered(tx, &request.svtrid)? {
+        return Ok(outcome);
+    }
+    let is_background = matches!(request.command, Command::Heartbeat | Command::Tick { .. });
+    journal::purge_outcomes(tx, if is_background { PURGE_MAX_IDLE } else { PURGE_MAX })?;
+    tx.keep();
+    let mut writer = JournalWriter::new(index, at, request);
+    match &request.command {
+        Command::Heartbeat => Ok(Outcome::Done(Reply::Ok)),
+        Command::Tick { limit } => scheduler::tick(tx, *limit, &mut writer).map(Outcome::Done),
+        Command::Checkpoint => Ok(Outcome::Done(Reply::Checkpoint { index, digest: tx.header().digest })),
+        _ if !journal::is_timely(request.issued, at) => Ok(Outcome::Expired),
+        command => {
+            let approved = approval::journal_subject(tx, command, &request.by)?;
+            let (outcome, events) =
+                execute_command(tx, &mut writer, &request.by, command, billing::post_charges)?;
+            if !matches!(outcome, Outcome::Superseded | Outcome::Expired) {
+                let subject = approved.filter(|_| matches!(outcome, Outcome::Done(_)));
+                writer.write_command(
+                    tx,
+                    request,
+                    subject.unwrap_or_else(|| JournalSubject::from_request(request)),
+                    outcome.clone(),
+                    events,
+                )?;
+            }
+            Ok(outcome)
+        }
+    }
+}
+
+/// The outcome that a command would have at `at`, and the events that it would cause. Nothing is changed. Used for dry
+/// runs and previews.
+pub fn dry_run(
+    view: &View,
+    by: &Actor,
+    command: &Command,
+    at: Timestamp,
+) -> Result<(Outcome, Vec<Event>), StorageError> {
+    dry_run_with_state(view, by, command, at).map(|(outcome, events, _)| (outcome, events))
+}
+
+/// Like [`dry_run`], but also returns the state that the command would leave.
+pub(crate) fn dry_run_with_state(
+    view: &View,
+    by: &Actor,
+    command: &Command,
+    at: Timestamp,
+) -> Result<(Outcome, Vec<Event>, Tx), StorageError> {
+    let (mut tx, mut writer) = begin_dry_run(view, at);
+    let (outcome, events) = execute_command(&mut tx, &mut writer, by, command, billing::post_charges)?;
+    Ok((outcome, events, tx))
+}
+
+/// Why a command would be refused at `at`: the early check on the node that accepts a command. `None`: it found no reason
+/// to refuse, or it can't tell.
+pub fn early_refusal(
+    view: &View,
+    by: &Actor,
+    command: &Command,
+    at: Timestamp,
+) -> Result<Option<Refusal>, StorageError> {
+    let (mut tx, mut writer) = begin_dry_run(view, at);
+    match execute_command(&mut tx, &mut writer, by, command, billing::check_payment)? {
+        (Outcome::Refused(refusal), _) => Ok(Some(refusal)),
+        _ => Ok(None),
+    }
+}
+
+/// A draft and a journal writer for the next log entry, as if it came at `at`.
+pub(crate) fn begin_dry_run(view: &View, at: Timestamp) -> (Tx, JournalWriter) {
+    let mut tx = view.draft();
+    tx.set_state_time(at.0);
+    let writer = JournalWriter::dry(tx.header().index + 1, Timestamp(tx.header().state_time));
+    (tx, writer)
+}
+
+/// Takes or checks the payment for a rule that has succeeded.
+type PaymentFn = fn(&mut RuleContext<'_>, &dyn Rule, Reply) -> Result<Reply, RuleError>;
+
+/// Executes a command. Overdue tasks of the objects that it touches run first.
+pub(crate) fn execute_command(
+    tx: &mut Tx,
+    writer: &mut JournalWriter,
+    by: &Actor,
+    command: &Command,
+    pay: PaymentFn,
+) -> Result<(Outcome, Vec<Event>), StorageError> {
+    let Some(rule) = command.rule() else { return Ok((Outcome::Done(Reply::Ok), Vec::new())) };
+    let mut steps = scheduler::OVERDUE_MAX;
+    for _ in 0..=scheduler::OVERDUE_MAX {
+        let admitted = |ctx: &mut RuleContext<'_>| {
+            authorize(ctx, command, rule)?;
+            let unapproved = auth::ensure_no_approval_needed(ctx, ctx.by, command, ctx.at);
+            let reply = rule.apply(ctx)?;
+            let reply = pay(ctx, rule, reply)?;
+            // last: a command that is refused anyway needs no approval
+            auth::ensure_waiver_needs_no_approval(ctx, ctx.by, command, ctx.at, &ctx.events)?;
+            unapproved.map(|()| reply)
+        };
+        let outcome = match attempt(tx, by, writer.at(), writer, None, admitted)? {
+            Attempt::Done(reply, events) => return Ok((Outcome::Done(reply), events)),
+            Attempt::Refused(refusal) => Outcome::Refused(refusal),
+            Attempt::Superseded => Outcome::Superseded,
+            Attempt::Panicked => Outcome::Internal,
+            Attempt::Overdue(object) => {
+                match scheduler::run_overdue(tx, writer, object, writer.at(), &mut steps)? {
+                    OverdueResult::Done => continue,
+                    OverdueResult::Postponed => Outcome::Internal,
+                    OverdueResult::Unfinished => Outcome::Expired,
+                }
+            }
+        };
+        return Ok((outcome, Vec::new()));
+    }
+    Ok((Outcome::Expired, Vec::new()))
+}
+
+/// The checks before every rule: the actor is permitted, and the data was sealed with keys that are in use.
+fn authorize(ctx: &RuleContext<'_>, command: &Command, rule: &dyn Rule) -> Result<(), RuleError> {
+    registrar::ensure_not_suspended(ctx, ctx.by)?;
+    auth::ensure_permitted(ctx, ctx.by, command, ctx.at)?;
+    rule.epochs().into_iter().flatten().try_for_each(|epoch| keys::ensure_epoch_in_use(ctx, epoch))
+}
+
+/// The result of a rule.
+pub(crate) enum Attempt<T> {
+    Done(T, Vec<Event>),
+    Refused(Refusal),
+    Superseded,
+    /// The rule met an object that has an overdue task.
+    Overdue(TaskTarget),
+    /// A bug.
+    Panicked,
+}
+
+/// Runs a rule. Its writes are undone if it doesn't succeed; the caller keeps them by writing the journal row.
+/// `task` is the scheduled task that is running, if this is one.
+pub(crate) fn attempt<T>(
+    tx: &mut Tx,
+    by: &Actor,
+    at: Timestamp,
+    writer: &JournalWriter,
+    task: Option<(TaskKind, &TaskTarget)>,
+    rule: impl FnOnce(&mut RuleContext<'_>) -> Result<T, RuleError>,
+) -> Result<Attempt<T>, StorageError> {
+    let mut ctx = RuleContext::new(tx, by, at, writer, task);
+    IN_RULE.set(true);
+    let result = catch_unwind(AssertUnwindSafe(|| {
+        let result = rule(&mut ctx);
+        #[cfg(test)]
+        PANIC_HOOK.get()(&ctx.events);
+        result
+    }));
+    IN_RULE.set(false);
+    let events = std::mem::take(&mut ctx.events);
+    let attempt = match result {
+        Ok(Ok(done)) => return Ok(Attempt::Done(done, events)),
+        Ok(Err(RuleError::Storage(error))) => return Err(error),
+        Err(panic) if tx.was_inside_storage() => return Err(StorageError::panicked(&*panic)),
+        Ok(Err(RuleError::Refused(refusal))) => Attempt::Refused(refusal),
+        Ok(Err(RuleError::Superseded)) => Attempt::Superseded,
+        Ok(Err(RuleError::Overdue(object))) => Attempt::Overdue(object),
+        Err(_) => {
+            tracing::error!(row = ?writer.next_key(), "a rule panicked; its command was answered as an internal error");
+            Attempt::Panicked
+        }
+    };
+    tx.undo();
+    Ok(attempt)
+}
+
+#[cfg(test)]
+mod panic_tests;

@@ -1,0 +1,89 @@
+//! The feature level of the cluster. It decides which commands may enter the log.
+//!
+//! Nodes of two neighbouring releases run together. What a release adds has the next level, and waits until every node
+//! runs that release and the operator raises the level. So no node meets a log entry that it can't read. The level never
+//! falls. A release reads all earlier levels. A new cluster begins at the newest one.
+//!
+//! A rule that behaves differently from a later level on compares it with [`current`].
+
+use crate::engine::{
+    command::Command,
+    outcome::Reply,
+    refusal::{Refusal, RuleError},
+    request::Request,
+    rule::{Rule, RuleContext},
+    tables::LEVEL,
+};
+use serde::{Deserialize, Serialize, Serializer};
+use std::sync::OnceLock;
+use storage::{Read, StorageError, codec};
+
+pub use storage::codec::{FIRST, NEWEST, readable};
+
+/// The level of a command that came after the first release. Fields that came later say it themselves, with
+/// [`storage::Since`]. Sealed data and new variants of an enum inside a command can't, so they belong here too.
+fn required_level(command: &Command) -> u8 {
+    match command {
+        Command::DomainSetClass(_) => 2,
+        Command::ContactsCopy(_) | Command::ListStage(_) => 3,
+        Command::ApprovalRequest(request) => required_level(&request.command),
+        other => SIMULATED.get().map_or(FIRST, |since| since(other)),
+    }
+}
+
+/// See [`simulate_next_level`].
+static SIMULATED: OnceLock<fn(&Command) -> u8> = OnceLock::new();
+
+/// Makes this process behave as a release with one more feature level. `since` says which commands it brings. Only for
+/// tests of upgrades.
+pub fn simulate_next_level(since: fn(&Command) -> u8) {
+    // setting a second one is a mistake of the caller
+    let _ = SIMULATED.set(since);
+    codec::set_readable(NEWEST + 1);
+}
+
+/// The cluster's feature level.
+pub fn current(db: &impl Read) -> Result<u8, StorageError> {
+    Ok(db.get(&LEVEL, &0)?.map_or(FIRST, |level| u8::try_from(level).unwrap_or(u8::MAX)))
+}
+
+/// Why a command may not enter the log yet. `None` if it may.
+pub fn refusal_for(db: &impl Read, request: &Request) -> Result<Option<Refusal>, StorageError> {
+    let needed = codec::level_of(request);
+    if needed == FIRST {
+        return Ok(None);
+    }
+    let level = current(db)?;
+    Ok((needed > level).then_some(Refusal::LevelNeeded { needed, level }))
+}
+
+/// Writes a command, and marks the record around it with the level of the command.
+pub(crate) fn write_verb<S: Serializer>(command: &Command, to: S) -> Result<S::Ok, S::Error> {
+    codec::require_level(required_level(command));
+    command.serialize(to)
+}
+
+/// Raises the feature level. The caller must make sure that every node can read it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LevelRaise {
+    pub to: u8,
+}
+
+impl Rule for LevelRaise {
+    fn object(&self) -> String {
+        format!("level {}", self.to)
+    }
+
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        ctx.by.ensure_operator()?;
+        let level = current(ctx)?;
+        if self.to <= level {
+            return Err(Refusal::LevelNotHigher { level, to: self.to }.into());
+        }
+        match ctx.get(&LEVEL, &0)? {
+            Some(old) => ctx.replace(&LEVEL, &0, &old, &u64::from(self.to))?,
+            None => ctx.insert(&LEVEL, &0, &u64::from(self.to))?,
+        }
+        Ok(Reply::Ok)
+    }
+}

@@ -1,0 +1,331 @@
+//! The journal: one row for each command, including refused ones, and for each scheduled task, in the order of the
+//! log. Rows are kept for ever. The journal is the audit log. It also answers commands that are sent again, and
+//! provides the [`crate::audit::history`] of every object.
+
+use crate::{
+    audit::history::field_text,
+    engine::{
+        actor::Actor,
+        event,
+        event::Event,
+        outcome::Outcome,
+        record::{Fields, Previous, RecordChange},
+        request::Request,
+        tables::{JOURNAL, OUTCOME, OUTCOME_UNTIL},
+    },
+    types::{svtrid::SvTrid, time::Timestamp},
+};
+use serde::{Deserialize, Serialize};
+use storage::{Read, Record, StorageError, Tx};
+
+/// Log index and step: a command may first run overdue tasks, and each gets a row of its own.
+pub type JournalKey = (u64, u16);
+
+/// How long an outcome is remembered after the command was issued, in state time.
+pub const OUTCOME_RETENTION_MS: i64 = 180_000;
+/// A command older than this, without an outcome, is not carried out. Neither is one that claims to come from further
+/// in the future than any clock may be. So a command whose outcome was forgotten can't be done a second time.
+pub const EXPIRES_MS: i64 = 60_000;
+
+/// Whether a command issued at `issued` may still be carried out at state time `at`.
+pub fn is_timely(issued: Timestamp, at: Timestamp) -> bool {
+    at <= issued.plus_ms(EXPIRES_MS) && issued <= at.plus_ms(EXPIRES_MS)
+}
+
+/// A row of the journal.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct JournalRow {
+    /// State time when the row was written. It never decreases along the journal.
+    pub at: Timestamp,
+    /// For a scheduled task, the instant at which it takes effect; `None` for a command.
+    pub due: Option<Timestamp>,
+    pub issued: Timestamp,
+    pub svtrid: SvTrid,
+    pub by: Actor,
+    /// Who approved it, if a second user had to. Then `svtrid` is that of the approval.
+    pub approver: Option<Actor>,
+    /// [`crate::Command::name`], or the name of the task.
+    pub command: Box<str>,
+    pub object: Box<str>,
+    pub outcome: Outcome,
+    /// What was changed.
+    pub events: Vec<Event>,
+}
+
+impl Record for JournalRow {}
+
+impl JournalRow {
+    /// The fields that changed, with their old values, in words. Fields of objects other than the row's own are
+    /// prefixed with the object.
+    pub fn fields(&self, db: &impl Read) -> Result<Vec<(String, String)>, StorageError> {
+        let mut all = Vec::new();
+        for event in &self.events {
+            let (object, fields) = match event {
+                Event::Domain { name, change } => (name.as_str(), previous_fields(db, change)?),
+                Event::Host { name, change } => (name.as_str(), previous_fields(db, change)?),
+                Event::Contact { name, change } => (name.as_str(), previous_fields(db, change)?),
+                Event::Registrar { name, change } => (name.as_str(), previous_fields(db, change)?),
+                Event::Tld { name, change } => (name.as_str(), previous_fields(db, change)?),
+                Event::User { name, change } => (name.as_str(), previous_fields(db, change)?),
+                Event::RoleSet { name, change } => (name.as_str(), previous_fields(db, change)?),
+                Event::LabelEntry(was) => (&*self.object, field_text::label_entry(was)),
+                Event::KeyEpoch(was) => (&*self.object, field_text::key_epoch(was)),
+                Event::Node(was) => (&*self.object, field_text::node(was)),
+                Event::Delegation { .. }
+                | Event::Charge(_)
+                | Event::Refund { .. }
+                | Event::Notice { .. }
+                | Event::Broadcast { .. }
+                | Event::TokenUsed { .. }
+                | Event::LedgerEntry(_)
+                | Event::Seller(_)
+                | Event::Mail(_)
+                | Event::StaffAlert(_)
+                | Event::Case(_) => continue,
+            };
+            let is_own = object.eq_ignore_ascii_case(&self.object);
+            let named = |field: &str| if is_own { field.to_owned() } else { format!("{field} of {object}") };
+            let describe =
+                |(field, was): (&str, Option<String>)| (named(field), was.unwrap_or_else(|| "none".into()));
+            all.extend(fields.into_iter().map(describe));
+        }
+        Ok(all)
+    }
+}
+
+/// The old values of the fields that changed.
+fn previous_fields(db: &impl Read, change: &RecordChange<impl Previous>) -> Result<Fields, StorageError> {
+    let (RecordChange::Updated { was, .. } | RecordChange::Deleted { was, .. }) = change else {
+        return Ok(Fields::new());
+    };
+    let mut fields = was.fields(db)?;
+    fields.extend(was.secrets().into_iter().map(|field| (field, Some("secret".to_owned()))));
+    Ok(fields)
+}
+
+/// Appends the journal rows of one log entry, and updates everything that depends on them.
+#[derive(Debug)]
+pub struct JournalWriter {
+    at: Timestamp,
+    index: u64,
+    step: u16,
+    /// The identifier of the command that causes the rows.
+    svtrid: SvTrid,
+    issued: Timestamp,
+    /// Whether rows are written, or only counted.
+    writes: bool,
+}
+
+impl JournalWriter {
+    /// For the entry at `index`, applied at state time `at`.
+    pub fn new(index: u64, at: Timestamp, request: &Request) -> JournalWriter {
+        JournalWriter { at, index, step: 0, svtrid: request.svtrid, issued: request.issued, writes: true }
+    }
+
+    /// For a dry run: writes nothing, and returns the keys that the entry at `index` would use.
+    pub fn dry(index: u64, at: Timestamp) -> JournalWriter {
+        let svtrid = SvTrid { node: 0, boot: 0, seq: 0 };
+        JournalWriter { at, index, step: 0, svtrid, issued: at, writes: false }
+    }
+
+    pub fn svtrid(&self) -> SvTrid {
+        self.svtrid
+    }
+
+    pub fn at(&self) -> Timestamp {
+        self.at
+    }
+
+    /// The key of the next row.
+    pub fn next_key(&self) -> JournalKey {
+        (self.index, self.step)
+    }
+
+    /// Writes the row of a scheduled task.
+    pub fn write_task(&mut self, tx: &mut Tx, task: TaskRun<'_>) -> Result<(), StorageError> {
+        let row = JournalRow {
+            at: self.at,
+            due: Some(task.at),
+            issued: self.issued,
+            svtrid: self.svtrid,
+            by: Actor::System,
+            approver: None,
+            command: task.command.into(),
+            object: task.object.into(),
+            outcome: task.outcome,
+            events: task.events,
+        };
+        self.write(tx, &row)?;
+        tx.keep();
+        Ok(())
+    }
+
+    /// Writes the command's own row and remembers its outcome.
+    pub fn write_command(
+        &mut self,
+        tx: &mut Tx,
+        request: &Request,
+        subject: JournalSubject,
+        outcome: Outcome,
+        events: Vec<Event>,
+    ) -> Result<(), StorageError> {
+        let row = JournalRow {
+            at: self.at,
+            due: None,
+            issued: request.issued,
+            svtrid: request.svtrid,
+            by: subject.by,
+            approver: subject.approver,
+            command: subject.command,
+            object: subject.object,
+            outcome,
+            events,
+        };
+        let key = self.write(tx, &row)?;
+        remember(tx, request.svtrid, request.issued, key)?;
+        tx.keep();
+        Ok(())
+    }
+
+    /// Panics rather than reuse a step number, which would overwrite history.
+    fn write(&mut self, tx: &mut Tx, row: &JournalRow) -> Result<JournalKey, StorageError> {
+        let key = self.next_key();
+        self.step = self.step.checked_add(1).expect("one log entry writes fewer than 65,536 journal rows");
+        if self.writes {
+            tx.insert(&JOURNAL, &key, row)?;
+            event::enqueue_messages(tx, key, &row.events)?;
+        } else {
+            // Messages and objects share one counter, and a dry run must give objects their real numbers.
+            for _ in row.events.iter().flat_map(event::recipients) {
+                tx.next_id();
+            }
+        }
+        Ok(key)
+    }
+}
+
+/// Who did what, in the journal's terms.
+#[derive(Debug)]
+pub struct JournalSubject {
+    pub by: Actor,
+    pub approver: Option<Actor>,
+    pub command: Box<str>,
+    pub object: Box<str>,
+}
+
+impl JournalSubject {
+    pub fn from_request(request: &Request) -> JournalSubject {
+        let (command, object) = (request.command.name().into(), request.command.object().into());
+        JournalSubject { by: request.by.clone(), approver: None, command, object }
+    }
+}
+
+/// A scheduled task that has run, in the journal's terms.
+#[derive(Debug)]
+pub struct TaskRun<'a> {
+    pub command: &'a str,
+    pub object: String,
+    /// The instant at which it takes effect.
+    pub at: Timestamp,
+    pub outcome: Outcome,
+    pub events: Vec<Event>,
+}
+
+fn remember(tx: &mut Tx, svtrid: SvTrid, issued: Timestamp, key: JournalKey) -> Result<(), StorageError> {
+    tx.insert(&OUTCOME, &svtrid, &key)?;
+    tx.add(&OUTCOME_UNTIL, &(issued.plus_ms(OUTCOME_RETENTION_MS).0, svtrid))
+}
+
+/// Whether the outcome of a command issued at `issued` is remembered at state time `now`. This depends on nothing else,
+/// so a node that has just rebuilt its memory answers like all others.
+fn is_remembered(issued: Timestamp, now: Timestamp) -> bool {
+    now <= issued.plus_ms(OUTCOME_RETENTION_MS)
+}
+
+/// The outcome of a command, if it is still remembered.
+pub fn remembered(db: &impl Read, svtrid: &SvTrid) -> Result<Option<Outcome>, StorageError> {
+    let Some(key) = db.get(&OUTCOME, svtrid)? else { return Ok(None) };
+    let now = Timestamp(db.header().state_time);
+    let row = db.get(&JOURNAL, &key)?.filter(|row| is_remembered(row.issued, now));
+    Ok(row.map(|row| row.outcome))
+}
+
+/// Deletes expired outcomes, at most `limit` of them, so that no entry takes long.
+pub fn purge_outcomes(tx: &mut Tx, limit: usize) -> Result<(), StorageError> {
+    let end = (tx.header().state_time, SvTrid { node: 0, boot: 0, seq: 0 });
+    let over: Vec<_> = tx.keys(&OUTCOME_UNTIL, ..end).take(limit).collect::<Result<_, _>>()?;
+    for (until, svtrid) in over {
+        if let Some(key) = tx.get(&OUTCOME, &svtrid)? {
+            tx.remove(&OUTCOME, &svtrid, &key)?;
+        }
+        tx.remove_key(&OUTCOME_UNTIL, &(until, svtrid))?;
+    }
+    Ok(())
+}
+
+/// Rebuilds the remembered outcomes from the end of the journal, after a start and after a snapshot was installed.
+/// Returns how many there are.
+pub fn rebuild(tx: &mut Tx) -> Result<usize, StorageError> {
+    let tail = tail(tx)?;
+    let count = tail.len();
+    for (svtrid, issued, key) in tail {
+        if !tx.has(&OUTCOME, &svtrid)? {
+            remember(tx, svtrid, issued, key)?;
+        }
+    }
+    Ok(count)
+}
+
+/// The commands whose outcomes are remembered now, newest first. The search ends at the first row that is too old: no
+/// remembered command can be before it.
+fn tail(db: &impl Read) -> Result<Vec<(SvTrid, Timestamp, JournalKey)>, StorageError> {
+    let now = Timestamp(db.header().state_time);
+    let mut found = Vec::new();
+    for item in db.range_rev(&JOURNAL, ..) {
+        let (key, row) = item?;
+        if row.at.plus_ms(EXPIRES_MS + OUTCOME_RETENTION_MS) < now {
+            break;
+        }
+        if row.due.is_none() && is_remembered(row.issued, now) {
+            found.push((row.svtrid, row.issued, key));
+        }
+    }
+    Ok(found)
+}
+
+/// The result of a search.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum JournalSearch {
+    Found(Box<JournalRow>),
+    /// No command that was issued since then has this identifier.
+    Absent,
+    /// The search was cancelled.
+    Cancelled,
+}
+
+/// How many rows a search reads before it checks again whether to continue.
+const ROWS_AT_A_TIME: usize = 4096;
+
+/// Searches the journal backwards for a command issued at `since` or later. `outcome` uses this when the command is no
+/// longer remembered. The journal may be very long, so the search ends at the first row that is too old, or when
+/// `should_continue` returns false.
+pub fn search(
+    db: &impl Read,
+    svtrid: &SvTrid,
+    since: Timestamp,
+    should_continue: impl Fn() -> bool,
+) -> Result<JournalSearch, StorageError> {
+    for (n, item) in db.range_rev(&JOURNAL, ..).enumerate() {
+        let (_, row) = item?;
+        if row.at.plus_ms(EXPIRES_MS) < since {
+            break;
+        }
+        if n % ROWS_AT_A_TIME == 0 && !should_continue() {
+            return Ok(JournalSearch::Cancelled);
+        }
+        if row.svtrid == *svtrid && row.due.is_none() {
+            return Ok(JournalSearch::Found(Box::new(row)));
+        }
+    }
+    Ok(JournalSearch::Absent)
+}

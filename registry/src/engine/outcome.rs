@@ -1,0 +1,152 @@
+//! The outcome of a command. It is the same on every node, is stored in the journal, and is returned if the command is
+//! sent again.
+
+use crate::{
+    billing::{FeeData, InvoiceNumber},
+    disclosure::DisclosureState,
+    domain::TransferInfo,
+    engine::refusal::Refusal,
+    types::{authinfo::MinStrength, time::Timestamp},
+};
+use serde::{Deserialize, Serialize};
+
+/// The result of one command. The order is replicated: append only.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Outcome {
+    Done(Reply),
+    Refused(Refusal),
+    /// The command failed because of a bug in the registry. This is deterministic, and EPP reports it as 2400.
+    Internal,
+    /// The command arrived more than 60 s after it was issued and had no outcome: nothing was done.
+    Expired,
+    /// The command was based on a state that has changed since. Never stored, never sent to clients.
+    Superseded,
+}
+
+/// The reply to a successful command. The order is replicated: append only.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Reply {
+    /// Success, without further data.
+    Ok,
+    DomainCreated {
+        name: String,
+        created: Timestamp,
+        expiry: Timestamp,
+        /// Set if the authInfo was not stored, because it lacks this strength.
+        #[serde(with = "storage::Since::<3>")]
+        weak_authinfo: Option<MinStrength>,
+    },
+    HostCreated {
+        name: String,
+        created: Timestamp,
+    },
+    ContactCreated {
+        handle: String,
+        created: Timestamp,
+        /// Set if the authInfo was not stored, because it lacks this strength.
+        #[serde(with = "storage::Since::<3>")]
+        weak_authinfo: Option<MinStrength>,
+    },
+    /// `more`: there are more overdue tasks, so another tick is needed.
+    Ticked {
+        done: u32,
+        more: bool,
+    },
+    /// Acknowledged; `left` messages remain, the next one is `next`.
+    Acknowledged {
+        left: u64,
+        next: Option<u64>,
+    },
+    RegistrarCreated {
+        id: u64,
+    },
+    TldCreated {
+        id: u64,
+    },
+    /// The digest of the replicated state right after the entry.
+    Checkpoint {
+        index: u64,
+        digest: u128,
+    },
+    NodeAllocated {
+        id: u64,
+    },
+    /// Whether the reserved or blocked name is registered.
+    LabelReserved {
+        registered: bool,
+    },
+    DomainRenewed {
+        name: String,
+        expiry: Timestamp,
+    },
+    /// `pending`: the name is not free yet.
+    DomainDeleted {
+        pending: bool,
+    },
+    /// The transfer's present state: pending, or ended.
+    DomainTransferred(TransferInfo),
+    /// When the restore report is due; `None`: the domain is restored.
+    DomainRestored {
+        report_until: Option<Timestamp>,
+    },
+    /// The transfer's present state: pending, or ended.
+    ContactTransferred(TransferInfo),
+    /// The command waits for four-eyes approval under this number, until that time.
+    ApprovalRequested {
+        number: u64,
+        until: Timestamp,
+    },
+    /// What was moved so far. `more`: send the command again.
+    RegistrarMoved {
+        domains: u64,
+        contacts: u64,
+        hosts: u64,
+        more: bool,
+    },
+    /// A reply with its fees, for registrars in TLDs with prices.
+    Billed {
+        reply: Box<Reply>,
+        fees: Box<FeeData>,
+    },
+    TokenCreated {
+        id: u64,
+    },
+    /// The invoice and credit notes of a month, if there were any.
+    Invoiced {
+        numbers: Vec<InvoiceNumber>,
+    },
+    /// The contact is updated, except for its new e-mail address, which has to be confirmed.
+    ContactUpdatePending,
+    ImportBegun {
+        number: u64,
+    },
+    /// The refused items, by their position in the batch, and the number of the next batch.
+    ImportBatch {
+        refused: Vec<(u16, Refusal)>,
+        next: u32,
+    },
+    /// The state of a disclosure request, and when its decision is due.
+    Disclosure {
+        number: u64,
+        state: DisclosureState,
+        due: Option<Timestamp>,
+    },
+    /// Whether the code opens the disclosed data, and how many wrong ones it still takes.
+    CodeChecked {
+        is_right: bool,
+        left: u8,
+    },
+    DraftSaved {
+        number: u64,
+    },
+}
+
+impl Reply {
+    /// Splits off the fees.
+    pub fn split_fees(self) -> (Reply, Option<FeeData>) {
+        match self {
+            Reply::Billed { reply, fees } => (*reply, Some(*fees)),
+            other => (other, None),
+        }
+    }
+}

@@ -1,0 +1,432 @@
+//! All reasons why the registry refuses a command. A refusal is part of the replicated outcome and names the offending
+//! value. One table has everything about it. Refusals never contain personal data or secrets.
+
+use crate::{
+    billing::{Currency, Money},
+    contact::{ContactDataError, ContactRole},
+    engine::scheduler::TaskTarget,
+    tld::ReservationType,
+    types::{
+        authinfo::MinStrength,
+        dnssec::DsError,
+        name::{DomainName, NameError},
+        time::Timestamp,
+    },
+    verification::Claims,
+};
+use serde::{Deserialize, Serialize};
+use std::fmt;
+use storage::StorageError;
+
+/// The part of a command that a refusal is about. The order is replicated: append only.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum CommandField {
+    /// The object of the command itself.
+    Object,
+    Registrant,
+    Contact,
+    NameServer,
+    Status,
+    /// A DS record, by its key tag.
+    Ds,
+    Address,
+    /// Its text is never included.
+    AuthInfo,
+    /// The report of a restore. Its text is never included.
+    Report,
+    /// A name server that is not a host object.
+    HostAttribute,
+    /// A DNSSEC key, by its tag. The tag is not part of the command.
+    Key,
+}
+
+impl CommandField {
+    /// Parses the name.
+    ///
+    /// # Errors
+    /// [`Refusal::NameSyntax`].
+    pub fn parse_name(self, text: &str) -> Result<DomainName, Refusal> {
+        DomainName::parse(text).map_err(|error| Refusal::NameSyntax {
+            about: self,
+            name: text.into(),
+            fault: error,
+        })
+    }
+}
+
+impl CommandField {
+    /// The element that contains the name.
+    fn at(self, text: &str) -> OffendingElement {
+        match self {
+            CommandField::Object | CommandField::Key => None,
+            CommandField::Registrant => at("registrant", text),
+            CommandField::Contact => at("contact", text),
+            CommandField::NameServer => at("hostObj", text),
+            CommandField::Status => at("status", text),
+            CommandField::Ds => at("secDNS:keyTag", text),
+            CommandField::Address => at("addr", text),
+            CommandField::AuthInfo => at("authInfo", text),
+            CommandField::Report => at("rgp:report", text),
+            CommandField::HostAttribute => at("hostName", text),
+        }
+    }
+}
+
+/// The words before the name in a sentence.
+impl fmt::Display for CommandField {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            CommandField::Object => "",
+            CommandField::Registrant => "registrant ",
+            CommandField::Contact => "contact ",
+            CommandField::NameServer | CommandField::HostAttribute => "name server ",
+            CommandField::Status => "status ",
+            CommandField::Ds => "DS with key tag ",
+            CommandField::Address => "address ",
+            CommandField::AuthInfo => "authInfo ",
+            CommandField::Report => "report ",
+            CommandField::Key => "DNSSEC key with tag ",
+        })
+    }
+}
+
+/// The element of a command that a refusal is about, with its text; `None`: the whole object. A prefix in the name
+/// means an element of that extension.
+pub type OffendingElement = Option<(&'static str, String)>;
+
+fn at(element: &'static str, text: impl fmt::Display) -> OffendingElement {
+    Some((element, text.to_string()))
+}
+
+/// A variant with its fields, then its word, code (RFC 5730 section 3), element and sentence.
+macro_rules! refusals {
+    ($(
+        $(#[$doc:meta])*
+        $refusal:ident $({ $($(#[$format:meta])* $field:ident: $type:ty),* })? =>
+        $word:literal, $code:expr, $element:expr, $sentence:literal $(, $part:expr)*;
+    )*) => {
+        /// A reason to refuse. The order is replicated: append only.
+        #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+        pub enum Refusal {
+            $($(#[$doc])* $refusal $({ $($(#[$format])* $field: $type),* })?,)*
+        }
+
+        #[allow(unused_variables, reason = "hardly any refusal needs all that it carries in every place")]
+        impl Refusal {
+            /// Every word that [`Refusal::reason`] can return.
+            pub const REASONS: &[&str] = &[$($word),*];
+
+            /// A short stable word for metrics and counters.
+            pub fn reason(&self) -> &'static str {
+                match self { $(Refusal::$refusal { .. } => $word,)* }
+            }
+
+            /// The result code of RFC 5730.
+            pub fn code(&self) -> u16 {
+                match self { $(Refusal::$refusal { $($($field),*)? } => $code,)* }
+            }
+
+            pub fn element(&self) -> OffendingElement {
+                match self { $(Refusal::$refusal { $($($field),*)? } => $element,)* }
+            }
+        }
+
+        /// The sentence for the registrar: what was wrong, and if possible what to do.
+        #[allow(unused_variables, reason = "hardly any refusal needs all that it carries in every place")]
+        impl fmt::Display for Refusal {
+            fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+                match self { $(Refusal::$refusal { $($($field),*)? } => write!(f, $sentence $(, $part)*),)* }
+            }
+        }
+    };
+}
+
+refusals! {
+    // authorization
+    NotOperator => "not_operator", 2201, None, "only the operator may do this";
+    NotSponsor { about: CommandField, object: String } =>
+        "not_sponsor", 2201, about.at(object), "{about}{object} is sponsored by another registrar";
+    AuthenticationFailed => "authentication_failed", 2200, None, "authentication failed";
+    AuthInfoWrong => "authinfo_wrong", 2202, None, "the authorization information is not that of the object, or none is set any more";
+    // names
+    NameSyntax { about: CommandField, name: String, fault: NameError } =>
+        "name_syntax", 2005, about.at(name), "{about}{name:?} is not a valid name: {fault}";
+    NotServed { name: String } => "not_served", 2306, None, "{name} is not in a zone served here";
+    NotRegistrable { name: String } =>
+        "not_registrable", 2306, None, "{name} is not exactly one label below a zone served here";
+    ReservedHyphens { name: String } =>
+        "reserved_hyphens", 2306, None, "{name}: hyphens in the third and fourth position are reserved";
+    FakeALabel { name: String } => "fake_a_label", 2005, None, "{name} is not a valid A-label (IDNA 2008)";
+    IdnUnsupported { name: String } =>
+        "idn_unsupported", 2306, None, "{name}: this zone takes no internationalized names";
+    Reserved { name: String } => "reserved", 2306, None, "{name} is reserved";
+    Blocked { name: String } => "blocked", 2306, None, "{name} is blocked";
+    // objects
+    Exists { object: String } => "exists", 2302, None, "{object} exists already";
+    NotFound { about: CommandField, object: String } =>
+        "not_found", 2303, about.at(object), "{about}{object} does not exist";
+    // domains
+    PeriodUnit { months: u16 } =>
+        "period_unit", 2306, at("period", months), "registration periods are whole years: use unit y";
+    PeriodOutOfRange { years: u16, min: u8, max: u8 } =>
+        "period_out_of_range", 2004, at("period", years),
+        "a period of {years} years is outside of {min} to {max} years";
+    RegistrantRequired => "registrant_required", 2003, None, "a registrant is required in this zone";
+    RegistrantForbidden { handle: String } =>
+        "registrant_forbidden", 2306, at("registrant", handle), "this zone takes no registrant (minimum data)";
+    ContactRequired { role: ContactRole } =>
+        "contact_required", 2003, None, "a contact of type {role} is required in this zone";
+    ContactsForbidden { handle: String } =>
+        "contacts_forbidden", 2306, at("contact", handle), "this zone takes no contacts (minimum data)";
+    ContactRepeated { role: ContactRole, handle: String } =>
+        "contact_repeated", 2306, at("contact", handle), "{role} contact {handle} is given twice";
+    TooManyContacts { handle: String, max: u16 } =>
+        "too_many_contacts", 2306, at("contact", handle), "more than {max} contacts of one type";
+    HostAttributesUnsupported =>
+        "host_attributes_unsupported", 2102, at("hostAttr", ""),
+        "name servers are host objects here: use hostObj, not hostAttr";
+    HostRepeated { about: CommandField, host: String } =>
+        "host_repeated", 2306, about.at(host), "name server {host} is given twice";
+    TooManyHosts { about: CommandField, host: String, max: u16 } =>
+        "too_many_hosts", 2306, about.at(host), "more than {max} name servers";
+    GlueMissing { about: CommandField, host: String } =>
+        "glue_missing", 2306, about.at(host),
+        "name server {host} lies in a zone served here and has no address";
+    KeyDataUnsupported =>
+        "key_data_unsupported", 2306, at("secDNS:keyData", ""),
+        "DNSSEC data is taken as dsData only, without keyData";
+    /// RFC 5910 section 5.2.1 asks for 2102.
+    MaxSigLifeUnsupported =>
+        "max_sig_life_unsupported", 2102, at("secDNS:maxSigLife", ""), "maxSigLife is not supported";
+    DsInvalid { key_tag: u16, fault: DsError } =>
+        "ds_invalid", fault.code(), fault.element(), "DS with key tag {key_tag}: {fault}";
+    DsRepeated { key_tag: u16 } =>
+        "ds_repeated", 2306, at("secDNS:keyTag", key_tag), "DS with key tag {key_tag} is given twice";
+    TooManyDs { key_tag: u16, max: u16 } =>
+        "too_many_ds", 2306, at("secDNS:keyTag", key_tag), "more than {max} DS records";
+    // hosts
+    SuperordinateMissing { domain: String } =>
+        "superordinate_missing", 2303, None, "the superordinate domain {domain} does not exist";
+    HostNotAllowed { host: String } =>
+        "host_not_allowed", 2306, None, "{host} is a single label or a zone served here and can't be a host";
+    AddressesForbidden { host: String, address: String } =>
+        "addresses_forbidden", 2306, at("addr", address),
+        "{host} lies outside of the zones served here and takes no addresses";
+    AddressNotGlobal { address: String } =>
+        "address_not_global", 2306, at("addr", address), "{address} is not a globally reachable unicast address";
+    AddressRepeated { address: String } =>
+        "address_repeated", 2306, at("addr", address), "address {address} is given twice";
+    TooManyAddresses { address: String, max: u16 } =>
+        "too_many_addresses", 2306, at("addr", address), "more than {max} addresses";
+    // contacts
+    ContactsUnsupported => "contacts_unsupported", 2307, None, "no zone served here takes contacts";
+    HandleSyntax { handle: String } =>
+        "handle_syntax", 2005, None, "{handle:?} is not an identifier of 3 to 16 letters, digits and -._";
+    /// The text is personal: whoever sent it finds it there.
+    ContactInvalid { fault: ContactDataError } => "contact_invalid", fault.code(), None, "{fault}";
+    // poll
+    MessageNotFound { id: String } => "message_not_found", 2303, None, "there is no message {id} in your queue";
+    // policy
+    RegistrarInvalid { field: String, reason: String } => "registrar_invalid", 2005, None, "registrar {field}: {reason}";
+    TldInvalid { field: String, reason: String } => "tld_invalid", 2005, None, "TLD {field}: {reason}";
+    TldOverlaps { tld: String } =>
+        "names_below_tld", 2305, None,
+        "{tld} can't become a zone: it is registered as a name, or hosts lie below it";
+    LabelSyntax { label: String } => "label_syntax", 2005, None, "{label:?} is not a label of the zone";
+    NotListed { name: String, kind: ReservationType } => "not_marked", 2303, None, "{name} is not {kind}";
+    RepositoryExists => "repository_founded", 2302, None, "the repository is founded already";
+    SponsorRequired => "sponsor_required", 2003, None, "say which registrar is to sponsor the object";
+    RepositoryInvalid { field: String, reason: String } => "repository_invalid", 2005, None, "repository {field}: {reason}";
+    TooManySubordinates { domain: String, max: u16 } =>
+        "too_many_subordinates", 2306, None, "{domain} has {max} hosts already";
+    /// The client's login is no longer valid; no further command is accepted from it.
+    Suspended => "suspended", 2501, None, "this registrar is suspended; ask the registry's operator";
+    NotSuspended { registrar: String } => "not_suspended", 2303, None, "{registrar} is not suspended";
+    KeyEpochInvalid { epoch: u32, reason: String } => "key_epoch_invalid", 2005, None, "key epoch {epoch} {reason}";
+    NodeInvalid { id: u64, reason: String } => "node_invalid", 2005, None, "node {id} {reason}";
+    AlreadyListed { name: String, kind: ReservationType } =>
+        "marked", 2306, None, "{name} is {kind} already; take that back first";
+    TooManySessions { max: u32 } =>
+        "too_many_sessions", 2502, None,
+        "at most {max} sessions of this registrar at a time on this node; close one first";
+    // domain lifecycle
+    StatusProhibits { name: String, status: String } =>
+        "status_prohibits", 2304, None, "the status {status} of {name} prohibits it";
+    ExpiryMismatch { given: String, expiry: Timestamp } =>
+        "expiry_mismatch", 2306, at("curExpDate", given), "it expires on {}, not on {given}", expiry.date();
+    ExpiryTooLate { period: Option<u16>, max: u8 } =>
+        "expiry_too_late", 2306, period.and_then(|years| at("period", years)),
+        "it would expire more than {max} years from now";
+    HasSubordinateHosts { host: String } => "hosts_below", 2305, None, "the host {host} lies below it; delete that first";
+    NotRestorable { name: String } =>
+        "not_restorable", 2304, None, "{name} is not in redemption, or waits for its report alone";
+    RestoreWithChanges { about: CommandField, object: String } =>
+        "restore_with_changes", 2002, about.at(object),
+        "a restore changes nothing else, and a request has no report: {about}{object}";
+    ReportMissing => "report_missing", 2003, None, "a restore with op=\"report\" needs its report";
+    AlreadySponsor { name: String } => "own_object", 2106, None, "{name} is sponsored by this registrar already";
+    PendingTransfer { name: String } => "pending_transfer", 2300, None, "a transfer of {name} waits for its answer";
+    NotPendingTransfer { name: String } => "not_pending_transfer", 2301, None, "no transfer of {name} is pending";
+    NotParty { name: String } => "not_party", 2201, None, "this part of the transfer of {name} is another registrar's";
+    AuthInfoMissing => "authinfo_missing", 2003, None, "a transfer needs the authorization information";
+    /// RFC 9154 section 5.2.
+    AuthInfoWeak { #[serde(with = "storage::Since::<3>")] needed: MinStrength } =>
+        "authinfo_weak", 2202, None,
+        "the authorization information is too easy to guess: {needed}";
+    TransferPeriod { years: u16, max: u8 } =>
+        "transfer_period", 2306, at("period", years), "a transfer adds {max} years at most here, not {years}";
+    StatusNotSettable { status: String } =>
+        "status_not_yours", 2306, at("status", status), "{status} is not yours to set or remove";
+    StatusConflict { status: String } =>
+        "status_conflict", 2304, at("status", status),
+        "{status} can't be set while a transfer or the deletion is pending";
+    /// For a contact, it never says whose domains they are.
+    Linked { object: String, domains: u16 } => "linked", 2305, None, "{object} is in use: domains that have it: {domains}";
+    AlreadyPresent { about: CommandField, object: String } => "present", 2306, about.at(object), "{about}{object} is there already";
+    NotPresent { about: CommandField, object: String } => "absent", 2306, about.at(object), "{about}{object} is not there";
+    NothingToDo => "nothing_to_do", 2003, None, "the command changes nothing";
+    /// RFC 5910 section 5.2.5 asks for 2102.
+    UrgentUnsupported =>
+        "urgent_unsupported", 2102, at("secDNS:update", ""), "urgent updates are not supported: every update is published at once";
+    NoTestClock =>
+        "clock_runs", 2304, None,
+        "this registry's clock runs by itself; only one founded by `namingo-node dev --clock` can be moved";
+    LinkedByOthers { object: String } =>
+        "linked_by_others", 2305, None, "{object} is in use by domains of other registrars";
+    AddressNotAllowed { address: String } =>
+        "address_not_allowed", 2501, None,
+        "this registrar may not come from {address}; ask the registry's operator to allow that address";
+    CertificateNotAccepted =>
+        "certificate_not_accepted", 2501, None,
+        "the client certificate was withdrawn or has ended; connect with another one";
+    AuthInfoThrottled =>
+        "authinfo_spent", 2202, None,
+        "you gave too many wrong authorization informations for this object; try again in an hour";
+    // other data models of a TLD
+    HostObjectsUnsupported { host: String } =>
+        "host_objects_unsupported", 2102, at("hostObj", host),
+        "name servers are no objects in this zone: use hostAttr, not hostObj";
+    GlueElsewhere { host: String, domain: String, address: String } =>
+        "glue_elsewhere", 2306, at("addr", address), "{host} takes no addresses here: it does not lie below {domain}";
+    DsDataUnsupported =>
+        "ds_data_unsupported", 2306, at("secDNS:dsData", ""), "DNSSEC data is taken as keyData only, not as dsData";
+    HostsUnsupported => "hosts_unsupported", 2307, None, "no zone served here takes host objects";
+    // users
+    UserInvalid { field: String, reason: String } => "person_invalid", 2005, None, "{field} of the person: {reason}";
+    UserUnknown { name: String } =>
+        "person_unknown", 2201, None, "there is no person {name}, or its time here is over";
+    NotPermitted { name: String, role: String, permission: String } =>
+        "not_permitted", 2201, None,
+        "{name} may not do this: the role {role} does not have the permission {permission}";
+    ApprovalRequired => "second_person_needed", 2201, None, "nobody does this alone: a second person must approve it";
+    CodeUsed => "code_used", 2200, None, "this one-time code was used already; wait for the next one";
+    SessionExpired => "session_over", 2002, None, "this session is over; log in again";
+    ApprovalInvalid { number: u64, reason: String } => "approval_invalid", 2304, None, "approval {number} {reason}";
+    ReasonMissing => "reason_missing", 2003, None, "say why: the journal keeps the reason";
+    // billing
+    NotForSale { class: String, years: u8, currency: Currency } =>
+        "not_for_sale", 2306, None,
+        "there is no price in {currency} for this: class {class}, years {years}";
+    FeeRequired { name: String, total: Money } =>
+        "fee_required", 2003, None, "{name} costs {total}: name at least this fee in the fee extension";
+    FeeTooLow { given: String, total: Money } =>
+        "fee_too_low", 2004, at("fee:fee", given), "the fee is {total}, and {given} was named";
+    FeeCurrency { given: String, currency: Currency } =>
+        "fee_currency", 2004, at("fee:currency", given), "your account here is in {currency}, not in {given}";
+    FeeFraction { given: String, currency: Currency } =>
+        "fee_fraction", 2005, at("fee:fee", given), "{currency} has no such fraction as in {given}";
+    InsufficientFunds { name: String, available: Money, total: Money } =>
+        "no_funds", 2104, None, "{name} needs {total}, and {available} is available";
+    NoAccount { currencies: String } =>
+        "no_account", 2104, None, "this zone is paid from an account in {currencies}, and there is none";
+    /// Never with the token.
+    TokenWrong => "token_wrong", 2201, None, "this allocation token can't be used for this";
+    NotAdmitted { registrar: String } =>
+        "not_admitted", 2201, None, "this zone takes no new names from {registrar}";
+    /// Until a later launch phase begins.
+    PhaseClosed { phase: String, opens: Timestamp } =>
+        "phase_closed", 2306, None, "the zone is in its {phase}, and open to everybody from {opens} on";
+    PriceNotice { what: String, was: Money, is: Money, at: Timestamp, first: Timestamp } =>
+        "price_notice", 2306, None,
+        "{what} gets dearer on {at}, {is} instead of {was}: that takes notice, and can be from {first} on";
+    PhaseUnknown { phase: String } =>
+        "phase_unknown", 2004, None, "the zone has no launch phase {phase}, or it is over";
+    MoneyInvalid { field: String, reason: String } => "money_invalid", 2005, None, "the value for {field} is wrong: {reason}";
+    ZoneState { zone: String, reason: String } => "zone_state", 2304, None, "the zone {zone}: {reason}";
+    ProviderInvalid { provider: String, reason: String } =>
+        "provider_invalid", 2005, None, "provider {provider}: {reason}";
+    RefundTooLarge { left: Money } =>
+        "more_than_paid", 2306, None, "of this charge {left} can still be given back";
+    MonthOpen { month: String } =>
+        "month_open", 2306, None, "close {month} first; a month can be closed when it is over";
+    LevelNeeded { needed: u8, level: u8 } =>
+        "level_needed", 2101, None,
+        "this needs feature level {needed}, but the cluster is at level {level}; once every node is upgraded, the operator \
+         raises it with `namingo-admin cluster upgrade`";
+    LevelNotHigher { level: u8, to: u8 } =>
+        "level_not_higher", 2306, None, "the cluster is at feature level {level}, which can only rise, not become {to}";
+    // registrant verification
+    /// 2306 for a registrant that gets no further domain, 2304 for a domain that can't be restored.
+    NotVerified { about: CommandField, object: String, claims: Claims } =>
+        "not_verified", if *about == CommandField::Object { 2304 } else { 2306 }, about.at(object),
+        "{about}{object} has to be verified first; missing: {claims}";
+    PhoneMissing { about: CommandField, handle: String } =>
+        "phone_missing", 2003, about.at(handle), "{about}{handle} needs a telephone number in this zone";
+    NotTrusted =>
+        "not_trusted", 2201, at("verify:proof", ""),
+        "the registry does not take proofs from this registrar; the holder gets a link instead";
+    EvidenceInsufficient { claims: Claims, means: String } =>
+        "proof_unfit", 2306, at("verify:proof", ""),
+        "{means:?} with this method does not prove: {claims}; or its time lies ahead, or there are more than 4 proofs";
+    ClaimFalse { claims: Claims } =>
+        "claim_false", 2304, at("verify:proof", ""), "found false with these very data: {claims}; correct them first";
+    /// Whatever is wrong with it.
+    LinkInvalid => "link_dead", 2202, None, "this link is not valid, or no longer";
+    CaseMissing { registrant: String } =>
+        "case_missing", 2303, None, "nothing is wanted from {registrant}, or something else than this answers";
+    CaseInvalid { reason: String } => "case_invalid", 2005, None, "{reason}";
+    // imports
+    ImportInProgress { name: String } =>
+        "moving_in", 2306, None, "{name}: names from another registry are moving into this zone; try again when that is over";
+    ImportState { reason: String } => "import_state", 2304, None, "the import {reason}";
+    ImportInvalid { field: String, reason: String } => "import_invalid", 2005, None, "{field}: {reason}";
+    // disclosure requests
+    TwoUsersRequired =>
+        "second_person", 2201, None,
+        "two named people must decide this, and the node's owner doesn't count: each uses the panel or their own certificate";
+    FieldNotAllowed { field: String } =>
+        "field_not_allowed", 2306, None, "{field} can't be given here: nobody asked for it, or the policy does not allow it";
+    ObjectionPeriodOpen { until: Timestamp } =>
+        "holder_asked", 2304, None, "the holder can answer first, until {until}: decide after that";
+    TooManyRequests { max: u16 } =>
+        "too_many_requests", 2306, None, "at most {max} requests at a time: wait for an answer first";
+    RequestDecided { number: u64 } =>
+        "request_answered", 2304, None, "request {number} has its answer already";
+    RequesterInvalid { field: String, reason: String } =>
+        "requester_invalid", 2005, None, "{field} of the account: {reason}";
+    RoleInvalid { role: String, reason: String } => "role_invalid", 2005, None, "the role {role} {reason}";
+    DraftInvalid { reason: String } => "draft_invalid", 2005, None, "the draft {reason}";
+}
+
+/// Why a rule stops early: a refusal, an outdated state (the accepting node then rebuilds the command), or a storage
+/// error (the node stops).
+#[derive(Debug)]
+pub enum RuleError {
+    Refused(Refusal),
+    Superseded,
+    /// This object has an overdue task. It runs first, and then the rule starts again.
+    Overdue(TaskTarget),
+    Storage(StorageError),
+}
+
+impl From<Refusal> for RuleError {
+    fn from(r: Refusal) -> RuleError {
+        RuleError::Refused(r)
+    }
+}
+
+impl From<StorageError> for RuleError {
+    fn from(f: StorageError) -> RuleError {
+        RuleError::Storage(f)
+    }
+}

@@ -1,0 +1,198 @@
+//! The interface of a command. Each command is a struct that implements this trait, in its own file.
+
+use crate::{
+    billing::{PendingCharges, PurchaseTerms},
+    engine::{
+        actor::Actor,
+        event::Event,
+        journal::{JournalKey, JournalWriter},
+        outcome::Reply,
+        refusal::RuleError,
+        scheduler::{ScheduledTask, TaskKind, TaskTarget},
+    },
+    poll::message::PollMessage,
+    types::{svtrid::SvTrid, time::Timestamp},
+};
+use std::{
+    cmp::Ordering,
+    ops::{Deref, DerefMut},
+};
+use storage::{AsTx, Index, Key, StorageError, Tx};
+
+/// The rule of a command. [`crate::Command`] lists them all.
+pub trait Rule {
+    /// The object that the command is about, as the journal names it.
+    fn object(&self) -> String;
+
+    /// Refuses the command, or writes and replies. Writes before a refusal are undone, so the checks can be in the
+    /// order in which registrars should see the refusals.
+    ///
+    /// # Errors
+    /// Why the command is not carried out.
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError>;
+
+    /// The key epochs with which the accepting node sealed or hashed the command's data.
+    fn epochs(&self) -> [Option<u32>; 2] {
+        [None; 2]
+    }
+
+    /// Whether the reply tells a registrar what the command cost and what is left (RFC 8748 section 3.5).
+    fn reports_fees(&self) -> bool {
+        false
+    }
+}
+
+impl<R: Rule + ?Sized> Rule for Box<R> {
+    fn object(&self) -> String {
+        (**self).object()
+    }
+
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        (**self).apply(ctx)
+    }
+
+    fn epochs(&self) -> [Option<u32>; 2] {
+        (**self).epochs()
+    }
+
+    fn reports_fees(&self) -> bool {
+        (**self).reports_fees()
+    }
+}
+
+/// What a rule works with: the state, which it reads and writes, and the events that it reports.
+pub struct RuleContext<'t> {
+    tx: &'t mut Tx,
+    pub by: &'t Actor,
+    /// The time at which the command takes effect: state time, or the instant at which the task was due.
+    pub at: Timestamp,
+    /// The key of its journal row.
+    pub row: JournalKey,
+    /// The server's identifier of the command.
+    pub svtrid: SvTrid,
+    /// The scheduled task that is running; `None` for a command.
+    task: Option<(TaskKind, &'t TaskTarget)>,
+    pub(crate) events: Vec<Event>,
+    /// The client's terms: fee and allocation token.
+    pub(crate) terms: PurchaseTerms,
+    /// What has to be paid once the rule has succeeded.
+    pub(crate) charges: PendingCharges,
+    /// How many objects a task has changed, if there are many.
+    pub(crate) objects_changed: u16,
+}
+
+impl<'t> RuleContext<'t> {
+    pub(crate) fn new(
+        tx: &'t mut Tx,
+        by: &'t Actor,
+        at: Timestamp,
+        writer: &JournalWriter,
+        task: Option<(TaskKind, &'t TaskTarget)>,
+    ) -> RuleContext<'t> {
+        RuleContext {
+            tx,
+            by,
+            at,
+            row: writer.next_key(),
+            svtrid: writer.svtrid(),
+            task,
+            events: Vec::new(),
+            terms: PurchaseTerms::default(),
+            charges: PendingCharges::default(),
+            objects_changed: 0,
+        }
+    }
+
+    /// Whether the next task of an object must run first. Before a command, this is every overdue task. Before
+    /// another task, it is every task that sorts before that one.
+    pub(crate) fn comes_after(&self, next: ScheduledTask, object: impl FnOnce() -> TaskTarget) -> bool {
+        match (next.at.cmp(&self.at), self.task) {
+            (Ordering::Equal, Some((kind, own))) => (next.kind, &object()) < (kind, own),
+            (order, _) => order != Ordering::Greater,
+        }
+    }
+
+    /// Notes that a task has changed so many objects, so that one command does not do too much.
+    pub(crate) fn count_changed(&mut self, objects: usize) {
+        self.objects_changed = u16::try_from(objects).unwrap_or(u16::MAX);
+    }
+
+    pub(crate) fn emit(&mut self, event: Event) {
+        self.events.push(event);
+    }
+
+    /// Sends a message to a registrar. The author of the command gets none, since it gets the reply.
+    pub(crate) fn notify(&mut self, registrar: u64, message: PollMessage) {
+        if self.by.registrar() != Some(registrar) {
+            self.emit(Event::Notice { to: registrar, message });
+        }
+    }
+
+    /// Runs a rule in somebody else's name. Its events are added here.
+    pub(crate) fn on_behalf_of<T>(
+        &mut self,
+        by: &Actor,
+        rule: impl FnOnce(&mut RuleContext<'_>) -> Result<T, RuleError>,
+    ) -> Result<T, RuleError> {
+        let events = std::mem::take(&mut self.events);
+        let (at, row, svtrid) = (self.at, self.row, self.svtrid);
+        let (terms, charges) = (PurchaseTerms::default(), PendingCharges::default());
+        let mut ctx = RuleContext {
+            tx: &mut *self.tx,
+            by,
+            at,
+            row,
+            svtrid,
+            task: None,
+            events,
+            terms,
+            charges,
+            objects_changed: 0,
+        };
+        let result = rule(&mut ctx);
+        self.events = ctx.events;
+        result
+    }
+
+    /// Updates an index after a record changed: removes its old keys and adds the new ones.
+    pub(crate) fn reindex<K: Key>(
+        &mut self,
+        index: &Index<K>,
+        old: impl IntoIterator<Item = K>,
+        new: impl IntoIterator<Item = K>,
+    ) -> Result<(), StorageError> {
+        let (old, new) = (sorted(old), sorted(new));
+        old.iter()
+            .filter(|key| new.binary_search(key).is_err())
+            .try_for_each(|key| self.remove_key(index, key))?;
+        new.iter().filter(|key| old.binary_search(key).is_err()).try_for_each(|key| self.add(index, key))
+    }
+}
+
+/// Removes duplicates: a contact may have several roles.
+fn sorted<K: Key>(keys: impl IntoIterator<Item = K>) -> Vec<K> {
+    let mut keys: Vec<K> = keys.into_iter().collect();
+    keys.sort_unstable();
+    keys.dedup();
+    keys
+}
+
+impl AsTx for RuleContext<'_> {
+    fn tx(&self) -> &Tx {
+        self.tx
+    }
+}
+
+impl Deref for RuleContext<'_> {
+    type Target = Tx;
+
+    fn deref(&self) -> &Tx {
+        self.tx
+    }
+}
+
+impl DerefMut for RuleContext<'_> {
+    fn deref_mut(&mut self) -> &mut Tx {
+        self.tx
+    }
+}

@@ -1,0 +1,451 @@
+//! Scheduled tasks, sorted by time: each object has one row for its next task.
+//!
+//! A task takes effect at its due instant, no matter when it runs: dates count from there. Tasks are run by the
+//! leader's `Tick`, and by every command that meets an object with an overdue task. Both run them in the order of the
+//! rows: by instant, then transfer deadlines first, then by name. So the result is the same either way, and no two
+//! tasks wait for each other.
+
+use crate::{
+    Outcome, Reply, billing, contact,
+    contact::ValueHash,
+    disclosure, domain,
+    engine::{
+        actor::Actor,
+        apply::{Attempt, attempt},
+        journal::{JournalWriter, TaskRun},
+        refusal::RuleError,
+        rule::RuleContext,
+        tables::{DOMAIN, DUE, DUE_HEAD, JOURNAL},
+    },
+    mail, tld,
+    types::{
+        name::DomainName,
+        time::{Month, Timestamp},
+    },
+    verification,
+};
+use serde::{Deserialize, Serialize};
+use std::fmt;
+use storage::{Key, Read, Record, StorageError, Tx, View};
+
+/// The journal's name for a task that was postponed because of a bug.
+pub const POSTPONED: &str = "put_off";
+/// How long it is postponed: a day.
+pub const RETRY_MS: i64 = 86_400_000;
+/// How many tasks one tick runs at most.
+pub const TICK_MAX: u16 = 500;
+/// How many overdue tasks one command runs first, at most. A contact may be linked to more domains than that.
+pub(crate) const OVERDUE_MAX: u16 = 500;
+
+/// An object with scheduled tasks. The order is replicated: append only.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum TaskTarget {
+    Domain(DomainName),
+    /// By its folded handle.
+    Contact(String),
+    /// Domains that a registrar deleted in their add grace period: registrar, TLD, month.
+    AddGrace(u64, u64, Month),
+    /// A verification case: the registrant's folded handle, and the TLD.
+    Case(String, DomainName),
+    /// The cases of a TLD that no longer verifies registrants.
+    Tld(DomainName),
+    /// Notices that wait for an email address, by its hash.
+    Mailbox(ValueHash),
+    /// The revoked attestations of a registrar.
+    Revocation(u64),
+    /// A disclosure request, by its number.
+    Disclosure(u64),
+    /// A long change to the lists of a TLD, by its number.
+    ListChange(u64),
+}
+
+impl TaskTarget {
+    /// Whether its tasks change nothing that a rule can see, so that nothing has to wait for them.
+    fn is_invisible(&self) -> bool {
+        matches!(self, TaskTarget::ListChange(_))
+    }
+}
+
+impl Key for TaskTarget {
+    fn encode(&self, out: &mut Vec<u8>) {
+        match self {
+            TaskTarget::Domain(name) => {
+                0u8.encode(out);
+                name.encode(out);
+            }
+            TaskTarget::Contact(handle) => {
+                1u8.encode(out);
+                handle.encode(out);
+            }
+            TaskTarget::AddGrace(registrar, tld, month) => {
+                2u8.encode(out);
+                (*registrar, *tld, *month).encode(out);
+            }
+            TaskTarget::Case(handle, tld) => {
+                3u8.encode(out);
+                handle.encode(out);
+                tld.encode(out);
+            }
+            TaskTarget::Tld(tld) => {
+                4u8.encode(out);
+                tld.encode(out);
+            }
+            TaskTarget::Mailbox(address) => {
+                5u8.encode(out);
+                address.encode(out);
+            }
+            TaskTarget::Revocation(registrar) => {
+                6u8.encode(out);
+                registrar.encode(out);
+            }
+            TaskTarget::Disclosure(number) => {
+                7u8.encode(out);
+                number.encode(out);
+            }
+            TaskTarget::ListChange(number) => {
+                8u8.encode(out);
+                number.encode(out);
+            }
+        }
+    }
+
+    fn decode(b: &mut &[u8]) -> Result<Self, StorageError> {
+        match u8::decode(b)? {
+            0 => Ok(TaskTarget::Domain(DomainName::decode(b)?)),
+            1 => Ok(TaskTarget::Contact(String::decode(b)?)),
+            2 => <(u64, u64, Month)>::decode(b)
+                .map(|(registrar, tld, month)| TaskTarget::AddGrace(registrar, tld, month)),
+            3 => Ok(TaskTarget::Case(String::decode(b)?, DomainName::decode(b)?)),
+            4 => Ok(TaskTarget::Tld(DomainName::decode(b)?)),
+            5 => Ok(TaskTarget::Mailbox(ValueHash::decode(b)?)),
+            6 => Ok(TaskTarget::Revocation(u64::decode(b)?)),
+            7 => u64::decode(b).map(TaskTarget::Disclosure),
+            8 => u64::decode(b).map(TaskTarget::ListChange),
+            kind => Err(StorageError::corrupt(format!("no object of kind {kind} is ever due"))),
+        }
+    }
+}
+
+impl fmt::Display for TaskTarget {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            TaskTarget::Domain(name) => name.fmt(f),
+            TaskTarget::Contact(handle) => handle.fmt(f),
+            TaskTarget::AddGrace(registrar, tld, month) => {
+                write!(f, "new names of registrar {registrar} in zone {tld}, {month}")
+            }
+            TaskTarget::Case(handle, tld) => write!(f, "{handle} in {tld}"),
+            TaskTarget::Tld(tld) => write!(f, "holders in {tld}"),
+            TaskTarget::Mailbox(_) => f.write_str("a mailbox"),
+            TaskTarget::Revocation(registrar) => write!(f, "proofs of registrar {registrar}"),
+            TaskTarget::Disclosure(number) => write!(f, "request {number}"),
+            TaskTarget::ListChange(number) => write!(f, "list change {number}"),
+        }
+    }
+}
+
+/// The kind of a task. Tasks of the same instant are sorted by it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum TaskKind {
+    /// A transfer's deadline.
+    Transfer,
+    /// The next stage of the object's lifecycle.
+    Lifecycle,
+    /// A task that failed because of a bug, to be retried.
+    Retry,
+    /// A task about registrants. Tasks of domains in the same instant come first.
+    Verification,
+}
+
+/// The next task of an object: when it is due, and its kind.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct ScheduledTask {
+    pub at: Timestamp,
+    pub kind: TaskKind,
+}
+
+impl ScheduledTask {
+    /// The key in the due table.
+    pub fn key(self, object: &TaskTarget) -> (i64, u8, TaskTarget) {
+        (self.at.0, self.kind as u8, object.clone())
+    }
+}
+
+/// The key of a due row: instant in ms, kind, object.
+type TaskKey = (i64, u8, TaskTarget);
+
+/// No due row is before this one. Searches begin here: after a long downtime they would otherwise step over every row
+/// that was removed since the last write to the state file, again and again.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct QueueHead(TaskKey);
+
+impl Record for QueueHead {}
+
+/// Whether something is due at `at`.
+pub fn is_due(db: &impl Read, at: Timestamp) -> Result<bool, StorageError> {
+    Ok(first(db, at)?.is_some())
+}
+
+/// How many tasks the tick with this log index postponed because of a bug.
+pub fn postponed_count(db: &impl Read, index: u64) -> Result<usize, StorageError> {
+    let rows = db.range(&JOURNAL, (index, 0)..(index + 1, 0));
+    rows.map(|row| Ok(usize::from(&*row?.1.command == POSTPONED))).sum()
+}
+
+fn first(db: &impl Read, at: Timestamp) -> Result<Option<TaskKey>, StorageError> {
+    overdue(db, at)?.next().transpose()
+}
+
+/// The due rows up to and including `at`, oldest first.
+fn overdue(
+    db: &impl Read,
+    at: Timestamp,
+) -> Result<impl Iterator<Item = Result<TaskKey, StorageError>>, StorageError> {
+    let end = end_of(at);
+    let begin =
+        db.get(&DUE_HEAD, &0)?.map_or((i64::MIN, 0, TaskTarget::Domain(DomainName::lowest())), |head| head.0);
+    Ok(db.keys(&DUE, begin.min(end.clone())..end))
+}
+
+/// Records that no due row is before `row`.
+fn set_head(tx: &mut Tx, row: TaskKey) -> Result<(), StorageError> {
+    match tx.get(&DUE_HEAD, &0)? {
+        Some(old) if old.0 == row => {}
+        Some(old) => tx.replace(&DUE_HEAD, &0, &old, &QueueHead(row))?,
+        None => tx.insert(&DUE_HEAD, &0, &QueueHead(row))?,
+    }
+    tx.keep();
+    Ok(())
+}
+
+fn add(tx: &mut Tx, row: &TaskKey) -> Result<(), StorageError> {
+    tx.add(&DUE, row)?;
+    // the head is never later than the state's time
+    if row.0 <= tx.header().state_time
+        && let Some(head) = tx.get(&DUE_HEAD, &0)?
+        && *row < head.0
+    {
+        tx.replace(&DUE_HEAD, &0, &head, &QueueHead(row.clone()))?;
+    }
+    Ok(())
+}
+
+/// Fails with [`RuleError::Due`] if any task is overdue. Commands that change what a task does call this first.
+pub(crate) fn ensure_none_overdue(ctx: &RuleContext<'_>) -> Result<(), RuleError> {
+    for row in overdue(ctx, ctx.at)? {
+        let (.., object) = row?;
+        if !object.is_invisible() && next_task(ctx, &object)?.is_some_and(|next| next.at <= ctx.at) {
+            return Err(RuleError::Overdue(object));
+        }
+    }
+    Ok(())
+}
+
+/// Fails with [`RuleError::Due`] unless every task before this one has run. For tasks that share something with others,
+/// such as a daily limit.
+pub(crate) fn ensure_none_before(
+    ctx: &RuleContext<'_>,
+    kind: TaskKind,
+    object: &TaskTarget,
+) -> Result<(), RuleError> {
+    let own = ScheduledTask { at: ctx.at, kind }.key(object);
+    for row in overdue(ctx, ctx.at)? {
+        let row = row?;
+        if row >= own {
+            break;
+        }
+        let (.., other) = row;
+        // a row that was postponed is later than the task itself
+        if !other.is_invisible() && next_task(ctx, &other)?.is_some_and(|next| next.key(&other) < own) {
+            return Err(RuleError::Overdue(other));
+        }
+    }
+    Ok(())
+}
+
+/// Whether the next task of an object was postponed because of a bug.
+pub(crate) fn is_postponed(db: &impl Read, object: &TaskTarget) -> Result<bool, StorageError> {
+    next_task(db, object)?.map_or(Ok(false), |next| Ok(!db.contains(&DUE, &next.key(object))?))
+}
+
+fn next_task(db: &impl Read, object: &TaskTarget) -> Result<Option<ScheduledTask>, StorageError> {
+    Ok(match object {
+        TaskTarget::Domain(name) => db.get(&DOMAIN, name)?.and_then(|domain| domain.next_task()),
+        TaskTarget::Contact(handle) => {
+            contact::by_handle(db, handle)?.and_then(|(_, contact)| contact.next_task())
+        }
+        TaskTarget::AddGrace(registrar, tld, month) => {
+            billing::next_of_month(db, (*registrar, *tld, *month))?
+        }
+        TaskTarget::Case(handle, tld) => verification::next(db, handle, tld)?,
+        TaskTarget::Tld(tld) => verification::next_tld_task(db, tld)?,
+        TaskTarget::Mailbox(address) => mail::next_task(db, *address)?,
+        TaskTarget::Revocation(registrar) => verification::next_revocation_task(db, *registrar)?,
+        TaskTarget::Disclosure(number) => disclosure::next_task(db, *number)?,
+        TaskTarget::ListChange(number) => tld::next_list_task(db, *number)?,
+    })
+}
+
+/// Updates the due row of an object after its record changed.
+pub(crate) fn reschedule(
+    ctx: &mut RuleContext<'_>,
+    object: &TaskTarget,
+    old: Option<ScheduledTask>,
+    new: Option<ScheduledTask>,
+) -> Result<(), StorageError> {
+    if old == new {
+        return Ok(());
+    }
+    // absent if the task was postponed because of a bug
+    if let Some(old) = old.map(|old| old.key(object))
+        && ctx.contains(&DUE, &old)?
+    {
+        ctx.remove_key(&DUE, &old)?;
+    }
+    new.map_or(Ok(()), |new| add(ctx, &new.key(object)))
+}
+
+/// Runs overdue tasks, oldest first, at most `limit` of them.
+pub(crate) fn tick(tx: &mut Tx, limit: u16, writer: &mut JournalWriter) -> Result<Reply, StorageError> {
+    let limit = limit.clamp(1, TICK_MAX);
+    let (mut budget, mut done) = (limit, 0);
+    for _ in 0..limit {
+        let Some(row) = first(tx, writer.at())? else { break };
+        set_head(tx, row.clone())?;
+        if run_overdue(tx, writer, row.2.clone(), Timestamp(row.0), &mut budget)? == OverdueResult::Unfinished
+        {
+            break;
+        }
+        // otherwise it would stay the oldest row for ever, and no later one would be reached
+        if tx.contains(&DUE, &row)? {
+            tx.remove_key(&DUE, &row)?;
+            tx.keep();
+        }
+        done += 1;
+    }
+    let next = first(tx, writer.at())?;
+    if done > 0 {
+        set_head(tx, next.clone().unwrap_or_else(|| end_of(writer.at())))?;
+    }
+    Ok(Reply::Ticked { done, more: next.is_some() })
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum OverdueResult {
+    Done,
+    /// A task was postponed because of a bug. Commands that need it can't be executed now.
+    Postponed,
+    /// The budget ran out. The tasks that ran stay done.
+    Unfinished,
+}
+
+/// Runs all tasks of an object that are due until `until`, and the tasks of other objects that must come first.
+/// Subtracts their number from `budget`.
+pub(crate) fn run_overdue(
+    tx: &mut Tx,
+    writer: &mut JournalWriter,
+    object: TaskTarget,
+    until: Timestamp,
+    budget: &mut u16,
+) -> Result<OverdueResult, StorageError> {
+    let mut waiting = vec![(object, until)];
+    while let Some((object, until)) = waiting.last().cloned() {
+        let Some(next) = next_task(tx, &object)?.filter(|next| next.at <= until) else {
+            waiting.pop();
+            continue;
+        };
+        let Some(left) = budget.checked_sub(1) else { return Ok(OverdueResult::Unfinished) };
+        *budget = left;
+        let task = |ctx: &mut RuleContext<'_>| {
+            let command = run_task(ctx, &object)?;
+            billing::post_task_charges(ctx)?;
+            Ok((command, ctx.objects_changed))
+        };
+        match attempt(tx, &Actor::System, next.at, writer, Some((next.kind, &object)), task)? {
+            Attempt::Done((command, work), events) => {
+                *budget = budget.saturating_sub(work);
+                let outcome = Outcome::Done(Reply::Ok);
+                writer.write_task(
+                    tx,
+                    TaskRun { command, object: object.to_string(), at: next.at, outcome, events },
+                )?;
+            }
+            Attempt::Overdue(other) => waiting.push((other, next.at)),
+            Attempt::Refused(_) | Attempt::Superseded | Attempt::Panicked => {
+                // objects that wait for this one are postponed, too
+                waiting.iter().try_for_each(|(object, _)| postpone(tx, writer, object))?;
+                return Ok(OverdueResult::Postponed);
+            }
+        }
+    }
+    Ok(OverdueResult::Done)
+}
+
+/// Runs the overdue task of an object. Returns the task's name in the journal.
+fn run_task(ctx: &mut RuleContext<'_>, object: &TaskTarget) -> Result<&'static str, RuleError> {
+    match object {
+        TaskTarget::Domain(name) => match domain::find(ctx, name)? {
+            Some(domain) => domain::run_task(ctx, name, &domain),
+            None => Err(RuleError::Superseded),
+        },
+        TaskTarget::Contact(handle) => contact::run_task(ctx, handle),
+        TaskTarget::AddGrace(registrar, tld, month) => {
+            billing::turn_of_month(ctx, (*registrar, *tld, *month))
+        }
+        TaskTarget::Case(handle, tld) => verification::run_task(ctx, handle, tld),
+        TaskTarget::Tld(tld) => verification::run_tld_task(ctx, tld),
+        TaskTarget::Mailbox(address) => mail::run_task(ctx, *address),
+        TaskTarget::Revocation(registrar) => verification::run_revocation_task(ctx, *registrar),
+        TaskTarget::Disclosure(number) => disclosure::run_task(ctx, *number),
+        TaskTarget::ListChange(number) => tld::run_list_task(ctx, *number),
+    }
+}
+
+/// Postpones a task that failed because of a bug by a day, so that it does not block others.
+fn postpone(tx: &mut Tx, writer: &mut JournalWriter, object: &TaskTarget) -> Result<(), StorageError> {
+    let Some(next) = next_task(tx, object)? else { return Ok(()) };
+    let again = ScheduledTask { at: writer.at().plus_ms(RETRY_MS), kind: TaskKind::Retry };
+    tracing::error!(%object, due = %next.at, again = %again.at, "a due step met a defect and was put off");
+    for (row, stays) in [(next.key(object), false), (again.key(object), true)] {
+        match (tx.contains(&DUE, &row)?, stays) {
+            (true, false) => tx.remove_key(&DUE, &row)?,
+            (false, true) => add(tx, &row)?,
+            _ => {}
+        }
+    }
+    let outcome = Outcome::Internal;
+    writer.write_task(
+        tx,
+        TaskRun { command: POSTPONED, object: object.to_string(), at: next.at, outcome, events: Vec::new() },
+    )
+}
+
+/// The state as it will be once all overdue tasks of an object have run.
+pub fn state_after_overdue(view: &View, object: &TaskTarget) -> Result<Tx, StorageError> {
+    let mut tx = view.draft();
+    let header = tx.header();
+    let (at, index) = (Timestamp(header.state_time), header.index + 1);
+    let (mut writer, mut budget) = (JournalWriter::dry(index, at), OVERDUE_MAX);
+    run_overdue(&mut tx, &mut writer, object.clone(), at, &mut budget)?;
+    if let TaskTarget::Domain(name) = object {
+        // its registrant's case may suspend or delete it, and then it may have tasks of its own again
+        while budget > 0
+            && let Some(domain) = domain::by_name(&tx, name)?
+            && let Some(case) = verification::overdue(&tx, name, &domain)?
+        {
+            let result = run_overdue(&mut tx, &mut writer, case, at, &mut budget)?;
+            if result != OverdueResult::Done
+                || run_overdue(&mut tx, &mut writer, object.clone(), at, &mut budget)? != OverdueResult::Done
+            {
+                break;
+            }
+        }
+    }
+    Ok(tx)
+}
+
+/// The first key after all due rows up to and including `at`. A task at the last possible instant never falls due.
+fn end_of(at: Timestamp) -> TaskKey {
+    let end = at.plus_ms(1).min(Timestamp::LAST);
+    (end.0, 0, TaskTarget::Domain(DomainName::lowest()))
+}

@@ -1,0 +1,568 @@
+//! Mails on their way to a mail server. The leader reads them in the journal, in order. The cursor up to which it has
+//! sent them is replicated, so a new leader continues there.
+//!
+//! A mail that the server refuses is deferred and retried with growing pauses. If the server takes nothing at all, the
+//! cursor stays where it is.
+
+use crate::{
+    audit::usage::day_of,
+    contact,
+    contact::ContactData,
+    crypto::seal::Keys,
+    disclosure,
+    disclosure::{DisclosureApplication, DocumentKind},
+    engine::{
+        command::Command,
+        event::{Event, StaffAlert},
+        journal::{JournalKey, JournalRow},
+        outcome::Reply,
+        refusal::RuleError,
+        rule::{Rule, RuleContext},
+        tables::{CONTACT, JOURNAL, OUTBOX, OUTBOX_CURSOR},
+    },
+    mail::{Mail, MailNotice, MailRecipient},
+    registrar,
+    registrar::RegistrarProfile,
+    tld::repository,
+    types::{dnssec::hex, time::Timestamp},
+    verification::{MailBounced, is_mailbox_unpublished},
+};
+use ring::digest::{SHA256, digest};
+use serde::{Deserialize, Serialize};
+use storage::{Key, Read, Record, StorageError, View};
+
+const MINUTE_MS: i64 = 60_000;
+/// Pauses between the tries for one mail, in minutes. The last one is repeated.
+const BACKOFF_MINUTES: [i64; 6] = [5, 15, 60, 180, 360, 720];
+/// How long a mail is tried.
+pub const GIVE_UP_MS: i64 = 5 * 24 * 60 * MINUTE_MS;
+/// How long the verification provider may be silent before staff are alerted.
+const SILENCE_MS: i64 = 24 * 60 * MINUTE_MS;
+/// How many refused mails one call of [`due`] examines, and one [`MailQueueAction::Drop`] drops.
+const PAGE_ROWS: usize = 10_000;
+/// How many journal rows one scan examines.
+const ROWS_MAX: usize = 20_000;
+/// The longest text about an error, in characters.
+const ERROR_MAX: usize = 200;
+/// Bytes of the digest in a `Message-ID`.
+const DIGEST: usize = 16;
+
+/// Where a mail is in the journal: row, step and event.
+pub type MailKey = (u64, u16, u16);
+
+/// How far the journal's mails have been sent.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OutboxCursor {
+    /// The first event that was not looked at yet.
+    pub next: MailKey,
+    /// Since when the server takes no mail, and its last error.
+    pub server_error: Option<(Timestamp, Box<str>)>,
+    /// Mails that failed before this time are tried again at once.
+    pub retried: Timestamp,
+    /// A day since 1970, and what was sent on it.
+    pub day: i64,
+    pub counts: DeliveryCounts,
+    /// Since when the verification provider does not respond, and whether staff know it.
+    pub note_silence: Option<(Timestamp, bool)>,
+}
+
+impl Record for OutboxCursor {}
+
+impl OutboxCursor {
+    /// The counts of the day of `at`.
+    pub fn counts_of(&self, at: Timestamp) -> DeliveryCounts {
+        if self.day == day_of(at) { self.counts } else { DeliveryCounts::default() }
+    }
+}
+
+/// What became of the mails of a day.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DeliveryCounts {
+    pub sent: u64,
+    /// Tried until the end, in vain.
+    pub given_up: u64,
+    /// The server said at once that there is no such mailbox.
+    pub no_mailbox: u64,
+}
+
+/// A mail that has to be tried again.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DeferredMail {
+    /// When it was first tried.
+    pub since: Timestamp,
+    pub tried: Timestamp,
+    pub tries: u16,
+    pub next: Timestamp,
+    pub error: Box<str>,
+}
+
+impl Record for DeferredMail {}
+
+/// What became of a mail.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum DeliveryResult {
+    Sent,
+    /// It must not be sent any more: what it says is no longer true.
+    Outdated,
+    /// There is no such mailbox.
+    NoMailbox,
+    Refused {
+        error: Box<str>,
+    },
+}
+
+/// Records what became of a mail.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MailDone {
+    pub mail: MailKey,
+    pub result: DeliveryResult,
+    /// How often it had been refused before; `None` for a mail that comes from the journal.
+    pub tries: Option<u16>,
+    /// Whether the verification provider responded; `None` if it was not asked.
+    pub provider_responded: Option<bool>,
+}
+
+/// Records how far the journal was read, or that the server takes no mail.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MailAdvance {
+    pub from: MailKey,
+    pub to: MailKey,
+    /// The server's error; `None` if there is none any more.
+    pub server_error: Option<Box<str>>,
+}
+
+/// Makes the mails that wait due at once, or drops the new mails and a page of the refused ones.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum MailQueueAction {
+    Retry,
+    Drop,
+}
+
+pub fn load_cursor(db: &impl Read) -> Result<OutboxCursor, StorageError> {
+    Ok(db.get(&OUTBOX_CURSOR, &0)?.unwrap_or_default())
+}
+
+fn store_cursor(ctx: &mut RuleContext<'_>, new: &OutboxCursor) -> Result<(), StorageError> {
+    match ctx.get(&OUTBOX_CURSOR, &0)? {
+        Some(old) => ctx.replace(&OUTBOX_CURSOR, &0, &old, new),
+        None => ctx.insert(&OUTBOX_CURSOR, &0, new),
+    }
+}
+
+fn journal_name(key: MailKey) -> String {
+    format!("mail {}.{}.{}", key.0, key.1, key.2)
+}
+
+impl Rule for MailDone {
+    fn object(&self) -> String {
+        journal_name(self.mail)
+    }
+
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        ctx.by.ensure_operator()?;
+        let old = ctx.get(&OUTBOX, &self.mail)?;
+        if self.tries != old.as_ref().map(|old| old.tries) {
+            return Err(RuleError::Superseded);
+        }
+        let mut cursor = load_cursor(ctx)?;
+        if self.tries.is_none() {
+            // another leader has already sent it
+            if self.mail < cursor.next {
+                return Err(RuleError::Superseded);
+            }
+            cursor.next = after(self.mail);
+        }
+        let waits = match &self.result {
+            DeliveryResult::Refused { error } => defer(old.as_ref(), error, ctx.at),
+            _ => None,
+        };
+        match (&old, &waits) {
+            (None, Some(new)) => ctx.insert(&OUTBOX, &self.mail, new)?,
+            (Some(old), Some(new)) => ctx.replace(&OUTBOX, &self.mail, old, new)?,
+            (Some(old), None) => ctx.remove(&OUTBOX, &self.mail, old)?,
+            (None, None) => {}
+        }
+        (cursor.counts, cursor.day) = (cursor.counts_of(ctx.at), day_of(ctx.at));
+        match self.result {
+            DeliveryResult::Sent => cursor.counts.sent += 1,
+            DeliveryResult::NoMailbox => cursor.counts.no_mailbox += 1,
+            DeliveryResult::Refused { .. } if waits.is_none() => cursor.counts.given_up += 1,
+            DeliveryResult::Refused { .. } | DeliveryResult::Outdated => {}
+        }
+        match self.provider_responded {
+            Some(true) => cursor.note_silence = None,
+            Some(false) => cursor.note_silence = Some(note_silence(ctx, cursor.note_silence)),
+            None => {}
+        }
+        store_cursor(ctx, &OutboxCursor { server_error: None, ..cursor })?;
+        Ok(Reply::Ok)
+    }
+}
+
+/// Staff are alerted once when the verification provider has not responded for a day.
+fn note_silence(ctx: &mut RuleContext<'_>, old: Option<(Timestamp, bool)>) -> (Timestamp, bool) {
+    let (since, is_known) = old.unwrap_or((ctx.at, false));
+    let is_long = since.plus_ms(SILENCE_MS) <= ctx.at;
+    if is_long && !is_known {
+        ctx.emit(Event::StaffAlert(Box::new(StaffAlert::ProviderSilent { since })));
+    }
+    (since, is_known || is_long)
+}
+
+/// When a refused mail is tried again. `None`: it was tried long enough.
+fn defer(old: Option<&DeferredMail>, error: &str, at: Timestamp) -> Option<DeferredMail> {
+    let (since, tries) = old.map_or((at, 0), |old| (old.since, old.tries));
+    let pause = BACKOFF_MINUTES[usize::from(tries).min(BACKOFF_MINUTES.len() - 1)];
+    let next = at.plus_ms(pause * MINUTE_MS);
+    let error = error.chars().take(ERROR_MAX).collect::<String>().into();
+    let waiting = DeferredMail { since, tried: at, tries: tries.saturating_add(1), next, error };
+    (next <= since.plus_ms(GIVE_UP_MS)).then_some(waiting)
+}
+
+impl Rule for MailAdvance {
+    fn object(&self) -> String {
+        "mail".into()
+    }
+
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        ctx.by.ensure_operator()?;
+        let old = load_cursor(ctx)?;
+        if old.next != self.from || self.to < self.from {
+            return Err(RuleError::Superseded);
+        }
+        let since = old.server_error.as_ref().map_or(ctx.at, |(since, _)| *since);
+        let server_error = self
+            .server_error
+            .as_ref()
+            .map(|error| (since, error.chars().take(ERROR_MAX).collect::<String>().into_boxed_str()));
+        store_cursor(ctx, &OutboxCursor { next: self.to, server_error, ..old })?;
+        Ok(Reply::Ok)
+    }
+}
+
+impl Rule for MailQueueAction {
+    fn object(&self) -> String {
+        "mail".into()
+    }
+
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        ctx.by.ensure_operator()?;
+        let old = load_cursor(ctx)?;
+        match self {
+            MailQueueAction::Retry => store_cursor(ctx, &OutboxCursor { retried: ctx.at, ..old })?,
+            MailQueueAction::Drop => {
+                let waiting: Vec<_> = ctx.range(&OUTBOX, ..).take(PAGE_ROWS).collect::<Result<_, _>>()?;
+                for (key, row) in waiting {
+                    ctx.remove(&OUTBOX, &key, &row)?;
+                }
+                let (index, step) = ctx.row;
+                store_cursor(ctx, &OutboxCursor { next: (index, step, 0), server_error: None, ..old })?;
+            }
+        }
+        Ok(Reply::Ok)
+    }
+}
+
+/// Something in the journal that somebody has to read.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum OutboxItem {
+    Mail(Box<Mail>),
+    /// To the registry's staff.
+    Alert(Box<StaffAlert>),
+}
+
+impl OutboxItem {
+    fn from_event(event: &Event) -> Option<OutboxItem> {
+        match event {
+            Event::Mail(mail) => Some(OutboxItem::Mail(mail.clone())),
+            Event::StaffAlert(alert) => Some(OutboxItem::Alert(alert.clone())),
+            _ => None,
+        }
+    }
+}
+
+/// A mail that is due.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct DueMail {
+    pub key: MailKey,
+    pub item: OutboxItem,
+    /// When the rule sent it.
+    pub at: Timestamp,
+    pub tries: Option<u16>,
+}
+
+/// The mail that has to be sent next from the journal, after `from`. If there is none, the position up to which there
+/// is nothing.
+pub fn next_in_journal(view: &View, from: MailKey) -> Result<Result<DueMail, MailKey>, StorageError> {
+    let (row, step, event) = from;
+    let mut to = from;
+    for item in view.range(&JOURNAL, (row, step)..).take(ROWS_MAX) {
+        let (key, row) = item?;
+        let first = if key == (from.0, from.1) { event } else { 0 };
+        let mut events = row.events.iter().zip(0u16..).skip(first.into());
+        if let Some((item, n)) = events.find_map(|(event, n)| Some((OutboxItem::from_event(event)?, n))) {
+            return Ok(Ok(DueMail { key: (key.0, key.1, n), item, at: written_at(&row), tries: None }));
+        }
+        to = (key.0, key.1.saturating_add(1), 0);
+    }
+    Ok(Err(to))
+}
+
+/// The refused mails that are due for another try in the page at `from`, oldest first, and where the next page begins.
+pub fn due(
+    view: &View,
+    now: Timestamp,
+    from: MailKey,
+) -> Result<(Vec<DueMail>, Option<MailKey>), StorageError> {
+    let (retried, mut due) = (load_cursor(view)?.retried, Vec::new());
+    for (seen, item) in view.range(&OUTBOX, from..).enumerate() {
+        let (key, waiting) = item?;
+        if seen == PAGE_ROWS {
+            return Ok((due, Some(key)));
+        }
+        if waiting.next > now && waiting.tried >= retried {
+            continue;
+        }
+        if let Some((item, at)) = in_journal(view, key)? {
+            due.push(DueMail { key, item, at, tries: Some(waiting.tries) });
+        }
+    }
+    Ok((due, None))
+}
+
+/// A mail by its position in the journal, and when it was written.
+pub fn in_journal(view: &impl Read, key: MailKey) -> Result<Option<(OutboxItem, Timestamp)>, StorageError> {
+    let row: JournalKey = (key.0, key.1);
+    let Some(row) = view.get(&JOURNAL, &row)? else { return Ok(None) };
+    let item = row.events.get(usize::from(key.2)).and_then(OutboxItem::from_event);
+    Ok(item.map(|item| (item, written_at(&row))))
+}
+
+fn written_at(row: &JournalRow) -> Timestamp {
+    row.due.unwrap_or(row.at)
+}
+
+fn after((row, step, event): MailKey) -> MailKey {
+    (row, step, event.saturating_add(1))
+}
+
+/// The state of the queue, for display.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct MailQueue {
+    /// Mails in the journal that nobody has tried yet, at most 1000, and when the oldest of them was written.
+    pub new: usize,
+    pub oldest: Option<Timestamp>,
+    /// Since when the server takes no mail, and its last error.
+    pub server_error: Option<(Timestamp, Box<str>)>,
+    /// Since when the verification provider does not respond.
+    pub note_silence: Option<Timestamp>,
+    /// Mails that were refused and are tried again.
+    pub waiting: Vec<(MailKey, DeferredMail)>,
+    pub today: DeliveryCounts,
+}
+
+/// The most mails that [`queue`] counts or lists.
+pub const LISTED_MAX: usize = 1000;
+
+/// Reads the queue, with the whole journal since the last mail that was sent. That can take long.
+pub fn queue(view: &View, now: Timestamp) -> Result<MailQueue, StorageError> {
+    let mut backlog = MailBacklog::default();
+    while !backlog.catch_up(view)? {}
+    backlog.queue(view, now)
+}
+
+/// The mails that nobody has tried yet, for a reader that asks again and again. It reads the journal only once.
+#[derive(Debug, Default)]
+pub struct MailBacklog {
+    /// The first event that was not read yet.
+    next: MailKey,
+    mails: Vec<(MailKey, Timestamp)>,
+}
+
+impl MailBacklog {
+    /// Forgets the mails that were tried, and reads a limited number of new rows. Returns whether it is up to date.
+    pub fn catch_up(&mut self, view: &View) -> Result<bool, StorageError> {
+        let untried = load_cursor(view)?.next;
+        self.mails.retain(|(key, _)| *key >= untried);
+        self.next = self.next.max(untried);
+        let last_index = self.next.0 + ROWS_MAX as u64;
+        while self.mails.len() < LISTED_MAX {
+            if self.next.0 > last_index {
+                return Ok(false);
+            }
+            self.next = match next_in_journal(view, self.next)? {
+                Ok(mail) => {
+                    self.mails.push((mail.key, mail.at));
+                    after(mail.key)
+                }
+                Err(end) if end == self.next => break,
+                Err(end) => end,
+            };
+        }
+        Ok(true)
+    }
+
+    /// The queue, with the new mails that were found so far.
+    pub fn queue(&self, view: &View, now: Timestamp) -> Result<MailQueue, StorageError> {
+        let cursor = load_cursor(view)?;
+        Ok(MailQueue {
+            new: self.mails.len(),
+            oldest: self.mails.first().map(|(_, at)| *at),
+            today: cursor.counts_of(now),
+            server_error: cursor.server_error,
+            note_silence: cursor.note_silence.map(|(since, _)| since),
+            waiting: view.range(&OUTBOX, ..).take(LISTED_MAX).collect::<Result<_, _>>()?,
+        })
+    }
+}
+
+/// The part of a mail's `Message-ID` before the `@`. It is always the same for one mail, and nobody can guess it who does
+/// not have the mail or the state: what is hashed contains the keyed hash of the address.
+pub fn message_id(key: MailKey, item: &OutboxItem) -> String {
+    let mut text = Vec::new();
+    key.encode(&mut text);
+    if let OutboxItem::Mail(mail) = item {
+        mail.address.encode(&mut text);
+    }
+    let digest = digest(&SHA256, &text);
+    format!("{}.{}.{}.{}", key.0, key.1, key.2, hex(&digest.as_ref()[..DIGEST]).to_ascii_lowercase())
+}
+
+/// Finds the mail that a `Message-ID` belongs to. `None`: it is not one of ours.
+pub fn by_message_id(view: &impl Read, text: &str) -> Result<Option<OutboxItem>, StorageError> {
+    let own = text.trim_matches(['<', '>']).split('@').next().unwrap_or_default();
+    let mut parts = own.splitn(4, '.');
+    let mut part = || parts.next().unwrap_or_default();
+    let (row, step, event) = (part().parse(), part().parse(), part().parse());
+    let (Ok(row), Ok(step), Ok(event)) = (row, step, event) else { return Ok(None) };
+    let key = (row, step, event);
+    let found = in_journal(view, key)?.map(|(item, _)| item);
+    Ok(found.filter(|item| message_id(key, item) == own))
+}
+
+/// Who reads a mail.
+pub enum Addressee {
+    Registrant(Box<ContactData>),
+    /// Whoever asked for the disclosure of data.
+    Requester(DisclosureApplication),
+    Registrar(Box<RegistrarProfile>),
+}
+
+impl Addressee {
+    pub fn address(&self) -> &str {
+        match self {
+            Addressee::Registrant(data) => &data.email,
+            Addressee::Requester(application) => &application.email,
+            Addressee::Registrar(profile) => profile.email.as_deref().unwrap_or_default(),
+        }
+    }
+}
+
+/// The addressee of a mail, and the notices that are still for them.
+pub type MailDelivery<'m> = (Addressee, Vec<&'m MailNotice>);
+
+/// Opens the data of whoever a mail goes to. Each notice is checked by itself, so that no contact can redirect or stop
+/// the notices of another one. `Ok(None)`: nobody must get it any more.
+///
+/// # Errors
+/// This node can't open the data; a storage fault.
+pub fn open<'m>(
+    view: &impl Read,
+    keys: &Keys,
+    mail: &'m Mail,
+) -> Result<Result<Option<MailDelivery<'m>>, String>, RuleError> {
+    let delivery = open_notices(view, keys, mail.notices.iter(), false)?;
+    let mut following = mail.notices.iter().filter(|notice| notice.kind.follows_registrant()).peekable();
+    match (&delivery, following.peek().map(|notice| notice.contact)) {
+        // Nobody has this address any more, but a registrant must still learn who asks for its data.
+        (Ok(None), Some(registrant)) => {
+            open_notices(view, keys, following.filter(|notice| notice.contact == registrant), true)
+        }
+        _ => Ok(delivery),
+    }
+}
+
+fn open_notices<'m>(
+    view: &impl Read,
+    keys: &Keys,
+    candidates: impl Iterator<Item = &'m MailNotice>,
+    follows: bool,
+) -> Result<Result<Option<MailDelivery<'m>>, String>, RuleError> {
+    let (mut first, mut error, mut notices) = (None, None, Vec::new());
+    for notice in candidates {
+        match open_addressee(view, keys, notice, follows)? {
+            Ok(Some(addressee)) => first = first.or(Some(addressee)),
+            Ok(None) => continue,
+            // another notice may open the same address
+            Err(reason) => error = Some(reason),
+        }
+        notices.push(notice);
+    }
+    Ok(match first {
+        Some(addressee) => Ok(Some((addressee, notices))),
+        None => error.map_or(Ok(None), Err),
+    })
+}
+
+/// Opens the address of a notice, or if it `follows` the registrant, the present one.
+fn open_addressee(
+    view: &impl Read,
+    keys: &Keys,
+    notice: &MailNotice,
+    follows: bool,
+) -> Result<Result<Option<Addressee>, String>, RuleError> {
+    let repository = repository::load(view)?.name;
+    let open = |handle: &str, sealed| match contact::open(keys, &repository, handle, sealed) {
+        Ok(data) => Ok(Some(Addressee::Registrant(Box::new(data)))),
+        Err(reason) => Err(reason.to_string()),
+    };
+    Ok(match &notice.to {
+        MailRecipient::Registrant { .. } | MailRecipient::PendingAddress { .. } => {
+            let Some(contact) = view.get(&CONTACT, &notice.contact)? else { return Ok(Ok(None)) };
+            let to = if follows { &MailRecipient::registrant(&contact) } else { &notice.to };
+            to.find(&contact).map_or(Ok(None), |(sealed, _)| open(&contact.handle, sealed))
+        }
+        MailRecipient::Registrar { id } => {
+            let found = registrar::by_id(view, *id)?.filter(|found| found.profile.email.is_some());
+            Ok(found.map(|found| Addressee::Registrar(Box::new(found.profile))))
+        }
+        MailRecipient::Former { handle, data } => open(handle, data),
+        MailRecipient::Requester { request } => {
+            let request = disclosure::by_number(view, *request)?;
+            let documents =
+                request.as_ref().and_then(|it| it.documents.application.as_ref().zip(Some(&it.code)));
+            let opened = documents.map(|(sealed, code)| {
+                disclosure::open((keys, &repository), (code, DocumentKind::Application), sealed)
+            });
+            opened
+                .transpose()
+                .map(|application| application.map(Addressee::Requester))
+                .map_err(|reason| reason.to_string())
+        }
+    })
+}
+
+/// The command that has to follow a hard bounce. `None` if the bounce says nothing about the registrant: the mail went
+/// to an old address or to no registrant, or the registry itself took the mailbox's domain out of the zone.
+pub fn bounced(view: &View, keys: &Keys, item: &OutboxItem) -> Result<Option<Command>, RuleError> {
+    let OutboxItem::Mail(mail) = item else { return Ok(None) };
+    let Ok(Some((addressee, notices))) = open(view, keys, mail)? else { return Ok(None) };
+    if is_mailbox_unpublished(view, addressee.address())? {
+        return Ok(None);
+    }
+    for notice in notices {
+        if let Some(contact) = view.get(&CONTACT, &notice.contact)?
+            && let Some((_, address)) = notice.to.find(&contact)
+        {
+            return Ok(Some(Command::MailBounced(MailBounced { handle: contact.handle, address })));
+        }
+    }
+    Ok(None)
+}
+
+/// Whether a status (RFC 3463) means that there is no such mailbox or domain. Others may mean that the server dislikes us, or
+/// that the mailbox is full.
+pub fn is_no_mailbox(status: &str) -> bool {
+    // 5.1.10: the domain says that it takes no mail (RFC 7505). 5.4.4: Postfix's code for a domain that doesn't exist.
+    ["5.1.1", "5.1.2", "5.1.3", "5.1.6", "5.1.10", "5.2.1", "5.4.4"].contains(&status)
+}

@@ -1,0 +1,480 @@
+//! The policy of a TLD. Each key is one line in the table below: its name in policy files, its type, its default, and
+//! which names a new value affects.
+
+pub(crate) mod apply;
+pub(crate) mod change;
+pub(crate) mod data_model;
+pub(crate) mod defaults;
+pub(crate) mod disclosure_keys;
+pub(crate) mod dns_keys;
+pub(crate) mod draft;
+pub(crate) mod fee_threshold;
+pub(crate) mod icann_contract;
+pub(crate) mod price_changes;
+pub(crate) mod price_coverage;
+pub(crate) mod price_validation;
+pub(crate) mod pricing_keys;
+pub(crate) mod spanned_value;
+pub(crate) mod validation;
+pub(crate) mod verification_keys;
+
+use crate::{
+    billing::{Currency, EarlyAccess, LaunchPhase, PriceRow, Promotion},
+    contact::ContactRole,
+    domain::Domain,
+    types::{authinfo::MinStrength, time::Timestamp},
+    verification::Claim,
+};
+use disclosure_keys::LegalBasis;
+use dns_keys::{DnsPolicy, Percent};
+use pricing_keys::{AdmittedRegistrars, Amounts, NoticeDays};
+use serde::{Deserialize, Deserializer, Serialize};
+use std::{collections::BTreeSet, fmt::Display};
+use verification_keys::{Countries, Hour, RiskRule, VerificationLevel, VerifyBy, VerifyOn, Weekdays};
+
+/// The longest period, in days. With a whole year, one expiry could fall into the period of the previous one.
+const DAYS_MAX: u16 = 364;
+const DAY_MS: i64 = 86_400_000;
+/// The largest number of years in any key.
+const YEARS_MAX: u8 = 99;
+
+/// The remark in policy files, key, type and default; then which names a change affects, and the feature level of
+/// a later key.
+macro_rules! policy {
+    ($(#[doc = $remark:literal] $key:ident: $type:ty = $usual:expr, $touches:ident $(, $since:literal)?;)*) => {
+        /// The policy of a zone. The order is replicated: append only.
+        #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+        pub struct Policy { $(#[doc = $remark] $(#[serde(with = $since)])? pub $key: $type,)* }
+
+        /// The defaults suit a usual gTLD. A new TLD starts from [`Policy::for_new_tld`].
+        impl Default for Policy {
+            fn default() -> Policy {
+                Policy { $($key: $usual,)* }
+            }
+        }
+
+        /// All keys, in their order.
+        pub const KEYS: &[PolicyKey] = &[$(PolicyKey {
+            name: stringify!($key),
+            remark: $remark,
+            form: <$type as PolicyValue>::FORM,
+            affects: ChangeScope::$touches,
+        },)*];
+
+        impl Policy {
+            /// Each key with its value, as a policy file writes it.
+            pub fn pairs(&self) -> Vec<(&'static str, String)> {
+                vec![$((stringify!($key), self.$key.text()),)*]
+            }
+
+            /// Sets a key. Returns whether the key exists and the value has the right form.
+            pub fn set<'d>(&mut self, key: &str, value: impl Deserializer<'d>) -> bool {
+                match key {
+                    $(stringify!($key) => <$type>::deserialize(value).map(|new| self.$key = new).is_ok(),)*
+                    _ => false,
+                }
+            }
+
+            /// This policy with one key taken from another.
+            #[must_use]
+            pub fn with(&self, key: &str, other: &Policy) -> Policy {
+                let mut new = self.clone();
+                match key {
+                    $(stringify!($key) => new.$key.clone_from(&other.$key),)*
+                    _ => {}
+                }
+                new
+            }
+
+            /// Keys whose values are impossible, with the form that they should have.
+            pub(super) fn out_of_bounds(&self) -> Vec<(&'static str, &'static str)> {
+                let all = [$((stringify!($key), <$type as PolicyValue>::FORM, self.$key.is_valid()),)*];
+                all.into_iter().filter(|(.., possible)| !possible).map(|(key, form, _)| (key, form)).collect()
+            }
+        }
+    };
+}
+
+policy! {
+    /// true: the limits of the contract with ICANN are checked, too
+    icann: bool = false, None;
+    /// "minimum": no registrant and no contacts; "maximum": both; "registrar": as each registrar does
+    data: DataModel = DataModel::Minimum, Later;
+    /// types of contacts that every name needs: "admin", "billing", "tech"
+    contacts: BTreeSet<ContactRole> = BTreeSet::new(), Later;
+    /// "renew": a year more, by itself; "hold": out of the zone until it is renewed
+    at_expiry: AtExpiry = AtExpiry::Renew, NextExpiry;
+    /// the least and the most years of a new registration
+    create_years: (u8, u8) = (1, 10), Later;
+    /// the most years that an expiry may lie ahead
+    max_years: u8 = 10, Later;
+    /// how long a delete frees a new name at once and refunds it
+    add_grace_days: u16 = 5, Later;
+    /// how long a delete refunds the renewal at the expiry
+    auto_renew_grace_days: u16 = 45, Later;
+    /// how long a delete refunds a renewal
+    renew_grace_days: u16 = 5, Later;
+    /// how long a delete refunds a transfer
+    transfer_grace_days: u16 = 5, Later;
+    /// how long a registrar can answer a request for a transfer; 0: done at once
+    transfer_pending_days: u16 = 5, Later;
+    /// what happens to a transfer without an answer: "approve" or "reject"
+    transfer_unanswered: UnansweredTransfer = UnansweredTransfer::Approve, Later;
+    /// the years that a transfer adds, if the request names none
+    transfer_years: u8 = 1, Later;
+    /// the most years that a request for a transfer may name
+    transfer_years_max: u8 = 1, Later;
+    /// how long an authInfo lasts after it was set; 0: until it is removed
+    authinfo_days: u16 = 14, Later;
+    /// how long a new name can't be transferred
+    lock_after_create_days: u16 = 0, Locks;
+    /// how long a transferred name can't be transferred again
+    lock_after_transfer_days: u16 = 0, Locks;
+    /// with "hold": how long an expired name can be renewed
+    expired_hold_days: u16 = 0, Later;
+    /// how long a deleted name can be restored
+    redemption_days: u16 = 30, Later;
+    /// how long the report on a restore may take; 0: none is needed
+    restore_report_days: u16 = 7, Later;
+    /// how long a name that can't be restored any more waits until it is free
+    pending_delete_days: u16 = 5, Later;
+    /// "objects": name servers are host objects; "attributes": they are part of each name
+    hosts: HostModel = HostModel::Objects, None;
+    /// "ds": registrars send DS records; "key": keys, of which the registry makes them
+    dnssec: DnssecInterface = DnssecInterface::Ds, None;
+    /// who can create names and take them over: "all", or a list of clIDs
+    registrars: AdmittedRegistrars = AdmittedRegistrars::All, Later;
+    /// of the new names deleted in a month and paid back, so many cost a registrar nothing
+    agp_free: u32 = 50, Later;
+    /// or this share of those that stay, whichever is more
+    agp_percent: u32 = 10, Later;
+    /// what it sells in; a registrar pays in the first one in which it has an account
+    currencies: Vec<Currency> = Vec::new(), Later;
+    /// days before a price gets dearer: of creates and restores, of renewals and transfers
+    notice_days: NoticeDays = NoticeDays { create: 30, renew: 180 }, None;
+    /// above these sums a command must name its fee
+    fee_over: Amounts = Amounts::default(), Later;
+    /// true: answers with fees tell balance and credit limit
+    fee_balance: bool = true, None;
+    /// prices without tax; the own one goes before the group's, that before the general one
+    price: Vec<PriceRow> = Vec::new(), Later;
+    /// lower prices for a while
+    promotion: Vec<Promotion> = Vec::new(), Later;
+    /// sunrise, landrush and the like; outside of them the zone is open
+    phases: Vec<LaunchPhase> = Vec::new(), Later;
+    /// a fee for being early, step by step
+    early_access: Option<EarlyAccess> = None, Later;
+    /// the zone's name servers, its contact, how long records live; without servers it is not published
+    dns: DnsPolicy = DnsPolicy::default(), None;
+    /// how much of the zone may vanish in an hour, in percent; then publication waits for the operator
+    dns_shrink_max: Percent = Percent(1), None;
+    /// what registrants must prove, by points of risk; []: nobody is asked
+    verify: Vec<VerificationLevel> = Vec::new(), Later;
+    /// the points that facts add
+    risk: Vec<RiskRule> = Vec::new(), Later;
+    /// countries that are not "abroad"
+    home: Countries = Countries::default(), Later;
+    /// when a registrant is asked, apart from false data: "create", "registrant", "transfer", "renew", "change"
+    verify_on: BTreeSet<VerifyOn> = BTreeSet::from([VerifyOn::Create, VerifyOn::Registrant, VerifyOn::Change]), Later;
+    /// who writes to the registrant from the start: "registry" or "registrar"
+    verify_by: VerifyBy = VerifyBy::Registry, Later;
+    /// how long a registrant can answer before its names leave the zone
+    verify_days: u16 = 25, Later;
+    /// how long they stay registered after that
+    verify_hold_days: u16 = 30, Later;
+    /// reminders, so many days before each of the two dates
+    verify_remind_days: Vec<u16> = vec![15, 5], Later;
+    /// how long names stay in the zone after data were found false
+    verify_failed_days: u16 = 3, Later;
+    /// how long a proof lasts until a renewal asks again; 0: for ever
+    verify_years: u8 = 0, Later;
+    /// days on which names leave the zone, 1 for Monday; []: any day, at any hour
+    verify_weekdays: Weekdays = Weekdays::default(), Later;
+    /// the hour on those days, in UTC
+    verify_hour: Hour = Hour(0), Later;
+    /// how many names leave the zone in a day at most; more wait for a user
+    verify_brake: u32 = 100, Later;
+    /// true: new registrants and admin contacts need a telephone number
+    needs_phone: bool = false, Later;
+    /// what everybody sees of registrants that are legal persons: "name", "address", "email", "phone"
+    publish: BTreeSet<Claim> = BTreeSet::new(), None;
+    /// how much off a price a token may give that one user makes alone, in percent
+    token_alone: Percent = Percent(50), None;
+    /// who can get data that is not public, on which ground, and how many users decide; []: nobody
+    disclosure: Vec<LegalBasis> = Vec::new(), None;
+    /// the strength that a new authInfo needs, 128 with icann; "legacy": 128, and a create with less is refused
+    authinfo_bits: MinStrength = MinStrength::LEGACY, Later, "storage::Since::<3>";
+    /// "copy": the gaining registrar gets its own copies of a domain's contacts; "keep": it must replace them
+    transfer_contacts: TransferContacts = TransferContacts::Keep, Later, "storage::Since::<3>";
+}
+
+impl Policy {
+    /// The strength that a new authInfo needs.
+    pub(crate) fn min_strength(&self) -> MinStrength {
+        if self.icann && self.authinfo_bits != MinStrength::LEGACY {
+            MinStrength::RFC_9154
+        } else {
+            self.authinfo_bits
+        }
+    }
+
+    /// When an authInfo expires that is set at `at`.
+    pub(crate) fn authinfo_until(&self, at: Timestamp) -> Timestamp {
+        match self.authinfo_days {
+            0 => Timestamp::LAST,
+            days => at.plus_ms(i64::from(days) * DAY_MS),
+        }
+    }
+}
+
+/// The properties of a key, apart from its value.
+#[derive(Clone, Copy, Debug)]
+pub struct PolicyKey {
+    pub name: &'static str,
+    /// The explanation in policy files.
+    pub remark: &'static str,
+    /// The form of a value, as the words after "must".
+    pub form: &'static str,
+    pub affects: ChangeScope,
+}
+
+/// Which existing names a new value affects at once. For all others it applies to periods that begin later. Periods
+/// that have begun keep their end.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ChangeScope {
+    /// No name.
+    None,
+    /// No name now; it applies to what begins later.
+    Later,
+    /// All names that have not expired: the new value decides what happens at their next expiry.
+    NextExpiry,
+    /// Names whose lock begins or ends because of the change.
+    Locks,
+}
+
+impl ChangeScope {
+    /// Whether the change from `old` to `new` at `at` affects a name at once.
+    pub fn affects(self, name: &Domain, old: &Policy, new: &Policy, at: Timestamp) -> bool {
+        match self {
+            ChangeScope::None | ChangeScope::Later => false,
+            ChangeScope::NextExpiry => name.expiry > at,
+            ChangeScope::Locks => name.is_locked(old, at) != name.is_locked(new, at),
+        }
+    }
+}
+
+/// Whether domains of a TLD have contacts. The order is replicated: append only.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum DataModel {
+    /// No registrant, no contacts: personal data stays with the registrar.
+    Minimum,
+    /// A registrant and the required contacts ("thick").
+    Maximum,
+    /// Each registrar chooses one of the two for all of its names.
+    Registrar,
+}
+
+/// How name servers are registered (RFC 5731 section 1.1). The order is replicated: append only.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum HostModel {
+    Objects,
+    Attributes,
+}
+
+/// What registrars send for a signed delegation (RFC 5910 section 4). The order is replicated: append only.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum DnssecInterface {
+    Ds,
+    Key,
+}
+
+/// What happens at a name's expiry. The order is replicated: append only.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum AtExpiry {
+    Renew,
+    Hold,
+}
+
+/// How a transfer ends if nobody answers. The order is replicated: append only.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum UnansweredTransfer {
+    Approve,
+    Reject,
+}
+
+/// What happens to a domain's contacts at a transfer. The order is replicated: append only.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum TransferContacts {
+    /// The domain keeps the losing registrar's contacts.
+    #[default]
+    Keep,
+    Copy,
+}
+
+/// A value in a policy file.
+pub(super) trait PolicyValue {
+    /// The form of a value, as the words after "must".
+    const FORM: &'static str;
+
+    /// The text of the value in TOML.
+    fn text(&self) -> String;
+
+    /// Whether the value is valid in any policy.
+    fn is_valid(&self) -> bool {
+        true
+    }
+}
+
+fn quoted(word: impl Display) -> String {
+    format!("\"{word}\"")
+}
+
+impl PolicyValue for bool {
+    const FORM: &'static str = "be true or false";
+
+    fn text(&self) -> String {
+        self.to_string()
+    }
+}
+
+/// Days.
+impl PolicyValue for u16 {
+    const FORM: &'static str = "be a whole number of days, 0 to 364";
+
+    fn text(&self) -> String {
+        self.to_string()
+    }
+
+    fn is_valid(&self) -> bool {
+        *self <= DAYS_MAX
+    }
+}
+
+/// A count.
+impl PolicyValue for u32 {
+    const FORM: &'static str = "be a whole number";
+
+    fn text(&self) -> String {
+        self.to_string()
+    }
+}
+
+/// Years.
+impl PolicyValue for u8 {
+    const FORM: &'static str = "be a whole number of years, 0 to 99";
+
+    fn text(&self) -> String {
+        self.to_string()
+    }
+
+    fn is_valid(&self) -> bool {
+        *self <= YEARS_MAX
+    }
+}
+
+/// The minimum and maximum number of years.
+impl PolicyValue for (u8, u8) {
+    const FORM: &'static str = "be the least and the most years, such as [1, 10]";
+
+    fn text(&self) -> String {
+        format!("[{}, {}]", self.0, self.1)
+    }
+
+    fn is_valid(&self) -> bool {
+        1 <= self.0 && self.0 <= self.1 && self.1 <= YEARS_MAX
+    }
+}
+
+impl PolicyValue for BTreeSet<ContactRole> {
+    const FORM: &'static str =
+        "be a list of \"admin\", \"billing\" and \"tech\", such as [\"admin\", \"tech\"] or []";
+
+    fn text(&self) -> String {
+        format!("[{}]", self.iter().map(quoted).collect::<Vec<_>>().join(", "))
+    }
+}
+
+impl PolicyValue for MinStrength {
+    const FORM: &'static str = "be a whole number of bits, 20 to 128, or \"legacy\"";
+
+    fn text(&self) -> String {
+        self.0.map_or_else(|| quoted("legacy"), |bits| bits.to_string())
+    }
+
+    fn is_valid(&self) -> bool {
+        self.0.is_none_or(|bits| (20..=128).contains(&bits))
+    }
+}
+
+impl PolicyValue for DataModel {
+    const FORM: &'static str = "be \"minimum\", \"maximum\" or \"registrar\"";
+
+    fn text(&self) -> String {
+        quoted(match self {
+            DataModel::Minimum => "minimum",
+            DataModel::Maximum => "maximum",
+            DataModel::Registrar => "registrar",
+        })
+    }
+}
+
+impl PolicyValue for HostModel {
+    const FORM: &'static str = "be \"objects\" or \"attributes\"";
+
+    fn text(&self) -> String {
+        quoted(match self {
+            HostModel::Objects => "objects",
+            HostModel::Attributes => "attributes",
+        })
+    }
+}
+
+impl PolicyValue for DnssecInterface {
+    const FORM: &'static str = "be \"ds\" or \"key\"";
+
+    fn text(&self) -> String {
+        quoted(match self {
+            DnssecInterface::Ds => "ds",
+            DnssecInterface::Key => "key",
+        })
+    }
+}
+
+impl PolicyValue for AtExpiry {
+    const FORM: &'static str = "be \"renew\" or \"hold\"";
+
+    fn text(&self) -> String {
+        quoted(match self {
+            AtExpiry::Renew => "renew",
+            AtExpiry::Hold => "hold",
+        })
+    }
+}
+
+impl PolicyValue for TransferContacts {
+    const FORM: &'static str = "be \"copy\" or \"keep\"";
+
+    fn text(&self) -> String {
+        quoted(match self {
+            TransferContacts::Keep => "keep",
+            TransferContacts::Copy => "copy",
+        })
+    }
+}
+
+impl PolicyValue for UnansweredTransfer {
+    const FORM: &'static str = "be \"approve\" or \"reject\"";
+
+    fn text(&self) -> String {
+        quoted(match self {
+            UnansweredTransfer::Approve => "approve",
+            UnansweredTransfer::Reject => "reject",
+        })
+    }
+}

@@ -1,0 +1,5 @@
+//! Reserved, blocked and premium names.
+
+pub(crate) mod label;
+pub(crate) mod lists;
+pub(crate) mod staged_change;

@@ -1,0 +1,68 @@
+//! Repository object identifiers (RFC 5730 section 2.8): made from the object's number. Only objects that came from
+//! another registry have a stored one.
+
+use crate::{
+    contact::Contact,
+    domain::Domain,
+    engine::refusal::RuleError,
+    host::Host,
+    tld::{Tld, repository},
+};
+use storage::Read;
+
+/// `D12-TEST`: the suffix is the TLD's.
+pub fn domain(domain: &Domain, tld: &Tld) -> String {
+    imported(domain.roid.as_deref()).unwrap_or_else(|| format!("D{}-{}", domain.id, tld.roid_suffix))
+}
+
+/// `H12-NAMINGO`: the suffix is the repository's.
+pub fn host(db: &impl Read, id: u64, host: &Host) -> Result<String, RuleError> {
+    Ok(of_host(id, host, &repository::load(db)?.roid_suffix))
+}
+
+/// `C12-NAMINGO`: the suffix is the repository's.
+pub fn contact(db: &impl Read, id: u64, contact: &Contact) -> Result<String, RuleError> {
+    Ok(of_contact(id, contact, &repository::load(db)?.roid_suffix))
+}
+
+/// A host's ROID, with the repository's suffix.
+pub(crate) fn of_host(id: u64, host: &Host, suffix: &str) -> String {
+    imported(host.roid.as_deref()).unwrap_or_else(|| format!("H{id}-{suffix}"))
+}
+
+/// A contact's ROID, with the repository's suffix.
+pub(crate) fn of_contact(id: u64, contact: &Contact, suffix: &str) -> String {
+    imported(contact.roid.as_deref()).unwrap_or_else(|| format!("C{id}-{suffix}"))
+}
+
+fn imported(roid: Option<&str>) -> Option<String> {
+    roid.map(str::to_owned)
+}
+
+/// Whether a text is a ROID: 1 to 80 word characters, a hyphen, and a suffix.
+pub fn is_roid(text: &str) -> bool {
+    let Some((number, suffix)) = text.rsplit_once('-') else { return false };
+    let is_word = |c: char| c.is_alphanumeric() || c == '_';
+    (1..=80).contains(&number.chars().count()) && number.chars().all(is_word) && is_suffix(suffix)
+}
+
+/// The number in a ROID of the form that this registry makes.
+pub(crate) fn number(roid: &str) -> Option<u64> {
+    roid.rsplit_once('-')?.0.get(1..)?.parse().ok()
+}
+
+/// 1 to 8 word characters, as the schema's `roidType` requires.
+pub fn is_suffix(text: &str) -> bool {
+    (1..=8).contains(&text.len()) && text.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'_')
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn suffixes() {
+        assert!(super::is_suffix("TEST"));
+        for bad in ["", "NINECHARS", "A-B", "ä"] {
+            assert!(!super::is_suffix(bad), "{bad}");
+        }
+    }
+}

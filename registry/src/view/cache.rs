@@ -1,0 +1,106 @@
+//! Decoded rows that many responses need and that rarely change: TLDs, the repository, registrars, and for each
+//! registrar its access rules and its message queue.
+
+use super::registrar::{self, PublicRegistrar};
+use crate::{
+    DomainName, RuleError, Timestamp,
+    audit::history,
+    engine::tables::{POLL_QUEUE, REGISTRAR, REPOSITORY, TLD},
+    poll::queue,
+    registrar::{AccessRules, access},
+    tld::{Policy, Tld, TldCache, repository, repository::Repository},
+};
+use std::sync::Arc;
+use storage::{RevisionCache, StorageError, View};
+
+/// How many TLDs are cached with their earlier policies, and how many of those.
+const TLDS: usize = 64;
+const POLICIES_MAX: usize = 200;
+/// How many registrars are cached.
+const REGISTRARS: usize = 1024;
+
+/// A cache for the views of one store, one per server. Its results always match the view.
+pub struct ViewCache {
+    tlds: RevisionCache<TldCache>,
+    repository: RevisionCache<Repository>,
+    registrars: RevisionCache<PublicRegistrar>,
+    access: RevisionCache<Option<AccessRules>>,
+    poll_head: RevisionCache<Option<PollHead>>,
+    policies: RevisionCache<PolicyHistory>,
+}
+
+/// Policies, newest first, each with the instant at which it began.
+pub type PolicyHistory = Vec<(Timestamp, Policy)>;
+
+/// The head of a registrar's message queue.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct PollHead {
+    /// Messages in the queue.
+    pub count: u64,
+    /// The oldest one.
+    pub id: u64,
+}
+
+impl Default for ViewCache {
+    fn default() -> ViewCache {
+        ViewCache {
+            tlds: RevisionCache::new(&[TLD.meta()], 1),
+            repository: RevisionCache::new(&[REPOSITORY.meta()], 1),
+            registrars: RevisionCache::new(&[REGISTRAR.meta()], REGISTRARS),
+            access: RevisionCache::new(&[REGISTRAR.meta()], REGISTRARS),
+            poll_head: RevisionCache::new(&[POLL_QUEUE.meta()], REGISTRARS),
+            policies: RevisionCache::new(&[TLD.meta()], TLDS),
+        }
+    }
+}
+
+impl ViewCache {
+    pub fn tlds(&self, view: &View) -> Result<Arc<TldCache>, StorageError> {
+        self.tlds.get(view, 0, || TldCache::load(view))
+    }
+
+    /// # Errors
+    /// As [`repository::load`].
+    pub fn repository(&self, view: &View) -> Result<Arc<Repository>, RuleError> {
+        self.repository.get(view, 0, || repository::load(view))
+    }
+
+    /// The policies that a TLD has had, at most the newest 200.
+    pub fn policies(
+        &self,
+        view: &View,
+        name: &DomainName,
+        tld: &Tld,
+    ) -> Result<Arc<PolicyHistory>, StorageError> {
+        self.policies.get(view, tld.id, || {
+            let all = history::versions(view, name.as_str(), Some(tld.clone()), POLICIES_MAX)?;
+            let policy = |version: history::ObjectVersion<Tld>| {
+                Some((version.row.due.unwrap_or(version.row.at), version.values?.policy?))
+            };
+            Ok::<_, StorageError>(all.into_iter().filter_map(policy).collect())
+        })
+    }
+
+    /// The registrar that an object refers to.
+    ///
+    /// # Errors
+    /// A storage fault. A number without a registrar means corruption.
+    pub(crate) fn registrar(&self, view: &View, id: u64) -> Result<Arc<PublicRegistrar>, StorageError> {
+        self.registrars.get(view, id, || registrar::by_id(view, id))
+    }
+
+    /// The access rules of a registrar's sessions.
+    pub fn access(&self, view: &View, registrar: u64) -> Result<Arc<Option<AccessRules>>, StorageError> {
+        self.access.get(view, registrar, || access(view, registrar))
+    }
+
+    /// The head of a registrar's queue: [`queue::first`] without the message. Adding or removing a message always
+    /// changes the queue's own row, too, so the revision of that table shows every change.
+    pub fn poll_head(&self, view: &View, registrar: u64) -> Result<Option<PollHead>, StorageError> {
+        let first = || {
+            let first = queue::first(view, registrar)?;
+            Ok::<_, StorageError>(first.map(|(id, _, count)| PollHead { count, id }))
+        };
+        self.poll_head.get(view, registrar, first).map(|poll_head| *poll_head)
+    }
+}

@@ -1,0 +1,319 @@
+//! Searches domains for the registry's operators. Results are sorted by name and come page by page.
+//!
+//! A page begins at a name, not at a row number, so every page costs the same. One request examines a limited part of
+//! the state. So it may end before the page is full, and says where to continue.
+
+use super::{ViewCache, domain::statuses};
+use crate::{
+    DomainName, Refusal, RuleError, Timestamp, contact,
+    domain::{Domain, find_effective},
+    engine::{
+        refusal::CommandField,
+        scheduler,
+        tables::{DOMAIN, DOMAIN_CONTACT, DOMAIN_HOST, DOMAIN_SPONSOR},
+    },
+    host, registrar, tld,
+    tld::{HostModel, NameLocation},
+    types::status::Status,
+};
+use std::ops::Range;
+use storage::{Index, Read, StorageError, View};
+
+/// How many domains a page has at most.
+pub const DOMAINS_MAX: usize = 1000;
+/// The maximum cost of one request: 1 for each name that is skipped, [`READ_COST`] for each domain that is read. This
+/// takes some hundredths of a second.
+const COST_MAX: usize = 100_000;
+const READ_COST: usize = 10;
+
+/// Computed statuses. [`Status`] has the others.
+const COMPUTED: [&str; 10] = [
+    "ok",
+    "inactive",
+    "pendingDelete",
+    "pendingTransfer",
+    "addPeriod",
+    "autoRenewPeriod",
+    "renewPeriod",
+    "transferPeriod",
+    "redemptionPeriod",
+    "pendingRestore",
+];
+
+/// The filter criteria; `None` matches everything.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct DomainFilter {
+    /// Part of the name. With a `*` at the end, the beginning of the name, which is fast to find.
+    pub name: Option<String>,
+    pub tld: Option<String>,
+    /// The clID of the sponsor.
+    pub registrar: Option<String>,
+    /// A status of RFC 5731 or RFC 3915, including computed ones. Of several with commas between them, any one matches.
+    pub status: Option<String>,
+    /// The earliest expiry, inclusive.
+    pub expires_from: Option<Timestamp>,
+    /// The latest expiry, exclusive.
+    pub expires_before: Option<Timestamp>,
+    pub name_server: Option<String>,
+    /// The handle of a contact, in any role.
+    pub contact: Option<String>,
+}
+
+/// A domain in a list.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct DomainItem {
+    pub name: DomainName,
+    /// The clID of the sponsor.
+    pub registrar: String,
+    /// The words of RFC 5731 and those of RFC 3915, each once; never empty.
+    pub statuses: Vec<&'static str>,
+    pub created: Timestamp,
+    pub expiry: Timestamp,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct DomainPage {
+    pub domains: Vec<DomainItem>,
+    /// Where the next page begins; `None`: this is the last one.
+    pub next: Option<String>,
+}
+
+/// The domains that match a filter, from the name `from` on: at most `max`, and never more than [`DOMAINS_MAX`].
+///
+/// # Errors
+/// The filter refers to something that does not exist; a storage fault.
+pub fn domains(
+    db: &View,
+    cache: &ViewCache,
+    filter: &DomainFilter,
+    from: Option<&str>,
+    max: usize,
+) -> Result<DomainPage, RuleError> {
+    let tlds = cache.tlds(db)?;
+    let mut domains = Vec::new();
+    let search = Search { needs_domains: true, ..Search::new(db, cache, filter)? };
+    let next = search.run(from, max.clamp(1, DOMAINS_MAX), |name, domain| {
+        let (Some(domain), NameLocation::Registrable { tld, .. }) = (domain, tlds.locate(&name)) else {
+            return Ok(());
+        };
+        domains.push(DomainItem {
+            registrar: cache.registrar(db, domain.sponsor)?.handle.clone(),
+            statuses: statuses(db, &name, &domain, &tld.policy)?,
+            created: domain.created,
+            expiry: domain.expiry,
+            name,
+        });
+        Ok(())
+    })?;
+    Ok(DomainPage { domains, next })
+}
+
+/// How many domains match a filter, from the name `from` on, and where to continue counting.
+///
+/// # Errors
+/// As [`domains`].
+pub fn count_domains(
+    db: &View,
+    cache: &ViewCache,
+    filter: &DomainFilter,
+    from: Option<&str>,
+) -> Result<(u64, Option<String>), RuleError> {
+    let mut count = 0;
+    let next = Search::new(db, cache, filter)?.run(from, usize::MAX, |_, _| {
+        count += 1;
+        Ok(())
+    })?;
+    Ok((count, next))
+}
+
+/// How many domains match a filter, up to `max`, and whether these are all. Cheap for pages that only need a number.
+///
+/// # Errors
+/// As [`domains`].
+pub fn count_up_to(
+    db: &View,
+    cache: &ViewCache,
+    filter: &DomainFilter,
+    max: usize,
+) -> Result<(u64, bool), RuleError> {
+    let mut count = 0;
+    let next = Search::new(db, cache, filter)?.run(None, max, |_, _| {
+        count += 1;
+        Ok(())
+    })?;
+    Ok((count, next.is_none()))
+}
+
+/// A filter with its references resolved.
+struct Search<'s> {
+    db: &'s View,
+    cache: &'s ViewCache,
+    /// Whether to read the domains even if their names alone are enough for the filter.
+    needs_domains: bool,
+    /// What names begin with, and what they contain; empty: anything.
+    prefix: String,
+    part: String,
+    tld: Option<DomainName>,
+    sponsor: Option<u64>,
+    statuses: Vec<&'s str>,
+    expiry: Range<Timestamp>,
+    contact: Option<u64>,
+    name_server: Option<NameServer>,
+}
+
+struct NameServer {
+    name: DomainName,
+    /// The number of the host object with this name.
+    id: Option<u64>,
+    /// Whether a domain may have the name server as a host attribute.
+    may_be_attribute: bool,
+}
+
+impl<'s> Search<'s> {
+    fn new(db: &'s View, cache: &'s ViewCache, filter: &'s DomainFilter) -> Result<Search<'s>, RuleError> {
+        let text = filter.name.as_deref().unwrap_or_default().to_ascii_lowercase();
+        let is_prefix = text.ends_with('*') && !text.starts_with('*');
+        let text = text.trim_matches('*').to_owned();
+        let (prefix, part) = if is_prefix { (text, String::new()) } else { (String::new(), text) };
+        let missing =
+            |about, object: &str| RuleError::from(Refusal::NotFound { about, object: object.to_owned() });
+        let tld = |text: &String| {
+            let name = CommandField::Object.parse_name(text)?;
+            let found = tld::by_name(db, &name)?;
+            found.map(|_| name).ok_or_else(|| missing(CommandField::Object, text))
+        };
+        let sponsor = |handle: &String| {
+            let found = registrar::by_handle(db, handle)?;
+            found.map(|(id, _)| id).ok_or_else(|| missing(CommandField::Object, handle))
+        };
+        let contact = |handle: &String| {
+            let found = contact::by_handle(db, handle)?;
+            found.map(|(id, _)| id).ok_or_else(|| missing(CommandField::Contact, handle))
+        };
+        Ok(Search {
+            db,
+            cache,
+            needs_domains: false,
+            prefix,
+            part,
+            tld: filter.tld.as_ref().map(tld).transpose()?,
+            sponsor: filter.registrar.as_ref().map(sponsor).transpose()?,
+            statuses: filter
+                .status
+                .iter()
+                .flat_map(|words| words.split(','))
+                .map(status)
+                .collect::<Result<_, _>>()?,
+            expiry: filter.expires_from.unwrap_or(Timestamp(i64::MIN))
+                ..filter.expires_before.unwrap_or(Timestamp(i64::MAX)),
+            contact: filter.contact.as_ref().map(contact).transpose()?,
+            name_server: filter.name_server.as_ref().map(|text| name_server(db, cache, text)).transpose()?,
+        })
+    }
+
+    /// The index with the fewest names; `None`: all domains must be examined.
+    fn index(&self) -> Option<(&'static Index<(u64, DomainName)>, u64)> {
+        let host = self.name_server.as_ref().filter(|host| !host.may_be_attribute).and_then(|host| host.id);
+        let by_contact = self.contact.map(|id| (&DOMAIN_CONTACT, id));
+        let by_host = host.map(|id| (&DOMAIN_HOST, id));
+        by_contact.or(by_host).or_else(|| self.sponsor.map(|id| (&DOMAIN_SPONSOR, id)))
+    }
+
+    /// Whether the index alone decides which domains match, without reading them.
+    fn needs_names_only(&self) -> bool {
+        let filters = [self.contact.is_some(), self.name_server.is_some(), self.sponsor.is_some()];
+        let indexed = filters.into_iter().filter(|is| *is).count() <= usize::from(self.index().is_some());
+        indexed && self.statuses.is_empty() && self.expiry == (Timestamp(i64::MIN)..Timestamp(i64::MAX))
+    }
+
+    fn names(&self, from: DomainName) -> Box<dyn Iterator<Item = Result<DomainName, StorageError>> + '_> {
+        let Some((index, id)) = self.index() else { return Box::new(self.db.row_keys(&DOMAIN, from..)) };
+        let keys = self.db.keys(index, (id, from)..(id + 1, DomainName::lowest()));
+        Box::new(keys.map(|key| key.map(|(_, name)| name)))
+    }
+
+    /// Passes each match to `take`, with the domain if it was read. Returns the name at which to continue.
+    fn run(
+        &self,
+        from: Option<&str>,
+        max: usize,
+        mut take: impl FnMut(DomainName, Option<Domain>) -> Result<(), RuleError>,
+    ) -> Result<Option<String>, RuleError> {
+        let from = from.unwrap_or_default().max(&*self.prefix);
+        let at = Timestamp(self.db.header().state_time);
+        let names_only = !self.needs_domains && self.needs_names_only() && !scheduler::is_due(self.db, at)?;
+        let (mut cost, mut found) = (0, 0);
+        for name in self.names(DomainName::prefix_bound(from)) {
+            let name = name?;
+            if !name.as_str().starts_with(&self.prefix) {
+                break;
+            }
+            if found == max || cost >= COST_MAX {
+                return Ok(Some(name.to_string()));
+            }
+            cost += 1;
+            if !self.matches_name(&name) {
+                continue;
+            }
+            if names_only {
+                take(name, None)?;
+            } else {
+                cost += READ_COST;
+                let Some(domain) = self.domain(&name)? else { continue };
+                take(name, Some(domain))?;
+            }
+            found += 1;
+        }
+        Ok(None)
+    }
+
+    fn matches_name(&self, name: &DomainName) -> bool {
+        self.tld.as_ref().is_none_or(|tld| name.is_child_of(tld)) && name.as_str().contains(&*self.part)
+    }
+
+    /// The domain in its present state, if it matches the filter.
+    fn domain(&self, name: &DomainName) -> Result<Option<Domain>, RuleError> {
+        let Some(domain) = find_effective(self.db, name)? else { return Ok(None) };
+        let has_contact =
+            |id| domain.registrant == Some(id) || domain.contacts.iter().any(|(_, contact)| *contact == id);
+        let is_match = self.sponsor.is_none_or(|id| domain.sponsor == id)
+            && self.contact.is_none_or(has_contact)
+            && self.name_server.as_ref().is_none_or(|host| host.serves(&domain))
+            && self.expiry.contains(&domain.expiry)
+            && self.has_status(name, &domain)?;
+        Ok(is_match.then_some(domain))
+    }
+
+    fn has_status(&self, name: &DomainName, domain: &Domain) -> Result<bool, StorageError> {
+        if self.statuses.is_empty() {
+            return Ok(true);
+        }
+        let NameLocation::Registrable { tld, .. } = self.cache.tlds(self.db)?.locate(name) else {
+            return Ok(false);
+        };
+        Ok(statuses(self.db, name, domain, &tld.policy)?.iter().any(|status| self.statuses.contains(status)))
+    }
+}
+
+impl NameServer {
+    fn serves(&self, domain: &Domain) -> bool {
+        self.id.is_some_and(|id| domain.hosts.contains(&id))
+            || domain.attributes.iter().any(|host| host.name == self.name)
+    }
+}
+
+fn name_server(db: &View, cache: &ViewCache, text: &str) -> Result<NameServer, RuleError> {
+    let name = CommandField::NameServer.parse_name(text)?;
+    let id = host::by_name(db, &name)?.map(|(id, _)| id);
+    let may_be_attribute = cache.tlds(db)?.any(|policy| policy.hosts == HostModel::Attributes);
+    if id.is_none() && !may_be_attribute {
+        return Err(Refusal::NotFound { about: CommandField::NameServer, object: name.to_string() }.into());
+    }
+    Ok(NameServer { name, id, may_be_attribute })
+}
+
+fn status(word: &str) -> Result<&str, Refusal> {
+    let is_known = Status::parse(word).is_some() || COMPUTED.contains(&word);
+    let missing = || Refusal::NotFound { about: CommandField::Status, object: word.to_owned() };
+    is_known.then_some(word).ok_or_else(missing)
+}

@@ -1,0 +1,145 @@
+//! Lists for users who work with the registry, page by page: contacts, hosts, transfers, messages, and the journal.
+//! Each page begins at a key, examines a limited number of rows, and says where to continue. Registrars see only their
+//! own objects.
+
+use crate::{
+    DomainName,
+    billing::{AccountKey, AccountOwner, Currency, LedgerAccount, account_in},
+    contact,
+    contact::Contact,
+    domain::{Domain, find_effective},
+    engine::{
+        journal::{JournalKey, JournalRow},
+        tables::{ACCOUNT, CONTACT_HANDLE, DOMAIN_TRANSFER, HOST_NAME, JOURNAL},
+    },
+    host::{Host, info},
+    tld::TldCache,
+};
+use storage::{Read, StorageError, View};
+
+/// How many rows one request examines.
+const SCANNED_MAX: usize = 20_000;
+
+/// The accounts of a registrar, by currency.
+pub fn accounts(db: &View, registrar: u64) -> Result<Vec<(Currency, LedgerAccount)>, StorageError> {
+    let first = AccountOwner::Registrar(registrar).key(Currency::default());
+    let own = |item: &Result<(AccountKey, LedgerAccount), StorageError>| {
+        item.as_ref().map_or(true, |(key, _)| (key.0, key.1) == (first.0, first.1))
+    };
+    let all = db.range(&ACCOUNT, first..).take_while(own);
+    all.map(|item| item.map(|(key, account)| (key.2, account))).collect()
+}
+
+/// The account for clients that know only one: the first by currency from which the registrar pays in some TLD, or
+/// else its first.
+pub fn primary_account(db: &View, registrar: u64) -> Result<Option<(Currency, LedgerAccount)>, StorageError> {
+    let mut in_use = Vec::new();
+    for (_, tld) in TldCache::load(db)?.names() {
+        in_use.extend(account_in(db, &tld.policy, registrar)?.map(|(currency, _)| currency));
+    }
+    Ok(accounts(db, registrar)?.into_iter().min_by_key(|(currency, _)| !in_use.contains(currency)))
+}
+
+/// A page of a list, and the key at which it continues; `None`: this is the last page.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ListPage<T, K = String> {
+    pub items: Vec<T>,
+    pub next: Option<K>,
+}
+
+fn paginate<K: Clone, T>(
+    keys: impl Iterator<Item = Result<K, StorageError>>,
+    max: usize,
+    mut load: impl FnMut(&K) -> Result<Option<T>, StorageError>,
+) -> Result<ListPage<T, K>, StorageError> {
+    let mut items = Vec::new();
+    for (scanned, key) in keys.enumerate() {
+        let key = key?;
+        if items.len() == max || scanned == SCANNED_MAX {
+            return Ok(ListPage { items, next: Some(key) });
+        }
+        items.extend(load(&key)?);
+    }
+    Ok(ListPage { items, next: None })
+}
+
+/// Contacts whose handles begin with `prefix`, sorted by handle, from the handle `from` on.
+pub fn contacts(
+    db: &View,
+    registrar: Option<u64>,
+    prefix: &str,
+    from: Option<&str>,
+    max: usize,
+) -> Result<ListPage<Contact>, StorageError> {
+    let prefix = contact::fold_handle(prefix);
+    let from = from.map_or_else(|| prefix.clone(), contact::fold_handle).max(prefix.clone());
+    let keys = db
+        .row_keys(&CONTACT_HANDLE, from..)
+        .take_while(|key| key.as_ref().map_or(true, |handle| handle.starts_with(&prefix)));
+    paginate(keys, max, |handle| {
+        let found = contact::by_handle(db, handle)?.map(|(_, contact)| contact);
+        Ok(found.filter(|contact| registrar.is_none_or(|own| contact.sponsor == own)))
+    })
+}
+
+/// Hosts whose names begin with `prefix`, sorted by name, from the name `from` on.
+pub fn hosts(
+    db: &View,
+    registrar: Option<u64>,
+    prefix: &str,
+    from: Option<&DomainName>,
+    max: usize,
+) -> Result<ListPage<Host, DomainName>, StorageError> {
+    let prefix = prefix.to_ascii_lowercase();
+    let first = DomainName::prefix_bound(&prefix);
+    let from = from.map_or_else(|| first.clone(), Clone::clone).max(first);
+    let keys = db
+        .row_keys(&HOST_NAME, from..)
+        .take_while(|key| key.as_ref().map_or(true, |name| name.as_str().starts_with(&prefix)));
+    paginate(keys, max, |name| {
+        let found = info::find_effective(db, name)?.map(|(_, host)| host);
+        Ok(found.filter(|host| registrar.is_none_or(|own| host.sponsor == own)))
+    })
+}
+
+/// Domains with pending transfers, next deadline first. For a registrar, these are its own domains, and those that it
+/// has requested.
+pub fn transfers(
+    db: &View,
+    registrar: Option<u64>,
+) -> impl Iterator<Item = Result<(DomainName, Domain), StorageError>> {
+    let first = |id| (id, i64::MIN, DomainName::lowest());
+    let id = registrar.unwrap_or(0);
+    let pending = move |(_, _, name): (u64, i64, DomainName)| {
+        let domain = find_effective(db, &name)?.filter(|domain| domain.pending_transfer().is_some());
+        Ok(domain.map(|domain| (name, domain)))
+    };
+    let keys = db.keys(&DOMAIN_TRANSFER, first(id)..first(id + 1)).take(SCANNED_MAX);
+    keys.filter_map(move |key| key.and_then(pending).transpose())
+}
+
+/// Journal rows before a key, newest first: all rows, or a registrar's own commands. Only rows that `wanted` accepts
+/// are returned.
+pub fn journal(
+    db: &View,
+    registrar: Option<u64>,
+    before: Option<JournalKey>,
+    max: usize,
+    wanted: impl Fn(&JournalRow) -> bool,
+) -> Result<ListPage<(JournalKey, JournalRow), JournalKey>, StorageError> {
+    let mut items = Vec::new();
+    let rows = db.range_rev(&JOURNAL, ..before.unwrap_or((u64::MAX, u16::MAX)));
+    let mut last = None;
+    for (scanned, row) in rows.enumerate() {
+        let (key, row) = row?;
+        if items.len() == max || scanned == SCANNED_MAX {
+            return Ok(ListPage { items, next: last });
+        }
+        last = Some(key);
+        let is_own = registrar.is_none_or(|own| row.by.registrar() == Some(own));
+        if is_own && wanted(&row) {
+            items.push((key, row));
+        }
+    }
+    Ok(ListPage { items, next: None })
+}

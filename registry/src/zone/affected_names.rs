@@ -1,0 +1,67 @@
+//! Finds the names whose records in some zone may change because of a journal event.
+
+use crate::{
+    domain::HostAttribute,
+    engine::{
+        event::Event,
+        record::RecordChange,
+        tables::{DOMAIN, DOMAIN_CONTACT, DOMAIN_HOST},
+    },
+    host, tld,
+    types::name::DomainName,
+};
+use storage::{Read, StorageError};
+
+/// How many domains of a renamed host are listed. There may be more.
+const AFFECTED_MAX: usize = 100_000;
+
+/// `None`: there are too many to list.
+pub(super) fn affected_names(db: &impl Read, event: &Event) -> Result<Option<Vec<DomainName>>, StorageError> {
+    let mut names = Vec::new();
+    match event {
+        Event::Delegation { name } => names.push(name.clone()),
+        Event::Domain {
+            name,
+            change: RecordChange::Updated { was, .. } | RecordChange::Deleted { was, .. },
+        } => {
+            // its registrant's case may take it out of the zone now, or let it back in
+            if was.registrant.is_some() || was.verification.is_some() {
+                names.push(name.clone());
+            }
+            // even if the domain is not in the zone: others may use its servers
+            let Some(old) = &was.attributes else { return Ok(Some(names)) };
+            let new = db.get(&DOMAIN, name)?.map(|domain| domain.attributes).unwrap_or_default();
+            names.extend(old.iter().chain(&new).map(|HostAttribute { name, .. }| name.clone()));
+        }
+        // it may be one of the zone's own servers, and the zone may have waited for it
+        Event::Host { name, change: RecordChange::Created } => names.push(name.clone()),
+        Event::Host { name, change: RecordChange::Updated { was, .. } } => {
+            let addresses = was.addresses.is_some();
+            names.extend(was.name.iter().chain(addresses.then_some(name)).cloned());
+            if was.name.is_some()
+                && let Some((id, _)) = host::by_name(db, name)?
+            {
+                let users = db.keys(&DOMAIN_HOST, (id, DomainName::lowest())..(id + 1, DomainName::lowest()));
+                for user in users.take(AFFECTED_MAX + 1) {
+                    names.push(user?.1);
+                }
+            }
+        }
+        Event::Case(step) if step.changes_zone => {
+            let of = step.contact;
+            let links = db.keys(&DOMAIN_CONTACT, (of, DomainName::lowest())..(of + 1, DomainName::lowest()));
+            for link in links.take(AFFECTED_MAX + 1) {
+                names.push(link?.1);
+            }
+        }
+        // a zone is delegated from the zone above it
+        Event::Tld { name, change } => {
+            let was = if let RecordChange::Updated { was, .. } = change { was.policy.clone() } else { None };
+            let is = tld::by_name(db, name)?.map(|tld| tld.policy);
+            let servers = was.into_iter().chain(is).flat_map(|policy| policy.dns.servers);
+            names.extend(servers.map(|server| server.name).chain([name.clone()]));
+        }
+        _ => {}
+    }
+    Ok((names.len() <= AFFECTED_MAX).then_some(names))
+}

@@ -1,0 +1,203 @@
+//! What released versions wrote: histories of commands, and a value of every variant. Each later version must read the
+//! commands, write them back as they were, and come to the same states.
+//!
+//! If these tests fail, a format or a rule has changed without a new feature level: see "Change a format" in
+//! CONTRIBUTING.md. `tests/keep` writes the file of a new version. Never write that of a released version again.
+
+#![allow(clippy::disallowed_methods, reason = "a test may use the environment and files")]
+
+use crate::fixture::history_recorder::{KEEP, fnv1a};
+use registry::{
+    Outcome, StampedRequest,
+    engine::{
+        apply::{CommittedEntry, apply_batch},
+        tables,
+    },
+};
+use serde::{Deserialize, Serialize};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fs,
+    path::{Path, PathBuf},
+};
+use storage::{Read, Store, codec};
+
+/// The file of one version.
+#[derive(Default, Serialize, Deserialize)]
+struct ReleaseData {
+    /// Enum → variant → a hash of its value in `order.rs`.
+    formats: BTreeMap<String, BTreeMap<String, u64>>,
+    histories: Vec<History>,
+}
+
+/// The commands of one registry from its first one on, with the digest after each.
+#[derive(Serialize, Deserialize)]
+struct History {
+    test: String,
+    commands: Commands,
+}
+
+/// Commands as written, each with the digest after it.
+type Commands = Vec<(Vec<u8>, u128)>;
+
+fn folder() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/kept")
+}
+
+/// The files by version.
+fn all() -> Vec<(String, ReleaseData)> {
+    let files = fs::read_dir(folder()).into_iter().flatten().map(|file| file.unwrap());
+    let read = |file: &fs::DirEntry| codec::decode_record(&fs::read(file.path()).unwrap()).unwrap();
+    files.map(|file| (file.file_name().into_string().unwrap(), read(&file))).collect()
+}
+
+/// Enums and variants that have another name than in a released version: `("Old", "New")` or
+/// `("Enum::Old", "New")`, with the names of that version on the left.
+const RENAMED: &[(&str, &str)] = &[];
+
+/// Today's name of an enum, or of a variant given as `Enum::Variant`.
+fn current_name(released: &str) -> &str {
+    let renamed = RENAMED.iter().find(|(old, _)| *old == released);
+    renamed.map_or_else(|| released.rsplit("::").next().unwrap(), |(_, new)| new)
+}
+
+/// [`assert_formats`] sees only the enums that call it, so one that was renamed or dropped would go unchecked.
+#[test]
+fn every_enum_of_a_released_version_is_still_compared() {
+    let rules = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/rules");
+    let more = fs::read_dir(rules.join("order")).unwrap().map(|file| file.unwrap().path());
+    let source: String =
+        more.chain([rules.join("order.rs")]).map(|path| fs::read_to_string(path).unwrap()).collect();
+    let pinned: BTreeSet<&str> =
+        source.lines().filter_map(|line| line.strip_prefix("pinned! {")?.split_whitespace().nth(1)).collect();
+    for (version, kept) in all() {
+        assert!(!kept.formats.is_empty(), "version {version} has no formats");
+        for kind in kept.formats.keys() {
+            let advice = "pin it in order.rs, or add its new name to RENAMED";
+            assert!(
+                pinned.contains(current_name(kind)),
+                "nothing checks {kind} of version {version}: {advice}"
+            );
+        }
+    }
+}
+
+/// Compares one value of each variant of an enum with those of released versions.
+pub fn assert_formats(kind: &str, values: &[(&str, Vec<u8>)]) {
+    let own: BTreeMap<String, u64> =
+        values.iter().map(|(name, bytes)| ((*name).to_owned(), fnv1a(bytes))).collect();
+    for (version, kept) in all() {
+        for (released, variants) in kept.formats.iter().filter(|(released, _)| current_name(released) == kind)
+        {
+            for (variant, hash) in variants {
+                let path = format!("{released}::{variant}");
+                let change = "has another name, another format, or another value in order.rs";
+                assert_eq!(
+                    own.get(current_name(&path)),
+                    Some(hash),
+                    "{path} {change} than in version {version}"
+                );
+            }
+        }
+    }
+    if let Some(folder) = std::env::var_os(KEEP) {
+        fs::write(PathBuf::from(folder).join(format!("{FORMATS}{kind}")), codec::encode_record(&own))
+            .unwrap();
+    }
+}
+
+/// The beginning of the names of files that [`assert_formats`] leaves.
+const FORMATS: &str = "formats of ";
+
+/// Applies a command. Returns its outcome and the new digest.
+fn apply(store: &Store, entry: StampedRequest) -> (Outcome, u128) {
+    let index = store.view().header().index + 1;
+    let step = CommittedEntry { index, meta: [].as_slice().into(), entry: Some(entry) };
+    let outcome = apply_batch(store, &[step]).unwrap().remove(0).unwrap();
+    (outcome, store.view().header().digest)
+}
+
+#[test]
+fn histories_of_released_versions_lead_to_the_same_states() {
+    assert!(!all().is_empty(), "nothing is kept in {}", folder().display());
+    for (version, History { test, commands }) in all()
+        .into_iter()
+        .flat_map(|(version, kept)| kept.histories.into_iter().map(move |h| (version.clone(), h)))
+    {
+        let store = Store::memory(tables::ALL);
+        for (number, (bytes, digest)) in commands.into_iter().enumerate() {
+            let at = || format!("version {version}, {test}, command {number}");
+            let entry: StampedRequest =
+                codec::decode_record(&bytes).unwrap_or_else(|e| panic!("{}: {e}", at()));
+            assert_eq!(codec::encode_record(&entry), bytes, "{}: {entry} is written differently", at());
+            let shown = entry.to_string();
+            let (outcome, now) = apply(&store, entry);
+            assert_eq!(now, digest, "{}: {shown} leaves another state; its outcome is {outcome:?}", at());
+        }
+    }
+}
+
+/// What a history shows: its commands with their kinds of outcome, and the kinds of events. `None` if a test caused a
+/// defect in it.
+fn shows(entries: &[Vec<u8>]) -> Option<(BTreeSet<String>, Commands)> {
+    let (store, mut seen, mut kept) = (Store::memory(tables::ALL), BTreeSet::new(), Vec::new());
+    for bytes in entries {
+        let entry: StampedRequest = codec::decode_record(bytes).unwrap();
+        let command = entry.request.command.name();
+        let (outcome, digest) = apply(&store, entry);
+        match outcome {
+            Outcome::Internal => return None,
+            Outcome::Done(reply) => seen.insert(format!("{command} {}", codec::encode(&reply)[0])),
+            Outcome::Refused(no) => seen.insert(no.reason().to_owned()),
+            other => seen.insert(format!("{other:?}")),
+        };
+        kept.push((bytes.clone(), digest));
+    }
+    for row in store.view().range(&tables::JOURNAL, ..) {
+        let row = row.unwrap().1;
+        seen.insert(row.command.to_string());
+        seen.extend(row.events.iter().map(|event| format!("event {}", codec::encode(event)[0])));
+    }
+    Some((seen, kept))
+}
+
+/// One history that could be kept.
+struct Candidate {
+    history: History,
+    shows: BTreeSet<String>,
+    bytes: usize,
+}
+
+/// Writes the file of this version from what the other tests left: as few histories as show everything.
+#[test]
+#[ignore = "run by tests/keep"]
+fn keep() {
+    let from = PathBuf::from(std::env::var_os(KEEP).expect("run tests/keep"));
+    let (mut kept, mut all) = (ReleaseData::default(), Vec::new());
+    let mut files: Vec<_> = fs::read_dir(from).unwrap().map(|file| file.unwrap()).collect();
+    files.sort_by_key(fs::DirEntry::file_name);
+    for file in files {
+        let (test, bytes) = (file.file_name().into_string().unwrap(), fs::read(file.path()).unwrap());
+        if let Some(kind) = test.strip_prefix(FORMATS) {
+            kept.formats.insert(kind.to_owned(), codec::decode_record(&bytes).unwrap());
+        } else if let Some((shows, commands)) = shows(&codec::decode_record::<Vec<Vec<u8>>>(&bytes).unwrap())
+        {
+            all.push(Candidate { history: History { test, commands }, shows, bytes: bytes.len() });
+        }
+    }
+    let mut covered = BTreeSet::new();
+    loop {
+        let news = |one: &Candidate| one.shows.difference(&covered).count();
+        all.retain(|one| news(one) > 0);
+        // the most new coverage for the space
+        let worth = |n: &usize| news(&all[*n]) * 1_000_000 / (all[*n].bytes + 500);
+        let Some(best) = (0..all.len()).max_by_key(worth) else { break };
+        let Candidate { history, shows, .. } = all.swap_remove(best);
+        covered.extend(shows);
+        kept.histories.push(history);
+    }
+    let bytes = codec::encode_record(&kept);
+    println!("{} histories in {} octets show {covered:?}", kept.histories.len(), bytes.len());
+    fs::create_dir_all(folder()).unwrap();
+    fs::write(folder().join(env!("CARGO_PKG_VERSION")), bytes).unwrap();
+}

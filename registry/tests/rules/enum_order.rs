@@ -1,0 +1,609 @@
+//! Pins the order of every replicated enum. The first byte of an encoded value is the position of its variant, and old
+//! logs and files contain that byte. New variants must be added at the end.
+
+use crate::{
+    billing_scenarios::seller, compatibility, disclosure, fixture::*, import, key_rotation::*, node_ids::*,
+    refusals::registrants, users::*, zone_publication,
+};
+use registry::{
+    Actor, Command, CommandField, DomainName, Outcome, Refusal, Reply, Staff, Timestamp,
+    audit::{export::ListExport, history::ObjectKind},
+    auth::{Role, RoleChange, SessionEnd, SessionStepUp, SessionTouch, approval::ApprovalReject},
+    billing::{
+        AccountSet, FeeData, InvoiceItems, ManualEntry, ManualEntryBatch, Money, MonthClose, PurchaseTerms,
+        RecordPayment, SellerSet, TokenCreate, TokenHash, TokenRemove, TokenTerms,
+    },
+    cluster::{
+        drill::{Drill, DrillRecord},
+        node::{NodeRole, NodeState},
+        restore_hold::RestoreHold,
+        test_clock::ClockAdvance,
+    },
+    contact::{ContactDelete, ContactReveal, ContactTransfer, ValueHash},
+    crypto::keys::EpochStage,
+    disclosure::{
+        CollectionCode, DisclosureApprove, DisclosureCollect, DisclosureConfirm, DisclosureObjection,
+        DisclosureReveal, DisclosureState, RequesterClose, RequesterToken,
+    },
+    domain::{
+        DeletedBy, DomainDelete, DomainMove, DomainRenew, DomainRestore, DomainSetClass, DomainStage as Life,
+        DomainState, DomainTransfer, NameServers, PeriodUnit, RestoreOp, TransferInfo, TransferOp,
+        TransferStatus, contact_copies::ContactsCopy,
+    },
+    engine::event::BillableService,
+    host::{Host, HostDelete, info::HostInfo},
+    import::{DomainOrigin, ExportBegin, ImportBatch, ImportBegin, ImportEnd, ImportItem, ImportedRgpStatus},
+    mail::{
+        MailNoticeKind,
+        outbox::{DeliveryResult, MailAdvance, MailDone, MailQueueAction},
+    },
+    poll::message::{OperatorAction, PollMessage, TransferEndCause},
+    registrar::{RegistrarPassword, RegistrarResume, RegistrarSetBilling, RegistrarSuspend, RegistrarUpdate},
+    tld::{
+        DataModel, DnssecInterface, DraftDrop, DraftSave, HostModel, NewPolicy, NotifyWhen, Policy,
+        PolicyApply, PolicySet, RequesterKind, ReservationType, SetPremiumClass,
+        repository::{RepositorySettings, SettingsSet},
+    },
+    types::{
+        authinfo::{AuthInfoStrength, AuthProof},
+        status::{Status, Statuses},
+        time::Month,
+    },
+    verification,
+    verification::{
+        CaseOpen, CaseReason, Claim, Claims, LinkResponse, MailBounced, RegistrantEvent, RegistrantKind,
+        RegistrantResponse, RegistrantState, RevokeAttestations, VerificationMethod,
+    },
+    zone::{ProviderRemove, ZoneCheckFailure, ZoneDecision, ZonePublish},
+};
+use std::collections::BTreeMap;
+use storage::codec::{encode, encode_record};
+
+/// One value of each variant, in order. The match makes the list complete: a new variant doesn't compile until it is
+/// listed here.
+macro_rules! pinned {
+    ($test:ident $kind:ident { $($variant:ident = $value:expr,)* }) => {
+        #[test]
+        fn $test() {
+            fn name(value: &$kind) -> &'static str {
+                match value { $($kind::$variant { .. } => stringify!($variant),)* }
+            }
+            for (place, value) in [$($value),*].iter().enumerate() {
+                assert_eq!(usize::from(encode(value)[0]), place, "{}", name(value));
+            }
+            let names = [$(($value, stringify!($variant))),*];
+            assert!(names.iter().all(|(value, stated)| name(value) == *stated));
+            compatibility::assert_formats(stringify!($kind), &names.map(|(value, name)| (name, encode_record(&value))));
+        }
+    };
+}
+
+mod billing;
+mod data;
+
+const T: Timestamp = Timestamp(0);
+
+fn new_policy() -> NewPolicy {
+    NewPolicy::Create(Box::new(new_tld("test", DataModel::Minimum, &[], "TEST")))
+}
+
+pinned! { new_policies NewPolicy {
+    Create = new_policy(),
+    Set = NewPolicy::Set(Box::new(PolicySet { tld: String::new(), revision: (0, 0), policy: Policy::default(), checked_at: None })),
+} }
+
+fn euro() -> Money {
+    Money::parse("1.00 EUR").unwrap()
+}
+
+fn transfer() -> TransferInfo {
+    TransferInfo {
+        kind: ObjectKind::Domain,
+        object: String::new(),
+        status: TransferStatus::Pending,
+        gaining: String::new(),
+        losing: String::new(),
+        requested: T,
+        action: T,
+        expiry: None,
+    }
+}
+
+fn name() -> DomainName {
+    DomainName::parse("a.example").unwrap()
+}
+
+fn state() -> Box<DomainState> {
+    Box::new(DomainState {
+        name: name(),
+        roid: String::new(),
+        statuses: Vec::new(),
+        rgp: Vec::new(),
+        hosts: Vec::new(),
+        attributes: Vec::new(),
+        sponsor: String::new(),
+        created: T,
+        updated: None,
+        expiry: T,
+        transferred: None,
+    })
+}
+
+fn registrant() -> Box<RegistrantState> {
+    let (handle, kind) = (String::new(), RegistrantKind::default());
+    Box::new(RegistrantState { handle, kind, claims: Vec::new(), cases: Vec::new() })
+}
+
+fn host_info() -> Box<HostInfo> {
+    let host = Host {
+        name: name(),
+        sponsor: 1,
+        creator: 1,
+        created: T,
+        updater: None,
+        updated: None,
+        addresses: Vec::new(),
+        statuses: Statuses::default(),
+        superordinate: None,
+        roid: None,
+        row: (0, 0),
+    };
+    let [roid, sponsor, creator] = [const { String::new() }; 3];
+    Box::new(HostInfo { roid, host, statuses: Vec::new(), sponsor, creator, updater: None })
+}
+
+pinned! { commands Command {
+    Heartbeat = Command::Heartbeat,
+    Tick = Command::Tick { limit: 1 },
+    Checkpoint = Command::Checkpoint,
+    RepositoryCreate = create_repository("main", "NAMINGO"),
+    RegistrarCreate = create_registrar(registrar("alpha")),
+    RegistrarPassword = Command::RegistrarPassword(Box::new(RegistrarPassword {
+        handle: "alpha".into(),
+        password: password("alpha"),
+    })),
+    TldCreate = create_tld(new_tld("test", DataModel::Minimum, &[], "TEST")),
+    ReserveLabel = reserve_label("a", ReservationType::Blocked),
+    UnreserveLabel = release_label("a", ReservationType::Blocked),
+    DomainCreate = create(domain("a.example")),
+    HostCreate = create_host("ns1.a.example", &[]),
+    ContactCreate = create_contact(contact("sh8013")),
+    PollAck = ack(1),
+    RegistrarSuspend = Command::RegistrarSuspend(RegistrarSuspend { handle: "alpha".into(), note: String::new() }),
+    RegistrarResume = Command::RegistrarResume(RegistrarResume { handle: "alpha".into() }),
+    KeyPropose = propose(1, 1),
+    KeyActivate = activate(1, 1),
+    Reseal = reseal(1, Vec::new()),
+    KeyRetire = retire(1, T),
+    AuthInfoUnset = unset_authinfo(1, &[], &[]),
+    KeyRetired = retired(1),
+    NodeAllocate = allocate(NodeRole::Voter, 0),
+    NodeRemove = remove(1),
+    RegistrarUpdate = Command::RegistrarUpdate(Box::new(RegistrarUpdate { handle: "alpha".into(), ..Default::default() })),
+    DomainRenew = Command::DomainRenew(DomainRenew { name: String::new(), from: String::new(), period: None }),
+    DomainDelete = Command::DomainDelete(DomainDelete { name: String::new(), cltrid: None }),
+    DomainRestore = Command::DomainRestore(DomainRestore { name: String::new(), op: RestoreOp::Request, report: None, change: None }),
+    PolicySet = Command::PolicySet(Box::new(PolicySet { tld: String::new(), revision: (0, 0), policy: Policy::default(), checked_at: None })),
+    DomainTransfer = Command::DomainTransfer(DomainTransfer { name: String::new(), op: TransferOp::Cancel, period: None, proof: AuthProof::Missing }),
+    DomainUpdate = Command::DomainUpdate(Box::default()),
+    DomainMove = Command::DomainMove(DomainMove { name: String::new(), to: String::new() }),
+    HostDelete = Command::HostDelete(HostDelete { name: String::new() }),
+    ClockAdvance = Command::ClockAdvance(ClockAdvance { to: T }),
+    NodeCertify = certify(1, 1),
+    HostUpdate = Command::HostUpdate(Box::default()),
+    ContactUpdate = Command::ContactUpdate(Box::default()),
+    ContactDelete = Command::ContactDelete(ContactDelete { handle: String::new() }),
+    ContactTransfer = Command::ContactTransfer(ContactTransfer { handle: String::new(), op: TransferOp::Cancel, proof: AuthProof::Missing }),
+    UserAdd = add("eve", Role::Auditor),
+    UserUpdate = Command::UserUpdate(Box::default()),
+    UserSecrets = new_password("eve"),
+    UserRemove = remove_user("eve"),
+    SessionBegin = begin("eve", 1, 1),
+    SessionTouch = Command::SessionTouch(SessionTouch { user: String::new(), token: [1; 32] }),
+    SessionStepUp = Command::SessionStepUp(SessionStepUp { user: String::new(), token: [1; 32], new_token: [2; 32], code: 1 }),
+    SessionEnd = Command::SessionEnd(SessionEnd { user: String::new(), token: None }),
+    ApprovalRequest = request(Command::Checkpoint),
+    ApprovalGrant = grant(1),
+    ApprovalReject = Command::ApprovalReject(ApprovalReject { number: 1 }),
+    ContactReveal = Command::ContactReveal(ContactReveal { handle: String::new() }),
+    RegistrarMoveAll = move_all("alpha", "beta"),
+    RestoreHold = Command::RestoreHold(RestoreHold { is_on: true }),
+    CommandWithTerms = create(domain("a.example")).with_terms(PurchaseTerms { waives_fee: true, ..PurchaseTerms::default() }),
+    AccountSet = Command::AccountSet(AccountSet { registrar: String::new(), currency: euro().currency, limit: None, warn: None }),
+    RecordPayment = Command::RecordPayment(RecordPayment { registrar: String::new(), money: euro(), reference: String::new() }),
+    RegistrarSetBilling = Command::RegistrarSetBilling(RegistrarSetBilling::default()),
+    TokenCreate = Command::TokenCreate(Box::new(TokenCreate { hash: TokenHash::new(""), tld: String::new(), terms: TokenTerms::default(), registrars: Vec::new(), uses: 1 })),
+    TokenRemove = Command::TokenRemove(TokenRemove { hash: TokenHash::new("") }),
+    SetPremiumClass = Command::SetPremiumClass(SetPremiumClass { tld: String::new(), label: String::new(), class: None }),
+    ZonePublish = Command::ZonePublish(Box::new(ZonePublish { zone: DomainName::lowest(), names: Vec::new(), upto: None })),
+    ZoneDecide = zone_publication::decide("example", ZoneDecision::Freeze),
+    ProviderSet = zone_publication::provider("a", None),
+    ProviderRemove = Command::ProviderRemove(ProviderRemove { name: "a".into() }),
+    UsageCount = Command::UsageCount(Box::default()),
+    ManualEntry = Command::ManualEntry(ManualEntry { registrar: String::new(), money: euro(), corrects: None }),
+    SellerSet = Command::SellerSet(Box::new(SellerSet { seller: seller() })),
+    MonthClose = Command::MonthClose(Box::new(MonthClose { registrar: 1, currency: euro().currency, month: Month::default(), items: InvoiceItems::new(), credits: BTreeMap::new(), advances: BTreeMap::new(), rate: None })),
+    PolicyApply = Command::PolicyApply(Box::new(PolicyApply { policy: new_policy(), labels: Vec::new(), staged: None })),
+    LevelRaise = raise(2),
+    SettingsSet = Command::SettingsSet(Box::new(SettingsSet { settings: RepositorySettings::default() })),
+    RegistrantResponse = Command::RegistrantResponse(RegistrantResponse { handle: String::new(), address: ValueHash::default(), answer: LinkResponse::Confirm }),
+    VerificationReview = registrants::review("reg-1", Claims::NONE, Claims::NONE),
+    MailBounced = Command::MailBounced(MailBounced { handle: String::new(), address: ValueHash::default() }),
+    CaseDecide = registrants::decide("reg-1", verification::CaseDecision::Hold),
+    CaseOpen = Command::CaseOpen(CaseOpen { name: String::new(), level: String::new() }),
+    ManualEntryBatch = Command::ManualEntryBatch(ManualEntryBatch { entries: Vec::new() }),
+    MailDone = Command::MailDone(MailDone { mail: (0, 0, 0), result: DeliveryResult::Sent, tries: None, provider_responded: None }),
+    MailAdvance = Command::MailAdvance(MailAdvance { from: (0, 0, 0), to: (0, 0, 0), server_error: None }),
+    MailQueueAction = Command::MailQueueAction(MailQueueAction::Retry),
+    ProviderResult = Command::ProviderResult(Box::new(registry::verification::provider::ProviderResult { reference: 0, review: provider_review() })),
+    ImportBegin = Command::ImportBegin(ImportBegin { tlds: Vec::new(), source: [0; 32], new_tld: None }),
+    ImportBatch = Command::ImportBatch(Box::new(ImportBatch { import: 1, batch: 0, items: Vec::new(), epoch: None })),
+    ImportEnd = Command::ImportEnd(ImportEnd { import: 1 }),
+    ExportBegin = Command::ExportBegin(ExportBegin { tlds: Vec::new(), personal: false }),
+    RevokeAttestations = Command::RevokeAttestations(RevokeAttestations { handle: String::new(), since: T }),
+    DisclosureSubmit = disclosure::submit("eve", "a.example", "rights", Claims::NONE),
+    DisclosureConfirm = Command::DisclosureConfirm(DisclosureConfirm { number: 1 }),
+    DisclosurePropose = disclosure::refuse(1),
+    DisclosureApprove = Command::DisclosureApprove(Box::new(DisclosureApprove { number: 1, proposed: T, copy: None })),
+    DisclosureObjection = Command::DisclosureObjection(Box::new(DisclosureObjection { number: 1, registrant: 1, text: None })),
+    DisclosureCollect = Command::DisclosureCollect(DisclosureCollect { number: 1, code: CollectionCode::hash("") }),
+    DisclosureReveal = Command::DisclosureReveal(DisclosureReveal { number: 1 }),
+    RequesterOpen = disclosure::account("police", RequesterKind::Authority),
+    RequesterToken = Command::RequesterToken(RequesterToken { name: String::new(), token: [0; 32] }),
+    RequesterClose = Command::RequesterClose(RequesterClose { name: String::new() }),
+    RoleChange = Command::RoleChange(Box::new(RoleChange { name: String::new(), is_staff: true, permissions: None })),
+    DraftSave = Command::DraftSave(Box::new(DraftSave { based_on: None, tld: String::new(), title: String::new(), keys: Vec::new() })),
+    DraftDrop = Command::DraftDrop(DraftDrop { number: 1 }),
+    DrillRecord = Command::DrillRecord(Box::new(DrillRecord { began: T, drill: Drill::default() })),
+    ListExport = Command::ListExport(ListExport { list: String::new(), filter: String::new() }),
+    DomainSetClass = Command::DomainSetClass(DomainSetClass { name: String::new(), class: String::new() }),
+    ContactsCopy = Command::ContactsCopy(ContactsCopy { name: state().name, copies: Vec::new() }),
+    ListStage = Command::ListStage(Box::default()),
+} }
+
+pinned! { requesters RequesterKind {
+    Authority = RequesterKind::Authority,
+    Csirt = RequesterKind::Csirt,
+    Dispute = RequesterKind::Dispute,
+    Anyone = RequesterKind::Anyone,
+} }
+
+pinned! { tells NotifyWhen { Before = NotifyWhen::Before, After = NotifyWhen::After, Later = NotifyWhen::Later, } }
+
+pinned! { request_states DisclosureState {
+    Unconfirmed = DisclosureState::Unconfirmed,
+    Open = DisclosureState::Open,
+    Proposed = DisclosureState::Proposed,
+    Granted = DisclosureState::Granted,
+    Refused = DisclosureState::Refused,
+    Public = DisclosureState::Public,
+    NotHeld = DisclosureState::NotHeld,
+} }
+
+pinned! { mail_orders MailQueueAction { Retry = MailQueueAction::Retry, Drop = MailQueueAction::Drop, } }
+
+pinned! { mail_fates DeliveryResult {
+    Sent = DeliveryResult::Sent,
+    Outdated = DeliveryResult::Outdated,
+    NoMailbox = DeliveryResult::NoMailbox,
+    Refused = DeliveryResult::Refused { error: "".into() },
+} }
+
+fn provider_review() -> verification::VerificationReview {
+    let [good, wrong, unclear, back] = [Claims::NONE; 4];
+    let by = verification::Verifier::Provider;
+    verification::VerificationReview {
+        handle: String::new(),
+        verified: good,
+        failed: wrong,
+        unclear,
+        insufficient: back,
+        method: None,
+        by,
+        case: None,
+    }
+}
+
+pinned! { decisions ZoneDecision {
+    Freeze = ZoneDecision::Freeze,
+    Unfreeze = ZoneDecision::Unfreeze,
+    Approve = ZoneDecision::Approve,
+    Discard = ZoneDecision::Discard,
+    RaiseSerial = ZoneDecision::RaiseSerial(0),
+} }
+
+pinned! { concerns ZoneCheckFailure {
+    NoServers = ZoneCheckFailure::NoServers,
+    NoAddress = ZoneCheckFailure::NoAddress { server: DomainName::lowest() },
+    Contradiction = ZoneCheckFailure::Contradiction { server: DomainName::lowest() },
+    Shrinks = ZoneCheckFailure::Shrinks { from: 2, to: 1, percent: 1 },
+    NoNameServers = ZoneCheckFailure::NoNameServers { name: DomainName::lowest() },
+    NoGlue = ZoneCheckFailure::NoGlue { name: DomainName::lowest(), server: DomainName::lowest() },
+} }
+
+pinned! { stages EpochStage {
+    Proposed = EpochStage::Proposed,
+    Active = EpochStage::Active { since: T },
+    Retiring = EpochStage::Retiring { since: T, at: T },
+    Retired = EpochStage::Retired { at: T },
+} }
+
+pinned! { node_roles NodeRole {
+    Voter = NodeRole::Voter,
+    Standby = NodeRole::Standby,
+    Edge = NodeRole::Edge,
+} }
+
+pinned! { node_states NodeState { Allocated = NodeState::Allocated, Removed = NodeState::Removed, } }
+
+pinned! { outcomes Outcome {
+    Done = Outcome::Done(Reply::Ok),
+    Refused = Outcome::Refused(Refusal::PeriodUnit { months: 1 }),
+    Internal = Outcome::Internal,
+    Expired = Outcome::Expired,
+    Superseded = Outcome::Superseded,
+} }
+
+pinned! { claims Claim { Name = Claim::Name, Address = Claim::Address, Email = Claim::Email, Phone = Claim::Phone, } }
+
+pinned! { registrant_kinds RegistrantKind {
+    Unstated = RegistrantKind::Unstated,
+    Natural = RegistrantKind::Natural,
+    Legal = RegistrantKind::Legal,
+    Sole = RegistrantKind::Sole,
+} }
+
+pinned! { methods VerificationMethod {
+    Reach = VerificationMethod::Reach,
+    Document = VerificationMethod::Document,
+    Register = VerificationMethod::Register,
+    Eid = VerificationMethod::Eid,
+    Payment = VerificationMethod::Payment,
+    Data = VerificationMethod::Data,
+} }
+
+pinned! { reasons CaseReason {
+    Create = CaseReason::Create,
+    Registrant = CaseReason::Registrant,
+    Transfer = CaseReason::Transfer,
+    Renew = CaseReason::Renew,
+    Change = CaseReason::Change,
+    Bounce = CaseReason::Bounce,
+    False = CaseReason::False,
+    Report = CaseReason::Report,
+} }
+
+pinned! { letters MailNoticeKind {
+    VerificationRequest = MailNoticeKind::VerificationRequest,
+    Reminder = MailNoticeKind::Reminder { out: false },
+    Suspended = MailNoticeKind::Suspended,
+    NewAddress = MailNoticeKind::NewAddress,
+    OldAddress = MailNoticeKind::OldAddress,
+    Objection = MailNoticeKind::Objection { request: 1 },
+    Disclosed = MailNoticeKind::Disclosed { request: 1 },
+    Confirm = MailNoticeKind::Confirm { request: 1 },
+    Decision = MailNoticeKind::Decision { request: 1 },
+    Unverified = MailNoticeKind::Unverified,
+    Transfer = MailNoticeKind::Transfer,
+    Balance = MailNoticeKind::Balance,
+    Prices = MailNoticeKind::Prices,
+} }
+
+pinned! { replies Reply {
+    Ok = Reply::Ok,
+    DomainCreated = Reply::DomainCreated { name: String::new(), created: T, expiry: T, weak_authinfo: None },
+    HostCreated = Reply::HostCreated { name: String::new(), created: T },
+    ContactCreated = Reply::ContactCreated { handle: String::new(), created: T, weak_authinfo: None },
+    Ticked = Reply::Ticked { done: 0, more: false },
+    Acknowledged = Reply::Acknowledged { left: 0, next: None },
+    RegistrarCreated = Reply::RegistrarCreated { id: 1 },
+    TldCreated = Reply::TldCreated { id: 1 },
+    Checkpoint = Reply::Checkpoint { index: 1, digest: 1 },
+    NodeAllocated = Reply::NodeAllocated { id: 1 },
+    LabelReserved = Reply::LabelReserved { registered: false },
+    DomainRenewed = Reply::DomainRenewed { name: String::new(), expiry: T },
+    DomainDeleted = Reply::DomainDeleted { pending: true },
+    DomainTransferred = Reply::DomainTransferred(transfer()),
+    DomainRestored = Reply::DomainRestored { report_until: None },
+    ContactTransferred = Reply::ContactTransferred(transfer()),
+    ApprovalRequested = Reply::ApprovalRequested { number: 1, until: T },
+    RegistrarMoved = Reply::RegistrarMoved { domains: 0, contacts: 0, hosts: 0, more: false },
+    Billed = Reply::Billed { reply: Box::new(Reply::Ok), fees: Box::new(FeeData { currency: euro().currency, lines: Vec::new(), account: None }) },
+    TokenCreated = Reply::TokenCreated { id: 1 },
+    Invoiced = Reply::Invoiced { numbers: Vec::new() },
+    ContactUpdatePending = Reply::ContactUpdatePending,
+    ImportBegun = Reply::ImportBegun { number: 1 },
+    ImportBatch = Reply::ImportBatch { refused: Vec::new(), next: 1 },
+    Disclosure = Reply::Disclosure { number: 1, state: DisclosureState::Open, due: None },
+    CodeChecked = Reply::CodeChecked { is_right: true, left: 5 },
+    DraftSaved = Reply::DraftSaved { number: 1 },
+} }
+
+pinned! { arrivals ImportItem {
+    Registrar = import::imported_registrar("alpha"),
+    Contact = import::imported_contact("sh8013"),
+    Host = import::imported_host("ns1.a.example", &[]),
+    Domain = ImportItem::Domain(Box::new(import::imported_domain("a.example"))),
+    NameServers = ImportItem::NameServers { domain: String::new(), origin: DomainOrigin::default(), hosts: Vec::new() },
+    Label = import::imported_label("a.example", None),
+} }
+
+pinned! { rgp_arrivals ImportedRgpStatus {
+    Grace = ImportedRgpStatus::Grace { service: BillableService::Create, until: None, years: None },
+    Redemption = ImportedRgpStatus::Redemption { until: None },
+    PendingRestore = ImportedRgpStatus::PendingRestore { until: None },
+    PendingDelete = ImportedRgpStatus::PendingDelete { until: None },
+} }
+
+pinned! { actors Actor {
+    Registrar = ALPHA,
+    Operator = operator(),
+    System = Actor::System,
+    User = Actor::User { registrar: 3, name: "eve".into() },
+} }
+
+pinned! { user_roles Role {
+    ReadOnly = Role::ReadOnly,
+    Operator = Role::Operator,
+    Administrator = Role::Administrator,
+    Finance = Role::Finance,
+    Support = Role::Support,
+    Abuse = Role::Abuse,
+    Auditor = Role::Auditor,
+    Owner = Role::Owner,
+    Engineer = Role::Engineer,
+    Accountant = Role::Accountant,
+    Reader = Role::Reader,
+    DisclosureDesk = Role::DisclosureDesk,
+    Custom = Role::Custom { number: 1000, is_staff: true },
+} }
+
+pinned! { staff Staff {
+    User = Staff::User("eve".into()),
+    Owner = Staff::Owner("root at node 1".into()),
+} }
+
+pinned! { news PollMessage {
+    DomainAutoRenewed = PollMessage::DomainAutoRenewed { name: String::new(), expiry: T, refund_until: None },
+    TransferRequested = PollMessage::TransferRequested { transfer: transfer(), unanswered: TransferStatus::ServerApproved },
+    TransferEnded = PollMessage::TransferEnded { transfer: transfer(), cause: TransferEndCause::Registrar },
+    DomainExpired = PollMessage::DomainExpired { domain: state(), until: T },
+    DomainAutoDeleted = PollMessage::DomainAutoDeleted { domain: state(), until: None, gone: true },
+    DomainDeleted = PollMessage::DomainDeleted { name: String::new(), cltrid: None, svtrid: svtrid(1) },
+    DomainAutoPurged = PollMessage::DomainAutoPurged { domain: state() },
+    NameServerLost = PollMessage::NameServerLost { domain: state(), host: String::new() },
+    DomainOperated = PollMessage::DomainOperated { domain: state(), operation: OperatorAction::Update },
+    HostRenamed = PollMessage::HostRenamed { host: host_info(), was: String::new() },
+    HostOperated = PollMessage::HostOperated { host: host_info(), operation: OperatorAction::Update },
+    ContactOperated = PollMessage::ContactOperated { handle: String::new(), operation: OperatorAction::Update },
+    RegistrarMoved = PollMessage::RegistrarMoved { from: String::new(), to: String::new(), domains: 0, contacts: 0, hosts: 0 },
+    BalanceLow = PollMessage::BalanceLow { available: euro(), limit: euro(), warn: euro(), is_empty: true },
+    Registrant = PollMessage::Registrant { event: RegistrantEvent::Wanted, tld: DomainName::lowest(), name: None, wanted: Claims::NONE, state: registrant() },
+    ContactChanged = PollMessage::ContactChanged { handle: String::new(), done: true, cltrid: None, svtrid: svtrid(1) },
+    PricesChange = PollMessage::PricesChange { tld: String::new(), changes: Vec::new(), more: 0 },
+    FeeThresholdLowered = PollMessage::FeeThresholdLowered { tld: String::new(), sum: euro() },
+    DomainClassChanged = PollMessage::DomainClassChanged { domain: state(), class: String::new() },
+    ContactsCopied = PollMessage::ContactsCopied { domain: state(), handles: Vec::new() },
+} }
+
+pinned! { operations OperatorAction {
+    Update = OperatorAction::Update,
+    Renew = OperatorAction::Renew,
+    Delete = OperatorAction::Delete { gone: false },
+    Restore = OperatorAction::Restore { report: false },
+    Create = OperatorAction::Create,
+} }
+
+pinned! { causes TransferEndCause {
+    Registrar = TransferEndCause::Registrar,
+    Deadline = TransferEndCause::Deadline,
+    NoWait = TransferEndCause::NoWait,
+    Operator = TransferEndCause::Operator,
+    Lock = TransferEndCause::Lock,
+    Delete = TransferEndCause::Delete,
+    Expiry = TransferEndCause::Expiry,
+    Unverified = TransferEndCause::Unverified,
+} }
+
+pinned! { transfer_statuses TransferStatus {
+    Pending = TransferStatus::Pending,
+    ClientApproved = TransferStatus::ClientApproved,
+    ClientRejected = TransferStatus::ClientRejected,
+    ClientCancelled = TransferStatus::ClientCancelled,
+    ServerApproved = TransferStatus::ServerApproved,
+    ServerCancelled = TransferStatus::ServerCancelled,
+} }
+
+pinned! { transfer_ops TransferOp {
+    Request = TransferOp::Request,
+    Approve = TransferOp::Approve,
+    Reject = TransferOp::Reject,
+    Cancel = TransferOp::Cancel,
+} }
+
+pinned! { restore_ops RestoreOp { Request = RestoreOp::Request, Report = RestoreOp::Report, } }
+
+pinned! { lives Life {
+    Active = Life::Active,
+    OnHold = Life::OnHold { until: T },
+    Redemption = Life::Redemption { until: T, deleted_by: DeletedBy::Scheduler },
+    PendingRestore = Life::PendingRestore { until: T, deleted_by: DeletedBy::Scheduler },
+    PendingDelete = Life::PendingDelete { until: T, deleted_by: DeletedBy::Scheduler },
+} }
+
+pinned! { beginnings DeletedBy {
+    Sponsor = DeletedBy::Sponsor { cltrid: None, svtrid: svtrid(1) },
+    Operator = DeletedBy::Operator,
+    Scheduler = DeletedBy::Scheduler,
+} }
+
+pinned! { proofs AuthProof {
+    Missing = AuthProof::Missing,
+    Wrong = AuthProof::Wrong,
+    Matches = AuthProof::Matches(strong().stored.unwrap()),
+} }
+
+pinned! { services BillableService {
+    Create = BillableService::Create,
+    Renew = BillableService::Renew,
+    AutoRenew = BillableService::AutoRenew,
+    Transfer = BillableService::Transfer,
+    Restore = BillableService::Restore,
+} }
+
+pinned! { strengths AuthInfoStrength {
+    Empty = AuthInfoStrength::Empty,
+    Weak = AuthInfoStrength::Weak,
+    Rfc9154 = AuthInfoStrength::Rfc9154,
+    Estimated = AuthInfoStrength::Estimated { bits: 1, passes_legacy: false },
+} }
+
+pinned! { statuses Status {
+    ClientDeleteProhibited = Status::ClientDeleteProhibited,
+    ClientHold = Status::ClientHold,
+    ClientRenewProhibited = Status::ClientRenewProhibited,
+    ClientTransferProhibited = Status::ClientTransferProhibited,
+    ClientUpdateProhibited = Status::ClientUpdateProhibited,
+    ServerDeleteProhibited = Status::ServerDeleteProhibited,
+    ServerHold = Status::ServerHold,
+    ServerRenewProhibited = Status::ServerRenewProhibited,
+    ServerTransferProhibited = Status::ServerTransferProhibited,
+    ServerUpdateProhibited = Status::ServerUpdateProhibited,
+} }
+
+pinned! { data_models DataModel {
+    Minimum = DataModel::Minimum,
+    Maximum = DataModel::Maximum,
+    Registrar = DataModel::Registrar,
+} }
+
+pinned! { host_models HostModel { Objects = HostModel::Objects, Attributes = HostModel::Attributes, } }
+
+pinned! { dnssec_forms DnssecInterface { Ds = DnssecInterface::Ds, Key = DnssecInterface::Key, } }
+
+pinned! { mark_kinds ReservationType {
+    Reserved = ReservationType::Reserved,
+    Blocked = ReservationType::Blocked,
+    Token = ReservationType::Token,
+} }
+
+pinned! { subjects CommandField {
+    Object = CommandField::Object,
+    Registrant = CommandField::Registrant,
+    Contact = CommandField::Contact,
+    NameServer = CommandField::NameServer,
+    Status = CommandField::Status,
+    Ds = CommandField::Ds,
+    Address = CommandField::Address,
+    AuthInfo = CommandField::AuthInfo,
+    Report = CommandField::Report,
+    HostAttribute = CommandField::HostAttribute,
+    Key = CommandField::Key,
+} }
+
+pinned! { units PeriodUnit { Year = PeriodUnit::Year, Month = PeriodUnit::Month, } }
+
+pinned! { name_server_forms NameServers {
+    Objects = NameServers::Objects(Vec::new()),
+    Attributes = NameServers::Attributes(Vec::new()),
+} }

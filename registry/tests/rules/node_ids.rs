@@ -1,0 +1,110 @@
+//! Tests node numbers: they are allocated once, and removed for good.
+
+use crate::fixture::*;
+use proptest::prelude::*;
+use registry::{
+    Command, Refusal, Reply,
+    cluster::{
+        node,
+        node::{Node, NodeAllocate, NodeCertify, NodeRemove, NodeRole, NodeState},
+    },
+    engine::{feature_level, feature_level::LevelRaise},
+};
+use std::collections::BTreeSet;
+
+pub fn allocate(role: NodeRole, at_least: u64) -> Command {
+    Command::NodeAllocate(NodeAllocate { role, at_least })
+}
+
+pub fn remove(id: u64) -> Command {
+    Command::NodeRemove(NodeRemove { id, role: NodeRole::Voter })
+}
+
+pub fn certify(id: u64, byte: u8) -> Command {
+    Command::NodeCertify(NodeCertify { id, role: NodeRole::Edge, certificate: [byte; 32] })
+}
+
+pub fn raise(to: u8) -> Command {
+    Command::LevelRaise(LevelRaise { to })
+}
+
+fn allocated(fixture: &Fixture, role: NodeRole, at_least: u64) -> u64 {
+    match fixture.done(&operator(), allocate(role, at_least)) {
+        Reply::NodeAllocated { id } => id,
+        other => panic!("{other:?}"),
+    }
+}
+
+#[test]
+fn a_number_is_one_more_than_all_before_and_keeps_its_role() {
+    let fixture = Fixture::new();
+    assert_eq!(allocated(&fixture, NodeRole::Edge, 3), 4);
+    assert_eq!(allocated(&fixture, NodeRole::Voter, 3), 5);
+    fixture.done(&operator(), remove(5));
+    assert_eq!(allocated(&fixture, NodeRole::Standby, 3), 6);
+    assert_eq!(allocated(&fixture, NodeRole::Standby, 9), 10);
+    let at = |id| node::find(&fixture.view(), id).unwrap();
+    assert_eq!(at(4), Some(Node { role: NodeRole::Edge, state: NodeState::Allocated, certificate: None }));
+    assert_eq!(at(5), Some(Node { role: NodeRole::Voter, state: NodeState::Removed, certificate: None }));
+    assert_eq!(at(1), None);
+}
+
+#[test]
+fn removed_initial_node_gets_a_row() {
+    let fixture = Fixture::new();
+    assert!(!node::is_removed(&fixture.view(), 2).unwrap());
+    fixture.done(&operator(), remove(2));
+    assert!(node::is_removed(&fixture.view(), 2).unwrap());
+    assert!(!node::is_removed(&fixture.view(), 1).unwrap());
+}
+
+#[test]
+fn only_the_newest_certificate_of_a_node_is_valid() {
+    let fixture = Fixture::new();
+    let id = allocated(&fixture, NodeRole::Standby, 3);
+    let known = |id| node::find(&fixture.view(), id).unwrap();
+    // an initial node, and a node whose role is already known
+    for node in [2, id] {
+        for byte in [7, 8] {
+            fixture.done(&operator(), certify(node, byte));
+            assert_eq!(known(node).and_then(|node| node.certificate), Some([byte; 32]));
+        }
+    }
+    assert_eq!(known(id).map(|node| node.role), Some(NodeRole::Standby));
+    fixture.done(&operator(), remove(id));
+    for nobody in [id, 0] {
+        assert_eq!(fixture.refused(&operator(), certify(nobody, 9)).reason(), "node_invalid");
+    }
+    assert_eq!(known(id).and_then(|node| node.certificate), Some([8; 32]), "a refusal writes nothing");
+}
+
+#[test]
+fn the_feature_level_only_rises() {
+    let fixture = Fixture::empty();
+    assert_eq!(feature_level::current(&fixture.view()).unwrap(), feature_level::FIRST);
+    for to in [2, 4] {
+        fixture.done(&operator(), raise(to));
+        assert_eq!(feature_level::current(&fixture.view()).unwrap(), to);
+    }
+    for to in [0, 3, 4] {
+        assert_eq!(fixture.refused(&operator(), raise(to)), Refusal::LevelNotHigher { level: 4, to });
+    }
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 32, ..ProptestConfig::default() })]
+
+    /// No number may be allocated twice, whatever was removed and whatever the asking node knows.
+    #[test]
+    fn no_number_is_allocated_twice(steps in prop::collection::vec((0_u64..20, any::<bool>()), 1..20)) {
+        let fixture = Fixture::new();
+        let mut seen = BTreeSet::new();
+        for (at_least, gone) in steps {
+            let id = allocated(&fixture, NodeRole::Voter, at_least);
+            prop_assert!(id > at_least && seen.insert(id), "{} again", id);
+            if gone {
+                fixture.done(&operator(), remove(id));
+            }
+        }
+    }
+}

@@ -1,0 +1,6 @@
+//! Executes the steps of scenarios, and compares their facts with the state and the journal. The test of the same
+//! scenarios over EPP uses it, too, so it needs nothing but `fixture` and `scenario_file`.
+
+pub mod disclosure;
+pub mod lifecycle;
+pub mod verification;

@@ -1,0 +1,97 @@
+//! The cases in ICANN's order. Later ones depend on earlier ones.
+
+mod check_commands;
+mod connection;
+mod consistency;
+mod contacts;
+mod domain_create;
+mod domain_lifecycle;
+mod domain_update;
+mod greeting;
+mod host_rename_and_glue;
+mod hosts;
+mod login;
+
+use crate::{
+    harness::Harness,
+    inputs::RstInputs,
+    report::{Finding, RstReport, TestResult},
+    tld_settings::TldUnderTest,
+};
+use std::{collections::BTreeMap, sync::LazyLock};
+
+type Case = (&'static str, fn(&mut Harness<'_>) -> TestResult);
+
+/// Cases about the whole service. The others run for every TLD.
+const SERVICE: [Case; 3] =
+    [("epp-01", connection::connection), ("epp-02", greeting::greeting), ("epp-03", login::login)];
+
+const PER_TLD: [Case; 23] = [
+    ("epp-04", check_commands::domains),
+    ("epp-05", check_commands::hosts),
+    ("epp-06", check_commands::contacts),
+    ("epp-07", contacts::create),
+    ("epp-08", contacts::access),
+    ("epp-09", contacts::update),
+    ("epp-10", contacts::delete),
+    ("epp-11", hosts::create),
+    ("epp-12", hosts::access),
+    ("epp-13", hosts::update),
+    ("epp-14", domain_create::create),
+    ("epp-15", consistency::integrity),
+    ("epp-16", domain_update::update),
+    ("epp-17", consistency::consistency),
+    ("epp-18", domain_lifecycle::renew),
+    ("epp-19", domain_lifecycle::transfer),
+    ("epp-20", domain_lifecycle::reject),
+    ("epp-21", domain_lifecycle::delete),
+    ("epp-23", host_rename_and_glue::rename),
+    ("epp-24", hosts::delete),
+    ("epp-25", host_rename_and_glue::subordinate_of_other_registrar),
+    ("epp-26", host_rename_and_glue::wide_glue),
+    ("epp-27", host_rename_and_glue::without_glue),
+];
+
+static SUMMARIES: LazyLock<BTreeMap<String, String>> = LazyLock::new(|| {
+    let mut reader = csv::Reader::from_reader(include_str!("../../data/epp-cases.csv").as_bytes());
+    let rows = reader.records().filter_map(Result::ok);
+    rows.map(|row| (row[0].to_owned(), row[1].to_owned())).collect()
+});
+
+/// Every case with its summary.
+pub fn all() -> impl Iterator<Item = (&'static str, &'static str)> {
+    let ids = SERVICE.iter().chain(&PER_TLD).map(|(id, _)| *id);
+    ids.map(|id| (id, SUMMARIES.get(id).map_or("", String::as_str)))
+}
+
+/// Runs the selected cases. Calls `on_finding` with every finding as soon as there is one.
+pub fn run(inputs: &RstInputs, on_finding: &mut dyn FnMut(&Finding)) -> RstReport {
+    let mut harness = Harness::new(inputs, on_finding);
+    let is_wanted = |id: &str| inputs.cases.is_empty() || inputs.cases.iter().any(|case| case == id);
+    harness.case("epp-01", connection::connect_all);
+    if harness.addresses() == 0 {
+        return harness.finish();
+    }
+    for (id, case) in SERVICE.into_iter().filter(|(id, _)| is_wanted(id)) {
+        harness.case(id, case);
+    }
+    for zone in &inputs.tlds {
+        if !PER_TLD.iter().any(|(id, _)| is_wanted(id)) {
+            break;
+        }
+        harness.case("forms", |harness| {
+            let result = harness.discover_settings(zone);
+            if result.is_err() {
+                harness.tld.settings = None;
+            }
+            result
+        });
+        if harness.tld.settings.is_some() {
+            for (id, case) in PER_TLD.into_iter().filter(|(id, _)| is_wanted(id)) {
+                harness.case(id, case);
+            }
+        }
+        harness.tld = TldUnderTest::default();
+    }
+    harness.finish()
+}

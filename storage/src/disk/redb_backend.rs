@@ -1,0 +1,111 @@
+//! Gives redb access to a file. Writes wait while the disk is full.
+//!
+//! The file is synced after a set number of written bytes. Otherwise a flush would end with a flush of hundreds of
+//! megabytes, and the log's fsync would have to wait for it. The flush pauses after each sync.
+
+use super::{DiskFile, DiskSpace};
+use crate::flush_throttle::FlushThrottle;
+use std::{
+    io,
+    sync::{
+        Arc,
+        atomic::{AtomicU64, Ordering},
+    },
+};
+
+#[derive(Debug)]
+pub(crate) struct RedbBackend {
+    file: Arc<dyn DiskFile>,
+    sync_every_bytes: u64,
+    unsynced: AtomicU64,
+    throttle: Arc<FlushThrottle>,
+    space: DiskSpace,
+}
+
+impl RedbBackend {
+    /// With `sync_every_bytes` = `u64::MAX`, only redb decides when to sync.
+    pub(crate) fn new(
+        file: Arc<dyn DiskFile>,
+        sync_every_bytes: u64,
+        throttle: Arc<FlushThrottle>,
+        space: DiskSpace,
+    ) -> RedbBackend {
+        RedbBackend { file, sync_every_bytes, unsynced: AtomicU64::new(0), throttle, space }
+    }
+}
+
+impl redb::StorageBackend for RedbBackend {
+    fn len(&self) -> io::Result<u64> {
+        self.file.size()
+    }
+
+    fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
+        self.file.read(offset, out)
+    }
+
+    fn set_len(&self, len: u64) -> io::Result<()> {
+        self.space.retry_while_full(|| self.file.set_size(len))
+    }
+
+    fn sync_data(&self) -> io::Result<()> {
+        self.unsynced.store(0, Ordering::Relaxed);
+        self.file.sync()
+    }
+
+    fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
+        self.space.retry_while_full(|| self.file.write(offset, data))?;
+        let written = data.len() as u64;
+        self.throttle.count_bytes(written);
+        if self.unsynced.fetch_add(written, Ordering::Relaxed) + written >= self.sync_every_bytes {
+            self.sync_data()?;
+            self.throttle.pause();
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use redb::StorageBackend;
+    use std::time::Duration;
+
+    #[derive(Debug, Default)]
+    struct SyncCounter(AtomicU64);
+
+    impl DiskFile for SyncCounter {
+        fn size(&self) -> io::Result<u64> {
+            Ok(0)
+        }
+        fn read(&self, _: u64, _: &mut [u8]) -> io::Result<()> {
+            Ok(())
+        }
+        fn write(&self, _: u64, _: &[u8]) -> io::Result<()> {
+            Ok(())
+        }
+        fn set_size(&self, _: u64) -> io::Result<()> {
+            Ok(())
+        }
+        fn sync(&self) -> io::Result<()> {
+            self.0.fetch_add(1, Ordering::Relaxed);
+            Ok(())
+        }
+    }
+
+    #[test]
+    fn syncs_after_configured_bytes() {
+        let file = Arc::new(SyncCounter::default());
+        let throttle = Arc::new(FlushThrottle::new(None, Arc::new(|| Duration::ZERO)));
+        let backend = RedbBackend::new(file.clone(), 100, throttle, DiskSpace::default());
+        let mut syncs = Vec::new();
+        for _ in 0..6 {
+            backend.write(0, &[1; 40]).unwrap();
+            syncs.push(file.0.load(Ordering::Relaxed));
+        }
+        assert_eq!(syncs, [0, 0, 1, 1, 1, 2]);
+        backend.write(0, &[1; 90]).unwrap();
+        backend.sync_data().unwrap();
+        backend.write(0, &[1; 90]).unwrap();
+        assert_eq!(file.0.load(Ordering::Relaxed), 3, "redb's own syncs start the count again");
+    }
+}

@@ -1,0 +1,191 @@
+//! Answers from memory whether a key exists, with a 64-bit fingerprint of every key that the state file has in certain
+//! tables. Fingerprints are published together with the file, so they are as current as the rest of a view.
+//!
+//! A fingerprint is a hash with a random key, so nobody outside can search for two names with the same one. An existing
+//! key is always found. A missing key is reported as existing with a probability of 2^-64 per key in the table.
+//! Therefore only a `View` offers `KeyFilter`. Rules run on a `Tx`, which uses fingerprints only to skip rows that can't
+//! exist.
+
+mod fingerprint_set;
+mod load;
+
+pub use load::FingerprintLoad;
+pub(crate) use load::Loading;
+
+use crate::{
+    Key, StorageError, Table, View, key::KeyLike, memtable::RowMap, state_file::StateFile, table::TableMeta,
+};
+use fingerprint_set::FingerprintSet;
+use std::{
+    hash::{BuildHasher, Hasher, RandomState},
+    marker::PhantomData,
+};
+
+/// Which tables have fingerprints, and how much memory they may use.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct FingerprintOptions {
+    pub tables: &'static [TableMeta],
+    /// Limit for all tables together, in bytes; a key needs about 8.1. Loading and flushes need more for a moment,
+    /// because parts exist twice. 0 disables fingerprints.
+    pub bytes_max: usize,
+}
+
+/// Number and size of the fingerprints, for metrics.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct FingerprintStats {
+    pub keys: usize,
+    pub bytes: usize,
+}
+
+#[derive(Clone, Default)]
+pub(crate) struct Fingerprinter(RandomState);
+
+impl Fingerprinter {
+    fn fingerprint(&self, key: &[u8]) -> u64 {
+        let mut hasher = self.0.build_hasher();
+        hasher.write(key);
+        hasher.finish()
+    }
+}
+
+/// A fingerprint that a flush added or removed.
+pub(crate) struct FingerprintChange {
+    slot: usize,
+    fingerprint: u64,
+    is_added: bool,
+}
+
+/// Records what a flush changes in the tables that have fingerprints.
+pub(crate) struct ChangeRecorder {
+    hasher: Fingerprinter,
+    slots: Vec<usize>,
+    pub(crate) changes: Vec<FingerprintChange>,
+}
+
+impl ChangeRecorder {
+    pub(crate) fn tracks(&self, slot: usize) -> bool {
+        self.slots.contains(&slot)
+    }
+
+    /// Called for each written or removed row. `before` and `now` tell whether the file had the row before and has it
+    /// now.
+    pub(crate) fn record(&mut self, slot: usize, key: &[u8], before: bool, now: bool) {
+        if before != now {
+            self.changes.push(FingerprintChange {
+                slot,
+                fingerprint: self.hasher.fingerprint(key),
+                is_added: now,
+            });
+        }
+    }
+}
+
+/// The fingerprints of a state file, by the table's slot.
+#[derive(Clone)]
+pub(crate) struct Fingerprints {
+    hasher: Fingerprinter,
+    sets: Vec<(usize, FingerprintSet)>,
+}
+
+impl Fingerprints {
+    fn set(&self, slot: usize) -> Option<&FingerprintSet> {
+        self.sets.iter().find(|(of, _)| *of == slot).map(|(_, set)| set)
+    }
+
+    /// Whether the file certainly lacks the key.
+    pub(crate) fn excludes(&self, slot: usize, key: &[u8]) -> bool {
+        self.set(slot).is_some_and(|set| !set.contains(self.hasher.fingerprint(key)))
+    }
+
+    fn slots(&self) -> Vec<usize> {
+        self.sets.iter().map(|(slot, _)| *slot).collect()
+    }
+
+    pub(crate) fn stats(&self) -> FingerprintStats {
+        let sets = self.sets.iter().map(|(_, set)| set);
+        sets.fold(FingerprintStats::default(), |sum, set| FingerprintStats {
+            keys: sum.keys + set.len(),
+            bytes: sum.bytes + set.bytes(),
+        })
+    }
+
+    /// The fingerprints after a flush that made these changes.
+    fn with_changes(&self, changes: &[FingerprintChange]) -> Fingerprints {
+        let sets = self.sets.iter().map(|(slot, set)| {
+            let of_set = changes.iter().filter(|c| c.slot == *slot);
+            let of_set = of_set.map(|c| (c.fingerprint, if c.is_added { 1 } else { -1 }));
+            (*slot, set.with_changes(of_set.collect()))
+        });
+        Fingerprints { hasher: self.hasher.clone(), sets: sets.collect() }
+    }
+}
+
+/// Looks up keys of one table in one view, without reading rows.
+pub struct KeyFilter<'v, K> {
+    slot: usize,
+    meta: TableMeta,
+    /// Top layer first. Empty ones are `None`.
+    memory: [Option<&'v RowMap>; 2],
+    /// Whether tombstones in memory may hide rows of the file.
+    has_tombstones: bool,
+    state_file: &'v StateFile,
+    fingerprints: Option<(&'v Fingerprinter, &'v FingerprintSet)>,
+    _key: PhantomData<fn(K)>,
+}
+
+impl View {
+    /// Prepares many look-ups in one table.
+    ///
+    /// # Errors
+    /// `StorageError::Misuse` if the store was opened without the table.
+    pub fn key_filter<K: Key, V>(&self, table: &Table<K, V>) -> Result<KeyFilter<'_, K>, StorageError> {
+        let (layers, meta) = (&*self.layers, table.meta());
+        let slot = layers.state_file.catalog.slot(meta)?;
+        let flushing = layers.flushing.as_ref().map(|frozen| &*frozen.rows);
+        let has_tombstones =
+            layers.active.has_tombstones(slot) || flushing.is_some_and(|rows| rows.has_tombstones(slot));
+        let filled = |map: &&RowMap| !map.is_empty();
+        let fingerprints = layers.fingerprints.as_deref().and_then(|all| Some((&all.hasher, all.set(slot)?)));
+        Ok(KeyFilter {
+            slot,
+            meta,
+            memory: [Some(&layers.active), flushing]
+                .map(|rows| rows.map(|rows| rows.map(slot)).filter(filled)),
+            has_tombstones,
+            state_file: &layers.state_file,
+            fingerprints,
+            _key: PhantomData,
+        })
+    }
+}
+
+impl<K: Key> KeyFilter<'_, K> {
+    /// Whether the key exists; the module's documentation says how certain the answer is. `buffer` is a buffer for the
+    /// key's bytes: reuse it to avoid allocations.
+    ///
+    /// # Errors
+    /// An error of the file, if it had to be read.
+    pub fn may_contain(&self, key: &impl KeyLike<K>, buffer: &mut Vec<u8>) -> Result<bool, StorageError> {
+        buffer.clear();
+        key.encode(buffer);
+        let in_file = self.fingerprints.map(|(hasher, set)| set.contains(hasher.fingerprint(buffer)));
+        if in_file == Some(true) && !self.has_tombstones {
+            return Ok(true);
+        }
+        for map in self.memory.into_iter().flatten() {
+            if let Some(row) = map.get(buffer.as_slice()) {
+                return Ok(row.is_some());
+            }
+        }
+        match in_file {
+            Some(in_file) => Ok(in_file),
+            None => self.read(buffer).inspect_err(|error| self.state_file.catalog.report(error)),
+        }
+    }
+
+    fn read(&self, key: &[u8]) -> Result<bool, StorageError> {
+        let Some(table) = self.state_file.table(self.slot) else { return Ok(false) };
+        let found = table.get(key).map_err(|e| StorageError::from(e).with_row(self.meta.name, key))?;
+        Ok(found.is_some())
+    }
+}

@@ -1,0 +1,342 @@
+//! Installs a snapshot: builds a new state file beside the old one, verifies and syncs it, and renames it over the old
+//! one. A crash leaves either the old or the new state. Existing views keep reading the old file.
+
+use crate::{
+    SnapshotError, StateHeader, StorageError, Store, TableKind, digest,
+    disk::{Disk, DiskSpace, is_full},
+    flush::FlushState,
+    lock::lock,
+    read::{Direction, MergedRows, Sealed},
+    snapshot_stream::{Frame, StreamHeader, StreamReader, refused, rows},
+    state_file::{self, FileLimits, NEW_FILE, STATE_FILE, StateFile},
+    table::{TableCatalog, TableMeta},
+    view::Layers,
+};
+use redb::{Database, Durability, WriteTransaction};
+use std::{
+    fmt, io,
+    ops::Bound,
+    panic::{AssertUnwindSafe, catch_unwind},
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
+};
+
+/// Rows per transaction while building. Only the last transaction is durable.
+const ROWS_PER_COMMIT: u64 = 200_000;
+
+/// A received and verified snapshot, in a file beside the state file. [`Store::install`] puts it in place. Dropping it
+/// deletes the file.
+pub struct StagedSnapshot {
+    /// `None` after it was installed.
+    db: Option<Database>,
+    space: DiskSpace,
+    header: StateHeader,
+    disk: Arc<dyn Disk>,
+    _guard: StagingGuard,
+}
+
+impl StagedSnapshot {
+    pub fn header(&self) -> &StateHeader {
+        &self.header
+    }
+}
+
+impl fmt::Debug for StagedSnapshot {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "Staged(index {})", self.header.index)
+    }
+}
+
+impl Drop for StagedSnapshot {
+    fn drop(&mut self) {
+        if self.db.take().is_some() {
+            // if this fails, the next start or stage removes the file
+            drop(discard_new_file(&*self.disk));
+        }
+    }
+}
+
+/// The right to write the file beside the state file. Only one can exist.
+struct StagingGuard(Arc<AtomicBool>);
+
+impl Drop for StagingGuard {
+    fn drop(&mut self) {
+        self.0.store(false, Ordering::Release);
+    }
+}
+
+impl Store {
+    /// Replaces the state with a snapshot from [`crate::Snapshot::write`]: calls [`Store::stage`], then
+    /// [`Store::install`]. The caller must pause apply.
+    ///
+    /// # Errors
+    /// As those two.
+    pub fn import(&self, from: &mut dyn io::Read, expected: &StateHeader) -> Result<(), SnapshotError> {
+        self.ensure_paused()?;
+        self.ensure_newer(expected)?;
+        let staged = self.stage(from, expected)?;
+        self.install(staged)
+    }
+
+    /// Builds the snapshot's file beside the state file and verifies it. Apply, flushes and readers continue meanwhile.
+    ///
+    /// # Errors
+    /// In these cases nothing has changed: `Refused` if another snapshot is being staged, or if this one is damaged,
+    /// has other tables, doesn't have the header `expected`, or doesn't fit on the disk; `Stream` if reading fails. After
+    /// a `Fault` the node must stop.
+    pub fn stage(
+        &self,
+        from: &mut dyn io::Read,
+        expected: &StateHeader,
+    ) -> Result<StagedSnapshot, SnapshotError> {
+        if self.staging.swap(true, Ordering::AcqRel) {
+            return Err(refused("another snapshot is being received"));
+        }
+        let guard = StagingGuard(self.staging.clone());
+        let built = catch_unwind(AssertUnwindSafe(|| self.build(from, expected)))
+            .unwrap_or_else(|panic| Err(StorageError::panicked(&*panic).into()));
+        match built {
+            Ok((db, space)) => {
+                let (header, disk) = (expected.clone(), self.disk.clone());
+                Ok(StagedSnapshot { db: Some(db), space, header, disk, _guard: guard })
+            }
+            Err(e) => {
+                discard_new_file(&*self.disk)?;
+                match e {
+                    SnapshotError::Storage(StorageError::Io(e)) if is_full(&e) => {
+                        tracing::error!("the disk has no space for a snapshot beside the state file");
+                        Err(refused("the disk has no space for it beside the state file"))
+                    }
+                    other => Err(other),
+                }
+            }
+        }
+    }
+
+    /// Replaces the state with a staged snapshot. The caller must pause apply. A running flush is cancelled. Local
+    /// tables are kept. Volatile tables are empty afterwards, and their owners rebuild them.
+    ///
+    /// # Errors
+    /// `Refused` if the snapshot is not newer than the state, which then stays unchanged. After a `Fault` the node must
+    /// stop.
+    pub fn install(&self, mut staged: StagedSnapshot) -> Result<(), SnapshotError> {
+        let mut flush = self.stop_flush();
+        self.ensure_paused()?;
+        self.ensure_newer(&staged.header)?;
+        let Some(db) = staged.db.take() else {
+            return Err(StorageError::Misuse("a snapshot is installed twice".to_owned()).into());
+        };
+        // the data is already on the disk; from now on, writes to this file wait for space
+        staged.space.enable_waiting();
+        let finished = catch_unwind(AssertUnwindSafe(|| self.finish(&db, &staged.header)))
+            .unwrap_or_else(|panic| Err(StorageError::panicked(&*panic)));
+        if let Err(error) = finished {
+            drop(db);
+            discard_new_file(&*self.disk)?;
+            return Err(error.into());
+        }
+        self.replace_state_file(db, &mut flush).map_err(SnapshotError::Storage)
+    }
+
+    fn ensure_paused(&self) -> Result<(), StorageError> {
+        match self.batch_is_open() {
+            true => Err(StorageError::Misuse("a snapshot is installed while a batch is open".to_owned())),
+            false => Ok(()),
+        }
+    }
+
+    fn ensure_newer(&self, header: &StateHeader) -> Result<(), SnapshotError> {
+        let now = self.view();
+        let applied = &now.layers.header;
+        if header.index <= applied.index && !applied.is_new() {
+            return Err(refused(&format!(
+                "its index is {}, but {} is already applied",
+                header.index, applied.index
+            )));
+        }
+        Ok(())
+    }
+
+    /// Cancels a running flush, waits until it ends, and prevents new ones.
+    fn stop_flush(&self) -> std::sync::MutexGuard<'_, FlushState> {
+        self.cancel_flush.store(true, Ordering::Release);
+        let state = lock(&self.flush_state);
+        self.cancel_flush.store(false, Ordering::Release);
+        state
+    }
+
+    /// Fails on a full disk instead of waiting, because the snapshot itself may have filled it.
+    fn build(
+        &self,
+        from: &mut dyn io::Read,
+        expected: &StateHeader,
+    ) -> Result<(Database, DiskSpace), SnapshotError> {
+        discard_new_file(&*self.disk)?;
+        let (mut source, opening) = StreamReader::open(from)?;
+        check_opening(&opening, expected, &self.catalog)?;
+        let space = self.space().fail_fast();
+        let limits = FileLimits { space: space.clone(), ..self.file_limits() };
+        let db = state_file::open_database(&*self.disk, NEW_FILE, &limits)?;
+        let mut builder = StateFileBuilder::new(&db, &self.catalog);
+        let stated = loop {
+            match source.next()? {
+                Frame::Block(block) => builder.add_block(&block)?,
+                Frame::StreamTrailer(closing) => break closing.rows,
+            }
+        };
+        builder.verify(stated, expected)?;
+        begin(&db, Durability::Immediate)?.commit().map_err(StorageError::from)?;
+        Ok((db, space))
+    }
+
+    /// Adds what makes it a state file, and makes it durable.
+    fn finish(&self, db: &Database, header: &StateHeader) -> Result<(), StorageError> {
+        let w = begin(db, Durability::Immediate)?;
+        self.copy_local(&w)?;
+        state_file::initialize(&w, &self.catalog, header)?;
+        w.commit()?;
+        Ok(())
+    }
+
+    fn copy_local(&self, w: &WriteTransaction) -> Result<(), StorageError> {
+        let view = self.view();
+        for &meta in self.catalog.metas().iter().filter(|m| m.kind == TableKind::Local) {
+            let mut table = w.open_table(state_file::definition(&meta))?;
+            let all = (Bound::Unbounded, Bound::Unbounded);
+            for row in MergedRows::new(&view.source(), meta, all, Direction::Ascending)? {
+                let (key, value) = row?;
+                table.insert(key.bytes(), value.bytes())?;
+            }
+        }
+        Ok(())
+    }
+
+    fn replace_state_file(&self, db: Database, flush: &mut FlushState) -> Result<(), StorageError> {
+        let state_file = Arc::new(StateFile::open(Arc::new(db), self.catalog.clone())?);
+        let renamed = self.disk.rename(NEW_FILE, STATE_FILE).and_then(|()| self.disk.sync_dir());
+        renamed.map_err(|e| StorageError::io("put the new state file in place", &e))?;
+        (flush.committed, flush.loading) = (None, None);
+        let fingerprints = self.fingerprints_of_empty(&state_file)?;
+        self.publish_with(|l| {
+            let (header, active) = (state_file.header.clone(), l.active.cleared());
+            Some(Layers { header, active, flushing: None, state_file, fingerprints })
+        });
+        Ok(())
+    }
+}
+
+fn discard_new_file(disk: &dyn Disk) -> Result<(), StorageError> {
+    let gone = match disk.exists(NEW_FILE) {
+        Ok(true) => disk.remove(NEW_FILE),
+        Ok(false) => Ok(()),
+        Err(e) => Err(e),
+    };
+    gone.map_err(|e| StorageError::io("remove an unfinished state file", &e))
+}
+
+fn check_opening(
+    opening: &StreamHeader,
+    expected: &StateHeader,
+    catalog: &TableCatalog,
+) -> Result<(), SnapshotError> {
+    if opening.header != *expected {
+        return Err(refused(&format!(
+            "it was announced with index {} and digest {:032x}, but it has index {} and digest {:032x}",
+            expected.index, expected.digest, opening.header.index, opening.header.digest
+        )));
+    }
+    let is_known = |(id, name): &&(u8, String)| {
+        catalog.by_id(*id).is_some_and(|(_, m)| m.kind == TableKind::Replicated && m.name == name)
+    };
+    if let Some((id, name)) = opening.tables.iter().find(|table| !is_known(table)) {
+        return Err(refused(&format!(
+            "it has rows of table {name} (id {id}), which this version does not know"
+        )));
+    }
+    Ok(())
+}
+
+fn begin(db: &Database, durability: Durability) -> Result<WriteTransaction, StorageError> {
+    let mut w = db.begin_write()?;
+    w.set_quick_repair(matches!(durability, Durability::Immediate));
+    w.set_durability(durability)?;
+    Ok(w)
+}
+
+/// Fills the new file in order of tables and keys, and hashes the rows on the way.
+struct StateFileBuilder<'a> {
+    db: &'a Database,
+    catalog: &'a TableCatalog,
+    /// Table and key of the previous row.
+    previous: Option<(u8, Vec<u8>)>,
+    open: Option<WriteTransaction>,
+    rows: u64,
+    digest: u128,
+}
+
+impl<'a> StateFileBuilder<'a> {
+    fn new(db: &'a Database, catalog: &'a TableCatalog) -> StateFileBuilder<'a> {
+        StateFileBuilder { db, catalog, previous: None, open: None, rows: 0, digest: 0 }
+    }
+
+    fn add_block(&mut self, block: &[u8]) -> Result<(), SnapshotError> {
+        let (id, block_rows) = rows(block)?;
+        let known = self.catalog.by_id(id).filter(|(_, m)| m.kind == TableKind::Replicated);
+        let (_, meta) = known.ok_or_else(|| refused(&format!("it has rows of an unlisted table {id}")))?;
+        let w = match self.open.take() {
+            Some(w) => w,
+            None => begin(self.db, Durability::None)?,
+        };
+        let rows_before = self.rows;
+        self.fill(&w, meta, block_rows)?;
+        if self.rows / ROWS_PER_COMMIT == rows_before / ROWS_PER_COMMIT {
+            self.open = Some(w);
+        } else {
+            w.commit().map_err(StorageError::from)?;
+        }
+        Ok(())
+    }
+
+    fn fill(
+        &mut self,
+        w: &WriteTransaction,
+        meta: TableMeta,
+        block_rows: crate::snapshot_stream::BlockRows<'_>,
+    ) -> Result<(), SnapshotError> {
+        let mut table = w.open_table(state_file::definition(&meta)).map_err(StorageError::from)?;
+        for row in block_rows {
+            let (key, value) = row?;
+            if self.previous.as_ref().is_some_and(|(id, k)| (*id, k.as_slice()) >= (meta.id, key)) {
+                return Err(refused(&format!("the rows of table {} are not in key order", meta.name)));
+            }
+            table.insert(key, value).map_err(StorageError::from)?;
+            self.rows += 1;
+            self.digest = self.digest.wrapping_add(digest::hash_row(meta.id, key, value));
+            match &mut self.previous {
+                Some((id, k)) => {
+                    *id = meta.id;
+                    k.clear();
+                    k.extend_from_slice(key);
+                }
+                none => *none = Some((meta.id, key.to_vec())),
+            }
+        }
+        Ok(())
+    }
+
+    fn verify(mut self, stated_rows: u64, expected: &StateHeader) -> Result<(), SnapshotError> {
+        if self.rows != stated_rows {
+            return Err(refused(&format!("it has {} rows instead of {stated_rows}", self.rows)));
+        }
+        if self.digest != expected.digest {
+            let (have, want) = (self.digest, expected.digest);
+            return Err(refused(&format!("its rows hash to {have:032x}, its header says {want:032x}")));
+        }
+        match self.open.take() {
+            Some(w) => Ok(w.commit().map_err(StorageError::from)?),
+            None => Ok(()),
+        }
+    }
+}

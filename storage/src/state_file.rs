@@ -1,0 +1,186 @@
+//! The state file: its tables, header and format. A [`StateFile`] keeps one read transaction with all tables open, so that
+//! readers never need to open one.
+
+use crate::{
+    StateHeader, StorageError, codec,
+    disk::{Disk, DiskSpace, RedbBackend},
+    flush_throttle::FlushThrottle,
+    table::{TableCatalog, TableKind, TableMeta},
+};
+use redb::{
+    Database, ReadOnlyTable, ReadTransaction, ReadableDatabase, ReadableTableMetadata, TableDefinition,
+    WriteTransaction,
+};
+use std::sync::Arc;
+
+/// File names in the data directory: the state file, and the new one that is built beside it.
+pub(crate) const STATE_FILE: &str = "state.redb";
+pub(crate) const NEW_FILE: &str = "state.new";
+
+/// The format of the file itself. Whoever changes it converts older files in [`prepare`].
+pub(crate) const FORMAT: &str = "namingo state 2";
+
+const METADATA: TableDefinition<'static, &'static str, &'static [u8]> = TableDefinition::new("_facts");
+const FORMAT_KEY: &str = "format";
+const TABLES_KEY: &str = "tables";
+const HEADER_KEY: &str = "header";
+
+type Definition = TableDefinition<'static, &'static [u8], &'static [u8]>;
+pub(crate) type OpenTable = ReadOnlyTable<&'static [u8], &'static [u8]>;
+
+/// A committed state. Field order matters: the tables hold a transaction of the database, so they must be dropped
+/// before it.
+pub(crate) struct StateFile {
+    tables: Vec<Option<OpenTable>>,
+    pub(crate) header: StateHeader,
+    pub(crate) catalog: Arc<TableCatalog>,
+    pub(crate) db: Arc<Database>,
+}
+
+pub(crate) fn definition(meta: &TableMeta) -> Definition {
+    TableDefinition::new(meta.name)
+}
+
+fn is_stored(meta: &TableMeta) -> bool {
+    meta.kind != TableKind::Volatile
+}
+
+/// A table's line in the file's list of tables: its number, name and kind.
+fn table_line(meta: &TableMeta) -> String {
+    format!("table {} {} {:?}", meta.id, meta.name, meta.kind)
+}
+
+fn table_lines(catalog: &TableCatalog) -> Vec<String> {
+    catalog.metas().iter().filter(|m| is_stored(m)).map(table_line).collect()
+}
+
+/// The list of tables as the file records it.
+fn table_list(mut lines: Vec<String>) -> String {
+    lines.sort();
+    lines.join("\n")
+}
+
+/// Limits for a redb file.
+#[derive(Clone)]
+pub(crate) struct FileLimits {
+    pub(crate) cache_bytes: usize,
+    pub(crate) sync_every_bytes: u64,
+    pub(crate) throttle: Arc<FlushThrottle>,
+    pub(crate) space: DiskSpace,
+}
+
+/// Opens the redb file `name`, or creates it.
+pub(crate) fn open_database(
+    disk: &dyn Disk,
+    name: &str,
+    limits: &FileLimits,
+) -> Result<Database, StorageError> {
+    let file = disk.open(name).map_err(|e| StorageError::io(&format!("open {name}"), &e))?;
+    let backend =
+        RedbBackend::new(file, limits.sync_every_bytes, limits.throttle.clone(), limits.space.clone());
+    let mut builder = redb::Builder::new();
+    builder.set_cache_size(limits.cache_bytes);
+    builder.create_with_backend(backend).map_err(|e| match StorageError::from(e) {
+        StorageError::Io(e) => StorageError::io(&format!("open {name}"), &e),
+        StorageError::Corrupt { reason, .. } => StorageError::corrupt(format!("{name}: {reason}")),
+        other => other,
+    })
+}
+
+/// Writes the first transaction of a new file. It creates every table, because redb can't read a missing one.
+pub(crate) fn initialize(
+    w: &WriteTransaction,
+    catalog: &TableCatalog,
+    header: &StateHeader,
+) -> Result<(), StorageError> {
+    for meta in catalog.metas().iter().filter(|m| is_stored(m)) {
+        w.open_table(definition(meta))?;
+    }
+    let mut metadata = w.open_table(METADATA)?;
+    metadata.insert(FORMAT_KEY, FORMAT.as_bytes())?;
+    metadata.insert(TABLES_KEY, table_list(table_lines(catalog)).as_bytes())?;
+    drop(metadata);
+    put_header(w, header)
+}
+
+pub(crate) fn put_header(w: &WriteTransaction, header: &StateHeader) -> Result<(), StorageError> {
+    w.open_table(METADATA)?.insert(HEADER_KEY, codec::encode_record(header).as_slice())?;
+    Ok(())
+}
+
+fn read_metadata(r: &ReadTransaction, key: &str) -> Result<Vec<u8>, StorageError> {
+    let metadata = r.open_table(METADATA).map_err(|_| format_error("no format record", FORMAT))?;
+    Ok(metadata.get(key)?.map(|g| g.value().to_vec()).unwrap_or_default())
+}
+
+/// Makes the file of a neighbouring release fit this one: creates the tables that it lacks. Tables that this release
+/// doesn't know stay, and must be empty.
+///
+/// # Errors
+/// `StorageError::Format` if the file has another format, an unknown table with rows, or a known one under another name.
+pub(crate) fn prepare(db: &Database, catalog: &TableCatalog) -> Result<(), StorageError> {
+    let r = db.begin_read()?;
+    let format = read_metadata(&r, FORMAT_KEY)?;
+    if format != FORMAT.as_bytes() {
+        return Err(format_error(&String::from_utf8_lossy(&format), FORMAT));
+    }
+    let found = String::from_utf8_lossy(&read_metadata(&r, TABLES_KEY)?).into_owned();
+    let (found, ours): (Vec<String>, _) = (found.lines().map(str::to_owned).collect(), table_lines(catalog));
+    for theirs in found.iter().filter(|theirs| !ours.contains(theirs)) {
+        if let Some(other) = ours.iter().find(|own| is_same_table(own, theirs)) {
+            return Err(format_error(theirs, other));
+        }
+        let name = theirs.split(' ').nth(2).unwrap_or_default();
+        let unknown: TableDefinition<'_, &[u8], &[u8]> = TableDefinition::new(name);
+        if !r.open_table(unknown)?.is_empty()? {
+            return Err(format_error(theirs, "no such table"));
+        }
+    }
+    let is_missing = |meta: &&TableMeta| is_stored(meta) && !found.contains(&table_line(meta));
+    let new: Vec<&TableMeta> = catalog.metas().iter().filter(is_missing).collect();
+    if new.is_empty() {
+        return Ok(());
+    }
+    let w = db.begin_write()?;
+    for meta in &new {
+        w.open_table(definition(meta))?;
+    }
+    let all = found.iter().cloned().chain(new.into_iter().map(table_line)).collect();
+    w.open_table(METADATA)?.insert(TABLES_KEY, table_list(all).as_bytes())?;
+    Ok(w.commit()?)
+}
+
+/// Whether two different lines have the same number or the same name.
+fn is_same_table(a: &str, b: &str) -> bool {
+    a.split(' ').zip(b.split(' ')).skip(1).take(2).any(|(a, b)| a == b)
+}
+
+impl StateFile {
+    /// Opens the last committed state. The file must fit: see [`prepare`].
+    ///
+    /// # Errors
+    /// `StorageError::Newer` if a newer release wrote it. Errors of the disk.
+    pub(crate) fn open(db: Arc<Database>, catalog: Arc<TableCatalog>) -> Result<StateFile, StorageError> {
+        let r = db.begin_read()?;
+        let header = codec::decode_record(&read_metadata(&r, HEADER_KEY)?)
+            .map_err(|e| e.with_row("_facts", b"header"))?;
+        let mut tables = Vec::with_capacity(catalog.metas().len());
+        for meta in catalog.metas() {
+            tables.push(is_stored(meta).then(|| r.open_table(definition(meta))).transpose()?);
+        }
+        Ok(StateFile { tables, header, catalog, db })
+    }
+
+    /// The open table of a slot; `None` for a volatile table.
+    pub(crate) fn table(&self, slot: usize) -> Option<&OpenTable> {
+        self.tables[slot].as_ref()
+    }
+}
+
+fn format_error(found: &str, expected: &str) -> StorageError {
+    StorageError::Format {
+        file: STATE_FILE.to_owned(),
+        found: found.to_owned(),
+        expected: expected.to_owned(),
+    }
+}

@@ -1,0 +1,555 @@
+//! Runs registries as real processes. They are started as an operator would start them, and can be killed and
+//! restarted.
+//!
+//! Each registry has its own range of ports, reserved by a lock file, so that tests can run in parallel.
+
+use crate::epp;
+use rustix::net;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    env, fs,
+    io::{BufRead, BufReader, Read, Write},
+    net::{Ipv4Addr, SocketAddr, TcpStream},
+    path::{Path, PathBuf},
+    process::{Child, Command, Stdio},
+    thread::sleep,
+    time::{Duration, Instant},
+};
+use tempfile::TempDir;
+
+/// How long a registry may take to become ready on a busy machine.
+const READY_TIMEOUT: Duration = Duration::from_secs(60);
+
+/// The program of a node.
+pub const THIS_RELEASE: &str = "namingo-node";
+/// The same as if it were the next release: `node/examples/next_release.rs`.
+pub const NEXT_RELEASE: &str = "examples/next_release";
+
+/// Returns the path of a program of this project, which was built with the tests.
+pub fn program(name: &str) -> PathBuf {
+    let exe = env::current_exe().expect("the test's own path");
+    let found = exe.ancestors().skip(1).map(|dir| dir.join(name)).find(|path| path.is_file());
+    found.unwrap_or_else(|| {
+        panic!("{name} is not built: run tests/run, or cargo build --workspace --bins --examples first")
+    })
+}
+
+/// A range of ports that no other running test uses.
+pub struct PortRange {
+    pub offset: u16,
+    _lock: fs::File,
+}
+
+impl PortRange {
+    pub fn take() -> PortRange {
+        let dir = env::temp_dir().join("namingo-test-ports");
+        fs::create_dir_all(&dir).expect("a folder for port locks");
+        for block in 1..40_u16 {
+            let offset = block * 1000;
+            let Ok(lock) = fs::File::create(dir.join(offset.to_string())) else { continue };
+            if lock.try_lock().is_ok() {
+                return PortRange { offset, _lock: lock };
+            }
+        }
+        panic!("no block of ports is free");
+    }
+}
+
+/// A registry that runs with `namingo-node dev`.
+pub struct TestCluster {
+    pub data_dir: PathBuf,
+    pub ports: PortRange,
+    /// Shortens the deadlines of jobs at the next start of a node, as in `mail=100`. See `job::Speedup`.
+    pub speedup: &'static str,
+    dev: Option<Child>,
+    /// Nodes that were started by hand, by ID.
+    manual_nodes: Vec<(u64, Child)>,
+    voters: u64,
+    nodes: u64,
+    /// The programs of nodes that run another release.
+    programs: BTreeMap<u64, &'static str>,
+    /// The value of `RUST_LOG` for the nodes.
+    logging: &'static str,
+    _dir: TempDir,
+}
+
+impl TestCluster {
+    /// Starts a registry with this many voters and edges. Waits until all nodes are ready.
+    pub fn start(voters: u64, edges: u64) -> TestCluster {
+        TestCluster::start_logging(voters, edges, "")
+    }
+
+    /// Like [`TestCluster::start`], with a value for `RUST_LOG`. If it is empty, the default applies.
+    pub fn start_logging(voters: u64, edges: u64, logging: &'static str) -> TestCluster {
+        TestCluster::launch((voters, edges), logging, &[])
+    }
+
+    /// Starts a registry whose clock stands still at `instant` until `clock advance` moves it.
+    pub fn start_with_fixed_clock(voters: u64, instant: &str) -> TestCluster {
+        TestCluster::start_with_fixed_clock_and_edges(voters, 0, instant)
+    }
+
+    pub fn start_with_fixed_clock_and_edges(voters: u64, edges: u64, instant: &str) -> TestCluster {
+        TestCluster::launch((voters, edges), "", &["--clock", instant])
+    }
+
+    /// Starts a registry with data that `fill` puts into its directory.
+    pub fn start_with_data(voters: u64, edges: u64, fill: impl FnOnce(&Path)) -> TestCluster {
+        let mut registry = TestCluster::new((voters, edges), "");
+        fs::create_dir(&registry.data_dir).expect("a folder");
+        fill(&registry.data_dir);
+        registry.restart(voters, edges);
+        registry
+    }
+
+    fn launch((voters, edges): (u64, u64), logging: &'static str, more: &[&str]) -> TestCluster {
+        let mut registry = TestCluster::new((voters, edges), logging);
+        registry.dev(voters, edges, more);
+        registry.wait_ready();
+        registry
+    }
+
+    fn new((voters, edges): (u64, u64), logging: &'static str) -> TestCluster {
+        let dir = TempDir::new().expect("a temporary folder");
+        let data_dir = dir.path().join("dev");
+        TestCluster {
+            data_dir,
+            ports: PortRange::take(),
+            speedup: "",
+            dev: None,
+            manual_nodes: Vec::new(),
+            voters,
+            nodes: voters + edges,
+            programs: BTreeMap::new(),
+            logging,
+            _dir: dir,
+        }
+    }
+
+    fn dev(&mut self, voters: u64, edges: u64, more: &[&str]) {
+        let path = self.data_dir.with_extension("log");
+        drop(fs::File::create(&path).expect("a log file"));
+        // Append, because nodes that are started by hand write to this file too.
+        let log = fs::OpenOptions::new().append(true).open(path).expect("the log file");
+        let mut command = Command::new(program("namingo-node"));
+        if !self.logging.is_empty() {
+            command.env("RUST_LOG", self.logging);
+        }
+        let child = command
+            .args(["dev", "--nodes", &voters.to_string(), "--edges", &edges.to_string()])
+            .arg("--data-dir")
+            .arg(&self.data_dir)
+            .args(["--port-offset", &self.ports.offset.to_string()])
+            .args(more)
+            .env("NAMINGO_JOB_SPEEDUP", self.speedup)
+            .stdin(Stdio::null())
+            .stdout(log.try_clone().expect("the log file"))
+            .stderr(log)
+            .spawn()
+            .expect("namingo-node starts");
+        self.dev = Some(child);
+    }
+
+    /// Returns the log of all nodes.
+    pub fn log(&self) -> String {
+        fs::read_to_string(self.data_dir.with_extension("log")).unwrap_or_default()
+    }
+
+    /// Waits until the log contains a text. Lines can be late, because a separate thread writes them.
+    pub fn wait_logged(&self, text: &str) {
+        let until = Instant::now() + Duration::from_secs(60);
+        while !self.log().contains(text) {
+            assert!(Instant::now() < until, "no line of the log has {text:?}:\n{}", self.log());
+            sleep(Duration::from_millis(20));
+        }
+    }
+
+    /// Returns the address of a node's service. `base` is its port on node 1 without an offset.
+    pub fn at(&self, node: u64, base: u16) -> SocketAddr {
+        // Edges always start at +300, even with a single voter.
+        let position =
+            if node <= self.voters { node - 1 } else { node - self.voters - 1 + self.voters.max(3) };
+        let step = u16::try_from(position).expect("a small number of nodes") * 100;
+        SocketAddr::from(([127, 0, 0, 1], base + step + self.ports.offset))
+    }
+
+    pub fn nodes(&self) -> impl Iterator<Item = u64> + use<> {
+        1..=self.nodes
+    }
+
+    /// Counts a node that was added later. Its ports follow those of the existing nodes.
+    pub fn note_added_node(&mut self) {
+        self.nodes += 1;
+    }
+
+    /// Waits until every node answers `/readyz` with 200.
+    pub fn wait_ready(&self) {
+        for node in self.nodes() {
+            self.wait_node(node);
+        }
+    }
+
+    pub fn wait_node(&self, node: u64) {
+        let until = Instant::now() + READY_TIMEOUT;
+        while !self.is_ready(node) {
+            assert!(Instant::now() < until, "node {node} is not ready; its log:\n{}", self.log());
+            sleep(Duration::from_millis(50));
+        }
+    }
+
+    pub fn is_ready(&self, node: u64) -> bool {
+        http(self.at(node, 7090), "GET", "/readyz").is_ok_and(|(status, _)| status == 200)
+    }
+
+    /// Returns a node's metric without labels.
+    pub fn metric(&self, node: u64, name: &str) -> f64 {
+        let (_, text) = http(self.at(node, 7090), "GET", "/metrics").expect("metrics");
+        let line = text.lines().find_map(|l| l.strip_prefix(name)?.strip_prefix(' '));
+        line.unwrap_or_else(|| panic!("{name} in\n{text}")).parse().expect("a number")
+    }
+
+    /// Returns a node's counter or gauge. `sample` includes the labels. 0 if it does not exist yet.
+    pub fn count(&self, node: u64, sample: &str) -> f64 {
+        let (_, text) = http(self.at(node, 7090), "GET", "/metrics").expect("metrics");
+        let found = text.lines().find_map(|l| l.strip_prefix(sample)?.strip_prefix(' '));
+        found.map_or(0.0, |value| value.parse().expect("a number"))
+    }
+
+    /// Returns the resident memory of a single node's process, in bytes.
+    pub fn resident(&self) -> u64 {
+        let path = format!("/proc/{}/status", self.dev_pid());
+        let status = fs::read_to_string(&path).expect("a process that runs");
+        let line = status.lines().find_map(|l| l.strip_prefix("VmRSS:")).expect("VmRSS");
+        let kib: u64 = line.trim().trim_end_matches(" kB").parse().expect("a number");
+        kib << 10
+    }
+
+    /// Waits for a leader and returns its number.
+    pub fn leader(&self) -> u64 {
+        let until = Instant::now() + READY_TIMEOUT;
+        loop {
+            let leads = |node: &u64| {
+                http(self.at(*node, 7090), "GET", "/metrics")
+                    .is_ok_and(|(_, text)| text.contains("\nnamingo_raft_is_leader 1\n"))
+            };
+            if let Some(node) = self.nodes().find(leads) {
+                return node;
+            }
+            assert!(Instant::now() < until, "no node leads; log:\n{}", self.log());
+            sleep(Duration::from_millis(20));
+        }
+    }
+
+    /// Returns the process ID of a node. Finds it by its command line.
+    pub fn pid(&self, node: u64) -> i32 {
+        self.find_pid(node).unwrap_or_else(|| panic!("node {node} does not run"))
+    }
+
+    fn find_pid(&self, node: u64) -> Option<i32> {
+        let config = self.data_dir.join("cluster.toml");
+        let runs = |pid: &i32| {
+            let Ok(line) = fs::read(format!("/proc/{pid}/cmdline")) else { return false };
+            let words: Vec<&[u8]> = line.split(|b| *b == 0).collect();
+            words.contains(&config.as_os_str().as_encoded_bytes())
+                && words.windows(2).any(|w| w[0] == b"--id" && w[1] == node.to_string().as_bytes())
+        };
+        let all =
+            fs::read_dir("/proc").expect("/proc").filter_map(|e| e.ok()?.file_name().to_str()?.parse().ok());
+        all.into_iter().find(runs)
+    }
+
+    /// Kills a node's process, as `kill -9` does.
+    pub fn kill(&mut self, node: u64) {
+        let pid = rustix::process::Pid::from_raw(self.pid(node)).expect("a process id");
+        rustix::process::kill_process(pid, rustix::process::Signal::KILL).expect("the process is ours");
+        if let Some(at) = self.manual_nodes.iter().position(|(id, _)| *id == node) {
+            drop(self.manual_nodes.remove(at).1.wait());
+        }
+        wait_gone(pid.as_raw_pid());
+    }
+
+    /// Starts a node with the command that `dev` prints, and waits until it is ready.
+    pub fn start_node(&mut self, node: u64) {
+        self.spawn_node(node);
+        self.wait_node(node);
+    }
+
+    /// Starts a node by hand without waiting for it.
+    pub fn spawn_node(&mut self, node: u64) {
+        self.spawn_with(node, &[]);
+    }
+
+    /// Starts a node by hand with additional environment variables, without waiting for it.
+    pub fn spawn_with(&mut self, node: u64, environment: &[(&str, &str)]) {
+        let log = fs::OpenOptions::new().append(true).open(self.data_dir.with_extension("log"));
+        self.spawn(node, environment, log.expect("the log file").into());
+    }
+
+    /// Starts a node by hand that logs everything to a pipe that nobody reads.
+    pub fn spawn_unread(&mut self, node: u64) {
+        self.spawn(node, &[("RUST_LOG", "trace")], Stdio::piped());
+    }
+
+    /// Stops a node as an operator would, and starts it with the next release, or with this one again.
+    pub fn change_release(&mut self, node: u64, program: &'static str) {
+        self.signal(node, rustix::process::Signal::TERM);
+        wait_gone(self.pid(node));
+        if let Some(at) = self.manual_nodes.iter().position(|(id, _)| *id == node) {
+            drop(self.manual_nodes.remove(at).1.wait());
+        }
+        self.programs.insert(node, program);
+        self.start_node(node);
+    }
+
+    fn spawn(&mut self, node: u64, environment: &[(&str, &str)], log: Stdio) {
+        let child = Command::new(program(self.programs.get(&node).copied().unwrap_or(THIS_RELEASE)))
+            .arg("run")
+            .arg("--config")
+            .arg(self.data_dir.join("cluster.toml"))
+            .args(["--id", &node.to_string()])
+            .env("NAMINGO_JOB_SPEEDUP", self.speedup)
+            .envs(environment.iter().copied())
+            .stdin(Stdio::null())
+            .stdout(Stdio::null())
+            .stderr(log)
+            .spawn()
+            .expect("namingo-node starts");
+        self.manual_nodes.push((node, child));
+    }
+
+    /// Starts several nodes by hand in parallel and waits until all are ready.
+    pub fn start_nodes(&mut self, nodes: &BTreeSet<u64>) {
+        for node in nodes {
+            self.spawn_node(*node);
+        }
+        for node in nodes {
+            self.wait_node(*node);
+        }
+    }
+
+    /// Kills the processes of all nodes.
+    pub fn kill_all(&mut self) {
+        for node in self.nodes() {
+            self.kill(node);
+        }
+    }
+
+    /// Pauses a node's process, like a machine that hangs.
+    pub fn pause(&self, node: u64) {
+        self.signal(node, rustix::process::Signal::STOP);
+    }
+
+    /// Resumes a paused node.
+    pub fn resume(&self, node: u64) {
+        self.signal(node, rustix::process::Signal::CONT);
+    }
+
+    fn signal(&self, node: u64, signal: rustix::process::Signal) {
+        let pid = rustix::process::Pid::from_raw(self.pid(node)).expect("a process id");
+        rustix::process::kill_process(pid, signal).expect("the process is ours");
+    }
+
+    /// Replaces a text in the registry's `cluster.toml`. The registry must be stopped.
+    pub fn configure(&self, old: &str, new: &str) {
+        let path = self.data_dir.join("cluster.toml");
+        let text = fs::read_to_string(&path).expect("cluster.toml");
+        assert!(text.contains(old), "{old} in\n{text}");
+        fs::write(&path, text.replace(old, new)).expect("cluster.toml can be written");
+    }
+
+    /// Opens an EPP session at a node and logs in.
+    pub fn session(&self, node: u64, registrar: &str) -> epp::Session {
+        let mut session = epp::Session::open(self.at(node, 7700));
+        session.login(registrar, &format!("{registrar}-secret"));
+        session
+    }
+
+    /// Runs `namingo-admin` on this registry. Returns whether it succeeded, and its output.
+    pub fn admin(&self, node: u64, arguments: &[&str]) -> (bool, String) {
+        self.run_admin(&["--node", &node.to_string()], arguments)
+    }
+
+    /// Runs `namingo-admin` as if from another machine, with the certificate in `own`.
+    pub fn admin_remote(&self, node: u64, own: &Path, arguments: &[&str]) -> (bool, String) {
+        let (url, own) = (format!("https://{}", self.at(node, 7091)), own.display().to_string());
+        self.run_admin(&["--endpoint", &url, "--admin-cert-dir", &own], arguments)
+    }
+
+    fn run_admin(&self, target: &[&str], arguments: &[&str]) -> (bool, String) {
+        let output = Command::new(program("namingo-admin"))
+            .arg("--data-dir")
+            .arg(&self.data_dir)
+            .args(target)
+            .args(arguments)
+            .output()
+            .expect("namingo-admin starts");
+        let text = String::from_utf8_lossy(&output.stdout) + String::from_utf8_lossy(&output.stderr);
+        (output.status.success(), text.into_owned())
+    }
+
+    /// Lets all members compute their digests again. Returns how many agree with the majority, and the command's
+    /// output. The number is 0 if the command failed.
+    pub fn equal_members(&self, node: u64) -> (usize, String) {
+        let asked = ["cluster", "status", "--digest", "--recompute", "--json"];
+        let (done, output) = self.admin(node, &asked);
+        let report: serde_json::Value = serde_json::from_str(&output).unwrap_or_default();
+        let majority = &report["majority"];
+        let is_equal = |member: &&serde_json::Value| {
+            majority.is_string()
+                && member["digest"] == *majority
+                && member["differs"] == false
+                && member["remark"] == "recomputed: equal"
+        };
+        let members = report["members"].as_array().map_or(&[][..], Vec::as_slice);
+        (if done { members.iter().filter(is_equal).count() } else { 0 }, output)
+    }
+
+    /// Stops the whole registry and waits for it. Returns whether the exit code was 0.
+    pub fn stop(&mut self) -> bool {
+        let mut dev = self.dev.take().expect("dev runs");
+        terminate(&dev);
+        dev.wait().is_ok_and(|status| status.success())
+    }
+
+    /// Starts the dev command again with the same data.
+    pub fn restart(&mut self, voters: u64, edges: u64) {
+        self.dev(voters, edges, &[]);
+        self.wait_ready();
+    }
+
+    /// The process ID of the dev command.
+    pub fn dev_pid(&self) -> u32 {
+        self.dev.as_ref().expect("dev runs").id()
+    }
+
+    /// Kills the dev command. Its nodes must end too.
+    pub fn kill_dev(&mut self) {
+        let own = |node: &u64| self.manual_nodes.iter().all(|(id, _)| id != node);
+        let nodes: Vec<i32> = self.nodes().filter(own).filter_map(|node| self.find_pid(node)).collect();
+        let mut dev = self.dev.take().expect("dev runs");
+        dev.kill().expect("the process is ours");
+        drop(dev.wait());
+        nodes.into_iter().for_each(wait_gone);
+    }
+}
+
+impl Drop for TestCluster {
+    fn drop(&mut self) {
+        for (_, child) in &mut self.manual_nodes {
+            drop(child.kill());
+            drop(child.wait());
+        }
+        if let Some(mut dev) = self.dev.take() {
+            terminate(&dev);
+            let until = Instant::now() + Duration::from_secs(20);
+            while matches!(dev.try_wait(), Ok(None)) && Instant::now() < until {
+                sleep(Duration::from_millis(20));
+            }
+            drop(dev.kill());
+            drop(dev.wait());
+        }
+    }
+}
+
+/// The environment of a process whose clock is wrong by `offset`, such as `+365d`. `None` if libfaketime is missing.
+pub fn faketime(offset: &str) -> Option<[(&'static str, String); 3]> {
+    let folders = fs::read_dir("/usr/lib").ok()?.filter_map(|entry| Some(entry.ok()?.path()));
+    let library =
+        folders.map(|folder| folder.join("faketime/libfaketime.so.1")).find(|library| library.exists())?;
+    let preload = ("LD_PRELOAD", library.display().to_string());
+    Some([preload, ("FAKETIME", offset.to_owned()), ("FAKETIME_DONT_FAKE_MONOTONIC", "1".to_owned())])
+}
+
+/// Waits until a killed process has ended and released its ports and locks.
+fn wait_gone(pid: i32) {
+    let until = Instant::now() + Duration::from_secs(10);
+    while holds_files(pid) {
+        assert!(Instant::now() < until, "process {pid} goes on");
+        sleep(Duration::from_millis(5));
+    }
+}
+
+/// Whether a process may still have open files. Other threads can outlive its first one.
+fn holds_files(pid: i32) -> bool {
+    let threads = fs::read_dir(format!("/proc/{pid}/task")).map_or(0, Iterator::count);
+    let stat = fs::read_to_string(format!("/proc/{pid}/stat"));
+    stat.is_ok_and(|s| threads > 1 || !s.contains(") Z "))
+}
+
+fn terminate(child: &Child) {
+    let pid = i32::try_from(child.id()).ok().and_then(rustix::process::Pid::from_raw);
+    if let Some(pid) = pid {
+        // Ignore errors: the process may already have ended.
+        let _ = rustix::process::kill_process(pid, rustix::process::Signal::TERM);
+    }
+}
+
+/// Sends an HTTP request. Returns status and body.
+pub fn http(at: SocketAddr, method: &str, path: &str) -> std::io::Result<(u16, String)> {
+    let mut stream = connect(at)?;
+    write!(stream, "{method} {path} HTTP/1.1\r\nHost: {at}\r\nConnection: close\r\n\r\n")?;
+    let mut text = String::new();
+    stream.read_to_string(&mut text)?;
+    let status = text.split(' ').nth(1).and_then(|s| s.parse().ok()).unwrap_or(0);
+    let body = text.split_once("\r\n\r\n").map_or("", |(_, body)| body).to_owned();
+    Ok((status, body))
+}
+
+pub fn whois(at: SocketAddr, query: &str) -> std::io::Result<String> {
+    let mut stream = connect(at)?;
+    write!(stream, "{query}\r\n")?;
+    let mut text = String::new();
+    stream.read_to_string(&mut text)?;
+    Ok(text)
+}
+
+/// Asks DAS for the statuses of many names over one connection, with many names at once.
+pub fn das(at: SocketAddr, names: &[String]) -> std::io::Result<Vec<String>> {
+    let stream = connect(at)?;
+    let mut answers = BufReader::new(stream.try_clone()?);
+    let mut stream = stream;
+    let mut statuses = Vec::with_capacity(names.len());
+    for chunk in names.chunks(500) {
+        let query: String = chunk.iter().map(|name| format!("{name}\n")).collect();
+        stream.write_all(query.as_bytes())?;
+        for name in chunk {
+            let mut line = String::new();
+            answers.read_line(&mut line)?;
+            let (asked, status) = line.trim_end().split_once(' ').unwrap_or_default();
+            if asked != name {
+                return Err(std::io::Error::other(format!("asked for {name}, answered was {line:?}")));
+            }
+            statuses.push(status.to_owned());
+        }
+    }
+    Ok(statuses)
+}
+
+/// Opens a connection with a read timeout.
+pub fn connect(at: SocketAddr) -> std::io::Result<TcpStream> {
+    let stream = TcpStream::connect_timeout(&at, Duration::from_secs(5))?;
+    stream.set_read_timeout(Some(Duration::from_secs(30)))?;
+    stream.set_nodelay(true)?;
+    Ok(stream)
+}
+
+/// Opens a connection from another address of this machine, like another client.
+///
+/// # Errors
+/// There is no such address, or nobody listens.
+pub fn connect_from(source: Ipv4Addr, at: SocketAddr) -> std::io::Result<TcpStream> {
+    let socket = net::socket(net::AddressFamily::INET, net::SocketType::STREAM, None)?;
+    net::bind(&socket, &SocketAddr::from((source, 0)))?;
+    net::connect(&socket, &at)?;
+    Ok(TcpStream::from(socket))
+}
+
+/// Returns the path of shared test data. If it is missing, prints that the test is skipped.
+pub fn shared(path: &str) -> Option<PathBuf> {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared").join(path);
+    if root.exists() {
+        return Some(root);
+    }
+    eprintln!("SKIPPED: {} is absent; this test checked nothing of it", root.display());
+    None
+}

@@ -1,0 +1,257 @@
+//! Checks the structure of the code: which crate may use which, and what must not appear at all.
+//!
+//! Most checks ignore comments. This folder is not searched, because it has to name what it forbids.
+
+mod cli_io;
+mod doc_links;
+mod module_cycles;
+mod source_files;
+mod test_files;
+
+use source_files::{files, functions, lines_with, root, rust};
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    env,
+    path::PathBuf,
+    process::Command,
+};
+
+/// Maximum lines in a file.
+const FILE_LINES: usize = 600;
+/// Maximum lines in a function.
+const FUNCTION_LINES: usize = 90;
+/// Longer files and functions, as `path` or `path: function`, with the reason.
+const LENGTH_EXCEPTIONS: [(&str, &str); 4] = [
+    (
+        "cluster/tests/config.rs: each_mistake_is_named_by_file_line_and_key",
+        "a table of mistakes, one after the other",
+    ),
+    ("panel/src/routes.rs: routes", "a line for each page and button"),
+    ("registry/src/auth/authorize.rs: needs", "a line for each command"),
+    ("registry/src/auth/permission.rs: permissions", "a list for each role"),
+];
+
+/// External crates that only these crates may use.
+const WRAPPED_CRATES: [(&str, &[&str]); 4] = [
+    ("openraft", &["raft"]),
+    ("openraft_rt_tokio", &["raft"]),
+    // bench compares our log with other stores, and one of them is redb.
+    ("redb", &["storage", "bench"]),
+    ("bincode", &["storage"]),
+];
+
+/// Which crates of this workspace each crate may use. `tests`, `bench` and `node` may use all.
+const MAY_USE: [(&str, &[&str]); 22] = [
+    ("storage", &[]),
+    ("registry", &["storage"]),
+    ("cluster", &[]),
+    ("raft", &["storage", "registry"]),
+    ("migrate", &["storage", "registry"]),
+    ("net", &[]),
+    ("job", &[]),
+    ("activity", &[]),
+    ("epp", &["activity", "net", "registry", "storage"]),
+    ("whois", &["net", "registry", "storage"]),
+    ("rdap", &["net", "registry", "storage"]),
+    ("das", &["net", "registry", "storage"]),
+    ("dns", &["net", "registry", "storage"]),
+    ("backup", &["cluster", "migrate", "raft", "registry", "storage"]),
+    ("panel", &["activity", "admin", "mail", "net", "registry", "storage", "table"]),
+    ("admin", &["cluster", "escrow", "net", "registry", "storage", "table"]),
+    ("table", &[]),
+    ("escrow", &["table"]),
+    ("mail", &["job", "registry", "storage"]),
+    ("epp-client", &[]),
+    ("rst", &["epp-client"]),
+    (
+        "namingo-admin",
+        &[
+            "admin",
+            "backup",
+            "cluster",
+            "epp-client",
+            "escrow",
+            "mail",
+            "net",
+            "registry",
+            "rst",
+            "storage",
+            "table",
+        ],
+    ),
+];
+
+/// The external crates that `registry` may use. None of them is an async runtime or a random number generator.
+const REGISTRY_USES: [&str; 9] =
+    ["argon2", "icu_normalizer", "idna", "ipnet", "jiff", "ring", "serde", "totp-rs", "tracing"];
+
+/// Things that could make nodes differ, or that wait. They are found as whole paths or identifiers.
+const NOT_IN_REGISTRY: [&str; 18] = [
+    "SystemTime",
+    "Instant",
+    "SystemRandom",
+    "SecureRandom",
+    "RandomState",
+    "HashMap",
+    "HashSet",
+    "f32",
+    "f64",
+    "tokio",
+    "futures",
+    "futures_util",
+    "spawn",
+    "sleep",
+    "File",
+    "TcpStream",
+    "TcpListener",
+    "UdpSocket",
+];
+
+fn assert_none(found: &[String], rule: &str) {
+    assert!(found.is_empty(), "{rule}:\n  {}", found.join("\n  "));
+}
+
+/// Returns the dependencies of each crate with their kind. `None` is a normal dependency.
+fn manifests() -> BTreeMap<String, Vec<(String, Option<String>)>> {
+    let cargo = env::var_os("CARGO").map_or_else(|| PathBuf::from("cargo"), PathBuf::from);
+    let output = Command::new(cargo)
+        .args(["metadata", "--no-deps", "--offline", "--format-version", "1"])
+        .current_dir(root())
+        .output()
+        .expect("cargo runs");
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    let metadata: serde_json::Value = serde_json::from_slice(&output.stdout).expect("JSON");
+    let word = |value: &serde_json::Value| value.as_str().map(str::to_owned);
+    let crates = metadata["packages"].as_array().expect("packages").iter().map(|package| {
+        let dependencies = package["dependencies"].as_array().expect("dependencies").iter();
+        let dependencies = dependencies.map(|d| (word(&d["name"]).expect("a name"), word(&d["kind"])));
+        (word(&package["name"]).expect("a name"), dependencies.collect())
+    });
+    crates.collect()
+}
+
+#[test]
+fn external_crates_stay_in_their_wrappers() {
+    let manifests = manifests();
+    for (foreign, homes) in WRAPPED_CRATES {
+        let package = foreign.replace('_', "-");
+        for (name, dependencies) in &manifests {
+            let named = dependencies.iter().any(|(dependency, _)| *dependency == package);
+            assert!(
+                !named || homes.contains(&name.as_str()),
+                "{name} depends on {package}, which is kept in {homes:?}"
+            );
+        }
+        let outside = rust().into_iter().filter(|source| !homes.iter().any(|home| source.in_crate(home)));
+        let found = outside.flat_map(|source| {
+            // A file such as `state.redb` is not the crate.
+            lines_with(&source.code().replace(&format!(".{foreign}"), ""), foreign)
+                .into_iter()
+                .map(move |line| format!("{}:{line}", source.path))
+        });
+        assert_none(&found.collect::<Vec<_>>(), &format!("{foreign} is named only in {homes:?}"));
+    }
+}
+
+#[test]
+fn crates_use_only_what_is_below_them() {
+    let manifests = manifests();
+    let ours: BTreeSet<&str> = manifests.keys().map(String::as_str).collect();
+    for (name, allowed) in MAY_USE {
+        let dependencies = manifests.get(name).unwrap_or_else(|| panic!("there is no crate {name}"));
+        for (dependency, _) in dependencies {
+            let fine = !ours.contains(dependency.as_str()) || allowed.contains(&dependency.as_str());
+            assert!(fine, "{name} uses {dependency}; it may use {allowed:?}");
+        }
+    }
+    let ruled = MAY_USE.iter().map(|(name, _)| *name).chain(["namingo-node", "tests", "bench"]);
+    assert_eq!(ruled.collect::<BTreeSet<_>>(), ours, "every crate has a rule here");
+}
+
+#[test]
+fn registry_has_no_clock_randomness_hash_map_or_runtime() {
+    let mut found = Vec::new();
+    for source in rust().iter().filter(|source| source.in_crate("registry/src")) {
+        let code = source.code();
+        for word in NOT_IN_REGISTRY {
+            found
+                .extend(lines_with(&code, word).iter().map(|line| format!("{}:{line}: {word}", source.path)));
+        }
+        let clocks = code.lines().enumerate().filter(|(_, line)| line.contains("::now("));
+        found.extend(clocks.map(|(at, _)| format!("{}:{}: a clock", source.path, at + 1)));
+        // Only the interface to consensus may wait.
+        if source.path != "registry/src/engine/backend.rs" {
+            for word in ["async", "await", "Future", "Mutex"] {
+                found.extend(
+                    lines_with(&code, word).iter().map(|line| format!("{}:{line}: {word}", source.path)),
+                );
+            }
+        }
+    }
+    assert_none(&found, "registry is deterministic and synchronous");
+    let manifests = manifests();
+    let foreign =
+        manifests["registry"].iter().filter(|(name, kind)| kind.is_none() && name != "storage").cloned();
+    assert_eq!(
+        foreign.map(|(name, _)| name).collect::<Vec<_>>(),
+        REGISTRY_USES,
+        "the list of registry's crates"
+    );
+}
+
+#[test]
+fn nothing_is_unsafe_or_unfinished() {
+    let marks = ["TODO", "FIXME", "XXX", "HACK"];
+    let mut found = Vec::new();
+    for source in rust() {
+        let code = source.code();
+        for word in ["unsafe", "todo", "unimplemented", "dbg"] {
+            found
+                .extend(lines_with(&code, word).iter().map(|line| format!("{}:{line}: {word}", source.path)));
+        }
+        for mark in marks {
+            found.extend(
+                lines_with(&source.text, mark).iter().map(|line| format!("{}:{line}: {mark}", source.path)),
+            );
+        }
+    }
+    for source in files(".md").into_iter().chain(files(".toml")) {
+        for mark in marks {
+            found.extend(
+                lines_with(&source.text, mark).iter().map(|line| format!("{}:{line}: {mark}", source.path)),
+            );
+        }
+    }
+    assert_none(&found, "finished, safe code");
+}
+
+#[test]
+fn files_and_functions_stay_short() {
+    let mut found = Vec::new();
+    let mut excused = BTreeSet::new();
+    let mut too_long = |what: String, lines: usize, limit: usize| {
+        if LENGTH_EXCEPTIONS.iter().any(|(known, _)| *known == what) {
+            excused.insert(what);
+        } else {
+            found.push(format!("{what}: {lines} lines, at most {limit}"));
+        }
+    };
+    for source in rust() {
+        let lines = source.text.lines().count();
+        if lines > FILE_LINES {
+            too_long(source.path.clone(), lines, FILE_LINES);
+        }
+        for (name, lines) in functions(&source.code()) {
+            if lines > FUNCTION_LINES {
+                too_long(format!("{}: {name}", source.path), lines, FUNCTION_LINES);
+            }
+        }
+    }
+    assert_none(&found, "split them, or list them with a reason");
+    assert_eq!(
+        excused.len(),
+        LENGTH_EXCEPTIONS.len(),
+        "the list of longer ones holds what is not long any more"
+    );
+}

@@ -1,0 +1,32 @@
+//! DAS as clients of PHP Namingo use it: they send a name and read one digit until the connection closes.
+
+use std::io::{Read, Write};
+use tests::test_cluster::{TestCluster, connect};
+
+#[test]
+fn das_answers_one_digit_and_closes_if_configured() {
+    let mut registry = TestCluster::start(1, 0);
+    for command in [["tld", "reserve", "example", "nic"], ["tld", "block", "example", "bad"]] {
+        let (done, output) = registry.admin(1, &command);
+        assert!(done, "{output}");
+    }
+    assert!(registry.stop());
+    registry.configure("[cluster]\n", "[cluster]\ndas_single_digit = true\n");
+    registry.start_node(1);
+    let too_long = "a".repeat(2000);
+    for (query, expected) in [
+        ("free.example\r\n", "0"),
+        ("Example.TEST\r\n", "1"),
+        ("example.test\nfree.example\n", "1"),
+        ("\r\n", "2"),
+        ("a.elsewhere\r\n", "2"),
+        (&too_long, "2"),
+        ("nic.example\r\n", "3"),
+        ("bad.example\r\n", "3"),
+    ] {
+        let (mut stream, mut answer) = (connect(registry.at(1, 7044)).unwrap(), String::new());
+        stream.write_all(query.as_bytes()).unwrap();
+        stream.read_to_string(&mut answer).unwrap();
+        assert_eq!(answer, expected, "{query:?}");
+    }
+}

@@ -1,0 +1,69 @@
+//! Tests a node whose machine has the wrong time, with real processes. libfaketime (Debian's `faketime`) sets the time.
+//! `tests/run` installs it. If it is missing, the test prints SKIPPED.
+
+use registry::Timestamp;
+use std::{
+    thread,
+    time::{Duration, Instant, SystemTime, UNIX_EPOCH},
+};
+use tests::test_cluster::{TestCluster, faketime, http};
+
+/// The current time in EPP's format, which sorts by time.
+fn now() -> String {
+    let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap();
+    Timestamp(i64::try_from(since.as_millis()).unwrap()).to_string()
+}
+
+fn wait_for(what: &str, registry: &TestCluster, mut is: impl FnMut() -> bool) {
+    let until = Instant::now() + Duration::from_secs(60);
+    while !is() {
+        assert!(Instant::now() < until, "{what} does not come about; log:\n{}", registry.log());
+        thread::sleep(Duration::from_millis(50));
+    }
+}
+
+#[test]
+fn node_a_year_ahead_is_not_ready_and_does_not_lead() {
+    let Some(ahead) = faketime("+365d") else {
+        println!("SKIPPED: libfaketime is missing");
+        return;
+    };
+    let mut registry = TestCluster::start(3, 0);
+    let leader = registry.leader();
+    let wrong = leader % 3 + 1;
+    let right = 6 - leader - wrong;
+    registry.kill(wrong);
+    registry.spawn_with(wrong, &ahead.each_ref().map(|(name, value)| (*name, value.as_str())));
+    wait_for("that it says that its clock is wrong", &registry, || {
+        let ready = http(registry.at(wrong, 7090), "GET", "/readyz");
+        ready.is_ok_and(|(code, said)| {
+            code == 503 && said.contains("the clock: more than 2 s from a majority")
+        })
+    });
+    let (handed, said) = registry.admin(right, &["cluster", "transfer-leader", &wrong.to_string()]);
+    assert!(!handed && said.contains("can't lead"), "{said}");
+    // Only the node with the wrong clock remains as a follower. It votes, but does not lead.
+    registry.kill(leader);
+    wait_for("another leader", &registry, || registry.metric(right, "namingo_raft_is_leader") > 0.0);
+    let mut session = registry.session(right, "alpha");
+    let before = now();
+    let created = session.create("dated.example").unwrap();
+    assert_eq!(created.code, 1000, "{}", created.xml);
+    let dated = created.text("crDate").unwrap();
+    assert!(
+        before.as_str() <= dated && dated <= now().as_str(),
+        "{dated} is not between {before} and {}",
+        now()
+    );
+    // Writes that this node accepts don't get its date either.
+    let mut session = registry.session(wrong, "alpha");
+    let answer = session.create("misdated.example").unwrap();
+    assert_eq!(answer.code, 2400, "{}", answer.xml);
+    registry.start_node(leader);
+    assert_ne!(registry.leader(), wrong);
+    // With the right time it is a normal member again.
+    registry.kill(wrong);
+    registry.start_node(wrong);
+    let (equal, said) = registry.equal_members(right);
+    assert_eq!(equal, 3, "{said}");
+}

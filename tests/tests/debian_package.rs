@@ -1,0 +1,224 @@
+//! Tests the Debian package: builds it with `packaging/deb`, and installs, starts and removes it in a directory instead of a
+//! system.
+
+use rustix::process::{Pid, Signal, kill_process};
+use std::{
+    fs,
+    os::unix::fs::PermissionsExt,
+    path::{Path, PathBuf},
+    process::{Child, Command, Stdio},
+    thread::sleep,
+    time::{Duration, Instant},
+};
+use tests::test_cluster::{PortRange, http, program};
+
+fn output(command: &mut Command) -> String {
+    let output = command.output().unwrap_or_else(|e| panic!("{command:?}: {e}"));
+    let text = String::from_utf8_lossy(&output.stdout) + String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{command:?}: {}\n{text}", output.status);
+    text.into_owned()
+}
+
+fn dpkg(root: &Path) -> Command {
+    let mut dpkg = Command::new("dpkg");
+    // The directory is empty, so it has no dependencies, and no shell for the package's scripts.
+    dpkg.arg("--root").arg(root).args(["--force-depends", "--force-script-chrootless", "--force-not-root"]);
+    dpkg
+}
+
+fn files(root: &Path) -> Vec<PathBuf> {
+    let mut found = Vec::new();
+    for entry in fs::read_dir(root).unwrap() {
+        let path = entry.unwrap().path();
+        if path.is_dir() { found.extend(files(&path)) } else { found.push(path) }
+    }
+    found
+}
+
+/// A process that ends with the test.
+struct Service(Child);
+
+impl Drop for Service {
+    fn drop(&mut self) {
+        drop(self.0.kill());
+        drop(self.0.wait());
+    }
+}
+
+/// Bootstraps a cluster with the first node of the installed example, as node 2.
+fn bootstrap(root: &Path, ports: &PortRange) {
+    let example = fs::read_to_string(root.join("usr/share/doc/namingo/cluster.toml")).unwrap();
+    let (first, _) = example.split_once("[node.2]").unwrap();
+    let text = first
+        .replace("[node.1]", "[node.2]")
+        .replace("\"/var/", &format!("\"{}/var/", root.display()))
+        .replace("127.0.0.1:7", &format!("127.0.0.1:{}", 7 + ports.offset / 1000));
+    let config = root.join("etc/namingo/cluster.toml");
+    fs::write(&config, text).unwrap();
+    let default = root.join("etc/default/namingo");
+    fs::write(&default, fs::read_to_string(&default).unwrap().replace("NAMINGO_NODE=1", "NAMINGO_NODE=2"))
+        .unwrap();
+    output(
+        Command::new(root.join("usr/bin/namingo-admin")).args(["cluster", "init", "--config"]).arg(config),
+    );
+}
+
+/// Runs the unit's command with the unit's environment, with all paths below `root`.
+fn start(root: &Path, unit: &str) -> Service {
+    let setting = |key: &str| unit.lines().find_map(|line| line.strip_prefix(key)).unwrap();
+    let rooted = |word: &str| word.strip_prefix('/').map_or_else(|| word.into(), |path| root.join(path));
+    let environment = fs::read_to_string(rooted(setting("EnvironmentFile=-"))).unwrap();
+    let variables = environment.lines().filter(|line| !line.starts_with('#'));
+    for (parent, kind) in [("var/lib", "State"), ("run", "Runtime")] {
+        let dir = root.join(parent).join(setting(&format!("{kind}Directory=")));
+        let mode = u32::from_str_radix(setting(&format!("{kind}DirectoryMode=")), 8).unwrap();
+        fs::create_dir_all(&dir).unwrap();
+        fs::set_permissions(dir, fs::Permissions::from_mode(mode)).unwrap();
+    }
+    let (name, config) = setting("Environment=").split_once('=').unwrap();
+    let mut words = setting("ExecStart=").split(' ').map(rooted);
+    let mut command = Command::new(words.next().unwrap());
+    command
+        .args(words)
+        .env_clear()
+        .env(name, rooted(config))
+        .envs(variables.filter_map(|line| line.split_once('=')));
+    Service(command.current_dir(root).stdin(Stdio::null()).spawn().unwrap())
+}
+
+/// Runs a shell command as `nobody` without supplementary groups, as Postfix does. It sees the package's directories in
+/// their real places. Returns its exit status and output.
+fn as_nobody(root: &Path, script: &str) -> (i32, String) {
+    let enter = "mount --bind run /run && mount --bind var/lib /var/lib && \
+                 exec setpriv --reuid=nobody --regid=nogroup --clear-groups sh -c \"$0\"";
+    let mut command = Command::new("unshare");
+    command.args(["--mount", "sh", "-c", enter, &script.replace("/usr/bin/namingo-", "usr/bin/namingo-")]);
+    let ran = command.current_dir(root).env_clear().env("PATH", "/usr/bin:/bin").output().unwrap();
+    (
+        ran.status.code().unwrap(),
+        (String::from_utf8_lossy(&ran.stdout) + String::from_utf8_lossy(&ran.stderr)).into(),
+    )
+}
+
+/// The documented alias for bounces works, and its user can read nothing.
+fn assert_accepts_bounces(root: &Path) {
+    if !Command::new("unshare")
+        .args(["--mount", "setpriv", "--reuid=nobody", "true"])
+        .status()
+        .is_ok_and(|s| s.success())
+    {
+        return println!("SKIPPED: only root can hand in a bounce as another user");
+    }
+    let page = fs::read_to_string(root.join("usr/share/doc/namingo/OPERATIONS.md")).unwrap();
+    let alias = page.lines().find_map(|line| line.trim().strip_prefix("returns: \"|")).unwrap();
+    let bounce = "Content-Type: multipart/report; report-type=delivery-status; boundary=b\n\n--b\n\
+                  Content-Type: message/delivery-status\n\nReporting-MTA: dns; mx.example\n\n\
+                  Final-Recipient: rfc822; ada@example.com\nAction: failed\nStatus: 5.1.1\n\n--b\n\
+                  Content-Type: text/rfc822-headers\n\n\
+                  Message-ID: <4711.0.1.9f86d081884c7d659a2feaa0c55ad015@registry.example>\n\n--b--\n";
+    let deliver = format!("echo '{bounce}' | {}", alias.trim_end_matches('"'));
+    let (status, said) = as_nobody(root, &deliver);
+    assert!(status != 0 && said.contains("nobody is not linked to a person"), "{said}");
+    let setup = page.lines().filter_map(|line| line.strip_prefix("    namingo-admin person "));
+    for line in setup.filter(|line| line.contains(" bounces ")) {
+        let mut admin = Command::new(root.join("usr/bin/namingo-admin"));
+        output(
+            admin.env("NAMINGO_DATA_DIR", root.join("var/lib/namingo")).arg("person").args(line.split(' ')),
+        );
+    }
+    assert_eq!(as_nobody(root, &deliver), (0, "nothing to do: this registry sent no such mail\n".into()));
+    let (status, said) = as_nobody(root, "/usr/bin/namingo-admin --node 2 cluster status");
+    assert!(status == 0 && said.contains("node 2 leads"), "{said}");
+    let files = files(&root.join("var/lib/namingo"));
+    assert!(files.iter().any(|file| file.ends_with("keys/epoch-1.key")));
+    let paths = files.iter().map(|file| format!("/{}", file.strip_prefix(root).unwrap().display()));
+    let paths = paths.collect::<Vec<_>>().join(" ");
+    let readable = format!("for f in /var/lib/namingo {paths}; do test ! -r $f || echo $f; done");
+    assert_eq!(as_nobody(root, &readable), (0, String::new()));
+}
+
+/// The installed node starts, takes a write, and stops at systemd's signal.
+fn assert_serves(root: &Path, unit: &str) {
+    let ports = PortRange::take();
+    bootstrap(root, &ports);
+    let mut node = start(root, unit);
+    let metrics = ([127, 0, 0, 1], 7090 + ports.offset).into();
+    let until = Instant::now() + Duration::from_secs(60);
+    while !http(metrics, "GET", "/readyz").is_ok_and(|(status, _)| status == 200) {
+        assert!(node.0.try_wait().unwrap().is_none() && Instant::now() < until, "the node is not ready");
+        sleep(Duration::from_millis(50));
+    }
+    let mut admin = Command::new(root.join("usr/bin/namingo-admin"));
+    admin.arg("--data-dir").arg(root.join("var/lib/namingo"));
+    output(admin.args(["tld", "create", "example", "--minimum-data"]));
+    assert_accepts_bounces(root);
+    kill_process(Pid::from_child(&node.0), Signal::TERM).unwrap();
+    assert!(node.0.wait().unwrap().success());
+}
+
+/// Other users can't read S3 keys, even if an earlier version had them in the service's environment.
+fn assert_secrets_private(root: &Path, package: &Path) {
+    let (credentials, default) = (root.join("etc/namingo/s3-credentials"), root.join("etc/default/namingo"));
+    let modes =
+        || [&credentials, &default].map(|file| fs::metadata(file).unwrap().permissions().mode() & 0o777);
+    assert_eq!(modes(), [0o640, 0o644]);
+    fs::write(&credentials, "[default]\naws_access_key_id = mine\n").unwrap();
+    fs::write(&default, fs::read_to_string(&default).unwrap() + "AWS_SECRET_ACCESS_KEY=secret\n").unwrap();
+    let said = output(dpkg(root).arg("--install").arg(package));
+    assert!(said.contains("etc/default/namingo has a secret"), "{said}");
+    assert_eq!(modes(), [0o640, 0o640]);
+    assert!(fs::read_to_string(&credentials).unwrap().contains("mine"));
+}
+
+#[test]
+fn the_package_installs_works_and_is_removed() {
+    if Command::new("dpkg-deb").arg("--version").output().is_err() {
+        println!("SKIPPED: this is no Debian: no package can be made");
+        return;
+    }
+    let dir = tempfile::tempdir().unwrap();
+    let programs = program("namingo-node").parent().unwrap().to_owned();
+    let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("../packaging/deb");
+    output(Command::new(script).env("DPKG_DEB_COMPRESSOR_TYPE", "none").arg(&programs).arg(dir.path()));
+    let package = files(dir.path()).pop().unwrap();
+
+    let root = dir.path().join("root");
+    fs::create_dir_all(root.join("var/lib/dpkg/updates")).unwrap();
+    fs::create_dir_all(root.join("var/lib/dpkg/info")).unwrap();
+    fs::write(root.join("var/lib/dpkg/status"), "").unwrap();
+    output(dpkg(&root).arg("--install").arg(&package));
+    let version = output(Command::new(root.join("usr/bin/namingo-node")).arg("--version"));
+    assert_eq!(version.trim(), format!("namingo-node {}", env!("CARGO_PKG_VERSION")));
+    assert!(root.join("usr/share/man/man1/namingo-admin-cluster-status.1.gz").exists());
+    assert!(root.join("etc/default/namingo").exists());
+
+    // An upgrade restarts the node once: the package does it, so the manual must not.
+    let restarts = |path: &str, command: &str| fs::read_to_string(root.join(path)).unwrap().contains(command);
+    assert!(restarts("var/lib/dpkg/info/namingo.postinst", "systemctl try-restart"));
+    assert!(!restarts("usr/share/doc/namingo/OPERATIONS.md", ".deb && sudo systemctl restart"));
+
+    let unit = root.join("usr/lib/systemd/system/namingo.service");
+    if Command::new("systemd-analyze").arg("--version").output().is_ok() {
+        // the unit as it was installed, with the program where it lies here
+        let text = fs::read_to_string(&unit).unwrap();
+        let own = dir.path().join("namingo.service");
+        fs::write(&own, text.replace("/usr/bin/", &format!("{}/", root.join("usr/bin").display()))).unwrap();
+        let findings = output(Command::new("systemd-analyze").arg("verify").arg(&own));
+        assert!(!findings.contains("namingo.service"), "{findings}");
+    } else {
+        println!("SKIPPED: systemd-analyze is not installed, so nobody looked at the unit; run tests/run");
+    }
+
+    assert_serves(&root, &fs::read_to_string(&unit).unwrap());
+
+    assert_secrets_private(&root, &package);
+
+    output(dpkg(&root).args(["--purge", "namingo"]));
+    // Only the operator's own files stay.
+    fs::remove_file(root.join("etc/namingo/cluster.toml")).unwrap();
+    assert!(root.join("var/lib/namingo/node-2/main").exists());
+    fs::remove_dir_all(root.join("var/lib/namingo")).unwrap();
+    let left: Vec<PathBuf> =
+        files(&root).into_iter().filter(|path| !path.starts_with(root.join("var/lib/dpkg"))).collect();
+    assert_eq!(left, Vec::<PathBuf>::new());
+}

@@ -1,0 +1,130 @@
+//! Runs ICANN's Registry System Testing, version 2, on three nodes: every EPP case of the crate `rst`, for each kind of
+//! registry that ICANN knows. The commands go to the nodes in turn. The schemas check all frames.
+
+use epp_client::{Identity, Login, Server, Trust, tls};
+use ring::digest::{SHA256, digest};
+use rst::{Finding, RstDataModel, RstInputs, RstRegistrar, Verdict};
+use rustls::pki_types::{CertificateDer, pem::PemObject};
+use std::{collections::BTreeSet, path::Path};
+use tests::{
+    scenario::{Document, schema_validation},
+    test_cluster::TestCluster,
+};
+
+/// Keys of a policy, with their values.
+type Changes = &'static [(&'static str, &'static str)];
+/// The kinds of registries, each as a TLD: the options for creating it, and later changes to its policy. All get
+/// `icann = true`.
+const PROFILES: [(&str, &str, Changes); 5] = [
+    ("minimum", "--minimum-data", &[]),
+    ("maximum", "--require=admin,tech", &[]),
+    // Domains of alpha have no contacts, those of beta do.
+    ("registrar", "--require=admin,tech", &[("data", "\"registrar\"")]),
+    ("attributes", "--minimum-data", &[("hosts", "\"attributes\"")]),
+    ("keys", "--minimum-data", &[("dnssec", "\"key\"")]),
+];
+
+/// Warnings of ICANN about features that this service does not have yet.
+const WARNINGS: [&str; 1] = ["EPP_GREETING_RECOMMENDED_EXTENSION_MISSING"];
+
+/// Sets up a registrar that must use a client certificate. Any certificate will do.
+fn registrar(
+    registry: &TestCluster,
+    clid: &str,
+    certificate: &Path,
+    data: Option<RstDataModel>,
+) -> RstRegistrar {
+    let own = CertificateDer::from_pem_file(certificate).unwrap();
+    let fingerprint: String =
+        digest(&SHA256, &own).as_ref().iter().map(|byte| format!("{byte:02x}")).collect();
+    let (done, said) = registry.admin(1, &["registrar", "update", clid, "--add-certificate", &fingerprint]);
+    assert!(done, "{said}");
+    let identity = Identity { certificate: certificate.to_owned(), key: certificate.with_extension("key") };
+    let trust = Trust::File(registry.data_dir.join("node-1/ca.crt"));
+    RstRegistrar {
+        login: Login { registrar: clid.into(), password: format!("{clid}-secret"), extension: None },
+        tls: tls(&trust, Some(&identity), rustls::ALL_VERSIONS).unwrap(),
+        has_certificate: true,
+        data,
+    }
+}
+
+fn inputs(registry: &TestCluster, tlds: &[&str]) -> RstInputs {
+    let trust = Trust::File(registry.data_dir.join("node-1/ca.crt"));
+    let plain = tls(&trust, None, rustls::ALL_VERSIONS).unwrap();
+    let hosts: Vec<String> = (1..=3).map(|node| registry.at(node, 7700).to_string()).collect();
+    let certificate = |path: &str| registry.data_dir.join(path);
+    RstInputs {
+        servers: hosts.iter().flat_map(|host| Server::resolve(host, &plain).unwrap()).collect(),
+        hosts,
+        tlds: tlds.iter().map(|zone| (*zone).to_owned()).collect(),
+        registrars: [
+            registrar(registry, "alpha", &certificate("admin/admin.crt"), None),
+            registrar(registry, "beta", &certificate("node-1/node.crt"), None),
+        ],
+        host_model: None,
+        dnssec: None,
+        registered_names: Vec::new(),
+        registered_hosts: Vec::new(),
+        registered_contacts: Vec::new(),
+        contact_types: None,
+        contact_elements: rst::CONTACT_ELEMENTS.map(str::to_owned).into(),
+        postal_types: Vec::new(),
+        wide_glue: true,
+        launch: false,
+        cases: Vec::new(),
+        seed: std::env::var("NAMINGO_SEED").map_or(1, |seed| seed.parse().unwrap()),
+    }
+}
+
+/// Checks that nothing failed, and that all frames are valid.
+fn assert_passed(findings: &[Finding]) {
+    let wrong = |finding: &&Finding| match finding.verdict {
+        Verdict::Failed => true,
+        Verdict::Warning => !WARNINGS.contains(&finding.error.as_str()),
+        Verdict::Passed | Verdict::Skipped => false,
+    };
+    let wrong: Vec<String> = findings.iter().filter(wrong).map(|finding| format!("{finding:#?}")).collect();
+    assert!(wrong.is_empty(), "{} findings:\n{}", wrong.len(), wrong.join("\n"));
+    let mut documents = Vec::new();
+    for exchange in findings.iter().flat_map(|finding| &finding.exchanges) {
+        let is_accepted = exchange.answer.contains("<result code=\"1");
+        let said = [Some(&exchange.answer), is_accepted.then_some(&exchange.command)];
+        documents.extend(said.into_iter().flatten().map(|document| Document {
+            origin: format!("about {}", exchange.command),
+            bytes: document.as_bytes().to_vec(),
+            valid: true,
+        }));
+    }
+    schema_validation::assert_as_expected(&documents);
+}
+
+#[test]
+fn every_case_passes_on_three_nodes_for_every_kind_of_registry() {
+    let registry = TestCluster::start(3, 0);
+    for (zone, option, changes) in PROFILES {
+        let create = ["tld", "create", zone, option, "--roid-suffix", "ICANNRST"];
+        let (done, said) = registry.admin(1, &create);
+        assert!(done, "{said}");
+        registry.set_policy(zone, &[changes, &[("icann", "true")]].concat());
+    }
+    let (done, said) = registry.admin(1, &["registrar", "update", "beta", "--maximum-data", "true"]);
+    assert!(done, "{said}");
+    let inputs = inputs(&registry, &PROFILES.map(|(zone, ..)| zone));
+    let report = rst::run(&inputs, &mut |_| ());
+    assert_passed(&report.findings);
+    let cases: BTreeSet<&str> = report.findings.iter().map(|finding| finding.case).collect();
+    let all: BTreeSet<&str> = rst::all().map(|(id, _)| id).collect();
+    assert_eq!(cases, all, "every case was tried");
+    let nowhere = rst::run(
+        &RstInputs { tlds: vec!["nosuch".into()], cases: vec!["epp-04".into()], ..inputs },
+        &mut |_| (),
+    );
+    let failed = nowhere.findings.iter().filter(|finding| finding.verdict == Verdict::Failed);
+    assert_eq!(
+        failed.map(|finding| finding.case).collect::<Vec<_>>(),
+        ["forms"],
+        "an unknown zone is said once"
+    );
+    println!("{} passed, {} skipped", report.count(Verdict::Passed), report.count(Verdict::Skipped));
+}

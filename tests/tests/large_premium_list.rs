@@ -1,0 +1,58 @@
+//! A premium list that is too long for one request of 1 MiB and for one command, on real processes.
+
+use std::fs;
+use tests::test_cluster::TestCluster;
+
+const LABELS: usize = 20_500;
+
+#[test]
+fn a_long_list_is_planned_approved_written_after_a_crash_and_exported() {
+    let mut registry = TestCluster::start(1, 0);
+    let dir = registry.data_dir.clone();
+    let path = |name: &str| dir.join(name).display().to_string();
+    let done = |registry: &TestCluster, arguments: &[&str]| {
+        let (done, said) = registry.admin(1, arguments);
+        assert!(done, "{arguments:?}: {said}");
+        said
+    };
+    for name in ["ada", "bob"] {
+        done(&registry, &["person", "add", name, "--role", "administrator", "--no-panel"]);
+        done(&registry, &["person", "certificate", "issue", name, "--config", &path("cluster.toml")]);
+    }
+    let list = String::from_iter((0..LABELS).map(|n| format!("premium-{n:040},gold\n")));
+    assert!(list.len() > 1 << 20);
+    fs::write(path("long.csv"), &list).unwrap();
+    let price = |class| {
+        format!(
+            r#"{{ currency = "EUR", {class}create = "9.00", renew = "9.00", transfer = "9.00", restore = "9.00" }}"#
+        )
+    };
+    let prices = format!("[{}, {}]", price(""), price("class = \"gold\", "));
+    let policy =
+        format!("zone = \"shop\"\npremium = \"long.csv\"\ncurrencies = [\"EUR\"]\nprice = {prices}\n");
+    fs::write(path("long.toml"), policy).unwrap();
+
+    let by = |name: &str, arguments: &[&str]| {
+        registry.admin_remote(1, &dir.join(format!("admin-{name}")), arguments)
+    };
+    let (_, plan) = by("ada", &["tld", "plan", &path("long.toml")]);
+    for part in ["+20500 names", "and 20450 more; --json shows the first 20000", "Needed: a second person"] {
+        assert!(plan.replace(',', "").contains(part) && plan.lines().count() < 80, "{part}: {plan}");
+    }
+    let number = plan.split("--plan ").nth(1).unwrap().split_whitespace().next().unwrap();
+    let (alone, said) = by("ada", &["tld", "apply", &path("long.toml"), "--plan", number]);
+    assert!(!alone && said.contains("waits as approval 1"), "{said}");
+    assert!(!by("ada", &["approval", "approve", "1"]).0 && !by("ada", &["tld", "show", "shop"]).0);
+    let (_, shown) = by("bob", &["approval", "show", "1"]);
+    assert!(shown.replace(',', "").contains("+20500 names") && shown.contains("and 20450 more"), "{shown}");
+    let (approved, said) = by("bob", &["approval", "approve", "1"]);
+    assert!(approved, "{said}");
+
+    registry.kill_dev();
+    registry.start_node(1);
+    registry.wait_ready();
+    done(&registry, &["tld", "export", "shop", "--to", &path("")]);
+    let exported = fs::read_to_string(path("shop-premium.csv")).unwrap();
+    let rows = exported.lines().skip(1).map(|row| row.trim_end_matches([',', '\r']));
+    assert!(rows.eq(list.lines()), "{}", &exported[..200]);
+}

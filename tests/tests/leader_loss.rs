@@ -1,0 +1,34 @@
+//! Tests what an operator sees when a cluster loses one leader after the other, and when a node returns with another
+//! address.
+
+use tests::test_cluster::TestCluster;
+
+#[test]
+fn status_reports_leader_and_lost_nodes() {
+    let mut registry = TestCluster::start(3, 0);
+    registry.wait_logged("this node leads: a majority of the voters elected it");
+    let first = registry.leader();
+    registry.kill(first);
+    registry.wait_logged(&format!("node {first} is silent"));
+    let second = registry.leader();
+    registry.wait_logged(&format!("node {second} leads"));
+    registry.kill(second);
+    let last = registry.nodes().find(|node| ![first, second].contains(node)).unwrap();
+
+    // Consensus still names the last leader.
+    let (done, said) = registry.admin(last, &["cluster", "remove-node", &second.to_string(), "--yes"]);
+    assert!(!done && said.contains("nobody leads") && said.contains("until 2 of 3 run"), "{said}");
+
+    // The first node returns, and serves WHOIS on another port.
+    let (old, new) = (registry.at(first, 7043).to_string(), registry.at(first, 7050).to_string());
+    registry.configure(&old, &new);
+    registry.start_node(first);
+    registry.wait_logged(&format!("node {first} answers again"));
+    let (done, said) = registry.admin(last, &["cluster", "status"]);
+    assert!(
+        done && said.contains(&format!("whois {new}")) && !said.contains(&format!("whois {old}")),
+        "{said}"
+    );
+    // For a dead node, only the address for its peers is known.
+    assert!(said.contains(&format!("node {second}: raft {}\n", registry.at(second, 7001))), "{said}");
+}

@@ -1,0 +1,168 @@
+//! A voter loses its disk and is replaced, and a node's stolen key is revoked. The test uses the operator's programs
+//! and commands.
+
+use cluster::{NodeBundle, pki::tls};
+use raft::{
+    NodeInfo,
+    net::{Lane, Network},
+    transport::{PeerCertificateStatus, TlsNetwork},
+};
+use std::{
+    fs, io,
+    process::{Command, Stdio},
+    sync::Arc,
+    thread::sleep,
+    time::{Duration, Instant},
+};
+use tests::test_cluster::{TestCluster, das, program};
+
+fn names() -> Vec<String> {
+    (0..300).map(|n| format!("kept-{n}.example")).collect()
+}
+
+/// Starts a node that must refuse, and returns its message.
+fn refusal(registry: &TestCluster, node: u64) -> String {
+    let ended = Command::new(program("namingo-node"))
+        .arg("run")
+        .arg("--config")
+        .arg(registry.data_dir.join("cluster.toml"))
+        .args(["--id", &node.to_string()])
+        .env("RUST_LOG", "off")
+        .stdin(Stdio::null())
+        .output()
+        .unwrap();
+    assert!(!ended.status.success(), "node {node} started");
+    let said = String::from_utf8_lossy(&ended.stderr).into_owned();
+    assert_eq!(said.lines().count(), 1, "one line: {said}");
+    said
+}
+
+#[test]
+fn a_voter_that_lost_its_disk_is_replaced_by_two_commands() {
+    let mut registry = TestCluster::start(3, 0);
+    let (names, lost) = (names(), 2);
+    let mut session = registry.session(1, "alpha");
+    for name in &names {
+        assert_eq!(session.create(name).unwrap().code, 1000, "{name}");
+    }
+    registry.kill(lost);
+    fs::remove_dir_all(registry.data_dir.join(format!("node-{lost}/main"))).unwrap();
+    let said = refusal(&registry, lost);
+    assert!(said.contains("`namingo-admin cluster replace-node 2 --config /"), "{said}");
+
+    let until = Instant::now() + Duration::from_secs(30);
+    let (done, reason) = loop {
+        let answer = registry.admin(1, &["cluster", "remove-node", "2"]);
+        // It may have been the leader, and node 1 may not know the new one yet.
+        if !["no_leader", "node_leads"].iter().any(|word| answer.1.contains(word)) || Instant::now() > until {
+            break answer;
+        }
+        sleep(Duration::from_millis(100));
+    };
+    assert!(!done && reason.contains("2 voters") && reason.contains("--yes"), "{reason}");
+    let (done, said) = registry.admin(1, &["cluster", "remove-node", "2", "--yes"]);
+    assert!(done && said.contains("nodes that vote now: 1, 3"), "{said}");
+    let said = refusal(&registry, lost);
+    assert!(said.contains("was removed from the cluster permanently"), "{said}");
+
+    let config = registry.data_dir.join("cluster.toml");
+    let at = |base: u16| format!("127.0.0.1:{}", base + 300 + registry.ports.offset);
+    let (raft, admin, metrics, epp, answers) = (at(7001), at(7091), at(7090), at(7700), at(7044));
+    let add = ["cluster", "add-node", "--role", "voter", "--config", config.to_str().unwrap()];
+    let services =
+        ["--raft", &raft, "--admin", &admin, "--metrics", &metrics, "--epp", &epp, "--das", &answers];
+    let (done, said) = registry.admin(1, &[&add[..], &services[..]].concat());
+    assert!(done && said.contains("--id 4"), "{said}");
+    registry.note_added_node();
+    registry.start_node(4);
+
+    let told = das(registry.at(4, 7044), &names).unwrap();
+    assert!(told.iter().all(|status| status == "registered"), "{told:?}");
+    let (_, status) = registry.admin(4, &["cluster", "status", "--json"]);
+    assert!(status.contains("\"id\": 4") && !status.contains("\"id\": 2"), "{status}");
+    // The new node votes: with it, the cluster can lose another one.
+    let third = if registry.leader() == 3 { 3 } else { 1 };
+    registry.kill(third);
+    let mut session = registry.session(4, "beta");
+    let created = session.create("carried-on.example").unwrap();
+    assert_eq!(created.code, 1000, "{}", created.xml);
+    assert_eq!(session.info(&names[0]).unwrap().code, 1000);
+}
+
+/// Somebody who has stolen a node's certificate and key.
+struct Thief {
+    runtime: tokio::runtime::Runtime,
+    net: TlsNetwork,
+}
+
+impl Thief {
+    fn with(bundle: NodeBundle) -> Thief {
+        let towards = Arc::new(move |to| {
+            let towards = tls::client_config(&bundle, to).map_err(io::Error::other)?;
+            Ok((towards.config, towards.name))
+        });
+        let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build();
+        Thief {
+            runtime: runtime.unwrap(),
+            net: TlsNetwork::new(towards, Arc::new(|_, _| PeerCertificateStatus::Good)),
+        }
+    }
+
+    /// Whether a node answers a status request.
+    fn is_accepted(&self, registry: &TestCluster, node: u64) -> bool {
+        /// The code of a status request.
+        const STATUS: u8 = 7;
+        let there = NodeInfo { raft: registry.at(node, 7001).to_string(), ..NodeInfo::default() };
+        let question = vec![storage::codec::FIRST, STATUS];
+        let limit = Duration::from_secs(5);
+        let answer = self.runtime.block_on(self.net.call(node, &there, Lane::Forward, question, limit));
+        // The byte after the version says whether there is a value or an error.
+        answer.is_ok_and(|answer| answer.get(1) == Some(&0))
+    }
+
+    /// Waits until no voter answers any more.
+    fn wait_locked_out(&self, registry: &TestCluster) {
+        let until = Instant::now() + Duration::from_secs(30);
+        while (1..=3).any(|node| self.is_accepted(registry, node)) {
+            assert!(Instant::now() < until, "a node still answers:\n{}", registry.log());
+            sleep(Duration::from_millis(50));
+        }
+    }
+}
+
+#[test]
+fn stolen_key_is_refused_after_rekey_or_removal() {
+    let mut registry = TestCluster::start(3, 1);
+    let (edge, dir) = (4, registry.data_dir.join("node-4"));
+    let thief = Thief::with(NodeBundle::load(&dir, edge).unwrap());
+    assert!((1..=3).all(|node| thief.is_accepted(&registry, node)), "an edge may ask that");
+
+    let config = registry.data_dir.join("cluster.toml");
+    let renew = ["cluster", "renew-certificate", "4", "--config", config.to_str().unwrap()];
+    let (done, said) = registry.admin(1, &renew);
+    assert!(done && said.contains("node-4-renewed"), "{said}");
+    thief.wait_locked_out(&registry);
+
+    // Do what the command's output says.
+    registry.kill(edge);
+    let renewed = registry.data_dir.join("node-4-renewed");
+    for file in ["node.crt", "node.key"] {
+        fs::rename(renewed.join(file), dir.join(file)).unwrap();
+    }
+    fs::remove_dir_all(&renewed).unwrap();
+    registry.start_node(edge);
+    let mut session = registry.session(1, "alpha");
+    assert_eq!(session.create("after-the-theft.example").unwrap().code, 1000);
+    let name = ["after-the-theft.example".to_owned()];
+    let until = Instant::now() + Duration::from_secs(30);
+    while das(registry.at(edge, 7044), &name).unwrap() != ["registered"] {
+        assert!(Instant::now() < until, "the edge does not follow with its new certificate");
+        sleep(Duration::from_millis(50));
+    }
+
+    let thief = Thief::with(NodeBundle::load(&dir, edge).unwrap());
+    assert!(thief.is_accepted(&registry, 1));
+    let (done, said) = registry.admin(1, &["cluster", "remove-node", "4"]);
+    assert!(done, "{said}");
+    thief.wait_locked_out(&registry);
+}

@@ -1,0 +1,164 @@
+//! Traces of commands over OTLP, from a node that was built with the feature `otlp`. That takes minutes, so the test only
+//! runs with `NAMINGO_OTLP=1`.
+
+use serde_json::Value;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    env,
+    io::{BufRead, BufReader, Read, Write},
+    net::{SocketAddr, TcpListener, TcpStream},
+    path::Path,
+    process::{Child, Command, Stdio},
+    sync::{Arc, Mutex},
+    thread::{self, sleep},
+    time::{Duration, Instant},
+};
+use tests::{
+    epp::Session,
+    test_cluster::{PortRange, http},
+};
+
+/// How long anything may take on a busy machine.
+const LIMIT: Duration = Duration::from_secs(90);
+
+/// A collector that keeps what it gets.
+struct Collector {
+    at: SocketAddr,
+    received: Arc<Mutex<Vec<Value>>>,
+}
+
+impl Collector {
+    fn open() -> Collector {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let (at, received) = (listener.local_addr().unwrap(), Arc::new(Mutex::new(Vec::new())));
+        let kept = received.clone();
+        thread::spawn(move || {
+            for stream in listener.incoming().flatten() {
+                let kept = kept.clone();
+                thread::spawn(move || take(&stream, &kept));
+            }
+        });
+        Collector { at, received }
+    }
+
+    /// The spans of a command, each with the node that sent it.
+    fn spans(&self, svtrid: &str) -> Vec<(String, Value)> {
+        let received = self.received.lock().unwrap();
+        let mut found = Vec::new();
+        for resource in received.iter().flat_map(|body| body["resourceSpans"].as_array().unwrap()) {
+            let node = attribute(&resource["resource"], "service.instance.id").unwrap();
+            for scope in resource["scopeSpans"].as_array().unwrap() {
+                let spans = scope["spans"].as_array().unwrap().iter();
+                let own = spans.filter(|span| attribute(span, "svtrid").as_deref() == Some(svtrid));
+                found.extend(own.map(|span| (node.clone(), span.clone())));
+            }
+        }
+        found
+    }
+}
+
+fn attribute(of: &Value, name: &str) -> Option<String> {
+    let all = of["attributes"].as_array()?;
+    let value = &all.iter().find(|attribute| attribute["key"] == name)?["value"];
+    value["stringValue"].as_str().map(str::to_owned).or_else(|| Some(value["intValue"].to_string()))
+}
+
+/// Takes requests of one connection until it ends.
+fn take(stream: &TcpStream, kept: &Mutex<Vec<Value>>) {
+    let mut reader = BufReader::new(stream);
+    loop {
+        let mut length = 0;
+        loop {
+            let mut line = String::new();
+            if reader.read_line(&mut line).unwrap_or(0) == 0 {
+                return;
+            }
+            if let Some(value) = line.to_ascii_lowercase().strip_prefix("content-length:") {
+                length = value.trim().parse().unwrap();
+            }
+            if line == "\r\n" {
+                break;
+            }
+        }
+        let mut body = vec![0; length];
+        reader.read_exact(&mut body).unwrap();
+        kept.lock().unwrap().push(serde_json::from_slice(&body).unwrap());
+        let answer = "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: 2\r\n\r\n{}";
+        (&*stream).write_all(answer.as_bytes()).unwrap();
+    }
+}
+
+/// The registry; it ends with the value.
+struct Dev(Child);
+
+impl Drop for Dev {
+    fn drop(&mut self) {
+        drop(self.0.kill());
+        drop(self.0.wait());
+    }
+}
+
+fn wait(what: &str, mut done: impl FnMut() -> bool) {
+    let until = Instant::now() + LIMIT;
+    while !done() {
+        assert!(Instant::now() < until, "{what} did not come about");
+        sleep(Duration::from_millis(50));
+    }
+}
+
+#[test]
+fn collector_gets_spans_from_all_nodes_without_personal_data() {
+    if env::var_os("NAMINGO_OTLP").is_none() {
+        println!("SKIPPED: traces over OTLP: a node with them is only built with NAMINGO_OTLP=1");
+        return;
+    }
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
+    let target = root.join("target/otlp");
+    let build = ["build", "--package", "namingo-node", "--features", "otlp", "--target-dir"];
+    let cargo = env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
+    let built = Command::new(cargo).args(build).arg(&target).current_dir(root).status().unwrap();
+    assert!(built.success());
+
+    let (collector, ports, dir) = (Collector::open(), PortRange::take(), tempfile::tempdir().unwrap());
+    let _dev = Dev(Command::new(target.join("debug/namingo-node"))
+        .args(["dev", "--nodes", "3", "--port-offset", &ports.offset.to_string(), "--data-dir"])
+        .arg(dir.path().join("dev"))
+        .env("OTEL_EXPORTER_OTLP_ENDPOINT", format!("http://{}", collector.at))
+        .env("OTEL_BSP_SCHEDULE_DELAY", "100")
+        .stdin(Stdio::null())
+        .stdout(Stdio::null())
+        .stderr(Stdio::null())
+        .spawn()
+        .unwrap());
+    let at = |port: u16| SocketAddr::from(([127, 0, 0, 1], port + ports.offset));
+    for port in [7090, 7190, 7290] {
+        wait("readiness", || http(at(port), "GET", "/readyz").is_ok_and(|(status, _)| status == 200));
+    }
+    let mut session = Session::open(at(7700));
+    session.login("alpha", "alpha-secret");
+    let created = session.create("traced-name.example").unwrap();
+    let svtrid = created.text("svTRID").unwrap();
+
+    let wanted = ["command", "check", "submit", "lead", "log", "apply"];
+    let mut nodes: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+    wait("a trace with all steps", || {
+        for (node, step) in collector.spans(svtrid) {
+            nodes.entry(step["name"].as_str().unwrap().to_owned()).or_default().insert(node);
+        }
+        wanted.iter().all(|step| nodes.contains_key(*step))
+            && nodes["apply"].len() == 3
+            && nodes["log"].len() == 3
+    });
+    let steps = collector.spans(svtrid);
+    let (_, whole) = steps.iter().find(|(_, step)| step["name"] == "command").unwrap();
+    assert_eq!(attribute(whole, "verb").as_deref(), Some("domain:create"));
+    assert!(attribute(whole, "code").unwrap().contains("1000"), "{whole}");
+    for (_, step) in &steps {
+        assert_eq!(step["traceId"], whole["traceId"]);
+        assert!(step["name"] == "command" || step["parentSpanId"] == whole["spanId"], "{step}");
+    }
+    let all = format!("{:?}", collector.received.lock().unwrap());
+    for secret in ["alpha", "traced-name", "127.0.0.1"] {
+        assert!(!all.contains(secret), "{secret} in {all}");
+    }
+}

@@ -1,0 +1,148 @@
+//! Saves a picture of every page in `target/pictures`, on a large light screen and on a small dark one. Checks them with
+//! axe-core: contrast, names, order, landmarks.
+
+use crate::panel::{billing, browser::Browser};
+use base64::{Engine, engine::general_purpose::STANDARD};
+use serde_json::json;
+use std::{env, fs, path::Path};
+
+const PAGES: [(&str, &[&str]); 2] = [
+    (
+        "staff",
+        &[
+            "/",
+            "/domains",
+            "/domains/example.test",
+            "/domains/example.test/history",
+            "/domains/example.test/hold",
+            "/contacts",
+            "/contacts/demo-holder",
+            "/hosts",
+            "/hosts/ns1.demo-dns.example",
+            "/transfers",
+            "/registrars",
+            "/registrars/alpha",
+            "/registrars/new",
+            "/zones",
+            "/zones/test",
+            "/zones/test/rules",
+            "/zones/test/prices",
+            "/zones/test/promotion",
+            "/zones/test/phase",
+            "/drafts",
+            "/roles",
+            "/roles/support",
+            "/roles/new",
+            "/bulk",
+            "/registrars/alpha/update",
+            "/reserved",
+            "/cluster",
+            "/cluster/drill?kind=kill-leader",
+            "/invoices",
+            "/prices",
+            "/registrars/alpha/account",
+            "/epp",
+            "/journal",
+            "/approvals",
+            "/people",
+            "/people/new",
+            "/people/staff",
+            "/disclosure",
+            "/disclosure/new",
+            "/requesters",
+            "/requesters/new",
+            "/policy/test",
+            "/me",
+            "/search?q=demo",
+            "/no-such-page",
+        ],
+    ),
+    (
+        "alpha",
+        &[
+            "/",
+            "/domains/new?names=salt",
+            "/domains",
+            "/bulk?names=example.test",
+            "/domains/example.test",
+            "/domains/example.test/renew",
+            "/domains/example.test/update",
+            "/contacts/new",
+            "/hosts/new",
+            "/messages",
+            "/account",
+            "/invoices",
+            "/invoices/2027-000001",
+            "/prices",
+            "/domains/salt.example",
+            "/access",
+            "/epp",
+            "/transfers",
+        ],
+    ),
+];
+const SIZES: [(&str, u32, bool); 2] = [("desktop", 1440, false), ("phone", 390, true)];
+
+#[tokio::test]
+async fn every_page_passes_axe() {
+    let registry = billing::after_a_month();
+    let Some(browser) = Browser::start(&registry, true).await else { return };
+    let target = Path::new(env!("CARGO_MANIFEST_DIR")).join("../target");
+    let axe = fs::read_to_string(target.join("axe-core/package/axe.min.js"));
+    if axe.is_err() {
+        println!("SKIPPED: axe-core is absent, so nobody judged the pages; run tests/run");
+    }
+    let pictures = target.join("pictures");
+    fs::create_dir_all(&pictures).expect("a folder for pictures");
+    let has_all = env::var_os("NAMINGO_PICTURES").is_some();
+    let mut findings = Vec::new();
+    for (who, pages) in PAGES {
+        browser.log_in(who).await;
+        for (size, width, is_phone) in SIZES {
+            let metrics =
+                json!({ "width": width, "height": 900, "deviceScaleFactor": 1, "mobile": is_phone });
+            browser.devtools("Emulation.setDeviceMetricsOverride", &metrics).await;
+            for scheme in ["light", "dark"] {
+                if is_phone != (scheme == "dark") && !has_all {
+                    continue;
+                }
+                let wish = json!({ "features": [{ "name": "prefers-color-scheme", "value": scheme }] });
+                browser.devtools("Emulation.setEmulatedMedia", &wish).await;
+                for page in pages {
+                    browser.open(page).await;
+                    let name = page.replace(|c: char| !c.is_ascii_alphanumeric(), "-");
+                    save_screenshot(&browser, &pictures.join(format!("{who}{name}-{size}-{scheme}.png")))
+                        .await;
+                    if let Ok(axe) = &axe {
+                        let found = axe_violations(&browser, axe).await;
+                        findings.extend(found.into_iter().map(|f| format!("{page} {size} {scheme}: {f}")));
+                    }
+                }
+            }
+        }
+        browser.log_out().await;
+    }
+    findings.extend(browser.csp_violations().await);
+    assert!(findings.is_empty(), "{}", findings.join("\n"));
+}
+
+/// Saves a picture of the whole page, including what needs scrolling.
+async fn save_screenshot(browser: &Browser, path: &Path) {
+    let metrics = browser.devtools("Page.getLayoutMetrics", &json!({})).await;
+    let size = &metrics["cssContentSize"];
+    let clip = json!({ "x": 0, "y": 0, "width": size["width"], "height": size["height"], "scale": 1 });
+    let wish = json!({ "captureBeyondViewport": true, "clip": clip });
+    let picture = browser.devtools("Page.captureScreenshot", &wish).await;
+    let bytes = STANDARD.decode(picture["data"].as_str().expect("a picture"));
+    fs::write(path, bytes.expect("base64")).expect("a picture can be written");
+}
+
+async fn axe_violations(browser: &Browser, axe: &str) -> Vec<String> {
+    browser.devtools("Runtime.evaluate", &json!({ "expression": axe })).await;
+    let run =
+        "axe.run(document).then(r => JSON.stringify(r.violations.map(v => v.id + ': ' + v.nodes[0].html)))";
+    let wish = json!({ "expression": run, "awaitPromise": true, "returnByValue": true });
+    let answer = browser.devtools("Runtime.evaluate", &wish).await;
+    let text = answer["result"]["value"].as_str().unwrap_or_else(|| panic!("axe-core says {answer}"));
+    serde_json::from_str(text).expect("a list of findings")
+}

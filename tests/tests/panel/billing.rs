@@ -1,0 +1,104 @@
+//! Typical billing tasks, in a registry that has sold domains for a month.
+
+use crate::panel::browser::Browser;
+use tests::test_cluster::TestCluster;
+
+const PRICES: [(&str, &str); 2] = [
+    ("currencies", r#"["EUR"]"#),
+    (
+        "price",
+        r#"[{ currency = "EUR", create = "12.00", renew = "9.50", transfer = "9.50", restore = "60.00" }]"#,
+    ),
+];
+
+/// Starts a registry in which alpha bought three names in March 2027, and has the invoice.
+pub fn after_a_month() -> TestCluster {
+    let registry = TestCluster::start_with_fixed_clock(1, "2027-03-10T12:00:00Z");
+    let admin = |line: &str| {
+        let words: Vec<String> = line.split(' ').map(|word| word.replace('_', " ")).collect();
+        let (is_done, output) = registry.admin(1, &words.iter().map(String::as_str).collect::<Vec<_>>());
+        assert!(is_done, "{line}: {output}");
+    };
+    admin(
+        "money seller --name Example_Registry --street 1_Quay --city Amsterdam --country NL --vat-id NL001234567B01 \
+         --company-id 12345678 --rate 2027-01-01=21 --invoice-day 0",
+    );
+    admin("money account alpha EUR");
+    admin("money pay alpha 250.00_EUR --reference bank-1");
+    registry.set_policy("example", &PRICES);
+    for name in ["salt.example", "pepper.example", "thyme.example"] {
+        assert_eq!(registry.session(1, "alpha").create(name).expect("an answer").code, 1000);
+        admin("clock advance 8d");
+    }
+    admin("money close 2027-03");
+    registry
+}
+
+#[tokio::test]
+async fn billing_tasks_work_with_scripts() {
+    run_tasks(true).await;
+}
+
+#[tokio::test]
+async fn billing_tasks_work_without_scripts() {
+    run_tasks(false).await;
+}
+
+async fn run_tasks(has_scripts: bool) {
+    let registry = after_a_month();
+    let Some(browser) = Browser::start(&registry, has_scripts).await else { return };
+    let Some(colleague) = Browser::start(&registry, has_scripts).await else { return };
+    browser.log_in("staff").await;
+    colleague.log_in("colleague").await;
+    raise_renewal_price(&browser, &colleague).await;
+    launch_promotion(&browser, &colleague).await;
+    browser.log_out().await;
+    browser.log_in("alpha").await;
+    compare_invoice_with_statement(&browser).await;
+    browser.follow("Prices").await;
+    for text in ["11.00", "1 Oct 2027", "spring", "25 %"] {
+        browser.wait_for_text(text).await;
+    }
+}
+
+async fn raise_renewal_price(browser: &Browser, colleague: &Browser) {
+    browser.follow("Prices").await;
+    browser.follow("Change prices").await;
+    browser.fill("renew", "11.00").await;
+    browser.fill("title", "costs have risen").await;
+    browser.press("See what changes").await;
+    // the first day after the notice of 180 days
+    browser.wait_for_text("1 Oct 2027").await;
+    browser.press("Send for approval").await;
+    assert!(browser.steps() <= 5);
+    colleague.approve("Rules changed").await;
+}
+
+async fn launch_promotion(browser: &Browser, colleague: &Browser) {
+    browser.follow("Prices").await;
+    browser.follow("Promotion").await;
+    browser.fill("name", "spring").await;
+    browser.fill("percent", "25").await;
+    browser.fill("title", "for the fair").await;
+    browser.press("See what changes").await;
+    browser.press("Send for approval").await;
+    assert!(browser.steps() <= 4);
+    colleague.approve("Rules changed").await;
+}
+
+async fn compare_invoice_with_statement(browser: &Browser) {
+    browser.follow("Account").await;
+    browser.follow("Older").await;
+    browser.wait_for_text("−36.00").await;
+    let statement = browser.download("Export as CSV", "account-alpha-EUR-2027-03.csv").await;
+    assert!(browser.steps() <= 3);
+    let charges: Vec<_> = statement.lines().filter(|line| line.contains(",-12.00,")).collect();
+    assert_eq!(charges.len(), 3, "{statement}");
+    let is_explained = |line: &&str| line.contains(",price 1,12.00,") && line.ends_with(",2027-000001");
+    assert!(charges.iter().all(is_explained), "{statement}");
+    browser.follow("Invoices").await;
+    browser.follow("2027-000001").await;
+    browser.wait_for_text("21 % of 36.00").await;
+    let xml = browser.download("XML", "invoice-2027-000001.xml").await;
+    assert!(xml.contains(">43.56</cbc:TaxInclusiveAmount>"), "{xml}");
+}

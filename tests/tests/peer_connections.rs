@@ -1,0 +1,273 @@
+//! Tests connections between nodes over real sockets: connections that die silently, peers that reconnect, and
+//! certificates that are no longer valid.
+
+use cluster::{ClusterFile, NodeBundle, PeerIdentity, init, pki::tls};
+use raft::{
+    NodeInfo,
+    net::{Lane, Network, PeerCallError, PeerService},
+    transport::{CertificateStatusFn, PeerAcceptor, PeerCertificateStatus, TlsNetwork, serve},
+};
+use std::{
+    future::pending,
+    io,
+    net::SocketAddr,
+    sync::{
+        Arc, Mutex,
+        atomic::{AtomicUsize, Ordering},
+    },
+    time::Duration,
+};
+use tempfile::TempDir;
+use tokio::{
+    io::{AsyncReadExt, AsyncWriteExt},
+    net::{TcpListener, TcpStream},
+    sync::watch,
+};
+
+const TIMEOUT: Duration = Duration::from_millis(1_500);
+/// Connections from one address that may wait for their handshake.
+const HANDSHAKES_MAX: usize = 32;
+
+/// Answers with the request.
+#[derive(Clone)]
+struct Echo;
+
+impl PeerService for Echo {
+    async fn handle(&self, _: u64, request: Vec<u8>) -> Vec<u8> {
+        request
+    }
+}
+
+/// The current status of a node's certificate.
+type SharedStatus = Arc<Mutex<PeerCertificateStatus>>;
+
+fn standing_of(status: &SharedStatus) -> CertificateStatusFn {
+    let status = status.clone();
+    Arc::new(move |_, _| *status.lock().unwrap())
+}
+
+/// Two nodes. The first reaches the second through a proxy that can drop traffic.
+struct Pair {
+    /// What the second node thinks of the first one, and vice versa.
+    of_first: SharedStatus,
+    of_second: SharedStatus,
+    _dir: TempDir,
+    file: ClusterFile,
+    proxy: Proxy,
+    /// The real address of the second node.
+    server_address: SocketAddr,
+}
+
+/// A proxy that can cut connections without either side noticing: they stay open, but nothing arrives any more.
+struct Proxy {
+    at: SocketAddr,
+    cut: watch::Sender<u64>,
+    /// Connections that still transfer data.
+    live: Arc<AtomicUsize>,
+    /// Connections that the server still has open.
+    held: Arc<AtomicUsize>,
+}
+
+impl Proxy {
+    async fn to(server: SocketAddr) -> Proxy {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let at = listener.local_addr().unwrap();
+        let (live, held) = (Arc::new(AtomicUsize::new(0)), Arc::new(AtomicUsize::new(0)));
+        let (cut, cuts) = watch::channel(0);
+        let counts = (live.clone(), held.clone());
+        tokio::spawn(async move {
+            while let Ok((near, _)) = listener.accept().await {
+                let far = TcpStream::connect(server).await.unwrap();
+                let mut cuts = cuts.clone();
+                cuts.mark_unchanged();
+                let (live, held) = counts.clone();
+                live.fetch_add(1, Ordering::SeqCst);
+                held.fetch_add(1, Ordering::SeqCst);
+                tokio::spawn(async move {
+                    let (mut near, mut far) = (near, far);
+                    let was_cut = tokio::select! {
+                        _ = tokio::io::copy_bidirectional(&mut near, &mut far) => false,
+                        _ = cuts.changed() => true,
+                    };
+                    live.fetch_sub(1, Ordering::SeqCst);
+                    if was_cut {
+                        // Watch the server's end, and keep the client's end silent.
+                        let mut sink = Vec::new();
+                        drop(far.read_to_end(&mut sink).await);
+                        held.fetch_sub(1, Ordering::SeqCst);
+                        pending::<()>().await;
+                    }
+                    drop(near.shutdown().await);
+                    held.fetch_sub(1, Ordering::SeqCst);
+                });
+            }
+        });
+        Proxy { at, cut, live, held }
+    }
+
+    /// Cuts all connections and waits until nothing arrives any more.
+    async fn cut(&self) {
+        self.cut.send_modify(|n| *n += 1);
+        while self.live.load(Ordering::SeqCst) > 0 {
+            tokio::time::sleep(Duration::from_millis(1)).await;
+        }
+    }
+}
+
+impl Pair {
+    async fn new() -> Pair {
+        let dir = tempfile::tempdir().unwrap();
+        let node = |id: u16| {
+            format!(
+                "[node.{id}]\nrole = \"voter\"\nraft = \"127.0.0.1:{}\"\nadmin = \"127.0.0.1:{}\"\n\
+                 epp = \"127.0.0.1:{}\"\n",
+                7000 + id,
+                7100 + id,
+                7200 + id
+            )
+        };
+        let text = format!(
+            "[cluster]\nname = \"example\"\ndata_dir = \".\"\n[repository]\nname = \"main\"\nroid_suffix = \"X\"\n\
+             {}{}{}",
+            node(1),
+            node(2),
+            node(3)
+        );
+        let file = ClusterFile::parse(&dir.path().join("cluster.toml"), &text).unwrap();
+        init(&file).unwrap();
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let server_address = listener.local_addr().unwrap();
+        let good = || Arc::new(Mutex::new(PeerCertificateStatus::Good));
+        let proxy = Proxy::to(server_address).await;
+        let pair = Pair { of_first: good(), of_second: good(), _dir: dir, file, proxy, server_address };
+        let sources = net::SourceLimiter::new(HANDSHAKES_MAX);
+        let server_address = PeerAcceptor {
+            tls: tls::server_config(&pair.bundle(2)).unwrap(),
+            node_id: Arc::new(|certificate| match tls::identity_of(certificate) {
+                Some(PeerIdentity::Node(id)) => Some(id),
+                _ => None,
+            }),
+            certificate_status: standing_of(&pair.of_first),
+            on_rejected: Arc::new(|| {}),
+            handshake_permit: Arc::new(move |address| {
+                sources.admit(address).map(|place| Box::new(place) as _)
+            }),
+        };
+        tokio::spawn(serve(listener, server_address, Echo));
+        pair
+    }
+
+    fn bundle(&self, id: u64) -> NodeBundle {
+        NodeBundle::load(&self.file.node_dir(id), id).unwrap()
+    }
+
+    fn client(&self) -> TlsNetwork {
+        let own = self.bundle(1);
+        let towards = Arc::new(move |to| {
+            let towards = tls::client_config(&own, to).map_err(io::Error::other)?;
+            Ok((towards.config, towards.name))
+        });
+        TlsNetwork::new(towards, standing_of(&self.of_second))
+    }
+
+    /// Waits until none of the old connections transfers data.
+    async fn is_cut(&self) {
+        let mut waited = 0;
+        while self.proxy.live.load(Ordering::SeqCst) > 0 {
+            waited += 1;
+            assert!(waited < 1_000, "a connection outlives the standing of its certificate");
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+    }
+
+    async fn call(&self, net: &TlsNetwork) -> Result<Vec<u8>, PeerCallError> {
+        let there = NodeInfo { raft: self.proxy.at.to_string(), ..NodeInfo::default() };
+        net.call(2, &there, Lane::Forward, b"hello".to_vec(), TIMEOUT).await
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn dead_connection_is_replaced_for_next_call() {
+    let pair = Pair::new().await;
+    let net = pair.client();
+    for _ in 0..2 {
+        assert_eq!(pair.call(&net).await, Ok(b"hello".to_vec()));
+        assert_eq!(pair.call(&net).await, Ok(b"hello".to_vec()), "the same connection");
+        pair.proxy.cut().await;
+        let lost = pair.call(&net).await;
+        assert!(matches!(lost, Err(PeerCallError::Lost(_))), "{lost:?}");
+        assert_eq!(pair.call(&net).await, Ok(b"hello".to_vec()), "the wire is good again");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn revoked_certificate_is_refused_on_open_connections() {
+    let pair = Pair::new().await;
+    for status in [&pair.of_first, &pair.of_second] {
+        let net = pair.client();
+        assert_eq!(pair.call(&net).await, Ok(b"hello".to_vec()));
+        *status.lock().unwrap() = PeerCertificateStatus::Withdrawn;
+        pair.is_cut().await;
+        assert!(pair.call(&net).await.is_err(), "the next connection");
+        *status.lock().unwrap() = PeerCertificateStatus::Good;
+        assert_eq!(pair.call(&net).await, Ok(b"hello".to_vec()));
+        drop(net);
+    }
+}
+
+/// If the call used the old connection, it would wait until its time limit.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_call_right_after_a_hang_up_makes_a_new_connection() {
+    let pair = Pair::new().await;
+    for _ in 0..300 {
+        let net = pair.client();
+        *pair.of_first.lock().unwrap() = PeerCertificateStatus::Withdrawn;
+        assert!(pair.call(&net).await.is_err());
+        *pair.of_first.lock().unwrap() = PeerCertificateStatus::Good;
+        assert_eq!(pair.call(&net).await, Ok(b"hello".to_vec()));
+    }
+}
+
+/// Otherwise the removed node would never learn why nobody talks to it.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_that_was_removed_is_let_in_for_a_moment() {
+    let pair = Pair::new().await;
+    *pair.of_first.lock().unwrap() = PeerCertificateStatus::Removed;
+    let net = pair.client();
+    for _ in 0..2 {
+        assert_eq!(pair.call(&net).await, Ok(b"hello".to_vec()));
+        pair.is_cut().await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn idle_handshakes_do_not_block_peers() {
+    let pair = Pair::new().await;
+    let mut silent = Vec::new();
+    for _ in 0..200 {
+        let tcp = tokio::net::TcpSocket::new_v4().unwrap();
+        tcp.bind("127.0.0.2:0".parse().unwrap()).unwrap();
+        silent.push(tcp.connect(pair.server_address).await.unwrap());
+    }
+    // A call gives up earlier than a silent connection.
+    assert_eq!(pair.call(&pair.client()).await, Ok(b"hello".to_vec()));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn reconnecting_peer_holds_few_connections() {
+    const CONNECTIONS_MAX: usize = 8;
+    let pair = Pair::new().await;
+    for _ in 0..30 {
+        assert_eq!(pair.call(&pair.client()).await, Ok(b"hello".to_vec()));
+        pair.proxy.cut().await;
+    }
+    let net = pair.client();
+    assert_eq!(pair.call(&net).await, Ok(b"hello".to_vec()));
+    let mut waited = 0;
+    while pair.proxy.held.load(Ordering::SeqCst) > CONNECTIONS_MAX {
+        waited += 1;
+        assert!(waited < 200, "the server holds {} connections", pair.proxy.held.load(Ordering::SeqCst));
+        tokio::time::sleep(Duration::from_millis(20)).await;
+    }
+    assert_eq!(pair.call(&net).await, Ok(b"hello".to_vec()), "the newest one lives");
+}

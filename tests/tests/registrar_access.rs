@@ -1,0 +1,82 @@
+//! Tests on a real cluster which certificates and networks a registrar may use. Changes apply at every node at once.
+
+use rcgen::{CertificateParams, KeyPair};
+use std::{fs, net::Ipv4Addr};
+use tests::{epp::Session, test_cluster::TestCluster};
+
+/// A self-signed certificate with its key (DER), and the file for the operator.
+struct ClientCertificate {
+    certificate: Vec<u8>,
+    key: Vec<u8>,
+    file: String,
+}
+
+fn client_certificate(registry: &TestCluster, name: &str) -> ClientCertificate {
+    let key = KeyPair::generate().unwrap();
+    let certificate = CertificateParams::new(vec![name.to_owned()]).unwrap().self_signed(&key).unwrap();
+    let file = registry.data_dir.join(format!("{name}.crt"));
+    fs::write(&file, certificate.pem()).unwrap();
+    let (certificate, key) = (certificate.der().to_vec(), key.serialize_der());
+    ClientCertificate { certificate, key, file: file.to_str().unwrap().to_owned() }
+}
+
+fn open(registry: &TestCluster, node: u64, certificate: &ClientCertificate) -> Session {
+    Session::try_open_with(registry.at(node, 7700), &certificate.certificate, &certificate.key).unwrap()
+}
+
+fn update(registry: &TestCluster, change: &[&str]) {
+    let (done, said) = registry.admin(1, &[&["registrar", "update", "alpha"], change].concat());
+    assert!(done, "{change:?}: {said}");
+}
+
+#[test]
+fn certificate_rotates_without_outage_and_old_one_is_refused() {
+    let registry = TestCluster::start(3, 0);
+    let (old, new) = (client_certificate(&registry, "old"), client_certificate(&registry, "new"));
+    update(&registry, &["--add-certificate", &old.file]);
+    let login = |node, certificate: &ClientCertificate| {
+        let mut session = open(&registry, node, certificate);
+        session.login("alpha", "alpha-secret");
+        session
+    };
+    let mut leaving: Vec<Session> = (1..=3).map(|node| login(node, &old)).collect();
+    update(&registry, &["--add-certificate", &new.file]);
+    let mut staying: Vec<Session> = (1..=3).map(|node| login(node, &new)).collect();
+    for (n, session) in leaving.iter_mut().chain(&mut staying).enumerate() {
+        assert_eq!(session.create(&format!("both-{n}.example")).unwrap().code, 1000);
+    }
+    let print = net::Fingerprint::of(&old.certificate).to_string();
+    update(&registry, &["--withdraw-certificate", &print]);
+    for session in &mut leaving {
+        assert!(session.receive().is_err(), "a session of the old certificate ends by itself");
+    }
+    for (n, session) in staying.iter_mut().enumerate() {
+        assert_eq!(session.create(&format!("new-{n}.example")).unwrap().code, 1000);
+    }
+    for node in 1..=3 {
+        // The password is right.
+        assert_eq!(open(&registry, node, &old).try_login("alpha", "alpha-secret").unwrap().code, 2200);
+    }
+}
+
+#[test]
+fn registrar_connects_only_from_allowed_networks() {
+    let registry = TestCluster::start(3, 0);
+    let stranger = Ipv4Addr::new(127, 0, 0, 9);
+    let try_from = |node| {
+        let mut session = Session::try_open_from(stranger, registry.at(node, 7700)).unwrap();
+        (session.try_login("alpha", "alpha-secret").unwrap(), session)
+    };
+    let mut open: Vec<Session> = (1..=3).map(|node| try_from(node).1).collect();
+    update(&registry, &["--allow-from", "127.0.0.1"]);
+    for session in &mut open {
+        assert!(session.receive().is_err(), "a session from elsewhere ends by itself");
+    }
+    for node in 1..=3 {
+        let (refused, _) = try_from(node);
+        assert_eq!(refused.code, 2200);
+        assert!(refused.xml.contains("may not come from 127.0.0.9"), "{}", refused.xml);
+        registry.session(node, "alpha");
+    }
+    registry.wait_logged("address_not_allowed");
+}

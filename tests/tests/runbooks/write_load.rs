@@ -1,0 +1,76 @@
+//! A registrar that creates names continuously and records when each was acknowledged.
+
+use crate::runbooks::deployment::Deployment;
+use std::{
+    net::SocketAddr,
+    sync::{
+        Arc, Mutex,
+        atomic::{AtomicBool, Ordering},
+    },
+    thread::{self, JoinHandle, sleep},
+    time::{Duration, Instant, SystemTime, UNIX_EPOCH},
+};
+use tests::epp::Session;
+
+type Acknowledged = Vec<(String, i64)>;
+
+pub struct WriteLoad {
+    stop: Arc<AtomicBool>,
+    names: Arc<Mutex<Acknowledged>>,
+    writers: Vec<JoinHandle<()>>,
+}
+
+/// Unix time in ms.
+pub fn now_ms() -> i64 {
+    i64::try_from(SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_millis()).unwrap()
+}
+
+impl WriteLoad {
+    /// Starts with one session at each of these nodes.
+    pub fn start(deployment: &Deployment, config: &str, nodes: &[u64], prefix: &str) -> WriteLoad {
+        let (stop, names) = (Arc::<AtomicBool>::default(), Arc::<Mutex<Acknowledged>>::default());
+        let writers = nodes
+            .iter()
+            .map(|node| {
+                let (at, prefix) = (deployment.at(config, *node, "epp"), format!("{prefix}-{node}"));
+                let (stop, names) = (stop.clone(), names.clone());
+                thread::spawn(move || write(at, &prefix, &stop, &names))
+            })
+            .collect();
+        WriteLoad { stop, names, writers }
+    }
+
+    /// Waits until `more` names were acknowledged.
+    pub fn wait_for(&self, more: usize) {
+        let (from, until) =
+            (self.names.lock().unwrap().len(), Instant::now() + crate::runbooks::deployment::TIMEOUT);
+        while self.names.lock().unwrap().len() < from + more {
+            assert!(Instant::now() < until, "nobody can write");
+            sleep(Duration::from_millis(5));
+        }
+    }
+
+    pub fn stop(self) -> Acknowledged {
+        self.stop.store(true, Ordering::Relaxed);
+        self.writers.into_iter().for_each(|writer| writer.join().unwrap());
+        Arc::into_inner(self.names).unwrap().into_inner().unwrap()
+    }
+}
+
+fn write(at: SocketAddr, prefix: &str, stop: &AtomicBool, names: &Mutex<Acknowledged>) {
+    let mut session = Session::open(at);
+    session.login("alpha", "alpha-secret");
+    for n in 0.. {
+        let name = format!("{prefix}-{n}.example");
+        match session.create(&name) {
+            Ok(answer) if answer.code == 1000 => names.lock().unwrap().push((name, now_ms())),
+            Ok(_) => {}
+            // The node is gone.
+            Err(_) => return,
+        }
+        if stop.load(Ordering::Relaxed) {
+            return;
+        }
+        sleep(Duration::from_millis(5));
+    }
+}

@@ -1,0 +1,236 @@
+//! Opens the files that each released version left: three voters and an edge with every kind of object. Later versions
+//! must start with them, and find what was written.
+//!
+//! `tests/keep` writes the files of a new version, right before its release. Never write those of a released version
+//! again.
+
+use serde_json::Value;
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    process::Command,
+};
+use tests::{epp::Session, test_cluster::TestCluster};
+
+/// The registry's clock is frozen, so nothing falls due before the comparison.
+const START: &str = "2027-01-10T12:00:00Z";
+/// What the registry answered when its files were written.
+const RESPONSES_FILE: &str = "answers.json";
+
+fn folder() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("kept")
+}
+
+/// The archives, by version.
+fn archives() -> Vec<PathBuf> {
+    let mut all: Vec<_> =
+        fs::read_dir(folder()).into_iter().flatten().map(|file| file.unwrap().path()).collect();
+    all.retain(|path| path.extension().is_some_and(|end| end == "gz"));
+    all.sort_by_key(|path| {
+        let name = path.file_name().unwrap().to_str().unwrap();
+        name.split('.').map_while(|number| number.parse().ok()).collect::<Vec<u32>>()
+    });
+    assert!(!all.is_empty(), "no files are kept in {}", folder().display());
+    all
+}
+
+pub fn tar(arguments: &[&str], file: &Path, dir: &Path) {
+    let done = Command::new("tar").args(arguments).arg(file).arg("-C").arg(dir).arg(".").status().unwrap();
+    assert!(done.success(), "tar {arguments:?} {}", file.display());
+}
+
+/// Hold this while a kept registry runs. Two copies have the same certificates and remember the same addresses, so their
+/// nodes would take each other for members.
+pub fn lock() -> fs::File {
+    let file = fs::File::create(std::env::temp_dir().join("namingo-test-kept.lock")).unwrap();
+    file.lock().unwrap();
+    file
+}
+
+fn start(archive: &Path) -> TestCluster {
+    TestCluster::start_with_data(3, 1, |dir| tar(&["xzf"], archive, dir))
+}
+
+/// Starts a registry with the files of the last release.
+pub fn last_release() -> TestCluster {
+    start(archives().last().unwrap())
+}
+
+/// Questions whose answers must stay. Everything that exists is in one of them.
+const QUERIES: &str = "
+    tld list
+    tld show example --names
+    tld export example
+    registrar list
+    registrar show alpha
+    domain list
+    domain show full.test
+    domain show asked.test
+    domain show locked.example
+    host show ns1.full.test
+    contact show demo-holder --reason kept
+    history domain full.test
+    history registrar alpha
+    person list
+    keys list
+    approval list --all
+    zone provider list
+    token list example
+    verification show demo-holder
+    disclosure account list
+    money accounts
+    money statement alpha EUR
+    money invoices
+    money check
+";
+
+fn run_queries(registry: &TestCluster) -> Value {
+    let questions = QUERIES.lines().map(str::trim).filter(|line| !line.is_empty());
+    let answer = |question: &str| {
+        let words: Vec<&str> = question.split(' ').chain(["--json"]).collect();
+        let (done, said) = registry.admin(1, &words);
+        assert!(done, "{question}: {said}");
+        // some answers are texts
+        (question.to_owned(), serde_json::from_str(&said).unwrap_or(Value::String(said)))
+    };
+    Value::Object(questions.map(answer).collect())
+}
+
+/// Whether everything in `old` is in `new`. Later versions may say more.
+pub fn assert_contains(new: &Value, old: &Value, path: &str) {
+    match (new, old) {
+        (Value::Object(new), Value::Object(old)) => {
+            for (key, value) in old {
+                let found = new.get(key).unwrap_or_else(|| panic!("{path}: {key} is missing"));
+                assert_contains(found, value, &format!("{path}.{key}"));
+            }
+        }
+        (Value::Array(new), Value::Array(old)) => {
+            assert_eq!(new.len(), old.len(), "{path}");
+            new.iter()
+                .zip(old)
+                .enumerate()
+                .for_each(|(n, (a, b))| assert_contains(a, b, &format!("{path}[{n}]")));
+        }
+        // A policy file may have more keys and other comments.
+        (Value::String(new), Value::String(old)) if path.ends_with("tld export example.file") => {
+            let [new, old] = [new, old].map(|file| toml::from_str::<Value>(file).unwrap());
+            assert_contains(&new, &old, &format!("{path} as TOML"));
+        }
+        _ => assert_eq!(new, old, "{path}"),
+    }
+}
+
+#[test]
+fn data_of_each_release_still_opens() {
+    let _lock = lock();
+    for archive in archives() {
+        let registry = start(&archive);
+        let kept = fs::read_to_string(registry.data_dir.join(RESPONSES_FILE)).unwrap();
+        assert_contains(
+            &run_queries(&registry),
+            &serde_json::from_str(&kept).unwrap(),
+            &archive.display().to_string(),
+        );
+        let (equal, said) = registry.equal_members(1);
+        assert_eq!(equal, 4, "{said}");
+        let mut session = registry.session(2, "alpha");
+        assert_eq!(session.create("after-the-upgrade.example").unwrap().code, 1000);
+    }
+}
+
+/// The operator's commands, in order. A bar is a space inside a word.
+const COMMANDS: &str = r#"
+    money seller --name Registry --street Quay --postal-code 1011 --city Amsterdam --country NL --vat-id NL001234567B01 --rate 2027-01-01=21
+    registrar update alpha --street Road --postal-code 1012 --city Utrecht --country NL --max-sessions 20 --allow-from 127.0.0.0/8
+    money account alpha EUR --limit 100.00 --warn 10.00
+    money account beta EUR --limit 100.00
+    money pay alpha 250.00|EUR --reference bank-1
+    money billing alpha --vat-id NL001234567B01 --group volume
+    money book alpha 5.00|EUR --reason outage
+    tld reserve example nic www --note ours
+    tld block example offensive --note order
+    token add example --label bank
+    zone provider add quay --server 127.0.0.1:5353
+    person add ada --role administrator
+    person add olga --role owner --registrar alpha
+    domain create nic.example --registrar alpha --years 2
+    domain create locked.example --registrar beta
+    domain lock locked.example --reason asked
+    domain create gone.example --registrar beta
+    domain hold gone.example --reason phishing
+    domain delete gone.example --reason order
+    host create ns1.nic.example --registrar alpha --address 192.0.2.1 2001:db8::1 --reason ours
+    registrar create delta --name Delta
+    registrar suspend delta --note unpaid
+    verification judge demo-holder --true name address --reason passport
+    disclosure account open police-nl --kind authority --organisation Police --person Jansen --email desk@police.example --reason known
+    keys rotate
+"#;
+
+const DOMAIN: &str = "xmlns:domain='urn:ietf:params:xml:ns:domain-1.0'";
+const HOST: &str = "xmlns:host='urn:ietf:params:xml:ns:host-1.0'";
+const AUTH_INFO: &str = "<domain:authInfo><domain:pw>4sT-9kq.Xw2!vLm7Rz_0Bc</domain:pw></domain:authInfo>";
+
+/// What registrars do over EPP, at two nodes: a name with everything, and a transfer that waits.
+fn register(registry: &TestCluster) {
+    let [mut alpha, mut beta] = [(1, "alpha"), (2, "beta")].map(|(node, who)| registry.session(node, who));
+    let done = |session: &mut Session, command: String| {
+        let answer = session.command(&command).unwrap();
+        assert!(matches!(answer.code, 1000 | 1001), "{command}: {}", answer.xml);
+    };
+    let users = "<domain:registrant>demo-holder</domain:registrant><domain:contact type='admin'>demo-admin\
+        </domain:contact><domain:contact type='tech'>demo-tech</domain:contact>";
+    for name in ["full.test", "asked.test"] {
+        let create =
+            format!("<create><domain:create {DOMAIN}><domain:name>{name}</domain:name>{users}{AUTH_INFO}");
+        done(&mut alpha, format!("{create}</domain:create></create>"));
+    }
+    done(
+        &mut alpha,
+        format!(
+            "<create><host:create {HOST}><host:name>ns1.full.test</host:name><host:addr>192.0.2.7</host:addr>\
+             </host:create></create>"
+        ),
+    );
+    done(
+        &mut alpha,
+        format!(
+            "<update><domain:update {DOMAIN}><domain:name>full.test</domain:name><domain:add><domain:ns>\
+             <domain:hostObj>ns1.full.test</domain:hostObj></domain:ns><domain:status s='clientHold'/></domain:add>\
+             </domain:update></update><extension><secDNS:update xmlns:secDNS='urn:ietf:params:xml:ns:secDNS-1.1'>\
+             <secDNS:add><secDNS:dsData><secDNS:keyTag>12345</secDNS:keyTag><secDNS:alg>13</secDNS:alg>\
+             <secDNS:digestType>2</secDNS:digestType><secDNS:digest>{}</secDNS:digest></secDNS:dsData></secDNS:add>\
+             </secDNS:update></extension>",
+            "3F".repeat(32)
+        ),
+    );
+    done(
+        &mut beta,
+        format!(
+            "<transfer op='request'><domain:transfer {DOMAIN}><domain:name>asked.test</domain:name>{AUTH_INFO}\
+             </domain:transfer></transfer>"
+        ),
+    );
+}
+
+/// Writes the files of this version.
+#[test]
+#[ignore = "run by tests/keep"]
+fn keep() {
+    let mut registry = TestCluster::start_with_fixed_clock_and_edges(3, 1, START);
+    for command in COMMANDS.lines().map(str::trim).filter(|line| !line.is_empty()) {
+        let words: Vec<String> = command.split(' ').map(|word| word.replace('|', " ")).collect();
+        let words: Vec<&str> = words.iter().map(String::as_str).collect();
+        let (done, said) = registry.admin(1, &words);
+        assert!(done, "{command}: {said}");
+    }
+    register(&registry);
+    let answers = serde_json::to_string_pretty(&run_queries(&registry)).unwrap();
+    fs::write(registry.data_dir.join(RESPONSES_FILE), answers).unwrap();
+    assert!(registry.stop());
+    fs::create_dir_all(folder()).unwrap();
+    let archive = folder().join(concat!(env!("CARGO_PKG_VERSION"), ".tar.gz"));
+    tar(&["czf"], &archive, &registry.data_dir);
+    println!("{}: {} octets", archive.display(), fs::metadata(&archive).unwrap().len());
+}
