@@ -2,24 +2,15 @@
 //! cached count, which is refreshed in the background.
 
 use crate::{error::PageError, request::RequestContext};
-use registry::{
-    DomainName, Timestamp, domain,
-    domain::{Domain, DomainStage},
-    engine::{
-        scheduler::TaskTarget,
-        tables::{DOMAIN_SPONSOR, DUE},
-    },
-};
+use registry::view;
 use std::{
     collections::HashMap,
     sync::{Arc, Mutex, MutexGuard, PoisonError},
     time::{Duration, Instant},
 };
-use storage::{Read, StorageError, View};
 use tokio::time::timeout;
 
 pub const WEEKS: usize = 8;
-const WEEK_MS: i64 = 7 * 86_400_000;
 /// How long a count is cached at least. A slow one is cached longer, so that counting never takes more than a
 /// two-hundredth of a core.
 const TTL_MIN: Duration = Duration::from_secs(60);
@@ -79,7 +70,7 @@ pub async fn by_week(ctx: &RequestContext) -> Result<Option<WeeklyCounts>, PageE
     let (panel, view) = (Arc::clone(&ctx.panel), ctx.view.clone());
     let counting = tokio::task::spawn_blocking(move || {
         let began = Instant::now();
-        let weeks = count(&view, registrar);
+        let weeks = view::expiries_by_week(&view, registrar);
         panel.memory.expiries.store(registrar, weeks.as_ref().ok().copied(), began.elapsed());
         weeks
     });
@@ -91,34 +82,4 @@ pub async fn by_week(ctx: &RequestContext) -> Result<Option<WeeklyCounts>, PageE
         Ok(Err(error)) => Err(PageError::Internal(error.to_string())),
         Err(_) => Ok(None),
     }
-}
-
-fn count(view: &View, registrar: Option<u64>) -> Result<WeeklyCounts, StorageError> {
-    let now = Timestamp(view.header().state_time);
-    let mut weeks = [0; WEEKS];
-    let mut add = |domain: Option<Domain>| {
-        let expiry =
-            domain.filter(|domain| matches!(domain.stage, DomainStage::Active)).map(|domain| domain.expiry);
-        let week = expiry.and_then(|at| usize::try_from((at.0 - now.0).div_euclid(WEEK_MS)).ok());
-        if let Some(count) = week.and_then(|week| weeks.get_mut(week)) {
-            *count += 1;
-        }
-    };
-    if let Some(id) = registrar {
-        for key in view.keys(&DOMAIN_SPONSOR, (id, DomainName::lowest())..(id + 1, DomainName::lowest())) {
-            add(domain::by_name(view, &key?.1)?);
-        }
-        return Ok(weeks);
-    }
-    let last = now.0 + WEEKS as i64 * WEEK_MS;
-    for key in view.keys(&DUE, ..) {
-        let (at, _, object) = key?;
-        if at >= last {
-            break;
-        }
-        if let TaskTarget::Domain(name) = object {
-            add(domain::by_name(view, &name)?);
-        }
-    }
-    Ok(weeks)
 }

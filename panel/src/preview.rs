@@ -30,13 +30,13 @@ use registry::{
     engine::{
         event::{BillableService, Payment},
         journal,
-        tables::JOURNAL,
     },
+    view,
 };
 use ring::digest::{SHA256, digest};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
-use storage::{Read, View};
+use storage::View;
 
 /// How long a preview can be confirmed. An older one is computed and shown again.
 const PREVIEW_TTL_MS: i64 = 30 * 60_000;
@@ -385,19 +385,9 @@ pub async fn find_outcomes(
     if ids.is_empty() || !(OUTCOME_CACHE_MS..=PREVIEW_TTL_MS + OUTCOME_CACHE_MS).contains(&age) {
         return Ok(found);
     }
-    let search = move || {
-        for row in view.range_rev(&JOURNAL, ..) {
-            let (_, row) = row?;
-            if ids.is_empty() || row.at < since {
-                break;
-            }
-            if row.due.is_none() && ids.remove(&row.svtrid) {
-                found.insert(row.svtrid, row.outcome);
-            }
-        }
-        Ok::<_, PageError>(found)
-    };
-    tokio::task::spawn_blocking(search).await.map_err(|error| PageError::Internal(error.to_string()))?
+    let search = tokio::task::spawn_blocking(move || view::journal_outcomes(&view, ids, since));
+    found.extend(search.await.map_err(|error| PageError::Internal(error.to_string()))??);
+    Ok(found)
 }
 
 /// Commands that grant rights or money, or that reveal protected data. The user must enter a code first.

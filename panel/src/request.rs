@@ -5,9 +5,10 @@ use registry::{
     Freshness, Timestamp,
     auth::{PanelSession, Permission, SessionToken, Tenant, User},
     billing::{Currency, Decimal},
+    view,
 };
 use std::{net::IpAddr, str::FromStr, sync::Arc};
-use storage::{Read, View};
+use storage::View;
 
 /// Form fields, query parameters or path parameters, as they were sent.
 #[derive(Clone, Debug, Default)]
@@ -93,7 +94,7 @@ pub struct RequestContext {
 impl RequestContext {
     /// The time of this node's state.
     pub fn state_time(&self) -> Timestamp {
-        Timestamp(self.view.header().state_time)
+        view::state_time(&self.view)
     }
 
     /// # Errors

@@ -27,9 +27,8 @@ use net::{
     Listener, Metrics, Service, Shutdown, Tls,
     http::{ConnectionMetrics, HttpLimits, serve_connection},
 };
-use registry::{Command, Freshness, auth};
+use registry::{Command, Freshness, auth, view};
 use std::{convert::Infallible, net::IpAddr, sync::Arc, time::Duration};
-use storage::Read;
 
 /// `__Host-` limits the cookie to this host and to TLS.
 pub const COOKIE: &str = "__Host-s";
@@ -164,7 +163,7 @@ async fn build_context(
     let view = panel.backend.view(Freshness::Local).await.map_err(|message| message.to_string())?;
     let text = |name| parts.headers.get(name).and_then(|value: &HeaderValue| value.to_str().ok());
     let now = panel.backend.now();
-    let is_behind = now.0 - view.header().state_time > LAG_MAX_MS;
+    let is_behind = now.0 - view::state_time(&view).0 > LAG_MAX_MS;
     let token = session_secret(&parts.headers)
         .filter(|_| !is_behind && !is_public)
         .map(|secret| auth::token(&secret));

@@ -8,15 +8,14 @@ use axum::{
 use mail::provider::{ClaimVerdict, ProviderResults, SIGNATURE_HEADER, TIME_HEADER};
 use registry::{
     Actor, Command, Freshness, Outcome,
-    engine::tables::CONTACT,
     verification::{
         Claims, VerificationReview, Verifier,
         provider::{ProviderResult, method_of},
     },
+    view,
 };
 use ring::digest::{SHA256, digest};
 use std::{net::IpAddr, sync::Arc};
-use storage::Read;
 
 const BODY_BYTES_MAX: usize = 64 << 10;
 
@@ -81,8 +80,7 @@ async fn build_command(panel: &PanelContext, results: &ProviderResults) -> Resul
         .view(Freshness::Linearizable)
         .await
         .map_err(|message| unavailable(message.to_string()))?;
-    let contact = view
-        .get(&CONTACT, &registrant)
+    let contact = view::contact_by_id(&view, registrant)
         .map_err(|message| unavailable(message.to_string()))?
         .ok_or_else(gone)?;
     let review = VerificationReview {

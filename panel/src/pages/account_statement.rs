@@ -21,15 +21,14 @@ use registry::{
         AccountSet, Currency, InvoiceFinder, InvoiceNumber, LedgerAccount, LedgerEntry, LedgerEntryKind,
         Money, PostedEntry, RecordPayment,
     },
-    engine::{event::EventKey, tables::SELLER},
+    engine::event::EventKey,
     registrar,
     registrar::Registrar,
     tld,
     types::time::Month,
-    view::lists,
+    view::{self, lists},
 };
 use std::collections::BTreeMap;
-use storage::Read;
 
 /// The most entries on one page.
 const ENTRIES_MAX: usize = 20_000;
@@ -184,7 +183,7 @@ fn letterhead(
     currency: Currency,
     month: &str,
 ) -> Result<Block, PageError> {
-    let seller = ctx.view.get(&SELLER, &0)?;
+    let seller = view::seller(&ctx.view)?;
     let from = seller.map(|seller| invoices::letterhead(ctx, &seller));
     let args = [("month", month.into()), ("currency", currency.to_string().into())];
     let Registrar { profile, handle, .. } = &owner.registrar;

@@ -23,13 +23,11 @@ use registry::{
         PostalInfoType, PreparedContact, UpdatedContactData,
     },
     crypto::seal::SealError,
-    engine::tables::DOMAIN_CONTACT,
     registrar,
     tld::repository,
     types::authinfo::{AuthInfoStrength, NewAuthInfo},
-    view::lists,
+    view::{self, lists},
 };
-use storage::Read;
 
 const ROWS: usize = 50;
 /// Contacts that an export reads at a time.
@@ -178,9 +176,9 @@ fn page(
     data: Option<&ContactData>,
 ) -> Result<Page, PageError> {
     let sponsor = registrar::handle_of(&ctx.view, contact.sponsor)?;
-    let linked = ctx.view.keys(&DOMAIN_CONTACT, (id, DomainName::lowest())..(id + 1, DomainName::lowest()));
+    let linked = view::domains_of_contact(&ctx.view, id);
     let names: Vec<String> =
-        linked.take(20).map(|key| Ok(key?.1.to_string())).collect::<Result<_, PageError>>()?;
+        linked.take(20).map(|name| Ok(name?.to_string())).collect::<Result<_, PageError>>()?;
     let mut properties = vec![
         Property::new(ctx.t("registrar"), registrar_link(ctx, &sponsor)),
         Property::new(ctx.t("created"), ctx.texts.date_time(contact.created)),

@@ -13,11 +13,11 @@ use registry::{
     disclosure::{
         DisclosureApplication, DisclosureObjection, DisclosureRequest, DocumentKind as Paper, REASON_MAX,
     },
-    engine::tables::CONTACT,
     verification::{JoinedLink, LinkPurpose},
+    view,
 };
 use std::cmp::Reverse;
-use storage::{Read, View};
+use storage::View;
 
 /// What a link opens. One mail may be about several contacts or requests.
 enum LinkTarget {
@@ -44,7 +44,7 @@ fn resolve_link(ctx: &RequestContext, view: &View) -> Result<Option<LinkTarget>,
     let Some(link) = JoinedLink::parse(ctx.path.get("link")) else { return Ok(None) };
     let repository = ctx.panel.repository(view)?;
     let is_for = |registrant| -> Result<bool, PageError> {
-        let Some(contact) = view.get(&CONTACT, &registrant)? else { return Ok(false) };
+        let Some(contact) = view::contact_by_id(view, registrant)? else { return Ok(false) };
         let data = contact::open(&ctx.panel.keys, &repository, &contact.handle, &contact.sealed);
         Ok(link.is_valid_for(&ctx.panel.keys, &data.map_err(seal_error)?.email))
     };

@@ -10,13 +10,12 @@ use crate::{
 };
 use mail::template::MailLanguage;
 use registry::{
-    Actor, Freshness, Outcome, Refusal, RuleError, contact, disclosure,
-    engine::tables::DOMAIN_CONTACT,
-    verification,
+    Actor, Freshness, Outcome, Refusal, RuleError, contact, disclosure, verification,
     verification::{Claim, Claims, LinkPurpose, LinkResponse as RegistrantAnswer, OpenedLink, SignedLink},
+    view,
 };
 use std::slice::from_ref;
-use storage::{Read, StorageError};
+use storage::StorageError;
 
 /// How many names a page lists.
 const NAMES_MAX: usize = 12;
@@ -86,10 +85,8 @@ fn domain_names(ctx: &RequestContext, opened: &[OpenedLink]) -> Result<Line, Sto
     let mut names = Vec::new();
     let mut more = 0;
     for one in opened {
-        let own =
-            (one.number, registry::DomainName::lowest())..(one.number + 1, registry::DomainName::lowest());
-        for link in ctx.view.keys(&DOMAIN_CONTACT, own).take(NAMES_MAX + 1) {
-            let (_, name) = link?;
+        for name in view::domains_of_contact(&ctx.view, one.number).take(NAMES_MAX + 1) {
+            let name = name?;
             if names.len() < NAMES_MAX { names.push(name.to_string()) } else { more += 1 }
         }
     }

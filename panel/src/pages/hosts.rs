@@ -16,13 +16,11 @@ use crate::{
 use registry::{
     Command, DomainName,
     audit::history::{ObjectKind, history},
-    engine::tables::DOMAIN_HOST,
     host::{Host, HostAddRem, HostCreate, HostDelete, HostUpdate, info},
     registrar, view,
     view::lists,
 };
 use std::net::IpAddr;
-use storage::Read;
 
 const ROWS: usize = 50;
 /// Hosts that an export reads at a time.
@@ -123,10 +121,10 @@ fn address_list(ctx: &RequestContext, host: &Host) -> Line {
 pub async fn show(ctx: RequestContext) -> PageResult {
     let (id, host) = find(&ctx)?;
     let sponsor = registrar::handle_of(&ctx.view, host.sponsor)?;
-    let linked = ctx.view.keys(&DOMAIN_HOST, (id, DomainName::lowest())..(id + 1, DomainName::lowest()));
+    let linked = view::domains_of_host(&ctx.view, id);
     let mut linked_domains = Vec::new();
-    for key in linked.take(200) {
-        let name = key?.1;
+    for name in linked.take(200) {
+        let name = name?;
         // a registrar doesn't see which domains of others use the host
         let domain = registry::domain::find_effective(&ctx.view, &name)?;
         if domain.is_some_and(|domain| ctx.tenant().is_ok_and(|tenant| tenant.covers(domain.sponsor))) {

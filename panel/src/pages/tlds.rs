@@ -16,12 +16,10 @@ use crate::{
 use registry::{
     DomainName,
     audit::history::{ObjectKind, history},
-    engine::tables::ZONE,
     tld,
     tld::{KEYS, Policy, Tld},
-    view::DomainFilter,
+    view::{self, DomainFilter},
 };
-use storage::Read;
 
 pub fn path(zone: &DomainName) -> String {
     format!("/zones/{zone}")
@@ -155,7 +153,7 @@ pub fn publication_status(
     name: &DomainName,
     policy: &Policy,
 ) -> Result<Line, PageError> {
-    Ok(match ctx.view.get(&ZONE, name)? {
+    Ok(match view::zone_state(&ctx.view, name)? {
         Some(zone) if zone.is_stopped() => Inline::warning(ctx.t("zone-stopped")).into(),
         Some(registry::zone::PublishedZone { serial: Some(serial), at, .. }) => {
             let args = [("serial", serial.to_string().into()), ("date", ctx.texts.date_time(at).into())];

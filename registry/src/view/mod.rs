@@ -1,5 +1,5 @@
-//! What the public may see. All privacy decisions for WHOIS, RDAP and DAS are made here. There are also lists of
-//! domains, for the users who run the registry.
+//! What the public may see. All privacy decisions for WHOIS, RDAP and DAS are made here. There are also lists and
+//! look-ups for the control panel, which never reads a table itself.
 //!
 //! Everything here can be read without keys, so edge nodes can answer queries.
 
@@ -7,9 +7,11 @@ mod cache;
 mod das;
 mod domain;
 mod domain_search;
+mod expiries;
 mod host;
 mod idn;
 pub mod lists;
+mod lookup;
 mod registrar;
 
 pub use cache::{PollHead, ViewCache};
@@ -18,6 +20,11 @@ pub use domain::{HostObject, NameServerView, PublicDomain, PublicDomainContact, 
 pub use domain_search::{
     DOMAINS_MAX, DomainFilter, DomainItem, DomainPage, count_domains, count_up_to, domains,
 };
+pub use expiries::expiries_by_week;
 pub use host::{PublicHost, host};
 pub use idn::{parse_name, to_ascii, to_unicode};
+pub use lookup::{
+    contact_by_id, domains_of_contact, domains_of_host, journal_outcomes, journal_row, log_index, seller,
+    state_time, zone_state,
+};
 pub use registrar::{PublicRegistrar, registrars};

@@ -200,6 +200,25 @@ fn registry_has_no_clock_randomness_hash_map_or_runtime() {
     );
 }
 
+/// Rows can be read only with the trait `storage::Read`, so the panel may name little else of `storage` either.
+#[test]
+fn the_panel_reads_no_tables() {
+    const ALLOWED: [&str; 3] = ["StorageError", "View", "codec"];
+    let sources: Vec<_> = rust().into_iter().filter(|source| source.in_crate("panel/src")).collect();
+    assert!(!sources.is_empty(), "the panel has no source");
+    let mut found = Vec::new();
+    for source in sources {
+        let code = source.code();
+        let imported = code.split("storage::").skip(1).flat_map(module_cycles::first_names);
+        let forbidden = imported.filter(|name| !ALLOWED.contains(name));
+        found.extend(forbidden.map(|name| format!("{}: storage::{name}", source.path)));
+        if code.contains("tables::") {
+            found.push(format!("{}: tables::", source.path));
+        }
+    }
+    assert_none(&found, "add a query to registry::view instead");
+}
+
 #[test]
 fn nothing_is_unsafe_or_unfinished() {
     let marks = ["TODO", "FIXME", "XXX", "HACK"];

@@ -59,7 +59,7 @@ fn named(path: &str, code: &str) -> BTreeSet<String> {
 }
 
 /// Returns the first name of the path that begins here. For a group, returns that of each path.
-fn first_names(path: &str) -> Vec<&str> {
+pub fn first_names(path: &str) -> Vec<&str> {
     let word = |text: &'_ str| text.find(|c| !is_word(c)).unwrap_or(text.len());
     let Some(group) = path.strip_prefix('{') else { return vec![&path[..word(path)]] };
     let (mut names, mut depth, mut begins) = (Vec::new(), 0, true);

@@ -7,16 +7,9 @@ use crate::{
     request::RequestContext,
 };
 use registry::{
-    DomainName,
-    audit::history,
-    auth::Permission,
-    billing,
-    billing::Money,
-    domain::Domain,
-    engine::{event::Event, tables::JOURNAL},
-    registrar,
+    DomainName, audit::history, auth::Permission, billing, billing::Money, domain::Domain,
+    engine::event::Event, registrar, view,
 };
-use storage::Read;
 
 /// The most payments on the page.
 const ROWS: usize = 8;
@@ -59,7 +52,7 @@ fn ledger_entries(
     name: &DomainName,
     entry: &history::HistoryEntry,
 ) -> Result<Vec<billing::LedgerEntry>, PageError> {
-    let Some(row) = ctx.view.get(&JOURNAL, &entry.row)? else { return Ok(Vec::new()) };
+    let Some(row) = view::journal_row(&ctx.view, entry.row)? else { return Ok(Vec::new()) };
     let tenant = ctx.tenant()?;
     let own = row.events.into_iter().filter_map(|event| match event {
         Event::LedgerEntry(entry) if tenant.covers(entry.registrar) => Some(*entry),

@@ -29,8 +29,8 @@ use registry::{
     auth::{Permission, approval},
     tld,
     tld::{DraftDrop, DraftKey, Policy, PolicyDraft, PolicySet, Tld},
+    view,
 };
-use storage::Read;
 
 fn path(number: u64) -> String {
     format!("/drafts/{number}")
@@ -219,7 +219,7 @@ async fn check_domains(
         return Ok(Ok(None));
     }
     let (view, tld_name, old, new) = (ctx.view.clone(), tld_name.clone(), old.clone(), new.clone());
-    let scan = move || Ok((tld::first_obstacle(&view, &tld_name, &old, &new)?, view.header().index));
+    let scan = move || Ok((tld::first_obstacle(&view, &tld_name, &old, &new)?, view::log_index(&view)));
     let found = tokio::task::spawn_blocking(scan)
         .await
         .map_err(|message| PageError::Internal(message.to_string()))?;

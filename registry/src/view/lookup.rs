@@ -1,0 +1,80 @@
+//! Single rows and links between objects, for interfaces that must not know the tables. These functions check no
+//! permission: the caller decides who may see the result.
+
+use crate::{
+    DomainName, Outcome, SvTrid, Timestamp,
+    billing::Seller,
+    contact::Contact,
+    engine::{
+        journal::{JournalKey, JournalRow},
+        tables::{CONTACT, DOMAIN_CONTACT, DOMAIN_HOST, JOURNAL, SELLER, ZONE},
+    },
+    zone::PublishedZone,
+};
+use std::collections::{BTreeMap, BTreeSet};
+use storage::{Index, Read, StorageError, View};
+
+/// The time of the last command in this view.
+pub fn state_time(db: &View) -> Timestamp {
+    Timestamp(db.header().state_time)
+}
+
+/// The index of the last log entry in this view.
+pub fn log_index(db: &View) -> u64 {
+    db.header().index
+}
+
+pub fn contact_by_id(db: &View, id: u64) -> Result<Option<Contact>, StorageError> {
+    db.get(&CONTACT, &id)
+}
+
+/// Who issues the invoices, once that is set.
+pub fn seller(db: &View) -> Result<Option<Seller>, StorageError> {
+    db.get(&SELLER, &0)
+}
+
+/// The publication state of a zone, also of one that was stopped before it had a serial.
+pub fn zone_state(db: &View, name: &DomainName) -> Result<Option<PublishedZone>, StorageError> {
+    db.get(&ZONE, name)
+}
+
+/// The domains of all registrars that use a contact, sorted by name.
+pub fn domains_of_contact(db: &View, id: u64) -> impl Iterator<Item = Result<DomainName, StorageError>> {
+    indexed_domains(db, &DOMAIN_CONTACT, id)
+}
+
+/// The domains of all registrars that use a host, sorted by name.
+pub fn domains_of_host(db: &View, id: u64) -> impl Iterator<Item = Result<DomainName, StorageError>> {
+    indexed_domains(db, &DOMAIN_HOST, id)
+}
+
+pub(super) fn indexed_domains(
+    db: &View,
+    index: &'static Index<(u64, DomainName)>,
+    id: u64,
+) -> impl Iterator<Item = Result<DomainName, StorageError>> {
+    db.keys(index, (id, DomainName::lowest())..(id + 1, DomainName::lowest())).map(|key| Ok(key?.1))
+}
+
+pub fn journal_row(db: &View, key: JournalKey) -> Result<Option<JournalRow>, StorageError> {
+    db.get(&JOURNAL, &key)
+}
+
+/// The outcomes of these commands. Reads the journal backwards until all are found, but not beyond `since`.
+pub fn journal_outcomes(
+    db: &View,
+    mut svtrids: BTreeSet<SvTrid>,
+    since: Timestamp,
+) -> Result<BTreeMap<SvTrid, Outcome>, StorageError> {
+    let mut found = BTreeMap::new();
+    for row in db.range_rev(&JOURNAL, ..) {
+        let (_, row) = row?;
+        if svtrids.is_empty() || row.at < since {
+            break;
+        }
+        if row.due.is_none() && svtrids.remove(&row.svtrid) {
+            found.insert(row.svtrid, row.outcome);
+        }
+    }
+    Ok(found)
+}
