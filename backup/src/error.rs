@@ -3,15 +3,19 @@
 use std::fmt;
 use storage::{SnapshotError, StorageError};
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum BackupError {
     /// A file is missing, was cut or was changed.
+    #[error("{file} is damaged: {reason}")]
     Damaged { file: String, reason: String },
     /// The location can't be read or written.
+    #[error("{location}: {reason}")]
     Location { location: String, reason: String },
     /// The request is impossible with the existing data.
+    #[error("{0}")]
     Refused(String),
     /// A state could not be read or built.
+    #[error("{0}")]
     State(String),
 }
 
@@ -20,22 +24,14 @@ impl BackupError {
         BackupError::Damaged { file: file.to_owned(), reason: reason.to_string() }
     }
 
+    pub(crate) fn location(location: &str, reason: impl fmt::Display) -> BackupError {
+        BackupError::Location { location: location.to_owned(), reason: reason.to_string() }
+    }
+
     pub(crate) fn state(reason: impl fmt::Display) -> BackupError {
         BackupError::State(reason.to_string())
     }
 }
-
-impl fmt::Display for BackupError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            BackupError::Damaged { file, reason } => write!(f, "{file} is damaged: {reason}"),
-            BackupError::Location { location, reason } => write!(f, "{location}: {reason}"),
-            BackupError::Refused(reason) | BackupError::State(reason) => f.write_str(reason),
-        }
-    }
-}
-
-impl std::error::Error for BackupError {}
 
 macro_rules! state_errors {
     ($($error:ty),* $(,)?) => {

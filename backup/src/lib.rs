@@ -33,7 +33,9 @@ pub use bootstrap::RestoredCluster;
 pub use catalog::BackupCatalog;
 pub use create::{BackupSource, create};
 pub use error::BackupError;
-pub use location::{BackupLocation, CredentialEnvironment, CredentialSource, S3Settings};
+pub use location::{
+    BackupLocation, CredentialEnvironment, CredentialSource, CredentialsFileError, S3ConfigError, S3Settings,
+};
 pub use log_archive::LogArchiver;
 pub use manifest::{BackupManifest, BackupOwner};
 pub use marker::ClusterMarker;

@@ -58,7 +58,7 @@ fn record_damage<T>(
         Ok(read) => Ok(Some(read)),
         Err(found @ BackupError::Damaged { .. }) => {
             // several backups can need the same log file
-            if !damage.iter().any(|known| known.to_string() == found.to_string()) {
+            if !damage.contains(&found) {
                 damage.push(found);
             }
             Ok(None)

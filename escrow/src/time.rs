@@ -18,7 +18,11 @@ impl RecordTime {
 
     /// The error has the text, the cause and the remedy.
     pub(crate) fn try_parse(text: &str) -> Result<RecordTime, String> {
-        let instant = text.trim().parse::<Timestamp>().or_else(|_| table::parse_time(text))?;
+        let instant = text
+            .trim()
+            .parse::<Timestamp>()
+            .or_else(|_| table::parse_time(text))
+            .map_err(|e| e.to_string())?;
         Ok(RecordTime(instant.as_millisecond()))
     }
 

@@ -62,14 +62,19 @@ impl JobRegistry {
 #[derive(Clone, Debug, Default)]
 pub struct Speedup(Vec<(String, NonZeroU32)>);
 
-impl FromStr for Speedup {
-    type Err = String;
+/// An entry of a [`Speedup`] that can't be parsed.
+#[derive(Debug, thiserror::Error)]
+#[error("{0:?} is not JOB=FACTOR, such as mail=60")]
+pub struct ParseSpeedupError(String);
 
-    fn from_str(text: &str) -> Result<Speedup, String> {
+impl FromStr for Speedup {
+    type Err = ParseSpeedupError;
+
+    fn from_str(text: &str) -> Result<Speedup, ParseSpeedupError> {
         let entry = |entry: &str| {
             let parsed =
                 entry.split_once('=').and_then(|(job, factor)| Some((job.into(), factor.parse().ok()?)));
-            parsed.ok_or_else(|| format!("{entry:?} is not JOB=FACTOR, such as mail=60"))
+            parsed.ok_or_else(|| ParseSpeedupError(entry.to_owned()))
         };
         text.split_terminator(',').map(entry).collect::<Result<_, _>>().map(Speedup)
     }

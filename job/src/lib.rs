@@ -20,6 +20,6 @@ mod metrics;
 mod run;
 mod status;
 
-pub use job_registry::{JobRegistry, Speedup};
+pub use job_registry::{JobRegistry, ParseSpeedupError, Speedup};
 pub use run::{Job, JobProgress, JobSpec, RunStart};
 pub use status::{JobStatus, LastError};

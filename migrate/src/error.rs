@@ -2,13 +2,15 @@
 
 use crate::{STATE_FILE, VERSION};
 use registry::engine::feature_level;
-use std::{fmt, io, path::Path};
+use std::{io, path::Path};
 use storage::StorageError;
 
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub enum Error {
-    Storage(StorageError),
+    #[error(transparent)]
+    Storage(#[from] StorageError),
     /// What is wrong, and what to do.
+    #[error("{0}")]
     Refused(String),
 }
 
@@ -60,23 +62,6 @@ impl Error {
 
 fn version_numbers(version: &str) -> Vec<u64> {
     version.split(['.', '-']).map_while(|number| number.parse().ok()).collect()
-}
-
-impl fmt::Display for Error {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Error::Storage(error) => error.fmt(f),
-            Error::Refused(reason) => f.write_str(reason),
-        }
-    }
-}
-
-impl std::error::Error for Error {}
-
-impl From<StorageError> for Error {
-    fn from(error: StorageError) -> Error {
-        Error::Storage(error)
-    }
 }
 
 impl From<io::Error> for Error {

@@ -37,7 +37,7 @@ pub fn job_speedup(file: &ClusterFile) -> Result<Speedup, FatalError> {
             "this is for tests; unset it, or set drills = true in [cluster]",
         ));
     }
-    text.parse().map_err(|reason: String| FatalError::with_context(JOB_SPEEDUP, reason))
+    text.parse::<Speedup>().map_err(|reason| FatalError::with_context(JOB_SPEEDUP, reason))
 }
 
 /// The current faults of a node. Clones share them.

@@ -118,7 +118,7 @@ impl NodeControl for NodeController {
             Some(to) => to,
             None => self.best_successor().await?,
         };
-        self.cluster.transfer_leader(to).await?;
+        self.cluster.transfer_leader(to).await.map_err(|e| e.to_string())?;
         Ok(to)
     }
 
@@ -164,7 +164,7 @@ impl NodeControl for NodeController {
     async fn remove_node(&self, id: u64) -> Result<(), String> {
         let mut attempts = 0;
         loop {
-            match self.cluster.remove(id).await {
+            match self.cluster.remove(id).await.map_err(|e| e.to_string()) {
                 Err(reason) if attempts < REMOVE_ATTEMPTS => {
                     tracing::debug!(node = id, reason, "not removed yet")
                 }
@@ -223,15 +223,20 @@ fn has_quorum(leader: u64, members: &[MemberStatus]) -> bool {
     members.iter().any(|m| m.id == leader && m.reachable) && answer > all / 2
 }
 
-fn member_digest(id: u64, reply: &Result<DigestReply, String>, differs: bool) -> MemberDigest {
+fn member_digest(
+    id: u64,
+    reply: &Result<DigestReply, raft::net::PeerCallError>,
+    differs: bool,
+) -> MemberDigest {
     let (digest, remark) = match reply {
-        Err(reason) => (None, Some(reason.clone())),
+        Err(error) => (None, Some(error.to_string())),
         Ok(DigestReply { recorded: None, .. }) => {
             (None, Some("the entry came to it before it could record".into()))
         }
         Ok(DigestReply { recorded, recomputed }) => {
-            let remark =
-                recomputed.as_ref().map(|r| r.clone().err().unwrap_or_else(|| "recomputed: equal".into()));
+            let remark = recomputed
+                .as_ref()
+                .map(|r| r.as_ref().map_or_else(ToString::to_string, |()| "recomputed: equal".into()));
             (*recorded, remark)
         }
     };

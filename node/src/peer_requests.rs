@@ -21,10 +21,10 @@ pub fn register_handler(jobs: &Jobs, drills: &Arc<DrillRunner>, command_log: Opt
         let frame = frame.clone();
         Box::pin(async move {
             match request.first() {
-                Some(&COMMAND_LOG_REQUEST) => panel_control::handle_request(command_log, &request).await,
-                Some(&DRILL_REQUEST) => drills.handle_request(from, role, &request).await,
+                Some(&COMMAND_LOG_REQUEST) => Ok(panel_control::handle_request(command_log, &request).await?),
+                Some(&DRILL_REQUEST) => Ok(drills.handle_request(from, role, &request).await?),
                 Some(&JOB_STATUS_REQUEST) => Ok(job_status(&frame)),
-                _ => ring.handle_request(from, role, Zeroizing::new(request)).await,
+                _ => Ok(ring.handle_request(from, role, Zeroizing::new(request)).await?),
             }
         })
     });

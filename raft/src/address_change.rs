@@ -6,8 +6,8 @@
 
 use crate::{
     bootstrap::ROUND_INTERVAL,
-    membership::Members,
-    net::{Lane, Network, PeerCallError},
+    membership::{Members, MembershipError},
+    net::{Lane, Network, PeerCallError, RemoteError},
     types::{NodeInfo, TypeConfig},
     wire::PeerRequest,
 };
@@ -43,7 +43,7 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
         if self.node.is_leader() {
             let moved = self.handle_address_change(self.node.id, raft.to_owned()).await;
             return moved
-                .unwrap_or_else(|reason| tracing::debug!(reason, "this node's address is not changed yet"));
+                .unwrap_or_else(|reason| tracing::debug!(%reason, "this node's address is not changed yet"));
         }
         let mut asked = Vec::new();
         for (id, member) in self.node.members().into_iter().filter(|(id, _)| *id != self.node.id) {
@@ -55,7 +55,7 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
         }
         let request = &PeerRequest::Moved { raft: raft.to_owned() };
         join_all(asked.iter().map(|(lane, id, member)| async move {
-            let reply: Result<Result<(), String>, PeerCallError> =
+            let reply: Result<Result<(), RemoteError>, PeerCallError> =
                 self.node.call_on(*lane, *id, member, request, RESPONSE_TIMEOUT).await;
             tracing::debug!(peer = id, at = member.raft, ?reply, "told of this node's new address");
         }))
@@ -66,17 +66,21 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
     ///
     /// # Errors
     /// The membership is not changed yet.
-    pub(crate) async fn handle_address_change(self: &Arc<Self>, id: u64, raft: String) -> Result<(), String> {
-        let member = self.node.listed(id).ok_or_else(|| format!("node {id} is not a member"))?;
+    pub(crate) async fn handle_address_change(
+        self: &Arc<Self>,
+        id: u64,
+        raft: String,
+    ) -> Result<(), MembershipError> {
+        let member = self.node.listed(id).ok_or(MembershipError::NotAMember(id))?;
         if id != self.node.id && !self.node.leader_state.record_address(id, member.raft.clone(), raft.clone())
         {
-            return Err(format!("node {id} has just moved to another address"));
+            return Err(MembershipError::MovedRecently(id));
         }
         if member.raft == raft {
             return Ok(());
         }
         if !self.node.is_leader() {
-            return Err(format!("node {} does not lead", self.node.id));
+            return Err(MembershipError::NotLeader(self.node.id));
         }
         self.finish_change().await?;
         let from = member.raft.clone();

@@ -2,12 +2,13 @@
 //! handler interprets them.
 
 use crate::{
-    net::{Network, PeerCallError},
+    net::{Network, PeerCallError, RemoteError},
     node::Node,
     types::{RaftRole, TypeConfig},
     wire::PeerRequest,
 };
 use std::{
+    error::Error,
     fmt,
     future::Future,
     pin::Pin,
@@ -18,8 +19,34 @@ use std::{
 /// The longest request or answer in bytes.
 const BYTES_MAX: usize = 64 << 10;
 
-/// The response to a request, or an error message.
-pub type HandlerReply = Pin<Box<dyn Future<Output = Result<Vec<u8>, String>> + Send>>;
+/// Why a request to another node failed.
+#[derive(Debug, thiserror::Error)]
+pub enum AppRequestError {
+    #[error("a request has at most {BYTES_MAX} octets, this one {0}")]
+    RequestTooLong(usize),
+    #[error("the answer has {0} octets, at most {BYTES_MAX} are carried")]
+    ResponseTooLong(usize),
+    #[error(transparent)]
+    Call(#[from] PeerCallError),
+    /// The other node or its handler refused.
+    #[error(transparent)]
+    Remote(#[from] RemoteError),
+}
+
+/// Why a request did not reach the handler.
+#[derive(Debug, thiserror::Error)]
+enum DispatchError {
+    #[error("node {0} is not a member of the cluster")]
+    NotAMember(u64),
+    #[error("this node is still starting; try again")]
+    Starting,
+    #[error("a request has at most {BYTES_MAX} octets")]
+    TooLong,
+}
+
+/// The response to a request. Of an error, the sender gets the message.
+pub type HandlerResult = Result<Vec<u8>, Box<dyn Error + Send + Sync>>;
+pub type HandlerReply = Pin<Box<dyn Future<Output = HandlerResult> + Send>>;
 
 /// Answers requests. Gets the sender's node id, its role and the request.
 pub type RequestHandler = Arc<dyn Fn(u64, RaftRole, Vec<u8>) -> HandlerReply + Send + Sync>;
@@ -46,17 +73,13 @@ impl Handler {
         node: &Node<C, N>,
         from: u64,
         request: Vec<u8>,
-    ) -> Result<Vec<u8>, String> {
-        let Some(member) = node.members().remove(&from) else {
-            return Err(format!("node {from} is not a member of the cluster"));
-        };
-        let Some(handler) = self.0.get() else {
-            return Err("this node is still starting; try again".into());
-        };
+    ) -> HandlerResult {
+        let member = node.members().remove(&from).ok_or(DispatchError::NotAMember(from))?;
+        let handler = self.0.get().ok_or(DispatchError::Starting)?;
         if request.len() > BYTES_MAX {
-            return Err(format!("a request has at most {BYTES_MAX} octets"));
+            return Err(DispatchError::TooLong.into());
         }
-        handler(from, member.role, request).await.and_then(check_length)
+        Ok(check_length(handler(from, member.role, request).await?)?)
     }
 }
 
@@ -65,19 +88,18 @@ pub(crate) async fn send<C: TypeConfig, N: Network>(
     to: u64,
     request: Vec<u8>,
     limit: Duration,
-) -> Result<Vec<u8>, String> {
+) -> Result<Vec<u8>, AppRequestError> {
     if request.len() > BYTES_MAX {
-        return Err(format!("a request has at most {BYTES_MAX} octets, this one {}", request.len()));
+        return Err(AppRequestError::RequestTooLong(request.len()));
     }
-    let asked: Result<Result<Vec<u8>, String>, PeerCallError> =
-        node.call(to, &PeerRequest::Application { bytes: request }, limit).await;
-    asked.map_err(|e| e.to_string())?.and_then(check_length)
+    let request = PeerRequest::Application { bytes: request };
+    check_length(node.call::<Result<Vec<u8>, RemoteError>>(to, &request, limit).await??)
 }
 
 /// Rejects a response that is too long.
-fn check_length(response: Vec<u8>) -> Result<Vec<u8>, String> {
+fn check_length(response: Vec<u8>) -> Result<Vec<u8>, AppRequestError> {
     match response.len() {
         0..=BYTES_MAX => Ok(response),
-        bytes => Err(format!("the answer has {bytes} octets, at most {BYTES_MAX} are carried")),
+        bytes => Err(AppRequestError::ResponseTooLong(bytes)),
     }
 }

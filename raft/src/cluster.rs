@@ -1,18 +1,18 @@
 //! One node of the cluster: everything that the process and its services call.
 
 use crate::{
-    app_requests::{self, Handler, RequestHandler},
+    app_requests::{self, AppRequestError, Handler, RequestHandler},
     apply_progress::ApplyProgress,
     backpressure::{Backpressure, BackpressureStats},
     bootstrap::InitialMember,
     clock::ClockState,
     config::RaftConfig,
     digest::DigestChecker,
-    eligibility::{self, Eligibility},
+    eligibility::{self, Eligibility, LeaderTransferError},
     leader_state::LeaderState,
     log::{LogStore, LoggedEntry, read_commands},
-    membership::Members,
-    net::{Network, PeerCallError},
+    membership::{Members, MembershipError},
+    net::{Network, PeerCallError, RemoteError},
     node::{Node, StartTime},
     peer_client::PeerClientFactory,
     read_queue::ReadQueue,
@@ -277,22 +277,20 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
     ///
     /// # Errors
     /// There is no leader, `to` is not a voter, or nothing changed within 5 s.
-    pub async fn transfer_leader(&self, to: u64) -> Result<(), String> {
+    pub async fn transfer_leader(&self, to: u64) -> Result<(), LeaderTransferError> {
         let Inner { node, eligibility, .. } = &*self.inner;
-        let (leader, _) = node.leader().ok_or("the cluster has no leader at the moment")?;
+        let (leader, _) = node.leader().ok_or(LeaderTransferError::NoLeader)?;
         if leader == to {
             return Ok(());
         }
         if !node.voters().contains(&to) {
-            return Err(format!("node {to} is not a voter"));
+            return Err(LeaderTransferError::NotAVoter(to));
         }
         if leader == node.id {
             eligibility.transfer_leader(to).await?;
         } else {
             let limit = Duration::from_secs(1);
-            let response: Result<Result<(), String>, PeerCallError> =
-                node.call(leader, &PeerRequest::HandOver { to }, limit).await;
-            response.map_err(|e| e.to_string())??;
+            node.call::<Result<(), RemoteError>>(leader, &PeerRequest::HandOver { to }, limit).await??;
         }
         for _ in 0..250 {
             if self.leader() == Some(to) {
@@ -300,14 +298,14 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
             }
             C::sleep(Duration::from_millis(20)).await;
         }
-        Err(format!("node {to} did not take over within 5 s"))
+        Err(LeaderTransferError::TimedOut(to))
     }
 
     /// Removes a node from consensus. Works on any node. Succeeds if it is not a member.
     ///
     /// # Errors
     /// There is no leader, the node leads, it is the last voter, or the change took too long.
-    pub async fn remove(&self, id: u64) -> Result<(), String> {
+    pub async fn remove(&self, id: u64) -> Result<(), MembershipError> {
         self.inner.members.remove(id).await
     }
 
@@ -316,7 +314,7 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
         if self.is_leader()
             && let Err(reason) = self.inner.members.finish_change().await
         {
-            tracing::debug!(reason, "a change of the membership is not complete yet");
+            tracing::debug!(%reason, "a change of the membership is not complete yet");
         }
     }
 
@@ -343,7 +341,12 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
     ///
     /// # Errors
     /// The request is too long, there is no response in time, or the member reports an error.
-    pub async fn request(&self, to: u64, request: Vec<u8>, limit: Duration) -> Result<Vec<u8>, String> {
+    pub async fn request(
+        &self,
+        to: u64,
+        request: Vec<u8>,
+        limit: Duration,
+    ) -> Result<Vec<u8>, AppRequestError> {
         app_requests::send(&self.inner.node, to, request, limit).await
     }
 

@@ -4,7 +4,7 @@
 //! digest has a majority, nobody can tell which is right. Then all are reported, and no node withdraws.
 
 use crate::{
-    net::{Network, PeerCallError},
+    net::{Network, PeerCallError, RemoteError},
     node::Node,
     snapshot::DiskWorkMode,
     types::{RaftRole, TypeConfig},
@@ -16,6 +16,7 @@ use registry::Unavailable;
 use serde::{Deserialize, Serialize};
 use std::{
     collections::{BTreeMap, BTreeSet},
+    io,
     sync::{
         Arc, Mutex, PoisonError,
         atomic::{AtomicBool, Ordering},
@@ -31,7 +32,20 @@ const CHECKPOINT_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long a full recomputation may take.
 const RECOMPUTE_TIMEOUT: Duration = Duration::from_secs(600);
 
-const STOPPING: &str = "this node is stopping";
+/// Why this node can't report its digest.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum DigestError {
+    #[error("entry {0} is not applied here yet")]
+    NotApplied(u64),
+    #[error("this node is stopping")]
+    Stopping,
+    #[error("a recomputation is already running here: try again when it is done")]
+    Busy,
+    #[error("can't start a thread for the recomputation: {0}")]
+    Spawn(io::Error),
+    #[error("the recomputation ended early")]
+    Aborted,
+}
 
 /// A node's digest after a checkpoint.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -39,7 +53,7 @@ pub struct DigestReply {
     /// `None` if the checkpoint was applied before this process started, or arrived with a snapshot.
     pub recorded: Option<u128>,
     /// Whether the rows match the digest in the header; `None` if this was not requested.
-    pub recomputed: Option<Result<(), String>>,
+    pub recomputed: Option<Result<(), RemoteError>>,
 }
 
 /// The digests of all members after one checkpoint.
@@ -50,7 +64,7 @@ pub struct DigestComparison {
     /// The digest that more than half of the voters have.
     pub majority: Option<u128>,
     /// `Err` if the member did not answer.
-    pub members: BTreeMap<u64, Result<DigestReply, String>>,
+    pub members: BTreeMap<u64, Result<DigestReply, PeerCallError>>,
 }
 
 impl DigestComparison {
@@ -155,20 +169,19 @@ impl<C: TypeConfig, N: Network> DigestChecker<C, N> {
     }
 
     /// The response to a peer. Waits no longer than the peer would.
-    pub(crate) async fn reply(&self, index: u64, recompute: bool) -> Result<DigestReply, String> {
+    pub(crate) async fn reply(&self, index: u64, recompute: bool) -> Result<DigestReply, DigestError> {
         let reached = C::timeout(CHECKPOINT_TIMEOUT, self.node.progress.wait(index)).await;
-        reached.map_err(|_| format!("entry {index} is not applied here yet"))?.map_err(|_| STOPPING)?;
+        reached.map_err(|_| DigestError::NotApplied(index))?.map_err(|_| DigestError::Stopping)?;
         self.own_digest(index, recompute).await
     }
 
-    async fn own_digest(&self, index: u64, recompute: bool) -> Result<DigestReply, String> {
-        self.node.progress.wait(index).await.map_err(|_| STOPPING)?;
+    async fn own_digest(&self, index: u64, recompute: bool) -> Result<DigestReply, DigestError> {
+        self.node.progress.wait(index).await.map_err(|_| DigestError::Stopping)?;
         let recorded = self.node.progress.checkpoint_digest(index);
         let recomputed = match recompute {
             true => {
                 let guard = self.recomputing.clone().try_lock_owned();
-                let guard = guard
-                    .map_err(|_| "a recomputation is already running here: try again when it is done")?;
+                let guard = guard.map_err(|_| DigestError::Busy)?;
                 Some(verify(self.node.store.view(), self.work, guard).await?)
             }
             false => None,
@@ -178,7 +191,7 @@ impl<C: TypeConfig, N: Network> DigestChecker<C, N> {
 
     async fn fetch_digest(&self, id: u64, index: u64, recompute: bool) -> Result<DigestReply, PeerCallError> {
         if id == self.node.id {
-            return self.own_digest(index, recompute).await.map_err(PeerCallError::Lost);
+            return self.own_digest(index, recompute).await.map_err(|e| PeerCallError::Lost(e.to_string()));
         }
         let limit = if recompute { RECOMPUTE_TIMEOUT } else { CHECKPOINT_TIMEOUT };
         let reply: DigestReply = self.node.call(id, &PeerRequest::Digest { index, recompute }, limit).await?;
@@ -188,10 +201,10 @@ impl<C: TypeConfig, N: Network> DigestChecker<C, N> {
 
     async fn compare(&self, index: u64, recompute: bool) -> DigestComparison {
         let members = self.node.members();
-        let asked = members.keys().map(|id| async move {
-            (*id, self.fetch_digest(*id, index, recompute).await.map_err(|e| e.to_string()))
-        });
-        let replies: BTreeMap<u64, Result<DigestReply, String>> = join_all(asked).await.into_iter().collect();
+        let asked =
+            members.keys().map(|id| async move { (*id, self.fetch_digest(*id, index, recompute).await) });
+        let replies: BTreeMap<u64, Result<DigestReply, PeerCallError>> =
+            join_all(asked).await.into_iter().collect();
         let voters =
             members.iter().filter(|(_, m)| m.role == RaftRole::Voter).map(|(id, _)| *id).collect::<Vec<_>>();
         DigestComparison { index, majority: majority(&voters, &replies), members: replies }
@@ -218,10 +231,10 @@ impl<C: TypeConfig, N: Network> DigestChecker<C, N> {
                 let guard = self.recomputing.clone().lock_owned().await;
                 match verify(self.node.store.view(), self.work, guard).await {
                     Ok(Ok(())) => return,
-                    Ok(Err(error)) => error,
+                    Ok(Err(mismatch)) => mismatch.to_string(),
                     Err(reason) => {
                         return tracing::error!(
-                            reason,
+                            %reason,
                             "told to withdraw, but the check of this node's state failed"
                         );
                     }
@@ -232,7 +245,7 @@ impl<C: TypeConfig, N: Network> DigestChecker<C, N> {
     }
 }
 
-fn majority(voters: &[u64], replies: &BTreeMap<u64, Result<DigestReply, String>>) -> Option<u128> {
+fn majority(voters: &[u64], replies: &BTreeMap<u64, Result<DigestReply, PeerCallError>>) -> Option<u128> {
     let mut counts: BTreeMap<u128, usize> = BTreeMap::new();
     for digest in voters.iter().filter_map(|id| replies.get(id)?.as_ref().ok()?.recorded) {
         *counts.entry(digest).or_default() += 1;
@@ -248,18 +261,18 @@ async fn verify(
     view: View,
     work: DiskWorkMode,
     guard: OwnedMutexGuard<()>,
-) -> Result<Result<(), String>, String> {
+) -> Result<Result<(), RemoteError>, DigestError> {
     if work == DiskWorkMode::Inline {
-        return Ok(storage::verify_digest(&view).map_err(|fault| fault.to_string()));
+        return Ok(storage::verify_digest(&view).map_err(RemoteError::new));
     }
     let (sender, digest) = oneshot::channel();
     let scan = move || {
-        let found = storage::verify_digest(&view).map_err(|fault| fault.to_string());
+        let found = storage::verify_digest(&view).map_err(RemoteError::new);
         drop((sender.send(found), guard));
     };
     let started = thread::Builder::new().name("recompute".into()).spawn(scan);
-    started.map_err(|error| format!("can't start a thread for the recomputation: {error}"))?;
-    digest.await.map_err(|_| "the recomputation ended early".into())
+    started.map_err(DigestError::Spawn)?;
+    digest.await.map_err(|_| DigestError::Aborted)
 }
 
 #[cfg(test)]

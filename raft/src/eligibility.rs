@@ -6,7 +6,7 @@
 use crate::{
     clock::{ClockMonitor, ClockSample, ClockState, ClockTolerance, ahead_ms},
     leader_state::LAG_MAX,
-    net::Network,
+    net::{Network, PeerCallError, RemoteError},
     node::Node,
     status::{RaftStatus, silent},
     types::TypeConfig,
@@ -35,6 +35,36 @@ const RESPONSE_TIMEOUT: Duration = Duration::from_millis(500);
 const QUEUE_MAX: usize = 64 << 20;
 /// After this time without progress, while entries wait, the log's disk counts as stalled.
 const STALL_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Why leadership was not transferred.
+#[derive(Debug, thiserror::Error)]
+pub enum LeaderTransferError {
+    #[error("the cluster has no leader at the moment")]
+    NoLeader,
+    #[error("node {0} is not a voter")]
+    NotAVoter(u64),
+    #[error("node {0} is silent: leadership stays here")]
+    Silent(u64),
+    #[error("node {to} does not answer, leadership stays here: {error}")]
+    Unreachable { to: u64, error: PeerCallError },
+    #[error("node {0} says that it can't lead: it is stopping, or there is a problem with its clock or disk")]
+    Ineligible(u64),
+    #[error("node {to} lacks {behind} entries: try again when it has caught up")]
+    Lagging { to: u64, behind: u64 },
+    #[error("node {0} did not take over within 5 s")]
+    TimedOut(u64),
+    #[error("this node is stopping")]
+    Stopping,
+    /// openraft's message.
+    #[error("{0}")]
+    Raft(String),
+    /// The request did not reach the leader.
+    #[error(transparent)]
+    Call(#[from] PeerCallError),
+    /// The leader is another node, and it refused.
+    #[error(transparent)]
+    Leader(#[from] RemoteError),
+}
 
 /// What a node reports about itself to its peers.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
@@ -116,25 +146,21 @@ impl<C: TypeConfig, N: Network> Eligibility<C, N> {
     /// On the leader: hands leadership to another voter. openraft can't take this back once it has begun, and proposes
     /// nothing more. So this first refuses voters that are silent, unfit or far behind. If the voter dies after that,
     /// an election is needed.
-    pub(crate) async fn transfer_leader(&self, to: u64) -> Result<(), String> {
+    pub(crate) async fn transfer_leader(&self, to: u64) -> Result<(), LeaderTransferError> {
         if silent(&self.node, &self.clocks).contains(&to) {
-            return Err(format!("node {to} is silent: leadership stays here"));
+            return Err(LeaderTransferError::Silent(to));
         }
-        let reply: Result<TimeReply, _> = self.node.call(to, &PeerRequest::Time, RESPONSE_TIMEOUT).await;
-        match reply {
-            Err(error) => return Err(format!("node {to} does not answer, leadership stays here: {error}")),
-            Ok(reply) if !reply.may_lead => {
-                return Err(format!(
-                    "node {to} says that it can't lead: it is stopping, or there is a problem with its clock or disk"
-                ));
-            }
-            Ok(_) => {}
+        let reply = self.node.call(to, &PeerRequest::Time, RESPONSE_TIMEOUT).await;
+        let reply: TimeReply = reply.map_err(|error| LeaderTransferError::Unreachable { to, error })?;
+        if !reply.may_lead {
+            return Err(LeaderTransferError::Ineligible(to));
         }
         let behind = self.node.last_log().saturating_sub(self.node.matched(to));
         if behind >= LAG_MAX {
-            return Err(format!("node {to} lacks {behind} entries: try again when it has caught up"));
+            return Err(LeaderTransferError::Lagging { to, behind });
         }
-        self.node.raft.trigger().transfer_leader(to).await.map_err(|e| e.to_string())
+        let triggered = self.node.raft.trigger().transfer_leader(to).await;
+        triggered.map_err(|e| LeaderTransferError::Raft(e.to_string()))
     }
 }
 
@@ -228,6 +254,6 @@ async fn step_down<C: TypeConfig, N: Network>(own: &Eligibility<C, N>, is_logged
         );
     }
     if let Err(error) = own.transfer_leader(successor).await {
-        tracing::warn!(error, "leadership could not be handed over");
+        tracing::warn!(%error, "leadership could not be handed over");
     }
 }

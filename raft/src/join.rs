@@ -260,7 +260,7 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
                     JoinResponse::Member
                 }
             }
-            Err(reason) => JoinResponse::Later(reason),
+            Err(error) => JoinResponse::Later(error.to_string()),
         }
     }
 
@@ -269,8 +269,8 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
         if self.has_role(id, role) {
             return JoinResponse::Member;
         }
-        if let Err(reason) = self.finish_change().await {
-            return JoinResponse::Later(reason);
+        if let Err(error) = self.finish_change().await {
+            return JoinResponse::Later(error.to_string());
         }
         let behind = self.node.last_log().saturating_sub(self.node.matched(id));
         if behind > PROMOTION_LAG_MAX {
@@ -281,7 +281,7 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
                 tracing::info!(node = id, "caught up; votes from now on");
                 JoinResponse::Member
             }
-            Err(reason) => JoinResponse::Later(reason),
+            Err(error) => JoinResponse::Later(error.to_string()),
         }
     }
 }

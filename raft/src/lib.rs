@@ -57,15 +57,17 @@ mod types;
 mod validate;
 mod wire;
 
-pub use app_requests::{HandlerReply, RequestHandler};
+pub use app_requests::{AppRequestError, HandlerReply, HandlerResult, RequestHandler};
 pub use apply_progress::ApplyProgress;
 pub use backpressure::{BackpressureStats, RefusedWrites, WriteLimits};
 pub use clock::{ClockState, ClockTolerance};
 pub use cluster::Cluster;
 pub use config::{RaftConfig, TimingProfile};
 pub use digest::{DigestComparison, DigestReply};
+pub use eligibility::LeaderTransferError;
 pub use flusher::{FlushCallback, FlushErrorCallback, Flusher};
 pub use log::{LogStore, LoggedEntry};
+pub use membership::MembershipError;
 pub use recovery::{RecoveredLog, bootstrap_from_state, flush_store, highest_member};
 pub use release::NodeRelease;
 pub use revocation::check_certificate;

@@ -6,10 +6,11 @@
 
 use crate::{
     bootstrap::Bootstrap,
-    net::{Network, PeerCallError},
+    net::{Network, PeerCallError, RemoteError},
     node::Node,
     startup_checks::StartError,
     types::{NodeInfo, RaftRole, TypeConfig},
+    validate::InvalidMessage,
     wire::{Hello, PeerRequest},
 };
 use futures_util::future::join_all;
@@ -34,6 +35,53 @@ const POLL_INTERVAL: Duration = Duration::from_secs(2);
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(1);
 /// How many unknown peers are remembered. No cluster has this many nodes.
 const UNKNOWN_PEERS_MAX: usize = 1024;
+
+/// Why the membership was not changed.
+#[derive(Debug, thiserror::Error)]
+pub enum MembershipError {
+    #[error("the cluster has no leader at the moment")]
+    NoLeader,
+    #[error("node {0} does not lead")]
+    NotLeader(u64),
+    #[error("the leader has changed; try again")]
+    LeaderChanged,
+    #[error("a change of the membership is under way")]
+    InProgress,
+    #[error("node {0} leads; hand leadership over first: `namingo-admin cluster transfer-leader`")]
+    IsLeader(u64),
+    #[error("node {0} is the last voter")]
+    LastVoter(u64),
+    #[error("node {0} is not a member")]
+    NotAMember(u64),
+    #[error("node {0} has just moved to another address")]
+    MovedRecently(u64),
+    #[error("this node is stopping")]
+    Stopping,
+    /// openraft's message.
+    #[error("{0}")]
+    Raft(String),
+    /// The request did not reach the leader.
+    #[error(transparent)]
+    Call(#[from] PeerCallError),
+    /// The leader is another node, and it refused.
+    #[error(transparent)]
+    Leader(#[from] RemoteError),
+}
+
+/// Why a peer's request is not answered.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum AccessError {
+    #[error("{}", StartError::Removed { id: *from })]
+    Removed { from: u64 },
+    #[error("node {own} does not take part in consensus yet")]
+    NotBootstrapped { own: u64 },
+    #[error("node {from} is not a member of the cluster, according to node {own}")]
+    NotAMember { from: u64, own: u64 },
+    #[error("node {from} has the role {role}, which does not allow this request")]
+    WrongRole { from: u64, role: RaftRole },
+    #[error("a message from node {from} is rejected: {reason}")]
+    Invalid { from: u64, reason: InvalidMessage },
+}
 
 /// Peers that have a certificate of the cluster but aren't members, or that sent something implausible.
 #[derive(Debug, Default)]
@@ -114,14 +162,13 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
     }
 
     /// Removes a node. Works on any node.
-    pub(crate) async fn remove(self: &Arc<Self>, id: u64) -> Result<(), String> {
-        let (leader, _) = self.node.leader().ok_or("the cluster has no leader at the moment")?;
+    pub(crate) async fn remove(self: &Arc<Self>, id: u64) -> Result<(), MembershipError> {
+        let (leader, _) = self.node.leader().ok_or(MembershipError::NoLeader)?;
         if leader == self.node.id {
             return self.remove_as_leader(id).await;
         }
-        let asked: Result<Result<(), String>, PeerCallError> =
-            self.node.call(leader, &PeerRequest::Expel { id }, REMOVE_TIMEOUT).await;
-        asked.map_err(|e| e.to_string())?
+        let request = PeerRequest::Expel { id };
+        Ok(self.node.call::<Result<(), RemoteError>>(leader, &request, REMOVE_TIMEOUT).await??)
     }
 
     /// Resolves when this node was removed from the cluster. Returns a message that says so.
@@ -181,22 +228,26 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
     }
 
     /// Whether a peer's request is answered, or why not.
-    pub(crate) fn authorize(self: &Arc<Self>, from: u64, request: &PeerRequest<C>) -> Result<(), String> {
+    pub(crate) fn authorize(
+        self: &Arc<Self>,
+        from: u64,
+        request: &PeerRequest<C>,
+    ) -> Result<(), AccessError> {
         if request.is_introduction() {
-            let is_answered = matches!(request, PeerRequest::Time) && self.is_removed(from);
-            return if is_answered { Err(StartError::Removed { id: from }.to_string()) } else { Ok(()) };
+            let is_removed = matches!(request, PeerRequest::Time) && self.is_removed(from);
+            return if is_removed { Err(AccessError::Removed { from }) } else { Ok(()) };
         }
         if request.is_consensus() && !self.bootstrap.is_settled() {
-            return Err(format!("node {} does not take part in consensus yet", self.node.id));
+            return Err(AccessError::NotBootstrapped { own: self.node.id });
         }
         let (role, index, term) = self.known_peer(from);
         let role = role.map_or_else(|| self.vouched_role(from, index), Ok)?;
         if !request.is_allowed_for(role) {
-            return Err(format!("node {from} has the role {role}, which does not allow this request"));
+            return Err(AccessError::WrongRole { from, role });
         }
         request.validate(from, term).map_err(|reason| {
-            self.unknown_peers.warn_once(from, reason);
-            format!("a message from node {from} is rejected: {reason}")
+            self.unknown_peers.warn_once(from, &reason.to_string());
+            AccessError::Invalid { from, reason }
         })
     }
 
@@ -216,21 +267,23 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
     }
 
     /// The role of an unknown peer, if a voter reported one from a newer membership than `index`.
-    fn vouched_role(self: &Arc<Self>, from: u64, index: u64) -> Result<RaftRole, String> {
+    fn vouched_role(self: &Arc<Self>, from: u64, index: u64) -> Result<RaftRole, AccessError> {
         self.unknown_peers.look_up(from, index).map_err(|ask| {
             if ask {
                 drop(C::spawn(query_voters_about(self.clone(), from, index)));
             }
-            format!("node {from} is not a member of the cluster, according to node {}", self.node.id)
+            AccessError::NotAMember { from, own: self.node.id }
         })
     }
 
     /// Changes the membership, one change at a time. Continues even if the caller stops waiting, because a change of
     /// voters has two steps and must not end after the first.
-    pub(crate) async fn change(self: &Arc<Self>, change: ChangeMembers<u64, NodeInfo>) -> Result<(), String> {
-        const UNDER_WAY: &str = "a change of the membership is under way";
+    pub(crate) async fn change(
+        self: &Arc<Self>,
+        change: ChangeMembers<u64, NodeInfo>,
+    ) -> Result<(), MembershipError> {
         if self.changing.swap(true, Ordering::AcqRel) {
-            return Err(UNDER_WAY.into());
+            return Err(MembershipError::InProgress);
         }
         let (sender, response) = oneshot::channel();
         let own = self.clone();
@@ -238,17 +291,17 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
             let changed = own.node.raft.change_membership(change, false).await;
             own.changing.store(false, Ordering::Release);
             // the caller may have stopped waiting
-            drop(sender.send(changed.map(drop).map_err(|e| e.to_string())));
+            drop(sender.send(changed.map(drop).map_err(|e| MembershipError::Raft(e.to_string()))));
         }));
         match C::timeout(CHANGE_TIMEOUT, response).await {
             Ok(Ok(changed)) => changed,
-            Ok(Err(_)) => Err("this node is stopping".into()),
-            Err(_) => Err(UNDER_WAY.into()),
+            Ok(Err(_)) => Err(MembershipError::Stopping),
+            Err(_) => Err(MembershipError::InProgress),
         }
     }
 
     /// Completes a change of voters whose leader is gone after the first step.
-    pub(crate) async fn finish_change(self: &Arc<Self>) -> Result<(), String> {
+    pub(crate) async fn finish_change(self: &Arc<Self>) -> Result<(), MembershipError> {
         let joint = {
             let metrics = self.node.raft.metrics();
             let metrics = metrics.borrow_watched();
@@ -261,14 +314,12 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
     }
 
     /// On the leader: removes a node.
-    pub(crate) async fn remove_as_leader(self: &Arc<Self>, id: u64) -> Result<(), String> {
+    pub(crate) async fn remove_as_leader(self: &Arc<Self>, id: u64) -> Result<(), MembershipError> {
         if !self.node.is_leader() {
-            return Err("the leader has changed; try again".into());
+            return Err(MembershipError::LeaderChanged);
         }
         if id == self.node.id {
-            return Err(format!(
-                "node {id} leads; hand leadership over first: `namingo-admin cluster transfer-leader`"
-            ));
+            return Err(MembershipError::IsLeader(id));
         }
         self.finish_change().await?;
         let voters = self.node.voters();
@@ -277,7 +328,7 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
             return Ok(());
         }
         let change = match voters.contains(&id) {
-            true if voters.len() == 1 => return Err(format!("node {id} is the last voter")),
+            true if voters.len() == 1 => return Err(MembershipError::LastVoter(id)),
             true => ChangeMembers::RemoveVoters(one),
             false => ChangeMembers::RemoveNodes(one),
         };

@@ -2,6 +2,7 @@
 //! sockets, a simulation with messages in memory.
 
 use crate::types::NodeInfo;
+use serde::{Deserialize, Serialize};
 use std::{fmt, future::Future, time::Duration};
 
 /// Requests of different urgency use separate connections.
@@ -18,27 +19,30 @@ pub enum Lane {
 }
 
 /// Why a call has no response.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PeerCallError {
     /// The request was not sent.
+    #[error("not reachable: {0}")]
     Unreachable(String),
     /// The peer may have received the request.
+    #[error("no answer: {0}")]
     Lost(String),
     /// The peer received the request but did not act on it.
+    #[error("refused: {0}")]
     Refused(String),
 }
 
-impl fmt::Display for PeerCallError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            PeerCallError::Unreachable(reason) => write!(f, "not reachable: {reason}"),
-            PeerCallError::Lost(reason) => write!(f, "no answer: {reason}"),
-            PeerCallError::Refused(reason) => write!(f, "refused: {reason}"),
-        }
+/// An error as nodes send it to each other: only its message.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
+#[serde(transparent)]
+#[error("{0}")]
+pub struct RemoteError(pub(crate) String);
+
+impl RemoteError {
+    pub(crate) fn new(error: impl fmt::Display) -> RemoteError {
+        RemoteError(error.to_string())
     }
 }
-
-impl std::error::Error for PeerCallError {}
 
 pub trait Network: Clone + Send + Sync + 'static {
     /// Sends `request` to the peer and waits for its response, at most `limit`.

@@ -156,6 +156,6 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
     ) -> Result<T, PeerCallError> {
         let response = self.net.call(to, node, lane, wire::encode(request), limit).await?;
         let response = wire::decode_response(&response).map_err(|e| PeerCallError::Lost(e.to_string()))?;
-        response.map_err(PeerCallError::Refused)
+        response.map_err(|refusal| PeerCallError::Refused(refusal.0))
     }
 }

@@ -100,7 +100,7 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
         let is_late =
             reported.is_some_and(|vote| validate::is_late(reason, vote, self.leader_state.campaign_term()));
         if !is_late && !self.is_logged.swap(true, Ordering::Relaxed) {
-            tracing::warn!(peer = self.id, reason, "rejected an answer from this peer");
+            tracing::warn!(peer = self.id, %reason, "rejected an answer from this peer");
         }
         RPCError::Unreachable(Unreachable::from_string(reason))
     }

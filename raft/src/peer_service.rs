@@ -2,7 +2,8 @@
 
 use crate::{
     cluster::{Cluster, Inner},
-    net::{Network, PeerService},
+    eligibility::LeaderTransferError,
+    net::{Network, PeerService, RemoteError},
     types::TypeConfig,
     wire::{self, PeerRequest},
 };
@@ -74,29 +75,34 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
                 // a separate task, because it asks another node, and answering that can involve asking again
                 let eligibility = self.eligibility.clone();
                 let handed = C::spawn(async move { eligibility.transfer_leader(to).await }).await;
-                encode_value(&handed.unwrap_or_else(|_| Err("this node is stopping".into())))
+                encode_as_value(handed.unwrap_or(Err(LeaderTransferError::Stopping)))
             }
-            PeerRequest::Application { bytes: octets } => {
-                encode_value(&self.handler.run(&self.node, from, octets).await)
+            PeerRequest::Application { bytes } => {
+                encode_as_value(self.handler.run(&self.node, from, bytes).await)
             }
             PeerRequest::Moved { raft } => {
-                encode_value(&self.members.handle_address_change(from, raft).await)
+                encode_as_value(self.members.handle_address_change(from, raft).await)
             }
             PeerRequest::Join(join) => encode_value(&self.members.admit(from, join).await),
-            PeerRequest::Expel { id } => encode_value(&self.members.remove_as_leader(id).await),
+            PeerRequest::Expel { id } => encode_as_value(self.members.remove_as_leader(id).await),
         }
     }
 }
 
 fn encode_value<T: Serialize>(value: &T) -> Vec<u8> {
-    wire::encode(&Ok::<&T, String>(value))
+    wire::encode(&Ok::<&T, RemoteError>(value))
 }
 
 /// A value or an error. To consensus, a node that answers with an error is unreachable.
 fn encode_result<T: Serialize, E: Display>(outcome: Result<T, E>) -> Vec<u8> {
-    wire::encode(&outcome.map_err(|e| e.to_string()))
+    wire::encode(&outcome.map_err(RemoteError::new))
+}
+
+/// The result of a request that was accepted. Its error reaches the caller as it is, not as a refusal.
+fn encode_as_value<T: Serialize, E: Display>(result: Result<T, E>) -> Vec<u8> {
+    encode_value(&result.map_err(RemoteError::new))
 }
 
 fn encode_error(reason: impl Display) -> Vec<u8> {
-    wire::encode(&Err::<(), String>(reason.to_string()))
+    wire::encode(&Err::<(), _>(RemoteError::new(reason)))
 }

@@ -7,12 +7,12 @@
 
 use crate::{
     leader_state::LeaderState,
-    net::{Lane, Network, PeerCallError},
+    net::{Lane, Network, PeerCallError, RemoteError},
     node::Node,
     snapshot_sender::SnapshotSender,
     state_machine::{Snapshot, SnapshotHandle},
     types::{Meta, NodeInfo, RaftRole, TypeConfig, Vote},
-    validate,
+    validate::{self, InvalidMessage},
     wire::{self, PART_BYTES, PeerRequest, SnapshotOffer},
 };
 use futures_util::future::{Either, select};
@@ -31,7 +31,7 @@ use std::{
     thread,
     time::Duration,
 };
-use storage::{StagedSnapshot, StateHeader, Store};
+use storage::{SnapshotError, StagedSnapshot, StateHeader, Store};
 use tokio::sync::{mpsc, oneshot};
 
 /// The most parts waiting between the disk thread and the network.
@@ -141,7 +141,7 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
         let response = self.end(transfer).await?;
         validate::validate_snapshot_response(self.node.role, &vote, &response).map_err(|reason| {
             if !validate::is_late(reason, &response.vote, self.leader_state.campaign_term()) {
-                tracing::warn!(peer = self.id, reason, "rejected the answer to a snapshot");
+                tracing::warn!(peer = self.id, %reason, "rejected the answer to a snapshot");
             }
             StreamingError::Unreachable(Unreachable::from_string(reason))
         })?;
@@ -268,6 +268,26 @@ impl io::Write for PartWriter<'_> {
     }
 }
 
+/// Why a snapshot was not received.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum ReceiveError {
+    #[error("this transfer was cancelled or replaced by another")]
+    Cancelled,
+    #[error("received part {number}, expected part {expected}")]
+    OutOfOrder { number: u64, expected: u64 },
+    #[error("building the new state failed")]
+    Aborted,
+    #[error(transparent)]
+    Spawn(#[from] io::Error),
+    #[error(transparent)]
+    Stage(#[from] SnapshotError),
+    #[error(transparent)]
+    Invalid(#[from] InvalidMessage),
+    /// openraft's message.
+    #[error("{0}")]
+    Raft(String),
+}
+
 /// A snapshot that is being received. Only one at a time: a new one replaces it.
 pub(crate) struct IncomingSnapshot {
     transfer: u64,
@@ -281,7 +301,7 @@ enum Sink {
     /// A thread builds the new file as parts arrive.
     Thread {
         parts: mpsc::Sender<Vec<u8>>,
-        built: oneshot::Receiver<Result<StagedSnapshot, String>>,
+        built: oneshot::Receiver<Result<StagedSnapshot, SnapshotError>>,
     },
     Memory(Vec<u8>),
 }
@@ -299,7 +319,7 @@ pub(crate) struct SnapshotReceiver<C: TypeConfig, N: Network> {
 struct CompletedTransfer {
     transfer: u64,
     from: u64,
-    result: Result<Vote, String>,
+    result: Result<Vote, RemoteError>,
 }
 
 impl<C: TypeConfig, N: Network> SnapshotReceiver<C, N> {
@@ -307,7 +327,11 @@ impl<C: TypeConfig, N: Network> SnapshotReceiver<C, N> {
         SnapshotReceiver { node, work, open: Default::default(), ended: Default::default() }
     }
 
-    pub(crate) async fn begin(self: &Arc<Self>, from: u64, announced: SnapshotOffer) -> Result<u64, String> {
+    pub(crate) async fn begin(
+        self: &Arc<Self>,
+        from: u64,
+        announced: SnapshotOffer,
+    ) -> Result<u64, ReceiveError> {
         let mut inbox = self.open.lock().await;
         if let Some(old) = inbox.1.take() {
             old.cancel().await;
@@ -316,9 +340,7 @@ impl<C: TypeConfig, N: Network> SnapshotReceiver<C, N> {
         let transfer = inbox.0;
         tracing::info!(from, index = announced.index, "receiving a snapshot");
         let sink = match self.work {
-            DiskWorkMode::Threads => {
-                build_on_thread(self.node.store.clone(), announced.header()).map_err(|e| e.to_string())?
-            }
+            DiskWorkMode::Threads => build_on_thread(self.node.store.clone(), announced.header())?,
             DiskWorkMode::Inline => Sink::Memory(Vec::new()),
         };
         inbox.1 = Some(IncomingSnapshot { transfer, from, announced, next: 0, sink });
@@ -332,11 +354,12 @@ impl<C: TypeConfig, N: Network> SnapshotReceiver<C, N> {
         transfer: u64,
         number: u64,
         bytes: Vec<u8>,
-    ) -> Result<(), String> {
+    ) -> Result<(), ReceiveError> {
         let mut inbox = self.open.lock().await;
-        let incoming = expected(&mut inbox.1, from, transfer)?;
+        let incoming = inbox.1.as_mut().filter(|i| i.transfer == transfer && i.from == from);
+        let incoming = incoming.ok_or(ReceiveError::Cancelled)?;
         if incoming.next != number {
-            return Err(format!("received part {number}, expected part {}", incoming.next));
+            return Err(ReceiveError::OutOfOrder { number, expected: incoming.next });
         }
         incoming.next += 1;
         let taken = match &mut incoming.sink {
@@ -352,35 +375,41 @@ impl<C: TypeConfig, N: Network> SnapshotReceiver<C, N> {
         // the thread stopped because of an error: report it now
         match inbox.1.take() {
             Some(incoming) => incoming.staged(&self.node.store).await.map(drop),
-            None => Err(cancelled()),
+            None => Err(ReceiveError::Cancelled),
         }
     }
 
-    pub(crate) async fn end(&self, from: u64, transfer: u64) -> Result<SnapshotResponse<C>, String> {
+    pub(crate) async fn end(&self, from: u64, transfer: u64) -> Result<SnapshotResponse<C>, RemoteError> {
         let mut ended = self.ended.lock().await;
         if let Some(known) = ended.as_ref().filter(|e| e.transfer == transfer && e.from == from) {
             return known.result.clone().map(SnapshotResponse::new);
         }
         let mut inbox = self.open.lock().await;
-        expected(&mut inbox.1, from, transfer)?;
-        let Some(incoming) = inbox.1.take() else { return Err(cancelled()) };
+        let incoming = inbox.1.take_if(|i| i.transfer == transfer && i.from == from);
+        let incoming = incoming.ok_or_else(|| RemoteError::new(ReceiveError::Cancelled))?;
         let SnapshotOffer { vote, meta, .. } = incoming.announced.clone();
         let staged = incoming.staged(&self.node.store).await;
         drop(inbox);
         let result = match staged {
             Ok(staged) => self.install_staged(vote, meta, staged).await,
-            Err(reason) => Err(reason),
+            Err(error) => Err(error),
         };
+        let result = result.map_err(RemoteError::new);
         *ended = Some(CompletedTransfer { transfer, from, result: result.clone() });
         result.map(SnapshotResponse::new)
     }
 
-    async fn install_staged(&self, vote: Vote, meta: Meta, staged: StagedSnapshot) -> Result<Vote, String> {
+    async fn install_staged(
+        &self,
+        vote: Vote,
+        meta: Meta,
+        staged: StagedSnapshot,
+    ) -> Result<Vote, ReceiveError> {
         let committed = self.node.raft.metrics().borrow_watched().local_committed;
         validate::validate_against_committed(meta.last_log_id.as_ref(), committed.as_ref())?;
         let snapshot = Snapshot { meta, snapshot: SnapshotHandle::Staged(Box::new(staged)) };
         let installed = self.node.raft.install_full_snapshot(vote, snapshot).await;
-        installed.map(|response| response.vote).map_err(|e| e.to_string())
+        installed.map(|response| response.vote).map_err(|e| ReceiveError::Raft(e.to_string()))
     }
 }
 
@@ -405,26 +434,14 @@ async fn drop_when_silent<C: TypeConfig, N: Network>(inbox: Weak<SnapshotReceive
     }
 }
 
-fn expected(
-    inbox: &mut Option<IncomingSnapshot>,
-    from: u64,
-    transfer: u64,
-) -> Result<&mut IncomingSnapshot, String> {
-    inbox.as_mut().filter(|i| i.transfer == transfer && i.from == from).ok_or_else(cancelled)
-}
-
-fn cancelled() -> String {
-    "this transfer was cancelled or replaced by another".into()
-}
-
 fn build_on_thread(store: Arc<Store>, header: StateHeader) -> io::Result<Sink> {
     let (parts, mut queue) = mpsc::channel(PARTS_AHEAD);
     let (sender, built) = oneshot::channel();
     thread::Builder::new().name("receive".into()).spawn(move || {
         let mut stream = PartReader { queue: &mut queue, part: Vec::new(), at: 0 };
-        let staged = store.stage(&mut stream, &header).map_err(|e| e.to_string());
+        let staged = store.stage(&mut stream, &header);
         if let Err(reason) = &staged {
-            tracing::warn!(index = header.index, reason, "the received snapshot is dropped");
+            tracing::warn!(index = header.index, %reason, "the received snapshot is dropped");
         }
         // nobody is waiting if the transfer was dropped
         drop(sender.send(staged));
@@ -433,14 +450,12 @@ fn build_on_thread(store: Arc<Store>, header: StateHeader) -> io::Result<Sink> {
 }
 
 impl IncomingSnapshot {
-    async fn staged(self, store: &Store) -> Result<StagedSnapshot, String> {
+    async fn staged(self, store: &Store) -> Result<StagedSnapshot, ReceiveError> {
         match self.sink {
-            Sink::Memory(all) => {
-                store.stage(&mut all.as_slice(), &self.announced.header()).map_err(|e| e.to_string())
-            }
+            Sink::Memory(all) => Ok(store.stage(&mut all.as_slice(), &self.announced.header())?),
             Sink::Thread { parts, built } => {
                 drop(parts);
-                built.await.unwrap_or_else(|_| Err("building the new state failed".into()))
+                Ok(built.await.map_err(|_| ReceiveError::Aborted)??)
             }
         }
     }

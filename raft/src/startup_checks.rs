@@ -2,24 +2,34 @@
 
 use crate::{log, release::NodeRelease, state_machine};
 use registry::engine::feature_level;
-use std::{fmt, sync::Arc};
+use std::sync::Arc;
 use storage::{Log, LogMetaKey, Read, StorageError, Store, codec};
 use tokio::sync::oneshot;
 
 /// Why a node can't start or join.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub enum StartError {
-    Storage(StorageError),
+    #[error(transparent)]
+    Storage(#[from] StorageError),
+    #[error("{0}")]
     Config(String),
     /// openraft refused to start with this log and state.
+    #[error("consensus can't start: {0}")]
     Raft(String),
     /// This node has no log, but the cluster knows it with one. What it had acknowledged is lost.
+    #[error("node {id} has lost its log and what it acknowledged: {}, and what it acknowledged then it can't stand for any \
+         more; replace it: `namingo-admin cluster replace-node {id}`", describe_other_log(*known_by))]
     LogLost {
         id: u64,
         /// The node that knows it; `None` if the node's own state does.
         known_by: Option<u64>,
     },
     /// There is a gap between state and log. The state was lost, or restored from an old copy.
+    #[error(
+        "node {id} has lost its state or has an old copy: the state ends at entry {state}, but the log begins after \
+         entry {purged}; replace it: `namingo-admin cluster replace-node {id}`; if it is the only voter, restore the \
+         state that belongs to this log instead"
+    )]
     StateLost {
         id: u64,
         /// The last entry in the state.
@@ -28,63 +38,21 @@ pub enum StartError {
         purged: u64,
     },
     /// The cluster uses a feature level that this release can't read. Says so.
+    #[error("{0}")]
     Newer(String),
-    Removed {
-        id: u64,
-    },
-    NotAdmitted {
-        id: u64,
-        reason: String,
-    },
+    #[error(
+        "node {id} was removed from the cluster permanently; start its replacement, or create one with \
+         `namingo-admin cluster replace-node {id}`"
+    )]
+    Removed { id: u64 },
+    #[error("node {id} may not join the cluster: {reason}")]
+    NotAdmitted { id: u64, reason: String },
 }
 
-impl fmt::Display for StartError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            StartError::Storage(error) => write!(f, "{error}"),
-            StartError::Config(reason) => write!(f, "{reason}"),
-            StartError::Raft(reason) => write!(f, "consensus can't start: {reason}"),
-            StartError::LogLost { id, known_by } => {
-                write!(f, "node {id} has lost its log and what it acknowledged: ")?;
-                match known_by {
-                    Some(peer) => write!(f, "node {peer} knows it with another log")?,
-                    None => f.write_str("its state belongs to another log")?,
-                }
-                f.write_str(", and what it acknowledged then it can't stand for any more")?;
-                write_replace_hint(f, *id)
-            }
-            StartError::StateLost { id, state, purged } => {
-                write!(
-                    f,
-                    "node {id} has lost its state or has an old copy: the state ends at entry {state}, but the log begins \
-                     after entry {purged}"
-                )?;
-                write_replace_hint(f, *id)?;
-                f.write_str("; if it is the only voter, restore the state that belongs to this log instead")
-            }
-            StartError::Newer(reason) => f.write_str(reason),
-            StartError::Removed { id } => write!(
-                f,
-                "node {id} was removed from the cluster permanently; start its replacement, or create one with \
-                 `namingo-admin cluster replace-node {id}`"
-            ),
-            StartError::NotAdmitted { id, reason } => {
-                write!(f, "node {id} may not join the cluster: {reason}")
-            }
-        }
-    }
-}
-
-/// Tells how to replace a node that can't return under its old id.
-fn write_replace_hint(f: &mut fmt::Formatter<'_>, id: u64) -> fmt::Result {
-    write!(f, "; replace it: `namingo-admin cluster replace-node {id}`")
-}
-
-impl std::error::Error for StartError {}
-
-impl From<StorageError> for StartError {
-    fn from(error: StorageError) -> Self {
-        StartError::Storage(error)
+fn describe_other_log(known_by: Option<u64>) -> String {
+    match known_by {
+        Some(peer) => format!("node {peer} knows it with another log"),
+        None => "its state belongs to another log".to_owned(),
     }
 }
 

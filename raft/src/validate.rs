@@ -32,12 +32,45 @@ const INDEX_MAX: u64 = 1 << 62;
 const ADDRESS_MAX: usize = 260;
 
 /// Why a peer's message is rejected.
-pub(crate) type InvalidMessage = &'static str;
-
-const NOT_A_VOTER: InvalidMessage = "it is not a voter and has no say in who leads";
-const TERM_TOO_HIGH: InvalidMessage = "its term is too far above the one known here";
-const WRONG_SENDER: InvalidMessage = "it speaks for another node";
-const OWN_CANDIDACY: InvalidMessage = "it reports a candidacy of this node that this node does not know";
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub(crate) enum InvalidMessage {
+    #[error("it is not a voter and has no say in who leads")]
+    NotAVoter,
+    #[error("its term is too far above the one known here")]
+    TermTooHigh,
+    #[error("it speaks for another node")]
+    WrongSender,
+    #[error("it reports a candidacy of this node that this node does not know")]
+    OwnCandidacy,
+    #[error("its part of a snapshot is too long")]
+    PartTooLong,
+    #[error("its new address is none")]
+    BadAddress,
+    #[error("it acts as the leader but was not elected")]
+    NotElected,
+    #[error("it refers to an entry that can't exist")]
+    ImpossibleEntry,
+    #[error("its entries are not consecutive")]
+    EntriesNotConsecutive,
+    #[error("it asks for votes but claims to be elected")]
+    ElectedCandidate,
+    #[error("its snapshot has no last entry")]
+    EmptySnapshot,
+    #[error("its snapshot does not match its announcement")]
+    SnapshotMismatch,
+    #[error("its snapshot contradicts what is committed here")]
+    SnapshotContradictsLog,
+    #[error("it says that it accepted a part of the entries, but nodes accept all or none")]
+    PartialSuccess,
+    #[error("it says that its log differs before the first entry")]
+    ConflictBeforeFirstEntry,
+    #[error("it says that it lacks entries that it has acknowledged")]
+    ConflictInAcknowledged,
+    #[error("it says that it follows a later leader, but names none")]
+    NoHigherVote,
+    #[error("it grants a different vote than requested")]
+    WrongVoteGranted,
+}
 
 impl<C: TypeConfig> PeerRequest<C> {
     /// Whether a member with this role may send this request.
@@ -84,7 +117,7 @@ impl<C: TypeConfig> PeerRequest<C> {
             PeerRequest::TransferLeader(rpc) => validate_leader(from, known, rpc.from_leader()),
             PeerRequest::SnapshotBegin(announced) => validate_snapshot(from, known, announced),
             PeerRequest::SnapshotPart { bytes, .. } if bytes.len() > PART_BYTES => {
-                Err("its part of a snapshot is too long")
+                Err(InvalidMessage::PartTooLong)
             }
             // these have only numbers that are compared with others
             PeerRequest::SnapshotPart { .. }
@@ -100,7 +133,7 @@ impl<C: TypeConfig> PeerRequest<C> {
             PeerRequest::Moved { raft }
                 if raft.len() > ADDRESS_MAX || !raft.chars().all(|c| c.is_ascii_graphic()) =>
             {
-                Err("its new address is none")
+                Err(InvalidMessage::BadAddress)
             }
             // these are checked where they are handled
             PeerRequest::Submit { .. }
@@ -112,17 +145,17 @@ impl<C: TypeConfig> PeerRequest<C> {
 }
 
 fn validate_term(term: u64, known: u64) -> Result<(), InvalidMessage> {
-    if term.saturating_sub(known) <= TERMS_AHEAD { Ok(()) } else { Err(TERM_TOO_HIGH) }
+    if term.saturating_sub(known) <= TERMS_AHEAD { Ok(()) } else { Err(InvalidMessage::TermTooHigh) }
 }
 
 /// Whether `vote` is that of node `from` as an elected leader. With another node's vote, this node might follow a
 /// leader that nobody elected.
 fn validate_leader(from: u64, known: u64, vote: &Vote) -> Result<(), InvalidMessage> {
     if vote.leader_id.node_id != from {
-        return Err(WRONG_SENDER);
+        return Err(InvalidMessage::WrongSender);
     }
     if !vote.committed {
-        return Err("it acts as the leader but was not elected");
+        return Err(InvalidMessage::NotElected);
     }
     validate_term(vote.leader_id.term, known)
 }
@@ -131,7 +164,7 @@ fn validate_leader(from: u64, known: u64, vote: &Vote) -> Result<(), InvalidMess
 fn validate_log_id(id: &LogId, vote: &Vote) -> Result<(), InvalidMessage> {
     match id.leader_id <= vote.leader_id && id.index < INDEX_MAX {
         true => Ok(()),
-        false => Err("it refers to an entry that can't exist"),
+        false => Err(InvalidMessage::ImpossibleEntry),
     }
 }
 
@@ -145,7 +178,7 @@ fn append<C: TypeConfig>(from: u64, known: u64, rpc: &AppendEntriesRequest<C>) -
         let id = entry.log_id;
         let follows = id.index == last.map_or(0, |last| last.index + 1) && last < Some(id);
         if !follows {
-            return Err("its entries are not consecutive");
+            return Err(InvalidMessage::EntriesNotConsecutive);
         }
         validate_log_id(&id, &rpc.vote)?;
         last = Some(id);
@@ -159,10 +192,10 @@ fn validate_candidate<C: TypeConfig>(
     rpc: &VoteRequest<C>,
 ) -> Result<(), InvalidMessage> {
     if rpc.vote.leader_id.node_id != from {
-        return Err(WRONG_SENDER);
+        return Err(InvalidMessage::WrongSender);
     }
     if rpc.vote.committed {
-        return Err("it asks for votes but claims to be elected");
+        return Err(InvalidMessage::ElectedCandidate);
     }
     validate_term(rpc.vote.leader_id.term, known)?;
     rpc.last_log_id.iter().try_for_each(|id| validate_log_id(id, &rpc.vote))
@@ -170,9 +203,9 @@ fn validate_candidate<C: TypeConfig>(
 
 fn validate_snapshot(from: u64, known: u64, announced: &SnapshotOffer) -> Result<(), InvalidMessage> {
     validate_leader(from, known, &announced.vote)?;
-    let last = announced.meta.last_log_id.as_ref().ok_or("its snapshot has no last entry")?;
+    let last = announced.meta.last_log_id.as_ref().ok_or(InvalidMessage::EmptySnapshot)?;
     validate_log_id(last, &announced.vote)?;
-    if announced.is_consistent() { Ok(()) } else { Err("its snapshot does not match its announcement") }
+    if announced.is_consistent() { Ok(()) } else { Err(InvalidMessage::SnapshotMismatch) }
 }
 
 /// Whether a snapshot is compatible with this node's committed log. If it isn't, openraft ends the node.
@@ -182,7 +215,7 @@ pub(crate) fn validate_against_committed(
 ) -> Result<(), InvalidMessage> {
     match (snapshot, committed) {
         (Some(last), Some(committed)) if last > committed && last.index <= committed.index => {
-            Err("its snapshot contradicts what is committed here")
+            Err(InvalidMessage::SnapshotContradictsLog)
         }
         _ => Ok(()),
     }
@@ -210,15 +243,13 @@ impl SentAppend {
     ) -> Result<(), InvalidMessage> {
         match response {
             AppendEntriesResponse::Success => Ok(()),
-            AppendEntriesResponse::PartialSuccess(_) => {
-                Err("it says that it accepted a part of the entries, but nodes accept all or none")
-            }
+            AppendEntriesResponse::PartialSuccess(_) => Err(InvalidMessage::PartialSuccess),
             AppendEntriesResponse::Conflict => match self.prev {
-                None => Err("it says that its log differs before the first entry"),
+                None => Err(InvalidMessage::ConflictBeforeFirstEntry),
                 // without entries, a leader refers only to what the peer has acknowledged
-                Some(_) if self.is_empty => Err("it says that it lacks entries that it has acknowledged"),
+                Some(_) if self.is_empty => Err(InvalidMessage::ConflictInAcknowledged),
                 Some(prev) if has().is_some_and(|index| prev.index <= index) => {
-                    Err("it says that it lacks entries that it has acknowledged")
+                    Err(InvalidMessage::ConflictInAcknowledged)
                 }
                 Some(_) => Ok(()),
             },
@@ -230,13 +261,13 @@ impl SentAppend {
 /// Whether a peer may depose the leader of `own` with `vote`.
 fn validate_higher_vote(peer: RaftRole, own: &Vote, vote: &Vote) -> Result<(), InvalidMessage> {
     if peer != RaftRole::Voter {
-        return Err(NOT_A_VOTER);
+        return Err(InvalidMessage::NotAVoter);
     }
     if vote <= own {
-        return Err("it says that it follows a later leader, but names none");
+        return Err(InvalidMessage::NoHigherVote);
     }
     if vote.leader_id.node_id == own.leader_id.node_id {
-        return Err(OWN_CANDIDACY);
+        return Err(InvalidMessage::OwnCandidacy);
     }
     validate_term(vote.leader_id.term, own.leader_id.term)
 }
@@ -259,15 +290,17 @@ pub(crate) fn validate_vote_response<C: TypeConfig>(
     is_pre_vote: bool,
 ) -> Result<(), InvalidMessage> {
     if peer != RaftRole::Voter {
-        return Err(NOT_A_VOTER);
+        return Err(InvalidMessage::NotAVoter);
     }
     let (own, reported) = (request.vote.leader_id, response.vote.leader_id);
     response.last_log_id.iter().try_for_each(|id| validate_log_id(id, &response.vote))?;
     match response.vote_granted {
         // a peer keeps its current vote when it answers a pre-vote
         true if is_pre_vote && response.vote <= request.vote || response.vote == request.vote => Ok(()),
-        true => Err("it grants a different vote than requested"),
-        false if reported.node_id == own.node_id && reported.term >= own.term => Err(OWN_CANDIDACY),
+        true => Err(InvalidMessage::WrongVoteGranted),
+        false if reported.node_id == own.node_id && reported.term >= own.term => {
+            Err(InvalidMessage::OwnCandidacy)
+        }
         false => validate_term(reported.term, own.term),
     }
 }
@@ -278,7 +311,7 @@ pub(crate) fn validate_vote_response<C: TypeConfig>(
 /// A request can be overtaken. While it is on its way to a slow peer, this node wins with the other voters, and the slow
 /// peer hears of that first. It then answers with this node's own vote.
 pub(crate) fn is_late(reason: InvalidMessage, reported: &Vote, campaign_term: u64) -> bool {
-    reason == OWN_CANDIDACY && reported.leader_id.term <= campaign_term
+    reason == InvalidMessage::OwnCandidacy && reported.leader_id.term <= campaign_term
 }
 
 #[cfg(test)]

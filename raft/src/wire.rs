@@ -5,6 +5,7 @@
 //! a response.
 
 use crate::{
+    net::RemoteError,
     release::NodeRelease,
     state_machine::replication_meta,
     types::{Leader, Meta, NodeInfo, RaftRole, TypeConfig, Vote},
@@ -206,17 +207,19 @@ pub(crate) fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, StorageErro
 }
 
 /// Decodes a peer's response: a value, or its error message.
-pub(crate) fn decode_response<T: DeserializeOwned>(bytes: &[u8]) -> Result<Result<T, String>, StorageError> {
-    Ok(decode::<Result<T, String>>(bytes)?.map_err(sanitize))
+pub(crate) fn decode_response<T: DeserializeOwned>(
+    bytes: &[u8],
+) -> Result<Result<T, RemoteError>, StorageError> {
+    Ok(decode::<Result<T, RemoteError>>(bytes)?.map_err(sanitize))
 }
 
 /// Makes a peer's error message safe for logs and terminals: short, on one line, and without control characters.
-pub(crate) fn sanitize(mut text: String) -> String {
+pub(crate) fn sanitize(RemoteError(mut text): RemoteError) -> RemoteError {
     if let Some((end, _)) = text.char_indices().nth(MESSAGE_MAX) {
         text.truncate(end);
         text.push('…');
     }
-    if text.contains(char::is_control) { text.replace(char::is_control, " ") } else { text }
+    RemoteError(text.replace(char::is_control, " "))
 }
 
 #[cfg(test)]
@@ -225,8 +228,15 @@ mod tests {
 
     #[test]
     fn the_error_message_of_a_peer_is_made_safe() {
-        assert_eq!(sanitize("the disk is full".into()), "the disk is full");
-        let text = sanitize("\u{1b}[2Jé\n".repeat(MESSAGE_MAX));
+        assert_eq!(sanitize(RemoteError::new("the disk is full")).0, "the disk is full");
+        let RemoteError(text) = sanitize(RemoteError("\u{1b}[2Jé\n".repeat(MESSAGE_MAX)));
         assert!(text.chars().count() == MESSAGE_MAX + 1 && !text.contains(char::is_control), "{text}");
+    }
+
+    /// Older releases send and expect a plain string.
+    #[test]
+    fn a_remote_error_is_encoded_as_its_message() {
+        let sent = encode(&Err::<u64, _>(RemoteError::new("no")));
+        assert_eq!(sent, encode(&Err::<u64, _>("no")));
     }
 }

@@ -11,12 +11,12 @@ async fn the_handler_learns_the_sender_and_its_errors_are_returned() {
     let harness = Harness::new(&[RaftRole::Voter, RaftRole::Voter, RaftRole::Voter]).await;
     harness.seed().await;
     let (a, b) = (harness.node(1), harness.node(2));
-    let early = a.request(2, b"hello".to_vec(), LIMIT).await.unwrap_err();
+    let early = a.request(2, b"hello".to_vec(), LIMIT).await.unwrap_err().to_string();
     assert!(early.contains("still starting"), "{early}");
     let handler: RequestHandler = Arc::new(|from, role, request| {
         Box::pin(async move {
             match request.as_slice() {
-                b"refuse" => Err("no".to_owned()),
+                b"refuse" => Err("no".into()),
                 b"long" => Ok(vec![0; (64 << 10) + 1]),
                 other => Ok(format!("{from} {role} {}", String::from_utf8_lossy(other)).into_bytes()),
             }
@@ -24,8 +24,8 @@ async fn the_handler_learns_the_sender_and_its_errors_are_returned() {
     });
     b.set_request_handler(handler);
     assert_eq!(a.request(2, b"hello".to_vec(), LIMIT).await.unwrap(), b"1 voter hello");
-    assert_eq!(a.request(2, b"refuse".to_vec(), LIMIT).await.unwrap_err(), "no");
-    assert!(a.request(2, b"long".to_vec(), LIMIT).await.unwrap_err().contains("at most"));
-    assert!(a.request(2, vec![0; (64 << 10) + 1], LIMIT).await.unwrap_err().contains("at most"));
-    assert!(a.request(9, b"hello".to_vec(), LIMIT).await.unwrap_err().contains("not a member"));
+    assert_eq!(a.request(2, b"refuse".to_vec(), LIMIT).await.unwrap_err().to_string(), "no");
+    assert!(a.request(2, b"long".to_vec(), LIMIT).await.unwrap_err().to_string().contains("at most"));
+    assert!(a.request(2, vec![0; (64 << 10) + 1], LIMIT).await.unwrap_err().to_string().contains("at most"));
+    assert!(a.request(9, b"hello".to_vec(), LIMIT).await.unwrap_err().to_string().contains("not a member"));
 }

@@ -383,7 +383,7 @@ async fn a_stopping_voter_gets_no_leadership() {
     };
     harness.node(first).begin_shutdown();
     let error = leader.transfer_leader(first).await.unwrap_err();
-    assert!(error.contains("it is stopping"), "{error}");
+    assert!(matches!(error, raft::LeaderTransferError::Ineligible(_)), "{error}");
     // the leader would now choose the other voter
     let mut waited = 0;
     while leader.status().successor() != Some(second) {

@@ -189,7 +189,7 @@ async fn neither_the_leader_nor_the_last_voter_is_removed() {
     let harness = Harness::new(&[RaftRole::Voter, RaftRole::Standby]).await;
     harness.seed().await;
     write(&harness, &harness.node(2), "so-it-knows-the-leader").await;
-    let leads = harness.node(2).remove(1).await.unwrap_err();
+    let leads = harness.node(2).remove(1).await.unwrap_err().to_string();
     assert!(leads.contains("transfer-leader"), "{leads}");
     harness.node(2).remove(7).await.unwrap();
     write(&harness, &harness.node(2), "as-before").await;

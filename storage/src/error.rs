@@ -1,24 +1,40 @@
 //! Failures inside storage. After a `StorageError` the node must stop before it publishes or acknowledges anything else. A
 //! refused request is never a `StorageError`.
 
-use std::{fmt, io, path::PathBuf};
+use std::{io, path::PathBuf};
 
 /// A failure of the disk, of stored data, or of the code itself.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub enum StorageError {
     /// The operating system reported an error. The text says what was attempted.
-    Io(io::Error),
+    #[error("disk: {0}")]
+    Io(#[source] io::Error),
     /// Stored bytes are invalid. `table` is empty if no table is involved.
+    #[error("corrupt data{}: {reason}", describe_row(table, key))]
     Corrupt { table: &'static str, key: Vec<u8>, reason: String },
     /// Code inside storage panicked, with this message.
+    #[error("storage panicked: {0}")]
     Panicked(String),
     /// Another process uses the data directory.
+    #[error(
+        "directory {directory} is locked by another process: stop that process or choose another directory"
+    )]
     Locked { directory: PathBuf },
     /// The file was written by a version with another format.
+    #[error(
+        "{file} has the format \"{found}\", this version reads \"{expected}\": use the version that wrote it, or \
+         start with an empty directory"
+    )]
     Format { file: String, found: String, expected: String },
     /// A newer release wrote the data, at a feature level that this one does not know.
+    #[error(
+        "this data has feature level {level}, but this version of Namingo reads only up to level {}: run the newer \
+         version again",
+        crate::codec::readable()
+    )]
     Newer { level: u8 },
     /// The caller broke a rule of this crate, for example used an unlisted table.
+    #[error("storage misused: {0}")]
     Misuse(String),
 }
 
@@ -50,45 +66,6 @@ impl StorageError {
             .map(ToString::to_string)
             .or_else(|| payload.downcast_ref::<String>().cloned());
         StorageError::Panicked(text.unwrap_or_else(|| "a panic without a message".to_owned()))
-    }
-}
-
-impl fmt::Display for StorageError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            StorageError::Io(e) => write!(f, "disk: {e}"),
-            StorageError::Corrupt { table: "", reason, .. } => write!(f, "corrupt data: {reason}"),
-            StorageError::Corrupt { table, key, reason } => {
-                write!(f, "corrupt data in table {table}, key {}: {reason}", Hex(key))
-            }
-            StorageError::Panicked(text) => write!(f, "storage panicked: {text}"),
-            StorageError::Locked { directory } => write!(
-                f,
-                "directory {} is locked by another process: stop that process or choose another directory",
-                directory.display()
-            ),
-            StorageError::Format { file, found, expected } => write!(
-                f,
-                "{file} has the format \"{found}\", this version reads \"{expected}\": use the version that \
-                 wrote it, or start with an empty directory"
-            ),
-            StorageError::Newer { level } => write!(
-                f,
-                "this data has feature level {level}, but this version of Namingo reads only up to level {}: run the \
-                 newer version again",
-                crate::codec::readable()
-            ),
-            StorageError::Misuse(text) => write!(f, "storage misused: {text}"),
-        }
-    }
-}
-
-impl std::error::Error for StorageError {
-    fn source(&self) -> Option<&(dyn std::error::Error + 'static)> {
-        match self {
-            StorageError::Io(e) => Some(e),
-            _ => None,
-        }
     }
 }
 
@@ -125,16 +102,13 @@ impl From<redb::SetDurabilityError> for StorageError {
     }
 }
 
-/// Prints at most 64 bytes of a key in hexadecimal: enough to find the row.
-struct Hex<'a>(&'a [u8]);
-
-impl fmt::Display for Hex<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for b in self.0.iter().take(64) {
-            write!(f, "{b:02x}")?;
-        }
-        if self.0.len() > 64 { f.write_str("…") } else { Ok(()) }
+/// Names the table, and at most 64 bytes of the key in hexadecimal: enough to find the row.
+fn describe_row(table: &str, key: &[u8]) -> String {
+    if table.is_empty() {
+        return String::new();
     }
+    let hex: Vec<String> = key.iter().take(64).map(|byte| format!("{byte:02x}")).collect();
+    format!(" in table {table}, key {}{}", hex.concat(), if key.len() > 64 { "…" } else { "" })
 }
 
 #[cfg(test)]

@@ -17,50 +17,19 @@ use std::{
 };
 
 /// Why an export or import failed. Only [`SnapshotError::Fault`] means a problem with this node's own state.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub enum SnapshotError {
     /// The stream failed.
-    Stream(io::Error),
+    #[error("snapshot stream: {0}")]
+    Stream(#[source] io::Error),
     /// The snapshot is damaged, has other tables, or is not newer than the state. Nothing was changed.
+    #[error("{0}")]
     Refused(String),
     /// Another snapshot is being written. Only one is written at a time.
-    Busy {
-        since: Duration,
-    },
-    Storage(StorageError),
-}
-
-impl fmt::Display for SnapshotError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            SnapshotError::Stream(e) => write!(f, "snapshot stream: {e}"),
-            SnapshotError::Refused(reason) => f.write_str(reason),
-            SnapshotError::Busy { since } => {
-                write!(
-                    f,
-                    "another snapshot has been written for {} s: try again when it is done",
-                    since.as_secs()
-                )
-            }
-            SnapshotError::Storage(e) => write!(f, "snapshot: {e}"),
-        }
-    }
-}
-
-impl std::error::Error for SnapshotError {
-    fn source(&self) -> Option<&(dyn std::error::Error + 'static)> {
-        match self {
-            SnapshotError::Stream(e) => Some(e),
-            SnapshotError::Storage(e) => Some(e),
-            SnapshotError::Refused(_) | SnapshotError::Busy { .. } => None,
-        }
-    }
-}
-
-impl From<StorageError> for SnapshotError {
-    fn from(e: StorageError) -> SnapshotError {
-        SnapshotError::Storage(e)
-    }
+    #[error("another snapshot has been written for {} s: try again when it is done", since.as_secs())]
+    Busy { since: Duration },
+    #[error("snapshot: {0}")]
+    Storage(#[from] StorageError),
 }
 
 /// The existing snapshot handles, and whether one is being written.

@@ -2,21 +2,44 @@
 
 use crate::{error::quoted, layout::narrow, records::trim};
 
+/// Why a text is not an amount. The message has the value and the remedy.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{} {cause}", quoted(text))]
+pub struct ParseAmountError {
+    text: String,
+    cause: Cause,
+}
+
+/// `places` is the number of the currency's decimals.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+enum Cause {
+    #[error("is not an amount: write it as {}", example(*places))]
+    Invalid { places: usize },
+    #[error("is not an amount with all its digits: write it as {}, without an exponent", example(*places))]
+    Rounded { places: usize },
+    #[error("is ambiguous, since {point:?} can mark thousands or decimals: write the amount as {}", example(*places))]
+    Ambiguous { point: String, places: usize },
+    #[error("has more decimals than the currency, which has {places}: round it")]
+    TooManyDecimals { places: usize },
+    #[error("is too large")]
+    TooLarge,
+}
+
+fn example(places: usize) -> String {
+    if places == 0 { "1250".to_owned() } else { format!("1250.{:0<places$}", 5) }
+}
+
 /// An amount in minor units, for a currency with that many decimals. It is never rounded.
 ///
-/// The error is a sentence with the value and the remedy. `1.250` is one, since it can mean 1250 or 1.25.
-pub fn parse_amount(text: &str, decimals: u32) -> Result<i64, String> {
-    let (shown, places) = (quoted(text), decimals as usize);
-    let example = if places == 0 { "1250".to_owned() } else { format!("1250.{:0<places$}", 5) };
-    let invalid = || format!("{shown} is not an amount: write it as {example}");
+/// `1.250` is an error, since it can mean 1250 or 1.25.
+pub fn parse_amount(text: &str, decimals: u32) -> Result<i64, ParseAmountError> {
+    let places = decimals as usize;
+    let error = |cause| ParseAmountError { text: text.to_owned(), cause };
     let plain: String = trim(text).chars().map(ascii).collect();
     let (is_negative, number) = signed(&plain);
     if let Some((mantissa, exponent)) = number.split_once(['E', 'e']) {
-        let plain = without_exponent(mantissa, exponent, places).ok_or_else(|| {
-            format!(
-                "{shown} is not an amount with all its digits: write it as {example}, without an exponent"
-            )
-        })?;
+        let plain =
+            without_exponent(mantissa, exponent, places).ok_or_else(|| error(Cause::Rounded { places }))?;
         return parse_amount(&plain, decimals).map(|units| if is_negative { -units } else { units });
     }
     let (whole, point, fraction) = match number.rfind(['.', ',']).map(|at| number.split_at(at)) {
@@ -25,20 +48,17 @@ pub fn parse_amount(text: &str, decimals: u32) -> Result<i64, String> {
         _ => (number, "", ""),
     };
     let digits = ungrouped(whole).filter(|_| is_digits(fraction) || point.is_empty() && !whole.is_empty());
-    let digits = digits.ok_or_else(invalid)?;
+    let digits = digits.ok_or_else(|| error(Cause::Invalid { places }))?;
     let can_be_thousands = fraction.len() == 3 && (1..=3).contains(&whole.len()) && !whole.starts_with('0');
     let is_usual_form = places == 3 && point == ".";
     if can_be_thousands && !is_usual_form {
-        return Err(format!(
-            "{shown} is ambiguous, since {point:?} can mark thousands or decimals: write the amount as {example}"
-        ));
+        return Err(error(Cause::Ambiguous { point: point.to_owned(), places }));
     }
     let fraction = fraction.trim_end_matches('0');
     if fraction.len() > places {
-        return Err(format!("{shown} has more decimals than the currency, which has {places}: round it"));
+        return Err(error(Cause::TooManyDecimals { places }));
     }
-    let units: i64 =
-        format!("0{digits}{fraction:0<places$}").parse().map_err(|_| format!("{shown} is too large"))?;
+    let units: i64 = format!("0{digits}{fraction:0<places$}").parse().map_err(|_| error(Cause::TooLarge))?;
     Ok(if is_negative { -units } else { units })
 }
 

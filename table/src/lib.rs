@@ -19,14 +19,14 @@ mod time;
 mod workbook;
 mod writer;
 
-pub use amount::parse_amount;
+pub use amount::{ParseAmountError, parse_amount};
 pub use error::{Error, TableNotice};
 pub use file_kind::{FileKind, file_kind};
 pub use layout::{ColumnSpec, TableLayout, same_word};
 pub use reader::{TableReader, TableRow};
 pub use records::{CsvRecord, CsvRecords};
 pub use source::{TableSource, decode, to_text};
-pub use time::parse_time;
+pub use time::{ParseTimeError, parse_time};
 pub use workbook::sheet_names;
 pub use writer::{CsvCell, CsvWriter, line};
 

@@ -20,24 +20,37 @@ const MONTHS: [&str; 12] = [
 ];
 const WEEKDAYS: [&str; 7] = ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
 
-/// Why a text is not read, as the middle of a sentence.
-type Cause = &'static str;
+/// Why a text is not an instant. The message has the value and the remedy.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{} {cause}: write it as 2026-01-31 or 2026-01-31 12:00:00 (UTC)", quoted(text))]
+pub struct ParseTimeError {
+    text: String,
+    cause: Cause,
+}
 
-const INVALID: Cause = "is not a date";
-const AMBIGUOUS: Cause = "is ambiguous, since the day or the month can come first";
-const SHORT_YEAR: Cause = "is ambiguous, since its year doesn't have four digits";
-const NUMBER: Cause = "is a number, not a date";
-const ZONE: Cause = "has a time zone that is neither UTC nor an offset such as +01:00";
-const IMPOSSIBLE: Cause = "is not a day or time that exists";
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+enum Cause {
+    #[error("is not a date")]
+    Invalid,
+    #[error("is ambiguous, since the day or the month can come first")]
+    Ambiguous,
+    #[error("is ambiguous, since its year doesn't have four digits")]
+    ShortYear,
+    #[error("is a number, not a date")]
+    Number,
+    #[error("has a time zone that is neither UTC nor an offset such as +01:00")]
+    UnknownZone,
+    #[error("is not a day or time that exists")]
+    Impossible,
+}
 
 /// An instant. Without an offset it is in UTC, and without a time it is the start of the day.
 ///
-/// The error is a sentence with the value and the remedy. `03/04/2030` is one, and so is a year of two digits.
-pub fn parse_time(text: &str) -> Result<Timestamp, String> {
+/// `03/04/2030` is an error, and so is a year of two digits.
+pub fn parse_time(text: &str) -> Result<Timestamp, ParseTimeError> {
     let plain = |c: char| if c.is_whitespace() { ' ' } else { narrow(c).to_ascii_lowercase() };
-    instant(&expand_basic_format(trim(text).chars().map(plain).collect())).map_err(|cause| {
-        format!("{} {cause}: write it as 2026-01-31 or 2026-01-31 12:00:00 (UTC)", quoted(text))
-    })
+    instant(&expand_basic_format(trim(text).chars().map(plain).collect()))
+        .map_err(|cause| ParseTimeError { text: text.to_owned(), cause })
 }
 
 /// Adds the colons to the basic format of ISO 8601, `20260131T120000Z`.
@@ -54,7 +67,7 @@ fn instant(text: &str) -> Result<Timestamp, Cause> {
     let (mut day, mut rest) = (text.to_owned(), "0:00");
     if let Some(colon) = text.find(':') {
         let before = text[..colon].trim_end_matches(|c: char| c.is_ascii_digit());
-        day = before.strip_suffix(['t', ' ']).ok_or(INVALID)?.to_owned();
+        day = before.strip_suffix(['t', ' ']).ok_or(Cause::Invalid)?.to_owned();
         rest = &text[before.len()..];
         // as `date` prints it: Sat Jan 31 12:00:00 UTC 2026
         if let Some((time, year)) =
@@ -67,18 +80,19 @@ fn instant(text: &str) -> Result<Timestamp, Cause> {
     }
     let (year, month, day) = date(&day)?;
     let end = rest.find(|c: char| !c.is_ascii_digit() && !matches!(c, ':' | '.' | ',')).unwrap_or(rest.len());
-    let (mut hour, minute, second, nanosecond) = clock(&rest[..end]).ok_or(INVALID)?;
+    let (mut hour, minute, second, nanosecond) = clock(&rest[..end]).ok_or(Cause::Invalid)?;
     let mut zone = rest[end..].trim();
     for (word, added) in [("am", 0), ("a.m.", 0), ("pm", 12), ("p.m.", 12)] {
         if let Some(after) = zone.strip_prefix(word) {
             if !(1..=12).contains(&hour) {
-                return Err(IMPOSSIBLE);
+                return Err(Cause::Impossible);
             }
             (hour, zone) = (hour % 12 + added, after.trim());
         }
     }
-    let civil = DateTime::new(year, month, day, hour, minute, second, nanosecond).map_err(|_| IMPOSSIBLE)?;
-    offset(zone).ok_or(ZONE)?.to_timestamp(civil).map_err(|_| IMPOSSIBLE)
+    let civil =
+        DateTime::new(year, month, day, hour, minute, second, nanosecond).map_err(|_| Cause::Impossible)?;
+    offset(zone).ok_or(Cause::UnknownZone)?.to_timestamp(civil).map_err(|_| Cause::Impossible)
 }
 
 fn is_digits(text: &str) -> bool {
@@ -101,26 +115,26 @@ fn date(text: &str) -> Result<(i16, i8, i8), Cause> {
     let (year, month, day) = match words[..] {
         [all] if all.len() == 8 && is_digits(all) => (&all[..4], &all[4..6], &all[6..]),
         [_] | [_, _] if words.iter().all(|word| is_digits(word)) && !text.contains(['-', '/']) => {
-            return Err(NUMBER);
+            return Err(Cause::Number);
         }
         [year, month, day] if year.len() == 4 && is_digits(year) => (year, month, day),
-        [_, _, year] if year.len() == 2 && is_digits(year) => return Err(SHORT_YEAR),
+        [_, _, year] if year.len() == 2 && is_digits(year) => return Err(Cause::ShortYear),
         [month, day, year] if is_name(month) => (year, month, day),
         // where dates have dots, the day comes first
         [day, month, year] if is_name(month) || text.contains('.') => (year, month, day),
         [one, other, year] => {
-            match (number::<u8>(one).ok_or(INVALID)?, number::<u8>(other).ok_or(INVALID)?) {
+            match (number::<u8>(one).ok_or(Cause::Invalid)?, number::<u8>(other).ok_or(Cause::Invalid)?) {
                 (13.., _) => (year, other, one),
                 (first, second) if second > 12 || first == second => (year, one, other),
-                _ => return Err(AMBIGUOUS),
+                _ => return Err(Cause::Ambiguous),
             }
         }
-        _ => return Err(INVALID),
+        _ => return Err(Cause::Invalid),
     };
     let month = name_index(&MONTHS, month).map(|index| index as i8 + 1).or_else(|| number(month));
     let day = ["st", "nd", "rd", "th"].iter().find_map(|ending| day.strip_suffix(ending)).unwrap_or(day);
     let year = number(year).filter(|_| year.len() == 4);
-    Ok((year.ok_or(INVALID)?, month.ok_or(INVALID)?, number(day).ok_or(INVALID)?))
+    Ok((year.ok_or(Cause::Invalid)?, month.ok_or(Cause::Invalid)?, number(day).ok_or(Cause::Invalid)?))
 }
 
 fn clock(text: &str) -> Option<(i8, i8, i8, i32)> {

@@ -59,7 +59,7 @@ fn other_amounts_are_refused() {
         ("99999999999999999999", 2, "is too large"),
     ]);
     for (text, decimals, cause) in refused {
-        let found = parse_amount(text, decimals);
+        let found = parse_amount(text, decimals).map_err(|error| error.to_string());
         assert!(found.as_ref().is_err_and(|reason| reason.contains(cause)), "{text}: {found:?}");
     }
 }
@@ -122,7 +122,7 @@ fn other_dates_are_refused() {
         ("2030-01", "is not a date"),
         ("", "is not a date"),
     ] {
-        let found = parse_time(text);
+        let found = parse_time(text).map_err(|error| error.to_string());
         assert!(found.as_ref().is_err_and(|reason| reason.contains(cause)), "{text}: {found:?}");
     }
 }

@@ -4,7 +4,7 @@
 use object_store::aws::AmazonS3ConfigKey as Key;
 use std::{
     collections::{BTreeMap, HashMap},
-    fs,
+    fs, io,
     os::unix::fs::PermissionsExt,
     path::{Path, PathBuf},
 };
@@ -36,6 +36,29 @@ pub enum CredentialSource {
     Ec2,
 }
 
+/// Why the S3 client can't be configured.
+#[derive(Debug, thiserror::Error)]
+pub enum S3ConfigError {
+    #[error(
+        "no S3 credentials: {file}: {cause}. Put the keys there, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or \
+         set AWS_EC2_METADATA_DISABLED=false to use the role of this instance"
+    )]
+    NoCredentials { file: PathBuf, cause: CredentialsFileError },
+    #[error("the endpoint uses HTTP without TLS; set AWS_ALLOW_HTTP=true to allow it")]
+    PlainHttp,
+}
+
+/// Why the credentials file can't be used. Never quotes the file.
+#[derive(Debug, thiserror::Error)]
+pub enum CredentialsFileError {
+    #[error(transparent)]
+    Io(#[from] io::Error),
+    #[error("[{profile}] needs aws_access_key_id and aws_secret_access_key")]
+    MissingKeys { profile: String },
+    #[error("all users have access to it; change its mode to 640 or 600")]
+    WorldAccessible,
+}
+
 impl CredentialEnvironment {
     pub(super) fn current() -> CredentialEnvironment {
         let text = |(name, value): (std::ffi::OsString, std::ffi::OsString)| {
@@ -58,7 +81,9 @@ impl CredentialEnvironment {
 }
 
 /// Returns the settings with their credentials. The environment wins over the file.
-pub(super) fn resolve(environment: &CredentialEnvironment) -> Result<(S3Config, CredentialSource), String> {
+pub(super) fn resolve(
+    environment: &CredentialEnvironment,
+) -> Result<(S3Config, CredentialSource), S3ConfigError> {
     let variables = environment.variables.iter().filter(|(name, _)| name.starts_with("AWS_"));
     let values: S3Config = variables.filter_map(|(name, value)| setting(name, value)).collect();
     let has = |key| values.contains_key(&key);
@@ -88,17 +113,13 @@ pub(super) fn resolve(environment: &CredentialEnvironment) -> Result<(S3Config, 
         {
             Ok((values, CredentialSource::Ec2))
         }
-        Err(reason) => Err(format!(
-            "no S3 credentials: {}: {reason}. Put the keys there, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or \
-             set AWS_EC2_METADATA_DISABLED=false to use the role of this instance",
-            file.display()
-        )),
+        Err(cause) => Err(S3ConfigError::NoCredentials { file: file.to_owned(), cause }),
     }
 }
 
-/// Reads a profile from a file in the format of `~/.aws/credentials`. Errors never quote the file.
-fn read(file: &Path, profile: &str) -> Result<S3Config, String> {
-    let text = cluster::bounded_read::read_text(file).map_err(|e| e.to_string())?;
+/// Reads a profile from a file in the format of `~/.aws/credentials`.
+fn read(file: &Path, profile: &str) -> Result<S3Config, CredentialsFileError> {
+    let text = cluster::bounded_read::read_text(file)?;
     let (mut values, mut is_wanted) = (S3Config::new(), false);
     for line in text.lines().map(str::trim) {
         if let Some((section, _)) = line.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
@@ -110,10 +131,10 @@ fn read(file: &Path, profile: &str) -> Result<S3Config, String> {
     }
     if [Key::AccessKeyId, Key::SecretAccessKey].iter().any(|key| values.get(key).is_none_or(String::is_empty))
     {
-        return Err(format!("[{profile}] needs aws_access_key_id and aws_secret_access_key"));
+        return Err(CredentialsFileError::MissingKeys { profile: profile.to_owned() });
     }
-    if fs::metadata(file).map_err(|e| e.to_string())?.permissions().mode() & 0o006 != 0 {
-        return Err("all users have access to it; change its mode to 640 or 600".to_owned());
+    if fs::metadata(file)?.permissions().mode() & 0o006 != 0 {
+        return Err(CredentialsFileError::WorldAccessible);
     }
     Ok(values)
 }

@@ -3,7 +3,7 @@
 mod credentials;
 mod s3;
 
-pub use credentials::{CredentialEnvironment, CredentialSource};
+pub use credentials::{CredentialEnvironment, CredentialSource, CredentialsFileError, S3ConfigError};
 pub use s3::S3Settings;
 
 use crate::BackupError;
@@ -15,7 +15,6 @@ use object_store::{
 use std::{
     fmt,
     fs::DirBuilder,
-    io,
     os::unix::fs::DirBuilderExt,
     sync::{
         Arc,
@@ -43,7 +42,7 @@ pub struct BackupLocation {
 
 impl fmt::Debug for BackupLocation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "Place({self})")
+        write!(f, "BackupLocation({self})")
     }
 }
 
@@ -60,14 +59,12 @@ impl BackupLocation {
     /// # Errors
     /// There is no such directory, or the bucket's settings are incomplete.
     pub fn open(name: &str) -> Result<BackupLocation, BackupError> {
-        let failed = |reason: String| BackupError::Location { location: name.to_owned(), reason };
         if name.starts_with(S3_SCHEME) {
-            return BackupLocation::bucket(
-                name,
-                S3Settings::new(&CredentialEnvironment::current()).map_err(failed)?,
-            );
+            let settings = S3Settings::new(&CredentialEnvironment::current());
+            return BackupLocation::bucket(name, settings.map_err(|e| BackupError::location(name, e))?);
         }
-        let store = LocalFileSystem::new_with_prefix(name).map_err(|e| failed(root_cause(&e)))?;
+        let store = LocalFileSystem::new_with_prefix(name)
+            .map_err(|e| BackupError::location(name, root_cause(&e)))?;
         Ok(BackupLocation::new(Arc::new(store.with_fsync(true).with_automatic_cleanup(true)), name, ""))
     }
 
@@ -76,9 +73,7 @@ impl BackupLocation {
     /// # Errors
     /// The URL or a setting is invalid.
     pub fn bucket(url: &str, settings: S3Settings) -> Result<BackupLocation, BackupError> {
-        let store = settings
-            .open(url)
-            .map_err(|reason| BackupError::Location { location: url.to_owned(), reason })?;
+        let store = settings.open(url).map_err(|e| BackupError::location(url, root_cause(&e)))?;
         let prefix = url.trim_start_matches(S3_SCHEME).split_once('/').map_or("", |(_, prefix)| prefix);
         Ok(BackupLocation::new(store, url, prefix))
     }
@@ -101,10 +96,7 @@ impl BackupLocation {
     pub fn open_or_create(name: &str) -> Result<BackupLocation, BackupError> {
         if !name.starts_with(S3_SCHEME) {
             let made = DirBuilder::new().recursive(true).mode(0o700).create(name);
-            made.map_err(|e: io::Error| BackupError::Location {
-                location: name.to_owned(),
-                reason: e.to_string(),
-            })?;
+            made.map_err(|e| BackupError::location(name, e))?;
         }
         BackupLocation::open(name)
     }
@@ -127,7 +119,7 @@ impl BackupLocation {
     }
 
     fn failed(&self, e: &Error) -> BackupError {
-        BackupError::Location { location: self.name.clone(), reason: root_cause(e) }
+        BackupError::location(&self.name, root_cause(e))
     }
 
     async fn call<T>(&self, call: impl Future<Output = Result<T, Error>>) -> Result<T, Error> {
@@ -198,7 +190,7 @@ impl BackupLocation {
                 Ok(Some(_)) | Err(Error::NotFound { .. }) => {}
                 Err(e) => {
                     let reason = format!("cannot delete old files: {}", root_cause(&e));
-                    return Err(BackupError::Location { location: self.name.clone(), reason });
+                    return Err(BackupError::location(&self.name, reason));
                 }
             }
         }

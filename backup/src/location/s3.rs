@@ -1,9 +1,6 @@
 //! Configures the S3 client of `object_store`.
 
-use super::{
-    credentials::{self, CredentialEnvironment, CredentialSource, is_true},
-    root_cause,
-};
+use super::credentials::{self, CredentialEnvironment, CredentialSource, S3ConfigError, is_true};
 use object_store::{
     ClientConfigKey::{AllowHttp, ConnectTimeout, NoSystemCertificates, Timeout},
     Error, ObjectStore, RetryConfig,
@@ -28,17 +25,15 @@ impl S3Settings {
     ///
     /// # Errors
     /// There are no credentials, or the endpoint has no TLS although that is not allowed.
-    pub fn new(machine: &CredentialEnvironment) -> Result<S3Settings, String> {
-        let (found, credentials) = credentials::resolve(machine)?;
+    pub fn new(environment: &CredentialEnvironment) -> Result<S3Settings, S3ConfigError> {
+        let (found, credentials) = credentials::resolve(environment)?;
         let mut builder = AmazonS3Builder::new();
         for (key, value) in DEFAULTS {
             builder = builder.with_config(key, value);
         }
         if credentials::endpoint(&found).is_some_and(|endpoint| endpoint.starts_with("http://")) {
             if !found.get(&Key::Client(AllowHttp)).is_some_and(|value| is_true(value)) {
-                return Err(
-                    "the endpoint uses HTTP without TLS; set AWS_ALLOW_HTTP=true to allow it".to_owned()
-                );
+                return Err(S3ConfigError::PlainHttp);
             }
             // Otherwise the client can't be built on a machine without root certificates, although it needs none.
             if credentials != CredentialSource::Role {
@@ -54,7 +49,7 @@ impl S3Settings {
         Ok(S3Settings { builder: builder.with_retry(retry), credentials })
     }
 
-    pub(super) fn open(self, url: &str) -> Result<Arc<dyn ObjectStore>, String> {
+    pub(super) fn open(self, url: &str) -> Result<Arc<dyn ObjectStore>, Error> {
         // reqwest takes the process's default provider, and panics without one. An error means that there is one.
         drop(rustls::crypto::ring::default_provider().install_default());
         if self.credentials == CredentialSource::Ec2 {
@@ -63,7 +58,7 @@ impl S3Settings {
                  confirm that"
             );
         }
-        Ok(Arc::new(self.builder.with_url(url).build().map_err(|e| root_cause(&e))?))
+        Ok(Arc::new(self.builder.with_url(url).build()?))
     }
 }
 

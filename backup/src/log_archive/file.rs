@@ -10,6 +10,19 @@ use storage::codec;
 
 const FORMAT_LINE: &[u8] = b"namingo log 1\n";
 
+/// What is wrong with a damaged file.
+#[derive(Debug, thiserror::Error)]
+enum DecodeError {
+    #[error("it was cut")]
+    Truncated,
+    #[error("it was cut, or its content was changed")]
+    ChecksumMismatch,
+    #[error("it is of another format")]
+    UnknownFormat,
+    #[error(transparent)]
+    Entry(#[from] storage::StorageError),
+}
+
 /// The content of a file with these entries.
 pub(super) fn encode(entries: &[LoggedEntry]) -> Bytes {
     let mut bytes = FORMAT_LINE.to_vec();
@@ -34,19 +47,18 @@ pub(super) async fn read(
         .map_err(|reason| BackupError::damaged(&format!("{location}/{}", name.file()), reason))
 }
 
-fn decode(bytes: &[u8], first: u64) -> Result<Vec<LoggedEntry>, String> {
-    let truncated = || "it was cut".to_owned();
+fn decode(bytes: &[u8], first: u64) -> Result<Vec<LoggedEntry>, DecodeError> {
     let (content, hash) =
-        bytes.split_at_checked(bytes.len().wrapping_sub(checksum::BYTES)).ok_or_else(truncated)?;
+        bytes.split_at_checked(bytes.len().wrapping_sub(checksum::BYTES)).ok_or(DecodeError::Truncated)?;
     if checksum::sha256_hex(content) != checksum::hex(hash) {
-        return Err("it was cut, or its content was changed".to_owned());
+        return Err(DecodeError::ChecksumMismatch);
     }
-    let mut rest = content.strip_prefix(FORMAT_LINE).ok_or("it is of another format")?;
+    let mut rest = content.strip_prefix(FORMAT_LINE).ok_or(DecodeError::UnknownFormat)?;
     let mut found = Vec::new();
     while let Some((length, more)) = rest.split_first_chunk::<4>() {
         let (record, more) =
-            more.split_at_checked(u32::from_le_bytes(*length) as usize).ok_or_else(truncated)?;
-        let entry: Option<StampedRequest> = codec::decode_record(record).map_err(|e| e.to_string())?;
+            more.split_at_checked(u32::from_le_bytes(*length) as usize).ok_or(DecodeError::Truncated)?;
+        let entry: Option<StampedRequest> = codec::decode_record(record)?;
         found.push((first + found.len() as u64, entry));
         rest = more;
     }

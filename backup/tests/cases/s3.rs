@@ -63,7 +63,9 @@ fn the_role_of_an_instance_is_used_only_on_request_or_within_amazon() {
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join("credentials");
     let chosen = |variables: &str, is_ec2| {
-        S3Settings::new(&environment(variables, &file, is_ec2)).map(|s| s.credentials)
+        S3Settings::new(&environment(variables, &file, is_ec2))
+            .map(|s| s.credentials)
+            .map_err(|e| e.to_string())
     };
     for (variables, is_ec2, expected) in [
         ("", false, None),
@@ -118,7 +120,7 @@ async fn a_profile_of_the_file_gives_keys_region_and_endpoint() {
 async fn http_needs_permission_in_any_spelling_and_a_proxy_is_used() {
     let ((url, direct), (proxy, proxied)) = (mock(), mock());
     let variables = format!("{KEYS} AWS_ENDPOINT_URL={url} AWS_CONDITIONAL_PUT=disabled");
-    let error = S3Settings::new(&environment(&variables, Path::new(""), false)).err().unwrap();
+    let error = S3Settings::new(&environment(&variables, Path::new(""), false)).err().unwrap().to_string();
     assert!(error.contains("AWS_ALLOW_HTTP=true"), "{error}");
     for spelling in ["1", "True"] {
         archive(&format!("{variables} AWS_ALLOW_HTTP={spelling}"), Path::new(""))

@@ -51,7 +51,8 @@ impl DrillRunner {
     pub(super) async fn send_request(&self, to: u64, order: DrillRequest) -> Result<DrillResponse, String> {
         let mut request = vec![DRILL_REQUEST];
         request.extend(codec::encode_record(&order));
-        let response = self.cluster.request(to, request, RESPONSE_TIMEOUT).await?;
+        let response =
+            self.cluster.request(to, request, RESPONSE_TIMEOUT).await.map_err(|e| e.to_string())?;
         codec::decode_record(&response).map_err(|_| "an answer that can't be read".to_owned())
     }
 

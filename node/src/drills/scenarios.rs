@@ -99,7 +99,7 @@ impl DrillRunner {
         let own = self.cluster.status();
         if own.leader == Some(own.id) {
             let successor = own.successor().ok_or("no other voter could lead now")?;
-            self.cluster.transfer_leader(successor).await?;
+            self.cluster.transfer_leader(successor).await.map_err(|e| e.to_string())?;
         }
         self.cluster.leader().filter(|id| *id != own.id).ok_or_else(|| "nobody leads".to_owned())
     }

@@ -177,7 +177,8 @@ fn sealing_members(cluster: &RaftNode) -> Vec<u64> {
 }
 
 async fn send_request(cluster: &RaftNode, to: u64, request: &[u8]) -> Result<KeyResponse, String> {
-    let response = cluster.request(to, request.to_vec(), RESPONSE_TIMEOUT).await?;
+    let response =
+        cluster.request(to, request.to_vec(), RESPONSE_TIMEOUT).await.map_err(|e| e.to_string())?;
     codec::decode_record(&response).map_err(|_| "an answer that can't be read".to_owned())
 }
 

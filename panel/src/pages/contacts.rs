@@ -14,7 +14,7 @@ use crate::{
     server::percent_encode,
 };
 use registry::{
-    Command, DomainName, Outcome,
+    Command, Outcome,
     audit::history::{ObjectKind, history},
     auth::Permission,
     contact,

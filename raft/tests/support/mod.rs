@@ -308,7 +308,7 @@ impl Harness {
         let gone = self.submit(&leader, Command::NodeRemove(NodeRemove { id, role })).await;
         assert!(matches!(gone, Ok(Outcome::Done(_))), "{gone:?}");
         while let Err(reason) = leader.remove(id).await {
-            assert!(reason.contains("under way"), "{reason}");
+            assert!(reason.to_string().contains("under way"), "{reason}");
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     }

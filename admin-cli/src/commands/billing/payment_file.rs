@@ -52,7 +52,8 @@ fn parse_row(file: &Path, row: &TableRow) -> Result<Option<(String, Money)>, Str
         };
         format!("{code:?} is not a currency: {hint}")
     })?;
-    let units = parse_amount(&without_unit(amount, currency), currency.decimals().into())?;
+    let units = parse_amount(&without_unit(amount, currency), currency.decimals().into())
+        .map_err(|e| e.to_string())?;
     Ok(Some((registrar.to_owned(), Money { units, currency })))
 }
 
