@@ -134,6 +134,16 @@ pub struct PanelMemory {
     pub(crate) disclosure_throttle: LinkThrottle<3600>,
     pub(crate) exports: ExportSlots,
     pub(crate) expiries: ExpiryCache,
+    /// The SHA-256 of the key in login links. `None`: there are no such links.
+    pub(crate) login_key_hash: Option<[u8; 32]>,
+}
+
+impl PanelMemory {
+    /// For the demonstration only: whoever knows `key` can log in as any user from this machine, with a
+    /// [`login_link`](crate::login_link).
+    pub fn with_login_links(key: &str) -> PanelMemory {
+        PanelMemory { login_key_hash: Some(registry::auth::token(key.as_bytes())), ..PanelMemory::default() }
+    }
 }
 
 impl PanelContext {

@@ -27,6 +27,7 @@ mod sealed_field;
 pub mod server;
 mod verification_callback;
 
+pub use auth::login_link::login_link;
 pub use context::{
     BoxFuture, ClusterControl, ClusterHealth, DynBackend, ElectionRecord, MemberHealth, PanelContext,
     PanelMemory,

@@ -2,7 +2,7 @@
 //! permissions again when a command is executed.
 
 use crate::{
-    auth::login,
+    auth::{login, login_link},
     bulk_preview,
     context::BoxFuture,
     error::PageError,
@@ -128,6 +128,7 @@ fn routes() -> Vec<Route> {
         post("/verify/{link}", Public, email_confirmation::submit),
         get("/login", Anyone, login::show),
         post("/login", Anyone, login::login),
+        get("/login/link", Public, login_link::open),
         post("/logout", LoggedIn, login::logout),
         post("/prove", LoggedIn, login::step_up),
         get("/me", LoggedIn, my_account::show),

@@ -116,6 +116,22 @@ pub async fn login(ctx: RequestContext) -> PageResult {
             Some("log-in-wrong"),
         ))));
     };
+    match begin_session(&ctx, &user, code, local_path(ctx.form.get("to"))).await? {
+        Ok(response) => Ok(response),
+        Err(Refusal::CodeUsed) => {
+            Ok(PageResponse::InvalidForm(Box::new(code_page(&ctx, &first, Some("code-used"))?)))
+        }
+        Err(refusal) => Err(PageError::Refused(refusal)),
+    }
+}
+
+/// Starts a session for a user who is authenticated, and redirects to `to` with its cookie.
+pub async fn begin_session(
+    ctx: &RequestContext,
+    user: &User,
+    code: u64,
+    to: &str,
+) -> Result<Result<PageResponse, Refusal>, PageError> {
     let secret: [u8; 32] = ctx.panel.random_bytes();
     let begin = SessionBegin { user: user.name.clone(), token: auth::token(&secret), code };
     match ctx
@@ -125,18 +141,12 @@ pub async fn login(ctx: RequestContext) -> PageResult {
         .await?
     {
         Outcome::Done(_) => {}
-        Outcome::Refused(Refusal::CodeUsed) => {
-            return Ok(PageResponse::InvalidForm(Box::new(code_page(&ctx, &first, Some("code-used"))?)));
-        }
-        Outcome::Refused(refusal) => return Err(PageError::Refused(refusal)),
+        Outcome::Refused(refusal) => return Ok(Err(refusal)),
         Outcome::Internal | Outcome::Expired | Outcome::Superseded => return Err(PageError::Busy),
     }
     // the next page must know the session
     ctx.panel.backend.view(Freshness::Linearizable).await?;
-    Ok(PageResponse::RedirectWithCookie {
-        to: local_path(ctx.form.get("to")).into(),
-        cookie: URL_SAFE_NO_PAD.encode(secret),
-    })
+    Ok(Ok(PageResponse::RedirectWithCookie { to: to.into(), cookie: URL_SAFE_NO_PAD.encode(secret) }))
 }
 
 async fn authenticate(

@@ -30,7 +30,7 @@ pub use roles::{
 };
 pub use session::{
     PanelSession, SESSIONS_MAX, STEP_UP_MS, SessionBegin, SessionEnd, SessionStepUp, SessionToken,
-    SessionTouch, session, sessions, token,
+    SessionTouch, last_code, session, sessions, token,
 };
 pub use user_add::UserAdd;
 pub use user_remove::UserRemove;

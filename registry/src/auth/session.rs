@@ -96,6 +96,11 @@ pub fn sessions(db: &impl Read, user: &str) -> Result<Vec<(SessionToken, PanelSe
     Ok(all)
 }
 
+/// The number of the last one-time code that a user entered.
+pub fn last_code(db: &impl Read, user: &str) -> Result<Option<u64>, StorageError> {
+    db.get(&USER_LAST_TOTP, &user.to_owned())
+}
+
 /// Starts a session. The accepting node has checked the password and the code.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SessionBegin {
