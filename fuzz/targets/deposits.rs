@@ -2,7 +2,7 @@
 
 #![no_main]
 
-use escrow::{Kind, Source, Trouble};
+use escrow::{RecordKind, RecordSource, SourceError};
 use std::fs;
 
 libfuzzer_sys::fuzz_target!(|input: &[u8]| {
@@ -11,10 +11,10 @@ libfuzzer_sys::fuzz_target!(|input: &[u8]| {
         // fails for a name that no file can have
         drop(fs::write(folder.path().join(name), content));
     }
-    let Ok(source) = Source::open(folder.path()) else { return };
+    let Ok(source) = RecordSource::open(folder.path()) else { return };
     let mut audited = 0;
-    let audit = source.audit::<Trouble>(|found| {
-        audited += usize::from(found.kind == Kind::Domain);
+    let audit = source.audit::<SourceError>(|found| {
+        audited += usize::from(found.kind == RecordKind::Domain);
         Ok(())
     });
     if audit.is_err() {
@@ -22,7 +22,7 @@ libfuzzer_sys::fuzz_target!(|input: &[u8]| {
     }
     // the dry run reads all kinds at once and the import one after the other, and both must see the same
     let mut imported = 0;
-    let read = source.read::<Trouble>(&[Kind::Domain], |_| {
+    let read = source.read::<SourceError>(&[RecordKind::Domain], |_| {
         imported += 1;
         Ok(())
     });

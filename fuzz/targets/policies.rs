@@ -7,7 +7,7 @@ mod support;
 
 use admin::{
     CallError,
-    wire::{ApplyPolicy, PlanPolicy, Planned},
+    wire::{ApplyPolicy, PlanPolicy, PolicyPlanned},
 };
 use serde_json::json;
 use std::{collections::BTreeMap, sync::LazyLock};
@@ -31,7 +31,7 @@ static NODE: LazyLock<Node> = LazyLock::new(|| {
 
 async fn apply(node: &Node, file: &str) {
     let planned = node.request::<PlanPolicy>(json!({"file": file})).await;
-    let Planned::Plan(plan) = planned else { panic!("{planned:?}") };
+    let PolicyPlanned::Plan(plan) = planned else { panic!("{planned:?}") };
     node.request::<ApplyPolicy>(json!({"file": file, "plan": plan.number, "reason": "fuzzing"})).await;
 }
 
@@ -45,8 +45,8 @@ fn plan(input: &[u8]) {
     let Some(file) = lists.remove("policy.toml") else { return };
     let node = &*NODE;
     match RUNTIME.block_on(node.client.call(&PlanPolicy { file, lists })) {
-        Ok(Planned::Mistakes(mistakes)) => assert!(!mistakes.is_empty(), "refused without a reason"),
-        Ok(Planned::Plan(_)) | Err(CallError::Failed(_)) => {}
-        Err(error) => panic!("the node gave no answer: {error}"),
+        Ok(PolicyPlanned::Mistakes(mistakes)) => assert!(!mistakes.is_empty(), "refused without a reason"),
+        Ok(PolicyPlanned::Plan(_)) | Err(CallError::Failed(_)) => {}
+        Err(error) => panic!("the node gave no response: {error}"),
     }
 }

@@ -4,33 +4,33 @@
 #![no_main]
 
 use std::io::{Cursor, Write};
-use table::{Cell, Column, Layout, Reader, Records, Source, Writer};
+use table::{ColumnSpec, CsvCell, CsvRecords, CsvWriter, TableLayout, TableReader, TableSource};
 use zip::{CompressionMethod, ZipWriter, write::SimpleFileOptions};
 
-const COLUMNS: [Column; 5] = [
-    Column::required("name").aliases(&["label", "id", "reference"]),
-    Column::optional("registrar").aliases(&["class", "kind"]),
-    Column::optional("expiry").aliases(&["date", "value_date"]),
-    Column::optional("amount"),
-    Column::optional("note"),
+const COLUMNS: [ColumnSpec; 5] = [
+    ColumnSpec::required("name").aliases(&["label", "id", "reference"]),
+    ColumnSpec::optional("registrar").aliases(&["class", "kind"]),
+    ColumnSpec::optional("expiry").aliases(&["date", "value_date"]),
+    ColumnSpec::optional("amount"),
+    ColumnSpec::optional("note"),
 ];
 
 libfuzzer_sys::fuzz_target!(|input: &[u8]| {
     let workbook = workbook(input);
     let bytes = workbook.as_deref().unwrap_or(input);
-    let strict = || Layout::new(COLUMNS);
+    let strict = || TableLayout::new(COLUMNS);
     for layout in [
         strict().ignore_unknown_columns().nulls().sheet("domains"),
         strict().optional_header().comments().last_takes_rest(),
     ] {
-        let Ok(reader) = Reader::new(Source::bytes(bytes), &layout) else { continue };
+        let Ok(reader) = TableReader::new(TableSource::bytes(bytes), &layout) else { continue };
         let columns = reader.columns();
         for row in reader.flatten() {
             columns.iter().for_each(|column| read_value(row.get(column)));
         }
     }
     drop(table::to_text(bytes, &strict().optional_header()));
-    if let Ok(records) = Records::new(Source::bytes(bytes), ',') {
+    if let Ok(records) = CsvRecords::new(TableSource::bytes(bytes), ',') {
         records.columns(COLUMNS.len()).for_each(drop);
     }
     if let Some(text) = str::from_utf8(input).ok().filter(|_| workbook.is_none()) {
@@ -44,7 +44,7 @@ fn workbook(input: &[u8]) -> Option<Vec<u8>> {
     }
     let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
     for (name, content) in fuzz::files(input) {
-        zip.start_file(name, SimpleFileOptions::default().compression_method(CompressionMethod::LogSize))
+        zip.start_file(name, SimpleFileOptions::default().compression_method(CompressionMethod::Stored))
             .ok()?;
         zip.write_all(&content).ok()?;
     }
@@ -63,10 +63,11 @@ fn read_value(text: &str) {
 }
 
 fn survives_an_export(text: &str) {
-    let mut writer = Writer::export(Vec::new(), &["name", "note"]).unwrap();
-    writer.row([Cell::Plain("a.test"), Cell::Text(text)]).unwrap();
+    let mut writer = CsvWriter::export(Vec::new(), &["name", "note"]).unwrap();
+    writer.row([CsvCell::Plain("a.test"), CsvCell::Text(text)]).unwrap();
     let file = writer.finish().unwrap();
-    let rows: Vec<_> = Reader::new(Source::bytes(&file), &Layout::new(COLUMNS).nulls()).unwrap().collect();
+    let rows: Vec<_> =
+        TableReader::new(TableSource::bytes(&file), &TableLayout::new(COLUMNS).nulls()).unwrap().collect();
     assert_eq!(rows.len(), 1);
     assert_eq!(rows[0].as_ref().unwrap().value("note").unwrap_or_default(), text);
 }

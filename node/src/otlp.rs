@@ -164,8 +164,8 @@ impl Traces {
 
     fn send(&self, step: Open, own: u64) {
         let (trace, whole) = ids(&step.svtrid);
-        let is_whole = step.name == ROOT;
-        let (own, parent) = if is_whole { (whole, SpanId::INVALID) } else { (SpanId::from(own), whole) };
+        let is_root = step.name == ROOT;
+        let (own, parent) = if is_root { (whole, SpanId::INVALID) } else { (SpanId::from(own), whole) };
         let mut attributes = vec![KeyValue::new("svtrid", step.svtrid)];
         attributes.extend(step.verb.map(|verb| KeyValue::new("verb", verb)));
         attributes.extend(step.code.map(|code| KeyValue::new("code", code)));
@@ -174,7 +174,7 @@ impl Traces {
             span_context: SpanContext::new(trace, own, TraceFlags::SAMPLED, false, TraceState::default()),
             parent_span_id: parent,
             parent_span_is_remote: false,
-            span_kind: if is_whole { SpanKind::Server } else { SpanKind::Internal },
+            span_kind: if is_root { SpanKind::Server } else { SpanKind::Internal },
             name: step.name.into(),
             start_time: step.begun.unwrap_or(now),
             end_time: now,
@@ -182,7 +182,7 @@ impl Traces {
             dropped_attributes_count: 0,
             events: SpanEvents::default(),
             links: SpanLinks::default(),
-            status: Status::AuthInfoRemovals,
+            status: Status::Unset,
             instrumentation_scope: self.scope.clone(),
         });
     }
