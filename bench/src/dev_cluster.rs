@@ -64,17 +64,17 @@ impl DevCluster {
             .args(["dev", "--nodes", &nodes.to_string(), "--port-offset", &port_offset.to_string()])
             .arg("--data-dir")
             .arg(data_dir);
-        let begun = Instant::now();
+        let started = Instant::now();
         let mut program = ChildProcess::start(&mut command, &data_dir.with_extension("log"))?;
         let endpoints = Endpoints::new(port_offset, nodes, TargetNodes::All);
         while !endpoints.is_ready().await {
             program.ensure_running()?;
-            if begun.elapsed() > READY_TIMEOUT {
+            if started.elapsed() > READY_TIMEOUT {
                 return Err(format!("the registry in {} is not ready", data_dir.display()).into());
             }
             sleep(POLL_INTERVAL).await;
         }
-        let took = begun.elapsed();
+        let took = started.elapsed();
         Ok(DevCluster { program, endpoints, data_dir: data_dir.to_owned(), took })
     }
 

@@ -53,7 +53,7 @@ pub struct ZoneTransferStats {
 /// # Errors
 /// The server refuses, or the transfer ends early.
 pub fn transfer(at: SocketAddr, zone: &str, key: Arc<Key>) -> io::Result<ZoneTransferStats> {
-    let begun = Instant::now();
+    let started = Instant::now();
     let mut question =
         MessageBuilder::from_target(StreamTarget::new_vec()).map_err(io::Error::other)?.question();
     question.push((name(zone)?, Rtype::AXFR)).map_err(io::Error::other)?;
@@ -82,7 +82,7 @@ pub fn transfer(at: SocketAddr, zone: &str, key: Arc<Key>) -> io::Result<ZoneTra
         }
     }
     signatures.done().map_err(io::Error::other)?;
-    Ok(ZoneTransferStats { seconds: begun.elapsed().as_secs_f64(), octets: bytes, records })
+    Ok(ZoneTransferStats { seconds: started.elapsed().as_secs_f64(), octets: bytes, records })
 }
 
 /// Asks a name server again and again, until it refers to a name's own servers.

@@ -105,12 +105,12 @@ impl Members {
     }
 
     async fn ready(&mut self) -> Result<(), Box<dyn Error>> {
-        let begun = Instant::now();
+        let started = Instant::now();
         for client in &self.clients {
             let healthy = r#""health":"true""#;
             while !http::get(*client, "/health").await.is_ok_and(|(_, body)| body.contains(healthy)) {
                 self.programs.iter_mut().try_for_each(ChildProcess::ensure_running)?;
-                if begun.elapsed() > READY_TIMEOUT {
+                if started.elapsed() > READY_TIMEOUT {
                     return Err(format!("etcd at {client} is not healthy").into());
                 }
                 sleep(POLL_INTERVAL).await;

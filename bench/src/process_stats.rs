@@ -172,10 +172,10 @@ mod tests {
         let socket = TcpListener::bind("127.0.0.1:0").unwrap();
         let found = Processes::listening_on(&[socket.local_addr().unwrap()]);
         assert!(found.0.contains(&std::process::id()), "{found:?}");
-        let (before, begun) = (Processes::this().time().unwrap(), Instant::now());
+        let (before, started) = (Processes::this().time().unwrap(), Instant::now());
         // uses two ticks of processor time, however long that takes on a busy machine
         while Processes::this().time().unwrap() < before + Duration::from_millis(20) {
-            assert!(begun.elapsed() < Duration::from_secs(60));
+            assert!(started.elapsed() < Duration::from_secs(60));
         }
     }
 

@@ -95,7 +95,7 @@ pub async fn seed(
         };
         sessions.spawn(fill(epp.clone(), work.clone(), number, creates));
     }
-    let (begun, mut progress) = (Instant::now(), time::interval(PROGRESS_INTERVAL));
+    let (started, mut progress) = (Instant::now(), time::interval(PROGRESS_INTERVAL));
     progress.tick().await;
     loop {
         tokio::select! {
@@ -103,7 +103,7 @@ pub async fn seed(
                 Some(ended) => ended??,
                 None => return Ok(work.done.load(Ordering::Relaxed)),
             },
-            _ = progress.tick() => work.log_progress(begun),
+            _ = progress.tick() => work.log_progress(started),
         }
     }
 }
@@ -115,9 +115,9 @@ struct Missing {
 }
 
 impl Missing {
-    fn log_progress(&self, begun: Instant) {
+    fn log_progress(&self, started: Instant) {
         let done = self.done.load(Ordering::Relaxed);
-        let rate = done as f64 / begun.elapsed().as_secs_f64();
+        let rate = done as f64 / started.elapsed().as_secs_f64();
         let of = grouped(self.labels.len() as u64);
         eprintln!("seeding: {} of {of} names, {} a second", grouped(done), grouped(rate as u64));
     }

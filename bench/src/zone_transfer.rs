@@ -205,7 +205,7 @@ fn collect_rows(all: &mut [Vec<ReportRow>; 2], rows: [ReportRow; 2]) {
 
 /// Waits until the zone is in service with this many delegations. Returns their number.
 async fn published(data_dir: &Path, names: u64) -> Result<u64, Box<dyn Error>> {
-    let begun = Instant::now();
+    let started = Instant::now();
     loop {
         let zones: serde_json::Value =
             serde_json::from_str(&admin(data_dir, &["zone", "status", "--json"], "")?)?;
@@ -215,7 +215,7 @@ async fn published(data_dir: &Path, names: u64) -> Result<u64, Box<dyn Error>> {
         if zone["serial"].is_u64() && delegations >= names {
             return Ok(delegations);
         }
-        if begun.elapsed() > LIMIT || zone["state"] == "held" {
+        if started.elapsed() > LIMIT || zone["state"] == "held" {
             return Err(format!("the zone is not published: {zone}").into());
         }
         eprintln!("publishing: {} of {} names", grouped(delegations), grouped(names));

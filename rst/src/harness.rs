@@ -107,9 +107,9 @@ impl<'a> Harness<'a> {
     /// Sets the servers that can be reached, and their greeting.
     pub fn set_servers(&mut self, servers: &[Server], greeting: XmlElement) {
         self.greeting = greeting;
-        for (desk, registrar) in self.pools.iter_mut().zip(&self.inputs.registrars) {
+        for (pool, registrar) in self.pools.iter_mut().zip(&self.inputs.registrars) {
             let at = |server: &Server| (Server { tls: registrar.tls.clone(), ..server.clone() }, None);
-            desk.sessions = servers.iter().map(at).collect();
+            pool.sessions = servers.iter().map(at).collect();
         }
     }
 
@@ -255,9 +255,9 @@ impl<'a> Harness<'a> {
 
     /// Sends a command to the next address in turn. Result 2400 is always an error.
     pub fn send(&mut self, client: TestRegistrar, content: &str) -> Result<EppResponse, Failure> {
-        let desk = &mut self.pools[client as usize];
-        let at = desk.next;
-        desk.next = (at + 1) % desk.sessions.len();
+        let pool = &mut self.pools[client as usize];
+        let at = pool.next;
+        pool.next = (at + 1) % pool.sessions.len();
         self.send_to(client, at, content)
     }
 

@@ -74,8 +74,8 @@ impl Session {
 
     /// Logs in with everything that the greeting offers.
     pub fn login(&mut self, registrar: &str, password: &str) {
-        let answer = self.try_login(registrar, password).expect("an answer to login");
-        assert_eq!(answer.code, 1000, "login of {registrar}: {}", answer.xml);
+        let response = self.try_login(registrar, password).expect("an answer to login");
+        assert_eq!(response.code, 1000, "login of {registrar}: {}", response.xml);
     }
 
     pub fn try_login(&mut self, registrar: &str, password: &str) -> io::Result<TestEppResponse> {
@@ -115,21 +115,21 @@ impl Session {
     /// # Errors
     /// The connection failed, or the response does not say.
     pub fn is_free(&mut self, name: &str) -> io::Result<bool> {
-        let answer = self.command(&format!(
+        let response = self.command(&format!(
             "<check><domain:check xmlns:domain=\"urn:ietf:params:xml:ns:domain-1.0\"><domain:name>{name}</domain:name>\
              </domain:check></check>"
         ))?;
-        let verdict = answer.xml.split("avail=\"").nth(1).and_then(|rest| rest.chars().next());
+        let verdict = response.xml.split("avail=\"").nth(1).and_then(|rest| rest.chars().next());
         match verdict {
             Some('1' | 't') => Ok(true),
             Some('0' | 'f') => Ok(false),
-            _ => Err(io::Error::other(format!("no verdict in {}", answer.xml))),
+            _ => Err(io::Error::other(format!("no verdict in {}", response.xml))),
         }
     }
 }
 
-fn convert(answer: epp_client::EppResponse) -> TestEppResponse {
-    TestEppResponse { code: answer.code, xml: answer.frame, root: answer.root }
+fn convert(response: epp_client::EppResponse) -> TestEppResponse {
+    TestEppResponse { code: response.code, xml: response.frame, root: response.root }
 }
 
 fn server(address: SocketAddr, identity: Option<ClientIdentity>) -> io::Result<Server> {

@@ -121,16 +121,16 @@ impl State {
         }
     }
 
-    fn relay_udp(&self, gate: &UdpSocket) {
+    fn relay_udp(&self, proxy: &UdpSocket) {
         let mut bytes = [0; 4096];
-        while let Ok((length, client)) = gate.recv_from(&mut bytes) {
+        while let Ok((length, client)) = proxy.recv_from(&mut bytes) {
             let ask = || -> std::io::Result<()> {
                 let socket = UdpSocket::bind((Ipv4Addr::LOCALHOST, 0))?;
                 socket.set_read_timeout(Some(DATAGRAM_TIMEOUT))?;
                 socket.send_to(&bytes[..length], self.node)?;
-                let mut answer = [0; 4096];
-                let length = socket.recv(&mut answer)?;
-                gate.send_to(&answer[..length], client).map(drop)
+                let mut response = [0; 4096];
+                let length = socket.recv(&mut response)?;
+                proxy.send_to(&response[..length], client).map(drop)
             };
             // what gets lost is asked again
             drop(ask());

@@ -82,14 +82,14 @@ impl MailServer {
              rfc1413_hosts =\nkeep_environment =\nmessage_logs = false\nacl_smtp_rcpt = rcpt\nbegin acl\nrcpt:\n",
             transport.is_empty()
         );
-        for (who, verdict, answer) in [
+        for (who, verdict, response) in [
             ("^gone", "deny", "5.1.1 <$local_part@$domain>: no such mailbox"),
             ("^bare", "deny", "User unknown"),
             ("^closing", "defer", "421 4.7.0 <$local_part@$domain>: closing the connection"),
             ("^spam", "deny", "5.7.1 <$local_part@$domain>: not from you"),
             ("^busy", "defer", "4.2.1 <$local_part@$domain>: come back later"),
         ] {
-            let _ = write!(out, "  {verdict} local_parts = {who}\n    message = {answer}\n");
+            let _ = write!(out, "  {verdict} local_parts = {who}\n    message = {response}\n");
         }
         // For `relayed`, the server plays its own next hop, which refuses without an enhanced status code.
         out + "  deny local_parts = ^relayed\n    condition = ${if eq{$sender_helo_name}{mx.example}}\n"

@@ -506,7 +506,7 @@ pub fn whois(at: SocketAddr, query: &str) -> std::io::Result<String> {
 /// Asks DAS for the statuses of many names over one connection, with many names at once.
 pub fn das(at: SocketAddr, names: &[String]) -> std::io::Result<Vec<String>> {
     let stream = connect(at)?;
-    let mut answers = BufReader::new(stream.try_clone()?);
+    let mut responses = BufReader::new(stream.try_clone()?);
     let mut stream = stream;
     let mut statuses = Vec::with_capacity(names.len());
     for chunk in names.chunks(500) {
@@ -514,7 +514,7 @@ pub fn das(at: SocketAddr, names: &[String]) -> std::io::Result<Vec<String>> {
         stream.write_all(query.as_bytes())?;
         for name in chunk {
             let mut line = String::new();
-            answers.read_line(&mut line)?;
+            responses.read_line(&mut line)?;
             let (asked, status) = line.trim_end().split_once(' ').unwrap_or_default();
             if asked != name {
                 return Err(std::io::Error::other(format!("asked for {name}, answered was {line:?}")));

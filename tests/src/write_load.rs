@@ -85,11 +85,11 @@ fn write(
         };
         let name = format!("{prefix}{}.example", next.fetch_add(1, Ordering::Relaxed));
         match open.create(&name) {
-            Ok(answer) if answer.code == 1000 => {
+            Ok(response) if response.code == 1000 => {
                 created.lock().unwrap().insert(name, owner);
             }
             // The command was not executed.
-            Ok(answer) if answer.code == 2400 => {}
+            Ok(response) if response.code == 2400 => {}
             // The outcome is unknown, so the name is not counted.
             _ => session = None,
         }

@@ -89,15 +89,15 @@ pub async fn run<T: Target>(
     let cores = thread::available_parallelism().map_or(1, usize::from);
     let connections = plan.connections as usize;
     let threads = plan.threads.unwrap_or(cores).clamp(1, connections);
-    let (begin, begun) = watch::channel(None);
+    let (begin, started) = watch::channel(None);
     let (sender, mut opened) = mpsc::channel(threads);
     let mut records = Vec::new();
     for first in 0..threads {
         let numbers = (first..connections).step_by(threads).collect();
-        let (target, begun, sender) = (target.clone(), begun.clone(), sender.clone());
+        let (target, started, sender) = (target.clone(), started.clone(), sender.clone());
         let (send, record) = oneshot::channel();
         thread::Builder::new().name(format!("load-{first}")).spawn(move || {
-            if let Some(record) = one_thread(&target, numbers, begun, &sender) {
+            if let Some(record) = one_thread(&target, numbers, started, &sender) {
                 // the receiver is gone if the run was cancelled
                 let _ = send.send(record);
             }
@@ -192,8 +192,8 @@ async fn connected<T: Target>(
     let timeout = window.end + GRACE;
     for (worker, busy) in workers {
         let ended = timeout_at(timeout.into(), worker).await;
-        if let (Err(_), Some(begun)) = (ended, busy.get()) {
-            record.borrow_mut().unanswered(begun, timeout);
+        if let (Err(_), Some(started)) = (ended, busy.get()) {
+            record.borrow_mut().unanswered(started, timeout);
         }
     }
     Some(record.replace(Recorder::new(window)))

@@ -88,12 +88,12 @@ impl Recorder {
     /// Records an operation, if it overlaps with the measurement. For an open loop, `begun` is when the operation was
     /// due, so that waiting for a connection counts. If it ends after the measurement, only its latency counts, not the
     /// rate. Failures have no latency, because a refusal can be fast.
-    pub fn record(&mut self, begun: Instant, ended: Instant, responses: &Responses) {
-        if ended < self.window.measure || begun >= self.window.end {
+    pub fn record(&mut self, started: Instant, ended: Instant, responses: &Responses) {
+        if ended < self.window.measure || started >= self.window.end {
             return;
         }
         let good = responses.0.iter().filter(|(_, is_good, _)| *is_good).map(|(.., count)| count).sum();
-        self.latencies.saturating_record_n(nanoseconds(begun, ended), good);
+        self.latencies.saturating_record_n(nanoseconds(started, ended), good);
         if ended >= self.window.end {
             return;
         }
@@ -109,9 +109,9 @@ impl Recorder {
     }
 
     /// Records an operation without a response. `given_up` is when waiting for it ended.
-    pub fn unanswered(&mut self, begun: Instant, given_up: Instant) {
-        if begun < self.window.end {
-            self.latencies.saturating_record(nanoseconds(begun, given_up));
+    pub fn unanswered(&mut self, started: Instant, given_up: Instant) {
+        if started < self.window.end {
+            self.latencies.saturating_record(nanoseconds(started, given_up));
             *self.responses.entry(ResponseKind::Text("no answer")).or_default() += 1;
             self.failures += 1;
         }

@@ -53,10 +53,10 @@ pub fn times(
         let mut session = registrar(at, &work)?.connect(0).await?;
         let (mut responses, mut times) = (Responses::default(), Samples::default());
         for _ in 0..count {
-            let begun = Instant::now();
+            let started = Instant::now();
             responses.clear();
             session.run_operation(&mut responses).await?;
-            times.push(begun.elapsed());
+            times.push(started.elapsed());
             if !responses.any_good() {
                 return Err(io::Error::other(format!("a command at {at} was refused")));
             }
@@ -161,12 +161,12 @@ pub fn time_to_leader(
     limit: Duration,
 ) -> Client<Duration> {
     wan.client(region, move || async move {
-        let begun = Instant::now();
-        while begun.elapsed() < limit {
+        let started = Instant::now();
+        while started.elapsed() < limit {
             for node in nodes {
                 let (_, metrics) = http::get(node, "/metrics").await?;
                 if metrics.contains("\nnamingo_raft_is_leader 1\n") {
-                    return Ok(begun.elapsed());
+                    return Ok(started.elapsed());
                 }
             }
             sleep(POLL_INTERVAL).await;

@@ -159,8 +159,8 @@ mod tests {
     #[test]
     fn an_endless_line_is_answered_once() {
         let long = [b'a'; 3 * LINE_MAX];
-        let answers = exchange([long.as_slice(), &long, b"a\nbb\n"]);
-        assert_eq!(answers, format!("{}... free\nbb free\n", "a".repeat(253)));
+        let responses = exchange([long.as_slice(), &long, b"a\nbb\n"]);
+        assert_eq!(responses, format!("{}... free\nbb free\n", "a".repeat(253)));
     }
 
     #[test]

@@ -77,11 +77,11 @@ impl Server {
 /// Sends a line and reads its response. The connection stays open.
 async fn query(client: &mut TcpStream, line: &str) -> String {
     client.write_all(line.as_bytes()).await.unwrap();
-    let mut answer = Vec::new();
-    while answer.last() != Some(&b'\n') {
-        answer.push(client.read_u8().await.unwrap());
+    let mut response = Vec::new();
+    while response.last() != Some(&b'\n') {
+        response.push(client.read_u8().await.unwrap());
     }
-    String::from_utf8(answer).unwrap()
+    String::from_utf8(response).unwrap()
 }
 
 #[tokio::test]
@@ -117,7 +117,7 @@ async fn reports_each_status() {
         ("", "? invalid"),
     ];
     let sent: String = queries.iter().map(|(query, _)| format!("{query}\n")).collect();
-    let expected: String = queries.iter().map(|(_, answer)| format!("{answer}\n")).collect();
+    let expected: String = queries.iter().map(|(_, response)| format!("{response}\n")).collect();
     assert_eq!(server.exchange(sent.as_bytes()).await, expected);
 }
 
@@ -139,11 +139,11 @@ async fn ten_thousand_lines_at_once_are_answered_in_order() {
     let server = server().await;
     let names = |i: usize| if i.is_multiple_of(7) { "example.test".into() } else { format!("n{i}.test") };
     let sent: String = (0..10_000).map(|i| names(i) + "\r\n").collect();
-    let answers = server.exchange(sent.as_bytes()).await;
-    assert_eq!(answers.lines().count(), 10_000);
-    for (i, answer) in answers.lines().enumerate() {
+    let responses = server.exchange(sent.as_bytes()).await;
+    assert_eq!(responses.lines().count(), 10_000);
+    for (i, response) in responses.lines().enumerate() {
         let status = if i.is_multiple_of(7) { "registered" } else { "free" };
-        assert_eq!(answer, format!("{} {status}", names(i)));
+        assert_eq!(response, format!("{} {status}", names(i)));
     }
 }
 

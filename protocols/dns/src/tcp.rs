@@ -39,7 +39,7 @@ pub(crate) async fn serve_connection<W, B>(
         let answered = respond(&mut stream, request, backend, context).await;
         context.responses.record_duration(started.elapsed());
         if let Err(cause) = answered {
-            return debug!(service = "dns", %cause, "an answer was not sent to its end");
+            return debug!(service = "dns", %cause, "a response was not sent completely");
         }
     }
 }
@@ -64,7 +64,7 @@ async fn respond<B: Backend>(
     let reply = query::handle(&view, context, request, Transport::Tcp);
     drop(view);
     match reply {
-        Ok(Reply::Nothing) => Err(io::Error::other("what came is no request")),
+        Ok(Reply::Nothing) => Err(io::Error::other("the message is not a request")),
         Ok(Reply::Message(message)) => {
             stream.write_all(&message).await?;
             stream.flush().await
@@ -72,7 +72,7 @@ async fn respond<B: Backend>(
         Ok(Reply::Transfer(found)) => zone_transfer::send(stream, found, backend, context).await,
         Err(error) => {
             context.responses.count("error", 1);
-            error!(service = "dns", %error, "a request met a fault of the state");
+            error!(service = "dns", %error, "a request failed because the state is damaged");
             Err(io::Error::other(error))
         }
     }

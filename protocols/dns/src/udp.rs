@@ -51,7 +51,7 @@ pub(crate) async fn serve<B: Backend>(
             Ok(Reply::Nothing | Reply::Transfer(_)) => {}
             Err(error) => {
                 context.responses.count("error", 1);
-                error!(service = "dns", %error, "a request met a fault of the state");
+                error!(service = "dns", %error, "a request failed because the state is damaged");
             }
         }
     }

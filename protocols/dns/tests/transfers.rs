@@ -20,8 +20,8 @@ fn commands() -> usize {
 fn file(registrar: &Registrar) -> String {
     let mut text = String::new();
     let zone = DomainName::parse("example").unwrap();
-    dns::zone_file::write(&registrar.view(), &zone, |piece| {
-        text += &piece;
+    dns::zone_file::write(&registrar.view(), &zone, |chunk| {
+        text += &chunk;
         true
     })
     .unwrap();

@@ -265,7 +265,7 @@ impl<B: Backend> Session<B> {
             Err(unavailable) => Err(unavailable),
         };
         let menu = menu.unwrap_or_else(|cause| {
-            warn!(%cause, "the greeting can't tell what exists here");
+            warn!(%cause, "the greeting lacks the service menu, because the state can't be read");
             fallback
         });
         greeting::to_xml(&self.service.name, (self.service.clock)(), &menu)

@@ -139,9 +139,9 @@ mod tests {
             let metrics =
                 ConnectionMetrics { service: Service::Rdap, metrics: Metrics::register(&mut registry) };
             let (_trigger, shutdown) = shutdown();
-            let answer =
+            let response =
                 service_fn(|_| async { Ok(Response::new(Full::new(Bytes::from(vec![b'x'; 4096])))) });
-            serve_connection(server, answer, LIMITS, &metrics, shutdown).await;
+            serve_connection(server, response, LIMITS, &metrics, shutdown).await;
             exposition(&registry).unwrap()
         });
         (client, served)
@@ -171,9 +171,9 @@ mod tests {
     async fn input_that_is_not_http_gets_400() {
         let (mut client, served) = served();
         client.write_all(b"\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03 garbage\r\n\r\n").await.unwrap();
-        let mut answer = String::new();
-        client.read_to_string(&mut answer).await.unwrap();
-        assert!(answer.starts_with("HTTP/1.1 400 "), "{answer}");
+        let mut response = String::new();
+        client.read_to_string(&mut response).await.unwrap();
+        assert!(response.starts_with("HTTP/1.1 400 "), "{response}");
         assert_counted(served, "malformed").await;
     }
 }

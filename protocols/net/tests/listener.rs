@@ -185,18 +185,18 @@ async fn a_proxy_names_the_client_and_refused_networks_stay_out() {
         stream.write_all(peer.address.to_string().as_bytes()).await.unwrap();
     };
     tokio::spawn(listener.serve(PlainTcp, shutdown, named));
-    let answer = async |sent: &[u8]| {
+    let response = async |sent: &[u8]| {
         let mut client = TcpStream::connect(address).await.unwrap();
         client.write_all(sent).await.unwrap();
-        let mut answer = String::new();
-        let _ = client.read_to_string(&mut answer).await;
-        answer
+        let mut response = String::new();
+        let _ = client.read_to_string(&mut response).await;
+        response
     };
     let header = |client: [u8; 4]| {
         let [a, b, c, d] = client;
         [b"\r\n\r\n\0\r\nQUIT\n\x21\x11\0\x0C".as_slice(), &[a, b, c, d, 127, 0, 0, 1, 0, 7, 0, 43]].concat()
     };
-    assert_eq!(answer(&header([198, 51, 100, 7])).await, "198.51.100.7:7");
-    assert_eq!(answer(&header([192, 0, 2, 7])).await, "");
-    assert_eq!(answer(b"no header, but an octet or two more").await, "");
+    assert_eq!(response(&header([198, 51, 100, 7])).await, "198.51.100.7:7");
+    assert_eq!(response(&header([192, 0, 2, 7])).await, "");
+    assert_eq!(response(b"no header, but an octet or two more").await, "");
 }

@@ -136,9 +136,9 @@ mod tests {
 
     #[test]
     fn the_notice_is_never_empty() {
-        let site = service("https://rdap.example/", "https://nic.example/terms").unwrap();
+        let service = service("https://rdap.example/", "https://nic.example/terms").unwrap();
         let mut head = Vec::new();
-        site.preambles(true).other.fill(&mut head, [""]);
+        service.preambles(true).other.fill(&mut head, [""]);
         let head = String::from_utf8(head).unwrap();
         assert!(head.contains(r#"["The terms of service are at https://nic.example/terms"]"#), "{head}");
     }

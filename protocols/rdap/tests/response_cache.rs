@@ -13,7 +13,7 @@ const DAYS: i64 = 46;
 
 /// A registry, and a server that is queried between writes.
 struct Fixture {
-    solo: Standalone,
+    backend: Standalone,
     ids: SvTridGenerator,
     server: Server,
 }
@@ -23,66 +23,68 @@ impl Fixture {
     fn write(&self, verb: Command, at: Timestamp) {
         let (by, svtrid) = (Actor::operator("test"), self.ids.next());
         let command = Request { svtrid, issued: at, by, command: verb };
-        let outcome = self.solo.run_entry(StampedRequest { at, request: command }).unwrap();
+        let outcome = self.backend.run_entry(StampedRequest { at, request: command }).unwrap();
         assert!(matches!(outcome, Outcome::Done(_)), "{outcome:?}");
     }
 
     /// Queries each name often enough for its response to be cached. Compares each answer with that of a new server.
-    async fn answers(&self, names: &[&str]) -> Vec<String> {
-        let unasked = server_with(self.solo.clone()).await;
-        let mut answers = Vec::new();
+    async fn responses(&self, names: &[&str]) -> Vec<String> {
+        let unasked = server_with(self.backend.clone()).await;
+        let mut responses = Vec::new();
         for name in names {
             let path = format!("/domain/{name}");
             let expected = unasked.get(&path).await.body;
             for _ in 0..4 {
                 assert_eq!(self.server.get(&path).await.body, expected, "{name}");
             }
-            answers.push(expected);
+            responses.push(expected);
         }
-        answers
+        responses
     }
 }
 
 #[tokio::test]
 async fn a_cached_answer_matches_the_state() {
-    let solo = seed::repository();
-    let watched = Fixture { server: server_with(solo.clone()).await, ids: SvTridGenerator::new(2, 2), solo };
-    let first = watched.answers(&QUERIED).await;
+    let backend = seed::repository();
+    let watched =
+        Fixture { server: server_with(backend.clone()).await, ids: SvTridGenerator::new(2, 2), backend };
+    let first = watched.responses(&QUERIED).await;
 
     // Only the time changes.
-    let mut now = watched.solo.now();
+    let mut now = watched.backend.now();
     watched.write(Command::Heartbeat, now);
-    let beaten = watched.answers(&QUERIED).await;
+    let beaten = watched.responses(&QUERIED).await;
     assert!(first.iter().zip(&beaten).take(4).all(|(before, after)| before != after));
 
     // Changes the registrar of the first three.
     let url = Some(Some("https://elsewhere.example/".into()));
     let update = RegistrarUpdate { handle: "alpha".into(), url, ..RegistrarUpdate::default() };
     watched.write(Command::RegistrarUpdate(Box::new(update)), now);
-    let moved = watched.answers(&QUERIED).await;
-    assert!(moved[..3].iter().all(|answer| answer.contains("https://elsewhere.example/")));
+    let moved = watched.responses(&QUERIED).await;
+    assert!(moved[..3].iter().all(|response| response.contains("https://elsewhere.example/")));
 
     // Registers a free name.
     watched.write(Command::DomainCreate(Box::new(seed::minimal("free.example", "alpha"))), now);
-    let registered = watched.answers(&QUERIED).await;
+    let registered = watched.responses(&QUERIED).await;
     assert!(moved[4].contains("404") && registered[4].contains("free.example"), "{registered:?}");
 
     // All names expire, but nothing is written to them.
     now = now.plus_years(2).plus_ms(3_600_000);
     watched.write(Command::Heartbeat, now);
-    let renewed = watched.answers(&QUERIED).await;
+    let renewed = watched.responses(&QUERIED).await;
     let next = "\"eventAction\":\"expiration\",\"eventDate\":\"2029-";
-    assert!(renewed[..4].iter().all(|answer| answer.contains(next)), "{renewed:?}");
+    assert!(renewed[..4].iter().all(|response| response.contains(next)), "{renewed:?}");
 }
 
 /// Grace periods, deadlines and purges take effect without a write.
 #[tokio::test]
 async fn a_cached_answer_expires_when_time_changes_the_name() {
-    let solo = seed::lifecycle::repository();
-    let watched = Fixture { server: server_with(solo.clone()).await, ids: SvTridGenerator::new(2, 2), solo };
+    let backend = seed::lifecycle::repository();
+    let watched =
+        Fixture { server: server_with(backend.clone()).await, ids: SvTridGenerator::new(2, 2), backend };
     let begin = Timestamp::parse(seed::lifecycle::NOW).unwrap();
     for day in 1..=DAYS {
         watched.write(Command::Heartbeat, begin.plus_ms(day * 86_400_000));
-        watched.answers(&seed::lifecycle::NAMES).await;
+        watched.responses(&seed::lifecycle::NAMES).await;
     }
 }

@@ -67,7 +67,7 @@ pub(crate) async fn serve_connection<W, B>(
     context.responses.count(label, 1);
     match timeout(timeouts.write, send(lines.get_mut(), text.as_bytes())).await {
         Ok(Ok(())) => {}
-        Ok(Err(cause)) => return debug!(%cause, "an answer could not be sent"),
+        Ok(Err(cause)) => return debug!(%cause, "a response could not be sent"),
         Err(_) => return context.metrics.record_close(Service::Whois, CloseReason::Stalled),
     }
     if unread {

@@ -65,8 +65,8 @@ impl Server {
         read_all(&mut client).await
     }
 
-    fn counted(&self, answer: &str) -> bool {
-        let sample = format!("namingo_queries_total{{service=\"whois\",answer=\"{answer}\"}}");
+    fn counted(&self, response: &str) -> bool {
+        let sample = format!("namingo_queries_total{{service=\"whois\",answer=\"{response}\"}}");
         let text = exposition(&self.registry).unwrap();
         text.lines().any(|line| line.starts_with(&sample) && !line.ends_with(" 0"))
     }
@@ -79,9 +79,9 @@ async fn read_all(client: &mut TcpStream) -> String {
 }
 
 /// Compares with `tests/golden/NAME.txt`, whose lines end with LF.
-fn golden(name: &str, answer: &str) {
-    assert_eq!(answer.matches('\n').count(), answer.matches("\r\n").count(), "a line end is not CRLF");
-    let text = answer.replace("\r\n", "\n");
+fn golden(name: &str, response: &str) {
+    assert_eq!(response.matches('\n').count(), response.matches("\r\n").count(), "a line end is not CRLF");
+    let text = response.replace("\r\n", "\n");
     let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/golden").join(name).with_extension("txt");
     if std::env::var_os("UPDATE_GOLDEN").is_some() {
         std::fs::write(&file, &text).unwrap();
@@ -122,13 +122,13 @@ async fn each_lifecycle_stage_has_its_statuses() {
     let server = server_with(seed::lifecycle::repository()).await;
     let mut text = String::new();
     for name in seed::lifecycle::NAMES {
-        let answer = server.query(format!("{name}\r\n").as_bytes()).await;
+        let response = server.query(format!("{name}\r\n").as_bytes()).await;
         let tells = |line: &&str| {
             ["Domain Name", "Registrar:", "Registry Expiry", "Domain Status", "No match"]
                 .iter()
                 .any(|begin| line.starts_with(begin))
         };
-        answer.lines().filter(tells).for_each(|line| text += &format!("{line}\r\n"));
+        response.lines().filter(tells).for_each(|line| text += &format!("{line}\r\n"));
         text += "\r\n";
     }
     golden("life", &text);
@@ -151,9 +151,9 @@ async fn one_query_has_many_spellings() {
 async fn nothing_undisclosed_is_shown() {
     let server = server().await;
     for query in ["example.test\n", "team.test\n"] {
-        let answer = server.query(query.as_bytes()).await;
+        let response = server.query(query.as_bytes()).await;
         for secret in ["Jane", "John", "a note that"] {
-            assert!(!answer.contains(secret), "{secret} in {answer}");
+            assert!(!response.contains(secret), "{secret} in {response}");
         }
     }
 }
@@ -164,9 +164,9 @@ async fn names_that_are_not_served_have_no_match() {
     for name in
         ["example.com", "test", "deep.example.test", "nameserver free.test", "domain ns1.example.test"]
     {
-        let answer = server.query(format!("{name}\n").as_bytes()).await;
-        assert!(answer.starts_with("No match for \""), "{answer}");
-        assert!(answer.contains("\r\n>>> Last update of WHOIS database: 2026-11-24T17:"), "{answer}");
+        let response = server.query(format!("{name}\n").as_bytes()).await;
+        assert!(response.starts_with("No match for \""), "{response}");
+        assert!(response.contains("\r\n>>> Last update of WHOIS database: 2026-11-24T17:"), "{response}");
     }
     assert!(server.query(b"blocked.example\n").await.starts_with("\"blocked.example\" is blocked"));
 }
@@ -177,10 +177,10 @@ async fn bad_queries_get_one_error_line_and_no_echo() {
     let long = [b'a'; 1026];
     let flood = vec![b'a'; 40_000];
     for query in [b"\n".as_slice(), b"a\x1b[2J.test\n", b"\xff\xfe\n", b"a b c\n", &long, &flood] {
-        let answer = server.query(query).await;
-        assert!(answer.starts_with("Error: ") && answer.ends_with("\r\n"), "{answer:?}");
-        assert_eq!(answer.lines().count(), 1, "{answer:?}");
-        assert!(!answer.contains('\x1b'));
+        let response = server.query(query).await;
+        assert!(response.starts_with("Error: ") && response.ends_with("\r\n"), "{response:?}");
+        assert_eq!(response.lines().count(), 1, "{response:?}");
+        assert!(!response.contains('\x1b'));
     }
     assert!(server.counted("invalid"));
 }

@@ -203,8 +203,8 @@ impl ScenarioRegistry {
     /// Opens a session of a registrar that announces all extensions.
     pub async fn login(&self, handle: &str) -> Client {
         let mut client = self.connect(None).await;
-        let answer = client.send(login(handle, &client.greeting.clone()).as_bytes()).await;
-        assert_eq!(code(&answer), Some(1000), "login of {handle}: {answer}");
+        let response = client.send(login(handle, &client.greeting.clone()).as_bytes()).await;
+        assert_eq!(code(&response), Some(1000), "login of {handle}: {response}");
         client
     }
 }
@@ -260,8 +260,8 @@ fn login(handle: &str, greeting: &str) -> String {
 }
 
 /// The result code of a response. `None` for a greeting.
-pub fn code(answer: &str) -> Option<u16> {
-    let (_, rest) = answer.split_once("<result code=\"")?;
+pub fn code(response: &str) -> Option<u16> {
+    let (_, rest) = response.split_once("<result code=\"")?;
     rest.split('"').next()?.parse().ok()
 }
 

@@ -67,8 +67,8 @@ fn fill(template: &str, values: &BTreeMap<String, String>) -> Result<String, Str
     let mut left = values.clone();
     let mut pieces = template.trim_end().split('{');
     let mut filled = pieces.next().unwrap_or_default().to_owned();
-    for piece in pieces {
-        let (place, after) = piece.split_once('}').ok_or("a '}' is missing in the template")?;
+    for chunk in pieces {
+        let (place, after) = chunk.split_once('}').ok_or("a '}' is missing in the template")?;
         let (name, default) = match place.split_once('=') {
             Some((name, default)) => (name, Some(default.to_owned())),
             None => (place, None),

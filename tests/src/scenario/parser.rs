@@ -65,13 +65,13 @@ fn block(lines: &[&str]) -> usize {
 /// Counts the recorded lines below a step.
 fn recorded(lines: &[&str]) -> usize {
     let mut count = 0;
-    let mut answer = false;
+    let mut response = false;
     for line in lines {
-        let goes_on = answer && line.starts_with(['<', ' ']);
+        let goes_on = response && line.starts_with(['<', ' ']);
         if !goes_on && !is_recorded(line) {
             break;
         }
-        answer = goes_on || *line == "S:";
+        response = goes_on || *line == "S:";
         count += 1;
     }
     count

@@ -118,11 +118,11 @@ impl Runner {
     }
 
     async fn exchange(&mut self, frame: &Frame, valid: bool, origin: &str) -> Result<Vec<String>, String> {
-        let (answer, name) = self.send(frame, valid, 1, origin).await?;
-        self.record_response(&answer, origin);
-        let mut lines = format_response(&answer)?;
+        let (response, name) = self.send(frame, valid, 1, origin).await?;
+        self.record_response(&response, origin);
+        let mut lines = format_response(&response)?;
         // With these codes the server closes the connection (RFC 5730 section 3).
-        if code(&answer).is_some_and(|code| code == 1500 || code >= 2500) {
+        if code(&response).is_some_and(|code| code == 1500 || code >= 2500) {
             let mut client = self.sessions.remove(&name).ok_or("the session is gone")?;
             self.current_session = None;
             match client.receive().await {
@@ -138,9 +138,9 @@ impl Runner {
     /// Sends a frame many times, for example to fill a queue. Each must succeed. The responses are not written down.
     async fn repeat(&mut self, frame: &Frame, times: usize, origin: &str) -> Result<Vec<String>, String> {
         for n in 1..=times {
-            let (answer, _) = self.send(frame, true, n, origin).await?;
-            if code(&answer) != Some(1000) {
-                return Err(format!("number {n} is answered {answer}"));
+            let (response, _) = self.send(frame, true, n, origin).await?;
+            if code(&response) != Some(1000) {
+                return Err(format!("number {n} is answered {response}"));
             }
         }
         Ok(vec![format!("S: 1000 to each of {times}")])
@@ -156,13 +156,13 @@ impl Runner {
         let bytes = frame.bytes(&Path::new(FOLDER).join("frames"), n)?;
         let name = self.current_session.clone().ok_or("say who acts first, with 'as' or 'connect'")?;
         let client = self.sessions.get_mut(&name).ok_or("the session is gone")?;
-        let answer = client.send(&bytes).await;
+        let response = client.send(&bytes).await;
         self.documents.push(Document { origin: format!("{origin} (C)"), bytes, valid });
-        Ok((answer, name))
+        Ok((response, name))
     }
 
-    fn record_response(&mut self, answer: &str, origin: &str) {
-        let bytes = answer.as_bytes().to_vec();
+    fn record_response(&mut self, response: &str, origin: &str) {
+        let bytes = response.as_bytes().to_vec();
         self.documents.push(Document { origin: format!("{origin} (S)"), bytes, valid: true });
     }
 
@@ -178,7 +178,7 @@ impl Runner {
 }
 
 /// Formats a response for a transcript.
-fn format_response(answer: &str) -> Result<Vec<String>, String> {
-    let lines = pretty_print::lines(answer).map_err(|reason| format!("{reason} in {answer}"))?;
+fn format_response(response: &str) -> Result<Vec<String>, String> {
+    let lines = pretty_print::lines(response).map_err(|reason| format!("{reason} in {response}"))?;
     Ok(["S:".to_owned()].into_iter().chain(lines).collect())
 }

@@ -36,8 +36,8 @@ async fn address_is_checked_before_the_password_and_during_the_session() {
     let (mut inside, mut outside) = (server.login("alpha").await, server.connect_from("198.51.100.9").await);
     change(&server, "alpha", allow(&["192.0.2.0/24"]));
     for password in ["alpha-secret", "wrong-secret"] {
-        let answer = outside.expect(&login("alpha", password), 2200).await;
-        assert!(answer.contains("may not come from 198.51.100.9"), "{answer}");
+        let response = outside.expect(&login("alpha", password), 2200).await;
+        assert!(response.contains("may not come from 198.51.100.9"), "{response}");
     }
     outside.expect(&login("beta", "beta-secret"), 1000).await;
     server.connect_from("::ffff:192.0.2.8").await.expect(&login("alpha", "alpha-secret"), 1000).await;
@@ -45,8 +45,8 @@ async fn address_is_checked_before_the_password_and_during_the_session() {
     let only =
         AccessChange { disallow_from: allow(&["192.0.2.0/24"]).allow_from, ..allow(&["2001:db8::/48"]) };
     change(&server, "alpha", only);
-    let answer = inside.expect(&thin("b.example"), 2501).await;
-    assert!(answer.contains("may not come from 192.0.2.7"), "{answer}");
+    let response = inside.expect(&thin("b.example"), 2501).await;
+    assert!(response.contains("may not come from 192.0.2.7"), "{response}");
     inside.assert_closed().await;
     inside.assert_schema_valid();
     outside.assert_schema_valid();
@@ -65,19 +65,19 @@ async fn accepts_two_certificates_and_ends_sessions_of_a_withdrawn_one() {
         client.expect(&login("pinned", "pinned-secret"), 1000).await;
     }
     change(&server, "pinned", withdraw(5));
-    let answer = old.expect(&thin("a.example"), 2501).await;
-    assert!(answer.contains("the client certificate was withdrawn"), "{answer}");
+    let response = old.expect(&thin("a.example"), 2501).await;
+    assert!(response.contains("the client certificate was withdrawn"), "{response}");
     old.assert_closed().await;
     new.expect(&thin("a.example"), 1000).await;
-    let (site, backend) = (server.service.clone(), server.backend.clone());
-    let watch = tokio::spawn(async move { site.sessions.watch(&backend, &site.cache).await });
+    let (service, backend) = (server.service.clone(), server.backend.clone());
+    let watch = tokio::spawn(async move { service.sessions.watch(&backend, &service.cache).await });
     idle.assert_closed().await;
     new.expect(&object("info", "domain", &name("a.example")), 1000).await;
     watch.abort();
     // A thief with the old certificate and the password does not learn which of them is wrong.
     let mut thief = server.connect_with(Some(Fingerprint([5; 32]))).await;
-    let answer = thief.expect(&login("pinned", "pinned-secret"), 2200).await;
-    assert!(answer.contains("unknown clID, wrong password or wrong client certificate"), "{answer}");
+    let response = thief.expect(&login("pinned", "pinned-secret"), 2200).await;
+    assert!(response.contains("unknown clID, wrong password or wrong client certificate"), "{response}");
     // Another registrar's certificate does not help either.
     thief.expect(&login("pinned", "alpha-secret"), 2200).await;
 }
@@ -91,8 +91,8 @@ async fn expired_certificate_is_refused_with_its_reason() {
     server.advance_time(DAY);
     client.expect(&thin("a.example"), 2501).await;
     let mut late = server.connect_with(Some(Fingerprint([6; 32]))).await;
-    let answer = late.expect(&login("pinned", "pinned-secret"), 2200).await;
-    assert!(answer.contains("or has ended"), "{answer}");
-    let answer = late.expect(&login("pinned", "wrong-secret"), 2200).await;
-    assert!(!answer.contains("or has ended"), "{answer}");
+    let response = late.expect(&login("pinned", "pinned-secret"), 2200).await;
+    assert!(response.contains("or has ended"), "{response}");
+    let response = late.expect(&login("pinned", "wrong-secret"), 2200).await;
+    assert!(!response.contains("or has ended"), "{response}");
 }

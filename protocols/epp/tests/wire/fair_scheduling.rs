@@ -17,8 +17,8 @@ async fn a_long_check_lets_a_short_one_of_another_registrar_pass() {
         };
         let answered = Mutex::new(Vec::new());
         let ask = async |client: &mut Client, names| {
-            let answer = client.expect(&check(names), 1000).await;
-            assert_eq!(answer.matches("avail=").count(), names);
+            let response = client.expect(&check(names), 1000).await;
+            assert_eq!(response.matches("avail=").count(), names);
             answered.lock().unwrap().push(names);
         };
         tokio::join!(ask(&mut alpha, 500), ask(&mut beta, 1));

@@ -148,9 +148,9 @@ fn a_frame_of_too_many_namespaces_is_refused_at_once() {
     // A frame at the limit is parsed, and then refused because it is not EPP.
     assert_eq!(parse(bomb(2).as_bytes()).request.unwrap_err().stage, ParseStage::Schema);
     let frame = bomb(31);
-    let begun = Instant::now();
+    let started = Instant::now();
     let refused = parse(frame.as_bytes()).request.unwrap_err();
-    let took = begun.elapsed();
+    let took = started.elapsed();
     assert_eq!(refused.stage, ParseStage::WellFormed, "{refused}");
     assert!(took < Duration::from_millis(100), "it took {took:?}");
 }

@@ -47,9 +47,12 @@ async fn weak_new_password_is_refused() {
     let server = TestServer::new();
     let mut client = server.connect().await;
     for poor in ["foo-BAR", "aaaaaaaaaa", "alpha-secret"] {
-        let answer =
+        let response =
             client.expect(&extended("alpha-secret", poor, "<userAgent><os>x</os></userAgent>"), 2306).await;
-        assert!(answer.contains("type=\"newPW\" level=\"error\"") && !answer.contains(poor), "{answer}");
+        assert!(
+            response.contains("type=\"newPW\" level=\"error\"") && !response.contains(poor),
+            "{response}"
+        );
     }
     let plain = login_with("alpha", "alpha-secret", "foo-BAR", ("1.0", "en"), &OBJECTS, &[]);
     assert!(!client.expect(&plain, 2306).await.contains("loginSec"));
@@ -65,8 +68,11 @@ async fn failed_logins_are_reported_once_if_announced() {
         server.connect().await.expect(&login("alpha", "wrong-secret"), 2200).await;
     }
     let mut client = server.connect().await;
-    let answer = client.expect(&announced(), 1000).await;
-    assert!(answer.contains("type=\"stat\" name=\"failedLogins\" level=\"warning\" value=\"2\""), "{answer}");
+    let response = client.expect(&announced(), 1000).await;
+    assert!(
+        response.contains("type=\"stat\" name=\"failedLogins\" level=\"warning\" value=\"2\""),
+        "{response}"
+    );
     let mut second = server.connect().await;
     assert!(!second.expect(&announced(), 1000).await.contains("<extension>"));
     server.connect().await.expect(&login("alpha", "wrong-secret"), 2200).await;

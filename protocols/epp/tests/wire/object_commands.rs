@@ -16,18 +16,18 @@ async fn objects_are_created_and_read_back() {
     let server = TestServer::new();
     let mut alpha = server.login("alpha").await;
     for handle in ["reg-1", "adm-1"] {
-        let answer = alpha.expect(&contact_create(handle), 1000).await;
-        assert!(answer.contains(&format!("<contact:id>{handle}</contact:id>")), "{answer}");
+        let response = alpha.expect(&contact_create(handle), 1000).await;
+        assert!(response.contains(&format!("<contact:id>{handle}</contact:id>")), "{response}");
     }
     let outside = object("create", "host", &name("ns1.example.com"));
     alpha.expect(&outside, 1000).await;
     alpha.expect(&outside, 2302).await;
     let ns = "<ns><hostObj>ns1.example.com</hostObj></ns>";
-    let answer = alpha.expect(&object_with("create", "domain", &thick("Shop.test", ns), &ds()), 1000).await;
+    let response = alpha.expect(&object_with("create", "domain", &thick("Shop.test", ns), &ds()), 1000).await;
     for part in
         ["<domain:name>shop.test</domain:name>", "<domain:exDate>2028-01-01T00:00:00.000Z</domain:exDate>"]
     {
-        assert!(answer.contains(part), "{part} in {answer}");
+        assert!(response.contains(part), "{part} in {response}");
     }
     let glue = "<name>ns1.shop.test</name><addr>192.0.2.5</addr><addr ip=\"v6\">2001:db8::5</addr>";
     alpha.expect(&object("create", "host", glue), 1000).await;
@@ -104,7 +104,7 @@ async fn a_check_answers_each_object_with_a_reason() {
     let mut client = server.login("alpha").await;
     client.expect(&thin("taken.example"), 1000).await;
     let names = ["Free.example", "TAKEN.example", "bad_.example", "a.b.example", "x.org"].map(name).concat();
-    let answer = client.expect(&object("check", "domain", &names), 1000).await;
+    let response = client.expect(&object("check", "domain", &names), 1000).await;
     for part in [
         "<domain:name avail=\"1\">Free.example</domain:name></domain:cd>",
         "<domain:name avail=\"0\">TAKEN.example</domain:name><domain:reason>In use</domain:reason>",
@@ -112,19 +112,19 @@ async fn a_check_answers_each_object_with_a_reason() {
         "<domain:reason>Not one label below a zone</domain:reason>",
         "<domain:reason>Not in a zone served here</domain:reason>",
     ] {
-        assert!(answer.contains(part), "{part} in {answer}");
+        assert!(response.contains(part), "{part} in {response}");
     }
     let hosts = ["ns1.example.com", "!", "ns1.taken.example", "ns1.free.example"].map(name).concat();
-    let answer = client.expect(&object("check", "host", &hosts), 1000).await;
+    let response = client.expect(&object("check", "host", &hosts), 1000).await;
     for part in [
         "<host:name avail=\"1\">ns1.taken.example</host:name>",
         "<host:name avail=\"1\">ns1.free.example</host:name>",
     ] {
-        assert!(answer.contains(part), "{part} in {answer}");
+        assert!(response.contains(part), "{part} in {response}");
     }
     let mut beta = server.login("beta").await;
-    let answer = beta.expect(&object("check", "host", &name("ns1.taken.example")), 1000).await;
-    assert!(answer.contains("<host:reason>Superordinate is another's</host:reason>"), "{answer}");
+    let response = beta.expect(&object("check", "host", &name("ns1.taken.example")), 1000).await;
+    assert!(response.contains("<host:reason>Superordinate is another's</host:reason>"), "{response}");
     beta.assert_schema_valid();
     client.expect(&object("check", "contact", "<id>abc</id><id>a b</id>"), 1000).await;
     client.expect(&object("check", "domain", &name("a.example").repeat(6)), 2306).await;
@@ -207,8 +207,8 @@ async fn refusals_name_the_element_at_fault() {
             ">+46.401234</voice>",
         ),
     ] {
-        let answer = client.expect(&frame, code).await;
-        assert!(answer.contains(value), "{value} in {answer}");
+        let response = client.expect(&frame, code).await;
+        assert!(response.contains(value), "{value} in {response}");
     }
     client.assert_schema_valid();
 }
@@ -259,12 +259,12 @@ async fn a_domain_is_renewed_deleted_and_restored() {
     let renew = |day: &str| {
         object("renew", "domain", &format!("<name>a.example</name><curExpDate>{day}</curExpDate>"))
     };
-    let answer = client.expect(&renew("2027-01-01"), 1000).await;
-    assert!(answer.contains("<domain:exDate>2028-01-01T00:00:00.000Z</domain:exDate>"), "{answer}");
-    let answer = client.expect(&renew("2027-01-01"), 2306).await;
+    let response = client.expect(&renew("2027-01-01"), 1000).await;
+    assert!(response.contains("<domain:exDate>2028-01-01T00:00:00.000Z</domain:exDate>"), "{response}");
+    let response = client.expect(&renew("2027-01-01"), 2306).await;
     assert!(
-        answer.contains("<curExpDate xmlns=\"urn:ietf:params:xml:ns:domain-1.0\">2027-01-01</curExpDate>"),
-        "{answer}"
+        response.contains("<curExpDate xmlns=\"urn:ietf:params:xml:ns:domain-1.0\">2027-01-01</curExpDate>"),
+        "{response}"
     );
     server.advance_time(6 * DAY);
     client.expect(&object("delete", "domain", &name("a.example")), 1001).await;
@@ -273,9 +273,9 @@ async fn a_domain_is_renewed_deleted_and_restored() {
     let restore = object_with("update", "domain", "<name>a.example</name><chg/>", &rgp);
     let mut other = server.login("alpha").await;
     other.expect(&restore, 2103).await;
-    let answer = client.expect(&restore, 1000).await;
-    println!("{answer}");
-    assert!(answer.contains("<rgp:rgpStatus s=\"pendingRestore\"/>"), "{answer}");
+    let response = client.expect(&restore, 1000).await;
+    println!("{response}");
+    assert!(response.contains("<rgp:rgpStatus s=\"pendingRestore\"/>"), "{response}");
     client.assert_schema_valid();
 }
 

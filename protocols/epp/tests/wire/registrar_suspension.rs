@@ -18,8 +18,8 @@ async fn the_next_command_ends_the_session_whatever_it_is() {
         (server.login("alpha").await, server.login("alpha").await, server.login("alpha").await);
     let mut other = server.login("beta").await;
     suspend(&server);
-    let answer = reader.expect(&object("info", "domain", &name("a.example")), 2501).await;
-    assert!(answer.contains("this registrar is suspended") && !answer.contains("unpaid"), "{answer}");
+    let response = reader.expect(&object("info", "domain", &name("a.example")), 2501).await;
+    assert!(response.contains("this registrar is suspended") && !response.contains("unpaid"), "{response}");
     reader.assert_closed().await;
     writer.expect(&thin("a.example"), 2501).await;
     writer.assert_closed().await;
@@ -47,8 +47,8 @@ async fn suspension_is_reported_only_after_authentication() {
 #[tokio::test]
 async fn idle_sessions_end_by_themselves_and_others_stay() {
     let server = TestServer::new();
-    let (site, backend) = (server.service.clone(), server.backend.clone());
-    let watch = tokio::spawn(async move { site.sessions.watch(&backend, &site.cache).await });
+    let (service, backend) = (server.service.clone(), server.backend.clone());
+    let watch = tokio::spawn(async move { service.sessions.watch(&backend, &service.cache).await });
     let (mut idle, mut second, mut other) =
         (server.login("alpha").await, server.login("alpha").await, server.login("beta").await);
     suspend(&server);

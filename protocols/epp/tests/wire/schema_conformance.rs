@@ -117,9 +117,9 @@ fn parser_and_schemas_agree_on_mutations() {
     let mut differ = String::new();
     for ((ours, theirs), document) in ours.iter().zip(&theirs).zip(&documents) {
         if ours != theirs {
-            let said = parse(document).request.err().map(|syntax| syntax.to_string());
+            let output = parse(document).request.err().map(|syntax| syntax.to_string());
             let text = String::from_utf8_lossy(document);
-            writeln!(differ, "parser {ours} ({said:?}), xmllint {theirs}:\n{text}\n").unwrap();
+            writeln!(differ, "parser {ours} ({output:?}), xmllint {theirs}:\n{text}\n").unwrap();
         }
     }
     assert!(differ.is_empty(), "{differ}");

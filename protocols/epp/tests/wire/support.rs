@@ -141,7 +141,7 @@ impl<B: Backend> TestServer<B> {
 
     async fn client(&self, (near, trigger, served): Pipe) -> Client {
         let mut client =
-            Client { wire: FrameStream::new(near, 1 << 20, LONG), received: Vec::new(), trigger, served };
+            Client { stream: FrameStream::new(near, 1 << 20, LONG), received: Vec::new(), trigger, served };
         client.receive().await.expect("a greeting");
         client
     }
@@ -187,7 +187,7 @@ fn registrar(handle: &str, certificate: Option<[u8; 32]>) -> Command {
 }
 
 pub struct Client {
-    wire: FrameStream<DuplexStream>,
+    stream: FrameStream<DuplexStream>,
     received: Vec<Vec<u8>>,
     pub trigger: ShutdownTrigger,
     pub served: JoinHandle<()>,
@@ -196,21 +196,24 @@ pub struct Client {
 impl Client {
     /// Returns the next document, or `None` if the server has closed the connection.
     pub async fn receive(&mut self) -> Option<String> {
-        let document = self.wire.recv().await.unwrap()?.to_vec();
+        let document = self.stream.recv().await.unwrap()?.to_vec();
         self.received.push(document.clone());
         Some(String::from_utf8(document).unwrap())
     }
 
     pub async fn send(&mut self, frame: &str) -> String {
-        self.wire.send(frame.as_bytes().to_vec()).await.unwrap();
+        self.stream.send(frame.as_bytes().to_vec()).await.unwrap();
         self.receive().await.expect("an answer")
     }
 
     /// Sends a frame and checks the code of the response.
     pub async fn expect(&mut self, frame: &str, code: u16) -> String {
-        let answer = self.send(frame).await;
-        assert!(answer.contains(&format!("<result code=\"{code}\">")), "not {code}: {answer}\nto {frame}");
-        answer
+        let response = self.send(frame).await;
+        assert!(
+            response.contains(&format!("<result code=\"{code}\">")),
+            "not {code}: {response}\nto {frame}"
+        );
+        response
     }
 
     pub async fn assert_closed(&mut self) {

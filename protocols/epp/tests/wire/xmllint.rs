@@ -25,9 +25,11 @@ pub fn valid(documents: &[Vec<u8>]) -> Option<Vec<bool>> {
 /// Panics with the message of xmllint if a document is not valid.
 pub fn assert_valid(documents: &[Vec<u8>]) {
     let Some(driver) = driver() else { return };
-    let Some((verdicts, said)) = run_xmllint(documents, &["--schema".into(), driver.into()]) else { return };
+    let Some((verdicts, output)) = run_xmllint(documents, &["--schema".into(), driver.into()]) else {
+        return;
+    };
     let Some(bad) = verdicts.iter().position(|valid| !valid) else { return };
-    panic!("document {bad} is not valid:\n{}\n{said}", String::from_utf8_lossy(&documents[bad]));
+    panic!("document {bad} is not valid:\n{}\n{output}", String::from_utf8_lossy(&documents[bad]));
 }
 
 fn run_xmllint(documents: &[Vec<u8>], options: &[std::ffi::OsString]) -> Option<(Vec<bool>, String)> {
@@ -37,7 +39,7 @@ fn run_xmllint(documents: &[Vec<u8>], options: &[std::ffi::OsString]) -> Option<
     }
     let names: Vec<String> = (0..documents.len()).map(|nth| format!("{nth}.xml")).collect();
     let mut accepted: BTreeSet<usize> = BTreeSet::new();
-    let mut said = String::new();
+    let mut output = String::new();
     for some in names.chunks(2_000) {
         let run = Command::new("xmllint")
             .args(["--noout", "--nonet"])
@@ -50,7 +52,7 @@ fn run_xmllint(documents: &[Vec<u8>], options: &[std::ffi::OsString]) -> Option<
         accepted.extend(
             text.lines().filter_map(|line| line.strip_suffix(".xml validates")?.parse::<usize>().ok()),
         );
-        said.push_str(&text);
+        output.push_str(&text);
     }
-    Some(((0..documents.len()).map(|nth| accepted.contains(&nth)).collect(), said))
+    Some(((0..documents.len()).map(|nth| accepted.contains(&nth)).collect(), output))
 }

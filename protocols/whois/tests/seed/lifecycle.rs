@@ -31,7 +31,7 @@ pub const NAMES: [&str; 10] = [
 
 /// The sample repository, a year later.
 pub fn repository() -> Standalone {
-    let life = LifecycleSeed { solo: super::repository(), ids: SvTridGenerator::new(3, 3) };
+    let life = LifecycleSeed { backend: super::repository(), ids: SvTridGenerator::new(3, 3) };
     life.create_tld();
     for name in &NAMES[1..] {
         let years = if name.contains("expired") || name.contains("auto") { 1 } else { 2 };
@@ -51,11 +51,11 @@ pub fn repository() -> Standalone {
     life.alpha("2028-01-08T12:00:00Z", Command::DomainRenew(DomainRenew { name, from, period: None }));
     life.alpha("2028-01-09T12:00:00Z", life.create("new.example", 1));
     life.run(NOW, Actor::System, Command::Heartbeat);
-    life.solo
+    life.backend
 }
 
 struct LifecycleSeed {
-    solo: Standalone,
+    backend: Standalone,
     ids: SvTridGenerator,
 }
 
@@ -63,7 +63,7 @@ impl LifecycleSeed {
     fn run(&self, at: &str, by: Actor, verb: Command) {
         let at = Timestamp::parse(at).unwrap();
         let command = Request { svtrid: self.ids.next(), issued: at, by, command: verb };
-        let outcome = self.solo.run_entry(StampedRequest { at, request: command }).unwrap();
+        let outcome = self.backend.run_entry(StampedRequest { at, request: command }).unwrap();
         assert!(matches!(outcome, Outcome::Done(_)), "{outcome:?}");
     }
 
@@ -76,7 +76,7 @@ impl LifecycleSeed {
     }
 
     fn registrar(&self, handle: &str) -> Actor {
-        Actor::Registrar(view::registrars(&self.solo.store().view(), handle).unwrap()[0].id)
+        Actor::Registrar(view::registrars(&self.backend.store().view(), handle).unwrap()[0].id)
     }
 
     /// Creates a TLD whose domains are not renewed automatically.

@@ -47,7 +47,7 @@ pub fn repository() -> Standalone {
     seed.contacts();
     seed.domains();
     seed.namesakes();
-    seed.solo
+    seed.backend
 }
 
 /// Creates the domain `example.shop`. Its TLD uses host attributes and DNSSEC keys.
@@ -66,11 +66,11 @@ pub fn other_forms() -> Standalone {
     ]);
     domain.secdns.keys = vec![DnsKey { flags: 257, protocol: 3, algorithm: 15, key: [0xA5; 32].into() }];
     seed.run(Command::DomainCreate(Box::new(domain)));
-    seed.solo
+    seed.backend
 }
 
 struct Seed {
-    solo: Standalone,
+    backend: Standalone,
     keys: Keys,
     ids: SvTridGenerator,
 }
@@ -80,12 +80,12 @@ impl Seed {
         let begin = Timestamp::parse("2026-11-24T17:00:00Z").unwrap().0;
         let now = AtomicI64::new(begin);
         let clock = move || Timestamp(now.fetch_add(MINUTE_MS, Ordering::SeqCst));
-        Seed { solo: Standalone::memory(Arc::new(clock)), keys: keys(), ids: SvTridGenerator::new(1, 1) }
+        Seed { backend: Standalone::memory(Arc::new(clock)), keys: keys(), ids: SvTridGenerator::new(1, 1) }
     }
 
     fn run(&self, command: Command) {
         let by = Actor::operator("seed");
-        let outcome = self.solo.run(command, by, self.ids.next()).unwrap();
+        let outcome = self.backend.run(command, by, self.ids.next()).unwrap();
         assert!(matches!(outcome, Outcome::Done(_)), "{outcome:?}");
     }
 
@@ -176,7 +176,7 @@ impl Seed {
     }
 
     fn contact(&self, handle: &str, data: &ContactData) {
-        let repository = repository::load(&self.solo.store().view()).unwrap();
+        let repository = repository::load(&self.backend.store().view()).unwrap();
         let data = PreparedContact::new(&self.keys, &repository, handle, [2; NONCE_BYTES], data).unwrap();
         let mut create = ContactCreate::new(handle.into(), data, self.authinfo());
         create.sponsor = Some("alpha".into());
