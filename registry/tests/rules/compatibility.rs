@@ -25,7 +25,7 @@ use storage::{Read, Store, codec};
 /// The file of one version.
 #[derive(Default, Serialize, Deserialize)]
 struct ReleaseData {
-    /// Enum → variant → a hash of its value in `order.rs`.
+    /// Enum → variant → a hash of its value in `enum_order.rs`.
     formats: BTreeMap<String, BTreeMap<String, u64>>,
     histories: Vec<History>,
 }
@@ -53,7 +53,98 @@ fn all() -> Vec<(String, ReleaseData)> {
 
 /// Enums and variants that have another name than in a released version: `("Old", "New")` or
 /// `("Enum::Old", "New")`, with the names of that version on the left.
-const RENAMED: &[(&str, &str)] = &[];
+const RENAMED: &[(&str, &str)] = &[
+    ("Verb", "Command"),
+    ("Verb::Beat", "Heartbeat"),
+    ("Verb::Mark", "Checkpoint"),
+    ("Verb::RepositoryFound", "RepositoryCreate"),
+    ("Verb::MarkName", "ReserveLabel"),
+    ("Verb::UnmarkName", "UnreserveLabel"),
+    ("Verb::PersonAdd", "UserAdd"),
+    ("Verb::PersonUpdate", "UserUpdate"),
+    ("Verb::PersonSecrets", "UserSecrets"),
+    ("Verb::PersonRemove", "UserRemove"),
+    ("Verb::SessionProve", "SessionStepUp"),
+    ("Verb::ApprovalRefuse", "ApprovalReject"),
+    ("Verb::ContactLook", "ContactReveal"),
+    ("Verb::Hold", "RestoreHold"),
+    ("Verb::Bid", "CommandWithTerms"),
+    ("Verb::Pay", "RecordPayment"),
+    ("Verb::BillingSet", "RegistrarSetBilling"),
+    ("Verb::NameClass", "SetPremiumClass"),
+    ("Verb::Book", "ManualEntry"),
+    ("Verb::RulesSet", "SettingsSet"),
+    ("Verb::HolderAnswer", "RegistrantResponse"),
+    ("Verb::HolderJudge", "VerificationReview"),
+    ("Verb::BookAll", "ManualEntryBatch"),
+    ("Verb::MailPlace", "MailAdvance"),
+    ("Verb::MailOrder", "MailQueueAction"),
+    ("Verb::ServiceAnswer", "ProviderResult"),
+    ("Verb::ImportPart", "ImportBatch"),
+    ("Verb::RegistrarDistrust", "RevokeAttestations"),
+    ("Verb::DisclosureAsk", "DisclosureSubmit"),
+    ("Verb::DisclosureObject", "DisclosureObjection"),
+    ("Verb::DisclosureLook", "DisclosureReveal"),
+    ("Verb::DrillKeep", "DrillRecord"),
+    ("Verb::DomainClass", "DomainSetClass"),
+    ("Who", "RequesterKind"),
+    ("Tell", "NotifyWhen"),
+    ("State", "DisclosureState"),
+    ("MailOrder", "MailQueueAction"),
+    ("Fate", "DeliveryResult"),
+    ("Decision", "ZoneDecision"),
+    ("Decision::Thaw", "Unfreeze"),
+    ("Decision::After", "RaiseSerial"),
+    ("Concern", "ZoneCheckFailure"),
+    ("Stage", "EpochStage"),
+    ("HolderKind", "RegistrantKind"),
+    ("Method", "VerificationMethod"),
+    ("Reason", "CaseReason"),
+    ("LetterKind", "MailNoticeKind"),
+    ("LetterKind::Ask", "VerificationRequest"),
+    ("LetterKind::Held", "Suspended"),
+    ("LetterKind::Answer", "Decision"),
+    ("Reply::Marked", "Checkpoint"),
+    ("Reply::NameMarked", "LabelReserved"),
+    ("Reply::ContactWaits", "ContactUpdatePending"),
+    ("Reply::ImportPart", "ImportBatch"),
+    ("Reply::Request", "Disclosure"),
+    ("Arrival", "ImportItem"),
+    ("Arrival::Mark", "Label"),
+    ("RgpArrival", "ImportedRgpStatus"),
+    ("Role::Desk", "DisclosureDesk"),
+    ("Role::Own", "Custom"),
+    ("Staff::Person", "User"),
+    ("News", "PollMessage"),
+    ("News::Holder", "Registrant"),
+    ("News::FeeOverLowered", "FeeThresholdLowered"),
+    ("Operation", "OperatorAction"),
+    ("Cause", "TransferEndCause"),
+    ("Begun", "DeletedBy"),
+    ("Begun::BySponsor", "Sponsor"),
+    ("Begun::ByOperator", "Operator"),
+    ("Begun::ByTime", "Scheduler"),
+    ("Service", "BillableService"),
+    ("Strength", "AuthInfoStrength"),
+    ("DnssecForm", "DnssecInterface"),
+    ("MarkKind", "ReservationType"),
+    ("About", "CommandField"),
+    ("Unit", "PeriodUnit"),
+    ("ContactFault", "ContactDataError"),
+    ("DsFault", "DsError"),
+    ("NameFault", "NameError"),
+    ("PostalKind", "PostalInfoType"),
+    ("Item", "DiscloseItem"),
+    ("Column", "PricedCommand"),
+    ("Tax", "TaxTreatment"),
+    ("Tax::Reverse", "ReverseCharge"),
+    ("Kind", "LedgerEntryKind"),
+    ("PricedBy::Gift", "Waiver"),
+    ("Whom", "PriceScope"),
+    ("Warned", "BalanceAlert"),
+    ("Warned::Not", "None"),
+    ("Admitted", "AdmittedRegistrars"),
+];
 
 /// Today's name of an enum, or of a variant given as `Enum::Variant`.
 fn current_name(released: &str) -> &str {
@@ -65,15 +156,15 @@ fn current_name(released: &str) -> &str {
 #[test]
 fn every_enum_of_a_released_version_is_still_compared() {
     let rules = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/rules");
-    let more = fs::read_dir(rules.join("order")).unwrap().map(|file| file.unwrap().path());
+    let more = fs::read_dir(rules.join("enum_order")).unwrap().map(|file| file.unwrap().path());
     let source: String =
-        more.chain([rules.join("order.rs")]).map(|path| fs::read_to_string(path).unwrap()).collect();
+        more.chain([rules.join("enum_order.rs")]).map(|path| fs::read_to_string(path).unwrap()).collect();
     let pinned: BTreeSet<&str> =
         source.lines().filter_map(|line| line.strip_prefix("pinned! {")?.split_whitespace().nth(1)).collect();
     for (version, kept) in all() {
         assert!(!kept.formats.is_empty(), "version {version} has no formats");
         for kind in kept.formats.keys() {
-            let advice = "pin it in order.rs, or add its new name to RENAMED";
+            let advice = "pin it in enum_order.rs, or add its new name to RENAMED";
             assert!(
                 pinned.contains(current_name(kind)),
                 "nothing checks {kind} of version {version}: {advice}"
@@ -91,7 +182,7 @@ pub fn assert_formats(kind: &str, values: &[(&str, Vec<u8>)]) {
         {
             for (variant, hash) in variants {
                 let path = format!("{released}::{variant}");
-                let change = "has another name, another format, or another value in order.rs";
+                let change = "has another name, another format, or another value in enum_order.rs";
                 assert_eq!(
                     own.get(current_name(&path)),
                     Some(hash),
