@@ -440,6 +440,7 @@ did-node-remove = Node removed
 did-payment = Payment entered
 did-policy-apply = Rules changed
 did-list-stage = Part of a list stored
+did-label-batch = Names reserved, blocked or released
 did-list-write = Part of a list written
 did-list-discard = Part of a list discarded
 did-provider-remove = DNS provider removed

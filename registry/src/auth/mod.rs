@@ -17,8 +17,10 @@ mod user_remove;
 mod user_secrets;
 mod user_update;
 
-pub(crate) use authorize::{ensure_no_approval_needed, ensure_permitted, ensure_waiver_needs_no_approval};
-pub use authorize::{has_approver, required_permission, requires_approval};
+pub(crate) use approval::required::has_colleague_with;
+pub use approval::required::{has_approver, requires_approval};
+pub(crate) use authorize::ensure_permitted;
+pub use authorize::required_permission;
 pub use credentials::{
     Credentials, TOTP_SECRET_LEN, TotpSecret, authenticate, reseal, seal_password, seal_totp_secret,
     validate_password, verify_totp,

@@ -8,9 +8,11 @@ use super::{
     write,
 };
 use crate::{
+    auth::{self, Permission},
     crypto::seal::Sealed,
     engine::{
         actor::Actor,
+        feature_level,
         outcome::Reply,
         refusal::{Refusal, RuleError},
         rule::{Rule, RuleContext},
@@ -86,6 +88,12 @@ impl Rule for DisclosurePropose {
         if old.requires_approval() {
             // a node's owner has no name of its own, so nobody could tell whether the second user is another one
             if ctx.by.user_name().is_none() {
+                return Err(Refusal::TwoUsersRequired.into());
+            }
+            // the policy's two users are never waived, but a proposal that nobody can approve must not wait
+            if feature_level::current(ctx)? >= 3
+                && !auth::has_colleague_with(ctx, ctx.by, &[Permission::DisclosureApprove], ctx.at)?
+            {
                 return Err(Refusal::TwoUsersRequired.into());
             }
             // an approval names a proposal by its time, so no two may have the same

@@ -172,12 +172,11 @@ pub(crate) fn execute_command(
     for _ in 0..=scheduler::OVERDUE_MAX {
         let admitted = |ctx: &mut RuleContext<'_>| {
             authorize(ctx, command, rule)?;
-            let unapproved = auth::ensure_no_approval_needed(ctx, ctx.by, command, ctx.at);
+            let approval = approval::ApprovalCheck::begin(ctx, command)?;
             let reply = rule.apply(ctx)?;
             let reply = pay(ctx, rule, reply)?;
-            // last: a command that is refused anyway needs no approval
-            auth::ensure_waiver_needs_no_approval(ctx, ctx.by, command, ctx.at, &ctx.events)?;
-            unapproved.map(|()| reply)
+            approval.map_or(Ok(()), |check| check.finish(ctx, command))?;
+            Ok(reply)
         };
         let outcome = match attempt(tx, by, writer.at(), writer, None, admitted)? {
             Attempt::Done(reply, events) => return Ok((Outcome::Done(reply), events)),

@@ -37,8 +37,8 @@ use crate::{
         RegistrarSuspend, RegistrarUpdate,
     },
     tld::{
-        DraftDrop, DraftSave, ListStage, PolicyApply, PolicySet, ReserveLabel, SetPremiumClass, TldCreate,
-        UnreserveLabel,
+        DraftDrop, DraftSave, LabelBatch, ListStage, PolicyApply, PolicySet, ReserveLabel, SetPremiumClass,
+        TldCreate, UnreserveLabel,
         repository::{RepositoryCreate, SettingsSet},
     },
     verification::{
@@ -189,6 +189,7 @@ commands! {
     DomainSetClass(DomainSetClass) "domain_class",
     ContactsCopy(ContactsCopy) "contacts_copy",
     ListStage(Box<ListStage>) "list_stage",
+    LabelBatch(Box<LabelBatch>) "label_batch",
 }
 
 impl Command {

@@ -4,7 +4,10 @@
 
 use crate::{
     audit::usage::{DayKey, Usage, UsageCursor},
-    auth::{PanelSession, RoleSet, SessionToken, User, approval::Approval},
+    auth::{
+        PanelSession, RoleSet, SessionToken, User,
+        approval::{Approval, DailyTotals},
+    },
     billing,
     billing::{
         AccountKey, AdvanceKey, AdvancePayment, AgpCounts, AgpRefund, Currency, LedgerAccount, Promotion,
@@ -116,6 +119,8 @@ pub const SESSION_BY_USER: Index<(String, SessionToken)> = Index::new(35, "sessi
 pub const SESSION_END: Index<(i64, SessionToken)> = Index::new(36, "session_end");
 /// Pending and decided approvals, by number.
 pub const APPROVAL: Table<u64, Approval> = Table::new(37, "approval");
+/// Staff user → what they did without approval on their last day of such work.
+pub const DAILY_TOTALS: Table<String, DailyTotals> = Table::new(39, "daily_totals");
 /// Registrar → the progress of the operator's move of everything that it has.
 pub const BULK_MOVE: Table<u64, BulkMove> = Table::new(38, "bulk_move");
 /// Published zones.
@@ -242,6 +247,7 @@ pub const ALL: &[TableMeta] = &[
     SESSION_BY_USER.meta(),
     SESSION_END.meta(),
     APPROVAL.meta(),
+    DAILY_TOTALS.meta(),
     BULK_MOVE.meta(),
     ACCOUNT.meta(),
     PROMOTION_USE.meta(),

@@ -9,8 +9,9 @@ use super::{
     triggers::new_case,
 };
 use crate::{
-    contact, domain,
+    DomainName, contact, domain,
     engine::{
+        feature_level,
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
         rule::{Rule, RuleContext},
@@ -44,23 +45,26 @@ pub struct CaseDecide {
     pub decision: CaseDecision,
 }
 
-/// Above this many domains, four-eyes approval is needed.
-const APPROVAL_THRESHOLD: u32 = 100;
-
 impl CaseDecide {
-    /// Whether it takes very many names out of the zone, or brings them back.
-    pub(crate) fn requires_approval(&self, db: &impl Read) -> Result<bool, StorageError> {
+    /// How many domains it takes out of the zone or puts back.
+    pub(crate) fn domain_count(&self, db: &impl Read) -> Result<u32, StorageError> {
         if matches!(self.decision, CaseDecision::Extend { .. }) {
-            return Ok(false);
+            return Ok(0);
         }
-        let Some((id, _)) = contact::by_handle(db, &self.handle)? else { return Ok(false) };
-        let mut names = 0;
+        let Some((id, _)) = contact::by_handle(db, &self.handle)? else { return Ok(0) };
+        let parses_name = feature_level::current(db)? >= 3;
+        let is_selected = |tld_name: &DomainName| match self.tld.as_deref() {
+            None => true,
+            Some(text) if parses_name => DomainName::parse(text).is_ok_and(|name| name == *tld_name),
+            Some(text) => tld_name.as_str() == text,
+        };
+        let mut count = 0;
         for (tld_name, case) in cases_of(db, id)? {
-            if self.tld.as_deref().is_none_or(|wanted| tld_name.as_str() == wanted) {
-                names += affected(db, id, &tld_name, Some(&case))?.count;
+            if is_selected(&tld_name) {
+                count += affected(db, id, &tld_name, Some(&case))?.count;
             }
         }
-        Ok(names > APPROVAL_THRESHOLD)
+        Ok(count)
     }
 }
 

@@ -195,6 +195,19 @@ fn with_disclosure_staff() -> Fixture {
 }
 
 #[test]
+fn proposal_that_nobody_could_approve_is_refused() {
+    let fixture = with_disclosure_staff();
+    fixture.done(&Actor::System, submit("rita", "shop.test", "rights", Claims::ALL));
+    let (number, _) = newest(&fixture, "shop.test");
+    fixture.done(&Actor::System, Command::DisclosureConfirm(DisclosureConfirm { number }));
+    fixture.done(&operator(), crate::users::remove_user("jonas"));
+    let propose = || decision(&fixture, "shop.test", NAME, false);
+    assert_eq!(fixture.refused(&staff_user("maria"), propose()), Refusal::TwoUsersRequired);
+    fixture.done(&operator(), add("ada", Role::Administrator));
+    fixture.done(&staff_user("maria"), propose());
+}
+
+#[test]
 fn approver_must_be_another_named_user() {
     let fixture = with_disclosure_staff();
     fixture.done(&Actor::System, submit("rita", "shop.test", "rights", Claims::ALL));

@@ -259,6 +259,7 @@ pinned! { commands Command {
     DomainSetClass = Command::DomainSetClass(DomainSetClass { name: String::new(), class: String::new() }),
     ContactsCopy = Command::ContactsCopy(ContactsCopy { name: state().name, copies: Vec::new() }),
     ListStage = Command::ListStage(Box::default()),
+    LabelBatch = crate::approval::label_batch(&["a"], None),
 } }
 
 pinned! { requesters RequesterKind {

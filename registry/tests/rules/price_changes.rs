@@ -244,6 +244,7 @@ fn large_credits_and_waivers_need_approval() {
         create(DomainCreate { sponsor: Some("alpha".into()), ..domain(name) }).with_terms(terms)
     };
     assert_eq!(fixture.refused(&staff("ada"), free("ruby.example")), Refusal::ApprovalRequired);
+    fixture.advance(DAY);
     fixture.done(&staff("ada"), free("cheap.example"));
     assert_eq!(account(&fixture.view(), 3, euro).unwrap().unwrap().balance, 15_000);
 }

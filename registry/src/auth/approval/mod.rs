@@ -1,15 +1,18 @@
 //! Four-eyes approval. A command is stored as its author prepared it: with secrets hashed and personal data sealed,
 //! and with the versions of everything that it would change. A second user approves exactly that, and the same log
 //! entry executes it. If anything has changed since, nothing happens and the author has to ask again.
-//!
-//! Which commands need approval is decided in [`crate::auth`].
 
+mod daily_totals;
 mod decide;
 mod fingerprint;
 mod request;
+pub(super) mod required;
 
+pub use daily_totals::DailyTotals;
 pub use decide::{ApprovalGrant, ApprovalReject};
 pub use request::ApprovalRequest;
+pub(crate) use required::ApprovalCheck;
+pub use required::DOMAINS_PER_DAY;
 
 use crate::{
     engine::{
