@@ -43,12 +43,14 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
         Command::RegistrarPassword(_) => Some(RegistrarAccess),
         Command::RegistrarUpdate(update) if update.changes_only_access() => Some(RegistrarAccess),
         Command::RegistrarCreate(_)
+        | Command::RegistrarDelete(_)
         | Command::RegistrarUpdate(_)
         | Command::RegistrarSuspend(_)
         | Command::RegistrarResume(_)
         | Command::RegistrarMoveAll(_)
         | Command::RegistrarSetBilling(_) => Some(RegistrarManage),
         Command::TldCreate(_)
+        | Command::TldDelete(_)
         | Command::PolicySet(_)
         | Command::PolicyApply(_)
         | Command::ListStage(_)

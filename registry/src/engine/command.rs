@@ -33,12 +33,12 @@ use crate::{
     mail::outbox::{MailAdvance, MailDone, MailQueueAction},
     poll::queue::PollAck,
     registrar::{
-        RegistrarCreate, RegistrarMoveAll, RegistrarPassword, RegistrarResume, RegistrarSetBilling,
-        RegistrarSuspend, RegistrarUpdate,
+        RegistrarCreate, RegistrarDelete, RegistrarMoveAll, RegistrarPassword, RegistrarResume,
+        RegistrarSetBilling, RegistrarSuspend, RegistrarUpdate,
     },
     tld::{
         DraftDrop, DraftSave, LabelBatch, ListStage, PolicyApply, PolicySet, ReserveLabel, SetPremiumClass,
-        TldCreate, UnreserveLabel,
+        TldCreate, TldDelete, UnreserveLabel,
         repository::{RepositoryCreate, SettingsSet},
     },
     verification::{
@@ -190,6 +190,8 @@ commands! {
     ContactsCopy(ContactsCopy) "contacts_copy",
     ListStage(Box<ListStage>) "list_stage",
     LabelBatch(Box<LabelBatch>) "label_batch",
+    TldDelete(TldDelete) "tld_delete",
+    RegistrarDelete(RegistrarDelete) "registrar_delete",
 }
 
 impl Command {

@@ -25,7 +25,11 @@ pub use storage::codec::{FIRST, NEWEST, readable};
 fn required_level(command: &Command) -> u8 {
     match command {
         Command::DomainSetClass(_) => 2,
-        Command::ContactsCopy(_) | Command::ListStage(_) | Command::LabelBatch(_) => 3,
+        Command::ContactsCopy(_)
+        | Command::ListStage(_)
+        | Command::LabelBatch(_)
+        | Command::TldDelete(_)
+        | Command::RegistrarDelete(_) => 3,
         Command::ApprovalRequest(request) => required_level(&request.command),
         other => SIMULATED.get().map_or(FIRST, |since| since(other)),
     }

@@ -99,7 +99,7 @@ pub const NODE: Table<u64, Node> = Table::new(25, "node");
 pub const RESTORE_REPORT: Table<DomainName, Sealed> = Table::new(26, "restore_report");
 /// (kind, name, journal row): the last row of each removed object, where its history begins.
 pub const ENDED: Index<(u8, String, JournalKey)> = Index::new(27, "ended");
-/// Number → the name of a removed host or contact, for the histories of domains.
+/// Number → the name of a removed host, contact or registrar, for histories and the journal.
 pub const FORMER_NAME: Table<u64, String> = Table::new(28, "former_name");
 /// Domain → how many subordinate hosts it has, so that creates and checks need not count them.
 pub const HOST_COUNT: Table<DomainName, u64> = Table::new(29, "host_count");

@@ -260,6 +260,8 @@ pinned! { commands Command {
     ContactsCopy = Command::ContactsCopy(ContactsCopy { name: state().name, copies: Vec::new() }),
     ListStage = Command::ListStage(Box::default()),
     LabelBatch = crate::approval::label_batch(&["a"], None),
+    TldDelete = crate::deletion::delete_tld("test"),
+    RegistrarDelete = crate::deletion::delete_registrar("alpha"),
 } }
 
 pinned! { requesters RequesterKind {

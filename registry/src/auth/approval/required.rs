@@ -125,6 +125,7 @@ pub fn requires_approval(
         Command::ImportBegin(_)
         | Command::PolicyApply(_)
         | Command::PolicySet(_)
+        | Command::TldDelete(_)
         | Command::KeyRetire(_)
         | Command::NodeRemove(_)
         | Command::RoleChange(_)

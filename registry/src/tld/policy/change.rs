@@ -88,7 +88,8 @@ pub(crate) fn ensure_registrars_exist(db: &impl Read, policy: &Policy) -> Result
     Ok(refuse_first(unknown_registrars(db, policy)?)?)
 }
 
-fn unknown_registrars(db: &impl Read, policy: &Policy) -> Result<Vec<PolicyError>, StorageError> {
+/// The clIDs in a policy, each with its key and its position there.
+fn named_registrars(policy: &Policy) -> impl Iterator<Item = (&'static str, usize, &str)> {
     let admitted = match &policy.registrars {
         AdmittedRegistrars::All => &[],
         AdmittedRegistrars::These(handles) => handles.as_slice(),
@@ -101,8 +102,12 @@ fn unknown_registrars(db: &impl Read, policy: &Policy) -> Result<Vec<PolicyError
         PriceScope::Registrar(handle) => Some((key, n, handle)),
         PriceScope::Everybody | PriceScope::Group(_) => None,
     });
+    admitted.chain(priced).map(|(key, n, handle)| (key, n, &**handle))
+}
+
+fn unknown_registrars(db: &impl Read, policy: &Policy) -> Result<Vec<PolicyError>, StorageError> {
     let mut errors = Vec::new();
-    for (key, n, handle) in admitted.chain(priced) {
+    for (key, n, handle) in named_registrars(policy) {
         if registrar::by_handle(db, handle)?.is_none() {
             errors.push(PolicyError::new(
                 key,
@@ -115,6 +120,10 @@ fn unknown_registrars(db: &impl Read, policy: &Policy) -> Result<Vec<PolicyError
 }
 
 impl Policy {
+    pub(crate) fn names_registrar(&self, handle: &str) -> bool {
+        named_registrars(self).any(|(.., named)| named.eq_ignore_ascii_case(handle))
+    }
+
     /// The errors that depend on the state or the time, all at once. `old` is `None` for a new TLD.
     pub fn conflicts(
         &self,

@@ -1,0 +1,115 @@
+//! Deletes an unused registrar, such as one whose clID was mistyped. Its history stays, and the clID can be used again.
+
+use super::{fold_handle, fold_name, load_as_operator};
+use crate::{
+    Refusal, Reply, RuleError, auth,
+    billing::{AccountOwner, Currency},
+    engine::{
+        rule::{Rule, RuleContext},
+        scheduler,
+        tables::{
+            ACCOUNT, BULK_MOVE, CONTACT, DOMAIN, HOST, POLL, POLL_QUEUE, REGISTRAR, REGISTRAR_HANDLE,
+            REGISTRAR_IANA, REGISTRAR_NAME, REGISTRAR_SUSPENDED, TOKEN,
+        },
+    },
+    tld,
+    types::transfer::Transfer,
+};
+use serde::{Deserialize, Serialize};
+use storage::{Read, StorageError};
+
+/// Deletes a registrar with its poll messages and its empty accounts.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RegistrarDelete {
+    pub handle: String,
+}
+
+impl Rule for RegistrarDelete {
+    fn object(&self) -> String {
+        self.handle.clone()
+    }
+
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        let (id, old) = load_as_operator(ctx, &self.handle)?;
+        scheduler::ensure_none_overdue(ctx)?;
+        let in_use = |reason: &str| Refusal::RegistrarInvalid {
+            field: old.handle.clone(),
+            reason: format!("can't be deleted: {reason}"),
+        };
+        let first = AccountOwner::Registrar(id).key(Currency::default());
+        let rows = ctx.range(&ACCOUNT, first..);
+        let own =
+            rows.take_while(|row| row.as_ref().map_or(true, |(key, _)| (key.0, key.1) == (first.0, first.1)));
+        let accounts: Vec<_> = own.collect::<Result<_, _>>()?;
+        if accounts.iter().any(|(_, account)| account.entries > 0) {
+            return Err(in_use("the ledger has entries for it; suspend it instead").into());
+        }
+        if let Some(reason) = first_use(ctx, id, &old.handle)? {
+            return Err(in_use(&reason).into());
+        }
+        for (key, account) in &accounts {
+            ctx.remove(&ACCOUNT, key, account)?;
+        }
+        let messages: Vec<_> = ctx.range(&POLL, (id, 0)..=(id, u64::MAX)).collect::<Result<_, _>>()?;
+        for (key, message) in &messages {
+            ctx.remove(&POLL, key, message)?;
+        }
+        if let Some(queue) = ctx.get(&POLL_QUEUE, &id)? {
+            ctx.remove(&POLL_QUEUE, &id, &queue)?;
+        }
+        ctx.save(&REGISTRAR, &id, &old.handle, Some(&old), None)?;
+        ctx.update_lookup(&REGISTRAR_HANDLE, id, Some(fold_handle(&old.handle)), None)?;
+        ctx.update_lookup(&REGISTRAR_IANA, id, old.profile.iana_id, None)?;
+        ctx.reindex(&REGISTRAR_NAME, [(fold_name(&old.profile.name), id)], [])?;
+        // its id stays suspended for ever, so a command that was already on its way is refused
+        ctx.reindex(&REGISTRAR_SUSPENDED, old.suspended.as_ref().map(|_| id), [id])?;
+        ctx.remember_name(id, &old.handle)?;
+        Ok(Reply::Ok)
+    }
+}
+
+/// Something that still names the registrar. The last checks read all objects of the repository, which is acceptable for
+/// so rare a command.
+fn first_use(db: &impl Read, id: u64, handle: &str) -> Result<Option<String>, StorageError> {
+    if let Some(user) = auth::users_of_tenant(db, Some(id))?.first() {
+        return Ok(Some(format!("it has the user {}", user.name)));
+    }
+    if let Some((name, _)) = tld::all(db)?.into_iter().find(|(_, tld)| tld.policy.names_registrar(handle)) {
+        return Ok(Some(format!("the policy of {name} names it")));
+    }
+    let is_named = |sponsor, creator, updater, transfer: Option<Transfer>| {
+        let is_party = transfer.is_some_and(|transfer| transfer.gaining == id || transfer.losing == id);
+        id == sponsor || id == creator || Some(id) == updater || is_party
+    };
+    db.range(&BULK_MOVE, ..)
+        .map(|row| {
+            row.map(|(from, bulk)| {
+                (from == id || bulk.to == id).then(|| "a bulk transfer is under way".into())
+            })
+        })
+        .chain(db.range(&TOKEN, ..).map(|row| {
+            row.map(|(_, token)| {
+                token.registrars.contains(&id).then(|| format!("allocation token {} names it", token.id))
+            })
+        }))
+        .chain(db.range(&DOMAIN, ..).map(|row| {
+            row.map(|(name, it)| {
+                is_named(it.sponsor, it.creator, it.updater, it.transfer)
+                    .then(|| format!("the domain {name} names it"))
+            })
+        }))
+        .chain(db.range(&HOST, ..).map(|row| {
+            row.map(|(_, it)| {
+                is_named(it.sponsor, it.creator, it.updater, None)
+                    .then(|| format!("the host {} names it", it.name))
+            })
+        }))
+        .chain(db.range(&CONTACT, ..).map(|row| {
+            row.map(|(_, it)| {
+                is_named(it.sponsor, it.creator, it.updater, it.transfer)
+                    .then(|| format!("the contact {} names it", it.handle))
+            })
+        }))
+        .find_map(Result::transpose)
+        .transpose()
+}

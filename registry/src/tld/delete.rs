@@ -1,0 +1,107 @@
+//! Deletes an empty TLD, such as one whose name was mistyped. Its history stays, and the name can be used again.
+
+use super::{LIST_ENTRIES_MAX, Tld, by_name, list_change};
+use crate::{
+    CommandField, DomainName, Refusal, Reply, RuleError,
+    billing::{AccountOwner, Currency},
+    engine::{
+        rule::{Rule, RuleContext},
+        scheduler,
+        tables::{
+            ACCOUNT, CASE, DISCLOSURE, DOMAIN, DRAFT, HOST_NAME, LABEL_ENTRY, SUSPENSION_LIMIT, TLD, TOKEN,
+            ZONE,
+        },
+    },
+};
+use serde::{Deserialize, Serialize};
+use storage::{Read, StorageError};
+
+/// Deletes a TLD with its reserved, blocked and premium names.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TldDelete {
+    pub name: String,
+}
+
+impl Rule for TldDelete {
+    fn object(&self) -> String {
+        self.name.clone()
+    }
+
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        ctx.by.ensure_operator()?;
+        let name = CommandField::Object.parse_name(&self.name)?;
+        let missing = || Refusal::NotFound { about: CommandField::Object, object: name.to_string() };
+        let old = by_name(ctx, &name)?.ok_or_else(missing)?;
+        scheduler::ensure_none_overdue(ctx)?;
+        let in_use = |reason: String| Refusal::TldInvalid {
+            field: name.to_string(),
+            reason: format!("can't be deleted: {reason}"),
+        };
+        if let Some(reason) = first_use(ctx, &name, &old)? {
+            return Err(in_use(reason).into());
+        }
+        let rows = ctx.range(&LABEL_ENTRY, (old.id, String::new())..);
+        let own = rows.take_while(|row| row.as_ref().map_or(true, |((tld, _), _)| *tld == old.id));
+        let labels: Vec<_> = own.take(LIST_ENTRIES_MAX + 1).collect::<Result<_, _>>()?;
+        if labels.len() > LIST_ENTRIES_MAX {
+            return Err(
+                in_use(format!("its lists have more than {LIST_ENTRIES_MAX} names; empty them")).into()
+            );
+        }
+        for (key, entry) in &labels {
+            ctx.remove(&LABEL_ENTRY, key, entry)?;
+        }
+        if let Some(limit) = ctx.get(&SUSPENSION_LIMIT, &name)? {
+            ctx.remove(&SUSPENSION_LIMIT, &name, &limit)?;
+        }
+        ctx.save(&TLD, &name, &name, Some(&old), None)?;
+        Ok(Reply::Ok)
+    }
+}
+
+/// Something that still needs the TLD. The last checks read all names of the repository, which is acceptable for so rare
+/// a command.
+fn first_use(db: &impl Read, name: &DomainName, tld: &Tld) -> Result<Option<String>, StorageError> {
+    let first_account = AccountOwner::Tld(tld.id).key(Currency::default());
+    let account = db.row_keys(&ACCOUNT, first_account..).next().transpose()?;
+    let has_revenue = account.is_some_and(|key| (key.0, key.1) == (first_account.0, first_account.1));
+    let uses = [
+        (tld.import.is_some(), "an import into it is open"),
+        (db.has(&ZONE, name)?, "its zone is published"),
+        (has_revenue, "the ledger has entries for it"),
+        (list_change(db, name.as_str())?.is_some(), "a change of its lists is under way"),
+    ];
+    if let Some((_, reason)) = uses.into_iter().find(|(is_used, _)| *is_used) {
+        return Ok(Some(reason.into()));
+    }
+    let below = |kind: &str, other: &DomainName| {
+        other.is_subdomain_of(name).then(|| format!("the {kind} {other} is below it"))
+    };
+    db.row_keys(&TLD, ..)
+        .map(|row| row.map(|other| below("TLD", &other)))
+        .chain(db.row_keys(&DOMAIN, ..).map(|row| row.map(|other| below("domain", &other))))
+        .chain(db.row_keys(&HOST_NAME, ..).map(|row| row.map(|other| below("host", &other))))
+        .chain(db.range(&TOKEN, ..).map(|row| {
+            row.map(|(_, token)| {
+                (token.tld == tld.id).then(|| format!("allocation token {} is for it", token.id))
+            })
+        }))
+        .chain(db.range(&DRAFT, ..).map(|row| {
+            row.map(|(number, draft)| {
+                (draft.tld == name.as_str()).then(|| format!("policy draft {number} is for it"))
+            })
+        }))
+        .chain(db.row_keys(&CASE, ..).map(|row| {
+            row.map(|(_, other)| (other == *name).then(|| "a verification case is open in it".to_owned()))
+        }))
+        .chain(db.range(&DISCLOSURE, ..).map(|row| {
+            row.map(|(number, request)| {
+                request
+                    .name
+                    .is_child_of(name)
+                    .then(|| format!("disclosure request {number} is about a name in it"))
+            })
+        }))
+        .find_map(Result::transpose)
+        .transpose()
+}
