@@ -169,7 +169,7 @@ fn a_damaged_bundle_is_refused_with_the_file_and_the_remedy() {
             4,
             |_| (),
             "data/node-4: node 4 has no directory; if its disk was lost, run `namingo-admin cluster replace-node 4` (see \
-             \"Replace a node\" in OPERATIONS.md). If it never ran, copy the directory that `cluster init` creates",
+             \"Replace a node\" in docs/how-to/nodes.md). If it never ran, copy the directory that `cluster init` creates",
         ),
         (
             4,

@@ -1,7 +1,7 @@
 //! `namingo-node`: one node of the registry in one process. It connects storage, consensus and the protocol servers,
 //! and runs the background jobs.
 //!
-//! Not here: rules of the registry, wire formats, consensus. See `docs/ARCHITECTURE.md`.
+//! Not here: rules of the registry, wire formats, consensus. See `docs/explanation/architecture.md`.
 
 mod backups;
 mod clock;

@@ -86,7 +86,7 @@ impl Jobs {
                 match tlds.iter().find(|(_, tld)| !tld.policy.verify.is_empty()) {
                     Some((name, _)) => Err(format!(
                         "the TLD {name} verifies registrants, but cluster.toml has no [mail] section: they get no mail, \
-                         and their domains will leave the zone; see docs/OPERATIONS.md"
+                         and their domains will leave the zone; see docs/how-to/mail.md"
                     )),
                     None => Ok(()),
                 }

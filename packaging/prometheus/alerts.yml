@@ -1,4 +1,4 @@
-# What can go wrong with a cluster. `docs` is the heading in OPERATIONS.md that says what to do.
+# What can go wrong with a cluster. `docs` is the heading in docs/how-to/runbooks.md that says what to do.
 #
 # severity: page   wake somebody
 #           ticket  tomorrow is soon enough

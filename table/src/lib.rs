@@ -1,7 +1,7 @@
 //! Reads and writes the tables that users supply: CSV in any usual dialect, and Excel workbooks.
 //!
 //! A file with one meaning gives the same rows as its clean form. Any other file gets an [`Error`] with the line, the cause
-//! and the remedy. What the reader skips or assumes becomes a [`TableNotice`]. `docs/FILES.md` lists the accepted forms.
+//! and the remedy. What the reader skips or assumes becomes a [`TableNotice`]. `docs/reference/csv.md` lists the accepted forms.
 //!
 //! [`TableReader`] finds the dialect and the header from a [`TableLayout`]. [`CsvRecords`] reads a given dialect and guesses nothing.
 

@@ -166,10 +166,10 @@ fn every_voter_shows_the_jobs_of_the_leader_and_only_the_leader_is_overdue() {
         assert!(scheduler["last_success"].is_string() && scheduler["overdue"] == false, "{scheduler}");
     }
 
-    let manual = include_str!("../../docs/OPERATIONS.md").split_once("## Background jobs").unwrap().1;
+    let manual = include_str!("../../docs/how-to/monitor.md").split_once("## Background jobs").unwrap().1;
     for job in jobs_at(&registry, leader) {
         let name = job["name"].as_str().unwrap();
-        assert!(manual.contains(&format!("`{name}`")), "docs/OPERATIONS.md doesn't list the job {name}");
+        assert!(manual.contains(&format!("`{name}`")), "docs/how-to/monitor.md doesn't list the job {name}");
     }
 
     registry.kill(4);

@@ -109,7 +109,7 @@ fn assert_accepts_bounces(root: &Path) {
     {
         return println!("SKIPPED: only root can hand in a bounce as another user");
     }
-    let page = fs::read_to_string(root.join("usr/share/doc/namingo/OPERATIONS.md")).unwrap();
+    let page = fs::read_to_string(root.join("usr/share/doc/namingo/how-to/mail.md")).unwrap();
     let alias = page.lines().find_map(|line| line.trim().strip_prefix("returns: \"|")).unwrap();
     let bounce = "Content-Type: multipart/report; report-type=delivery-status; boundary=b\n\n--b\n\
                   Content-Type: message/delivery-status\n\nReporting-MTA: dns; mx.example\n\n\
@@ -119,12 +119,10 @@ fn assert_accepts_bounces(root: &Path) {
     let deliver = format!("echo '{bounce}' | {}", alias.trim_end_matches('"'));
     let (status, said) = as_nobody(root, &deliver);
     assert!(status != 0 && said.contains("nobody is not linked to a person"), "{said}");
-    let setup = page.lines().filter_map(|line| line.strip_prefix("    namingo-admin person "));
+    let setup = page.lines().filter_map(|line| line.strip_prefix("    namingo-admin user "));
     for line in setup.filter(|line| line.contains(" bounces ")) {
         let mut admin = Command::new(root.join("usr/bin/namingo-admin"));
-        output(
-            admin.env("NAMINGO_DATA_DIR", root.join("var/lib/namingo")).arg("person").args(line.split(' ')),
-        );
+        output(admin.env("NAMINGO_DATA_DIR", root.join("var/lib/namingo")).arg("user").args(line.split(' ')));
     }
     assert_eq!(as_nobody(root, &deliver), (0, "nothing to do: this registry sent no such mail\n".into()));
     let (status, said) = as_nobody(root, "/usr/bin/namingo-admin --node 2 cluster status");
@@ -195,7 +193,7 @@ fn the_package_installs_works_and_is_removed() {
     // An upgrade restarts the node once: the package does it, so the manual must not.
     let restarts = |path: &str, command: &str| fs::read_to_string(root.join(path)).unwrap().contains(command);
     assert!(restarts("var/lib/dpkg/info/namingo.postinst", "systemctl try-restart"));
-    assert!(!restarts("usr/share/doc/namingo/OPERATIONS.md", ".deb && sudo systemctl restart"));
+    assert!(!restarts("usr/share/doc/namingo/how-to/upgrade.md", ".deb && sudo systemctl restart"));
 
     let unit = root.join("usr/lib/systemd/system/namingo.service");
     if Command::new("systemd-analyze").arg("--version").output().is_ok() {

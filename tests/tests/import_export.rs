@@ -1,4 +1,4 @@
-//! Imports and exports registries, with the commands of `docs/MOVING.md`.
+//! Imports and exports registries, with the commands of `docs/how-to/migrate.md`.
 
 use std::{
     collections::BTreeSet,
@@ -12,7 +12,7 @@ use std::{
 use tempfile::TempDir;
 use tests::test_cluster::{TestCluster, das, program, shared};
 
-const PAGE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/MOVING.md");
+const PAGE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/how-to/migrate.md");
 
 /// A folder to work in, and the registry that commands talk to.
 struct Workspace<'r> {
@@ -75,7 +75,7 @@ impl Workspace<'_> {
     fn run(&self, line: &str) -> String {
         let (done, said) = self.try_run(line);
         // the dry run also fails if a registrar is missing, and says so
-        assert!(done || line.contains(" import try "), "{line}\n{said}");
+        assert!(done || line.contains(" import dry-run "), "{line}\n{said}");
         said
     }
 }
@@ -155,14 +155,14 @@ fn documented_commands_import_and_export_a_registry() {
     let workspace = Workspace::new(&registry);
     workspace.run("namingo-admin tld create moved --roid-suffix MOVED");
     write_files(&workspace.path("files"), "moved", 40);
-    let said: Vec<String> = commands("Moving in").iter().map(|line| workspace.run(line)).collect();
+    let said: Vec<String> = commands("Import").iter().map(|line| workspace.run(line)).collect();
     assert_eq!(said.len(), 4, "{said:?}");
     assert!(said[2].contains("Both sides are equal"), "{}", said[2]);
     let found =
         das(registry.at(1, 7044), &["n7.moved".into(), "free.moved".into(), "king.moved".into()]).unwrap();
     assert_eq!(found, ["registered", "free", "reserved"]);
 
-    for line in commands("Moving out") {
+    for line in commands("Export") {
         // the page's TLD is an example; a deposit of ours has ours
         workspace.run(&line.replace("--zone test", "--zone moved"));
     }

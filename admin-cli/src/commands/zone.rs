@@ -283,7 +283,10 @@ fn render_new_provider(added: &ProviderAdded) -> Result<CommandOutput, CliError>
         .with("catalog zone", &added.catalog)
         .text();
     let head = format!("{} can take the zones with this key, which is not shown again:", added.key);
-    CommandOutput::new(added, format!("{head}\n{text}docs/DNS.md has the configuration for its servers."))
+    CommandOutput::new(
+        added,
+        format!("{head}\n{text}docs/how-to/dns.md has the configuration for its servers."),
+    )
 }
 
 async fn list(client: &Client) -> Result<CommandOutput, CliError> {

@@ -34,7 +34,7 @@ impl NodeBundle {
                 dir,
                 format!(
                     "node {id} has no directory; if its disk was lost, run `namingo-admin cluster replace-node {id}` (see \
-                     \"Replace a node\" in OPERATIONS.md). If it never ran, copy the directory that `cluster init` creates"
+                     \"Replace a node\" in docs/how-to/nodes.md). If it never ran, copy the directory that `cluster init` creates"
                 ),
             ),
             _ => BundleError::unreadable(dir, &e),

@@ -1,5 +1,5 @@
 //! Plain tables: one for each kind of object, with a row for each object and column names that say what they hold.
-//! `docs/MOVING.md` lists the columns. A table is a CSV file in any dialect that `table` reads, or a sheet of a workbook.
+//! `docs/reference/import-files.md` lists the columns. A table is a CSV file in any dialect that `table` reads, or a sheet of a workbook.
 
 mod cells;
 mod columns;

@@ -1,4 +1,4 @@
-//! Every table and index of the registry, one line each. `docs/DATA.md` explains them.
+//! Every table and index of the registry, one line each. `docs/reference/tables.md` explains them.
 //!
 //! The numbers and the names in quotes are part of the file format, and are never reused.
 

@@ -40,13 +40,16 @@ fn every_alert_is_tested_and_names_a_runbook() {
         .filter(|alert| !TESTS.iter().any(|test| test.contains(&format!("fires(\"{alert}\")"))))
         .collect();
     assert!(untried.is_empty(), "no test causes {untried:?}");
-    let page = prometheus::read("../docs/OPERATIONS.md");
+    let page = prometheus::read("../docs/how-to/runbooks.md");
     let headings: BTreeSet<&str> = page
         .lines()
         .filter(|line| line.starts_with('#'))
         .map(|line| line.trim_start_matches(['#', ' ']))
         .collect();
+    for alert in alerts {
+        assert!(page.contains(&format!("`{alert}`")), "no runbook names {alert}");
+    }
     for help in helps {
-        assert!(headings.contains(help), "docs/OPERATIONS.md has no heading {help:?}");
+        assert!(headings.contains(help), "docs/how-to/runbooks.md has no heading {help:?}");
     }
 }

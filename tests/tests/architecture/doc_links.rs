@@ -33,14 +33,7 @@ fn anchor(heading: &str) -> String {
 #[test]
 fn required_documents_exist() {
     let pages = files(".md");
-    for needed in [
-        "README.md",
-        "CHANGELOG.md",
-        "CONTRIBUTING.md",
-        "docs/ARCHITECTURE.md",
-        "docs/WALK.md",
-        "docs/DATA.md",
-    ] {
+    for needed in ["README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md", "docs/README.md"] {
         assert!(pages.iter().any(|page| page.path == needed), "{needed} is missing");
     }
     assert!(root().join("LICENSE").is_file(), "LICENSE is missing");
@@ -60,7 +53,8 @@ fn document_links_resolve() {
             let path = if file.is_empty() { root().join(&page.path) } else { folder.join(file) };
             let headings = || fs::read_to_string(&path).unwrap_or_default();
             let has = |text: &str| text.lines().any(|l| l.starts_with('#') && anchor(l) == fragment);
-            let dead_anchor = !fragment.is_empty() && file.ends_with(".md") && !has(&headings());
+            let dead_anchor =
+                !fragment.is_empty() && (file.is_empty() || file.ends_with(".md")) && !has(&headings());
             if !path.exists() || dead_anchor {
                 broken.push(format!("{}:{line}: {target}", page.path));
             }

@@ -1,4 +1,4 @@
-//! Plays the conversation in `docs/REGISTRARS.md`.
+//! Plays the conversation in `docs/how-to/connect-epp-client.md`.
 
 use tests::{epp::Session, test_cluster::TestCluster};
 
@@ -6,7 +6,7 @@ use tests::{epp::Session, test_cluster::TestCluster};
 fn server_responds_as_the_registrar_guide_shows() {
     let registry = TestCluster::start_with_fixed_clock(1, "2027-03-01T12:00:00Z");
     let mut session = Session::open(registry.at(1, 7700));
-    let page = std::fs::read_to_string(super::beside("../docs/REGISTRARS.md")).unwrap();
+    let page = std::fs::read_to_string(super::beside("../docs/how-to/connect-epp-client.md")).unwrap();
     let mut answer = String::new();
     for block in page.split("```xml").skip(1).map(|rest| rest.split("```").next().unwrap()) {
         let side = |prefix| -> String {

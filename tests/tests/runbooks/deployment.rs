@@ -16,12 +16,35 @@ use tests::test_cluster::{PortRange, http, program};
 /// How long any step may take on a busy machine.
 pub const TIMEOUT: Duration = Duration::from_secs(120);
 
-/// Returns the commands below a heading in `docs/OPERATIONS.md`, one per line.
+/// Returns the commands below a heading of the how-to guides, one per line.
 pub fn commands(heading: &str) -> Vec<String> {
-    let page = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/OPERATIONS.md");
-    let page = fs::read_to_string(page).unwrap();
-    let section = page.split(&format!("\n## {heading}\n")).nth(1).unwrap_or_else(|| panic!("no {heading}"));
-    let section = section.split("\n## ").next().unwrap();
+    let guides = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/how-to");
+    let read = |name: &str| {
+        format!(
+            "
+{}",
+            fs::read_to_string(guides.join(name)).unwrap()
+        )
+    };
+    let pages = ["backup.md", "disaster-recovery.md", "nodes.md", "runbooks.md"].map(read).concat();
+    let below = |level: &str| {
+        let (_, rest) = pages.split_once(&format!(
+            "
+{level} {heading}
+"
+        ))?;
+        rest.split(
+            "
+# ",
+        )
+        .next()?
+        .split(&format!(
+            "
+{level} "
+        ))
+        .next()
+    };
+    let section = below("##").or_else(|| below("#")).unwrap_or_else(|| panic!("no {heading}"));
     let code: Vec<&str> = section.lines().filter_map(|line| line.strip_prefix("    ")).collect();
     let found: Vec<String> = code.join("\n").replace("\\\n", "").lines().map(str::to_owned).collect();
     assert!(!found.is_empty(), "{heading} has no commands");

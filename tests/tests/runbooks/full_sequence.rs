@@ -78,13 +78,13 @@ fn runbooks_work_in_sequence_and_lose_no_domain() {
     let load = WriteLoad::start(&deployment, "cluster.toml", &[1, 3], "first");
     load.wait_for(20);
     replace_a_lost_node(&mut deployment);
-    deployment.follow("Backups");
+    deployment.follow("Make and verify a backup");
     let mut names = backed_up(&mut deployment, "cluster.toml", load);
     let digest = deployment.json(&format!("{ADMIN} cluster status --digest"))["majority"].clone();
     let moment = Timestamp(now_ms());
 
     leave_a_stale_section(&deployment);
-    let said = deployment.follow("Practise a restore").concat();
+    let said = deployment.follow("Practice a restore").concat();
     assert_eq!(said.matches("[node.2] is left out").count(), 2, "the dry run and the restore say so: {said}");
     assert_all_there(&deployment, "practice.toml", &names);
     deployment.ids("practice.toml").into_iter().for_each(|id| deployment.destroy(id));

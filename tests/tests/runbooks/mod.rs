@@ -1,4 +1,4 @@
-//! Tests the emergencies in `docs/OPERATIONS.md` with exactly the commands on that page.
+//! Tests the emergencies in `docs/how-to` with exactly the commands on those pages.
 
 mod deployment;
 mod full_sequence;
@@ -33,7 +33,7 @@ fn runbooks_for_stolen_key_wrong_clock_drill_and_node_replacement() {
         deployment.run("namingo-admin --data-dir data/cluster drill restore");
     }
     deployment.publish();
-    deployment.follow("When something happens");
+    deployment.follow("Runbooks");
     deployment.follow("Drills");
     let page = fs::read_to_string(deployment.path("drill.html")).unwrap();
     assert!(page.contains("another node leads (") && page.contains("<svg"), "{page}");
