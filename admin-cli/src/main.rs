@@ -7,13 +7,13 @@
 mod commands;
 mod input;
 mod output;
-#[cfg(test)]
-mod printed;
 mod target_node;
+#[cfg(test)]
+mod tests;
 
 use crate::output::result::{CliError, CommandOutput};
 use admin::command_hint;
-use clap::{CommandFactory, Parser, Subcommand};
+use clap::{Arg, ArgAction, CommandFactory, FromArgMatches, Parser, Subcommand};
 use std::process::ExitCode;
 use target_node::TargetNode;
 
@@ -41,7 +41,7 @@ use target_node::TargetNode;
         1  refused, failed, or not found\n  \
         2  the command line is wrong\n  \
         3  the node can't be reached, or can't serve now (no leader): try again, or at another node\n  \
-        4  it waits for a second person: see approval list"
+        4  it waits for four-eyes approval: see approval list"
 )]
 struct Cli {
     /// Print the response as JSON
@@ -63,9 +63,12 @@ enum Command {
     /// Backups: create, list, check, remove and restore them.
     #[command(subcommand)]
     Backup(crate::commands::backup::BackupCommand),
-    /// The hold on zones, mail and backups after a restore, and the background jobs.
+    /// The hold after a restore: no zone is published, no mail is sent and no backup is made until you resume them.
     #[command(subcommand)]
-    Jobs(crate::commands::restore_hold::RestoreHoldCommand),
+    RestoreHold(crate::commands::restore_hold::RestoreHoldCommand),
+    /// The background jobs of the nodes.
+    #[command(subcommand)]
+    Jobs(commands::jobs::JobsCommand),
     /// Mail to registrants: see the queue, send a test, report bounces.
     #[command(subcommand)]
     Mail(crate::commands::mail::MailCommand),
@@ -81,7 +84,8 @@ enum Command {
     Zone(crate::commands::zone::ZoneCommand),
     /// Accounts, payments, manual entries, statements and invoices.
     #[command(subcommand)]
-    Money(crate::commands::billing::BillingCommand),
+    #[command(alias = "money")]
+    Billing(crate::commands::billing::BillingCommand),
     /// Allocation tokens, which unlock reserved names or give a discount.
     #[command(subcommand)]
     Token(crate::commands::token::TokenCommand),
@@ -90,11 +94,12 @@ enum Command {
     Registrar(crate::commands::registrar::RegistrarCommand),
     /// Users: their roles, permissions and credentials.
     #[command(subcommand)]
-    Person(crate::commands::user::UserCommand),
+    #[command(alias = "person")]
+    User(crate::commands::user::UserCommand),
     /// Commands that wait for four-eyes approval.
     #[command(subcommand)]
     Approval(crate::commands::approval::ApprovalCommand),
-    /// The sealing keys: back them up, replace them, retire old ones.
+    /// The encryption (sealing) keys of personal data: back them up, replace them, retire old ones.
     #[command(subcommand)]
     Keys(crate::commands::keys::KeysCommand),
     /// Domains: find, show, register, change, delete, restore or move them.
@@ -136,9 +141,25 @@ enum Command {
     Completion(crate::commands::manual::CompletionArgs),
 }
 
+/// The definition of all commands, with the final help texts.
+fn command_line() -> clap::Command {
+    mark_repeatable(Cli::command())
+}
+
+/// Says which options may be repeated. Their comments don't, because many of them also describe a list in the API.
+fn mark_repeatable(command: clap::Command) -> clap::Command {
+    let mark = |arg: Arg| match arg.get_help().map(ToString::to_string) {
+        Some(help) if matches!(arg.get_action(), ArgAction::Append) && !arg.is_positional() => {
+            arg.help(format!("{help} [may be repeated]"))
+        }
+        _ => arg,
+    };
+    command.mut_args(mark).mut_subcommands(mark_repeatable)
+}
+
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> ExitCode {
-    let cli = match Cli::try_parse() {
+    let cli = match command_line().try_get_matches().and_then(|matches| Cli::from_arg_matches(&matches)) {
         Ok(cli) => cli,
         Err(error) => return ExitCode::from(output::usage(&error)),
     };
@@ -167,16 +188,17 @@ async fn run(cli: Cli) -> Result<CommandOutput, CliError> {
     match cli.command {
         Command::Cluster(command) => command.run(target).await,
         Command::Backup(command) => command.run(target).await,
+        Command::RestoreHold(command) => command.run(target).await,
         Command::Jobs(command) => command.run(target).await,
         Command::Mail(command) => command.run(target).await,
         Command::Drill(drill) => drill.run(target).await,
         Command::Clock(command) => command.run(target).await,
         Command::Tld(command) => command.run(target).await,
         Command::Zone(command) => command.run(target).await,
-        Command::Money(command) => command.run(target).await,
+        Command::Billing(command) => command.run(target).await,
         Command::Token(command) => command.run(target).await,
         Command::Registrar(command) => command.run(target).await,
-        Command::Person(command) => command.run(target).await,
+        Command::User(command) => command.run(target).await,
         Command::Approval(command) => command.run(target).await,
         Command::Keys(command) => command.run(target).await,
         Command::Domain(command) => command.run(target).await,
@@ -191,26 +213,7 @@ async fn run(cli: Cli) -> Result<CommandOutput, CliError> {
         Command::Journal(command) => command.run(target).await,
         Command::Epp(command) => command.run(target, cli.json),
         Command::Rst(command) => command.run(target),
-        Command::Manual(command) => command.run(Cli::command()),
-        Command::Completion(command) => command.run(Cli::command()),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// Every command without subcommands needs an example in its help.
-    #[test]
-    fn every_command_has_help_and_an_example() {
-        fn check_help(command: &clap::Command) {
-            let help = command.get_after_long_help().map(ToString::to_string).unwrap_or_default();
-            let is_leaf = command.get_subcommands().next().is_none();
-            assert!(!is_leaf || help.contains("namingo-admin "), "{} has no example", command.get_name());
-            assert!(command.get_about().is_some(), "{} is not explained", command.get_name());
-            command.get_subcommands().for_each(check_help);
-        }
-        Cli::command().debug_assert();
-        check_help(&Cli::command());
+        Command::Manual(command) => command.run(command_line()),
+        Command::Completion(command) => command.run(command_line()),
     }
 }

@@ -101,7 +101,8 @@ impl TargetNode {
         Ok(default.unwrap_or(DEV_DIR).into())
     }
 
-    fn node(&self, data_dir: &Path) -> u64 {
+    /// The node to use among those in a data directory.
+    pub fn node(&self, data_dir: &Path) -> u64 {
         // where a cluster was bootstrapped, there are directories of nodes that run elsewhere
         let rank = |id: &u64| (!is_listening(&paths::admin_socket(data_dir, *id)), *id);
         let first = || match numbers_in(data_dir, "").as_slice() {

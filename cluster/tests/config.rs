@@ -393,7 +393,7 @@ fn errors_in_the_mail_section_are_named() {
         (
             "https://registry.example/",
             "http://registry.example/",
-            "mail.pages: must be the URL at which holders reach the control panel, such as \
+            "mail.pages: must be the URL at which registrants reach the control panel, such as \
              \"https://registry.example/\", with a slash at its end",
         ),
     ];

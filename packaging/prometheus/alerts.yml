@@ -183,7 +183,7 @@ groups:
         for: 1h
         labels: { severity: ticket }
         annotations:
-          summary: Since the restore nothing goes out to name servers, and no backups are made. `namingo-admin jobs status` shows what waits.
+          summary: Since the restore nothing goes out to name servers, and no backups are made. `namingo-admin restore-hold status` shows what waits.
           docs: The site is gone
 
       - alert: NoMail
@@ -212,7 +212,7 @@ groups:
         expr: max by (job) (namingo_invoices_waiting) > 0
         labels: { severity: ticket }
         annotations:
-          summary: "{{ $value }} invoices wait for a person. `money check` with their month says what they lack."
+          summary: "{{ $value }} invoices wait for a person. `billing reconcile` with their month says what they lack."
           docs: Prices and invoices
 
       # --- certificates and backups

@@ -228,7 +228,7 @@ fn import_resumes_after_client_and_leader_are_killed() {
     registry.kill(leader);
     let workspace = Workspace::new(&registry);
     let said = workspace.run(&line);
-    assert!(said.contains("goes on with part"), "{said}");
+    assert!(said.contains("resumes with batch"), "{said}");
     let node = if leader == 1 { 2 } else { 1 };
     let said = workspace
         .run(&format!("namingo-admin --node {node} import compare {} --reason test", files.display()));

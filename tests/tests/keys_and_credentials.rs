@@ -329,7 +329,7 @@ fn a_rotation_waits_for_every_node_that_seals() {
         assert_eq!(contact_name(&mut registry.session(node, "alpha"), "new-1").as_deref(), Some(PERSONAL[0]));
     }
     let (sound, said) = registry.admin(3, &["keys", "list"]);
-    assert!(sound && said.contains("1,2,3") && !said.contains("did not tell"), "{said}");
+    assert!(sound && said.contains("1,2,3") && !said.contains("did not report"), "{said}");
 }
 
 /// Starts a node that must refuse. Returns its message without log lines.

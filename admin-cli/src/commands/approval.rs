@@ -39,8 +39,9 @@ pub enum ApprovalCommand {
         number: u64,
     },
     /// Reject a pending command. Its author can do this, too.
-    #[command(after_long_help = "Example:\n  namingo-admin approval refuse 3 --reason \"wrong price\"")]
-    Refuse {
+    #[command(after_long_help = "Example:\n  namingo-admin approval reject 3 --reason \"wrong price\"")]
+    #[command(alias = "refuse")]
+    Reject {
         /// The number of the approval
         number: u64,
         /// The reason, kept in the journal
@@ -66,7 +67,7 @@ impl ApprovalCommand {
                 let receipt = client.call(&GrantApproval { number }).await?;
                 CommandOutput::new(&receipt, format!("approval {number}: done (svTRID {})", receipt.svtrid))
             }
-            ApprovalCommand::Refuse { number, reason } => {
+            ApprovalCommand::Reject { number, reason } => {
                 let receipt = client.call(&RejectApproval { number, reason }).await?;
                 CommandOutput::new(
                     &receipt,

@@ -1,5 +1,6 @@
 //! `namingo-admin backup …`
 
+use crate::commands::cluster::recover;
 use crate::{
     output::{
         Progress,
@@ -58,7 +59,7 @@ pub enum BackupCommand {
     /// Create a new cluster from a backup (works without a node).
     ///
     /// Describe the new cluster in a file like cluster.toml, with its own data_dir and addresses. Its nodes get new
-    /// numbers, which are written to that file. Zones are not published until you run `namingo-admin jobs resume`.
+    /// numbers, which are written to that file. Zones are not published until you run `namingo-admin restore-hold resume`.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin backup restore --from /media/backup --keys namingo.keys --config new.toml\n  \
         namingo-admin backup restore --from /media/backup --keys namingo.keys --config new.toml \\\n    \
@@ -69,7 +70,7 @@ pub enum BackupCommand {
 #[derive(Debug, Args)]
 pub struct BackupSourceArgs {
     /// A directory or s3://BUCKET/PREFIX [default: what [backup] in the cluster's file says]
-    #[arg(long, value_name = "PLACE")]
+    #[arg(long, value_name = "LOCATION")]
     from: Option<String>,
     /// The cluster's configuration file, which says where the backups are [env: NAMINGO_CONFIG]
     /// [default: cluster.toml, or else /etc/namingo/cluster.toml]
@@ -83,7 +84,7 @@ pub struct BackupSourceArgs {
 #[derive(Debug, Args)]
 pub struct RestoreBackupArgs {
     /// A directory or s3://BUCKET/PREFIX
-    #[arg(long, value_name = "PLACE")]
+    #[arg(long, value_name = "LOCATION")]
     from: String,
     /// What `keys export` wrote
     #[arg(long, value_name = "FILE")]
@@ -128,8 +129,8 @@ impl BackupCommand {
         match self {
             BackupCommand::Create => create(target).await,
             BackupCommand::List(source) => {
-                let SelectedCluster { catalog: catalogue, notice } = source.select().await?;
-                let all: Vec<BackupView> = catalogue.backups.iter().map(to_view).collect();
+                let SelectedCluster { catalog, notice } = source.select().await?;
+                let all: Vec<BackupView> = catalog.backups.iter().map(to_view).collect();
                 CommandOutput::new(&all, notice + &render_table(&all))
             }
             BackupCommand::Verify(source) => verify(&source).await,
@@ -137,15 +138,17 @@ impl BackupCommand {
                 let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
                 let now = Timestamp(i64::try_from(now.as_millis()).unwrap_or(i64::MAX));
                 let before = now.plus_ms(-i64::from(keep_days) * DAY_MS);
-                let SelectedCluster { catalog: catalogue, notice } = source.select().await?;
-                if !notice.is_empty() && !source.is_own_cluster(&catalogue) {
+                let (SelectedCluster { catalog, notice }, own_id) = source.select_with_own_id().await?;
+                let is_own =
+                    catalog.backups.iter().all(|backup| Some(&backup.owner.cluster_id) == own_id.as_ref());
+                if !notice.is_empty() && !is_own {
                     return Err(CliError::Failed(format!(
                         "{notice}Nothing was removed, because {} does not describe that cluster; name the one to \
                          prune with --cluster",
                         source.config.display()
                     )));
                 }
-                let pruned = backup::prune(&catalogue, before).await?;
+                let pruned = backup::prune(&catalog, before).await?;
                 let gone: Vec<BackupView> = pruned.backups.iter().map(to_view).collect();
                 let (backups, files) = (gone.len(), pruned.log_files);
                 CommandOutput::new(
@@ -157,17 +160,18 @@ impl BackupCommand {
                 let location = open_location(&restore.from)?;
                 let at = restore.at.map(|at| at.0);
                 let selector = ClusterSelector { cluster: restore.cluster.as_deref(), configured: None, at };
-                let SelectedCluster { catalog: there, notice } = backup::select(&location, selector).await?;
+                let SelectedCluster { catalog, notice } = backup::select(&location, selector).await?;
                 if restore.dry_run {
-                    let dry_run = backup::restore_dry_run(&there, at, &restore.keys, &restore.config).await?;
-                    let answer = crate::commands::cluster::recover::render_dry_run(&dry_run)?;
+                    let dry_run =
+                        backup::restore_dry_run(&catalog, at, &restore.keys, &restore.config).await?;
+                    let answer = recover::render_dry_run(&dry_run)?;
                     return Ok(CommandOutput { text: notice + &answer.text, ..answer });
                 }
-                let bootstrapped = backup::restore(&there, at, &restore.keys, &restore.config).await?;
+                let bootstrapped = backup::restore(&catalog, at, &restore.keys, &restore.config).await?;
                 render_bootstrap(
                     &bootstrapped,
                     &restore.config,
-                    &(notice + &crate::commands::cluster::recover::render_skipped(&bootstrapped)),
+                    &(notice + &recover::render_skipped(&bootstrapped)),
                 )
             }
         }
@@ -175,20 +179,19 @@ impl BackupCommand {
 }
 
 impl BackupSourceArgs {
-    /// Whether these are the backups of the configuration's own cluster.
-    fn is_own_cluster(&self, catalogue: &backup::BackupCatalog) -> bool {
-        let configured = ClusterFile::load(&self.config).ok().as_ref().and_then(cluster_id);
-        catalogue.backups.iter().all(|backup| Some(&backup.owner.cluster_id) == configured.as_ref())
+    async fn select(&self) -> Result<SelectedCluster, CliError> {
+        Ok(self.select_with_own_id().await?.0)
     }
 
-    async fn select(&self) -> Result<SelectedCluster, CliError> {
+    /// Also returns the ID of the cluster that the configuration describes.
+    async fn select_with_own_id(&self) -> Result<(SelectedCluster, Option<String>), CliError> {
         let file = ClusterFile::load(&self.config);
         let configured = file.as_ref().ok().and_then(cluster_id);
         let location = match &self.from {
             Some(location) => location.clone(),
             None => {
                 let missing =
-                    || format!("{} has no [backup]; name a place with --from", self.config.display());
+                    || format!("{} has no [backup]; name a location with --from", self.config.display());
                 file.map_err(|e| CliError::Usage(e.to_string()))?
                     .backup_location()
                     .ok_or_else(|| CliError::Usage(missing()))?
@@ -196,7 +199,8 @@ impl BackupSourceArgs {
         };
         let selector =
             ClusterSelector { cluster: self.cluster.as_deref(), configured: configured.as_deref(), at: None };
-        Ok(backup::select(&open_location(&location)?, selector).await?)
+        let selected = backup::select(&open_location(&location)?, selector).await?;
+        Ok((selected, configured))
     }
 }
 
@@ -233,8 +237,8 @@ async fn create(target: &TargetNode) -> Result<CommandOutput, CliError> {
 }
 
 async fn verify(source: &BackupSourceArgs) -> Result<CommandOutput, CliError> {
-    let SelectedCluster { catalog: catalogue, notice } = source.select().await?;
-    let found = backup::verify(&catalogue).await?;
+    let SelectedCluster { catalog, notice } = source.select().await?;
+    let found = backup::verify(&catalog).await?;
     let checked = VerifyReport {
         sound: found.intact.iter().map(to_view).collect(),
         until: found.until.map(DateTime),
@@ -289,7 +293,7 @@ pub fn render_bootstrap(
     let _ = write!(
         text,
         "Zones, mail and automatic backups are on hold. Check the registry, and release them unless this is a practice \
-         copy:\n  namingo-admin {options} jobs status\n  namingo-admin {options} jobs resume\n"
+         copy:\n  namingo-admin {options} restore-hold status\n  namingo-admin {options} restore-hold resume\n"
     );
     let restored = RestoreReport {
         cluster_id: &made.cluster_id,

@@ -42,7 +42,7 @@ pub enum ContactCommand {
     Update(UpdateArgs),
     /// Delete a contact that no domain uses.
     #[command(after_long_help = "Example:\n  \
-        namingo-admin contact delete sh8013 --reason \"asked for by the person, ticket 916\"")]
+        namingo-admin contact delete sh8013 --reason \"requested by the data subject, ticket 916\"")]
     Delete(ContactArgs),
 }
 
@@ -60,10 +60,10 @@ pub struct ContactArgs {
 pub struct UpdateArgs {
     /// The handle
     handle: String,
-    /// A status to set: serverUpdateProhibited, serverDeleteProhibited or serverTransferProhibited; may be repeated
+    /// A status to set: serverUpdateProhibited, serverDeleteProhibited or serverTransferProhibited
     #[arg(long, value_name = "STATUS")]
     add: Vec<String>,
-    /// A status to remove; may be repeated
+    /// A status to remove
     #[arg(long, value_name = "STATUS")]
     remove: Vec<String>,
     #[command(flatten)]

@@ -46,21 +46,28 @@ pub enum DisclosureCommand {
     },
     /// Disclose some of the data. The policy may require four-eyes approval.
     #[command(after_long_help = "Example:\n  \
-        namingo-admin disclosure propose 1042 --give name,address --reason \"the trademark is registered\"")]
+        namingo-admin disclosure propose 1042 --fields name,address --reason \"the trademark is registered\"")]
     Propose {
         /// The number of the request
         number: u64,
         /// The fields to disclose: name, address, email, phone
-        #[arg(long, value_name = "FIELDS", required = true, value_delimiter = ',')]
+        #[arg(
+            long = "fields",
+            alias = "give",
+            value_name = "FIELDS",
+            required = true,
+            value_delimiter = ','
+        )]
         give: Vec<String>,
         /// The reason; the requester reads it
         #[arg(long, value_name = "TEXT")]
         reason: String,
     },
-    /// Refuse a request. The policy may require four-eyes approval.
+    /// Reject a request. The policy may require four-eyes approval.
     #[command(after_long_help = "Example:\n  \
-        namingo-admin disclosure refuse 1042 --reason \"the request names no right that the name breaks\"")]
-    Refuse {
+        namingo-admin disclosure reject 1042 --reason \"the request names no right that the name breaks\"")]
+    #[command(alias = "refuse")]
+    Reject {
         /// The number of the request
         number: u64,
         /// The reason; the requester reads it
@@ -150,7 +157,10 @@ impl DisclosureCommand {
                 let rows: Vec<_> = all.iter().map(row).collect();
                 CommandOutput::new(
                     &all,
-                    columns(["NUMBER", "NAME", "WHO", "GROUND", "FIELDS", "STATE", "DUE"], &rows),
+                    columns(
+                        ["NUMBER", "DOMAIN", "REQUESTER", "LEGAL BASIS", "FIELDS", "STATE", "DUE"],
+                        &rows,
+                    ),
                 )
             }
             DisclosureCommand::Show { number, reason } => {
@@ -161,7 +171,7 @@ impl DisclosureCommand {
                 number,
                 &client.call(&ProposeDisclosure { number, fields: give, reason }).await?,
             ),
-            DisclosureCommand::Refuse { number, reason } => {
+            DisclosureCommand::Reject { number, reason } => {
                 let refuse = ProposeDisclosure { number, fields: Vec::new(), reason };
                 render_decision(number, &client.call(&refuse).await?)
             }
@@ -270,7 +280,7 @@ fn render_token(
 fn render_decision(number: u64, decided: &DisclosureDecided) -> Result<CommandOutput, CliError> {
     let what = match decided.state.as_str() {
         "proposed" => command_hint::complete(&format!(
-            "waits for another person to read and approve it: `namingo-admin disclosure show {number}`"
+            "waits for another user to read and approve it: `namingo-admin disclosure show {number}`"
         )),
         "granted" => "the data is given; the requester gets a mail".to_owned(),
         _ => "refused; the requester gets a mail".to_owned(),
@@ -292,22 +302,22 @@ fn row(request: &DisclosureView) -> [String; 7] {
 }
 
 fn render(DisclosureDetails { request, papers: documents }: &DisclosureDetails) -> String {
-    let marks = [(request.urgent, "urgent"), (request.quiet, "the holder should not know yet")];
+    let marks = [(request.urgent, "urgent"), (request.quiet, "the registrant must not be notified yet")];
     let list = |fields: &Vec<String>| if fields.is_empty() { "nothing".into() } else { fields.join(", ") };
     let sheet = KeyValues::default()
         .with("request", &request.number)
         .with("name", &request.name)
         .with("from", &request.who)
         .with_optional("account", request.account.as_ref())
-        .with("ground", &request.ground)
+        .with("legal basis", &request.ground)
         .with_each("", marks.into_iter().filter(|(is, _)| *is).map(|(_, mark)| mark))
         .with("asks for", &list(&request.fields))
         .with("can get", &list(&request.allowed))
-        .with("people decide", &request.people)
+        .with("users who decide", &request.people)
         .with("state", &request.state)
         .with("received", &request.received)
         .with("due", &request.due)
-        .with_optional("holder can answer until", request.hears_until)
+        .with_optional("objection period ends", request.hears_until)
         .with_optional("proposed", request.proposed.as_ref().map(list))
         .with_optional("proposal", request.proposal)
         .with_each("decided by", &request.decided_by)
@@ -323,8 +333,8 @@ fn with_documents(fields: KeyValues, documents: &DisclosureDocumentsView) -> Key
     fields
         .with("requester", &documents.person)
         .with("e-mail", &documents.email)
-        .with_each("why", documents.why.lines())
-        .with_each("holder says", documents.objection.iter().flat_map(|text| text.lines()))
+        .with_each("grounds", documents.why.lines())
+        .with_each("objection", documents.objection.iter().flat_map(|text| text.lines()))
         .with_each("answer", documents.reason.iter().flat_map(|text| text.lines()))
-        .with_each("holder's data", data)
+        .with_each("registrant's data", data)
 }

@@ -33,8 +33,9 @@ pub enum HistoryCommand {
     #[command(after_long_help = "Example:\n  namingo-admin history tld example")]
     Tld(ObjectArgs),
     /// A user's permissions and credentials.
-    #[command(after_long_help = "Example:\n  namingo-admin history person ada")]
-    Person(ObjectArgs),
+    #[command(after_long_help = "Example:\n  namingo-admin history user ada")]
+    #[command(alias = "person")]
+    User(ObjectArgs),
 }
 
 #[derive(Debug, Args)]
@@ -42,7 +43,7 @@ pub struct ObjectArgs {
     /// The name, handle or clID; deleted objects work, too
     name: String,
     /// How many changes at most, the newest first
-    #[arg(long, value_name = "N", default_value_t = 20, value_parser = clap::value_parser!(u16).range(1..=10_000))]
+    #[arg(long, alias = "limit", value_name = "N", default_value_t = 20, value_parser = clap::value_parser!(u16).range(1..=10_000))]
     changes: u16,
 }
 
@@ -54,7 +55,7 @@ impl HistoryCommand {
             HistoryCommand::Contact(args) => (HistoryObjectKind::Contact, args),
             HistoryCommand::Registrar(args) => (HistoryObjectKind::Registrar, args),
             HistoryCommand::Tld(args) => (HistoryObjectKind::Tld, args),
-            HistoryCommand::Person(args) => (HistoryObjectKind::Person, args),
+            HistoryCommand::User(args) => (HistoryObjectKind::Person, args),
         };
         let (client, max) = (target.client()?, usize::from(args.changes));
         let mut all = HistoryView::default();
@@ -72,7 +73,7 @@ impl HistoryCommand {
         let mut text: String = all.entries.iter().map(|entry| render_entry(entry, &args.name)).collect();
         if is_truncated {
             // Writing into a String can't fail.
-            let _ = writeln!(text, "There are earlier changes: say --changes {}", max.saturating_mul(5));
+            let _ = writeln!(text, "There are earlier changes: use --changes {}", max.saturating_mul(5));
         }
         CommandOutput::new(&all.entries, text)
     }

@@ -70,10 +70,10 @@ pub struct UpdateArgs {
 #[derive(Debug, Args)]
 #[group(required = true, multiple = true)]
 struct ChangeArgs {
-    /// A status to set: serverUpdateProhibited or serverDeleteProhibited; may be repeated
+    /// A status to set: serverUpdateProhibited or serverDeleteProhibited
     #[arg(long, value_name = "STATUS")]
     add: Vec<String>,
-    /// A status to remove; may be repeated
+    /// A status to remove
     #[arg(long, value_name = "STATUS")]
     remove: Vec<String>,
     /// An address to add; several may follow
@@ -132,7 +132,7 @@ fn render(host: &HostView) -> String {
         .with("registrar", &host.sponsor)
         .with_each("address", &host.addresses)
         .with_each("status", &host.statuses)
-        .with_optional("lies below", host.below.as_ref())
+        .with_optional("superordinate", host.below.as_ref())
         .with("created", &format!("{}{}", host.created, by(&host.creator)))
         .with_optional("updated", host.updated.map(updated))
         .with("ROID", &host.roid)

@@ -36,15 +36,15 @@ pub struct OutcomeArgs {
 #[derive(Debug, Args)]
 #[command(after_long_help = "Examples:\n  \
     namingo-admin journal\n  \
-    namingo-admin journal --person ada --since 2026-11-01 --until 2026-12-01\n  \
-    namingo-admin journal --verb policy_set --object example --json\n  \
+    namingo-admin journal --user ada --since 2026-11-01 --until 2026-12-01\n  \
+    namingo-admin journal --command policy_set --object example --json\n  \
     namingo-admin journal --rows 100 --before 51234")]
 pub struct JournalArgs {
     /// How many rows, at most 1000
-    #[arg(long, value_name = "N", default_value_t = 20, value_parser = clap::value_parser!(u16).range(1..=1000))]
+    #[arg(long, alias = "limit", value_name = "N", default_value_t = 20, value_parser = clap::value_parser!(u16).range(1..=1000))]
     rows: u16,
     /// Only rows before this cursor: the end of the last page, or a log index
-    #[arg(long, value_name = "PLACE")]
+    #[arg(long, value_name = "CURSOR")]
     before: Option<String>,
     /// From this time on: a date or an instant
     #[arg(long, value_name = "TIME")]
@@ -53,13 +53,13 @@ pub struct JournalArgs {
     #[arg(long, value_name = "TIME")]
     until: Option<DateTime>,
     /// Done or approved by this user
-    #[arg(long, value_name = "NAME")]
+    #[arg(long = "user", alias = "person", value_name = "NAME")]
     person: Option<String>,
     /// About this object
     #[arg(long, value_name = "NAME")]
     object: Option<String>,
     /// This command, as the journal names it: domain_update
-    #[arg(long, value_name = "WORD")]
+    #[arg(long = "command", alias = "verb", value_name = "WORD")]
     verb: Option<String>,
 }
 
@@ -75,9 +75,9 @@ impl OutcomeArgs {
 fn render_lookup(svtrid: &str, view: &OutcomeView) -> String {
     let Some(row) = &view.row else {
         return format!(
-            "{svtrid} is not a write, or was not carried out up to {}.\nA write that was issued before {} (60 s earlier) \
+            "{svtrid} is not a write, or was not executed up to {}.\nA write that was issued before {} (60 s earlier) \
              never will be; otherwise ask again in a minute.\nThe journal was searched for writes issued since {}; for \
-             an older one say --since.",
+             an older one use --since.",
             view.state_time, view.settled_before, view.since
         );
     };
@@ -86,7 +86,7 @@ fn render_lookup(svtrid: &str, view: &OutcomeView) -> String {
         .with("command", &format!("{} {}", row.verb, row.object))
         .with("by", &author(row))
         .with("issued", &row.issued)
-        .with("carried out", &row.at)
+        .with("executed", &row.at)
         .with("svTRID", &row.svtrid)
         .with_each("before", row.changes.iter().map(|change| format!("{}: {}", change.field, change.old)))
         .text()

@@ -21,7 +21,7 @@ pub enum KeysCommand {
     /// key lacks it or has another one.
     #[command(after_long_help = "Example:\n  namingo-admin keys list")]
     List,
-    /// Write the sealing keys of a node of this machine into a file, as a backup (works without a node).
+    /// Write the encryption keys of a node of this machine into a file, as a backup (works without a node).
     ///
     /// Anyone with this file can read every contact. Keep it safe, and away from the backups of the data.
     #[command(after_long_help = "Example:\n  \
@@ -88,8 +88,8 @@ impl KeysCommand {
             KeysCommand::Rotate => {
                 let done = target.client()?.call(&RotateKey {}).await?;
                 let text = format!(
-                    "new records are sealed with epoch {} ({}); nodes {} hold its key (svTRID {})\nOlder records are \
-                     sealed anew in the background: see `namingo-admin keys list`. Export the keys again for your backup.",
+                    "new records are encrypted with epoch {} ({}); nodes {} hold its key (svTRID {})\nOlder records are \
+                     re-encrypted in the background: see `namingo-admin keys list`. Export the keys again for your backup.",
                     done.epoch,
                     done.fingerprint,
                     comma_separated(&done.nodes),
@@ -165,7 +165,7 @@ fn render(view: &KeysView) -> String {
     let mut out = columns(heading, &rows);
     for node in &view.silent {
         // Writing into a String can't fail.
-        let _ = writeln!(out, "node {} did not tell what it holds: {}", node.id, node.why);
+        let _ = writeln!(out, "node {} did not report its keys: {}", node.id, node.why);
     }
     out
 }

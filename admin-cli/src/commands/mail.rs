@@ -41,9 +41,10 @@ pub enum MailCommand {
     /// Reads the returned message from standard input, as a mail server delivers it to a program. With --message-id it needs
     /// no message. Only reports that a mailbox or domain does not exist have an effect.
     #[command(after_long_help = "Examples:\n  \
-        namingo-admin mail returned < message.eml\n  \
-        namingo-admin mail returned --message-id 4711.0.1.9f86d081884c7d659a2feaa0c55ad015@registry.example")]
-    Returned {
+        namingo-admin mail bounce < message.eml\n  \
+        namingo-admin mail bounce --message-id 4711.0.1.9f86d081884c7d659a2feaa0c55ad015@registry.example")]
+    #[command(alias = "returned")]
+    Bounce {
         /// The Message-ID of the registry's mail, if you have no report of a mail server
         #[arg(long, value_name = "ID")]
         message_id: Option<String>,
@@ -75,7 +76,7 @@ impl MailCommand {
                     format!("{} has taken the mail; see whether it arrives", done.server),
                 )
             }
-            MailCommand::Returned { message_id, status } => {
+            MailCommand::Bounce { message_id, status } => {
                 let returned = match message_id {
                     Some(message_id) => ReportBounce { message_id, status },
                     None => match read_bounce()? {

@@ -12,6 +12,7 @@ pub(crate) mod drill;
 pub(crate) mod epp;
 pub(crate) mod history;
 pub(crate) mod host;
+pub(crate) mod jobs;
 pub(crate) mod journal;
 pub(crate) mod keys;
 pub(crate) mod mail;

@@ -72,9 +72,9 @@ pub struct RstArgs {
     #[command(flatten)]
     service: EppServerArgs,
     /// A TLD to test in
-    #[arg(long = "tld", value_name = "ZONE", required = true)]
+    #[arg(long = "tld", value_name = "TLD", required = true)]
     zones: Vec<String>,
-    /// Only this case; several may be named
+    /// Only this case
     #[arg(long = "case", value_name = "CASE")]
     cases: Vec<String>,
     /// Show the frames behind each finding
@@ -132,7 +132,7 @@ struct SecondRegistrarArgs {
 }
 
 #[derive(Debug, Args)]
-#[command(next_help_heading = "What the registry is like (found out if it is not said)")]
+#[command(next_help_heading = "The registry's properties (detected if not given)")]
 struct RegistryArgs {
     /// Whether domains have contacts, for both registrars
     #[arg(long, value_enum, conflicts_with_all = ["clid01_data_model", "clid02_data_model"])]

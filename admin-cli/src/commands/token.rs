@@ -43,10 +43,10 @@ pub enum TokenCommand {
 pub struct AddArgs {
     /// The TLD
     tld: String,
-    /// A label that the token is for; may be repeated
+    /// A label that the token is for
     #[arg(long, value_name = "LABEL")]
     label: Vec<String>,
-    /// A registrar that may use it; may be repeated [default: all]
+    /// A registrar that may use it [default: all]
     #[arg(long, value_name = "CLID")]
     registrar: Vec<String>,
     /// How often it can be used
@@ -55,10 +55,10 @@ pub struct AddArgs {
     /// Percent off the first year
     #[arg(long, value_name = "N")]
     percent: Option<u8>,
-    /// The price of the first year, as "5.00 EUR"; may be repeated, for each currency
+    /// The price of the first year, as "5.00 EUR", for each currency
     #[arg(long, value_name = "AMOUNT", conflicts_with = "percent")]
     price: Vec<String>,
-    /// A class of names that it is for; may be repeated [default: standard]
+    /// A class of names that it is for [default: standard]
     #[arg(long, value_name = "CLASS")]
     class: Vec<String>,
     /// For transfers, not for registrations
@@ -90,7 +90,7 @@ impl AddArgs {
         let text = match (created.id, created.waits) {
             (Some(id), _) => format!("This is token {id}. It is shown now and never again."),
             (None, Some(number)) => format!(
-                "It is shown now and never again. It works once another person has said: namingo-admin approval approve \
+                "It is shown now and never again. It works once another user has run: namingo-admin approval approve \
                  {number}"
             ),
             (None, None) => "It is shown now and never again.".to_owned(),

@@ -39,48 +39,50 @@ pub enum UserCommand {
     Add(Box<AddArgs>),
     /// List the users of the registry, or of a registrar.
     #[command(after_long_help = "Examples:\n  \
-        namingo-admin person list\n  \
-        namingo-admin person list --registrar alpha")]
+        namingo-admin user list\n  \
+        namingo-admin user list --registrar alpha")]
     List {
         /// The clID of the registrar whose users are listed
         #[arg(long, value_name = "CLID")]
         registrar: Option<String>,
     },
     /// Show a user: role, permissions, certificates, sessions.
-    #[command(after_long_help = "Example:\n  namingo-admin person show ada")]
+    #[command(after_long_help = "Example:\n  namingo-admin user show ada")]
     Show {
         /// The user
         name: String,
     },
     /// Change a user's role, end date or language.
     #[command(after_long_help = "Examples:\n  \
-        namingo-admin person change max --role abuse\n  \
-        namingo-admin person change max --until 2027-12-31")]
-    Change(UpdateArgs),
+        namingo-admin user update max --role abuse\n  \
+        namingo-admin user update max --until 2027-12-31")]
+    #[command(alias = "change")]
+    Update(UpdateArgs),
     /// Revoke all of a user's access, immediately and permanently.
     ///
     /// Their certificates are refused and their sessions end, on all nodes.
-    #[command(after_long_help = "Example:\n  namingo-admin person remove max")]
+    #[command(after_long_help = "Example:\n  namingo-admin user remove max")]
     Remove {
         /// The user
         name: String,
     },
     /// Reset a user's password, and optionally their TOTP secret. Their sessions end.
     #[command(after_long_help = "Examples:\n  \
-        namingo-admin person password ada\n  \
-        namingo-admin person password ada --new-codes")]
+        namingo-admin user password ada\n  \
+        namingo-admin user password ada --reset-totp")]
     Password {
         /// The user
         name: String,
         /// Generate a new TOTP secret, too
-        #[arg(long)]
-        new_codes: bool,
+        #[arg(long, alias = "new-codes")]
+        reset_totp: bool,
         #[command(flatten)]
         source: PasswordArgs,
     },
     /// Print the current TOTP code, for users without a phone (works without a node).
-    #[command(after_long_help = "Example:\n  namingo-admin person code GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ")]
-    Code {
+    #[command(after_long_help = "Example:\n  namingo-admin user totp GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ")]
+    #[command(alias = "code")]
+    Totp {
         /// The secret from `user add`; other users of this machine can see it in the list of processes
         #[arg(value_parser = parse_totp_secret)]
         secret: std::sync::Arc<TotpSecret>,
@@ -142,7 +144,7 @@ pub enum CertificateCommand {
     /// Run this on the machine with the certificate authority (data_dir/ca). Give the user the new directory admin-NAME,
     /// for --admin-cert-dir. A user can have two certificates at a time.
     #[command(after_long_help = "Example:\n  \
-        namingo-admin person certificate issue ada --config cluster.toml")]
+        namingo-admin user certificate issue ada --config cluster.toml")]
     Issue {
         /// The user
         name: String,
@@ -151,8 +153,9 @@ pub enum CertificateCommand {
         config: PathBuf,
     },
     /// Revoke a certificate at once, on all nodes and on open connections.
-    #[command(after_long_help = "Example:\n  namingo-admin person certificate withdraw ada 5f0c…")]
-    Withdraw {
+    #[command(after_long_help = "Example:\n  namingo-admin user certificate revoke ada 5f0c…")]
+    #[command(alias = "withdraw")]
+    Revoke {
         /// The user
         name: String,
         /// The certificate, as `user show` lists it
@@ -165,7 +168,7 @@ pub enum UnixUserCommand {
     /// Let a Unix user on the nodes' machines act as this user.
     ///
     /// With the package, that is all. Otherwise start the node with --socket-dir, and give this program the same option.
-    #[command(after_long_help = "Example:\n  namingo-admin person unix-user add ada ada")]
+    #[command(after_long_help = "Example:\n  namingo-admin user unix-user add ada ada")]
     Add {
         /// The user
         name: String,
@@ -173,7 +176,7 @@ pub enum UnixUserCommand {
         user: String,
     },
     /// Stop a Unix user from acting as this user.
-    #[command(after_long_help = "Example:\n  namingo-admin person unix-user remove ada ada")]
+    #[command(after_long_help = "Example:\n  namingo-admin user unix-user remove ada ada")]
     Remove {
         /// The user
         name: String,
@@ -188,17 +191,17 @@ fn add_help() -> String {
         roles.map(Role::as_str).collect::<Vec<_>>().join(", ")
     };
     format!(
-        "Roles of the registry's people: {}.\nRoles of registrars' people: {}.\n\nExamples:\n  \
-         namingo-admin person add ada --role administrator\n  \
-         namingo-admin person add max --role support --until 2027-06-30\n  \
-         namingo-admin person add olga --role owner --registrar alpha",
+        "Roles of the registry's staff: {}.\nRoles of registrars' users: {}.\n\nExamples:\n  \
+         namingo-admin user add ada --role administrator\n  \
+         namingo-admin user add max --role support --until 2027-06-30\n  \
+         namingo-admin user add olga --role owner --registrar alpha",
         roles(true),
         roles(false)
     )
 }
 
 fn parse_totp_secret(text: &str) -> Result<std::sync::Arc<TotpSecret>, String> {
-    let form = "this is no secret of one-time codes: 26 or more of the letters A to Z and digits 2 to 7";
+    let form = "this is not a TOTP secret: 26 or more of the letters A to Z and digits 2 to 7";
     TotpSecret::parse(text).map(std::sync::Arc::new).ok_or_else(|| form.to_owned())
 }
 
@@ -252,7 +255,7 @@ impl Submission {
         if let Some(secret) = secrets.code_secret {
             text.push_str(&format!("secret of one-time codes, shown only now: {secret}\n"));
             text.push_str(&format!(
-                "Put it into an app for such codes, or ask for one: namingo-admin person code {secret}\n"
+                "Put it into an app for such codes, or ask for one: namingo-admin user totp {secret}\n"
             ));
         }
         if let Some(directory) = secrets.directory {
@@ -275,14 +278,14 @@ impl UserCommand {
                 let rows: Vec<_> = all.iter().map(row).collect();
                 CommandOutput::new(
                     &all,
-                    columns(["PERSON", "ROLE", "PANEL", "CERTIFICATES", "UNTIL", "SINCE"], &rows),
+                    columns(["USER", "ROLE", "PANEL", "CERTIFICATES", "UNTIL", "SINCE"], &rows),
                 )
             }
             UserCommand::Show { name } => {
                 let reply = target.client()?.call(&ShowUser { name }).await?;
                 CommandOutput::new(&reply, render(&reply))
             }
-            UserCommand::Change(UpdateArgs { name, role, until, no_end, language }) => {
+            UserCommand::Update(UpdateArgs { name, role, until, no_end, language }) => {
                 let change = UpdateUser { name, role, until, no_end, language, ..UpdateUser::default() };
                 update(target, &change, "is changed").await
             }
@@ -293,9 +296,9 @@ impl UserCommand {
                     format!("{name} may do nothing any more (svTRID {})", receipt.svtrid),
                 )
             }
-            UserCommand::Password { name, new_codes, source } => {
+            UserCommand::Password { name, reset_totp, source } => {
                 let chosen = source.choose()?;
-                let codes = new_codes.then(generate_totp_secret).transpose()?;
+                let codes = reset_totp.then(generate_totp_secret).transpose()?;
                 let change = SetUserCredentials {
                     name,
                     password: Some(chosen.password.clone()),
@@ -312,7 +315,7 @@ impl UserCommand {
                 };
                 submitted.render(&format!("{} has a new password", change.name), secrets)
             }
-            UserCommand::Code { secret } => {
+            UserCommand::Totp { secret } => {
                 let since = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
                 let code = secret.code(Timestamp(i64::try_from(since.as_millis()).unwrap_or(i64::MAX)));
                 CommandOutput::new(&code, code.as_str())
@@ -383,7 +386,7 @@ impl CertificateCommand {
                 let secrets = GeneratedSecrets { directory: Some(&directory), ..GeneratedSecrets::default() };
                 submitted.render(&format!("{} has a new certificate", change.name), secrets)
             }
-            CertificateCommand::Withdraw { name, fingerprint } => {
+            CertificateCommand::Revoke { name, fingerprint } => {
                 let withdraw_certificate = Some(fingerprint);
                 let change = UpdateUser { name, withdraw_certificate, ..UpdateUser::default() };
                 update(target, &change, "can't use this certificate any more").await
@@ -405,14 +408,14 @@ fn row(user: &UserView) -> [String; 6] {
 
 fn render(user: &UserView) -> String {
     KeyValues::default()
-        .with("person", &user.name)
+        .with("user", &user.name)
         .with("works for", user.registrar.as_deref().unwrap_or("the registry"))
         .with("role", &user.role)
-        .with("may", &user.permissions.join(", "))
+        .with("permissions", &user.permissions.join(", "))
         .with("since", &user.created)
         .with_optional("until", user.until)
         .with_optional("removed", user.removed)
-        .with("panel", if user.uses_panel { "has a password and one-time codes" } else { "no access" })
+        .with("panel", if user.uses_panel { "has a password and a TOTP secret" } else { "no access" })
         .with("sessions", &user.sessions)
         .with_each("certificate", user.certificates.iter().map(registrar::render_certificate))
         .with_each("Unix user", &user.unix_users)

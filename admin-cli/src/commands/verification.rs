@@ -18,10 +18,10 @@ use clap::{Args, Subcommand};
 #[derive(Debug, Subcommand)]
 pub enum VerificationCommand {
     /// List the open cases: first those that need a decision by staff, then the rest by date.
-    #[command(after_long_help = "Example:\n  namingo-admin verification list --zone example")]
+    #[command(after_long_help = "Example:\n  namingo-admin verification list --tld example")]
     List {
         /// Only cases of this TLD
-        #[arg(long, value_name = "ZONE")]
+        #[arg(long = "tld", alias = "zone", value_name = "TLD")]
         zone: Option<String>,
     },
     /// Show a registrant's verification status, without personal data.
@@ -34,8 +34,9 @@ pub enum VerificationCommand {
     ///
     /// The domains of a registrant with a failed claim leave the zone soon.
     #[command(after_long_help = "Example:\n  \
-        namingo-admin verification judge sh8013 --true name address --reason \"saw the passport, ticket 916\"")]
-    Judge(ReviewArgs),
+        namingo-admin verification review sh8013 --verified name address --reason \"saw the passport, ticket 916\"")]
+    #[command(alias = "judge")]
+    Review(ReviewArgs),
     /// Open a case for one domain, after somebody reported its registrant.
     #[command(after_long_help = "Example:\n  \
         namingo-admin verification open shop.example --level high --reason \"report 33/27\"")]
@@ -60,7 +61,7 @@ pub enum VerificationCommand {
     },
     /// Take a registrant's domains out of the zone now.
     #[command(after_long_help = "Example:\n  \
-        namingo-admin verification hold sh8013 --reason \"the brake stopped it; the list is right\"")]
+        namingo-admin verification hold sh8013 --reason \"the suspension limit stopped it; the list is right\"")]
     Hold(CaseArgs),
     /// Close a registrant's case without evidence. The domains return to the zone.
     #[command(after_long_help = "Example:\n  \
@@ -68,8 +69,9 @@ pub enum VerificationCommand {
     Withdraw(CaseArgs),
     /// Revoke a registrar's attestations from a given date. Its registrants are asked for evidence in daily batches.
     #[command(after_long_help = "Example:\n  \
-        namingo-admin verification distrust alpha --since 2027-03-01 --reason \"the samples were forged\"")]
-    Distrust {
+        namingo-admin verification revoke-attestations alpha --since 2027-03-01 --reason \"the samples were forged\"")]
+    #[command(alias = "distrust")]
+    RevokeAttestations {
         /// The registrar, by clID
         registrar: String,
         /// The first day whose attestations no longer count
@@ -79,8 +81,9 @@ pub enum VerificationCommand {
         why: ReasonArg,
     },
     /// Show or change the verification settings that apply to all TLDs.
-    #[command(after_long_help = "Example:\n  namingo-admin verification rules --mails-a-day 2")]
-    Rules(SettingsArgs),
+    #[command(after_long_help = "Example:\n  namingo-admin verification settings --mails-a-day 2")]
+    #[command(alias = "rules")]
+    Settings(SettingsArgs),
 }
 
 /// A registrant's case, and the reason for the action.
@@ -89,7 +92,7 @@ pub struct CaseArgs {
     /// The contact's handle
     holder: String,
     /// Only in this TLD [default: all TLDs]
-    #[arg(long, value_name = "ZONE")]
+    #[arg(long = "tld", alias = "zone", value_name = "TLD")]
     zone: Option<String>,
     #[command(flatten)]
     why: ReasonArg,
@@ -101,13 +104,13 @@ pub struct ReviewArgs {
     /// The contact's handle
     holder: String,
     /// Claims that are verified
-    #[arg(long = "true", value_name = "CLAIM", num_args = 1..)]
+    #[arg(long = "verified", alias = "true", value_name = "CLAIM", num_args = 1..)]
     good: Vec<String>,
     /// Claims that failed verification
-    #[arg(long = "false", value_name = "CLAIM", num_args = 1..)]
+    #[arg(long = "failed", alias = "false", value_name = "CLAIM", num_args = 1..)]
     wrong: Vec<String>,
     /// Claims with too little evidence; the registrant is asked again
-    #[arg(long, value_name = "CLAIM", num_args = 1..)]
+    #[arg(long = "insufficient", alias = "back", value_name = "CLAIM", num_args = 1..)]
     back: Vec<String>,
     #[command(flatten)]
     why: ReasonArg,
@@ -122,7 +125,7 @@ pub struct SettingsArgs {
     #[arg(long, value_name = "N")]
     mails_a_day: Option<u8>,
     /// How many days a disclosure is hidden from the registrant, if an authority asks for secrecy
-    #[arg(long, value_name = "DAYS")]
+    #[arg(long = "secrecy-days", alias = "quiet-days", value_name = "DAYS")]
     quiet_days: Option<u16>,
     /// How many open disclosure requests one requester can have
     #[arg(long, value_name = "N")]
@@ -144,7 +147,13 @@ impl VerificationCommand {
                 let reply = client.call(&ShowVerification { holder: registrant }).await?;
                 CommandOutput::new(&reply, render_registrant(&reply))
             }
-            VerificationCommand::Judge(ReviewArgs { holder: registrant, good, wrong, back, why: reason }) => {
+            VerificationCommand::Review(ReviewArgs {
+                holder: registrant,
+                good,
+                wrong,
+                back,
+                why: reason,
+            }) => {
                 let review = ReviewClaims { holder: registrant, good, wrong, back, reason: reason.text };
                 render_change(&review.holder, "judged", &client.call(&review).await?)
             }
@@ -167,11 +176,11 @@ impl VerificationCommand {
                 let withdraw = WithdrawCase { holder: registrant, zone, reason: reason.text };
                 render_change(&withdraw.holder, "left alone", &client.call(&withdraw).await?)
             }
-            VerificationCommand::Distrust { registrar, since, why: reason } => {
+            VerificationCommand::RevokeAttestations { registrar, since, why: reason } => {
                 let distrust = RevokeRegistrarAttestations { registrar, since, reason: reason.text };
                 render_change(&distrust.registrar, "no longer believed", &client.call(&distrust).await?)
             }
-            VerificationCommand::Rules(options) => {
+            VerificationCommand::Settings(options) => {
                 let SettingsArgs { email_change_hours, mails_a_day, quiet_days, open_requests, mail_domains } =
                     options;
                 let set = UpdateSettings {
@@ -197,8 +206,8 @@ fn render_change(what: &str, is: &str, receipt: &Receipt) -> Result<CommandOutpu
 
 fn render_status(case: &CaseView) -> String {
     match case.stands.as_str() {
-        "review" => "somebody looks".into(),
-        "brake" => "stopped by the brake".into(),
+        "review" => "waits for review".into(),
+        "brake" => "stopped by the suspension limit".into(),
         "held" => case.delete.map_or_else(String::new, |at| format!("out of the zone, deleted {at}")),
         _ => format!("leaves the zone {}", case.hold),
     }
@@ -206,14 +215,14 @@ fn render_status(case: &CaseView) -> String {
 
 fn render_cases(list: &CaseList) -> String {
     if list.cases.is_empty() {
-        return "nothing is wanted from any holder".into();
+        return "there are no open verification cases".into();
     }
     let row = |case: &CaseView| {
         let names = case.names.to_string();
         [case.holder.clone(), case.zone.clone(), names, case.wanted.join(", "), render_status(case)]
     };
     let rows: Vec<_> = list.cases.iter().map(row).collect();
-    columns(["HOLDER", "ZONE", "NAMES", "WANTED", "STANDS"], &rows)
+    columns(["REGISTRANT", "TLD", "DOMAINS", "REQUIRED", "STATUS"], &rows)
 }
 
 fn render_registrant(registrant: &RegistrantView) -> String {
@@ -221,9 +230,9 @@ fn render_registrant(registrant: &RegistrantView) -> String {
         Some(proof) => format!("{}: {} since {proof}", claim.claim, claim.stands),
         None => format!("{}: {}", claim.claim, claim.stands),
     };
-    let case = |case: &CaseView| format!("{}: {}, names: {}", case.zone, render_status(case), case.names);
+    let case = |case: &CaseView| format!("{}: {}, domains: {}", case.zone, render_status(case), case.names);
     KeyValues::default()
-        .with("holder", &registrant.holder)
+        .with("registrant", &registrant.holder)
         .with("registrar", &registrant.registrar)
         .with("kind", &registrant.kind)
         .with_each("claims", registrant.claims.iter().map(claim))
@@ -236,7 +245,7 @@ fn render_settings(rules: &SettingsView) -> String {
     KeyValues::default()
         .with("new e-mail address waits", &format!("{} hours", rules.email_change_hours))
         .with("mails a day", &rules.mails_a_day)
-        .with("silence", &format!("{} days", rules.quiet_days))
+        .with("secrecy period", &format!("{} days", rules.quiet_days))
         .with("open requests", &rules.open_requests)
         .with_each("throwaway mailboxes", &rules.mail_domains)
         .text()

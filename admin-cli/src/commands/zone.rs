@@ -17,6 +17,7 @@ use admin::{
 };
 use clap::{Args, Subcommand};
 use cluster::command_hint;
+use registry::zone::serial::is_later;
 use std::fmt::Write as _;
 
 #[derive(Debug, Subcommand)]
@@ -38,7 +39,7 @@ pub enum ZoneCommand {
     ///
     /// This approves all changes in the registry until now.
     #[command(after_long_help = "Example:\n  \
-        namingo-admin zone approve example --reason \"the holder gave up 3000 names\"")]
+        namingo-admin zone approve example --reason \"the registrant gave up 3000 domains\"")]
     Approve(DecisionArgs),
     /// Drop the changes that a check stopped. The zone is checked again after you correct the registry.
     #[command(after_long_help = "Example:\n  \
@@ -50,8 +51,9 @@ pub enum ZoneCommand {
     )]
     Freeze(DecisionArgs),
     /// Resume publishing changes of a frozen zone.
-    #[command(after_long_help = "Example:\n  namingo-admin zone thaw example")]
-    Thaw(DecisionArgs),
+    #[command(after_long_help = "Example:\n  namingo-admin zone unfreeze example")]
+    #[command(alias = "thaw")]
+    Unfreeze(DecisionArgs),
     /// Raise a zone's serial after a restore, so that it exceeds the serials at the name servers.
     #[command(after_long_help = "Example:\n  namingo-admin zone raise-serial example --above 1800000417")]
     RaiseSerial {
@@ -89,8 +91,9 @@ pub enum ProviderCommand {
     #[command(after_long_help = "Example:\n  namingo-admin zone provider list")]
     List,
     /// Replace all servers of a provider.
-    #[command(after_long_help = "Example:\n  namingo-admin zone provider change quay --server 192.0.2.3:53")]
-    Change(ProviderArgs),
+    #[command(after_long_help = "Example:\n  namingo-admin zone provider update quay --server 192.0.2.3:53")]
+    #[command(alias = "change")]
+    Update(ProviderArgs),
     /// Remove a provider. Its key is refused from then on.
     #[command(after_long_help = "Example:\n  namingo-admin zone provider remove quay")]
     Remove {
@@ -103,10 +106,10 @@ pub enum ProviderCommand {
 pub struct ProviderArgs {
     /// The name of the provider and of its key: 1 to 32 lower-case letters, digits and hyphens
     name: String,
-    /// A server that takes the zones from here, with its port; may be repeated
+    /// A server that takes the zones from here, with its port
     #[arg(long, value_name = "ADDRESS:PORT")]
     server: Vec<String>,
-    /// A server behind a signer. It is also notified, so that it updates sooner; may be repeated
+    /// A server behind a signer. It is also notified, so that it updates sooner
     #[arg(long, value_name = "ADDRESS:PORT")]
     behind_signer: Vec<String>,
 }
@@ -121,12 +124,12 @@ impl ZoneCommand {
                 decide.run(&client, PublicationDecision::Approve, "is published as it is").await
             }
             ZoneCommand::Discard(decide) => {
-                decide.run(&client, PublicationDecision::Discard, "is looked at anew").await
+                decide.run(&client, PublicationDecision::Discard, "is checked again").await
             }
             ZoneCommand::Freeze(decide) => {
                 decide.run(&client, PublicationDecision::Freeze, "stays as it is").await
             }
-            ZoneCommand::Thaw(decide) => {
+            ZoneCommand::Unfreeze(decide) => {
                 decide.run(&client, PublicationDecision::Thaw, "follows the registry again").await
             }
             ZoneCommand::RaiseSerial { decide, above } => {
@@ -207,7 +210,7 @@ async fn status(client: &Client) -> Result<CommandOutput, CliError> {
 fn serial_ahead(zone: &ZoneView, server: &SecondaryView) -> Option<u32> {
     let (has, ours) = server.serial.zip(zone.serial)?;
     let is_normal = server.behind_signer || (server.signed && server.behind_s.is_none());
-    (!is_normal && (1..1 << 31).contains(&has.wrapping_sub(ours))).then_some(has)
+    (!is_normal && is_later(has, ours)).then_some(has)
 }
 
 /// Explains what stops a zone, and what to do.
@@ -215,13 +218,15 @@ fn write_advice(text: &mut String, zone: &ZoneView) {
     let (name, check_failure) = (&zone.zone, zone.concern.as_deref().unwrap_or_default());
     let advice = match zone.state {
         ZoneState::Published => return,
-        ZoneState::Frozen => format!("`namingo-admin zone thaw {name}` lets it follow the registry again."),
+        ZoneState::Frozen => {
+            format!("`namingo-admin zone unfreeze {name}` lets it follow the registry again.")
+        }
         ZoneState::Held if zone.approvable => format!(
             "{check_failure}. The last good zone stays in service.\n  If this is right: namingo-admin zone approve {name}\n  \
-             If not, mend it in the registry, then: namingo-admin zone discard {name}"
+             If not, correct it in the registry, then: namingo-admin zone discard {name}"
         ),
         ZoneState::Held => format!(
-            "{check_failure}. The last good zone stays in service.\n  Mend it, then: namingo-admin zone discard {name}"
+            "{check_failure}. The last good zone stays in service.\n  Correct it, then: namingo-admin zone discard {name}"
         ),
         ZoneState::Unpublished if check_failure.is_empty() => {
             "it is put together for the first time.".to_owned()
@@ -256,7 +261,7 @@ impl ProviderCommand {
                 render_new_provider(&client.call(&add).await?)
             }
             ProviderCommand::List => list(client).await,
-            ProviderCommand::Change(provider) => {
+            ProviderCommand::Update(provider) => {
                 let change = UpdateProvider { servers: provider.servers(), name: provider.name };
                 let receipt = client.call(&change).await?;
                 CommandOutput::new(

@@ -79,15 +79,15 @@ async fn a_file_of_payments_means_the_same_however_it_is_saved() {
         run_on(&node, &["money", "pay", "--file", "paid.csv"]).await
     };
     let first = pay("alpha,5.00,EUR,R1\nalpha,6.00,EUR,\"INV 7, March\"").await;
-    assert_eq!(first.out, "2 payments are booked, 0 were there already\n");
+    assert_eq!(first.out, "2 payments are posted, 0 were there already\n");
     let saved =
         "\u{feff}Registrar,Amount,Currency,Reference,\r\n\"alpha\",\"5.00\",\"EUR\",\"R1\",\r\n,,,,\r\n";
     for text in [saved, "alpha,5.00,EUR,R1,,\r"] {
-        assert_eq!(pay(text).await.out, "0 payments are booked, 1 were there already\n");
+        assert_eq!(pay(text).await.out, "0 payments are posted, 1 were there already\n");
     }
     // as version 0.1.0 posted the line that follows
     run_line(&node, "money pay beta 9.00_EUR --reference \"R5,_R6\"").await;
-    assert_eq!(pay("beta,9.00,EUR,\"R5, R6\"").await.out, "0 payments are booked, 1 were there already\n");
+    assert_eq!(pay("beta,9.00,EUR,\"R5, R6\"").await.out, "0 payments are posted, 1 were there already\n");
     let wrong = pay(
         "alpha,1.00,EUR,R2\nalpha;2.00;EUR;R3\nalpha,6.00,EUR,INV 7, March\nalpha,7,EUR,R4\nalpha,8.00,EUR",
     )

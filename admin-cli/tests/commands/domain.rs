@@ -33,7 +33,7 @@ async fn shows_and_changes_a_domain() {
     let history = transcript(&node, &[&["history", "domain", "shop.example"]]).await;
     assert_eq!(history, include_str!("history.txt"));
     let out = run_ok(&node, &["history", "domain", "shop.example", "--changes", "2"]).await;
-    assert!(out.ends_with("There are earlier changes: say --changes 10\n"), "{out}");
+    assert!(out.ends_with("There are earlier changes: use --changes 10\n"), "{out}");
     let output = run_on(&node, &["history", "host", "ns1.shop.example"]).await;
     assert_eq!(
         (output.status, output.err.trim()),

@@ -56,6 +56,6 @@ async fn the_help_names_the_variables_and_every_role() {
         assert!(help.contains(&format!("NAMINGO_{variable}]")), "{variable} in {help}");
     }
     let help = run(&[], "person add --help").await.out;
-    let (_, roles) = help.split_once("Roles of the registry's people").unwrap();
+    let (_, roles) = help.split_once("Roles of the registry's staff").unwrap();
     assert!(Role::ALL.iter().all(|role| roles.contains(role.as_str())) && roles.contains("desk"), "{help}");
 }

@@ -36,11 +36,11 @@ use support::{KEYS, Node, secret_of};
 async fn creates_tlds_and_reserves_labels() {
     let node = Node::start().await;
     let out = run_ok(&node, &["tld", "create", "example", "--minimum-data"]).await;
-    assert!(out.starts_with("the zone example is served (svTRID 1-"), "{out}");
+    assert!(out.starts_with("the TLD example is created (svTRID 1-"), "{out}");
     run_ok(&node, &["tld", "create", "co.test", "--require", "admin,tech"]).await;
     let out = run_ok(&node, &["tld", "list"]).await;
     let lines: Vec<_> = out.lines().map(|line| line.split_whitespace().collect::<Vec<_>>()).collect();
-    assert_eq!(lines[0], ["ZONE", "DATA", "REQUIRES", "RESERVED", "BLOCKED", "CREATED"]);
+    assert_eq!(lines[0], ["TLD", "DATA", "REQUIRES", "RESERVED", "BLOCKED", "CREATED"]);
     assert_eq!(lines[1], ["co.test", "maximum", "admin,tech", "0", "0", "2027-01-15T08:00:00.000Z"]);
     assert_eq!(lines[2][..3], ["example", "minimum", "-"]);
 
@@ -158,7 +158,7 @@ async fn creates_domains_and_finds_outcomes() {
     let output = run_on(&node, &["outcome", "9-0000000000000001-1"]).await;
     assert_eq!(output.status, 1);
     assert!(
-        output.out.contains("is not a write, or was not carried out up to 2027-01-15T08:00:00.000Z"),
+        output.out.contains("is not a write, or was not executed up to 2027-01-15T08:00:00.000Z"),
         "{}",
         output.out
     );
@@ -194,7 +194,7 @@ async fn shows_the_cluster_status() {
     let lines: Vec<_> = out.lines().collect();
     let first = "cluster example (00112233445566778899aabbccddeeff): node 1 leads in term 3";
     assert!(lines[0].starts_with(first), "{out}");
-    assert!(lines[2].starts_with("NODE  ROLE   VERSION  ANSWERS  STATE TIME"), "{out}");
+    assert!(lines[2].starts_with("NODE  ROLE   VERSION  REACHABLE  STATE TIME"), "{out}");
     assert!(lines[3].starts_with("1*    voter  -        yes      1970-01-01T00:00:00.000Z  -"), "{out}");
     assert!(lines[4].starts_with("2     voter  -        no       -"), "{out}");
     assert!(out.contains("node 2: raft 127.0.0.2:7001"), "{out}");
@@ -417,7 +417,7 @@ async fn key_epochs_are_listed_rotated_and_retired() {
     run_ok(&node, &["registrar", "create", "alpha", "--name", "Alpha Ltd"]).await;
     let out = run_ok(&node, &["keys", "rotate"]).await;
     assert!(
-        out.starts_with("new records are sealed with epoch 2 (0202020202020202); nodes 1,2 hold"),
+        out.starts_with("new records are encrypted with epoch 2 (0202020202020202); nodes 1,2 hold"),
         "{out}"
     );
     let out = run_ok(&node, &["keys", "retire", "1", "--at", "2030-01-01"]).await;
@@ -432,5 +432,5 @@ async fn key_epochs_are_listed_rotated_and_retired() {
     assert_eq!(lines[1][5..9], ["0", "1", "0", "1"]);
     assert_eq!(lines[2][..3], ["2*", "active", "0202020202020202"]);
     assert!(output.out.contains("ANOTHER KEY on 1"), "{}", output.out);
-    assert!(output.out.contains("node 2 did not tell what it holds: not reachable"), "{}", output.out);
+    assert!(output.out.contains("node 2 did not report its keys: not reachable"), "{}", output.out);
 }

@@ -112,7 +112,7 @@ async fn plans_and_diffs_show_what_changes_in_lists() {
         "- rubin: no longer class gold ~ opal: class silver -> class gold + name0: class gold",
         "and 164 more",
         "- hate: no longer blocked, \"court order\"",
-        "Look at: This frees names that are reserved or blocked now: hate.",
+        "Warning: This frees names that are reserved or blocked now: hate.",
     ];
     assert_contains(&apply(&node).await, &expected);
     assert_contains(

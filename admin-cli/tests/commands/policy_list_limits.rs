@@ -94,7 +94,7 @@ async fn an_interrupted_apply_continues() {
     });
     let applied = run_on(&node, &["tld", "apply", "long.toml", "--plan", &number]).await;
     leader.abort();
-    assert!(applied.out.starts_with(".shop: the zone is served"), "{}{}", applied.out, applied.err);
+    assert!(applied.out.starts_with(".shop: the TLD is created"), "{}{}", applied.out, applied.err);
     assert_eq!(stages(), 3 + 7, "3,401 names were left, in parts of 128 KiB");
     assert_eq!(
         node.client.call(&ShowListProgress { name: "shop".into() }).await.unwrap(),

@@ -79,7 +79,7 @@ async fn payments_are_posted_as_spreadsheets_save_them() {
         assert_ends(
             &with_file(&node, PAY, content).await,
             0,
-            &[&format!("{} payments are booked", booked.len())],
+            &[&format!("{} payments are posted", booked.len())],
         );
     }
     assert_eq!(entries(&node).await, files.map(|(_, booked)| booked).concat());
@@ -96,7 +96,7 @@ async fn references_that_look_the_same_are_posted_once() {
     let node = with_account().await;
     let (plain, odd) = ("alpha,5,EUR,März 7\n", "alpha,5,EUR,Ma\u{308}rz\u{a0}7\n");
     assert_ends(&with_file(&node, PAY, [plain, odd].concat()).await, 2, &["is in line 1, too"]);
-    assert_ends(&with_file(&node, PAY, odd).await, 0, &["1 payments are booked"]);
+    assert_ends(&with_file(&node, PAY, odd).await, 0, &["1 payments are posted"]);
     for row in [plain, odd] {
         assert_ends(&with_file(&node, PAY, row).await, 0, &["1 were there already"]);
     }
@@ -119,7 +119,7 @@ async fn a_file_of_payments_with_any_error_posts_nothing() {
         ("alpha,6.00,EUR,old", 1, "old is booked as 5.00 EUR from alpha"),
     ] {
         let output = with_file(&node, PAY, format!("alpha,1.00,EUR,good\n\n{row}\n")).await;
-        assert_ends(&output, status, &[&format!("f:3: {cause}"), "Nothing was booked."]);
+        assert_ends(&output, status, &[&format!("f:3: {cause}"), "Nothing was posted."]);
     }
     for (content, cause) in [
         (
@@ -213,7 +213,7 @@ async fn the_lists_of_a_policy_are_read_as_they_are_typed() {
     let output =
         plan(&node, "reserved", "label,kind,note,checked by\nnic,operator,for the registry,Ann\n").await;
     assert_eq!(added(&output), ["nic: reserved, \"for the registry\""]);
-    assert_ends(&output, 0, &["Look at: f, line 1: ignored the column \"checked by\"."]);
+    assert_ends(&output, 0, &["Warning: f, line 1: ignored the column \"checked by\"."]);
     let output =
         plan(&node, "reserved", "nic,operator,\"Big Joe\nwww,blocked,court\nmail,blocked,the 5\"\n").await;
     assert_ends(&output, 1, &["f:1: the quote in this line is not closed until line 3"]);

@@ -53,7 +53,7 @@ async fn a_zone_is_published_held_and_approved() {
     assert!(
         run_ok(&node, &["zone", "status"])
             .await
-            .contains("`namingo-admin --data-dir . zone thaw example` lets it")
+            .contains("`namingo-admin --data-dir . zone unfreeze example` lets it")
     );
     run_ok(&node, &["zone", "thaw", "example"]).await;
 

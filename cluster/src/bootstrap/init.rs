@@ -186,7 +186,7 @@ impl fmt::Display for InitializedCluster {
         )?;
         for id in &self.nodes {
             let name = format!("node-{id}/");
-            writeln!(f, "  {name:<9} certificate, keys and list of founders for node {id}.")?;
+            writeln!(f, "  {name:<9} certificate, keys and bootstrap manifest for node {id}.")?;
         }
         writeln!(
             f,
@@ -241,7 +241,7 @@ impl fmt::Display for InitError {
             InitError::Certificate(e) => write!(f, "a certificate could not be created: {e}"),
             InitError::Keys(e) => e.fmt(f),
             InitError::NoRandomness => f.write_str("the system's random source failed"),
-            InitError::Internal(reason) => write!(f, "the list of founders could not be written: {reason}"),
+            InitError::Internal(reason) => write!(f, "the bootstrap manifest could not be written: {reason}"),
         }
     }
 }

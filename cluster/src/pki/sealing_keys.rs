@@ -98,7 +98,7 @@ fn read_secret(path: &Path) -> Result<[u8; SECRET_LEN], BundleError> {
     bytes.zeroize();
     secret.map_err(|_| {
         let reason =
-            format!("a sealing key has {SECRET_LEN} octets, but this one has {length}; remove it and run `namingo-admin keys import namingo.keys` with the file that `keys export` wrote");
+            format!("a sealing key has {SECRET_LEN} bytes, but this one has {length}; remove it and run `namingo-admin keys import namingo.keys` with the file that `keys export` wrote");
         BundleError::new(path, reason)
     })
 }

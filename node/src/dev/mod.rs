@@ -88,6 +88,6 @@ fn print_banner(file: &ClusterFile, options: &DevOptions, program: Option<&Path>
     say!("  {admin} cluster status");
     say!("People of the control panel, with passwords NAME-secret, and what shows their one-time codes:");
     for (name, secret) in USERS {
-        say!("  {name}: {admin} person code {}", TotpSecret::new(*secret).to_base32());
+        say!("  {name}: {admin} user totp {}", TotpSecret::new(*secret).to_base32());
     }
 }

@@ -167,7 +167,7 @@ fn job_properties(ctx: &RequestContext) -> Result<Vec<Property>, PageError> {
     }
     if let Some(at) = restore_hold::since(&ctx.view)? {
         let line = Line::from(since("jobs-paused", at))
-            .and(Inline::Code(admin::command_hint::complete("namingo-admin jobs resume")));
+            .and(Inline::Code(admin::command_hint::complete("namingo-admin restore-hold resume")));
         properties.push(Property::new(ctx.t("jobs"), line));
     }
     Ok(properties)

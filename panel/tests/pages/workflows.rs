@@ -230,7 +230,7 @@ async fn cluster_page_shows_stopped_jobs() {
     let harness = Harness::new();
     let page = harness.get("administrator", "/cluster").await;
     assert!(
-        page.text.contains("names no name servers") && !page.text.contains("jobs resume"),
+        page.text.contains("names no name servers") && !page.text.contains("restore-hold resume"),
         "{}",
         page.text
     );
@@ -238,7 +238,7 @@ async fn cluster_page_shows_stopped_jobs() {
         &registry::Actor::System,
         registry::Command::RestoreHold(registry::cluster::restore_hold::RestoreHold { is_on: true }),
     );
-    assert!(harness.get("administrator", "/cluster").await.text.contains("jobs resume"));
+    assert!(harness.get("administrator", "/cluster").await.text.contains("restore-hold resume"));
 }
 
 #[tokio::test]

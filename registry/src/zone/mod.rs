@@ -15,7 +15,7 @@ mod follower;
 mod provider;
 mod publish;
 mod read;
-mod serial;
+pub mod serial;
 
 pub use checks::ZoneCheckFailure;
 pub use decide::{ZoneDecide, ZoneDecision};

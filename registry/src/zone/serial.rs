@@ -3,7 +3,7 @@
 use crate::types::time::Timestamp;
 
 /// Whether `new` comes after `old`.
-pub(super) fn is_later(new: u32, old: u32) -> bool {
+pub fn is_later(new: u32, old: u32) -> bool {
     (1..1 << 31).contains(&new.wrapping_sub(old))
 }
 

@@ -116,7 +116,7 @@ fn restored_copy_writes_no_backup_until_released() {
     wait_until(&registry, "heartbeats", || applied() >= index + 3.0);
     assert_eq!(fs::read_dir(&place).unwrap().count(), 1);
 
-    shell.run(&status.replace("jobs status", "backup create"));
+    shell.run(&status.replace("restore-hold status", "backup create"));
     assert_eq!(shell.json("namingo-admin backup list --from backup --config absent.toml"), original);
 
     shell.run(resume);

@@ -122,7 +122,7 @@ fn unread_data_fails_all_three_steps() {
     for step in ["try", "run --reason test", "run --without-refused --reason test", "compare --reason test"] {
         let text = fixture.text(1, &format!("import {step} files"));
         assert_has(&text, &["Data that is not read", "locks"]);
-        assert!(!text.contains("Everything can come") && !text.contains("Both sides"), "{text}");
+        assert!(!text.contains("Everything can be imported") && !text.contains("Both sides"), "{text}");
     }
     let census = &fixture.json(1, "import compare files --reason test")["census"];
     assert!(

@@ -74,7 +74,7 @@ fn an_interrupted_import_renames_the_same_contacts() {
     }
     first.kill().unwrap();
     first.wait().unwrap();
-    assert_has(&fixture.text(0, run), &["goes on with part"]);
+    assert_has(&fixture.text(0, run), &["resumes with batch"]);
     let import = imports().remove(0);
     assert_eq!((import.import, import.contacts, import.domains, import.refused), (1, 1100, 1100, 0));
     assert_has(&fixture.text(0, "domain show n1099.test"), &["old-demo-holder"]);

@@ -26,7 +26,7 @@ use std::path::PathBuf;
 pub enum BillingCommand {
     /// List the registrars' balances and available credit.
     #[command(
-        after_long_help = "Examples:\n  namingo-admin money accounts\n  namingo-admin money accounts alpha"
+        after_long_help = "Examples:\n  namingo-admin billing accounts\n  namingo-admin billing accounts alpha"
     )]
     Accounts {
         /// Only this registrar's
@@ -36,35 +36,37 @@ pub enum BillingCommand {
     ///
     /// A registrar pays in the first currency of a TLD in which it has an account.
     #[command(after_long_help = "Examples:\n  \
-        namingo-admin money account alpha EUR\n  \
-        namingo-admin money account alpha EUR --limit 500.00 --warn 100.00")]
+        namingo-admin billing account alpha EUR\n  \
+        namingo-admin billing account alpha EUR --limit 500.00 --warn 100.00")]
     Account(AccountArgs),
     /// Set a registrar's price group and VAT number.
     ///
     /// An invoice waits if the VAT number lacks the prefix or the form of the registrar's country. The registry does not
     /// look numbers up in VIES: do that yourself, and keep the result.
     #[command(
-        after_long_help = "Example:\n  namingo-admin money billing alpha --vat-id NL001234567B01 --group volume"
+        after_long_help = "Example:\n  namingo-admin billing profile alpha --vat-id NL001234567B01 --group volume"
     )]
-    Billing(ProfileArgs),
+    #[command(alias = "billing")]
+    Profile(ProfileArgs),
     /// Post a payment. Each bank reference is posted only once.
     ///
     /// Use a negative amount for a payment that the bank reversed. A file is CSV or .xlsx with the columns
     /// REGISTRAR,AMOUNT,CURRENCY,REFERENCE. It is checked completely before anything is posted. Lines that were posted
     /// already are skipped. A known reference with another amount or registrar is an error.
     #[command(after_long_help = "Examples:\n  \
-        namingo-admin money pay alpha \"250.00 EUR\" --reference NL91-2027-03-01-77\n  \
-        namingo-admin money pay --file payments.csv")]
+        namingo-admin billing pay alpha \"250.00 EUR\" --reference NL91-2027-03-01-77\n  \
+        namingo-admin billing pay --file payments.csv")]
     Pay(PayArgs),
     /// Post a manual entry. Large amounts need four-eyes approval.
     ///
     /// To reverse a wrong manual entry, post the opposite amount and name the entry with --entry. A file can have 1,000
     /// entries.
     #[command(after_long_help = "Examples:\n  \
-        namingo-admin money book alpha \"50.00 EUR\" --reason \"outage of 12 February\"\n  \
-        namingo-admin money book alpha \"2.00 EUR\" --of 1042.0.3 --reason \"agreed by telephone\"\n  \
-        namingo-admin money book alpha \"-2.00 EUR\" --of 1057.0.0 --reason \"wrong name\"")]
-    Book(AdjustArgs),
+        namingo-admin billing adjust alpha \"50.00 EUR\" --reason \"outage of 12 February\"\n  \
+        namingo-admin billing adjust alpha \"2.00 EUR\" --entry 1042.0.3 --reason \"agreed by telephone\"\n  \
+        namingo-admin billing adjust alpha \"-2.00 EUR\" --entry 1057.0.0 --reason \"wrong name\"")]
+    #[command(alias = "book")]
+    Adjust(AdjustArgs),
     /// The entries of an account as CSV, the newest first.
     ///
     /// The column "invoice" has the invoice or credit note of an entry. There is no column for the clTRID, because the
@@ -73,7 +75,7 @@ pub enum BillingCommand {
     /// The price rule "price 3" means the third row of the TLD's price list at that time. Rows can change later. To
     /// see the list as it was, run `tld export TLD --at TIME` with the time of the entry. For a transfer, use the time
     /// of its request.
-    #[command(after_long_help = "Example:\n  namingo-admin money statement alpha EUR > alpha.csv")]
+    #[command(after_long_help = "Example:\n  namingo-admin billing statement alpha EUR > alpha.csv")]
     Statement {
         /// The registrar
         registrar: String,
@@ -87,20 +89,20 @@ pub enum BillingCommand {
     /// Invoices within your country wait until a tax rate covers their entries. If you charge no VAT, set the rate 0.
     /// Invoices with tax or reverse charge wait until you have a VAT number.
     #[command(after_long_help = "Examples:\n  \
-        namingo-admin money seller\n  \
-        namingo-admin money seller --rate 2028-01-01=22\n  \
-        namingo-admin money seller --name \"Example Registry\" --street \"1 Quay\" --postal-code \"1011 AB\" \\\n    \
-        --city Amsterdam --country NL --vat-id NL001234567B01 --rate 2027-01-01=21 --alone \"50.00 EUR\"")]
+        namingo-admin billing seller\n  \
+        namingo-admin billing seller --rate 2028-01-01=22\n  \
+        namingo-admin billing seller --name \"Example Registry\" --street \"1 Quay\" --postal-code \"1011 AB\" \\\n    \
+        --city Amsterdam --country NL --vat-id NL001234567B01 --rate 2027-01-01=21 --approval-threshold \"50.00 EUR\"")]
     Seller(SellerArgs),
     /// Close a month: issue its invoices and credit notes. On the seller's invoice day this happens by itself.
     #[command(after_long_help = "Examples:\n  \
-        namingo-admin money close 2027-03 --dry-run\n  \
-        namingo-admin money close 2027-03\n  \
-        namingo-admin money close 2027-03 --rate USD=0.9217")]
+        namingo-admin billing close 2027-03 --dry-run\n  \
+        namingo-admin billing close 2027-03\n  \
+        namingo-admin billing close 2027-03 --rate USD=0.9217")]
     Close(month_end::CloseArgs),
     /// List invoices, the newest first.
     #[command(
-        after_long_help = "Examples:\n  namingo-admin money invoices\n  namingo-admin money invoices --credit-notes"
+        after_long_help = "Examples:\n  namingo-admin billing invoices\n  namingo-admin billing invoices --credit-notes"
     )]
     Invoices {
         /// Credit notes in place of invoices
@@ -111,7 +113,7 @@ pub enum BillingCommand {
         before: Option<String>,
     },
     /// One invoice or credit note as XML (EN 16931, UBL 2.1).
-    #[command(after_long_help = "Example:\n  namingo-admin money invoice 2027-000123 > 2027-000123.xml")]
+    #[command(after_long_help = "Example:\n  namingo-admin billing invoice 2027-000123 > 2027-000123.xml")]
     Invoice {
         /// Its number
         number: String,
@@ -120,11 +122,14 @@ pub enum BillingCommand {
     ///
     /// For a month, it also compares each account's balance and entries with the invoices, and lists anything unusual.
     #[command(after_long_help = "Examples:\n  \
-        namingo-admin money check\n  \
-        namingo-admin money check 2027-03")]
-    Check(month_end::ReconcileArgs),
+        namingo-admin billing reconcile\n  \
+        namingo-admin billing reconcile 2027-03")]
+    #[command(alias = "check")]
+    Reconcile(month_end::ReconcileArgs),
     /// A month's promotions, tokens, early access fees, premium names or own prices, as CSV.
-    #[command(after_long_help = "Example:\n  namingo-admin money report promotions 2027-03 > promotions.csv")]
+    #[command(
+        after_long_help = "Example:\n  namingo-admin billing report promotions 2027-03 > promotions.csv"
+    )]
     Report(month_end::ReportArgs),
 }
 
@@ -179,7 +184,7 @@ pub struct AdjustArgs {
     #[arg(allow_hyphen_values = true)]
     amount: Option<String>,
     /// The charge to refund in part, or the manual entry to reverse, from the "entry" column of a statement
-    #[arg(long, value_name = "ENTRY")]
+    #[arg(long = "entry", alias = "of", value_name = "ENTRY")]
     of: Option<String>,
     /// A CSV or .xlsx file with the columns REGISTRAR,AMOUNT,CURRENCY and optionally ENTRY, "-" for standard input:
     /// all are posted, or none
@@ -204,12 +209,12 @@ impl BillingCommand {
                 );
                 CommandOutput::new(&receipt, text)
             }
-            BillingCommand::Billing(ProfileArgs { registrar, vat_id, group }) => {
+            BillingCommand::Profile(ProfileArgs { registrar, vat_id, group }) => {
                 let receipt = client.call(&SetBillingProfile { registrar, vat_id, group }).await?;
                 CommandOutput::new(&receipt, format!("changed (svTRID {})", receipt.svtrid))
             }
             BillingCommand::Pay(payment) => payment.run(&client).await,
-            BillingCommand::Book(adjustment) => adjustment.run(&client).await,
+            BillingCommand::Adjust(adjustment) => adjustment.run(&client).await,
             BillingCommand::Statement { registrar, currency } => {
                 statement(&client, registrar, currency).await
             }
@@ -223,7 +228,7 @@ impl BillingCommand {
                 let found = client.call(&ShowInvoice { number }).await?;
                 CommandOutput::data(&found, found.xml.clone())
             }
-            BillingCommand::Check(check) => check.run(&client).await,
+            BillingCommand::Reconcile(check) => check.run(&client).await,
             BillingCommand::Report(report) => report.run(&client).await,
         }
     }
@@ -295,10 +300,10 @@ impl AdjustArgs {
         };
         match posted.waits {
             Some(number) => {
-                Ok(CommandOutput::new(&posted, format!("waits for a second person as approval {number}"))?
+                Ok(CommandOutput::new(&posted, format!("waits for a second user as approval {number}"))?
                     .awaiting_approval())
             }
-            None => CommandOutput::new(&posted, format!("booked (svTRID {})", posted.svtrid)),
+            None => CommandOutput::new(&posted, format!("posted (svTRID {})", posted.svtrid)),
         }
     }
 }
@@ -309,7 +314,7 @@ impl PayArgs {
             (self.registrar, self.amount, self.reference)
         {
             let receipt = client.call(&PostPayment { registrar, amount, reference }).await?;
-            return CommandOutput::new(&receipt, format!("booked (svTRID {})", receipt.svtrid));
+            return CommandOutput::new(&receipt, format!("posted (svTRID {})", receipt.svtrid));
         }
         payment_file::post_payments(client, &self.file.unwrap_or_else(|| "-".into())).await
     }

@@ -19,7 +19,7 @@ use std::fmt::Write;
 pub struct CloseArgs {
     /// The month, as 2027-03
     month: String,
-    /// What one unit of a currency costs in the seller's currency, as USD=0.9217; may be repeated
+    /// What one unit of a currency costs in the seller's currency, as USD=0.9217
     #[arg(long, value_name = "CURRENCY=RATE")]
     rate: Vec<String>,
     /// Only print what would be issued
@@ -62,11 +62,11 @@ impl CloseArgs {
         let form = || CliError::Usage("a rate is written as USD=0.9217".into());
         let rates = self.rate.iter().map(rate).collect::<Option<_>>().ok_or_else(form)?;
         let closed = client.call(&CloseMonth { month: self.month, rates, dry_run: self.dry_run }).await?;
-        let waiting: String = closed.held.iter().map(|of| format!("waits for a person: {of}\n")).collect();
+        let waiting: String = closed.held.iter().map(|of| format!("needs attention: {of}\n")).collect();
         let complete = closed.held.is_empty();
         let issued = if closed.invoices.is_empty() {
             command_hint::complete(
-                "No new invoices. `namingo-admin money invoices` lists the earlier ones.\n",
+                "No new invoices. `namingo-admin billing invoices` lists the earlier ones.\n",
             )
         } else if self.dry_run {
             render_invoices(&closed.invoices)
@@ -82,8 +82,11 @@ impl ReconcileArgs {
     pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
         let Some(month) = self.month else {
             let discrepancies = client.call(&ReconcileLedger {}).await?;
-            let text =
-                if discrepancies.is_empty() { "the books balance".into() } else { discrepancies.join("\n") };
+            let text = if discrepancies.is_empty() {
+                "the ledger balances".into()
+            } else {
+                discrepancies.join("\n")
+            };
             return Ok(CommandOutput::new(&discrepancies, text)?.with_success(discrepancies.is_empty()));
         };
         let report = client.call(&ReconcileMonth { month }).await?;
@@ -104,7 +107,7 @@ fn render(report: &MonthReconciled) -> String {
         text += &columns(["REGISTRAR", "VAT NUMBER", "NET"], &report.union_sales);
     }
     text += "\nCompare the bank's account with its statement.\n";
-    for (mark, lines) in [("look at", &report.look), ("WRONG", &report.wrong)] {
+    for (mark, lines) in [("warning", &report.look), ("WRONG", &report.wrong)] {
         for line in lines {
             // Writing into a String can't fail.
             let _ = writeln!(text, "{mark}: {}", command_hint::complete(line));

@@ -16,7 +16,7 @@ use registry::billing::{Currency, Money};
 use std::{collections::BTreeMap, path::Path};
 use table::{ColumnSpec, TableLayout, TableNotice, TableRow, parse_amount, same_word};
 
-const NOTHING_POSTED: &str = "Nothing was booked.";
+const NOTHING_POSTED: &str = "Nothing was posted.";
 
 const REGISTRAR: ColumnSpec = ColumnSpec::required("registrar").aliases(&["registrar id", "clid", "account"]);
 const AMOUNT: ColumnSpec = ColumnSpec::required("amount");
@@ -117,7 +117,7 @@ async fn validate_payments(
         let refusals = match client.call(&check).await {
             Err(CallError::Failed(failure)) if failure.reason == "no_such_operation" => {
                 output::note(
-                    "This node is too old to check the payments first. They are booked up to the first error.",
+                    "This node is too old to check the payments first. They are posted up to the first error.",
                 );
                 return Ok(());
             }
@@ -145,12 +145,12 @@ pub async fn post_payments(client: &Client, file: &Path) -> Result<CommandOutput
             Err(error) => {
                 let error = located(file, Some(*line), &error);
                 return Err(CliError::Failed(format!(
-                    "{error}; {posted} were booked. Running it again skips those"
+                    "{error}; {posted} were posted. Running it again skips those"
                 )));
             }
         }
     }
-    CommandOutput::new(&(posted, known), format!("{posted} payments are booked, {known} were there already"))
+    CommandOutput::new(&(posted, known), format!("{posted} payments are posted, {known} were there already"))
 }
 
 /// Posts all manual entries of a file, or none.
@@ -159,7 +159,7 @@ pub async fn post_manual_entries(
     file: &Path,
     reason: String,
 ) -> Result<EntryPosted, CliError> {
-    let why = "belongs to payments: book those with `money pay --file`, or remove the column";
+    let why = "belongs to payments: post those with `billing pay --file`, or remove the column";
     let layout = layout(ENTRY).refuse_columns(&["reference"], why);
     let rows = table_file::read(file, &layout, NOTHING_POSTED, |row| {
         let of = row.value("entry").map(str::to_owned);
@@ -182,7 +182,7 @@ pub async fn post_manual_entries(
             && let Some(line) =
                 number.parse::<usize>().ok().and_then(|number| lines.get(number.checked_sub(1)?))
         {
-            failure.message = located(file, Some(*line), &format!("{why}; nothing was booked"));
+            failure.message = located(file, Some(*line), &format!("{why}; nothing was posted"));
         }
         error.into()
     })

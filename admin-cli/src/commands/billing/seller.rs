@@ -15,7 +15,7 @@ pub struct SellerArgs {
     /// The registry's name
     #[arg(long)]
     name: Option<String>,
-    /// A line of its address; may be repeated
+    /// A line of its address
     #[arg(long)]
     street: Vec<String>,
     /// Postal code; "" removes it
@@ -33,12 +33,12 @@ pub struct SellerArgs {
     /// Its number in the company register; "" removes it
     #[arg(long, value_name = "NUMBER")]
     company_id: Option<String>,
-    /// A start date and a tax rate in percent, as 2027-01-01=21; may be repeated. Other rates stay; 2027-01-01=
+    /// A start date and a tax rate in percent, as 2027-01-01=21. Other rates stay; 2027-01-01=
     /// removes one
     #[arg(long, value_name = "DAY=PERCENT")]
     rate: Vec<String>,
     /// The largest manual entry that needs no approval, as "50.00 EUR"; once for each currency
-    #[arg(long, value_name = "AMOUNT")]
+    #[arg(long = "approval-threshold", alias = "alone", value_name = "AMOUNT")]
     alone: Vec<String>,
     /// The day on which the previous month is closed automatically, 1 to 28; 0 for never [at first: 2]
     #[arg(long, value_name = "DAY")]
@@ -135,6 +135,6 @@ fn render(seller: &SetSeller) -> String {
         .with("tax currency", &or_dash(seller.currency.as_ref()))
         .with("invoice day", &seller.invoice_day)
         .with("days to pay", &seller.payment_days)
-        .with_each("booked alone", &seller.alone)
+        .with_each("approval above", &seller.alone)
         .text()
 }

@@ -37,10 +37,13 @@ pub struct AddNodeArgs {
     metrics: Option<SocketAddr>,
     #[arg(long, value_name = "ADDR", help = "EPP over TLS; not for an edge")]
     epp: Option<SocketAddr>,
+    /// WHOIS, usually port 43
     #[arg(long, value_name = "ADDR")]
     whois: Option<SocketAddr>,
+    /// The domain availability service (DAS)
     #[arg(long, value_name = "ADDR")]
     das: Option<SocketAddr>,
+    /// RDAP over plain HTTP, behind a proxy that handles TLS
     #[arg(long, value_name = "ADDR")]
     rdap: Option<SocketAddr>,
     /// The address for zone transfers to name servers
@@ -51,7 +54,7 @@ pub struct AddNodeArgs {
     /// The public base URL of RDAP
     #[arg(long, value_name = "URL")]
     rdap_url: Option<String>,
-    /// The sealing keys, as `keys export` wrote them [default: those of a node whose directory is here]
+    /// The encryption keys, as `keys export` wrote them [default: those of a node whose directory is here]
     #[arg(long, value_name = "FILE")]
     keys: Option<PathBuf>,
 }

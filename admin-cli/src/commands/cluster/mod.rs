@@ -67,7 +67,7 @@ pub enum ClusterCommand {
     ///
     /// Run this on the machine with the certificate authority (data_dir/ca). Then copy the new directory to the node's
     /// machine and start the node. It joins automatically. A voter votes once it has caught up. Voters and standbys also
-    /// get the sealing keys.
+    /// get the encryption keys.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin cluster add-node --config cluster.toml --role voter \\\n    \
         --raft 192.0.2.4:7001 --admin 192.0.2.4:7091 --epp 0.0.0.0:700\n  \
@@ -172,7 +172,7 @@ fn render_digests(report: &DigestReport) -> String {
     out.push_str(&columns(["NODE", "DIGEST", "VERDICT", "REMARK"], &rows));
     if is_undecided(report) {
         out.push_str(
-            "\nUNDECIDED: the digests differ, and no majority of the voters has one; nobody is withdrawn\n",
+            "\nUNDECIDED: the digests differ, and no majority of the voters has one; no node is quarantined\n",
         );
     }
     out
@@ -186,7 +186,7 @@ fn is_undecided(report: &DigestReport) -> bool {
 
 fn digest_row(report: &DigestReport, member: &MemberDigest) -> [String; 4] {
     let verdict = match (&member.digest, member.differs) {
-        (_, true) => "DIFFERS, withdrawn",
+        (_, true) => "DIFFERS, quarantined",
         (Some(_), false) if is_undecided(report) => "UNDECIDED",
         (Some(_), false) if member.digest == report.majority => "equal",
         (Some(_), false) => "no majority",
@@ -203,15 +203,24 @@ fn digest_row(report: &DigestReport, member: &MemberDigest) -> [String; 4] {
 fn render_status(status: &ClusterStatus) -> String {
     let leader = match status.leader {
         Some(id) => format!("node {id} leads"),
-        None => "nobody leads".to_owned(),
+        None => "there is no leader".to_owned(),
     };
     let mut out = format!(
         "cluster {} ({}): {leader} in term {}; feature level {}; seen by node {}\n\n",
         status.cluster_name, status.cluster_id, status.term, status.level, status.node
     );
     let rows: Vec<_> = status.members.iter().map(|member| member_row(status, member)).collect();
-    let heading =
-        ["NODE", "ROLE", "VERSION", "ANSWERS", "STATE TIME", "MATCHED", "COMMITTED", "APPLIED", "DRAINED"];
+    let heading = [
+        "NODE",
+        "ROLE",
+        "VERSION",
+        "REACHABLE",
+        "STATE TIME",
+        "REPLICATED",
+        "COMMITTED",
+        "APPLIED",
+        "FLUSHED",
+    ];
     out.push_str(&columns(heading, &rows));
     out.push('\n');
     for member in &status.members {
@@ -282,9 +291,9 @@ mod tests {
     #[test]
     fn only_the_majority_digest_counts_as_equal() {
         let sound = report(Some("aa"), &[(1, Some("aa"), false), (2, Some("bb"), true), (3, None, false)]);
-        assert_eq!(verdicts(&sound), ["equal", "DIFFERS, withdrawn", "not known"]);
+        assert_eq!(verdicts(&sound), ["equal", "DIFFERS, quarantined", "not known"]);
         let torn = report(None, &[(1, Some("aa"), false), (2, Some("bb"), false), (3, None, false)]);
-        assert!(is_undecided(&torn) && render_digests(&torn).contains("nobody is withdrawn"));
+        assert!(is_undecided(&torn) && render_digests(&torn).contains("no node is quarantined"));
         assert_eq!(verdicts(&torn), ["UNDECIDED", "UNDECIDED", "not known"]);
         let alone = report(None, &[(1, Some("aa"), false), (2, None, false), (3, None, false)]);
         assert!(!is_undecided(&alone));

@@ -118,7 +118,7 @@ fn render_loss(loss: &RecoveryLoss) -> String {
         return text;
     }
     text.push_str(
-        "These last commands are kept, but their registrars may have got no answer, or another one:\n\n",
+        "These last commands are kept, but their registrars may have got no response, or another one:\n\n",
     );
     let rows: Vec<[String; 5]> = loss
         .uncertain

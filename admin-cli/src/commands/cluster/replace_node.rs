@@ -40,7 +40,7 @@ pub struct ReplaceNodeArgs {
     /// The cluster's file [env: NAMINGO_CONFIG] [default: cluster.toml, or else /etc/namingo/cluster.toml]
     #[arg(long, value_name = "FILE", default_value_os_t = cluster_file(), hide_default_value = true)]
     config: PathBuf,
-    /// The sealing keys, as `keys export` wrote them [default: those of a node whose directory is here]
+    /// The encryption keys, as `keys export` wrote them [default: those of a node whose directory is here]
     #[arg(long, value_name = "FILE")]
     keys: Option<PathBuf>,
     /// Replace the node. Without this, the command only checks that it can

@@ -37,7 +37,7 @@ struct ChargeArgs {
     #[arg(long, value_name = "TEXT")]
     reason: Option<String>,
     /// Waive the fee, for this reason. A large waiver needs four-eyes approval
-    #[arg(long, value_name = "REASON")]
+    #[arg(long = "waive-fee", alias = "free", value_name = "REASON")]
     free: Option<String>,
 }
 
@@ -71,31 +71,31 @@ pub struct UpdateArgs {
 #[derive(Debug, Args)]
 #[group(required = true, multiple = true)]
 struct ChangeArgs {
-    /// A status to set: serverHold, serverRenewProhibited and the like; may be repeated
+    /// A status to set: serverHold, serverRenewProhibited and the like
     #[arg(long, value_name = "STATUS")]
     add: Vec<String>,
-    /// A status to remove; may be repeated
+    /// A status to remove
     #[arg(long, value_name = "STATUS")]
     remove: Vec<String>,
-    /// A name server to add; may be repeated. In a TLD without host objects as NAME,ADDRESS,ADDRESS
+    /// A name server to add. In a TLD without host objects as NAME,ADDRESS,ADDRESS
     #[arg(long, value_name = "HOST")]
     add_ns: Vec<String>,
-    /// A name server to remove; may be repeated
+    /// A name server to remove
     #[arg(long, value_name = "HOST")]
     remove_ns: Vec<String>,
-    /// A DS record to add, in quotes: "12345 13 2 49FD…"; may be repeated
+    /// A DS record to add, in quotes: "12345 13 2 49FD…"
     #[arg(long, value_name = "RECORD")]
     add_ds: Vec<DsRecord>,
-    /// A DS record to remove; may be repeated
+    /// A DS record to remove
     #[arg(long, value_name = "RECORD")]
     remove_ds: Vec<DsRecord>,
     /// The new registrant, by contact handle; "" for none
     #[arg(long, value_name = "HANDLE")]
     registrant: Option<String>,
-    /// A contact to add, such as tech=sh8013; may be repeated
+    /// A contact to add, such as tech=sh8013
     #[arg(long, value_name = "TYPE=HANDLE")]
     add_contact: Vec<ContactLink>,
-    /// A contact to remove; may be repeated
+    /// A contact to remove
     #[arg(long, value_name = "TYPE=HANDLE")]
     remove_contact: Vec<ContactLink>,
 }

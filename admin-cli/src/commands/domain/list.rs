@@ -17,7 +17,7 @@ use std::fmt::Write;
 #[derive(Debug, Args)]
 pub struct FilterArgs {
     /// In this TLD
-    #[arg(long, value_name = "ZONE")]
+    #[arg(long = "tld", alias = "zone", value_name = "TLD")]
     zone: Option<String>,
     /// Of this registrar, by clID
     #[arg(long, value_name = "CLID")]
@@ -44,7 +44,7 @@ pub struct FilterArgs {
 #[derive(Debug, Args)]
 pub struct PageArgs {
     /// How many domains at most
-    #[arg(long, value_name = "N", default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..))]
+    #[arg(long, alias = "rows", value_name = "N", default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..))]
     limit: u32,
     /// Start at this name; the previous page prints it at its end
     #[arg(long, value_name = "NAME")]
@@ -141,7 +141,7 @@ fn render(page: &DomainListPage) -> String {
     let mut text = columns(["NAME", "REGISTRAR", "EXPIRES", "STATUS"], &rows);
     if let Some(next) = &page.next {
         // Writing into a String can't fail.
-        let _ = writeln!(text, "There are more: say --from {next}");
+        let _ = writeln!(text, "There are more: use --from {next}");
     }
     text
 }

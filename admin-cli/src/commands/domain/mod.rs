@@ -34,11 +34,11 @@ pub enum DomainCommand {
     /// List domains by name: all, or those that match the filters.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin domain list --registrar alpha --expires-before 2027-04-01\n  \
-        namingo-admin domain list --zone example --status serverHold")]
+        namingo-admin domain list --tld example --status serverHold")]
     List(list::ListArgs),
     /// Find domains by a part of their names.
     #[command(after_long_help = "Examples:\n  \
-        namingo-admin domain search bank --zone example\n  \
+        namingo-admin domain search bank --tld example\n  \
         namingo-admin domain search 'shop*'")]
     Search(list::SearchArgs),
     /// Count domains: all, or those that match the filters.
@@ -57,7 +57,7 @@ pub enum DomainCommand {
     /// The lock sets serverUpdateProhibited, serverDeleteProhibited and serverTransferProhibited. It cancels a transfer
     /// that waits for an answer.
     #[command(after_long_help = "Example:\n  \
-        namingo-admin domain lock bank.example --reason \"asked for by its holder\"")]
+        namingo-admin domain lock bank.example --reason \"requested by its registrant\"")]
     Lock(actions::DomainArgs),
     /// Remove the lock of a domain.
     #[command(after_long_help = "Example:\n  \
@@ -103,8 +103,9 @@ pub enum DomainCommand {
     /// No renewal, transfer or restore may cost its registrar more than before, so you can't undo this. It needs
     /// four-eyes approval. Nothing is refunded. The premium list stays as it is, and counts again once the name is free.
     #[command(after_long_help = "Example:\n  \
-        namingo-admin domain class shop.example --to standard --reason \"listed as premium by mistake\"")]
-    Class(actions::SetClassArgs),
+        namingo-admin domain set-class shop.example --to standard --reason \"listed as premium by mistake\"")]
+    #[command(alias = "class")]
+    SetClass(actions::SetClassArgs),
 }
 
 #[derive(Debug, Args)]
@@ -120,19 +121,19 @@ pub struct CreateArgs {
     /// The registrant, by contact handle
     #[arg(long, value_name = "HANDLE")]
     registrant: Option<String>,
-    /// An administrative contact; may be repeated
+    /// An administrative contact
     #[arg(long, value_name = "HANDLE")]
     admin: Vec<String>,
-    /// A billing contact; may be repeated
+    /// A billing contact
     #[arg(long, value_name = "HANDLE")]
     billing: Vec<String>,
-    /// A technical contact; may be repeated
+    /// A technical contact
     #[arg(long, value_name = "HANDLE")]
     tech: Vec<String>,
-    /// A name server; may be repeated. In a TLD without host objects as NAME,ADDRESS,ADDRESS
+    /// A name server. In a TLD without host objects as NAME,ADDRESS,ADDRESS
     #[arg(long, value_name = "HOST")]
     ns: Vec<String>,
-    /// A DS record as in a zone file, in quotes: "12345 13 2 49FD…"; may be repeated
+    /// A DS record as in a zone file, in quotes: "12345 13 2 49FD…"
     #[arg(long, value_name = "RECORD")]
     ds: Vec<DsRecord>,
     /// The authorization information [default: unset, so that it can't be transferred]
@@ -142,7 +143,7 @@ pub struct CreateArgs {
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     reason: String,
     /// Waive the fee, for this reason. A large waiver needs four-eyes approval
-    #[arg(long, value_name = "REASON", conflicts_with = "reason")]
+    #[arg(long = "waive-fee", alias = "free", value_name = "REASON", conflicts_with = "reason")]
     free: Option<String>,
 }
 
@@ -177,7 +178,7 @@ impl DomainCommand {
             DomainCommand::Renew(renew) => renew.run(&client).await,
             DomainCommand::Restore(restore) => restore.run(&client).await,
             DomainCommand::Transfer(transfer) => transfer.run(&client).await,
-            DomainCommand::Class(class) => class.run(&client).await,
+            DomainCommand::SetClass(class) => class.run(&client).await,
             DomainCommand::Move(args) => args.run(&client).await,
         }
     }
@@ -214,7 +215,7 @@ fn render(d: &DomainView) -> String {
         .with_optional("registrant", d.registrant.as_ref())
         .with_each("contact", d.contacts.iter().map(|link| format!("{} {}", link.role, link.handle)))
         .with_each("name server", &d.name_servers)
-        .with_each("host below", &d.subordinate_hosts)
+        .with_each("subordinate", &d.subordinate_hosts)
         .with_each("DS", &d.ds)
         .with("authInfo", if d.authinfo_set { "set" } else { "unset" })
         .with("created", &render_time_and_actor(d.created, d.creator.as_deref()))
@@ -231,7 +232,7 @@ pub fn with_lifecycle(fields: KeyValues, d: &DomainView) -> KeyValues {
     let (lifecycle, is_deleted) = (&d.life, d.statuses.iter().any(|status| status == "pendingDelete"));
     let transfer = lifecycle.transfer.as_ref().map(|transfer| {
         format!(
-            "{} asked for it on {}; {} can answer until {}",
+            "{} requested it on {}; {} can answer until {}",
             transfer.to, transfer.requested, d.sponsor, transfer.until
         )
     });

@@ -30,6 +30,7 @@ pub enum EppSubcommand {
     /// Check whether domains can be registered.
     #[command(after_long_help = "Example:\n  namingo-admin epp --as alpha check example.test free.example")]
     Check {
+        /// The domains, hosts or contact handles
         #[arg(required = true)]
         names: Vec<String>,
         /// The kind of object to check
@@ -39,7 +40,9 @@ pub enum EppSubcommand {
     /// Show an object.
     #[command(after_long_help = "Example:\n  namingo-admin epp --as alpha info --kind contact demo-holder")]
     Info {
+        /// The domain, or the object that --kind selects
         name: String,
+        /// The kind of object
         #[arg(long, value_enum, default_value_t)]
         kind: ObjectType,
     },
@@ -51,7 +54,9 @@ pub enum EppSubcommand {
     /// Renew a domain.
     #[command(after_long_help = "Example:\n  namingo-admin epp --as alpha renew tour.example --years 1")]
     Renew {
+        /// The domain
         name: String,
+        /// For how many years
         #[arg(long, default_value_t = 1)]
         years: u8,
         #[command(flatten)]
@@ -60,7 +65,9 @@ pub enum EppSubcommand {
     /// Delete an object.
     #[command(after_long_help = "Example:\n  namingo-admin epp --as alpha delete tour.example")]
     Delete {
+        /// The domain, or the object that --kind selects
         name: String,
+        /// The kind of object
         #[arg(long, value_enum, default_value_t)]
         kind: ObjectType,
     },
@@ -69,8 +76,10 @@ pub enum EppSubcommand {
         namingo-admin epp --as beta transfer request tour.example --authinfo-file tour.authinfo\n  \
         namingo-admin epp --as alpha transfer approve tour.example")]
     Transfer {
+        /// What to do with the transfer
         #[arg(value_enum)]
         op: TransferOpArg,
+        /// The domain
         name: String,
         /// A file whose first line is the authInfo
         #[arg(long, value_name = "FILE")]
@@ -83,6 +92,7 @@ pub enum EppSubcommand {
         namingo-admin epp --as alpha poll\n  \
         namingo-admin epp --as alpha poll --ack 42")]
     Poll {
+        /// Acknowledge the message with this number
         #[arg(long, value_name = "NUMBER")]
         ack: Option<String>,
     },
@@ -91,12 +101,17 @@ pub enum EppSubcommand {
     Hello,
     /// Send frames as they are: a file with one or more <epp> documents, or - for standard input. At most 64 MiB.
     #[command(after_long_help = "Example:\n  namingo-admin epp --as alpha send update.xml")]
-    Send { file: PathBuf },
+    Send {
+        /// The file with the frames
+        file: PathBuf,
+    },
 }
 
 #[derive(Debug, Args)]
 pub struct EppCreateArgs {
+    /// The domain
     name: String,
+    /// For how many years
     #[arg(long, value_name = "N")]
     years: Option<u8>,
     /// A name server that exists as a host; up to 13 times
@@ -105,10 +120,13 @@ pub struct EppCreateArgs {
     /// The registrant's contact handle
     #[arg(long, value_name = "CONTACT")]
     registrant: Option<String>,
+    /// The handle of the administrative contact
     #[arg(long, value_name = "CONTACT")]
     admin: Option<String>,
+    /// The handle of the technical contact
     #[arg(long, value_name = "CONTACT")]
     tech: Option<String>,
+    /// The handle of the billing contact
     #[arg(long, value_name = "CONTACT")]
     billing: Option<String>,
     #[command(flatten)]

@@ -1,5 +1,6 @@
 //! Options for choosing an EPP server and its login.
 
+use crate::target_node::cluster_file;
 use crate::{input::password, output::result::CliError, target_node::TargetNode};
 use clap::Args;
 use cluster::{ClusterFile, paths};
@@ -13,12 +14,16 @@ use std::{
 #[derive(Debug, Args)]
 #[command(next_help_heading = "The EPP server")]
 pub struct EppServerArgs {
-    /// The server; port 700 unless given [default: the one of --node in DATA_DIR/cluster.toml]
+    /// The server; port 700 unless given [default: the one of --node in the cluster's file]
     #[arg(long, value_name = "HOST[:PORT]")]
     pub host: Vec<String>,
     /// A PEM file with the authorities that may sign the server's certificate [default: those of this machine]
     #[arg(long, value_name = "FILE")]
     pub ca: Option<PathBuf>,
+    /// The cluster's file, which has the nodes' EPP addresses [env: NAMINGO_CONFIG] [default: DATA_DIR/cluster.toml, or
+    /// else cluster.toml or /etc/namingo/cluster.toml if it has this data directory]
+    #[arg(long, value_name = "FILE", conflicts_with = "host")]
+    config: Option<PathBuf>,
 }
 
 /// The servers to connect to, and the authorities to trust.
@@ -36,17 +41,31 @@ impl EppServerArgs {
             let trust = ca_file.unwrap_or(Trust::System);
             return Ok(EppEndpoint { hosts: self.host.clone(), trust, data_dir: None });
         }
-        let (node_dir, id) = target.directory()?;
-        let data_dir = node_dir.parent().unwrap_or(Path::new(".")).to_owned();
-        let path = data_dir.join("cluster.toml");
-        let unknown =
-            |reason: String| CliError::Usage(format!("{reason}; say with --host which server you mean"));
-        let file = ClusterFile::load(&path).map_err(|e| unknown(e.to_string()))?;
+        let unknown = |reason: String| CliError::Usage(format!("{reason}; or name the server with --host"));
+        let load = |path: &Path| ClusterFile::load(path).map_err(|e| unknown(e.to_string()));
+        let (file, data_dir) = if let Some(config) = &self.config {
+            let file = load(config)?;
+            let data_dir = file.data_dir();
+            (file, data_dir)
+        } else {
+            let data_dir = target.directory()?.0.parent().unwrap_or(Path::new(".")).to_owned();
+            (load(&find_config(&data_dir))?, data_dir)
+        };
+        let (id, path) = (target.node(&data_dir), &file.path);
+        let node_dir = paths::node_dir(&data_dir, id);
         let address = file.nodes.get(&id).and_then(|node| node.addresses.epp);
         let address = address.ok_or_else(|| unknown(format!("{}: node {id} has no EPP", path.display())))?;
         let trust = ca_file.unwrap_or_else(|| Trust::File(node_dir.join(paths::CA_CERTIFICATE)));
         Ok(EppEndpoint { hosts: vec![address.to_string()], trust, data_dir: Some(data_dir) })
     }
+}
+
+/// The file that describes the cluster in a data directory. `dev` keeps it inside.
+fn find_config(data_dir: &Path) -> PathBuf {
+    let (inside, default) = (data_dir.join("cluster.toml"), cluster_file());
+    let described = ClusterFile::load(&default).ok().and_then(|file| file.data_dir().canonicalize().ok());
+    let is_same = described.is_some_and(|dir| data_dir.canonicalize().is_ok_and(|own| own == dir));
+    if is_same && !inside.exists() { default } else { inside }
 }
 
 impl EppEndpoint {

@@ -85,7 +85,7 @@ impl CompareArgs {
         let (zones, mismatches) = (input.index.target_tlds(), input.lost()?);
         if zones.is_empty() {
             let reason = format!(
-                "the files have no names of a zone that is served here\n{}",
+                "the files have no domains in a TLD of this registry\n{}",
                 mismatches.text("Refused")
             );
             return Err(CliError::Failed(reason.trim_end().to_owned()));
@@ -106,11 +106,12 @@ impl CompareArgs {
         comparison.find_purged(client).await?;
         let begun = import.as_ref().map(|import| RecordTime(import.begun.0.0));
         let expected = ExpectedState { index: &input.index, now, watermark: input.source.watermark(), begun };
+        let total: u64 = input.index.counts.values().sum();
         let (mut progress, mut compared) = (Progress::default(), 0_u64);
         input.read(&RecordKind::ALL, |item| {
             compared += 1;
             if compared.is_multiple_of(10_000) {
-                progress.show(&format!("{compared} objects compared"));
+                progress.show(&format!("{compared} of {total} objects compared"));
             }
             comparison.compare(&expected, item)
         })?;
@@ -335,8 +336,7 @@ impl Comparison {
         if has_notes {
             text += "\nIntended differences\n";
         }
-        text += &[self.notes.text(), reading.text(), self.mismatches.text("Differences that are faults")]
-            .concat();
+        text += &[self.notes.text(), reading.text(), self.mismatches.text("Mismatches")].concat();
         let passes = self.mismatches.count == 0 && reading.unread.is_empty();
         text += match (passes, has_notes) {
             (false, _) if self.mismatches.count == 0 => {

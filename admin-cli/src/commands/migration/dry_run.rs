@@ -42,16 +42,16 @@ pub async fn run(client: &Client, files: &SourceArgs) -> Result<CommandOutput, C
     let is_clean = plan.refused.count == 0 && plan.missing.is_empty() && index.reading.unread.is_empty();
     let conclusion = if !index.reading.unread.is_empty() {
         " Data that is not read stops `import run`: rename or remove it in the files."
-    } else if !files.mend && plan.refused.first.iter().any(|line| line.kind == RecordKind::Contact) {
-        " With --mend, common errors in phone numbers, countries and addresses are repaired."
+    } else if !files.repair && plan.refused.first.iter().any(|line| line.kind == RecordKind::Contact) {
+        " With --repair, common errors in phone numbers, countries and addresses are repaired."
     } else if !is_clean {
         ""
     } else if plan.notes.has_at_least(ImportEffect::Deleted) {
         " Nothing is refused, but some names would be deleted at once."
     } else if plan.notes.has_at_least(ImportEffect::Assumed) || !index.reading.notices.is_empty() {
-        " Everything can come, as noted above."
+        " Everything can be imported, as noted above."
     } else {
-        " Everything can come."
+        " Everything can be imported."
     };
     let text = format!(
         "{}{}{}{}\nNothing was changed.{conclusion}\n",
@@ -102,7 +102,7 @@ fn render_contents(plan: &ImportPlan) -> String {
         ]
     };
     out += &columns(["", "FOUND", "ANNOUNCED", "REFUSED"], &RecordKind::ALL.map(row));
-    out += "\nDomains by zone:\n";
+    out += "\nDomains by TLD:\n";
     for (zone, domains) in &index.domains_by_tld {
         let _ = write!(out, "  {zone}  {domains}");
         if !index.served_tlds.contains_key(zone) {

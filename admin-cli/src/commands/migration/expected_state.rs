@@ -71,8 +71,7 @@ impl ExpectedState<'_> {
     fn host(&self, source: &mut HostRecord, stored: &HostRecord, notes: &mut Vec<Note>) {
         if self.index.superordinate(&source.name).is_none() {
             if !std::mem::take(&mut source.addresses).is_empty() {
-                notes
-                    .push(note(Ignored, "lies outside of the zones served here: its addresses are left out"));
+                notes.push(note(Ignored, "is outside the TLDs of this registry: its addresses are left out"));
             }
         } else if !source.past.registrar.eq_ignore_ascii_case(&stored.past.registrar) {
             // the registry answers with the domain's, which is compared there
@@ -93,8 +92,7 @@ impl ExpectedState<'_> {
         }
         if transfer.action > self.now || !other.status.starts_with("server") {
             if transfer.expiry.take_if(|expiry| Some(*expiry) != other.expiry).is_some() {
-                notes
-                    .push(note(Changed, "has a pending transfer, whose years follow from the zone's policy"));
+                notes.push(note(Changed, "has a pending transfer, whose years follow from the TLD's policy"));
             }
             return false;
         }
@@ -127,7 +125,7 @@ impl ExpectedState<'_> {
             stage = Some(RgpRecord { status: status.into(), until: None, years: None });
             notes.push(note(
                 Assumed,
-                "was pendingDelete without a stage: it got the zone's first stage of deletion",
+                "was pendingDelete without a stage: it got the TLD's first stage of deletion",
             ));
         }
         let stored_stage = stored.rgp.iter().find(|period| is_stage(period));
@@ -158,10 +156,10 @@ impl ExpectedState<'_> {
                 let is_renewal = |grace: &RgpRecord| grace.status == "autoRenewPeriod";
                 graces.retain(|grace| !is_renewal(grace));
                 graces.extend(stored.rgp.iter().filter(|grace| is_renewal(grace)).cloned());
-                notes.push(note(Renewed, "had expired: the zone has renewed it"));
+                notes.push(note(Renewed, "had expired: the TLD's policy has renewed it"));
             } else if !tld.renews_at_expiry && stored_stage.is_some() && expiry.0 + hold_ms <= self.now.0 {
                 stage = stored_stage.cloned();
-                notes.push(note(Deleted, "had expired: the zone has deleted it"));
+                notes.push(note(Deleted, "had expired: the TLD's policy has deleted it"));
             }
         }
         source.rgp = graces.into_iter().chain(stage).collect();

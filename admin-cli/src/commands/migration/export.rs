@@ -22,15 +22,15 @@ use std::{io, path::PathBuf};
 #[derive(Debug, Args)]
 #[command(after_long_help = "Examples:\n  \
     namingo-admin export copy --reason \"yearly test of leaving\"\n  \
-    namingo-admin export deposit --form deposit --zone example --reason escrow")]
+    namingo-admin export deposit --format deposit --tld example --reason escrow")]
 pub struct ExportArgs {
     /// A new folder for the files
     folder: PathBuf,
     /// The format
-    #[arg(long, value_enum, default_value_t = ExportFormat::Plain)]
+    #[arg(long = "format", alias = "form", value_name = "FORMAT", value_enum, default_value_t = ExportFormat::Plain)]
     form: ExportFormat,
-    /// Only this TLD; may be repeated. A deposit has one [default: all]
-    #[arg(long, value_name = "ZONE")]
+    /// Only this TLD. A deposit has one [default: all]
+    #[arg(long = "tld", alias = "zone", value_name = "TLD")]
     zone: Vec<String>,
     /// Leave out contacts, so that the copy has no personal data
     #[arg(long)]
@@ -63,7 +63,7 @@ impl ExportArgs {
             ExportFormat::DepositCsv => DataFormat::CsvDeposit,
         };
         if form != DataFormat::PlainCsv && self.zone.len() != 1 {
-            return Err(CliError::Usage("a deposit has one zone: name it with --zone".into()));
+            return Err(CliError::Usage("a deposit has one TLD: name it with --tld".into()));
         }
         let request = Wire { zones: self.zone, contacts: !self.without_contacts, reason: self.reason };
         let mut out = None;
@@ -111,8 +111,9 @@ pub async fn receive(
 ) -> Result<(), CliError> {
     let (mut rest, mut is_first, mut stopped) = (Vec::new(), true, None);
     let mut line = |line: &[u8]| {
-        let garbled =
-            |cause: serde_json::Error| CliError::Failed(format!("the node's answer can't be read: {cause}"));
+        let garbled = |cause: serde_json::Error| {
+            CliError::Failed(format!("the node's response can't be read: {cause}"))
+        };
         let piece = match std::mem::replace(&mut is_first, false) {
             true => ExportItem::Head(serde_json::from_slice(line).map_err(garbled)?),
             false => ExportItem::Object(serde_json::from_slice(line).map_err(garbled)?),

@@ -41,8 +41,8 @@ pub struct ImportArgs {
     #[arg(long)]
     add_registrars: bool,
     /// If some objects are refused or some data can't be read, import the rest
-    #[arg(long)]
-    without_refused: bool,
+    #[arg(long, alias = "without-refused")]
+    skip_refused: bool,
     /// The reason, kept in the journal
     #[arg(long, value_name = "TEXT")]
     reason: String,
@@ -73,7 +73,7 @@ impl ImportArgs {
         self.ensure_allowed(&plan)?;
         let (import, next) = match resumed {
             Some(open) => {
-                output::note(&format!("import {} goes on with part {}", open.import, open.parts));
+                output::note(&format!("import {} resumes with batch {}", open.import, open.parts));
                 (open.import, open.parts)
             }
             None => {
@@ -86,9 +86,9 @@ impl ImportArgs {
         let seconds = started.elapsed().as_secs_f64();
         plan.refused.finish()?;
         let text = format!(
-            "import {import}: {imported} objects came in {seconds:.1} s, {} were refused\n{}{}\n\
+            "import {import}: {imported} objects were imported in {seconds:.1} s, {} were refused\n{}{}\n\
              Next: namingo-admin import compare {} --reason \"proof of the move\"\n\
-             Then: namingo-admin import end {import} --reason \"all names are here\"\n",
+             Then: namingo-admin import finish {import} --reason \"all names are here\"\n",
             plan.refused.count,
             plan.refused.text("Refused"),
             plan.notes_text(),
@@ -116,13 +116,13 @@ impl ImportArgs {
         let is_added =
             |id: &String| self.add_registrars && index.has(RecordKind::Registrar, &id.to_ascii_lowercase());
         let reason = if let Some(id) = plan.missing.keys().find(|id| !is_added(id)) {
-            format!("the registrar {id} does not exist here; `import try` says how to add it")
+            format!("the registrar {id} does not exist here; `import dry-run` says how to add it")
         } else if index.target_tlds().is_empty() {
             format!(
-                "nothing was done: the files have no names of a zone that is served here\n{}",
+                "nothing was done: the files have no domains in a TLD of this registry\n{}",
                 plan.refused.text("Refused")
             )
-        } else if self.without_refused || plan.refused.count == 0 && index.reading.unread.is_empty() {
+        } else if self.skip_refused || plan.refused.count == 0 && index.reading.unread.is_empty() {
             return Ok(());
         } else {
             let what = match plan.refused.count {
@@ -131,7 +131,7 @@ impl ImportArgs {
             };
             let lists = plan.refused.text("Refused") + &index.reading.text();
             format!(
-                "nothing was done: {what}. Fix the files, or import the rest with --without-refused\n{lists}"
+                "nothing was done: {what}. Fix the files, or import the rest with --skip-refused\n{lists}"
             )
         };
         Err(CliError::Failed(reason))
@@ -148,6 +148,7 @@ impl ImportArgs {
     ) -> Result<u64, CliError> {
         let (input, mut origins) = (plan.input.clone(), HashMap::new());
         let (mut part, mut imported, mut progress) = (0, 0, Progress::default());
+        let (mut position, total) = (0, input.index.counts.values().sum::<u64>());
         for phase in ImportPhase::OBJECTS.into_iter().chain([ImportPhase::NameServers]) {
             let mut batches = Batches::spawn(&input, phase);
             while let Some(items) = batches.next().await? {
@@ -157,6 +158,7 @@ impl ImportArgs {
                     }
                 }
                 part += 1;
+                position += if phase == ImportPhase::NameServers { 0 } else { items.len() };
                 if part <= next {
                     continue;
                 }
@@ -180,7 +182,7 @@ impl ImportArgs {
                     let Some((location, kind, name)) = sent.get(n) else { continue };
                     plan.refused.add(ImportFinding::new(location, *kind, name, reason))?;
                 }
-                progress.show(&format!("{imported} objects came"));
+                progress.show(&format!("{position} of {total} objects; {imported} imported in this run"));
             }
         }
         Ok(imported)

@@ -43,9 +43,10 @@ pub enum ImportCommand {
     ///
     /// The files are an escrow deposit (RFC 8909 and RFC 9022, XML or CSV) or a folder with plain CSV files.
     #[command(after_long_help = "Examples:\n  \
-        namingo-admin import try deposit.xml\n  \
-        namingo-admin import try files --zone example --list refused.txt")]
-    Try(SourceArgs),
+        namingo-admin import dry-run deposit.xml\n  \
+        namingo-admin import dry-run files --tld example --list refused.txt")]
+    #[command(alias = "try")]
+    DryRun(SourceArgs),
     /// Import the files. After an interruption, run the same command to continue.
     ///
     /// Until `import finish`, nobody can register domains in the TLDs, and their zones are not published.
@@ -57,8 +58,9 @@ pub enum ImportCommand {
         namingo-admin import compare deposit.xml --reason \"proof of the move\"")]
     Compare(compare::CompareArgs),
     /// Finish an import: domains can be registered again, and the zones are published.
-    #[command(after_long_help = "Example:\n  namingo-admin import end 1 --reason \"all names are here\"")]
-    End {
+    #[command(after_long_help = "Example:\n  namingo-admin import finish 1 --reason \"all names are here\"")]
+    #[command(alias = "end")]
+    Finish {
         /// The number of the import
         import: u64,
         /// The reason, kept in the journal
@@ -74,10 +76,10 @@ pub enum ImportCommand {
 pub struct SourceArgs {
     /// The XML file of a deposit, or a folder
     path: PathBuf,
-    /// Only import this TLD; may be repeated [default: all TLDs that the files have]
-    #[arg(long, value_name = "ZONE")]
+    /// Only import this TLD [default: all TLDs that the files have]
+    #[arg(long = "tld", alias = "zone", value_name = "TLD")]
     zone: Vec<String>,
-    /// Assign the objects of registrar OLD to registrar NEW; may be repeated
+    /// Assign the objects of registrar OLD to registrar NEW
     #[arg(long, value_name = "OLD=NEW", value_parser = parse_registrar_mapping)]
     registrar: Vec<(String, String)>,
     /// Put this before the handle of each contact whose handle belongs to another contact here
@@ -87,8 +89,8 @@ pub struct SourceArgs {
     #[arg(long)]
     without_contacts: bool,
     /// Repair obvious errors in contacts: misplaced addresses and badly formatted telephone numbers
-    #[arg(long)]
-    mend: bool,
+    #[arg(long, alias = "mend")]
+    repair: bool,
     /// Write every refused object, or every mismatch of a comparison, to this file
     #[arg(long, value_name = "FILE")]
     list: Option<PathBuf>,
@@ -115,14 +117,14 @@ impl ImportCommand {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         let client = target.client()?;
         match self {
-            ImportCommand::Try(files) => dry_run::run(&client, &files).await,
+            ImportCommand::DryRun(files) => dry_run::run(&client, &files).await,
             ImportCommand::Run(run) => run.run(&client).await,
             ImportCommand::Compare(compare) => compare.run(&client).await,
-            ImportCommand::End { import, reason } => {
+            ImportCommand::Finish { import, reason } => {
                 let receipt = client.call(&FinishImport { import, reason }).await?;
                 CommandOutput::new(
                     &receipt,
-                    format!("import {import} is closed: its zones are open for registrations"),
+                    format!("import {import} is closed: its TLDs are open for registrations"),
                 )
             }
             ImportCommand::List => list(&client).await,
@@ -148,7 +150,7 @@ async fn list(client: &Client) -> Result<CommandOutput, CliError> {
         .collect();
     CommandOutput::new(
         &all,
-        columns(["IMPORT", "ZONES", "BEGUN", "ENDED", "DOMAINS", "CONTACTS", "REFUSED"], &rows),
+        columns(["IMPORT", "TLDS", "STARTED", "FINISHED", "DOMAINS", "CONTACTS", "REFUSED"], &rows),
     )
 }
 
@@ -163,11 +165,11 @@ impl SourceArgs {
     fn arguments(&self) -> Vec<String> {
         let mut all = vec![self.path.display().to_string()];
         let mut option = |name: &str, value: String| all.extend([name.to_owned(), value]);
-        self.zone.iter().for_each(|zone| option("--zone", zone.clone()));
+        self.zone.iter().for_each(|zone| option("--tld", zone.clone()));
         self.registrar.iter().for_each(|(old, new)| option("--registrar", format!("{old}={new}")));
         self.contact_prefix.iter().for_each(|prefix| option("--contact-prefix", prefix.clone()));
         all.extend(self.without_contacts.then(|| "--without-contacts".to_owned()));
-        all.extend(self.mend.then(|| "--mend".to_owned()));
+        all.extend(self.repair.then(|| "--repair".to_owned()));
         all
     }
 }

@@ -24,7 +24,7 @@ impl SourceArgs {
             ObjectRecord::Reserved(reserved) => normalize_name(&mut reserved.name),
             ObjectRecord::Contact(contact) => {
                 self.normalize_provenance(&mut contact.past, false, notes);
-                if self.mend {
+                if self.repair {
                     notes.extend(repair(contact));
                 }
             }
@@ -81,7 +81,7 @@ impl SourceArgs {
         let has_request = provenance.transfer.as_ref().is_some_and(|transfer| transfer.status == "pending");
         for status in &provenance.computed {
             let what = match status.as_str() {
-                "pendingCreate" => "is pendingCreate: it comes as created",
+                "pendingCreate" => "is pendingCreate: it is imported as created",
                 "pendingRenew" => "is pendingRenew: the request is dropped",
                 "pendingUpdate" => "is pendingUpdate: the request is dropped",
                 "pendingTransfer" if !has_request => {

@@ -116,7 +116,7 @@ impl ImportPlan {
             }
             let lacks_glue = *kind == RecordKind::Host && self.without_glue.contains(name);
             lacks_glue
-                .then(|| format!("its name server {name} lies in a zone served here and has no address"))
+                .then(|| format!("its name server {name} is in a TLD of this registry and has no address"))
         })
     }
 
@@ -202,7 +202,7 @@ impl ImportPlan {
                 }
                 let (registrar, hosts) = self.parents.get_mut(domain)?;
                 if *hosts == SUBORDINATES_MAX {
-                    return Some(format!("{domain} can have {SUBORDINATES_MAX} hosts below it"));
+                    return Some(format!("{domain} can have {SUBORDINATES_MAX} subordinate hosts"));
                 }
                 *hosts += 1;
                 if !registrar.eq_ignore_ascii_case(&host.past.registrar) {
@@ -266,10 +266,10 @@ impl ImportPlan {
             {
                 true if is_imported(RecordKind::Host, host) => continue,
                 true => {
-                    "is here but not in the files: `import end` links it to its domain, without addresses"
+                    "is here but not in the files: `import finish` links it to its domain, without addresses"
                 }
                 false => {
-                    "is here, and its domain does not come: it stays as it is, and `import end` reserves the domain's name"
+                    "is here, and its domain is not imported: it stays as it is, and `import finish` reserves the domain's name"
                 }
             };
             self.notes.add(&location, RecordKind::Host, host, vec![note(Changed, what)])?;

@@ -88,7 +88,7 @@ pub async fn check_external_references(
                 ),
                 _ => (
                     "its superordinate domain",
-                    "is below a domain that is not in the files, but is here with the same registrar",
+                    "is subordinate to a domain that is not in the files, but is here with the same registrar",
                 ),
             };
             let refusal = match (here.contains(&name), own.contains(&name)) {

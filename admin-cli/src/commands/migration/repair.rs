@@ -37,7 +37,7 @@ pub fn repair(contact: &mut ContactRecord) -> Vec<Note> {
         changed.push(match has_local {
             true => note(
                 Ignored,
-                "has other letters than ASCII in its international address: only the local one comes",
+                "has other letters than ASCII in its international address: only the local one is imported",
             ),
             false => note(
                 Changed,

@@ -98,5 +98,6 @@ impl Rewrite {
     }
 }
 
-pub const LOSES_NAME_SERVER: &str = "loses a name server below a domain that is purged at once";
-pub const PURGED_WITH_DOMAIN: &str = "is below a domain that is purged at once, and goes with it";
+pub const LOSES_NAME_SERVER: &str =
+    "loses a name server that is subordinate to a domain that is purged at once";
+pub const PURGED_WITH_DOMAIN: &str = "is subordinate to a domain that is purged at once, and goes with it";

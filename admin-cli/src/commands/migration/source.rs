@@ -101,10 +101,8 @@ impl ImportSource {
             }
         }
         if has_glue {
-            notes.push(note(
-                Assumed,
-                "is in a zone with host attributes: they get the addresses of its hosts",
-            ));
+            notes
+                .push(note(Assumed, "is in a TLD with host attributes: they get the addresses of its hosts"));
         }
     }
 
@@ -126,9 +124,9 @@ impl ImportSource {
     pub fn digest(&self, add_registrars: bool) -> Result<String, CliError> {
         let mut context = Context::new(&SHA256);
         context.update(&self.source.digest()?);
-        let SourceArgs { zone, registrar, without_contacts, mend, contact_prefix, .. } = &self.files;
+        let SourceArgs { zone, registrar, without_contacts, repair, contact_prefix, .. } = &self.files;
         let options =
-            format!("{zone:?} {registrar:?} {without_contacts} {mend} {add_registrars} {contact_prefix:?}");
+            format!("{zone:?} {registrar:?} {without_contacts} {repair} {add_registrars} {contact_prefix:?}");
         context.update(options.as_bytes());
         Ok(context.finish().as_ref().iter().map(|byte| format!("{byte:02X}")).collect())
     }

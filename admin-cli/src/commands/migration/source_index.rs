@@ -86,7 +86,7 @@ impl SourceIndex {
         index.reading = ReadSummary::from_audit(&audit);
         index.announced = audit.summary.counts;
         if index.domains_by_tld.is_empty() && index.reserved_tlds.is_empty() && index.lost.is_empty() {
-            let chosen = if files.zone.is_empty() { "" } else { " in the zones that --zone names" };
+            let chosen = if files.zone.is_empty() { "" } else { " in the TLDs that --tld names" };
             let reason = format!("the files have no domains{chosen}\n{}", index.reading.text());
             return Err(CliError::Failed(reason.trim_end().to_owned()));
         }
@@ -105,7 +105,7 @@ impl SourceIndex {
             return notes.add(location, kind, &name, own);
         }
         if !self.is_selected(files, &object) {
-            return notes.add(location, kind, &name, vec![note(Ignored, "is in another zone (--zone)")]);
+            return notes.add(location, kind, &name, vec![note(Ignored, "is in another TLD (--tld)")]);
         }
         *self.counts.entry(kind).or_default() += 1;
         let json = serde_json::to_vec(&object).map_err(|cause| CliError::Failed(cause.to_string()))?;
@@ -229,7 +229,7 @@ impl SourceIndex {
         format!(
             "\n{count} on hold will return to the zone, unless expired and held by the policy. The first: {first}\n\
              The files have serverHold as a computed status there, and verification cases are not imported.\n\
-             To keep a name out, before `import end`: namingo-admin domain hold NAME --reason TEXT\n"
+             To keep a name out, before `import finish`: namingo-admin domain hold NAME --reason TEXT\n"
         )
     }
 

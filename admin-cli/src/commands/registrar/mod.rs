@@ -74,7 +74,7 @@ pub enum RegistrarCommand {
         /// The clID
         handle: String,
         /// Shown to operators only, at most 255 characters
-        #[arg(long, value_name = "TEXT", default_value = "")]
+        #[arg(long, alias = "reason", value_name = "TEXT", default_value = "")]
         note: String,
     },
     /// End a suspension.
@@ -144,7 +144,7 @@ pub struct CreateArgs {
     /// The client certificate that it must use to log in: a PEM or DER file, or its SHA-256 fingerprint
     #[arg(long, value_name = "FILE|FINGERPRINT", value_parser = parse_certificate)]
     certificate: Option<String>,
-    /// A network or address that it may connect from; may be repeated [default: anywhere]
+    /// A network or address that it may connect from [default: anywhere]
     #[arg(long, value_name = "NETWORK", num_args = 1..)]
     allow_from: Vec<String>,
     /// EPP sessions that it may have open on one node [default: 100]
@@ -204,7 +204,7 @@ struct UpdateFields {
     #[arg(long, value_name = "FILE|FINGERPRINT", value_parser = parse_certificate)]
     add_certificate: Option<String>,
     /// Stop accepting a certificate: its sessions end on every node
-    #[arg(long, value_name = "FINGERPRINT")]
+    #[arg(long = "revoke-certificate", alias = "withdraw-certificate", value_name = "FINGERPRINT")]
     withdraw_certificate: Option<String>,
     /// Accept the password without a certificate
     #[arg(long, conflicts_with_all = ["add_certificate", "withdraw_certificate"])]
@@ -465,10 +465,17 @@ fn render(r: &RegistrarView) -> String {
             "certificate",
             or(r.certificates.iter().map(render_certificate).collect(), "none is demanded"),
         )
-        .with_each("comes from", or(r.allow_from.clone(), "anywhere"))
+        .with_each("connects from", or(r.allow_from.clone(), "anywhere"))
         .with("sessions", &format!("at most {}", r.sessions_max))
-        .with("data", if r.maximum_data { "maximum, where registrars choose" } else { "minimum" })
-        .with("holders", if r.attests { "its proofs count" } else { "its proofs do not count" })
+        .with(
+            "new domains",
+            if r.maximum_data {
+                "with contacts, in TLDs where registrars choose"
+            } else {
+                "without contacts, in TLDs where registrars choose"
+            },
+        )
+        .with("attestations", if r.attests { "trusted" } else { "not trusted" })
         .with("status tolerance", if r.status_tolerance { "on" } else { "off" })
         .with("created", &r.created)
         .with_optional("updated", r.updated)

@@ -3,6 +3,7 @@
 pub(crate) mod list_progress;
 pub(crate) mod policy;
 
+use crate::output::Progress;
 use crate::{
     input::name_file,
     output::{
@@ -31,7 +32,8 @@ const PRINTED_MAX: usize = 20;
 pub enum TldCommand {
     /// Add a TLD to the repository, with the default policy of a gTLD.
     ///
-    /// To start with a different policy, write a policy file and use `tld plan`.
+    /// Its domains need a registrant, unless you give --minimum-data. To start with a different policy, write a policy
+    /// file and use `tld plan`. A file has the opposite default: without `data = "maximum"`, domains have no contacts.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin tld create example --minimum-data\n  \
         namingo-admin tld create test --require admin,tech --roid-suffix TEST")]
@@ -143,7 +145,7 @@ pub struct ReserveArgs {
     #[command(flatten)]
     names: LabelArgs,
     /// A remark for operators, not public
-    #[arg(long, default_value = "", hide_default_value = true)]
+    #[arg(long, alias = "reason", default_value = "", hide_default_value = true)]
     note: String,
 }
 
@@ -191,20 +193,26 @@ impl CreateTldArgs {
         let receipt = client.call(&create).await?;
         if self.adopt_hosts {
             let text = format!(
-                "the zone {} is created (svTRID {}). It stays closed until its import ends: see `namingo-admin import list`",
+                "the TLD {} is created (svTRID {}). It stays closed until its import ends: see `namingo-admin import list`",
                 create.name, receipt.svtrid
             );
             return CommandOutput::new(&receipt, text);
         }
         CommandOutput::new(
             &receipt,
-            format!("the zone {} is served (svTRID {})", create.name, receipt.svtrid),
+            format!("the TLD {} is created (svTRID {})", create.name, receipt.svtrid),
         )
     }
 }
 
 /// The TLD's last label in upper case, if it is a valid suffix for ROIDs.
 fn default_roid_suffix(tld: &str) -> Result<String, CliError> {
+    if !tld.chars().all(|c| c.is_alphanumeric() || "-.".contains(c)) {
+        let reason = format!(
+            "{tld:?} is not the name of a TLD: use letters, digits and hyphens, and dots between labels"
+        );
+        return Err(CliError::Usage(reason));
+    }
     let last = tld.rsplit('.').next().unwrap_or_default();
     if (1..=8).contains(&last.len()) && last.bytes().all(|b| b.is_ascii_alphanumeric()) {
         return Ok(last.to_ascii_uppercase());
@@ -228,7 +236,7 @@ async fn list(client: &Client) -> Result<CommandOutput, CliError> {
         ]
     };
     let rows: Vec<_> = all.iter().map(row).collect();
-    CommandOutput::new(&all, columns(["ZONE", "DATA", "REQUIRES", "RESERVED", "BLOCKED", "CREATED"], &rows))
+    CommandOutput::new(&all, columns(["TLD", "DATA", "REQUIRES", "RESERVED", "BLOCKED", "CREATED"], &rows))
 }
 
 fn render_roles(roles: &[ContactType]) -> String {
@@ -241,7 +249,7 @@ fn render_roles(roles: &[ContactType]) -> String {
 async fn show(client: &Client, name: String, names: bool) -> Result<CommandOutput, CliError> {
     let tld = client.call(&ShowTld { name: name.clone() }).await?;
     let mut text = KeyValues::default()
-        .with("zone", &tld.name)
+        .with("TLD", &tld.name)
         .with("data", &tld.model)
         .with("requires", &render_roles(&tld.contacts_required))
         .with("ROID suffix", &tld.roid_suffix)
@@ -310,8 +318,12 @@ async fn send_in_batches<O: admin::wire::Operation<Reply = LabelsChanged>>(
     labels: Vec<String>,
     part: impl Fn(Vec<String>) -> O,
 ) -> Result<LabelsChanged, CliError> {
+    let mut progress = Progress::default();
     let mut sum = LabelsChanged::default();
-    for some in labels.chunks(BATCH_SIZE) {
+    for (n, some) in labels.chunks(BATCH_SIZE).enumerate() {
+        if n > 0 {
+            progress.show(&format!("{} of {} labels", n * BATCH_SIZE, labels.len()));
+        }
         match client.call(&part(some.to_vec())).await {
             Ok(marked) => {
                 sum.done += marked.done;
@@ -319,7 +331,7 @@ async fn send_in_batches<O: admin::wire::Operation<Reply = LabelsChanged>>(
                 sum.rejected.extend(marked.rejected);
             }
             Err(CallError::Failed(failure)) if sum.done > 0 => {
-                let message = format!("after {} labels of earlier parts: {}", sum.done, failure.message);
+                let message = format!("after {} labels of earlier batches: {}", sum.done, failure.message);
                 return Err(CallError::Failed(ApiError { message, ..failure }).into());
             }
             Err(error) => return Err(error.into()),

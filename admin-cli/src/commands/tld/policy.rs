@@ -18,6 +18,7 @@ use admin::{
 };
 use clap::Args;
 use cluster::command_hint;
+use registry::tld::DataModel;
 use std::{
     collections::BTreeMap,
     fmt::Write,
@@ -60,6 +61,9 @@ pub struct ApplyArgs {
     /// The reason, kept in the journal
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     reason: String,
+    /// End with status 0 if the TLD has this policy already, so that a script can be run again
+    #[arg(long)]
+    if_changed: bool,
 }
 
 #[derive(Debug, Args)]
@@ -145,13 +149,19 @@ impl PlanArgs {
     pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
         let file = read_policy_file(&self.file)?;
         let plan = PlanPolicy { lists: read_lists(&self.file, &file)?, file };
+        let contacts = contacts_notice(&plan.file);
         let planned = ListProgressWatcher::new(client, &plan.file).during(client.call(&plan)).await?;
         match &planned {
             PolicyPlanned::Mistakes(errors) => render_errors(&planned, &self.file, errors),
-            PolicyPlanned::Plan(plan) => CommandOutput::new(
-                &planned,
-                format!("{} Nothing is changed yet.\n{}", title(plan), render_next_step(plan, &self.file)),
-            ),
+            PolicyPlanned::Plan(plan) => {
+                let is_decided_now = plan.is_new || plan.changes.iter().any(|change| change.key == "data");
+                let contacts = if is_decided_now { contacts } else { "" };
+                let next = render_next_step(plan, &self.file);
+                CommandOutput::new(
+                    &planned,
+                    format!("{} Nothing is changed yet.\n{contacts}{next}", title(plan)),
+                )
+            }
         }
     }
 }
@@ -168,9 +178,15 @@ impl ApplyArgs {
         }
         match &applied {
             PolicyApplied::Mistakes(errors) => render_errors(&applied, &self.file, errors),
+            PolicyApplied::Moved(plan) if self.if_changed && plan.changes.is_empty() && !plan.is_new => {
+                CommandOutput::new(
+                    &applied,
+                    format!(".{} has this policy already; nothing was changed.", plan.zone),
+                )
+            }
             PolicyApplied::Moved(plan) => {
                 let text = format!(
-                    "Nothing was changed: {} is not the plan for this file and the zone as it is now. This is:\n\n{}\n{}",
+                    "Nothing was changed: {} is not the plan for this file and the TLD as it is now. This is:\n\n{}\n{}",
                     apply.plan,
                     title(plan),
                     render_next_step(plan, &self.file)
@@ -178,7 +194,7 @@ impl ApplyArgs {
                 Ok(CommandOutput::new(&applied, text)?.with_success(false))
             }
             PolicyApplied::Done { svtrid, plan } => {
-                let what = if plan.is_new { "the zone is served" } else { "the new policy holds" };
+                let what = if plan.is_new { "the TLD is created" } else { "the new policy holds" };
                 CommandOutput::new(
                     &applied,
                     format!(".{}: {what} (svTRID {svtrid})\n{}", plan.zone, render_changes(plan)),
@@ -222,9 +238,22 @@ fn render_errors(
     Ok(CommandOutput::new(reply, format!("{text}{count}; nothing was changed."))?.with_success(false))
 }
 
+/// Says whether domains have contacts. A policy file and `tld create` have opposite defaults.
+fn contacts_notice(file: &str) -> &'static str {
+    match read_policy(file).policy.data {
+        DataModel::Minimum => {
+            "Contacts: NOT ALLOWED. Domains have no registrant and no contacts. To allow them, write data = \"maximum\".\n"
+        }
+        DataModel::Maximum => "Contacts: allowed. Every domain needs a registrant.\n",
+        DataModel::Registrar => {
+            "Contacts: allowed for registrars with `registrar update --maximum-data true`.\n"
+        }
+    }
+}
+
 fn title(plan: &PolicyPlan) -> String {
     if plan.is_new {
-        return format!(".{} is not served yet; this would create it.", plan.zone);
+        return format!(".{} does not exist yet; this would create it.", plan.zone);
     }
     format!(".{} as it is at {} (index {}).", plan.zone, plan.at, plan.index)
 }
@@ -238,7 +267,7 @@ fn render_next_step(plan: &PolicyPlan, file: &Path) -> String {
     if plan.told > 0 {
         let whom = if plan.told == 1 { "registrar" } else { "registrars" };
         // Writing into a String can't fail.
-        let _ = writeln!(about, "Told: {} {whom}, by message and mail, when it is applied.", plan.told);
+        let _ = writeln!(about, "Notified: {} {whom}, by message and mail, when it is applied.", plan.told);
     }
     if !plan.needs.is_empty() {
         let _ = writeln!(about, "Needed: {}.", plan.needs.join("; "));
@@ -249,11 +278,11 @@ fn render_next_step(plan: &PolicyPlan, file: &Path) -> String {
 
 fn render_changes(plan: &PolicyPlan) -> String {
     if plan.changes.is_empty() {
-        return "Its policy is the usual one of a gTLD.\n".to_owned();
+        return "Its policy is the default of a gTLD.\n".to_owned();
     }
     if plan.is_new {
         let bare = |change: &PolicyChange| PolicyChange { effect: String::new(), ..change.clone() };
-        return render_diff(["KEY", "USUAL", "HERE", ""], &Vec::from_iter(plan.changes.iter().map(bare)));
+        return render_diff(["KEY", "DEFAULT", "HERE", ""], &Vec::from_iter(plan.changes.iter().map(bare)));
     }
     render_pending_changes(&plan.changes)
 }
@@ -265,7 +294,7 @@ pub fn render_pending_changes(changes: &[PolicyChange]) -> String {
 }
 
 pub fn render_warnings(warnings: &[String]) -> String {
-    warnings.iter().map(|warning| format!("Look at: {warning}\n")).collect()
+    warnings.iter().map(|warning| format!("Warning: {warning}\n")).collect()
 }
 
 /// One line for each change, then the rows that differ in each list.

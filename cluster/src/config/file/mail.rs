@@ -65,7 +65,7 @@ fn validate(section: &Section<'_>, config: &MailConfig) -> Result<(), ConfigErro
         }
     }
     if !config.pages.starts_with("https://") || !is_url(&config.pages) || !config.pages.ends_with('/') {
-        let reason = "must be the URL at which holders reach the control panel, such as \"https://registry.example/\", \
+        let reason = "must be the URL at which registrants reach the control panel, such as \"https://registry.example/\", \
                    with a slash at its end";
         return Err(section.error("pages", reason));
     }
@@ -104,18 +104,18 @@ pub(super) fn write(f: &mut Formatter<'_>, config: &MailConfig) -> fmt::Result {
         key(f, "user", &quoted(user), "for the log-in at the server")?;
         key(f, "password_file", &quoted(&file.to_string_lossy()), "relative to this file")?;
     }
-    key(f, "from", &quoted(&config.from), "whom holders see as the sender")?;
+    key(f, "from", &quoted(&config.from), "whom registrants see as the sender")?;
     if let Some(returns) = &config.returns {
         key(f, "returns", &quoted(returns), "where undeliverable mail returns to")?;
     }
     if let Some(staff) = &config.staff {
-        key(f, "staff", &quoted(staff), "the registry's own people")?;
+        key(f, "staff", &quoted(staff), "the registry's staff")?;
     }
-    key(f, "pages", &quoted(&config.pages), "the control panel, as holders reach it")
+    key(f, "pages", &quoted(&config.pages), "the control panel, as registrants reach it")
 }
 
 pub(super) fn write_service(f: &mut Formatter<'_>, config: &ServiceConfig) -> fmt::Result {
     f.write_str("\n[service]\n")?;
-    key(f, "url", &quoted(&config.url), "the service that verifies holders")?;
+    key(f, "url", &quoted(&config.url), "the service that verifies registrants")?;
     key(f, "secret_file", &quoted(&config.secret_file.to_string_lossy()), "both sides sign with it")
 }

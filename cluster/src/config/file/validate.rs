@@ -14,7 +14,7 @@ pub(super) fn validate(file: &ClusterFile, lines: &KeyLines) -> Result<(), Confi
     validate_names(file, lines)?;
     validate_terms(&file.terms, lines)?;
     if file.service.is_some() && file.mail.is_none() {
-        let reason = "needs a section [mail] too: holders get the service's links by mail";
+        let reason = "needs a section [mail] too: registrants get the service's links by mail";
         return Err(lines.error("service", reason));
     }
     if file.nodes.len() > MAX_NODES {

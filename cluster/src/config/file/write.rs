@@ -11,7 +11,7 @@ impl Display for ClusterFile {
              # founded, it keeps its own list of members. This file then only says where the nodes listen.\n\n\
              [cluster]\n",
         )?;
-        key(f, "name", &quoted(&self.name), "for people; also in certificates")?;
+        key(f, "name", &quoted(&self.name), "display name; also in certificates")?;
         key(
             f,
             "data_dir",

@@ -34,14 +34,14 @@ impl fmt::Display for MissingInvoiceData {
             MissingInvoiceData::Address => f.write_str("the registrar's address is missing"),
             MissingInvoiceData::VatId => f.write_str("the registrar's VAT number is missing"),
             MissingInvoiceData::WellFormedVatId => f.write_str(
-                "the registrar's VAT number lacks the prefix or the form of its country; correct it with `money billing`",
+                "the registrar's VAT number lacks the prefix or the form of its country; correct it with `billing profile`",
             ),
             MissingInvoiceData::SellerVatId => f.write_str(
-                "the seller has no VAT number with the prefix and the form of its country; set it with `money seller`",
+                "the seller has no VAT number with the prefix and the form of its country; set it with `billing seller`",
             ),
             MissingInvoiceData::TaxRate(at) => write!(
                 f,
-                "no tax rate covers {}; add one with `money seller --rate`, 0 if you charge no VAT",
+                "no tax rate covers {}; add one with `billing seller --rate`, 0 if you charge no VAT",
                 at.date()
             ),
             MissingInvoiceData::ExchangeRate(currency) => write!(f, "the exchange rate of {currency} is missing"),

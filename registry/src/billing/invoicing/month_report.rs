@@ -148,7 +148,7 @@ pub fn month_report(view: &View, month: Month) -> Result<MonthReport, StorageErr
             }
         }
         Err(RuleError::Storage(error)) => return Err(error),
-        Err(_) => report.warnings.push("nobody said yet who sells: namingo-admin money seller".into()),
+        Err(_) => report.warnings.push("nobody said yet who sells: namingo-admin billing seller".into()),
     }
     Ok(report)
 }
@@ -157,7 +157,7 @@ pub fn month_report(view: &View, month: Month) -> Result<MonthReport, StorageErr
 fn missing_tax_currency(invoices: &[Invoice]) -> Option<String> {
     let taxed = invoices.iter().filter(|one| one.seller.currency.is_none() && one.tax_amount() != 0);
     let currencies: BTreeSet<_> = taxed.map(|invoice| invoice.currency).collect();
-    let remark = "invoices charge tax in several currencies; set that of your tax returns with `money seller --currency`";
+    let remark = "invoices charge tax in several currencies; set that of your tax returns with `billing seller --currency`";
     (currencies.len() > 1).then(|| remark.into())
 }
 

@@ -3,25 +3,37 @@
 //! A command begins with the program's name, and ends with its backtick, line or string. To mention a command that is
 //! not meant to be pasted, leave out the program's name.
 
-use crate::Cli;
+use super::aliases::hidden_word;
+use crate::{Cli, command_line};
 use clap::{Parser, error::ErrorKind};
 use std::{fs, path::Path};
 
 const PROGRAM: &str = "namingo-admin ";
-const SKIPPED: [&str; 6] = ["target", "tests", "bench", "fuzz", "docs", "printed.rs"];
-const EXTENSIONS: [&str; 5] = ["rs", "ftl", "html", "yml", "json"];
+const SKIPPED: [&str; 5] = ["target", "tests", "bench", "fuzz", "CHANGELOG.md"];
+const SOURCES: [&str; 5] = ["rs", "ftl", "html", "yml", "json"];
+/// The text of a refusal is part of the journal's digest, so it keeps its words.
+const IN_THE_JOURNAL: &str = "say who sells first: `namingo-admin money seller`";
 
-fn collect(path: &Path, found: &mut Vec<(String, String)>) {
+/// The files of the workspace with one of these extensions, each with its text.
+fn files(extensions: &[&str]) -> Vec<(String, String)> {
+    let mut found = Vec::new();
+    for entry in fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap()).unwrap() {
+        collect(&entry.unwrap().path(), extensions, &mut found);
+    }
+    found
+}
+
+fn collect(path: &Path, extensions: &[&str], found: &mut Vec<(String, String)>) {
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     if name.starts_with('.') || SKIPPED.contains(&&*name) {
         return;
     }
     if path.is_dir() {
-        fs::read_dir(path).unwrap().for_each(|entry| collect(&entry.unwrap().path(), found));
-    } else if path.extension().is_some_and(|extension| EXTENSIONS.iter().any(|known| extension == *known)) {
+        fs::read_dir(path).unwrap().for_each(|entry| collect(&entry.unwrap().path(), extensions, found));
+    } else if path.extension().is_some_and(|extension| extensions.iter().any(|known| extension == *known)) {
         let source = fs::read_to_string(path).unwrap();
         let source = source.split("#[cfg(test)]\nmod tests").next().unwrap();
-        found.extend(commands(source).into_iter().map(|command| (path.display().to_string(), command)));
+        found.push((path.display().to_string(), source.to_owned()));
     }
 }
 
@@ -63,8 +75,8 @@ fn every_printed_command_parses() {
         assert!(parse(broken).is_err(), "{broken}");
     }
     let mut found = Vec::new();
-    for entry in fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap()).unwrap() {
-        collect(&entry.unwrap().path(), &mut found);
+    for (file, source) in files(&SOURCES) {
+        found.extend(commands(&source).into_iter().map(|command| (file.clone(), command)));
     }
     assert!(found.len() > 200, "only {} commands were found", found.len());
     let broken = found
@@ -72,4 +84,24 @@ fn every_printed_command_parses() {
         .filter_map(|(file, command)| Some(format!("{file}: {command}: {}", parse(command).err()?)));
     let broken: Vec<String> = broken.collect();
     assert!(broken.is_empty(), "{}", broken.join("\n"));
+}
+
+/// Looks at whole commands, and at those that are only mentioned between backticks.
+#[test]
+fn messages_and_pages_use_no_hidden_alias() {
+    let (program, mut hidden) = (command_line(), Vec::new());
+    for (file, text) in files(&[&SOURCES[..], &["md"]].concat()) {
+        let text = text.replace(IN_THE_JOURNAL, "");
+        let lines = text.lines().filter(|line| !line.trim_start().starts_with("//"));
+        let spans = lines.flat_map(|line| line.split('`').skip(1).step_by(2));
+        let starts_with_command = |span: &&str| {
+            span.split_once(' ').is_some_and(|(noun, _)| program.find_subcommand(noun).is_some())
+        };
+        for command in spans.filter(starts_with_command).map(str::to_owned).chain(commands(&text)) {
+            if let Some(word) = hidden_word(&program, command.split(' ')) {
+                hidden.push(format!("{file}: {word} in {command}"));
+            }
+        }
+    }
+    assert!(hidden.is_empty(), "{}", hidden.join("\n"));
 }
