@@ -68,7 +68,7 @@ impl TargetNode {
             self.socket_dir = environment::path(environment::SOCKET_DIR).filter(|_| self.endpoint.is_none());
         }
         if self.node.is_none() && self.endpoint.is_none() {
-            self.node = environment::node().map_err(CliError::Usage)?;
+            self.node = environment::node().map_err(|e| CliError::Usage(e.to_string()))?;
         }
         self.data_dir = self.data_dir.or_else(|| environment::path(environment::DATA_DIR));
         self.admin_cert_dir = self.admin_cert_dir.or_else(|| environment::path(environment::ADMIN_CERT_DIR));

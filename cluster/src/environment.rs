@@ -20,12 +20,12 @@ pub fn text(variable: &str) -> Option<String> {
     path(variable).map(|value| value.to_string_lossy().into_owned())
 }
 
-/// # Errors
-/// The variable is set, but not to a number.
-pub fn node() -> Result<Option<u64>, String> {
-    let Some(text) = text(NODE) else { return Ok(None) };
-    let invalid = |_| format!("{NODE} is {text:?}: it must be the number of a [node.N] section");
-    text.parse().map(Some).map_err(invalid)
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{NODE} is {0:?}: it must be the number of a [node.N] section")]
+pub struct NodeVariableError(String);
+
+pub fn node() -> Result<Option<u64>, NodeVariableError> {
+    text(NODE).map(|text| text.parse().map_err(|_| NodeVariableError(text))).transpose()
 }
 
 /// The default of `--config`: the variable, else the file in the working directory, else that of an installed node.

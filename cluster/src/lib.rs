@@ -25,8 +25,9 @@ pub use crate::{
         replace_node::NodeReplacement,
     },
     config::{
+        ParseChoiceError,
         access::AccessConfig,
-        address::NodeAddress,
+        address::{NodeAddress, ParseAddressError},
         backup::BackupConfig,
         file::{
             ClusterFile, ConfigError, DEFAULT_DAS_MEMORY_MIB, DEFAULT_LOG_KEEP_MIB, DEFAULT_STATE_CACHE_MIB,

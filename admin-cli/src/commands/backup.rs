@@ -1,7 +1,7 @@
 //! `namingo-admin backup …`
 
-use crate::commands::cluster::recover;
 use crate::{
+    commands::cluster::recover,
     output::{
         Progress,
         columns::columns,

@@ -2,7 +2,7 @@
 
 use crate::{
     commands::{cluster::membership, registrar},
-    input::password::PasswordArgs,
+    input::{arguments, password::PasswordArgs},
     output::{
         columns::{KeyValues, columns, or_dash},
         result::{CliError, CommandOutput},
@@ -26,6 +26,7 @@ use ring::rand::{SecureRandom, SystemRandom};
 use serde::Serialize;
 use std::{
     path::{Path, PathBuf},
+    sync::Arc,
     time::SystemTime,
 };
 
@@ -84,8 +85,8 @@ pub enum UserCommand {
     #[command(alias = "code")]
     Totp {
         /// The secret from `user add`; other users of this machine can see it in the list of processes
-        #[arg(value_parser = parse_totp_secret)]
-        secret: std::sync::Arc<TotpSecret>,
+        #[arg(value_parser = arguments::totp_secret)]
+        secret: Arc<TotpSecret>,
     },
     /// Manage the certificates that let a user use this program from other machines.
     #[command(subcommand)]
@@ -198,11 +199,6 @@ fn add_help() -> String {
         roles(true),
         roles(false)
     )
-}
-
-fn parse_totp_secret(text: &str) -> Result<std::sync::Arc<TotpSecret>, String> {
-    let form = "this is not a TOTP secret: 26 or more of the letters A to Z and digits 2 to 7";
-    TotpSecret::parse(text).map(std::sync::Arc::new).ok_or_else(|| form.to_owned())
 }
 
 /// Secrets that were generated here, and that nobody else knows yet.

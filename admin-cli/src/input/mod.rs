@@ -1,5 +1,6 @@
 //! Reads files, tables and passwords. Whole files are read only here, and every file has a size limit.
 
+pub(crate) mod arguments;
 pub(crate) mod name_file;
 pub(crate) mod password;
 pub(crate) mod table_file;

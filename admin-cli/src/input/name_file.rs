@@ -5,11 +5,15 @@ use admin::label_csv;
 use std::{collections::HashSet, path::Path};
 use table::{TableNotice, same_word};
 
+#[derive(Debug, thiserror::Error)]
+#[error("the name is empty")]
+struct EmptyName;
+
 /// The labels in a file, each once. The node checks whether they are valid.
 pub fn read_labels(file: &Path, tld: &str) -> Result<Vec<String>, CliError> {
     let layout = label_csv::layout([label_csv::LABEL]);
     let mut rows = table_file::read(file, &layout, "Nothing was changed.", |row| match row.get("label") {
-        "" => Err("the name is empty".to_owned()),
+        "" => Err(EmptyName),
         name => Ok(Some((row.line, name.to_owned()))),
     })?;
     // A header of one word is a valid label, too. It can only be told apart above whole names.

@@ -8,18 +8,20 @@ use table::{Error, TableLayout, TableNotice, TableReader, TableRow, TableSource}
 const ERRORS_MAX: usize = 50;
 
 /// The value of each row that has one. If any row is wrong, the error lists the wrong rows and ends with `outcome`.
-pub fn read<T>(
+pub fn read<T, E: Display>(
     file: &Path,
     layout: &TableLayout,
     outcome: &str,
-    mut parse: impl FnMut(&TableRow) -> Result<Option<T>, String>,
+    mut parse: impl FnMut(&TableRow) -> Result<Option<T>, E>,
 ) -> Result<Vec<T>, CliError> {
     let bytes = input::read_bytes(file, input::FILE_MAX)?;
     let (mut values, mut errors) = (Vec::new(), FileErrors::new(file));
     match TableReader::new(TableSource::bytes(&bytes), layout) {
         Ok(mut reader) => {
             for row in reader.by_ref() {
-                match row.and_then(|row| parse(&row).map_err(|reason| Error::in_row(row.line, reason))) {
+                match row
+                    .and_then(|row| parse(&row).map_err(|reason| Error::in_row(row.line, reason.to_string())))
+                {
                     Ok(value) => values.extend(value),
                     Err(error) => errors.add(error.line, &error.message),
                 }

@@ -8,7 +8,7 @@ use registry::types::text::is_unprintable;
 use serde_json::Value;
 use std::{
     collections::BTreeSet,
-    fmt::{Display, Write as _},
+    fmt::Write as _,
     io::{self, IsTerminal, Write},
     sync::atomic::{AtomicBool, Ordering},
     time::{Duration, Instant},
@@ -119,11 +119,6 @@ impl Drop for Progress {
             write_error("\n");
         }
     }
-}
-
-/// Quotes a word of a suggested command for a POSIX shell.
-pub fn quote(word: impl Display) -> String {
-    cluster::command_hint::quote(word.to_string())
 }
 
 /// A value with its line breaks and other control characters escaped.

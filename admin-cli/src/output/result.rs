@@ -7,7 +7,7 @@ use admin::{
 };
 use backup::BackupError;
 use serde::Serialize;
-use std::{fmt, io};
+use std::io;
 
 /// The exit status of a command that waits for four-eyes approval.
 const EXIT_AWAITING_APPROVAL: u8 = 4;
@@ -71,19 +71,16 @@ impl CommandOutput {
 }
 
 /// Why a command failed.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub enum CliError {
     /// The command line is wrong, or a file that it refers to.
+    #[error("{0}")]
     Usage(String),
     /// It failed on this machine, before a request was sent.
+    #[error("{0}")]
     Failed(String),
-    Call(CallError),
-}
-
-impl From<CallError> for CliError {
-    fn from(error: CallError) -> CliError {
-        CliError::Call(error)
-    }
+    #[error(transparent)]
+    Call(#[from] CallError),
 }
 
 impl From<BackupError> for CliError {
@@ -127,13 +124,4 @@ impl CliError {
 
 fn to_json(failure: &ApiError) -> String {
     serde_json::to_string_pretty(failure).unwrap_or_else(|_| failure.to_string())
-}
-
-impl fmt::Display for CliError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            CliError::Usage(reason) | CliError::Failed(reason) => f.write_str(reason),
-            CliError::Call(error) => error.fmt(f),
-        }
-    }
 }

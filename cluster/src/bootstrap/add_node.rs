@@ -217,39 +217,13 @@ impl fmt::Display for AddedNode {
     }
 }
 
-#[derive(Debug)]
+/// Why the files of a node or a user could not be created.
+#[derive(Debug, thiserror::Error)]
 pub enum ProvisionError {
-    Config(ConfigError),
-    Bundle(BundleError),
-    Init(InitError),
+    #[error(transparent)]
+    Config(#[from] ConfigError),
+    #[error(transparent)]
+    Bundle(#[from] BundleError),
+    #[error(transparent)]
+    Init(#[from] InitError),
 }
-
-impl From<ConfigError> for ProvisionError {
-    fn from(e: ConfigError) -> ProvisionError {
-        ProvisionError::Config(e)
-    }
-}
-
-impl From<BundleError> for ProvisionError {
-    fn from(e: BundleError) -> ProvisionError {
-        ProvisionError::Bundle(e)
-    }
-}
-
-impl From<InitError> for ProvisionError {
-    fn from(e: InitError) -> ProvisionError {
-        ProvisionError::Init(e)
-    }
-}
-
-impl fmt::Display for ProvisionError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            ProvisionError::Config(e) => e.fmt(f),
-            ProvisionError::Bundle(e) => e.fmt(f),
-            ProvisionError::Init(e) => e.fmt(f),
-        }
-    }
-}
-
-impl std::error::Error for ProvisionError {}

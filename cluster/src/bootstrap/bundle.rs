@@ -2,7 +2,7 @@
 
 use crate::{BootstrapManifest, JoinManifest, NodeSpec, PeerIdentity, SealingKeys, TlsCredentials, paths};
 use std::{
-    fmt, fs, io,
+    fs, io,
     path::{Path, PathBuf},
 };
 
@@ -93,7 +93,8 @@ fn load_keys_for_role(dir: &Path, listed: &NodeSpec) -> Result<SealingKeys, Bund
 }
 
 /// Why a bundle can't be used: the file and what is wrong with it.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{file}: {reason}")]
 pub struct BundleError {
     file: PathBuf,
     reason: String,
@@ -117,11 +118,3 @@ impl BundleError {
         BundleError::new(file, advice)
     }
 }
-
-impl fmt::Display for BundleError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: {}", self.file.display(), self.reason)
-    }
-}
-
-impl std::error::Error for BundleError {}

@@ -205,14 +205,21 @@ impl fmt::Display for InitializedCluster {
     }
 }
 
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub enum InitError {
+    #[error(transparent)]
     Config(ConfigError),
+    #[error("{0} exists already and is never overwritten; name another data_dir, or move it away")]
     Exists(PathBuf),
+    #[error("{path}: {cause}")]
     Io { path: PathBuf, cause: io::Error },
-    Certificate(rcgen::Error),
+    #[error("a certificate could not be created: {0}")]
+    Certificate(#[from] rcgen::Error),
+    #[error("the system's random source failed")]
     NoRandomness,
+    #[error(transparent)]
     Keys(BundleError),
+    #[error("the bootstrap manifest could not be written: {0}")]
     Internal(String),
 }
 
@@ -221,29 +228,3 @@ impl InitError {
         InitError::Io { path: path.to_owned(), cause }
     }
 }
-
-impl From<rcgen::Error> for InitError {
-    fn from(e: rcgen::Error) -> InitError {
-        InitError::Certificate(e)
-    }
-}
-
-impl fmt::Display for InitError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            InitError::Config(e) => e.fmt(f),
-            InitError::Exists(path) => write!(
-                f,
-                "{} exists already and is never overwritten; name another data_dir, or move it away",
-                path.display()
-            ),
-            InitError::Io { path, cause } => write!(f, "{}: {cause}", path.display()),
-            InitError::Certificate(e) => write!(f, "a certificate could not be created: {e}"),
-            InitError::Keys(e) => e.fmt(f),
-            InitError::NoRandomness => f.write_str("the system's random source failed"),
-            InitError::Internal(reason) => write!(f, "the bootstrap manifest could not be written: {reason}"),
-        }
-    }
-}
-
-impl std::error::Error for InitError {}

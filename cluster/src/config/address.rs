@@ -58,21 +58,28 @@ fn is_host(name: &str) -> bool {
     name.len() <= 253 && name.split('.').all(is_label) && !is_number
 }
 
-impl FromStr for NodeAddress {
-    type Err = &'static str;
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum ParseAddressError {
+    #[error("{0:?} is not an address with a port")]
+    Invalid(String),
+    #[error("{0:?} has port 0; choose a fixed port")]
+    PortZero(String),
+}
 
-    fn from_str(text: &str) -> Result<NodeAddress, &'static str> {
-        let wrong = "is not an address with a port";
-        let address = match text.parse::<SocketAddr>() {
-            Ok(address) => NodeAddress::Ip(address),
-            Err(_) => {
-                let (host, port) = text.rsplit_once(':').ok_or(wrong)?;
-                let host = host.to_ascii_lowercase();
-                let port = port.parse().ok().filter(|_| is_host(&host)).ok_or(wrong)?;
-                NodeAddress::Name(host, port)
-            }
+impl FromStr for NodeAddress {
+    type Err = ParseAddressError;
+
+    fn from_str(text: &str) -> Result<NodeAddress, ParseAddressError> {
+        let named = || {
+            let (host, port) = text.rsplit_once(':')?;
+            let host = Some(host.to_ascii_lowercase()).filter(|host| is_host(host))?;
+            Some(NodeAddress::Name(host, port.parse().ok()?))
         };
-        if address.port() == 0 { Err("has port 0; choose a fixed port") } else { Ok(address) }
+        match text.parse().ok().map(NodeAddress::Ip).or_else(named) {
+            None => Err(ParseAddressError::Invalid(text.to_owned())),
+            Some(address) if address.port() == 0 => Err(ParseAddressError::PortZero(text.to_owned())),
+            Some(address) => Ok(address),
+        }
     }
 }
 
@@ -86,10 +93,10 @@ impl fmt::Display for NodeAddress {
 }
 
 impl TryFrom<String> for NodeAddress {
-    type Error = String;
+    type Error = ParseAddressError;
 
-    fn try_from(text: String) -> Result<NodeAddress, String> {
-        text.parse().map_err(|reason| format!("{text:?} {reason}"))
+    fn try_from(text: String) -> Result<NodeAddress, ParseAddressError> {
+        text.parse()
     }
 }
 

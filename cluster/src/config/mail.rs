@@ -1,6 +1,7 @@
 //! The SMTP server for the registry's mail, and the external provider that verifies registrants: the sections `[mail]`
 //! and `[service]` of `cluster.toml`. The leader uses them, so every voter needs the same ones.
 
+use super::ParseChoiceError;
 use std::{fmt, path::PathBuf, str::FromStr};
 
 /// How the connection to the mail server is encrypted.
@@ -36,11 +37,11 @@ impl fmt::Display for MailTls {
 }
 
 impl FromStr for MailTls {
-    type Err = &'static str;
+    type Err = ParseChoiceError;
 
-    fn from_str(text: &str) -> Result<MailTls, &'static str> {
+    fn from_str(text: &str) -> Result<MailTls, ParseChoiceError> {
         let all = [MailTls::Tls, MailTls::StartTls, MailTls::None];
-        all.into_iter().find(|tls| tls.to_string() == text).ok_or("must be tls, starttls or none")
+        all.into_iter().find(|tls| tls.to_string() == text).ok_or(ParseChoiceError::MailTls)
     }
 }
 

@@ -1,5 +1,6 @@
 //! The role of a node, and the timing of elections.
 
+use super::ParseChoiceError;
 use serde::{Deserialize, Serialize};
 use std::{fmt, str::FromStr};
 
@@ -31,14 +32,14 @@ impl fmt::Display for ConfiguredRole {
 }
 
 impl FromStr for ConfiguredRole {
-    type Err = &'static str;
+    type Err = ParseChoiceError;
 
     fn from_str(s: &str) -> Result<ConfiguredRole, Self::Err> {
         match s {
             "voter" => Ok(ConfiguredRole::Voter),
             "standby" => Ok(ConfiguredRole::Standby),
             "edge" => Ok(ConfiguredRole::Edge),
-            _ => Err("the role must be voter, standby or edge"),
+            _ => Err(ParseChoiceError::Role),
         }
     }
 }
@@ -63,13 +64,13 @@ impl fmt::Display for ElectionProfile {
 }
 
 impl FromStr for ElectionProfile {
-    type Err = &'static str;
+    type Err = ParseChoiceError;
 
     fn from_str(s: &str) -> Result<ElectionProfile, Self::Err> {
         match s {
             "region" => Ok(ElectionProfile::Region),
             "continent" => Ok(ElectionProfile::Continent),
-            _ => Err("the profile must be region or continent"),
+            _ => Err(ParseChoiceError::Profile),
         }
     }
 }

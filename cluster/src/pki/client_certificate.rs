@@ -2,7 +2,6 @@
 
 use base64::{Engine, engine::general_purpose::STANDARD};
 use rustls::pki_types::{CertificateDer, pem::PemObject};
-use std::fmt;
 use x509_parser::prelude::{FromDer, X509Certificate};
 
 /// A certificate that has issued no other one in its file.
@@ -13,10 +12,11 @@ pub struct ClientCertificate {
     pub not_after_s: i64,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CertificateError {
+    #[error("there is no X.509 certificate in PEM or DER")]
     Missing,
-    /// There are several certificates, and they are not one chain.
+    #[error("there are several certificates that are not one chain; give only the client's")]
     Ambiguous,
 }
 
@@ -64,16 +64,3 @@ fn plain_lines(file: &[u8]) -> String {
         file.iter().filter(|byte| (1..128).contains(*byte)).map(|byte| char::from(*byte)).collect();
     ascii.split(['\r', '\n']).flat_map(|line| [line.trim(), "\n"]).collect()
 }
-
-impl fmt::Display for CertificateError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            CertificateError::Missing => "there is no X.509 certificate in PEM or DER",
-            CertificateError::Ambiguous => {
-                "there are several certificates that are not one chain; give only the client's"
-            }
-        })
-    }
-}
-
-impl std::error::Error for CertificateError {}

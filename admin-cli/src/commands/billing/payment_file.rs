@@ -28,13 +28,34 @@ const ENTRY: ColumnSpec = ColumnSpec::optional("entry").aliases(&["of", "charge"
 const DIRECTIONS: &[&str] =
     &["debit", "credit", "debit/credit", "credit/debit", "d/c", "c/d", "dr/cr", "cr/dr", "direction", "sign"];
 
+/// What is wrong with a row.
+#[derive(Debug, thiserror::Error)]
+enum RowError {
+    #[error("the {0} is missing: a row begins as alpha,12.00,EUR")]
+    MissingColumn(&'static str),
+    #[error("{0:?} is not a currency: use its code, such as EUR")]
+    UnknownCurrency(String),
+    #[error("{0:?} is not a currency: put quotes around an amount with a comma")]
+    SplitAmount(String),
+    #[error(transparent)]
+    Amount(#[from] table::ParseAmountError),
+    #[error("the reference is missing: a row is registrar,amount,currency,reference")]
+    MissingReference,
+    #[error("the reference {0} has lost digits in a spreadsheet: format the column as text")]
+    TruncatedReference(String),
+    #[error("the reference {reference:?} is in line {first}, too: each payment needs its own")]
+    DuplicateReference { reference: String, first: u64 },
+    #[error("column 4 seems to have the entry to refund: name it \"entry\", or remove it")]
+    UnnamedEntryColumn,
+}
+
 fn layout(last: ColumnSpec) -> TableLayout {
     let reason = "can change what an amount means: remove it, and write a debit as a negative amount";
     label_csv::layout([REGISTRAR, AMOUNT, CURRENCY, last]).refuse_columns(DIRECTIONS, reason)
 }
 
 /// The registrar and the amount of a row. `None` for the total that spreadsheets have below the rows.
-fn parse_row(file: &Path, row: &TableRow) -> Result<Option<(String, Money)>, String> {
+fn parse_row(file: &Path, row: &TableRow) -> Result<Option<(String, Money)>, RowError> {
     let [registrar, amount, code] = ["registrar", "amount", "currency"].map(|column| row.get(column));
     if code.is_empty() && ["total", "sum"].iter().any(|word| same_word(word, registrar.trim_end_matches(':')))
     {
@@ -43,17 +64,15 @@ fn parse_row(file: &Path, row: &TableRow) -> Result<Option<(String, Money)>, Str
     }
     if let Some(column) = ["registrar", "amount", "currency"].iter().find(|column| row.get(column).is_empty())
     {
-        return Err(format!("the {column} is missing: a row begins as alpha,12.00,EUR"));
+        return Err(RowError::MissingColumn(column));
     }
     let currency = Currency::parse(&code.to_ascii_uppercase()).ok_or_else(|| {
-        let hint = match code.bytes().all(|byte| byte.is_ascii_digit()) {
-            true => "put quotes around an amount with a comma",
-            false => "use its code, such as EUR",
-        };
-        format!("{code:?} is not a currency: {hint}")
+        match code.bytes().all(|byte| byte.is_ascii_digit()) {
+            true => RowError::SplitAmount(code.to_owned()),
+            false => RowError::UnknownCurrency(code.to_owned()),
+        }
     })?;
-    let units = parse_amount(&without_unit(amount, currency), currency.decimals().into())
-        .map_err(|e| e.to_string())?;
+    let units = parse_amount(&without_unit(amount, currency), currency.decimals().into())?;
     Ok(Some((registrar.to_owned(), Money { units, currency })))
 }
 
@@ -86,20 +105,16 @@ fn read_payments(file: &Path) -> Result<Vec<(u64, PostPayment)>, CliError> {
         let Some((registrar, money)) = parse_row(file, row)? else { return Ok(None) };
         let reference = row.get("reference").to_owned();
         if reference.is_empty() {
-            return Err("the reference is missing: a row is registrar,amount,currency,reference".to_owned());
+            return Err(RowError::MissingReference);
         }
         if has_lost_digits(&reference) {
-            return Err(format!(
-                "the reference {reference} has lost digits in a spreadsheet: format the column as text"
-            ));
+            return Err(RowError::TruncatedReference(reference));
         }
         let first = *seen
             .entry((money.currency, admin::payment_reference::normalize(&reference)))
             .or_insert(row.line);
         if first != row.line {
-            return Err(format!(
-                "the reference {reference:?} is in line {first}, too: each payment needs its own"
-            ));
+            return Err(RowError::DuplicateReference { reference, first });
         }
         Ok(Some((row.line, PostPayment { registrar, amount: money.to_string(), reference })))
     })
@@ -165,9 +180,7 @@ pub async fn post_manual_entries(
         let of = row.value("entry").map(str::to_owned);
         let is_entry = |text: &str| text.split('.').map(|part| part.parse::<u64>().is_ok()).eq([true; 3]);
         if of.is_none() && row.ignored().any(|(at, value)| at == 3 && is_entry(value.trim())) {
-            return Err(
-                "column 4 seems to have the entry to refund: name it \"entry\", or remove it".to_owned()
-            );
+            return Err(RowError::UnnamedEntryColumn);
         }
         let entry =
             |(registrar, money): (String, Money)| NewEntry { registrar, amount: money.to_string(), of };

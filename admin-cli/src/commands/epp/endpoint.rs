@@ -1,7 +1,10 @@
 //! Options for choosing an EPP server and its login.
 
-use crate::target_node::cluster_file;
-use crate::{input::password, output::result::CliError, target_node::TargetNode};
+use crate::{
+    input::password,
+    output::result::CliError,
+    target_node::{TargetNode, cluster_file},
+};
 use clap::Args;
 use cluster::{ClusterFile, paths};
 use epp_client::{Identity, Login, Server, Trust, tls};

@@ -90,7 +90,7 @@ impl EppArgs {
             if self.xml {
                 text += &format!("{}\n\n{}\n\n", frame::indented(&frame), frame::indented(&answer));
             }
-            let reply = response::EppReply::parse(&answer).map_err(CliError::Failed)?;
+            let reply = response::EppReply::parse(&answer)?;
             complete &= reply.code < 2000;
             if !self.xml {
                 text += &reply.to_string();

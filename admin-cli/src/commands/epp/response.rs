@@ -1,6 +1,6 @@
 //! Prints an EPP response as text or JSON.
 
-use crate::output::one_line;
+use crate::output::{one_line, result::CliError};
 use epp_client::XmlElement;
 use serde::Serialize;
 use std::fmt;
@@ -16,8 +16,8 @@ pub struct EppReply {
 }
 
 impl EppReply {
-    pub fn parse(document: &str) -> Result<EppReply, String> {
-        let root = XmlElement::parse(document)?;
+    pub fn parse(document: &str) -> Result<EppReply, CliError> {
+        let root = XmlElement::parse(document).map_err(|error| CliError::Failed(error.to_string()))?;
         let result = root.first("result");
         let code = result.and_then(|result| result.attribute("code")?.parse().ok()).unwrap_or(0);
         let parts = [result.and_then(|r| r.text("msg")), result.and_then(|r| r.text("reason"))];

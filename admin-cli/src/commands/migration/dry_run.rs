@@ -9,10 +9,10 @@ use super::{
 };
 use crate::output::{
     columns::columns,
-    quote,
     result::{CliError, CommandOutput},
 };
 use admin::{Client, wire::ImportEffect};
+use cluster::command_hint::quote;
 use escrow::RecordKind;
 use serde::Serialize;
 use std::{collections::BTreeMap, fmt::Write};

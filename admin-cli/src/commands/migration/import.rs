@@ -12,7 +12,7 @@ use super::{
 use crate::{
     output,
     output::{
-        Progress, quote,
+        Progress,
         result::{CliError, CommandOutput},
     },
 };
@@ -21,6 +21,7 @@ use admin::{
     wire::{ApiErrorKind as FailureKind, BatchImported, BeginImport, ImportOrigin, SendImportBatch},
 };
 use clap::Args;
+use cluster::command_hint::quote;
 use escrow::{FileLocation, ObjectRecord, RecordKind};
 use serde::Serialize;
 use std::{

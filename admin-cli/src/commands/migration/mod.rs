@@ -23,6 +23,7 @@ mod spool;
 pub use export::ExportArgs;
 
 use crate::{
+    input::arguments,
     output::{
         columns::{columns, or_dash},
         result::{CliError, CommandOutput},
@@ -80,10 +81,10 @@ pub struct SourceArgs {
     #[arg(long = "tld", alias = "zone", value_name = "TLD")]
     zone: Vec<String>,
     /// Assign the objects of registrar OLD to registrar NEW
-    #[arg(long, value_name = "OLD=NEW", value_parser = parse_registrar_mapping)]
+    #[arg(long, value_name = "OLD=NEW", value_parser = arguments::registrar_mapping)]
     registrar: Vec<(String, String)>,
     /// Put this before the handle of each contact whose handle belongs to another contact here
-    #[arg(long, value_name = "PREFIX", value_parser = parse_prefix, conflicts_with = "without_contacts")]
+    #[arg(long, value_name = "PREFIX", value_parser = arguments::contact_prefix, conflicts_with = "without_contacts")]
     contact_prefix: Option<String>,
     /// Leave out contacts, for TLDs that keep none
     #[arg(long)]
@@ -97,20 +98,6 @@ pub struct SourceArgs {
     /// Write everything that is ignored, assumed or changed to this file, object by object
     #[arg(long, value_name = "FILE")]
     notes: Option<PathBuf>,
-}
-
-fn parse_prefix(text: &str) -> Result<String, String> {
-    match !text.is_empty() && registry::contact::is_handle(&format!("{text}123")) {
-        true => Ok(text.to_owned()),
-        false => {
-            Err("use 1 to 13 letters, digits, hyphens, dots or underscores; a handle has 16 at most".into())
-        }
-    }
-}
-
-fn parse_registrar_mapping(text: &str) -> Result<(String, String), String> {
-    let (old, new) = text.split_once('=').ok_or("write OLD=NEW, with two clIDs")?;
-    Ok((old.trim().to_owned(), new.trim().to_owned()))
 }
 
 impl ImportCommand {

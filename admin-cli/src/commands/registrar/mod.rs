@@ -3,8 +3,10 @@
 pub(crate) mod move_all;
 
 use crate::{
-    input,
-    input::password::{NewPassword, PasswordArgs},
+    input::{
+        arguments,
+        password::{NewPassword, PasswordArgs},
+    },
     output::{
         columns::{KeyValues, columns, or_dash},
         result::{CliError, CommandOutput},
@@ -23,7 +25,6 @@ use clap::{Args, Subcommand};
 use cluster::command_hint;
 use move_all::MoveAllArgs;
 use serde::Serialize;
-use std::path::Path;
 
 #[derive(Debug, Subcommand)]
 pub enum RegistrarCommand {
@@ -142,7 +143,7 @@ pub struct CreateArgs {
     #[arg(long, value_name = "ADDRESS")]
     email: Option<String>,
     /// The client certificate that it must use to log in: a PEM or DER file, or its SHA-256 fingerprint
-    #[arg(long, value_name = "FILE|FINGERPRINT", value_parser = parse_certificate)]
+    #[arg(long, value_name = "FILE|FINGERPRINT", value_parser = arguments::certificate)]
     certificate: Option<String>,
     /// A network or address that it may connect from [default: anywhere]
     #[arg(long, value_name = "NETWORK", num_args = 1..)]
@@ -197,11 +198,11 @@ struct UpdateFields {
     #[arg(long, value_name = "ADDRESS")]
     email: Option<String>,
     /// Accept only this client certificate: a PEM or DER file, or its SHA-256 fingerprint; "" for the password alone
-    #[arg(long, value_name = "FILE|FINGERPRINT", value_parser = parse_sole_certificate)]
+    #[arg(long, value_name = "FILE|FINGERPRINT", value_parser = arguments::sole_certificate)]
     #[arg(conflicts_with_all = ["add_certificate", "withdraw_certificate", "no_certificate"])]
     certificate: Option<String>,
     /// Accept one more client certificate, at most two: a PEM or DER file, or its SHA-256 fingerprint
-    #[arg(long, value_name = "FILE|FINGERPRINT", value_parser = parse_certificate)]
+    #[arg(long, value_name = "FILE|FINGERPRINT", value_parser = arguments::certificate)]
     add_certificate: Option<String>,
     /// Stop accepting a certificate: its sessions end on every node
     #[arg(long = "revoke-certificate", alias = "withdraw-certificate", value_name = "FINGERPRINT")]
@@ -295,26 +296,6 @@ impl RegistrarCommand {
             }
         }
     }
-}
-
-/// The client's certificate in a file, as PEM, without anything else in it, such as a key or the issuer's certificate.
-/// A fingerprint, or PEM in the argument itself, goes to the node as it is.
-fn parse_certificate(text: &str) -> Result<String, String> {
-    let is_fingerprint = text.bytes().all(|byte| byte.is_ascii_hexdigit() || byte == b':');
-    if (is_fingerprint && !Path::new(text).is_file()) || text.contains("-----BEGIN") {
-        return Ok(text.to_owned());
-    }
-    if text != "-" && !Path::new(text).exists() {
-        return Err("neither a fingerprint nor a file".to_owned());
-    }
-    let file =
-        input::read_bytes(Path::new(text), input::SMALL_FILE_MAX).map_err(|error| error.to_string())?;
-    ::cluster::ClientCertificate::find(&file).map(|found| found.to_pem()).map_err(|e| e.to_string())
-}
-
-/// Like [`parse_certificate`], but the node validates an argument that is not a file: scripts rely on its refusal.
-fn parse_sole_certificate(text: &str) -> Result<String, String> {
-    if Path::new(text).exists() { parse_certificate(text) } else { Ok(text.to_owned()) }
 }
 
 impl UpdateArgs {

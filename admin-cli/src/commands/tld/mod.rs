@@ -3,10 +3,10 @@
 pub(crate) mod list_progress;
 pub(crate) mod policy;
 
-use crate::output::Progress;
 use crate::{
     input::name_file,
     output::{
+        Progress,
         columns::{KeyValues, columns},
         result::{CliError, CommandOutput},
     },

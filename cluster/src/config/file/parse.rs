@@ -5,7 +5,7 @@ use super::{
     ClusterFile, ConfigError, DEFAULT_DAS_MEMORY_MIB, DEFAULT_LOG_KEEP_MIB, DEFAULT_STATE_CACHE_MIB,
     NodeSection, TermsOfUse, access, backup, limits, mail,
 };
-use crate::{ElectionProfile, NodeAddress, NodeAddresses, RepositoryConfig};
+use crate::{ElectionProfile, NodeAddress, NodeAddresses, ParseChoiceError, RepositoryConfig};
 use std::{
     collections::BTreeMap,
     net::SocketAddr,
@@ -305,7 +305,7 @@ impl<'a> Section<'a> {
         }
     }
 
-    pub(super) fn parsed<T: std::str::FromStr<Err = &'static str>>(
+    pub(super) fn parsed<T: std::str::FromStr<Err = ParseChoiceError>>(
         &self,
         key: &str,
     ) -> Result<Option<T>, ConfigError> {
@@ -318,7 +318,7 @@ impl<'a> Section<'a> {
     /// Reads an address or a host name, with a port.
     fn node_address(&self, key: &str) -> Result<Option<NodeAddress>, ConfigError> {
         let Some(text) = self.optional_text(key)? else { return Ok(None) };
-        text.parse().map(Some).map_err(|reason| self.error(key, format!("{text:?} {reason}")))
+        text.parse::<NodeAddress>().map(Some).map_err(|error| self.error(key, error.to_string()))
     }
 
     /// Reads an address with a port.
