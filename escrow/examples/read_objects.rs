@@ -3,7 +3,7 @@
 //!
 //!     cargo run -p escrow --example read_objects FILES
 
-use escrow::{RecordSource, SourceError};
+use escrow::RecordSource;
 use std::{env, error::Error, path::PathBuf, process::ExitCode};
 
 fn main() -> ExitCode {
@@ -17,17 +17,14 @@ fn print_objects() -> Result<ExitCode, Box<dyn Error>> {
     let path = PathBuf::from(env::args_os().nth(1).ok_or("name a deposit or a folder")?);
     let mut has_errors = false;
     let audit = RecordSource::open(&path)?.audit(|found| {
-        match found
-            .object
-            .and_then(|object| serde_json::to_string(&object).map_err(|error| error.to_string()))
-        {
-            Ok(json) => println!("{json}"),
+        match found.object {
+            Ok(object) => println!("{}", serde_json::to_string(&object)?),
             Err(error) => {
                 eprintln!("{}: {error}", found.location);
                 has_errors = true;
             }
         }
-        Ok::<(), SourceError>(())
+        Ok::<(), Box<dyn Error>>(())
     })?;
     audit.notices.iter().for_each(|notice| eprintln!("{notice}"));
     audit.unbalanced().for_each(|tally| eprintln!("not accounted for: {tally}"));

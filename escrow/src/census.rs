@@ -56,7 +56,7 @@ impl LineCensus {
             }
             Ok::<_, XlsxError>(lines)
         };
-        count().map_err(|cause| SourceError::in_file(path, cause.to_string()))
+        count().map_err(|cause| SourceError::in_file(path, cause))
     }
 
     fn add(&mut self, line: u64) {

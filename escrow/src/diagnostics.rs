@@ -2,6 +2,7 @@
 
 use crate::{error::FileLocation, source::SourceSummary};
 use std::{cell::RefCell, collections::BTreeMap, fmt};
+use table::{NoticeEffect, TableNotice};
 
 /// How many locations a notice keeps.
 const LOCATIONS_MAX: usize = 3;
@@ -137,11 +138,11 @@ impl Diagnostics {
     }
 
     /// Passes on a notice of the table reader.
-    pub fn table_notice(&self, location: &FileLocation, message: &str) {
-        match message.strip_prefix("skipped ").or_else(|| message.strip_prefix("ignored ")) {
-            Some(what) if what.contains("without a name") => self.lost(location, what),
-            Some(what) => self.ignored(location, what),
-            None => self.assumed(location, message),
+    pub fn table_notice(&self, location: &FileLocation, notice: &TableNotice) {
+        match notice.effect {
+            NoticeEffect::Assumed => self.assumed(location, &notice.subject),
+            NoticeEffect::Skipped | NoticeEffect::Ignored => self.ignored(location, &notice.subject),
+            NoticeEffect::Lost => self.lost(location, &notice.subject),
         }
     }
 
@@ -230,12 +231,4 @@ impl ObjectDiagnostics<'_> {
 /// A name from a file, fit for a message: short, and without control characters.
 pub(crate) fn sanitize(name: &str) -> String {
     name.chars().take(255).map(|c| if c.is_control() { '\u{FFFD}' } else { c }).collect()
-}
-
-/// Puts the object's name before its error.
-pub(crate) fn with_object_name(name: Option<&str>, error: String) -> String {
-    match name {
-        Some(name) => format!("{}: {error}", sanitize(name)),
-        None => error,
-    }
 }

@@ -19,45 +19,35 @@ impl fmt::Display for FileLocation {
 }
 
 /// An error that ends the reading or writing of a file.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{location}: {message}")]
 pub struct SourceError {
-    pub location: Option<FileLocation>,
+    pub location: FileLocation,
     pub message: String,
 }
 
 impl SourceError {
-    pub fn at(location: &FileLocation, message: impl Into<String>) -> SourceError {
-        SourceError { location: Some(location.clone()), message: message.into() }
+    pub fn at(location: &FileLocation, message: impl fmt::Display) -> SourceError {
+        SourceError { location: location.clone(), message: message.to_string() }
     }
 
-    pub(crate) fn in_file(path: &Path, message: impl Into<String>) -> SourceError {
+    pub(crate) fn in_file(path: &Path, message: impl fmt::Display) -> SourceError {
         SourceError {
-            location: Some(FileLocation { file: display_name(path), line: 0 }),
-            message: message.into(),
+            location: FileLocation { file: display_name(path), line: 0 },
+            message: message.to_string(),
         }
     }
 
     /// An error of the table reader in a file.
     pub(crate) fn from_table(file: &Arc<str>, error: table::Error) -> SourceError {
         let location = FileLocation { file: file.clone(), line: error.line.unwrap_or(0) };
-        SourceError { location: Some(location), message: error.message }
+        SourceError { location, message: error.message }
     }
 
     pub(crate) fn io(path: &Path) -> impl Fn(io::Error) -> SourceError + '_ {
-        move |cause| SourceError::in_file(path, cause.to_string())
+        move |cause| SourceError::in_file(path, cause)
     }
 }
-
-impl fmt::Display for SourceError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match &self.location {
-            Some(location) => write!(f, "{location}: {}", self.message),
-            None => f.write_str(&self.message),
-        }
-    }
-}
-
-impl std::error::Error for SourceError {}
 
 pub(crate) fn display_name(path: &Path) -> Arc<str> {
     path.display().to_string().into()

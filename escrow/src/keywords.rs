@@ -1,6 +1,9 @@
 //! The keywords of the RFCs, however a file spells them. An unknown one stays as it is, and the registry refuses it.
 
-use crate::diagnostics::{ObjectDiagnostics, sanitize};
+use crate::{
+    RecordError,
+    diagnostics::{ObjectDiagnostics, sanitize},
+};
 use table::same_word;
 
 const STATUSES: [&str; 18] = [
@@ -92,7 +95,7 @@ pub(crate) fn statuses(text: &str) -> Vec<String> {
 }
 
 /// `ok`, `readonly` or `terminated` (RFC 9022 section 5.4.1.1). The last two suspend a registrar, so nothing is guessed.
-pub(crate) fn registrar_status(text: &str, at: ObjectDiagnostics<'_>) -> Result<String, String> {
+pub(crate) fn registrar_status(text: &str, at: ObjectDiagnostics<'_>) -> Result<String, RecordError> {
     let status = match find(&["ok", "readonly", "terminated", "active", "suspended"], text) {
         Some("active") => {
             at.changed("the registrar status active is read as ok");
@@ -100,12 +103,7 @@ pub(crate) fn registrar_status(text: &str, at: ObjectDiagnostics<'_>) -> Result<
         }
         Some("suspended") => "readonly",
         Some(status) => status,
-        None => {
-            let text = sanitize(text);
-            return Err(format!(
-                "the status {text:?} is none of ok, active, readonly, suspended and terminated"
-            ));
-        }
+        None => return Err(RecordError::RegistrarStatus(sanitize(text))),
     };
     if status != "ok" {
         at.changed("a registrar that is readonly, suspended or terminated is imported as suspended");
@@ -114,28 +112,26 @@ pub(crate) fn registrar_status(text: &str, at: ObjectDiagnostics<'_>) -> Result<
 }
 
 /// Whether a postal address is in the localized form.
-pub(crate) fn is_local(text: &str) -> Result<bool, String> {
+pub(crate) fn is_local(text: &str) -> Result<bool, RecordError> {
     let form = find(&["int", "loc"], text);
-    form.map(|form| form == "loc").ok_or_else(|| format!("the postal type {text:?} is neither int nor loc"))
+    form.map(|form| form == "loc").ok_or_else(|| RecordError::PostalType(text.into()))
 }
 
 /// `boolean` of XML Schema.
-pub(crate) fn boolean(text: &str) -> Result<bool, String> {
+pub(crate) fn boolean(text: &str) -> Result<bool, RecordError> {
     match text.to_ascii_lowercase().as_str() {
         "1" | "true" => Ok(true),
         "0" | "false" => Ok(false),
-        _ => Err(format!("{text:?} is none of 0, 1, false and true")),
+        _ => Err(RecordError::Keyword { text: text.into(), allowed: "0, 1, false and true" }),
     }
 }
 
 /// RFC 9022 section 5.6: `withheld` names can be registered by the registry's decision, `blocked` ones never.
-pub(crate) fn name_state(text: &str) -> Result<String, String> {
+pub(crate) fn name_state(text: &str) -> Result<String, RecordError> {
     match find(&["withheld", "blocked", "mirrored"], text) {
         Some("withheld") => Ok("reserved".into()),
         Some("blocked") => Ok("blocked".into()),
-        Some(_) => {
-            Err("nameState mirrored: this registry has no names that copy the name servers of others".into())
-        }
-        None => Err(format!("nameState {text:?} is none of withheld, blocked and mirrored")),
+        Some(_) => Err(RecordError::MirroredName),
+        None => Err(RecordError::NameState(text.into())),
     }
 }

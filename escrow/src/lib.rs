@@ -18,6 +18,7 @@ mod folder;
 mod keywords;
 mod object;
 mod plain_csv;
+mod record_error;
 mod source;
 mod time;
 mod value_syntax;
@@ -30,6 +31,7 @@ pub use object::{
     KeyDataRecord, ObjectRecord, PhoneRecord, PostalRecord, RecordKind, RecordMeta, RegistrarRecord,
     ReservedRecord, RgpRecord, TransferRecord,
 };
+pub use record_error::RecordError;
 pub use source::{DataFormat, ParsedRecord, RecordSource, SourceSummary};
 pub use time::RecordTime;
 pub use writer::{DepositHeader, RecordWriter};

@@ -1,7 +1,7 @@
 //! Reads the objects of a registry from any of the formats.
 
 use crate::{
-    ObjectRecord, RecordKind, RecordTime, cocca,
+    ObjectRecord, RecordError, RecordKind, RecordTime, cocca,
     deposit::Deposit,
     diagnostics::{Diagnostics, SourceReport},
     error::{FileLocation, SourceError},
@@ -47,7 +47,7 @@ impl fmt::Display for DataFormat {
 pub struct ParsedRecord {
     pub location: FileLocation,
     pub kind: RecordKind,
-    pub object: Result<ObjectRecord, String>,
+    pub object: Result<ObjectRecord, RecordError>,
 }
 
 /// What a file says of itself.

@@ -1,6 +1,6 @@
 //! Instants as the files write them.
 
-use crate::diagnostics::ObjectDiagnostics;
+use crate::{RecordError, diagnostics::ObjectDiagnostics};
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -16,18 +16,13 @@ impl RecordTime {
         RecordTime::try_parse(text).ok()
     }
 
-    /// The error has the text, the cause and the remedy.
-    pub(crate) fn try_parse(text: &str) -> Result<RecordTime, String> {
-        let instant = text
-            .trim()
-            .parse::<Timestamp>()
-            .or_else(|_| table::parse_time(text))
-            .map_err(|e| e.to_string())?;
+    pub(crate) fn try_parse(text: &str) -> Result<RecordTime, RecordError> {
+        let instant = text.trim().parse::<Timestamp>().or_else(|_| table::parse_time(text))?;
         Ok(RecordTime(instant.as_millisecond()))
     }
 
     /// A time in a plain file, where UTC is the documented default.
-    pub(crate) fn from_cell(text: &str, at: ObjectDiagnostics<'_>) -> Result<RecordTime, String> {
+    pub(crate) fn from_cell(text: &str, at: ObjectDiagnostics<'_>) -> Result<RecordTime, RecordError> {
         let time = RecordTime::try_parse(text)?;
         let mut numbers = text.splitn(3, '.').map(str::parse::<u8>);
         if let (Some(Ok(day)), Some(Ok(month))) = (numbers.next(), numbers.next())
@@ -40,7 +35,7 @@ impl RecordTime {
     }
 
     /// A time in a deposit, where RFC 9022 section 4.1 asks for RFC 3339.
-    pub(crate) fn from_deposit(text: &str, at: ObjectDiagnostics<'_>) -> Result<RecordTime, String> {
+    pub(crate) fn from_deposit(text: &str, at: ObjectDiagnostics<'_>) -> Result<RecordTime, RecordError> {
         if let Ok(instant) = text.parse::<Timestamp>() {
             return Ok(RecordTime(instant.as_millisecond()));
         }

@@ -1,8 +1,8 @@
 //! Shared by all formats: limits, statuses, and lists stored in a single string.
 
 use crate::{
-    DomainRecord, DsDataRecord, HostAttrRecord, KeyDataRecord, RecordMeta, RecordTime, RgpRecord,
-    diagnostics::ObjectDiagnostics, keywords,
+    DomainRecord, DsDataRecord, HostAttrRecord, KeyDataRecord, RecordError, RecordMeta, RecordTime,
+    RgpRecord, diagnostics::ObjectDiagnostics, keywords,
 };
 use std::{
     cell::Cell,
@@ -67,12 +67,16 @@ impl RgpRecord {
     }
 
     /// Reads what [`RgpRecord::text`] writes, with the end in any form of a time. A wrong end can purge a name, so the rest is an error.
-    pub(crate) fn parse(status: &str, text: &str, at: ObjectDiagnostics<'_>) -> Result<RgpRecord, String> {
+    pub(crate) fn parse(
+        status: &str,
+        text: &str,
+        at: ObjectDiagnostics<'_>,
+    ) -> Result<RgpRecord, RecordError> {
         let mut rgp = RgpRecord { status: keywords::rgp_status(status), until: None, years: None };
         let mut rest = text.trim();
         if let Some(before) = without_suffix(rest, "years").or_else(|| without_suffix(rest, "year")) {
             let (before, years) = before.rsplit_once([' ', ',']).unwrap_or(("", before));
-            rgp.years = Some(years.parse().map_err(|_| format!("{years:?} is not a number of years"))?);
+            rgp.years = Some(years.parse().map_err(|_| RecordError::Years(years.into()))?);
             rest = before.trim_end_matches([' ', ',']);
         }
         if !rest.is_empty() {
@@ -86,10 +90,10 @@ impl RgpRecord {
         status: &str,
         text: &str,
         at: ObjectDiagnostics<'_>,
-    ) -> Result<RgpRecord, String> {
+    ) -> Result<RgpRecord, RecordError> {
         RgpRecord::parse(status, text, at).or_else(|error| {
             if strip_end_marker(text).is_some_and(|end| end.contains(|c: char| c.is_ascii_digit())) {
-                return Err(format!("the end of {status}: {error}"));
+                return Err(error.context(format_args!("the end of {status}")));
             }
             at.ignored("the descriptions of grace periods");
             RgpRecord::parse(status, "", at)
@@ -127,6 +131,8 @@ impl DomainRecord {
 
 /// One DS record: `12345 13 2 A1B2…`, as in a zone file.
 impl DsDataRecord {
+    pub(crate) const FORM: &str = "KEYTAG ALGORITHM DIGESTTYPE DIGEST";
+
     pub(crate) fn text(&self) -> String {
         format!("{} {} {} {}", self.key_tag, self.algorithm, self.digest_type, self.digest)
     }
@@ -165,7 +171,7 @@ impl HostAttrRecord {
     }
 
     /// Reads a list of name servers. An address belongs to the name before it.
-    pub(crate) fn parse_list(text: &str) -> Result<Vec<HostAttrRecord>, String> {
+    pub(crate) fn parse_list(text: &str) -> Result<Vec<HostAttrRecord>, RecordError> {
         let mut servers: Vec<HostAttrRecord> = Vec::new();
         for item in keywords::items(text) {
             let (name, address) = match item.split_once('=') {
@@ -176,7 +182,7 @@ impl HostAttrRecord {
             if !name.is_empty() {
                 servers.push(HostAttrRecord { name: name.to_owned(), addresses: Vec::new() });
             }
-            let server = servers.last_mut().ok_or_else(|| format!("{item:?} has no name before it"))?;
+            let server = servers.last_mut().ok_or_else(|| RecordError::AddressWithoutHost(item.into()))?;
             server.addresses.extend(Some(address.to_owned()).filter(|address| !address.is_empty()));
         }
         Ok(servers)

@@ -1,6 +1,6 @@
 //! Finds the encoding of a text file.
 
-use crate::{Error, TableNotice};
+use crate::{Error, NoticeEffect, TableNotice};
 use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
 use std::io::Read;
 
@@ -49,7 +49,7 @@ pub(crate) fn by_content(mut input: impl Read) -> Result<(&'static Encoding, Opt
     let message = format!(
         "the file is not in UTF-8 and was read as Windows-1252, which gives {example:?} here. If that is wrong, {REMEDY}"
     );
-    Ok((WINDOWS_1252, Some(TableNotice::at(line, message))))
+    Ok((WINDOWS_1252, Some(TableNotice::at(line, NoticeEffect::Assumed, message))))
 }
 
 #[derive(Default)]

@@ -40,12 +40,35 @@ impl std::error::Error for Error {}
 pub struct TableNotice {
     /// The first line that it concerns.
     pub line: Option<u64>,
-    pub message: String,
+    pub effect: NoticeEffect,
+    /// What was skipped or ignored, or a whole sentence about what was assumed.
+    pub subject: String,
+}
+
+/// What a [`TableNotice`] means for the data.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum NoticeEffect {
+    Assumed,
+    /// Lines that hold no data.
+    Skipped,
+    /// Empty cells, or columns that the layout ignores.
+    Ignored,
+    /// A value that no row has.
+    Lost,
 }
 
 impl TableNotice {
-    pub fn at(line: u64, message: impl Into<String>) -> TableNotice {
-        TableNotice { line: Some(line), message: message.into() }
+    pub fn at(line: u64, effect: NoticeEffect, subject: impl Into<String>) -> TableNotice {
+        TableNotice { line: Some(line), effect, subject: subject.into() }
+    }
+
+    /// The notice as a sentence, without its line.
+    pub fn message(&self) -> String {
+        match self.effect {
+            NoticeEffect::Assumed => self.subject.clone(),
+            NoticeEffect::Skipped => format!("skipped {}", self.subject),
+            NoticeEffect::Ignored | NoticeEffect::Lost => format!("ignored {}", self.subject),
+        }
     }
 }
 
@@ -64,7 +87,7 @@ impl fmt::Display for Error {
 
 impl fmt::Display for TableNotice {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        located(f, self.line, &self.message)
+        located(f, self.line, &self.message())
     }
 }
 

@@ -1,7 +1,7 @@
 //! Finds the separator and the header in the first lines of a table.
 
 use crate::{
-    Error, TableLayout, TableNotice,
+    Error, NoticeEffect, TableLayout, TableNotice,
     error::{listed, quoted},
     layout::{ESCAPED, is_comment},
     lines::{Line, Lines},
@@ -172,7 +172,8 @@ fn skip_titles(
     let text = quoted(first.text.trim_matches(|c| c == header.separator || c == '"'));
     notices.push(TableNotice::at(
         first.number,
-        format!("skipped {count} above the header, beginning with {text}"),
+        NoticeEffect::Skipped,
+        format!("{count} above the header, beginning with {text}"),
     ));
     Ok(())
 }
@@ -221,7 +222,11 @@ fn with_header(
         return Err(Error::fatal(line, format!("the header lacks the {noun} {missing}: add it{remedy}")));
     }
     if !unknown.is_empty() {
-        notices.push(TableNotice::at(line, format!("ignored the {} {names}", columns(unknown.len()))));
+        notices.push(TableNotice::at(
+            line,
+            NoticeEffect::Ignored,
+            format!("the {} {names}", columns(unknown.len())),
+        ));
     }
     Ok(RowFormat { separator: header.separator, slots, header: Some(header.cells), line })
 }

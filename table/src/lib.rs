@@ -20,7 +20,7 @@ mod workbook;
 mod writer;
 
 pub use amount::{ParseAmountError, parse_amount};
-pub use error::{Error, TableNotice};
+pub use error::{Error, NoticeEffect, TableNotice};
 pub use file_kind::{FileKind, file_kind};
 pub use layout::{ColumnSpec, TableLayout, same_word};
 pub use reader::{TableReader, TableRow};

@@ -1,14 +1,40 @@
 //! The rows of a table, with their cells by column name.
 
 use crate::{
-    CsvRecord, CsvRecords, Error, TableLayout, TableNotice, TableSource,
+    CsvRecord, CsvRecords, Error, NoticeEffect, TableLayout, TableNotice, TableSource,
     header::{self, ColumnSlot, RowFormat},
     layout::{FORMULA_ERRORS, is_comment, is_null},
     records::trim,
 };
 use std::{collections::BTreeMap, sync::Arc};
 
-const REPEATED_HEADER: &str = "skipped a repetition of the header";
+/// Something that can occur in many rows. It gets one notice, in this order.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Recurring {
+    MultilineValue,
+    UnnamedValue,
+    ExtraCells,
+    Null,
+    RepeatedHeader,
+}
+
+impl Recurring {
+    fn notice(self, line: u64, count: u64) -> TableNotice {
+        let (effect, subject) = match self {
+            Recurring::MultilineValue => {
+                (NoticeEffect::Assumed, "a value in quotes continues on the next line")
+            }
+            Recurring::UnnamedValue => (NoticeEffect::Lost, "a value in a column without a name"),
+            Recurring::ExtraCells => (NoticeEffect::Ignored, "empty cells beyond the last column"),
+            Recurring::Null => (NoticeEffect::Assumed, "read NULL or \\N as an empty cell"),
+            Recurring::RepeatedHeader => (NoticeEffect::Skipped, "a repetition of the header"),
+        };
+        match count {
+            1 => TableNotice::at(line, effect, subject),
+            _ => TableNotice::at(line, effect, format!("{subject} ({count} times)")),
+        }
+    }
+}
 
 /// Reads a table row by row. After an error that [is fatal](Error::is_fatal), it ends.
 pub struct TableReader<'a> {
@@ -21,7 +47,7 @@ pub struct TableReader<'a> {
     first_row: Option<(u64, usize)>,
     notices: Vec<TableNotice>,
     /// Notices that many rows can cause, each with its first line and a count.
-    repeated: BTreeMap<&'static str, (u64, u64)>,
+    repeated: BTreeMap<Recurring, (u64, u64)>,
 }
 
 /// A row of a table.
@@ -114,20 +140,17 @@ impl<'a> TableReader<'a> {
 
     /// How many rows were skipped so far because they repeat the header.
     pub fn repeated_headers(&self) -> u64 {
-        self.repeated.get(REPEATED_HEADER).map_or(0, |(_, count)| *count)
+        self.repeated.get(&Recurring::RepeatedHeader).map_or(0, |(_, count)| *count)
     }
 
     /// What was skipped or assumed so far. There are only a few, however long the file is.
     pub fn notices(&self) -> Vec<TableNotice> {
-        let counted = self.repeated.iter().map(|(message, (line, count))| match count {
-            1 => TableNotice::at(*line, *message),
-            _ => TableNotice::at(*line, format!("{message} ({count} times)")),
-        });
+        let counted = self.repeated.iter().map(|(kind, (line, count))| kind.notice(*line, *count));
         self.notices.iter().cloned().chain(counted).collect()
     }
 
-    fn note(&mut self, line: u64, message: &'static str) {
-        self.repeated.entry(message).or_insert((line, 0)).1 += 1;
+    fn note(&mut self, line: u64, kind: Recurring) {
+        self.repeated.entry(kind).or_insert((line, 0)).1 += 1;
     }
 
     /// `None` for a record that holds no data.
@@ -152,7 +175,7 @@ impl<'a> TableReader<'a> {
         if !self.is_sheet && record.cells.iter().enumerate().any(has_break) {
             let min = if self.allows_short_rows() { self.layout.required() } else { width };
             record.check_quotes(self.shape.separator, min)?;
-            self.note(line, "a value in quotes continues on the next line");
+            self.note(line, Recurring::MultilineValue);
         }
         self.check_width(&mut record)?;
         let (mut values, mut ignored) = (vec![Value::default(); self.names.len()], Vec::new());
@@ -166,7 +189,7 @@ impl<'a> TableReader<'a> {
                 ColumnSlot::Unnamed | ColumnSlot::Ignored if trim(&cell).is_empty() => {}
                 ColumnSlot::Ignored => ignored.push((at, cell)),
                 ColumnSlot::Unnamed if self.layout.ignores_unknown && self.shape.header.is_some() => {
-                    self.note(line, "ignored a value in a column without a name");
+                    self.note(line, Recurring::UnnamedValue);
                     ignored.push((at, cell));
                 }
                 ColumnSlot::Unnamed => {
@@ -199,7 +222,7 @@ impl<'a> TableReader<'a> {
         }
         let is_header = !is_alone && record.cells.iter().map(|cell| trim(cell)).eq(self.header());
         if is_header {
-            self.note(record.line, REPEATED_HEADER);
+            self.note(record.line, Recurring::RepeatedHeader);
         }
         is_header
     }
@@ -245,7 +268,7 @@ impl<'a> TableReader<'a> {
                 return Err(Error::in_row(line, message));
             }
             if count > named {
-                self.note(line, "ignored empty cells beyond the last column");
+                self.note(line, Recurring::ExtraCells);
             }
         }
         Ok(())
@@ -262,7 +285,7 @@ impl<'a> TableReader<'a> {
         }
         let is_null = self.layout.has_nulls && is_null(trimmed);
         if is_null {
-            self.note(line, "read NULL or \\N as an empty cell");
+            self.note(line, Recurring::Null);
         }
         if (!is_quoted || self.is_sheet) && trimmed.len() < text.len() {
             text = trimmed.to_owned();

@@ -1,7 +1,7 @@
 //! Turns a sheet of an Excel workbook (.xlsx) into CSV, so that one reader serves both.
 
 use crate::{
-    Error, FileKind, TableLayout, TableNotice, TableSource, WORKBOOK_BYTES_MAX,
+    Error, FileKind, NoticeEffect, TableLayout, TableNotice, TableSource, WORKBOOK_BYTES_MAX,
     error::{listed, quoted},
     header::{self, COLUMNS_MAX},
     lines::Lines,
@@ -168,5 +168,5 @@ fn choose(mut sheets: Vec<Sheet>, layout: &TableLayout) -> Result<(String, Vec<T
     };
     let sheet = sheets.remove(at);
     let message = format!("read the sheet {}, and ignored {}", quoted(&sheet.name), names(&sheets));
-    Ok((sheet.text, vec![TableNotice { line: None, message }]))
+    Ok((sheet.text, vec![TableNotice { line: None, effect: NoticeEffect::Assumed, subject: message }]))
 }

@@ -35,7 +35,7 @@ fn numbers_and_dates_are_read_from_the_sheet_with_the_header() {
     let rows =
         Vec::from_iter(rows.map(|row| format!("{} {}", row.line, names.map(|name| row.get(name)).join("|"))));
     assert_eq!(rows, ["4 4711|1250.5|2027-03-04", "6 two, lines|0.3|2027-03-05 13:30:15"]);
-    assert_eq!(reader.notices()[0].message, "read the sheet \"March\", and ignored \"Notes\"");
+    assert_eq!(reader.notices()[0].message(), "read the sheet \"March\", and ignored \"Notes\"");
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use crate::{input::table_file, output::result::CliError};
 use admin::label_csv;
 use std::{collections::HashSet, path::Path};
-use table::{TableNotice, same_word};
+use table::{NoticeEffect, TableNotice, same_word};
 
 #[derive(Debug, thiserror::Error)]
 #[error("the name is empty")]
@@ -24,11 +24,14 @@ pub fn read_labels(file: &Path, tld: &str) -> Result<Vec<String>, CliError> {
             .any(|word| same_word(word, first))
     {
         let is_header = rest.iter().all(|(_, name)| name.contains('.'));
-        let message = match is_header {
-            true => format!("skipped the header {first:?}"),
-            false => format!("{first:?} is taken as a name. If it is a header, put # before it"),
+        let notice = match is_header {
+            true => TableNotice::at(*line, NoticeEffect::Skipped, format!("the header {first:?}")),
+            false => {
+                let message = format!("{first:?} is taken as a name. If it is a header, put # before it");
+                TableNotice::at(*line, NoticeEffect::Assumed, message)
+            }
         };
-        table_file::print_notices(file, &[TableNotice::at(*line, message)]);
+        table_file::print_notices(file, &[notice]);
         rows.drain(..usize::from(is_header));
     }
     let mut seen = HashSet::new();

@@ -43,7 +43,7 @@ pub fn located(file: &Path, line: Option<u64>, message: &dyn Display) -> String 
 
 pub fn print_notices(file: &Path, notices: &[TableNotice]) {
     for notice in notices {
-        output::note(&located(file, notice.line, &notice.message));
+        output::note(&located(file, notice.line, &notice.message()));
     }
 }
 

@@ -6,8 +6,8 @@ use super::{
     objects::{list, name_servers, normalize_name, required},
 };
 use crate::{
-    FileLocation, HostRecord, ObjectRecord, ParsedRecord, RecordKind, RecordMeta, SourceError,
-    diagnostics::{Diagnostics, with_object_name},
+    FileLocation, HostRecord, ObjectRecord, ParsedRecord, RecordError, RecordKind, RecordMeta, SourceError,
+    diagnostics::Diagnostics,
 };
 use std::{
     collections::{BTreeMap, HashMap},
@@ -76,10 +76,7 @@ pub(super) fn read<E: From<SourceError>>(
                 past: RecordMeta { registrar, ..RecordMeta::default() },
                 addresses,
             }))),
-            None => Err(with_object_name(
-                Some(&name),
-                "no domain uses it or lies above it: remove the row".into(),
-            )),
+            None => Err(RecordError::UnusedHost.in_object(Some(&name))),
         };
         visit(ParsedRecord { location, kind: RecordKind::Host, object })?;
     }

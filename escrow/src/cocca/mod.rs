@@ -9,9 +9,9 @@ mod hosts;
 mod objects;
 
 use crate::{
-    ObjectRecord, RecordKind,
+    ObjectRecord, RecordError, RecordKind,
     census::{self, LineCensus},
-    diagnostics::{Diagnostics, sanitize, with_object_name},
+    diagnostics::{Diagnostics, sanitize},
     error::{FileLocation, SourceError, display_name},
     folder,
     source::ParsedRecord,
@@ -74,8 +74,7 @@ impl CoccaExport {
     fn registrars<E: From<SourceError>>(&self, log: &Diagnostics, visit: Visitor<'_, E>) -> Result<(), E> {
         self.rows(CoccaTable::Clients, log, &mut |location, row| {
             let object = row.and_then(|row| {
-                objects::registrar(&row, &location, log)
-                    .map_err(|error| with_object_name(row.value("Login"), error))
+                objects::registrar(&row, &location, log).map_err(|error| error.in_object(row.value("Login")))
             });
             let object = object.map(|registrar| ObjectRecord::Registrar(Box::new(registrar)));
             visit(ParsedRecord { location, kind: RecordKind::Registrar, object })
@@ -89,8 +88,7 @@ impl CoccaExport {
         }
         self.rows(CoccaTable::Domains, log, &mut |location, row| {
             let object = row.and_then(|row| {
-                objects::domain(&row, &location, log)
-                    .map_err(|error| with_object_name(row.value("name"), error))
+                objects::domain(&row, &location, log).map_err(|error| error.in_object(row.value("name")))
             });
             visit(ParsedRecord {
                 location,
@@ -144,21 +142,18 @@ impl CoccaExport {
                 _ => {}
             }
             log.read(&part, lines.take(line, span));
-            visit(location, row.map_err(|error| error.message))?;
+            visit(location, row.map_err(RecordError::Row))?;
         }
         log.skipped(&part, reader.repeated_headers());
         for notice in reader.notices() {
-            log.table_notice(
-                &FileLocation { file: file.clone(), line: notice.line.unwrap_or(0) },
-                &notice.message,
-            );
+            log.table_notice(&FileLocation { file: file.clone(), line: notice.line.unwrap_or(0) }, &notice);
         }
         Ok(())
     }
 }
 
 /// Takes a row, or the reason why it can't be read.
-type RowVisitor<'e, E> = &'e mut dyn FnMut(FileLocation, Result<TableRow, String>) -> Result<(), E>;
+type RowVisitor<'e, E> = &'e mut dyn FnMut(FileLocation, Result<TableRow, RecordError>) -> Result<(), E>;
 
 fn open(path: &Path, layout: &TableLayout) -> Result<TableReader<'static>, SourceError> {
     let reader = table::TableSource::path(path).and_then(|source| TableReader::new(source, layout));

@@ -3,7 +3,7 @@
 use super::columns::{ContactColumns, IGNORED_COLUMNS, NAME_SERVERS, ROLES};
 use crate::{
     AddressRecord, ContactRecord, DomainRecord, DsDataRecord, FileLocation, PhoneRecord, PostalRecord,
-    RecordMeta, RecordTime, RegistrarRecord, RgpRecord, diagnostics::Diagnostics,
+    RecordError, RecordMeta, RecordTime, RegistrarRecord, RgpRecord, diagnostics::Diagnostics,
 };
 use table::{TableRow, same_word};
 
@@ -12,8 +12,8 @@ const CLIENT_LOCK: [&str; 3] =
 const SERVER_LOCK: [&str; 3] =
     ["serverDeleteProhibited", "serverTransferProhibited", "serverUpdateProhibited"];
 
-pub(super) fn required(row: &TableRow, column: &str) -> Result<String, String> {
-    row.value(column).map(str::to_owned).ok_or_else(|| format!("the column {column} is empty"))
+pub(super) fn required(row: &TableRow, column: &str) -> Result<String, RecordError> {
+    row.value(column).map(str::to_owned).ok_or_else(|| RecordError::EmptyColumn(column.into()))
 }
 
 /// Items with commas or spaces between them.
@@ -34,7 +34,7 @@ pub(super) fn registrar(
     row: &TableRow,
     location: &FileLocation,
     log: &Diagnostics,
-) -> Result<RegistrarRecord, String> {
+) -> Result<RegistrarRecord, RecordError> {
     for column in IGNORED_COLUMNS.into_iter().filter(|column| row.value(column).is_some()) {
         log.ignored(location, format!("the column {column} of a registrar"));
     }
@@ -88,12 +88,12 @@ pub(super) fn domain(
     row: &TableRow,
     location: &FileLocation,
     log: &Diagnostics,
-) -> Result<DomainRecord, String> {
+) -> Result<DomainRecord, RecordError> {
     let time = |column: &str| {
         let parsed = row.value(column).map(table::parse_time).transpose();
         parsed
             .map(|time| time.map(|time| RecordTime(time.as_millisecond())))
-            .map_err(|reason| format!("{column}: {reason}"))
+            .map_err(|error| RecordError::from(error).context(column))
     };
     let mut domain = DomainRecord {
         name: required(row, "name")?,
@@ -102,17 +102,14 @@ pub(super) fn domain(
             created: time("create_date")?,
             ..RecordMeta::default()
         },
-        expiry: Some(time("expiry_date")?.ok_or("the column expiry_date is empty")?),
+        expiry: Some(time("expiry_date")?.ok_or_else(|| RecordError::EmptyColumn("expiry_date".into()))?),
         hosts: name_servers(row).collect(),
         ..DomainRecord::default()
     };
     for role in &ROLES {
         let mut ids = list(row, role.id).map(str::to_owned).peekable();
         if ids.peek().is_none() && contact(row, role).is_some() {
-            return Err(format!(
-                "the column {} is empty, but the row has that contact's details: add an ID",
-                role.id
-            ));
+            return Err(RecordError::DetailsWithoutId(role.id));
         }
         match role.contact_type {
             Some(contact_type) => domain.contacts.extend(ids.map(|id| (contact_type.to_owned(), id))),
@@ -120,7 +117,8 @@ pub(super) fn domain(
         }
     }
     for record in row.value("ds").unwrap_or_default().split('|').filter(|record| !record.trim().is_empty()) {
-        let malformed = || format!("ds: {record:?} is not of the form KEYTAG ALGORITHM DIGESTTYPE DIGEST");
+        let malformed =
+            || RecordError::Syntax { text: record.into(), form: DsDataRecord::FORM }.context("ds");
         domain.ds.push(DsDataRecord::parse(record).ok_or_else(malformed)?);
     }
     domain.past.statuses = lock_statuses(row.value("locks").unwrap_or("lock_none"))?;
@@ -130,7 +128,7 @@ pub(super) fn domain(
     Ok(domain)
 }
 
-fn lock_statuses(word: &str) -> Result<Vec<String>, String> {
+fn lock_statuses(word: &str) -> Result<Vec<String>, RecordError> {
     let known: [(&str, &[[&str; 3]]); 4] = [
         ("lock_none", &[]),
         ("lock_client", &[CLIENT_LOCK]),
@@ -138,7 +136,8 @@ fn lock_statuses(word: &str) -> Result<Vec<String>, String> {
         ("lock_client_and_server", &[CLIENT_LOCK, SERVER_LOCK]),
     ];
     let (_, statuses) = known.into_iter().find(|(name, _)| same_word(name, word)).ok_or_else(|| {
-        format!("locks: {word:?} is unknown: use lock_client, lock_server, lock_client_and_server or an empty cell")
+        let allowed = "lock_client, lock_server, lock_client_and_server or an empty cell";
+        RecordError::CoccaKeyword { text: word.into(), allowed }.context("locks")
     })?;
     Ok(statuses.iter().flatten().map(|status| (*status).to_owned()).collect())
 }
@@ -149,7 +148,7 @@ fn apply_status(
     word: &str,
     location: &FileLocation,
     log: &Diagnostics,
-) -> Result<(), String> {
+) -> Result<(), RecordError> {
     let is = |status: &str| same_word(word, &format!("domain_status_{status}"));
     let mut delete = |stage: &str| {
         domain.past.computed.push("pendingDelete".into());
@@ -168,9 +167,8 @@ fn apply_status(
             "domain_status_excluded is serverHold, because the export doesn't say who set it",
         );
     } else if !is("active") && !is("inactive") {
-        return Err(format!(
-            "status: {word:?} is unknown: use domain_status_ with active, inactive, excluded, pending_delete or pending_purge"
-        ));
+        let allowed = "domain_status_ with active, inactive, excluded, pending_delete or pending_purge";
+        return Err(RecordError::CoccaKeyword { text: word.into(), allowed }.context("status"));
     }
     Ok(())
 }

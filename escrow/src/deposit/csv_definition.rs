@@ -40,6 +40,31 @@ pub(super) struct CsvFile {
     checksum: Option<(String, String)>,
 }
 
+/// What is wrong with the definition of a table, or with one of its files.
+#[derive(Debug, thiserror::Error)]
+enum DefinitionError {
+    #[error("the separator must be one character, and no quote; write a tab as &#9;")]
+    Separator,
+    #[error("the table has no fields, or more than {FIELDS_MAX}")]
+    FieldCount,
+    #[error("a file without a name")]
+    UnnamedFile,
+    #[error("the file {0:?} must be beside the XML file, and be named without a folder")]
+    OutsideFolder(String),
+    #[error("{name:?} is compressed ({how:?}): unpack it, and remove this attribute")]
+    Compressed { name: String, how: String },
+    #[error("{0:?} must be in UTF-8 or UTF-16: convert it with iconv")]
+    Encoding(String),
+    #[error("the file {0} is missing: put it beside the XML file")]
+    MissingFile(String),
+    #[error("{name}: the checksum {algorithm:?} is unknown; use CRC32 or SHA256")]
+    UnknownChecksum { name: String, algorithm: String },
+    #[error("{name}: {cause}")]
+    Io { name: String, cause: std::io::Error },
+    #[error("{name} is damaged: its checksum is {found}, not {expected}")]
+    Damaged { name: String, found: String, expected: String },
+}
+
 impl CsvDefinition {
     pub fn is(&self, name: &str) -> bool {
         self.name.eq_ignore_ascii_case(name)
@@ -51,27 +76,26 @@ impl CsvDefinition {
 
     /// Checks that the files are there, and have their checksums.
     pub fn verify(&self) -> Result<(), SourceError> {
-        let invalid =
-            |message| SourceError::at(&self.location, format!("{}: {message}", sanitize(&self.name)));
+        let invalid = |error| SourceError::at(&self.location, format!("{}: {error}", sanitize(&self.name)));
         self.files.iter().try_for_each(|file| file.verify().map_err(invalid))
     }
 }
 
 impl CsvFile {
-    fn verify(&self) -> Result<(), String> {
+    fn verify(&self) -> Result<(), DefinitionError> {
         let name = sanitize(&file_name(&self.path));
         if !self.path.is_file() {
-            return Err(format!("the file {name} is missing: put it beside the XML file"));
+            return Err(DefinitionError::MissingFile(name));
         }
         let Some((algorithm, expected)) = &self.checksum else { return Ok(()) };
         let found = match algorithm.to_ascii_uppercase().as_str() {
             "CRC32" => crc32(&self.path),
             "SHA256" | "SHA-256" => sha256(&self.path),
-            _ => return Err(format!("{name}: the checksum {algorithm:?} is unknown; use CRC32 or SHA256")),
+            _ => return Err(DefinitionError::UnknownChecksum { name, algorithm: algorithm.clone() }),
         };
-        let found = found.map_err(|cause| format!("{name}: {cause}"))?;
+        let found = found.map_err(|cause| DefinitionError::Io { name: name.clone(), cause })?;
         if !found.trim_start_matches('0').eq_ignore_ascii_case(expected.trim_start_matches('0')) {
-            return Err(format!("{name} is damaged: its checksum is {found}, not {}", sanitize(expected)));
+            return Err(DefinitionError::Damaged { name, found, expected: sanitize(expected) });
         }
         Ok(())
     }
@@ -86,22 +110,21 @@ pub(super) fn tables(
     let mut found = Vec::new();
     for csv in contents.all("csv") {
         let name = csv.attribute("name").unwrap_or_default().to_owned();
-        let invalid = |message: &str| SourceError::at(location, format!("{}: {message}", sanitize(&name)));
+        let invalid =
+            |error: DefinitionError| SourceError::at(location, format!("{}: {error}", sanitize(&name)));
         let separator = match csv.raw_attribute("sep").unwrap_or(",").chars().collect::<Vec<_>>()[..] {
             [one] if !matches!(one, '"' | '\r' | '\n') => one,
             ['\\', 't'] => '\t',
             _ => {
-                return Err(invalid(
-                    "the separator must be one character, and no quote; write a tab as &#9;",
-                ));
+                return Err(invalid(DefinitionError::Separator));
             }
         };
         let described = csv.child("fields").map_or(&[][..], |all| &all.children);
         if described.is_empty() || described.len() > FIELDS_MAX {
-            return Err(invalid(&format!("the table has no fields, or more than {FIELDS_MAX}")));
+            return Err(invalid(DefinitionError::FieldCount));
         }
         let files = csv.child("files").into_iter().flat_map(|all| all.all("file")).map(|one| file(one, xml));
-        let files = files.collect::<Result<_, _>>().map_err(|message| invalid(&message))?;
+        let files = files.collect::<Result<_, _>>().map_err(invalid)?;
         found.push(CsvDefinition {
             name,
             location: location.clone(),
@@ -110,7 +133,7 @@ pub(super) fn tables(
             files,
         });
     }
-    contents.check_repeats().map_err(|message| SourceError::at(location, message))?;
+    contents.check_repeats().map_err(|error| SourceError::at(location, error))?;
     Ok(found)
 }
 
@@ -134,18 +157,18 @@ fn fields(described: &[Element]) -> Vec<String> {
 }
 
 /// The name is untrusted, so the file must be beside the XML file.
-fn file(element: &Element, xml: &Path) -> Result<CsvFile, String> {
-    let name = element.text().ok_or("a file without a name")?;
+fn file(element: &Element, xml: &Path) -> Result<CsvFile, DefinitionError> {
+    let name = element.text().ok_or(DefinitionError::UnnamedFile)?;
     if name.contains(['/', '\\']) || name.starts_with('.') {
-        return Err(format!("the file {name:?} must be beside the XML file, and be named without a folder"));
+        return Err(DefinitionError::OutsideFolder(name));
     }
     if let Some(how) = element.attribute("compression").filter(|how| !how.is_empty()) {
-        return Err(format!("{name:?} is compressed ({how:?}): unpack it, and remove this attribute"));
+        return Err(DefinitionError::Compressed { name, how: how.into() });
     }
     let is_unicode =
         |label: &str| ["UTF-8", "UTF-16", "US-ASCII"].iter().any(|known| table::same_word(known, label));
     if element.attribute("encoding").is_some_and(|label| !is_unicode(label)) {
-        return Err(format!("{name:?} must be in UTF-8 or UTF-16: convert it with iconv"));
+        return Err(DefinitionError::Encoding(name));
     }
     let algorithm = element.attribute("cksumAlg").unwrap_or("CRC32").to_owned();
     let checksum = element.attribute("cksum").map(|sum| (algorithm, sum.to_owned()));

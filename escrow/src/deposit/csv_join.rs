@@ -8,7 +8,7 @@ use super::{
 };
 use crate::{
     RecordKind,
-    diagnostics::{Diagnostics, sanitize, with_object_name},
+    diagnostics::{Diagnostics, sanitize},
     error::SourceError,
     source::ParsedRecord,
 };
@@ -124,8 +124,7 @@ impl<'t> CsvJoin<'t> {
                 if object.is_ok() {
                     own.iter().copied().chain([&row]).for_each(|row| row.report_unread(log));
                 }
-                let object =
-                    object.map_err(|error| with_object_name(row.get(family.keys[0]).as_deref(), error));
+                let object = object.map_err(|error| error.in_object(row.get(family.keys[0]).as_deref()));
                 visit(ParsedRecord { location, kind, object })
             })?;
         }

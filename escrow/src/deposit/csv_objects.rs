@@ -3,8 +3,8 @@
 use super::{DISCLOSED, KEY_BESIDE_DS, csv_row::Row};
 use crate::{
     AddressRecord, ContactRecord, DiscloseRecord, DomainRecord, DsDataRecord, HostAttrRecord, HostRecord,
-    KeyDataRecord, ObjectRecord, PhoneRecord, PostalRecord, RecordKind, RecordMeta, RegistrarRecord,
-    ReservedRecord, RgpRecord, TransferRecord,
+    KeyDataRecord, ObjectRecord, PhoneRecord, PostalRecord, RecordError, RecordKind, RecordMeta,
+    RegistrarRecord, ReservedRecord, RgpRecord, TransferRecord,
     diagnostics::{Diagnostics, ObjectDiagnostics},
     keywords,
     value_syntax::FROM_DATES,
@@ -26,11 +26,11 @@ pub(super) struct ObjectRows<'a, 't> {
 }
 
 impl<'t> ObjectRows<'_, 't> {
-    pub fn object(&self, kind: RecordKind) -> Result<ObjectRecord, String> {
+    pub fn object(&self, kind: RecordKind) -> Result<ObjectRecord, RecordError> {
         let row = self.row;
         row.check_width()?;
         for child in self.children {
-            child.check_width().map_err(|error| format!("{}: {error}", child.location()))?;
+            child.check_width().map_err(|error| error.context(child.location()))?;
         }
         Ok(match kind {
             RecordKind::Registrar => ObjectRecord::Registrar(Box::new(self.registrar()?)),
@@ -54,19 +54,19 @@ impl<'t> ObjectRows<'_, 't> {
     fn read_children<T>(
         &self,
         table: &str,
-        mut read: impl FnMut(&Row<'t>) -> Result<T, String>,
-    ) -> Result<Vec<T>, String> {
+        mut read: impl FnMut(&Row<'t>) -> Result<T, RecordError>,
+    ) -> Result<Vec<T>, RecordError> {
         let rows = self.children.iter().filter(|row| row.table.is(table));
-        rows.map(|row| read(row).map_err(|error| format!("{}: {error}", row.location()))).collect()
+        rows.map(|row| read(row).map_err(|error| error.context(row.location()))).collect()
     }
 
     /// The registrar ID in `field`, or else that of the registrar with the row's IANA ID.
-    fn registrar_id(&self, field: &str) -> Result<String, String> {
+    fn registrar_id(&self, field: &str) -> Result<String, RecordError> {
         let id = self.row.get(GURID).map(|_| self.row.number::<u32>(GURID)).transpose()?;
         let (None, Some(id)) = (self.row.get(field), id) else { return self.row.required(field) };
         match self.registrars.get(&id) {
             Some(handle) if handle.is_empty() => {
-                Err(format!("several registrars have the IANA ID {id}: add the field {field}"))
+                Err(RecordError::AmbiguousIanaId { id, field: field.into() })
             }
             Some(handle) => {
                 self.at.assumed("a registrar that is named by IANA ID alone is the one with that ID");
@@ -80,7 +80,7 @@ impl<'t> ObjectRows<'_, 't> {
     }
 
     /// `field`: the one that has the status.
-    fn meta(&self, statuses: &str, field: &str) -> Result<RecordMeta, String> {
+    fn meta(&self, statuses: &str, field: &str) -> Result<RecordMeta, RecordError> {
         let (row, at) = (self.row, self.at);
         let mut meta = RecordMeta {
             roid: Some(row.required("rdeCsv:fRoid")?),
@@ -110,10 +110,9 @@ impl<'t> ObjectRows<'_, 't> {
     }
 
     /// The most recent one.
-    fn transfer(&self, table: &str) -> Result<Option<TransferRecord>, String> {
+    fn transfer(&self, table: &str) -> Result<Option<TransferRecord>, RecordError> {
         let transfers = self.read_children(table, |row| {
-            let needs =
-                |field| row.time(field, self.at)?.ok_or_else(|| format!("a transfer without {field}"));
+            let needs = |field| row.time(field, self.at)?.ok_or(RecordError::MissingTransferField(field));
             Ok(TransferRecord {
                 status: keywords::transfer_status(&row.required("rdeCsv:fTrStatus")?),
                 gaining: row.required("rdeCsv:fReRr")?,
@@ -129,7 +128,7 @@ impl<'t> ObjectRows<'_, 't> {
         Ok(transfers.into_iter().max_by_key(|transfer| transfer.requested))
     }
 
-    fn contact(&self) -> Result<ContactRecord, String> {
+    fn contact(&self) -> Result<ContactRecord, RecordError> {
         let row = self.row;
         let postal = |row: &Row<'_>| {
             Ok(PostalRecord {
@@ -144,7 +143,7 @@ impl<'t> ObjectRows<'_, 't> {
         let mut preferences = self.read_children("contactDisclose", disclose)?.into_iter().flatten();
         let disclose = preferences.next();
         if preferences.next().is_some() {
-            return Err("it has several rows in contactDisclose: keep one".into());
+            return Err(RecordError::RepeatedDisclose);
         }
         let meta = self.meta("contactStatuses", "csvContact:fStatus")?;
         Ok(ContactRecord {
@@ -160,15 +159,16 @@ impl<'t> ObjectRows<'_, 't> {
         })
     }
 
-    fn domain(&self) -> Result<DomainRecord, String> {
+    fn domain(&self) -> Result<DomainRecord, RecordError> {
         let contact = |row: &Row<'_>| {
             Ok((keywords::role(&row.required("csvDomain:fContactType")?), row.required("csvContact:fId")?))
         };
         let host = |row: &Row<'_>| {
             let by_roid = row.get("rdeCsv:fRoid").and_then(|roid| self.hosts.get(&roid).cloned());
-            let unknown =
-                || "a name server without a name, or with a ROID that no host or several have".to_owned();
-            row.get("csvHost:fName").or(by_roid.filter(|name| !name.is_empty())).ok_or_else(unknown)
+
+            row.get("csvHost:fName")
+                .or(by_roid.filter(|name| !name.is_empty()))
+                .ok_or(RecordError::UnknownNameServer)
         };
         let rgp = |row: &Row<'_>| {
             let text = row.get("rdeCsv:fStatusDescription").unwrap_or_default();
@@ -218,11 +218,13 @@ impl<'t> ObjectRows<'_, 't> {
         Ok(domain)
     }
 
-    fn registrar(&self) -> Result<RegistrarRecord, String> {
+    fn registrar(&self) -> Result<RegistrarRecord, RecordError> {
         let (row, at) = (self.row, self.at);
         Ok(RegistrarRecord {
             id: self.registrar_id("csvRegistrar:fId")?,
-            name: row.line("csvRegistrar:fName").ok_or("the field csvRegistrar:fName is missing or empty")?,
+            name: row
+                .line("csvRegistrar:fName")
+                .ok_or_else(|| RecordError::MissingField("csvRegistrar:fName".into()))?,
             iana_id: row.get(GURID).map(|_| row.number(GURID)).transpose()?,
             status: row
                 .get("csvRegistrar:fStatus")
@@ -258,7 +260,7 @@ fn address(row: &Row<'_>) -> AddressRecord {
     }
 }
 
-fn ds(row: &Row<'_>) -> Result<DsDataRecord, String> {
+fn ds(row: &Row<'_>) -> Result<DsDataRecord, RecordError> {
     Ok(DsDataRecord {
         key_tag: row.number("csvDomain:fKeyTag")?,
         algorithm: row.number("csvDomain:fDsAlg")?,
@@ -267,7 +269,7 @@ fn ds(row: &Row<'_>) -> Result<DsDataRecord, String> {
     })
 }
 
-fn key(row: &Row<'_>) -> Result<KeyDataRecord, String> {
+fn key(row: &Row<'_>) -> Result<KeyDataRecord, RecordError> {
     Ok(KeyDataRecord {
         flags: row.number("csvDomain:fFlags")?,
         protocol: row.number("csvDomain:fProtocol")?,
@@ -277,7 +279,7 @@ fn key(row: &Row<'_>) -> Result<KeyDataRecord, String> {
 }
 
 /// `None` for a row that states no preference.
-fn disclose(row: &Row<'_>) -> Result<Option<DiscloseRecord>, String> {
+fn disclose(row: &Row<'_>) -> Result<Option<DiscloseRecord>, RecordError> {
     let mut items = Vec::new();
     for (field, item) in DISCLOSED {
         if row.flag(field)? == Some(true) {
@@ -287,6 +289,6 @@ fn disclose(row: &Row<'_>) -> Result<Option<DiscloseRecord>, String> {
     match row.flag("csvContact:fDiscloseFlag")? {
         Some(show) => Ok(Some(DiscloseRecord { show, items })),
         None if items.is_empty() => Ok(None),
-        None => Err("the field csvContact:fDiscloseFlag is missing or empty".into()),
+        None => Err(RecordError::MissingField("csvContact:fDiscloseFlag".into())),
     }
 }

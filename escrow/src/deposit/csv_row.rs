@@ -2,7 +2,7 @@
 
 use super::csv_definition::{CsvDefinition, CsvFile};
 use crate::{
-    RecordTime,
+    RecordError, RecordTime,
     census::{self, LineCensus},
     diagnostics::{Diagnostics, ObjectDiagnostics, sanitize},
     error::{FileLocation, SourceError},
@@ -95,19 +95,12 @@ impl Row<'_> {
     }
 
     /// A separator without quotes around it moves all later values to the wrong fields.
-    pub fn check_width(&self) -> Result<(), String> {
+    pub fn check_width(&self) -> Result<(), RecordError> {
         let (cells, fields, table) = (self.ends.len(), self.table.fields.len(), &self.table);
         if cells == fields {
             return Ok(());
         }
-        let remedy = match cells > fields {
-            true => format!("put quotes around a value that contains {:?}", table.separator),
-            false => "add the missing cells, even if they are empty".to_owned(),
-        };
-        Err(format!(
-            "the row has {cells} cells, and the table {} has {fields} fields: {remedy}",
-            sanitize(&table.name)
-        ))
+        Err(RecordError::RowWidth { table: sanitize(&table.name), cells, fields, separator: table.separator })
     }
 
     /// Free text, whose spaces count. `None`: it is empty, or the file does not have the field.
@@ -125,25 +118,23 @@ impl Row<'_> {
             .map(|line| if line.trim_ascii() == line { line } else { line.trim_ascii().to_owned() })
     }
 
-    pub fn required(&self, field: &str) -> Result<String, String> {
-        self.get(field).ok_or_else(|| format!("the field {field} is missing or empty"))
+    pub fn required(&self, field: &str) -> Result<String, RecordError> {
+        self.get(field).ok_or_else(|| RecordError::MissingField(field.into()))
     }
 
-    pub fn time(&self, field: &str, at: ObjectDiagnostics<'_>) -> Result<Option<RecordTime>, String> {
+    pub fn time(&self, field: &str, at: ObjectDiagnostics<'_>) -> Result<Option<RecordTime>, RecordError> {
         self.get(field)
-            .map(|text| RecordTime::from_deposit(&text, at).map_err(|error| format!("{field}: {error}")))
+            .map(|text| RecordTime::from_deposit(&text, at).map_err(|error| error.context(field)))
             .transpose()
     }
 
-    pub fn number<T: std::str::FromStr>(&self, field: &str) -> Result<T, String> {
+    pub fn number<T: std::str::FromStr>(&self, field: &str) -> Result<T, RecordError> {
         let text = self.required(field)?;
-        text.parse().map_err(|_| format!("{field} {text:?} is not a number in the allowed range"))
+        text.parse().map_err(|_| RecordError::Number { label: field.into(), text })
     }
 
-    pub fn flag(&self, field: &str) -> Result<Option<bool>, String> {
-        self.get(field)
-            .map(|text| keywords::boolean(&text).map_err(|error| format!("{field}: {error}")))
-            .transpose()
+    pub fn flag(&self, field: &str) -> Result<Option<bool>, RecordError> {
+        self.get(field).map(|text| keywords::boolean(&text).map_err(|error| error.context(field))).transpose()
     }
 
     /// Leaves out the cells that were not read so far, with a notice.

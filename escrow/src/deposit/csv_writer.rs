@@ -201,9 +201,7 @@ impl CsvDepositWriter {
     fn row(&mut self, name: &str, cells: &[&str]) -> Result<(), SourceError> {
         let Some(file) = self.files.get_mut(name) else { return Ok(()) };
         let written = file.write_record(cells.iter().map(|cell| normalized(cell).into_owned()));
-        written.map_err(|cause| {
-            SourceError::in_file(&self.folder.join(format!("{name}.csv")), cause.to_string())
-        })
+        written.map_err(|cause| SourceError::in_file(&self.folder.join(format!("{name}.csv")), cause))
     }
 
     pub fn add(&mut self, object: &ObjectRecord) -> Result<(), SourceError> {
@@ -222,8 +220,8 @@ impl CsvDepositWriter {
     pub fn finish(self, counts: &BTreeMap<RecordKind, u64>) -> Result<(), SourceError> {
         for (name, file) in self.files {
             let path = self.folder.join(format!("{name}.csv"));
-            let out = file.into_inner().map_err(|cause| SourceError::in_file(&path, cause.to_string()))?;
-            let file = out.into_inner().map_err(|cause| SourceError::in_file(&path, cause.to_string()))?;
+            let out = file.into_inner().map_err(|cause| SourceError::in_file(&path, cause))?;
+            let file = out.into_inner().map_err(|cause| SourceError::in_file(&path, cause))?;
             file.sync_all().map_err(SourceError::io(&path))?;
         }
         let mut writer = XmlWriter::create(&self.folder.join("deposit.xml"), &self.header, &NAMESPACES)?;

@@ -8,7 +8,7 @@ use super::{
     xml_reader::{XmlEvent, XmlReader},
 };
 use crate::{
-    RecordKind, RecordTime,
+    RecordError, RecordKind, RecordTime,
     census::{self, element_key},
     diagnostics::{Diagnostics, ObjectDiagnostics, sanitize},
     error::{FileLocation, SourceError},
@@ -259,7 +259,11 @@ fn kind_of(element: &Element) -> Option<RecordKind> {
     }
 }
 
-fn header(element: &Element, summary: &mut SourceSummary, at: ObjectDiagnostics<'_>) -> Result<(), String> {
+fn header(
+    element: &Element,
+    summary: &mut SourceSummary,
+    at: ObjectDiagnostics<'_>,
+) -> Result<(), RecordError> {
     let of = |uri: &str| {
         let name = uri.strip_prefix(super::URN)?.strip_suffix("-1.0")?;
         Some(match name {
@@ -280,8 +284,7 @@ fn header(element: &Element, summary: &mut SourceSummary, at: ObjectDiagnostics<
             count.ignore("the header's counts for one registrar or subzone", at);
             continue;
         }
-        let number =
-            text.parse().map_err(|_| format!("the count of {}, {text:?}, is not a number", kind.plural()));
+        let number = text.parse().map_err(|_| RecordError::Count { kind, text });
         summary.counts.push((kind, number?));
     }
     Ok(())

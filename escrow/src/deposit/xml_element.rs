@@ -1,6 +1,7 @@
 //! An XML element in memory. It remembers which of its parts were read, so that the others can be reported.
 
 use crate::{
+    RecordError,
     census::element_key,
     diagnostics::{Diagnostics, ObjectDiagnostics, sanitize},
 };
@@ -91,13 +92,13 @@ impl Element {
     }
 
     /// Refuses a second element where only the first was read, since either could be the right one.
-    pub fn check_repeats(&self) -> Result<(), String> {
+    pub fn check_repeats(&self) -> Result<(), RecordError> {
         let own = || self.children.iter().filter(|child| !child.flags.is_reported.get() && !child.is_foreign);
         let read = || own().filter(|child| child.flags.is_read.get());
         let unread: BTreeSet<_> =
             own().filter(|child| !child.flags.is_read.get()).map(|child| &child.name).collect();
         match read().find(|child| unread.contains(&child.name)) {
-            Some(child) => Err(format!("the element {} is there twice: remove one", child.name)),
+            Some(child) => Err(RecordError::RepeatedElement(child.name.clone())),
             None => read().try_for_each(Element::check_repeats),
         }
     }

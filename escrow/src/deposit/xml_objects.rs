@@ -3,10 +3,8 @@
 use super::{KEY_BESIDE_DS, xml_element::Element};
 use crate::{
     AddressRecord, ContactRecord, DiscloseRecord, DomainRecord, DsDataRecord, HostAttrRecord, HostRecord,
-    KeyDataRecord, ObjectRecord, PhoneRecord, PostalRecord, RecordKind, RecordMeta, RecordTime,
-    RegistrarRecord, ReservedRecord, RgpRecord, TransferRecord,
-    diagnostics::{ObjectDiagnostics, with_object_name},
-    keywords,
+    KeyDataRecord, ObjectRecord, PhoneRecord, PostalRecord, RecordError, RecordKind, RecordMeta, RecordTime,
+    RegistrarRecord, ReservedRecord, RgpRecord, TransferRecord, diagnostics::ObjectDiagnostics, keywords,
 };
 
 /// Reads the object of an element. An error begins with the object's name.
@@ -14,7 +12,7 @@ pub(super) fn object(
     kind: RecordKind,
     element: &Element,
     at: ObjectDiagnostics<'_>,
-) -> Result<ObjectRecord, String> {
+) -> Result<ObjectRecord, RecordError> {
     let (key, object) = match kind {
         RecordKind::Domain => ("name", domain(element, at).map(Box::new).map(ObjectRecord::Domain)),
         RecordKind::Host => ("name", host(element, at).map(Box::new).map(ObjectRecord::Host)),
@@ -23,30 +21,30 @@ pub(super) fn object(
         RecordKind::Reserved => ("aName", reserved(element, at).map(ObjectRecord::Reserved)),
     };
     let checked = object.and_then(|object| element.check_repeats().map(|()| object));
-    checked.map_err(|error| with_object_name(element.get(key).as_deref(), error))
+    checked.map_err(|error| error.in_object(element.get(key).as_deref()))
 }
 
-fn required(element: &Element, name: &str) -> Result<String, String> {
-    element.get(name).ok_or_else(|| format!("the element {name} is missing or empty"))
+fn required(element: &Element, name: &str) -> Result<String, RecordError> {
+    element.get(name).ok_or_else(|| RecordError::MissingElement(name.into()))
 }
 
 fn line(element: &Element, name: &str) -> Option<String> {
     element.child(name)?.line()
 }
 
-fn time(element: &Element, name: &str, at: ObjectDiagnostics<'_>) -> Result<Option<RecordTime>, String> {
+fn time(element: &Element, name: &str, at: ObjectDiagnostics<'_>) -> Result<Option<RecordTime>, RecordError> {
     element
         .get(name)
-        .map(|text| RecordTime::from_deposit(&text, at).map_err(|error| format!("{name}: {error}")))
+        .map(|text| RecordTime::from_deposit(&text, at).map_err(|error| error.context(name)))
         .transpose()
 }
 
-fn number<T: std::str::FromStr>(element: &Element, name: &str) -> Result<T, String> {
+fn number<T: std::str::FromStr>(element: &Element, name: &str) -> Result<T, RecordError> {
     let text = required(element, name)?;
-    text.parse().map_err(|_| format!("{name} {text:?} is not a number in the allowed range"))
+    text.parse().map_err(|_| RecordError::Number { label: name.into(), text })
 }
 
-fn meta(element: &Element, at: ObjectDiagnostics<'_>) -> Result<RecordMeta, String> {
+fn meta(element: &Element, at: ObjectDiagnostics<'_>) -> Result<RecordMeta, RecordError> {
     let mut meta = RecordMeta {
         roid: Some(required(element, "roid")?),
         registrar: required(element, "clID")?,
@@ -59,14 +57,16 @@ fn meta(element: &Element, at: ObjectDiagnostics<'_>) -> Result<RecordMeta, Stri
         ..RecordMeta::default()
     };
     for status in element.all("status") {
-        let word = status.attribute("s").ok_or("a status without its attribute s")?;
+        let word = status
+            .attribute("s")
+            .ok_or(RecordError::MissingAttribute { element: "a status", attribute: "s" })?;
         meta.add_described(word, &status.text().unwrap_or_default(), at);
     }
     Ok(meta)
 }
 
-fn transfer(element: &Element, at: ObjectDiagnostics<'_>) -> Result<TransferRecord, String> {
-    let needs = |name: &str| time(element, name, at)?.ok_or_else(|| format!("trnData has no {name}"));
+fn transfer(element: &Element, at: ObjectDiagnostics<'_>) -> Result<TransferRecord, RecordError> {
+    let needs = |name| time(element, name, at)?.ok_or(RecordError::MissingTransferElement(name));
     Ok(TransferRecord {
         status: keywords::transfer_status(&required(element, "trStatus")?),
         gaining: required(element, "reRr")?,
@@ -77,10 +77,14 @@ fn transfer(element: &Element, at: ObjectDiagnostics<'_>) -> Result<TransferReco
     })
 }
 
-fn domain(element: &Element, at: ObjectDiagnostics<'_>) -> Result<DomainRecord, String> {
+fn domain(element: &Element, at: ObjectDiagnostics<'_>) -> Result<DomainRecord, RecordError> {
     let role = |contact: &Element| {
-        let kind = keywords::role(contact.attribute("type").ok_or("a contact without its attribute type")?);
-        Ok((kind, contact.text().ok_or("a contact without identifier")?))
+        let kind = keywords::role(
+            contact
+                .attribute("type")
+                .ok_or(RecordError::MissingAttribute { element: "a contact", attribute: "type" })?,
+        );
+        Ok((kind, contact.text().ok_or(RecordError::ContactWithoutId)?))
     };
     let servers = element.child("ns");
     let attribute = |server: &Element| {
@@ -92,13 +96,13 @@ fn domain(element: &Element, at: ObjectDiagnostics<'_>) -> Result<DomainRecord, 
         past: meta(element, at)?,
         expiry: time(element, "exDate", at)?,
         registrant: element.get("registrant"),
-        contacts: element.all("contact").map(role).collect::<Result<_, &str>>()?,
+        contacts: element.all("contact").map(role).collect::<Result<_, RecordError>>()?,
         hosts: servers.into_iter().flat_map(|ns| ns.all("hostObj")).filter_map(Element::text).collect(),
         attributes: servers
             .into_iter()
             .flat_map(|ns| ns.all("hostAttr"))
             .map(attribute)
-            .collect::<Result<_, String>>()?,
+            .collect::<Result<_, RecordError>>()?,
         ..DomainRecord::default()
     };
     if let Some(secdns) = element.child("secDNS") {
@@ -106,14 +110,16 @@ fn domain(element: &Element, at: ObjectDiagnostics<'_>) -> Result<DomainRecord, 
         found.keys = secdns.all("keyData").map(key).collect::<Result<_, _>>()?;
     }
     for status in element.all("rgpStatus") {
-        let word = status.attribute("s").ok_or("an rgpStatus without its attribute s")?;
+        let word = status
+            .attribute("s")
+            .ok_or(RecordError::MissingAttribute { element: "an rgpStatus", attribute: "s" })?;
         found.rgp.push(RgpRecord::from_deposit(word, &status.text().unwrap_or_default(), at)?);
     }
     found.unify_name_servers(at);
     Ok(found)
 }
 
-fn ds(element: &Element, at: ObjectDiagnostics<'_>) -> Result<DsDataRecord, String> {
+fn ds(element: &Element, at: ObjectDiagnostics<'_>) -> Result<DsDataRecord, RecordError> {
     if let Some(key) = element.child("keyData") {
         key.ignore(KEY_BESIDE_DS, at);
     }
@@ -125,7 +131,7 @@ fn ds(element: &Element, at: ObjectDiagnostics<'_>) -> Result<DsDataRecord, Stri
     })
 }
 
-fn key(element: &Element) -> Result<KeyDataRecord, String> {
+fn key(element: &Element) -> Result<KeyDataRecord, RecordError> {
     Ok(KeyDataRecord {
         flags: number(element, "flags")?,
         protocol: number(element, "protocol")?,
@@ -134,7 +140,7 @@ fn key(element: &Element) -> Result<KeyDataRecord, String> {
     })
 }
 
-fn host(element: &Element, at: ObjectDiagnostics<'_>) -> Result<HostRecord, String> {
+fn host(element: &Element, at: ObjectDiagnostics<'_>) -> Result<HostRecord, RecordError> {
     let addresses = element.all("addr").filter_map(Element::text).collect();
     Ok(HostRecord { name: required(element, "name")?, past: meta(element, at)?, addresses })
 }
@@ -149,7 +155,7 @@ fn address(element: &Element) -> AddressRecord {
     }
 }
 
-fn contact(element: &Element, at: ObjectDiagnostics<'_>) -> Result<ContactRecord, String> {
+fn contact(element: &Element, at: ObjectDiagnostics<'_>) -> Result<ContactRecord, RecordError> {
     let postal = |info: &Element| {
         Ok(PostalRecord {
             is_local: is_local(info)?,
@@ -161,7 +167,7 @@ fn contact(element: &Element, at: ObjectDiagnostics<'_>) -> Result<ContactRecord
     Ok(ContactRecord {
         id: required(element, "id")?,
         past: meta(element, at)?,
-        postal: element.all("postalInfo").map(postal).collect::<Result<_, String>>()?,
+        postal: element.all("postalInfo").map(postal).collect::<Result<_, RecordError>>()?,
         voice: element.child("voice").and_then(phone),
         fax: element.child("fax").and_then(phone),
         email: element.get("email").unwrap_or_default(),
@@ -171,9 +177,9 @@ fn contact(element: &Element, at: ObjectDiagnostics<'_>) -> Result<ContactRecord
     })
 }
 
-fn is_local(element: &Element) -> Result<bool, String> {
+fn is_local(element: &Element) -> Result<bool, RecordError> {
     keywords::is_local(element.attribute("type").unwrap_or_default())
-        .map_err(|error| format!("{}: {error}", element.name))
+        .map_err(|error| error.context(&element.name))
 }
 
 /// An extension without a number stays unread, and is reported.
@@ -185,20 +191,20 @@ fn phone(element: &Element) -> Option<PhoneRecord> {
     })
 }
 
-fn disclose(element: &Element) -> Result<DiscloseRecord, String> {
+fn disclose(element: &Element) -> Result<DiscloseRecord, RecordError> {
     let flag = element.attribute("flag").unwrap_or_default();
-    let show = keywords::boolean(flag).map_err(|error| format!("the flag of disclose: {error}"))?;
+    let show = keywords::boolean(flag).map_err(|error| error.context("the flag of disclose"))?;
     let item = |child: &Element| match child.mark_read().name.as_str() {
         name @ ("name" | "org" | "addr") => {
             Ok(format!("{name}_{}", if is_local(child)? { "loc" } else { "int" }))
         }
-        name => Ok::<_, String>(name.to_owned()),
+        name => Ok::<_, RecordError>(name.to_owned()),
     };
     let items = element.children.iter().filter(|child| !child.is_foreign).map(item);
     Ok(DiscloseRecord { show, items: items.collect::<Result<_, _>>()? })
 }
 
-fn registrar(element: &Element, at: ObjectDiagnostics<'_>) -> Result<RegistrarRecord, String> {
+fn registrar(element: &Element, at: ObjectDiagnostics<'_>) -> Result<RegistrarRecord, RecordError> {
     let mut postal: Vec<_> = element.all("postalInfo").map(|info| (info.attribute("type"), info)).collect();
     postal.sort_by_key(|(form, _)| *form != Some("int"));
     for (_, other) in postal.iter().skip(1) {
@@ -215,7 +221,7 @@ fn registrar(element: &Element, at: ObjectDiagnostics<'_>) -> Result<RegistrarRe
     let whois = element.child("whoisInfo");
     Ok(RegistrarRecord {
         id: required(element, "id")?,
-        name: line(element, "name").ok_or("the element name is missing or empty")?,
+        name: line(element, "name").ok_or_else(|| RecordError::MissingElement("name".into()))?,
         iana_id: element.get("gurid").map(|_| number(element, "gurid")).transpose()?,
         status: element.get("status").map(|text| keywords::registrar_status(&text, at)).transpose()?,
         address: info.map(address),
@@ -230,7 +236,7 @@ fn registrar(element: &Element, at: ObjectDiagnostics<'_>) -> Result<RegistrarRe
     })
 }
 
-fn reserved(element: &Element, at: ObjectDiagnostics<'_>) -> Result<ReservedRecord, String> {
+fn reserved(element: &Element, at: ObjectDiagnostics<'_>) -> Result<ReservedRecord, RecordError> {
     Ok(ReservedRecord {
         name: required(element, "aName")?,
         state: keywords::name_state(&required(element, "nameState")?)?,

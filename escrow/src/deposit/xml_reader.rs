@@ -14,6 +14,7 @@ use quick_xml::{
 };
 use std::{
     cell::Cell,
+    fmt,
     fs::File,
     io::{BufReader, Read},
     path::Path,
@@ -65,7 +66,7 @@ impl XmlReader {
         FileLocation { file: self.file.clone(), line: self.count.line() }
     }
 
-    fn error(&self, message: impl Into<String>) -> SourceError {
+    fn error(&self, message: impl fmt::Display) -> SourceError {
         SourceError::at(&self.location(), message)
     }
 
@@ -186,23 +187,33 @@ fn malformed(cause: &quick_xml::Error) -> String {
     }
 }
 
-fn parse_start_tag(tag: &BytesStart<'_>, namespace: &ResolveResult<'_>) -> Result<Element, String> {
+#[derive(Debug, thiserror::Error)]
+enum TagError {
+    #[error("the prefix {0:?} is not declared")]
+    UndeclaredPrefix(String),
+    #[error("not well-formed: {0}")]
+    Attribute(#[from] quick_xml::events::attributes::AttrError),
+    #[error(transparent)]
+    Value(#[from] quick_xml::Error),
+}
+
+fn parse_start_tag(tag: &BytesStart<'_>, namespace: &ResolveResult<'_>) -> Result<Element, TagError> {
     let namespace = match namespace {
         ResolveResult::Bound(namespace) => namespace.0,
         ResolveResult::Unbound => "",
-        ResolveResult::Unknown(prefix) => return Err(format!("the prefix {prefix:?} is not declared")),
+        ResolveResult::Unknown(prefix) => return Err(TagError::UndeclaredPrefix(prefix.clone())),
     };
     let short =
         namespace.strip_prefix(URN).and_then(|name| name.rsplit_once('-')).map_or("", |(name, _)| name);
     let mut attributes = Vec::new();
     for attribute in tag.attributes() {
-        let attribute = attribute.map_err(|cause| format!("not well-formed: {cause}"))?;
+        let attribute = attribute?;
         // with its prefix, so that no extension's attribute passes for one of the RFC
         let name = attribute.key.into_inner();
         if name == "xmlns" || name.starts_with("xmlns:") || name.ends_with(":schemaLocation") {
             continue;
         }
-        let value = attribute.normalized_value(XmlVersion::Implicit1_0).map_err(|cause| cause.to_string())?;
+        let value = attribute.normalized_value(XmlVersion::Implicit1_0)?;
         attributes.push((name.to_owned(), value.into_owned(), Cell::new(false)));
     }
     let name = tag.local_name().into_inner().to_owned();

@@ -120,8 +120,7 @@ impl XmlWriter {
         }
         self.leaf(&format!("rdeHeader:count uri=\"{URN}rdeEppParams-1.0\""), "1")?;
         self.raw("</rdeHeader:header>\n</rde:contents>\n</rde:deposit>\n")?;
-        let file =
-            self.out.into_inner().map_err(|cause| SourceError::in_file(&self.path, cause.to_string()))?;
+        let file = self.out.into_inner().map_err(|cause| SourceError::in_file(&self.path, cause))?;
         file.sync_all().map_err(SourceError::io(&self.path))
     }
 }

@@ -2,8 +2,8 @@
 
 use super::dates::{DateOrder, with_year_first};
 use crate::{
-    AddressRecord, PhoneRecord, RecordMeta, RecordTime, TransferRecord, diagnostics::ObjectDiagnostics,
-    keywords,
+    AddressRecord, PhoneRecord, RecordError, RecordMeta, RecordTime, TransferRecord,
+    diagnostics::ObjectDiagnostics, keywords,
 };
 use table::TableRow;
 
@@ -36,24 +36,24 @@ impl Cells<'_> {
         })
     }
 
-    pub fn required(&self, column: &str) -> Result<String, String> {
-        self.get(column).ok_or_else(|| format!("the column {column} is empty"))
+    pub fn required(&self, column: &str) -> Result<String, RecordError> {
+        self.get(column).ok_or_else(|| RecordError::EmptyColumn(column.into()))
     }
 
-    pub fn time(&self, column: &str) -> Result<Option<RecordTime>, String> {
+    pub fn time(&self, column: &str) -> Result<Option<RecordTime>, RecordError> {
         let Some(text) = self.get(column) else { return Ok(None) };
         let time = RecordTime::from_cell(&text, self.at).or_else(|error| {
             let Some((text, order)) = with_year_first(&text, self.date_order) else { return Err(error) };
             self.at.assumed(order.notice());
             RecordTime::try_parse(&text).map_err(|_| error)
         });
-        time.map(Some).map_err(|error| format!("{column}: {error}"))
+        time.map(Some).map_err(|error| error.context(column))
     }
 
-    pub fn number(&self, column: &str) -> Result<Option<u32>, String> {
+    pub fn number(&self, column: &str) -> Result<Option<u32>, RecordError> {
         let Some(text) = self.get(column) else { return Ok(None) };
         let number = table::parse_amount(&text, 0).ok().and_then(|number| number.try_into().ok());
-        number.map(Some).ok_or_else(|| format!("{column}: {text:?} is not a number in the allowed range"))
+        number.map(Some).ok_or_else(|| RecordError::Number { label: format!("{column}:"), text })
     }
 
     pub fn words(&self, column: &str) -> Vec<String> {
@@ -64,18 +64,22 @@ impl Cells<'_> {
     pub fn items<T>(
         &self,
         column: &str,
-        form: &str,
+        form: &'static str,
         read: impl Fn(&str) -> Option<T>,
-    ) -> Result<Vec<T>, String> {
+    ) -> Result<Vec<T>, RecordError> {
         let text = self.get(column).unwrap_or_default();
         let items = text.split(['|', ';', ',', '\n']).map(str::trim).filter(|item| !item.is_empty());
-        let item = |item| read(item).ok_or_else(|| format!("{column}: {item:?} is not of the form {form}"));
+        let item = |item: &str| {
+            read(item).ok_or_else(|| RecordError::Syntax { text: item.into(), form }.context(column))
+        };
         items.map(item).collect()
     }
 
-    pub fn phone(&self, column: &str, extension: &str) -> Result<Option<PhoneRecord>, String> {
+    pub fn phone(&self, column: &str, extension: &str) -> Result<Option<PhoneRecord>, RecordError> {
         match (self.get(column), self.get(extension)) {
-            (None, Some(_)) => Err(format!("{extension} has a value, but {column} is empty")),
+            (None, Some(_)) => {
+                Err(RecordError::DependsOnEmptyColumn { given: extension.into(), empty: column.into() })
+            }
             (number, extension) => Ok(number.map(|number| PhoneRecord { number, extension })),
         }
     }
@@ -94,7 +98,7 @@ impl Cells<'_> {
         Some(AddressRecord { street, city, state, postal_code, country: country.unwrap_or_default() })
     }
 
-    pub fn meta(&self) -> Result<RecordMeta, String> {
+    pub fn meta(&self) -> Result<RecordMeta, RecordError> {
         let mut meta = RecordMeta {
             roid: self.get("roid"),
             registrar: self.required("registrar")?,
@@ -115,16 +119,19 @@ impl Cells<'_> {
         Ok(meta)
     }
 
-    fn transfer(&self) -> Result<Option<TransferRecord>, String> {
+    fn transfer(&self) -> Result<Option<TransferRecord>, RecordError> {
         let Some(status) = self.get("transfer_status") else {
             let is_given =
                 |column: &&&str| column.starts_with("transfer_") && self.row.value(column).is_some();
             return match self.columns.iter().find(is_given) {
-                Some(column) => Err(format!("{column} has a value, but transfer_status is empty")),
+                Some(column) => Err(RecordError::DependsOnEmptyColumn {
+                    given: (*column).into(),
+                    empty: "transfer_status".into(),
+                }),
                 None => Ok(None),
             };
         };
-        let needs = |column: &str| self.time(column)?.ok_or_else(|| format!("the column {column} is empty"));
+        let needs = |column: &str| self.time(column)?.ok_or_else(|| RecordError::EmptyColumn(column.into()));
         Ok(Some(TransferRecord {
             status: keywords::transfer_status(&status),
             gaining: self.required("transfer_to")?,

@@ -3,7 +3,7 @@
 use super::cells::Cells;
 use crate::{
     ContactRecord, DiscloseRecord, DomainRecord, DsDataRecord, HostAttrRecord, HostRecord, KeyDataRecord,
-    ObjectRecord, PostalRecord, RecordKind, RegistrarRecord, ReservedRecord, RgpRecord,
+    ObjectRecord, PostalRecord, RecordError, RecordKind, RegistrarRecord, ReservedRecord, RgpRecord,
     diagnostics::sanitize, keywords,
 };
 
@@ -119,11 +119,11 @@ pub(super) fn columns(kind: RecordKind) -> Vec<Column> {
     parts.concat()
 }
 
-pub(super) fn object(kind: RecordKind, row: &Cells<'_>) -> Result<ObjectRecord, String> {
+pub(super) fn object(kind: RecordKind, row: &Cells<'_>) -> Result<ObjectRecord, RecordError> {
     Ok(match kind {
         RecordKind::Registrar => ObjectRecord::Registrar(Box::new(RegistrarRecord {
             id: row.required("id")?,
-            name: row.text("name").ok_or("the column name is empty")?,
+            name: row.text("name").ok_or_else(|| RecordError::EmptyColumn("name".into()))?,
             iana_id: row.number("iana_id")?,
             status: row.get("status").map(|text| keywords::registrar_status(&text, row.at)).transpose()?,
             address: row.address(""),
@@ -149,7 +149,7 @@ pub(super) fn object(kind: RecordKind, row: &Cells<'_>) -> Result<ObjectRecord, 
     })
 }
 
-fn reserved(row: &Cells<'_>) -> Result<ReservedRecord, String> {
+fn reserved(row: &Cells<'_>) -> Result<ReservedRecord, RecordError> {
     let (note, class) = (row.get("note"), row.get("price_class"));
     let mut state = row.get("state").unwrap_or_default().to_ascii_lowercase();
     match state.as_str() {
@@ -162,12 +162,15 @@ fn reserved(row: &Cells<'_>) -> Result<ReservedRecord, String> {
             row.at.assumed("a name with a price class and without a state can be registered at that price");
         }
         "" => {}
-        _ => return Err(format!("state: {state:?} is none of reserved, blocked and token")),
+        _ => {
+            let allowed = "reserved, blocked and token";
+            return Err(RecordError::Keyword { text: state, allowed }.context("state"));
+        }
     }
     Ok(ReservedRecord { name: row.required("name")?, state, note, class, created: row.time("created")? })
 }
 
-fn contact(row: &Cells<'_>) -> Result<ContactRecord, String> {
+fn contact(row: &Cells<'_>) -> Result<ContactRecord, RecordError> {
     let postal = |prefix: &str, is_local| {
         let (name, org) = (row.get(&format!("{prefix}name")), row.get(&format!("{prefix}org")));
         let address = row.address(prefix);
@@ -183,7 +186,7 @@ fn contact(row: &Cells<'_>) -> Result<ContactRecord, String> {
         (true, true) => None,
         (false, true) => Some(DiscloseRecord { show: true, items: show }),
         (true, false) => Some(DiscloseRecord { show: false, items: hide }),
-        (false, false) => return Err("only one of the columns show and hide can have a value".into()),
+        (false, false) => return Err(RecordError::ShowAndHide),
     };
     Ok(ContactRecord {
         id: row.required("id")?,
@@ -198,14 +201,13 @@ fn contact(row: &Cells<'_>) -> Result<ContactRecord, String> {
     })
 }
 
-fn domain(row: &Cells<'_>) -> Result<DomainRecord, String> {
+fn domain(row: &Cells<'_>) -> Result<DomainRecord, RecordError> {
     let mut contacts = Vec::new();
     for role in ["admin", "tech", "billing"] {
         contacts.extend(row.words(role).into_iter().map(|handle| (role.to_owned(), handle)));
     }
     let text = row.get("name_servers").unwrap_or_default();
-    let mut attributes =
-        HostAttrRecord::parse_list(&text).map_err(|error| format!("name_servers: {error}"))?;
+    let mut attributes = HostAttrRecord::parse_list(&text).map_err(|error| error.context("name_servers"))?;
     // beside a host attribute, a bare name is one without addresses
     let are_attributes = text.contains('=') || attributes.iter().any(|server| !server.addresses.is_empty());
     let hosts = if are_attributes { Vec::new() } else { attributes.drain(..).map(|one| one.name).collect() };
@@ -217,7 +219,7 @@ fn domain(row: &Cells<'_>) -> Result<DomainRecord, String> {
         contacts,
         hosts,
         attributes,
-        ds: row.items("ds", "KEYTAG ALGORITHM DIGESTTYPE DIGEST", DsDataRecord::parse)?,
+        ds: row.items("ds", DsDataRecord::FORM, DsDataRecord::parse)?,
         keys: row.items("keys", "FLAGS PROTOCOL ALGORITHM KEY", KeyDataRecord::parse)?,
         rgp: rgp(row)?,
         class: row.get("price_class"),
@@ -226,7 +228,7 @@ fn domain(row: &Cells<'_>) -> Result<DomainRecord, String> {
 }
 
 /// `addPeriod until 2026-01-31, 2 years | renewPeriod`, or a list of bare statuses.
-fn rgp(row: &Cells<'_>) -> Result<Vec<RgpRecord>, String> {
+fn rgp(row: &Cells<'_>) -> Result<Vec<RgpRecord>, RecordError> {
     let (text, mut periods) = (row.get("rgp").unwrap_or_default(), Vec::new());
     for item in text.split(['|', ';', '\n']).map(str::trim) {
         if keywords::items(item).all(keywords::is_rgp_status) {
@@ -238,11 +240,9 @@ fn rgp(row: &Cells<'_>) -> Result<Vec<RgpRecord>, String> {
             Some(both) if !keywords::is_rgp_status(item) => both,
             _ => (item, ""),
         };
-        let invalid = |error| {
-            format!(
-                "rgp: {:?} is not of the form addPeriod until 2026-01-31, 2 years: {error}",
-                sanitize(item)
-            )
+        let invalid = |error: RecordError| {
+            let form = "addPeriod until 2026-01-31, 2 years";
+            error.context(RecordError::Syntax { text: sanitize(item), form }).context("rgp")
         };
         periods.push(RgpRecord::parse(status, rest, row.at).map_err(invalid)?);
     }

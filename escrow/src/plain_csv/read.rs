@@ -7,9 +7,9 @@ use super::{
     discovery::TableFile,
 };
 use crate::{
-    RecordKind,
+    RecordError, RecordKind,
     census::{self, LineCensus},
-    diagnostics::{Diagnostics, sanitize, with_object_name},
+    diagnostics::{Diagnostics, sanitize},
     error::{FileLocation, SourceError},
     source::ParsedRecord,
 };
@@ -61,7 +61,7 @@ pub(super) fn objects<E: From<SourceError>>(
         let (location, mut span) = (FileLocation { file: file.clone(), line }, 1);
         let object = match row {
             Err(error) if error.is_fatal => return Err(SourceError::from_table(&file, error).into()),
-            Err(error) => Err(error.message),
+            Err(error) => Err(RecordError::Row(error)),
             Ok(row) => {
                 if log.is_enabled() && table.sheet.is_none() {
                     let known = columns.iter().map(|column| row.exact(column));
@@ -76,7 +76,7 @@ pub(super) fn objects<E: From<SourceError>>(
                 }
                 let object =
                     object(kind, &Cells { row: &row, columns: &columns, at: log.at(&location), date_order });
-                object.map_err(|error| with_object_name(row.value(key), error))
+                object.map_err(|error| error.in_object(row.value(key)))
             }
         };
         log.read(&part, lines.take(line, span));
@@ -84,10 +84,9 @@ pub(super) fn objects<E: From<SourceError>>(
     }
     log.skipped(&part, reader.repeated_headers());
     // the notice without a line is about the other sheets, which the folder reports
-    for (line, message) in
-        reader.notices().into_iter().filter_map(|notice| Some((notice.line?, notice.message)))
-    {
-        log.table_notice(&FileLocation { file: file.clone(), line }, &message);
+    for notice in reader.notices() {
+        let Some(line) = notice.line else { continue };
+        log.table_notice(&FileLocation { file: file.clone(), line }, &notice);
     }
     Ok(())
 }

@@ -41,16 +41,14 @@ impl PlainCsvWriter {
         let Some(writer) = self.files.get_mut(&kind) else { return Ok(()) };
         let cells =
             columns(kind).into_iter().map(|(name, _)| cell(name, row.get(name).map_or("", String::as_str)));
-        writer
-            .row(cells)
-            .map_err(|cause| SourceError::in_file(&self.folder.join(file_name(kind)), cause.to_string()))
+        writer.row(cells).map_err(|cause| SourceError::in_file(&self.folder.join(file_name(kind)), cause))
     }
 
     pub fn finish(self) -> Result<(), SourceError> {
         for (kind, writer) in self.files {
             let path = self.folder.join(file_name(kind));
             let out = writer.finish().map_err(SourceError::io(&path))?;
-            let file = out.into_inner().map_err(|cause| SourceError::in_file(&path, cause.to_string()))?;
+            let file = out.into_inner().map_err(|cause| SourceError::in_file(&path, cause))?;
             file.sync_all().map_err(SourceError::io(&path))?;
         }
         Ok(())

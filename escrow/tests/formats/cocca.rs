@@ -27,7 +27,7 @@ fn read(files: &[(&str, &[u8])]) -> ReadResult {
     let audit = source.audit::<SourceError>(|found| {
         match found.object {
             Ok(object) => objects.push(object),
-            Err(error) => errors.push((found.location.line, error)),
+            Err(error) => errors.push((found.location.line, error.to_string())),
         }
         Ok(())
     });

@@ -14,7 +14,7 @@ use admin::{
 };
 use registry::billing::{Currency, Money};
 use std::{collections::BTreeMap, path::Path};
-use table::{ColumnSpec, TableLayout, TableNotice, TableRow, parse_amount, same_word};
+use table::{ColumnSpec, NoticeEffect, TableLayout, TableNotice, TableRow, parse_amount, same_word};
 
 const NOTHING_POSTED: &str = "Nothing was posted.";
 
@@ -59,7 +59,7 @@ fn parse_row(file: &Path, row: &TableRow) -> Result<Option<(String, Money)>, Row
     let [registrar, amount, code] = ["registrar", "amount", "currency"].map(|column| row.get(column));
     if code.is_empty() && ["total", "sum"].iter().any(|word| same_word(word, registrar.trim_end_matches(':')))
     {
-        table_file::print_notices(file, &[TableNotice::at(row.line, "skipped the total")]);
+        table_file::print_notices(file, &[TableNotice::at(row.line, NoticeEffect::Skipped, "the total")]);
         return Ok(None);
     }
     if let Some(column) = ["registrar", "amount", "currency"].iter().find(|column| row.get(column).is_empty())

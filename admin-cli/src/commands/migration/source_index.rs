@@ -68,7 +68,7 @@ impl SourceIndex {
             *present.entry(kind).or_default() += 1;
             match object {
                 Ok(object) => index.add(files, &location, object, notes)?,
-                Err(reason) => index.lost.push(ImportFinding::new(&location, kind, "", reason)),
+                Err(reason) => index.lost.push(ImportFinding::new(&location, kind, "", reason.to_string())),
             }
             Ok(())
         })?;
