@@ -27,11 +27,12 @@ const WITHOUT_SERVER: JobSpec = JobSpec { every: Duration::from_secs(1), ..JobSp
 /// An address is malformed, or the password can't be read.
 pub fn settings(file: &ClusterFile) -> Result<Option<MailSettings>, FatalError> {
     let Some(config) = &file.mail else { return Ok(None) };
-    let config_error =
-        |reason: String| FatalError::with_context(format!("{}: mail", file.path.display()), reason);
+    let config_error = |reason: &dyn fmt::Display| {
+        FatalError::with_context(format!("{}: mail", file.path.display()), reason)
+    };
     let login = config.login.as_ref().map(|(user, secret)| (user.clone(), file.resolve(secret)));
     if let Some((_, secret)) = &login {
-        read_password(secret).map_err(config_error)?;
+        read_password(secret).map_err(|error| config_error(&error))?;
     }
     let server = SmtpServer {
         host: config.server.clone(),
@@ -46,8 +47,8 @@ pub fn settings(file: &ClusterFile) -> Result<Option<MailSettings>, FatalError> 
         speedup: 1,
     };
     let from = (config.from.as_str(), config.returns.as_deref());
-    let mut settings =
-        MailSettings::new(server, from, config.staff.clone(), config.pages.clone()).map_err(config_error)?;
+    let mut settings = MailSettings::new(server, from, config.staff.clone(), config.pages.clone())
+        .map_err(|error| config_error(&error))?;
     if let Some(config) = &file.service {
         let callback = format!("{}service/answer", settings.pages);
         let service = VerificationProvider {

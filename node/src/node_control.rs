@@ -274,7 +274,7 @@ impl MailControl for NodeController {
 
     async fn test_mail(&self, to: String) -> Result<(), String> {
         let mail = self.mail.as_ref().ok_or("this node sends no mail")?;
-        mail.send_test_mail(&to).await
+        mail.send_test_mail(&to).await.map_err(|e| e.to_string())
     }
 }
 

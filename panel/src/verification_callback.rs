@@ -57,7 +57,7 @@ async fn process(
         .verify_signature(header(TIME_HEADER), header(SIGNATURE_HEADER), body, panel.backend.now())
         .map_err(|message| {
             panel.memory.link_throttle.record_failure(peer);
-            (StatusCode::UNAUTHORIZED, message)
+            (StatusCode::UNAUTHORIZED, message.to_string())
         })?;
     let results: ProviderResults =
         serde_json::from_slice(body).map_err(|message| (StatusCode::BAD_REQUEST, message.to_string()))?;

@@ -4,7 +4,7 @@ use crate::{
     mail::{POLICY, create},
     mail_faults::admin,
 };
-use ::mail::bounce::{BounceReport, parse};
+use ::mail::bounce::{BounceParseError, BounceReport, parse};
 use std::{
     fs,
     process::Command,
@@ -43,7 +43,7 @@ fn verdict(bounce: &str) -> String {
             assert_eq!(message_id, ID);
             status
         }
-        BounceReport::Ignored(reason) => reason,
+        BounceReport::Ignored(reason) => reason.to_string(),
     }
 }
 
@@ -135,9 +135,9 @@ fn exim_is_understood_with_and_without_a_status_notification() {
 fn what_is_no_bounce_or_names_no_mail_is_an_error() {
     let text = exim_text("Unrouteable address");
     let reply = format!("From: ada@holder.example\n\n{text}------ This is a copy of it\n{HEADERS}");
-    assert_eq!(parse(reply.as_bytes()), Err("this is no delivery report (RFC 3464) and no bounce"));
+    assert_eq!(parse(reply.as_bytes()), Err(BounceParseError::NotBounce));
     let without = dsn("", "Action: failed\nStatus: 5.1.1", "text/plain");
-    assert_eq!(parse(without.as_bytes()), Err("the report does not contain the headers of the mail"));
+    assert_eq!(parse(without.as_bytes()), Err(BounceParseError::NoHeaders));
     assert!(parse(b"").is_err());
 }
 

@@ -81,7 +81,7 @@ impl MailCommand {
                     Some(message_id) => ReportBounce { message_id, status },
                     None => match read_bounce()? {
                         BounceReport::NoMailbox { message_id, status } => ReportBounce { message_id, status },
-                        BounceReport::Ignored(reason) => return render_bounce(&ignored(&reason)),
+                        BounceReport::Ignored(reason) => return render_bounce(&ignored(&reason.to_string())),
                     },
                 };
                 match client.call(&returned).await {

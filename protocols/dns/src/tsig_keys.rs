@@ -1,7 +1,11 @@
 //! The providers' decrypted TSIG keys. They are cached until a provider changes or a new sealing key arrives.
 
-use domain::tsig::{Algorithm, Key, KeyName};
-use registry::{crypto::seal::Keys, engine::tables::PROVIDER, zone};
+use domain::tsig::{Algorithm, Key, KeyName, NewKeyError};
+use registry::{
+    crypto::seal::{Keys, SealError},
+    engine::tables::PROVIDER,
+    zone,
+};
 use std::{collections::HashMap, str::FromStr, sync::Arc};
 use storage::{RevisionCache, StorageError, View};
 use tracing::warn;
@@ -34,10 +38,15 @@ impl TsigKeys {
         let mut ring = KeyRing::new();
         for (provider, found) in zone::providers(view)? {
             let secret = zone::open_secret(&self.sealing, &self.repository, &provider, &found.secret);
-            match secret.map_err(|error| error.to_string()).and_then(|secret| tsig_key(&provider, &secret)) {
+            match secret.map_err(TsigKeyError::Seal).and_then(|secret| tsig_key(&provider, &secret)) {
                 Ok(key) => drop(ring.insert((key.name().clone(), key.algorithm()), Arc::new(key))),
                 Err(reason) => {
-                    warn!(service = "dns", provider, reason, "the key of a provider can't be used")
+                    warn!(
+                        service = "dns",
+                        provider,
+                        %reason,
+                        "the key of a provider can't be used"
+                    )
                 }
             }
         }
@@ -52,7 +61,18 @@ pub(crate) fn key_name(provider: &str) -> Option<(KeyName, Algorithm)> {
     KeyName::from_str(provider).ok().map(|name| (name, Algorithm::Sha256))
 }
 
-fn tsig_key(provider: &str, secret: &[u8]) -> Result<Key, String> {
-    let (name, algorithm) = key_name(provider).ok_or("its name can't be that of a key")?;
-    Key::new(algorithm, secret, name, None, None).map_err(|e| e.to_string())
+fn tsig_key(provider: &str, secret: &[u8]) -> Result<Key, TsigKeyError> {
+    let (name, algorithm) = key_name(provider).ok_or(TsigKeyError::Name)?;
+    Key::new(algorithm, secret, name, None, None).map_err(TsigKeyError::Key)
+}
+
+/// Why a provider's TSIG key can't be used.
+#[derive(Debug, thiserror::Error)]
+enum TsigKeyError {
+    #[error(transparent)]
+    Seal(SealError),
+    #[error("its name can't be that of a key")]
+    Name,
+    #[error(transparent)]
+    Key(NewKeyError),
 }

@@ -14,5 +14,5 @@ mod xml;
 pub use response::EppResponse;
 pub use server::Server;
 pub use session::{Login, Session};
-pub use tls::{Identity, Trust, tls};
-pub use xml::XmlElement;
+pub use tls::{Identity, TlsSetupError, Trust, tls};
+pub use xml::{XmlElement, XmlParseError};

@@ -8,6 +8,15 @@ const DEPTH_MAX: usize = 64;
 /// Most nodes in a document.
 const NODES_MAX: u32 = 1_000_000;
 
+/// Why a text is not an XML document that this client reads.
+#[derive(Debug, thiserror::Error)]
+pub enum XmlParseError {
+    #[error(transparent)]
+    Malformed(#[from] roxmltree::Error),
+    #[error("elements are too deep inside each other")]
+    TooDeep,
+}
+
 /// An element with everything inside it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct XmlElement {
@@ -22,17 +31,14 @@ pub struct XmlElement {
 
 impl XmlElement {
     /// Parses a document and returns its root.
-    ///
-    /// # Errors
-    /// The text is not well-formed XML, or is nested too deeply. The message says where.
-    pub fn parse(document: &str) -> Result<XmlElement, String> {
+    pub fn parse(document: &str) -> Result<XmlElement, XmlParseError> {
         let options = ParsingOptions { nodes_limit: NODES_MAX, ..ParsingOptions::default() };
-        let parsed = Document::parse_with_options(document, options).map_err(|e| e.to_string())?;
+        let parsed = Document::parse_with_options(document, options)?;
         XmlElement::from_node(parsed.root_element(), DEPTH_MAX)
     }
 
-    fn from_node(node: Node<'_, '_>, depth: usize) -> Result<XmlElement, String> {
-        let left = depth.checked_sub(1).ok_or("elements are too deep inside each other")?;
+    fn from_node(node: Node<'_, '_>, depth: usize) -> Result<XmlElement, XmlParseError> {
+        let left = depth.checked_sub(1).ok_or(XmlParseError::TooDeep)?;
         let texts = node.children().filter(Node::is_text).filter_map(|text| text.text());
         let children =
             node.children().filter(Node::is_element).map(|child| XmlElement::from_node(child, left));

@@ -4,8 +4,6 @@
 use crate::bounce_classification::{is_status, missing_recipient};
 use mail_parser::{Message, MessageParser, MessagePart, MimeHeaders};
 
-const NO_FAILURE: &str = "it reports a delay or a delivery";
-
 /// What a bounce says.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum BounceReport {
@@ -16,16 +14,41 @@ pub enum BounceReport {
         /// The status code of RFC 3463 that says so. It comes from the wording if the bounce has a vaguer one.
         status: String,
     },
-    /// Why the bounce says nothing against the address.
-    Ignored(String),
+    Ignored(BounceIgnored),
+}
+
+/// Why a bounce says nothing against the recipient's address.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum BounceIgnored {
+    #[error("it reports a delay or a delivery")]
+    NoFailure,
+    #[error("its Action field is missing")]
+    NoAction,
+    #[error("the error is temporary")]
+    Temporary,
+    #[error("{0} does not mean that there is no such mailbox")]
+    OtherStatus(String),
+    #[error("the status code is missing, and the report doesn't say that there is no such mailbox")]
+    NoStatus,
+    /// Its wording shows that the error is about something else.
+    #[error("{0}")]
+    OtherCause(&'static str),
+}
+
+/// Why a message can't be read as a bounce.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum BounceParseError {
+    #[error("this is no e-mail message")]
+    NotMail,
+    #[error("this is no delivery report (RFC 3464) and no bounce")]
+    NotBounce,
+    #[error("the report does not contain the headers of the mail")]
+    NoHeaders,
 }
 
 /// Reads a message that came back.
-///
-/// # Errors
-/// It is no bounce, or does not say which mail it is about.
-pub fn parse(bytes: &[u8]) -> Result<BounceReport, &'static str> {
-    let message = MessageParser::default().parse(bytes).ok_or("this is no e-mail message")?;
+pub fn parse(bytes: &[u8]) -> Result<BounceReport, BounceParseError> {
+    let message = MessageParser::default().parse(bytes).ok_or(BounceParseError::NotMail)?;
     let text = message.body_text(0).unwrap_or_default().replace("\r\n", "\n");
     let (notice, copy) = text.split_at(line_where(&text, is_copy_marker).unwrap_or(text.len()));
     let explanation = explanation(notice);
@@ -37,9 +60,11 @@ pub fn parse(bytes: &[u8]) -> Result<BounceReport, &'static str> {
                 |group: &&str| first_word(group, "Action").is_some_and(|a| a.eq_ignore_ascii_case("failed"));
             let Some(failed) = fields.split("\n\n").find(has_failed) else {
                 let has_action = field(&fields, "Action").is_some();
-                return Ok(BounceReport::Ignored(
-                    if has_action { NO_FAILURE } else { "its Action field is missing" }.into(),
-                ));
+                return Ok(BounceReport::Ignored(if has_action {
+                    BounceIgnored::NoFailure
+                } else {
+                    BounceIgnored::NoAction
+                }));
             };
             let status = first_word(failed, "Status").filter(|status| is_status(status));
             // Exim gives its own errors, such as an unknown domain, only in the human-readable text.
@@ -47,15 +72,14 @@ pub fn parse(bytes: &[u8]) -> Result<BounceReport, &'static str> {
             missing_recipient(status.as_deref(), &error.unwrap_or_default(), explanation.unwrap_or_default())
         }
         None if !is_from_mail_server(&message) => {
-            return Err("this is no delivery report (RFC 3464) and no bounce");
+            return Err(BounceParseError::NotBounce);
         }
-        None if is_delay(notice) => Err(NO_FAILURE.into()),
+        None if is_delay(notice) => Err(BounceIgnored::NoFailure),
         None => missing_recipient(None, explanation.unwrap_or_default(), ""),
     };
     match diagnosis {
         Ok(status) => {
-            let message_id =
-                message_id(&message, copy).ok_or("the report does not contain the headers of the mail")?;
+            let message_id = message_id(&message, copy).ok_or(BounceParseError::NoHeaders)?;
             Ok(BounceReport::NoMailbox { message_id, status })
         }
         Err(reason) => Ok(BounceReport::Ignored(reason)),

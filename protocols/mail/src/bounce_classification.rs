@@ -6,6 +6,8 @@
 
 use registry::mail::outbox::is_no_mailbox;
 
+use crate::bounce::BounceIgnored;
+
 /// Wording that says what is missing, with the status code for that.
 const MISSING: [(&str, &[&str]); 3] = [
     (
@@ -72,7 +74,11 @@ const NOT_THE_RECIPIENT: [(&str, &[&str]); 4] = [
 ///
 /// `status` is the `Status` field of a report. `error` has the words of the server that failed, usually with its reply
 /// code. `context` is what else a report says about the failure; it can only rule the recipient out.
-pub(crate) fn missing_recipient(status: Option<&str>, error: &str, context: &str) -> Result<String, String> {
+pub(crate) fn missing_recipient(
+    status: Option<&str>,
+    error: &str,
+    context: &str,
+) -> Result<String, BounceIgnored> {
     let (error, context) = (normalize(error), normalize(context));
     let words = || error.split([' ', '-', ';', ':', '(', ')', '#', ',', '[', ']']);
     let is_failure = |word: &&str| is_status(word) && !word.starts_with('2');
@@ -86,14 +92,12 @@ pub(crate) fn missing_recipient(status: Option<&str>, error: &str, context: &str
     let missing = by_code.or_else(|| find(&MISSING, &error)).filter(|_| !is_temporary);
     match (missing, code) {
         (Some(missing), _) => match find(&NOT_THE_RECIPIENT, &format!("{error} {context}")) {
-            Some(reason) => Err(reason.to_owned()),
+            Some(reason) => Err(BounceIgnored::OtherCause(reason)),
             None => Ok(missing.to_owned()),
         },
-        (None, _) if is_temporary => Err("the error is temporary".into()),
-        (None, Some(code)) => Err(format!("{code} does not mean that there is no such mailbox")),
-        (None, None) => {
-            Err("the status code is missing, and the report doesn't say that there is no such mailbox".into())
-        }
+        (None, _) if is_temporary => Err(BounceIgnored::Temporary),
+        (None, Some(code)) => Err(BounceIgnored::OtherStatus(code.into())),
+        (None, None) => Err(BounceIgnored::NoStatus),
     }
 }
 

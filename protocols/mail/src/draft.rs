@@ -2,7 +2,7 @@
 //! needed are skipped.
 
 use crate::{
-    EncodedMail, MailHeaders, MailSender, MailSettings, compose,
+    ComposeError, EncodedMail, MailHeaders, MailSender, MailSettings, compose,
     provider::ProviderRequest,
     template::{MailContent as Text, MailLanguage, TemplateArg, TemplateSection},
 };
@@ -55,9 +55,7 @@ impl MailDraft {
         self.text.link = Some(link);
     }
 
-    /// # Errors
-    /// The address is malformed.
-    pub fn compose(&self, sender: &MailSender) -> Result<EncodedMail, String> {
+    pub fn compose(&self, sender: &MailSender) -> Result<EncodedMail, ComposeError> {
         let (subject, words) = self.text.render();
         let headers = MailHeaders {
             to: &self.to,

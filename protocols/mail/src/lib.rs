@@ -10,6 +10,7 @@ pub mod bounce;
 mod bounce_classification;
 mod cursor;
 mod draft;
+mod error;
 mod message;
 pub mod provider;
 mod provider_client;
@@ -18,6 +19,7 @@ mod settings;
 pub mod smtp;
 pub mod template;
 
+pub use error::{ComposeError, MailError, PasswordFileError, SmtpConnectError};
 pub use message::{EncodedMail, MailHeaders, MailSender, Mailbox, compose};
 pub use provider::VerificationProvider;
 pub use queue::MailDispatcher;

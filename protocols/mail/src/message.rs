@@ -1,5 +1,6 @@
 //! Encodes a mail (RFC 5322, 2047, 2045).
 
+use crate::ComposeError;
 use lettre::Address;
 use mail_builder::{MessageBuilder, headers::text::Text};
 use registry::Timestamp;
@@ -29,13 +30,13 @@ pub struct Mailbox {
 }
 
 impl FromStr for Mailbox {
-    type Err = String;
+    type Err = ComposeError;
 
     /// Reads `Example Registry <noreply@registry.example>`, or an address alone.
-    fn from_str(text: &str) -> Result<Mailbox, String> {
+    fn from_str(text: &str) -> Result<Mailbox, ComposeError> {
         let named = text.strip_suffix('>').and_then(|text| text.rsplit_once('<'));
         let (name, address) = named.unwrap_or(("", text));
-        let address = address.parse().map_err(|_| format!("{text:?} is not an address"))?;
+        let address = address.parse().map_err(|_| ComposeError::Mailbox(text.into()))?;
         Ok(Mailbox { name: one_line(name).trim().to_owned(), address })
     }
 }
@@ -63,11 +64,12 @@ pub struct MailHeaders<'a> {
 }
 
 /// Puts a plain text into a mail.
-///
-/// # Errors
-/// The recipient's address is malformed.
-pub fn compose(sender: &MailSender, headers: MailHeaders<'_>, text: &str) -> Result<EncodedMail, String> {
-    let to: Address = headers.to.parse().map_err(|_| "the recipient's address is malformed".to_owned())?;
+pub fn compose(
+    sender: &MailSender,
+    headers: MailHeaders<'_>,
+    text: &str,
+) -> Result<EncodedMail, ComposeError> {
+    let to: Address = headers.to.parse().map_err(|_| ComposeError::Recipient)?;
     let Mailbox { name, address } = &sender.from;
     let builder = MessageBuilder::new();
     let builder = match name.as_str() {
@@ -83,7 +85,7 @@ pub fn compose(sender: &MailSender, headers: MailHeaders<'_>, text: &str) -> Res
         .header("Auto-Submitted", Text::new("auto-generated"))
         .header("Content-Language", Text::new(headers.language))
         .text_body(printable(text));
-    let bytes = builder.write_to_vec().map_err(|e| e.to_string())?;
+    let bytes = builder.write_to_vec()?;
     Ok(EncodedMail { sender: sender.returns.clone(), to: to.to_string(), bytes })
 }
 
@@ -102,7 +104,7 @@ fn printable(text: &str) -> String {
 mod tests {
     use super::*;
 
-    fn mail(to: &str, subject: &str, text: &str) -> Result<String, String> {
+    fn mail(to: &str, subject: &str, text: &str) -> Result<String, ComposeError> {
         let from = "Régistry <noreply@registry.example>".parse().unwrap();
         let sender = MailSender { from, returns: "returns@registry.example".into() };
         let at = Timestamp(1_803_902_400_000);

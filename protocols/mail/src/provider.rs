@@ -4,7 +4,7 @@
 //! Both sides sign: `Namingo-Time` is the Unix time in seconds, and `Namingo-Signature` the HMAC-SHA256 over that text, a
 //! point, and the bytes of the body, in hexadecimal digits. A message that is older than five minutes is refused.
 
-use crate::smtp::read_password;
+use crate::{PasswordFileError, smtp::read_password};
 use bytes::Bytes;
 use http_body_util::{BodyExt, Full, Limited};
 use hyper::{
@@ -67,11 +67,49 @@ pub struct ProviderRequest {
     pub answer: String,
 }
 
-/// A request that failed.
-#[derive(Clone)]
-pub(crate) struct RequestFailure {
-    pub error: String,
-    pub timed_out: bool,
+/// Why a message is not accepted as the provider's.
+#[derive(Debug, thiserror::Error)]
+pub enum SignatureError {
+    #[error(transparent)]
+    Secret(#[from] PasswordFileError),
+    #[error("the signature does not fit")]
+    Mismatch,
+    #[error("{TIME_HEADER} is more than {AGE_MAX_S} s away from our time")]
+    Stale,
+}
+
+/// Why the provider gave no link. It has no data of the registrant.
+#[derive(Debug, thiserror::Error)]
+pub enum ProviderError {
+    #[error(transparent)]
+    Secret(#[from] PasswordFileError),
+    #[error("{0:?} is not a URL")]
+    Url(String),
+    #[error(transparent)]
+    Encode(#[from] serde_json::Error),
+    #[error(transparent)]
+    Request(#[from] hyper::http::Error),
+    #[error("{0}: no answer in time")]
+    Timeout(String),
+    #[error("{url}: {cause}")]
+    Call { url: String, cause: ProviderCallError },
+}
+
+/// What went wrong between connecting to the provider and reading its response.
+#[derive(Debug, thiserror::Error)]
+pub enum ProviderCallError {
+    #[error(transparent)]
+    Connect(std::io::Error),
+    #[error(transparent)]
+    Http(#[from] hyper::Error),
+    #[error("it answers {0}")]
+    Status(hyper::StatusCode),
+    #[error(transparent)]
+    Body(#[from] Box<dyn std::error::Error + Send + Sync>),
+    #[error("its answer: {0}")]
+    Json(#[from] serde_json::Error),
+    #[error("its link is no URL with https")]
+    Link,
 }
 
 /// The provider's link for the registrant.
@@ -182,41 +220,35 @@ impl VerificationProvider {
     }
 
     /// Whether a message is from the service, and new.
-    ///
-    /// # Errors
-    /// Why it is refused; the secret can't be read.
     pub fn verify_signature(
         &self,
         time: &str,
         signature: &str,
         body: &[u8],
         now: Timestamp,
-    ) -> Result<(), String> {
+    ) -> Result<(), SignatureError> {
         let secret = read_password(&self.secret)?;
         let key = hmac::Key::new(hmac::HMAC_SHA256, secret.as_bytes());
         let pair = |at: usize| signature.get(at..at + 2).and_then(|pair| u8::from_str_radix(pair, 16).ok());
         let bytes: Option<Vec<u8>> = (0..signature.len()).step_by(2).map(pair).collect();
         let signed = [time.as_bytes(), b".", body].concat();
         if bytes.is_none_or(|bytes| hmac::verify(&key, &signed, &bytes).is_err()) {
-            return Err("the signature does not fit".into());
+            return Err(SignatureError::Mismatch);
         }
         let seconds: Option<i64> = time.parse().ok();
         match seconds.map(|seconds| now.0.div_euclid(1000).saturating_sub(seconds).saturating_abs()) {
             Some(age) if age <= AGE_MAX_S => Ok(()),
-            _ => Err(format!("{TIME_HEADER} is more than {AGE_MAX_S} s away from our time")),
+            _ => Err(SignatureError::Stale),
         }
     }
 
     /// Asks the service to verify a registrant.
-    ///
-    /// # Errors
-    /// It can't be reached in time, or its answer makes no sense. The error has no data of the registrant.
     pub async fn request_link(
         &self,
         query: &ProviderRequest,
         now: Timestamp,
-    ) -> Result<ProviderLink, String> {
-        self.request_link_within(DEADLINE, query, now).await.map_err(|failure| failure.error)
+    ) -> Result<ProviderLink, ProviderError> {
+        self.request_link_within(DEADLINE, query, now).await
     }
 
     pub(crate) async fn request_link_within(
@@ -224,23 +256,19 @@ impl VerificationProvider {
         deadline: Duration,
         query: &ProviderRequest,
         now: Timestamp,
-    ) -> Result<ProviderLink, RequestFailure> {
-        match timeout(deadline, self.post(query, now)).await {
-            Ok(result) => result.map_err(|error| RequestFailure { error, timed_out: false }),
-            Err(_) => {
-                Err(RequestFailure { error: format!("{}: no answer in time", self.url), timed_out: true })
-            }
-        }
+    ) -> Result<ProviderLink, ProviderError> {
+        let result = timeout(deadline, self.post(query, now)).await;
+        result.map_err(|_| ProviderError::Timeout(self.url.clone()))?
     }
 
-    async fn post(&self, query: &ProviderRequest, now: Timestamp) -> Result<ProviderLink, String> {
+    async fn post(&self, query: &ProviderRequest, now: Timestamp) -> Result<ProviderLink, ProviderError> {
         let secret = read_password(&self.secret)?;
-        let body = serde_json::to_vec(query).map_err(|e| e.to_string())?;
+        let body = serde_json::to_vec(query)?;
         let time = now.0.div_euclid(1000).to_string();
         let signature = sign(&secret, &time, &body);
-        let uri: Uri = self.url.parse().map_err(|_| format!("{:?} is not a URL", self.url))?;
-        let failed = |reason: String| format!("{}: {reason}", self.url);
-        let stream = connect(&uri).await.map_err(|reason| failed(reason.to_string()))?;
+        let uri: Uri = self.url.parse().map_err(|_| ProviderError::Url(self.url.clone()))?;
+        let failed = |cause| ProviderError::Call { url: self.url.clone(), cause };
+        let stream = connect(&uri).await.map_err(|error| failed(ProviderCallError::Connect(error)))?;
         let path = uri.path_and_query().map_or("/", |path| path.as_str()).to_owned();
         let host = uri.authority().map(ToString::to_string).unwrap_or_default();
         let request = Request::builder().method(Method::POST).uri(path).header(HOST, host);
@@ -248,7 +276,7 @@ impl VerificationProvider {
             .header(CONTENT_TYPE, "application/json")
             .header(TIME_HEADER, time)
             .header(SIGNATURE_HEADER, signature);
-        let request = request.body(Full::new(Bytes::from(body))).map_err(|e| e.to_string())?;
+        let request = request.body(Full::new(Bytes::from(body)))?;
         exchange(stream, request).await.map_err(failed)
     }
 }
@@ -273,25 +301,26 @@ async fn connect(uri: &Uri) -> std::io::Result<Box<dyn Stream>> {
     Ok(Box::new(TlsConnector::from(Arc::new(config)).connect(name, tcp).await?))
 }
 
-async fn exchange(stream: Box<dyn Stream>, request: Request<Full<Bytes>>) -> Result<ProviderLink, String> {
-    let (mut sender, connection) = http1::handshake(TokioIo::new(stream)).await.map_err(|e| e.to_string())?;
+async fn exchange(
+    stream: Box<dyn Stream>,
+    request: Request<Full<Bytes>>,
+) -> Result<ProviderLink, ProviderCallError> {
+    let (mut sender, connection) = http1::handshake(TokioIo::new(stream)).await?;
     tokio::spawn(async move {
         // whoever waits for the answer gets the error
         drop(connection.await);
     });
-    let response = sender.send_request(request).await.map_err(|e| e.to_string())?;
+    let response = sender.send_request(request).await?;
     let status = response.status();
     if !status.is_success() {
-        return Err(format!("it answers {status}"));
+        return Err(ProviderCallError::Status(status));
     }
-    let body =
-        Limited::new(response.into_body(), RESPONSE_BYTES_MAX).collect().await.map_err(|e| e.to_string())?;
-    let offer: ProviderLink =
-        serde_json::from_slice(&body.to_bytes()).map_err(|e| format!("its answer: {e}"))?;
+    let body = Limited::new(response.into_body(), RESPONSE_BYTES_MAX).collect().await?;
+    let offer: ProviderLink = serde_json::from_slice(&body.to_bytes())?;
     let is_link = |link: &str| {
         link.starts_with("https://") && link.len() <= 500 && link.bytes().all(|b| b.is_ascii_graphic())
     };
-    if is_link(&offer.link) { Ok(offer) } else { Err("its link is no URL with https".into()) }
+    if is_link(&offer.link) { Ok(offer) } else { Err(ProviderCallError::Link) }
 }
 
 #[cfg(test)]
@@ -307,9 +336,10 @@ mod tests {
         let now = Timestamp(1_800_000_000_000);
         let (time, body) = ("1800000000", b"{ \"case\": \"1-2\" }");
         let signature = sign("secret", time, body);
-        assert_eq!(service.verify_signature(time, &signature, body, now), Ok(()));
-        assert_eq!(service.verify_signature(time, &signature, body, now.plus_ms(300_000)), Ok(()));
-        assert!(service.verify_signature(time, &signature, body, now.plus_ms(301_000)).is_err(), "too old");
+        service.verify_signature(time, &signature, body, now).unwrap();
+        service.verify_signature(time, &signature, body, now.plus_ms(300_000)).unwrap();
+        let too_old = service.verify_signature(time, &signature, body, now.plus_ms(301_000));
+        assert!(matches!(too_old, Err(SignatureError::Stale)), "{too_old:?}");
         assert!(service.verify_signature("1800000001", &signature, body, now).is_err(), "another time");
         // the raw bytes count, not what they mean
         assert!(service.verify_signature(time, &signature, b"{\"case\":\"1-2\"}", now).is_err());

@@ -6,16 +6,16 @@
 
 use crate::{
     VerificationProvider,
-    provider::{DEADLINE, ProviderLink, ProviderRequest, RequestFailure},
+    provider::{DEADLINE, ProviderError, ProviderLink, ProviderRequest},
 };
 use registry::{Timestamp, mail::outbox::DueMail};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 pub(crate) struct ProviderClient {
     provider: VerificationProvider,
     /// Divides the deadline: 1, except in tests.
     speedup: u32,
-    failed: Mutex<Option<(DueMail, RequestFailure)>>,
+    failed: Mutex<Option<(DueMail, Arc<ProviderError>)>>,
 }
 
 impl ProviderClient {
@@ -23,7 +23,7 @@ impl ProviderClient {
         ProviderClient { provider, speedup, failed: Mutex::default() }
     }
 
-    fn failed(&self) -> MutexGuard<'_, Option<(DueMail, RequestFailure)>> {
+    fn failed(&self) -> MutexGuard<'_, Option<(DueMail, Arc<ProviderError>)>> {
         self.failed.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -33,14 +33,14 @@ impl ProviderClient {
         mail: &DueMail,
         question: &ProviderRequest,
         now: Timestamp,
-    ) -> Result<ProviderLink, String> {
+    ) -> Result<ProviderLink, Arc<ProviderError>> {
         let known = self.failed().as_ref().map(|(_, failure)| failure.clone());
-        let result = match known.filter(|failure| failure.timed_out) {
+        let result = match known.filter(|failure| matches!(**failure, ProviderError::Timeout(_))) {
             Some(failure) => Err(failure),
             None => self.call(question, now).await,
         };
         *self.failed() = result.as_ref().err().map(|failure| (mail.clone(), failure.clone()));
-        result.map_err(|failure| failure.error)
+        result
     }
 
     /// The mail whose request is to be repeated.
@@ -49,7 +49,11 @@ impl ProviderClient {
     }
 
     /// Repeats the request of [`ProviderClient::failed_mail`]. `None`: that mail needs the service no longer.
-    pub async fn repeat(&self, question: Option<ProviderRequest>, now: Timestamp) -> Result<(), String> {
+    pub async fn repeat(
+        &self,
+        question: Option<ProviderRequest>,
+        now: Timestamp,
+    ) -> Result<(), Arc<ProviderError>> {
         let failure = match question {
             Some(question) => self.call(&question, now).await.err(),
             None => None,
@@ -57,10 +61,14 @@ impl ProviderClient {
         let mut failed = self.failed();
         // A newer mail may have failed meanwhile. It stays, in case the service fails only for the older one.
         *failed = failed.take().map(|(mail, _)| mail).zip(failure.clone());
-        failure.map_or(Ok(()), |failure| Err(failure.error))
+        failure.map_or(Ok(()), Err)
     }
 
-    async fn call(&self, question: &ProviderRequest, now: Timestamp) -> Result<ProviderLink, RequestFailure> {
-        self.provider.request_link_within(DEADLINE / self.speedup, question, now).await
+    async fn call(
+        &self,
+        question: &ProviderRequest,
+        now: Timestamp,
+    ) -> Result<ProviderLink, Arc<ProviderError>> {
+        self.provider.request_link_within(DEADLINE / self.speedup, question, now).await.map_err(Arc::new)
     }
 }

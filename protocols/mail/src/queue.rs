@@ -2,7 +2,7 @@
 //! change of the leader at most one mail is sent twice, with the same `Message-ID`.
 
 use crate::{
-    DeliveryError, EncodedMail, MailSettings, SmtpConnection,
+    DeliveryError, EncodedMail, MailError, MailSettings, SmtpConnection,
     cursor::Cursor,
     draft::{self, DraftOutcome, MailDraft},
     provider_client::ProviderClient,
@@ -58,7 +58,7 @@ struct QueueState {
     /// The new mail whose first connection broke. It gets one more before it waits with the refused ones.
     interrupted: Option<MailKey>,
     /// The mail that waits because its connection broke, with the error, until the server answers about any mail.
-    unanswered: Option<(MailKey, String)>,
+    unanswered: Option<(MailKey, DeliveryError)>,
 }
 
 /// A [`MailDispatcher`] while it runs.
@@ -113,7 +113,7 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
     }
 
     /// Tries one mail. Returns whether there was one.
-    async fn step(&self, state: &mut QueueState) -> Result<bool, String> {
+    async fn step(&self, state: &mut QueueState) -> Result<bool, MailError> {
         self.record_result(state).await?;
         let (now, mut cursor) = (self.queue.backend.now(), std::mem::take(&mut state.cursor));
         let pick = self.read(move |view| {
@@ -133,10 +133,10 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
                 match mail {
                     Ok(mail) => {
                         let outcome = self.deliver(state, &next, &mail).await?;
-                        result = state.unanswered.clone().map_or(Ok(true), |(_, error)| Err(error));
+                        result = state.unanswered.clone().map_or(Ok(true), |(_, error)| Err(error.into()));
                         outcome
                     }
-                    Err(reason) => DeliveryResult::Refused { error: reason.into() },
+                    Err(error) => DeliveryResult::Refused { error: error.to_string().into() },
                 }
             }
         };
@@ -150,7 +150,7 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
         result
     }
 
-    async fn record_result(&self, state: &mut QueueState) -> Result<(), String> {
+    async fn record_result(&self, state: &mut QueueState) -> Result<(), MailError> {
         if let Some(done) = state.unrecorded.clone() {
             self.record(Command::MailDone(done)).await?;
         }
@@ -159,18 +159,18 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
     }
 
     /// With nothing due, the job still fails while a mail waits for a server that has not answered since.
-    async fn idle(&self, state: &mut QueueState) -> Result<(), String> {
+    async fn idle(&self, state: &mut QueueState) -> Result<(), MailError> {
         if let Some(connection) = state.connection.take() {
             connection.close().await;
         }
         let view = self.view().await?;
-        let (from, to) = (outbox::load_cursor(&view).map_err(|e| e.to_string())?.next, state.cursor.read);
+        let (from, to) = (outbox::load_cursor(&view)?.next, state.cursor.read);
         state.unanswered.take_if(|(key, _)| matches!(view.has(&OUTBOX, key), Ok(false)));
         drop(view);
         if to.0.saturating_sub(from.0) > RECORD_EVERY {
             self.record(Command::MailAdvance(MailAdvance { from, to, server_error: None })).await?;
         }
-        state.unanswered.clone().map_or(Ok(()), |(_, error)| Err(error))
+        state.unanswered.clone().map_or(Ok(()), |(_, error)| Err(error.into()))
     }
 
     /// Hands a mail to the server. After an error the mail keeps its place in the queue.
@@ -179,7 +179,7 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
         state: &mut QueueState,
         next: &DueMail,
         mail: &EncodedMail,
-    ) -> Result<DeliveryResult, String> {
+    ) -> Result<DeliveryResult, MailError> {
         let sent = self.send(state, mail).await;
         state.unanswered = None;
         let is_first_try = next.tries.is_none() && state.interrupted != Some(next.key);
@@ -191,21 +191,23 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
             Err(DeliveryError::NoMailbox(_)) => {
                 return self.bounce(&next.item).await.map(|()| DeliveryResult::NoMailbox);
             }
-            Err(DeliveryError::Unavailable(reason)) => reason,
-            Err(DeliveryError::Interrupted(reason)) if is_first_try => {
+            Err(error @ DeliveryError::Unavailable(_)) => error,
+            Err(error @ DeliveryError::Interrupted(_)) if is_first_try => {
                 state.interrupted = Some(next.key);
-                reason
+                error
             }
-            Err(DeliveryError::Interrupted(reason) | DeliveryError::Unknown(reason)) => {
-                state.unanswered = Some((next.key, reason.clone()));
-                return Ok(DeliveryResult::Refused { error: reason.into() });
+            Err(error @ (DeliveryError::Interrupted(_) | DeliveryError::Unknown(_))) => {
+                let result = DeliveryResult::Refused { error: error.to_string().into() };
+                state.unanswered = Some((next.key, error));
+                return Ok(result);
             }
         };
         state.cursor.put_back(next.clone());
-        let cursor = outbox::load_cursor(&self.view().await?).map_err(|e| e.to_string())?;
+        let cursor = outbox::load_cursor(&self.view().await?)?;
         // What is recorded may be cut short.
-        if cursor.server_error.is_none_or(|(_, recorded)| !error.starts_with(&*recorded)) {
-            let server_error = Some(error.as_str().into());
+        let text = error.to_string();
+        if cursor.server_error.is_none_or(|(_, recorded)| !text.starts_with(&*recorded)) {
+            let server_error = Some(text.into());
             self.record(Command::MailAdvance(MailAdvance {
                 from: cursor.next,
                 to: cursor.next,
@@ -213,13 +215,16 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
             }))
             .await?;
         }
-        Err(error)
+        Err(error.into())
     }
 
     async fn send(&self, state: &mut QueueState, mail: &EncodedMail) -> Result<(), DeliveryError> {
         let mut connection = match state.connection.take() {
             Some(connection) => connection,
-            None => self.queue.settings.server.open().await.map_err(DeliveryError::Unavailable)?,
+            None => {
+                let opened = self.queue.settings.server.open().await;
+                opened.map_err(|error| DeliveryError::Unavailable(error.to_string()))?
+            }
         };
         let sent = connection.send(mail).await;
         state.connection = Some(connection).filter(SmtpConnection::is_usable);
@@ -232,7 +237,7 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
         &self,
         mut draft: MailDraft,
         next: &DueMail,
-    ) -> (Result<EncodedMail, String>, Option<bool>) {
+    ) -> (Result<EncodedMail, MailError>, Option<bool>) {
         let mut responded = None;
         if let Some((request, provider)) = draft.provider_request.take().zip(self.provider.as_ref()) {
             match provider.request(next, &request, self.queue.backend.now()).await {
@@ -241,26 +246,26 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
                     responded = Some(true);
                 }
                 Err(reason) if next.tries.unwrap_or(0) < PROVIDER_ATTEMPTS => {
-                    return (Err(reason), Some(false));
+                    return (Err(reason.into()), Some(false));
                 }
                 Err(_) => responded = Some(false),
             }
         }
-        (draft.compose(&self.queue.settings.sender), responded)
+        (draft.compose(&self.queue.settings.sender).map_err(MailError::Compose), responded)
     }
 
     /// The request is written again each time, so that no data leaves once the registrant's case is closed.
-    async fn repeat_request(&self, provider: &ProviderClient) -> Result<(), String> {
+    async fn repeat_request(&self, provider: &ProviderClient) -> Result<(), MailError> {
         let Some(mail) = provider.failed_mail() else { return Ok(()) };
         let request = match self.draft_mail(&mail).await? {
             DraftOutcome::Ready(draft) => draft.provider_request,
             DraftOutcome::Outdated | DraftOutcome::Unreadable(_) => None,
         };
-        provider.repeat(request, self.queue.backend.now()).await
+        Ok(provider.repeat(request, self.queue.backend.now()).await?)
     }
 
     /// The registrant has to name another address.
-    async fn bounce(&self, item: &OutboxItem) -> Result<(), String> {
+    async fn bounce(&self, item: &OutboxItem) -> Result<(), MailError> {
         let (keys, item) = (self.queue.keys.clone(), item.clone());
         match self.read(move |view| outbox::bounced(view, &keys, &item)).await? {
             Some(command) => self.record(command).await,
@@ -268,7 +273,7 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
         }
     }
 
-    async fn draft_mail(&self, next: &DueMail) -> Result<DraftOutcome, String> {
+    async fn draft_mail(&self, next: &DueMail) -> Result<DraftOutcome, MailError> {
         let (keys, settings, next) = (self.queue.keys.clone(), self.queue.settings.clone(), next.clone());
         self.read(move |view| match draft::prepare(view, &keys, &settings, &next) {
             Err(error @ RuleError::Storage(_)) => Err(error),
@@ -279,29 +284,28 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
         .await
     }
 
-    async fn view(&self) -> Result<View, String> {
-        self.queue.backend.view(Freshness::Local).await.map_err(|reason| reason.to_string())
+    async fn view(&self) -> Result<View, MailError> {
+        Ok(self.queue.backend.view(Freshness::Local).await?)
     }
 
     /// Reads the state on another thread, so that it does not delay the servers.
     async fn read<T: Send + 'static>(
         &self,
         read: impl FnOnce(&View) -> Result<T, RuleError> + Send + 'static,
-    ) -> Result<T, String> {
+    ) -> Result<T, MailError> {
         let view = self.view().await?;
-        let result =
-            tokio::task::spawn_blocking(move || read(&view)).await.map_err(|reason| reason.to_string())?;
-        result.map_err(|reason| format!("the mails can't be read: {reason:?}"))
+        let result = tokio::task::spawn_blocking(move || read(&view)).await?;
+        result.map_err(|error| MailError::Read(Box::new(error)))
     }
 
     /// Repeats a command until its outcome is known. What was sent must be recorded before anything else is sent.
-    async fn record(&self, command: Command) -> Result<(), String> {
+    async fn record(&self, command: Command) -> Result<(), MailError> {
         while (self.is_leader)() {
             match self.queue.backend.submit(command.clone(), Actor::System, self.queue.svtrids.next()).await {
                 Ok(_) => break,
                 // If it was carried out after all, the next try is superseded.
                 Err(Unavailable::Storage(reason)) => {
-                    return Err(format!("a mail's result can't be recorded: {reason}"));
+                    return Err(MailError::Record(reason));
                 }
                 Err(reason) => tracing::debug!(%reason, "a mail's result is recorded later"),
             }

@@ -1,7 +1,7 @@
 //! How this registry sends mail.
 
 use crate::{
-    MailHeaders, MailSender, Mailbox, SmtpServer, VerificationProvider, compose,
+    ComposeError, MailError, MailHeaders, MailSender, Mailbox, SmtpServer, VerificationProvider, compose,
     template::{MailContent, MailLanguage, TemplateSection},
 };
 use registry::Timestamp;
@@ -22,15 +22,12 @@ pub struct MailSettings {
 
 impl MailSettings {
     /// `from` is an address with or without a name. Undeliverable mail returns to `returns`, or else to `from`.
-    ///
-    /// # Errors
-    /// An address is malformed.
     pub fn new(
         mut server: SmtpServer,
         (from, returns): (&str, Option<&str>),
         staff: Option<String>,
         pages: String,
-    ) -> Result<MailSettings, String> {
+    ) -> Result<MailSettings, ComposeError> {
         let from: Mailbox = from.parse()?;
         let returns = returns.map(str::parse::<Mailbox>).transpose()?.unwrap_or_else(|| from.clone());
         let returns = returns.address.to_string();
@@ -42,10 +39,7 @@ impl MailSettings {
     }
 
     /// Sends a test mail.
-    ///
-    /// # Errors
-    /// Why the server did not take it.
-    pub async fn send_test_mail(&self, to: &str) -> Result<(), String> {
+    pub async fn send_test_mail(&self, to: &str) -> Result<(), MailError> {
         let content = MailContent {
             language: MailLanguage::from_tag("en"),
             sections: vec![TemplateSection { template: "test", args: Vec::new() }],
@@ -59,9 +53,9 @@ impl MailSettings {
         let headers = MailHeaders { to, subject: &subject, message_id: &message_id, language: "en", at };
         let mail = compose(&self.sender, headers, &text)?;
         let mut connection = self.server.open().await?;
-        let sent = connection.send(&mail).await.map_err(|reason| reason.to_string());
+        let sent = connection.send(&mail).await;
         connection.close().await;
-        sent
+        Ok(sent?)
     }
 
     /// The domain of our `Message-ID`s.

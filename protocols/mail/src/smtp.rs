@@ -2,7 +2,7 @@
 //! the address.
 
 use crate::{
-    EncodedMail,
+    EncodedMail, PasswordFileError, SmtpConnectError,
     bounce_classification::{is_status, missing_recipient},
 };
 use lettre::{
@@ -65,7 +65,8 @@ impl fmt::Debug for SmtpServer {
 }
 
 /// Why a mail was not delivered.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{0}")]
 pub enum DeliveryError {
     /// The server takes no mail from us at the moment, whoever gets it.
     Unavailable(String),
@@ -79,17 +80,6 @@ pub enum DeliveryError {
     Unknown(String),
 }
 
-impl fmt::Display for DeliveryError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (DeliveryError::Unavailable(reason)
-        | DeliveryError::Refused(reason)
-        | DeliveryError::NoMailbox(reason)
-        | DeliveryError::Interrupted(reason)
-        | DeliveryError::Unknown(reason)) = self;
-        f.write_str(reason)
-    }
-}
-
 /// An open connection to a mail server.
 pub struct SmtpConnection {
     stream: AsyncSmtpConnection,
@@ -98,15 +88,22 @@ pub struct SmtpConnection {
 
 impl SmtpServer {
     /// Connects and logs in.
-    pub async fn open(&self) -> Result<SmtpConnection, String> {
+    pub async fn open(&self) -> Result<SmtpConnection, SmtpConnectError> {
         match timeout(CONNECT_TIMEOUT / self.speedup, self.connect()).await {
             Ok(connected) => connected,
-            Err(_) => Err(format!("{self:?} did not answer within {} s", CONNECT_TIMEOUT.as_secs())),
+            Err(_) => Err(SmtpConnectError::Timeout {
+                server: format!("{self:?}"),
+                seconds: CONNECT_TIMEOUT.as_secs(),
+            }),
         }
     }
 
-    async fn connect(&self) -> Result<SmtpConnection, String> {
-        let failed = |step: &str, error: Error| format!("{self:?}: {step}: {}", CommandError::Smtp(error));
+    async fn connect(&self) -> Result<SmtpConnection, SmtpConnectError> {
+        let failed = |step, error| SmtpConnectError::Step {
+            server: format!("{self:?}"),
+            step,
+            cause: SmtpCommandError::Smtp(error),
+        };
         let helo_name = ClientId::Domain(self.helo_name.clone());
         let tls = match self.tls {
             SmtpTls::None => None,
@@ -122,7 +119,7 @@ impl SmtpServer {
         if let Some(tls) = tls.filter(|_| self.tls == SmtpTls::StartTls) {
             if !stream.can_starttls() {
                 stream.abort().await;
-                return Err(format!("{self:?} does not offer STARTTLS; set tls to \"tls\" or \"none\""));
+                return Err(SmtpConnectError::NoStartTls { server: format!("{self:?}") });
             }
             stream.starttls(tls, &helo_name).await.map_err(|e| failed("STARTTLS", e))?;
         }
@@ -142,14 +139,11 @@ impl SmtpServer {
 ///
 /// # Errors
 /// The file can't be read, or is empty.
-pub fn read_password(file: &Path) -> Result<String, String> {
-    let text = fs::read_to_string(file).map_err(|e| format!("{}: {e}", file.display()))?;
+pub fn read_password(file: &Path) -> Result<String, PasswordFileError> {
+    let text =
+        fs::read_to_string(file).map_err(|cause| PasswordFileError::Io { path: file.into(), cause })?;
     let password = text.lines().next().unwrap_or_default().trim_end();
-    if password.is_empty() {
-        Err(format!("{}: the first line is empty", file.display()))
-    } else {
-        Ok(password.into())
-    }
+    if password.is_empty() { Err(PasswordFileError::Empty(file.into())) } else { Ok(password.into()) }
 }
 
 impl SmtpConnection {
@@ -197,12 +191,12 @@ impl SmtpConnection {
         }
     }
 
-    async fn send_command(&mut self, command: impl fmt::Display) -> Result<Severity, CommandError> {
+    async fn send_command(&mut self, command: impl fmt::Display) -> Result<Severity, SmtpCommandError> {
         with_timeout(REPLY_TIMEOUT / self.speedup, self.stream.command(command)).await
     }
 
     /// What an error about one mail means. The connection stays open if the server still listens.
-    async fn classify_error(&mut self, step: &str, error: &CommandError) -> DeliveryError {
+    async fn classify_error(&mut self, step: &str, error: &SmtpCommandError) -> DeliveryError {
         let reason = error.describe(step);
         let Some(code) = error.code() else {
             self.abort().await;
@@ -230,7 +224,7 @@ impl SmtpConnection {
 }
 
 /// A command that failed.
-enum CommandError {
+pub enum SmtpCommandError {
     /// There was no answer in time.
     Timeout,
     Smtp(Error),
@@ -239,14 +233,14 @@ enum CommandError {
 async fn with_timeout(
     limit: Duration,
     reply: impl Future<Output = Result<Response, Error>>,
-) -> Result<Severity, CommandError> {
+) -> Result<Severity, SmtpCommandError> {
     match timeout(limit, reply).await {
-        Ok(result) => result.map(|reply| reply.code().severity).map_err(CommandError::Smtp),
-        Err(_) => Err(CommandError::Timeout),
+        Ok(result) => result.map(|reply| reply.code().severity).map_err(SmtpCommandError::Smtp),
+        Err(_) => Err(SmtpCommandError::Timeout),
     }
 }
 
-impl CommandError {
+impl SmtpCommandError {
     /// Describes the error as that of a step of the transaction.
     fn describe(&self, step: &str) -> String {
         format!("{step} {}: {self}", if self.code().is_some() { "was refused" } else { "failed" })
@@ -255,14 +249,14 @@ impl CommandError {
     /// The code of a refusal.
     fn code(&self) -> Option<u16> {
         match self {
-            CommandError::Smtp(error) => error.status().map(u16::from),
-            CommandError::Timeout => None,
+            SmtpCommandError::Smtp(error) => error.status().map(u16::from),
+            SmtpCommandError::Timeout => None,
         }
     }
 
     /// The text of a refusal, which must not be logged.
     fn text(&self) -> Option<String> {
-        let CommandError::Smtp(error) = self else { return None };
+        let SmtpCommandError::Smtp(error) = self else { return None };
         Some(error.status().and(error.source())?.to_string())
     }
 
@@ -272,12 +266,19 @@ impl CommandError {
     }
 }
 
+/// Never shows the server's reply, as a derived implementation would.
+impl fmt::Debug for SmtpCommandError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        fmt::Display::fmt(self, f)
+    }
+}
+
 /// Replies of servers contain addresses, so only their codes are repeated.
-impl fmt::Display for CommandError {
+impl fmt::Display for SmtpCommandError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let error = match self {
-            CommandError::Timeout => return f.write_str("no answer in time"),
-            CommandError::Smtp(error) => error,
+            SmtpCommandError::Timeout => return f.write_str("no answer in time"),
+            SmtpCommandError::Smtp(error) => error,
         };
         match (error.status(), self.status(), error.source()) {
             (Some(code), Some(status), _) => write!(f, "{code} {status}"),

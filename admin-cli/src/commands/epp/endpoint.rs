@@ -73,7 +73,7 @@ fn find_config(data_dir: &Path) -> PathBuf {
 
 impl EppEndpoint {
     pub fn tls(&self, identity: Option<&Identity>) -> Result<Arc<ClientConfig>, CliError> {
-        tls(&self.trust, identity, rustls::ALL_VERSIONS).map_err(CliError::Usage)
+        tls(&self.trust, identity, rustls::ALL_VERSIONS).map_err(|error| CliError::Usage(error.to_string()))
     }
 
     /// All addresses of the hosts.
