@@ -23,12 +23,9 @@ const FILE_LINES: usize = 600;
 const FUNCTION_LINES: usize = 90;
 /// Longer files and functions, as `path` or `path: function`, with the reason.
 const LENGTH_EXCEPTIONS: [(&str, &str); 4] = [
-    (
-        "cluster/tests/config.rs: each_mistake_is_named_by_file_line_and_key",
-        "a table of mistakes, one after the other",
-    ),
+    ("cluster/tests/config.rs: each_error_names_file_line_and_key", "a table of errors, one after the other"),
     ("panel/src/routes.rs: routes", "a line for each page and button"),
-    ("registry/src/auth/authorize.rs: needs", "a line for each command"),
+    ("registry/src/auth/authorize.rs: required_permission", "a line for each command"),
     ("registry/src/auth/permission.rs: permissions", "a list for each role"),
 ];
 

@@ -18,7 +18,7 @@ fn modules_have_no_cycles() {
         let files: Vec<&SourceFile> = sources.iter().filter(|source| source.in_crate(folder)).collect();
         assert!(!files.is_empty(), "{folder} has no source");
         let files = files.iter().map(|source| (&source.path[folder.len() + 1..], source.code()));
-        cycles(&uses(&files.collect::<Vec<_>>())).into_iter().map(move |knot| format!("{folder}: {knot}"))
+        cycles(&uses(&files.collect::<Vec<_>>())).into_iter().map(move |cycle| format!("{folder}: {cycle}"))
     });
     crate::architecture::assert_none(&found.collect::<Vec<_>>(), "modules use only what is below them");
 }
@@ -53,8 +53,8 @@ fn module(path: &str) -> &str {
 /// Returns the names directly below the crate's root that this code uses.
 fn named(path: &str, code: &str) -> BTreeSet<String> {
     let depth = path.trim_end_matches("/mod.rs").split('/').count();
-    let code = code.replace(&"super::".repeat(depth), "crate::walls::");
-    let paths = code.match_indices("crate::walls::").map(|(at, root)| &code[at + root.len()..]);
+    let code = code.replace(&"super::".repeat(depth), "crate::");
+    let paths = code.match_indices("crate::").map(|(at, root)| &code[at + root.len()..]);
     paths.flat_map(first_names).map(str::to_owned).collect()
 }
 
@@ -112,9 +112,9 @@ fn cycles(uses: &Uses) -> Vec<String> {
             continue;
         };
         let is_in = |other: &&String| are_mutually_reachable(uses, module, other);
-        let knot: Vec<&String> = uses.keys().filter(is_in).collect();
-        found.push(format!("{} modules hang together: {}", knot.len(), way.join(" → ")));
-        known.extend(knot);
+        let cycle: Vec<&String> = uses.keys().filter(is_in).collect();
+        found.push(format!("{} modules form a cycle: {}", cycle.len(), way.join(" → ")));
+        known.extend(cycle);
     }
     found
 }
@@ -146,17 +146,17 @@ fn finds_cycles_through_groups_folders_and_reexports() {
     let files = |d: &str| {
         vec![
             ("lib.rs", "mod a;\npub use d::{Deep, Flat};\n".to_owned()),
-            ("a.rs", "use crate::walls::{\n    b::{self, c},\n    e,\n};\n".to_owned()),
+            ("a.rs", "use crate::{\n    b::{self, c},\n    e,\n};\n".to_owned()),
             ("b/mod.rs", "use super::e::E;\nmod inner;\n".to_owned()),
-            ("b/inner.rs", "fn f() { crate::walls::Flat::new(super::c) }\n".to_owned()),
+            ("b/inner.rs", "fn f() { crate::Flat::new(super::c) }\n".to_owned()),
             ("d.rs", d.to_owned()),
             ("e.rs", "use std::fmt;\n".to_owned()),
         ]
     };
-    let in_tests = "use crate::walls::e;\n#[cfg(test)]\nmod tests {\n    use crate::walls::a;\n}\n";
+    let in_tests = "use crate::e;\n#[cfg(test)]\nmod tests {\n    use crate::a;\n}\n";
     assert_eq!(cycles(&uses(&files(in_tests))), Vec::<String>::new());
-    let knot = cycles(&uses(&files("fn f() -> crate::walls::a::A {}\n")));
-    assert_eq!(knot, ["3 modules hang together: a → b → d → a"]);
-    let knot = cycles(&uses(&files("fn f() { crate::walls::start() }\n")));
-    assert_eq!(knot, ["4 modules hang together: a → b → d → lib → a"]);
+    let cycle = cycles(&uses(&files("fn f() -> crate::a::A {}\n")));
+    assert_eq!(cycle, ["3 modules form a cycle: a → b → d → a"]);
+    let cycle = cycles(&uses(&files("fn f() { crate::start() }\n")));
+    assert_eq!(cycle, ["4 modules form a cycle: a → b → d → lib → a"]);
 }
