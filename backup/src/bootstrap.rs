@@ -167,12 +167,12 @@ impl BootstrapCommands<'_> {
     }
 
     /// Uses the old state time. The new cluster runs the scheduled tasks that have become due since.
-    fn execute(&mut self, verb: Command) -> Result<Reply, BackupError> {
+    fn execute(&mut self, command: Command) -> Result<Reply, BackupError> {
         let header = self.store.view().header().clone();
         let at = Timestamp(header.state_time);
-        let name = verb.name();
-        let command = Request { svtrid: self.svtrids.next(), issued: at, by: self.by.clone(), command: verb };
-        let entry = Some(StampedRequest { at, request: command });
+        let name = command.name();
+        let request = Request { svtrid: self.svtrids.next(), issued: at, by: self.by.clone(), command };
+        let entry = Some(StampedRequest { at, request });
         let step = CommittedEntry { index: header.index + 1, meta: header.meta, entry };
         match apply_batch(self.store, &[step])?.pop().flatten() {
             Some(Outcome::Done(reply)) => Ok(reply),

@@ -1,8 +1,8 @@
 //! Chooses among the clusters that have backups in one location.
 //!
-//! Each restore and each recovery creates a cluster with a folder of its own. A cluster that went live after all earlier
-//! ones had stopped is their *successor*. One that is held, or went live beside an earlier one, is a *copy*. The last
-//! successor is the registry:
+//! Each restore and each recovery creates a cluster with a folder of its own. A cluster that went live after all
+//! earlier ones had stopped is their *successor*. One that is held, or went live beside an earlier one, is a *copy*.
+//! The last successor is the registry:
 //!
 //! ```text
 //!   A ──────────────────┤              the first cluster

@@ -16,8 +16,8 @@ pub enum Error {
 
 impl Error {
     /// A state file that doesn't open at all may as well have a format that came later.
-    pub(crate) fn from_state_file(fault: StorageError) -> Error {
-        let reason = match fault {
+    pub(crate) fn from_state_file(error: StorageError) -> Error {
+        let reason = match error {
             StorageError::Corrupt { reason, .. } => reason.to_string(),
             // redb reports a foreign file in this way.
             StorageError::Io(error) if error.kind() == io::ErrorKind::InvalidData => error.to_string(),

@@ -78,8 +78,8 @@ impl<C: TypeConfig, N: Network> Backend for Cluster<C, N> {
 }
 
 impl<C: TypeConfig, N: Network> Cluster<C, N> {
-    /// Submits a checkpoint and compares all members' digests after it. Those that differ from the majority must withdraw.
-    /// With `recompute`, each member also hashes all its rows, which takes seconds per million.
+    /// Submits a checkpoint and compares all members' digests after it. Those that differ from the majority must
+    /// withdraw. With `recompute`, each member also hashes all its rows, which takes seconds per million.
     ///
     /// # Errors
     /// The checkpoint could not be submitted.

@@ -19,7 +19,8 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 /// How long a write may wait in total, at its node and at the leader.
 pub(crate) const PERMIT_TIMEOUT: Duration = Duration::from_secs(5);
-/// How long a proposal waits at the leader before its node has to ask again. Shorter than the node waits for a response.
+/// How long a proposal waits at the leader before its node has to ask again. Shorter than the node waits for a
+/// response.
 const PROPOSAL_PERMIT_TIMEOUT: Duration = Duration::from_secs(1);
 /// How often to check whether memory and disk have space again.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
@@ -89,7 +90,8 @@ impl Backpressure {
         }
     }
 
-    /// Waits until `by` can start another write, at most [`PERMIT_TIMEOUT`]. The write counts until the permit is dropped.
+    /// Waits until `by` can start another write, at most [`PERMIT_TIMEOUT`]. The write counts until the permit is
+    /// dropped.
     pub(crate) async fn acquire_write<C: TypeConfig>(
         &self,
         by: &Actor,
@@ -189,30 +191,30 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn write_over_the_limit_waits_and_is_refused() {
-        let room = backpressure(1, 1);
-        let permit = room.acquire_write::<LiveConfig>(&ALPHA).await.unwrap();
-        assert_eq!(room.acquire_write::<LiveConfig>(&ALPHA).await.unwrap_err(), Overload::Node);
-        assert_eq!(room.stats().in_progress, 1);
+        let limiter = backpressure(1, 1);
+        let permit = limiter.acquire_write::<LiveConfig>(&ALPHA).await.unwrap();
+        assert_eq!(limiter.acquire_write::<LiveConfig>(&ALPHA).await.unwrap_err(), Overload::Node);
+        assert_eq!(limiter.stats().in_progress, 1);
         drop(permit);
-        assert!(room.acquire_write::<LiveConfig>(&ALPHA).await.is_ok());
-        assert_eq!((room.stats().in_progress, room.stats().waiting), (0, 0));
+        assert!(limiter.acquire_write::<LiveConfig>(&ALPHA).await.is_ok());
+        assert_eq!((limiter.stats().in_progress, limiter.stats().waiting), (0, 0));
     }
 
     #[tokio::test(start_paused = true)]
     async fn waiting_writes_start_in_order() {
-        let room = backpressure(1, 1);
+        let limiter = backpressure(1, 1);
         let order = Arc::new(Mutex::new(Vec::new()));
-        let permit = room.acquire_write::<LiveConfig>(&ALPHA).await.unwrap();
+        let permit = limiter.acquire_write::<LiveConfig>(&ALPHA).await.unwrap();
         let mut waiting = Vec::new();
         for n in 0..5 {
-            let (room, order) = (room.clone(), order.clone());
+            let (limiter, order) = (limiter.clone(), order.clone());
             waiting.push(tokio::spawn(async move {
-                let _permit = room.acquire_write::<LiveConfig>(&Actor::Registrar(n)).await.unwrap();
+                let _permit = limiter.acquire_write::<LiveConfig>(&Actor::Registrar(n)).await.unwrap();
                 order.lock().unwrap().push(n);
             }));
             tokio::task::yield_now().await;
         }
-        assert_eq!(room.stats().waiting, 5);
+        assert_eq!(limiter.stats().waiting, 5);
         drop(permit);
         for one in waiting {
             one.await.unwrap();
@@ -222,40 +224,43 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn operators_and_jobs_do_not_queue_behind_registrars() {
-        let room = backpressure(1, 1);
-        let _write = room.acquire_write::<LiveConfig>(&ALPHA).await.unwrap();
-        assert!(room.acquire_write::<LiveConfig>(&Actor::operator("op")).await.unwrap().is_none());
+        let limiter = backpressure(1, 1);
+        let _write = limiter.acquire_write::<LiveConfig>(&ALPHA).await.unwrap();
+        assert!(limiter.acquire_write::<LiveConfig>(&Actor::operator("op")).await.unwrap().is_none());
         let free = || false;
-        let _proposal = room.acquire_proposal::<LiveConfig>(&ALPHA, free).await.unwrap();
+        let _proposal = limiter.acquire_proposal::<LiveConfig>(&ALPHA, free).await.unwrap();
         for by in [Actor::System, Actor::operator("op")] {
-            assert!(room.acquire_proposal::<LiveConfig>(&by, free).await.unwrap().is_none());
+            assert!(limiter.acquire_proposal::<LiveConfig>(&by, free).await.unwrap().is_none());
         }
-        assert_eq!(room.acquire_proposal::<LiveConfig>(&ALPHA, free).await.unwrap_err(), Overload::Leader);
+        assert_eq!(limiter.acquire_proposal::<LiveConfig>(&ALPHA, free).await.unwrap_err(), Overload::Leader);
     }
 
     #[tokio::test(start_paused = true)]
     async fn a_full_memory_is_waited_for() {
-        let (room, full) = (backpressure(1, 1), Arc::new(AtomicBool::new(true)));
+        let (limiter, full) = (backpressure(1, 1), Arc::new(AtomicBool::new(true)));
         let is_full = || full.load(Ordering::Relaxed);
-        assert_eq!(room.acquire_proposal::<LiveConfig>(&ALPHA, is_full).await.unwrap_err(), Overload::Memory);
-        assert_eq!(room.stats().proposals, 0);
+        assert_eq!(
+            limiter.acquire_proposal::<LiveConfig>(&ALPHA, is_full).await.unwrap_err(),
+            Overload::Memory
+        );
+        assert_eq!(limiter.stats().proposals, 0);
         let flushed = full.clone();
         tokio::spawn(async move {
             tokio::time::sleep(PROPOSAL_PERMIT_TIMEOUT / 2).await;
             flushed.store(false, Ordering::Relaxed);
         });
-        assert!(room.acquire_proposal::<LiveConfig>(&ALPHA, is_full).await.is_ok());
+        assert!(limiter.acquire_proposal::<LiveConfig>(&ALPHA, is_full).await.is_ok());
     }
 
     #[tokio::test(start_paused = true)]
     async fn writes_in_progress_never_exceed_the_limit() {
-        let (room, now, max) =
+        let (limiter, now, max) =
             (backpressure(3, 3), Arc::new(AtomicUsize::new(0)), Arc::new(AtomicUsize::new(0)));
         let mut all = Vec::new();
         for n in 0..50 {
-            let (room, now, max) = (room.clone(), now.clone(), max.clone());
+            let (limiter, now, max) = (limiter.clone(), now.clone(), max.clone());
             all.push(tokio::spawn(async move {
-                let _permit = room.acquire_write::<LiveConfig>(&Actor::Registrar(n)).await.unwrap();
+                let _permit = limiter.acquire_write::<LiveConfig>(&Actor::Registrar(n)).await.unwrap();
                 max.fetch_max(now.fetch_add(1, Ordering::SeqCst) + 1, Ordering::SeqCst);
                 tokio::time::sleep(Duration::from_millis(10)).await;
                 now.fetch_sub(1, Ordering::SeqCst);

@@ -213,13 +213,13 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
         Ok(self.inner.node.store.snapshot())
     }
 
-    /// The applied commands from entry `from` on, as many as fit in `bytes` bytes. Begins later if the log was purged.
+    /// The applied commands from entry `from` on, as many as fit in `max_bytes`. Begins later if the log was purged.
     ///
     /// # Errors
     /// The log can't be read.
-    pub fn read_entries(&self, from: u64, bytes: usize) -> io::Result<Vec<LoggedEntry>> {
+    pub fn read_entries(&self, from: u64, max_bytes: usize) -> io::Result<Vec<LoggedEntry>> {
         let end = self.inner.node.store.applied() + 1;
-        read_commands(&self.inner.node.log, from..end.max(from), bytes)
+        read_commands(&self.inner.node.log, from..end.max(from), max_bytes)
     }
 
     /// How many writes are in progress on this node, and how many were refused because of overload.

@@ -127,7 +127,8 @@ impl<C: TypeConfig, N: Network> DigestChecker<C, N> {
         DigestChecker { node, work, withdrawal: Withdrawal::default(), recomputing: Arc::default() }
     }
 
-    /// Compares all members' digests after the checkpoint at `index`. Those that differ from the majority must withdraw.
+    /// Compares all members' digests after the checkpoint at `index`. Those that differ from the majority must
+    /// withdraw.
     pub(crate) async fn compare_all(
         &self,
         index: u64,

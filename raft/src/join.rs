@@ -1,8 +1,8 @@
 //! How a node joins a cluster that it did not bootstrap. It asks the leader until it has its allocated role. The leader
 //! adds it as a learner, and makes it a voter once it has caught up.
 //!
-//! The replicated list of nodes (`registry::cluster::node`) decides who may join. For initial learners the list of initial members
-//! does.
+//! The replicated list of nodes (`registry::cluster::node`) decides who may join. For initial learners the list of
+//! initial members does.
 //!
 //! A new node doesn't trust a peer just because it has a certificate. It was told about some voters, in the list of
 //! initial members or when it was added. It listens to the nodes that more than half of them currently call voters.

@@ -17,8 +17,8 @@
 //! validate ──► wire   state_machine   log   net         the basis for consensus
 //! release
 //! ```
-//! Everything is generic over [`TypeConfig`] (openraft's configuration with its runtime) and [`net::Network`], so that a simulation
-//! can replace time and network. This crate knows nothing about domain names, EPP or the leader's jobs.
+//! Everything is generic over [`TypeConfig`] (openraft's configuration with its runtime) and [`net::Network`], so that
+//! a simulation can replace time and network. This crate knows nothing about domain names, EPP or the leader's jobs.
 
 mod address_change;
 mod app_requests;

@@ -59,11 +59,11 @@ pub(crate) fn purged(log: &Log) -> io::Result<Option<LogId>> {
 /// An entry for readers outside of consensus: its index and its command. `None` for consensus' own entries.
 pub type LoggedEntry = (u64, Option<registry::StampedRequest>);
 
-/// The entries of `range` in order, as many as fit in `bytes` bytes, but at least one. Ends early if the log does.
+/// The entries of `range` in order, as many as fit in `max_bytes`, but at least one. Ends early if the log does.
 ///
 /// # Errors
 /// The log can't be read.
-pub fn read_commands(log: &Log, range: Range<u64>, octets: usize) -> io::Result<Vec<LoggedEntry>> {
+pub fn read_commands(log: &Log, range: Range<u64>, max_bytes: usize) -> io::Result<Vec<LoggedEntry>> {
     let (mut taken, mut found) = (0, Vec::new());
     for from in range.clone().step_by(READ_STEP) {
         let step = log.read(from..range.end.min(from + READ_STEP as u64))?;
@@ -72,7 +72,7 @@ pub fn read_commands(log: &Log, range: Range<u64>, octets: usize) -> io::Result<
         }
         for bytes in step {
             taken += bytes.len();
-            if taken > octets && !found.is_empty() {
+            if taken > max_bytes && !found.is_empty() {
                 return Ok(found);
             }
             let RaftEntry { log_id, payload } = read_record(&bytes)?;
@@ -121,12 +121,12 @@ impl<C: TypeConfig> RaftLogReader<C> for LogStore<C> {
 
     /// For replication: as many entries as fit in one message, but at least one.
     async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> io::Result<Vec<RaftEntry>> {
-        let mut octets = 0;
+        let mut total = 0;
         let mut entries = Vec::new();
         for from in (start..end).step_by(READ_STEP) {
             for bytes in self.log.read(from..end.min(from + READ_STEP as u64))? {
-                octets += bytes.len();
-                if octets > PAYLOAD_MAX && !entries.is_empty() {
+                total += bytes.len();
+                if total > PAYLOAD_MAX && !entries.is_empty() {
                     return Ok(entries);
                 }
                 entries.push(read_record(&bytes)?);

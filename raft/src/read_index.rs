@@ -41,8 +41,8 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
         self.vote().map(|vote| vote.leader_id)
     }
 
-    /// [`Node::own_read_index`] for a peer. `requester` is that peer and the leader it follows. A separate task, because it
-    /// asks other nodes, and answering them can involve asking again.
+    /// [`Node::own_read_index`] for a peer. `requester` is that peer and the leader it follows. A separate task,
+    /// because it asks other nodes, and answering them can involve asking again.
     pub(crate) async fn read_index_for_peer(self: &Arc<Self>, requester: Option<(u64, Leader)>) -> ReadIndex {
         let node = self.clone();
         C::spawn(async move { node.own_read_index(requester, Lane::Forward).await }).await.ok()?

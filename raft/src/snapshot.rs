@@ -119,10 +119,10 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
         permit: storage::SnapshotPermit,
     ) -> Result<SnapshotResponse<C>, StreamingError<C>> {
         let mut parts = read_parts(source, permit, self.work);
-        let (mut number, mut octets, began) = (0, 0, C::now());
+        let (mut number, mut sent, began) = (0, 0, C::now());
         while let Some(part) = parts.recv().await {
             let bytes = part.map_err(|e| StreamingError::Unreachable(Unreachable::new(&e)))?;
-            octets += bytes.len() as u64;
+            sent += bytes.len() as u64;
             let request = PeerRequest::<C>::SnapshotPart { transfer, number, bytes };
             let (asked, before) = (C::now(), self.leader_state.announced());
             let () = self.call(&request, PART_TIMEOUT).await?;
@@ -131,11 +131,11 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
             if self.leader_state.announced() != before {
                 C::sleep(((C::now() - asked) * PAUSE_FACTOR).min(PAUSE_MAX)).await;
             }
-            if is_too_slow(octets, C::now() - began) {
-                let why =
-                    format!("node {} took {octets} octets of a snapshot in {:?}", self.id, C::now() - began);
-                tracing::warn!(why, "cancelled a transfer that is too slow");
-                return Err(StreamingError::Unreachable(Unreachable::from_string(why)));
+            if is_too_slow(sent, C::now() - began) {
+                let reason =
+                    format!("node {} took {sent} octets of a snapshot in {:?}", self.id, C::now() - began);
+                tracing::warn!(reason, "cancelled a transfer that is too slow");
+                return Err(StreamingError::Unreachable(Unreachable::from_string(reason)));
             }
         }
         let response = self.end(transfer).await?;

@@ -305,11 +305,11 @@ pub(crate) fn validate_vote_response<C: TypeConfig>(
     }
 }
 
-/// Whether a response that was rejected with `reason` is honest and only late. `campaign_term` is the last term in which
-/// this node asked for votes.
+/// Whether a response that was rejected with `reason` is honest and only late. `campaign_term` is the last term in
+/// which this node asked for votes.
 ///
-/// A request can be overtaken. While it is on its way to a slow peer, this node wins with the other voters, and the slow
-/// peer hears of that first. It then answers with this node's own vote.
+/// A request can be overtaken. While it is on its way to a slow peer, this node wins with the other voters, and the
+/// slow peer hears of that first. It then answers with this node's own vote.
 pub(crate) fn is_late(reason: InvalidMessage, reported: &Vote, campaign_term: u64) -> bool {
     reason == InvalidMessage::OwnCandidacy && reported.leader_id.term <= campaign_term
 }
@@ -346,7 +346,8 @@ mod tests {
     fn extreme_numbers_do_not_overflow() {
         for (vote, index) in votes().flat_map(|vote| EXTREMES.map(|index| (vote, index))) {
             let last = LogId::new(vote.leader_id, index);
-            let ask = VoteRequest::<LiveConfig> { vote, last_log_id: Some(last), leadership_transfer: false };
+            let vote_request =
+                VoteRequest::<LiveConfig> { vote, last_log_id: Some(last), leadership_transfer: false };
             let response = VoteResponse::<LiveConfig> { vote, vote_granted: true, last_log_id: Some(last) };
             for known in EXTREMES {
                 let is_far = vote.leader_id.term.saturating_sub(known) > TERMS_AHEAD;
@@ -355,12 +356,12 @@ mod tests {
                     PeerRequest::Append(append).validate(7, known).is_err(),
                     "an entry that is its own successor"
                 );
-                let request = PeerRequest::Vote(ask.clone()).validate(vote.leader_id.node_id, known);
+                let request = PeerRequest::Vote(vote_request.clone()).validate(vote.leader_id.node_id, known);
                 assert!(!is_far || request.is_err(), "{vote} where {known} is known");
             }
             for peer in ROLES {
                 for is_pre_vote in [true, false] {
-                    let granted = validate_vote_response(peer, &ask, &response, is_pre_vote);
+                    let granted = validate_vote_response(peer, &vote_request, &response, is_pre_vote);
                     assert_eq!(granted.is_ok(), peer == RaftRole::Voter && index < INDEX_MAX, "{granted:?}");
                 }
             }
@@ -432,14 +433,14 @@ mod tests {
 
     #[test]
     fn a_vote_is_granted_as_it_was_asked_for() {
-        let ask = VoteRequest::<LiveConfig> {
+        let vote_request = VoteRequest::<LiveConfig> {
             vote: vote(8, 1, false),
             last_log_id: None,
             leadership_transfer: false,
         };
         let says = |vote, vote_granted, is_pre_vote| {
             let response = VoteResponse::<LiveConfig> { vote, vote_granted, last_log_id: None };
-            validate_vote_response(RaftRole::Voter, &ask, &response, is_pre_vote).is_ok()
+            validate_vote_response(RaftRole::Voter, &vote_request, &response, is_pre_vote).is_ok()
         };
         assert!(says(vote(8, 1, false), true, false) && says(vote(7, 3, true), true, true));
         assert!(!says(vote(7, 3, true), true, false) && !says(vote(9, 3, true), true, true));
@@ -450,7 +451,7 @@ mod tests {
 
     #[test]
     fn response_to_an_overtaken_request_counts_as_late() {
-        let ask = VoteRequest::<LiveConfig> {
+        let vote_request = VoteRequest::<LiveConfig> {
             vote: vote(8, 1, false),
             last_log_id: None,
             leadership_transfer: false,
@@ -460,7 +461,8 @@ mod tests {
                 let vote = vote(term, 1, committed);
                 let response = VoteResponse::<LiveConfig> { vote, vote_granted: false, last_log_id: None };
                 is_late(
-                    validate_vote_response(RaftRole::Voter, &ask, &response, is_pre_vote).unwrap_err(),
+                    validate_vote_response(RaftRole::Voter, &vote_request, &response, is_pre_vote)
+                        .unwrap_err(),
                     &vote,
                     campaign_term,
                 )

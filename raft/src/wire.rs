@@ -1,8 +1,8 @@
 //! The messages between nodes, encoded as records of `storage::codec`.
 //!
 //! Nodes of neighbouring releases talk to each other, so a message never changes. A new one goes to the end of
-//! [`PeerRequest`], with a response of its own. An older node refuses what it doesn't know, and the sender must go on without
-//! a response.
+//! [`PeerRequest`], with a response of its own. An older node refuses what it doesn't know, and the sender must go on
+//! without a response.
 
 use crate::{
     net::RemoteError,

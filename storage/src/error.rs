@@ -1,5 +1,5 @@
-//! Failures inside storage. After a `StorageError` the node must stop before it publishes or acknowledges anything else. A
-//! refused request is never a `StorageError`.
+//! Failures inside storage. After a `StorageError` the node must stop before it publishes or acknowledges anything
+//! else. A refused request is never a `StorageError`.
 
 use std::{io, path::PathBuf};
 

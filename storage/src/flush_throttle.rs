@@ -30,7 +30,7 @@ pub(crate) struct FlushThrottle {
     clock: MonotonicClock,
     is_unthrottled: AtomicBool,
     /// Set when the node stops: there are no more writes to pause for.
-    set_stopping: AtomicBool,
+    is_stopping: AtomicBool,
     /// When the flush started working, or ended its last pause.
     since: Mutex<Option<Duration>>,
     current: FlushSize,
@@ -91,7 +91,7 @@ impl FlushThrottle {
             pause: rest,
             clock,
             is_unthrottled: AtomicBool::new(false),
-            set_stopping: AtomicBool::new(false),
+            is_stopping: AtomicBool::new(false),
             since: Mutex::default(),
             current: FlushSize::new([0; 3]),
             last: FlushSize::new(INITIAL_ESTIMATE),
@@ -145,15 +145,15 @@ impl FlushThrottle {
 
     /// Sets whether flushes should stop pausing because the node stops.
     pub(crate) fn set_stopping(&self, is_stopping: bool) {
-        self.set_stopping.store(is_stopping, Ordering::Relaxed);
+        self.is_stopping.store(is_stopping, Ordering::Relaxed);
     }
 
-    /// Pauses a running flush for [`PAUSE_FACTOR`] times the time it worked since its last pause, unless it must hurry. The
-    /// pause is short, because a stopping node waits for it.
+    /// Pauses a running flush for [`PAUSE_FACTOR`] times the time it worked since its last pause, unless it must hurry.
+    /// The pause is short, because a stopping node waits for it.
     pub(crate) fn pause(&self) {
         let Some(rest) = &self.pause else { return };
         let Some(since) = *lock(&self.since) else { return };
-        if !self.is_unthrottled.load(Ordering::Relaxed) && !self.set_stopping.load(Ordering::Relaxed) {
+        if !self.is_unthrottled.load(Ordering::Relaxed) && !self.is_stopping.load(Ordering::Relaxed) {
             rest((self.clock)().saturating_sub(since).min(WORK_MAX) * PAUSE_FACTOR);
         }
         *lock(&self.since) = Some((self.clock)());

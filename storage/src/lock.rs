@@ -1,5 +1,5 @@
-//! Locking that ignores poison. A panic inside storage has already become a `Fault`, which stops the node, and data
-//! behind these locks is never half-written.
+//! Locking that ignores poison. A panic inside storage has already become a `StorageError`, which stops the node, and
+//! data behind these locks is never half-written.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 

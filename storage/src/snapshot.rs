@@ -16,7 +16,7 @@ use std::{
     time::Duration,
 };
 
-/// Why an export or import failed. Only [`SnapshotError::Fault`] means a problem with this node's own state.
+/// Why an export or import failed. Only [`SnapshotError::Storage`] means a problem with this node's own state.
 #[derive(Debug, thiserror::Error)]
 pub enum SnapshotError {
     /// The stream failed.
@@ -149,8 +149,8 @@ impl Snapshot {
         _permit: SnapshotPermit,
         to: &mut dyn io::Write,
     ) -> Result<(), SnapshotError> {
-        // a neighbouring release may lack a table, or list it elsewhere: so empty ones are left out, and the order is that
-        // of the numbers
+        // a neighbouring release may lack a table, or list it elsewhere: so empty ones are left out, and the order is
+        // that of the numbers
         let mut filled = Vec::new();
         for (slot, meta) in self.state_file.catalog.metas().iter().enumerate() {
             if let Some(table) = self.state_file.table(slot).filter(|_| meta.kind == TableKind::Replicated)

@@ -84,8 +84,8 @@ impl Store {
     ///
     /// # Errors
     /// In these cases nothing has changed: `Refused` if another snapshot is being staged, or if this one is damaged,
-    /// has other tables, doesn't have the header `expected`, or doesn't fit on the disk; `Stream` if reading fails. After
-    /// a `Fault` the node must stop.
+    /// has other tables, doesn't have the header `expected`, or doesn't fit on the disk; `Stream` if reading fails.
+    /// After a `StorageError` the node must stop.
     pub fn stage(
         &self,
         from: &mut dyn io::Read,
@@ -119,8 +119,8 @@ impl Store {
     /// tables are kept. Volatile tables are empty afterwards, and their owners rebuild them.
     ///
     /// # Errors
-    /// `Refused` if the snapshot is not newer than the state, which then stays unchanged. After a `Fault` the node must
-    /// stop.
+    /// `Refused` if the snapshot is not newer than the state, which then stays unchanged. After a `StorageError` the
+    /// node must stop.
     pub fn install(&self, mut staged: StagedSnapshot) -> Result<(), SnapshotError> {
         let mut flush = self.stop_flush();
         self.ensure_paused()?;

@@ -1,5 +1,5 @@
-//! The state file: its tables, header and format. A [`StateFile`] keeps one read transaction with all tables open, so that
-//! readers never need to open one.
+//! The state file: its tables, header and format. A [`StateFile`] keeps one read transaction with all tables open, so
+//! that readers never need to open one.
 
 use crate::{
     StateHeader, StorageError, codec,
@@ -117,7 +117,8 @@ fn read_metadata(r: &ReadTransaction, key: &str) -> Result<Vec<u8>, StorageError
 /// doesn't know stay, and must be empty.
 ///
 /// # Errors
-/// `StorageError::Format` if the file has another format, an unknown table with rows, or a known one under another name.
+/// `StorageError::Format` if the file has another format, an unknown table with rows, or a known one under another
+/// name.
 pub(crate) fn prepare(db: &Database, catalog: &TableCatalog) -> Result<(), StorageError> {
     let r = db.begin_read()?;
     let format = read_metadata(&r, FORMAT_KEY)?;

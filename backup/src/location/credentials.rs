@@ -1,5 +1,5 @@
-//! Finds the credentials for a bucket. Left alone, `object_store` would ask the instance metadata address on any machine
-//! that has no keys.
+//! Finds the credentials for a bucket. Left alone, `object_store` would ask the instance metadata address on any
+//! machine that has no keys.
 
 use object_store::aws::AmazonS3ConfigKey as Key;
 use std::{

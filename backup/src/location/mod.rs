@@ -89,10 +89,10 @@ impl BackupLocation {
         }
     }
 
-    /// Like [`Place::open`], but creates a missing directory. Only its owner may enter it.
+    /// Like [`BackupLocation::open`], but creates a missing directory. Only its owner may enter it.
     ///
     /// # Errors
-    /// It can't be created; otherwise as [`Place::open`].
+    /// It can't be created; otherwise as [`BackupLocation::open`].
     pub fn open_or_create(name: &str) -> Result<BackupLocation, BackupError> {
         if !name.starts_with(S3_SCHEME) {
             let made = DirBuilder::new().recursive(true).mode(0o700).create(name);
@@ -154,7 +154,7 @@ impl BackupLocation {
         Ok(true)
     }
 
-    /// Like [`Place::create`], but an existing file must have the same content.
+    /// Like [`BackupLocation::create`], but an existing file must have the same content.
     pub(crate) async fn put(&self, file: &str, bytes: impl Into<Bytes>) -> Result<(), BackupError> {
         let bytes = bytes.into();
         if self.create(file, bytes.clone()).await? || self.get(file).await? == bytes {

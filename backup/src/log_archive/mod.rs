@@ -1,6 +1,6 @@
-//! The archived log: files of consecutive entries. Each file is written once. Its name includes the node, so two leaders
-//! never write the same one. Files of two leaders may overlap; then their entries are equal, because only committed
-//! entries are archived.
+//! The archived log: files of consecutive entries. Each file is written once. Its name includes the node, so two
+//! leaders never write the same one. Files of two leaders may overlap; then their entries are equal, because only
+//! committed entries are archived.
 
 mod file;
 mod reader;

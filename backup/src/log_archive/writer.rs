@@ -47,8 +47,8 @@ impl LogArchiver {
         self.next
     }
 
-    /// Whether these next entries can wait for more, because losing them would lose no data. The first heartbeat after a
-    /// change doesn't wait: it shows that the archive is complete up to a later time.
+    /// Whether these next entries can wait for more, because losing them would lose no data. The first heartbeat after
+    /// a change doesn't wait: it shows that the archive is complete up to a later time.
     pub fn can_wait(&self, entries: &[LoggedEntry]) -> bool {
         self.ends_idle && entries.len() < IDLE_ENTRIES && entries.iter().all(is_heartbeat)
     }

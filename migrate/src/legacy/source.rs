@@ -152,8 +152,8 @@ fn convert_entry(Entry { id, payload }: OldEntry) -> Result<(u64, Arc<[u8]>), Er
     let payload = match payload {
         Payload::Blank => Payload::Blank,
         Payload::Membership(old) => Payload::Membership(members(&old)),
-        Payload::Normal(commands::Entry { at, svtrid, issued, by, command: verb }) => {
-            let verb = match verb {
+        Payload::Normal(commands::Entry { at, svtrid, issued, by, command }) => {
+            let command = match command {
                 commands::Command::Heartbeat => registry::Command::Heartbeat,
                 commands::Command::Checkpoint => registry::Command::Checkpoint,
                 _ => {
@@ -163,8 +163,8 @@ fn convert_entry(Entry { id, payload }: OldEntry) -> Result<(u64, Arc<[u8]>), Er
                     ));
                 }
             };
-            let command = registry::Request { svtrid, issued, by: convert::actor(by), command: verb };
-            Payload::Normal(registry::StampedRequest { at, request: command })
+            let request = registry::Request { svtrid, issued, by: convert::actor(by), command };
+            Payload::Normal(registry::StampedRequest { at, request })
         }
     };
     Ok((id.index, codec::encode_record(&Entry { id, payload }).into()))

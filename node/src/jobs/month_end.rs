@@ -34,7 +34,10 @@ impl Jobs {
             tokio::task::spawn_blocking(move || due_closings(&view)).await.map_err(|e| e.to_string())?;
         let (closings, waiting) = found.map_err(|reason| format!("{reason:?}"))?;
         if self.metrics.set_invoices_waiting(waiting) < waiting {
-            tracing::warn!(waiting, "invoices wait for a person; `billing reconcile` with their month says why");
+            tracing::warn!(
+                waiting,
+                "invoices wait for a person; `billing reconcile` with their month says why"
+            );
         }
         for closing in closings {
             let month = closing.month;

@@ -1,6 +1,6 @@
 //! The clients: registrars that register the same few names, and operators that write and read the same few labels. A
-//! client that gets no response sends the same command again, through any node. The history records what each client was
-//! told and when; `judge` checks it.
+//! client that gets no response sends the same command again, through any node. The history records what each client
+//! was told and when; `judge` checks it.
 
 use super::{
     injected_bugs::Mutant,

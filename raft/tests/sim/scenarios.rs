@@ -1,4 +1,4 @@
-//! Long periods of time and wrong clocks as fixed scenarios. `torment` only meets them by chance.
+//! Long periods of time and wrong clocks as fixed scenarios. `inject_faults` only meets them by chance.
 
 use super::{
     client, forged_messages,

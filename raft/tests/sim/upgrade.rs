@@ -1,6 +1,6 @@
 //! Upgrades while everything goes wrong: machines change between two releases at any restart, until the operator raises
-//! the feature level. Until then nobody may use what the next release brings, and no old node may ever get an entry that
-//! it can't read (`truth` checks that).
+//! the feature level. Until then nobody may use what the next release brings, and no old node may ever get an entry
+//! that it can't read (`invariants` checks that).
 
 use super::{
     client,

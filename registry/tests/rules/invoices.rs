@@ -488,7 +488,10 @@ fn reconciliation_reports_tax_in_two_currencies() {
     fixture.done(&BETA, create(domain("b.example")));
     end_month(&fixture);
     assert!(
-        reconciled(&fixture, "2026-01").warnings.iter().any(|line| line.contains("billing seller --currency"))
+        reconciled(&fixture, "2026-01")
+            .warnings
+            .iter()
+            .any(|line| line.contains("billing seller --currency"))
     );
 }
 

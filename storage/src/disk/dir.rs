@@ -25,7 +25,8 @@ impl DirDisk {
     /// Opens the directory. Creates it and its parents if they are missing.
     ///
     /// # Errors
-    /// `StorageError::Locked` if another process has it open, or another value in this process; otherwise `StorageError::Io`.
+    /// `StorageError::Locked` if another process has it open, or another value in this process; otherwise
+    /// `StorageError::Io`.
     pub fn open(path: impl AsRef<Path>) -> Result<DirDisk, StorageError> {
         let path = path.as_ref().to_owned();
         let io = |e: io::Error| StorageError::io(&format!("open directory {}", path.display()), &e);

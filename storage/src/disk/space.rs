@@ -58,8 +58,8 @@ impl DiskSpace {
         is_active
     }
 
-    /// For a file that can be discarded: its writes fail at once on a full disk, until [`DiskSpace::enable_waiting`] is called.
-    /// The file may itself have filled the disk, so it must not wait.
+    /// For a file that can be discarded: its writes fail at once on a full disk, until [`DiskSpace::enable_waiting`] is
+    /// called. The file may itself have filled the disk, so it must not wait.
     pub(crate) fn fail_fast(&self) -> DiskSpace {
         DiskSpace { shared: self.shared.clone(), fail_fast: Some(Arc::new(AtomicBool::new(true))) }
     }

@@ -57,8 +57,9 @@ struct LoadRun {
 }
 
 impl Store {
-    /// Loads the fingerprints configured in [`crate::StoreOptions::fingerprints`] and publishes them. Takes seconds on a
-    /// large registry, because it reads every key. It calls `should_continue` regularly and stops if that returns `false`.
+    /// Loads the fingerprints configured in [`crate::StoreOptions::fingerprints`] and publishes them. Takes seconds on
+    /// a large registry, because it reads every key. It calls `should_continue` regularly and stops if that returns
+    /// `false`.
     ///
     /// # Errors
     /// An error of the file.

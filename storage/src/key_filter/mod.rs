@@ -3,8 +3,8 @@
 //!
 //! A fingerprint is a hash with a random key, so nobody outside can search for two names with the same one. An existing
 //! key is always found. A missing key is reported as existing with a probability of 2^-64 per key in the table.
-//! Therefore only a `View` offers `KeyFilter`. Rules run on a `Tx`, which uses fingerprints only to skip rows that can't
-//! exist.
+//! Therefore only a `View` offers `KeyFilter`. Rules run on a `Tx`, which uses fingerprints only to skip rows that
+//! can't exist.
 
 mod fingerprint_set;
 mod load;

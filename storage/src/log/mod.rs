@@ -2,8 +2,8 @@
 //! the consensus layer.
 //!
 //! All writes go through one queue, because their order matters. One writer makes the queued jobs durable in a single
-//! write. Readers see a write at once; its callback (`WriteCallback`) runs after the sync. After a failed write, every later
-//! operation fails until the process restarts. A full disk is not a failure: the writer waits for space.
+//! write. Readers see a write at once; its callback (`WriteCallback`) runs after the sync. After a failed write, every
+//! later operation fails until the process restarts. A full disk is not a failure: the writer waits for space.
 
 mod directory;
 mod file;
@@ -107,8 +107,8 @@ impl Log {
     /// Opens the log in `disk`, or creates an empty one.
     ///
     /// # Errors
-    /// `StorageError::Format` if another version wrote the files, `StorageError::Corrupt` if acknowledged data is lost, and
-    /// `StorageError::Io` for disk errors.
+    /// `StorageError::Format` if another version wrote the files, `StorageError::Corrupt` if acknowledged data is lost,
+    /// and `StorageError::Io` for disk errors.
     pub fn open(disk: Arc<dyn Disk>) -> Result<Log, StorageError> {
         Log::open_with(disk, LogOptions::default())
     }
