@@ -1,4 +1,4 @@
-# The texts of the control panel in English. Say what happens to the person's names and money, then the term if an engineer
+# The texts of the control panel in English. Say what happens to the user's names and money, then the term if an engineer
 # needs it. One word for one thing. Read each sentence aloud.
 
 ## Everywhere
@@ -36,7 +36,7 @@ hidden = hidden
 changed = changed
 reason = Reason
 reason-hint = The registrar is told. The journal keeps it.
-see-the-plan = See the plan…
+see-the-plan = See the preview…
 nothing-changes-yet = Nothing changes before you confirm on the next page.
 to-overview = To the overview
 
@@ -93,7 +93,7 @@ menu-contacts = Contacts
 menu-hosts = Hosts
 menu-transfers = Transfers
 menu-registrars = Registrars
-menu-zones = Zones and rules
+menu-zones = TLDs
 menu-reserved = Reserved names
 menu-prices = Prices
 menu-account = Account
@@ -101,19 +101,19 @@ menu-invoices = Invoices
 menu-cluster = Cluster
 menu-epp = EPP activity
 menu-approvals = Approvals
-menu-disclosure = Disclosure desk
+menu-disclosure = Disclosure requests
 menu-journal = Audit trail
-menu-people = People and roles
+menu-people = Users and roles
 menu-messages = Messages
 menu-access = Access
 group-register = Register
-group-rules = Rules
+group-rules = Policy
 group-operations = Operations
 group-trust = Trust
 group-portfolio = Portfolio
 group-connection = Connection
 group-organisation = Organisation
-group-money = Money
+group-money = Billing
 
 ## Log-in
 
@@ -143,7 +143,7 @@ problem-log-in-text = You are not signed in any more.
 problem-missing = There is no such page
 problem-missing-text = Perhaps the name is misspelt, or the object belongs to another registrar.
 problem-forbidden = Your role doesn’t allow this
-problem-forbidden-text = Ask a colleague who may manage people to give you another role.
+problem-forbidden-text = Ask a colleague who may manage users to give you another role.
 problem-foreign = This didn’t come from the control panel
 problem-foreign-text = For your safety nothing was changed. Open the page here and try again.
 problem-busy = Too much at once
@@ -184,7 +184,7 @@ task-transfer = Answer the transfer of { $name }
 task-transfer-goes = If nobody answers, the name moves to the other registrar.
 task-transfer-stays = If nobody answers, the name stays.
 task-approval = Decide on { $what }
-task-approval-text = A colleague planned it and needs a second person.
+task-approval-text = A colleague proposed it and needs your approval.
 task-certificate = Replace your client certificate
 task-certificate-text = Upload the new one now. Both work until the old one expires.
 task-messages = { $n ->
@@ -211,7 +211,7 @@ epp-a-day-label = { $n ->
     [one] In the last 30 days { $n } command was sent.
    *[other] In the last 30 days { $n } commands were sent.
 }
-carried-out = carried out
+carried-out = executed
 were-refused = refused
 
 ## Search
@@ -290,7 +290,7 @@ dns-no = not in the DNS
 das-free = available
 das-registered = registered
 das-other = not available
-life-hint = rules of .{ $zone }; times in UTC
+life-hint = policy of .{ $zone }; times in UTC
 life-registered = Registered
 life-transferred = Transferred
 life-active = Working
@@ -315,9 +315,9 @@ next-transferred-text = Unless its registrar answers before.
 next-kept = The transfer ends, and it stays
 next-kept-text = Unless its registrar answers before.
 next-unverified = It is held, and later deleted
-next-unverified-text = Unless its holder is verified.
+next-unverified-text = Unless its registrant is verified.
 next-lapsed = It is deleted
-next-lapsed-text = Unless its holder is verified.
+next-lapsed-text = Unless its registrant is verified.
 next-refund = A delete no longer gives money back
 next-refund-text = Until then it refunds the last years.
 next-renewed = It is renewed for a year
@@ -361,14 +361,14 @@ did-disclosure-ask = Data asked for
 did-disclosure-confirm = Request for data confirmed
 did-disclosure-propose = Request for data decided
 did-disclosure-approve = Decision about data approved
-did-disclosure-object = Holder answered a request for its data
+did-disclosure-object = Registrant answered a request for its data
 did-disclosure-collect = Code for data typed
 did-disclosure-look = Request for data read
 did-disclosure-lapse = Request for data never confirmed
 did-disclosure-warning = Staff warned of a request for data
-did-disclosure-tell = Holder told who got its data
+did-disclosure-tell = Registrant told who got its data
 did-disclosure-close = Copy of data removed
-did-disclosure-forget = Papers of a request removed
+did-disclosure-forget = Documents of a request removed
 did-requester-open = Account for requests opened
 did-requester-token = New token for an account for requests
 did-requester-close = Account for requests closed
@@ -396,7 +396,7 @@ did-contact-delete = Contact deleted
 did-contact-transfer = Transfer of a contact
 did-contact-look = Personal data shown
 did-poll-ack = Message read
-did-registrar-distrust = Proofs of a registrar distrusted
+did-registrar-distrust = Attestations of a registrar revoked
 did-book-all = Manual entries
 did-case-decide = Case decided
 did-import-begin = Import begun
@@ -406,14 +406,14 @@ did-registrar-update = Registrar changed
 did-registrar-password = Password changed
 did-registrar-suspend = Registrar suspended
 did-registrar-resume = Registrar let in again
-did-tld-create = Zone created
-did-policy-set = Rules changed
+did-tld-create = TLD created
+did-policy-set = Policy changed
 did-mark-name = Name reserved or blocked
 did-unmark-name = Name released
-did-person-add = Person added
-did-person-update = Person changed
+did-person-add = User added
+did-person-update = User changed
 did-person-secrets = New password and codes
-did-person-remove = Person removed
+did-person-remove = User removed
 did-session-begin = Signed in
 did-session-touch = Still signed in
 did-session-prove = Showed a code again
@@ -438,7 +438,7 @@ did-node-allocate = Node added
 did-node-certify = Certificate of a node renewed
 did-node-remove = Node removed
 did-payment = Payment entered
-did-policy-apply = Rules changed
+did-policy-apply = Policy changed
 did-list-stage = Part of a list stored
 did-tld-delete = TLD deleted
 did-registrar-delete = Registrar deleted
@@ -448,7 +448,7 @@ did-list-discard = Part of a list discarded
 did-provider-remove = DNS provider removed
 did-provider-set = DNS provider changed
 did-registrar-move-all = All names moved to another registrar
-did-repository-found = Registry founded
+did-repository-found = Registry bootstrapped
 did-reseal = Personal data sealed with the new key
 did-seller-set = Sender of invoices changed
 did-token-create = Allocation token created
@@ -520,9 +520,9 @@ act-cancel-button = Cancel it
 ## Registering
 
 register-names = Register names
-register-lede = Nothing is registered before you confirm a plan.
+register-lede = Nothing is registered before you confirm a preview.
 names-to-check = Names to check
-names-to-check-hint = Separate them with spaces, commas or new lines. Leave out the ending to check all zones.
+names-to-check-hint = Separate them with spaces, commas or new lines. Leave out the ending to check all TLDs.
 answer = Answer
 available = available
 taken = taken
@@ -554,21 +554,21 @@ names-taken = { $n ->
 }
 handle-hint = The handle of a contact of yours.
 
-## Plans
+## Previews
 
-plan-lede = Please read the plan. Nothing has changed yet.
+plan-lede = Please read the preview. Nothing has changed yet.
 plan-steps = Steps
 plan-step-form = Say what you want
-plan-step-read = Read the plan
+plan-step-read = Read the preview
 plan-step-done = It is done
 plan-step-colleague = A colleague approves it
-plan-hint = If somebody changes this before you click, nothing happens and you see a new plan.
+plan-hint = If somebody changes this before you click, nothing happens and you see a new preview.
 plan-charged = Charged
 plan-charged-text = to the account of the registrar
 plan-charged-nothing = it costs nothing
 plan-refunded = Given back
 plan-refunded-text = to the account of the registrar
-plan-booked = Booked
+plan-booked = Posted
 plan-booked-text = to the account of the registrar
 plan-approval = Approval
 plan-approval-one = 1 colleague
@@ -584,7 +584,7 @@ plan-told-text = { $n ->
 plan-created = { $name } is new
 plan-changed = What changes of { $name }
 plan-deleted = { $name } is gone afterwards
-plan-stale = Something has changed since you saw the plan, so nothing was done. This is the new plan.
+plan-stale = Something has changed since you saw the preview, so nothing was done. This is the new preview.
 plan-failed = Nothing was changed.
 send-for-approval = Send for approval
 service-create = Registration, { $years ->
@@ -703,7 +703,7 @@ short-reserved = reserved
 short-pending-transfer = a transfer waits
 advice-usual = Mend what the sentence names, and send the command again.
 advice-syntax = Compare the command with the schema. Send the elements in its order, and announce each extension when you log in.
-advice-exists = Choose another name. If you registered it yourself, the first command was carried out: look at it with an info.
+advice-exists = Choose another name. If you registered it yourself, the first command was executed: look at it with an info.
 advice-not-found = Check how it is spelt. If it doesn’t exist yet, create it first, then send the same command again.
 advice-not-sponsor = Ask for a transfer with the code of the owner.
 advice-authinfo-wrong = Ask the owner for a new transfer code. Codes end after some days.
@@ -723,7 +723,7 @@ certificate-next = Add the next certificate
 certificate-old = Withdraw a certificate
 certificate-pem = Certificate (PEM)
 certificate-hint = Two are valid at a time, so nothing stops while you change them.
-certificate-add = See the plan…
+certificate-add = See the preview…
 certificate-withdraw = Withdraw…
 certificate-ambiguous = These certificates are not one chain. Paste only the certificate of your client.
 certificate-unreadable = This is no certificate. Paste the text from “BEGIN CERTIFICATE” to “END CERTIFICATE”.
@@ -733,7 +733,7 @@ not-known = not known
 allowed-from = Allowed addresses
 allowed-from-hint = One address or network per line. Empty: from anywhere.
 from-anywhere = from anywhere
-networks-save = See the plan…
+networks-save = See the preview…
 network-unreadable = One of these is no address. Write 192.0.2.18 or 2001:db8::/32.
 access-title = Change how your systems get in
 
@@ -769,10 +769,10 @@ registrar-trust = Accept its proofs
 registrar-trust-title = Accept proofs from { $name }
 registrar-decline = Accept no new proofs
 registrar-decline-title = Accept no new proofs from { $name }
-registrar-distrust = Distrust its proofs
-registrar-distrust-title = Distrust the proofs from { $name }
-attests-yes = This registrar may verify holders. What it has verified is not asked again.
-attests-no = The registry accepts no proofs about holders from this registrar.
+registrar-distrust = Revoke its attestations
+registrar-distrust-title = Revoke the attestations of { $name }
+attests-yes = This registrar may verify registrants. What it has verified is not asked again.
+attests-no = The registry accepts no proofs about registrants from this registrar.
 status-tolerance = Status tolerance
 tolerance-on = This registrar may add a status that is already set, and remove one that is not.
 tolerance-off = This registrar gets an error if it adds a status that is already set, or removes one that is not.
@@ -780,26 +780,26 @@ registrar-tolerant = Turn tolerance on
 registrar-tolerant-title = Turn on status tolerance for { $name }
 registrar-strict = Turn tolerance off
 registrar-strict-title = Turn off status tolerance for { $name }
-distrust-since = Distrust proofs since
-distrust-hint = They no longer count. Their holders are asked again, some each day.
+distrust-since = Revoke attestations since
+distrust-hint = They no longer count. Their registrants are asked again, some each day.
 registrar-resume = Let it in again…
 registrar-resume-title = Let { $name } in again
 registrar-resume-text = It can log in, register and change names at once.
 
-## Zones
+## TLDs
 
-zone = Zone
+zone = TLD
 at-expiry = At the expiry
 expiry-renews = renewed automatically
 expiry-holds = stops working
 since-when = Since
 zone-since-text = served here
-change-rules = Change rules…
-rule = Rule
+change-rules = Change the policy…
+rule = Key
 value = Value
-all-rules = All rules
-rules-in-short = The rules in short
-rules-title = Change the rules of .{ $zone }
+all-rules = Policy keys
+rules-in-short = The policy in short
+rules-title = Change the policy of .{ $zone }
 rules-hint = Words stand in quotes, as "renew".
 brief-register = Register
 brief-register-text = For { $least } to { $most } years. A name deleted within { $days } days costs nothing.
@@ -822,7 +822,7 @@ mark-class = has its own price
 mark-free-reserved = no longer reserved
 mark-free-blocked = no longer blocked
 
-## Money
+## Billing
 
 account-none = There is no account yet.
 account-of = { $name }
@@ -831,7 +831,7 @@ account-change = What the account allows
 account-change-hint = Another currency opens another account.
 account-title = Change the account of { $name }
 payment-enter = Enter a payment
-payment-hint = Each reference is booked once.
+payment-hint = Each reference is posted once.
 payment-title = Enter a payment of { $name }
 currency = Currency
 currency-hint = Three letters, as EUR.
@@ -873,7 +873,7 @@ entry-vat = Tax
 entry-refund = Refund
 statement = Account statement
 statement-of = { $month }, in { $currency }
-domain-money = Money
+domain-money = Billing
 delete-gives-back = A delete gives back
 invoices-lede = What was bought in a month, as it was issued. Nothing of it changes afterwards.
 invoices-none = There is no invoice here. Each month is invoiced when it is over.
@@ -978,7 +978,7 @@ move-leader-ends = The new leader stays. You can move it again at any time.
 leader-moved = Node { $node } leads now.
 leader-not-moved = The leader could not be moved: { $why }
 
-safety = Zones and jobs
+safety = DNS zones and jobs
 jobs = Jobs
 jobs-paused = paused since the restore of { $date }
 job-deadlines = Deadlines
@@ -999,7 +999,7 @@ job-invoices-due = { $month } is being closed
 zone-published = published
 zone-serial = serial { $serial } of { $date }
 zone-begins = The first version is being built.
-zone-no-servers = Not published: the rule “dns” names no name servers.
+zone-no-servers = Not published: the policy key “dns” names no name servers.
 zone-stopped = stands still until somebody decides; the last good one stays in service
 backup = Last backup
 backup-made = { $date }, { $n } MiB
@@ -1011,7 +1011,7 @@ backup-failed = The last try failed.
 
 in-seconds = { $n } s
 in-milliseconds = { $n } ms
-plan-title = The plan
+plan-title = The preview
 drills-title = Try what happens when something fails
 drills-off = Drills are switched off. To allow them, set drills = true in [cluster] of cluster.toml, and restart the nodes.
 drills-few = A cluster survives a fault only with three voters or more, so there is nothing to try here.
@@ -1066,7 +1066,7 @@ drill-pace = Changes over time; where there is a gap, nothing could be changed
 
 journal-lede = Every change and every refusal, for ever.
 journal-filter = Filter the entries
-journal-filter-hint = Type a name, a person or a transaction id.
+journal-filter-hint = Type a name, a user or a transaction id.
 journal-none = No entry fits.
 outcome = Outcome
 failed = failed
@@ -1074,7 +1074,7 @@ failed = failed
 ## Approvals
 
 approvals-lede = What nobody does alone. Approve only what you have read.
-approvals-none = Nothing waits for a second person.
+approvals-none = Nothing waits for approval.
 asked-on = Asked on
 until-when = Until
 decided-by = Decided by
@@ -1087,11 +1087,11 @@ approval-and-more = { $name } and { $n } more
 approval-all = For all { $n } names with this author and reason; you see them next
 approval-balance = Change of the balance
 approval-grant = Approve…
-approval-grant-hint = It is carried out at once, exactly as planned.
+approval-grant-hint = It is executed at once, exactly as previewed.
 approval-refuse = Refuse…
 approval-refuse-hint = Nothing is changed.
 
-## People
+## Users
 
 about-you = About you
 you-may = You may
@@ -1104,21 +1104,21 @@ another = another
 end-sessions = Sign out everywhere
 end-sessions-hint = This session ends, too.
 people-lede = Each has a name of its own, and what its role allows.
-add-person = Add a person
+add-person = Add a user
 add-person-title = Add { $name }
 add-person-hint = Copy password and key now. Nobody can read them later.
-person-name-hint = Small letters, digits and hyphens. The journal names people, so a name is never used again.
+person-name-hint = Small letters, digits and hyphens. The journal names users, so a name is never used again.
 works-for = Works for
 new-secrets = New password and codes
-new-password-hint = Give it to the person. At least 12 characters.
+new-password-hint = Give it to the user. At least 12 characters.
 code-secret = Key for the authenticator app
-code-secret-hint = The person types it into the app once.
+code-secret-hint = The user types it into the app once.
 code-secret-unreadable = This is no key for an authenticator app. Take the one that was there.
 person-role = Change the role…
 person-role-title = Change the role of { $name }
 person-secrets = Set them…
 person-secrets-title = New password and codes for { $name }
-person-remove = Remove this person…
+person-remove = Remove this user…
 person-remove-title = Remove { $name }
 removed = Removed
 role-read-only = Reader of the registry
@@ -1143,27 +1143,27 @@ may-registrar-read = see registrars
 may-registrar-manage = accredit and suspend registrars
 may-registrar-access = change certificates, addresses and passwords
 may-account-read = see accounts and invoices
-may-account-credit = enter money by hand
-may-rules-read = see the rules of the zones
-may-rules-draft = plan changes of the rules
+may-account-credit = post payments and manual entries
+may-rules-read = see the policies of the TLDs
+may-rules-draft = draft changes of policies
 may-cluster-read = see the cluster
 may-cluster-operate = operate the cluster
 may-cluster-drill = make backups and drills
 may-epp-read = see EPP activity
 may-audit-read = see the audit trail
-may-person-read = see people
-may-person-manage = add and remove people, and change roles
-may-registry-move = bring names from another registry, and take copies of whole zones
+may-person-read = see users
+may-person-manage = add and remove users, and change roles
+may-registry-move = bring names from another registry, and take copies of whole TLDs
 
 ## Pages that open from a mail
 
 link-title = Is this your e-mail address?
-link-text = You got a mail from us because somebody named your address as that of the holder of:
+link-text = You got a mail from us because somebody named your address as that of the registrant of:
 link-more-names = and more
 link-yes = Yes, it is mine
 link-no = No, it is not mine
 link-sure = Is it really not yours?
-link-sure-text = If you say so, we ask the holder for another address. Until we have one, these names may stop working:
+link-sure-text = If you say so, we ask the registrant for another address. Until we have one, these names may stop working:
 link-sure-yes = It is not mine
 link-stop = Stop the change of your e-mail address?
 link-stop-text = Somebody told us that you have a new e-mail address. If you know nothing about it, stop the change. It is about:
@@ -1190,9 +1190,9 @@ claim-email = your e-mail address
 claim-phone = your telephone number
 problem-dead = This link does not work
 problem-dead-text = It may be old, or incomplete. Open the newest mail from us, and use the whole link in it.
-may-verification-read = see which holders have to prove what
+may-verification-read = see which registrants have to prove what
 may-verification-judge = say whether proofs are good, and give more time
-may-verification-hold = take names of holders out of the zone, or withdraw a case
+may-verification-hold = take names of registrants out of the zone, or withdraw a case
 may-disclosure-read = see requests for data that is not public
 may-disclosure-propose = read and decide such requests, with a reason
 may-disclosure-approve = approve decisions of colleagues, and open accounts for authorities
@@ -1200,25 +1200,25 @@ may-disclosure-approve = approve decisions of colleagues, and open accounts for 
 ## Asking for data that is not public
 
 ask-title = Ask who holds a domain name
-ask-lede = Much of what we know about the holders of names is not public. If you have a good reason, you can ask for it here. It is free of charge.
+ask-lede = Much of what we know about the registrants of names is not public. If you have a good reason, you can ask for it here. It is free of charge.
 ask-nowhere = The registrars of the names have this data. Ask the registrar: WHOIS and RDAP name it.
 ask-ground = Reason in law
 ask-why = Why do you need this data?
 ask-why-hint = Name the right that is at stake, and what you will do with the data. Don’t send documents.
 ask-name = Your name
-ask-name-hint = The holder can read who got its data, and why.
+ask-name-hint = The registrant can read who got its data, and why.
 ask-email-hint = We send you a link to confirm the request. The answer comes there, too.
-ask-field = The holder’s { $field }
+ask-field = The registrant’s { $field }
 ask-urgent = A life is at stake, or an attack is running now
 ask-button = Send the request
 ask-hint = You get an answer within 72 hours after you have confirmed it.
-ask-not-here = This is no name below a zone of this registry.
+ask-not-here = This is no name below a TLD of this registry.
 ask-name-wrong = Write your name in one line, with 200 characters at most.
 ask-email-wrong = This is no e-mail address that we can write to.
 ask-why-wrong = Say why you need the data, in 4,000 characters at most.
 ask-fields-none = Tick what you want to know.
 ask-free = Nobody has registered this name, so there is no data.
-ask-registrar = We don’t have the data of this name’s holder. Its registrar has it: ask there.
+ask-registrar = We don’t have the data of this name’s registrant. Its registrar has it: ask there.
 ask-sent-title = Now confirm your request
 ask-sent = We have sent a link to { $address }. Open it within a day, or the request is dropped.
 ask-code = Your code
@@ -1248,7 +1248,7 @@ request-public-text = Everybody can see what you asked for: look the name up in 
 request-not-held-text = We have no such data. The name is free, or only its registrar has the data.
 request-unconfirmed-state = not confirmed
 request-open-state = open
-request-proposed-state = waits for a second person
+request-proposed-state = waits for approval
 request-granted-state = given
 request-refused-state = refused
 request-public-state = public already
@@ -1284,24 +1284,24 @@ desk-people = { $n ->
     [one] 1 person
    *[other] { $n } people
 }
-desk-holder = The holder
+desk-holder = The registrant
 tell-before = is asked first
 tell-after = is told afterwards
 tell-later = is told afterwards, or later if silence is needed
 urgent = urgent
 urgent-text = A life is at stake, or an attack is running.
-quiet-text = The requester asks for silence towards the holder.
+quiet-text = The requester asks for silence towards the registrant.
 desk-received = Received
-desk-heard = The holder can answer until
+desk-heard = The registrant can answer until
 desk-proposed = Proposed
 desk-refuse = Refuse the request
 desk-approve = Approve a colleague’s decision
 desk-answered-on = Answered
 desk-by-rule = by the policy, without a person
-desk-holder-knows = The holder knows
+desk-holder-knows = The registrant knows
 desk-read = Read by the requester
 desk-petition = The request in its own words
-desk-objection = The holder says
+desk-objection = The registrant says
 desk-data = What could be given
 desk-data-hint = Only fields that were asked for and that the policy allows.
 desk-propose-hint = Tick what the requester gets. Tick nothing to refuse.
@@ -1313,16 +1313,16 @@ desk-confirm = Decide so
 
 ## The published policy
 
-policy-title = Data of holders in .{ $zone }
+policy-title = Data of registrants in .{ $zone }
 policy-was = In force from { $from } until { $until }
 policy-json = The same as JSON
 policy-from = In force from
 policy-until = Until
 policy-versions = All versions
-policy-publish-none = Everybody sees the country and state of a holder, and what its registrar discloses.
+policy-publish-none = Everybody sees the country and state of a registrant, and what its registrar discloses.
 policy-publish = Of companies and other legal persons everybody sees: { $fields }. Of people only what the registrar discloses.
-policy-verification = What holders must prove
-policy-verify-none = The registry asks holders for no proof. Their registrars do.
+policy-verification = What registrants must prove
+policy-verify-none = The registry asks registrants for no proof. Their registrars do.
 policy-level = Risk
 policy-want = To be proved
 policy-meanwhile = The name meanwhile
@@ -1331,7 +1331,7 @@ meanwhile-out = is registered, and does not work yet
 meanwhile-none = is not registered before the proof
 policy-asked-on = Asked
 asked-on-create = for a new name
-asked-on-registrant = when a name gets another holder
+asked-on-registrant = when a name gets another registrant
 asked-on-transfer = after a transfer
 asked-on-renew = at a renewal, if the proof is old
 asked-on-change = when proved data changes
@@ -1347,7 +1347,7 @@ fact-label = certain words in the name
 fact-registrar = certain registrars
 fact-names = many names
 fact-lapsed = a name lost for want of an answer
-policy-phone = Every holder needs one.
+policy-phone = Every registrant needs one.
 policy-disclosure = Who gets data that is not public
 policy-disclosure-none = The registry gives no data. Ask the registrar of the name.
 policy-clock = We answer within 72 hours, or within 24 if a life is at stake or an attack is running. What the policy does not list is refused.
@@ -1356,7 +1356,7 @@ policy-requests = Requests
 policy-median = Hours until people answered, median
 policy-late = Late answers
 policy-cases = Verification in { $year }
-policy-median-days = Days until holders answered, median
+policy-median-days = Days until registrants answered, median
 policy-count-reason = Cases with the reason “{ $word }”
 policy-count-level = Cases with the risk “{ $word }”
 policy-count-end-verified = Cases that ended with all proofs
@@ -1369,7 +1369,7 @@ policy-count-names-restored = Names restored
 policy-count-mails = Mails that asked for proofs
 fewer-than-5 = fewer than 5
 
-## What a holder reads about its data
+## What a registrant reads about its data
 
 log-page = Your data
 log-lede = We give data that is not public only to people who have a good reason in law. Here is everybody who got yours.
@@ -1453,9 +1453,9 @@ batch-names = { $n ->
 }
 batch-funds = { $amount } will be left
 batch-hint = A name that changes before you click is left out.
-batch-changed = Somebody changed it after you read the plan, so nothing was done. Please look at it again.
+batch-changed = Somebody changed it after you read the preview, so nothing was done. Please look at it again.
 batch-done = { $n } of { $all } names are done.
-batch-waits = { $n } of { $all } names wait for a second person.
+batch-waits = { $n } of { $all } names wait for approval.
 batch-missing = This name is not registered.
 batch-proved = The code is right. You can go on now.
 batch-go-on = Go on
@@ -1467,30 +1467,30 @@ what-changes = What changes
 not-done = not done
 not-known-yet = not known yet
 
-## Drafts of rules
+## Policy drafts
 
 menu-drafts = Drafts
-drafts-lede = Changes of rules that somebody prepares. They change nothing until a second person approves them.
-drafts-none = Nobody prepares a change. Begin one on the page of a zone:
+drafts-lede = Policy changes that somebody prepares. They change nothing until a colleague approves them.
+drafts-none = Nobody prepares a change. Begin one on the page of a TLD:
 draft-title = Draft
 draft-open = not sent yet
 draft-waits = waits for approval
 draft-in-force = in force
 draft-saved = saved by { $name }, { $date }
 draft-in-force-text = Everything in this draft is in force. You can discard it.
-draft-waits-text = A second person has to decide.
+draft-waits-text = A colleague has to decide.
 draft-see-approval = See the request
 draft-reason = Reason
 draft-reason-hint = It names the draft, and the journal keeps it.
 draft-add-prices = Prices…
 draft-add-promotion = Promotion…
 draft-add-phase = Phase…
-draft-add-rules = Other rules…
+draft-add-rules = Other keys…
 draft-drop = Discard the draft
-draft-drop-hint = The rules in force stay as they are.
+draft-drop-hint = The policy in force stays as it is.
 draft-same = These values are in force already, so there is nothing to save.
 draft-newer = A colleague saved this draft meanwhile. Open it again to see both changes, then repeat yours.
-draft-conflict = Somebody else changed the same rules
+draft-conflict = Somebody else changed the same keys
 draft-conflict-text = your values would replace theirs
 draft-was = Before
 draft-theirs = In force now
@@ -1500,7 +1500,7 @@ put-in-force = Put it in force
 see-changes = See what changes…
 change-prices = Change prices…
 prices-that-change = Prices that change
-rules-that-change = Rules that change
+rules-that-change = Policy changes
 price-of = Price
 price-from = From
 price-was = Now
@@ -1536,7 +1536,7 @@ promotion = Promotion
 percent-off = { $n } % off
 from-day = from { $date }
 new-phase-title = New phase of .{ $zone }
-new-phase-lede = Outside of its phases a zone is open to everybody.
+new-phase-lede = Outside of its phases a TLD is open to everybody.
 phase = Phase
 phase-sunrise = Trademark owners
 phase-landrush = Early registration
@@ -1554,14 +1554,14 @@ zone-dns = In the DNS
 ## Roles
 
 roles = Roles
-roles-lede = A role says what people may do.
+roles-lede = A role says what users may do.
 permissions = Permissions
 role-usual = as usual
 role-changed = changed
 role-new = New role
 role-name = Name
 role-name-hint = Lower-case letters, digits and hyphens.
-role-hint = People with this role are affected at once. A second person must approve it.
+role-hint = Users with this role are affected at once. A colleague must approve it.
 role-title = Permissions of the role { $name }
 role-all = This role always has every permission, so that nobody can lock the registry out.
 own-secrets = New password and codes
@@ -1595,7 +1595,7 @@ expiry-weeks-label = { $n ->
 }
 week-from = Week from
 
-## Verified holders
+## Verified registrants
 
 menu-verification = Verification
 cases-lede = { $leaving }, { $waiting }.
@@ -1609,7 +1609,7 @@ cases-waiting = { $n ->
     [one] { $n } case waits for you
    *[other] { $n } cases wait for you
 }
-cases-none = No holder has to prove anything at the moment.
+cases-none = No registrant has to prove anything at the moment.
 proof-name = Name
 proof-address = Address
 proof-email = E-mail
@@ -1623,7 +1623,7 @@ case-wanted = Missing
 case-review = waits for you
 case-braked = stopped: too many names at once
 case-out = out of the zone
-case-asked = holder was asked
+case-asked = registrant was asked
 case-leaves = names leave the zone
 case-deleted = names are deleted
 case-leaves-on = leave the zone on { $date }
@@ -1639,18 +1639,18 @@ case-withdraw = Withdraw the case
 case-days = Days
 case-days-hint = only to give more time
 case-level = Level
-case-open = Ask the holder for proofs…
-case-open-title = Ask the holder of { $name } for proofs
-judge-title = Judge the proofs
+case-open = Ask the registrant for proofs…
+case-open-title = Ask the registrant of { $name } for proofs
+judge-title = Review the proofs
 judge-of = Proofs of { $name }
 judge-leave = no change
 judge-good = is right
 judge-wrong = is false
 judge-back = not enough, ask again
-name-out = out of the zone until its holder answers
-name-asked = its holder has to answer
-name-lapsed = deleted, because its holder did not prove:
-name-free = nothing is missing from its holder
+name-out = out of the zone until its registrant answers
+name-asked = its registrant has to answer
+name-lapsed = deleted, because its registrant did not prove:
+name-free = nothing is missing from its registrant
 
 ## Accounts of requesters
 
@@ -1672,14 +1672,14 @@ requester-reason-hint = Call back a number from a public source, and note here w
 
 ## Particulars of serious commands
 
-free-of-charge = nothing: this is a gift from the registry
+free-of-charge = nothing: the registry waives the fee
 import-source = Fingerprint of the source
 listed-name = Listed name
 listed-premium = Premium names
 listed-reserved = Reserved names
 listed-omitted = Names not shown
 key-epoch = Key
-seller-alone = One person may book up to
+seller-alone = One user may post up to
 seller-company = Company register
 seller-tax-due = Tax is due
 seller-tax-invoice = with the invoice

@@ -194,7 +194,7 @@ async fn the_form_says_what_is_wrong_and_keeps_its_text() {
     let harness = setup();
     let index = harness.index();
     for (field, value, says) in [
-        ("domain", "example.org", "no name below a zone"),
+        ("domain", "example.org", "no name below a TLD"),
         ("email", "rita", "no e-mail address"),
         ("name", "", "Write your name"),
         ("why", " ", "Say why"),

@@ -92,7 +92,7 @@ async fn price_is_drafted_previewed_and_approved() {
     // finance may draft and approve, so a second user decides
     let sent = confirm(&harness, user_name, &draft).await;
     assert!(sent.status == 303 && sent.location.starts_with("/approvals/"), "{} {}", sent.status, sent.text);
-    assert!(harness.get(user_name, &saved.location).await.text.contains("A second person has to decide"));
+    assert!(harness.get(user_name, &saved.location).await.text.contains("A colleague has to decide"));
     let to = sent.location.split('?').next().unwrap().to_owned();
     let preview = harness.post("finance", &to, &[("say", "grant")]).await;
     assert_eq!(confirm(&harness, "finance", &preview).await.status, 303);
@@ -178,7 +178,7 @@ async fn staff_decide_what_registrants_must_prove() {
     let contact = harness.get("support", "/contacts/alpha-owner").await;
     assert!(contact.text.contains("verified since"), "{}", contact.text);
     let name = harness.get("alpha-owner", "/domains/alpha-asked.secure").await;
-    assert!(name.text.contains("nothing is missing from its holder"), "{}", name.text);
+    assert!(name.text.contains("nothing is missing from its registrant"), "{}", name.text);
     // TLDs that don't verify show nothing of it
     assert!(!harness.get("support", "/domains/alpha-name.test").await.text.contains("proof"));
     let preview = harness.post("alpha-owner", "/contacts/alpha-owner/judge", &judge).await;

@@ -71,7 +71,7 @@ async fn raise_renewal_price(browser: &Browser, colleague: &Browser) {
     browser.wait_for_text("1 Oct 2027").await;
     browser.press("Send for approval").await;
     assert!(browser.steps() <= 5);
-    colleague.approve("Rules changed").await;
+    colleague.approve("Policy changed").await;
 }
 
 async fn launch_promotion(browser: &Browser, colleague: &Browser) {
@@ -83,7 +83,7 @@ async fn launch_promotion(browser: &Browser, colleague: &Browser) {
     browser.press("See what changes").await;
     browser.press("Send for approval").await;
     assert!(browser.steps() <= 4);
-    colleague.approve("Rules changed").await;
+    colleague.approve("Policy changed").await;
 }
 
 async fn compare_invoice_with_statement(browser: &Browser) {

@@ -67,7 +67,7 @@ async fn disclosure_needs_two_approvers_the_link_and_the_code() {
     browser.wait_for_text(GRANTED).await;
     browser.check("wants-name").await;
     browser.fill("reason", "The trademark is registered").await;
-    browser.press("See the plan").await;
+    browser.press("See the preview").await;
     browser.press("Decide so").await;
     browser.wait_for_text("Proposed").await;
     browser.log_out().await;
@@ -75,7 +75,7 @@ async fn disclosure_needs_two_approvers_the_link_and_the_code() {
     browser.log_in("colleague").await;
     browser.open("/disclosure").await;
     browser.follow("example.test").await;
-    browser.press("See the plan").await;
+    browser.press("See the preview").await;
     browser.press("Decide so").await;
     browser.wait_for_text("colleague").await;
     browser.log_out().await;

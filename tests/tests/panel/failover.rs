@@ -32,7 +32,7 @@ async fn form_survives_leader_failure() {
         browser.wait_for_text("Life cycle").await;
     };
     browser.in_new_tab(read).await;
-    browser.press("See the plan").await;
+    browser.press("See the preview").await;
     browser.wait_for_text("3 years").await;
     browser.press("Renew it").await;
     browser.wait_for_text("Your text is still here").await;

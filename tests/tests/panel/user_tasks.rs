@@ -24,7 +24,7 @@ async fn runs_a_drill() {
     browser.log_in("staff").await;
     let has_begun = async || {
         browser.open("/cluster").await;
-        browser.press("See the plan").await;
+        browser.press("See the preview").await;
         browser.wait_for_text("How it ends").await;
         browser.press("Begin now").await;
         // It does not begin while a node is busy and answers late.
@@ -89,7 +89,7 @@ async fn accredit_registrar(browser: &Browser) {
     ] {
         browser.fill(field, text).await;
     }
-    browser.press("See the plan").await;
+    browser.press("See the preview").await;
     browser.wait_for_text("Nothing has changed yet").await;
     browser.press("Send for approval").await;
     browser.wait_for_text("waits").await;
@@ -115,7 +115,7 @@ async fn read_history(browser: &Browser) {
 /// One user proposes the change and another approves it, because nobody can do both.
 async fn change_policy_with_approval(browser: &Browser) {
     browser.open("/zones/example").await;
-    browser.follow("Change rules").await;
+    browser.follow("Change the policy").await;
     browser.fill("transfer_pending_days", "7").await;
     browser.fill("title", "registrars asked for it").await;
     browser.press("See what changes").await;
@@ -128,7 +128,7 @@ async fn change_policy_with_approval(browser: &Browser) {
     browser.log_in("colleague").await;
     browser.approve("Registrar accredited").await;
     browser.reload_until("/registrars", "Names & Sons").await;
-    browser.approve("Rules changed").await;
+    browser.approve("Policy changed").await;
     browser.open("/zones/example").await;
     browser.wait_for_text("The old registrar has 7 days to answer").await;
 }
@@ -138,14 +138,14 @@ async fn register_domains(browser: &Browser) {
     browser.search("saltworks.example").await;
     browser.follow("See whether the name is available").await;
     browser.wait_for_text("available").await;
-    browser.press("See the plan").await;
+    browser.press("See the preview").await;
     browser.wait_for_text("Nothing has changed yet").await;
     browser.press("Register it").await;
     browser.wait_for_text("The number of this change is").await;
     browser.wait_for_text("saltworks").await;
     // several domains with one preview
     browser.open("/domains/new?names=saltpan.example,saltmarsh.example").await;
-    browser.press("See the plan").await;
+    browser.press("See the preview").await;
     browser.wait_for_text("Nothing has changed yet").await;
     browser.press("Register").await;
     browser.wait_for_text("2 of 2 names are done").await;
@@ -171,7 +171,7 @@ async fn rotate_certificate(browser: &Browser) {
     for _ in 0..2 {
         browser.open("/access").await;
         browser.fill("certificate", &pem()).await;
-        browser.press("See the plan").await;
+        browser.press("See the preview").await;
         browser.wait_for_text("Nothing has changed yet").await;
         browser.press("Save").await;
         browser.wait_for_text("The number of this change is").await;
@@ -183,7 +183,7 @@ async fn rotate_certificate(browser: &Browser) {
 }
 
 async fn renew_by_keyboard(browser: &Browser) {
-    for text in ["Domains", "example.test", "Renew", "See the plan", "Renew it"] {
+    for text in ["Domains", "example.test", "Renew", "See the preview", "Renew it"] {
         browser.tab_to(text).await;
     }
     browser.wait_for_text("The number of this change is").await;
