@@ -5,6 +5,7 @@
 mod cli_io;
 mod doc_links;
 mod module_cycles;
+mod mutation_script;
 mod source_files;
 mod test_files;
 
