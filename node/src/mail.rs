@@ -1,6 +1,10 @@
 //! Mail to registrants: the settings of this node, and metrics of the queue.
 
-use crate::{consensus::may_act_externally, error::FatalError, jobs::Jobs};
+use crate::{
+    consensus::may_act_externally,
+    error::FatalError,
+    jobs::{JobError, Jobs},
+};
 use cluster::{ClusterFile, MailTls};
 use job::JobSpec;
 use mail::{MailDispatcher, MailSettings, SmtpServer, SmtpTls, VerificationProvider, smtp::read_password};
@@ -83,12 +87,9 @@ impl Jobs {
         loop {
             job.wait().await;
             let check = async {
-                let tlds = tld::all(&self.cluster.store().view()).map_err(|error| error.to_string())?;
+                let tlds = tld::all(&self.cluster.store().view())?;
                 match tlds.iter().find(|(_, tld)| !tld.policy.verify.is_empty()) {
-                    Some((name, _)) => Err(format!(
-                        "the TLD {name} verifies registrants, but cluster.toml has no [mail] section: they get no mail, \
-                         and their domains will leave the zone; see docs/how-to/mail.md"
-                    )),
+                    Some((name, _)) => Err(JobError::NoMailServer(name.to_string())),
                     None => Ok(()),
                 }
             };

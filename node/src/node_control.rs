@@ -249,17 +249,17 @@ fn to_hex(digest: u128) -> String {
 
 impl BackupControl for NodeController {
     async fn start_backup(&self) -> Result<BackupStatus, String> {
-        self.backups.start_backup().await
+        self.backups.start_backup().await.map_err(|e| e.to_string())
     }
 
     async fn backup_status(&self) -> Result<BackupStatus, String> {
-        self.backups.status().await
+        self.backups.status().await.map_err(|e| e.to_string())
     }
 }
 
 impl DrillControl for NodeController {
     async fn start_drill(&self, kind: DrillKind) -> Result<DrillReport, String> {
-        self.drills.start(kind).await
+        self.drills.start(kind).await.map_err(|e| e.to_string())
     }
 
     fn last_drill(&self) -> Option<DrillReport> {
@@ -280,7 +280,8 @@ impl MailControl for NodeController {
 
 impl KeyControl for NodeController {
     async fn node_keys(&self) -> BTreeMap<u64, NodeKeys> {
-        self.key_ring.keys_by_node(&self.cluster).await
+        let by_node = self.key_ring.keys_by_node(&self.cluster).await;
+        by_node.into_iter().map(|(id, keys)| (id, keys.map_err(|e| e.to_string()))).collect()
     }
 
     async fn generate_key(
@@ -290,11 +291,11 @@ impl KeyControl for NodeController {
     ) -> Result<KeyFingerprint, String> {
         let key_ring = self.key_ring.clone();
         let drawn = tokio::task::spawn_blocking(move || key_ring.generate(epoch, proposed)).await;
-        drawn.map_err(|e| e.to_string())?
+        drawn.map_err(|e| e.to_string())?.map_err(|e| e.to_string())
     }
 
     async fn distribute_key(&self, epoch: u32) -> Result<Vec<u64>, String> {
-        self.key_ring.distribute(&self.cluster, epoch).await
+        self.key_ring.distribute(&self.cluster, epoch).await.map_err(|e| e.to_string())
     }
 }
 

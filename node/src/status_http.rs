@@ -55,6 +55,19 @@ pub struct Readiness {
     set_clock: Mutex<ClockState>,
 }
 
+/// Why `/readyz` fails.
+#[derive(Debug, thiserror::Error)]
+enum NotReady {
+    #[error("not serving yet")]
+    Starting,
+    #[error("the disk is full: this node acknowledges nothing until there is room")]
+    DiskFull,
+    #[error("the clock: {0}")]
+    Clock(ClockState),
+    #[error("no leader with a majority: the answers are not getting fresher")]
+    NoQuorum,
+}
+
 impl Readiness {
     /// Whether the services are open.
     pub fn set_serving(&self, value: bool) {
@@ -84,22 +97,22 @@ impl Readiness {
         self.check().is_ok()
     }
 
-    fn check(&self) -> Result<String, String> {
+    fn check(&self) -> Result<(), NotReady> {
         let clock = *self.set_clock.lock().unwrap_or_else(PoisonError::into_inner);
         if !self.set_serving.load(Ordering::Acquire) {
-            return Err("not serving yet\n".into());
+            return Err(NotReady::Starting);
         }
         if self.set_disk_full.load(Ordering::Acquire) {
-            return Err("the disk is full: this node acknowledges nothing until there is room\n".into());
+            return Err(NotReady::DiskFull);
         }
         // If the clock is wrong, report it first, because it can be the reason why there is no progress.
         if clock.is_wrong() {
-            return Err(format!("the clock: {clock}\n"));
+            return Err(NotReady::Clock(clock));
         }
         if !self.has_quorum() {
-            return Err("no leader with a majority: the answers are not getting fresher\n".into());
+            return Err(NotReady::NoQuorum);
         }
-        Ok("ready\n".into())
+        Ok(())
     }
 }
 
@@ -171,8 +184,10 @@ impl StatusServer {
             },
             "/healthz" => plain(StatusCode::OK, "alive\n"),
             "/readyz" => match self.readiness.check() {
-                Ok(word) => with_type(StatusCode::OK, PLAIN, word.into()),
-                Err(word) => with_type(StatusCode::SERVICE_UNAVAILABLE, PLAIN, word.into()),
+                Ok(()) => plain(StatusCode::OK, "ready\n"),
+                Err(reason) => {
+                    with_type(StatusCode::SERVICE_UNAVAILABLE, PLAIN, format!("{reason}\n").into())
+                }
             },
             _ => plain(StatusCode::NOT_FOUND, "here are /metrics, /healthz and /readyz\n"),
         }

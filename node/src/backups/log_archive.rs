@@ -1,6 +1,6 @@
 //! The job that archives the log.
 
-use super::{BackupService, BoxError};
+use super::{BackupService, BackupServiceError};
 use backup::{BackupCatalog, BackupError, BackupLocation, LogArchiver};
 use job::{Job, JobProgress};
 use registry::Timestamp;
@@ -40,7 +40,7 @@ impl BackupService {
         &self,
         cursor: Option<ArchiveCursor>,
         progress: &JobProgress,
-    ) -> Result<ArchiveCursor, BoxError> {
+    ) -> Result<ArchiveCursor, BackupServiceError> {
         let status = self.cluster.status();
         // In another term, another node may have been the leader, and may have saved log entries.
         let ArchiveCursor { location, mut archive, term, lagging: were_lagging } =
@@ -64,7 +64,7 @@ impl BackupService {
             let entries =
                 tokio::task::spawn_blocking(move || cluster.read_entries(from, SEGMENT_BYTES)).await??;
             let Some((first, _)) = entries.first() else {
-                return Err(format!("entry {next} is no longer in this node's log").into());
+                return Err(BackupServiceError::Purged(next));
             };
             if *first != next {
                 tracing::error!(
@@ -93,7 +93,7 @@ impl BackupService {
         }
     }
 
-    async fn resume(&self, location: &BackupLocation) -> Result<LogArchiver, BoxError> {
+    async fn resume(&self, location: &BackupLocation) -> Result<LogArchiver, BackupServiceError> {
         let (node, store) = (self.cluster.id(), self.cluster.store());
         match LogArchiver::resume(location, node, store.applied()).await {
             Ok(Some(archive)) => Ok(archive),

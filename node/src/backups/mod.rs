@@ -16,7 +16,6 @@ use cluster::{BackupConfig, ClusterFile, NodeBundle};
 use job::{Job, JobProgress, JobSpec};
 use registry::tld::repository;
 use std::{
-    error::Error,
     sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError},
     time::Duration,
 };
@@ -30,7 +29,26 @@ const SPEC: JobSpec = JobSpec { deadline: Duration::from_secs(600), ..JobSpec::D
 /// How long an operator waits for the list of backups.
 const LIST_TIMEOUT: Duration = Duration::from_secs(20);
 
-type BoxError = Box<dyn Error + Send + Sync>;
+/// Why a node can't make or list backups.
+#[derive(Debug, thiserror::Error)]
+pub enum BackupServiceError {
+    #[error(
+        "cluster.toml names no place for backups; add [backup] with a line such as to = \"/backup\", and restart the nodes"
+    )]
+    NotConfigured,
+    #[error("{0}: timed out")]
+    OpenTimeout(String),
+    #[error("{0}: no response within {LIST_TIMEOUT:?}")]
+    ListTimeout(String),
+    #[error("entry {0} is no longer in this node's log")]
+    Purged(u64),
+    #[error(transparent)]
+    Backup(#[from] BackupError),
+    #[error(transparent)]
+    Log(#[from] std::io::Error),
+    #[error(transparent)]
+    Task(#[from] tokio::task::JoinError),
+}
 
 /// Makes backups of one cluster.
 pub struct BackupService {
@@ -126,33 +144,31 @@ impl BackupService {
     }
 
     /// Returns this cluster's prefix at the backup location.
-    async fn open_location(&self) -> Result<BackupLocation, BoxError> {
+    async fn open_location(&self) -> Result<BackupLocation, BackupServiceError> {
         if let Some(bucket) = self.bucket.get() {
             return Ok(bucket.clone());
         }
-        let (name, config) = self.config.clone().ok_or(
-            "cluster.toml names no place for backups; add [backup] with a line such as to = \"/backup\", and restart the \
-             nodes",
-        )?;
+        let (name, config) = self.config.clone().ok_or(BackupServiceError::NotConfigured)?;
         let opened =
             timeout(LIST_TIMEOUT, spawn_blocking(move || BackupLocation::open_or_create(&name))).await;
-        let location =
-            opened.map_err(|_| format!("{}: timed out", config.to))???.for_cluster(&self.owner.cluster_id);
+        let location = opened
+            .map_err(|_| BackupServiceError::OpenTimeout(config.to.clone()))???
+            .for_cluster(&self.owner.cluster_id);
         Ok(if config.is_directory() { location } else { self.bucket.get_or_init(|| location).clone() })
     }
 
     /// The location for a job, whose deadline starts again with each successful request.
-    async fn location_with_progress(&self, progress: &JobProgress) -> Result<BackupLocation, BoxError> {
+    async fn location_with_progress(
+        &self,
+        progress: &JobProgress,
+    ) -> Result<BackupLocation, BackupServiceError> {
         let progress = progress.clone();
         Ok(self.open_location().await?.with_progress(move || progress.report()))
     }
 
     /// Starts a backup, unless one is in progress.
-    ///
-    /// # Errors
-    /// No backup location is configured.
-    pub async fn start_backup(self: &Arc<Self>) -> Result<BackupStatus, String> {
-        let location = self.open_location().await.map_err(|e| e.to_string())?;
+    pub async fn start_backup(self: &Arc<Self>) -> Result<BackupStatus, BackupServiceError> {
+        let location = self.open_location().await?;
         if let Some(running) = self.try_start() {
             tokio::spawn(async move {
                 if let Err(reason) = running.create(&location).await {
@@ -163,28 +179,23 @@ impl BackupService {
         self.status().await
     }
 
-    /// Fails if no backup location is configured, or it can't be read.
-    pub async fn status(&self) -> Result<BackupStatus, String> {
-        let location = self.open_location().await.map_err(|e| e.to_string())?;
+    pub async fn status(&self) -> Result<BackupStatus, BackupServiceError> {
+        let location = self.open_location().await?;
         let status = {
             let state = self.state();
             let (running, begun, failure) = (state.running, state.begun, state.failure.clone());
             BackupStatus { place: location.to_string(), running, begun, failure, last: None }
         };
         // Read this after the status. Then a client that sees the end of a backup also finds it here.
-        let catalogue = timeout(LIST_TIMEOUT, self.catalogue()).await;
-        let catalogue =
-            catalogue.map_err(|_| format!("{location}: no response within {LIST_TIMEOUT:?}"))??;
-        Ok(BackupStatus { last: catalogue.backups.last().map(backup_view), ..status })
+        let catalog = timeout(LIST_TIMEOUT, self.catalog()).await;
+        let catalog = catalog.map_err(|_| BackupServiceError::ListTimeout(location.to_string()))??;
+        Ok(BackupStatus { last: catalog.backups.last().map(backup_view), ..status })
     }
 
     /// Lists the backups of this cluster.
-    ///
-    /// # Errors
-    /// No backup location is configured, or it can't be read.
-    pub async fn catalogue(&self) -> Result<BackupCatalog, String> {
-        let location = self.open_location().await.map_err(|e| e.to_string())?;
-        BackupCatalog::load(location).await.map_err(|e| e.to_string())
+    pub async fn catalog(&self) -> Result<BackupCatalog, BackupServiceError> {
+        let location = self.open_location().await?;
+        Ok(BackupCatalog::load(location).await?)
     }
 
     /// `None` if a backup is in progress.

@@ -1,6 +1,6 @@
 //! The jobs that back up the whole state, and delete old backups. While nothing is due, they send no request.
 
-use super::{BackupService, BoxError};
+use super::{BackupService, BackupServiceError};
 use backup::{BackupCatalog, BackupManifest};
 use job::{Job, JobProgress};
 use registry::{Backend, Timestamp};
@@ -28,7 +28,7 @@ impl BackupService {
         every_h: u32,
         newest: &mut Option<Timestamp>,
         progress: &JobProgress,
-    ) -> Result<(), BoxError> {
+    ) -> Result<(), BackupServiceError> {
         let is_due = |newest: Option<Timestamp>| {
             let known = self.state();
             known.gaps > known.gaps_covered
@@ -80,12 +80,12 @@ impl BackupService {
         start: Timestamp,
         next: Option<Timestamp>,
         progress: &JobProgress,
-    ) -> Result<Timestamp, BoxError> {
+    ) -> Result<Timestamp, BackupServiceError> {
         if let Some(next) = next.filter(|next| start < *next) {
             return Ok(next);
         }
-        let catalogue = BackupCatalog::load(self.location_with_progress(progress).await?).await?;
-        let pruned = backup::prune(&catalogue, start).await?;
+        let catalog = BackupCatalog::load(self.location_with_progress(progress).await?).await?;
+        let pruned = backup::prune(&catalog, start).await?;
         if !pruned.backups.is_empty() {
             let (backups, log_files) = (pruned.backups.len(), pruned.log_files);
             tracing::info!(backups, log_files, "old backups were deleted");

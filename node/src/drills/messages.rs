@@ -1,6 +1,6 @@
 //! Requests that inject faults in other nodes, and their responses.
 
-use super::DrillRunner;
+use super::{DrillError, DrillRunner};
 use crate::{fault_injection::FAULT_DURATION_MAX, process};
 use raft::RaftRole;
 use serde::{Deserialize, Serialize};
@@ -48,26 +48,31 @@ pub(super) struct DrillResponse {
 
 impl DrillRunner {
     /// Sends a request to a member.
-    pub(super) async fn send_request(&self, to: u64, order: DrillRequest) -> Result<DrillResponse, String> {
+    pub(super) async fn send_request(
+        &self,
+        to: u64,
+        order: DrillRequest,
+    ) -> Result<DrillResponse, DrillError> {
         let mut request = vec![DRILL_REQUEST];
         request.extend(codec::encode_record(&order));
-        let response =
-            self.cluster.request(to, request, RESPONSE_TIMEOUT).await.map_err(|e| e.to_string())?;
-        codec::decode_record(&response).map_err(|_| "an answer that can't be read".to_owned())
+        let response = self.cluster.request(to, request, RESPONSE_TIMEOUT).await?;
+        codec::decode_record(&response).map_err(|_| DrillError::MalformedResponse)
     }
 
     /// Handles a member's request, which begins with [`DRILL_REQUEST`].
-    ///
-    /// # Errors
-    /// The member may not ask this, or drills are not allowed here.
-    pub async fn handle_request(&self, from: u64, role: RaftRole, request: &[u8]) -> Result<Vec<u8>, String> {
+    pub async fn handle_request(
+        &self,
+        from: u64,
+        role: RaftRole,
+        request: &[u8],
+    ) -> Result<Vec<u8>, DrillError> {
         if role == RaftRole::Edge {
-            return Err("an edge starts no drills".into());
+            return Err(DrillError::FromEdge);
         }
-        let order = codec::decode_record(&request[1..]).map_err(|_| "the order can't be read")?;
+        let order = codec::decode_record(&request[1..]).map_err(|_| DrillError::MalformedRequest)?;
         if order != DrillRequest::Tell {
             if !self.allowed {
-                return Err(super::FORBIDDEN.into());
+                return Err(DrillError::Forbidden);
             }
             tracing::warn!(from, ?order, "a drill begins here");
             self.inject_fault(order);

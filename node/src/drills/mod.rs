@@ -3,6 +3,7 @@
 //! `orders` has the messages between nodes, `probe` the writes, and `scenes` the steps of each drill. [`crate::fault_injection`]
 //! has the faults themselves. Every fault ends automatically. All nodes keep the result.
 
+mod error;
 mod messages;
 mod scenarios;
 mod write_probe;
@@ -18,6 +19,7 @@ use crate::{
 };
 use admin::wire::{DateTime, DrillKind, DrillReport, Milestone};
 use cluster::{ClusterFile, NodeBundle};
+pub use error::DrillError;
 pub use messages::DRILL_REQUEST;
 use messages::DrillRequest;
 use registry::{Actor, Backend, Command, SvTridGenerator, cluster::drill::DrillRecord};
@@ -30,8 +32,6 @@ use std::{
 use tokio::{sync::mpsc, time::sleep};
 use write_probe::WriteProbe;
 
-const FORBIDDEN: &str =
-    "no drills are allowed: set drills = true in [cluster] of cluster.toml and restart the nodes";
 /// How long the writes continue after the last event, for the chart.
 const COOL_DOWN: Duration = Duration::from_secs(1);
 /// The folder for a test backup, inside the node's own. Each drill creates and removes it.
@@ -105,9 +105,9 @@ impl DrillRunner {
     ///
     /// # Errors
     /// Drills are not allowed, one is in progress, or the cluster already has a problem.
-    pub async fn start(self: &Arc<DrillRunner>, kind: DrillKind) -> Result<DrillReport, String> {
+    pub async fn start(self: &Arc<DrillRunner>, kind: DrillKind) -> Result<DrillReport, DrillError> {
         if !self.allowed {
-            return Err(FORBIDDEN.into());
+            return Err(DrillError::Forbidden);
         }
         self.ensure_cluster_healthy().await?;
         let report = DrillReport {
@@ -121,7 +121,7 @@ impl DrillRunner {
         {
             let mut last = self.report();
             if last.as_ref().is_some_and(|last| last.running) {
-                return Err("a drill is under way; `namingo-admin drill status` shows it".into());
+                return Err(DrillError::InProgress);
             }
             *last = Some(report.clone());
         }
@@ -132,18 +132,16 @@ impl DrillRunner {
     }
 
     /// Checks that every other node is ready, because a drill would make an existing problem worse.
-    async fn ensure_cluster_healthy(&self) -> Result<(), String> {
+    async fn ensure_cluster_healthy(&self) -> Result<(), DrillError> {
         let status = self.cluster.status();
         if status.voters.len() < 3 {
-            return Err(
-                "a cluster with fewer than three voters survives no fault, so there is nothing to try".into(),
-            );
+            return Err(DrillError::TooFewVoters);
         }
         for id in status.members.keys().filter(|id| **id != status.id) {
             match self.send_request(*id, DrillRequest::Tell).await {
                 Ok(state) if state.ready => {}
-                Ok(_) => return Err(format!("node {id} is not ready; see to it first")),
-                Err(reason) => return Err(format!("node {id} does not answer, see to it first: {reason}")),
+                Ok(_) => return Err(DrillError::NotReady(*id)),
+                Err(reason) => return Err(DrillError::Unreachable { node: *id, cause: Box::new(reason) }),
             }
         }
         Ok(())
@@ -157,7 +155,7 @@ impl DrillRunner {
         sleep(COOL_DOWN).await;
         if let Some(report) = &mut *self.report() {
             probe.fill_report(report);
-            report.problems.extend(result.err());
+            report.problems.extend(result.err().map(|error| error.to_string()));
             let all_reached = report.moments.iter().all(|milestone| milestone.at_ms.is_some());
             report.passed = all_reached && report.failed_writes == 0 && report.problems.is_empty();
             tracing::warn!(%kind, passed = report.passed, write_gap_ms = report.write_gap_ms, "the drill is over");

@@ -1,6 +1,6 @@
 //! The steps of each drill.
 
-use super::{DrillRunner, messages::DrillRequest, write_probe::WriteProbe};
+use super::{DrillError, DrillRunner, messages::DrillRequest, write_probe::WriteProbe};
 use admin::wire::{DrillKind, Milestone};
 use backup::{BackupCatalog, BackupManifest};
 use std::time::{Duration, Instant};
@@ -58,7 +58,7 @@ impl DrillRunner {
         others
     }
 
-    pub(super) async fn run_scenario(&self, kind: DrillKind, probe: &WriteProbe) -> Result<(), String> {
+    pub(super) async fn run_scenario(&self, kind: DrillKind, probe: &WriteProbe) -> Result<(), DrillError> {
         sleep(WARM_UP).await;
         let ms = FAULT_MS;
         match kind {
@@ -74,7 +74,7 @@ impl DrillRunner {
     }
 
     /// Causes a fault in the leader and waits for another one.
-    async fn disrupt_leader(&self, order: DrillRequest, probe: &WriteProbe) -> Result<(), String> {
+    async fn disrupt_leader(&self, order: DrillRequest, probe: &WriteProbe) -> Result<(), DrillError> {
         let victim = self.ensure_remote_leader().await?;
         let before = self.send_request(victim, DrillRequest::Tell).await?;
         let term = self.cluster.status().term;
@@ -95,16 +95,16 @@ impl DrillRunner {
     }
 
     /// Returns the leader. If it is this node, hands over first.
-    async fn ensure_remote_leader(&self) -> Result<u64, String> {
+    async fn ensure_remote_leader(&self) -> Result<u64, DrillError> {
         let own = self.cluster.status();
         if own.leader == Some(own.id) {
-            let successor = own.successor().ok_or("no other voter could lead now")?;
-            self.cluster.transfer_leader(successor).await.map_err(|e| e.to_string())?;
+            let successor = own.successor().ok_or(DrillError::NoSuccessor)?;
+            self.cluster.transfer_leader(successor).await?;
         }
-        self.cluster.leader().filter(|id| *id != own.id).ok_or_else(|| "nobody leads".to_owned())
+        self.cluster.leader().filter(|id| *id != own.id).ok_or(DrillError::NoLeader)
     }
 
-    async fn restart_others(&self, probe: &WriteProbe) -> Result<(), String> {
+    async fn restart_others(&self, probe: &WriteProbe) -> Result<(), DrillError> {
         for id in self.other_nodes() {
             let before = self.send_request(id, DrillRequest::Tell).await?;
             self.send_request(id, DrillRequest::Restart).await?;
@@ -115,12 +115,12 @@ impl DrillRunner {
         Ok(())
     }
 
-    async fn restore(&self, probe: &WriteProbe) -> Result<(), String> {
-        let catalog = self.backups.catalogue().await?;
+    async fn restore(&self, probe: &WriteProbe) -> Result<(), DrillError> {
+        let catalog = self.backups.catalog().await?;
         self.record_milestone(BACKUP_READ, probe);
         self.ensure_free_space(&catalog)?;
-        let restored = backup::test_restore(&catalog, &self.folder).await.map_err(|e| e.to_string());
-        self.clean_up().map_err(|e| e.to_string())?;
+        let restored = backup::test_restore(&catalog, &self.folder).await;
+        self.clean_up().map_err(DrillError::CleanUp)?;
         restored?;
         self.record_milestone(RESTORED, probe);
         Ok(())
@@ -128,18 +128,14 @@ impl DrillRunner {
 
     /// Checks that there is enough free disk space. A full disk would stop the node, and the drill itself would have
     /// caused it.
-    fn ensure_free_space(&self, catalog: &BackupCatalog) -> Result<(), String> {
+    fn ensure_free_space(&self, catalog: &BackupCatalog) -> Result<(), DrillError> {
         let wanted =
             FREE_SPACE_FACTOR.saturating_mul(catalog.backups.last().map_or(0, BackupManifest::bytes));
         let disk = rustix::fs::statvfs(self.folder.parent().unwrap_or(&self.folder));
-        let disk = disk.map_err(|e| format!("{}: {e}", self.folder.display()))?;
+        let disk = disk.map_err(|cause| DrillError::Io { path: self.folder.clone(), cause: cause.into() })?;
         let free = disk.f_bavail.saturating_mul(disk.f_frsize);
         match free < wanted {
-            true => Err(format!(
-                "the disk of this node has {} MiB free, and {} are needed",
-                free >> 20,
-                wanted >> 20
-            )),
+            true => Err(DrillError::DiskSpace { free_mib: free >> 20, needed_mib: wanted >> 20 }),
             false => Ok(()),
         }
     }
@@ -149,11 +145,11 @@ impl DrillRunner {
         what: &str,
         probe: &WriteProbe,
         is_reached: impl Fn() -> bool,
-    ) -> Result<(), String> {
+    ) -> Result<(), DrillError> {
         let until = Instant::now() + STEP_TIMEOUT;
         while !is_reached() {
             if Instant::now() > until {
-                return Err(format!("{what}: not within {} s", STEP_TIMEOUT.as_secs()));
+                return Err(DrillError::MilestoneMissed { milestone: what.into(), timeout: STEP_TIMEOUT });
             }
             sleep(POLL_INTERVAL).await;
         }
@@ -162,7 +158,7 @@ impl DrillRunner {
     }
 
     /// Waits until a node is ready again. With `boot`, it must also have restarted since then.
-    async fn wait_until_ready(&self, id: u64, boot: Option<u64>) -> Result<(), String> {
+    async fn wait_until_ready(&self, id: u64, boot: Option<u64>) -> Result<(), DrillError> {
         let until = Instant::now() + STEP_TIMEOUT;
         loop {
             let reply = self.send_request(id, DrillRequest::Tell).await;
@@ -170,10 +166,7 @@ impl DrillRunner {
                 return Ok(());
             }
             if Instant::now() > until {
-                return Err(format!(
-                    "node {id} is not well after {} s; look at its log",
-                    STEP_TIMEOUT.as_secs()
-                ));
+                return Err(DrillError::NotRecovered { node: id, timeout: STEP_TIMEOUT });
             }
             sleep(10 * POLL_INTERVAL).await;
         }

@@ -1,6 +1,6 @@
 //! The leader copies the contacts of transferred domains for their new registrars.
 
-use super::Jobs;
+use super::{JobError, Jobs};
 use crate::random::{random, random_u64};
 use futures_util::future::join_all;
 use job::{JobProgress, JobSpec};
@@ -25,34 +25,34 @@ impl Jobs {
     }
 
     /// Goes through the queue once. A domain that fails doesn't hold up the others.
-    async fn copy_queued(&self, progress: &JobProgress) -> Result<(), String> {
+    async fn copy_queued(&self, progress: &JobProgress) -> Result<(), JobError> {
         let (mut after, mut result) = (None, Ok(()));
         while self.cluster.is_leader() {
-            let names = contact_copies::queued(&self.cluster.store().view(), after, BATCH);
-            let names = names.map_err(|error| error.to_string())?;
+            let names = contact_copies::queued(&self.cluster.store().view(), after, BATCH)?;
             after = names.last().cloned();
             if after.is_none() {
                 break;
             }
-            let results = join_all(names.iter().map(|name| async move {
-                self.copy_for(name).await.map_err(|reason| format!("{name}: {reason}"))
-            }));
+            let results =
+                join_all(names.iter().map(|name| async move {
+                    self.copy_for(name).await.map_err(|error| error.context(name))
+                }));
             result = results.await.into_iter().fold(result, Result::and);
             progress.report();
         }
         result
     }
 
-    async fn copy_for(&self, name: &DomainName) -> Result<(), String> {
+    async fn copy_for(&self, name: &DomainName) -> Result<(), JobError> {
         let fresh = |_: &str| (new_handle(), random());
         let prepared =
             contact_copies::prepare(&self.cluster.store().view(), self.key_ring.keys(), name.clone(), fresh);
-        let command = prepared.map_err(|stop| format!("{stop:?}"))?.map_err(|error| error.to_string())?;
+        let command = prepared??;
         match self.submit(Command::ContactsCopy(command), Actor::System).await {
             // a superseded command is prepared again in the next pass
             Ok(Outcome::Done(_) | Outcome::Superseded) => Ok(()),
-            Ok(other) => Err(format!("{other:?}")),
-            Err(reason) => Err(reason.to_string()),
+            Ok(other) => Err(other.into()),
+            Err(reason) => Err(reason.into()),
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Loads the names' fingerprints into memory for DAS: after a start, after a snapshot, and when there is enough memory
 //! again.
 
-use super::Jobs;
+use super::{JobError, Jobs};
 use job::JobSpec;
 use std::{
     sync::{
@@ -45,8 +45,8 @@ impl Jobs {
                 let Some(thread) = &mut loading else { return Ok(()) };
                 let loaded = thread.await;
                 loading = None;
-                log_result(loaded.map_err(|e| e.to_string())?.map_err(|e| e.to_string())?, &mut last_logged);
-                Ok::<(), String>(())
+                log_result(loaded??, &mut last_logged);
+                Ok::<(), JobError>(())
             };
             job.run(work).await;
         }

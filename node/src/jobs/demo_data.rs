@@ -1,7 +1,7 @@
 //! Fills an empty repository with the demonstration data of `dev`: two TLDs, three registrars, and a domain with
 //! contacts and name servers. If it was interrupted, it continues where it stopped.
 
-use super::Jobs;
+use super::{JobError, Jobs};
 use crate::random::random;
 use job::JobSpec;
 use registry::{
@@ -13,7 +13,7 @@ use registry::{
     },
     crypto::{
         password,
-        seal::{Keys, SealError, Sealed},
+        seal::{Keys, Sealed},
     },
     domain,
     domain::{DomainCreate, NameServers, SecDns},
@@ -77,26 +77,25 @@ impl Jobs {
         DomainName::parse(DOMAIN).is_ok_and(|name| matches!(domain::by_name(&view, &name), Ok(Some(_))))
     }
 
-    async fn fill(&self, keys: &Keys) -> Result<(), String> {
-        let view = self.cluster.view(Freshness::Linearizable).await.map_err(|e| e.to_string())?;
-        let all = registry::tld::repository::load(&view).map_err(|_| "the repository is not founded yet")?;
+    async fn fill(&self, keys: &Keys) -> Result<(), JobError> {
+        let view = self.cluster.view(Freshness::Linearizable).await?;
+        let all = registry::tld::repository::load(&view).map_err(|_| JobError::NoRepository)?;
         let repository = all.name.clone();
-        let level = registry::engine::feature_level::current(&view).map_err(|error| error.to_string())?;
+        let level = registry::engine::feature_level::current(&view)?;
         drop(view);
-        let sealed = |e: SealError| e.to_string();
+
         let mut steps = tlds(Policy::for_new_tld(level));
         for (handle, iana_id) in REGISTRARS {
             let secret = format!("{handle}-secret");
-            let password =
-                password::seal(keys, &repository, handle, (random(), random()), &secret).map_err(sealed)?;
+            let password = password::seal(keys, &repository, handle, (random(), random()), &secret)?;
             steps.push(registrar(handle, iana_id, password));
         }
         for (name, bytes) in USERS {
             let (fresh, password) = ((random(), random()), format!("{name}-secret"));
-            let password = auth::seal_password(keys, &repository, name, fresh, &password).map_err(sealed)?;
+            let password = auth::seal_password(keys, &repository, name, fresh, &password)?;
             let secret = TotpSecret::new(*bytes);
             let codes = auth::seal_totp_secret(keys, &repository, name, random(), &secret);
-            steps.push(user(name, password, codes.map_err(sealed)?));
+            steps.push(user(name, password, codes?));
         }
         steps.push(domain("demo-dns.example", None, &[]));
         for n in 1..=2 {
@@ -106,7 +105,7 @@ impl Jobs {
             [("demo-holder", "Robin Holder"), ("demo-admin", "Ada Admin"), ("demo-tech", "Toni Tech")]
         {
             let data = contact_data(name);
-            let data = PreparedContact::new(keys, &all, handle, random(), &data).map_err(sealed)?;
+            let data = PreparedContact::new(keys, &all, handle, random(), &data)?;
             let mut create = ContactCreate::new(handle.into(), data, empty_authinfo());
             create.sponsor = Some("alpha".into());
             steps.push(Command::ContactCreate(Box::new(create)));
@@ -118,19 +117,18 @@ impl Jobs {
         Ok(())
     }
 
-    async fn submit_idempotent(&self, command: Command) -> Result<(), String> {
+    async fn submit_idempotent(&self, command: Command) -> Result<(), JobError> {
         let what = command.object();
-        match self.submit(command, Actor::System).await {
+        let error = match self.submit(command, Actor::System).await {
             Ok(Outcome::Done(_) | Outcome::Refused(Refusal::Exists { .. } | Refusal::UserInvalid { .. })) => {
-                Ok(())
+                return Ok(());
             }
-            Ok(Outcome::Refused(refusal)) => Err(format!("{what}: {refusal}")),
-            Ok(other) => Err(format!("{what}: {other:?}")),
-            Err(Unavailable::Unknown { svtrid }) => {
-                Err(format!("{what}: {svtrid} may have been carried out"))
-            }
-            Err(reason) => Err(format!("{what}: {reason}")),
-        }
+            Ok(Outcome::Refused(refusal)) => JobError::Refused(Box::new(refusal)),
+            Ok(other) => other.into(),
+            Err(Unavailable::Unknown { svtrid }) => JobError::UnknownOutcome(svtrid),
+            Err(other) => other.into(),
+        };
+        Err(error.context(what))
     }
 }
 

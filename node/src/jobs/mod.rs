@@ -7,6 +7,7 @@ mod das_index;
 mod demo_data;
 mod digest_check;
 mod domain_count;
+mod error;
 mod liveness;
 mod log_purge;
 mod month_end;
@@ -18,6 +19,7 @@ mod usage;
 mod zone_publish;
 
 pub use demo_data::{REGISTRARS, USERS};
+pub use error::JobError;
 pub use peer_events::Elections;
 
 use crate::{
@@ -112,7 +114,10 @@ impl Jobs {
         let mut job = self
             .job_registry
             .register("announce", JobSpec { retry_max: JobSpec::DEFAULT.retry, ..JobSpec::DEFAULT });
-        while job.run(self.cluster.announce_address(&address, &listed).map(Ok::<(), String>)).await.is_none()
+        while job
+            .run(self.cluster.announce_address(&address, &listed).map(Ok::<(), JobError>))
+            .await
+            .is_none()
         {
             job.wait().await;
         }
@@ -141,7 +146,7 @@ impl Jobs {
                         && self.add_first_administrator(operator).await;
                 self.cluster.finish_membership_change().await;
                 self.run_due_tasks(last_progress.1.elapsed() >= HEARTBEAT_INTERVAL, &progress).await?;
-                if bootstrapped { Ok(()) } else { Err("the repository could not be set up yet".to_owned()) }
+                if bootstrapped { Ok(()) } else { Err(JobError::Bootstrap) }
             };
             job.run(work).await;
         }
@@ -216,15 +221,15 @@ impl Jobs {
 
     /// Runs all scheduled tasks that are due. If there are none, and nothing was applied for a while, only advances the
     /// state's time.
-    async fn run_due_tasks(&self, is_idle: bool, progress: &JobProgress) -> Result<(), String> {
+    async fn run_due_tasks(&self, is_idle: bool, progress: &JobProgress) -> Result<(), JobError> {
         loop {
             let is_due = scheduler::is_due(&self.cluster.store().view(), self.cluster.now());
-            let command = match is_due.map_err(|error| error.to_string())? {
+            let command = match is_due? {
                 true => Command::Tick { limit: scheduler::TICK_MAX },
                 false if is_idle => Command::Heartbeat,
                 false => return Ok(()),
             };
-            match self.submit(command, Actor::System).await.map_err(|reason| reason.to_string())? {
+            match self.submit(command, Actor::System).await? {
                 Outcome::Done(Reply::Ticked { more: true, .. }) => progress.report(),
                 _ => return Ok(()),
             }

@@ -2,7 +2,7 @@
 //! computes the totals on a view and sends one command for each account. The rule checks them, so a change of the leader
 //! in between issues no invoice twice.
 
-use super::Jobs;
+use super::{JobError, Jobs};
 use job::{JobProgress, JobSpec};
 use registry::{Actor, Backend, Command, Freshness, Outcome, RuleError, billing};
 use std::time::Duration;
@@ -28,11 +28,10 @@ impl Jobs {
         }
     }
 
-    async fn close_due(&self, progress: &JobProgress) -> Result<(), String> {
-        let view = self.cluster.view(Freshness::Linearizable).await.map_err(|reason| reason.to_string())?;
-        let found =
-            tokio::task::spawn_blocking(move || due_closings(&view)).await.map_err(|e| e.to_string())?;
-        let (closings, waiting) = found.map_err(|reason| format!("{reason:?}"))?;
+    async fn close_due(&self, progress: &JobProgress) -> Result<(), JobError> {
+        let view = self.cluster.view(Freshness::Linearizable).await?;
+        let found = tokio::task::spawn_blocking(move || due_closings(&view)).await?;
+        let (closings, waiting) = found?;
         if self.metrics.set_invoices_waiting(waiting) < waiting {
             tracing::warn!(
                 waiting,
@@ -44,7 +43,9 @@ impl Jobs {
             match self.submit(Command::MonthClose(Box::new(closing)), Actor::System).await {
                 Ok(Outcome::Done(_)) => progress.report(),
                 // it is tried again with new sums
-                other => return Err(format!("an account could not be closed for {month}: {other:?}")),
+                other => {
+                    return Err(JobError::MonthEnd { month: month.to_string(), result: Box::new(other) });
+                }
             }
         }
         Ok(())

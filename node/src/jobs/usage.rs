@@ -1,7 +1,7 @@
 //! Collects statistics for charts. The leader counts domain events in the journal, and every node reports the commands
 //! that it served.
 
-use super::Jobs;
+use super::{JobError, Jobs};
 use activity::CommandLog;
 use job::{JobProgress, JobSpec};
 use registry::{
@@ -41,7 +41,7 @@ impl Jobs {
     }
 
     /// Never repeats a report with an unknown outcome. A chart may miss a minute, but must not count it twice.
-    async fn report_commands(&self, days: &mut BTreeMap<DayKey, Usage>) -> Result<(), String> {
+    async fn report_commands(&self, days: &mut BTreeMap<DayKey, Usage>) -> Result<(), JobError> {
         if days.is_empty() {
             return Ok(());
         }
@@ -53,20 +53,19 @@ impl Jobs {
         if !matches!(reason, registry::Unavailable::Unknown { .. }) {
             *days = reported;
         }
-        Err(reason.to_string())
+        Err(reason.into())
     }
 
-    async fn count_domain_events(&self, progress: &JobProgress) -> Result<(), String> {
+    async fn count_domain_events(&self, progress: &JobProgress) -> Result<(), JobError> {
         while self.cluster.is_leader() {
             let view = self.cluster.store().view();
-            let counted = tokio::task::spawn_blocking(move || usage::count(&view)).await;
-            let counted = counted.map_err(|e| e.to_string())?.map_err(|reason| format!("{reason:?}"))?;
+            let counted = tokio::task::spawn_blocking(move || usage::count(&view)).await??;
             let Some(count) = counted else { break };
             match self.submit(Command::UsageCount(Box::new(count)), Actor::System).await {
                 Ok(Outcome::Done(_)) => progress.report(),
                 Ok(Outcome::Superseded) => break,
-                Ok(other) => return Err(format!("{other:?}")),
-                Err(reason) => return Err(reason.to_string()),
+                Ok(other) => return Err(other.into()),
+                Err(reason) => return Err(reason.into()),
             }
         }
         Ok(())

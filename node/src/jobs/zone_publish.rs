@@ -1,6 +1,6 @@
 //! Keeps the published zones up to date. The leader reads changes from the journal and submits what must be published.
 
-use super::Jobs;
+use super::{JobError, Jobs};
 use job::{JobProgress, JobSpec};
 use registry::{
     Actor, Command, Outcome,
@@ -44,19 +44,19 @@ impl Jobs {
         &self,
         follower: &mut ZoneFollower,
         progress: &JobProgress,
-    ) -> Result<Option<Duration>, String> {
+    ) -> Result<Option<Duration>, JobError> {
         let (store, mut own) = (self.cluster.store().clone(), std::mem::take(follower));
         let stepped = tokio::task::spawn_blocking(move || (own.step(&store.view()), own));
-        let (step, own) = stepped.await.map_err(|e| e.to_string())?;
+        let (step, own) = stepped.await?;
         *follower = own;
-        let FollowerStep { publish, more } = step.map_err(|error| error.to_string())?;
+        let FollowerStep { publish, more } = step?;
         let is_idle = publish.is_empty() && !more;
         for publish in publish {
             match self.submit(Command::ZonePublish(Box::new(publish)), Actor::System).await {
                 // Somebody froze the zone in the meantime.
                 Ok(Outcome::Done(_) | Outcome::Superseded) => progress.report(),
-                Ok(other) => return Err(format!("{other:?}")),
-                Err(reason) => return Err(reason.to_string()),
+                Ok(other) => return Err(other.into()),
+                Err(reason) => return Err(reason.into()),
             }
         }
         Ok((!is_idle).then_some(if more { BATCH_PAUSE } else { SPEC.every }))

@@ -5,7 +5,7 @@
 //!
 //! A node accepts a key only if the replicated state has its fingerprint. No node can request a key.
 
-use super::{KeyRing, Secret};
+use super::{KeyRing, KeyRingError, Secret};
 use crate::consensus::RaftNode;
 use cluster::SealingKeys;
 use futures_util::future::join_all;
@@ -53,7 +53,7 @@ impl Drop for KeyRequest {
 }
 
 /// The epochs of each node's keys, or why the node did not answer.
-pub type KeysByNode = BTreeMap<u64, Result<BTreeMap<u32, KeyFingerprint>, String>>;
+pub type KeysByNode = BTreeMap<u64, Result<BTreeMap<u32, KeyFingerprint>, KeyRingError>>;
 
 impl KeyRing {
     /// Handles another node's request.
@@ -62,26 +62,26 @@ impl KeyRing {
         from: u64,
         role: RaftRole,
         request: Zeroizing<Vec<u8>>,
-    ) -> Result<Vec<u8>, String> {
+    ) -> Result<Vec<u8>, KeyRingError> {
         if role == RaftRole::Edge || !self.holds_keys {
-            return Err("edges neither give nor take sealing keys".into());
+            return Err(KeyRingError::ExchangeWithEdge);
         }
-        let asked: KeyRequest =
-            codec::decode_record(&request).map_err(|_| "the request can't be read".to_owned())?;
+        let asked: KeyRequest = codec::decode_record(&request).map_err(|_| KeyRingError::MalformedRequest)?;
         let reply = match &asked {
             KeyRequest::Held => KeyResponse::Held(self.key_fingerprints()),
             KeyRequest::Take { epoch, secret } => {
-                let secret = Secret::new(secret.as_slice().try_into().map_err(|_| "not a secret")?);
+                let secret =
+                    Secret::new(secret.as_slice().try_into().map_err(|_| KeyRingError::MalformedSecret)?);
                 let (epoch, ring) = (*epoch, self.clone());
                 tracing::info!(epoch, from, "a sealing key is offered");
                 let taken = tokio::task::spawn_blocking(move || ring.accept_key(epoch, &secret)).await;
-                taken.map_err(|e| e.to_string())??
+                taken??
             }
         };
         Ok(codec::encode_record(&reply))
     }
 
-    fn accept_key(&self, epoch: u32, secret: &Secret) -> Result<KeyResponse, String> {
+    fn accept_key(&self, epoch: u32, secret: &Secret) -> Result<KeyResponse, KeyRingError> {
         let offered = KeyFingerprint(cluster::fingerprint(secret));
         if self.lock().get(&epoch) == Some(&offered) {
             return Ok(KeyResponse::Taken);
@@ -102,35 +102,31 @@ impl KeyRing {
     ///
     /// # Errors
     /// The key is not on this node, or some nodes did not accept it. The error names each with its reason.
-    pub async fn distribute(&self, cluster: &RaftNode, epoch: u32) -> Result<Vec<u64>, String> {
-        let keys = SealingKeys::load_for_node(&self.bundle.dir).map_err(|e| e.to_string())?;
-        let secret = keys.by_epoch().get(&epoch).ok_or_else(|| format!("epoch {epoch} is not held here"))?;
+    pub async fn distribute(&self, cluster: &RaftNode, epoch: u32) -> Result<Vec<u64>, KeyRingError> {
+        let keys = SealingKeys::load_for_node(&self.bundle.dir)?;
+        let secret = keys.by_epoch().get(&epoch).ok_or(KeyRingError::NotHeld(epoch))?;
         let offered = KeyRequest::Take { epoch, secret: secret.to_vec() };
         let offered = Zeroizing::new(codec::encode_record(&offered));
         let others = sealing_members(cluster);
         let offers = others.iter().map(|id| offer(cluster, *id, &offered));
-        let failed: Vec<String> = join_all(offers).await.into_iter().filter_map(Result::err).collect();
+        let failed: Vec<_> = join_all(offers).await.into_iter().filter_map(Result::err).collect();
         if failed.is_empty() {
             return Ok(others.into_iter().chain([self.bundle.node]).collect());
         }
-        Err(format!(
-            "the key of epoch {epoch} did not reach every node, so nothing is sealed with it: {}; see to \
-             these nodes and rotate again",
-            failed.join("; ")
-        ))
+        Err(KeyRingError::NotDistributed { epoch, failures: failed })
     }
 
     /// On the leader: sends the current keys to members that lack them, for example because their bundle is older than
     /// a rotation.
-    pub async fn hand_over(&self, cluster: &RaftNode) -> Result<(), String> {
-        let needed = keys::all(&self.store.view()).map_err(|error| error.to_string())?;
+    pub async fn hand_over(&self, cluster: &RaftNode) -> Result<(), KeyRingError> {
+        let needed = keys::all(&self.store.view())?;
         let needed: Vec<u32> =
             needed.into_iter().filter(|(_, known)| known.is_needed()).map(|(epoch, _)| epoch).collect();
         let lacking = missing_keys(&needed, &self.keys_by_node(cluster).await);
         if lacking.is_empty() {
             return Ok(());
         }
-        let keys = SealingKeys::load_for_node(&self.bundle.dir).map_err(|e| e.to_string())?;
+        let keys = SealingKeys::load_for_node(&self.bundle.dir)?;
         for (id, epoch) in lacking.into_iter().filter(|(id, _)| *id != self.bundle.node) {
             let Some(secret) = keys.by_epoch().get(&epoch) else { continue };
             let offered = KeyRequest::Take { epoch, secret: secret.to_vec() };
@@ -147,7 +143,7 @@ impl KeyRing {
             let reply = send_request(cluster, *id, &codec::encode_record(&KeyRequest::Held)).await;
             let node_keys = reply.and_then(|reply| match reply {
                 KeyResponse::Held(node_keys) => Ok(node_keys),
-                other => Err(format!("an answer that does not fit: {other:?}")),
+                other => Err(KeyRingError::UnexpectedResponse(format!("{other:?}"))),
             });
             (*id, node_keys)
         });
@@ -176,23 +172,22 @@ fn sealing_members(cluster: &RaftNode) -> Vec<u64> {
     sealing.map(|(id, _)| *id).collect()
 }
 
-async fn send_request(cluster: &RaftNode, to: u64, request: &[u8]) -> Result<KeyResponse, String> {
-    let response =
-        cluster.request(to, request.to_vec(), RESPONSE_TIMEOUT).await.map_err(|e| e.to_string())?;
-    codec::decode_record(&response).map_err(|_| "an answer that can't be read".to_owned())
+async fn send_request(cluster: &RaftNode, to: u64, request: &[u8]) -> Result<KeyResponse, KeyRingError> {
+    let response = cluster.request(to, request.to_vec(), RESPONSE_TIMEOUT).await?;
+    codec::decode_record(&response).map_err(|_| KeyRingError::MalformedResponse)
 }
 
-async fn offer(cluster: &RaftNode, to: u64, request: &[u8]) -> Result<(), String> {
+async fn offer(cluster: &RaftNode, to: u64, request: &[u8]) -> Result<(), KeyRingError> {
     let until = Instant::now() + OFFER_TIMEOUT;
     loop {
         let reason = match send_request(cluster, to, request).await {
             Ok(KeyResponse::Taken) => return Ok(()),
-            Ok(KeyResponse::NotAnnounced) => "it has not heard of this epoch".to_owned(),
-            Ok(other) => format!("an answer that does not fit: {other:?}"),
+            Ok(KeyResponse::NotAnnounced) => KeyRingError::NotAnnounced,
+            Ok(other) => KeyRingError::UnexpectedResponse(format!("{other:?}")),
             Err(reason) => reason,
         };
         if Instant::now() >= until {
-            return Err(format!("node {to}: {reason}"));
+            return Err(KeyRingError::Offer { node: to, cause: Box::new(reason) });
         }
         sleep(RETRY_DELAY).await;
     }
@@ -208,7 +203,7 @@ mod tests {
         let by_node = KeysByNode::from([
             (1, Ok(BTreeMap::from([(1, print(1)), (2, print(2)), (3, print(3))]))),
             (2, Ok(BTreeMap::new())),
-            (3, Err("not reachable".into())),
+            (3, Err(KeyRingError::MalformedResponse)),
             (4, Ok(BTreeMap::from([(2, print(9))]))),
         ]);
         // A different key is not replaced. The operator must decide what to do.

@@ -4,7 +4,10 @@
 //! The keys are in `DIR/node-N/keys/`. Only voters and standbys exchange them (`exchange`). The replicated state has
 //! only their fingerprints. `jobs::reencrypt` encrypts old data again.
 
+mod error;
 mod exchange;
+
+pub use error::KeyRingError;
 
 use crate::{error::FatalError, random::random};
 use cluster::{NodeBundle, SealingKeys};
@@ -166,9 +169,9 @@ impl KeyRing {
                 let adjusted =
                     tokio::task::spawn_blocking(move || ring.sync_with_state().or_else(|_| ring.reload()))
                         .await;
-                match adjusted.map_err(|e| e.to_string())? {
+                match adjusted? {
                     Err(mismatch) if self.caught_up.load(Ordering::Acquire) => {
-                        Err(self.describe_mismatch(&mismatch))
+                        Err(KeyRingError::Mismatch(self.describe_mismatch(&mismatch)))
                     }
                     // While the node starts, `ensure_complete` reports a missing key.
                     _ => Ok(()),
@@ -194,26 +197,30 @@ impl KeyRing {
     ///
     /// # Errors
     /// The node is an edge, the epoch is in use, or the file can't be written.
-    pub fn generate(&self, epoch: u32, proposed: Option<KeyFingerprint>) -> Result<KeyFingerprint, String> {
+    pub fn generate(
+        &self,
+        epoch: u32,
+        proposed: Option<KeyFingerprint>,
+    ) -> Result<KeyFingerprint, KeyRingError> {
         if !self.holds_keys {
-            return Err("this node is an edge and holds no keys; ask a voter or a standby".into());
+            return Err(KeyRingError::Edge);
         }
         if let Some(known) = proposed.filter(|known| self.lock().get(&epoch) == Some(known)) {
             return Ok(known);
         }
         match self.epoch_state(epoch)?.map(|known| known.stage) {
             None | Some(EpochStage::Proposed) => self.store_key(epoch, &Zeroizing::new(random())),
-            Some(_) => Err(format!("epoch {epoch} is in use")),
+            Some(_) => Err(KeyRingError::EpochInUse(epoch)),
         }
     }
 
     /// Returns what the replicated state knows about an epoch.
-    fn epoch_state(&self, epoch: u32) -> Result<Option<KeyEpoch>, String> {
-        self.store.view().get(&KEY_EPOCH, &epoch).map_err(|error| error.to_string())
+    fn epoch_state(&self, epoch: u32) -> Result<Option<KeyEpoch>, KeyRingError> {
+        Ok(self.store.view().get(&KEY_EPOCH, &epoch)?)
     }
 
-    fn store_key(&self, epoch: u32, secret: &Secret) -> Result<KeyFingerprint, String> {
-        SealingKeys::store(&self.bundle.dir, epoch, secret).map_err(|e| e.to_string())?;
+    fn store_key(&self, epoch: u32, secret: &Secret) -> Result<KeyFingerprint, KeyRingError> {
+        SealingKeys::store(&self.bundle.dir, epoch, secret)?;
         let fingerprint = KeyFingerprint(cluster::fingerprint(secret));
         self.keys.insert(epoch, secret);
         self.lock().insert(epoch, fingerprint);

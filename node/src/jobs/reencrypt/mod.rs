@@ -9,7 +9,7 @@ mod scan;
 #[cfg(test)]
 mod tests;
 
-use super::Jobs;
+use super::{JobError, Jobs};
 use crate::{consensus::RaftNode, keys::FIRST_EPOCH};
 use job::{JobProgress, JobSpec};
 use registry::{
@@ -70,11 +70,11 @@ impl Jobs {
         &self,
         reached: &mut Option<ReencryptGoal>,
         progress: &JobProgress,
-    ) -> Result<bool, String> {
+    ) -> Result<bool, JobError> {
         self.register_first_epoch().await?;
         let view = self.cluster.store().view();
         let begun = view.header().state_time;
-        let goal = ReencryptGoal::from_view(&view).map_err(|error| error.to_string())?;
+        let goal = ReencryptGoal::from_view(&view)?;
         drop(view);
         let Some(goal) = goal.filter(|goal| reached.as_ref() != Some(goal)) else { return Ok(false) };
         let stats = self.run_pass(&goal, progress).await?;
@@ -83,7 +83,7 @@ impl Jobs {
             return Ok(false);
         }
         if stats.stuck > 0 {
-            return Err(format!("{} records can't be decrypted; the log names them", stats.stuck));
+            return Err(JobError::Undecryptable(stats.stuck));
         }
         for epoch in &goal.expired {
             self.execute(Command::KeyRetired(KeyRetired { epoch: *epoch })).await?;
@@ -97,7 +97,7 @@ impl Jobs {
     }
 
     /// Registers the epoch that the cluster was bootstrapped with.
-    async fn register_first_epoch(&self) -> Result<(), String> {
+    async fn register_first_epoch(&self) -> Result<(), JobError> {
         let is_wanted = {
             let view = self.cluster.store().view();
             repository::load(&view).is_ok() && matches!(keys::current(&view), Ok(None))
@@ -112,12 +112,12 @@ impl Jobs {
     }
 
     /// Goes through all objects once.
-    async fn run_pass(&self, goal: &ReencryptGoal, progress: &JobProgress) -> Result<PassStats, String> {
+    async fn run_pass(&self, goal: &ReencryptGoal, progress: &JobProgress) -> Result<PassStats, JobError> {
         let mut stats = PassStats::default();
         let mut cursor = Some(ScanCursor::Contacts { after: None });
         while let Some(at) = cursor {
             if !self.cluster.is_leader() {
-                return Err("another node leads now".into());
+                return Err(JobError::LostLeadership);
             }
             let batch = scan_blocking(&self.cluster, self.key_ring.keys().clone(), goal.clone(), at).await?;
             cursor = batch.next.clone();
@@ -130,7 +130,7 @@ impl Jobs {
         Ok(stats)
     }
 
-    async fn send(&self, goal: &ReencryptGoal, batch: Batch) -> Result<(), String> {
+    async fn send(&self, goal: &ReencryptGoal, batch: Batch) -> Result<(), JobError> {
         let (reseal, unset) = batch.into_commands(goal.current);
         if let Some(reseal) = reseal {
             self.execute(Command::Reseal(Box::new(reseal))).await?;
@@ -142,12 +142,12 @@ impl Jobs {
         Ok(())
     }
 
-    async fn execute(&self, command: Command) -> Result<(), String> {
+    async fn execute(&self, command: Command) -> Result<(), JobError> {
         let name = command.name();
         match self.submit(command, Actor::System).await {
             Ok(Outcome::Done(_)) => Ok(()),
-            Ok(other) => Err(format!("{name}: {other:?}")),
-            Err(reason) => Err(format!("{name}: {reason}")),
+            Ok(other) => Err(JobError::from(other).context(name)),
+            Err(reason) => Err(JobError::from(reason).context(name)),
         }
     }
 }
@@ -158,12 +158,12 @@ async fn scan_blocking(
     keys: Arc<Keys>,
     goal: ReencryptGoal,
     cursor: ScanCursor,
-) -> Result<Batch, String> {
+) -> Result<Batch, JobError> {
     let store = cluster.store().clone();
     let batch = tokio::task::spawn_blocking(move || {
         let view = store.view();
-        let repository = repository::load(&view).map_err(|_| "the repository is not founded")?.name;
-        scan(&view, (&keys, &repository), &goal, cursor).map_err(|error| error.to_string())
+        let repository = repository::load(&view).map_err(|_| JobError::NoRepository)?.name;
+        scan(&view, (&keys, &repository), &goal, cursor).map_err(JobError::Storage)
     });
-    batch.await.map_err(|e| e.to_string())?
+    batch.await?
 }

@@ -1,0 +1,46 @@
+//! Why a drill doesn't start, or doesn't pass.
+
+use crate::{backups::BackupServiceError, error::FatalError};
+use std::{io, path::PathBuf, time::Duration};
+
+#[derive(Debug, thiserror::Error)]
+pub enum DrillError {
+    #[error("no drills are allowed: set drills = true in [cluster] of cluster.toml and restart the nodes")]
+    Forbidden,
+    #[error("an edge starts no drills")]
+    FromEdge,
+    #[error("a drill is under way; `namingo-admin drill status` shows it")]
+    InProgress,
+    #[error("a cluster with fewer than three voters survives no fault, so there is nothing to try")]
+    TooFewVoters,
+    #[error("node {0} is not ready; see to it first")]
+    NotReady(u64),
+    #[error("node {node} does not answer, see to it first: {cause}")]
+    Unreachable { node: u64, cause: Box<DrillError> },
+    #[error("no other voter could lead now")]
+    NoSuccessor,
+    #[error("nobody leads")]
+    NoLeader,
+    #[error("the disk of this node has {free_mib} MiB free, and {needed_mib} are needed")]
+    DiskSpace { free_mib: u64, needed_mib: u64 },
+    #[error("{path}: {cause}")]
+    Io { path: PathBuf, cause: io::Error },
+    #[error("{milestone}: not within {} s", .timeout.as_secs())]
+    MilestoneMissed { milestone: String, timeout: Duration },
+    #[error("node {node} is not well after {} s; look at its log", .timeout.as_secs())]
+    NotRecovered { node: u64, timeout: Duration },
+    #[error("the order can't be read")]
+    MalformedRequest,
+    #[error("an answer that can't be read")]
+    MalformedResponse,
+    #[error(transparent)]
+    Request(#[from] raft::AppRequestError),
+    #[error(transparent)]
+    Transfer(#[from] raft::LeaderTransferError),
+    #[error(transparent)]
+    Backups(#[from] BackupServiceError),
+    #[error(transparent)]
+    Restore(#[from] backup::BackupError),
+    #[error("{0}")]
+    CleanUp(FatalError),
+}
