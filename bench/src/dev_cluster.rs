@@ -61,7 +61,14 @@ impl DevCluster {
     pub async fn start(data_dir: &Path, nodes: u16, port_offset: u16) -> Result<DevCluster, Box<dyn Error>> {
         let mut command = Command::new(child_process::sibling_binary("namingo-node")?);
         command
-            .args(["dev", "--nodes", &nodes.to_string(), "--port-offset", &port_offset.to_string()])
+            .args([
+                "dev",
+                "--minimal",
+                "--nodes",
+                &nodes.to_string(),
+                "--port-offset",
+                &port_offset.to_string(),
+            ])
             .arg("--data-dir")
             .arg(data_dir);
         let started = Instant::now();

@@ -26,9 +26,12 @@ pub type RaftNode = Cluster<LiveConfig, FaultyNet>;
 /// the same address.
 const HANDSHAKES_PER_SOURCE: usize = 32;
 
-/// Whether this node may contact other systems for the registry: it leads, and nothing is on hold after a restore.
+/// Whether this node may contact other systems for the registry: it leads, its clock is in the present,
+/// and nothing is on hold after a restore.
 pub fn may_act_externally(cluster: &RaftNode) -> bool {
-    cluster.is_leader() && matches!(restore_hold::since(&cluster.store().view()), Ok(None))
+    cluster.is_leader()
+        && !clock::is_in_past()
+        && matches!(restore_hold::since(&cluster.store().view()), Ok(None))
 }
 
 /// Starts consensus on `threads`.
@@ -44,6 +47,9 @@ pub async fn start(
     (metrics, threads): (&NodeMetrics, &runtime::Handle),
 ) -> Result<RaftNode, FatalError> {
     let metrics = metrics.clone();
+    if demo.has_history() && !data.is_initialized()? {
+        clock::start_in_past();
+    }
     let wall: Clock = Arc::new({
         let faults = faults.clone();
         move || faults.wall()

@@ -2,45 +2,84 @@
 
 use crate::error::{FatalError, NodeResult};
 use registry::Timestamp;
-use std::{env, process};
+use std::{env, process, str::FromStr};
 
 /// Whether the node belongs to a `dev` registry. Such a node fills an empty repository with demonstration data and ends
-/// with the process that started it. With `clock`, the clock of a new registry is frozen at that time.
+/// with the process that started it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DevMode {
     Off,
-    InProcess { clock: Option<Timestamp> },
-    ChildOf { parent: i32, clock: Option<Timestamp> },
+    InProcess(DevSettings),
+    ChildOf { parent: i32, settings: DevSettings },
 }
 
-/// Set by `dev` for its child processes: the process ID of `dev`.
-const PARENT_VAR: &str = "NAMINGO_DEV_PARENT";
-/// Also set by `dev` if the clock of a new registry is frozen: its time in milliseconds since 1970.
-const CLOCK_VAR: &str = "NAMINGO_DEV_CLOCK";
+/// What `dev` tells its nodes.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct DevSettings {
+    /// The time at which the clock of a new registry is frozen.
+    pub clock: Option<Timestamp>,
+    /// Whether the directory is new, and gets a year of history.
+    pub history: bool,
+    /// The secret of the control panel's login links. Each start of `dev` has a new one.
+    pub login_key: Option<u128>,
+}
 
-/// The environment variables for a child process of `dev`.
-pub fn child_environment(clock: Option<Timestamp>) -> impl Iterator<Item = (&'static str, String)> {
-    let parent = (PARENT_VAR, process::id().to_string());
-    [parent].into_iter().chain(clock.map(|at| (CLOCK_VAR, at.0.to_string())))
+/// The TLD of the history that verifies its registrants. They don't exist, so it needs no mail server.
+pub const VERIFYING_TLD: &str = "town";
+
+/// Set by `dev` for its child processes: the process ID of `dev`, and its [`DevSettings`] as numbers.
+const PARENT_VAR: &str = "NAMINGO_DEV_PARENT";
+const CLOCK_VAR: &str = "NAMINGO_DEV_CLOCK";
+const HISTORY_VAR: &str = "NAMINGO_DEV_HISTORY";
+const LOGIN_KEY_VAR: &str = "NAMINGO_DEV_LOGIN_KEY";
+
+impl DevSettings {
+    /// The environment variables for a child process of `dev`.
+    pub fn child_environment(self) -> [(&'static str, String); 4] {
+        [
+            (PARENT_VAR, process::id().to_string()),
+            (CLOCK_VAR, self.clock.map_or_else(String::new, |at| at.0.to_string())),
+            (HISTORY_VAR, self.history.to_string()),
+            (LOGIN_KEY_VAR, self.login_key.map_or_else(String::new, |key| key.to_string())),
+        ]
+    }
+}
+
+fn variable<T: FromStr>(name: &str) -> Option<T> {
+    env::var(name).ok()?.parse().ok()
 }
 
 impl DevMode {
     /// Reads the variables that the parent process has set.
     pub fn from_environment() -> DevMode {
-        let number = |name: &str| env::var(name).ok().and_then(|text| text.parse::<i64>().ok());
-        let parent = number(PARENT_VAR).and_then(|pid| i32::try_from(pid).ok());
-        parent.map_or(DevMode::Off, |parent| DevMode::ChildOf {
-            parent,
-            clock: number(CLOCK_VAR).map(Timestamp),
-        })
+        let Some(parent) = variable(PARENT_VAR) else { return DevMode::Off };
+        let settings = DevSettings {
+            clock: variable(CLOCK_VAR).map(Timestamp),
+            history: variable(HISTORY_VAR).unwrap_or(false),
+            login_key: variable(LOGIN_KEY_VAR),
+        };
+        DevMode::ChildOf { parent, settings }
     }
 
-    /// The time at which a new registry's clock is frozen. Only `dev` can set it, so production nodes never have one.
-    pub fn clock(self) -> Option<Timestamp> {
+    /// Only `dev` can set them, so production nodes have the defaults.
+    fn settings(self) -> DevSettings {
         match self {
-            DevMode::Off => None,
-            DevMode::InProcess { clock } | DevMode::ChildOf { clock, .. } => clock,
+            DevMode::Off => DevSettings::default(),
+            DevMode::InProcess(settings) | DevMode::ChildOf { settings, .. } => settings,
         }
+    }
+
+    pub fn clock(self) -> Option<Timestamp> {
+        self.settings().clock
+    }
+
+    pub fn has_history(self) -> bool {
+        self.settings().history
+    }
+
+    /// The key of the login links, as they spell it.
+    pub fn login_key(self) -> Option<String> {
+        self.settings().login_key.map(|key| format!("{key:032x}"))
     }
 
     /// Asks the kernel to end this process together with its parent.

@@ -7,6 +7,7 @@ mod backups;
 mod clock;
 mod consensus;
 mod data_dir;
+mod demo;
 mod dev;
 mod dev_mode;
 mod dns_notify;
@@ -54,13 +55,13 @@ struct Cli {
 
 #[derive(Subcommand)]
 enum Command {
-    /// Start a complete registry on this machine with demonstration data.
+    /// Start a complete registry on this machine, with a year of demonstration data.
     ///
     /// Ports on loopback: EPP 7700, WHOIS 7043, DAS 7044, RDAP 7080, zones 7053, metrics 7090,
     /// administration 7091, peers 7001, control panel 7070.
     /// A second node uses these ports plus 100, a third plus 200. Edges start at plus 300.
     /// The next start uses the same data again.
-    #[command(verbatim_doc_comment)]
+    #[command(verbatim_doc_comment, after_long_help = dev::logins_help())]
     Dev(DevArgs),
     /// Run one node of a cluster that `namingo-admin cluster init` has prepared.
     ///
@@ -87,6 +88,15 @@ struct DevArgs {
     /// So you can watch a domain expire. The registry keeps this clock permanently.
     #[arg(long, value_name = "INSTANT", value_parser = parse_instant)]
     clock: Option<Timestamp>,
+    /// Start a new registry with two domains instead of a year of history, and show its whole log. --clock implies it.
+    #[arg(long)]
+    minimal: bool,
+}
+
+impl DevArgs {
+    fn is_minimal(&self) -> bool {
+        self.minimal || self.clock.is_some()
+    }
 }
 
 impl RunArgs {
@@ -113,7 +123,7 @@ struct RunArgs {
     id: Option<u64>,
     /// Directory for a second administration socket, node-N.sock [env: NAMINGO_SOCKET_DIR]
     ///
-    /// For users who may not enter the data directory. Only Unix users who are linked to a user can use it.
+    /// For users who may not enter the data directory. Only Unix accounts that are linked to a user can use it.
     #[arg(long, value_name = "DIR")]
     socket_dir: Option<PathBuf>,
 }
@@ -133,15 +143,17 @@ fn parse_instant(text: &str) -> Result<Timestamp, String> {
 /// Runs the program with the arguments of this process.
 pub fn main() -> ExitCode {
     let cli = Cli::parse();
-    logging::start(match &cli.command {
-        Command::Run(args) => args.id().ok(),
-        Command::Dev(_) => None,
-    });
+    let (node, is_quiet) = match &cli.command {
+        Command::Run(args) => (args.id().ok(), false),
+        Command::Dev(args) => (None, !args.is_minimal()),
+    };
+    logging::start(node, &logging::filter(is_quiet));
     install_panic_hook();
     rustls::crypto::ring::default_provider().install_default().ok();
     process::wait_for_downtime();
     let result = match cli.command {
         Command::Dev(args) => dev::run(&dev::DevOptions {
+            is_minimal: args.is_minimal(),
             voters: args.nodes,
             edges: args.edges,
             data_dir: args

@@ -6,6 +6,7 @@ use crate::{
     backups::BackupService,
     consensus::{self, RaftNode},
     data_dir::{MemoryLimits, NodeData},
+    demo,
     dev_mode::DevMode,
     dns_notify::ZoneCollector,
     drills::DrillRunner,
@@ -156,6 +157,9 @@ async fn serve(
     let svtrids = Arc::new(SvTridGenerator::new(bundle.node, random_u64()));
     let jobs = build_jobs(file, &cluster, &ring, &svtrids, &readiness, &node_metrics)?;
     jobs.start(&mut tasks, (file, bundle, demo), command_log.clone(), mail_settings.clone());
+    if demo != DevMode::Off {
+        tasks.spawn(demo::seed(jobs.clone(), command_log.clone()));
+    }
     let backups = BackupService::start(&mut tasks, file, bundle, &jobs);
     let (drills, mut restarts) = DrillRunner::prepare(file, bundle, &jobs, injector, &backups)?;
     peer_requests::register_handler(&jobs, &drills, command_log.clone());
@@ -184,7 +188,7 @@ async fn serve(
         ring.ensure_complete().await?;
         jobs.reseal_migrated().await?;
         if demo != DevMode::Off {
-            jobs.wait_for_demo_data().await;
+            demo::wait_until_seeded(&jobs).await;
         }
         let (keys, metrics) = (ring.keys().clone(), service_metrics);
         let service = mail_settings.and_then(|mail_settings| mail_settings.provider);
@@ -203,6 +207,7 @@ async fn serve(
             watch,
             panel_control,
             verification_provider: service,
+            login_key: demo.login_key(),
         };
         let servers = open.insert(Servers::open(file, bundle.node, &jobs, parts, &shutdown).await?);
         readiness.set_serving(true);

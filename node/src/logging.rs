@@ -33,11 +33,16 @@ const BUFFER_BYTES: usize = 64 << 10;
 
 static LOG: Mutex<Option<(WorkerGuard, ErrorCounter)>> = Mutex::new(None);
 
-/// Starts the log with the filter in `RUST_LOG`. With `node`, each line names the node, because `dev` shows several
-/// nodes in one terminal.
-pub fn start(node: Option<u64>) {
-    let filter = EnvFilter::try_from_default_env()
-        .unwrap_or_else(|_| EnvFilter::new(format!("info,{}", raft::LOG_FILTER)));
+/// The filter in `RUST_LOG`, or else the default: warnings if `is_quiet`, otherwise information too.
+pub fn filter(is_quiet: bool) -> String {
+    let level = if is_quiet { "warn" } else { "info" };
+    let chosen = std::env::var(EnvFilter::DEFAULT_ENV).ok().filter(|text| EnvFilter::try_new(text).is_ok());
+    chosen.unwrap_or_else(|| format!("{level},{}", raft::LOG_FILTER))
+}
+
+/// Starts the log. With `node`, each line names the node, because `dev` shows several nodes in one terminal.
+pub fn start(node: Option<u64>, filter: &str) {
+    let filter = EnvFilter::new(filter);
     let (writer, guard) = NonBlockingBuilder::default()
         .lossy(true)
         .buffered_lines_limit(LINES_MAX)

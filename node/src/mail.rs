@@ -2,6 +2,7 @@
 
 use crate::{
     consensus::may_act_externally,
+    dev_mode::{DevMode, VERIFYING_TLD},
     error::FatalError,
     jobs::{JobError, Jobs},
 };
@@ -70,8 +71,8 @@ pub fn settings(file: &ClusterFile) -> Result<Option<MailSettings>, FatalError> 
 
 impl Jobs {
     /// Runs until the task is dropped. Works only on the leader.
-    pub async fn send_mail(self, settings: Option<MailSettings>) {
-        let Some(settings) = settings else { return self.report_missing_server().await };
+    pub async fn send_mail(self, settings: Option<MailSettings>, demo: DevMode) {
+        let Some(settings) = settings else { return self.report_missing_server(demo).await };
         let (backend, keys, svtrids) =
             (self.cluster.clone(), self.key_ring.keys().clone(), self.svtrids.clone());
         Box::pin(
@@ -82,13 +83,17 @@ impl Jobs {
     }
 
     /// Without a mail server, the job fails as long as a TLD verifies its registrants.
-    async fn report_missing_server(self) {
+    async fn report_missing_server(self, demo: DevMode) {
         let mut job = self.outgoing_job("mail", WITHOUT_SERVER);
         loop {
             job.wait().await;
             let check = async {
                 let tlds = tld::all(&self.cluster.store().view())?;
-                match tlds.iter().find(|(_, tld)| !tld.policy.verify.is_empty()) {
+                let is_exempt = |name: &str| demo != DevMode::Off && name == VERIFYING_TLD;
+                match tlds
+                    .iter()
+                    .find(|(name, tld)| !tld.policy.verify.is_empty() && !is_exempt(name.as_str()))
+                {
                     Some((name, _)) => Err(JobError::NoMailServer(name.to_string())),
                     None => Ok(()),
                 }

@@ -35,7 +35,7 @@ pub struct Reloader {
 /// # Errors
 /// Signals can't be handled.
 pub fn listen_for_sighup(demo: DevMode) -> Result<Option<Signal>, FatalError> {
-    if matches!(demo, DevMode::InProcess { .. }) {
+    if matches!(demo, DevMode::InProcess(_)) {
         return Ok(None);
     }
     signal(SignalKind::hangup())

@@ -54,6 +54,8 @@ pub struct ServerDependencies {
     pub panel_control: PanelControl,
     /// The external provider that verifies registrants.
     pub verification_provider: Option<mail::VerificationProvider>,
+    /// Opens the control panel's login links. Only `dev` has one.
+    pub login_key: Option<String>,
 }
 
 pub struct Servers(JoinSet<()>);
@@ -129,7 +131,11 @@ impl Servers {
                 keys: deps.keys.clone(),
                 svtrids: deps.svtrids.clone(),
                 cache: ViewCache::default(),
-                memory: panel::PanelMemory::default(),
+                memory: deps
+                    .login_key
+                    .as_deref()
+                    .map(panel::PanelMemory::with_login_links)
+                    .unwrap_or_default(),
                 provider: deps.verification_provider,
             };
             open.spawn(panel::serve(listener, certificate.web.clone(), shutdown.clone(), context, metrics));

@@ -79,9 +79,16 @@ impl TestCluster {
         TestCluster::start_logging(voters, edges, "")
     }
 
+    /// Starts the full demonstration, with a year of history. Waits until `dev` has printed its first screen.
+    pub fn demo(voters: u64) -> TestCluster {
+        let registry = TestCluster::launch((voters, 0), "", &[]);
+        registry.wait_logged("Ctrl-C");
+        registry
+    }
+
     /// Like [`TestCluster::start`], with a value for `RUST_LOG`. If it is empty, the default applies.
     pub fn start_logging(voters: u64, edges: u64, logging: &'static str) -> TestCluster {
-        TestCluster::launch((voters, edges), logging, &[])
+        TestCluster::launch((voters, edges), logging, &["--minimal"])
     }
 
     /// Starts a registry whose clock stands still at `instant` until `clock advance` moves it.
@@ -413,7 +420,7 @@ impl TestCluster {
 
     /// Starts the dev command again with the same data.
     pub fn restart(&mut self, voters: u64, edges: u64) {
-        self.dev(voters, edges, &[]);
+        self.dev(voters, edges, &["--minimal"]);
         self.wait_ready();
     }
 

@@ -48,7 +48,10 @@ impl Dev {
     fn start_with(bin: &Path, here: &Path, path: &str, more: &[&str], data_dir: &str) -> Dev {
         let (ports, log) = (PortRange::take(), tempfile::NamedTempFile::new().unwrap());
         let mut command = Command::new(bin.join("namingo-node"));
-        command.args(["dev", "--port-offset", &ports.offset.to_string()]).args(more).current_dir(here);
+        command
+            .args(["dev", "--minimal", "--port-offset", &ports.offset.to_string()])
+            .args(more)
+            .current_dir(here);
         command.env("PATH", path).env("NAMINGO_DATA_DIR", data_dir).env_remove("CARGO_MANIFEST_DIR");
         let child =
             command.stdout(log.as_file().try_clone().unwrap()).stderr(log.as_file().try_clone().unwrap());
@@ -87,7 +90,7 @@ impl Dev {
 fn installed_programs_are_named_as_the_path_finds_them() {
     let ((_root, bin), here) = (install("bin", &PROGRAMS), tempfile::tempdir().unwrap());
     let dev = Dev::start_with(&bin, here.path(), bin.to_str().unwrap(), &[], "from the variable");
-    dev.run_commands("namingo-admin --data-dir 'from the variable' ", 5);
+    dev.run_commands("namingo-admin --data-dir 'from the variable' ", 1);
 }
 
 #[test]
@@ -95,7 +98,7 @@ fn the_program_beside_the_node_comes_before_another_in_the_path() {
     let ((_root, bin), here) = (install("Ada's programs", &PROGRAMS), tempfile::tempdir().unwrap());
     let (_other, path) = install("bin", &["namingo-admin"]);
     let more = ["--data-dir", "my $data", "--clock", "2027-03-01"];
-    Dev::start_with(&bin, here.path(), path.to_str().unwrap(), &more, "unused").run_commands("\"/", 6);
+    Dev::start_with(&bin, here.path(), path.to_str().unwrap(), &more, "unused").run_commands("\"/", 2);
     assert!(!here.path().join("unused").exists(), "the flag wins");
 }
 
@@ -109,9 +112,10 @@ fn after_cargo_run_the_commands_build_what_is_missing() {
         let elsewhere = format!(" --manifest-path {}/Cargo.toml", workspace.display());
         let (here, manifest) = if profile == "tested" { (&*bin, &*elsewhere) } else { (workspace, "") };
         let dev = Dev::start(&bin, here, "", &[]);
-        let status =
-            format!("cargo run{flag}{manifest} --bin namingo-admin -- --data-dir data/dev cluster status");
-        assert!(dev.commands().contains(&&*status), "{status} in\n{}", dev.output);
+        let create = format!(
+            "cargo run{flag}{manifest} --bin namingo-admin -- --data-dir data/dev epp --as alpha create tour.example"
+        );
+        assert!(dev.commands().contains(&&*create), "{create} in\n{}", dev.output);
     }
 }
 

@@ -121,7 +121,7 @@ fn collector_gets_spans_from_all_nodes_without_personal_data() {
 
     let (collector, ports, dir) = (Collector::open(), PortRange::take(), tempfile::tempdir().unwrap());
     let _dev = Dev(Command::new(target.join("debug/namingo-node"))
-        .args(["dev", "--nodes", "3", "--port-offset", &ports.offset.to_string(), "--data-dir"])
+        .args(["dev", "--minimal", "--nodes", "3", "--port-offset", &ports.offset.to_string(), "--data-dir"])
         .arg(dir.path().join("dev"))
         .env("OTEL_EXPORTER_OTLP_ENDPOINT", format!("http://{}", collector.at))
         .env("OTEL_BSP_SCHEDULE_DELAY", "100")

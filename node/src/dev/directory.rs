@@ -1,7 +1,7 @@
 //! The data directory of `dev`: a `cluster.toml` and the files of `cluster init`. The next start uses them again.
 
 use super::DevOptions;
-use crate::{data_dir, error::FatalError, jobs::REGISTRARS};
+use crate::{data_dir, demo::REGISTRARS, error::FatalError};
 use cluster::{
     ClusterFile, ConfiguredRole, DEFAULT_DAS_MEMORY_MIB, DEFAULT_LOG_KEEP_MIB, DEFAULT_STATE_CACHE_MIB,
     ElectionProfile, LimitsConfig, NodeAddresses, NodeBundle, NodeSection, RepositoryConfig, TermsOfUse,
@@ -19,27 +19,27 @@ use std::{
 /// Difference between the ports of two nodes.
 const PORT_STEP: u16 = 100;
 
-/// Loads the cluster in the directory, or creates one.
+/// Loads the cluster in the directory, or creates one. Also returns whether it is new.
 ///
 /// # Errors
 /// The directory has a cluster with other nodes, or can't be written.
-pub fn prepare(shape: &DevOptions) -> Result<ClusterFile, FatalError> {
-    let wanted = cluster_file(shape)?;
+pub fn prepare(options: &DevOptions) -> Result<(ClusterFile, bool), FatalError> {
+    let wanted = cluster_file(options)?;
     ensure_ports_free(&wanted)?;
     let exists = wanted.path.try_exists().map_err(|e| FatalError::with_context(wanted.path.display(), e))?;
     if !exists {
-        ensure_dir_empty(shape)?;
-        fs::create_dir_all(&shape.data_dir)
-            .map_err(|e| FatalError::with_context(shape.data_dir.display(), e))?;
+        ensure_dir_empty(options)?;
+        fs::create_dir_all(&options.data_dir)
+            .map_err(|e| FatalError::with_context(options.data_dir.display(), e))?;
         cluster::init(&wanted)?;
-        write_passwords(&shape.data_dir)?;
+        write_passwords(&options.data_dir)?;
         // Last, because a directory without this file counts as incomplete.
         wanted.write().map_err(|e| FatalError::with_context(wanted.path.display(), e))?;
-        return Ok(wanted);
+        return Ok((wanted, true));
     }
-    if shape.clock.is_some() {
+    if options.clock.is_some() {
         return Err(FatalError::with_context(
-            shape.data_dir.display(),
+            options.data_dir.display(),
             "holds a registry, which keeps its own time; start it without --clock, or name another --data-dir",
         ));
     }
@@ -48,20 +48,20 @@ pub fn prepare(shape: &DevOptions) -> Result<ClusterFile, FatalError> {
     if roles(&found) != roles(&wanted) {
         let count = |role| roles(&found).iter().filter(|r| **r == role).count();
         return Err(FatalError::with_context(
-            shape.data_dir.display(),
+            options.data_dir.display(),
             format!(
                 "holds a registry of {} voters and {} edges, asked for were {} and {}; start it with \
                  --nodes {} --edges {}, or name another --data-dir",
                 count(ConfiguredRole::Voter),
                 count(ConfiguredRole::Edge),
-                shape.voters,
-                shape.edges,
+                options.voters,
+                options.edges,
                 count(ConfiguredRole::Voter),
                 count(ConfiguredRole::Edge),
             ),
         ));
     }
-    migrate_all(&found, &shape.data_dir)?;
+    migrate_all(&found, &options.data_dir)?;
     if found.nodes != wanted.nodes {
         // another --port-offset: the nodes tell each other
         for (id, node) in &mut found.nodes {
@@ -69,7 +69,7 @@ pub fn prepare(shape: &DevOptions) -> Result<ClusterFile, FatalError> {
         }
         found.write().map_err(|e| FatalError::with_context(found.path.display(), e))?;
     }
-    Ok(found)
+    Ok((found, false))
 }
 
 /// Checks the data of all nodes before it changes any, then migrates what needs it. Until that has succeeded, the
@@ -116,31 +116,34 @@ fn ensure_ports_free(wanted: &ClusterFile) -> Result<(), FatalError> {
     Ok(())
 }
 
-fn ensure_dir_empty(shape: &DevOptions) -> Result<(), FatalError> {
-    match fs::read_dir(&shape.data_dir).map(|mut entries| entries.next().is_some()) {
+fn ensure_dir_empty(options: &DevOptions) -> Result<(), FatalError> {
+    match fs::read_dir(&options.data_dir).map(|mut entries| entries.next().is_some()) {
         Ok(true) => Err(FatalError::with_context(
-            shape.data_dir.display(),
+            options.data_dir.display(),
             "is not empty and holds no registry; name another --data-dir",
         )),
         Ok(false) => Ok(()),
         Err(e) if e.kind() == io::ErrorKind::NotFound => Ok(()),
-        Err(e) => Err(FatalError::with_context(shape.data_dir.display(), e)),
+        Err(e) => Err(FatalError::with_context(options.data_dir.display(), e)),
     }
 }
 
-fn cluster_file(shape: &DevOptions) -> Result<ClusterFile, FatalError> {
+fn cluster_file(options: &DevOptions) -> Result<ClusterFile, FatalError> {
     let mut nodes = BTreeMap::new();
-    for id in 1..=shape.voters + shape.edges {
-        let role = if id <= shape.voters { ConfiguredRole::Voter } else { ConfiguredRole::Edge };
+    for id in 1..=options.voters + options.edges {
+        let role = if id <= options.voters { ConfiguredRole::Voter } else { ConfiguredRole::Edge };
         // Edges always start at +300, even with a single voter, so that their ports are easy to remember.
-        let slot =
-            if role == ConfiguredRole::Edge { (id - shape.voters - 1) + shape.voters.max(3) } else { id - 1 };
-        let addresses = addresses(role, slot, shape.port_offset)
+        let slot = if role == ConfiguredRole::Edge {
+            (id - options.voters - 1) + options.voters.max(3)
+        } else {
+            id - 1
+        };
+        let addresses = addresses(role, slot, options.port_offset)
             .ok_or_else(|| FatalError::new("--port-offset: a port would be above 65535"))?;
         nodes.insert(id, NodeSection { role, addresses, epp_certificate: None, epp_key: None });
     }
     Ok(ClusterFile {
-        path: shape.data_dir.join("cluster.toml"),
+        path: options.data_dir.join("cluster.toml"),
         name: "dev".into(),
         data_dir: ".".into(),
         profile: ElectionProfile::Region,
@@ -157,7 +160,7 @@ fn cluster_file(shape: &DevOptions) -> Result<ClusterFile, FatalError> {
         terms: TermsOfUse::default(),
         access: cluster::AccessConfig::default(),
         limits: limits(),
-        backup: None,
+        backup: (!options.is_minimal).then(|| cluster::BackupConfig::to("backups")),
         mail: None,
         service: None,
         nodes,
@@ -198,7 +201,7 @@ mod tests {
     use super::*;
 
     fn options(voters: u64, edges: u64, port_offset: u16) -> DevOptions {
-        DevOptions { voters, edges, data_dir: "dev".into(), port_offset, clock: None }
+        DevOptions { voters, edges, data_dir: "dev".into(), port_offset, clock: None, is_minimal: true }
     }
 
     #[test]

@@ -9,21 +9,20 @@ macro_rules! say {
 }
 
 mod directory;
+mod first_screen;
 mod shell;
 mod supervisor;
 
+pub use first_screen::logins_help;
+
 use crate::{
-    dev_mode::DevMode,
+    dev_mode::{DevMode, DevSettings},
     error::NodeResult,
-    jobs::{REGISTRARS, USERS},
-    lifecycle,
+    lifecycle, logging,
+    random::random_u128,
 };
-use cluster::{ClusterFile, command_hint::quote};
-use registry::{Timestamp, auth::TotpSecret};
-use std::{
-    io::Write,
-    path::{Path, PathBuf},
-};
+use registry::Timestamp;
+use std::{io::Write, path::PathBuf};
 
 /// The options of the command.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -34,60 +33,29 @@ pub struct DevOptions {
     pub port_offset: u16,
     /// The time at which the clock of a new registry is frozen.
     pub clock: Option<Timestamp>,
+    /// A new registry gets no history, and the log is as detailed as in production.
+    pub is_minimal: bool,
 }
 
 /// Prepares the directory and runs the registry until it is interrupted.
-///
-/// # Errors
-/// The directory has a cluster with other nodes, a port is in use, or a node failed.
 pub fn run(options: &DevOptions) -> NodeResult {
-    let file = directory::prepare(options)?;
-    if options.voters == 1 && options.edges == 0 {
-        print_banner(&file, options, None);
-        return lifecycle::run(&file.path, 1, None, DevMode::InProcess { clock: options.clock });
-    }
-    let program = supervisor::current_program()?;
-    print_banner(&file, options, Some(&program));
-    supervisor::supervise(&file, &program, options.clock)
-}
-
-fn print_banner(file: &ClusterFile, options: &DevOptions, program: Option<&Path>) {
-    say!("Namingo registry for development, data in {}", options.data_dir.display());
-    for (id, node) in &file.nodes {
-        let services: Vec<String> =
-            node.addresses.named().map(|(service, address)| format!("{service} {address}")).collect();
-        say!("  node {id} ({}): {}", node.role, services.join(", "));
-        if let Some(program) = program {
-            say!("    {} run --config {} --id {id}", quote(program), quote(&file.path));
+    let (file, is_new) = directory::prepare(options)?;
+    let history = is_new && !options.is_minimal;
+    let settings = DevSettings { clock: options.clock, history, login_key: Some(random_u128()) };
+    let mode = DevMode::InProcess(settings);
+    let screen = first_screen::text(&file, options, &mode.login_key().unwrap_or_default());
+    match file.nodes.values().next().and_then(|node| node.addresses.metrics).filter(|_| history) {
+        Some(status) => {
+            say!("Creating a registry with a year of history. This takes a few seconds.");
+            first_screen::print_when_ready(status, screen);
+        }
+        None => {
+            say!("{screen}");
         }
     }
-    let names: Vec<&str> = REGISTRARS.iter().map(|(handle, _)| *handle).collect();
-    say!("Zones: .test (registrant, admin and tech required) and .example (no contacts)");
-    say!("Registrars: {} with passwords NAME-secret", names.join(", "));
-    let admin = shell::admin_command().unwrap_or_else(|| {
-        say!("The commands below need {}: install it beside this program", shell::ADMIN_PROGRAM);
-        shell::ADMIN_PROGRAM.to_owned()
-    });
-    let admin = format!("{admin} --data-dir {}", quote(&options.data_dir));
-    if let Some(clock) = options.clock {
-        say!("The clock stands still at {clock}; it is moved by: {admin} clock advance 45d");
+    if options.voters == 1 && options.edges == 0 {
+        return lifecycle::run(&file.path, 1, None, mode);
     }
-    let Some(first) = file.nodes.values().next() else { return };
-    if let Some(panel) = first.addresses.panel {
-        say!("Control panel: https://{panel}/");
-    }
-    say!("Next, in another terminal:");
-    let at = &first.addresses;
-    if let Some(whois) = at.whois {
-        say!("  whois -h {} -p {} example.test", whois.ip(), whois.port());
-    }
-    if let Some(rdap) = at.rdap {
-        say!("  curl http://{rdap}/domain/example.test");
-    }
-    say!("  {admin} epp --as alpha create tour.example");
-    say!("  {admin} cluster status");
-    say!("People of the control panel, with passwords NAME-secret, and what shows their one-time codes:");
-    for (name, secret) in USERS {
-        say!("  {name}: {admin} user totp {}", TotpSecret::new(*secret).to_base32());
-    }
+    let log_filter = logging::filter(!options.is_minimal);
+    supervisor::supervise(&file, &supervisor::current_program()?, settings, &log_filter)
 }

@@ -1,11 +1,11 @@
 //! Runs the nodes of a `dev` cluster as child processes.
 
 use crate::{
-    dev_mode::child_environment,
+    dev_mode::DevSettings,
     error::{FatalError, NodeResult},
 };
 use cluster::ClusterFile;
-use registry::Timestamp;
+
 use std::{
     env,
     io::Write,
@@ -35,11 +35,11 @@ pub fn current_program() -> Result<PathBuf, FatalError> {
 ///
 /// # Errors
 /// A node can't be started.
-pub fn supervise(file: &ClusterFile, program: &Path, clock: Option<Timestamp>) -> NodeResult {
+pub fn supervise(file: &ClusterFile, program: &Path, settings: DevSettings, log_filter: &str) -> NodeResult {
     let interrupted = on_interrupt()?;
     let mut children: Vec<(u64, Child)> = Vec::new();
     for id in file.nodes.keys() {
-        children.push((*id, start(file, program, *id, clock)?));
+        children.push((*id, start(file, program, *id, settings, log_filter)?));
     }
     while !interrupted.load(Ordering::Acquire) {
         let before = children.len();
@@ -59,7 +59,8 @@ fn start(
     file: &ClusterFile,
     program: &Path,
     node: u64,
-    clock: Option<Timestamp>,
+    settings: DevSettings,
+    log_filter: &str,
 ) -> Result<Child, FatalError> {
     Command::new(program)
         .arg("run")
@@ -67,7 +68,8 @@ fn start(
         .arg(&file.path)
         .arg("--id")
         .arg(node.to_string())
-        .envs(child_environment(clock))
+        .envs(settings.child_environment())
+        .env("RUST_LOG", log_filter)
         .stdin(Stdio::null())
         .spawn()
         .map_err(|e| FatalError::with_context(program.display(), e))

@@ -4,7 +4,7 @@
 
 mod contact_copy;
 mod das_index;
-mod demo_data;
+
 mod digest_check;
 mod domain_count;
 mod error;
@@ -18,7 +18,6 @@ pub mod status;
 mod usage;
 mod zone_publish;
 
-pub use demo_data::{REGISTRARS, USERS};
 pub use error::JobError;
 pub use peer_events::Elections;
 
@@ -89,10 +88,7 @@ impl Jobs {
         tasks.spawn(self.clone().close_months());
         tasks.spawn(self.clone().copy_contacts());
         tasks.spawn(self.clone().count_usage(command_log));
-        tasks.spawn(self.clone().send_mail(mail));
-        if demo != DevMode::Off {
-            tasks.spawn(self.clone().seed_demo_data());
-        }
+        tasks.spawn(self.clone().send_mail(mail, demo));
     }
 
     /// Registers a job that only the leader does.
@@ -152,7 +148,7 @@ impl Jobs {
         }
     }
 
-    async fn submit(&self, command: Command, actor: Actor) -> Result<Outcome, Unavailable> {
+    pub async fn submit(&self, command: Command, actor: Actor) -> Result<Outcome, Unavailable> {
         self.cluster.submit(command, actor, self.svtrids.next()).await
     }
 

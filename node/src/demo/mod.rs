@@ -1,0 +1,118 @@
+//! The demonstration data of `dev`, made by ordinary commands.
+//!
+//! `minimal` is what every `dev` registry has. A new one without `--minimal` first gets a year of `history` in further
+//! TLDs and registrars (`setup`), and then something waiting in each of the staff's `queues`. [`DOMAIN`] is registered
+//! last, so all nodes know by it that the data is complete.
+
+mod history;
+mod minimal;
+mod names;
+mod queues;
+mod setup;
+
+pub use minimal::{DOMAIN, REGISTRARS, USERS};
+pub use setup::{MAIN_REGISTRAR, MAIN_USER, ZONE_TRANSFER_KEY};
+
+use crate::{
+    clock,
+    jobs::{JobError, Jobs},
+};
+use activity::CommandLog;
+use job::{JobProgress, JobSpec};
+use registry::{
+    Actor, Backend, Command, DomainName, Freshness, Outcome, Reply,
+    crypto::{keys, seal::Keys},
+    domain,
+    tld::repository::{self, Repository},
+};
+use std::time::Duration;
+use storage::View;
+
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
+const SPEC: JobSpec = JobSpec {
+    every: POLL_INTERVAL,
+    retry: POLL_INTERVAL,
+    retry_max: Duration::from_secs(1),
+    ..JobSpec::DEFAULT
+};
+
+/// Creates the data. Works only on the leader, and ends when the data is complete.
+pub async fn seed(jobs: Jobs, command_log: Option<CommandLog>) {
+    let cluster = jobs.cluster.clone();
+    // A command that is under way when the clock skips a day expires, so the bootstrap must be over.
+    let can_seed = move || {
+        let view = cluster.store().view();
+        let has_key = !clock::is_in_past() || matches!(keys::current(&view), Ok(Some(_)));
+        cluster.is_leader() && has_key && repository::load(&view).is_ok()
+    };
+    let mut job = jobs.job_registry.register("demo-data", SPEC).only_while(can_seed);
+    let progress = job.progress();
+    loop {
+        tokio::select! {
+            biased;
+            () = wait_until_seeded(&jobs) => return clock::return_to_present(),
+            _ = job.wait() => {}
+        }
+        job.run(fill(&jobs, command_log.as_ref(), &progress)).await;
+    }
+}
+
+/// Waits until this node can read the data.
+pub async fn wait_until_seeded(jobs: &Jobs) {
+    let has_domain = |view: View| {
+        DomainName::parse(DOMAIN).is_ok_and(|name| matches!(domain::by_name(&view, &name), Ok(Some(_))))
+    };
+    while !jobs.cluster.view(Freshness::Local).await.is_ok_and(has_domain) {
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+}
+
+/// After an interruption, the history stays as far as it came, and the minimal data is completed.
+async fn fill(jobs: &Jobs, command_log: Option<&CommandLog>, progress: &JobProgress) -> Result<(), JobError> {
+    let view = jobs.cluster.view(Freshness::Linearizable).await?;
+    let repository = repository::load(&view).map_err(|_| JobError::NoRepository)?;
+    let has_history = clock::is_in_past() && registry::tld::all(&view)?.is_empty();
+    drop(view);
+    let seeder = Seeder { jobs, repository };
+    let result = if has_history { history::play(&seeder, command_log, progress).await } else { Ok(()) };
+    clock::return_to_present();
+    result?;
+    minimal::create_base(&seeder).await?;
+    if has_history {
+        queues::fill(&seeder).await?;
+    }
+    minimal::create_domain(&seeder).await
+}
+
+/// What the parts of the demonstration need to build and submit their commands.
+struct Seeder<'j> {
+    jobs: &'j Jobs,
+    repository: Repository,
+}
+
+impl Seeder<'_> {
+    fn keys(&self) -> &Keys {
+        self.jobs.key_ring.keys()
+    }
+
+    fn view(&self) -> View {
+        self.jobs.cluster.store().view()
+    }
+
+    /// Submits a command that must succeed.
+    async fn execute(&self, command: Command, actor: Actor) -> Result<Reply, JobError> {
+        let subject = format!("{} {}", command.name(), command.object());
+        match self.jobs.submit(command, actor).await? {
+            Outcome::Done(reply) => Ok(reply),
+            Outcome::Refused(refusal) => Err(JobError::Refused(Box::new(refusal)).context(subject)),
+            other => Err(JobError::from(other).context(subject)),
+        }
+    }
+
+    async fn execute_all(&self, commands: Vec<Command>) -> Result<(), JobError> {
+        for command in commands {
+            self.execute(command, Actor::System).await?;
+        }
+        Ok(())
+    }
+}

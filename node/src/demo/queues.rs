@@ -1,0 +1,69 @@
+//! What waits for staff: an approval, a draft of a policy, and requests for registrants' data.
+
+use super::{Seeder, names, setup};
+use crate::{jobs::JobError, random::random};
+use registry::{
+    Actor, Command, Reply, Staff,
+    auth::approval::ApprovalRequest,
+    billing::ManualEntry,
+    disclosure::{
+        self, CollectionCode, DisclosureApplication, DisclosureConfirm, DisclosureSubmit, DocumentKind,
+        Requester,
+    },
+    tld::{DraftKey, DraftSave},
+    verification::Claim,
+};
+
+/// The requester's name and address, the reason, and the number of a risky domain of the history.
+const REQUESTS: [(&str, &str, &str, usize); 2] = [
+    ("Sam Counsel", "sam@law-firm.example", "The site copies our client's login page and trademark.", 5),
+    ("Noor Brand", "noor@brand-watch.example", "The domain sends mail in the name of our company.", 9),
+];
+
+pub async fn fill(seeder: &Seeder<'_>) -> Result<(), JobError> {
+    let colleague =
+        |reason: &str| Actor::Operator { who: Staff::User("colleague".into()), reason: reason.into() };
+    let credit = ManualEntry { registrar: "tulip".into(), money: setup::euros(15_000), corrects: None };
+    let request = ApprovalRequest { command: Box::new(Command::ManualEntry(credit)) };
+    seeder
+        .execute(Command::ApprovalRequest(request), colleague("Our share of their spring campaign"))
+        .await?;
+    let draft = DraftSave {
+        based_on: None,
+        tld: "demo".into(),
+        title: "More time to restore a deleted domain".into(),
+        keys: vec![DraftKey { key: "redemption_days".into(), was: "30".into(), value: "40".into() }],
+    };
+    seeder.execute(Command::DraftSave(Box::new(draft)), colleague("")).await?;
+    for (name, email, reason, domain) in REQUESTS {
+        let (name, email, reason) = (name.into(), email.into(), reason.into());
+        let application = DisclosureApplication { name, email, reason, language: "en".into() };
+        request_disclosure(seeder, format!("{}.town", names::risky_label(domain)), &application).await?;
+    }
+    Ok(())
+}
+
+async fn request_disclosure(
+    seeder: &Seeder<'_>,
+    name: String,
+    application: &DisclosureApplication,
+) -> Result<(), JobError> {
+    let keys = (seeder.keys(), seeder.repository.name.as_str());
+    let code = CollectionCode::hash(&CollectionCode::format(random()));
+    let submit = DisclosureSubmit {
+        requester: Requester::Individual(disclosure::address_hash(keys, &application.email)?),
+        name,
+        legal_basis: "rights".into(),
+        fields: [Claim::Name, Claim::Address].into_iter().collect(),
+        is_urgent: false,
+        wants_secrecy: false,
+        code,
+        application: disclosure::seal(keys, (&code, DocumentKind::Application), random(), application)?,
+        copy: None,
+    };
+    let reply = seeder.execute(Command::DisclosureSubmit(Box::new(submit)), Actor::System).await?;
+    if let Reply::Disclosure { number, .. } = reply {
+        seeder.execute(Command::DisclosureConfirm(DisclosureConfirm { number }), Actor::System).await?;
+    }
+    Ok(())
+}

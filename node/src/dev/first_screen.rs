@@ -1,0 +1,78 @@
+//! What `dev` prints: where to click, and three commands to try.
+
+use super::{DevOptions, shell};
+use crate::demo::{DOMAIN, MAIN_REGISTRAR, MAIN_USER, REGISTRARS, USERS, ZONE_TRANSFER_KEY};
+use base64::{Engine, engine::general_purpose::STANDARD};
+use cluster::{ClusterFile, command_hint::quote};
+use registry::auth::TotpSecret;
+use std::{
+    fmt::Write as _,
+    io::{self, Read, Write},
+    net::{SocketAddr, TcpStream},
+    thread,
+    time::Duration,
+};
+
+/// The text for the terminal. `login_key` opens the login links.
+pub fn text(file: &ClusterFile, options: &DevOptions, login_key: &str) -> String {
+    let mut lines = vec![format!("Namingo runs with its data in {}.", options.data_dir.display())];
+    let admin = shell::admin_command().unwrap_or_else(|| {
+        lines.push(format!(
+            "The commands below need {}: install it beside this program",
+            shell::ADMIN_PROGRAM
+        ));
+        shell::ADMIN_PROGRAM.to_owned()
+    });
+    let admin = format!("{admin} --data-dir {}", quote(&options.data_dir));
+    if let Some(clock) = options.clock {
+        lines.push(format!("The clock is frozen at {clock}; it is moved by: {admin} clock advance 45d"));
+    }
+    let Some(at) = file.nodes.values().next().map(|node| &node.addresses) else { return lines.join("\n") };
+    if let Some(panel) = at.panel {
+        // Only a registry with a history has backups.
+        let registrar = if file.backup.is_some() { MAIN_REGISTRAR } else { REGISTRARS[0].0 };
+        lines.push("\nOpen the control panel, and accept its self-signed certificate:".into());
+        for (role, user) in [("staff", USERS[0].0), ("registrar", registrar)] {
+            lines.push(format!("  as {role:<10} https://{panel}{}", panel::login_link(user, login_key)));
+        }
+    }
+    lines.push("\nTry in another terminal:".into());
+    lines.extend(at.whois.map(|whois| format!("  whois -h {} -p {} {DOMAIN}", whois.ip(), whois.port())));
+    lines.extend(at.rdap.map(|rdap| format!("  curl http://{rdap}/domain/{DOMAIN}")));
+    lines.push(format!("  {admin} epp --as alpha create tour.example"));
+    lines.push("\n`dev --help` lists ports and logins. Ctrl-C stops the registry.".into());
+    lines.join("\n")
+}
+
+/// Prints `text` as soon as the node with this status port is ready.
+pub fn print_when_ready(status: SocketAddr, text: String) {
+    let is_ready = move || -> io::Result<bool> {
+        let (mut stream, mut response) = (TcpStream::connect(status)?, String::new());
+        stream.set_read_timeout(Some(Duration::from_secs(1)))?;
+        stream.write_all(b"GET /readyz HTTP/1.0\r\n\r\n")?;
+        stream.read_to_string(&mut response)?;
+        Ok(response.split(' ').nth(1) == Some("200"))
+    };
+    thread::spawn(move || {
+        while !is_ready().unwrap_or(false) {
+            thread::sleep(Duration::from_millis(100));
+        }
+        say!("{text}");
+    });
+}
+
+/// The end of `dev --help`.
+pub fn logins_help() -> String {
+    let registrars = REGISTRARS.map(|(handle, _)| handle).join(", ");
+    let mut help = format!(
+        "TLDs: test (needs a registrant, admin and tech) and example (no contacts). The history is in demo and town.\n\
+         Registrars: {registrars}. The largest one of the history is {MAIN_REGISTRAR}.\n\
+         Every registrar and user has the password NAME-secret. These commands print the users' one-time codes:\n"
+    );
+    for (name, secret) in USERS.into_iter().chain([MAIN_USER]) {
+        let _ = writeln!(help, "  {name}: namingo-admin user totp {}", TotpSecret::new(*secret).to_base32());
+    }
+    let (name, secret) = ZONE_TRANSFER_KEY;
+    let key = format!("hmac-sha256:{name}:{}", STANDARD.encode(secret));
+    help + &format!("A zone of the history:\n  dig @127.0.0.1 -p 7053 -y {key} demo AXFR")
+}
