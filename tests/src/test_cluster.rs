@@ -424,6 +424,12 @@ impl TestCluster {
         self.wait_ready();
     }
 
+    /// Starts a stopped registry again without `--minimal`.
+    pub fn restart_as_demo(&mut self) {
+        self.dev(self.voters, self.nodes - self.voters, &[]);
+        self.wait_ready();
+    }
+
     /// The process ID of the dev command.
     pub fn dev_pid(&self) -> u32 {
         self.dev.as_ref().expect("dev runs").id()

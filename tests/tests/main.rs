@@ -15,6 +15,7 @@ mod contact_copies;
 mod crash;
 mod debian_package;
 mod dev_command_hints;
+mod dev_history;
 mod dns_secondaries;
 mod docs;
 mod documented_limits;

@@ -1,7 +1,7 @@
 //! The demonstration data of `dev`, made by ordinary commands.
 //!
 //! `minimal` is what every `dev` registry has. A new one without `--minimal` first gets a year of `history` in further
-//! TLDs and registrars (`setup`), and then something waiting in each of the staff's `queues`. [`DOMAIN`] is registered
+//! TLDs and registrars (`setup`), and then something waiting in each of the staff's `queues`. `example.test` is registered
 //! last, so all nodes know by it that the data is complete.
 
 mod history;
@@ -10,7 +10,7 @@ mod names;
 mod queues;
 mod setup;
 
-pub use minimal::{DOMAIN, REGISTRARS, USERS};
+pub use minimal::{REGISTRARS, USERS};
 pub use setup::{MAIN_REGISTRAR, MAIN_USER, ZONE_TRANSFER_KEY};
 
 use crate::{
@@ -60,7 +60,8 @@ pub async fn seed(jobs: Jobs, command_log: Option<CommandLog>) {
 /// Waits until this node can read the data.
 pub async fn wait_until_seeded(jobs: &Jobs) {
     let has_domain = |view: View| {
-        DomainName::parse(DOMAIN).is_ok_and(|name| matches!(domain::by_name(&view, &name), Ok(Some(_))))
+        DomainName::parse(minimal::DOMAIN)
+            .is_ok_and(|name| matches!(domain::by_name(&view, &name), Ok(Some(_))))
     };
     while !jobs.cluster.view(Freshness::Local).await.is_ok_and(has_domain) {
         tokio::time::sleep(POLL_INTERVAL).await;

@@ -1,7 +1,11 @@
 //! The data directory of `dev`: a `cluster.toml` and the files of `cluster init`. The next start uses them again.
 
 use super::DevOptions;
-use crate::{data_dir, demo::REGISTRARS, error::FatalError};
+use crate::{
+    data_dir,
+    demo::{MAIN_REGISTRAR, REGISTRARS},
+    error::FatalError,
+};
 use cluster::{
     ClusterFile, ConfiguredRole, DEFAULT_DAS_MEMORY_MIB, DEFAULT_LOG_KEEP_MIB, DEFAULT_STATE_CACHE_MIB,
     ElectionProfile, LimitsConfig, NodeAddresses, NodeBundle, NodeSection, RepositoryConfig, TermsOfUse,
@@ -32,7 +36,7 @@ pub fn prepare(options: &DevOptions) -> Result<(ClusterFile, bool), FatalError> 
         fs::create_dir_all(&options.data_dir)
             .map_err(|e| FatalError::with_context(options.data_dir.display(), e))?;
         cluster::init(&wanted)?;
-        write_passwords(&options.data_dir)?;
+        write_passwords(&options.data_dir, (!options.is_minimal).then_some(MAIN_REGISTRAR))?;
         // Last, because a directory without this file counts as incomplete.
         wanted.write().map_err(|e| FatalError::with_context(wanted.path.display(), e))?;
         return Ok((wanted, true));
@@ -81,14 +85,14 @@ fn migrate_all(file: &ClusterFile, data_dir: &Path) -> Result<(), FatalError> {
         checked.push((bundle.node, data_dir::check(&bundle)?));
     }
     if checked.iter().any(|(_, files)| files.needs_migration()) {
-        write_passwords(data_dir)?;
+        write_passwords(data_dir, None)?;
     }
     checked.into_iter().try_for_each(|(node, files)| data_dir::run_migration(node, files))
 }
 
 /// Saves the registrars' passwords for `namingo-admin epp`, so that users need not type them.
-fn write_passwords(data_dir: &Path) -> Result<(), FatalError> {
-    for (registrar, _) in REGISTRARS {
+fn write_passwords(data_dir: &Path, further: Option<&str>) -> Result<(), FatalError> {
+    for registrar in REGISTRARS.map(|(handle, _)| handle).into_iter().chain(further) {
         let path = paths::registrar_password(data_dir, registrar);
         let write = || {
             fs::create_dir_all(path.parent().unwrap_or(data_dir))?;

@@ -1,9 +1,9 @@
 //! What `dev` prints: where to click, and three commands to try.
 
 use super::{DevOptions, shell};
-use crate::demo::{DOMAIN, MAIN_REGISTRAR, MAIN_USER, REGISTRARS, USERS, ZONE_TRANSFER_KEY};
+use crate::demo::{MAIN_REGISTRAR, MAIN_USER, REGISTRARS, USERS, ZONE_TRANSFER_KEY};
 use base64::{Engine, engine::general_purpose::STANDARD};
-use cluster::{ClusterFile, command_hint::quote};
+use cluster::{ClusterFile, command_hint::quote, paths};
 use registry::auth::TotpSecret;
 use std::{
     fmt::Write as _,
@@ -15,6 +15,7 @@ use std::{
 
 /// The text for the terminal. `login_key` opens the login links.
 pub fn text(file: &ClusterFile, options: &DevOptions, login_key: &str) -> String {
+    let has_history = paths::registrar_password(&options.data_dir, MAIN_REGISTRAR).exists();
     let mut lines = vec![format!("Namingo runs with its data in {}.", options.data_dir.display())];
     let admin = shell::admin_command().unwrap_or_else(|| {
         lines.push(format!(
@@ -29,17 +30,29 @@ pub fn text(file: &ClusterFile, options: &DevOptions, login_key: &str) -> String
     }
     let Some(at) = file.nodes.values().next().map(|node| &node.addresses) else { return lines.join("\n") };
     if let Some(panel) = at.panel {
-        // Only a registry with a history has backups.
-        let registrar = if file.backup.is_some() { MAIN_REGISTRAR } else { REGISTRARS[0].0 };
+        let registrar = if has_history { MAIN_REGISTRAR } else { REGISTRARS[0].0 };
         lines.push("\nOpen the control panel, and accept its self-signed certificate:".into());
         for (role, user) in [("staff", USERS[0].0), ("registrar", registrar)] {
             lines.push(format!("  as {role:<10} https://{panel}{}", panel::login_link(user, login_key)));
         }
     }
     lines.push("\nTry in another terminal:".into());
-    lines.extend(at.whois.map(|whois| format!("  whois -h {} -p {} {DOMAIN}", whois.ip(), whois.port())));
-    lines.extend(at.rdap.map(|rdap| format!("  curl http://{rdap}/domain/{DOMAIN}")));
-    lines.push(format!("  {admin} epp --as alpha create tour.example"));
+    let (domain, create) = match has_history {
+        true => {
+            ("tour.demo", format!("--as {MAIN_REGISTRAR} create tour.demo --ns ns1.{MAIN_REGISTRAR}.demo"))
+        }
+        false => ("tour.example", "--as alpha create tour.example".to_owned()),
+    };
+    lines.push(format!("  {admin} epp {create}"));
+    lines.extend(at.whois.map(|whois| format!("  whois -h {} -p {} {domain}", whois.ip(), whois.port())));
+    match at.dns.filter(|_| has_history) {
+        Some(dns) => {
+            let (name, secret) = ZONE_TRANSFER_KEY;
+            let key = format!("hmac-sha256:{name}:{}", STANDARD.encode(secret));
+            lines.push(format!("  dig @{} -p {} -y {key} demo AXFR | grep ^tour", dns.ip(), dns.port()));
+        }
+        None => lines.extend(at.rdap.map(|rdap| format!("  curl http://{rdap}/domain/{domain}"))),
+    }
     lines.push("\n`dev --help` lists ports and logins. Ctrl-C stops the registry.".into());
     lines.join("\n")
 }
@@ -72,7 +85,5 @@ pub fn logins_help() -> String {
     for (name, secret) in USERS.into_iter().chain([MAIN_USER]) {
         let _ = writeln!(help, "  {name}: namingo-admin user totp {}", TotpSecret::new(*secret).to_base32());
     }
-    let (name, secret) = ZONE_TRANSFER_KEY;
-    let key = format!("hmac-sha256:{name}:{}", STANDARD.encode(secret));
-    help + &format!("A zone of the history:\n  dig @127.0.0.1 -p 7053 -y {key} demo AXFR")
+    help
 }

@@ -1,0 +1,110 @@
+//! A new `dev` registry has a year of history, and only its bootstrap stamps commands with past times.
+
+use registry::Timestamp;
+use serde_json::Value;
+use std::{
+    collections::BTreeSet,
+    process::Command,
+    thread::sleep,
+    time::{Duration, Instant, SystemTime, UNIX_EPOCH},
+};
+use tests::{
+    name_servers::are_installed,
+    test_cluster::{TestCluster, whois},
+};
+
+const DAY_MS: i64 = 86_400_000;
+
+fn json(cluster: &TestCluster, line: &str) -> Value {
+    let arguments: Vec<_> = line.split(' ').chain(["--json"]).collect();
+    let (succeeded, output) = cluster.admin(1, &arguments);
+    assert!(succeeded, "{line}: {output}");
+    serde_json::from_str(&output).unwrap()
+}
+
+/// The distinct values of a field in a list.
+fn values(list: &Value, field: &str) -> BTreeSet<String> {
+    list.as_array().unwrap().iter().map(|item| item[field].as_str().unwrap().to_owned()).collect()
+}
+
+/// How long ago a domain was registered, by WHOIS.
+fn age_ms(cluster: &TestCluster, name: &str) -> i64 {
+    let response = whois(cluster.at(1, 7043), name).unwrap();
+    let created = response.lines().find_map(|line| line.trim().strip_prefix("Creation Date: "));
+    let created = created.and_then(Timestamp::parse).unwrap_or_else(|| panic!("{response}"));
+    SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_millis() as i64 - created.0
+}
+
+fn wait_until(cluster: &TestCluster, what: &str, is_reached: impl Fn() -> bool) {
+    let until = Instant::now() + Duration::from_secs(60);
+    while !is_reached() {
+        assert!(Instant::now() < until, "no {what}:\n{}", cluster.log());
+        sleep(Duration::from_millis(100));
+    }
+}
+
+fn assert_history_then_present(cluster: &TestCluster) {
+    assert!(age_ms(cluster, "northwind.demo") > 365 * DAY_MS);
+    assert_eq!(cluster.session(1, "alpha").create("today.example").unwrap().code, 1000);
+    for name in ["example.test", "today.example"] {
+        assert!((0..600_000).contains(&age_ms(cluster, name)), "{name}");
+    }
+    let invoices = json(cluster, "billing invoices");
+    assert!(values(&invoices, "month").len() >= 4 && values(&invoices, "registrar").len() == 5, "{invoices}");
+}
+
+#[test]
+fn new_registry_has_a_year_of_history_and_a_short_first_screen() {
+    let cluster = TestCluster::demo(1);
+    assert_history_then_present(&cluster);
+    json(&cluster, "billing reconcile");
+    wait_until(&cluster, "published zone", || {
+        let zones = json(&cluster, "zone status");
+        zones.as_array().unwrap().iter().any(|zone| zone["delegations"].as_u64() > Some(1500))
+    });
+    let list = format!("backup list --config {}", cluster.data_dir.join("cluster.toml").display());
+    wait_until(&cluster, "backup", || {
+        let (succeeded, output) = cluster.admin(1, &list.split(' ').chain(["--json"]).collect::<Vec<_>>());
+        succeeded && output.contains("digest")
+    });
+    let screen = cluster.log();
+    assert!(screen.lines().count() <= 15 && screen.matches("/login/link?").count() == 2, "{screen}");
+    assert!(!screen.contains("WARN") && !screen.contains("INFO"), "{screen}");
+}
+
+#[test]
+fn printed_commands_register_a_domain_and_find_it_in_the_zone() {
+    if !are_installed(&["dig", "whois"]) {
+        return;
+    }
+    let cluster = TestCluster::demo(1);
+    let screen = cluster.log();
+    let commands = screen.lines().skip_while(|line| !line.starts_with("Try ")).skip(1);
+    let commands: Vec<_> = commands.take_while(|line| !line.is_empty()).collect();
+    assert_eq!(commands.len(), 3, "{screen}");
+    for command in commands {
+        wait_until(&cluster, command, || {
+            let output = Command::new("/bin/sh").args(["-c", command]).output().unwrap();
+            let text = String::from_utf8_lossy(&output.stdout).to_lowercase();
+            output.status.success() && text.contains("tour.demo") && !text.contains("no match")
+        });
+    }
+}
+
+#[test]
+fn three_voters_agree_on_the_history() {
+    let cluster = TestCluster::demo(3);
+    assert_history_then_present(&cluster);
+    let (members, report) = cluster.equal_members(1);
+    assert_eq!(members, 3, "{report}");
+}
+
+#[test]
+fn existing_directory_gets_no_history() {
+    let mut cluster = TestCluster::start(1, 0);
+    cluster.stop();
+    cluster.restart_as_demo();
+    let tlds = values(&json(&cluster, "tld list"), "name");
+    assert_eq!(Vec::from_iter(tlds), ["example", "test"]);
+    assert!(!cluster.log().contains("northwind"), "{}", cluster.log());
+}
