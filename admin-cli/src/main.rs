@@ -12,8 +12,8 @@ mod target_node;
 mod tests;
 
 use crate::output::result::{CliError, CommandOutput};
-use admin::command_hint;
 use clap::{Arg, ArgAction, CommandFactory, FromArgMatches, Parser, Subcommand};
+use operations::command_hint;
 use std::process::ExitCode;
 use target_node::TargetNode;
 

@@ -5,10 +5,8 @@
 #[path = "../../protocols/admin/tests/support/mod.rs"]
 mod support;
 
-use admin::{
-    CallError,
-    wire::{ApplyPolicy, PlanPolicy, PolicyPlanned},
-};
+use admin::CallError;
+use operations::{ApplyPolicy, PlanPolicy, PolicyPlanned};
 use serde_json::json;
 use std::{collections::BTreeMap, sync::LazyLock};
 use support::Node;

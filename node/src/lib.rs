@@ -5,6 +5,7 @@
 
 mod backups;
 mod clock;
+mod command_log;
 mod consensus;
 mod data_dir;
 mod demo;
@@ -24,7 +25,6 @@ mod metrics;
 mod node_control;
 #[cfg(feature = "otlp")]
 mod otlp;
-mod panel_control;
 mod peer_requests;
 mod process;
 mod quarantine;

@@ -17,8 +17,7 @@ use crate::{
     mail,
     membership::{bootstrap_or_join, catch_up, step_down},
     metrics::NodeMetrics,
-    node_control,
-    panel_control::PanelControl,
+    node_control::{self, NodeController},
     peer_requests, process, quarantine,
     random::random_u64,
     reload,
@@ -29,6 +28,7 @@ use crate::{
 };
 use activity::CommandLog;
 use cluster::{ClusterFile, NodeBundle, NodeSection, command_hint, paths::COMMAND_LOG};
+use operations::Services;
 use prometheus_client::registry::Registry;
 use registry::SvTridGenerator;
 use std::{path::Path, sync::Arc, time::Duration};
@@ -165,15 +165,24 @@ async fn serve(
     peer_requests::register_handler(&jobs, &drills, command_log.clone());
     let (trigger, shutdown) = net::shutdown();
     let endpoint = (section.addresses.admin.listen_address(), service_metrics.clone());
-    let (sealing, watch) = ((ring.clone(), svtrids.clone()), Arc::new(dns::SecondaryMonitor::default()));
-    let (kept, monitoring) = (
-        (backups, drills, mail_settings.clone()),
-        (watch.clone(), node_metrics.clone(), jobs.job_registry.clone()),
-    );
-    let controller = node_control::NodeController::new(cluster.clone(), bundle, sealing, kept, monitoring);
-    tasks.spawn(
-        node_control::serve(bundle, socket_dir, endpoint, controller.clone(), shutdown.clone()).await?,
-    );
+    let watch = Arc::new(dns::SecondaryMonitor::default());
+    let control = Arc::new(NodeController {
+        cluster: cluster.clone(),
+        bootstrap: Arc::new(bundle.manifest.clone()),
+        svtrids: svtrids.clone(),
+        key_ring: ring.clone(),
+        backups,
+        drills,
+        mail: mail_settings.clone(),
+        watch: watch.clone(),
+        metrics: node_metrics.clone(),
+        job_registry: jobs.job_registry.clone(),
+        elections: jobs.elections.clone(),
+        command_log: command_log.clone(),
+    });
+    let (keys, repository) = (ring.keys().clone(), bundle.manifest.repository.name.clone());
+    let services = Arc::new(Services::new(cluster.clone(), control, keys, repository, svtrids));
+    tasks.spawn(node_control::serve(bundle, socket_dir, endpoint, services.clone(), shutdown.clone()).await?);
     register_collectors(&mut registry, &jobs, &watch, mail_settings.is_some());
     if let Some(address) = section.addresses.metrics {
         let (readiness, metrics) = (readiness.clone(), service_metrics.clone());
@@ -190,22 +199,16 @@ async fn serve(
         if demo != DevMode::Off {
             demo::wait_until_seeded(&jobs).await;
         }
-        let (keys, metrics) = (ring.keys().clone(), service_metrics);
+        let metrics = service_metrics;
         let service = mail_settings.and_then(|mail_settings| mail_settings.provider);
-        let panel_control = PanelControl {
-            controller,
-            cluster: cluster.clone(),
-            command_log,
-            elections: jobs.elections.clone(),
-        };
+
         let parts = servers::ServerDependencies {
-            keys,
-            svtrids,
+            services,
             metrics,
             node_metrics,
             hangups,
             watch,
-            panel_control,
+            command_log,
             verification_provider: service,
             login_key: demo.login_key(),
         };

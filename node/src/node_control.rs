@@ -1,24 +1,24 @@
-//! Gives the administration API access to consensus. Also opens its sockets: `DIR/node-N/admin.sock` and mutual TLS.
+//! Gives the operations access to consensus and the node's jobs. Also opens the sockets of the admin API:
+//! `DIR/node-N/admin.sock` and mutual TLS.
 
 use crate::{
-    backups::BackupService, consensus::RaftNode, drills::DrillRunner, error::FatalError, keys::KeyRing,
-    metrics::NodeMetrics,
+    backups::BackupService, command_log, consensus::RaftNode, drills::DrillRunner, error::FatalError,
+    jobs::Elections, keys::KeyRing, metrics::NodeMetrics,
 };
-use admin::{
-    BackupControl, ClusterMembership, DrillControl, KeyControl, MailControl, NodeControl, NodeKeys, Server,
-    Services, TlsSocket, UnixSocket,
-    wire::{
-        BackupStatus, ClusterStatus, DateTime, DigestReport, DrillKind, DrillReport, MemberDigest,
-        MemberStatus, SecondaryView,
-    },
-};
+use activity::{CommandLog, CommandMatches, CommandQuery};
+use admin::{Server, TlsSocket, UnixSocket};
+use async_trait::async_trait;
 use cluster::{BootstrapManifest, NodeBundle, paths};
 use futures_util::future::OptionFuture;
 use net::Shutdown;
+use operations::{
+    BackupStatus, ClusterMembership, ClusterStatus, ControlError, DateTime, DigestReport, DrillKind,
+    DrillReport, ElectionRecord, MemberDigest, MemberStatus, NodeControl, NodeKeys, SecondaryView, Services,
+};
 use raft::{DigestReply, NodeInfo, RaftStatus};
 use registry::{DomainName, SvTridGenerator, Unavailable, crypto::keys::KeyFingerprint};
 use std::{collections::BTreeMap, future::Future, net::SocketAddr, path::Path, sync::Arc, time::Duration};
-use storage::{StorageError, View};
+use storage::View;
 
 /// How long a member may take to report its status.
 const STATUS_TIMEOUT: Duration = Duration::from_millis(500);
@@ -27,47 +27,28 @@ const STATUS_TIMEOUT: Duration = Duration::from_millis(500);
 const REMOVE_ATTEMPTS: u32 = 25;
 const REMOVE_RETRY_DELAY: Duration = Duration::from_millis(200);
 
-/// What the administration API can do with this node and its cluster.
-#[derive(Clone)]
+/// What the operations can do with this node and its cluster.
 pub struct NodeController {
-    cluster: RaftNode,
-    bootstrap: Arc<BootstrapManifest>,
-    svtrids: Arc<SvTridGenerator>,
-    key_ring: Arc<KeyRing>,
-    backups: Arc<BackupService>,
-    drills: Arc<DrillRunner>,
+    pub cluster: RaftNode,
+    pub bootstrap: Arc<BootstrapManifest>,
+    pub svtrids: Arc<SvTridGenerator>,
+    pub key_ring: Arc<KeyRing>,
+    pub backups: Arc<BackupService>,
+    pub drills: Arc<DrillRunner>,
     /// `None` if this node sends no mail.
-    mail: Option<mail::MailSettings>,
-    watch: Arc<dns::SecondaryMonitor>,
-    metrics: NodeMetrics,
-    job_registry: job::JobRegistry,
+    pub mail: Option<mail::MailSettings>,
+    pub watch: Arc<dns::SecondaryMonitor>,
+    pub metrics: NodeMetrics,
+    pub job_registry: job::JobRegistry,
+    pub elections: Elections,
+    pub command_log: Option<CommandLog>,
 }
 
 impl NodeController {
-    pub fn new(
-        cluster: RaftNode,
-        bundle: &NodeBundle,
-        (key_ring, svtrids): (Arc<KeyRing>, Arc<SvTridGenerator>),
-        (backups, drills, mail): (Arc<BackupService>, Arc<DrillRunner>, Option<mail::MailSettings>),
-        (watch, metrics, job_registry): (Arc<dns::SecondaryMonitor>, NodeMetrics, job::JobRegistry),
-    ) -> NodeController {
-        NodeController {
-            cluster,
-            bootstrap: Arc::new(bundle.manifest.clone()),
-            svtrids,
-            key_ring,
-            backups,
-            drills,
-            mail,
-            watch,
-            metrics,
-            job_registry,
-        }
-    }
-
-    /// Whether `cluster.toml` allows drills.
-    pub fn allows_drills(&self) -> bool {
-        self.drills.allowed
+    async fn best_successor(&self) -> Result<u64, String> {
+        let leader = self.cluster.leader().ok_or("the cluster has no leader at the moment")?;
+        let status = self.cluster.status_of(leader, STATUS_TIMEOUT).await.map_err(|e| e.to_string())?;
+        status.successor().ok_or_else(|| "there is no other voter that could lead".into())
     }
 
     /// Asks a member for its status. `leader` adds what the leader knows about it.
@@ -93,6 +74,7 @@ impl NodeController {
     }
 }
 
+#[async_trait]
 impl NodeControl for NodeController {
     async fn cluster_status(&self) -> ClusterStatus {
         let own = self.cluster.status();
@@ -113,12 +95,16 @@ impl NodeControl for NodeController {
         }
     }
 
-    async fn transfer_leader(&self, to: Option<u64>) -> Result<u64, String> {
+    fn elections(&self) -> Vec<ElectionRecord> {
+        self.elections.borrow().clone()
+    }
+
+    async fn transfer_leader(&self, to: Option<u64>) -> Result<u64, ControlError> {
         let to = match to {
             Some(to) => to,
             None => self.best_successor().await?,
         };
-        self.cluster.transfer_leader(to).await.map_err(|e| e.to_string())?;
+        self.cluster.transfer_leader(to).await?;
         Ok(to)
     }
 
@@ -135,8 +121,8 @@ impl NodeControl for NodeController {
         })
     }
 
-    async fn accept_clock(&self) -> Result<String, String> {
-        self.cluster.accept_clock().await.map_err(|e| e.to_string())?;
+    async fn accept_clock(&self) -> Result<String, ControlError> {
+        self.cluster.accept_clock().await?;
         Ok(self.cluster.clock_state().to_string())
     }
 
@@ -161,22 +147,26 @@ impl NodeControl for NodeController {
         }
     }
 
-    async fn remove_node(&self, id: u64) -> Result<(), String> {
+    async fn remove_node(&self, id: u64) -> Result<(), ControlError> {
         let mut attempts = 0;
         loop {
             match self.cluster.remove(id).await.map_err(|e| e.to_string()) {
                 Err(reason) if attempts < REMOVE_ATTEMPTS => {
                     tracing::debug!(node = id, reason, "not removed yet")
                 }
-                result => return result,
+                result => return Ok(result?),
             }
             attempts += 1;
             tokio::time::sleep(REMOVE_RETRY_DELAY).await;
         }
     }
 
-    async fn jobs(&self) -> (Vec<admin::wire::JobView>, Vec<u64>) {
+    async fn jobs(&self) -> (Vec<operations::JobView>, Vec<u64>) {
         crate::jobs::status::cluster_jobs(&self.cluster, &self.job_registry).await
+    }
+
+    async fn command_log(&self, query: CommandQuery) -> (CommandMatches, Vec<u64>) {
+        command_log::search_cluster(&self.cluster, self.command_log.clone(), query).await
     }
 
     fn secondaries(&self) -> Vec<SecondaryView> {
@@ -202,11 +192,58 @@ impl NodeControl for NodeController {
         view: &View,
         zone: &DomainName,
         out: &mut dyn FnMut(String) -> bool,
-    ) -> Result<(), StorageError> {
+    ) -> Result<(), ControlError> {
         match dns::zone_file::write(view, zone, out) {
             Ok(()) | Err(dns::zone_file::ZoneFileError::Cancelled) => Ok(()),
-            Err(dns::zone_file::ZoneFileError::Storage(error)) => Err(error),
+            Err(dns::zone_file::ZoneFileError::Storage(error)) => Err(error.into()),
         }
+    }
+
+    async fn start_backup(&self) -> Result<BackupStatus, ControlError> {
+        Ok(self.backups.start_backup().await?)
+    }
+
+    async fn backup_status(&self) -> Result<BackupStatus, ControlError> {
+        Ok(self.backups.status().await?)
+    }
+
+    fn allows_drills(&self) -> bool {
+        self.drills.allowed
+    }
+
+    async fn start_drill(&self, kind: DrillKind) -> Result<DrillReport, ControlError> {
+        Ok(self.drills.start(kind).await?)
+    }
+
+    fn last_drill(&self) -> Option<DrillReport> {
+        self.drills.last()
+    }
+
+    fn mail_server(&self) -> Option<String> {
+        self.mail.as_ref().map(|mail| format!("{:?}", mail.server))
+    }
+
+    async fn test_mail(&self, to: String) -> Result<(), ControlError> {
+        let mail = self.mail.as_ref().ok_or("this node sends no mail")?;
+        Ok(mail.send_test_mail(&to).await?)
+    }
+
+    async fn node_keys(&self) -> BTreeMap<u64, NodeKeys> {
+        let by_node = self.key_ring.keys_by_node(&self.cluster).await;
+        by_node.into_iter().map(|(id, keys)| (id, keys.map_err(|e| e.to_string()))).collect()
+    }
+
+    async fn generate_key(
+        &self,
+        epoch: u32,
+        proposed: Option<KeyFingerprint>,
+    ) -> Result<KeyFingerprint, ControlError> {
+        let key_ring = self.key_ring.clone();
+        Ok(tokio::task::spawn_blocking(move || key_ring.generate(epoch, proposed)).await??)
+    }
+
+    async fn distribute_key(&self, epoch: u32) -> Result<Vec<u64>, ControlError> {
+        Ok(self.key_ring.distribute(&self.cluster, epoch).await?)
     }
 }
 
@@ -247,66 +284,6 @@ fn to_hex(digest: u128) -> String {
     format!("{digest:032x}")
 }
 
-impl BackupControl for NodeController {
-    async fn start_backup(&self) -> Result<BackupStatus, String> {
-        self.backups.start_backup().await.map_err(|e| e.to_string())
-    }
-
-    async fn backup_status(&self) -> Result<BackupStatus, String> {
-        self.backups.status().await.map_err(|e| e.to_string())
-    }
-}
-
-impl DrillControl for NodeController {
-    async fn start_drill(&self, kind: DrillKind) -> Result<DrillReport, String> {
-        self.drills.start(kind).await.map_err(|e| e.to_string())
-    }
-
-    fn last_drill(&self) -> Option<DrillReport> {
-        self.drills.last()
-    }
-}
-
-impl MailControl for NodeController {
-    fn mail_server(&self) -> Option<String> {
-        self.mail.as_ref().map(|mail| format!("{:?}", mail.server))
-    }
-
-    async fn test_mail(&self, to: String) -> Result<(), String> {
-        let mail = self.mail.as_ref().ok_or("this node sends no mail")?;
-        mail.send_test_mail(&to).await.map_err(|e| e.to_string())
-    }
-}
-
-impl KeyControl for NodeController {
-    async fn node_keys(&self) -> BTreeMap<u64, NodeKeys> {
-        let by_node = self.key_ring.keys_by_node(&self.cluster).await;
-        by_node.into_iter().map(|(id, keys)| (id, keys.map_err(|e| e.to_string()))).collect()
-    }
-
-    async fn generate_key(
-        &self,
-        epoch: u32,
-        proposed: Option<KeyFingerprint>,
-    ) -> Result<KeyFingerprint, String> {
-        let key_ring = self.key_ring.clone();
-        let drawn = tokio::task::spawn_blocking(move || key_ring.generate(epoch, proposed)).await;
-        drawn.map_err(|e| e.to_string())?.map_err(|e| e.to_string())
-    }
-
-    async fn distribute_key(&self, epoch: u32) -> Result<Vec<u64>, String> {
-        self.key_ring.distribute(&self.cluster, epoch).await.map_err(|e| e.to_string())
-    }
-}
-
-impl NodeController {
-    async fn best_successor(&self) -> Result<u64, String> {
-        let leader = self.cluster.leader().ok_or("the cluster has no leader at the moment")?;
-        let status = self.cluster.status_of(leader, STATUS_TIMEOUT).await.map_err(|e| e.to_string())?;
-        status.successor().ok_or_else(|| "there is no other voter that could lead".into())
-    }
-}
-
 /// Binds the sockets. The returned future serves them until the shutdown is requested.
 ///
 /// # Errors
@@ -315,21 +292,14 @@ pub async fn serve(
     bundle: &NodeBundle,
     socket_dir: Option<&Path>,
     (address, metrics): (SocketAddr, net::Metrics),
-    controller: NodeController,
+    services: Arc<Services>,
     shutdown: Shutdown,
 ) -> Result<impl Future<Output = ()> + use<>, FatalError> {
     let unix = UnixSocket::bind(&bundle.dir.join(paths::ADMIN_SOCKET))?;
     let shared =
         socket_dir.map(|dir| UnixSocket::bind(&paths::shared_socket(dir, bundle.node))).transpose()?;
     let tls = TlsSocket::bind(address, cluster::pki::tls::server_config(bundle)?).await?;
-    let server = Server::new(Services {
-        backend: controller.cluster.clone(),
-        keys: controller.key_ring.keys().clone(),
-        repository: bundle.manifest.repository.name.clone(),
-        svtrids: controller.svtrids.clone(),
-        control: controller,
-        metrics,
-    });
+    let server = Server::new(services, metrics);
     Ok(async move {
         let ending = shutdown.clone();
         let others = shared.map(|socket| server.serve_unix(socket, shutdown.clone()));

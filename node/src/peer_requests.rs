@@ -1,12 +1,12 @@
 //! Dispatches the requests of other nodes that are not about consensus.
 
 use crate::{
+    command_log::{self, COMMAND_LOG_REQUEST},
     drills::{DRILL_REQUEST, DrillRunner},
     jobs::{
         Jobs,
         status::{JOB_STATUS_REQUEST, job_status},
     },
-    panel_control::{self, COMMAND_LOG_REQUEST},
 };
 use activity::CommandLog;
 use raft::RequestHandler;
@@ -21,7 +21,7 @@ pub fn register_handler(jobs: &Jobs, drills: &Arc<DrillRunner>, command_log: Opt
         let frame = frame.clone();
         Box::pin(async move {
             match request.first() {
-                Some(&COMMAND_LOG_REQUEST) => Ok(panel_control::handle_request(command_log, &request).await?),
+                Some(&COMMAND_LOG_REQUEST) => Ok(command_log::handle_request(command_log, &request).await?),
                 Some(&DRILL_REQUEST) => Ok(drills.handle_request(from, role, &request).await?),
                 Some(&JOB_STATUS_REQUEST) => Ok(job_status(&frame)),
                 _ => Ok(ring.handle_request(from, role, Zeroizing::new(request)).await?),

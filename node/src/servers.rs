@@ -6,15 +6,16 @@ use crate::{
     error::FatalError,
     jobs::Jobs,
     metrics::NodeMetrics,
-    panel_control::PanelControl,
     reload::{Reloader, ServerCertificate},
 };
+use activity::CommandLog;
 use cluster::{ClusterFile, NodeAddresses, ServiceLimits};
 use net::{
     BindError, ClientTimeouts, Listener, ListenerLimits, Metrics, PlainTcp, QueryRates, Service, Shutdown,
     tls::ServerIdentity,
 };
-use registry::{Backend, SvTridGenerator, crypto::seal::Keys, view::ViewCache};
+use operations::Services;
+use registry::{Backend, view::ViewCache};
 use std::{sync::Arc, thread::available_parallelism, time::Duration};
 use tokio::{
     net::{TcpListener, UdpSocket},
@@ -42,16 +43,14 @@ const DEFAULT_TERMS: &str = "The data in this registry is provided for informati
 
 /// What the services share.
 pub struct ServerDependencies {
-    pub keys: Arc<Keys>,
-    pub svtrids: Arc<SvTridGenerator>,
+    pub services: Arc<Services>,
     pub metrics: Metrics,
     pub node_metrics: NodeMetrics,
     /// The signals that reload the certificate, if they are handled.
     pub hangups: Option<Signal>,
     /// The state of the providers' name servers.
     pub watch: Arc<dns::SecondaryMonitor>,
-    /// For the control panel.
-    pub panel_control: PanelControl,
+    pub command_log: Option<CommandLog>,
     /// The external provider that verifies registrants.
     pub verification_provider: Option<mail::VerificationProvider>,
     /// Opens the control panel's login links. Only `dev` has one.
@@ -115,8 +114,11 @@ impl Servers {
             let listener = bind(Service::Dns, address).await?;
             let datagrams =
                 UdpSocket::bind(address).await.map_err(|e| FatalError::bind("dns", address, &e))?;
-            let context =
-                Arc::new(dns::DnsContext::new(deps.keys.clone(), &file.repository.name, &deps.metrics));
+            let context = Arc::new(dns::DnsContext::new(
+                deps.services.keys.clone(),
+                &file.repository.name,
+                &deps.metrics,
+            ));
             let notifier = dns::Notifier::bind(deps.watch.clone(), context.clone(), address.ip()).await;
             let notifier = notifier.map_err(|e| FatalError::bind("dns", address, &e))?;
             open.spawn(dns_notify::notify(notifier, cluster.clone(), frame.clone(), shutdown.clone()));
@@ -126,10 +128,7 @@ impl Servers {
             let (listener, metrics) = (bind(Service::Panel, address).await?, deps.metrics.clone());
             let context = panel::PanelContext {
                 node,
-                backend: Box::new(cluster.clone()),
-                cluster: Box::new(deps.panel_control),
-                keys: deps.keys.clone(),
-                svtrids: deps.svtrids.clone(),
+                services: deps.services.clone(),
                 cache: ViewCache::default(),
                 memory: deps
                     .login_key
@@ -187,8 +186,8 @@ fn epp_context(file: &ClusterFile, cluster: &RaftNode, deps: &ServerDependencies
     let (limits, cluster) = (file.limits.epp, cluster.clone());
     epp::EppService {
         name: server_id(&file.name, cluster.id()),
-        svtrids: deps.svtrids.clone(),
-        keys: deps.keys.clone(),
+        svtrids: deps.services.svtrids.clone(),
+        keys: deps.services.keys.clone(),
         passwords: epp::PasswordPool::new(cores.div_ceil(2)),
         login_throttle: epp::EppLoginThrottle::default(),
         failed_logins: epp::FailedLogins::default(),
@@ -198,7 +197,7 @@ fn epp_context(file: &ClusterFile, cluster: &RaftNode, deps: &ServerDependencies
         scheduler: net::FairScheduler::new(cores),
         clock: Arc::new(move || cluster.now()),
         metrics: deps.metrics.clone(),
-        command_log: deps.panel_control.command_log.clone(),
+        command_log: deps.command_log.clone(),
         cache: ViewCache::default(),
         limits: epp::SessionLimits {
             login: seconds(limits.login_s),

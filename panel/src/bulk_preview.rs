@@ -107,7 +107,7 @@ fn preview_page(
             }
             _ => {
                 needs_approval |= requires_approval;
-                planned.push((ctx.panel.svtrids.next(), fingerprint(&effects)));
+                planned.push((ctx.panel.services.svtrids.next(), fingerprint(&effects)));
                 commands.push((name.clone(), command));
                 included.push(Included { name, effects });
             }
@@ -128,7 +128,7 @@ fn preview_page(
         return Ok(page.button(Button::new(batch.back, ctx.t("back")).primary()));
     }
     page = page.block(included_card(ctx, &included));
-    let ticket = BulkTicket { batch, planned, at: ctx.panel.backend.now(), asks: needs_approval };
+    let ticket = BulkTicket { batch, planned, at: ctx.panel.services.backend.now(), asks: needs_approval };
     Ok(page.block(Block::ConfirmBar(confirm_form(ctx, &ticket, button_label(ctx, &ticket))?)))
 }
 
@@ -143,7 +143,7 @@ fn exceeds_approval_threshold(
             view,
             &ctx.current_user()?.user.actor(""),
             command,
-            ctx.panel.backend.now(),
+            ctx.panel.services.backend.now(),
         )?),
     }
 }
@@ -272,7 +272,7 @@ enum ItemOutcome {
 pub async fn apply(ctx: RequestContext) -> PageResult {
     let text = ctx.form.get("ticket");
     let ticket = open_ticket(&ctx, text)?;
-    let view = match ctx.panel.backend.view(Freshness::Linearizable).await {
+    let view = match ctx.panel.services.backend.view(Freshness::Linearizable).await {
         Ok(view) => view,
         Err(error) => {
             let alert = Alert::new(Severity::Warn, error_text::unavailable_message(ctx.texts, &error));
@@ -289,7 +289,7 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
     let needs_code = ctx.is_staff() || ticket.planned.len() > APPROVAL_THRESHOLD;
     if needs_code
         && known.len() < ticket.planned.len()
-        && !ctx.current_user()?.session.is_stepped_up(ctx.panel.backend.now())
+        && !ctx.current_user()?.session.is_stepped_up(ctx.panel.services.backend.now())
     {
         return Ok(login::step_up_page(&ctx, ("batch", text), None).into());
     }
@@ -328,7 +328,13 @@ async fn execute(
                 true => Command::ApprovalRequest(ApprovalRequest { command: Box::new(command.clone()) }),
                 false => command.clone(),
             };
-            match ctx.panel.backend.submit(command, ctx.current_user()?.user.actor(reason), svtrid).await {
+            match ctx
+                .panel
+                .services
+                .backend
+                .submit(command, ctx.current_user()?.user.actor(reason), svtrid)
+                .await
+            {
                 Ok(outcome) => outcome,
                 Err(error) => {
                     return Ok(ItemOutcome::Unknown(error_text::unavailable_message(ctx.texts, &error)));

@@ -63,7 +63,7 @@ pub async fn stream(
     let permit = acquire_slot(&ctx)?;
     let command = Command::ListExport(ListExport { list: name.to_owned(), filter: filter.to_owned() });
     let by = ctx.current_user()?.user.actor("");
-    match ctx.panel.backend.submit(command, by, ctx.panel.svtrids.next()).await? {
+    match ctx.panel.services.backend.submit(command, by, ctx.panel.services.svtrids.next()).await? {
         Outcome::Done(_) => {}
         Outcome::Refused(refusal) => return Err(PageError::Refused(refusal)),
         Outcome::Internal | Outcome::Expired | Outcome::Superseded => return Err(PageError::Busy),

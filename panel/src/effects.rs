@@ -65,7 +65,7 @@ fn effect_rows(ctx: &RequestContext, command: &Command) -> Result<Rows, PageErro
         }
         Command::PolicyApply(apply) => {
             let mut rows = Rows::new();
-            for list in admin::list_changes(&ctx.view, apply, LISTED_MAX)? {
+            for list in operations::list_changes(&ctx.view, apply, LISTED_MAX)? {
                 rows.push((
                     if list.key == "premium" { "listed-premium" } else { "listed-reserved" },
                     list.new,

@@ -5,7 +5,7 @@ use registry::{Refusal, Unavailable};
 
 /// Says what was wrong.
 pub fn refusal_message(texts: Texts, refusal: &Refusal) -> String {
-    let fallback = to_sentence(&admin::command_hint::complete(&refusal.to_string()));
+    let fallback = to_sentence(&operations::command_hint::complete(&refusal.to_string()));
     let element = refusal.element().map(|(_, text)| text).unwrap_or_default();
     let args: [Arg<'_>; 1] = [("what", element.into())];
     texts.find(&format!("refusal-{}", refusal.reason().replace('_', "-")), &args).unwrap_or(fallback)

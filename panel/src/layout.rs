@@ -152,7 +152,7 @@ fn menu(ctx: &RequestContext, page: &Page) -> Vec<MenuGroup> {
 }
 
 fn freshness_badge(ctx: &RequestContext) -> FreshnessBadge {
-    let behind = ctx.panel.backend.now().0 - ctx.state_time().0;
+    let behind = ctx.panel.services.backend.now().0 - ctx.state_time().0;
     let node = ctx.t_args("fresh-node", &[("node", ctx.panel.node.into())]);
     let title = ctx.t("fresh-title");
     if behind < STALE_AFTER_MS {

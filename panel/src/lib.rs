@@ -28,8 +28,5 @@ pub mod server;
 mod verification_callback;
 
 pub use auth::login_link::login_link;
-pub use context::{
-    BoxFuture, ClusterControl, ClusterHealth, DynBackend, ElectionRecord, MemberHealth, PanelContext,
-    PanelMemory,
-};
+pub use context::{PanelContext, PanelMemory};
 pub use server::{app, serve};

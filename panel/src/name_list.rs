@@ -14,7 +14,8 @@ pub fn parse(ctx: &RequestContext, text: &str) -> Result<Vec<String>, Line> {
 }
 
 fn parse_column(text: &str) -> Option<Result<Vec<String>, table::Error>> {
-    let layout = TableLayout::new([admin::label_csv::LABEL]).comments().short_rows().ignore_unknown_columns();
+    let layout =
+        TableLayout::new([operations::label_csv::LABEL]).comments().short_rows().ignore_unknown_columns();
     let mut rows = TableReader::new(TableSource::text(text), &layout).ok()?.peekable();
     // "name" can be a word to check, so a header counts only above whole names, and with none before them
     let first_row = rows.peek()?.as_ref().map_or_else(|error| error.line, |row| Some(row.line))?;

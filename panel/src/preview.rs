@@ -91,7 +91,7 @@ pub async fn build(ctx: &RequestContext, mut proposal: Proposal) -> Result<Previ
     if let Outcome::Refused(refusal) = preview.outcome {
         return Ok(PreviewOutcome::Refused(refusal));
     }
-    let (svtrid, at) = (ctx.panel.svtrids.next(), ctx.panel.backend.now());
+    let (svtrid, at) = (ctx.panel.services.svtrids.next(), ctx.panel.services.backend.now());
     let ticket = Ticket { proposal, svtrid, at, version: fingerprint(&preview), asks: needs_approval };
     Ok(PreviewOutcome::Page(Box::new(preview_page(ctx, &ticket, &preview, None)?)))
 }
@@ -119,7 +119,7 @@ pub fn dry_run(
     reason: &str,
 ) -> Result<(CommandPreview, bool), PageError> {
     let by = ctx.current_user()?.user.actor(reason);
-    let at = ctx.panel.backend.now();
+    let at = ctx.panel.services.backend.now();
     let preview = history::preview_command(view, &by, command, at)?;
     if !lacks_only_approval(command, &preview.outcome) {
         return Ok((preview, false));
@@ -262,7 +262,7 @@ pub fn field_label(ctx: &RequestContext, field: &str) -> String {
 
 /// Whether a preview is so old that the user must see it again.
 pub fn is_expired(ctx: &RequestContext, planned: Timestamp) -> bool {
-    ctx.panel.backend.now().0 - planned.0 > PREVIEW_TTL_MS
+    ctx.panel.services.backend.now().0 - planned.0 > PREVIEW_TTL_MS
 }
 
 /// The fields that change, with their values before and after.
@@ -318,7 +318,7 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
     let text = ctx.form.get("ticket").to_owned();
     let (ticket, current) = (open_ticket(&ctx, &text)?, ctx.current_user()?);
     let Proposal { verb: command, reason, .. } = &ticket.proposal;
-    let now = ctx.panel.backend.now();
+    let now = ctx.panel.services.backend.now();
     if !current.session.is_stepped_up(now)
         && (requires_step_up(&ticket)
             || auth::requires_approval(&ctx.view, &current.user.actor(reason), command, now)?)
@@ -326,7 +326,7 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
         return Ok(login::step_up_page(&ctx, ("ticket", &text), None).into());
     }
     let alert = |severity, text: String| Some(Alert::new(severity, text));
-    let view = match ctx.panel.backend.view(Freshness::Linearizable).await {
+    let view = match ctx.panel.services.backend.view(Freshness::Linearizable).await {
         Ok(view) => view,
         Err(error) => {
             let (preview, _) = dry_run(&ctx, &ctx.view, command, reason)?;
@@ -345,7 +345,7 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
     if fingerprint(&preview) != ticket.version || needs_approval != ticket.asks || is_expired(&ctx, ticket.at)
     {
         let fresh = Ticket {
-            svtrid: ctx.panel.svtrids.next(),
+            svtrid: ctx.panel.services.svtrids.next(),
             at: now,
             version: fingerprint(&preview),
             asks: needs_approval,
@@ -360,7 +360,7 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
         true => Command::ApprovalRequest(ApprovalRequest { command: Box::new(command.clone()) }),
         false => command.clone(),
     };
-    match ctx.panel.backend.submit(command, by, ticket.svtrid).await {
+    match ctx.panel.services.backend.submit(command, by, ticket.svtrid).await {
         Ok(outcome) => outcome_response(&ctx, &ticket, outcome).await,
         Err(error) => {
             let warning = alert(Severity::Warn, error_text::unavailable_message(ctx.texts, &error));
@@ -381,7 +381,7 @@ pub async fn find_outcomes(
         found.extend(journal::remembered(&view, id)?.map(|outcome| (*id, outcome)));
     }
     ids.retain(|id| !found.contains_key(id));
-    let age = ctx.panel.backend.now().0 - since.0;
+    let age = ctx.panel.services.backend.now().0 - since.0;
     if ids.is_empty() || !(OUTCOME_CACHE_MS..=PREVIEW_TTL_MS + OUTCOME_CACHE_MS).contains(&age) {
         return Ok(found);
     }
@@ -442,7 +442,7 @@ pub fn would_succeed(ctx: &RequestContext, command: &Command) -> bool {
     if required_permission(command, &by).is_some_and(|permission| !ctx.has_permission(permission)) {
         return false;
     }
-    match registry::engine::apply::dry_run(&ctx.view, &by, command, ctx.panel.backend.now()) {
+    match registry::engine::apply::dry_run(&ctx.view, &by, command, ctx.panel.services.backend.now()) {
         Ok((Outcome::Done(_) | Outcome::Refused(Refusal::FeeRequired { .. }), _)) => true,
         Ok((outcome, _)) => lacks_only_approval(command, &outcome),
         Err(_) => false,

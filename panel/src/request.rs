@@ -103,6 +103,12 @@ impl RequestContext {
         self.current_user.as_ref().ok_or(PageError::Unauthenticated)
     }
 
+    /// The context in which the user's operations are prepared. It reads this request's view.
+    pub fn operation_context(&self) -> Result<operations::Context, PageError> {
+        let user = &self.current_user()?.user;
+        Ok(operations::Context::for_session(self.panel.services.clone(), user, self.view.clone()))
+    }
+
     /// Whether the user has a permission. Routes, menus and buttons all use this check.
     pub fn has_permission(&self, permission: Permission) -> bool {
         self.current_user.as_ref().is_some_and(|current| current.permissions.contains(&permission))
@@ -136,7 +142,7 @@ impl RequestContext {
 
     /// The newest state; without a leader, this node's own state.
     pub async fn latest_view(&self) -> View {
-        match self.panel.backend.view(Freshness::Linearizable).await {
+        match self.panel.services.backend.view(Freshness::Linearizable).await {
             Ok(view) => view,
             Err(error) => {
                 tracing::debug!(%error, "the panel reads this node's own state");

@@ -4,7 +4,6 @@
 use crate::{
     auth::{login, login_link},
     bulk_preview,
-    context::BoxFuture,
     error::PageError,
     pages::{
         account_statement, approvals, cluster, contacts, disclosure_api, disclosure_log, disclosure_queue,
@@ -17,6 +16,7 @@ use crate::{
     request::RequestContext,
     response::PageResult,
 };
+use operations::BoxFuture;
 use registry::auth::Permission::{self, *};
 use std::{future::Future, sync::LazyLock};
 

@@ -17,7 +17,8 @@ pub fn seal<T: Serialize>(
 ) -> Result<String, PageError> {
     let repository = ctx.panel.repository(&ctx.view)?;
     let context = SealContext { repository: &repository, kind, handle: owner };
-    let sealed = ctx.panel.keys.seal(&context, ctx.panel.random_bytes(), &codec::encode_record(value));
+    let sealed =
+        ctx.panel.services.keys.seal(&context, ctx.panel.random_bytes(), &codec::encode_record(value));
     let sealed = sealed.map_err(|error| PageError::Internal(error.to_string()))?;
     Ok(URL_SAFE_NO_PAD.encode(codec::encode_record(&sealed)))
 }
@@ -27,5 +28,5 @@ pub fn open<T: DeserializeOwned>(ctx: &RequestContext, (kind, owner): (&str, &st
     let repository = ctx.panel.repository(&ctx.view).ok()?;
     let sealed: Sealed = codec::decode_record(&URL_SAFE_NO_PAD.decode(text).ok()?).ok()?;
     let context = SealContext { repository: &repository, kind, handle: owner };
-    codec::decode_record(&ctx.panel.keys.open(&context, &sealed).ok()?).ok()
+    codec::decode_record(&ctx.panel.services.keys.open(&context, &sealed).ok()?).ok()
 }

@@ -160,9 +160,9 @@ async fn build_context(
     (path, is_public): (Params, bool),
     form: Params,
 ) -> Result<RequestContext, String> {
-    let view = panel.backend.view(Freshness::Local).await.map_err(|message| message.to_string())?;
+    let view = panel.services.backend.view(Freshness::Local).await.map_err(|message| message.to_string())?;
     let text = |name| parts.headers.get(name).and_then(|value: &HeaderValue| value.to_str().ok());
-    let now = panel.backend.now();
+    let now = panel.services.backend.now();
     let is_behind = now.0 - view::state_time(&view).0 > LAG_MAX_MS;
     let token = session_secret(&parts.headers)
         .filter(|_| !is_behind && !is_public)
@@ -182,7 +182,9 @@ async fn build_context(
         let command = Command::SessionTouch(auth::SessionTouch { user: user.name.clone(), token: *token });
         let (panel, by) = (panel.clone(), user.actor(""));
         // the request doesn't wait for this
-        tokio::spawn(async move { panel.backend.submit(command, by, panel.svtrids.next()).await.is_ok() });
+        tokio::spawn(async move {
+            panel.services.backend.submit(command, by, panel.services.svtrids.next()).await.is_ok()
+        });
     }
     let query = Query::<Vec<(String, String)>>::try_from_uri(&parts.uri).map(|Query(fields)| fields);
     Ok(RequestContext {

@@ -54,7 +54,7 @@ async fn process(
         return Err((StatusCode::PAYLOAD_TOO_LARGE, "the message is too long".into()));
     }
     provider
-        .verify_signature(header(TIME_HEADER), header(SIGNATURE_HEADER), body, panel.backend.now())
+        .verify_signature(header(TIME_HEADER), header(SIGNATURE_HEADER), body, panel.services.backend.now())
         .map_err(|message| {
             panel.memory.link_throttle.record_failure(peer);
             (StatusCode::UNAUTHORIZED, message.to_string())
@@ -63,7 +63,7 @@ async fn process(
         serde_json::from_slice(body).map_err(|message| (StatusCode::BAD_REQUEST, message.to_string()))?;
     let command = build_command(panel, &results).await?;
     let unavailable = |message: String| (StatusCode::SERVICE_UNAVAILABLE, message);
-    match panel.backend.submit(command, Actor::System, panel.svtrids.next()).await {
+    match panel.services.backend.submit(command, Actor::System, panel.services.svtrids.next()).await {
         Ok(Outcome::Done(_)) => Ok(()),
         Ok(Outcome::Refused(refusal)) => Err((StatusCode::CONFLICT, refusal.to_string())),
         Ok(_) => Err(unavailable("nothing was done; send it again".into())),
@@ -76,6 +76,7 @@ async fn build_command(panel: &PanelContext, results: &ProviderResults) -> Resul
     let (registrant, case) = results.case_ids().ok_or_else(gone)?;
     let unavailable = |message: String| (StatusCode::SERVICE_UNAVAILABLE, message);
     let view = panel
+        .services
         .backend
         .view(Freshness::Linearizable)
         .await

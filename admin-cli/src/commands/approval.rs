@@ -8,10 +8,10 @@ use crate::{
     },
     target_node::TargetNode,
 };
-use admin::wire::{
+use clap::Subcommand;
+use operations::{
     ApprovalDetails, ApprovalView, GrantApproval, ListApprovals, ObjectChange, RejectApproval, ShowApproval,
 };
-use clap::Subcommand;
 
 #[derive(Debug, Subcommand)]
 pub enum ApprovalCommand {
@@ -96,7 +96,7 @@ fn render(pending: &ApprovalDetails) -> String {
     let approval = &pending.approval;
     let lines = |object: &ObjectChange| {
         let name = object.object.clone();
-        let line = move |change: &admin::wire::FieldChangeView| match (&change.before, &change.after) {
+        let line = move |change: &operations::FieldChangeView| match (&change.before, &change.after) {
             (None, None) => format!("{name}: {} changes", change.field),
             (before, after) => {
                 let [before, after] = [before, after].map(|value| value.as_deref().unwrap_or("none"));

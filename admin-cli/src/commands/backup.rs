@@ -9,10 +9,10 @@ use crate::{
     },
     target_node::TargetNode,
 };
-use admin::wire::{BackupStatus, BackupView, CreateBackup, DateTime, ShowBackupStatus};
 use backup::{BackupLocation, BackupManifest, ClusterSelector, RestoredCluster, SelectedCluster};
 use clap::{Args, Subcommand};
 use cluster::{ClusterFile, NodeBundle, command_hint::quote};
+use operations::{BackupStatus, BackupView, CreateBackup, DateTime, ShowBackupStatus};
 use registry::Timestamp;
 use serde::Serialize;
 use std::{

@@ -4,9 +4,9 @@ use crate::{
     output::result::{CliError, CommandOutput},
     target_node::TargetNode,
 };
-use admin::wire::{AcceptClock, AdvanceClock, ClockView, ShowClock, TimeSpan};
 use clap::Subcommand;
 use cluster::command_hint;
+use operations::{AcceptClock, AdvanceClock, ClockView, ShowClock, TimeSpan};
 
 #[derive(Debug, Subcommand)]
 pub enum ClockCommand {

@@ -8,11 +8,9 @@ use crate::{
     },
     target_node::TargetNode,
 };
-use admin::{
-    Client,
-    wire::{ContactView, DeleteContact, PostalInfoView, Receipt, RevealContact, UpdateContact},
-};
+use admin::Client;
 use clap::{Args, Subcommand};
+use operations::{ContactView, DeleteContact, PostalInfoView, Receipt, RevealContact, UpdateContact};
 
 #[derive(Debug, Subcommand)]
 pub enum ContactCommand {

@@ -8,17 +8,14 @@ use crate::{
     },
     target_node::TargetNode,
 };
-use admin::{
-    CallError,
-    wire::{
-        ApiErrorKind, ApproveDisclosure, CloseRequesterAccount, DateTime, DisclosureDecided,
-        DisclosureDetails, DisclosureDocumentsView, DisclosureView, ListDisclosures, ListRequesterAccounts,
-        OpenRequesterAccount, ProposeDisclosure, Receipt, RequesterView, Secret, SetRequesterToken,
-        ShowDisclosure,
-    },
-};
+use admin::CallError;
 use clap::{Args, Subcommand, ValueEnum};
 use cluster::command_hint;
+use operations::{
+    ApiErrorKind, ApproveDisclosure, CloseRequesterAccount, DateTime, DisclosureDecided, DisclosureDetails,
+    DisclosureDocumentsView, DisclosureView, ListDisclosures, ListRequesterAccounts, OpenRequesterAccount,
+    ProposeDisclosure, Receipt, RequesterView, Secret, SetRequesterToken, ShowDisclosure,
+};
 use serde::Serialize;
 
 #[derive(Debug, Subcommand)]
@@ -191,7 +188,7 @@ struct NewToken<'a> {
     token: &'a str,
     /// Set if the command waits for four-eyes approval.
     #[serde(skip_serializing_if = "Option::is_none")]
-    waits: Option<&'a admin::wire::ApiError>,
+    waits: Option<&'a operations::ApiError>,
 }
 
 impl AccountCommand {

@@ -4,10 +4,10 @@ use crate::{
     output::result::{CliError, CommandOutput},
     target_node::TargetNode,
 };
-use admin::wire::{
+use clap::{Args, Subcommand};
+use operations::{
     FieldChangeView, HistoryAction, HistoryEntryView, HistoryObjectKind, HistoryView, ShowHistory,
 };
-use clap::{Args, Subcommand};
 use std::fmt::Write;
 
 /// Indentation of lines below the one with the time.

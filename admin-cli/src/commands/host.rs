@@ -8,8 +8,8 @@ use crate::{
     },
     target_node::TargetNode,
 };
-use admin::wire::{CreateHost, DeleteHost, HostChanged, HostView, ShowHost, UpdateHost};
 use clap::{Args, Subcommand};
+use operations::{CreateHost, DeleteHost, HostChanged, HostView, ShowHost, UpdateHost};
 use std::net::IpAddr;
 
 #[derive(Debug, Subcommand)]

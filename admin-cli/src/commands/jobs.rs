@@ -8,8 +8,8 @@ use crate::{
     },
     target_node::TargetNode,
 };
-use admin::wire::{DateTime, JobView, JobsStatus, ShowJobs};
 use clap::Subcommand;
+use operations::{DateTime, JobView, JobsStatus, ShowJobs};
 
 #[derive(Debug, Subcommand)]
 pub enum JobsCommand {

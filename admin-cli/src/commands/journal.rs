@@ -7,11 +7,11 @@ use crate::{
     },
     target_node::TargetNode,
 };
-use admin::wire::{
+use clap::Args;
+use operations::{
     DateTime, FindOutcome, JournalCursor, JournalRowView, JournalView, OutcomeView, PositionedJournalRow,
     SearchJournal, SearchStart,
 };
-use clap::Args;
 
 /// Find the outcome of a command whose response was lost.
 ///

@@ -7,9 +7,9 @@ use crate::{
     },
     target_node::TargetNode,
 };
-use admin::wire::{DateTime, EpochView, KeysView, ListKeys, RetireKey, RotateKey};
 use clap::Subcommand;
 use cluster::{command_hint, export_keys, import_keys};
+use operations::{DateTime, EpochView, KeysView, ListKeys, RetireKey, RotateKey};
 use serde::Serialize;
 use std::{fmt::Write, path::PathBuf};
 

@@ -8,13 +8,11 @@ use crate::{
     target_node::TargetNode,
 };
 use ::mail::bounce::BounceReport;
-use admin::{
-    CallError,
-    wire::{
-        ApiErrorKind, BounceReported, MailQueueView, ReportBounce, RetryMail, SendTestMail, ShowMailQueue,
-    },
-};
+use admin::CallError;
 use clap::Subcommand;
+use operations::{
+    ApiErrorKind, BounceReported, MailQueueView, ReportBounce, RetryMail, SendTestMail, ShowMailQueue,
+};
 use std::io::{Read, stdin};
 
 /// A longer report is cut off. Our mail's headers are near its beginning, because our mails are short.
@@ -150,7 +148,7 @@ fn render_queue(queue: &MailQueueView) -> String {
     if queue.refused.is_empty() {
         return fields.text();
     }
-    let row = |mail: &admin::wire::RefusedMail| {
+    let row = |mail: &operations::RefusedMail| {
         let (since, next) = (mail.since.to_string(), mail.next.to_string());
         [mail.mail.clone(), since, mail.tries.to_string(), next, mail.error.clone()]
     };

@@ -4,9 +4,9 @@ use crate::{
     output::result::{CliError, CommandOutput},
     target_node::TargetNode,
 };
-use admin::wire::{DiscardHeldEffects, JobsStatus, ResumeJobs, ShowJobs};
 use clap::Subcommand;
 use cluster::command_hint;
+use operations::{DiscardHeldEffects, JobsStatus, ResumeJobs, ShowJobs};
 
 #[derive(Debug, Subcommand)]
 pub enum RestoreHoldCommand {

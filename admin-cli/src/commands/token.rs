@@ -7,12 +7,10 @@ use crate::{
     },
     target_node::TargetNode,
 };
-use admin::{
-    Client,
-    wire::{CreateToken, DateTime, ListTokens, RemoveToken},
-};
+use admin::Client;
 use clap::{Args, Subcommand};
 use cluster::command_hint;
+use operations::{CreateToken, DateTime, ListTokens, RemoveToken};
 
 #[derive(Debug, Subcommand)]
 pub enum TokenCommand {

@@ -9,15 +9,13 @@ use crate::{
     },
     target_node::{TargetNode, cluster_file},
 };
-use admin::{
-    CallError,
-    wire::{
-        AddUser, ApiError, ApiErrorKind, DateTime, ListUsers, Receipt, RemoveUser, Secret,
-        SetUserCredentials, ShowUser, UpdateUser, UserView,
-    },
-};
+use admin::CallError;
 use clap::{Args, Subcommand};
 use cluster::{PendingUserCertificate, command_hint};
+use operations::{
+    AddUser, ApiError, ApiErrorKind, DateTime, ListUsers, Receipt, RemoveUser, Secret, SetUserCredentials,
+    ShowUser, UpdateUser, UserView,
+};
 use registry::{
     Timestamp,
     auth::{Role, TOTP_SECRET_LEN, TotpSecret},

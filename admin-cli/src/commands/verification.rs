@@ -8,12 +8,12 @@ use crate::{
     },
     target_node::TargetNode,
 };
-use admin::wire::{
+use clap::{Args, Subcommand};
+use operations::{
     CaseList, CaseView, DateTime, ExtendCase, HoldCase, ListCases, OpenCase, Receipt, RegistrantView,
     ReviewClaims, RevokeRegistrarAttestations, SettingsView, ShowSettings, ShowVerification, UpdateSettings,
     WithdrawCase,
 };
-use clap::{Args, Subcommand};
 
 #[derive(Debug, Subcommand)]
 pub enum VerificationCommand {
@@ -226,7 +226,7 @@ fn render_cases(list: &CaseList) -> String {
 }
 
 fn render_registrant(registrant: &RegistrantView) -> String {
-    let claim = |claim: &admin::wire::ClaimView| match &claim.proof {
+    let claim = |claim: &operations::ClaimView| match &claim.proof {
         Some(proof) => format!("{}: {} since {proof}", claim.claim, claim.stands),
         None => format!("{}: {}", claim.claim, claim.stands),
     };

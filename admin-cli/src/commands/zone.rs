@@ -8,15 +8,13 @@ use crate::{
     },
     target_node::TargetNode,
 };
-use admin::{
-    Client,
-    wire::{
-        AddProvider, DecideZone, ExportZone, ListProviders, ListZones, ProviderAdded, ProviderServer,
-        PublicationDecision, RemoveProvider, SecondaryView, UpdateProvider, ZoneState, ZoneView,
-    },
-};
+use admin::Client;
 use clap::{Args, Subcommand};
 use cluster::command_hint;
+use operations::{
+    AddProvider, DecideZone, ExportZone, ListProviders, ListZones, ProviderAdded, ProviderServer,
+    PublicationDecision, RemoveProvider, SecondaryView, UpdateProvider, ZoneState, ZoneView,
+};
 use registry::zone::serial::is_later;
 use std::fmt::Write as _;
 

@@ -1,7 +1,7 @@
 //! Reads a file of names.
 
 use crate::{input::table_file, output::result::CliError};
-use admin::label_csv;
+use operations::label_csv;
 use std::{collections::HashSet, path::Path};
 use table::{NoticeEffect, TableNotice, same_word};
 

@@ -1,8 +1,8 @@
 //! Gets a new password: from standard input, the terminal, the command line, or at random.
 
 use crate::output::result::CliError;
-use admin::wire::Secret;
 use clap::Args;
+use operations::Secret;
 use ring::rand::{SecureRandom, SystemRandom};
 use rustix::termios::{LocalModes, OptionalActions, Termios, tcgetattr, tcsetattr};
 use std::{

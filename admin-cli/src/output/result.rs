@@ -1,11 +1,9 @@
 //! The result of a command: output to print, or an error. Both have an exit status.
 
 use crate::output;
-use admin::{
-    CallError,
-    wire::{ApiError, ApiErrorKind},
-};
+use admin::CallError;
 use backup::BackupError;
+use operations::{ApiError, ApiErrorKind};
 use serde::Serialize;
 use std::io;
 

@@ -4,7 +4,7 @@ use crate::{
     runner::{run_ok, run_on, transcript},
     support::Node,
 };
-use admin::wire::{ApplyPolicy, PlanPolicy, PolicyPlanned, ShowStatement};
+use operations::{ApplyPolicy, PlanPolicy, PolicyPlanned, ShowStatement};
 use serde_json::json;
 
 #[tokio::test]

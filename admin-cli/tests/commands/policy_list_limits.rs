@@ -4,10 +4,8 @@ use crate::{
     runner::{run_ok, run_on},
     support::Node,
 };
-use admin::{
-    CallError,
-    wire::{ApplyPolicy, ListProgress, ReserveLabels, ShowListProgress},
-};
+use admin::CallError;
+use operations::{ApplyPolicy, ListProgress, ReserveLabels, ShowListProgress};
 use registry::{Actor, Command, SvTrid, engine::tables::JOURNAL};
 use serde_json::{Value, json};
 use std::{fs, time::Duration};

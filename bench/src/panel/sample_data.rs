@@ -1,15 +1,13 @@
 //! A registry with three months of uneven history: registrars with no, one and very many names, long names, names in other
 //! scripts, large amounts, quiet weekends and a busy day.
 
-use panel::{BoxFuture, ClusterControl, ClusterHealth, MemberHealth, PanelContext, PanelMemory};
+use async_trait::async_trait;
+use operations::{ClusterStatus, MemberStatus, NodeControl, Services};
+use panel::{PanelContext, PanelMemory};
 use registry::{
     Actor, Command, Outcome, Request, StampedRequest, SvTridGenerator, Timestamp,
-    audit::{
-        usage,
-        usage::{Usage, UsageCount},
-    },
-    auth,
-    auth::{Role, SessionBegin, UserAdd},
+    audit::usage::{self, Usage, UsageCount},
+    auth::{self, Role, SessionBegin, UserAdd},
     billing::{
         AccountSet, Currency, ExchangeRates, Money, RecordPayment, Seller, SellerSet, VatAt,
         prepare_month_end,
@@ -26,13 +24,13 @@ use registry::{
     },
     engine::{
         apply::{CommittedEntry, apply_batch},
-        tables,
+        feature_level, tables,
     },
     host::HostCreate,
     registrar::{PostalAddress, RegistrarCreate, RegistrarProfile, SESSIONS_DEFAULT},
     tld::{
-        Amounts, Policy, ReservationType, ReserveLabel, TldCreate, repository,
-        repository::{Repository, RepositoryCreate},
+        Amounts, Policy, ReservationType, ReserveLabel, TldCreate,
+        repository::{self, Repository, RepositoryCreate},
     },
     types::{
         authinfo::{AuthInfoStrength, NewAuthInfo},
@@ -159,12 +157,11 @@ pub fn site(names: u32) -> Result<PanelContext, Box<dyn Error>> {
         registry.store.clone(),
         Arc::new(move || Timestamp(clock.load(Ordering::Relaxed))),
     );
+    let services =
+        Services::new(solo, Arc::new(FakeCluster), registry.keys, REPOSITORY.into(), registry.trids);
     Ok(PanelContext {
         node: 1,
-        backend: Box::new(solo),
-        cluster: Box::new(FakeCluster),
-        keys: registry.keys,
-        svtrids: registry.trids,
+        services: Arc::new(services),
         cache: ViewCache::default(),
         memory: PanelMemory::default(),
         provider: None,
@@ -185,7 +182,7 @@ fn bootstrap(registry: &mut Registry) -> Done {
             "zone = \"{name}\"\ndata = \"{data}\"\ncurrencies = [\"EUR\"]\nprice = [{{ currency = \"EUR\", create = \"{prices}\", renew = \"9.50\", \
              transfer = \"9.50\", restore = \"60.00\" }}]\n"
         );
-        let policy: Policy = admin::read_policy(&file).policy;
+        let policy: Policy = operations::read_policy(&file).policy;
         let create = TldCreate { name: name.into(), roid_suffix: name.to_uppercase(), policy };
         registry.execute_or_fail(&operator(), Command::TldCreate(Box::new(create)))?;
     }
@@ -450,56 +447,28 @@ fn sample_contact(keys: &Keys, repository: &Repository, number: u32) -> Result<C
 /// A healthy cluster of three nodes that keeps no commands.
 struct FakeCluster;
 
-impl ClusterControl for FakeCluster {
-    fn health(&self) -> BoxFuture<'_, ClusterHealth> {
-        let member = |id| MemberHealth {
+#[async_trait]
+impl NodeControl for FakeCluster {
+    async fn cluster_status(&self) -> ClusterStatus {
+        let member = |id| MemberStatus {
             id,
             role: "voter".into(),
-            is_reachable: true,
+            reachable: true,
             applied: Some(1_048_576),
-            ..MemberHealth::default()
+            ..MemberStatus::default()
         };
-        let members = [1, 2, 3].map(member).into();
-        Box::pin(async {
-            ClusterHealth {
-                cluster: "bench".into(),
-                node: 1,
-                leader: Some(2),
-                term: 4,
-                members,
-                elections: Vec::new(),
-            }
-        })
-    }
-
-    fn transfer_leadership(&self) -> BoxFuture<'_, Result<u64, String>> {
-        Box::pin(async { Err("there is no cluster".into()) })
-    }
-
-    fn backups(&self) -> BoxFuture<'_, Result<admin::wire::BackupStatus, String>> {
-        Box::pin(async { Err("there is no cluster".into()) })
-    }
-
-    fn jobs(&self) -> BoxFuture<'_, (Vec<admin::wire::JobView>, Vec<u64>)> {
-        Box::pin(async { (Vec::new(), Vec::new()) })
+        ClusterStatus {
+            cluster_id: String::new(),
+            cluster_name: "bench".into(),
+            node: 1,
+            leader: Some(2),
+            term: 4,
+            level: feature_level::NEWEST,
+            members: [1, 2, 3].map(member).into(),
+        }
     }
 
     fn allows_drills(&self) -> bool {
         true
-    }
-
-    fn start_drill(
-        &self,
-        _: admin::wire::DrillKind,
-    ) -> BoxFuture<'_, Result<admin::wire::DrillReport, String>> {
-        Box::pin(async { Err("there is no cluster".into()) })
-    }
-
-    fn last_drill(&self) -> Option<admin::wire::DrillReport> {
-        None
-    }
-
-    fn command_log(&self, _: activity::CommandQuery) -> BoxFuture<'_, (activity::CommandMatches, Vec<u64>)> {
-        Box::pin(async { (activity::CommandMatches::default(), Vec::new()) })
     }
 }

@@ -8,12 +8,12 @@ mod log_archive;
 mod schedule;
 
 use crate::{consensus::RaftNode, jobs::Jobs, metrics::NodeMetrics};
-use admin::wire::{BackupStatus, BackupView, DateTime};
 use backup::{
     BackupCatalog, BackupError, BackupLocation, BackupManifest, BackupOwner, BackupSource, ClusterMarker,
 };
 use cluster::{BackupConfig, ClusterFile, NodeBundle};
 use job::{Job, JobProgress, JobSpec};
+use operations::{BackupStatus, BackupView, DateTime};
 use registry::tld::repository;
 use std::{
     sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError},

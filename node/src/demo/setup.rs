@@ -51,7 +51,7 @@ pub fn name_servers(registrar: &str) -> Vec<String> {
 pub async fn create(seeder: &Seeder<'_>) -> Result<Vec<Actor>, JobError> {
     let mut commands = vec![Command::SellerSet(Box::new(SellerSet { seller: seller() }))];
     for (name, file) in POLICIES {
-        let policy = admin::read_policy(file).policy;
+        let policy = operations::read_policy(file).policy;
         let create = TldCreate { name: name.into(), roid_suffix: name.to_uppercase(), policy };
         commands.push(Command::TldCreate(Box::new(create)));
         commands.extend(RESERVED.map(|(label, kind, note)| {

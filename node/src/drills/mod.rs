@@ -17,11 +17,11 @@ use crate::{
     random::random_u64,
     status_http::Readiness,
 };
-use admin::wire::{DateTime, DrillKind, DrillReport, Milestone};
 use cluster::{ClusterFile, NodeBundle};
 pub use error::DrillError;
 pub use messages::DRILL_REQUEST;
 use messages::DrillRequest;
+use operations::{DateTime, DrillKind, DrillReport, Milestone};
 use registry::{Actor, Backend, Command, SvTridGenerator, cluster::drill::DrillRecord};
 use std::{
     fs, io,

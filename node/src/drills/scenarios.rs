@@ -1,8 +1,8 @@
 //! The steps of each drill.
 
 use super::{DrillError, DrillRunner, messages::DrillRequest, write_probe::WriteProbe};
-use admin::wire::{DrillKind, Milestone};
 use backup::{BackupCatalog, BackupManifest};
+use operations::{DrillKind, Milestone};
 use std::time::{Duration, Instant};
 use tokio::time::sleep;
 

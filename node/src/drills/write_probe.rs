@@ -1,7 +1,7 @@
 //! Writes continuously during a drill. The writes change nothing. They go through the node that observes the drill.
 
 use crate::consensus::RaftNode;
-use admin::wire::DrillReport;
+use operations::DrillReport;
 use registry::{Actor, Backend, Command, SvTridGenerator};
 use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError},

@@ -3,7 +3,7 @@
 use super::Jobs;
 use crate::clock;
 use job::JobSpec;
-use panel::ElectionRecord;
+use operations::ElectionRecord;
 use raft::RaftStatus;
 use std::{
     collections::BTreeSet,

@@ -2,9 +2,9 @@
 //! may not send such requests.
 
 use crate::consensus::RaftNode;
-use admin::wire::{DateTime, JobView};
 use futures_util::future::join_all;
 use job::{JobRegistry, JobStatus};
+use operations::{DateTime, JobView};
 use registry::Timestamp;
 use std::time::Duration;
 use storage::codec;

@@ -92,7 +92,7 @@ fn code_page(ctx: &RequestContext, first: &PasswordStep, error_id: Option<&str>)
 
 /// Checks name, password and code together. The response doesn't say which of them was wrong.
 pub async fn login(ctx: RequestContext) -> PageResult {
-    let now = ctx.panel.backend.now();
+    let now = ctx.panel.services.backend.now();
     if !ctx.form.has("first") {
         let first = PasswordStep {
             name: ctx.form.get("name").into(),
@@ -136,8 +136,9 @@ pub async fn begin_session(
     let begin = SessionBegin { user: user.name.clone(), token: auth::token(&secret), code };
     match ctx
         .panel
+        .services
         .backend
-        .submit(Command::SessionBegin(begin), user.actor(""), ctx.panel.svtrids.next())
+        .submit(Command::SessionBegin(begin), user.actor(""), ctx.panel.services.svtrids.next())
         .await?
     {
         Outcome::Done(_) => {}
@@ -145,7 +146,7 @@ pub async fn begin_session(
         Outcome::Internal | Outcome::Expired | Outcome::Superseded => return Err(PageError::Busy),
     }
     // the next page must know the session
-    ctx.panel.backend.view(Freshness::Linearizable).await?;
+    ctx.panel.services.backend.view(Freshness::Linearizable).await?;
     Ok(Ok(PageResponse::RedirectWithCookie { to: to.into(), cookie: URL_SAFE_NO_PAD.encode(secret) }))
 }
 
@@ -163,7 +164,7 @@ async fn authenticate(
         let _permit = permit;
         let credentials =
             Credentials { name: &name, password: &password, code: &code, entered: wall_clock() };
-        let verified = auth::authenticate(&view, (&panel.keys, &repository), credentials, now);
+        let verified = auth::authenticate(&view, (&panel.services.keys, &repository), credentials, now);
         if matches!(verified, Ok(None)) {
             panel.memory.login_throttle.record_failure(&throttle_keys);
         }
@@ -182,7 +183,11 @@ async fn authenticate(
 pub async fn logout(ctx: RequestContext) -> PageResult {
     let CurrentUser { user, token, .. } = ctx.current_user()?;
     let end = SessionEnd { user: user.name.clone(), token: Some(*token) };
-    ctx.panel.backend.submit(Command::SessionEnd(end), user.actor(""), ctx.panel.svtrids.next()).await?;
+    ctx.panel
+        .services
+        .backend
+        .submit(Command::SessionEnd(end), user.actor(""), ctx.panel.services.svtrids.next())
+        .await?;
     Ok(PageResponse::RedirectWithCookie { to: "/login".into(), cookie: String::new() })
 }
 
@@ -218,7 +223,8 @@ pub async fn step_up(ctx: RequestContext) -> PageResult {
     let throttle_keys = [format!("proof {}", user.name)];
     let permit = ctx.panel.memory.login_throttle.acquire(&throttle_keys).await.ok_or(PageError::Busy)?;
     let repository = ctx.panel.repository(&ctx.view)?;
-    let code = auth::verify_totp((&ctx.panel.keys, &repository), user, ctx.form.get("code"), wall_clock());
+    let code =
+        auth::verify_totp((&ctx.panel.services.keys, &repository), user, ctx.form.get("code"), wall_clock());
     let Some(code) = code.map_err(|error| PageError::Internal(error.to_string()))? else {
         ctx.panel.memory.login_throttle.record_failure(&throttle_keys);
         return Ok(PageResponse::InvalidForm(Box::new(step_up_page(&ctx, next, Some("code-wrong")))));
@@ -229,8 +235,9 @@ pub async fn step_up(ctx: RequestContext) -> PageResult {
         SessionStepUp { user: user.name.clone(), token: *token, new_token: auth::token(&secret), code };
     match ctx
         .panel
+        .services
         .backend
-        .submit(Command::SessionStepUp(command), user.actor(""), ctx.panel.svtrids.next())
+        .submit(Command::SessionStepUp(command), user.actor(""), ctx.panel.services.svtrids.next())
         .await?
     {
         Outcome::Done(_) => {}
@@ -240,7 +247,7 @@ pub async fn step_up(ctx: RequestContext) -> PageResult {
         Outcome::Refused(refusal) => return Err(PageError::Refused(refusal)),
         Outcome::Internal | Outcome::Expired | Outcome::Superseded => return Err(PageError::Busy),
     }
-    ctx.panel.backend.view(Freshness::Linearizable).await?;
+    ctx.panel.services.backend.view(Freshness::Linearizable).await?;
     let cookie = URL_SAFE_NO_PAD.encode(secret);
     match next {
         ("to", to) => Ok(PageResponse::RedirectWithCookie { to: to.into(), cookie }),
@@ -258,7 +265,7 @@ pub async fn step_up(ctx: RequestContext) -> PageResult {
 /// For sensitive actions that are not commands. Returns the step-up page, unless the user entered a code recently.
 /// That page redirects to `to`.
 pub fn require_step_up(ctx: &RequestContext, to: &str) -> Result<Option<Page>, PageError> {
-    let is_recent = ctx.current_user()?.session.is_stepped_up(ctx.panel.backend.now());
+    let is_recent = ctx.current_user()?.session.is_stepped_up(ctx.panel.services.backend.now());
     Ok((!is_recent).then(|| step_up_page(ctx, ("to", to), None)))
 }
 

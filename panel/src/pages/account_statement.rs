@@ -461,7 +461,8 @@ pub async fn change(ctx: RequestContext) -> PageResult {
         return Ok(PageResponse::form_error(*page, ctx.t("amount-unreadable")));
     };
     if let Command::RecordPayment(pay) = &mut command {
-        pay.reference = admin::payment_reference::resolve(&ctx.view, pay.money.currency, &pay.reference)?;
+        pay.reference =
+            operations::payment_reference::resolve(&ctx.view, pay.money.currency, &pay.reference)?;
     }
     let name = owner.registrar.profile.name.as_str();
     let proposal = Proposal {

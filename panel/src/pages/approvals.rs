@@ -130,7 +130,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         &ctx.view,
         &Actor::operator("plan").with_reason(&reason),
         command,
-        ctx.panel.backend.now(),
+        ctx.panel.services.backend.now(),
     )?;
     if let Outcome::Refused(refusal) = &preview.outcome {
         page = page.block(preview::refusal_alert(&ctx, refusal));

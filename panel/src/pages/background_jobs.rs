@@ -4,11 +4,11 @@ use crate::{
     components::{Card, Cell, Column, Inline, Line, Severity, Shape, Table},
     request::RequestContext,
 };
-use admin::wire::{DateTime, JobView};
+use operations::{DateTime, JobView};
 
 /// Jobs that need attention come first.
 pub async fn card(ctx: &RequestContext) -> Card {
-    let (mut jobs, unreachable) = ctx.panel.cluster.jobs().await;
+    let (mut jobs, unreachable) = ctx.panel.services.control.jobs().await;
     jobs.sort_by_key(|job| (!job.overdue, job.consecutive_failures == 0));
     let columns = vec![
         Column::key(ctx.t("job")),

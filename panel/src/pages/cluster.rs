@@ -7,12 +7,12 @@ use crate::{
         Alert, Block, Button, Card, Cell, Column, Form, Inline, Line, Page, Property, Section, Severity,
         Shape, Stat, Table,
     },
-    context::{ClusterHealth, MemberHealth},
     error::PageError,
     i18n::format_count,
     request::RequestContext,
     response::PageResult,
 };
+use operations::{ClusterStatus, ElectionRecord, MemberStatus};
 use registry::{auth::Permission, billing, cluster::restore_hold, engine::scheduler, mail::outbox, tld};
 
 /// A node that is this far behind is shown as lagging.
@@ -20,32 +20,28 @@ const LAG_WARNING_MS: i64 = 3000;
 /// Backups are made at least daily, so an older one is a warning.
 const BACKUP_WARNING_MS: i64 = 2 * 86_400_000;
 
-impl ClusterHealth {
-    fn voters(&self) -> impl Iterator<Item = &MemberHealth> {
-        self.members.iter().filter(|member| member.role == "voter")
-    }
+fn voters(health: &ClusterStatus) -> impl Iterator<Item = &MemberStatus> {
+    health.members.iter().filter(|member| member.role == "voter")
+}
 
-    /// How many voters can fail before the cluster stops writing.
-    fn fault_tolerance(&self) -> usize {
-        let (all, up) = (self.voters().count(), self.voters().filter(|member| member.is_reachable).count());
-        up.saturating_sub(all / 2 + 1)
-    }
+/// How many voters can fail before the cluster stops writing.
+fn fault_tolerance(health: &ClusterStatus) -> usize {
+    let (all, up) = (voters(health).count(), voters(health).filter(|member| member.reachable).count());
+    up.saturating_sub(all / 2 + 1)
 }
 
 /// The state of the cluster in a line.
-pub fn summary(ctx: &RequestContext, health: &ClusterHealth) -> Inline {
-    let has_unreachable = health.members.iter().any(|member| !member.is_reachable);
+pub fn summary(ctx: &RequestContext, health: &ClusterStatus) -> Inline {
+    let has_unreachable = health.members.iter().any(|member| !member.reachable);
     match health.leader {
         None => Inline::Status(Severity::Error, Shape::Square, ctx.t("cluster-no-leader")),
         Some(_) if has_unreachable => Inline::warning(ctx.t("cluster-silent")),
-        Some(_) if health.voters().any(|member| member.is_disk_full) => {
-            Inline::warning(ctx.t("cluster-disk"))
-        }
+        Some(_) if voters(health).any(|member| member.disk_full) => Inline::warning(ctx.t("cluster-disk")),
         Some(_) => Inline::ok(ctx.t("cluster-works")),
     }
 }
 
-fn health_alerts(ctx: &RequestContext, health: &ClusterHealth) -> Vec<Block> {
+fn health_alerts(ctx: &RequestContext, health: &ClusterStatus) -> Vec<Block> {
     let mut alerts = Vec::new();
     let mut alert = |severity, id: &str, node: u64| {
         let args = [("node", node.into())];
@@ -57,17 +53,17 @@ fn health_alerts(ctx: &RequestContext, health: &ClusterHealth) -> Vec<Block> {
         alert(Severity::Error, "alarm-no-leader", 0);
     }
     for member in &health.members {
-        if !member.is_reachable {
+        if !member.reachable {
             alert(Severity::Warn, "alarm-silent", member.id);
         }
-        if member.is_disk_full {
+        if member.disk_full {
             alert(Severity::Error, "alarm-disk", member.id);
         }
     }
     alerts
 }
 
-fn nodes_table(ctx: &RequestContext, health: &ClusterHealth) -> Table {
+fn nodes_table(ctx: &RequestContext, health: &ClusterStatus) -> Table {
     let columns = vec![
         Column::key(ctx.t("node")),
         Column::new(ctx.t("role")),
@@ -76,16 +72,16 @@ fn nodes_table(ctx: &RequestContext, health: &ClusterHealth) -> Table {
         Column::new(ctx.t("clock")).tertiary(),
     ];
     let newest = health.members.iter().filter_map(|member| member.state_time).max();
-    let row = |member: &MemberHealth| {
+    let row = |member: &MemberStatus| {
         let is_leader = health.leader == Some(member.id);
         let id = if is_leader { "role-leader" } else { &format!("role-{}", member.role) };
         let role = match () {
-            () if !member.is_reachable => Inline::Status(Severity::Error, Shape::Square, ctx.t("no-answer")),
+            () if !member.reachable => Inline::Status(Severity::Error, Shape::Square, ctx.t("no-answer")),
             () if is_leader => Inline::Status(Severity::Ok, Shape::Diamond, ctx.t(id)),
             () if member.role == "edge" => Inline::Status(Severity::Ok, Shape::Ring, ctx.t(id)),
             () => Inline::ok(ctx.t(id)),
         };
-        let behind = newest.zip(member.state_time).map(|(newest, own)| newest.0 - own.0);
+        let behind = newest.zip(member.state_time).map(|(newest, own)| newest.0.0 - own.0.0);
         let delay: Line = match behind {
             _ if is_leader => Inline::Muted(ctx.t("writes-first")).into(),
             None => Line::default(),
@@ -109,7 +105,7 @@ fn nodes_table(ctx: &RequestContext, health: &ClusterHealth) -> Table {
 }
 
 /// Who led when, and for how long.
-fn elections_card(ctx: &RequestContext, health: &ClusterHealth) -> Card {
+fn elections_card(ctx: &RequestContext, health: &ClusterStatus, elections: &[ElectionRecord]) -> Card {
     let columns = vec![
         Column::key(ctx.t("election-winner")),
         Column::new(ctx.t("since-when")),
@@ -117,7 +113,7 @@ fn elections_card(ctx: &RequestContext, health: &ClusterHealth) -> Card {
         Column::number(ctx.t("election-term")).secondary(),
     ];
     let (mut table, mut next) = (Table::new(ctx.t("elections"), columns), None::<i64>);
-    for election in &health.elections {
+    for election in elections {
         let led = match next.replace(election.at.0) {
             Some(end) => Inline::Text(ctx.texts.duration(end - election.at.0)),
             None if health.leader == Some(election.leader) => Inline::ok(ctx.t("election-leads")),
@@ -167,7 +163,7 @@ fn job_properties(ctx: &RequestContext) -> Result<Vec<Property>, PageError> {
     }
     if let Some(at) = restore_hold::since(&ctx.view)? {
         let line = Line::from(since("jobs-paused", at))
-            .and(Inline::Code(admin::command_hint::complete("namingo-admin restore-hold resume")));
+            .and(Inline::Code(operations::command_hint::complete("namingo-admin restore-hold resume")));
         properties.push(Property::new(ctx.t("jobs"), line));
     }
     Ok(properties)
@@ -175,11 +171,13 @@ fn job_properties(ctx: &RequestContext) -> Result<Vec<Property>, PageError> {
 
 /// The newest backup with its age.
 async fn backup_status(ctx: &RequestContext) -> Line {
-    let status = match ctx.panel.cluster.backups().await {
+    let status = match ctx.panel.services.control.backup_status().await {
         Ok(status) => status,
-        Err(error) => return Line::from(Inline::warning(ctx.t("backup-none"))).and(Inline::Muted(error)),
+        Err(error) => {
+            return Line::from(Inline::warning(ctx.t("backup-none"))).and(Inline::Muted(error.to_string()));
+        }
     };
-    let now = ctx.panel.backend.now();
+    let now = ctx.panel.services.backend.now();
     let mut line: Line = match &status.last {
         None => Inline::warning(ctx.t("backup-none")).into(),
         Some(last) => {
@@ -201,10 +199,10 @@ async fn backup_status(ctx: &RequestContext) -> Line {
 }
 
 pub async fn show(ctx: RequestContext) -> PageResult {
-    let health = ctx.panel.cluster.health().await;
-    let voters = health.voters().count() as u64;
+    let health = ctx.panel.services.control.cluster_status().await;
+    let voters = voters(&health).count() as u64;
     let (spare, applied) =
-        (health.fault_tolerance() as u64, health.members.iter().filter_map(|m| m.applied).max());
+        (fault_tolerance(&health) as u64, health.members.iter().filter_map(|m| m.applied).max());
     let leader = match health.leader {
         Some(leader) => ctx.t_args("leader-is", &[("node", leader.into()), ("term", health.term.into())]),
         None => ctx.t("leader-none"),
@@ -220,14 +218,15 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let pause = Inline::Pause { text: ctx.t("pause"), other: ctx.t("go-on") };
     let card = Card::new("nodes", ctx.t("nodes")).hint(ctx.t("nodes-hint")).header_end(pause);
     live.push(card.section(nodes_table(&ctx, &health)).into());
-    if !health.elections.is_empty() {
-        live.push(elections_card(&ctx, &health).into());
+    let elections = ctx.panel.services.control.elections();
+    if !elections.is_empty() {
+        live.push(elections_card(&ctx, &health, &elections).into());
     }
     live.extend(drills::result_cards(&ctx)?.into_iter().map(Block::Card));
     let mut page = Page::new("cluster", ctx.t("menu-cluster"))
         .subtitle(summary(&ctx, &health))
         .subtitle(leader)
-        .subtitle(ctx.t_args("cluster-name", &[("name", health.cluster.as_str().into())]))
+        .subtitle(ctx.t_args("cluster-name", &[("name", health.cluster_name.as_str().into())]))
         .block(Block::Live(live))
         .block(services_card(&ctx).await?)
         .block(super::background_jobs::card(&ctx).await);
@@ -258,13 +257,15 @@ pub async fn transfer_leadership(ctx: RequestContext) -> PageResult {
     if let Some(page) = login::require_step_up(&ctx, "/cluster/leader")? {
         return Ok(page.into());
     }
-    let moved = ctx.panel.cluster.transfer_leadership().await;
+    let moved = ctx.panel.services.control.transfer_leader(None).await;
     let alert = match moved {
         Ok(to) => {
             tracing::info!(to, by = %ctx.current_user()?.user.name, "leadership was handed over from the panel");
             Alert::new(Severity::Ok, ctx.t_args("leader-moved", &[("node", to.into())]))
         }
-        Err(error) => Alert::new(Severity::Error, ctx.t_args("leader-not-moved", &[("why", error.into())])),
+        Err(error) => {
+            Alert::new(Severity::Error, ctx.t_args("leader-not-moved", &[("why", error.to_string().into())]))
+        }
     };
     let page = Page::new("cluster", ctx.t("menu-cluster")).block(alert);
     Ok(page.button(Button::new("/cluster", ctx.t("back"))).into())

@@ -142,7 +142,7 @@ pub async fn reveal(ctx: RequestContext) -> PageResult {
     let data = unseal(&ctx, &contact)?;
     let command = Command::ContactReveal(ContactReveal { handle: contact.handle.clone() });
     let by = ctx.current_user()?.user.actor(ctx.form.get("reason"));
-    match ctx.panel.backend.submit(command, by, ctx.panel.svtrids.next()).await? {
+    match ctx.panel.services.backend.submit(command, by, ctx.panel.services.svtrids.next()).await? {
         Outcome::Done(_) => {
             let mut page = page(&ctx, id, &contact, Some(&data))?;
             page.blocks.insert(0, Alert::new(Severity::Info, ctx.t("look-noted")).into());
@@ -245,7 +245,7 @@ fn page(
 /// The whole data of a contact.
 fn unseal(ctx: &RequestContext, contact: &Contact) -> Result<ContactData, PageError> {
     let repository = ctx.panel.repository(&ctx.view)?;
-    let opened = contact::open(&ctx.panel.keys, &repository, &contact.handle, &contact.sealed);
+    let opened = contact::open(&ctx.panel.services.keys, &repository, &contact.handle, &contact.sealed);
     opened.map_err(|error| PageError::Internal(error.to_string()))
 }
 
@@ -346,7 +346,8 @@ pub async fn create(ctx: RequestContext) -> PageResult {
     let (handle, data) = (ctx.form.get("handle").to_owned(), parse_form(&ctx, None));
     let unset = NewAuthInfo { strength: AuthInfoStrength::Empty, stored: None };
     let repository = repository::load(&ctx.view)?;
-    let data = PreparedContact::new(&ctx.panel.keys, &repository, &handle, ctx.panel.random_bytes(), &data);
+    let data =
+        PreparedContact::new(&ctx.panel.services.keys, &repository, &handle, ctx.panel.random_bytes(), &data);
     let create = ContactCreate::new(handle.clone(), data.map_err(seal_error)?, unset);
     let proposal = Proposal {
         verb: Command::ContactCreate(Box::new(create)),
@@ -390,7 +391,8 @@ pub async fn update(ctx: RequestContext) -> PageResult {
     let data = parse_form(&ctx, Some(old.clone()));
     let repository = repository::load(&ctx.view)?;
     let random = || ctx.panel.random_bytes();
-    let new = UpdatedContactData::new(&ctx.panel.keys, &repository, &contact, (&old, data), true, random);
+    let new =
+        UpdatedContactData::new(&ctx.panel.services.keys, &repository, &contact, (&old, data), true, random);
     let update = ContactUpdate {
         handle: contact.handle.clone(),
         add: Vec::new(),

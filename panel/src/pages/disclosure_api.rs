@@ -141,7 +141,8 @@ async fn execute(
     };
     match submit(ctx, Command::DisclosureSubmit(Box::new(command))).await? {
         Ok(RegistryReply::Disclosure { number, state, due }) => {
-            let link = disclosure::link(&ctx.panel.keys, number, &application).map_err(seal_error)?;
+            let link =
+                disclosure::link(&ctx.panel.services.keys, number, &application).map_err(seal_error)?;
             let created = CreatedBody {
                 number,
                 state: state.as_str(),

@@ -32,7 +32,7 @@ async fn open_link(ctx: &RequestContext) -> Result<LinkTarget, PageError> {
     if ctx.panel.memory.link_throttle.is_blocked(ctx.peer) {
         return Err(PageError::RateLimited(ctx.panel.memory.link_throttle.retry_after_s(ctx.peer)));
     }
-    let view = ctx.panel.backend.view(Freshness::Linearizable).await?;
+    let view = ctx.panel.services.backend.view(Freshness::Linearizable).await?;
     if let Some(opened) = resolve_link(ctx, &view)? {
         return Ok(opened);
     }
@@ -45,8 +45,8 @@ fn resolve_link(ctx: &RequestContext, view: &View) -> Result<Option<LinkTarget>,
     let repository = ctx.panel.repository(view)?;
     let is_for = |registrant| -> Result<bool, PageError> {
         let Some(contact) = view::contact_by_id(view, registrant)? else { return Ok(false) };
-        let data = contact::open(&ctx.panel.keys, &repository, &contact.handle, &contact.sealed);
-        Ok(link.is_valid_for(&ctx.panel.keys, &data.map_err(seal_error)?.email))
+        let data = contact::open(&ctx.panel.services.keys, &repository, &contact.handle, &contact.sealed);
+        Ok(link.is_valid_for(&ctx.panel.services.keys, &data.map_err(seal_error)?.email))
     };
     let (mut registrants, mut requests) = (Vec::new(), Vec::new());
     for number in &link.numbers {
@@ -137,7 +137,7 @@ fn requester_name(ctx: &RequestContext, request: &DisclosureRequest) -> Result<S
 fn disclosures_card(ctx: &RequestContext, registrants: &[u64]) -> Result<Block, PageError> {
     let mut all = Vec::new();
     for registrant in registrants {
-        all.extend(disclosure::list_disclosed(&ctx.view, *registrant, ctx.panel.backend.now())?);
+        all.extend(disclosure::list_disclosed(&ctx.view, *registrant, ctx.panel.services.backend.now())?);
     }
     all.sort_by_key(|(number, _)| Reverse(*number));
     let title = ctx.t("log-title");

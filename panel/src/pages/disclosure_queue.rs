@@ -54,7 +54,7 @@ fn status(ctx: &RequestContext, request: &DisclosureRequest) -> Inline {
 /// The hours that are left, or that it is late.
 fn time_left(ctx: &RequestContext, request: &DisclosureRequest) -> Line {
     let Some(due) = request.due() else { return Line::default() };
-    let ms = due.0 - ctx.panel.backend.now().0;
+    let ms = due.0 - ctx.panel.services.backend.now().0;
     if ms <= 0 {
         let late = ctx.t_args("desk-late", &[("n", (-ms / HOUR_MS).into())]);
         return Inline::Status(Severity::Error, Shape::Square, late).into();
@@ -134,7 +134,7 @@ pub async fn reveal(ctx: RequestContext) -> PageResult {
     let documents = document_cards(&ctx, &request)?;
     let by = ctx.current_user()?.user.actor(ctx.form.get("reason"));
     let command = Command::DisclosureReveal(DisclosureReveal { number });
-    match ctx.panel.backend.submit(command, by, ctx.panel.svtrids.next()).await? {
+    match ctx.panel.services.backend.submit(command, by, ctx.panel.services.svtrids.next()).await? {
         Outcome::Done(_) => {
             let mut page = page(&ctx, number, &request, Some(documents))?;
             page.blocks.insert(0, Alert::new(Severity::Info, ctx.t("look-noted")).into());
@@ -173,8 +173,9 @@ fn document_cards(ctx: &RequestContext, request: &DisclosureRequest) -> Result<[
     if let Some((_, registrant)) =
         disclosure::find_registrant(&ctx.view, &request.name)?.filter(|_| request.decision.is_none())
     {
-        let all = contact::open(&ctx.panel.keys, &repository, &registrant.handle, &registrant.sealed)
-            .map_err(seal_error)?;
+        let all =
+            contact::open(&ctx.panel.services.keys, &repository, &registrant.handle, &registrant.sealed)
+                .map_err(seal_error)?;
         for (claim, lines) in disclosure::extract(&all, request.allowed_fields()) {
             data.push(Property::new(claim_label(ctx, claim), lines.join("; ")));
         }
@@ -237,7 +238,7 @@ fn request_properties(ctx: &RequestContext, request: &DisclosureRequest) -> Resu
     properties
         .extend(request.received.map(|at| Property::new(ctx.t("desk-received"), minute(at)).starts_group()));
     properties.extend(request.due().map(|at| Property::new(ctx.t("answer-until"), minute(at))));
-    if let Some(until) = request.objection_deadline(ctx.panel.backend.now()) {
+    if let Some(until) = request.objection_deadline(ctx.panel.services.backend.now()) {
         properties.push(Property::new(ctx.t("desk-heard"), minute(until)));
     }
     if let Some(proposal) = &request.proposal {
@@ -290,7 +291,7 @@ fn decision_forms(
     number: u64,
     request: &DisclosureRequest,
 ) -> impl Iterator<Item = Card> {
-    let is_in_objection_period = request.objection_deadline(ctx.panel.backend.now()).is_some();
+    let is_in_objection_period = request.objection_deadline(ctx.panel.services.backend.now()).is_some();
     let is_self = |name: &str| ctx.current_user.as_ref().is_some_and(|who| who.user.name == name);
     let other = request.proposal.as_ref().filter(|proposal| !is_self(&proposal.by));
     let approve = other

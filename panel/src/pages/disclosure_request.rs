@@ -28,7 +28,7 @@ pub fn sealing_context<'a>(
     ctx: &'a RequestContext,
     repository: &'a str,
 ) -> (&'a registry::crypto::seal::Keys, &'a str) {
-    (&ctx.panel.keys, repository)
+    (&ctx.panel.services.keys, repository)
 }
 
 pub fn seal_error(error: registry::crypto::seal::SealError) -> PageError {
@@ -218,7 +218,8 @@ pub async fn submit(
     ctx: &RequestContext,
     command: Command,
 ) -> Result<Result<RegistryReply, Refusal>, PageError> {
-    match ctx.panel.backend.submit(command, Actor::System, ctx.panel.svtrids.next()).await? {
+    match ctx.panel.services.backend.submit(command, Actor::System, ctx.panel.services.svtrids.next()).await?
+    {
         Outcome::Done(reply) => Ok(Ok(reply)),
         Outcome::Refused(refusal) => Ok(Err(refusal)),
         Outcome::Internal | Outcome::Expired | Outcome::Superseded => Err(PageError::Busy),
@@ -253,7 +254,7 @@ async fn find(ctx: &RequestContext) -> Result<(u64, DisclosureRequest, Disclosur
     if ctx.panel.memory.link_throttle.is_blocked(ctx.peer) {
         return Err(PageError::RateLimited(ctx.panel.memory.link_throttle.retry_after_s(ctx.peer)));
     }
-    let view = ctx.panel.backend.view(Freshness::Linearizable).await?;
+    let view = ctx.panel.services.backend.view(Freshness::Linearizable).await?;
     let repository = ctx.panel.repository(&view)?;
     if let Some(found) = disclosure::by_link(sealing_context(ctx, &repository), &view, ctx.path.get("link"))?
     {

@@ -11,7 +11,7 @@ use crate::{
     request::RequestContext,
     response::{PageResponse, PageResult},
 };
-use admin::wire::DrillKind;
+use operations::DrillKind;
 use registry::{
     Timestamp,
     auth::Permission,
@@ -39,7 +39,7 @@ pub fn start_form(ctx: &RequestContext, voters: u64) -> Option<Card> {
         return None;
     }
     let card = Card::new("drills", ctx.t("drills-title"));
-    if !ctx.panel.cluster.allows_drills() {
+    if !ctx.panel.services.control.allows_drills() {
         return Some(card.section(Line::from(ctx.t("drills-off"))));
     }
     if voters < VOTERS_MIN {
@@ -99,7 +99,7 @@ pub async fn start(ctx: RequestContext) -> PageResult {
     if let Some(page) = login::require_step_up(&ctx, &format!("/cluster/drill?kind={kind}"))? {
         return Ok(page.into());
     }
-    match ctx.panel.cluster.start_drill(kind).await {
+    match ctx.panel.services.control.start_drill(kind).await {
         Ok(_) => {
             tracing::warn!(%kind, by = %ctx.current_user()?.user.name, "a drill was started from the panel");
             Ok(PageResponse::Redirect("/cluster#drill".into()))
@@ -107,7 +107,10 @@ pub async fn start(ctx: RequestContext) -> PageResult {
         Err(message) => {
             let page = Page::new("cluster", ctx.t(&format!("drill-{kind}")))
                 .breadcrumb("/cluster", ctx.t("menu-cluster"))
-                .block(Alert::new(Severity::Error, ctx.t_args("drill-not-begun", &[("why", message.into())])))
+                .block(Alert::new(
+                    Severity::Error,
+                    ctx.t_args("drill-not-begun", &[("why", message.to_string().into())]),
+                ))
                 .button(Button::new("/cluster", ctx.t("back")));
             Ok(PageResponse::InvalidForm(Box::new(page)))
         }
@@ -125,7 +128,12 @@ fn verdict(ctx: &RequestContext, report: &Drill) -> Inline {
 /// The last drill, and those before it. While a drill runs, the observing node knows more than the others.
 pub fn result_cards(ctx: &RequestContext) -> Result<Vec<Card>, PageError> {
     let mut all = drill::newest(&ctx.view, EARLIER_MAX + 1)?;
-    let own = ctx.panel.cluster.last_drill().and_then(|report| Some((report.began?.0, report.to_record())));
+    let own = ctx
+        .panel
+        .services
+        .control
+        .last_drill()
+        .and_then(|report| Some((report.began?.0, report.to_record())));
     if let Some((began, report)) = own
         && all.first().is_none_or(|(newest, _)| *newest <= began)
     {

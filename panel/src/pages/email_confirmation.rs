@@ -46,7 +46,13 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
         return Err(PageError::InvalidLink);
     }
     for one in opened.iter().filter(|one| one.allows(choice)) {
-        match ctx.panel.backend.submit(one.command(choice), Actor::System, ctx.panel.svtrids.next()).await? {
+        match ctx
+            .panel
+            .services
+            .backend
+            .submit(one.command(choice), Actor::System, ctx.panel.services.svtrids.next())
+            .await?
+        {
             Outcome::Done(_) => {}
             Outcome::Refused(Refusal::LinkInvalid) => return Err(PageError::InvalidLink),
             Outcome::Refused(refusal) => return Err(PageError::Refused(refusal)),
@@ -57,7 +63,7 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
     if choice != RegistrantAnswer::Confirm {
         return Ok(Page::new("", ctx.t("link-thanks")).block(alert).into());
     }
-    let ctx = RequestContext { view: ctx.panel.backend.view(Freshness::Linearizable).await?, ..ctx };
+    let ctx = RequestContext { view: ctx.panel.services.backend.view(Freshness::Linearizable).await?, ..ctx };
     let opened = open_link(&ctx).await?;
     let page = Page::new("", ctx.t("link-thanks")).block(alert);
     Ok(with_open_claims(&ctx, &opened, page)?.into())
@@ -70,7 +76,7 @@ async fn open_link(ctx: &RequestContext) -> Result<Vec<OpenedLink>, PageError> {
         return Err(PageError::RateLimited(throttle.retry_after_s(ctx.peer)));
     }
     let view = ctx.latest_view().await;
-    match verification::open_joined_link(&view, &ctx.panel.keys, ctx.path.get("link")) {
+    match verification::open_joined_link(&view, &ctx.panel.services.keys, ctx.path.get("link")) {
         Ok(opened) => Ok(opened),
         Err(RuleError::Refused(_)) => {
             throttle.record_failure(ctx.peer);
@@ -119,9 +125,15 @@ fn related_links(ctx: &RequestContext, opened: &[OpenedLink]) -> Result<Line, Pa
     let mut line = Line::default();
     let repository = ctx.panel.repository(&ctx.view)?;
     for one in opened.iter().filter(|one| !one.is_pending) {
-        let data = contact::open(&ctx.panel.keys, &repository, &one.contact.handle, &one.contact.sealed);
+        let data =
+            contact::open(&ctx.panel.services.keys, &repository, &one.contact.handle, &one.contact.sealed);
         let data = data.map_err(|error| PageError::Internal(error.to_string()))?;
-        let page = |purpose, number| match SignedLink::sign(&ctx.panel.keys, purpose, number, &data.email) {
+        let page = |purpose, number| match SignedLink::sign(
+            &ctx.panel.services.keys,
+            purpose,
+            number,
+            &data.email,
+        ) {
             Ok(link) => Ok(format!("/holder/{link}")),
             Err(error) => Err(PageError::Internal(error.to_string())),
         };
@@ -178,14 +190,14 @@ fn provider_answer(one: &OpenedLink) -> String {
 async fn start_provider_check(ctx: &RequestContext, one: &OpenedLink) -> PageResult {
     let Some(provider) = &ctx.panel.provider else { return Err(PageError::NotFound) };
     let repository = ctx.panel.repository(&ctx.view)?;
-    let data = contact::open(&ctx.panel.keys, &repository, &one.contact.handle, &one.contact.sealed);
+    let data = contact::open(&ctx.panel.services.keys, &repository, &one.contact.handle, &one.contact.sealed);
     let data = data.map_err(|error| PageError::Internal(error.to_string()))?;
     let language = MailLanguage::from_country(data.postal.first().map_or("", |postal| &postal.country)).tag();
     let Some(question) = provider.build_request(&ctx.view, (one.number, &data), language)? else {
         return Ok(confirm_page(ctx, from_ref(one))?.into());
     };
     drop(data);
-    Ok(match provider.request_link(&question, ctx.panel.backend.now()).await {
+    Ok(match provider.request_link(&question, ctx.panel.services.backend.now()).await {
         // a link and no redirection: browsers refuse to follow a form to another site
         Ok(offer) => Page::new("", ctx.t("link-service"))
             .subtitle(ctx.t("link-service-text"))

@@ -32,7 +32,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     let is_id = text.parse::<registry::SvTrid>().is_ok();
     let query = parse_query(&ctx);
     let query = CommandQuery { refused: query.refused && !is_id, ..query };
-    let (found, unreachable) = ctx.panel.cluster.command_log(query.clone()).await;
+    let (found, unreachable) = ctx.panel.services.control.command_log(query.clone()).await;
     if ctx.query.get("as") == "csv" {
         return Ok(export(&found.records));
     }
@@ -80,7 +80,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         frames: true,
         ..CommandQuery::default()
     };
-    let (one, _) = ctx.panel.cluster.command_log(one).await;
+    let (one, _) = ctx.panel.services.control.command_log(one).await;
     let reason = one.records.first().map(|record| detail_card(&ctx, record).into());
     Ok(page.block(Block::Columns("split", list, reason.into_iter().collect())).into())
 }

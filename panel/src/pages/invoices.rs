@@ -130,7 +130,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         "xml" => {
             return Ok(PageResponse::Xml {
                 name: format!("invoice-{number}"),
-                text: admin::invoice_xml(&invoice),
+                text: operations::invoice_xml(&invoice),
             });
         }
         _ => {}

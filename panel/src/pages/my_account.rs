@@ -110,7 +110,7 @@ pub async fn change_credentials(ctx: RequestContext) -> PageResult {
 pub async fn end_all_sessions(ctx: RequestContext) -> PageResult {
     let user = &ctx.current_user()?.user;
     let end = Command::SessionEnd(SessionEnd { user: user.name.clone(), token: None });
-    match ctx.panel.backend.submit(end, user.actor(""), ctx.panel.svtrids.next()).await? {
+    match ctx.panel.services.backend.submit(end, user.actor(""), ctx.panel.services.svtrids.next()).await? {
         Outcome::Done(_) => {
             Ok(PageResponse::RedirectWithCookie { to: "/login".into(), cookie: String::new() })
         }

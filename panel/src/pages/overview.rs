@@ -73,7 +73,7 @@ fn transfer_tasks(ctx: &RequestContext) -> Result<Vec<(Timestamp, TodoItem)>, Pa
 }
 
 async fn staff_overview(ctx: &RequestContext) -> PageResult {
-    let health = ctx.panel.cluster.health().await;
+    let health = ctx.panel.services.control.cluster_status().await;
     let mut tasks = transfer_tasks(ctx)?;
     if crate::routes::can_open(ctx, "/approvals") {
         for (number, pending) in super::approvals::pending_groups(ctx)?.into_iter().take(LISTED_MAX) {
@@ -88,7 +88,7 @@ async fn staff_overview(ctx: &RequestContext) -> PageResult {
             tasks.push((pending.until, item));
         }
     }
-    let now = ctx.texts.date_time(ctx.panel.backend.now());
+    let now = ctx.texts.date_time(ctx.panel.services.backend.now());
     let mut page =
         Page::new("overview", ctx.t("menu-overview")).subtitle(now).subtitle(cluster::summary(ctx, &health));
     let mut stats = Vec::new();
@@ -210,7 +210,7 @@ async fn registrar_overview(ctx: &RequestContext) -> PageResult {
         tasks.push((Timestamp::LAST, item));
     }
     let mut page = Page::new("overview", own.profile.name.clone())
-        .subtitle(ctx.texts.date_time(ctx.panel.backend.now()))
+        .subtitle(ctx.texts.date_time(ctx.panel.services.backend.now()))
         .subtitle(Line::from(ctx.t("client-id")).and(Inline::Code(own.handle.clone())));
     if own.suspended.is_some() {
         page = page.block(Alert::new(Severity::Error, ctx.t("suspended-own")));

@@ -56,7 +56,7 @@ pub async fn acknowledge(ctx: RequestContext) -> PageResult {
     let message = ctx.form.get("id").parse().map_err(|_| PageError::NotFound)?;
     let command = Command::PollAck(PollAck { message });
     let by = ctx.current_user()?.user.actor("");
-    match ctx.panel.backend.submit(command, by, ctx.panel.svtrids.next()).await? {
+    match ctx.panel.services.backend.submit(command, by, ctx.panel.services.svtrids.next()).await? {
         Outcome::Done(_) => {
             ctx.latest_view().await;
             Ok(PageResponse::Redirect("/messages".into()))

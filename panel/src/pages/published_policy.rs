@@ -121,7 +121,7 @@ fn suppress_small(ctx: &RequestContext, number: u64) -> String {
 pub async fn show(ctx: RequestContext) -> PageResult {
     let tld_name = DomainName::parse(ctx.path.get("zone")).map_err(|_| PageError::NotFound)?;
     let versions = load_versions(&ctx, &tld_name)?;
-    let years = disclosure::yearly_stats(&ctx.view, &tld_name, ctx.panel.backend.now())?;
+    let years = disclosure::yearly_stats(&ctx.view, &tld_name, ctx.panel.services.backend.now())?;
     if ctx.query.get("as") == "json" {
         return json_response(&ctx, &tld_name, &versions, &years);
     }
@@ -295,7 +295,11 @@ fn verification_years(
             .collect(),
         median_days: stats.median_days,
     };
-    Ok(stats::years(&ctx.view, tld.id, ctx.panel.backend.now())?.into_iter().rev().map(publish).collect())
+    Ok(stats::years(&ctx.view, tld.id, ctx.panel.services.backend.now())?
+        .into_iter()
+        .rev()
+        .map(publish)
+        .collect())
 }
 
 fn cases_card(ctx: &RequestContext, year: &VerificationYear) -> Card {

@@ -8,8 +8,8 @@ use crate::{
     request::RequestContext,
     response::{PageResponse, PageResult},
 };
-use admin::{CertificateError, ClientCertificate};
 use ipnet::IpNet;
+use operations::{CertificateError, ClientCertificate};
 use registry::{
     Command,
     auth::Permission,
@@ -85,7 +85,7 @@ pub async fn change_password(ctx: RequestContext) -> PageResult {
 /// Reads a certificate in PEM, which may come with its chain. The error is the id of a text.
 fn parse_certificate(text: &str) -> Result<AcceptedCertificate, &'static str> {
     match ClientCertificate::find(text.as_bytes()) {
-        Ok(found) => Ok(admin::pinned_certificate(&found)),
+        Ok(found) => Ok(operations::pin_certificate(&found)),
         Err(CertificateError::Missing) => Err("certificate-unreadable"),
         Err(CertificateError::Ambiguous) => Err("certificate-ambiguous"),
     }

@@ -178,7 +178,7 @@ pub async fn password_command(
         (ctx.panel.clone(), ctx.panel.repository(&ctx.view)?, registrar::fold_handle(handle));
     let seal = move || {
         password::seal(
-            &panel.keys,
+            &panel.services.keys,
             &repository,
             &folded,
             (panel.random_bytes(), panel.random_bytes()),

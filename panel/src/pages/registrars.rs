@@ -351,7 +351,7 @@ pub async fn create(ctx: RequestContext) -> PageResult {
     let (folded, secret) = (registrar::fold_handle(&handle), form.get("password").to_owned());
     let sealed = tokio::task::spawn_blocking(move || {
         password::seal(
-            &panel.keys,
+            &panel.services.keys,
             &repository,
             &folded,
             (panel.random_bytes(), panel.random_bytes()),

@@ -31,7 +31,7 @@ fn page(ctx: &RequestContext) -> Result<Page, PageError> {
     for (tld_name, tld) in &tlds {
         for (n, row) in tld::label_entries(&ctx.view, tld.id, String::new())?.enumerate() {
             if n == ROWS {
-                let export = admin::command_hint::complete(&format!(
+                let export = operations::command_hint::complete(&format!(
                     "namingo-admin tld export {tld_name} --to {tld_name}"
                 ));
                 truncation_notices.push(ctx.t_args(

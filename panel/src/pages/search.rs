@@ -66,7 +66,7 @@ async fn find_by_cltrid(ctx: &RequestContext, text: &str) -> Option<String> {
         most: 1,
         ..CommandQuery::default()
     };
-    let (found, _) = ctx.panel.cluster.command_log(query).await;
+    let (found, _) = ctx.panel.services.control.command_log(query).await;
     let record = found.records.into_iter().find(|record| record.cltrid == text)?;
     Some(format!("/epp?only=all&q={}&id={}", percent_encode(text), percent_encode(&record.svtrid)))
 }

@@ -115,7 +115,7 @@ async fn check_authinfo(
     let throttle_keys = [format!("code {name} {}", ctx.registrar().unwrap_or_default())];
     let _permit = ctx.panel.memory.login_throttle.acquire(&throttle_keys).await.ok_or(PageError::Busy)?;
     let stored = domain.authinfo.filter(|set| set.is_valid_at(ctx.state_time()));
-    let is_match = authinfo::matches(&ctx.panel.keys, stored.as_ref(), ctx.form.get("code"));
+    let is_match = authinfo::matches(&ctx.panel.services.keys, stored.as_ref(), ctx.form.get("code"));
     match stored {
         Some(stored) if is_match.map_err(|error| PageError::Internal(error.to_string()))? => {
             Ok(AuthProof::Matches(stored))

@@ -146,10 +146,10 @@ pub async fn seal_credentials(
     let (panel, repository, name) = (ctx.panel.clone(), ctx.panel.repository(&ctx.view)?, name.to_owned());
     let sealed = tokio::task::spawn_blocking(move || {
         let random = (panel.random_bytes(), panel.random_bytes());
-        let password = auth::seal_password(&panel.keys, &repository, &name, random, &password)?;
+        let password = auth::seal_password(&panel.services.keys, &repository, &name, random, &password)?;
         Ok::<_, registry::crypto::seal::SealError>((
             password,
-            auth::seal_totp_secret(&panel.keys, &repository, &name, panel.random_bytes(), &codes)?,
+            auth::seal_totp_secret(&panel.services.keys, &repository, &name, panel.random_bytes(), &codes)?,
         ))
     });
     let sealed = sealed.await.map_err(|error| PageError::Internal(error.to_string()))?;

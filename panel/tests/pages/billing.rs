@@ -140,7 +140,7 @@ async fn a_statement_as_csv_has_more_entries_than_fit_on_a_page() {
 #[tokio::test]
 async fn registrar_never_sees_prices_of_another() {
     let harness = Harness::new();
-    let file = admin::read_policy(
+    let file = operations::read_policy(
         r#"zone = "shop"
         currencies = ["EUR"]
         price = [

@@ -1,18 +1,19 @@
 //! The panel over a registry in memory: three TLDs, one of which verifies registrants, the registrars alpha and beta
 //! with a domain, a host and a contact each, and a logged-in user of every role.
 
-use admin::wire::{BackupStatus, BackupView, DateTime, DrillKind, DrillReport, Milestone};
+use async_trait::async_trait;
 use axum::{Router, body::to_bytes, http::Request};
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use hyper::service::Service;
 use hyper_util::service::TowerToHyperService;
-use panel::{
-    BoxFuture, ClusterControl, ClusterHealth, ElectionRecord, MemberHealth, PanelContext, PanelMemory,
+use operations::{
+    BackupStatus, BackupView, ClusterStatus, ControlError, DateTime, DrillKind, DrillReport, ElectionRecord,
+    MemberStatus, Milestone, NodeControl, Services,
 };
+use panel::{PanelContext, PanelMemory};
 use registry::{
     Actor, Backend, Command, Freshness, Outcome, Standalone, SvTrid, SvTridGenerator, Timestamp, Unavailable,
-    auth,
-    auth::{Role, SessionBegin, UserAdd},
+    auth::{self, Role, SessionBegin, UserAdd},
     billing::{
         AccountSet, Currency, ExchangeRates, ManualEntry, Money, Seller, SellerSet, VatAt, prepare_month_end,
     },
@@ -22,13 +23,12 @@ use registry::{
         seal::{Keys, SECRET_LEN},
     },
     domain::{DomainCreate, NameServers, SecDns},
-    engine::{feature_level, feature_level::LevelRaise},
+    engine::feature_level::{self, LevelRaise},
     host::HostCreate,
     registrar::{PostalAddress, RegistrarCreate, RegistrarProfile, SESSIONS_DEFAULT},
-    tld,
     tld::{
-        Amounts, DataModel, PendingState, Policy, PolicySet, TldCreate, VerificationLevel, repository,
-        repository::RepositoryCreate,
+        self, Amounts, DataModel, PendingState, Policy, PolicySet, TldCreate, VerificationLevel,
+        repository::{self, RepositoryCreate},
     },
     types::{
         authinfo::{AuthInfoStrength, NewAuthInfo},
@@ -65,30 +65,26 @@ pub struct Harness {
 }
 
 /// The state of a node that can fall behind.
+#[derive(Clone)]
 struct Replica {
     backend: Standalone,
     stale: Arc<OnceLock<View>>,
 }
 
-impl panel::DynBackend for Replica {
+impl Backend for Replica {
     fn now(&self) -> Timestamp {
         Backend::now(&self.backend)
     }
 
-    fn view(&self, freshness: Freshness) -> BoxFuture<'_, Result<View, Unavailable>> {
+    async fn view(&self, freshness: Freshness) -> Result<View, Unavailable> {
         match (freshness, self.stale.get()) {
-            (Freshness::Local, Some(view)) => Box::pin(async { Ok(view.clone()) }),
-            _ => panel::DynBackend::view(&self.backend, freshness),
+            (Freshness::Local, Some(view)) => Ok(view.clone()),
+            _ => Backend::view(&self.backend, freshness).await,
         }
     }
 
-    fn submit(
-        &self,
-        command: Command,
-        by: Actor,
-        svtrid: SvTrid,
-    ) -> BoxFuture<'_, Result<Outcome, Unavailable>> {
-        panel::DynBackend::submit(&self.backend, command, by, svtrid)
+    async fn submit(&self, command: Command, by: Actor, svtrid: SvTrid) -> Result<Outcome, Unavailable> {
+        Backend::submit(&self.backend, command, by, svtrid).await
     }
 }
 
@@ -106,30 +102,29 @@ struct SingleNode {
     last: Mutex<Option<DrillReport>>,
 }
 
-impl ClusterControl for SingleNode {
-    fn health(&self) -> BoxFuture<'_, ClusterHealth> {
-        let member =
-            MemberHealth { id: 1, role: "voter".into(), is_reachable: true, ..MemberHealth::default() };
-        let elections = vec![
-            ElectionRecord { at: START, leader: 1, term: 2 },
-            ElectionRecord { at: START.plus_ms(-5 * 3_600_000), leader: 3, term: 1 },
-        ];
-        let health = ClusterHealth {
-            cluster: "test".into(),
+#[async_trait]
+impl NodeControl for SingleNode {
+    async fn cluster_status(&self) -> ClusterStatus {
+        let member = MemberStatus { id: 1, role: "voter".into(), reachable: true, ..MemberStatus::default() };
+        ClusterStatus {
+            cluster_id: String::new(),
+            cluster_name: "test".into(),
             node: 1,
             leader: Some(1),
             term: 2,
+            level: feature_level::NEWEST,
             members: vec![member],
-            elections,
-        };
-        Box::pin(async { health })
+        }
     }
 
-    fn transfer_leadership(&self) -> BoxFuture<'_, Result<u64, String>> {
-        Box::pin(async { Err("there is no other voter".into()) })
+    fn elections(&self) -> Vec<ElectionRecord> {
+        vec![
+            ElectionRecord { at: START, leader: 1, term: 2 },
+            ElectionRecord { at: START.plus_ms(-5 * 3_600_000), leader: 3, term: 1 },
+        ]
     }
 
-    fn backups(&self) -> BoxFuture<'_, Result<BackupStatus, String>> {
+    async fn backup_status(&self) -> Result<BackupStatus, ControlError> {
         let last = BackupView {
             index: 7,
             time: DateTime(START),
@@ -137,11 +132,11 @@ impl ClusterControl for SingleNode {
             octets: 5 << 20,
             keys: vec![1],
         };
-        Box::pin(async { Ok(BackupStatus { last: Some(last), ..BackupStatus::default() }) })
+        Ok(BackupStatus { last: Some(last), ..BackupStatus::default() })
     }
 
-    fn jobs(&self) -> BoxFuture<'_, (Vec<admin::wire::JobView>, Vec<u64>)> {
-        let job = admin::wire::JobView {
+    async fn jobs(&self) -> (Vec<operations::JobView>, Vec<u64>) {
+        let job = operations::JobView {
             node: 1,
             name: "mail".into(),
             overdue: true,
@@ -150,14 +145,14 @@ impl ClusterControl for SingleNode {
             last_error_at: Some(DateTime(START)),
             ..Default::default()
         };
-        Box::pin(async { (vec![job], vec![2]) })
+        (vec![job], vec![2])
     }
 
     fn allows_drills(&self) -> bool {
         true
     }
 
-    fn start_drill(&self, kind: DrillKind) -> BoxFuture<'_, Result<DrillReport, String>> {
+    async fn start_drill(&self, kind: DrillKind) -> Result<DrillReport, ControlError> {
         let moments = vec![Milestone { what: "the fault begins".into(), at_ms: Some(1012) }];
         let report = DrillReport {
             kind,
@@ -168,15 +163,11 @@ impl ClusterControl for SingleNode {
             ..DrillReport::default()
         };
         *self.last.lock().unwrap() = Some(report.clone());
-        Box::pin(async { Ok(report) })
+        Ok(report)
     }
 
     fn last_drill(&self) -> Option<DrillReport> {
         self.last.lock().unwrap().clone()
-    }
-
-    fn command_log(&self, _: activity::CommandQuery) -> BoxFuture<'_, (activity::CommandMatches, Vec<u64>)> {
-        Box::pin(async { (activity::CommandMatches::default(), Vec::new()) })
     }
 }
 
@@ -188,12 +179,17 @@ impl Harness {
         let keys = Arc::new(Keys::new(&BTreeMap::from([(1, KEY)])));
         let trids = Arc::new(SvTridGenerator::new(1, 7));
         let stale = Arc::new(OnceLock::new());
+        let replica = Replica { backend: backend.clone(), stale: stale.clone() };
+        let services = Services::new(
+            replica,
+            Arc::new(SingleNode::default()),
+            keys.clone(),
+            REPOSITORY.into(),
+            trids.clone(),
+        );
         let site = PanelContext {
             node: 1,
-            backend: Box::new(Replica { backend: backend.clone(), stale: stale.clone() }),
-            cluster: Box::new(SingleNode::default()),
-            keys: keys.clone(),
-            svtrids: trids.clone(),
+            services: Arc::new(services),
             cache: ViewCache::default(),
             memory: PanelMemory::default(),
             provider: Some(provider()),

@@ -1,9 +1,6 @@
 //! Sends requests to a node, each on its own connection: over its Unix socket or over mutual TLS.
 
-use crate::{
-    PREFIX, SOCKET_PATH_MAX,
-    wire::{ApiError, Operation, size_limits},
-};
+use crate::{SOCKET_PATH_MAX, size_limits};
 use bytes::Bytes;
 use cluster::{PeerIdentity, TlsCredentials, pki::tls};
 use http_body_util::{BodyExt, Full, Limited};
@@ -13,6 +10,7 @@ use hyper::{
     header::{CONTENT_TYPE, HOST},
 };
 use hyper_util::rt::TokioIo;
+use operations::{ApiError, Operation, ROUTE_PREFIX};
 use rustls::{ClientConfig, pki_types::ServerName};
 use std::{
     fmt, io,
@@ -193,7 +191,7 @@ fn encode<O: Operation>(operation: &O) -> Result<Vec<u8>, CallError> {
 fn build_request(host: &str, name: &str, body: Vec<u8>) -> Result<Request<Full<Bytes>>, String> {
     let request = Request::builder()
         .method(Method::POST)
-        .uri(format!("{PREFIX}{name}"))
+        .uri(format!("{ROUTE_PREFIX}{name}"))
         .header(HOST, host)
         .header(CONTENT_TYPE, "application/json");
     request.body(Full::new(Bytes::from(body))).map_err(|e| e.to_string())

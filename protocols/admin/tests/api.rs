@@ -1,12 +1,9 @@
 //! Tests the operator's API on a registry without consensus, over a Unix socket and over mutual TLS.
 
 use crate::support::{Certificates, KEYS, Node, secret_of};
-use admin::{
-    CallError, Client, SocketError, TlsSocket, UnixSocket,
-    wire::{
-        self, ApiErrorKind, ContactModel, ContactType, ReservationKind, ReserveLabels, Secret,
-        ShowClusterStatus,
-    },
+use admin::{CallError, Client, SocketError, TlsSocket, UnixSocket};
+use operations::{
+    ApiErrorKind, ContactModel, ContactType, ReservationKind, ReserveLabels, Secret, ShowClusterStatus,
 };
 use registry::{
     Actor, Command, SvTrid,
@@ -21,15 +18,15 @@ use tokio::{
     time::timeout,
 };
 
-fn api_error<T: std::fmt::Debug>(result: Result<T, CallError>) -> wire::ApiError {
+fn api_error<T: std::fmt::Debug>(result: Result<T, CallError>) -> operations::ApiError {
     match result {
         Err(CallError::Failed(error)) => error,
         other => panic!("expected a failure of the operation, got {other:?}"),
     }
 }
 
-fn tld(name: &str, model: ContactModel) -> wire::CreateTld {
-    wire::CreateTld {
+fn tld(name: &str, model: ContactModel) -> operations::CreateTld {
+    operations::CreateTld {
         name: name.into(),
         model,
         contacts_required: vec![],
@@ -38,8 +35,8 @@ fn tld(name: &str, model: ContactModel) -> wire::CreateTld {
     }
 }
 
-fn alpha(password: &str) -> wire::CreateRegistrar {
-    wire::CreateRegistrar {
+fn alpha(password: &str) -> operations::CreateRegistrar {
+    operations::CreateRegistrar {
         handle: "alpha".into(),
         name: "Alpha Registrar".into(),
         iana_id: Some(9995),
@@ -65,7 +62,7 @@ async fn creates_and_shows_tlds_and_reserves_labels() {
     let client = &node.client;
     let written = client.call(&tld("example", ContactModel::Minimum)).await.unwrap();
     assert!(written.svtrid.starts_with("1-"), "{written:?}");
-    let thick = wire::CreateTld {
+    let thick = operations::CreateTld {
         contacts_required: vec![ContactType::Tech, ContactType::Admin],
         ..tld("test", ContactModel::Maximum)
     };
@@ -88,7 +85,7 @@ async fn creates_and_shows_tlds_and_reserves_labels() {
     );
     let other = client.call(&mark(&["three"], ReservationKind::Blocked)).await.unwrap();
     assert_eq!((other.done, other.rejected[0].failure.reason.as_str()), (0, "marked"));
-    let unmark = |labels: &[&str], kind| wire::ReleaseLabels {
+    let unmark = |labels: &[&str], kind| operations::ReleaseLabels {
         name: "example".into(),
         kind,
         labels: labels.iter().map(|l| (*l).to_owned()).collect(),
@@ -96,9 +93,9 @@ async fn creates_and_shows_tlds_and_reserves_labels() {
     client.call(&unmark(&["three"], ReservationKind::Reserved)).await.unwrap();
     client.call(&mark(&["three"], ReservationKind::Blocked)).await.unwrap();
 
-    let shown = client.call(&wire::ShowTld { name: "EXAMPLE".into() }).await.unwrap();
+    let shown = client.call(&operations::ShowTld { name: "EXAMPLE".into() }).await.unwrap();
     assert_eq!((shown.reserved, shown.blocked, shown.model), (2, 1, ContactModel::Minimum));
-    let page = client.call(&wire::ListLabels { name: "example".into(), after: None }).await.unwrap();
+    let page = client.call(&operations::ListLabels { name: "example".into(), after: None }).await.unwrap();
     let labels: Vec<_> =
         page.marks.iter().map(|m| (m.label.as_str(), m.kind.unwrap(), m.note.as_str())).collect();
     assert_eq!(
@@ -110,7 +107,7 @@ async fn creates_and_shows_tlds_and_reserves_labels() {
         ]
     );
     assert!(!page.more);
-    let rest = wire::ListLabels { name: "example".into(), after: Some("three".into()) };
+    let rest = operations::ListLabels { name: "example".into(), after: Some("three".into()) };
     assert_eq!(client.call(&rest).await.unwrap().marks.len(), 1);
 
     let unmarked = client.call(&unmark(&["two", "three"], ReservationKind::Reserved)).await.unwrap();
@@ -118,11 +115,14 @@ async fn creates_and_shows_tlds_and_reserves_labels() {
     let nowhere = ReserveLabels { name: "nowhere".into(), ..mark(&["a", "b"], ReservationKind::Reserved) };
     assert_eq!(api_error(client.call(&nowhere).await).reason, "not_found");
 
-    let all = client.call(&wire::ListTlds {}).await.unwrap();
+    let all = client.call(&operations::ListTlds {}).await.unwrap();
     let names: Vec<_> = all.iter().map(|tld| tld.name.as_str()).collect();
     assert_eq!(names, ["example", "test"]);
     assert_eq!(all[1].contacts_required, [ContactType::Admin, ContactType::Tech]);
-    assert_eq!(api_error(client.call(&wire::ShowTld { name: "nowhere".into() }).await).reason, "not_found");
+    assert_eq!(
+        api_error(client.call(&operations::ShowTld { name: "nowhere".into() }).await).reason,
+        "not_found"
+    );
 
     let many = mark(&["x"; ReserveLabels::LABELS_MAX + 1], ReservationKind::Reserved);
     assert_eq!(api_error(client.call(&many).await).reason, "too_many_labels");
@@ -142,9 +142,10 @@ async fn lists_labels_in_pages() {
         };
         assert_eq!(node.client.call(&mark).await.unwrap().done, 1000);
     }
-    let first = node.client.call(&wire::ListLabels { name: "example".into(), after: None }).await.unwrap();
+    let first =
+        node.client.call(&operations::ListLabels { name: "example".into(), after: None }).await.unwrap();
     assert!(first.more && first.marks.len() == 1000 && first.marks[999].label == "l0999");
-    let next = wire::ListLabels { name: "example".into(), after: Some("l0999".into()) };
+    let next = operations::ListLabels { name: "example".into(), after: Some("l0999".into()) };
     let second = node.client.call(&next).await.unwrap();
     assert!(!second.more && second.marks.len() == 1000 && second.marks[0].label == "l1000");
 }
@@ -154,10 +155,10 @@ async fn registrars_log_in_with_the_credentials_set() {
     let node = Node::start().await;
     let client = &node.client;
     client.call(&alpha("alpha-secret")).await.unwrap();
-    let shown = client.call(&wire::ShowRegistrar { handle: "ALPHA".into() }).await.unwrap();
+    let shown = client.call(&operations::ShowRegistrar { handle: "ALPHA".into() }).await.unwrap();
     assert_eq!(shown.handle, "alpha");
     assert_eq!(shown.iana_id, Some(9995));
-    let certificate = wire::CertificateView { fingerprint: "ab".repeat(32), expires: None };
+    let certificate = operations::CertificateView { fingerprint: "ab".repeat(32), expires: None };
     assert_eq!(shown.certificates, [certificate]);
     assert_eq!(shown.allow_from, ["192.0.2.7/32"]);
     assert!(!serde_json::to_string(&shown).unwrap().contains("password"));
@@ -167,7 +168,7 @@ async fn registrars_log_in_with_the_credentials_set() {
         password::verify(&KEYS, "main", "alpha", &stored, password).unwrap()
     };
     assert!(opens("alpha-secret"));
-    let change = |handle: &str, password: &str| wire::SetRegistrarPassword {
+    let change = |handle: &str, password: &str| operations::SetRegistrarPassword {
         handle: handle.into(),
         password: Secret::new(password.into()),
     };
@@ -177,14 +178,17 @@ async fn registrars_log_in_with_the_credentials_set() {
     assert_eq!(api_error(client.call(&change("nobody", "other-secret")).await).reason, "not_found");
     assert_eq!(api_error(client.call(&change("alpha", "short")).await).reason, "password_unusable");
     assert_eq!(api_error(client.call(&alpha("alpha-secret")).await).reason, "exists");
-    let bad =
-        wire::CreateRegistrar { handle: "beta".into(), url: Some("alpha".into()), ..alpha("beta-secret") };
+    let bad = operations::CreateRegistrar {
+        handle: "beta".into(),
+        url: Some("alpha".into()),
+        ..alpha("beta-secret")
+    };
     let failed = api_error(client.call(&bad).await);
     assert_eq!((failed.kind, failed.reason.as_str()), (ApiErrorKind::Refused, "registrar_invalid"));
     assert!(failed.message.contains("url"), "{failed}");
-    let bad = wire::CreateRegistrar { certificate: Some("AB".into()), ..bad };
+    let bad = operations::CreateRegistrar { certificate: Some("AB".into()), ..bad };
     assert_eq!(api_error(client.call(&bad).await).reason, "fingerprint");
-    assert_eq!(client.call(&wire::ListRegistrars {}).await.unwrap(), [shown_after(&node).await]);
+    assert_eq!(client.call(&operations::ListRegistrars {}).await.unwrap(), [shown_after(&node).await]);
 }
 
 #[tokio::test]
@@ -195,16 +199,16 @@ async fn updates_a_registrar_field_by_field() {
     let before = shown_after(&node).await;
     assert_eq!(before.sessions_max, 100);
     node.advance_ms(1000);
-    let update = wire::UpdateRegistrar {
+    let update = operations::UpdateRegistrar {
         handle: "Alpha".into(),
         url: Some("https://new.alpha.example".into()),
         email: Some("office@alpha.example".into()),
         sessions_max: Some(7),
-        ..wire::UpdateRegistrar::default()
+        ..operations::UpdateRegistrar::default()
     };
     client.call(&update).await.unwrap();
     let after = shown_after(&node).await;
-    let expected = wire::RegistrarView {
+    let expected = operations::RegistrarView {
         url: Some("https://new.alpha.example".into()),
         email: Some("office@alpha.example".into()),
         sessions_max: 7,
@@ -212,33 +216,33 @@ async fn updates_a_registrar_field_by_field() {
         ..before
     };
     assert_eq!(after, expected);
-    let emptied = wire::UpdateRegistrar {
+    let emptied = operations::UpdateRegistrar {
         handle: "alpha".into(),
         iana_id: Some(0),
         phone: Some(String::new()),
         no_certificate: true,
         allow_from_anywhere: true,
-        ..wire::UpdateRegistrar::default()
+        ..operations::UpdateRegistrar::default()
     };
     client.call(&emptied).await.unwrap();
     let after = shown_after(&node).await;
     assert_eq!((after.iana_id, after.phone), (None, None));
     assert!(after.certificates.is_empty() && after.allow_from.is_empty());
-    let refused = |update: wire::UpdateRegistrar| async move { api_error(client.call(&update).await) };
-    let bad = wire::UpdateRegistrar { sessions_max: Some(0), ..update.clone() };
+    let refused = |update: operations::UpdateRegistrar| async move { api_error(client.call(&update).await) };
+    let bad = operations::UpdateRegistrar { sessions_max: Some(0), ..update.clone() };
     assert!(refused(bad).await.message.contains("sessions_max"));
-    let bad = wire::UpdateRegistrar { add_certificate: Some("AB".into()), ..update.clone() };
+    let bad = operations::UpdateRegistrar { add_certificate: Some("AB".into()), ..update.clone() };
     assert_eq!(refused(bad).await.reason, "fingerprint");
-    let bad = wire::UpdateRegistrar { disallow_from: vec!["alpha".into()], ..update.clone() };
+    let bad = operations::UpdateRegistrar { disallow_from: vec!["alpha".into()], ..update.clone() };
     assert_eq!(refused(bad).await.reason, "network");
     assert_eq!(
-        refused(wire::UpdateRegistrar { handle: "nobody".into(), ..update }).await.reason,
+        refused(operations::UpdateRegistrar { handle: "nobody".into(), ..update }).await.reason,
         "not_found"
     );
 }
 
-async fn shown_after(node: &Node) -> wire::RegistrarView {
-    node.client.call(&wire::ShowRegistrar { handle: "alpha".into() }).await.unwrap()
+async fn shown_after(node: &Node) -> operations::RegistrarView {
+    node.client.call(&operations::ShowRegistrar { handle: "alpha".into() }).await.unwrap()
 }
 
 #[tokio::test]
@@ -252,7 +256,7 @@ async fn operator_registers_reserved_but_not_blocked_domains() {
             ReserveLabels { name: "example".into(), kind, labels: vec![label.into()], note: String::new() };
         client.call(&mark).await.unwrap();
     }
-    let create = |name: &str| wire::CreateDomain {
+    let create = |name: &str| operations::CreateDomain {
         name: name.into(),
         sponsor: "alpha".into(),
         years: Some(2),
@@ -271,10 +275,10 @@ async fn operator_registers_reserved_but_not_blocked_domains() {
     assert_eq!(created.expiry.0, created.created.0.plus_years(2));
     assert_eq!(api_error(client.call(&create("never.example")).await).reason, "blocked");
     assert_eq!(api_error(client.call(&create("kept.example")).await).reason, "exists");
-    let unsponsored = wire::CreateDomain { sponsor: "nobody".into(), ..create("free.example") };
+    let unsponsored = operations::CreateDomain { sponsor: "nobody".into(), ..create("free.example") };
     assert_eq!(api_error(client.call(&unsponsored).await).reason, "not_found");
 
-    let shown = client.call(&wire::ShowDomain { name: "KEPT.example".into() }).await.unwrap();
+    let shown = client.call(&operations::ShowDomain { name: "KEPT.example".into() }).await.unwrap();
     assert_eq!(shown.sponsor, "alpha");
     let mark = ReserveLabels {
         name: "example".into(),
@@ -289,7 +293,7 @@ async fn operator_registers_reserved_but_not_blocked_domains() {
     assert!(shown.authinfo_set);
     assert!(!serde_json::to_string(&shown).unwrap().contains("aB3$"));
     assert_eq!(
-        api_error(client.call(&wire::ShowDomain { name: "free.example".into() }).await).reason,
+        api_error(client.call(&operations::ShowDomain { name: "free.example".into() }).await).reason,
         "not_found"
     );
 }
@@ -299,8 +303,8 @@ async fn finds_or_rules_out_an_outcome() {
     let node = Node::start().await;
     let client = &node.client;
     let written = client.call(&tld("example", ContactModel::Minimum)).await.unwrap();
-    let ask_since = |svtrid: &str, since| wire::FindOutcome { svtrid: svtrid.into(), since };
-    let ask = |svtrid: &str| ask_since(svtrid, wire::SearchStart::default());
+    let ask_since = |svtrid: &str, since| operations::FindOutcome { svtrid: svtrid.into(), since };
+    let ask = |svtrid: &str| ask_since(svtrid, operations::SearchStart::default());
     let found = client.call(&ask(&written.svtrid)).await.unwrap().row.unwrap();
     assert_eq!((found.verb.as_str(), found.object.as_str()), ("tld_create", "example"));
     assert_eq!((found.outcome.as_str(), found.by.as_str()), ("done", "operator (owner of node 1)"));
@@ -327,13 +331,13 @@ async fn finds_or_rules_out_an_outcome() {
 
     // The answer says how far back the search went. Rows from before that are not found.
     let looked = async |since| client.call(&ask_since("7-00000000000000aa-1", since)).await;
-    let recent = looked(wire::SearchStart::At(wire::DateTime(node.now()))).await.unwrap();
+    let recent = looked(operations::SearchStart::At(operations::DateTime(node.now()))).await.unwrap();
     assert_eq!((recent.row, recent.since.0), (None, node.now()));
-    assert!(looked(wire::SearchStart::Days(1)).await.unwrap().row.is_some());
+    assert!(looked(operations::SearchStart::Days(1)).await.unwrap().row.is_some());
     node.advance_ms(8 * 86_400_000);
-    let week = looked(wire::SearchStart::default()).await.unwrap();
+    let week = looked(operations::SearchStart::default()).await.unwrap();
     assert_eq!((week.row, week.since.0), (None, node.now().plus_ms(-7 * 86_400_000)));
-    assert!(looked(wire::SearchStart::Days(9)).await.unwrap().row.is_some());
+    assert!(looked(operations::SearchStart::Days(9)).await.unwrap().row.is_some());
 
     let never = client.call(&ask("9-0000000000000001-1")).await.unwrap();
     assert_eq!(never.row, None);
@@ -341,12 +345,12 @@ async fn finds_or_rules_out_an_outcome() {
     assert_eq!(never.state_time.0, node.now());
     assert_eq!(api_error(client.call(&ask("nonsense")).await).reason, "svtrid");
 
-    let tail = client.call(&wire::SearchJournal { rows: 2, ..Default::default() }).await.unwrap();
+    let tail = client.call(&operations::SearchJournal { rows: 2, ..Default::default() }).await.unwrap();
     let outcomes: Vec<_> = tail.rows.iter().map(|placed| placed.row.outcome.as_str()).collect();
     assert_eq!(outcomes, ["exists", "done"]);
-    let earlier = wire::SearchJournal {
+    let earlier = operations::SearchJournal {
         rows: 1,
-        before: Some(wire::JournalCursor::Index(tail.rows[0].index)),
+        before: Some(operations::JournalCursor::Index(tail.rows[0].index)),
         ..Default::default()
     };
     assert_eq!(client.call(&earlier).await.unwrap().rows[..], tail.rows[1..]);
@@ -357,12 +361,12 @@ async fn shows_the_cluster_and_transfers_leadership() {
     let node = Node::start().await;
     let state = node.client.call(&ShowClusterStatus {}).await.unwrap();
     assert_eq!((state.node, state.leader, state.members.len()), (1, Some(1), 2));
-    let report = node.client.call(&wire::CompareDigests { recompute: true }).await.unwrap();
+    let report = node.client.call(&operations::CompareDigests { recompute: true }).await.unwrap();
     assert_eq!((report.index, report.members[0].remark.as_deref()), (7, Some("recomputed: equal")));
-    assert_eq!(node.client.call(&wire::AcceptClock {}).await.unwrap().clock, "agrees");
-    let moved = node.client.call(&wire::TransferLeader { to: Some(2) }).await.unwrap();
+    assert_eq!(node.client.call(&operations::AcceptClock {}).await.unwrap().clock, "agrees");
+    let moved = node.client.call(&operations::TransferLeader { to: Some(2) }).await.unwrap();
     assert_eq!(moved.leader, 2);
-    let failed = api_error(node.client.call(&wire::TransferLeader { to: Some(7) }).await);
+    let failed = api_error(node.client.call(&operations::TransferLeader { to: Some(7) }).await);
     assert_eq!(
         (failed.reason.as_str(), failed.message.as_str()),
         ("not_transferred", "node 7 is not a voter")
@@ -458,25 +462,25 @@ async fn tls_requires_a_certificate_of_the_cluster() {
 
     let client = Client::https(&url, &ours.admin()).unwrap();
     assert_eq!(
-        api_error(client.call(&wire::ListTlds {}).await).reason,
+        api_error(client.call(&operations::ListTlds {}).await).reason,
         "forbidden",
         "nobody knows the certificate"
     );
     node.add_user("operator", Role::Administrator, &ours.admin());
     let written = client.call(&tld("example", ContactModel::Minimum)).await.unwrap();
     let outcome = client
-        .call(&wire::FindOutcome { svtrid: written.svtrid, since: wire::SearchStart::default() })
+        .call(&operations::FindOutcome { svtrid: written.svtrid, since: operations::SearchStart::default() })
         .await
         .unwrap();
     assert_eq!(outcome.row.unwrap().by, "operator (operator)");
 
     // A node's certificate is genuine, but gives no access as an operator.
     let as_node = Client::https(&url, &ours.node().credentials).unwrap();
-    let failed = api_error(as_node.call(&wire::ListTlds {}).await);
+    let failed = api_error(as_node.call(&operations::ListTlds {}).await);
     assert_eq!((failed.kind, failed.reason.as_str()), (ApiErrorKind::Forbidden, "forbidden"));
 
     let stranger = Client::https(&url, &Certificates::new().admin()).unwrap();
-    assert!(matches!(stranger.call(&wire::ListTlds {}).await, Err(CallError::Unreachable { .. })));
+    assert!(matches!(stranger.call(&operations::ListTlds {}).await, Err(CallError::Unreachable { .. })));
     for bad in ["http://127.0.0.1:1", "https://127.0.0.1", "https://127.0.0.1:x", "https://:1", "127.0.0.1:1"]
     {
         assert!(Client::https(bad, &ours.admin()).is_err(), "{bad}");
@@ -496,7 +500,7 @@ async fn idle_connections_do_not_lock_operators_out() {
     }
     node.add_user("operator", Role::ReadOnly, &ours.admin());
     let client = Client::https(&format!("https://{address}"), &ours.admin()).unwrap();
-    let answer = timeout(Duration::from_secs(5), client.call(&wire::ListTlds {})).await;
+    let answer = timeout(Duration::from_secs(5), client.call(&operations::ListTlds {})).await;
     assert!(answer.expect("an answer before the silent ones are cut").is_ok());
     // one source can have 16 connections; the others were closed at once
     let mut closed = 0;
@@ -528,7 +532,7 @@ async fn node_certificates_take_no_operator_slot() {
     }
     node.add_user("operator", Role::ReadOnly, &ours.admin());
     let client = Client::https(&format!("https://{address}"), &ours.admin()).unwrap();
-    let answer = timeout(Duration::from_secs(5), client.call(&wire::ListTlds {})).await;
+    let answer = timeout(Duration::from_secs(5), client.call(&operations::ListTlds {})).await;
     assert!(answer.expect("an answer, whatever nodes come with a certificate of theirs").is_ok());
     // each node is refused with an answer
     let asking = b"POST /v1/tld.list HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n{}";
@@ -541,22 +545,22 @@ async fn node_certificates_take_no_operator_slot() {
 #[tokio::test]
 async fn keys_are_listed_rotated_and_retired() {
     let node = Node::start().await;
-    let early = api_error(node.client.call(&wire::RotateKey {}).await);
+    let early = api_error(node.client.call(&operations::RotateKey {}).await);
     assert_eq!((early.kind, early.reason.as_str()), (ApiErrorKind::Unavailable, "no_key_epoch"));
     let run =
         |seq, command| node.backend.run(command, Actor::System, SvTrid { node: 7, boot: 7, seq }).unwrap();
     run(1, Command::KeyPropose(keys::KeyPropose { epoch: 1, fingerprint: secret_of(1) }));
     run(2, Command::KeyActivate(keys::KeyActivate { epoch: 1, fingerprint: secret_of(1) }));
-    let rotated = node.client.call(&wire::RotateKey {}).await.unwrap();
+    let rotated = node.client.call(&operations::RotateKey {}).await.unwrap();
     assert_eq!((rotated.epoch, rotated.nodes.as_slice()), (2, [1, 2].as_slice()));
-    let broken = api_error(node.client.call(&wire::RotateKey {}).await);
+    let broken = api_error(node.client.call(&operations::RotateKey {}).await);
     assert_eq!(broken.reason, "key_not_distributed");
-    let at = wire::DateTime(node.now().plus_ms(1000));
-    node.client.call(&wire::RetireKey { epoch: 1, at }).await.unwrap();
-    let refused = api_error(node.client.call(&wire::RetireKey { epoch: 2, at }).await);
+    let at = operations::DateTime(node.now().plus_ms(1000));
+    node.client.call(&operations::RetireKey { epoch: 1, at }).await.unwrap();
+    let refused = api_error(node.client.call(&operations::RetireKey { epoch: 2, at }).await);
     assert_eq!(refused.reason, "key_epoch_invalid");
 
-    let view = node.client.call(&wire::ListKeys {}).await.unwrap();
+    let view = node.client.call(&operations::ListKeys {}).await.unwrap();
     assert_eq!(view.current, Some(2));
     let stages: Vec<_> = view.epochs.iter().map(|e| (e.epoch, e.stage.as_str(), e.ends)).collect();
     assert_eq!(stages, [(1, "retiring", Some(at)), (2, "active", None), (3, "proposed", None)]);
@@ -565,7 +569,7 @@ async fn keys_are_listed_rotated_and_retired() {
         ([1].as_slice(), [1].as_slice())
     );
     assert!(view.epochs[2].missing_on.is_empty(), "a proposal is not needed yet");
-    assert_eq!(view.silent, [wire::UnreachableNode { id: 2, why: "not reachable".into() }]);
+    assert_eq!(view.silent, [operations::UnreachableNode { id: 2, why: "not reachable".into() }]);
 }
 
 #[tokio::test]
@@ -587,7 +591,7 @@ async fn stalled_stream_ends_with_an_error() {
         tokio::time::pause();
         Ok(())
     };
-    let request = admin::wire::ExportZone { zone: "example".into() };
+    let request = operations::ExportZone { zone: "example".into() };
     let error = admin::Client::socket(&path).stream(&request, collect).await.unwrap_err();
     assert!(
         matches!(&error, admin::CallError::Broken { reason, .. } if reason == "no answer in time"),

@@ -1,10 +1,8 @@
 //! Tests adding and removing nodes through the operator's API.
 
 use crate::support::Node;
-use admin::{
-    CallError,
-    wire::{AllocateNode, ApiError, ApiErrorKind, CertifyNode, NewNodeRole, RemoveNode},
-};
+use admin::CallError;
+use operations::{AllocateNode, ApiError, ApiErrorKind, CertifyNode, NewNodeRole, RemoveNode};
 
 const CLUSTER: &str = "00112233445566778899aabbccddeeff";
 

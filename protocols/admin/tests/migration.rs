@@ -1,8 +1,8 @@
 //! Whatever state a registry is in, another one can take it over completely.
 
 use crate::support::Node;
-use admin::wire::{BeginImport, CreateTld, DryRunImport, ExportRegistry, FinishImport, SendImportBatch};
 use escrow::{ObjectRecord, RecordKind};
+use operations::{BeginImport, CreateTld, DryRunImport, ExportRegistry, FinishImport, SendImportBatch};
 use registry::{
     Actor, Command, SvTrid,
     contact::ContactRole,

@@ -1,11 +1,9 @@
 //! Tests permissions in the operator's API, and approval by a second user.
 
 use crate::support::{Certificates, Node};
-use admin::{
-    CallError, Client,
-    wire::{self, ApiErrorKind, Operation},
-};
+use admin::{CallError, Client};
 use cluster::TlsCredentials;
+use operations::{ApiErrorKind, Operation};
 use registry::auth::{Role, TotpSecret};
 use serde_json::json;
 use std::net::SocketAddr;
@@ -15,7 +13,7 @@ use tokio::{
 };
 use tokio_rustls::TlsConnector;
 
-async fn api_error<O: Operation>(client: &Client, request: serde_json::Value) -> wire::ApiError
+async fn api_error<O: Operation>(client: &Client, request: serde_json::Value) -> operations::ApiError
 where
     O::Reply: std::fmt::Debug,
 {
@@ -38,19 +36,24 @@ async fn node_with_user(role: Role) -> (Node, Client, SocketAddr, TlsCredentials
 async fn read_only_role_changes_nothing() {
     let (node, eve, ..) = node_with_user(Role::ReadOnly).await;
     let zone = json!({"name": "example", "model": "minimum", "roid_suffix": "X"});
-    node.request::<wire::CreateTld>(zone.clone()).await;
-    assert_eq!(eve.call(&wire::ListTlds {}).await.unwrap().len(), 1);
-    let refused = api_error::<wire::CreateTld>(&eve, zone).await;
+    node.request::<operations::CreateTld>(zone.clone()).await;
+    assert_eq!(eve.call(&operations::ListTlds {}).await.unwrap().len(), 1);
+    let refused = api_error::<operations::CreateTld>(&eve, zone).await;
     assert_eq!((refused.kind, refused.reason.as_str()), (ApiErrorKind::Forbidden, "not_permitted"));
     let notified = "eve may not do this: the role read-only does not have the permission rules.draft";
     assert_eq!(refused.message, notified);
     // a user may change their own password, but not those of others
     let password = |name: &str| json!({"name": name, "password": "a longer secret"});
     assert!(
-        eve.call(&serde_json::from_value::<wire::SetUserCredentials>(password("eve")).unwrap()).await.is_ok()
+        eve.call(&serde_json::from_value::<operations::SetUserCredentials>(password("eve")).unwrap())
+            .await
+            .is_ok()
     );
-    node.request::<wire::AddUser>(json!({"name": "ada", "role": "administrator"})).await;
-    assert_eq!(api_error::<wire::SetUserCredentials>(&eve, password("ada")).await.reason, "not_permitted");
+    node.request::<operations::AddUser>(json!({"name": "ada", "role": "administrator"})).await;
+    assert_eq!(
+        api_error::<operations::SetUserCredentials>(&eve, password("ada")).await.reason,
+        "not_permitted"
+    );
 }
 
 #[tokio::test]
@@ -73,7 +76,7 @@ async fn a_withdrawn_certificate_is_refused_on_an_open_connection() {
         assert!(ask().await.starts_with("HTTP/1.1 200 "));
     }
     let fingerprint = net::Fingerprint::of(own.certificate()).to_string();
-    node.request::<wire::UpdateUser>(json!({"name": "eve", "withdraw_certificate": fingerprint})).await;
+    node.request::<operations::UpdateUser>(json!({"name": "eve", "withdraw_certificate": fingerprint})).await;
     let refused = ask().await;
     assert!(refused.starts_with("HTTP/1.1 403 ") && refused.contains("was withdrawn"), "{refused}");
 }
@@ -81,22 +84,22 @@ async fn a_withdrawn_certificate_is_refused_on_an_open_connection() {
 #[tokio::test]
 async fn critical_commands_wait_for_approval() {
     let (node, eve, ..) = node_with_user(Role::Administrator).await;
-    node.request::<wire::AddUser>(json!({"name": "bob", "role": "administrator"})).await;
+    node.request::<operations::AddUser>(json!({"name": "bob", "role": "administrator"})).await;
     let secret = TotpSecret::new([7; 20]).to_base32();
     let max = json!({"name": "max", "role": "support", "password": "a longer secret", "code_secret": secret});
-    let approval = api_error::<wire::AddUser>(&eve, max).await;
+    let approval = api_error::<operations::AddUser>(&eve, max).await;
     assert_eq!((approval.kind, approval.reason.as_str()), (ApiErrorKind::Waiting, "waits_for_approval"));
     assert!(approval.message.contains("namingo-admin approval approve 1"), "{}", approval.message);
-    let plans = node.request::<wire::ListApprovals>(json!({})).await;
+    let plans = node.request::<operations::ListApprovals>(json!({})).await;
     assert_eq!((plans.len(), &*plans[0].verb, &*plans[0].by), (1, "person_add", "operator (eve)"));
-    let plan = node.request::<wire::ShowApproval>(json!({"number": 1})).await;
+    let plan = node.request::<operations::ShowApproval>(json!({"number": 1})).await;
     assert_eq!((plan.obstacle, &*plan.objects[0].object), (None, "max"));
-    let own = api_error::<wire::GrantApproval>(&eve, json!({"number": 1})).await;
+    let own = api_error::<operations::GrantApproval>(&eve, json!({"number": 1})).await;
     assert_eq!(own.reason, "second_person_needed");
-    node.request::<wire::GrantApproval>(json!({"number": 1})).await;
-    assert!(node.request::<wire::ShowUser>(json!({"name": "max"})).await.uses_panel);
+    node.request::<operations::GrantApproval>(json!({"number": 1})).await;
+    assert!(node.request::<operations::ShowUser>(json!({"name": "max"})).await.uses_panel);
 
-    let row = node.request::<wire::SearchJournal>(json!({"rows": 1})).await.rows.remove(0).row;
+    let row = node.request::<operations::SearchJournal>(json!({"rows": 1})).await.rows.remove(0).row;
     assert_eq!((&*row.verb, &*row.object, &*row.by), ("person_add", "max", "operator (eve)"));
     assert_eq!(row.approver.as_deref(), Some("operator (owner of node 1)"));
 }
@@ -108,12 +111,12 @@ async fn the_journal_is_searched_by_time_user_object_and_command() {
     for name in ["one", "two", "three"] {
         node.advance_ms(60_000);
         let zone = json!({"name": name, "model": "minimum", "roid_suffix": "X"});
-        let zone: wire::CreateTld = serde_json::from_value(zone).unwrap();
+        let zone: operations::CreateTld = serde_json::from_value(zone).unwrap();
         let client = if name == "two" { &node.client } else { &eve };
         client.call(&zone).await.unwrap();
     }
     let found = async |query: serde_json::Value| {
-        let page = node.request::<wire::SearchJournal>(query).await;
+        let page = node.request::<operations::SearchJournal>(query).await;
         let objects: Vec<String> = page.rows.into_iter().map(|placed| placed.row.object).collect();
         (objects.join(" "), page.next)
     };
@@ -132,7 +135,7 @@ async fn the_journal_is_searched_by_time_user_object_and_command() {
     }
     assert_eq!(all.join(" ").trim(), "three two one");
     assert_eq!(
-        api_error::<wire::SearchJournal>(&eve, json!({"rows": 1, "before": "x"})).await.reason,
+        api_error::<operations::SearchJournal>(&eve, json!({"rows": 1, "before": "x"})).await.reason,
         "before"
     );
 }
@@ -140,30 +143,34 @@ async fn the_journal_is_searched_by_time_user_object_and_command() {
 #[tokio::test]
 async fn approver_sees_the_new_threshold() {
     let (node, eve, ..) = node_with_user(Role::Administrator).await;
-    node.request::<wire::AddUser>(json!({"name": "bob", "role": "administrator"})).await;
+    node.request::<operations::AddUser>(json!({"name": "bob", "role": "administrator"})).await;
     let seller = json!({
         "name": "Registry", "street": ["1 Quay"], "city": "Ede", "country": "NL", "rates": [], "alone": ["900.00 EUR"],
     });
-    assert_eq!(api_error::<wire::SetSeller>(&eve, seller).await.kind, ApiErrorKind::Waiting);
-    let plan = node.request::<wire::ShowApproval>(json!({"number": 1})).await;
+    assert_eq!(api_error::<operations::SetSeller>(&eve, seller).await.kind, ApiErrorKind::Waiting);
+    let plan = node.request::<operations::ShowApproval>(json!({"number": 1})).await;
     assert_eq!(plan.effects, ["let one person book up to 900.00 EUR alone"]);
 }
 
 #[tokio::test]
 async fn approver_sees_the_same_plan_as_the_author() {
     let (node, eve, ..) = node_with_user(Role::Administrator).await;
-    node.request::<wire::CreateTld>(json!({"name": "example", "model": "minimum", "roid_suffix": "X"})).await;
-    node.request::<wire::ReserveLabels>(json!({"name": "example", "kind": "blocked", "labels": ["hate"]}))
+    node.request::<operations::CreateTld>(json!({"name": "example", "model": "minimum", "roid_suffix": "X"}))
         .await;
-    node.request::<wire::AddUser>(json!({"name": "bob", "role": "administrator"})).await;
+    node.request::<operations::ReserveLabels>(
+        json!({"name": "example", "kind": "blocked", "labels": ["hate"]}),
+    )
+    .await;
+    node.request::<operations::AddUser>(json!({"name": "bob", "role": "administrator"})).await;
     let mut files =
         json!({"file": "zone = 'example'\nreserved = 'r.csv'", "lists": {"r.csv": "nic,operator"}});
-    let wire::PolicyPlanned::Plan(plan) = node.request::<wire::PlanPolicy>(files.clone()).await else {
+    let operations::PolicyPlanned::Plan(plan) = node.request::<operations::PlanPolicy>(files.clone()).await
+    else {
         panic!()
     };
     files["plan"] = json!(plan.number);
-    assert_eq!(api_error::<wire::ApplyPolicy>(&eve, files).await.kind, ApiErrorKind::Waiting);
-    let shown = node.request::<wire::ShowApproval>(json!({"number": 1})).await;
+    assert_eq!(api_error::<operations::ApplyPolicy>(&eve, files).await.kind, ApiErrorKind::Waiting);
+    let shown = node.request::<operations::ShowApproval>(json!({"number": 1})).await;
     assert_eq!(shown.policy[0].rows, ["- hate: no longer blocked", "+ nic: reserved"]);
     assert_eq!((shown.policy, shown.thoughts), (plan.changes, plan.thoughts));
 }

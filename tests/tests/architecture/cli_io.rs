@@ -4,11 +4,12 @@
 use crate::architecture::{assert_none, source_files::rust};
 
 /// The crates that run inside `namingo-admin`.
-const CRATES: [&str; 9] = [
+const CRATES: [&str; 10] = [
     "admin-cli/src",
     "backup/src",
     "cluster/src",
     "escrow/src",
+    "operations/src",
     "protocols/admin/src",
     "protocols/epp-client/src",
     "registry/src",

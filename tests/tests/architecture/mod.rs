@@ -40,7 +40,7 @@ const WRAPPED_CRATES: [(&str, &[&str]); 4] = [
 ];
 
 /// Which crates of this workspace each crate may use. `tests`, `bench` and `node` may use all.
-const MAY_USE: [(&str, &[&str]); 22] = [
+const MAY_USE: [(&str, &[&str]); 23] = [
     ("storage", &[]),
     ("registry", &["storage"]),
     ("cluster", &[]),
@@ -55,8 +55,9 @@ const MAY_USE: [(&str, &[&str]); 22] = [
     ("das", &["net", "registry", "storage"]),
     ("dns", &["net", "registry", "storage"]),
     ("backup", &["cluster", "migrate", "raft", "registry", "storage"]),
-    ("panel", &["activity", "admin", "mail", "net", "registry", "storage", "table"]),
-    ("admin", &["cluster", "escrow", "net", "registry", "storage", "table"]),
+    ("panel", &["activity", "mail", "net", "operations", "registry", "storage", "table"]),
+    ("operations", &["activity", "cluster", "escrow", "net", "registry", "storage", "table"]),
+    ("admin", &["cluster", "escrow", "net", "operations", "registry", "storage"]),
     ("table", &[]),
     ("escrow", &["table"]),
     ("mail", &["job", "registry", "storage"]),
@@ -72,6 +73,7 @@ const MAY_USE: [(&str, &[&str]); 22] = [
             "escrow",
             "mail",
             "net",
+            "operations",
             "registry",
             "rst",
             "storage",

@@ -4,14 +4,12 @@ use crate::scenarios_over_epp::{
     expectations, frames,
     scenario_file::{Scenario, Step},
 };
-use admin::{
-    CallError, Client,
-    wire::{
-        AdvanceClock, ApplyPolicy, DeleteDomain, MoveDomain, Operation, PlanPolicy, PolicyApplied,
-        PolicyPlanned, UpdateDomain,
-    },
-};
+use admin::{CallError, Client};
 use cluster::paths::admin_socket;
+use operations::{
+    AdvanceClock, ApplyPolicy, DeleteDomain, MoveDomain, Operation, PlanPolicy, PolicyApplied, PolicyPlanned,
+    UpdateDomain,
+};
 use registry::Timestamp;
 use std::collections::BTreeMap;
 use tests::{

@@ -11,14 +11,12 @@ use crate::{
     },
     target_node::TargetNode,
 };
-use admin::{
-    Client,
-    wire::{
-        DateTime, EntryView, InvoiceView, ListAccounts, ListInvoices, PostEntry, PostPayment, SetAccount,
-        SetBillingProfile, ShowInvoice, ShowStatement,
-    },
-};
+use admin::Client;
 use clap::{Args, Subcommand};
+use operations::{
+    DateTime, EntryView, InvoiceView, ListAccounts, ListInvoices, PostEntry, PostPayment, SetAccount,
+    SetBillingProfile, ShowInvoice, ShowStatement,
+};
 use seller::SellerArgs;
 use std::path::PathBuf;
 

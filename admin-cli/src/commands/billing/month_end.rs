@@ -7,12 +7,10 @@ use crate::{
         result::{CliError, CommandOutput},
     },
 };
-use admin::{
-    Client,
-    wire::{CloseMonth, MonthReconciled, ReconcileLedger, ReconcileMonth, ReportSubject, ShowReport},
-};
+use admin::Client;
 use clap::{Args, ValueEnum};
 use cluster::command_hint;
+use operations::{CloseMonth, MonthReconciled, ReconcileLedger, ReconcileMonth, ReportSubject, ShowReport};
 use std::fmt::Write;
 
 #[derive(Debug, Args)]

@@ -8,10 +8,8 @@ use crate::{
     output,
     output::result::{CliError, CommandOutput},
 };
-use admin::{
-    CallError, Client, label_csv,
-    wire::{CheckPayments, EntryPosted, NewEntry, PostEntries, PostPayment},
-};
+use admin::{CallError, Client};
+use operations::{CheckPayments, EntryPosted, NewEntry, PostEntries, PostPayment, label_csv};
 use registry::billing::{Currency, Money};
 use std::{collections::BTreeMap, path::Path};
 use table::{ColumnSpec, NoticeEffect, TableLayout, TableNotice, TableRow, parse_amount, same_word};
@@ -111,7 +109,7 @@ fn read_payments(file: &Path) -> Result<Vec<(u64, PostPayment)>, CliError> {
             return Err(RowError::TruncatedReference(reference));
         }
         let first = *seen
-            .entry((money.currency, admin::payment_reference::normalize(&reference)))
+            .entry((money.currency, operations::payment_reference::normalize(&reference)))
             .or_insert(row.line);
         if first != row.line {
             return Err(RowError::DuplicateReference { reference, first });

@@ -4,11 +4,9 @@ use crate::output::{
     columns::{KeyValues, or_dash},
     result::{CliError, CommandOutput},
 };
-use admin::{
-    Client,
-    wire::{DateTime, SetSeller, ShowSeller},
-};
+use admin::Client;
 use clap::Args;
+use operations::{DateTime, SetSeller, ShowSeller};
 
 #[derive(Debug, Default, PartialEq, Eq, Args)]
 pub struct SellerArgs {

@@ -5,12 +5,10 @@ use crate::{
     output::result::{CliError, CommandOutput},
     target_node::{TargetNode, cluster_file},
 };
-use admin::{
-    CallError,
-    wire::{AllocateNode, CertifyNode, NewNodeRole, NodeAllocated, Operation, RemoveNode},
-};
+use admin::CallError;
 use clap::Args;
 use cluster::{CertificateRenewal, NodeAddress, NodeAddresses, PendingNode, ProvisionError};
+use operations::{AllocateNode, CertifyNode, NewNodeRole, NodeAllocated, Operation, RemoveNode};
 use serde::Serialize;
 use std::{
     net::SocketAddr,

@@ -12,12 +12,12 @@ use crate::{
     },
     target_node::{TargetNode, cluster_file},
 };
-use admin::wire::{
+use clap::Subcommand;
+use cluster::{ClusterFile, command_hint};
+use operations::{
     ClusterStatus, CompareDigests, DigestReport, MemberDigest, MemberStatus, ShowClusterStatus,
     TransferLeader,
 };
-use clap::Subcommand;
-use cluster::{ClusterFile, command_hint};
 use recover::RecoverArgs;
 use replace_node::ReplaceNodeArgs;
 use serde::Serialize;

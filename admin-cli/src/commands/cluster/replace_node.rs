@@ -8,17 +8,15 @@ use crate::{
     output::result::{CliError, CommandOutput},
     target_node::{TargetNode, cluster_file},
 };
-use admin::{
-    CallError, Client,
-    wire::{
-        AllocateNode, ApiError, ApiErrorKind, ClusterStatus, ListKeys, RemoveNode, ShowClusterStatus,
-        TransferLeader,
-    },
-};
+use admin::{CallError, Client};
 use clap::Args;
 use cluster::{
     ClusterFile, ConfiguredRole, NodeReplacement,
     command_hint::{self, quote},
+};
+use operations::{
+    AllocateNode, ApiError, ApiErrorKind, ClusterStatus, ListKeys, RemoveNode, ShowClusterStatus,
+    TransferLeader,
 };
 use registry::crypto::keys::KeyFingerprint;
 use serde::Serialize;

@@ -7,9 +7,9 @@ use crate::{
     },
     target_node::TargetNode,
 };
-use admin::wire::{ClusterStatus, MemberStatus, RaiseFeatureLevel, ShowClusterStatus};
 use clap::Args;
 use cluster::command_hint;
+use operations::{ClusterStatus, MemberStatus, RaiseFeatureLevel, ShowClusterStatus};
 use serde::Serialize;
 
 #[derive(Debug, Args)]

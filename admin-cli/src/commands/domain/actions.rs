@@ -8,14 +8,12 @@ use crate::{
         result::{CliError, CommandOutput},
     },
 };
-use admin::{
-    Client,
-    wire::{
-        ContactLink, DecideTransfer, DeleteDomain, DomainChanged, DsRecord, MoveDomain, RenewDomain,
-        RestoreDomain, SetPriceClass, UpdateDomain,
-    },
-};
+use admin::Client;
 use clap::Args;
+use operations::{
+    ContactLink, DecideTransfer, DeleteDomain, DomainChanged, DsRecord, MoveDomain, RenewDomain,
+    RestoreDomain, SetPriceClass, UpdateDomain,
+};
 
 /// The three statuses of a registry lock.
 pub const LOCK: [&str; 3] = ["serverUpdateProhibited", "serverDeleteProhibited", "serverTransferProhibited"];

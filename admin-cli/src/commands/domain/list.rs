@@ -4,13 +4,11 @@ use crate::output::{
     columns::columns,
     result::{CliError, CommandOutput},
 };
-use admin::{
-    Client,
-    wire::{
-        CountDomains, DateTime, DomainCriteria, DomainListItem, DomainListPage, DomainsCounted, ListDomains,
-    },
-};
+use admin::Client;
 use clap::Args;
+use operations::{
+    CountDomains, DateTime, DomainCriteria, DomainListItem, DomainListPage, DomainsCounted, ListDomains,
+};
 use std::fmt::Write;
 
 /// What the domains have in common.

@@ -11,11 +11,11 @@ use crate::{
     },
     target_node::TargetNode,
 };
-use admin::wire::{
+use clap::{Args, Subcommand};
+use operations::{
     ContactLink, ContactType, CreateDomain, DeletePreview, DomainView, DsRecord, RefundView, Secret,
     ShowDomain,
 };
-use clap::{Args, Subcommand};
 
 #[derive(Debug, Subcommand)]
 pub enum DomainCommand {

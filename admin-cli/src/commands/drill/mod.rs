@@ -1,5 +1,7 @@
 //! `namingo-admin drill …`
 
+mod html_report;
+
 use crate::{
     output::{
         columns::columns,
@@ -7,11 +9,9 @@ use crate::{
     },
     target_node::TargetNode,
 };
-use admin::{
-    CallError,
-    wire::{DrillKind, DrillReport, ShowDrill, StartDrill},
-};
+use admin::CallError;
 use clap::Args;
+use operations::{DrillKind, DrillReport, ShowDrill, StartDrill};
 use std::{fmt::Write, fs, path::PathBuf, time::Duration};
 
 /// How often to ask the node for progress.
@@ -61,7 +61,7 @@ impl DrillArgs {
             report
         };
         if let Some(file) = &self.html {
-            let written = fs::write(file, admin::drill_report_html(&report));
+            let written = fs::write(file, html_report::drill_report_html(&report));
             written.map_err(|e| CliError::Failed(format!("{}: {e}", file.display())))?;
         }
         let passed = report.passed;

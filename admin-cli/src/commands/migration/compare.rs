@@ -16,16 +16,14 @@ use crate::output::{
     Progress,
     result::{CliError, CommandOutput},
 };
-use admin::{
-    Client,
-    wire::{
-        ExportRegistry, FindExisting,
-        ImportEffect::{Ignored, Kept, Purged},
-        ListImports,
-    },
-};
+use admin::Client;
 use clap::Args;
 use escrow::{FileLocation, ObjectRecord, RecordKind, RecordTime};
+use operations::{
+    ExportRegistry, FindExisting,
+    ImportEffect::{Ignored, Kept, Purged},
+    ListImports,
+};
 use registry::billing::STANDARD;
 use serde::Serialize;
 use std::{

@@ -11,9 +11,10 @@ use crate::output::{
     columns::columns,
     result::{CliError, CommandOutput},
 };
-use admin::{Client, wire::ImportEffect};
+use admin::Client;
 use cluster::command_hint::quote;
 use escrow::RecordKind;
+use operations::ImportEffect;
 use serde::Serialize;
 use std::{collections::BTreeMap, fmt::Write};
 
@@ -72,7 +73,7 @@ pub async fn run(client: &Client, files: &SourceArgs) -> Result<CommandOutput, C
         notes: plan.notes.groups(),
         reading: &index.reading,
     };
-    CommandOutput::new(&report, admin::command_hint::complete(&text))
+    CommandOutput::new(&report, operations::command_hint::complete(&text))
         .map(|answer| answer.with_success(is_clean))
 }
 

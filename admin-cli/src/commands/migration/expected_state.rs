@@ -5,8 +5,8 @@ use super::{
     notes::{Note, note},
     source_index::SourceIndex,
 };
-use admin::wire::ImportEffect::{Assumed, Changed, Deleted, Ignored, Renewed};
 use escrow::{DomainRecord, HostRecord, ObjectRecord, RecordMeta, RecordTime, ReservedRecord, RgpRecord};
+use operations::ImportEffect::{Assumed, Changed, Deleted, Ignored, Renewed};
 use registry::{Timestamp, billing::STANDARD, tld::NOTE_MAX};
 
 const STAGES: [&str; 3] = ["redemptionPeriod", "pendingRestore", "pendingDelete"];

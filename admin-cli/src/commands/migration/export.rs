@@ -7,12 +7,10 @@ use crate::{
     },
     target_node::TargetNode as Node,
 };
-use admin::{
-    Client,
-    wire::{ExportHeader, ExportRegistry as Wire},
-};
+use admin::Client;
 use clap::{Args, ValueEnum};
 use escrow::{DataFormat, DepositHeader, ObjectRecord, RecordTime, RecordWriter};
+use operations::{ExportHeader, ExportRegistry as Wire};
 use std::{io, path::PathBuf};
 
 /// Write all objects of your TLDs to files: to migrate away, as evidence, or as an escrow deposit.

@@ -16,13 +16,11 @@ use crate::{
         result::{CliError, CommandOutput},
     },
 };
-use admin::{
-    CallError, Client,
-    wire::{ApiErrorKind as FailureKind, BatchImported, BeginImport, ImportOrigin, SendImportBatch},
-};
+use admin::{CallError, Client};
 use clap::Args;
 use cluster::command_hint::quote;
 use escrow::{FileLocation, ObjectRecord, RecordKind};
+use operations::{ApiErrorKind as FailureKind, BatchImported, BeginImport, ImportOrigin, SendImportBatch};
 use serde::Serialize;
 use std::{
     collections::{BTreeMap, HashMap},
@@ -107,7 +105,7 @@ impl ImportArgs {
             reading: &input.index.reading,
         };
         let is_complete = report.refused == 0 && report.reading.unread.is_empty();
-        CommandOutput::new(&report, admin::command_hint::complete(&text))
+        CommandOutput::new(&report, operations::command_hint::complete(&text))
             .map(|answer| answer.with_success(is_complete))
     }
 

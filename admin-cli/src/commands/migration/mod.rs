@@ -30,12 +30,10 @@ use crate::{
     },
     target_node::TargetNode,
 };
-use admin::{
-    Client,
-    wire::{FinishImport, ListImports},
-};
+use admin::Client;
 use clap::{Args, Subcommand};
 use escrow::SourceError;
+use operations::{FinishImport, ListImports};
 use std::path::PathBuf;
 
 #[derive(Debug, Subcommand)]

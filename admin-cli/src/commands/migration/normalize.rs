@@ -5,8 +5,8 @@ use super::{
     notes::{Note, note},
     repair::repair,
 };
-use admin::wire::ImportEffect::{Changed, Ignored};
 use escrow::{DomainRecord, ObjectRecord, RecordMeta, RegistrarRecord};
+use operations::ImportEffect::{Changed, Ignored};
 
 impl SourceArgs {
     /// Returns false if the object is left out.

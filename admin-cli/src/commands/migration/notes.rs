@@ -2,8 +2,8 @@
 
 use super::findings::ListFile;
 use crate::output::result::CliError;
-use admin::wire::ImportEffect;
 use escrow::{FileLocation, RecordKind, SourceReport};
+use operations::ImportEffect;
 use serde::Serialize;
 use std::{borrow::Cow, collections::BTreeMap, fmt::Write, path::Path};
 

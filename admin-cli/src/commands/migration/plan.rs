@@ -13,11 +13,9 @@ use super::{
     source::{ImportSource, SourceItem, find, lookup},
 };
 use crate::output::{Progress, result::CliError};
-use admin::{
-    Client,
-    wire::ImportEffect::{Assumed, Changed, Ignored, Purged},
-};
+use admin::Client;
 use escrow::{FileLocation, ObjectRecord, RecordKind, ReservedRecord};
+use operations::ImportEffect::{Assumed, Changed, Ignored, Purged};
 use registry::host::SUBORDINATES_MAX;
 use std::{
     collections::{BTreeMap, HashMap, HashSet},

@@ -7,11 +7,9 @@ use super::{
     source_index::{SourceIndex, registrars},
 };
 use crate::output::result::CliError;
-use admin::{
-    Client,
-    wire::{FindExisting, ImportEffect::Assumed},
-};
+use admin::Client;
 use escrow::{ObjectRecord, RecordKind, RecordMeta};
+use operations::{FindExisting, ImportEffect::Assumed};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// An object by its kind and its name in lower case.

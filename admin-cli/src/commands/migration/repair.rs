@@ -1,8 +1,8 @@
 //! Contacts that other registries accept and this one refuses: `--repair` changes what needs no guessing.
 
 use super::notes::{Note, note};
-use admin::wire::ImportEffect::{Changed, Ignored};
 use escrow::{ContactRecord, PhoneRecord};
+use operations::ImportEffect::{Changed, Ignored};
 
 /// Country calling codes with two digits (ITU-T E.164). Those with one are 1 and 7; all others have three.
 const TWO_DIGITS: [&str; 44] = [

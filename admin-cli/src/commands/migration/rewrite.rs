@@ -8,8 +8,9 @@ use super::{
     source_index::SourceIndex,
 };
 use crate::output::result::CliError;
-use admin::{Client, wire::ImportEffect::Changed};
+use admin::Client;
 use escrow::{ObjectRecord, RecordKind};
+use operations::ImportEffect::Changed;
 use std::{collections::HashSet, sync::Arc};
 
 #[derive(Default)]

@@ -7,16 +7,14 @@ use super::{
     source_index::SourceIndex,
 };
 use crate::output::result::CliError;
-use admin::{
-    Client,
-    wire::{
-        DryRunImport, FindExisting, ImportDryRun, ImportEffect::Assumed, ImportView, ListImportTlds,
-        ListImports, ListRegistrars,
-    },
-};
+use admin::Client;
 use escrow::{
     DataFormat, DomainRecord, FileLocation, HostAttrRecord, ObjectRecord, ParsedRecord, RecordKind,
     RecordSource,
+};
+use operations::{
+    DryRunImport, FindExisting, ImportDryRun, ImportEffect::Assumed, ImportView, ListImportTlds, ListImports,
+    ListRegistrars,
 };
 use ring::digest::{Context, SHA256};
 use std::{collections::HashSet, sync::Arc};

@@ -8,8 +8,8 @@ use super::{
     notes::{Notes, ReadSummary, note},
 };
 use crate::output::result::CliError;
-use admin::wire::{ImportEffect::Ignored, ImportTld};
 use escrow::{FileLocation, ObjectRecord, ParsedRecord, RecordKind, RecordMeta, RecordSource};
+use operations::{ImportEffect::Ignored, ImportTld};
 use std::{
     collections::{BTreeMap, BTreeSet, HashMap, HashSet},
     hash::{DefaultHasher, Hash, Hasher},

@@ -13,17 +13,14 @@ use crate::{
     },
     target_node::TargetNode,
 };
-use admin::{
-    CallError, Client,
-    wire::{
-        ApiError, ApiErrorKind, CertificateView, CreateRegistrar, ListRegistrars, Receipt, RegistrarAddress,
-        RegistrarView, ResumeRegistrar, SetRegistrarPassword, ShowRegistrar, SuspendRegistrar,
-        UpdateRegistrar,
-    },
-};
+use admin::{CallError, Client};
 use clap::{Args, Subcommand};
 use cluster::command_hint;
 use move_all::MoveAllArgs;
+use operations::{
+    ApiError, ApiErrorKind, CertificateView, CreateRegistrar, ListRegistrars, Receipt, RegistrarAddress,
+    RegistrarView, ResumeRegistrar, SetRegistrarPassword, ShowRegistrar, SuspendRegistrar, UpdateRegistrar,
+};
 use serde::Serialize;
 
 #[derive(Debug, Subcommand)]

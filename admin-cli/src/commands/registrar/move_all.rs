@@ -8,11 +8,9 @@ use crate::{
         result::{CliError, CommandOutput},
     },
 };
-use admin::{
-    Client,
-    wire::{CountDomains, DomainCriteria, MovePortfolio, PortfolioMoved},
-};
+use admin::Client;
 use clap::Args;
+use operations::{CountDomains, DomainCriteria, MovePortfolio, PortfolioMoved};
 
 #[derive(Debug, Args)]
 pub struct MoveAllArgs {

@@ -1,10 +1,8 @@
 //! Shows a node's progress with the reserved and premium lists of a policy.
 
 use crate::output::{self, Progress};
-use admin::{
-    Client,
-    wire::{ListProgress, ShowListProgress},
-};
+use admin::Client;
+use operations::{ListProgress, ShowListProgress};
 use std::time::{Duration, Instant};
 use tokio::time::sleep;
 
@@ -21,7 +19,7 @@ pub struct ListProgressWatcher<'c> {
 
 impl<'c> ListProgressWatcher<'c> {
     pub fn new(client: &'c Client, policy: &str) -> ListProgressWatcher<'c> {
-        let name = admin::read_policy(policy).tld.unwrap_or_default();
+        let name = operations::read_policy(policy).tld.unwrap_or_default();
         ListProgressWatcher { client, query: ShowListProgress { name }, progress: Progress::default() }
     }
 

@@ -12,14 +12,12 @@ use crate::{
     },
     target_node::TargetNode,
 };
-use admin::{
-    CallError, Client,
-    wire::{
-        ApiError, ContactModel, ContactType, CreateTld, LabelView, LabelsChanged, ListLabels, ListTlds,
-        ReleaseLabels, ReservationKind, ReserveLabels, ShowTld, TldView,
-    },
-};
+use admin::{CallError, Client};
 use clap::{Args, Subcommand};
+use operations::{
+    ApiError, ContactModel, ContactType, CreateTld, LabelView, LabelsChanged, ListLabels, ListTlds,
+    ReleaseLabels, ReservationKind, ReserveLabels, ShowTld, TldView,
+};
 use serde::Serialize;
 use std::{fmt::Write, path::PathBuf};
 
@@ -313,7 +311,7 @@ impl LabelArgs {
 }
 
 /// Sends a list in batches and adds up the responses.
-async fn send_in_batches<O: admin::wire::Operation<Reply = LabelsChanged>>(
+async fn send_in_batches<O: operations::Operation<Reply = LabelsChanged>>(
     client: &Client,
     labels: Vec<String>,
     part: impl Fn(Vec<String>) -> O,

@@ -9,15 +9,13 @@ use crate::{
         result::{CliError, CommandOutput},
     },
 };
-use admin::{
-    CallError, Client, read_policy,
-    wire::{
-        ApplyPolicy, DateTime, DiffPolicy, ExportPolicy, FileDiagnostic, ListPolicyVersions, PlanPolicy,
-        PolicyApplied, PolicyChange, PolicyPlan, PolicyPlanned, PolicyVersion,
-    },
-};
+use admin::{CallError, Client};
 use clap::Args;
 use cluster::command_hint;
+use operations::{
+    ApplyPolicy, DateTime, DiffPolicy, ExportPolicy, FileDiagnostic, ListPolicyVersions, PlanPolicy,
+    PolicyApplied, PolicyChange, PolicyPlan, PolicyPlanned, PolicyVersion, read_policy,
+};
 use registry::tld::DataModel;
 use std::{
     collections::BTreeMap,
@@ -126,12 +124,13 @@ impl ExportPolicyArgs {
 fn read_lists(file: &Path, policy: &str) -> Result<BTreeMap<String, String>, CliError> {
     let policy = read_policy(policy);
     let mut texts = BTreeMap::new();
-    for (name, layout) in
-        [(policy.premium, admin::label_csv::premium()), (policy.reserved, admin::label_csv::reserved())]
-    {
+    for (name, layout) in [
+        (policy.premium, operations::label_csv::premium()),
+        (policy.reserved, operations::label_csv::reserved()),
+    ] {
         let Some(name) = name.filter(|name| file.with_file_name(name).exists()) else { continue };
         let path = file.with_file_name(&name);
-        let bytes = input::read_bytes(&path, admin::wire::LIST_BYTES_MAX as u64)?;
+        let bytes = input::read_bytes(&path, operations::LIST_BYTES_MAX as u64)?;
         let (text, notices) = table::to_text(&bytes, &layout)
             .map_err(|error| CliError::Usage(table_file::located(&path, error.line, &error.message)))?;
         table_file::print_notices(&path, &notices);

@@ -177,8 +177,12 @@ pub(super) fn build_command(
         DomainAction::Unlock => of(DomainAddRem::default(), lock_statuses(ctx)),
         DomainAction::SetAuthInfo => {
             let level = registry::engine::feature_level::current(&ctx.view)?;
-            let made =
-                NewAuthInfo::new(&ctx.panel.keys, level, ctx.panel.random_bytes(), ctx.form.get("code"));
+            let made = NewAuthInfo::new(
+                &ctx.panel.services.keys,
+                level,
+                ctx.panel.random_bytes(),
+                ctx.form.get("code"),
+            );
             let authinfo = Some(made.map_err(|error| PageError::Internal(error.to_string()))?);
             Command::DomainUpdate(Box::new(DomainUpdate {
                 name: name.to_string(),
@@ -196,6 +200,7 @@ fn seal_report(ctx: &RequestContext, name: &DomainName) -> Result<registry::cryp
     let context = SealContext { repository: &repository, kind: "restore_report", handle: name.as_str() };
     let text: String = ctx.form.get("report").chars().take(REPORT_MAX / 4).collect();
     ctx.panel
+        .services
         .keys
         .seal(&context, ctx.panel.random_bytes(), text.as_bytes())
         .map_err(|error| PageError::Internal(error.to_string()))

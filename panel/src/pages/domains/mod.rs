@@ -88,7 +88,7 @@ pub fn status(ctx: &RequestContext, statuses: &[&str]) -> Inline {
 
 /// The requested filter, limited to the user's own registrar.
 fn tenant_filter(ctx: &RequestContext, text: &str) -> Result<DomainFilter, PageError> {
-    let requested = filter(text, ctx.panel.backend.now());
+    let requested = filter(text, ctx.panel.services.backend.now());
     Ok(match ctx.registrar() {
         Some(id) => DomainFilter { registrar: Some(registrar::handle_of(&ctx.view, id)?), ..requested },
         None => requested,
@@ -185,7 +185,7 @@ fn table(ctx: &RequestContext, caption: String, domains: &[DomainItem]) -> Table
     if can_select {
         columns.insert(0, Column::new(ctx.t("choose")).untitled());
     }
-    let now = ctx.panel.backend.now();
+    let now = ctx.panel.services.backend.now();
     let row = |item: &DomainItem| {
         let state = status(ctx, &item.statuses);
         let sub =

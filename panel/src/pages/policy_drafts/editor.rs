@@ -26,7 +26,7 @@ pub fn with_overrides(
     for (key, value) in policy.pairs() {
         file.push_str(&format!("{key} = {}\n", overrides(key).unwrap_or(value)));
     }
-    let read = admin::read_policy(&file);
+    let read = operations::read_policy(&file);
     match read.diagnostics.is_empty() {
         true => Ok(read.policy),
         false => {
@@ -107,8 +107,9 @@ impl DraftEditor {
         let by = ctx.current_user()?.user.actor("");
         match ctx
             .panel
+            .services
             .backend
-            .submit(Command::DraftSave(Box::new(save)), by, ctx.panel.svtrids.next())
+            .submit(Command::DraftSave(Box::new(save)), by, ctx.panel.services.svtrids.next())
             .await?
         {
             Outcome::Done(RegistryReply::DraftSaved { number }) => {

@@ -262,8 +262,9 @@ pub async fn discard(ctx: RequestContext) -> PageResult {
     let command = Command::DraftDrop(DraftDrop { number });
     match ctx
         .panel
+        .services
         .backend
-        .submit(command, ctx.current_user()?.user.actor(""), ctx.panel.svtrids.next())
+        .submit(command, ctx.current_user()?.user.actor(""), ctx.panel.services.svtrids.next())
         .await?
     {
         Outcome::Done(_) => {

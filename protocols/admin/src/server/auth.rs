@@ -1,11 +1,9 @@
-//! Finds out who sends a request, and what they may do, from what the connection proved. This is checked for every
-//! request, and again on the state that the answer comes from. So a user whose access is removed is refused at once,
-//! even on open connections.
+//! Finds out which user sends a request, from what the connection proved.
 
-use crate::wire::{ApiError, ApiErrorKind};
+use operations::{ApiError, ApiErrorKind, Principal};
 use registry::{
-    Refusal, Timestamp,
-    auth::{self, Permission, User},
+    Timestamp,
+    auth::{self, User},
 };
 use storage::View;
 
@@ -22,50 +20,37 @@ pub(super) enum Caller {
     Node(u64),
 }
 
-/// The user who is calling; `None`: the owner of the node, who may do everything.
-///
-/// # Errors
-/// The caller has no access; a storage fault.
-pub(super) fn authenticate(view: &View, caller: &Caller, at: Timestamp) -> Result<Option<User>, ApiError> {
-    let forbidden = |reason: String| ApiError::new(ApiErrorKind::Forbidden, "forbidden", reason);
-    match caller {
-        Caller::Owner => Ok(None),
-        Caller::Node(id) => Err(forbidden(format!(
-            "this is the certificate of node {id}; people use certificates of their own"
-        ))),
-        Caller::UnixUser(unix_user) => {
-            let reason = || {
-                forbidden(format!(
-                    "the Unix user {unix_user} is not linked to a person; an administrator can link it with \
+impl Principal for Caller {
+    fn authenticate(&self, view: &View, at: Timestamp) -> Result<Option<User>, ApiError> {
+        let forbidden = |reason: String| ApiError::new(ApiErrorKind::Forbidden, "forbidden", reason);
+        match self {
+            Caller::Owner => Ok(None),
+            Caller::Node(id) => Err(forbidden(format!(
+                "this is the certificate of node {id}; people use certificates of their own"
+            ))),
+            Caller::UnixUser(unix_user) => {
+                let reason = || {
+                    forbidden(format!(
+                        "the Unix user {unix_user} is not linked to a person; an administrator can link it with \
                      `person unix-user add`"
-                ))
-            };
-            auth::user_by_unix_user(view, unix_user, at)?.ok_or_else(reason).map(Some)
-        }
-        Caller::Certificate { name, fingerprint } => {
-            let found = auth::user_by_certificate(view, fingerprint, at)?.filter(|user| user.name == **name);
-            let reason = || {
-                forbidden(format!(
-                    "this certificate of {name} is not accepted: it was withdrawn, or has ended"
-                ))
-            };
-            found.ok_or_else(reason).map(Some)
+                    ))
+                };
+                auth::user_by_unix_user(view, unix_user, at)?.ok_or_else(reason).map(Some)
+            }
+            Caller::Certificate { name, fingerprint } => {
+                let found =
+                    auth::user_by_certificate(view, fingerprint, at)?.filter(|user| user.name == **name);
+                let reason = || {
+                    forbidden(format!(
+                        "this certificate of {name} is not accepted: it was withdrawn, or has ended"
+                    ))
+                };
+                found.ok_or_else(reason).map(Some)
+            }
         }
     }
-}
 
-/// # Errors
-/// The user's role does not allow it.
-pub(super) fn ensure_permission(
-    view: &View,
-    user: Option<&User>,
-    permission: Option<Permission>,
-) -> Result<(), ApiError> {
-    let (Some(user), Some(permission)) = (user, permission) else { return Ok(()) };
-    if user.has_permission(view, permission)? {
-        return Ok(());
+    fn may_be_user(&self) -> bool {
+        !matches!(self, Caller::Node(_))
     }
-    let (role, word) = (auth::role_name(view, user.role)?, permission.to_string());
-    let refusal = Refusal::NotPermitted { name: user.name.clone(), role, permission: word };
-    Err(ApiError::new(ApiErrorKind::Forbidden, refusal.reason(), refusal.to_string()))
 }

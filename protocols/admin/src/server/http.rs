@@ -1,14 +1,7 @@
 //! The HTTP/1.1 interface: `POST /v1/NAME` with a JSON object, answered by JSON. It limits body, time and header.
 
-use super::{
-    NodeControl, Server,
-    auth::Caller,
-    catalog::{decode, dispatch},
-};
-use crate::{
-    PREFIX,
-    wire::{self, ApiError, ApiErrorKind, Operation, size_limits},
-};
+use super::{Server, auth::Caller};
+use crate::size_limits;
 use bytes::Bytes;
 use http_body_util::{BodyExt, LengthLimitError, Limited};
 use hyper::{
@@ -18,17 +11,17 @@ use hyper::{
     service::service_fn,
 };
 use net::{Shutdown, http::HttpLimits};
-use registry::{Backend, auth::Permission};
+use operations::{ApiError, ApiErrorKind, Chunks, Context, OperationOutput, ROUTE_PREFIX, dispatch};
 use std::{
     convert::Infallible,
     io,
     pin::Pin,
-    task::{Context as Waker, Poll},
+    sync::Arc,
+    task::{self, Poll},
     time::Duration,
 };
 use tokio::{
     io::{AsyncRead, AsyncWrite},
-    sync::mpsc,
     time::timeout,
 };
 use tracing::info;
@@ -62,14 +55,17 @@ const LIMITS: HttpLimits = HttpLimits {
 pub(super) enum ResponseBody {
     Full(Option<Bytes>),
     /// Sent while it is being generated.
-    Streamed(mpsc::Receiver<io::Result<Bytes>>),
+    Streamed(Chunks),
 }
 
 impl Body for ResponseBody {
     type Data = Bytes;
     type Error = io::Error;
 
-    fn poll_frame(mut self: Pin<&mut Self>, waker: &mut Waker<'_>) -> Poll<Option<io::Result<Frame<Bytes>>>> {
+    fn poll_frame(
+        mut self: Pin<&mut Self>,
+        waker: &mut task::Context<'_>,
+    ) -> Poll<Option<io::Result<Frame<Bytes>>>> {
         match &mut *self {
             ResponseBody::Full(text) => Poll::Ready(text.take().map(|text| Ok(Frame::data(text)))),
             ResponseBody::Streamed(chunks) => {
@@ -93,8 +89,8 @@ impl Body for ResponseBody {
 }
 
 /// Serves one connection. When the node stops, the present request is still answered.
-pub(super) async fn serve_connection<B: Backend, C: NodeControl>(
-    server: Server<B, C>,
+pub(super) async fn serve_connection(
+    server: Server,
     stream: impl AsyncRead + AsyncWrite + Unpin + Send + 'static,
     caller: Caller,
     shutdown: Shutdown,
@@ -104,14 +100,10 @@ pub(super) async fn serve_connection<B: Backend, C: NodeControl>(
         let (server, caller) = (shared.clone(), caller.clone());
         async move { Ok::<_, Infallible>(respond(&server, &caller, request).await) }
     });
-    net::http::serve_connection(stream, service, LIMITS, &server.inner.tally, shutdown).await;
+    net::http::serve_connection(stream, service, LIMITS, &server.inner.connections, shutdown).await;
 }
 
-async fn respond<B: Backend, C: NodeControl>(
-    server: &Server<B, C>,
-    caller: &Caller,
-    request: Request<Incoming>,
-) -> Response<ResponseBody> {
+async fn respond(server: &Server, caller: &Caller, request: Request<Incoming>) -> Response<ResponseBody> {
     let path = request.uri().path().to_owned();
     let result = match timeout(OPERATION_TIMEOUT, handle_request(server, caller, &path, request)).await {
         Ok(result) => result,
@@ -158,31 +150,26 @@ fn status_code(error: &ApiError) -> StatusCode {
     }
 }
 
-async fn handle_request<B: Backend, C: NodeControl>(
-    server: &Server<B, C>,
+async fn handle_request(
+    server: &Server,
     caller: &Caller,
     path: &str,
     request: Request<Incoming>,
 ) -> Result<ResponseBody, ApiError> {
-    let context = server.context(caller).await?;
+    let context = Context::for_caller(server.inner.services.clone(), Arc::new(caller.clone())).await?;
     if request.method() != Method::POST {
         return Err(ApiError::bad_request("method", "every operation is a POST with a JSON object"));
     }
-    let name = path.strip_prefix(PREFIX).unwrap_or_default();
+    let name = path.strip_prefix(ROUTE_PREFIX).unwrap_or_default();
     let is_short =
         request.body().size_hint().upper().is_some_and(|bytes| bytes <= size_limits::BODY_MAX as u64);
     let is_long = !is_short && size_limits::request_max(name) > size_limits::BODY_MAX;
     let _permit = if is_long { server.inner.long_requests.acquire().await.ok() } else { None };
     let body = read_body(request, name, if is_long { LONG_BODY_TIMEOUT } else { BODY_TIMEOUT }).await?;
-    if name == wire::ExportZone::NAME {
-        let context = context.requiring(Some(Permission::RulesRead)).await?;
-        return decode::<wire::ExportZone>(&body)?.stream(&context).await;
-    }
-    if name == wire::ExportRegistry::NAME {
-        let context = context.requiring(Some(Permission::RegistryMove)).await?;
-        return decode::<wire::ExportRegistry>(&body)?.stream(&context).await;
-    }
-    Ok(ResponseBody::Full(Some(dispatch(context, name, &body).await?.into())))
+    Ok(match dispatch(context, name, &body).await? {
+        OperationOutput::Json(json) => ResponseBody::Full(Some(json.into())),
+        OperationOutput::Stream(chunks) => ResponseBody::Streamed(chunks),
+    })
 }
 
 async fn read_body(request: Request<Incoming>, name: &str, time: Duration) -> Result<Bytes, ApiError> {

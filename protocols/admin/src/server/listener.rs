@@ -4,12 +4,11 @@
 //! connect. The directory has mode 0700 unless its owner changes that. On TCP, the client needs a certificate from the
 //! cluster's authority.
 
-use super::{NodeControl, Server, auth::Caller, http};
+use super::{Server, auth::Caller, http};
 use crate::SOCKET_PATH_MAX;
 use cluster::{PeerIdentity, pki::tls::identity_of};
 use net::{CloseReason, Shutdown, SourceLimiter};
 use nix::unistd::{Uid, User, geteuid};
-use registry::Backend;
 use rustls::ServerConfig;
 use std::{
     fmt, fs,
@@ -63,11 +62,7 @@ pub(super) trait Authenticate<Raw, Stream>: Send + 'static {
     fn authenticate(self, raw: Raw) -> impl Future<Output = io::Result<(Stream, Caller)>> + Send;
 }
 
-pub(super) async fn serve<B: Backend, C: NodeControl, L: Listener>(
-    server: Server<B, C>,
-    socket: L,
-    mut shutdown: Shutdown,
-) {
+pub(super) async fn serve<L: Listener>(server: Server, socket: L, mut shutdown: Shutdown) {
     let place = socket.location();
     let (pending, slots) = (Arc::new(Semaphore::new(PENDING_MAX)), Arc::new(Semaphore::new(SESSIONS_MAX)));
     let sources = SourceLimiter::new(PENDING_PER_SOURCE_MAX);
@@ -93,15 +88,15 @@ pub(super) async fn serve<B: Backend, C: NodeControl, L: Listener>(
         };
         let share = source.map(|address| sources.admit(address));
         if let Some(None) = share {
-            server.inner.tally.metrics.record_refused(server.inner.tally.service);
+            server.inner.connections.metrics.record_refused(server.inner.connections.service);
             debug!(service = "admin", ?source, "connection refused: its source holds too many");
             continue;
         }
         let (server, authenticator, shutdown) = (server.clone(), socket.authenticator(), shutdown.clone());
         let (pending_permits, slots) = ((place, share), slots.clone());
         sessions.spawn(async move {
-            let tally = &server.inner.tally;
-            let _open = tally.metrics.connections(tally.service).opened();
+            let connections = &server.inner.connections;
+            let _open = connections.metrics.connections(connections.service).opened();
             let refused = match timeout(HANDSHAKE_TIMEOUT, authenticator.authenticate(raw)).await {
                 // a node is refused before it takes an operator's slot, since its certificate may be stolen
                 Ok(Ok((stream, caller @ Caller::Node(_)))) => {
@@ -112,7 +107,7 @@ pub(super) async fn serve<B: Backend, C: NodeControl, L: Listener>(
                 }
                 Ok(Ok((stream, caller))) => {
                     let Ok(Ok(_slot)) = timeout(QUEUE_TIMEOUT, slots.acquire_owned()).await else {
-                        tally.metrics.record_refused(tally.service);
+                        connections.metrics.record_refused(connections.service);
                         return warn!(service = "admin", ?caller, "not served: all places are taken");
                     };
                     drop(pending_permits);
@@ -121,7 +116,7 @@ pub(super) async fn serve<B: Backend, C: NodeControl, L: Listener>(
                 Ok(Err(cause)) => cause,
                 Err(late) => late.into(),
             };
-            tally.metrics.record_close(tally.service, CloseReason::Handshake);
+            connections.metrics.record_close(connections.service, CloseReason::Handshake);
             debug!(service = "admin", cause = %refused, "handshake failed");
         });
     }

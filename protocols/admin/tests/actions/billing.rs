@@ -1,7 +1,7 @@
 //! Tests accounts, payments, entries, monthly invoices and tokens.
 
 use crate::support::Node;
-use admin::wire::{
+use operations::{
     ApplyPolicy, CloseMonth, CreateDomain, CreateToken, ListAccounts, ListInvoices, ListTokens,
     MovePortfolio, PlanPolicy, PolicyApplied, PolicyPlanned, PostEntries, PostEntry, PostPayment,
     ReconcileLedger, ReconcileMonth, RemoveToken, RenewDomain, SetAccount, SetBillingProfile, SetSeller,

@@ -1,12 +1,10 @@
 //! Tests the operator's commands for domains: registrars get the reason, and a preview shows what a delete would do.
 
 use crate::support::Node;
-use admin::{
-    CallError,
-    wire::{
-        CreateTld, DeleteDomain, DeletePreview, DomainView, MoveDomain, RefundView, RenewDomain,
-        RestoreDomain, SearchJournal, ShowDomain, UpdateDomain,
-    },
+use admin::CallError;
+use operations::{
+    CreateTld, DeleteDomain, DeletePreview, DomainView, MoveDomain, RefundView, RenewDomain, RestoreDomain,
+    SearchJournal, ShowDomain, UpdateDomain,
 };
 use registry::{poll::queue, registrar};
 use serde_json::json;

@@ -3,7 +3,7 @@
 //! A step has a date, a command, the state after it, and what the balances gained or lost.
 
 use crate::support::{KEYS, Node};
-use admin::wire::{self, ListAccounts, ReconcileLedger, SetAccount, ShowDomain};
+use operations::{ListAccounts, ReconcileLedger, SetAccount, ShowDomain};
 use registry::{
     Actor, Command, Outcome, SvTrid, Timestamp,
     billing::Money,
@@ -132,13 +132,13 @@ async fn send(node: &Node, name: &str, command: &str) {
     run(node, sponsor, verb);
 }
 
-async fn show(node: &Node, name: &str) -> Option<wire::DomainView> {
+async fn show(node: &Node, name: &str) -> Option<operations::DomainView> {
     let reply = node.client.call(&ShowDomain { name: name.into() }).await;
     reply.inspect_err(|error| assert!(error.to_string().ends_with("(not_found)"), "{error}")).ok()
 }
 
 /// Sponsor and expiry, statuses, and periods with their ends.
-fn state(domain: wire::DomainView) -> Vec<String> {
+fn state(domain: operations::DomainView) -> Vec<String> {
     let mut parts = vec![format!("{} {}", domain.sponsor, domain.expiry.0.date())];
     parts.extend(domain.statuses.into_iter().filter(|status| status != "inactive"));
     parts.extend(

@@ -1,13 +1,11 @@
 //! Tests finding domains, changing hosts and contacts, and moving everything that a registrar has.
 
 use crate::support::Node;
-use admin::{
-    CallError,
-    wire::{
-        ContactLink, ContactType, CountDomains, CreateDomain, CreateHost, CreateTld, DeleteContact,
-        DeleteHost, ListDomains, MovePortfolio, RevealContact, SearchJournal, ShowDomain, ShowHost,
-        UpdateContact, UpdateDomain, UpdateHost,
-    },
+use admin::CallError;
+use operations::{
+    ContactLink, ContactType, CountDomains, CreateDomain, CreateHost, CreateTld, DeleteContact, DeleteHost,
+    ListDomains, MovePortfolio, RevealContact, SearchJournal, ShowDomain, ShowHost, UpdateContact,
+    UpdateDomain, UpdateHost,
 };
 use serde_json::json;
 
@@ -20,7 +18,7 @@ async fn start() -> Node {
     node
 }
 
-async fn reason_of<O: admin::wire::Operation>(node: &Node, request: serde_json::Value) -> String {
+async fn reason_of<O: operations::Operation>(node: &Node, request: serde_json::Value) -> String {
     match node.client.call(&serde_json::from_value::<O>(request).unwrap()).await {
         Err(CallError::Failed(error)) => error.reason,
         Err(other) => panic!("{other}"),

@@ -1,12 +1,10 @@
 //! Tests policies as files: only a plan can change a policy.
 
 use crate::support::Node;
-use admin::{
-    CallError,
-    wire::{
-        ApplyPolicy, ContactModel, CreateTld, DateTime, DiffPolicy, ExportPolicy, ListPolicyVersions,
-        PlanPolicy, PolicyApplied, PolicyPlan, PolicyPlanned, SearchJournal, SetAccount,
-    },
+use admin::CallError;
+use operations::{
+    ApplyPolicy, ContactModel, CreateTld, DateTime, DiffPolicy, ExportPolicy, ListPolicyVersions, PlanPolicy,
+    PolicyApplied, PolicyPlan, PolicyPlanned, SearchJournal, SetAccount,
 };
 use registry::{domain::check::availability, view::ViewCache};
 use std::collections::BTreeMap;

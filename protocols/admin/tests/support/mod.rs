@@ -3,16 +3,15 @@
 
 #![allow(dead_code, reason = "each test program uses a part of it")]
 
-use admin::{
-    BackupControl, Client, ClusterMembership, DrillControl, KeyControl, MailControl, NodeControl, NodeKeys,
-    Server, Services, TlsSocket, UnixSocket,
-    wire::{
-        BackupStatus, BackupView, ClusterStatus, CreateDomain, CreateRegistrar, DateTime, DigestReport,
-        DrillKind, DrillReport, MemberDigest, MemberStatus, Milestone, Operation, SecondaryView,
-    },
-};
+use admin::{Client, Server, TlsSocket, UnixSocket};
+use async_trait::async_trait;
 use cluster::{ClusterFile, NodeBundle, PendingUserCertificate, TlsCredentials, init, paths};
 use net::ShutdownTrigger;
+use operations::{
+    BackupStatus, BackupView, ClusterMembership, ClusterStatus, ControlError, CreateDomain, CreateRegistrar,
+    DateTime, DigestReport, DrillKind, DrillReport, MemberDigest, MemberStatus, Milestone, NodeControl,
+    NodeKeys, Operation, SecondaryView, Services,
+};
 use registry::{
     Actor, Command, DomainName, Outcome, Standalone, SvTrid, SvTridGenerator, Timestamp, Unavailable,
     auth::{Role, UserAdd},
@@ -22,9 +21,9 @@ use registry::{
         keys::KeyFingerprint,
         seal::{Keys, NONCE_BYTES},
     },
-    engine::{feature_level, feature_level::LevelRaise},
+    engine::feature_level::{self, LevelRaise},
     registrar::AcceptedCertificate,
-    tld::{repository, repository::RepositoryCreate},
+    tld::repository::{self, RepositoryCreate},
     types::authinfo::{AuthInfoStrength, NewAuthInfo},
     verification::RegistrantKind,
     zone,
@@ -39,79 +38,21 @@ use std::{
         atomic::{AtomicI64, Ordering},
     },
 };
-use storage::{StorageError, View};
+use storage::View;
 use tokio::task::JoinHandle;
 
 pub static KEYS: LazyLock<Keys> = LazyLock::new(|| Keys::new(&BTreeMap::from([(1, [7; 64])])));
 
-#[derive(Clone)]
 pub struct TwoNodes;
-
-/// Node 1 stores generated secrets, node 2 does not answer, and the key of epoch 3 can't be distributed.
-impl KeyControl for TwoNodes {
-    async fn node_keys(&self) -> BTreeMap<u64, NodeKeys> {
-        let held = BTreeMap::from([(1, secret_of(1)), (2, secret_of(7))]);
-        BTreeMap::from([(1, Ok(held)), (2, Err("not reachable".to_owned()))])
-    }
-
-    async fn generate_key(&self, epoch: u32, _: Option<KeyFingerprint>) -> Result<KeyFingerprint, String> {
-        Ok(secret_of(epoch))
-    }
-
-    async fn distribute_key(&self, epoch: u32) -> Result<Vec<u64>, String> {
-        if epoch == 3 { Err("node 2: not reachable".to_owned()) } else { Ok(vec![2, 1]) }
-    }
-}
-
-impl BackupControl for TwoNodes {
-    async fn start_backup(&self) -> Result<BackupStatus, String> {
-        self.backup_status().await
-    }
-
-    async fn backup_status(&self) -> Result<BackupStatus, String> {
-        let time = DateTime(Timestamp(1_800_000_000_000));
-        let last = BackupView { index: 7, time, digest: "00ff".into(), octets: 3 << 20, keys: vec![1] };
-        Ok(BackupStatus { place: "backup".into(), begun: 1, last: Some(last), ..BackupStatus::default() })
-    }
-}
-
-impl MailControl for TwoNodes {
-    fn mail_server(&self) -> Option<String> {
-        Some("smtp.example:25".into())
-    }
-
-    async fn test_mail(&self, to: String) -> Result<(), String> {
-        if to.contains('@') { Ok(()) } else { Err("the recipient's address is malformed".into()) }
-    }
-}
-
-impl DrillControl for TwoNodes {
-    async fn start_drill(&self, kind: DrillKind) -> Result<DrillReport, String> {
-        match kind {
-            DrillKind::KillLeader => Ok(DrillReport { running: true, ..DrillReport::default() }),
-            _ => Err("node 2 does not answer".to_owned()),
-        }
-    }
-
-    fn last_drill(&self) -> Option<DrillReport> {
-        let moments = vec![Milestone { what: "another node leads".into(), at_ms: Some(1_731) }];
-        Some(DrillReport {
-            passed: true,
-            moments,
-            write_gap_ms: 612,
-            writes: 4_000,
-            ..DrillReport::default()
-        })
-    }
-}
 
 /// The fingerprint of an epoch's secret in these tests.
 pub fn secret_of(epoch: u32) -> KeyFingerprint {
     KeyFingerprint([u8::try_from(epoch).unwrap(); 8])
 }
 
+#[async_trait]
 impl NodeControl for TwoNodes {
-    async fn jobs(&self) -> (Vec<admin::wire::JobView>, Vec<u64>) {
+    async fn jobs(&self) -> (Vec<operations::JobView>, Vec<u64>) {
         (Vec::new(), vec![2])
     }
 
@@ -136,10 +77,10 @@ impl NodeControl for TwoNodes {
         }
     }
 
-    async fn transfer_leader(&self, to: Option<u64>) -> Result<u64, String> {
+    async fn transfer_leader(&self, to: Option<u64>) -> Result<u64, ControlError> {
         match to.unwrap_or(2) {
             id @ 1..=2 => Ok(id),
-            id => Err(format!("node {id} is not a voter")),
+            id => Err(format!("node {id} is not a voter").into()),
         }
     }
 
@@ -150,7 +91,7 @@ impl NodeControl for TwoNodes {
         Ok(DigestReport { index: 7, majority: digest, members })
     }
 
-    async fn accept_clock(&self) -> Result<String, String> {
+    async fn accept_clock(&self) -> Result<String, ControlError> {
         Ok("agrees".to_owned())
     }
 
@@ -169,8 +110,8 @@ impl NodeControl for TwoNodes {
         }
     }
 
-    async fn remove_node(&self, id: u64) -> Result<(), String> {
-        if id == 3 { Err("a change of the membership is under way".to_owned()) } else { Ok(()) }
+    async fn remove_node(&self, id: u64) -> Result<(), ControlError> {
+        if id == 3 { Err("a change of the membership is under way".into()) } else { Ok(()) }
     }
 
     fn secondaries(&self) -> Vec<SecondaryView> {
@@ -196,7 +137,7 @@ impl NodeControl for TwoNodes {
         view: &View,
         zone: &DomainName,
         out: &mut dyn FnMut(String) -> bool,
-    ) -> Result<(), StorageError> {
+    ) -> Result<(), ControlError> {
         let Some(found) = zone::by_name(view, zone)? else { return Ok(()) };
         for node in zone::nodes(view, zone, &found) {
             let _ = out(format!("{}\n", node?.0));
@@ -207,13 +148,67 @@ impl NodeControl for TwoNodes {
     fn catalog_zone(&self, repository: &str) -> String {
         format!("{repository}.catalog.invalid")
     }
+
+    /// Node 1 stores generated secrets, node 2 does not answer, and the key of epoch 3 can't be distributed.
+    async fn node_keys(&self) -> BTreeMap<u64, NodeKeys> {
+        let held = BTreeMap::from([(1, secret_of(1)), (2, secret_of(7))]);
+        BTreeMap::from([(1, Ok(held)), (2, Err("not reachable".to_owned()))])
+    }
+
+    async fn generate_key(
+        &self,
+        epoch: u32,
+        _: Option<KeyFingerprint>,
+    ) -> Result<KeyFingerprint, ControlError> {
+        Ok(secret_of(epoch))
+    }
+
+    async fn distribute_key(&self, epoch: u32) -> Result<Vec<u64>, ControlError> {
+        if epoch == 3 { Err("node 2: not reachable".into()) } else { Ok(vec![2, 1]) }
+    }
+
+    async fn start_backup(&self) -> Result<BackupStatus, ControlError> {
+        self.backup_status().await
+    }
+
+    async fn backup_status(&self) -> Result<BackupStatus, ControlError> {
+        let time = DateTime(Timestamp(1_800_000_000_000));
+        let last = BackupView { index: 7, time, digest: "00ff".into(), octets: 3 << 20, keys: vec![1] };
+        Ok(BackupStatus { place: "backup".into(), begun: 1, last: Some(last), ..BackupStatus::default() })
+    }
+
+    fn mail_server(&self) -> Option<String> {
+        Some("smtp.example:25".into())
+    }
+
+    async fn test_mail(&self, to: String) -> Result<(), ControlError> {
+        if to.contains('@') { Ok(()) } else { Err("the recipient's address is malformed".into()) }
+    }
+
+    async fn start_drill(&self, kind: DrillKind) -> Result<DrillReport, ControlError> {
+        match kind {
+            DrillKind::KillLeader => Ok(DrillReport { running: true, ..DrillReport::default() }),
+            _ => Err("node 2 does not answer".into()),
+        }
+    }
+
+    fn last_drill(&self) -> Option<DrillReport> {
+        let moments = vec![Milestone { what: "another node leads".into(), at_ms: Some(1_731) }];
+        Some(DrillReport {
+            passed: true,
+            moments,
+            write_gap_ms: 612,
+            writes: 4_000,
+            ..DrillReport::default()
+        })
+    }
 }
 
 pub struct Node {
     pub client: Client,
     pub socket: PathBuf,
     pub backend: Standalone,
-    server: Server<Standalone, TwoNodes>,
+    server: Server,
     clock: Arc<AtomicI64>,
     trigger: ShutdownTrigger,
     shutdown: net::Shutdown,
@@ -240,14 +235,10 @@ impl Node {
         )
         .unwrap();
         solo.run(Command::RepositoryCreate(found), Actor::System, svtrids.next()).unwrap();
-        let server = Server::new(Services {
-            backend: solo.clone(),
-            control: TwoNodes,
-            keys: Arc::new(Keys::new(&BTreeMap::from([(1, [7; 64])]))),
-            repository: "main".into(),
-            svtrids,
-            metrics: net::Metrics::register(&mut prometheus_client::registry::Registry::default()),
-        });
+        let keys = Arc::new(Keys::new(&BTreeMap::from([(1, [7; 64])])));
+        let services = Services::new(solo.clone(), Arc::new(TwoNodes), keys, "main".into(), svtrids);
+        let metrics = net::Metrics::register(&mut prometheus_client::registry::Registry::default());
+        let server = Server::new(Arc::new(services), metrics);
         let dir = tempfile::tempdir().unwrap();
         let socket = paths::admin_socket(dir.path(), 1);
         fs::create_dir(socket.parent().unwrap()).unwrap();

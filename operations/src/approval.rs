@@ -1,0 +1,223 @@
+//! Commands that wait for four-eyes approval.
+
+use crate::{
+    ApiError, Context, DateTime, FieldChangeView, Mutation, PolicyChange, Prepared, Query,
+    context::scan,
+    tld::policy::{diff::format_amounts, plan},
+};
+use registry::{
+    Actor, Command, Outcome, Timestamp,
+    audit::history::{field_text, preview_command},
+    auth::approval::{self, Approval},
+    billing::Discount,
+    registrar,
+};
+use serde::{Deserialize, Serialize};
+use storage::{StorageError, View};
+
+/// How many approvals a list has at most.
+const LIST_MAX: usize = 200;
+
+/// Lists the commands that wait for approval or, with `all`, also earlier ones, newest first.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ListApprovals {
+    #[serde(default)]
+    pub all: bool,
+}
+
+impl Query for ListApprovals {
+    async fn run(self, context: &Context) -> Result<Vec<ApprovalView>, ApiError> {
+        let (view, at) = (context.view().await?, context.services().backend.now());
+        let mut approvals = approval::newest(&view, None, LIST_MAX)?;
+        approvals.retain(|(_, pending)| self.all || pending.is_pending(at));
+        let views = approvals.into_iter().map(|(number, pending)| to_view(&view, number, pending, at));
+        Ok(views.collect::<Result<_, _>>()?)
+    }
+}
+
+/// Shows one approval, with what its command would change now.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ShowApproval {
+    pub number: u64,
+}
+
+impl Query for ShowApproval {
+    async fn run(self, context: &Context) -> Result<ApprovalDetails, ApiError> {
+        let (number, at) = (self.number, context.services().backend.now());
+        scan(context.view().await?, move |view| {
+            let pending = approval::by_number(view, number)?;
+            let is_open = pending.is_pending(at);
+            let mut effects = Vec::from_iter(pending.planned.as_deref().and_then(describe_effect));
+            let planned = pending.planned.as_deref().filter(|_| is_open);
+            let described = planned.map(|command| plan::describe(view, command, at)).transpose()?;
+            let plan::PolicyDescription { changes: policy, warnings } = described.unwrap_or_default();
+            let approval = to_view(view, number, pending, at)?;
+            if !is_open {
+                return Ok(ApprovalDetails {
+                    approval,
+                    objects: Vec::new(),
+                    policy,
+                    thoughts: warnings,
+                    effects: Vec::new(),
+                    obstacle: None,
+                });
+            }
+            let grant = Command::ApprovalGrant(approval::ApprovalGrant { number });
+            let preview = preview_command(view, &Actor::System, &grant, at)?;
+            for entry in &preview.entries {
+                let handle = registrar::handle_of(view, entry.registrar)?;
+                effects.push(format!("book {} for {handle} ({})", entry.money, entry.kind.as_str()));
+            }
+            let obstacle = match preview.outcome {
+                Outcome::Refused(refusal) => Some(refusal.to_string()),
+                _ => None,
+            };
+            let objects = preview.objects.into_iter().map(|touched| ObjectChange {
+                object: touched.name,
+                changes: touched.changes.into_iter().map(Into::into).collect(),
+            });
+            Ok(ApprovalDetails {
+                approval,
+                objects: objects.collect(),
+                policy,
+                thoughts: warnings,
+                effects,
+                obstacle,
+            })
+        })
+        .await
+    }
+}
+
+/// Approves a command, which is then executed in its author's name.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct GrantApproval {
+    pub number: u64,
+}
+
+impl Mutation for GrantApproval {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let grant = approval::ApprovalGrant { number: self.number };
+        Ok(Prepared::new(Command::ApprovalGrant(grant)))
+    }
+}
+
+/// Rejects a command. Nothing is done.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct RejectApproval {
+    pub number: u64,
+    /// For the journal.
+    #[serde(default)]
+    pub reason: String,
+}
+
+impl Mutation for RejectApproval {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let refuse = Command::ApprovalReject(approval::ApprovalReject { number: self.number });
+        Ok(Prepared::with_optional_reason(refuse, self.reason))
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ApprovalView {
+    pub number: u64,
+    /// The command's name in the journal.
+    pub verb: String,
+    pub object: String,
+    /// Who requested it, and why.
+    pub by: String,
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub reason: String,
+    pub requested: DateTime,
+    pub until: DateTime,
+    /// `waiting`, `approved`, `refused` or `over`.
+    pub state: String,
+    /// Who decided, and when.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub decided_by: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub decided: Option<DateTime>,
+}
+
+/// An approval with what its command would change now.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ApprovalDetails {
+    #[serde(flatten)]
+    pub approval: ApprovalView,
+    /// The changes, by object.
+    pub objects: Vec<ObjectChange>,
+    /// What changes in a TLD's policy and lists, as `tld/plan` says it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub policy: Vec<PolicyChange>,
+    /// Warnings: consequences of that which are easy to miss.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub thoughts: Vec<String>,
+    /// What else it does, in words: amounts, limits and rights.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub effects: Vec<String>,
+    /// Why the command can't be executed any more.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub obstacle: Option<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ObjectChange {
+    pub object: String,
+    pub changes: Vec<FieldChangeView>,
+}
+
+/// What a command does that neither an object nor an entry shows.
+fn describe_effect(command: &Command) -> Option<String> {
+    Some(match command {
+        Command::SellerSet(set) => {
+            format!("let one person book up to {} alone", format_amounts(&set.seller.approval_threshold.0))
+        }
+        Command::CommandWithTerms(bid) if bid.terms.waives_fee => "charge nothing".into(),
+        Command::TokenCreate(create) => {
+            let price = match &create.terms.discount {
+                None => "the usual price".into(),
+                Some(Discount::Percent(percent)) => format!("{percent} % off"),
+                Some(Discount::Price(prices)) => format_amounts(prices),
+            };
+            let names = match create.terms.labels.is_empty() {
+                true => format!("class {}", create.terms.classes.join(", ")),
+                false => create.terms.labels.join(", "),
+            };
+            format!("make a token for {names} at {price}; uses: {}", create.uses)
+        }
+        Command::RequesterOpen(open) => {
+            format!("let {} ask for data as {}", open.organisation, open.kind.as_str())
+        }
+        Command::RegistrarMoveAll(all) => format!("move all objects of {} to {}", all.from, all.to),
+        Command::RevokeAttestations(distrust) => format!("void its proofs since {}", distrust.since),
+        _ => return None,
+    })
+}
+
+fn to_view(view: &View, number: u64, pending: Approval, at: Timestamp) -> Result<ApprovalView, StorageError> {
+    let (by, reason) = field_text::actor(view, &pending.author)?;
+    let state = match &pending.decision {
+        Some(decision) if decision.is_approved => "approved",
+        Some(_) => "refused",
+        None if pending.is_pending(at) => "waiting",
+        None => "over",
+    };
+    let decided_by =
+        pending.decision.as_ref().map(|decision| field_text::actor(view, &decision.by)).transpose()?;
+    Ok(ApprovalView {
+        number,
+        verb: pending.command_name,
+        object: pending.object,
+        by,
+        reason,
+        requested: DateTime(pending.requested),
+        until: DateTime(pending.until),
+        state: state.to_owned(),
+        decided_by: decided_by.map(|(name, _)| name),
+        decided: pending.decision.map(|decision| DateTime(decision.at)),
+    })
+}

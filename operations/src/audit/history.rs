@@ -1,0 +1,136 @@
+//! The history of an object.
+
+use crate::{ApiError, Context, DateTime, Query, context::scan};
+use registry::audit::history;
+use serde::{Deserialize, Serialize};
+
+/// Requests the changes of an object, newest first. The object may already be deleted.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ShowHistory {
+    pub kind: HistoryObjectKind,
+    /// Its name, handle or clID.
+    pub name: String,
+    /// [`HistoryView::next`] of the previous page.
+    #[serde(default)]
+    pub from: Option<String>,
+}
+
+impl Query for ShowHistory {
+    async fn run(self, context: &Context) -> Result<HistoryView, ApiError> {
+        scan(context.view().await?, move |view| {
+            let (kind, from) = (self.kind.into(), self.from.as_deref());
+            let page = history::history(view, kind, &self.name, from, history::PAGE_MAX)?;
+            Ok(HistoryView { entries: page.entries.into_iter().map(Into::into).collect(), next: page.next })
+        })
+        .await
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum HistoryObjectKind {
+    Domain,
+    Host,
+    Contact,
+    Registrar,
+    Tld,
+    Person,
+}
+
+impl From<HistoryObjectKind> for history::ObjectKind {
+    fn from(kind: HistoryObjectKind) -> history::ObjectKind {
+        match kind {
+            HistoryObjectKind::Domain => history::ObjectKind::Domain,
+            HistoryObjectKind::Host => history::ObjectKind::Host,
+            HistoryObjectKind::Contact => history::ObjectKind::Contact,
+            HistoryObjectKind::Registrar => history::ObjectKind::Registrar,
+            HistoryObjectKind::Tld => history::ObjectKind::Tld,
+            HistoryObjectKind::Person => history::ObjectKind::User,
+        }
+    }
+}
+
+/// One page.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HistoryView {
+    pub entries: Vec<HistoryEntryView>,
+    /// Where the next page begins; `None`: this is the last one.
+    pub next: Option<String>,
+}
+
+/// What one command or deadline did to the object.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HistoryEntryView {
+    /// The journal row: log index, and the step within it.
+    pub index: u64,
+    pub step: u16,
+    pub at: DateTime,
+    /// For a scheduled task, the instant at which it took effect.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub due: Option<DateTime>,
+    /// A registrar's clID, `operator (…)`, or `system`.
+    pub by: String,
+    /// The operator's reason.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub reason: String,
+    /// The second user, if one had to approve it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub approver: Option<String>,
+    pub verb: String,
+    /// The object that the command named. It can differ: a domain's purge also removes the hosts below it.
+    pub object: String,
+    pub what: HistoryAction,
+    pub changes: Vec<FieldChangeView>,
+}
+
+impl From<history::HistoryEntry> for HistoryEntryView {
+    fn from(entry: history::HistoryEntry) -> HistoryEntryView {
+        HistoryEntryView {
+            index: entry.row.0,
+            step: entry.row.1,
+            at: DateTime(entry.at),
+            due: entry.due.map(DateTime),
+            by: entry.by,
+            reason: entry.reason,
+            approver: entry.approver,
+            verb: entry.command,
+            object: entry.object,
+            what: entry.change_kind.into(),
+            changes: entry.changes.into_iter().map(Into::into).collect(),
+        }
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum HistoryAction {
+    Created,
+    Changed,
+    Deleted,
+}
+
+impl From<history::ChangeKind> for HistoryAction {
+    fn from(what: history::ChangeKind) -> HistoryAction {
+        match what {
+            history::ChangeKind::Created => HistoryAction::Created,
+            history::ChangeKind::Changed => HistoryAction::Changed,
+            history::ChangeKind::Deleted => HistoryAction::Deleted,
+        }
+    }
+}
+
+/// A field before and after. Both are absent if the field is secret.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FieldChangeView {
+    pub field: String,
+    pub before: Option<String>,
+    pub after: Option<String>,
+}
+
+impl From<history::FieldChange> for FieldChangeView {
+    fn from(change: history::FieldChange) -> FieldChangeView {
+        let history::FieldChange { field, before, after } = change;
+        FieldChangeView { field: field.to_owned(), before, after }
+    }
+}

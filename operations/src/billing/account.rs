@@ -1,0 +1,108 @@
+//! Registrars' accounts, their limits, and their data for invoices.
+
+use super::amount::{parse_amount, parse_currency};
+use crate::{ApiError, Context, Mutation, Prepared, Query, context::scan};
+use registry::{
+    Command, CommandField, Refusal,
+    billing::{self, Money},
+    engine::tables::ACCOUNT,
+    registrar,
+};
+use serde::{Deserialize, Serialize};
+use storage::{Read, View};
+
+/// Lists all accounts, or those of one registrar.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ListAccounts {
+    #[serde(default)]
+    pub registrar: Option<String>,
+}
+
+impl Query for ListAccounts {
+    async fn run(self, context: &Context) -> Result<Vec<AccountView>, ApiError> {
+        scan(context.view().await?, move |view| {
+            let own = self.registrar.as_deref().map(|handle| registrar_id(view, handle)).transpose()?;
+            let mut all = Vec::new();
+            for item in view.range(&ACCOUNT, ..) {
+                let ((kind, id, currency), account) = item?;
+                if kind != 0 || own.is_some_and(|own| own != id) {
+                    continue;
+                }
+                let format_units = |units| Money { units, currency }.to_string();
+                all.push(AccountView {
+                    registrar: registrar::handle_of(view, id)?,
+                    balance: format_units(account.balance),
+                    held: format_units(account.held),
+                    limit: format_units(account.limit),
+                    available: format_units(account.available()),
+                    warn: account.warn.map(format_units),
+                    entries: account.entries,
+                });
+            }
+            Ok(all)
+        })
+        .await
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AccountView {
+    pub registrar: String,
+    pub balance: String,
+    pub held: String,
+    pub limit: String,
+    pub available: String,
+    /// The registrar is warned when no more than this is available.
+    pub warn: Option<String>,
+    pub entries: u64,
+}
+
+/// Opens an account, or changes its limits.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct SetAccount {
+    pub registrar: String,
+    pub currency: String,
+    #[serde(default)]
+    pub limit: Option<String>,
+    /// An empty text removes it.
+    #[serde(default)]
+    pub warn: Option<String>,
+}
+
+impl Mutation for SetAccount {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let currency = parse_currency(&self.currency)?;
+        let units = |text: String| parse_amount(&format!("{text} {currency}")).map(|money| money.units);
+        let edit = |text: String| (!text.is_empty()).then(|| units(text)).transpose();
+        let (limit, warn) = (self.limit.map(units).transpose()?, self.warn.map(edit).transpose()?);
+        let set = billing::AccountSet { registrar: self.registrar, currency, limit, warn };
+        Ok(Prepared::new(Command::AccountSet(set)))
+    }
+}
+
+/// A registrar's data for prices and invoices. An empty text clears a field.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct SetBillingProfile {
+    pub registrar: String,
+    #[serde(default)]
+    pub vat_id: Option<String>,
+    #[serde(default)]
+    pub group: Option<String>,
+}
+
+impl Mutation for SetBillingProfile {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let edit = |text: Option<String>| text.map(|text| Some(text).filter(|text| !text.is_empty()));
+        let (vat_id, group) = (edit(self.vat_id), edit(self.group));
+        let set = registrar::RegistrarSetBilling { handle: self.registrar, vat_id, group };
+        Ok(Prepared::new(Command::RegistrarSetBilling(set)))
+    }
+}
+
+pub(crate) fn registrar_id(view: &View, handle: &str) -> Result<u64, ApiError> {
+    let missing = || Refusal::NotFound { about: CommandField::Object, object: handle.into() };
+    Ok(registrar::by_handle(view, handle)?.ok_or_else(missing)?.0)
+}

@@ -1,0 +1,101 @@
+//! Posts the payments of registrars.
+
+use super::{account::registrar_id, amount::parse_amount, payment_reference};
+use crate::{ApiError, ApiErrorKind, Context, Mutation, Prepared, Query, Receipt, Workflow, context::scan};
+use registry::{
+    Actor, Command, Outcome, Refusal, Timestamp, billing,
+    engine::{apply, tables::PAYMENT},
+    registrar,
+};
+use serde::{Deserialize, Serialize};
+use storage::{Read, View};
+
+/// Posts a payment. Each bank reference is posted only once.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct PostPayment {
+    pub registrar: String,
+    pub amount: String,
+    pub reference: String,
+}
+
+impl Mutation for PostPayment {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        Ok(Prepared::new(Command::RecordPayment(payment_command(&context.view().await?, self)?)))
+    }
+}
+
+impl Workflow for PostPayment {
+    async fn execute(self, context: &Context) -> Result<Receipt, ApiError> {
+        let result = context.submit(self.clone().prepare(context).await?).await;
+        if result
+            .as_ref()
+            .is_err_and(|error| matches!(error.refusal.as_deref(), Some(Refusal::Exists { .. })))
+        {
+            let view = context.view().await?;
+            ensure_same_payment(&view, &payment_command(&view, self)?)?;
+        }
+        Ok(result?.receipt())
+    }
+}
+
+/// Posts nothing. The reply says for each payment why it would be refused. One that is posted already is not refused.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct CheckPayments {
+    pub payments: Vec<PostPayment>,
+}
+
+impl CheckPayments {
+    /// How many payments one request can have.
+    pub const PAYMENTS_MAX: usize = 1000;
+}
+
+impl Query for CheckPayments {
+    async fn run(self, context: &Context) -> Result<Vec<Option<String>>, ApiError> {
+        let (max, by) = (CheckPayments::PAYMENTS_MAX, context.actor().clone());
+        if self.payments.len() > max {
+            return Err(ApiError::bad_request(
+                "too_many_payments",
+                format!("at most {max} payments at a time"),
+            ));
+        }
+        scan(context.view().await?, move |view| {
+            let refusal = |pay| match check_payment(view, &by, pay) {
+                Err(error) if error.kind == ApiErrorKind::Internal => Err(error),
+                checked => Ok(checked.err().map(|error| error.to_string())),
+            };
+            self.payments.into_iter().map(refusal).collect()
+        })
+        .await
+    }
+}
+
+fn payment_command(view: &View, pay: PostPayment) -> Result<billing::RecordPayment, ApiError> {
+    let money = parse_amount(&pay.amount)?;
+    let reference = payment_reference::resolve(view, money.currency, &pay.reference)?;
+    Ok(billing::RecordPayment { registrar: pay.registrar, money, reference })
+}
+
+fn check_payment(view: &View, by: &Actor, pay: PostPayment) -> Result<(), ApiError> {
+    let (pay, now) = (payment_command(view, pay)?, Timestamp(view.header().state_time));
+    match apply::dry_run(view, by, &Command::RecordPayment(pay.clone()), now)?.0 {
+        Outcome::Refused(Refusal::Exists { .. }) => ensure_same_payment(view, &pay),
+        Outcome::Refused(refusal) => Err(refusal.into()),
+        _ => Ok(()),
+    }
+}
+
+/// Checks that the payment that has this reference is the same one. Callers take `exists` to mean that nothing is missing.
+fn ensure_same_payment(view: &View, pay: &billing::RecordPayment) -> Result<(), ApiError> {
+    let reference = pay.reference.trim();
+    let Some(key) = view.get(&PAYMENT, &(pay.money.currency, reference.to_owned()))? else { return Ok(()) };
+    let known = billing::load_entry(view, key)?.entry;
+    if (known.registrar, known.money) == (registrar_id(view, &pay.registrar)?, pay.money) {
+        return Ok(());
+    }
+    let (money, handle) = (known.money, registrar::handle_of(view, known.registrar)?);
+    let reason =
+        format!("{reference} is booked as {money} from {handle}; another payment needs another reference");
+    Err(ApiError::bad_request("reference_taken", reason))
+}

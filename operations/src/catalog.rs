@@ -1,0 +1,157 @@
+//! Every operation: its kind, route, request, reply and permission. The dispatcher and the OpenAPI document come from
+//! these lines.
+//!
+//! `[A | B]` accepts either permission. `[]` is open to every user: the registry's rules check who owns the object. The
+//! rules also decide which commands need approval.
+
+use crate::{
+    dispatch::{self, catalog},
+    *,
+};
+use registry::auth::Permission;
+
+catalog! {
+    Query "cluster/status" => ShowClusterStatus -> ClusterStatus, [ClusterRead];
+    Query "cluster/digest" => CompareDigests -> DigestReport, [ClusterRead];
+    Query "clock/show" => ShowClock -> ClockView, [ClusterRead];
+    Workflow "clock/advance" => AdvanceClock -> ClockView, [ClusterOperate];
+    Workflow "clock/accept" => AcceptClock -> ClockAccepted, [ClusterOperate];
+    Workflow "cluster/transfer-leader" => TransferLeader -> NewLeader, [ClusterOperate];
+    Workflow "cluster/upgrade" => RaiseFeatureLevel -> FeatureLevelRaised, [ClusterOperate];
+    Workflow "backup/create" => CreateBackup -> BackupStatus, [ClusterDrill];
+    Query "backup/status" => ShowBackupStatus -> BackupStatus, [ClusterRead];
+    Workflow "drill/start" => StartDrill -> DrillReport, [ClusterDrill];
+    Query "drill/status" => ShowDrill -> DrillReport, [ClusterRead];
+    Query "jobs/status" => ShowJobs -> JobsStatus, [ClusterRead];
+    Workflow "jobs/discard" => DiscardHeldEffects -> HeldEffectsDiscarded, [ClusterOperate];
+    Mutation "jobs/resume" => ResumeJobs -> Receipt, [ClusterOperate];
+    Query "mail/status" => ShowMailQueue -> MailQueueView, [ClusterRead];
+    Mutation "mail/retry" => RetryMail -> Receipt, [ClusterOperate];
+    Workflow "mail/test" => SendTestMail -> TestMailSent, [ClusterOperate];
+    Workflow "mail/returned" => ReportBounce -> BounceReported, [ClusterOperate];
+    Workflow "cluster/allocate-node" => AllocateNode -> NodeAllocated, [ClusterOperate];
+    Workflow "cluster/remove-node" => RemoveNode -> NodeRemoved, [ClusterOperate];
+    Workflow "cluster/certify-node" => CertifyNode -> NodeCertified, [ClusterOperate];
+    Query "keys/list" => ListKeys -> KeysView, [ClusterRead];
+    Workflow "keys/rotate" => RotateKey -> KeyRotated, [ClusterOperate];
+    Mutation "keys/retire" => RetireKey -> Receipt, [ClusterOperate];
+
+    Workflow "tld/create" => CreateTld -> Receipt, [RulesDraft];
+    Query "tld/list" => ListTlds -> Vec<TldView>, [RulesRead];
+    Query "tld/show" => ShowTld -> TldView, [RulesRead];
+    Query "tld/export" => ExportPolicy -> PolicyText, [RulesRead];
+    Query "tld/history" => ListPolicyVersions -> Vec<PolicyVersion>, [RulesRead];
+    Query "tld/diff" => DiffPolicy -> Vec<PolicyChange>, [RulesRead];
+    Query "tld/plan" => PlanPolicy -> PolicyPlanned, [RulesRead];
+    Workflow "tld/apply" => ApplyPolicy -> PolicyApplied, [RulesDraft];
+    Query "tld/progress" => ShowListProgress -> ListProgress, [RulesRead];
+    Workflow "tld/mark" => ReserveLabels -> LabelsChanged, [RulesDraft];
+    Workflow "tld/unmark" => ReleaseLabels -> LabelsChanged, [RulesDraft];
+    Query "tld/marks" => ListLabels -> LabelPage, [RulesRead];
+
+    Mutation "registrar/create" => CreateRegistrar -> Receipt, [RegistrarManage];
+    Mutation "registrar/update" => UpdateRegistrar -> Receipt, [RegistrarAccess];
+    Query "registrar/list" => ListRegistrars -> Vec<RegistrarView>, [RegistrarRead];
+    Query "registrar/show" => ShowRegistrar -> RegistrarView, [RegistrarRead];
+    Mutation "registrar/set-password" => SetRegistrarPassword -> Receipt, [RegistrarAccess];
+    Mutation "registrar/suspend" => SuspendRegistrar -> Receipt, [RegistrarManage];
+    Mutation "registrar/resume" => ResumeRegistrar -> Receipt, [RegistrarManage];
+    Mutation "registrar/move-all" => MovePortfolio -> PortfolioMoved, [RegistrarManage];
+
+    Query "zone/status" => ListZones -> Vec<ZoneView>, [ClusterRead];
+    Mutation "zone/decide" => DecideZone -> Receipt, [ClusterOperate];
+    Stream "zone/export" => ExportZone -> String, [RulesRead];
+
+    Workflow "provider/add" => AddProvider -> ProviderAdded, [ClusterOperate];
+    Mutation "provider/change" => UpdateProvider -> Receipt, [ClusterOperate];
+    Mutation "provider/remove" => RemoveProvider -> Receipt, [ClusterOperate];
+    Query "provider/list" => ListProviders -> Vec<ProviderView>, [ClusterRead];
+
+    Mutation "domain/create" => CreateDomain -> DomainCreated, [DomainWrite];
+    Query "domain/show" => ShowDomain -> DomainView, [DomainRead];
+    Query "domain/list" => ListDomains -> DomainListPage, [DomainRead];
+    Query "domain/count" => CountDomains -> DomainsCounted, [DomainRead];
+    Mutation "domain/update" => UpdateDomain -> DomainChanged, [DomainHold];
+    Mutation "domain/delete" => DeleteDomain -> DomainChanged, [DomainWrite];
+    Mutation "domain/renew" => RenewDomain -> DomainChanged, [DomainWrite];
+    Mutation "domain/restore" => RestoreDomain -> DomainChanged, [DomainWrite];
+    Mutation "domain/move" => MoveDomain -> DomainChanged, [DomainWrite];
+    Mutation "domain/class" => SetPriceClass -> DomainChanged, [AccountCredit];
+    Mutation "domain/transfer" => DecideTransfer -> DomainChanged, [DomainWrite];
+
+    Query "host/show" => ShowHost -> HostView, [DomainRead];
+    Mutation "host/create" => CreateHost -> HostChanged, [DomainWrite];
+    Mutation "host/update" => UpdateHost -> HostChanged, [DomainWrite];
+    Mutation "host/delete" => DeleteHost -> HostChanged, [DomainWrite];
+
+    Workflow "contact/show" => RevealContact -> ContactView, [ContactReveal];
+    Mutation "contact/update" => UpdateContact -> Receipt, [ContactWrite];
+    Mutation "contact/delete" => DeleteContact -> Receipt, [ContactWrite];
+
+    Query "money/accounts" => ListAccounts -> Vec<AccountView>, [AccountRead];
+    Mutation "money/account" => SetAccount -> Receipt, [AccountCredit];
+    Mutation "money/billing" => SetBillingProfile -> Receipt, [AccountCredit];
+    Workflow "money/pay" => PostPayment -> Receipt, [AccountCredit];
+    Query "money/check-payments" => CheckPayments -> Vec<Option<String>>, [AccountCredit];
+    Mutation "money/book" => PostEntry -> EntryPosted, [AccountCredit];
+    Workflow "money/book-all" => PostEntries -> EntryPosted, [AccountCredit];
+    Query "money/statement" => ShowStatement -> StatementPage, [AccountRead];
+    Query "money/show-seller" => ShowSeller -> Option<SetSeller>, [AccountRead];
+    Mutation "money/seller" => SetSeller -> Receipt, [AccountCredit];
+    Workflow "money/close" => CloseMonth -> MonthClosed, [AccountCredit];
+    Query "money/invoices" => ListInvoices -> Vec<InvoiceView>, [AccountRead];
+    Query "money/invoice" => ShowInvoice -> InvoiceDocument, [AccountRead];
+    Query "money/check" => ReconcileLedger -> Vec<String>, [AccountRead];
+    Query "money/check-month" => ReconcileMonth -> MonthReconciled, [AccountRead];
+    Query "money/report" => ShowReport -> BillingReport, [AccountRead];
+
+    Workflow "token/create" => CreateToken -> TokenCreated, [RulesDraft];
+    Query "token/list" => ListTokens -> Vec<TokenView>, [RulesRead];
+    Mutation "token/remove" => RemoveToken -> Receipt, [RulesDraft];
+
+    Query "verification/list" => ListCases -> CaseList, [VerificationRead];
+    Query "verification/show" => ShowVerification -> RegistrantView, [VerificationRead];
+    Mutation "verification/judge" => ReviewClaims -> Receipt, [VerificationJudge];
+    Mutation "verification/open" => OpenCase -> Receipt, [VerificationJudge];
+    Mutation "verification/extend" => ExtendCase -> Receipt, [VerificationJudge];
+    Mutation "verification/hold" => HoldCase -> Receipt, [VerificationHold];
+    Mutation "verification/withdraw" => WithdrawCase -> Receipt, [VerificationHold];
+    Mutation "verification/distrust" => RevokeRegistrarAttestations -> Receipt, [VerificationHold];
+
+    Query "rules/show" => ShowSettings -> SettingsView, [RulesRead];
+    Workflow "rules/set" => UpdateSettings -> SettingsView, [RulesDraft];
+
+    Query "history" => ShowHistory -> HistoryView, [DomainRead];
+    Workflow "outcome" => FindOutcome -> OutcomeView, [AuditRead];
+    Query "journal" => SearchJournal -> JournalView, [AuditRead];
+
+    Mutation "person/add" => AddUser -> Receipt, [UserManage];
+    Mutation "person/update" => UpdateUser -> Receipt, [];
+    Mutation "person/password" => SetUserCredentials -> Receipt, [];
+    Mutation "person/remove" => RemoveUser -> Receipt, [UserManage];
+    Query "person/list" => ListUsers -> Vec<UserView>, [UserRead];
+    Query "person/show" => ShowUser -> UserView, [UserRead];
+
+    Query "import/try" => DryRunImport -> ImportDryRun, [RegistryMove];
+    Query "import/find" => FindExisting -> Vec<String>, [RegistryMove];
+    Query "import/zones" => ListImportTlds -> Vec<ImportTld>, [RegistryMove];
+    Mutation "import/begin" => BeginImport -> ImportBegun, [RegistryMove];
+    Workflow "import/part" => SendImportBatch -> BatchImported, [RegistryMove];
+    Mutation "import/end" => FinishImport -> Receipt, [RegistryMove];
+    Query "import/list" => ListImports -> Vec<ImportView>, [RegistryMove];
+    Stream "export" => ExportRegistry -> String, [RegistryMove];
+
+    Query "disclosure/list" => ListDisclosures -> Vec<DisclosureView>, [DisclosureRead];
+    Workflow "disclosure/show" => ShowDisclosure -> DisclosureDetails, [DisclosureRead];
+    Mutation "disclosure/propose" => ProposeDisclosure -> DisclosureDecided, [DisclosurePropose];
+    Mutation "disclosure/approve" => ApproveDisclosure -> DisclosureDecided, [DisclosureApprove];
+    Mutation "disclosure/account/open" => OpenRequesterAccount -> Receipt, [DisclosureApprove];
+    Mutation "disclosure/account/token" => SetRequesterToken -> Receipt, [DisclosureApprove];
+    Mutation "disclosure/account/close" => CloseRequesterAccount -> Receipt, [DisclosureApprove];
+    Query "disclosure/account/list" => ListRequesterAccounts -> Vec<RequesterView>, [DisclosureRead];
+
+    Query "approval/list" => ListApprovals -> Vec<ApprovalView>, [];
+    Query "approval/show" => ShowApproval -> ApprovalDetails, [];
+    Mutation "approval/approve" => GrantApproval -> Receipt, [];
+    Mutation "approval/refuse" => RejectApproval -> Receipt, [];
+}

@@ -1,0 +1,134 @@
+//! Background jobs, and their outgoing effects, such as zone changes, which are held back after a restore.
+
+use crate::{ApiError, Context, DateTime, Mutation, Prepared, Query, Workflow};
+use registry::{
+    Command, Freshness,
+    cluster::restore_hold::{self, RestoreHold},
+    engine::tables::OUTBOX,
+    mail::outbox::MailQueueAction,
+    zone::{self, PublishedZone, ZoneDecide, ZoneDecision},
+};
+use serde::{Deserialize, Serialize};
+use storage::{Read, StorageError, View};
+
+/// Requests [`JobsStatus`].
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ShowJobs {}
+
+impl Query for ShowJobs {
+    async fn run(self, context: &Context) -> Result<JobsStatus, ApiError> {
+        let (jobs, unreachable_nodes) = context.services().control.jobs().await;
+        // The jobs' errors matter most when the cluster doesn't work.
+        let view = match context.view().await {
+            Ok(view) => view,
+            Err(error) => context.services().backend.view(Freshness::Local).await.map_err(|_| error)?,
+        };
+        let zones = published_zones(&view)?.into_iter().map(|(name, _)| name).collect();
+        Ok(JobsStatus {
+            held_since: restore_hold::since(&view)?.map(DateTime),
+            zones,
+            jobs,
+            unreachable_nodes,
+        })
+    }
+}
+
+/// Whether outgoing effects are held back, and how the background jobs do.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct JobsStatus {
+    /// Since when they are held back; absent if they are not.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub held_since: Option<DateTime>,
+    /// The published zones, whose changes wait in the meantime.
+    pub zones: Vec<String>,
+    /// The active jobs of all nodes that answered, by node and name.
+    #[serde(default)]
+    pub jobs: Vec<JobView>,
+    /// Nodes that did not answer, or whose version doesn't report its jobs.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unreachable_nodes: Vec<u64>,
+}
+
+/// A background job on one node, since that node started.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct JobView {
+    pub node: u64,
+    pub name: String,
+    /// Whether it has had no success for `overdue_after_s`.
+    pub overdue: bool,
+    pub overdue_after_s: u64,
+    /// Failed runs since the last success.
+    pub consecutive_failures: u32,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_success: Option<DateTime>,
+    /// The last error and its time stay after the job has recovered.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_error: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_error_at: Option<DateTime>,
+}
+
+impl JobView {
+    /// `ok`, `failing` or `overdue`.
+    pub fn state(&self) -> &'static str {
+        match (self.overdue, self.consecutive_failures) {
+            (true, _) => "overdue",
+            (false, 1..) => "failing",
+            (false, 0) => "ok",
+        }
+    }
+}
+
+/// Releases everything that was held back.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ResumeJobs {}
+
+impl Mutation for ResumeJobs {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        Ok(Prepared::new(Command::RestoreHold(RestoreHold { is_on: false })))
+    }
+}
+
+/// Discards the waiting changes: zones stay as last published until somebody unfreezes them.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct DiscardHeldEffects {}
+
+impl Workflow for DiscardHeldEffects {
+    async fn execute(self, context: &Context) -> Result<HeldEffectsDiscarded, ApiError> {
+        let zones = published_zones(&context.view().await?)?;
+        let mut frozen = Vec::new();
+        // freeze the zones first: otherwise changes could be published in between
+        for (zone, _) in zones.into_iter().filter(|(_, zone)| !zone.frozen) {
+            let freeze = ZoneDecide { zone: zone.clone(), decision: ZoneDecision::Freeze };
+            context.write(Command::ZoneDecide(freeze)).await?;
+            frozen.push(zone);
+        }
+        // what the lost cluster may have sent is not sent again
+        loop {
+            context.write(Command::MailQueueAction(MailQueueAction::Drop)).await?;
+            if context.view().await?.row_keys(&OUTBOX, ..).next().is_none() {
+                break;
+            }
+        }
+        let svtrid = context.write(Command::RestoreHold(RestoreHold { is_on: false })).await?.svtrid;
+        Ok(HeldEffectsDiscarded { frozen, svtrid: svtrid.to_string() })
+    }
+}
+
+/// What was discarded.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HeldEffectsDiscarded {
+    /// The zones that are frozen now.
+    pub frozen: Vec<String>,
+    pub svtrid: String,
+}
+
+/// The published zones.
+fn published_zones(view: &View) -> Result<Vec<(String, PublishedZone)>, StorageError> {
+    let published = |zone: &PublishedZone| zone.serial.is_some();
+    let all = zone::all(view)?.into_iter();
+    Ok(all.filter_map(|(name, zone)| Some((name.to_string(), zone.filter(published)?))).collect())
+}

@@ -1,0 +1,198 @@
+//! The epochs of the sealing keys. Secrets are never sent here: exporting and importing work on files.
+
+use crate::{
+    ApiError, ApiErrorKind, Context, DateTime, Mutation, NodeKeys, Prepared, Query, Workflow, context::scan,
+};
+use registry::{
+    Command,
+    crypto::keys::{self, EpochStage, KeyActivate, KeyEpoch, KeyFingerprint, KeyPropose},
+    engine::tables::{CONTACT, DOMAIN, KEY_EPOCH, REGISTRAR, USER},
+    types::authinfo::AuthInfo,
+};
+use serde::{Deserialize, Serialize};
+use std::{collections::BTreeMap, fmt};
+use storage::{Read, StorageError, View};
+
+/// Requests [`KeysView`].
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ListKeys {}
+
+impl Query for ListKeys {
+    async fn run(self, context: &Context) -> Result<KeysView, ApiError> {
+        let by_node = context.services().control.node_keys().await;
+        scan(context.view().await?, move |view| Ok(overview(view, &by_node)?)).await
+    }
+}
+
+/// The epochs, how much is sealed with each, and which nodes have them.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct KeysView {
+    /// The epoch for new records; absent until the first one is registered.
+    pub current: Option<u32>,
+    /// Oldest first.
+    pub epochs: Vec<EpochView>,
+    /// Voters and standbys that did not report their keys, and why.
+    pub silent: Vec<UnreachableNode>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct EpochView {
+    pub epoch: u32,
+    /// The first 8 bytes of the secret's SHA-256, in hexadecimal digits; absent if no node has registered it.
+    pub fingerprint: Option<String>,
+    /// `proposed`, `active`, `retiring`, `retired`, or `unregistered`.
+    pub stage: String,
+    /// When it became active.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub since: Option<DateTime>,
+    /// When its authInfo will be, or was, unset.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ends: Option<DateTime>,
+    /// How many contacts are sealed with it.
+    pub contacts: u64,
+    /// How many registrar passwords are sealed with it.
+    pub passwords: u64,
+    /// How many domains and contacts have an authInfo made with it.
+    pub authinfo: u64,
+    /// Nodes that have its secret.
+    pub held_by: Vec<u64>,
+    /// Nodes that need its secret but don't have it.
+    pub missing_on: Vec<u64>,
+    /// Nodes that have a different secret.
+    pub differs_on: Vec<u64>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct UnreachableNode {
+    pub id: u64,
+    pub why: String,
+}
+
+/// Generates a new secret, distributes it to every voter and standby, and seals with it from then on.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct RotateKey {}
+
+impl Workflow for RotateKey {
+    /// Proposes the epoch, distributes its secret, and only then makes it current. So every node has the secret before
+    /// anything is sealed with it.
+    async fn execute(self, context: &Context) -> Result<KeyRotated, ApiError> {
+        let (epoch, proposed) = next_epoch(&context.view().await?)?;
+        let control = &context.services().control;
+        let fingerprint = control.generate_key(epoch, proposed).await.map_err(not_rotated)?;
+        if proposed != Some(fingerprint) {
+            context.write(Command::KeyPropose(KeyPropose { epoch, fingerprint })).await?;
+        }
+        let mut nodes = control.distribute_key(epoch).await.map_err(not_rotated)?;
+        nodes.sort_unstable();
+        let svtrid = context.write(Command::KeyActivate(KeyActivate { epoch, fingerprint })).await?.svtrid;
+        Ok(KeyRotated { epoch, fingerprint: fingerprint.to_string(), nodes, svtrid: svtrid.to_string() })
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct KeyRotated {
+    pub epoch: u32,
+    pub fingerprint: String,
+    /// The nodes that have it.
+    pub nodes: Vec<u64>,
+    pub svtrid: String,
+}
+
+/// Announces when an epoch's authInfo will be unset. After that, the epoch is retired.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct RetireKey {
+    pub epoch: u32,
+    pub at: DateTime,
+}
+
+impl Mutation for RetireKey {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let retire = keys::KeyRetire { epoch: self.epoch, at: self.at.0 };
+        Ok(Prepared::new(Command::KeyRetire(retire)))
+    }
+}
+
+fn not_rotated(error: impl fmt::Display) -> ApiError {
+    ApiError::new(ApiErrorKind::Unavailable, "key_not_distributed", error.to_string())
+}
+
+/// The next epoch, and its proposed fingerprint if an earlier rotation was not finished.
+fn next_epoch(view: &View) -> Result<(u32, Option<KeyFingerprint>), ApiError> {
+    if keys::current(view)?.is_none() {
+        let reason =
+            "the first key epoch is not registered yet; the leader does it within a second, try again";
+        return Err(ApiError::new(ApiErrorKind::Unavailable, "no_key_epoch", reason));
+    }
+    let epoch = keys::next(view)?;
+    Ok((epoch, view.get(&KEY_EPOCH, &epoch)?.map(|known| known.fingerprint)))
+}
+
+fn overview(view: &View, by_node: &BTreeMap<u64, NodeKeys>) -> Result<KeysView, StorageError> {
+    let mut epochs: BTreeMap<u32, EpochView> = keys::all(view)?
+        .into_iter()
+        .map(|(number, known)| (number, to_view(number, &known, by_node)))
+        .collect();
+    count_sealed(view, &mut epochs)?;
+    let silent = by_node.iter().filter_map(|(id, reply)| {
+        let reason = reply.as_ref().err()?.clone();
+        Some(UnreachableNode { id: *id, why: reason })
+    });
+    Ok(KeysView {
+        current: keys::current(view)?,
+        silent: silent.collect(),
+        epochs: epochs.into_values().collect(),
+    })
+}
+
+fn to_view(number: u32, known: &KeyEpoch, by_node: &BTreeMap<u64, NodeKeys>) -> EpochView {
+    let replies =
+        || by_node.iter().filter_map(|(id, reply)| Some((*id, reply.as_ref().ok()?.get(&number).copied())));
+    let nodes = |wanted: fn(Option<KeyFingerprint>, KeyFingerprint) -> bool| -> Vec<u64> {
+        replies().filter(|(_, found)| wanted(*found, known.fingerprint)).map(|(id, _)| id).collect()
+    };
+    let (stage, since, ends) = match known.stage {
+        EpochStage::Proposed => ("proposed", None, None),
+        EpochStage::Active { since } => ("active", Some(since), None),
+        EpochStage::Retiring { since, at } => ("retiring", Some(since), Some(at)),
+        EpochStage::Retired { at } => ("retired", None, Some(at)),
+    };
+    EpochView {
+        epoch: number,
+        fingerprint: Some(known.fingerprint.to_string()),
+        stage: stage.to_owned(),
+        since: since.map(DateTime),
+        ends: ends.map(DateTime),
+        held_by: nodes(|found, known| found == Some(known)),
+        missing_on: if known.is_needed() { nodes(|found, _| found.is_none()) } else { Vec::new() },
+        differs_on: nodes(|found, known| found.is_some_and(|other| other != known)),
+        ..EpochView::default()
+    }
+}
+
+/// Reads every contact, registrar, user and domain, which takes seconds for each million.
+fn count_sealed(view: &View, epochs: &mut BTreeMap<u32, EpochView>) -> Result<(), StorageError> {
+    let mut at = |epoch: u32, add: fn(&mut EpochView)| {
+        let unregistered = || EpochView { epoch, stage: "unregistered".to_owned(), ..EpochView::default() };
+        add(epochs.entry(epoch).or_insert_with(unregistered));
+    };
+    let made_with = |authinfo: Option<AuthInfo>| authinfo.map(|a| a.epoch);
+    for item in view.range(&CONTACT, ..) {
+        let (_, contact) = item?;
+        at(contact.sealed.epoch, |epoch| epoch.contacts += 1);
+        made_with(contact.authinfo).into_iter().for_each(|number| at(number, |epoch| epoch.authinfo += 1));
+    }
+    for item in view.range(&REGISTRAR, ..) {
+        at(item?.1.password.epoch, |epoch| epoch.passwords += 1);
+    }
+    for item in view.range(&USER, ..) {
+        let (_, user) = item?;
+        user.password.iter().for_each(|sealed| at(sealed.epoch, |epoch| epoch.passwords += 1));
+    }
+    for item in view.range(&DOMAIN, ..) {
+        made_with(item?.1.authinfo).into_iter().for_each(|number| at(number, |epoch| epoch.authinfo += 1));
+    }
+    Ok(())
+}

@@ -1,0 +1,150 @@
+//! Contacts: reading and changing them as the operator.
+
+use crate::{ApiError, Context, DateTime, Mutation, Prepared, Workflow};
+use registry::{
+    Command,
+    contact::{self, ContactData, ContactReveal, Phone, PostalInfoType, info},
+};
+use serde::{Deserialize, Serialize};
+use std::fmt;
+
+/// Reads a contact. The journal keeps who read it, and why.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct RevealContact {
+    pub handle: String,
+    pub reason: String,
+}
+
+impl Mutation for RevealContact {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        Ok(Prepared::with_reason(Command::ContactReveal(ContactReveal { handle: self.handle }), self.reason))
+    }
+}
+
+impl Workflow for RevealContact {
+    /// Shows the data only after the journal has recorded the access.
+    async fn execute(self, context: &Context) -> Result<ContactView, ApiError> {
+        let services = context.services();
+        let (found, data) = {
+            let view = context.view().await?;
+            let (id, found, visibility) = info::find(&view, context.actor(), &self.handle)?;
+            let found = info::info(&view, id, found, visibility)?;
+            let (handle, sealed) = (&found.contact.handle, &found.contact.sealed);
+            let data = contact::open(&services.keys, &services.repository, handle, sealed)?;
+            (found, data)
+        };
+        context.submit(self.prepare(context).await?).await?;
+        Ok(to_view(found, data))
+    }
+}
+
+/// Sets and removes server statuses.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct UpdateContact {
+    pub handle: String,
+    /// EPP words, such as `serverDeleteProhibited`.
+    pub add: Vec<String>,
+    pub remove: Vec<String>,
+    pub reason: String,
+}
+
+impl Mutation for UpdateContact {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let (handle, add, rem) = (self.handle, self.add, self.remove);
+        let update = contact::ContactUpdate { handle, add, rem, ..contact::ContactUpdate::default() };
+        Ok(Prepared::with_reason(Command::ContactUpdate(Box::new(update)), self.reason))
+    }
+}
+
+/// Deletes a contact that no domain uses.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct DeleteContact {
+    pub handle: String,
+    pub reason: String,
+}
+
+impl Mutation for DeleteContact {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let delete = Command::ContactDelete(contact::ContactDelete { handle: self.handle });
+        Ok(Prepared::with_reason(delete, self.reason))
+    }
+}
+
+/// A contact with everything that its registrar submitted.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ContactView {
+    pub handle: String,
+    pub roid: String,
+    pub statuses: Vec<String>,
+    pub sponsor: String,
+    pub created: DateTime,
+    pub creator: String,
+    pub updated: Option<DateTime>,
+    pub updater: Option<String>,
+    pub postal: Vec<PostalInfoView>,
+    pub voice: Option<String>,
+    pub fax: Option<String>,
+    pub email: String,
+}
+
+/// Prints no personal data.
+impl fmt::Debug for ContactView {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "ContactView({})", self.handle)
+    }
+}
+
+/// One of the two forms of a postal address.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PostalInfoView {
+    /// `int` (ASCII) or `loc`.
+    pub kind: String,
+    pub name: String,
+    pub org: Option<String>,
+    pub street: Vec<String>,
+    pub city: String,
+    pub state: Option<String>,
+    pub postal_code: Option<String>,
+    pub country: String,
+}
+
+fn to_view(info: info::ContactInfo, data: ContactData) -> ContactView {
+    let phone = |phone: Phone| match phone.extension {
+        Some(extension) => format!("{} ext. {extension}", phone.number),
+        None => phone.number,
+    };
+    ContactView {
+        handle: info.contact.handle,
+        roid: info.roid,
+        statuses: info.statuses.into_iter().map(str::to_owned).collect(),
+        sponsor: info.sponsor,
+        created: DateTime(info.contact.created),
+        creator: info.creator,
+        updated: info.contact.updated.map(DateTime),
+        updater: info.updater,
+        postal: data.postal.into_iter().map(postal_view).collect(),
+        voice: data.voice.map(phone),
+        fax: data.fax.map(phone),
+        email: data.email,
+    }
+}
+
+fn postal_view(postal: contact::PostalInfo) -> PostalInfoView {
+    let kind = match postal.kind {
+        PostalInfoType::Int => "int",
+        PostalInfoType::Loc => "loc",
+    };
+    PostalInfoView {
+        kind: kind.to_owned(),
+        name: postal.name,
+        org: postal.org,
+        street: postal.street,
+        city: postal.city,
+        state: postal.state,
+        postal_code: postal.postal_code,
+        country: postal.country,
+    }
+}

@@ -1,0 +1,184 @@
+//! Who runs an operation, on which state, and how its commands are submitted.
+
+use crate::{
+    ApiError, ApiErrorKind, Prepared, Services, Submitted, error::superseded, operation::with_valid_reason,
+};
+use registry::{
+    Actor, Command, Freshness, Outcome, Refusal, Reply, SvTrid, Timestamp,
+    auth::{self, Permission, User, approval::ApprovalRequest},
+};
+use std::sync::Arc;
+use storage::View;
+
+/// The other end of an API connection.
+pub trait Principal: Send + Sync {
+    /// The user that the connection's credentials belong to; `None`: the owner of the node, who may do everything.
+    fn authenticate(&self, view: &View, at: Timestamp) -> Result<Option<User>, ApiError>;
+
+    /// Whether a newer state could accept these credentials.
+    fn may_be_user(&self) -> bool;
+}
+
+/// One request: the node's services, and the user who sent it.
+#[derive(Clone)]
+pub struct Context {
+    services: Arc<Services>,
+    actor: Actor,
+    /// `None` for the owner of the node.
+    user: Option<Arc<User>>,
+    source: ViewSource,
+}
+
+#[derive(Clone)]
+enum ViewSource {
+    /// Each view is linearizable. The caller is checked again on it, so access that is removed ends at once, even on open
+    /// connections.
+    Caller { caller: Arc<dyn Principal>, permissions: &'static [Permission] },
+    /// The view on which the panel has authenticated its user.
+    Session(View),
+}
+
+impl Context {
+    /// The context of an API request. If this node doesn't know the caller yet, it asks the leader: users and
+    /// certificates may be new.
+    pub async fn for_caller(
+        services: Arc<Services>,
+        caller: Arc<dyn Principal>,
+    ) -> Result<Context, ApiError> {
+        let backend = &services.backend;
+        let known = caller.authenticate(&backend.view(Freshness::Local).await?, backend.now());
+        let user = match known {
+            Err(error) if error.kind == ApiErrorKind::Forbidden && caller.may_be_user() => {
+                let view = backend.view(Freshness::Linearizable).await.map_err(|_| error)?;
+                caller.authenticate(&view, backend.now())?
+            }
+            known => known?,
+        };
+        let actor = match &user {
+            Some(user) => user.actor(""),
+            None => Actor::operator(&format!("owner of node {}", services.svtrids.node())),
+        };
+        let source = ViewSource::Caller { caller, permissions: &[] };
+        Ok(Context { services, actor, user: user.map(Arc::new), source })
+    }
+
+    /// The context of a user who is logged in to the panel: staff, or a registrar's user. Operations read `view`, so they
+    /// don't wait for a leader. The panel's routes check the user's permissions.
+    pub fn for_session(services: Arc<Services>, user: &User, view: View) -> Context {
+        let (actor, user) = (user.actor(""), Some(Arc::new(user.clone())));
+        Context { services, actor, user, source: ViewSource::Session(view) }
+    }
+
+    pub fn services(&self) -> &Services {
+        &self.services
+    }
+
+    pub fn actor(&self) -> &Actor {
+        &self.actor
+    }
+
+    /// The state that the operation reads. For the API it includes everything that was acknowledged before the call.
+    pub async fn view(&self) -> Result<View, ApiError> {
+        match &self.source {
+            ViewSource::Session(view) => Ok(view.clone()),
+            ViewSource::Caller { caller, permissions } => {
+                let backend = &self.services.backend;
+                let view = backend.view(Freshness::Linearizable).await?;
+                ensure_any(&view, caller.authenticate(&view, backend.now())?.as_ref(), permissions)?;
+                Ok(view)
+            }
+        }
+    }
+
+    /// Checks that the user has one of an operation's permissions, now and on every later view.
+    pub(crate) async fn authorize(mut self, required: &'static [Permission]) -> Result<Context, ApiError> {
+        ensure_any(&self.services.backend.view(Freshness::Local).await?, self.user.as_deref(), required)?;
+        if let ViewSource::Caller { permissions, .. } = &mut self.source {
+            *permissions = required;
+        }
+        Ok(self)
+    }
+
+    /// Checks a permission that only some requests of an operation need.
+    pub(crate) fn ensure_permission(&self, view: &View, permission: Permission) -> Result<(), ApiError> {
+        ensure_any(view, self.user.as_deref(), &[permission])
+    }
+
+    /// The same context, with a reason for the commands that [`Context::write`] submits.
+    pub(crate) fn with_reason(&self, reason: &str) -> Result<Context, ApiError> {
+        Ok(Context { actor: with_valid_reason(&self.actor, reason)?, ..self.clone() })
+    }
+
+    /// Executes a command in the user's name. If it needs approval, it is stored, and an error says so.
+    pub async fn submit(&self, prepared: Prepared) -> Result<Submitted, ApiError> {
+        self.submit_or_store(prepared).await?.executed()
+    }
+
+    /// Executes a command in the user's name, or stores it for approval: see [`Submitted::approval`].
+    pub(crate) async fn submit_or_store(&self, prepared: Prepared) -> Result<Submitted, ApiError> {
+        self.execute_or_store(&prepared.issuer(&self.actor)?, prepared.command).await
+    }
+
+    /// Like [`Context::submit`], for one step of a workflow.
+    pub(crate) async fn write(&self, command: Command) -> Result<Submitted, ApiError> {
+        self.execute_or_store(&self.actor, command).await?.executed()
+    }
+
+    async fn execute_or_store(&self, actor: &Actor, command: Command) -> Result<Submitted, ApiError> {
+        // an author who approves their own command gets the same refusal, but for good
+        let can_wait = !matches!(command, Command::ApprovalGrant(_));
+        let (svtrid, reply) = match self.execute(actor, command.clone()).await {
+            Err(error) if can_wait && matches!(error.refusal.as_deref(), Some(Refusal::ApprovalRequired)) => {
+                let request = ApprovalRequest { command: Box::new(command.clone()) };
+                self.execute(actor, Command::ApprovalRequest(request)).await?
+            }
+            result => result?,
+        };
+        Ok(Submitted { command, svtrid, reply })
+    }
+
+    async fn execute(&self, actor: &Actor, command: Command) -> Result<(SvTrid, Reply), ApiError> {
+        let svtrid = self.services.svtrids.next();
+        match self.services.backend.execute(command, actor.clone(), svtrid).await? {
+            Outcome::Done(reply) => Ok((svtrid, reply)),
+            Outcome::Refused(refusal) => Err(refusal.into()),
+            Outcome::Superseded => Err(superseded()),
+            Outcome::Expired => Err(ApiError::new(
+                ApiErrorKind::Unavailable,
+                "expired",
+                "the command came too late to be carried out; nothing was done, try again",
+            )),
+            Outcome::Internal => Err(ApiError::new(
+                ApiErrorKind::Internal,
+                "internal",
+                format!("the command {svtrid} met a defect of the registry; nothing was done"),
+            )),
+        }
+    }
+}
+
+/// Checks that a user has one of the permissions, if there are any. The error names the first.
+fn ensure_any(view: &View, user: Option<&User>, permissions: &[Permission]) -> Result<(), ApiError> {
+    let (Some(user), Some(first)) = (user, permissions.first()) else { return Ok(()) };
+    for permission in permissions {
+        if user.has_permission(view, *permission)? {
+            return Ok(());
+        }
+    }
+    let (role, permission) = (auth::role_name(view, user.role)?, first.to_string());
+    let refusal = Refusal::NotPermitted { name: user.name.clone(), role, permission };
+    Err(ApiError { kind: ApiErrorKind::Forbidden, ..refusal.into() })
+}
+
+/// Runs a scan of the state on a blocking thread, not on those that serve connections.
+pub(crate) async fn scan<T: Send + 'static>(
+    view: View,
+    work: impl FnOnce(&View) -> Result<T, ApiError> + Send + 'static,
+) -> Result<T, ApiError> {
+    // boxed, so that the runtime's task code is compiled once for each result type, not for each caller
+    let work: Box<dyn FnOnce() -> Result<T, ApiError> + Send> = Box::new(move || work(&view));
+    tokio::task::spawn_blocking(work).await.unwrap_or_else(|_| {
+        let message = "the operation hit an internal error; see the node's log";
+        Err(ApiError::new(ApiErrorKind::Internal, "internal", message))
+    })
+}

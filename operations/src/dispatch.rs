@@ -1,0 +1,115 @@
+//! Runs the operation that a request names. The macro `catalog!` turns each line of the catalog into code.
+
+use crate::{
+    ApiError, ApiErrorKind, BoxFuture, Chunks, Context, Mutation, Operation, Prepared, Query, Stream,
+    Workflow, catalog::ROUTES, operation::MutationReply,
+};
+use registry::auth::Permission;
+use serde::Serialize;
+
+/// The prefix of every operation's path.
+pub const ROUTE_PREFIX: &str = "/v1/";
+
+/// The body of a successful response.
+#[derive(Debug)]
+pub enum OperationOutput {
+    Json(Vec<u8>),
+    Stream(Chunks),
+}
+
+/// Is called for each operation by [`each_operation`](crate::each_operation).
+pub trait OperationVisitor {
+    fn operation<O: Operation>(&mut self);
+}
+
+/// Starts one operation. Awaiting each in an arm of a `match` would overflow the stack of a build without optimization.
+type Start = for<'r> fn(&'r Context, &'r [u8]) -> BoxFuture<'r, Result<OperationOutput, ApiError>>;
+
+pub(crate) struct Route {
+    pub name: &'static str,
+    pub permissions: &'static [Permission],
+    pub start: Start,
+}
+
+macro_rules! catalog {
+    ($($kind:ident $name:literal => $request:ident -> $reply:ty, [$($permission:ident)|*];)*) => {
+        $(impl Operation for $request {
+            const NAME: &'static str = $name;
+            const KIND: OperationKind = OperationKind::$kind;
+            const PERMISSIONS: &'static [Permission] = &[$(Permission::$permission),*];
+            type Reply = $reply;
+        })*
+
+        pub(crate) const ROUTES: &[dispatch::Route] = &[$(dispatch::Route {
+            name: $name,
+            permissions: $request::PERMISSIONS,
+            start: |context, body| Box::pin(catalog!(@runner $kind $request)(context, body)),
+        }),*];
+
+        /// Shows every operation to `visitor`, in the order of the catalog.
+        pub fn each_operation(visitor: &mut impl OperationVisitor) {
+            $(visitor.operation::<$request>();)*
+        }
+    };
+    (@runner Query $request:ident) => { dispatch::run_query::<$request> };
+    (@runner Mutation $request:ident) => { dispatch::run_mutation::<$request> };
+    (@runner Workflow $request:ident) => { dispatch::run_workflow::<$request> };
+    (@runner Stream $request:ident) => { dispatch::run_stream::<$request> };
+}
+
+pub(crate) use catalog;
+
+/// Authorizes and runs the operation with this name and JSON body.
+pub async fn dispatch(context: Context, name: &str, body: &[u8]) -> Result<OperationOutput, ApiError> {
+    let Some(route) = ROUTES.iter().find(|route| route.name == name) else {
+        let message = format!("there is no operation {ROUTE_PREFIX}{name}");
+        return Err(ApiError::bad_request("no_such_operation", message));
+    };
+    (route.start)(&context.authorize(route.permissions).await?, body).await
+}
+
+pub(crate) async fn run_query<O: Query>(context: &Context, body: &[u8]) -> Result<OperationOutput, ApiError> {
+    encode(&decode::<O>(body)?.run(context).await?)
+}
+
+pub(crate) async fn run_mutation<O>(context: &Context, body: &[u8]) -> Result<OperationOutput, ApiError>
+where
+    O: Mutation + Operation<Reply: MutationReply>,
+{
+    let prepared = decode::<O>(body)?.prepare(context).await?;
+    commit::<O::Reply>(context, prepared).await
+}
+
+/// Is compiled once for each type of reply.
+async fn commit<R>(context: &Context, prepared: Prepared) -> Result<OperationOutput, ApiError>
+where
+    R: MutationReply + Serialize,
+{
+    let submitted = context.submit_or_store(prepared).await?;
+    let submitted = if R::REPORTS_APPROVAL { submitted } else { submitted.executed()? };
+    encode(&R::build(submitted, context).await?)
+}
+
+pub(crate) async fn run_workflow<O: Workflow>(
+    context: &Context,
+    body: &[u8],
+) -> Result<OperationOutput, ApiError> {
+    encode(&decode::<O>(body)?.execute(context).await?)
+}
+
+pub(crate) async fn run_stream<O: Stream>(
+    context: &Context,
+    body: &[u8],
+) -> Result<OperationOutput, ApiError> {
+    decode::<O>(body)?.stream(context).await.map(OperationOutput::Stream)
+}
+
+fn decode<O: Operation>(body: &[u8]) -> Result<O, ApiError> {
+    serde_json::from_slice(body).map_err(|e| ApiError::bad_request("body", format!("{}: {e}", O::NAME)))
+}
+
+fn encode(reply: &impl Serialize) -> Result<OperationOutput, ApiError> {
+    let json = serde_json::to_vec(reply);
+    json.map(OperationOutput::Json)
+        .map_err(|e| ApiError::new(ApiErrorKind::Internal, "internal", e.to_string()))
+}

@@ -1,0 +1,101 @@
+//! Registers a domain for a registrar.
+
+use super::fields::{contact_links, fee_terms, parse_ds_records, parse_name_servers};
+use crate::{
+    ApiError, ContactLink, Context, DateTime, DsRecord, Mutation, Prepared, Secret, Submitted,
+    operation::MutationReply,
+    password::{no_keys, random},
+};
+use registry::{
+    Command, Reply,
+    domain::{self, Period, PeriodUnit},
+    types::authinfo::{AuthInfoStrength, NewAuthInfo},
+};
+use serde::{Deserialize, Serialize};
+
+/// Registers a domain for a registrar. The name may be reserved.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct CreateDomain {
+    pub name: String,
+    /// The registrar that will sponsor it, by clID.
+    pub sponsor: String,
+    /// 1 to 10.
+    #[serde(default)]
+    pub years: Option<u16>,
+    #[serde(default)]
+    pub registrant: Option<String>,
+    #[serde(default)]
+    pub contacts: Vec<ContactLink>,
+    /// In a TLD without host objects, addresses may follow the name: `NAME,ADDRESS,ADDRESS`.
+    #[serde(default)]
+    pub name_servers: Vec<String>,
+    #[serde(default)]
+    pub ds: Vec<DsRecord>,
+    /// `None`: unset, which prevents transfers (RFC 9154).
+    #[serde(default)]
+    pub authinfo: Option<Secret>,
+    /// Whether the sponsor pays nothing. This needs a reason.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub free: bool,
+    /// For the journal and the registrar; may be empty.
+    #[serde(default)]
+    pub reason: String,
+}
+
+impl Mutation for CreateDomain {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let authinfo = match &self.authinfo {
+            None => NewAuthInfo { strength: AuthInfoStrength::Empty, stored: None },
+            Some(secret) => {
+                let level = registry::engine::feature_level::current(&context.view().await?)?;
+                NewAuthInfo::new(&context.services().keys, level, random()?, secret.expose())
+                    .map_err(|_| no_keys())?
+            }
+        };
+        let name_servers = parse_name_servers(&context.view().await?, &self.name, self.name_servers)?;
+        let create = domain::DomainCreate {
+            name: self.name,
+            period: self.years.map(|number| Period { number, unit: PeriodUnit::Year }),
+            name_servers,
+            registrant: self.registrant,
+            contacts: contact_links(self.contacts),
+            authinfo,
+            secdns: parse_ds_records(&self.ds)?,
+            sponsor: Some(self.sponsor),
+        };
+        let command = Command::DomainCreate(Box::new(create)).with_terms(fee_terms(self.free));
+        Ok(match self.free {
+            true => Prepared::with_reason(command, self.reason),
+            false => Prepared::with_optional_reason(command, self.reason),
+        })
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DomainCreated {
+    pub svtrid: String,
+    pub name: String,
+    pub created: DateTime,
+    pub expiry: DateTime,
+    /// Set if the authInfo was too weak to be stored.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub warning: Option<String>,
+}
+
+impl MutationReply for DomainCreated {
+    async fn build(submitted: Submitted, _: &Context) -> Result<DomainCreated, ApiError> {
+        let Reply::DomainCreated { name, created, expiry, weak_authinfo } = submitted.reply else {
+            return Err(submitted.unexpected());
+        };
+        Ok(DomainCreated {
+            svtrid: submitted.svtrid.to_string(),
+            name,
+            created: DateTime(created),
+            expiry: DateTime(expiry),
+            warning: weak_authinfo.map(|needed| {
+                format!("the authInfo is too easy to guess and was not stored; to set one, {needed}")
+            }),
+        })
+    }
+}

@@ -1,0 +1,123 @@
+//! Lists and counts domains, page by page.
+
+use crate::{ApiError, Context, DateTime, Query, context::scan};
+use registry::view::{self, ViewCache};
+use serde::{Deserialize, Serialize};
+
+/// How many domains a page has by default.
+const PAGE: u16 = 100;
+
+/// The filter criteria. An absent field matches everything.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct DomainCriteria {
+    /// Part of the name. With a `*` at the end, the beginning of the name.
+    pub name: Option<String>,
+    pub zone: Option<String>,
+    /// The clID of the sponsor.
+    pub registrar: Option<String>,
+    /// An EPP status, such as `serverHold` or `redemptionPeriod`.
+    pub status: Option<String>,
+    /// The earliest expiry, inclusive.
+    pub expires_from: Option<DateTime>,
+    /// The latest expiry, exclusive.
+    pub expires_before: Option<DateTime>,
+    pub name_server: Option<String>,
+    /// The handle of a contact, in any role.
+    pub contact: Option<String>,
+}
+
+impl From<DomainCriteria> for view::DomainFilter {
+    fn from(filter: DomainCriteria) -> view::DomainFilter {
+        view::DomainFilter {
+            name: filter.name,
+            tld: filter.zone,
+            registrar: filter.registrar,
+            status: filter.status,
+            expires_from: filter.expires_from.map(|at| at.0),
+            expires_before: filter.expires_before.map(|at| at.0),
+            name_server: filter.name_server,
+            contact: filter.contact,
+        }
+    }
+}
+
+/// Lists domains, sorted by name.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct ListDomains {
+    pub filter: DomainCriteria,
+    /// [`DomainListPage::next`] of the previous page.
+    pub from: Option<String>,
+    /// The default is 100, the maximum 1000.
+    pub most: Option<u16>,
+}
+
+impl Query for ListDomains {
+    async fn run(self, context: &Context) -> Result<DomainListPage, ApiError> {
+        scan(context.view().await?, move |view| {
+            let max = usize::from(self.most.unwrap_or(PAGE));
+            let page =
+                view::domains(view, &ViewCache::default(), &self.filter.into(), self.from.as_deref(), max)?;
+            Ok(DomainListPage {
+                domains: page.domains.into_iter().map(Into::into).collect(),
+                next: page.next,
+            })
+        })
+        .await
+    }
+}
+
+/// One request examines only part of the state. So a page may be short or empty although there are more.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DomainListPage {
+    pub domains: Vec<DomainListItem>,
+    /// Where the next page begins; `None`: this is the last one.
+    pub next: Option<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DomainListItem {
+    pub name: String,
+    pub registrar: String,
+    pub statuses: Vec<String>,
+    pub created: DateTime,
+    pub expiry: DateTime,
+}
+
+impl From<view::DomainItem> for DomainListItem {
+    fn from(domain: view::DomainItem) -> DomainListItem {
+        DomainListItem {
+            name: domain.name.to_string(),
+            registrar: domain.registrar,
+            statuses: domain.statuses.into_iter().map(str::to_owned).collect(),
+            created: DateTime(domain.created),
+            expiry: DateTime(domain.expiry),
+        }
+    }
+}
+
+/// Counts part of the domains. Repeat with `next` and add up the answers until there is no `next`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct CountDomains {
+    pub filter: DomainCriteria,
+    pub from: Option<String>,
+}
+
+impl Query for CountDomains {
+    async fn run(self, context: &Context) -> Result<DomainsCounted, ApiError> {
+        scan(context.view().await?, move |view| {
+            let from = self.from.as_deref();
+            let (count, next) = view::count_domains(view, &ViewCache::default(), &self.filter.into(), from)?;
+            Ok(DomainsCounted { count, next })
+        })
+        .await
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DomainsCounted {
+    pub count: u64,
+    pub next: Option<String>,
+}

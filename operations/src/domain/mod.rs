@@ -1,0 +1,15 @@
+//! Operations on domains.
+
+mod create;
+pub(crate) mod fields;
+mod lifecycle;
+mod list;
+mod show;
+mod update;
+
+pub use create::*;
+pub use fields::*;
+pub use lifecycle::*;
+pub use list::*;
+pub use show::*;
+pub use update::*;

@@ -1,0 +1,98 @@
+//! Shows a domain to staff.
+
+use super::lifecycle::lifecycle_view;
+use crate::{ApiError, ContactLink, Context, DateTime, DsRecord, LifecycleView, Query, ReservationKind};
+use registry::{
+    Actor, DomainName, Refusal,
+    domain::{HostAttribute, info},
+    tld,
+    types::dnssec,
+    view::ViewCache,
+};
+use serde::{Deserialize, Serialize};
+use storage::View;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ShowDomain {
+    pub name: String,
+}
+
+impl Query for ShowDomain {
+    async fn run(self, context: &Context) -> Result<DomainView, ApiError> {
+        domain_view(&context.view().await?, context.actor(), &self.name)
+    }
+}
+
+/// A domain with everything except the authInfo, which nobody can see.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DomainView {
+    pub name: String,
+    pub roid: String,
+    pub statuses: Vec<String>,
+    /// Whether the label is reserved or blocked for new registrations.
+    pub mark: Option<ReservationKind>,
+    pub sponsor: String,
+    pub created: DateTime,
+    pub creator: Option<String>,
+    pub updated: Option<DateTime>,
+    pub updater: Option<String>,
+    pub expiry: DateTime,
+    pub registrant: Option<String>,
+    pub contacts: Vec<ContactLink>,
+    pub name_servers: Vec<String>,
+    /// Its subordinate hosts.
+    pub subordinate_hosts: Vec<String>,
+    pub ds: Vec<DsRecord>,
+    pub authinfo_set: bool,
+    pub life: LifecycleView,
+}
+
+/// A domain in its present state.
+pub(crate) fn domain_view(view: &View, by: &Actor, name: &str) -> Result<DomainView, ApiError> {
+    let (name, domain, visibility) = info::find(view, by, name)?;
+    let info = info::info(view, &ViewCache::default(), name, domain, visibility, info::HostsFilter::All)?;
+    let tld::NameLocation::Registrable { tld, .. } = tld::locate(view, &info.name)? else {
+        return Err(Refusal::NotServed { name: info.name.to_string() }.into());
+    };
+    let mark = tld::label_entry(view, &tld, &info.name)?;
+    let lifecycle = lifecycle_view(view, by, &info.name, &info.domain, &tld.policy)?;
+    let domain = info.domain;
+    let names = |names: Vec<DomainName>| -> Vec<String> { names.iter().map(ToString::to_string).collect() };
+    let attribute = |host: &HostAttribute| {
+        let addresses = host.addresses.iter().map(ToString::to_string);
+        [host.name.to_string()].into_iter().chain(addresses).collect::<Vec<_>>().join(",")
+    };
+    Ok(DomainView {
+        name: info.name.to_string(),
+        roid: info.roid,
+        statuses: info.statuses.into_iter().map(str::to_owned).collect(),
+        mark: mark.and_then(|mark| mark.kind).map(Into::into),
+        sponsor: info.sponsor,
+        created: DateTime(domain.created),
+        creator: info.creator,
+        updated: domain.updated.map(DateTime),
+        updater: info.updater,
+        expiry: DateTime(domain.expiry),
+        registrant: info.registrant,
+        contacts: info
+            .contacts
+            .into_iter()
+            .map(|(role, handle)| ContactLink { role: role.into(), handle })
+            .collect(),
+        name_servers: [names(info.hosts), domain.attributes.iter().map(attribute).collect()].concat(),
+        subordinate_hosts: names(info.subordinates),
+        ds: domain.ds.iter().map(ds_view).collect(),
+        authinfo_set: domain.authinfo.is_some(),
+        life: lifecycle,
+    })
+}
+
+fn ds_view(ds: &dnssec::Ds) -> DsRecord {
+    DsRecord {
+        key_tag: ds.key_tag,
+        algorithm: ds.algorithm,
+        digest_type: ds.digest_type,
+        digest: ds.digest.iter().map(|byte| format!("{byte:02X}")).collect(),
+    }
+}

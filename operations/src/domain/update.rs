@@ -1,0 +1,209 @@
+//! The operator's commands for existing domains. Each has a reason, which the journal keeps and the sponsor reads in a
+//! message.
+
+use super::{
+    fields::{contact_links, fee_terms, parse_ds_records, parse_name_servers},
+    show::domain_view,
+};
+use crate::{
+    ApiError, ApiErrorKind, ContactLink, Context, DomainView, DsRecord, Mutation, Prepared, Submitted,
+    operation::MutationReply,
+    password::{no_keys, random},
+};
+use registry::{
+    Command, CommandField,
+    crypto::seal,
+    domain::{self, DomainAddRem, Period, PeriodUnit, RestoreOp, SecDnsUpdate, TransferOp, info},
+    types::authinfo::AuthProof,
+};
+use serde::{Deserialize, Serialize};
+use storage::View;
+
+/// Sets and removes server statuses, and changes anything that the sponsor could change.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct UpdateDomain {
+    pub name: String,
+    /// EPP words, such as `serverHold`.
+    pub add: Vec<String>,
+    pub remove: Vec<String>,
+    /// As in [`CreateDomain`](crate::CreateDomain).
+    pub add_name_servers: Vec<String>,
+    pub remove_name_servers: Vec<String>,
+    pub add_ds: Vec<DsRecord>,
+    pub remove_ds: Vec<DsRecord>,
+    /// An empty handle removes the registrant.
+    pub registrant: Option<String>,
+    pub add_contacts: Vec<ContactLink>,
+    pub remove_contacts: Vec<ContactLink>,
+    pub reason: String,
+}
+
+impl Mutation for UpdateDomain {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let reason = self.reason.clone();
+        let update = update_command(&context.view().await?, self)?;
+        Ok(Prepared::with_reason(Command::DomainUpdate(Box::new(update)), reason))
+    }
+}
+
+/// Deletes a domain as its sponsor would, but ignores the clients' prohibitions.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct DeleteDomain {
+    pub name: String,
+    pub reason: String,
+}
+
+impl Mutation for DeleteDomain {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let delete = domain::DomainDelete { name: self.name, cltrid: None };
+        Ok(Prepared::with_reason(Command::DomainDelete(delete), self.reason))
+    }
+}
+
+/// Renews a domain. Its sponsor pays.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct RenewDomain {
+    pub name: String,
+    /// The default is one year.
+    #[serde(default)]
+    pub years: Option<u16>,
+    /// Whether the sponsor pays nothing.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub free: bool,
+    pub reason: String,
+}
+
+impl Mutation for RenewDomain {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let (_, found, _) = info::find(&context.view().await?, context.actor(), &self.name)?;
+        let period = self.years.map(|number| Period { number, unit: PeriodUnit::Year });
+        let renew = domain::DomainRenew { name: self.name, from: found.expiry.date(), period };
+        Ok(Prepared::with_reason(Command::DomainRenew(renew).with_terms(fee_terms(self.free)), self.reason))
+    }
+}
+
+/// Restores a deleted domain at once. The reason also serves as the restore report.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct RestoreDomain {
+    pub name: String,
+    /// Whether the sponsor pays nothing.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub free: bool,
+    pub reason: String,
+}
+
+impl Mutation for RestoreDomain {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let (services, name) = (context.services(), CommandField::Object.parse_name(&self.name)?);
+        let about = seal::SealContext {
+            repository: &services.repository,
+            kind: "restore_report",
+            handle: name.as_str(),
+        };
+        let report = services.keys.seal(&about, random()?, self.reason.as_bytes()).map_err(|_| no_keys())?;
+        let restore = domain::DomainRestore {
+            name: self.name,
+            op: RestoreOp::Report,
+            report: Some(report),
+            change: None,
+        };
+        Ok(Prepared::with_reason(
+            Command::DomainRestore(restore).with_terms(fee_terms(self.free)),
+            self.reason,
+        ))
+    }
+}
+
+/// Approves or rejects a pending transfer instead of the sponsor.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct DecideTransfer {
+    pub name: String,
+    /// `false`: the transfer is rejected.
+    pub approve: bool,
+    pub reason: String,
+}
+
+impl Mutation for DecideTransfer {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let op = if self.approve { TransferOp::Approve } else { TransferOp::Reject };
+        let command = domain::DomainTransfer { name: self.name, op, period: None, proof: AuthProof::Missing };
+        Ok(Prepared::with_reason(Command::DomainTransfer(command), self.reason))
+    }
+}
+
+/// Moves a domain to another registrar, in any state. This adds no year and costs nothing.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct MoveDomain {
+    pub name: String,
+    /// The clID of the new sponsor.
+    pub to: String,
+    pub reason: String,
+}
+
+impl Mutation for MoveDomain {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let command = domain::DomainMove { name: self.name, to: self.to };
+        Ok(Prepared::with_reason(Command::DomainMove(command), self.reason))
+    }
+}
+
+/// Moves a domain to a price class that costs its sponsor no more than the present one.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct SetPriceClass {
+    pub name: String,
+    pub class: String,
+    pub reason: String,
+}
+
+impl Mutation for SetPriceClass {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let command = domain::DomainSetClass { name: self.name, class: self.class };
+        Ok(Prepared::with_reason(Command::DomainSetClass(command), self.reason))
+    }
+}
+
+/// The command was executed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DomainChanged {
+    pub svtrid: String,
+    /// The domain's new state; `None`: the name is free.
+    pub domain: Option<DomainView>,
+}
+
+impl MutationReply for DomainChanged {
+    async fn build(submitted: Submitted, context: &Context) -> Result<DomainChanged, ApiError> {
+        let domain = match domain_view(&context.view().await?, context.actor(), &submitted.command.object()) {
+            Err(error) if error.kind == ApiErrorKind::Refused => None,
+            found => Some(found?),
+        };
+        Ok(DomainChanged { svtrid: submitted.svtrid.to_string(), domain })
+    }
+}
+
+fn update_command(view: &View, request: UpdateDomain) -> Result<domain::DomainUpdate, ApiError> {
+    let name = request.name;
+    let part = |statuses, hosts, contacts| {
+        let hosts = parse_name_servers(view, &name, hosts)?;
+        Ok::<_, ApiError>(DomainAddRem { hosts, contacts: contact_links(contacts), statuses })
+    };
+    let secdns = SecDnsUpdate {
+        add: parse_ds_records(&request.add_ds)?,
+        rem: parse_ds_records(&request.remove_ds)?,
+        ..SecDnsUpdate::default()
+    };
+    Ok(domain::DomainUpdate {
+        add: part(request.add, request.add_name_servers, request.add_contacts)?,
+        rem: part(request.remove, request.remove_name_servers, request.remove_contacts)?,
+        registrant: request.registrant,
+        authinfo: None,
+        secdns: Some(secdns).filter(|secdns| *secdns != SecDnsUpdate::default()),
+        name,
+    })
+}

@@ -1,0 +1,137 @@
+//! Hosts: showing and changing them as the operator.
+
+use crate::{
+    ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, Submitted, operation::MutationReply,
+};
+use registry::{
+    Command,
+    host::{self, HostAddRem, info},
+};
+use serde::{Deserialize, Serialize};
+use std::net::IpAddr;
+use storage::View;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ShowHost {
+    pub name: String,
+}
+
+impl Query for ShowHost {
+    async fn run(self, context: &Context) -> Result<HostView, ApiError> {
+        host_view(&context.view().await?, &self.name)
+    }
+}
+
+/// Creates a host for a registrar.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct CreateHost {
+    pub name: String,
+    /// The registrar that will sponsor it, by clID.
+    pub sponsor: String,
+    #[serde(default)]
+    pub addresses: Vec<IpAddr>,
+    pub reason: String,
+}
+
+impl Mutation for CreateHost {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let sponsor = Some(self.sponsor);
+        let create = host::HostCreate { name: self.name, addresses: self.addresses, sponsor };
+        Ok(Prepared::with_reason(Command::HostCreate(Box::new(create)), self.reason))
+    }
+}
+
+/// Sets and removes server statuses, and changes addresses and the name like the sponsor could.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct UpdateHost {
+    pub name: String,
+    /// EPP words, such as `serverUpdateProhibited`.
+    pub add: Vec<String>,
+    pub remove: Vec<String>,
+    pub add_addresses: Vec<IpAddr>,
+    pub remove_addresses: Vec<IpAddr>,
+    pub new_name: Option<String>,
+    pub reason: String,
+}
+
+impl Mutation for UpdateHost {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let update = host::HostUpdate {
+            name: self.name,
+            add: HostAddRem { addresses: self.add_addresses, statuses: self.add },
+            rem: HostAddRem { addresses: self.remove_addresses, statuses: self.remove },
+            new_name: self.new_name,
+        };
+        Ok(Prepared::with_reason(Command::HostUpdate(Box::new(update)), self.reason))
+    }
+}
+
+/// Deletes a host that no domain uses.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct DeleteHost {
+    pub name: String,
+    pub reason: String,
+}
+
+impl Mutation for DeleteHost {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let delete = Command::HostDelete(host::HostDelete { name: self.name });
+        Ok(Prepared::with_reason(delete, self.reason))
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HostView {
+    pub name: String,
+    pub roid: String,
+    pub statuses: Vec<String>,
+    pub addresses: Vec<IpAddr>,
+    pub sponsor: String,
+    /// Its superordinate domain, if that is in a TLD of this registry.
+    pub below: Option<String>,
+    pub created: DateTime,
+    pub creator: String,
+    pub updated: Option<DateTime>,
+    pub updater: Option<String>,
+}
+
+/// The command was executed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HostChanged {
+    pub svtrid: String,
+    /// The host's new state; `None`: it was deleted.
+    pub host: Option<HostView>,
+}
+
+impl MutationReply for HostChanged {
+    async fn build(submitted: Submitted, context: &Context) -> Result<HostChanged, ApiError> {
+        let new_name =
+            if let Command::HostUpdate(update) = &submitted.command { update.new_name.clone() } else { None };
+        let name = new_name.unwrap_or_else(|| submitted.command.object());
+        let host = match host_view(&context.view().await?, &name) {
+            Err(error) if error.kind == ApiErrorKind::Refused => None,
+            found => Some(found?),
+        };
+        Ok(HostChanged { svtrid: submitted.svtrid.to_string(), host })
+    }
+}
+
+fn host_view(view: &View, name: &str) -> Result<HostView, ApiError> {
+    let info::HostInfo { roid, host, statuses, sponsor, creator, updater } = info::info(view, name)?;
+    Ok(HostView {
+        name: host.name.to_string(),
+        roid,
+        statuses,
+        addresses: host.addresses,
+        sponsor,
+        below: host.superordinate.map(|domain| domain.to_string()),
+        created: DateTime(host.created),
+        creator,
+        updated: host.updated.map(DateTime),
+        updater,
+    })
+}

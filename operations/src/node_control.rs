@@ -1,0 +1,147 @@
+//! What only the node can do: consensus, sealing keys, backups, drills, mail and DNS.
+
+use crate::{
+    BackupStatus, ClusterMembership, ClusterStatus, DigestReport, DrillKind, DrillReport, JobView,
+    SecondaryView,
+};
+use activity::{CommandMatches, CommandQuery};
+use async_trait::async_trait;
+use registry::{DomainName, Timestamp, Unavailable, crypto::keys::KeyFingerprint};
+use std::collections::BTreeMap;
+use storage::View;
+
+/// Why the node could not do something. Its text is shown to the user.
+pub type ControlError = Box<dyn std::error::Error + Send + Sync>;
+
+/// The key epochs that a node has, or why it did not answer.
+pub type NodeKeys = Result<BTreeMap<u32, KeyFingerprint>, String>;
+
+/// The result of an election.
+#[derive(Clone, Copy, Debug)]
+pub struct ElectionRecord {
+    /// When this node learned of it.
+    pub at: Timestamp,
+    pub leader: u64,
+    pub term: u64,
+}
+
+/// The operations' access to their node. The default methods describe a single process without consensus and without
+/// background jobs, as tests and benchmarks run it.
+#[async_trait]
+pub trait NodeControl: Send + Sync {
+    /// The cluster's present state, as this node sees it.
+    async fn cluster_status(&self) -> ClusterStatus;
+
+    /// The last elections since this node started, newest first.
+    fn elections(&self) -> Vec<ElectionRecord> {
+        Vec::new()
+    }
+
+    /// Hands leadership to the voter `to`, or to the most up-to-date one. Returns the id of the new leader.
+    async fn transfer_leader(&self, _to: Option<u64>) -> Result<u64, ControlError> {
+        Err("there is no other voter".into())
+    }
+
+    /// The digests of all members after the same entry.
+    async fn digest(&self, _recompute: bool) -> Result<DigestReport, Unavailable> {
+        Err(Unavailable::NoLeader)
+    }
+
+    /// Accepts the present clocks of this node and of the leader. Returns the new status of this node's clock.
+    async fn accept_clock(&self) -> Result<String, ControlError> {
+        Err(Unavailable::NoLeader.into())
+    }
+
+    /// The members of the cluster as this node knows them, and the present leader.
+    async fn membership(&self) -> ClusterMembership {
+        ClusterMembership::default()
+    }
+
+    /// Removes a node from consensus. Succeeds if it is not a member.
+    async fn remove_node(&self, _id: u64) -> Result<(), ControlError> {
+        Ok(())
+    }
+
+    /// The active background jobs of all nodes, and the nodes that did not answer.
+    async fn jobs(&self) -> (Vec<JobView>, Vec<u64>) {
+        (Vec::new(), Vec::new())
+    }
+
+    /// The commands that registrars sent to any node, newest first, and the nodes that did not answer.
+    async fn command_log(&self, _query: CommandQuery) -> (CommandMatches, Vec<u64>) {
+        Default::default()
+    }
+
+    /// The keys of every voter and standby, by node. The secrets never leave the nodes.
+    async fn node_keys(&self) -> BTreeMap<u64, NodeKeys> {
+        BTreeMap::new()
+    }
+
+    /// Generates a secret for a new epoch and stores it on this node. If the secret that was `proposed` is already here,
+    /// it is used again.
+    async fn generate_key(
+        &self,
+        _epoch: u32,
+        _proposed: Option<KeyFingerprint>,
+    ) -> Result<KeyFingerprint, ControlError> {
+        Err("this node stores no keys".into())
+    }
+
+    /// Copies the secret of an epoch from this node to every voter and standby. Returns the nodes that have it.
+    async fn distribute_key(&self, _epoch: u32) -> Result<Vec<u64>, ControlError> {
+        Err("this node stores no keys".into())
+    }
+
+    /// Starts a backup, unless one is already being made.
+    async fn start_backup(&self) -> Result<BackupStatus, ControlError> {
+        Err("this node makes no backups".into())
+    }
+
+    async fn backup_status(&self) -> Result<BackupStatus, ControlError> {
+        Err("this node makes no backups".into())
+    }
+
+    /// Whether `cluster.toml` allows drills.
+    fn allows_drills(&self) -> bool {
+        false
+    }
+
+    /// Starts a drill that this node watches.
+    async fn start_drill(&self, _kind: DrillKind) -> Result<DrillReport, ControlError> {
+        Err("this node runs no drills".into())
+    }
+
+    /// The last drill that this node watched.
+    fn last_drill(&self) -> Option<DrillReport> {
+        None
+    }
+
+    /// The SMTP server, if the node has one.
+    fn mail_server(&self) -> Option<String> {
+        None
+    }
+
+    async fn test_mail(&self, _to: String) -> Result<(), ControlError> {
+        Err("this node sends no mail".into())
+    }
+
+    /// The state of the providers' name servers, as this node knows it.
+    fn secondaries(&self) -> Vec<SecondaryView> {
+        Vec::new()
+    }
+
+    /// Writes a zone file to `out` in chunks, until `out` returns false.
+    fn zone_file(
+        &self,
+        _view: &View,
+        _zone: &DomainName,
+        _out: &mut dyn FnMut(String) -> bool,
+    ) -> Result<(), ControlError> {
+        Err("this node serves no zones".into())
+    }
+
+    /// The name of the catalog zone of a repository; empty if the node serves no zones.
+    fn catalog_zone(&self, _repository: &str) -> String {
+        String::new()
+    }
+}

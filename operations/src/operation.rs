@@ -1,0 +1,155 @@
+//! The four kinds of operations, and what they produce.
+
+use crate::{ApiError, ApiErrorKind, Context};
+use bytes::Bytes;
+use registry::{Actor, Command, Reply, SvTrid, auth::Permission};
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use std::{future::Future, io};
+use tokio::sync::mpsc;
+
+/// A request that staff can send. The struct is the request's body. Only the catalog implements this trait.
+pub trait Operation: Serialize + DeserializeOwned + Send + 'static {
+    /// The route below [`ROUTE_PREFIX`], such as `tld/create`.
+    const NAME: &'static str;
+    const KIND: OperationKind;
+    /// The caller needs one of these. If there are none, every user may send the request. The registry's rules check each
+    /// command again.
+    const PERMISSIONS: &'static [Permission];
+    /// The response's body; `String` for a [`Stream`].
+    type Reply: Serialize + DeserializeOwned + Send;
+}
+
+/// The trait that executes an operation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum OperationKind {
+    Query,
+    Mutation,
+    Workflow,
+    Stream,
+}
+
+/// An operation that only reads.
+pub trait Query: Operation {
+    fn run(self, context: &Context) -> impl Future<Output = Result<Self::Reply, ApiError>> + Send;
+}
+
+/// An action that is one command of the registry. The API submits the command at once; the panel shows a preview first.
+pub trait Mutation: Send + Sized {
+    /// Builds the command. This changes nothing.
+    fn prepare(self, context: &Context) -> impl Future<Output = Result<Prepared, ApiError>> + Send;
+}
+
+/// An operation that has several steps, or acts on the node. If one command is at its center, it is also a [`Mutation`].
+pub trait Workflow: Operation {
+    fn execute(self, context: &Context) -> impl Future<Output = Result<Self::Reply, ApiError>> + Send;
+}
+
+/// An operation whose response is text of any length, sent while it is being generated.
+pub trait Stream: Operation {
+    fn stream(self, context: &Context) -> impl Future<Output = Result<Chunks, ApiError>> + Send;
+}
+
+/// The text of a [`Stream`]. After an error it is incomplete.
+pub type Chunks = mpsc::Receiver<io::Result<Bytes>>;
+
+/// The maximum length of a reason, in characters. Registrars read it in a message.
+const REASON_MAX: usize = 255;
+
+/// A command that is ready to be previewed or submitted.
+#[derive(Clone, Debug)]
+pub struct Prepared {
+    pub command: Command,
+    /// For the journal, and for the registrars that are notified; may be empty.
+    pub reason: String,
+    requires_reason: bool,
+}
+
+impl Prepared {
+    pub fn new(command: Command) -> Prepared {
+        Prepared::with_optional_reason(command, String::new())
+    }
+
+    /// A command that [`Context::submit`] accepts only with a reason.
+    pub fn with_reason(command: Command, reason: String) -> Prepared {
+        Prepared { command, reason, requires_reason: true }
+    }
+
+    pub fn with_optional_reason(command: Command, reason: String) -> Prepared {
+        Prepared { command, reason, requires_reason: false }
+    }
+
+    /// `actor` with the reason of this command.
+    pub(crate) fn issuer(&self, actor: &Actor) -> Result<Actor, ApiError> {
+        if self.requires_reason && self.reason.trim().is_empty() {
+            let message = "say why: the journal keeps the reason, and the registrar is told";
+            return Err(ApiError::bad_request("reason", message));
+        }
+        with_valid_reason(actor, &self.reason)
+    }
+}
+
+/// `actor` with a reason, which must be one short line.
+pub(crate) fn with_valid_reason(actor: &Actor, reason: &str) -> Result<Actor, ApiError> {
+    let reason = reason.trim();
+    if reason.chars().count() > REASON_MAX || reason.chars().any(char::is_control) {
+        let message = format!("a reason is one line of {REASON_MAX} characters at most");
+        return Err(ApiError::bad_request("reason", message));
+    }
+    Ok(actor.with_reason(reason))
+}
+
+/// A command that was executed, or stored for approval.
+#[derive(Clone, Debug)]
+pub struct Submitted {
+    pub command: Command,
+    pub svtrid: SvTrid,
+    pub reply: Reply,
+}
+
+impl Submitted {
+    /// The number of the approval that the command waits for.
+    pub fn approval(&self) -> Option<u64> {
+        if let Reply::ApprovalRequested { number, .. } = self.reply { Some(number) } else { None }
+    }
+
+    /// Turns a command that waits for approval into an error of the kind [`ApiErrorKind::Waiting`].
+    pub(crate) fn executed(self) -> Result<Submitted, ApiError> {
+        let Reply::ApprovalRequested { number, until } = self.reply else { return Ok(self) };
+        let message = format!(
+            "this needs a second person: it waits as approval {number}, until {until}. To approve it, they run \
+             `namingo-admin approval approve {number}`"
+        );
+        Err(ApiError::new(ApiErrorKind::Waiting, "waits_for_approval", message))
+    }
+
+    pub(crate) fn receipt(&self) -> Receipt {
+        Receipt { svtrid: self.svtrid.to_string() }
+    }
+
+    /// The error for a reply that belongs to another kind of command, which is a bug.
+    pub(crate) fn unexpected(&self) -> ApiError {
+        let Submitted { svtrid, reply, .. } = self;
+        let message = format!("{svtrid} was done, with the answer of another command: {reply:?}");
+        ApiError::new(ApiErrorKind::Internal, "internal", message)
+    }
+}
+
+/// The reply of a [`Mutation`].
+pub(crate) trait MutationReply: Sized {
+    /// Whether the reply can say that the command waits for approval. Otherwise an error says it.
+    const REPORTS_APPROVAL: bool = false;
+
+    fn build(submitted: Submitted, context: &Context) -> impl Future<Output = Result<Self, ApiError>> + Send;
+}
+
+/// The response to a write without further data.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Receipt {
+    pub svtrid: String,
+}
+
+impl MutationReply for Receipt {
+    async fn build(submitted: Submitted, _: &Context) -> Result<Receipt, ApiError> {
+        Ok(submitted.receipt())
+    }
+}

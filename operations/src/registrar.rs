@@ -1,0 +1,390 @@
+//! Registrars and their credentials.
+
+use crate::{
+    ApiError, CertificateView, Context, DateTime, Mutation, Prepared, Query, Secret, Submitted,
+    certificate::{certificate_view, parse_certificate, parse_fingerprint, parse_networks},
+    context::scan,
+    operation::MutationReply,
+};
+use registry::{
+    Command, CommandField, Refusal, Reply,
+    registrar::{self, AccessChange, Edit, PostalAddress, Registrar, RegistrarProfile, SESSIONS_DEFAULT},
+};
+use serde::{Deserialize, Serialize};
+
+/// Creates a registrar.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct CreateRegistrar {
+    /// The clID, 3 to 16 characters.
+    pub handle: String,
+    /// The public name.
+    pub name: String,
+    #[serde(default)]
+    pub iana_id: Option<u32>,
+    #[serde(default)]
+    pub url: Option<String>,
+    #[serde(default)]
+    pub whois_server: Option<String>,
+    #[serde(default)]
+    pub rdap_url: Option<String>,
+    #[serde(default)]
+    pub abuse_email: Option<String>,
+    #[serde(default)]
+    pub abuse_phone: Option<String>,
+    #[serde(default)]
+    pub address: Option<RegistrarAddress>,
+    #[serde(default)]
+    pub phone: Option<String>,
+    #[serde(default)]
+    pub fax: Option<String>,
+    #[serde(default)]
+    pub email: Option<String>,
+    /// The client certificate that it must use at login: in PEM, or its SHA-256 fingerprint (64 hexadecimal digits,
+    /// colons allowed). A fingerprint doesn't say when the certificate ends.
+    #[serde(default)]
+    pub certificate: Option<String>,
+    /// Networks or addresses that it may connect from; empty: anywhere.
+    #[serde(default)]
+    pub allow_from: Vec<String>,
+    /// How many EPP sessions it may have on one node; the default is 100.
+    #[serde(default)]
+    pub sessions_max: Option<u32>,
+    /// 8 to 128 characters. Clients without loginSec-1.0 can only send 16.
+    pub password: Secret,
+}
+
+impl Mutation for CreateRegistrar {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let certificate = self.certificate.as_deref().map(parse_certificate).transpose()?;
+        let allow_from = parse_networks(&self.allow_from)?;
+        let password = context.services().hasher.seal_for_registrar(&self.handle, self.password).await?;
+        let create = registrar::RegistrarCreate {
+            handle: self.handle,
+            profile: RegistrarProfile {
+                name: self.name,
+                iana_id: self.iana_id,
+                url: self.url,
+                whois_server: self.whois_server,
+                rdap_url: self.rdap_url,
+                abuse_email: self.abuse_email,
+                abuse_phone: self.abuse_phone,
+                address: self.address.map(parse_address),
+                phone: self.phone,
+                fax: self.fax,
+                email: self.email,
+            },
+            password,
+            certificate,
+            allow_from,
+            sessions_max: self.sessions_max.unwrap_or(SESSIONS_DEFAULT),
+        };
+        Ok(Prepared::new(Command::RegistrarCreate(Box::new(create))))
+    }
+}
+
+/// Changes a registrar. Absent fields stay as they are. An empty text, or IANA id 0, clears a field.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct UpdateRegistrar {
+    pub handle: String,
+    pub name: Option<String>,
+    pub iana_id: Option<u32>,
+    pub url: Option<String>,
+    pub whois_server: Option<String>,
+    pub rdap_url: Option<String>,
+    pub abuse_email: Option<String>,
+    pub abuse_phone: Option<String>,
+    /// Replaces the whole address.
+    pub address: Option<RegistrarAddress>,
+    pub phone: Option<String>,
+    pub fax: Option<String>,
+    pub email: Option<String>,
+    /// Makes this the only accepted certificate, as in [`CreateRegistrar`]; empty: none is required any more.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub certificate: Option<String>,
+    /// Adds an accepted certificate, as in [`CreateRegistrar`].
+    pub add_certificate: Option<String>,
+    /// Revokes a certificate: its sessions end on all nodes.
+    pub withdraw_certificate: Option<String>,
+    /// Removes all certificates, so that none is required any more.
+    pub no_certificate: bool,
+    /// Adds networks that it may connect from.
+    pub allow_from: Vec<String>,
+    /// Removes networks from the list: sessions from there end on all nodes.
+    pub disallow_from: Vec<String>,
+    /// Clears the list, so that it may connect from anywhere.
+    pub allow_from_anywhere: bool,
+    pub sessions_max: Option<u32>,
+    /// Whether its new domains have contacts, in TLDs with `data = "registrar"`.
+    pub maximum_data: Option<bool>,
+    /// Whether the registry accepts its attestations that it has verified registrants.
+    pub attests: Option<bool>,
+    /// Whether it may add a status that is set, and remove one that is not.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub status_tolerance: Option<bool>,
+}
+
+impl Mutation for UpdateRegistrar {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let access = access_change(&self)?;
+        let update = registrar::RegistrarUpdate {
+            handle: self.handle,
+            name: self.name,
+            iana_id: self.iana_id.map(|id| Some(id).filter(|id| *id > 0)),
+            url: edit(self.url),
+            whois_server: edit(self.whois_server),
+            rdap_url: edit(self.rdap_url),
+            abuse_email: edit(self.abuse_email),
+            abuse_phone: edit(self.abuse_phone),
+            address: self.address.map(|given| Some(parse_address(given))),
+            phone: edit(self.phone),
+            fax: edit(self.fax),
+            email: edit(self.email),
+            access,
+            sessions_max: self.sessions_max,
+            maximum_data: self.maximum_data,
+            attests: self.attests,
+            status_tolerance: self.status_tolerance,
+        };
+        Ok(Prepared::new(Command::RegistrarUpdate(Box::new(update))))
+    }
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ListRegistrars {}
+
+impl Query for ListRegistrars {
+    async fn run(self, context: &Context) -> Result<Vec<RegistrarView>, ApiError> {
+        let mut all = registrar::all(&context.view().await?)?;
+        all.sort_by_cached_key(|(_, registrar)| registrar::fold_handle(&registrar.handle));
+        Ok(all.into_iter().map(|(_, registrar)| to_view(registrar)).collect())
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ShowRegistrar {
+    pub handle: String,
+}
+
+impl Query for ShowRegistrar {
+    async fn run(self, context: &Context) -> Result<RegistrarView, ApiError> {
+        let found = registrar::by_handle(&context.view().await?, &self.handle)?;
+        let (_, registrar) =
+            found.ok_or(Refusal::NotFound { about: CommandField::Object, object: self.handle })?;
+        Ok(to_view(registrar))
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct SetRegistrarPassword {
+    pub handle: String,
+    pub password: Secret,
+}
+
+impl Mutation for SetRegistrarPassword {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let password = context.services().hasher.seal_for_registrar(&self.handle, self.password).await?;
+        let change = registrar::RegistrarPassword { handle: self.handle, password };
+        Ok(Prepared::new(Command::RegistrarPassword(Box::new(change))))
+    }
+}
+
+/// Suspends a registrar and ends its sessions on all nodes. If it is already suspended, only the note changes.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct SuspendRegistrar {
+    pub handle: String,
+    /// For operators; at most 255 characters.
+    #[serde(default)]
+    pub note: String,
+}
+
+impl Mutation for SuspendRegistrar {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let suspend = registrar::RegistrarSuspend { handle: self.handle, note: self.note };
+        Ok(Prepared::new(Command::RegistrarSuspend(suspend)))
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ResumeRegistrar {
+    pub handle: String,
+}
+
+impl Mutation for ResumeRegistrar {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let resume = registrar::RegistrarResume { handle: self.handle };
+        Ok(Prepared::new(Command::RegistrarResume(resume)))
+    }
+}
+
+/// Moves everything that a registrar has to another one, a batch with each request.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct MovePortfolio {
+    pub from: String,
+    pub to: String,
+    pub reason: String,
+}
+
+impl Mutation for MovePortfolio {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let step = registrar::RegistrarMoveAll { from: self.from, to: self.to };
+        let checked = step.clone();
+        scan(context.view().await?, move |view| Ok(checked.check_prices(view)?)).await?;
+        Ok(Prepared::with_reason(Command::RegistrarMoveAll(step), self.reason))
+    }
+}
+
+/// How much was moved since the first request.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PortfolioMoved {
+    pub domains: u64,
+    pub contacts: u64,
+    /// Only external hosts. Subordinate hosts move together with their domains.
+    pub hosts: u64,
+    /// Whether to send the request again. It continues from there, even after a pause.
+    pub more: bool,
+}
+
+impl MutationReply for PortfolioMoved {
+    async fn build(submitted: Submitted, _: &Context) -> Result<PortfolioMoved, ApiError> {
+        let Reply::RegistrarMoved { domains, contacts, hosts, more } = submitted.reply else {
+            return Err(submitted.unexpected());
+        };
+        Ok(PortfolioMoved { domains, contacts, hosts, more })
+    }
+}
+
+/// A registrar's postal address.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct RegistrarAddress {
+    /// One to three lines.
+    pub street: Vec<String>,
+    pub city: String,
+    #[serde(default)]
+    pub state: Option<String>,
+    #[serde(default)]
+    pub postal_code: Option<String>,
+    /// ISO 3166-1 alpha-2.
+    pub country: String,
+}
+
+/// When a registrar was suspended, and the operator's note.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SuspensionView {
+    pub since: DateTime,
+    pub note: String,
+}
+
+/// A registrar without its credentials.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RegistrarView {
+    pub handle: String,
+    pub name: String,
+    pub iana_id: Option<u32>,
+    pub url: Option<String>,
+    pub whois_server: Option<String>,
+    pub rdap_url: Option<String>,
+    pub abuse_email: Option<String>,
+    pub abuse_phone: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub address: Option<RegistrarAddress>,
+    pub phone: Option<String>,
+    pub fax: Option<String>,
+    pub email: Option<String>,
+    /// The fingerprint of the certificate that was added last; `None`: none is required.
+    #[serde(default)]
+    pub certificate: Option<String>,
+    /// It must use one of these at login; empty: none is required.
+    pub certificates: Vec<CertificateView>,
+    /// Networks that it may connect from; empty: anywhere.
+    pub allow_from: Vec<String>,
+    pub created: DateTime,
+    pub updated: Option<DateTime>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub suspended: Option<SuspensionView>,
+    /// How many EPP sessions it may have on one node.
+    pub sessions_max: u32,
+    /// Whether its domains have contacts, in TLDs with `data = "registrar"`.
+    #[serde(default)]
+    pub maximum_data: bool,
+    /// Whether the registry accepts its attestations that it has verified registrants.
+    #[serde(default)]
+    pub attests: bool,
+    /// Whether it may add a status that is set, and remove one that is not.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub status_tolerance: bool,
+}
+
+/// An empty text clears the field.
+fn edit(text: Option<String>) -> Edit<String> {
+    text.map(|text| Some(text).filter(|text| !text.is_empty()))
+}
+
+fn to_view(registrar: Registrar) -> RegistrarView {
+    let profile = registrar.profile;
+    RegistrarView {
+        handle: registrar.handle,
+        name: profile.name,
+        iana_id: profile.iana_id,
+        url: profile.url,
+        whois_server: profile.whois_server,
+        rdap_url: profile.rdap_url,
+        abuse_email: profile.abuse_email,
+        abuse_phone: profile.abuse_phone,
+        address: profile.address.map(address_view),
+        phone: profile.phone,
+        fax: profile.fax,
+        email: profile.email,
+        certificate: registrar.certificates.last().map(|newest| certificate_view(newest).fingerprint),
+        certificates: registrar.certificates.iter().map(certificate_view).collect(),
+        allow_from: registrar.allow_from.iter().map(ToString::to_string).collect(),
+        created: DateTime(registrar.created),
+        updated: registrar.updated.map(DateTime),
+        suspended: registrar.suspended.map(|s| SuspensionView { since: DateTime(s.since), note: s.note }),
+        sessions_max: registrar.sessions_max,
+        maximum_data: registrar.maximum_data,
+        attests: registrar.attests,
+        status_tolerance: registrar.status_tolerance,
+    }
+}
+
+fn parse_address(s: RegistrarAddress) -> PostalAddress {
+    let RegistrarAddress { street, city, state, postal_code, country } = s;
+    // ISO 3166-1 codes are upper case
+    PostalAddress { street, city, state, postal_code, country: country.to_ascii_uppercase() }
+}
+
+fn address_view(a: PostalAddress) -> RegistrarAddress {
+    let PostalAddress { street, city, state, postal_code, country } = a;
+    RegistrarAddress { street, city, state, postal_code, country }
+}
+
+fn access_change(update: &UpdateRegistrar) -> Result<AccessChange, ApiError> {
+    let replaces = update.certificate.is_some();
+    let edits = update.add_certificate.is_some() || update.withdraw_certificate.is_some();
+    if replaces && (edits || update.no_certificate) {
+        let reason = "certificate replaces all certificates: send it without add_certificate, withdraw_certificate \
+                   and no_certificate";
+        return Err(ApiError::bad_request("certificate", reason));
+    }
+    let replacement = update.certificate.as_deref().filter(|text| !text.is_empty());
+    Ok(AccessChange {
+        add_certificate: replacement
+            .or(update.add_certificate.as_deref())
+            .map(parse_certificate)
+            .transpose()?,
+        withdraw_certificate: update.withdraw_certificate.as_deref().map(parse_fingerprint).transpose()?,
+        no_certificate: replaces || update.no_certificate,
+        allow_from: parse_networks(&update.allow_from)?,
+        disallow_from: parse_networks(&update.disallow_from)?,
+        allow_from_anywhere: update.allow_from_anywhere,
+    })
+}

@@ -1,0 +1,74 @@
+//! The settings for verification, mail and disclosure that hold in all TLDs.
+
+use crate::{ApiError, Context, Query, Workflow};
+use registry::{
+    Command,
+    tld::repository::{self, RepositorySettings},
+};
+use serde::{Deserialize, Serialize};
+
+/// Shows the settings that hold for the registrants of all TLDs.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ShowSettings {}
+
+impl Query for ShowSettings {
+    async fn run(self, context: &Context) -> Result<SettingsView, ApiError> {
+        Ok(settings_view(&repository::load(&context.view().await?)?.settings))
+    }
+}
+
+/// Changes some settings; the others stay as they are.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct UpdateSettings {
+    pub email_change_hours: Option<u16>,
+    pub mails_a_day: Option<u8>,
+    pub quiet_days: Option<u16>,
+    pub open_requests: Option<u16>,
+    /// Replaces the whole list.
+    pub mail_domains: Option<Vec<String>>,
+}
+
+impl Workflow for UpdateSettings {
+    async fn execute(self, context: &Context) -> Result<SettingsView, ApiError> {
+        let old = repository::load(&context.view().await?)?.settings;
+        let domains =
+            self.mail_domains.map(|all| all.iter().map(|one| one.to_ascii_lowercase().into()).collect());
+        let settings = RepositorySettings {
+            email_change_hours: self.email_change_hours.unwrap_or(old.email_change_hours),
+            mails_a_day: self.mails_a_day.unwrap_or(old.mails_a_day),
+            quiet_days: self.quiet_days.unwrap_or(old.quiet_days),
+            open_requests: self.open_requests.unwrap_or(old.open_requests),
+            mail_domains: domains.unwrap_or(old.mail_domains),
+        };
+        let set = repository::SettingsSet { settings: settings.clone() };
+        context.write(Command::SettingsSet(Box::new(set))).await?;
+        Ok(settings_view(&settings))
+    }
+}
+
+/// The settings that hold for the registrants of all TLDs.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SettingsView {
+    /// How long a new e-mail address waits for its confirmation. 0: it counts at once.
+    pub email_change_hours: u16,
+    /// How many mails one address gets in a day.
+    pub mails_a_day: u8,
+    /// How long a registrant may not learn of a disclosure, if an authority asked for silence.
+    pub quiet_days: u16,
+    /// How many requests for disclosure one user without an account can have under way.
+    pub open_requests: u16,
+    /// Domains of throwaway mailboxes.
+    pub mail_domains: Vec<String>,
+}
+
+fn settings_view(settings: &RepositorySettings) -> SettingsView {
+    SettingsView {
+        email_change_hours: settings.email_change_hours,
+        mails_a_day: settings.mails_a_day,
+        quiet_days: settings.quiet_days,
+        open_requests: settings.open_requests,
+        mail_domains: settings.mail_domains.iter().map(ToString::to_string).collect(),
+    }
+}

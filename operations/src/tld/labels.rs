@@ -1,0 +1,212 @@
+//! The labels of a TLD that are reserved or blocked.
+
+use super::manage::find_tld;
+use crate::{ApiError, ApiErrorKind, Context, DateTime, Query, Submitted, Workflow, context::scan};
+use futures_util::{StreamExt, stream};
+use registry::{
+    Command, Reply,
+    tld::{self, ReserveLabel, UnreserveLabel},
+};
+use serde::{Deserialize, Serialize};
+use std::fmt;
+
+/// How many labels are processed at the same time: enough to fill the log's batches, but few compared to the commands
+/// of registrars.
+const CONCURRENCY: usize = 16;
+/// How many labels a page has.
+const PAGE: usize = 1000;
+
+/// Who can register a listed label: only the operator, nobody, or somebody with a token for it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum ReservationKind {
+    Reserved,
+    Blocked,
+    Token,
+}
+
+impl From<tld::ReservationType> for ReservationKind {
+    fn from(kind: tld::ReservationType) -> ReservationKind {
+        match kind {
+            tld::ReservationType::Reserved => ReservationKind::Reserved,
+            tld::ReservationType::Blocked => ReservationKind::Blocked,
+            tld::ReservationType::Token => ReservationKind::Token,
+        }
+    }
+}
+
+impl From<ReservationKind> for tld::ReservationType {
+    fn from(kind: ReservationKind) -> tld::ReservationType {
+        match kind {
+            ReservationKind::Reserved => tld::ReservationType::Reserved,
+            ReservationKind::Blocked => tld::ReservationType::Blocked,
+            ReservationKind::Token => tld::ReservationType::Token,
+        }
+    }
+}
+
+impl fmt::Display for ReservationKind {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            ReservationKind::Reserved => "reserved",
+            ReservationKind::Blocked => "blocked",
+            ReservationKind::Token => "reserved for a token",
+        })
+    }
+}
+
+/// Reserves or blocks labels. A label that already is so gets the new note. Registered names stay registered.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ReserveLabels {
+    pub name: String,
+    pub kind: ReservationKind,
+    /// At most [`ReserveLabels::LABELS_MAX`].
+    pub labels: Vec<String>,
+    #[serde(default)]
+    pub note: String,
+}
+
+impl ReserveLabels {
+    /// How many labels one request can have. Send longer lists in parts.
+    pub const LABELS_MAX: usize = 1000;
+}
+
+impl Workflow for ReserveLabels {
+    async fn execute(self, context: &Context) -> Result<LabelsChanged, ApiError> {
+        let tld = canonical_tld(context, &self.name).await?;
+        let (kind, note) = (self.kind.into(), self.note);
+        let commands = self.labels.into_iter().map(|label| {
+            let command = ReserveLabel { tld: tld.clone(), label: label.clone(), kind, note: note.clone() };
+            (label, Command::ReserveLabel(command))
+        });
+        write_each_label(context, commands).await
+    }
+}
+
+/// Removes reservations or blocks.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ReleaseLabels {
+    pub name: String,
+    pub kind: ReservationKind,
+    /// At most [`ReserveLabels::LABELS_MAX`].
+    pub labels: Vec<String>,
+}
+
+impl Workflow for ReleaseLabels {
+    async fn execute(self, context: &Context) -> Result<LabelsChanged, ApiError> {
+        let (tld, kind) = (canonical_tld(context, &self.name).await?, self.kind.into());
+        let commands = self.labels.into_iter().map(|label| {
+            let command = UnreserveLabel { tld: tld.clone(), label: label.clone(), kind };
+            (label, Command::UnreserveLabel(command))
+        });
+        write_each_label(context, commands).await
+    }
+}
+
+/// How many labels were changed, and which were rejected.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LabelsChanged {
+    pub done: u64,
+    /// The changed labels whose names are registered.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub registered: Vec<String>,
+    pub rejected: Vec<RejectedLabel>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RejectedLabel {
+    pub label: String,
+    pub failure: ApiError,
+}
+
+/// Lists the reserved, blocked and premium labels of a TLD in order, page by page.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ListLabels {
+    pub name: String,
+    /// The last label of the previous page.
+    #[serde(default)]
+    pub after: Option<String>,
+}
+
+impl Query for ListLabels {
+    async fn run(self, context: &Context) -> Result<LabelPage, ApiError> {
+        scan(context.view().await?, move |view| {
+            let (_, tld) = find_tld(view, &self.name)?;
+            let mut marks = Vec::new();
+            for item in tld::label_entries(view, tld.id, self.after.unwrap_or_default())?.take(PAGE + 1) {
+                let (label, mark) = item?;
+                let (kind, class) = (mark.kind.map(ReservationKind::from), mark.class.map(Into::into));
+                marks.push(LabelView { label, kind, since: DateTime(mark.since), note: mark.note, class });
+            }
+            let more = marks.len() > PAGE;
+            marks.truncate(PAGE);
+            Ok(LabelPage { marks, more })
+        })
+        .await
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LabelPage {
+    pub marks: Vec<LabelView>,
+    pub more: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LabelView {
+    pub label: String,
+    /// `None`: the name is free, and only its price differs.
+    pub kind: Option<ReservationKind>,
+    pub since: DateTime,
+    pub note: String,
+    /// Its price class, unless it is `standard`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub class: Option<String>,
+}
+
+/// Checks the TLD's name once, so that the error is not repeated for each label.
+async fn canonical_tld(context: &Context, text: &str) -> Result<String, ApiError> {
+    find_tld(&context.view().await?, text).map(|(name, _)| name.to_string())
+}
+
+/// Sends one command per label, several at a time. A refused label doesn't stop the others; an unavailable cluster
+/// does.
+async fn write_each_label(
+    context: &Context,
+    commands: impl ExactSizeIterator<Item = (String, Command)> + Send,
+) -> Result<LabelsChanged, ApiError> {
+    let max = ReserveLabels::LABELS_MAX;
+    if commands.len() > max {
+        return Err(ApiError::bad_request("too_many_labels", format!("at most {max} labels at a time")));
+    }
+    let work: Vec<_> = commands
+        .map(|(label, command)| {
+            let context = context.clone();
+            async move { (label, context.write(command).await) }
+        })
+        .collect();
+    let mut results = stream::iter(work).buffered(CONCURRENCY);
+    let mut marked = LabelsChanged::default();
+    while let Some((label, result)) = results.next().await {
+        match result {
+            Ok(Submitted { reply, .. }) => {
+                marked.done += 1;
+                if reply == (Reply::LabelReserved { registered: true }) {
+                    marked.registered.push(label);
+                }
+            }
+            Err(error) if error.kind == ApiErrorKind::Refused => {
+                marked.rejected.push(RejectedLabel { label, failure: error });
+            }
+            Err(error) => {
+                let message =
+                    format!("at label {label:?}, after {} were done: {}", marked.done, error.message);
+                return Err(ApiError { message, ..error });
+            }
+        }
+    }
+    Ok(marked)
+}

@@ -1,0 +1,77 @@
+//! Finds the errors in a file that depend on the registry's state. A rule would stop at the first one, and knows no lines.
+
+use super::lints;
+use crate::{ApiError, FileDiagnostic, PolicyFile};
+use registry::{
+    Actor, DomainName, Refusal, RuleError, Timestamp,
+    tld::{self, Policy, PriceComparison, early_rise},
+};
+use std::cmp::Reverse;
+use storage::{Read, View};
+
+/// `old` is `None` for a new TLD.
+pub(crate) fn find(
+    view: &View,
+    by: &Actor,
+    zone: &DomainName,
+    old: Option<&Policy>,
+    file: &PolicyFile,
+) -> Result<Vec<FileDiagnostic>, ApiError> {
+    let (new, now) = (&file.policy, Timestamp(view.header().state_time));
+    let mut diagnostics =
+        file.locate(&[new.conflicts(view, old, now)?, lints::check(old, new, now)].concat());
+    let Some(old) = old else { return Ok(diagnostics) };
+    if (old.icann || new.icann || by.ensure_reason().is_err())
+        && file.is_parsed("price")
+        && file.is_parsed("phases")
+    {
+        diagnostics.extend(early_increases(view, old, file, now)?);
+    }
+    if tld::KEYS.iter().all(|key| file.is_parsed(key.name)) {
+        diagnostics
+            .extend(tld::first_obstacle(view, zone, old, new)?.map(|refusal| locate_refusal(file, &refusal)));
+    }
+    Ok(diagnostics)
+}
+
+/// One diagnostic for each row that raises a price too soon. It names the price that needs the longest notice.
+fn early_increases(
+    view: &View,
+    old: &Policy,
+    file: &PolicyFile,
+    now: Timestamp,
+) -> Result<Vec<FileDiagnostic>, ApiError> {
+    let all = match PriceComparison::new(old, &file.policy, now).all(view) {
+        Err(RuleError::Refused(refusal)) => return Ok(vec![locate_refusal(file, &refusal)]),
+        all => all?,
+    };
+    let mut changes: Vec<_> =
+        all.iter().flat_map(|(kind, changes)| changes.iter().map(move |change| (kind, change))).collect();
+    changes.sort_by_key(|(_, change)| (Reverse(change.notice_days(old)), change.years));
+    let sooner = if old.icann || file.policy.icann { "" } else { "; sooner only with --reason" };
+    let mut diagnostics: Vec<FileDiagnostic> = Vec::new();
+    for (kind, change) in changes {
+        let Some(refusal) = early_rise(old, now, [change]) else { continue };
+        let buyer = kind.buyer();
+        let market = file.policy.pricing(kind.currency, &buyer, change.from);
+        let parts = market.parts(&change.class, change.column, change.years).unwrap_or_default();
+        let line = parts.last().and_then(|part| file.row_line("price", part.row.into()));
+        let line = line.unwrap_or_else(|| file.line("price"));
+        // a row with another error may only seem to raise a price
+        if file.diagnostics.iter().chain(&diagnostics).all(|known| known.line != line) {
+            diagnostics.push(FileDiagnostic::at(line, format!("{refusal}{sooner}")));
+        }
+    }
+    Ok(diagnostics)
+}
+
+/// A rule's refusal, at the key that it is about.
+pub(crate) fn locate_refusal(file: &PolicyFile, refusal: &Refusal) -> FileDiagnostic {
+    match refusal {
+        Refusal::TldInvalid { field, reason } if file.has(field) => {
+            file.diagnostic(field, reason.strip_prefix("must ").unwrap_or(&format!("be {reason}")))
+        }
+        Refusal::PriceNotice { .. } => FileDiagnostic::at(file.line("price"), refusal.to_string()),
+        refusal => FileDiagnostic::at(file.line("zone"), refusal.to_string()),
+    }
+}

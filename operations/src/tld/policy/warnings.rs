@@ -1,0 +1,166 @@
+//! Warnings about a policy change: consequences that are easy to miss, who is notified, and what the change needs.
+
+use super::diff::pluralize;
+use registry::{
+    DomainName, Timestamp,
+    billing::{Currency, PriceScope, Promotion, SUNRISE},
+    host,
+    tld::{self, AtExpiry, Policy, PriceComparison, early_rise},
+};
+use std::{cmp::Reverse, collections::BTreeSet};
+use storage::{Read, StorageError, View};
+
+/// Warnings about a change from `old` to `new`.
+pub(crate) fn general(old: &Policy, new: &Policy) -> Vec<String> {
+    let has_own = |policy: &Policy| {
+        policy.price.iter().any(|row| row.whom != PriceScope::Everybody && row.renew.is_some())
+    };
+    let lowers =
+        |(currency, max): &(Currency, i64)| old.fee_over.get(*currency).is_none_or(|before| *max < before);
+    let all = [
+        (new.icann && has_own(new), "The contract with ICANN wants one renewal price for all registrars."),
+        (
+            old.at_expiry == AtExpiry::Renew && new.at_expiry == AtExpiry::Hold,
+            "Names were sold with automatic renewal. Announce its end a year before.",
+        ),
+        (
+            new.is_priced() && new.fee_over.0.iter().any(lowers),
+            "Commands that cost more than the new fee_over fail at once unless they name their fee.",
+        ),
+        (
+            old.dns.servers != new.dns.servers && !new.dns.servers.is_empty(),
+            "Ask the parent zone for a delegation to the new name servers.",
+        ),
+    ];
+    all.into_iter().filter(|(is, _)| *is).map(|(_, warning)| warning.to_owned()).collect()
+}
+
+/// Warns of changes that make registrars pay more, although no price rises. They get no message about these.
+pub(crate) fn hidden_price_increases(
+    view: &View,
+    old: &Policy,
+    new: &Policy,
+    now: Timestamp,
+) -> Result<Vec<String>, StorageError> {
+    let (before, mut warnings) = (tld::payers(view, old)?, Vec::new());
+    if before.is_empty() {
+        return Ok(warnings);
+    }
+    let (was, is) = (old.notice_days, new.notice_days);
+    if is.create < was.create || is.renew < was.renew {
+        warnings.push("Later price increases will need less notice than registrars can count on now.".into());
+    }
+    if let Some(early) = new.early_access.as_ref().filter(|_| new.early_access != old.early_access)
+        && now < early.until()
+        && early.from < now.plus_days(was.create)
+    {
+        let days = was.create;
+        warnings
+            .push(format!("Early access changes what a create costs with less than {days} days of notice."));
+    }
+    for running in old.promotion.iter().filter(|one| one.from <= now && now < one.until) {
+        let is_kept = |one: &Promotion| {
+            Promotion { until: running.until, ..one.clone() } == *running && one.until >= running.until
+        };
+        if !new.promotion.iter().any(is_kept) {
+            let (name, last) = (&running.name, running.until.plus_ms(-1).date());
+            warnings
+                .push(format!("The promotion {name} is running, and registrars count on it until {last}."));
+        }
+    }
+    let has_moved = |(id, is): &&(u64, Currency)| before.iter().any(|(known, was)| known == id && was != is);
+    let moved = tld::payers(view, new)?.iter().filter(has_moved).count();
+    if moved > 0 {
+        let whom = pluralize(moved as u64, "registrar");
+        warnings.push(format!(
+            "At once, {whom} will pay in another currency, at its prices and from its account."
+        ));
+    }
+    Ok(warnings)
+}
+
+/// Warns of the times before and between the phases of a launch. The TLD is open then, which is easy to overlook.
+pub(crate) fn open_periods(policy: &Policy, now: Timestamp) -> Vec<String> {
+    let phases = policy.phases.iter().map(|phase| (phase.from, phase.until, &*phase.phase));
+    let early = policy.early_access.iter().map(|early| (early.from, early.until(), "early access"));
+    let mut steps: Vec<_> = phases.chain(early).collect();
+    steps.sort_unstable();
+    let (mut warnings, mut covered) = (Vec::new(), Timestamp(now.0 - now.0 % 1000));
+    for (begins, ends, name) in steps {
+        if covered < begins {
+            let [from, until] = [covered, begins].map(|at| at.to_string().replace(".000", ""));
+            let since = if covered <= now { "now" } else { &from };
+            warnings.push(format!(
+                "The zone is open from {since} until {name} begins: registrars can take any free name at its list price. \
+                 To close it, add to phases: {{ phase = \"{SUNRISE}\", from = {from}, until = {until} }}"
+            ));
+        }
+        covered = covered.max(ends);
+    }
+    warnings
+}
+
+/// Warns of phases with unusual names, since a misspelt sunrise leaves the TLD open.
+pub(crate) fn unknown_phases(policy: &Policy, now: Timestamp) -> Vec<String> {
+    let known = [SUNRISE, "landrush", "claims", "open"];
+    let names = policy.phases.iter().filter(|phase| phase.until > now).map(|phase| &*phase.phase);
+    let warning = |name| {
+        format!("Registrars can register during the phase {name:?}: only {SUNRISE:?} closes the zone.")
+    };
+    names.filter(|name| !known.contains(name)).map(warning).collect()
+}
+
+/// Warns if new name servers would publish an empty zone, or keep the zone from being published.
+pub(crate) fn publication(
+    view: &View,
+    zone: &DomainName,
+    old: Option<&Policy>,
+    new: &Policy,
+) -> Result<Vec<String>, StorageError> {
+    let (servers, mut warnings) = (&new.dns.servers, Vec::new());
+    if servers.is_empty() || old.is_some_and(|old| old.dns.servers == *servers) {
+        return Ok(warnings);
+    }
+    for server in servers.iter().filter(|server| server.addresses.is_empty()) {
+        let name = &server.name;
+        if name.is_subdomain_of(zone)
+            && host::by_name(view, name)?.is_none_or(|(_, host)| host.addresses.is_empty())
+        {
+            warnings.push(format!(
+                "The zone can't be published unless its server {name}, which is inside it, has an address. \
+                 Write \"{name} ADDRESS\" in dns."
+            ));
+        }
+    }
+    if tld::domains(view, zone).next().transpose()?.is_none() {
+        let warning = "The zone has no names and would be published empty. If you will import names, add dns afterwards.";
+        warnings.push(warning.to_owned());
+    }
+    Ok(warnings)
+}
+
+/// How many registrars get a message, and why the change needs a reason, if it does.
+pub(crate) fn price_notices(
+    view: &View,
+    old: &Policy,
+    new: &Policy,
+) -> Result<(u64, Option<String>), StorageError> {
+    let now = Timestamp(view.header().state_time);
+    let mut comparison = PriceComparison::new(old, new, now);
+    let error = |stop| match stop {
+        registry::RuleError::Storage(error) => Err(error),
+        _ => Ok(Default::default()),
+    };
+    let notices = tld::price_notices(view, &mut comparison).or_else(error)?;
+    let all = comparison.all(view).or_else(|stop| match stop {
+        registry::RuleError::Storage(error) => Err(error),
+        _ => Ok(Vec::new()),
+    })?;
+    let mut changes: Vec<_> = all.iter().flat_map(|(_, changes)| changes).collect();
+    changes.sort_by_key(|change| (Reverse(change.notice_days(old)), change.years));
+    let early = early_rise(old, now, changes);
+    let lowered = tld::fee_over_notices(view, old, new)?;
+    let notified: BTreeSet<_> = notices.values().chain(lowered.iter().map(|(_, to)| to)).flatten().collect();
+    let falls = lowered.first().map(|(sum, _)| format!("fee_over falls to {sum} without notice"));
+    Ok((notified.len() as u64, early.map(|early| early.to_string()).or(falls)))
+}

@@ -1,0 +1,238 @@
+//! Users and their credentials.
+
+use crate::{
+    ApiError, CertificateView, Context, DateTime, Mutation, Prepared, Query, Secret,
+    certificate::{certificate_view, parse_certificate, parse_fingerprint},
+    password::{no_keys, random},
+};
+use registry::{
+    Command, CommandField, Refusal, Timestamp,
+    auth::{self, Role, TotpSecret, User, UserSecrets},
+    crypto::seal::Sealed,
+    registrar,
+};
+use serde::{Deserialize, Serialize};
+use storage::{StorageError, View};
+
+/// Adds a user.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct AddUser {
+    /// Lower-case letters, digits and inner hyphens. The name is never reused, even after the user was removed.
+    pub name: String,
+    /// `administrator`, `operator`, `read-only` and so on.
+    pub role: String,
+    /// The clID of the user's registrar; absent: the user works for the registry.
+    #[serde(default)]
+    pub registrar: Option<String>,
+    /// From this time on, the user has no access.
+    #[serde(default)]
+    pub until: Option<DateTime>,
+    /// The language of the control panel; the default is `en`.
+    #[serde(default)]
+    pub language: Option<String>,
+    /// 12 to 128 characters. Without a password, the user can't use the control panel.
+    #[serde(default)]
+    pub password: Option<Secret>,
+    /// The secret for one-time codes, in base 32.
+    #[serde(default)]
+    pub code_secret: Option<Secret>,
+}
+
+impl Mutation for AddUser {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let code_secret = context.seal_totp_secret(&self.name, self.code_secret.as_ref())?;
+        let add = auth::UserAdd {
+            role: find_role(&context.view().await?, &self.role)?,
+            registrar: self.registrar,
+            until: self.until.map(|until| until.0),
+            certificate: None,
+            language: self.language.unwrap_or_else(|| "en".into()),
+            password: context.seal_password(&self.name, self.password).await?,
+            totp_secret: code_secret,
+            name: self.name,
+        };
+        Ok(Prepared::new(Command::UserAdd(Box::new(add))))
+    }
+}
+
+/// Changes a user. Absent fields stay as they are.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct UpdateUser {
+    pub name: String,
+    pub role: Option<String>,
+    pub until: Option<DateTime>,
+    /// Removes the end of access.
+    pub no_end: bool,
+    pub language: Option<String>,
+    /// In PEM, or its SHA-256 fingerprint.
+    pub add_certificate: Option<String>,
+    /// The certificate's fingerprint. It is refused at once, on all nodes and on open connections.
+    pub withdraw_certificate: Option<String>,
+    pub add_unix_user: Option<String>,
+    pub remove_unix_user: Option<String>,
+}
+
+impl Mutation for UpdateUser {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let view = context.view().await?;
+        let update = auth::UserUpdate {
+            name: self.name,
+            role: self.role.as_deref().map(|name| find_role(&view, name)).transpose()?,
+            until: if self.no_end { Some(None) } else { self.until.map(|until| Some(until.0)) },
+            language: self.language,
+            add_certificate: self.add_certificate.as_deref().map(parse_certificate).transpose()?,
+            withdraw_certificate: self.withdraw_certificate.as_deref().map(parse_fingerprint).transpose()?,
+            add_unix_user: self.add_unix_user,
+            remove_unix_user: self.remove_unix_user,
+        };
+        Ok(Prepared::new(Command::UserUpdate(Box::new(update))))
+    }
+}
+
+/// Sets a new password, new one-time codes, or both. This ends the user's sessions.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct SetUserCredentials {
+    pub name: String,
+    #[serde(default)]
+    pub password: Option<Secret>,
+    #[serde(default)]
+    pub code_secret: Option<Secret>,
+}
+
+impl Mutation for SetUserCredentials {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let code_secret = context.seal_totp_secret(&self.name, self.code_secret.as_ref())?;
+        let password = context.seal_password(&self.name, self.password).await?;
+        let secrets = UserSecrets { name: self.name, password, totp_secret: code_secret };
+        Ok(Prepared::new(Command::UserSecrets(Box::new(secrets))))
+    }
+}
+
+/// Removes all of a user's rights, at once and for good.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct RemoveUser {
+    pub name: String,
+}
+
+impl Mutation for RemoveUser {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        Ok(Prepared::new(Command::UserRemove(auth::UserRemove { name: self.name })))
+    }
+}
+
+/// Lists the users of the registry, or of one registrar.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ListUsers {
+    #[serde(default)]
+    pub registrar: Option<String>,
+}
+
+impl Query for ListUsers {
+    async fn run(self, context: &Context) -> Result<Vec<UserView>, ApiError> {
+        let (view, at) = (context.view().await?, context.services().backend.now());
+        let employer = match self.registrar {
+            Some(handle) => {
+                let found = registrar::by_handle(&view, &handle)?;
+                Some(found.ok_or(Refusal::NotFound { about: CommandField::Object, object: handle })?.0)
+            }
+            None => None,
+        };
+        let users = auth::users_of_tenant(&view, employer)?;
+        Ok(users.into_iter().map(|user| to_view(&view, user, at)).collect::<Result<_, _>>()?)
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ShowUser {
+    pub name: String,
+}
+
+impl Query for ShowUser {
+    async fn run(self, context: &Context) -> Result<UserView, ApiError> {
+        let (view, at) = (context.view().await?, context.services().backend.now());
+        let found = auth::user_by_name(&view, &self.name)?;
+        let user = found.ok_or(Refusal::NotFound { about: CommandField::Object, object: self.name })?;
+        Ok(to_view(&view, user, at)?)
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct UserView {
+    pub name: String,
+    pub role: String,
+    /// The permissions of the role.
+    pub permissions: Vec<String>,
+    #[serde(default)]
+    pub registrar: Option<String>,
+    pub created: DateTime,
+    #[serde(default)]
+    pub until: Option<DateTime>,
+    #[serde(default)]
+    pub removed: Option<DateTime>,
+    pub certificates: Vec<CertificateView>,
+    pub unix_users: Vec<String>,
+    pub language: String,
+    /// Whether the user can log in to the control panel, because they have a password and one-time codes.
+    pub uses_panel: bool,
+    /// How many control panel sessions are open.
+    pub sessions: usize,
+}
+
+fn find_role(view: &View, text: &str) -> Result<Role, ApiError> {
+    let known =
+        || Ok::<_, StorageError>(auth::roles(view)?.into_iter().map(|(name, _)| name).collect::<Vec<_>>());
+    match auth::role_by_name(view, text)? {
+        Some(role) => Ok(role),
+        None => {
+            let reason = format!("{text:?} is no role; there are {}", known()?.join(", "));
+            Err(ApiError::bad_request("role", reason))
+        }
+    }
+}
+
+impl Context {
+    async fn seal_password(&self, name: &str, password: Option<Secret>) -> Result<Option<Sealed>, ApiError> {
+        match password {
+            Some(password) => self.services().hasher.seal_for_user(name, password).await.map(Some),
+            None => Ok(None),
+        }
+    }
+
+    fn seal_totp_secret(&self, name: &str, secret: Option<&Secret>) -> Result<Option<Sealed>, ApiError> {
+        let Some(secret) = secret else { return Ok(None) };
+        let form =
+            "the secret of one-time codes is base 32: 26 or more of the letters A to Z and digits 2 to 7";
+        let secret =
+            TotpSecret::parse(secret.expose()).ok_or_else(|| ApiError::bad_request("code_secret", form))?;
+        let (keys, repository) = (&self.services().keys, &self.services().repository);
+        let sealed = auth::seal_totp_secret(keys, repository, name, random()?, &secret);
+        sealed.map(Some).map_err(|_| no_keys())
+    }
+}
+
+fn to_view(view: &View, user: User, at: Timestamp) -> Result<UserView, StorageError> {
+    let mut sessions = 0;
+    for (token, _) in auth::sessions(view, &user.name)? {
+        sessions += usize::from(auth::session(view, &token, at)?.is_some());
+    }
+    Ok(UserView {
+        role: auth::role_name(view, user.role)?,
+        permissions: auth::permissions(view, user.role)?.iter().map(ToString::to_string).collect(),
+        registrar: user.registrar.map(|id| registrar::handle_of(view, id)).transpose()?,
+        created: DateTime(user.created),
+        until: user.until.map(DateTime),
+        removed: user.removed.map(DateTime),
+        certificates: user.certificates.iter().map(certificate_view).collect(),
+        unix_users: user.unix_users,
+        language: user.language,
+        uses_panel: user.password.is_some() && user.totp_secret.is_some(),
+        sessions,
+        name: user.name,
+    })
+}

@@ -1,0 +1,277 @@
+//! Verification of registrants: open cases, and the decisions of staff.
+
+use crate::{ApiError, Context, DateTime, Mutation, Prepared, Query};
+use registry::{
+    Command, CommandField, Refusal, contact, registrar,
+    verification::{
+        self, CaseDecide, CaseDecision, CaseItem, CaseOpen, Claim, Claims, RevokeAttestations,
+        VerificationReview, VerifiedClaim, Verifier, list,
+    },
+};
+use serde::{Deserialize, Serialize};
+use storage::{Read, StorageError};
+
+/// How many cases one response has at most.
+const CASES_MAX: usize = 200;
+
+/// Lists open cases: first those that wait for a user, then by date.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct ListCases {
+    /// Only cases of this TLD.
+    pub zone: Option<String>,
+}
+
+impl Query for ListCases {
+    async fn run(self, context: &Context) -> Result<CaseList, ApiError> {
+        let view = context.view().await?;
+        let zone = self.zone.as_deref().map(|zone| CommandField::Object.parse_name(zone)).transpose()?;
+        let cases = list(&view, context.actor().registrar(), zone.as_ref(), CASES_MAX)?;
+        Ok(CaseList { cases: cases.into_iter().map(case_view).collect() })
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CaseList {
+    /// At most 200.
+    pub cases: Vec<CaseView>,
+}
+
+/// What a registrant still has to prove in a TLD.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CaseView {
+    pub holder: String,
+    pub zone: String,
+    pub names: u32,
+    /// `name`, `address`, `email`, `phone`.
+    pub wanted: Vec<String>,
+    /// Why it was opened, such as `create`.
+    pub reason: String,
+    pub opened: DateTime,
+    /// `open`, `held` (its domains are out of the zone), `review` (staff must review it) or `brake` (the limit of
+    /// suspensions is reached).
+    pub stands: String,
+    /// When its names leave the zone, or left it.
+    pub hold: DateTime,
+    /// When they are deleted; set while they are out of the zone.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub delete: Option<DateTime>,
+}
+
+/// Shows a registrant's verification status. This shows no personal data.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ShowVerification {
+    pub holder: String,
+}
+
+impl Query for ShowVerification {
+    async fn run(self, context: &Context) -> Result<RegistrantView, ApiError> {
+        let view = context.view().await?;
+        let missing = || Refusal::NotFound { about: CommandField::Object, object: self.holder.clone() };
+        let (id, found) = contact::find_effective(&view, &self.holder)?.ok_or_else(missing)?;
+        let state = verification::state(&view, id, &found)?;
+        let claims = state.claims.iter().map(|(claim, status)| {
+            let proof = found
+                .verification
+                .verified_claim(*claim)
+                .map(|mark| describe_evidence(&view, mark))
+                .transpose()?;
+            Ok(ClaimView { claim: claim.to_string(), stands: status.as_str().into(), proof })
+        });
+        let claims = claims.collect::<Result<_, StorageError>>()?;
+        let all = verification::cases_of(&view, id)?.into_iter().zip(&state.cases);
+        let cases = all.map(|((zone, open), state)| {
+            case_view(CaseItem {
+                registrant: found.handle.clone(),
+                tld: zone,
+                case: open,
+                names: state.names,
+            })
+        });
+        Ok(RegistrantView {
+            registrar: registrar::handle_of(&view, found.sponsor)?,
+            kind: found.verification.kind.to_string(),
+            claims,
+            cases: cases.collect(),
+            lapsed: found.verification.lapsed.map(DateTime),
+            holder: found.handle,
+        })
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RegistrantView {
+    pub holder: String,
+    pub registrar: String,
+    /// `natural`, `legal`, `sole` or `unstated`.
+    pub kind: String,
+    pub claims: Vec<ClaimView>,
+    pub cases: Vec<CaseView>,
+    /// When a name was last deleted because this registrant did not answer.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lapsed: Option<DateTime>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ClaimView {
+    pub claim: String,
+    /// `open`, `wanted`, `verified` or `false`.
+    pub stands: String,
+    /// Since when, how and by whom it was verified.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub proof: Option<String>,
+}
+
+/// Records whether claims are true.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct ReviewClaims {
+    pub holder: String,
+    #[serde(rename = "true")]
+    pub good: Vec<String>,
+    #[serde(rename = "false")]
+    pub wrong: Vec<String>,
+    /// What the registrant sent for these is not enough.
+    pub back: Vec<String>,
+    pub reason: String,
+}
+
+impl Mutation for ReviewClaims {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let judge = VerificationReview {
+            handle: self.holder,
+            verified: parse_claims(&self.good)?,
+            failed: parse_claims(&self.wrong)?,
+            unclear: Claims::NONE,
+            insufficient: parse_claims(&self.back)?,
+            method: None,
+            by: Verifier::Registry,
+            case: None,
+        };
+        Ok(Prepared::with_reason(Command::VerificationReview(judge), self.reason))
+    }
+}
+
+/// Opens a case for one name, after somebody reported its registrant.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct OpenCase {
+    pub name: String,
+    /// A level of the TLD's policy.
+    pub level: String,
+    pub reason: String,
+}
+
+impl Mutation for OpenCase {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let open = CaseOpen { name: self.name, level: self.level };
+        Ok(Prepared::with_reason(Command::CaseOpen(open), self.reason))
+    }
+}
+
+/// Gives a registrant more time.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ExtendCase {
+    pub holder: String,
+    #[serde(default)]
+    pub zone: Option<String>,
+    pub days: u16,
+    pub reason: String,
+}
+
+impl Mutation for ExtendCase {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let decision = CaseDecision::Extend { days: self.days };
+        Ok(decide(self.holder, self.zone, decision, self.reason))
+    }
+}
+
+/// Takes a registrant's names out of the zone now.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct HoldCase {
+    pub holder: String,
+    #[serde(default)]
+    pub zone: Option<String>,
+    pub reason: String,
+}
+
+impl Mutation for HoldCase {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        Ok(decide(self.holder, self.zone, CaseDecision::Hold, self.reason))
+    }
+}
+
+/// Closes a case without proof. The registrant's domains are back in the zone.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct WithdrawCase {
+    pub holder: String,
+    #[serde(default)]
+    pub zone: Option<String>,
+    pub reason: String,
+}
+
+impl Mutation for WithdrawCase {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        Ok(decide(self.holder, self.zone, CaseDecision::Withdraw, self.reason))
+    }
+}
+
+/// Revokes the attestations that a registrar sent since a day, and accepts no more from it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct RevokeRegistrarAttestations {
+    /// Its clID.
+    pub registrar: String,
+    pub since: DateTime,
+    pub reason: String,
+}
+
+impl Mutation for RevokeRegistrarAttestations {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let distrust = RevokeAttestations { handle: self.registrar, since: self.since.0 };
+        Ok(Prepared::with_reason(Command::RevokeAttestations(distrust), self.reason))
+    }
+}
+
+fn case_view(item: CaseItem) -> CaseView {
+    let status = match &item.case {
+        case if case.review.is_some() => "review",
+        case if case.is_throttled => "brake",
+        case if case.is_suspended() => "held",
+        _ => "open",
+    };
+    CaseView {
+        holder: item.registrant,
+        zone: item.tld.to_string(),
+        names: item.names,
+        wanted: item.case.wanted.iter().map(|claim| claim.to_string()).collect(),
+        reason: item.case.reason.as_str().into(),
+        opened: DateTime(item.case.opened),
+        stands: status.into(),
+        hold: DateTime(item.case.hold),
+        delete: item.case.delete.map(DateTime),
+    }
+}
+
+/// Since when, how and by whom a claim was verified.
+fn describe_evidence(db: &impl Read, mark: &VerifiedClaim) -> Result<String, StorageError> {
+    let by = match mark.by {
+        Verifier::Registrar(id) => registrar::handle_of(db, id)?,
+        Verifier::Registry => "the registry".into(),
+        Verifier::Provider => "the service".into(),
+    };
+    Ok(format!("{}, {} ({}), by {by}", mark.since, mark.method.as_str(), mark.means))
+}
+
+fn parse_claims(words: &[String]) -> Result<Claims, ApiError> {
+    let read = |word: &String| word.parse::<Claim>().map_err(|reason| ApiError::bad_request("claim", reason));
+    words.iter().map(read).collect()
+}
+
+fn decide(handle: String, tld: Option<String>, decision: CaseDecision, reason: String) -> Prepared {
+    Prepared::with_reason(Command::CaseDecide(CaseDecide { handle, tld, decision }), reason)
+}

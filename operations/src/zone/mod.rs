@@ -1,0 +1,7 @@
+//! Operations on DNS zones.
+
+mod provider;
+mod publication;
+
+pub use provider::*;
+pub use publication::*;
