@@ -1,16 +1,13 @@
 //! Commands that wait for four-eyes approval.
 
 use crate::{
-    ApiError, Context, DateTime, FieldChangeView, Mutation, PolicyChange, Prepared, Query,
+    ApiError, CommandDetails, Context, DateTime, FieldChangeView, Mutation, PolicyChange, Prepared, Query,
     context::scan,
-    tld::policy::{diff::format_amounts, plan},
 };
 use registry::{
     Actor, Command, Outcome, Timestamp,
     audit::history::{field_text, preview_command},
     auth::approval::{self, Approval},
-    billing::Discount,
-    registrar,
 };
 use serde::{Deserialize, Serialize};
 use storage::{StorageError, View};
@@ -45,49 +42,34 @@ pub struct ShowApproval {
 
 impl Query for ShowApproval {
     async fn run(self, context: &Context) -> Result<ApprovalDetails, ApiError> {
-        let (number, at) = (self.number, context.services().backend.now());
-        scan(context.view().await?, move |view| {
-            let pending = approval::by_number(view, number)?;
-            let is_open = pending.is_pending(at);
-            let mut effects = Vec::from_iter(pending.planned.as_deref().and_then(describe_effect));
-            let planned = pending.planned.as_deref().filter(|_| is_open);
-            let described = planned.map(|command| plan::describe(view, command, at)).transpose()?;
-            let plan::PolicyDescription { changes: policy, warnings } = described.unwrap_or_default();
-            let approval = to_view(view, number, pending, at)?;
-            if !is_open {
-                return Ok(ApprovalDetails {
-                    approval,
-                    objects: Vec::new(),
-                    policy,
-                    thoughts: warnings,
-                    effects: Vec::new(),
-                    obstacle: None,
-                });
-            }
-            let grant = Command::ApprovalGrant(approval::ApprovalGrant { number });
-            let preview = preview_command(view, &Actor::System, &grant, at)?;
-            for entry in &preview.entries {
-                let handle = registrar::handle_of(view, entry.registrar)?;
-                effects.push(format!("book {} for {handle} ({})", entry.money, entry.kind.as_str()));
-            }
-            let obstacle = match preview.outcome {
-                Outcome::Refused(refusal) => Some(refusal.to_string()),
-                _ => None,
-            };
-            let objects = preview.objects.into_iter().map(|touched| ObjectChange {
-                object: touched.name,
-                changes: touched.changes.into_iter().map(Into::into).collect(),
-            });
-            Ok(ApprovalDetails {
-                approval,
-                objects: objects.collect(),
-                policy,
-                thoughts: warnings,
-                effects,
-                obstacle,
-            })
-        })
-        .await
+        let (view, number, at) = (context.view().await?, self.number, context.services().backend.now());
+        let stored = approval::by_number(&view, number)?;
+        let command = stored.planned.clone().filter(|_| stored.is_pending(at));
+        let mut reply = ApprovalDetails {
+            approval: to_view(&view, number, stored, at)?,
+            objects: Vec::new(),
+            policy: Vec::new(),
+            thoughts: Vec::new(),
+            effects: Vec::new(),
+            obstacle: None,
+        };
+        let Some(command) = command else { return Ok(reply) };
+        let grant = Command::ApprovalGrant(approval::ApprovalGrant { number });
+        let preview =
+            scan(view.clone(), move |view| Ok(preview_command(view, &Actor::System, &grant, at)?)).await?;
+        if let Outcome::Refused(refusal) = preview.outcome {
+            reply.obstacle = Some(refusal.to_string());
+        }
+        reply.objects.extend(preview.objects.into_iter().map(|object| ObjectChange {
+            object: object.name,
+            changes: object.changes.into_iter().map(Into::into).collect(),
+        }));
+        let CommandDetails { effects, policy, warnings } =
+            CommandDetails::new(context, view, *command, preview.entries).await?;
+        for effect in effects {
+            reply.effects.extend(effect.to_string().lines().map(str::to_owned));
+        }
+        Ok(ApprovalDetails { policy, thoughts: warnings, ..reply })
     }
 }
 
@@ -168,34 +150,6 @@ pub struct ApprovalDetails {
 pub struct ObjectChange {
     pub object: String,
     pub changes: Vec<FieldChangeView>,
-}
-
-/// What a command does that neither an object nor an entry shows.
-fn describe_effect(command: &Command) -> Option<String> {
-    Some(match command {
-        Command::SellerSet(set) => {
-            format!("let one person book up to {} alone", format_amounts(&set.seller.approval_threshold.0))
-        }
-        Command::CommandWithTerms(bid) if bid.terms.waives_fee => "charge nothing".into(),
-        Command::TokenCreate(create) => {
-            let price = match &create.terms.discount {
-                None => "the usual price".into(),
-                Some(Discount::Percent(percent)) => format!("{percent} % off"),
-                Some(Discount::Price(prices)) => format_amounts(prices),
-            };
-            let names = match create.terms.labels.is_empty() {
-                true => format!("class {}", create.terms.classes.join(", ")),
-                false => create.terms.labels.join(", "),
-            };
-            format!("make a token for {names} at {price}; uses: {}", create.uses)
-        }
-        Command::RequesterOpen(open) => {
-            format!("let {} ask for data as {}", open.organisation, open.kind.as_str())
-        }
-        Command::RegistrarMoveAll(all) => format!("move all objects of {} to {}", all.from, all.to),
-        Command::RevokeAttestations(distrust) => format!("void its proofs since {}", distrust.since),
-        _ => return None,
-    })
 }
 
 fn to_view(view: &View, number: u64, pending: Approval, at: Timestamp) -> Result<ApprovalView, StorageError> {

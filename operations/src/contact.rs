@@ -58,6 +58,21 @@ impl Mutation for UpdateContact {
     }
 }
 
+/// Replaces the personal data of a contact. Only the panel offers this, to the sponsor's users.
+#[derive(Clone, Debug)]
+pub struct ReplaceContactData {
+    pub handle: String,
+    pub data: contact::UpdatedContactData,
+}
+
+impl Mutation for ReplaceContactData {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let update =
+            contact::ContactUpdate { handle: self.handle, data: Some(self.data), ..Default::default() };
+        Ok(Prepared::new(Command::ContactUpdate(Box::new(update))))
+    }
+}
+
 /// Deletes a contact that no domain uses.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]

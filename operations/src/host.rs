@@ -37,7 +37,8 @@ pub struct CreateHost {
 
 impl Mutation for CreateHost {
     async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
-        let sponsor = Some(self.sponsor);
+        // a registrar's own user names no sponsor
+        let sponsor = Some(self.sponsor).filter(|sponsor| !sponsor.is_empty());
         let create = host::HostCreate { name: self.name, addresses: self.addresses, sponsor };
         Ok(Prepared::with_reason(Command::HostCreate(Box::new(create)), self.reason))
     }

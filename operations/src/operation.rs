@@ -88,6 +88,13 @@ impl Prepared {
     }
 }
 
+/// For a command that only one caller builds.
+impl Mutation for Prepared {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        Ok(self)
+    }
+}
+
 /// `actor` with a reason, which must be one short line.
 pub(crate) fn with_valid_reason(actor: &Actor, reason: &str) -> Result<Actor, ApiError> {
     let reason = reason.trim();

@@ -137,7 +137,9 @@ impl Mutation for UpdateRegistrar {
             rdap_url: edit(self.rdap_url),
             abuse_email: edit(self.abuse_email),
             abuse_phone: edit(self.abuse_phone),
-            address: self.address.map(|given| Some(parse_address(given))),
+            address: self
+                .address
+                .map(|address| (address != RegistrarAddress::default()).then(|| parse_address(address))),
             phone: edit(self.phone),
             fax: edit(self.fax),
             email: edit(self.email),
@@ -262,7 +264,7 @@ impl MutationReply for PortfolioMoved {
 }
 
 /// A registrar's postal address.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct RegistrarAddress {
     /// One to three lines.
@@ -362,7 +364,7 @@ fn parse_address(s: RegistrarAddress) -> PostalAddress {
     PostalAddress { street, city, state, postal_code, country: country.to_ascii_uppercase() }
 }
 
-fn address_view(a: PostalAddress) -> RegistrarAddress {
+pub fn address_view(a: PostalAddress) -> RegistrarAddress {
     let PostalAddress { street, city, state, postal_code, country } = a;
     RegistrarAddress { street, city, state, postal_code, country }
 }

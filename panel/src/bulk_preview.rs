@@ -11,8 +11,7 @@ use crate::{
     error::PageError,
     error_text,
     i18n::{format_count, group_digits},
-    preview,
-    preview::{dry_run, find_outcomes, fingerprint},
+    preview::{self, dry_run, find_outcomes, fingerprint},
     request::RequestContext,
     response::{PageResponse, PageResult, csv},
     sealed_field,
@@ -21,8 +20,7 @@ use futures_util::future::join_all;
 use registry::{
     Command, Freshness, Outcome, Reply as RegistryReply, SvTrid, Timestamp,
     audit::history::{CommandPreview, FieldChange},
-    auth,
-    auth::approval::ApprovalRequest,
+    auth::{self, approval::ApprovalRequest},
     billing::{Currency, LedgerEntry, Money},
 };
 use serde::{Deserialize, Serialize};
@@ -45,11 +43,11 @@ pub struct BulkProposal {
     /// Staff must give a reason; for others it is empty.
     pub reason: String,
     /// Whether it stops something or can't be undone.
-    pub stops: bool,
+    pub destructive: bool,
     /// The page with the form.
     pub back: String,
     /// Each domain as it was typed, with its command.
-    pub verbs: Vec<(String, Command)>,
+    pub commands: Vec<(String, Command)>,
     /// Names without a command, because they are not registered.
     pub missing: Vec<String>,
 }
@@ -61,7 +59,7 @@ struct BulkTicket {
     planned: Vec<(SvTrid, [u8; 32])>,
     at: Timestamp,
     /// Whether the commands need four-eyes approval.
-    asks: bool,
+    needs_approval: bool,
 }
 
 /// A domain that is skipped, and the reason.
@@ -99,7 +97,7 @@ fn preview_page(
     skipped.extend(
         batch.missing.iter().map(|name| Skipped { name: name.clone(), reason: ctx.t("batch-missing") }),
     );
-    for (name, mut command) in std::mem::take(&mut batch.verbs) {
+    for (name, mut command) in std::mem::take(&mut batch.commands) {
         let (effects, requires_approval) = preview::dry_run_with_fee(ctx, view, &mut command, &batch.reason)?;
         match &effects.outcome {
             Outcome::Refused(refusal) => {
@@ -113,7 +111,7 @@ fn preview_page(
             }
         }
     }
-    batch.verbs = commands;
+    batch.commands = commands;
     needs_approval |= exceeds_approval_threshold(ctx, view, &batch)?;
     let mut page = Page::new("domains", batch.title.clone()).subtitle(ctx.t("plan-lede"));
     page.blocks.extend(alert.map(Block::Alert));
@@ -128,7 +126,7 @@ fn preview_page(
         return Ok(page.button(Button::new(batch.back, ctx.t("back")).primary()));
     }
     page = page.block(included_card(ctx, &included));
-    let ticket = BulkTicket { batch, planned, at: ctx.panel.services.backend.now(), asks: needs_approval };
+    let ticket = BulkTicket { batch, planned, at: ctx.panel.services.backend.now(), needs_approval };
     Ok(page.block(Block::ConfirmBar(confirm_form(ctx, &ticket, button_label(ctx, &ticket))?)))
 }
 
@@ -137,7 +135,7 @@ fn exceeds_approval_threshold(
     view: &View,
     batch: &BulkProposal,
 ) -> Result<bool, PageError> {
-    match batch.verbs.get(APPROVAL_THRESHOLD).filter(|_| ctx.is_staff()) {
+    match batch.commands.get(APPROVAL_THRESHOLD).filter(|_| ctx.is_staff()) {
         None | Some((_, Command::ApprovalGrant(_) | Command::ApprovalReject(_))) => Ok(false),
         Some((_, command)) => Ok(auth::has_approver(
             view,
@@ -149,7 +147,7 @@ fn exceeds_approval_threshold(
 }
 
 fn button_label(ctx: &RequestContext, ticket: &BulkTicket) -> String {
-    if ticket.asks { ctx.t("send-for-approval") } else { ticket.batch.button.clone() }
+    if ticket.needs_approval { ctx.t("send-for-approval") } else { ticket.batch.button.clone() }
 }
 
 fn open_ticket(ctx: &RequestContext, text: &str) -> Result<BulkTicket, PageError> {
@@ -172,7 +170,7 @@ fn confirm_form(ctx: &RequestContext, ticket: &BulkTicket, button: String) -> Re
         action: "/apply-all".into(),
         fields: vec![Field::hidden("ticket", sealed)],
         button,
-        destructive: ticket.batch.stops && !ticket.asks,
+        destructive: ticket.batch.destructive && !ticket.needs_approval,
         hint: ctx.t("batch-hint"),
         back: Some(Button::new(ticket.batch.back.clone(), ctx.t("back"))),
         is_confirmation: true,
@@ -294,7 +292,7 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
         return Ok(login::step_up_page(&ctx, ("batch", text), None).into());
     }
     let mut outcomes = Vec::with_capacity(ticket.planned.len());
-    let all: Vec<_> = ticket.batch.verbs.iter().zip(&ticket.planned).collect();
+    let all: Vec<_> = ticket.batch.commands.iter().zip(&ticket.planned).collect();
     for chunk in all.chunks(CONCURRENCY) {
         let chunk = chunk.iter().map(|((_, command), (id, version))| {
             execute(&ctx, &view, &ticket, command, (*id, version), known.get(id).cloned())
@@ -324,7 +322,7 @@ async fn execute(
             if !matches!(effects.outcome, Outcome::Refused(_)) && fingerprint(&effects) != *planned {
                 return Ok(ItemOutcome::Failed(ctx.t("batch-changed")));
             }
-            let command = match ticket.asks {
+            let command = match ticket.needs_approval {
                 true => Command::ApprovalRequest(ApprovalRequest { command: Box::new(command.clone()) }),
                 false => command.clone(),
             };
@@ -358,7 +356,7 @@ fn result_page(ctx: &RequestContext, ticket: &BulkTicket, outcomes: &[ItemOutcom
         ItemOutcome::Failed(error) => (ctx.t("not-done"), error.clone()),
         ItemOutcome::Unknown(error) => (ctx.t("not-known-yet"), error.clone()),
     };
-    let all = || ticket.batch.verbs.iter().zip(outcomes);
+    let all = || ticket.batch.commands.iter().zip(outcomes);
     if ctx.form.get("as") == "csv" {
         let head: CsvRow = ["name", "outcome", "reason"].map(Into::into).into();
         let rows = all().map(|((name, _), end)| {
@@ -372,7 +370,7 @@ fn result_page(ctx: &RequestContext, ticket: &BulkTicket, outcomes: &[ItemOutcom
         number(|end| matches!(end, ItemOutcome::Done | ItemOutcome::AwaitsApproval)),
         number(|end| matches!(end, ItemOutcome::Unknown(_))),
     );
-    let id = if ticket.asks { "batch-waits" } else { "batch-done" };
+    let id = if ticket.needs_approval { "batch-waits" } else { "batch-done" };
     let text = ctx.t_args(id, &[("n", done.into()), ("all", (outcomes.len() as u64).into())]);
     let mut page = Page::new("domains", ticket.batch.title.clone())
         .breadcrumb("/domains", ctx.t("menu-domains"))

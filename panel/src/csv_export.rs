@@ -7,7 +7,7 @@ use crate::{
     response::{PageResponse, PageResult, csv},
 };
 use axum::body::{Body, Bytes};
-use registry::{Command, Outcome, audit::export::ListExport};
+use registry::{Command, audit::export::ListExport};
 use std::{borrow::Cow, convert::Infallible, sync::Arc};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
 
@@ -63,10 +63,9 @@ pub async fn stream(
     let permit = acquire_slot(&ctx)?;
     let command = Command::ListExport(ListExport { list: name.to_owned(), filter: filter.to_owned() });
     let by = ctx.current_user()?.user.actor("");
-    match ctx.panel.services.backend.submit(command, by, ctx.panel.services.svtrids.next()).await? {
-        Outcome::Done(_) => {}
-        Outcome::Refused(refusal) => return Err(PageError::Refused(refusal)),
-        Outcome::Internal | Outcome::Expired | Outcome::Superseded => return Err(PageError::Busy),
+    match ctx.submit(command, by).await? {
+        Ok(_) => {}
+        Err(refusal) => return Err(PageError::Refused(refusal)),
     }
     Ok(spawn_stream(ctx, permit, name, header, read))
 }

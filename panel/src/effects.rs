@@ -1,23 +1,23 @@
-//! The effects of a command beyond the fields of objects. Both its author and its approver see them.
+//! Shows what a command would do. Its author and its approver see the same blocks, and the CLI shows the same details.
 
 use crate::{
-    components::{Card, Property, Section},
+    components::{Alert, Block, Card, Cell, Column, Inline, Line, Property, Section, Severity, Table},
     error::PageError,
-    i18n::group_digits,
-    pages::{
-        disclosure_request::{seal_error, sealing_context},
-        requester_accounts,
-    },
+    i18n::{format_count, group_digits},
+    pages::{account_statement, policy_drafts, requester_accounts, verification},
+    preview,
     request::RequestContext,
 };
+use operations::{CommandDetails, Effect, PolicyChange, format_address, format_rate, settings_pairs};
 use registry::{
     Command,
-    auth::Permission,
-    billing::{Currency, Discount, Money, Seller, TokenCreate, VatAt},
-    disclosure,
+    audit::history::{ChangeKind, CommandPreview, ObjectDiff},
+    billing::{Currency, Discount, Money, Seller, TokenTerms, VatAt},
+    tld::ReservationType,
     types::dnssec::hex,
     verification::CaseDecision,
 };
+use storage::View;
 
 /// How many removed, changed and added names of a list are shown, each.
 const LISTED_MAX: usize = 500;
@@ -25,76 +25,150 @@ const LISTED_MAX: usize = 500;
 /// The id of each label, with its value.
 type Rows = Vec<(&'static str, String)>;
 
-/// `None`: the changed objects and ledger entries show everything.
-pub fn effects_card(ctx: &RequestContext, command: &Command) -> Result<Option<Card>, PageError> {
-    let property = |(id, value): (&str, String)| {
-        Property::new(ctx.t(id), if value.is_empty() { ctx.t("none") } else { value })
-    };
-    let properties: Vec<Property> = effect_rows(ctx, command)?.into_iter().map(property).collect();
-    Ok((!properties.is_empty())
-        .then(|| Card::new("particulars", ctx.t("what-changes")).section(Section::Properties(properties))))
+/// The warnings, effects and changed objects of a command. `preview` is its dry run on `view`.
+pub async fn blocks(
+    ctx: &RequestContext,
+    view: View,
+    command: &Command,
+    preview: &CommandPreview,
+) -> Result<Vec<Block>, PageError> {
+    // a registrar's command can also post to the account of another registrar
+    let entries = if ctx.is_staff() { preview.entries.clone() } else { Vec::new() };
+    let CommandDetails { effects, policy, warnings } =
+        CommandDetails::new(&ctx.operation_context()?, view, command.clone(), entries).await?;
+    let mut blocks: Vec<Block> =
+        warnings.into_iter().map(|text| Alert::new(Severity::Warn, text).into()).collect();
+    if !effects.is_empty() {
+        let property = |(id, value): (&str, String)| {
+            Property::new(ctx.t(id), if value.is_empty() { ctx.t("none") } else { value })
+        };
+        let properties = effects.iter().flat_map(|effect| effect_rows(ctx, effect)).map(property).collect();
+        blocks.push(
+            Card::new("particulars", ctx.t("what-changes")).section(Section::Properties(properties)).into(),
+        );
+    }
+    blocks.extend(policy_drafts::price_changes(ctx, command)?.map(Block::Card));
+    if !policy.is_empty() {
+        blocks.push(policy_card(ctx, &policy).into());
+    }
+    let objects = preview.objects.iter().enumerate();
+    blocks.extend(objects.filter_map(|(at, object)| object_card(ctx, object, at, &policy)).map(Block::Card));
+    Ok(blocks)
 }
 
-fn effect_rows(ctx: &RequestContext, command: &Command) -> Result<Rows, PageError> {
-    let requester = |kind, organisation| {
-        vec![("kind", requester_accounts::kind_label(ctx, kind)), ("organisation", organisation)]
+/// The changes to one object, without those that `policy` shows.
+fn object_card(
+    ctx: &RequestContext,
+    object: &ObjectDiff,
+    at: usize,
+    policy: &[PolicyChange],
+) -> Option<Card> {
+    let mut changes = object.changes.clone();
+    changes.retain(|change| policy.iter().all(|shown| shown.key != change.field));
+    if changes.is_empty() && !policy.is_empty() {
+        return None;
+    }
+    let title = match object.change_kind {
+        ChangeKind::Created => "plan-created",
+        ChangeKind::Changed => "plan-changed",
+        ChangeKind::Deleted => "plan-deleted",
     };
-    Ok(match command {
-        Command::RequesterOpen(open) => {
-            let mut rows = requester(open.kind, open.organisation.clone());
-            if ctx.has_permission(Permission::DisclosureApprove) {
-                let repository = ctx.panel.repository(&ctx.view)?;
-                let owner =
-                    disclosure::open_account(sealing_context(ctx, &repository), &open.name, &open.owner)
-                        .map_err(seal_error)?;
-                rows.extend([("requester-person", owner.name), ("email", owner.email)]);
-            }
-            rows
+    let title = ctx.t_args(title, &[("name", object.name.as_str().into())]);
+    let table = preview::diff_table(ctx, title.clone(), &changes).diff_style();
+    Some(Card::new(format!("change-{at}"), title).section(table))
+}
+
+/// The keys, prices and lists that change, and from when.
+fn policy_card(ctx: &RequestContext, changes: &[PolicyChange]) -> Card {
+    let title = ctx.t("rules-that-change");
+    let mut columns = vec![Column::key(ctx.t("rule"))];
+    columns.extend(["before", "after", "rule-applies"].map(|id| Column::new(ctx.t(id))));
+    let (mut table, mut not_shown) = (Table::new(title.clone(), columns), 0);
+    for PolicyChange { key, old, new, rows, omitted, effect, .. } in changes {
+        let with_sign = |sign| rows.iter().filter(move |row| row.starts_with(sign)).take(LISTED_MAX);
+        let shown: Vec<String> = ['-', '~', '+'].into_iter().flat_map(with_sign).cloned().collect();
+        not_shown += (rows.len() - shown.len()) as u64 + omitted.values().sum::<u64>();
+        let shown = (!shown.is_empty()).then_some(Inline::Codes(shown));
+        table.push(vec![
+            Cell::from(Inline::Code(key.clone())),
+            Inline::Muted(old.clone()).into(),
+            Line::from(Inline::Strong(new.clone())).and(shown).into(),
+            effect.as_str().into(),
+        ]);
+    }
+    let card = Card::new("new-rules", title).section(table);
+    match not_shown {
+        0 => card,
+        n => card.section(Section::Properties(vec![Property::new(ctx.t("listed-omitted"), format_count(n))])),
+    }
+}
+
+fn effect_rows(ctx: &RequestContext, effect: &Effect) -> Rows {
+    match effect.clone() {
+        Effect::Post { registrar, money, kind } => {
+            let (amount, kind) = (group_digits(&money.to_string()), account_statement::kind_label(ctx, kind));
+            vec![("approval-balance", format!("{registrar}: {amount} ({kind})"))]
         }
-        Command::RequesterToken(token) => {
-            let account = disclosure::find_account(&ctx.view, &token.name)?;
-            account.map(|account| requester(account.kind, account.organisation)).unwrap_or_default()
+        Effect::WaiveFee => vec![("plan-charged", ctx.t("free-of-charge"))],
+        Effect::SetSeller(seller) => seller_rows(ctx, *seller),
+        Effect::CreateToken { tld, terms, registrars, uses } => {
+            let mut rows = vec![("zone", tld), ("token-uses", uses.to_string())];
+            rows.push(("registrars", or_all(ctx, registrars.join(", "))));
+            [rows, token_rows(ctx, terms)].concat()
         }
-        Command::SellerSet(set) => seller_rows(ctx, &set.seller),
-        Command::TokenCreate(create) => token_rows(ctx, create),
-        Command::CommandWithTerms(bid) if bid.terms.waives_fee => {
-            vec![("plan-charged", ctx.t("free-of-charge"))]
+        Effect::AdmitRequester { organisation, kind } => {
+            vec![("kind", requester_accounts::kind_label(ctx, kind)), ("organisation", organisation)]
         }
-        Command::ImportBegin(begin) => {
-            vec![("menu-zones", begin.tlds.join(", ")), ("import-source", hex(&begin.source))]
+        Effect::RequesterContact { name, email } => vec![("requester-person", name), ("email", email)],
+        Effect::MoveAllObjects { from, to } => vec![("from", from), ("to", to)],
+        Effect::RevokeAttestations { since } => vec![("distrust-since", ctx.texts.date(since))],
+        Effect::OpenCase { level } => vec![("case-level", level)],
+        Effect::ReviewClaims { verified, failed, insufficient } => {
+            let all = [
+                ("claims-verified", verified),
+                ("claims-failed", failed),
+                ("claims-insufficient", insufficient),
+            ];
+            let verdicts = all.into_iter().filter(|(_, claims)| !claims.is_empty());
+            verdicts.map(|(id, claims)| (id, verification::claim_labels(ctx, claims))).collect()
         }
-        Command::PolicyApply(apply) => {
-            let mut rows = Rows::new();
-            for list in operations::list_changes(&ctx.view, apply, LISTED_MAX)? {
-                rows.push((
-                    if list.key == "premium" { "listed-premium" } else { "listed-reserved" },
-                    list.new,
-                ));
-                rows.extend(list.rows.into_iter().map(|row| ("listed-name", row)));
-                let omitted: u64 = list.omitted.values().sum();
-                rows.extend((omitted > 0).then(|| ("listed-omitted", group_digits(&omitted.to_string()))));
-            }
-            rows
-        }
-        Command::KeyRetire(retire) => {
-            vec![("key-epoch", retire.epoch.to_string()), ("time", ctx.texts.date_time(retire.at))]
-        }
-        Command::NodeRemove(remove) => {
-            vec![("node", remove.id.to_string()), ("role", remove.role.to_string())]
-        }
-        Command::RegistrarMoveAll(all) => vec![("from", all.from.clone()), ("to", all.to.clone())],
-        Command::RevokeAttestations(distrust) => vec![("distrust-since", ctx.texts.date(distrust.since))],
-        Command::CaseDecide(decide) => {
-            let decision = match decide.decision {
+        Effect::DecideCase { decision, tld } => {
+            let decision = match decision {
                 CaseDecision::Extend { days } => {
                     ("case-extend", ctx.t_args("days", &[("n", i64::from(days).into())]))
                 }
                 CaseDecision::Hold => ("what", ctx.t("case-hold")),
                 CaseDecision::Withdraw => ("what", ctx.t("case-withdraw")),
             };
-            vec![decision, ("zone", or_all(ctx, decide.tld.clone().unwrap_or_default()))]
+            vec![decision, ("zone", or_all(ctx, tld.unwrap_or_default()))]
         }
-        _ => Rows::new(),
+        Effect::Reserve { name, kind, note } => {
+            vec![("name", name), ("after", reservation_label(ctx, kind)), ("note", note)]
+        }
+        Effect::Unreserve { name, kind } => {
+            vec![("name", name), ("before", reservation_label(ctx, kind)), ("after", String::new())]
+        }
+        Effect::SetPremiumClass { name, class } => {
+            vec![("name", name), ("price-class", class.unwrap_or_else(|| ctx.t("price-standard")))]
+        }
+        Effect::SetSettings(settings) => {
+            settings_pairs(&settings).map(|(key, value)| ("rule", format!("{key} = {value}"))).into()
+        }
+        Effect::BeginImport { tlds, source } => {
+            vec![("menu-zones", tlds.join(", ")), ("import-source", hex(&source))]
+        }
+        Effect::RetireKey { epoch, at } => {
+            vec![("key-epoch", epoch.to_string()), ("time", ctx.texts.date_time(at))]
+        }
+        Effect::RemoveNode { id, role } => vec![("node", id.to_string()), ("role", role)],
+    }
+}
+
+fn reservation_label(ctx: &RequestContext, kind: ReservationType) -> String {
+    ctx.t(match kind {
+        ReservationType::Reserved => "mark-reserved",
+        ReservationType::Blocked => "mark-blocked",
+        ReservationType::Token => "mark-token",
     })
 }
 
@@ -102,63 +176,60 @@ fn or_all(ctx: &RequestContext, some: String) -> String {
     if some.is_empty() { ctx.t("list-all") } else { some }
 }
 
-fn join(items: impl Iterator<Item = String>) -> String {
-    items.collect::<Vec<_>>().join(", ")
-}
-
 /// `1,200.00 EUR, 9.50 USD`
 pub fn format_amounts(all: &[(Currency, i64)]) -> String {
-    join(all.iter().map(|&(currency, units)| group_digits(&Money { units, currency }.to_string())))
+    let amounts = all.iter().map(|&(currency, units)| group_digits(&Money { units, currency }.to_string()));
+    amounts.collect::<Vec<_>>().join(", ")
 }
 
-fn seller_rows(ctx: &RequestContext, seller: &Seller) -> Rows {
-    let postal = &seller.address;
-    let address = postal
-        .street
-        .iter()
-        .chain(&postal.postal_code)
-        .chain([&postal.city])
-        .chain(&postal.state)
-        .chain([&postal.country]);
-    let rates = seller.rates.iter().map(|(from, rate)| {
-        let since = ctx.t_args("since", &[("date", ctx.texts.date(*from).into())]);
-        format!("{}.{:02} % {since}", rate / 100, rate % 100)
+fn seller_rows(ctx: &RequestContext, seller: Seller) -> Rows {
+    let Seller {
+        name,
+        address,
+        vat_id,
+        company_id,
+        rates,
+        approval_threshold,
+        invoice_day,
+        vat_at,
+        payment_days,
+        currency,
+    } = seller;
+    let rates = rates.into_iter().map(|(from, rate)| {
+        format!("{} {}", format_rate(rate), ctx.t_args("since", &[("date", ctx.texts.date(from).into())]))
     });
-    let due = match seller.vat_at {
+    let due = match vat_at {
         VatAt::Invoice => "seller-tax-invoice",
         VatAt::Payment => "seller-tax-payment",
     };
     vec![
-        ("seller-alone", format_amounts(&seller.approval_threshold.0)),
-        ("name", seller.name.clone()),
-        ("address", join(address.cloned())),
-        ("vat-number", seller.vat_id.clone().unwrap_or_default()),
-        ("seller-company", seller.company_id.clone().unwrap_or_default()),
-        ("invoice-tax", join(rates)),
+        ("seller-alone", format_amounts(&approval_threshold.0)),
+        ("name", name),
+        ("address", format_address(&address)),
+        ("vat-number", vat_id.unwrap_or_default()),
+        ("seller-company", company_id.unwrap_or_default()),
+        ("invoice-tax", rates.collect::<Vec<_>>().join(", ")),
         ("seller-tax-due", ctx.t(due)),
-        ("currency", join(seller.currency.iter().map(ToString::to_string))),
-        ("seller-invoice-day", seller.invoice_day.to_string()),
-        ("seller-payment-days", seller.payment_days.to_string()),
+        ("currency", currency.map(|currency| currency.to_string()).unwrap_or_default()),
+        ("seller-invoice-day", invoice_day.to_string()),
+        ("seller-payment-days", payment_days.to_string()),
     ]
 }
 
-fn token_rows(ctx: &RequestContext, create: &TokenCreate) -> Rows {
-    let terms = &create.terms;
-    let discount = match &terms.discount {
+fn token_rows(ctx: &RequestContext, terms: TokenTerms) -> Rows {
+    let TokenTerms { labels, classes, from, until, is_for_transfer, discount } = terms;
+    let discount = match discount {
         None => ("token-discount", String::new()),
         Some(Discount::Percent(percent)) => ("token-discount", format!("{percent} %")),
-        Some(Discount::Price(prices)) => ("first-year", format_amounts(prices)),
+        Some(Discount::Price(prices)) => ("first-year", format_amounts(&prices)),
     };
     let mut rows = vec![
-        ("zone", create.tld.clone()),
-        ("what", ctx.t(if terms.is_for_transfer { "price-transfer" } else { "price-create" })),
+        ("what", ctx.t(if is_for_transfer { "price-transfer" } else { "price-create" })),
         discount,
-        ("token-uses", create.uses.to_string()),
-        ("names", or_all(ctx, terms.labels.join(", "))),
-        ("token-classes", terms.classes.join(", ")),
-        ("registrars", or_all(ctx, create.registrars.join(", "))),
+        ("names", or_all(ctx, labels.join(", "))),
+        ("token-classes", classes.join(", ")),
     ];
-    rows.extend(terms.from.map(|at| ("from", ctx.texts.date_time(at))));
-    rows.extend(terms.until.map(|at| ("until-when", ctx.texts.date_time(at))));
+    rows.extend(from.map(|at| ("from", ctx.texts.date_time(at))));
+    rows.extend(until.map(|at| ("until-when", ctx.texts.date_time(at))));
     rows
 }

@@ -5,6 +5,7 @@ use crate::{
     error_text,
     request::RequestContext,
 };
+use operations::{ApiError, ApiErrorKind};
 use registry::{Refusal, RuleError, Unavailable};
 use storage::StorageError;
 
@@ -24,6 +25,8 @@ pub enum PageError {
     Busy,
     /// The source has reached a rate limit, which ends in so many seconds.
     RateLimited(u64),
+    /// The request has an invalid value, which this sentence names.
+    Invalid(String),
     Refused(Refusal),
     Unavailable(Unavailable),
     Internal(String),
@@ -62,13 +65,29 @@ impl From<Unavailable> for PageError {
     }
 }
 
+impl From<ApiError> for PageError {
+    fn from(error: ApiError) -> PageError {
+        match (error.refusal, error.kind) {
+            (Some(refusal), _) => (*refusal).into(),
+            (None, ApiErrorKind::BadRequest | ApiErrorKind::Refused) => {
+                PageError::Invalid(error_text::to_sentence(&error.message))
+            }
+            (None, ApiErrorKind::Forbidden) => PageError::Forbidden,
+            (None, ApiErrorKind::Unavailable) => PageError::Busy,
+            (None, ApiErrorKind::Unknown | ApiErrorKind::Internal | ApiErrorKind::Waiting) => {
+                PageError::Internal(error.message)
+            }
+        }
+    }
+}
+
 impl PageError {
     pub fn status(&self) -> u16 {
         match self {
             PageError::Unauthenticated => 401,
             PageError::Forbidden | PageError::CrossSite => 403,
             PageError::NotFound | PageError::InvalidLink => 404,
-            PageError::Refused(_) => 422,
+            PageError::Invalid(_) | PageError::Refused(_) => 422,
             PageError::Busy | PageError::RateLimited(_) => 429,
             PageError::Internal(_) => 500,
             PageError::Unavailable(_) => 503,
@@ -84,7 +103,7 @@ impl PageError {
             PageError::CrossSite => "problem-foreign",
             PageError::Busy => "problem-busy",
             PageError::RateLimited(_) => "problem-too-many",
-            PageError::Refused(_) => "problem-refused",
+            PageError::Invalid(_) | PageError::Refused(_) => "problem-refused",
             PageError::Unavailable(_) => "problem-unavailable",
             PageError::Internal(error) => {
                 tracing::error!(%error, page = %ctx.url, "a page of the panel met a fault");
@@ -92,6 +111,7 @@ impl PageError {
             }
         };
         let text = match self {
+            PageError::Invalid(message) => message.clone(),
             PageError::Refused(refusal) => error_text::refusal_message(ctx.texts, refusal),
             PageError::Unavailable(error) => error_text::unavailable_message(ctx.texts, error),
             PageError::RateLimited(wait_s) => {

@@ -28,7 +28,7 @@ pub fn unavailable_message(texts: Texts, error: &Unavailable) -> String {
 }
 
 /// Adds a capital letter and a full stop.
-fn to_sentence(text: &str) -> String {
+pub fn to_sentence(text: &str) -> String {
     let mut letters = text.chars();
     let first = letters.next().map(|c| c.to_uppercase().to_string()).unwrap_or_default();
     let stop = if text.ends_with(['.', '?', '!']) { "" } else { "." };

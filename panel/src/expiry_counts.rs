@@ -24,7 +24,7 @@ pub type WeeklyCounts = [u64; WEEKS];
 
 struct CachedCounts {
     /// `None`: it is being counted for the first time.
-    by_week: Option<WeeklyCounts>,
+    weeks: Option<WeeklyCounts>,
     until: Instant,
     is_counting: bool,
 }
@@ -45,15 +45,15 @@ impl ExpiryCache {
         }
         let now = Instant::now();
         let count =
-            counts.entry(registrar).or_insert(CachedCounts { by_week: None, until: now, is_counting: false });
+            counts.entry(registrar).or_insert(CachedCounts { weeks: None, until: now, is_counting: false });
         let is_due = !count.is_counting && count.until <= now;
         count.is_counting |= is_due;
-        (count.by_week, is_due)
+        (count.weeks, is_due)
     }
 
     fn store(&self, registrar: Option<u64>, weeks: Option<WeeklyCounts>, elapsed: Duration) {
         if let Some(count) = self.lock().get_mut(&registrar) {
-            count.by_week = weeks.or(count.by_week);
+            count.weeks = weeks.or(count.weeks);
             count.until = Instant::now() + TTL_MIN.max(elapsed * TTL_FACTOR);
             count.is_counting = false;
         }

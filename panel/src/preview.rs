@@ -18,14 +18,11 @@ use crate::{
     response::{PageResponse, PageResult},
     sealed_field,
 };
+use operations::{ApiError, Mutation, Prepared};
 use registry::{
     Actor, Command, Freshness, Outcome, Refusal, Reply as RegistryReply, SvTrid, Timestamp,
-    audit::{
-        history,
-        history::{ChangeKind, CommandPreview, FieldChange, ObjectDiff},
-    },
-    auth,
-    auth::{approval::ApprovalRequest, required_permission},
+    audit::history::{self, CommandPreview, FieldChange},
+    auth::{self, approval::ApprovalRequest, required_permission},
     billing::{Decimal, FeeLimit, LedgerEntry, LedgerEntryKind, Money, PurchaseTerms},
     engine::{
         event::{BillableService, Payment},
@@ -36,45 +33,74 @@ use registry::{
 use ring::digest::{SHA256, digest};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
-use storage::View;
+use storage::{View, codec};
 
 /// How long a preview can be confirmed. An older one is computed and shown again.
 const PREVIEW_TTL_MS: i64 = 30 * 60_000;
 /// Outcomes of older commands may be forgotten. Then the journal is searched.
 const OUTCOME_CACHE_MS: i64 = journal::OUTCOME_RETENTION_MS - 30_000;
 
-/// A command that a user wants to execute.
+/// The texts and links of a preview page.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Proposal {
-    pub verb: Command,
-    /// Staff must give a reason; for others it is empty.
-    pub reason: String,
+pub struct Dialog {
     /// `Renew example.test`
-    pub title: String,
-    pub button: String,
-    /// Whether it stops something or can't be undone.
-    pub stops: bool,
-    /// The page with the form, and the page that follows when the command is done.
-    pub back: String,
-    pub done: String,
+    title: String,
+    button: String,
+    /// Whether the command stops something or can't be undone.
+    destructive: bool,
+    /// The page with the form.
+    back: String,
+    /// The page that follows when the command is done.
+    done: String,
+}
+
+impl Dialog {
+    /// A dialog that leads to the page `to`, whether the user confirms or goes back.
+    pub fn new(title: String, button: String, to: impl Into<String>) -> Dialog {
+        let done = to.into();
+        Dialog { title, button, destructive: false, back: done.clone(), done }
+    }
+
+    #[must_use]
+    pub fn back(self, back: impl Into<String>) -> Dialog {
+        Dialog { back: back.into(), ..self }
+    }
+
+    #[must_use]
+    pub fn destructive(self, destructive: bool) -> Dialog {
+        Dialog { destructive, ..self }
+    }
+}
+
+/// A request without a reason of its own, and the reason that the journal gets.
+pub struct WithReason<M>(M, String);
+
+/// Adds the form's field `reason` to a request.
+pub fn with_reason<M>(ctx: &RequestContext, request: M) -> WithReason<M> {
+    WithReason(request, ctx.form.get("reason").into())
+}
+
+impl<M: Mutation> Mutation for WithReason<M> {
+    async fn prepare(self, context: &operations::Context) -> Result<Prepared, ApiError> {
+        let mut prepared = self.0.prepare(context).await?;
+        prepared.reason = self.1;
+        Ok(prepared)
+    }
 }
 
 /// What the browser keeps until the user confirms.
 #[derive(Serialize, Deserialize)]
 struct Ticket {
-    proposal: Proposal,
+    command: Command,
+    /// Staff must give a reason; for others it is empty.
+    reason: String,
+    dialog: Dialog,
     svtrid: SvTrid,
     at: Timestamp,
     /// The fingerprint of everything that the command would change, and of its price.
-    version: [u8; 32],
+    fingerprint: [u8; 32],
     /// Whether it needs four-eyes approval.
-    asks: bool,
-}
-
-/// A preview page, or the refusal with which the form is shown again.
-pub enum PreviewOutcome {
-    Page(Box<Page>),
-    Refused(Refusal),
+    needs_approval: bool,
 }
 
 const SEAL_KIND: &str = "panel plan";
@@ -84,16 +110,55 @@ fn open_ticket(ctx: &RequestContext, text: &str) -> Result<Ticket, PageError> {
     sealed_field::open(ctx, (SEAL_KIND, owner), text).ok_or(PageError::NotFound)
 }
 
-/// Builds the page that shows what a command would do.
-pub async fn build(ctx: &RequestContext, mut proposal: Proposal) -> Result<PreviewOutcome, PageError> {
+/// Prepares a request and shows what it would do. If it is invalid or would be refused, `form` is shown again with the
+/// error; without a form, a page that leads back.
+pub async fn propose(
+    ctx: &RequestContext,
+    request: impl Mutation,
+    dialog: Dialog,
+    form: Option<Page>,
+) -> PageResult {
+    show(ctx, request.prepare(&ctx.operation_context()?).await, dialog, form).await
+}
+
+/// Like [`propose`], for a request that is prepared already.
+pub async fn show(
+    ctx: &RequestContext,
+    prepared: Result<Prepared, ApiError>,
+    dialog: Dialog,
+    form: Option<Page>,
+) -> PageResult {
+    let back = Button::new(dialog.back.clone(), ctx.t("back"));
+    let form = form.unwrap_or_else(|| Page::new("", dialog.title.clone()).button(back));
+    Ok(match build(ctx, prepared, dialog).await? {
+        Ok(page) => page.into(),
+        Err(alert) => PageResponse::InvalidForm(Box::new(form.alert(alert))),
+    })
+}
+
+/// The page that shows what a command would do, or the alert that says why it can't.
+pub async fn build(
+    ctx: &RequestContext,
+    prepared: Result<Prepared, ApiError>,
+    dialog: Dialog,
+) -> Result<Result<Page, Alert>, PageError> {
+    let Prepared { mut command, reason, .. } = match prepared {
+        Ok(prepared) => prepared,
+        Err(ApiError { refusal: Some(refusal), .. }) => return Ok(Err(refusal_alert(ctx, &refusal))),
+        Err(error) => match PageError::from(error) {
+            PageError::Invalid(message) => return Ok(Err(Alert::new(Severity::Error, message))),
+            error => return Err(error),
+        },
+    };
     let view = ctx.latest_view().await;
-    let (preview, needs_approval) = dry_run_with_fee(ctx, &view, &mut proposal.verb, &proposal.reason)?;
-    if let Outcome::Refused(refusal) = preview.outcome {
-        return Ok(PreviewOutcome::Refused(refusal));
+    let (preview, needs_approval) = dry_run_with_fee(ctx, &view, &mut command, &reason)?;
+    if let Outcome::Refused(refusal) = &preview.outcome {
+        return Ok(Err(refusal_alert(ctx, refusal)));
     }
     let (svtrid, at) = (ctx.panel.services.svtrids.next(), ctx.panel.services.backend.now());
-    let ticket = Ticket { proposal, svtrid, at, version: fingerprint(&preview), asks: needs_approval };
-    Ok(PreviewOutcome::Page(Box::new(preview_page(ctx, &ticket, &preview, None)?)))
+    let ticket =
+        Ticket { command, reason, dialog, svtrid, at, fingerprint: fingerprint(&preview), needs_approval };
+    Ok(Ok(preview_page(ctx, view, &ticket, &preview).await?))
 }
 
 /// Dry-runs a command. If it must state its fee, the fee is added: the user sees it in the preview, and pays no more.
@@ -136,53 +201,52 @@ fn lacks_only_approval(command: &Command, outcome: &Outcome) -> bool {
 
 /// A fingerprint that stays equal until somebody changes one of the objects, or the price.
 pub fn fingerprint(preview: &CommandPreview) -> [u8; 32] {
-    let objects: Vec<_> = preview.objects.iter().map(|o| (o.kind, &o.name, o.before)).collect();
+    let objects: Vec<_> = preview.objects.iter().map(|o| (o.kind as u8, &o.name, o.before)).collect();
     let money: Vec<_> = preview.entries.iter().map(|entry| (entry.registrar, entry.money)).collect();
-    let text = format!("{objects:?} {:?} {:?} {money:?}", preview.charges, preview.refunds);
+    let encoded = codec::encode(&(objects, &preview.charges, &preview.refunds, money));
     let mut bytes = [0; 32];
-    bytes.copy_from_slice(digest(&SHA256, text.as_bytes()).as_ref());
+    bytes.copy_from_slice(digest(&SHA256, &encoded).as_ref());
     bytes
 }
 
-fn preview_page(
+async fn preview_page(
     ctx: &RequestContext,
+    view: View,
     ticket: &Ticket,
     preview: &CommandPreview,
-    alert: Option<Alert>,
 ) -> Result<Page, PageError> {
-    let Ticket { proposal, asks: needs_approval, .. } = ticket;
-    let owner = &ctx.current_user()?.user.name;
-    let sealed = sealed_field::seal(ctx, (SEAL_KIND, owner), ticket)?;
-    let steps = [
-        "plan-step-form",
-        "plan-step-read",
-        if *needs_approval { "plan-step-colleague" } else { "plan-step-done" },
-    ];
-    let mut page = Page::new("", proposal.title.clone()).subtitle(ctx.t("plan-lede"));
-    if let Some(alert) = alert {
-        page = page.block(alert);
-    }
-    page = page.block(Block::Steps {
-        label: ctx.t("plan-steps"),
-        steps: steps.map(|id| ctx.t(id)).into(),
-        current: 1,
-    });
-    page = page.block(Block::Stats(summary_stats(ctx, preview, *needs_approval)));
-    page.blocks.extend(effects::effects_card(ctx, &proposal.verb)?.map(Block::Card));
-    for (at, object) in preview.objects.iter().enumerate() {
-        page = page.block(object_card(ctx, object, at));
-    }
+    let (dialog, needs_approval) = (&ticket.dialog, ticket.needs_approval);
+    let sealed = sealed_field::seal(ctx, (SEAL_KIND, &ctx.current_user()?.user.name), ticket)?;
+    let last = if needs_approval { "plan-step-colleague" } else { "plan-step-done" };
+    let steps = ["plan-step-form", "plan-step-read", last].map(|id| ctx.t(id)).into();
+    let mut page = Page::new("", dialog.title.clone())
+        .subtitle(ctx.t("plan-lede"))
+        .block(Block::Steps { label: ctx.t("plan-steps"), steps, current: 1 })
+        .block(Block::Stats(summary_stats(ctx, preview, needs_approval)));
+    page.blocks.extend(effects::blocks(ctx, view, &ticket.command, preview).await?);
     let form = Form {
         action: "/apply".into(),
         fields: vec![Field::hidden("ticket", sealed)],
-        button: if *needs_approval { ctx.t("send-for-approval") } else { proposal.button.clone() },
-        destructive: proposal.stops && !needs_approval,
+        button: if needs_approval { ctx.t("send-for-approval") } else { dialog.button.clone() },
+        destructive: dialog.destructive && !needs_approval,
         hint: ctx.t("plan-hint"),
-        back: Some(Button::new(proposal.back.clone(), ctx.t("back"))),
+        back: Some(Button::new(dialog.back.clone(), ctx.t("back"))),
         is_confirmation: true,
         ..Form::default()
     };
     Ok(page.block(Block::ConfirmBar(form)))
+}
+
+/// The preview once more, below a warning that says why nothing was done.
+async fn retry_response(
+    ctx: &RequestContext,
+    view: View,
+    ticket: &Ticket,
+    preview: &CommandPreview,
+    warning: String,
+) -> PageResult {
+    let page = preview_page(ctx, view, ticket, preview).await?;
+    Ok(PageResponse::InvalidForm(Box::new(page.alert(Alert::new(Severity::Warn, warning)))))
 }
 
 fn summary_stats(ctx: &RequestContext, preview: &CommandPreview, needs_approval: bool) -> Vec<Stat> {
@@ -224,7 +288,7 @@ fn summary_stats(ctx: &RequestContext, preview: &CommandPreview, needs_approval:
 }
 
 /// The sum of some entries.
-pub fn sum_entries(preview: &CommandPreview, which: fn(&LedgerEntry) -> bool) -> Option<String> {
+fn sum_entries(preview: &CommandPreview, which: fn(&LedgerEntry) -> bool) -> Option<String> {
     let all: Vec<Money> =
         preview.entries.iter().filter(|entry| which(entry)).map(|entry| entry.money).collect();
     let currency = all.first()?.currency;
@@ -240,18 +304,6 @@ pub fn service_name(what: BillableService) -> &'static str {
         BillableService::Transfer => "transfer",
         BillableService::Restore => "restore",
     }
-}
-
-/// The changes to one object.
-pub fn object_card(ctx: &RequestContext, object: &ObjectDiff, at: usize) -> Card {
-    let title = match object.change_kind {
-        ChangeKind::Created => "plan-created",
-        ChangeKind::Changed => "plan-changed",
-        ChangeKind::Deleted => "plan-deleted",
-    };
-    let title = ctx.t_args(title, &[("name", object.name.as_str().into())]);
-    Card::new(format!("change-{at}"), title.clone())
-        .section(diff_table(ctx, title, &object.changes).diff_style())
 }
 
 /// The label of a field of the history.
@@ -308,16 +360,17 @@ pub fn format_timestamps(ctx: &RequestContext, text: &str) -> String {
 /// The ticket was altered, or belongs to another user.
 pub async fn reopen(ctx: &RequestContext, text: &str) -> Result<Page, PageError> {
     let ticket = open_ticket(ctx, text)?;
-    let Proposal { verb: command, reason, .. } = &ticket.proposal;
-    let (preview, _) = dry_run(ctx, &ctx.latest_view().await, command, reason)?;
-    preview_page(ctx, &ticket, &preview, None)
+    let Ticket { command, reason, .. } = &ticket;
+    let view = ctx.latest_view().await;
+    let (preview, _) = dry_run(ctx, &view, command, reason)?;
+    preview_page(ctx, view, &ticket, &preview).await
 }
 
 /// Executes a confirmed command.
 pub async fn apply(ctx: RequestContext) -> PageResult {
     let text = ctx.form.get("ticket").to_owned();
     let (ticket, current) = (open_ticket(&ctx, &text)?, ctx.current_user()?);
-    let Proposal { verb: command, reason, .. } = &ticket.proposal;
+    let Ticket { command, reason, .. } = &ticket;
     let now = ctx.panel.services.backend.now();
     if !current.session.is_stepped_up(now)
         && (requires_step_up(&ticket)
@@ -325,13 +378,13 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
     {
         return Ok(login::step_up_page(&ctx, ("ticket", &text), None).into());
     }
-    let alert = |severity, text: String| Some(Alert::new(severity, text));
+
     let view = match ctx.panel.services.backend.view(Freshness::Linearizable).await {
         Ok(view) => view,
         Err(error) => {
             let (preview, _) = dry_run(&ctx, &ctx.view, command, reason)?;
-            let warning = alert(Severity::Warn, error_text::unavailable_message(ctx.texts, &error));
-            return Ok(PageResponse::InvalidForm(Box::new(preview_page(&ctx, &ticket, &preview, warning)?)));
+            let warning = error_text::unavailable_message(ctx.texts, &error);
+            return retry_response(&ctx, ctx.view.clone(), &ticket, &preview, warning).await;
         }
     };
     let mut known = find_outcomes(&ctx, view.clone(), [ticket.svtrid].into(), ticket.at).await?;
@@ -342,29 +395,31 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
     if let Outcome::Refused(_) = preview.outcome {
         return outcome_response(&ctx, &ticket, preview.outcome).await;
     }
-    if fingerprint(&preview) != ticket.version || needs_approval != ticket.asks || is_expired(&ctx, ticket.at)
+    if fingerprint(&preview) != ticket.fingerprint
+        || needs_approval != ticket.needs_approval
+        || is_expired(&ctx, ticket.at)
     {
         let fresh = Ticket {
             svtrid: ctx.panel.services.svtrids.next(),
             at: now,
-            version: fingerprint(&preview),
-            asks: needs_approval,
+            fingerprint: fingerprint(&preview),
+            needs_approval,
             ..ticket
         };
-        let warning = alert(Severity::Warn, ctx.t("plan-stale"));
-        return Ok(PageResponse::InvalidForm(Box::new(preview_page(&ctx, &fresh, &preview, warning)?)));
+        let warning = ctx.t("plan-stale");
+        return retry_response(&ctx, view, &fresh, &preview, warning).await;
     }
     drop(view);
     let by = current.user.actor(reason);
-    let command = match ticket.asks {
+    let command = match ticket.needs_approval {
         true => Command::ApprovalRequest(ApprovalRequest { command: Box::new(command.clone()) }),
         false => command.clone(),
     };
     match ctx.panel.services.backend.submit(command, by, ticket.svtrid).await {
         Ok(outcome) => outcome_response(&ctx, &ticket, outcome).await,
         Err(error) => {
-            let warning = alert(Severity::Warn, error_text::unavailable_message(ctx.texts, &error));
-            Ok(PageResponse::InvalidForm(Box::new(preview_page(&ctx, &ticket, &preview, warning)?)))
+            let warning = error_text::unavailable_message(ctx.texts, &error);
+            retry_response(&ctx, ctx.view.clone(), &ticket, &preview, warning).await
         }
     }
 }
@@ -392,9 +447,9 @@ pub async fn find_outcomes(
 
 /// Commands that grant rights or money, or that reveal protected data. The user must enter a code first.
 fn requires_step_up(ticket: &Ticket) -> bool {
-    ticket.asks
+    ticket.needs_approval
         || matches!(
-            ticket.proposal.verb,
+            ticket.command,
             Command::RegistrarUpdate(_)
                 | Command::RegistrarPassword(_)
                 | Command::RegistrarCreate(_)
@@ -409,7 +464,7 @@ fn requires_step_up(ticket: &Ticket) -> bool {
 }
 
 async fn outcome_response(ctx: &RequestContext, ticket: &Ticket, outcome: Outcome) -> PageResult {
-    let Proposal { title, back, done, .. } = &ticket.proposal;
+    let Dialog { title, back, done, .. } = &ticket.dialog;
     let failed = |text: String| {
         let button = Button::new(back.clone(), ctx.t("back")).primary();
         let alert = Alert::new(Severity::Error, text);
@@ -435,8 +490,13 @@ async fn outcome_response(ctx: &RequestContext, ticket: &Ticket, outcome: Outcom
     Ok(PageResponse::Redirect(format!("{to}{sign}done={}", ticket.svtrid)))
 }
 
-/// Whether the command would be accepted now. Pages have no buttons for commands that would be refused.
-pub fn would_succeed(ctx: &RequestContext, command: &Command) -> bool {
+/// Whether a request would be accepted now. Pages have no buttons for commands that would be refused.
+pub async fn would_succeed(ctx: &RequestContext, request: impl Mutation) -> bool {
+    let Ok(context) = ctx.operation_context() else { return false };
+    request.prepare(&context).await.is_ok_and(|prepared| is_accepted(ctx, &prepared.command))
+}
+
+fn is_accepted(ctx: &RequestContext, command: &Command) -> bool {
     let Some(current) = &ctx.current_user else { return false };
     let by = current.user.actor("");
     if required_permission(command, &by).is_some_and(|permission| !ctx.has_permission(permission)) {
@@ -446,18 +506,6 @@ pub fn would_succeed(ctx: &RequestContext, command: &Command) -> bool {
         Ok((Outcome::Done(_) | Outcome::Refused(Refusal::FeeRequired { .. }), _)) => true,
         Ok((outcome, _)) => lacks_only_approval(command, &outcome),
         Err(_) => false,
-    }
-}
-
-/// Shows the preview, or the form again with the refusal.
-pub async fn show_or_form(
-    ctx: &RequestContext,
-    proposal: Proposal,
-    form: impl FnOnce(&Refusal) -> Page,
-) -> PageResult {
-    match build(ctx, proposal).await? {
-        PreviewOutcome::Page(page) => Ok(PageResponse::Page(page)),
-        PreviewOutcome::Refused(refusal) => Ok(PageResponse::InvalidForm(Box::new(form(&refusal)))),
     }
 }
 

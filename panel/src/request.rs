@@ -1,8 +1,9 @@
 //! The context of one request: its user, its parameters, and this node's state.
 
 use crate::{context::PanelContext, error::PageError, i18n::Texts};
+use operations::Mutation;
 use registry::{
-    Freshness, Timestamp,
+    Actor, Command, Freshness, Outcome, Refusal, Reply, Timestamp,
     auth::{PanelSession, Permission, SessionToken, Tenant, User},
     billing::{Currency, Decimal},
     view,
@@ -149,6 +150,22 @@ impl RequestContext {
                 self.view.clone()
             }
         }
+    }
+
+    /// Executes a command without a preview.
+    pub async fn submit(&self, command: Command, by: Actor) -> Result<Result<Reply, Refusal>, PageError> {
+        let services = &self.panel.services;
+        match services.backend.submit(command, by, services.svtrids.next()).await? {
+            Outcome::Done(reply) => Ok(Ok(reply)),
+            Outcome::Refused(refusal) => Ok(Err(refusal)),
+            Outcome::Internal | Outcome::Expired | Outcome::Superseded => Err(PageError::Busy),
+        }
+    }
+
+    /// Prepares a request and executes it in the user's name, without a preview.
+    pub async fn execute(&self, request: impl Mutation) -> Result<Result<Reply, Refusal>, PageError> {
+        let prepared = request.prepare(&self.operation_context()?).await?;
+        self.submit(prepared.command, self.current_user()?.user.actor(&prepared.reason)).await
     }
 
     pub fn t(&self, id: &str) -> String {

@@ -46,9 +46,8 @@ pub enum PageResponse {
 
 impl PageResponse {
     /// Shows a form again, below an alert that says what is wrong.
-    pub fn form_error(mut page: Page, message: impl Into<Line>) -> PageResponse {
-        page.blocks.insert(0, Alert::new(Severity::Error, message).into());
-        PageResponse::InvalidForm(Box::new(page))
+    pub fn form_error(page: Page, message: impl Into<Line>) -> PageResponse {
+        PageResponse::InvalidForm(Box::new(page.alert(Alert::new(Severity::Error, message))))
     }
 }
 

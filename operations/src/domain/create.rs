@@ -1,15 +1,16 @@
 //! Registers a domain for a registrar.
 
-use super::fields::{contact_links, fee_terms, parse_ds_records, parse_name_servers};
+use super::{
+    fields::{contact_links, fee_terms, parse_ds_records, parse_name_servers},
+    sponsor::hash_authinfo,
+};
 use crate::{
     ApiError, ContactLink, Context, DateTime, DsRecord, Mutation, Prepared, Secret, Submitted,
     operation::MutationReply,
-    password::{no_keys, random},
 };
 use registry::{
     Command, Reply,
     domain::{self, Period, PeriodUnit},
-    types::authinfo::{AuthInfoStrength, NewAuthInfo},
 };
 use serde::{Deserialize, Serialize};
 
@@ -45,14 +46,7 @@ pub struct CreateDomain {
 
 impl Mutation for CreateDomain {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let authinfo = match &self.authinfo {
-            None => NewAuthInfo { strength: AuthInfoStrength::Empty, stored: None },
-            Some(secret) => {
-                let level = registry::engine::feature_level::current(&context.view().await?)?;
-                NewAuthInfo::new(&context.services().keys, level, random()?, secret.expose())
-                    .map_err(|_| no_keys())?
-            }
-        };
+        let authinfo = hash_authinfo(context, self.authinfo.as_ref()).await?;
         let name_servers = parse_name_servers(&context.view().await?, &self.name, self.name_servers)?;
         let create = domain::DomainCreate {
             name: self.name,
@@ -62,7 +56,8 @@ impl Mutation for CreateDomain {
             contacts: contact_links(self.contacts),
             authinfo,
             secdns: parse_ds_records(&self.ds)?,
-            sponsor: Some(self.sponsor),
+            // a registrar's own user names no sponsor
+            sponsor: Some(self.sponsor).filter(|sponsor| !sponsor.is_empty()),
         };
         let command = Command::DomainCreate(Box::new(create)).with_terms(fee_terms(self.free));
         Ok(match self.free {

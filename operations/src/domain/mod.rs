@@ -5,6 +5,7 @@ pub(crate) mod fields;
 mod lifecycle;
 mod list;
 mod show;
+mod sponsor;
 mod update;
 
 pub use create::*;
@@ -12,4 +13,5 @@ pub use fields::*;
 pub use lifecycle::*;
 pub use list::*;
 pub use show::*;
+pub use sponsor::*;
 pub use update::*;

@@ -79,9 +79,16 @@ pub struct RenewDomain {
 impl Mutation for RenewDomain {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
         let (_, found, _) = info::find(&context.view().await?, context.actor(), &self.name)?;
+        Ok(self.prepare_from(found.expiry.date()))
+    }
+}
+
+impl RenewDomain {
+    /// Renews only if the domain still expires on this date, as `2027-03-01`. So a form that is sent twice renews once.
+    pub fn prepare_from(self, expiry_date: String) -> Prepared {
         let period = self.years.map(|number| Period { number, unit: PeriodUnit::Year });
-        let renew = domain::DomainRenew { name: self.name, from: found.expiry.date(), period };
-        Ok(Prepared::with_reason(Command::DomainRenew(renew).with_terms(fee_terms(self.free)), self.reason))
+        let renew = domain::DomainRenew { name: self.name, from: expiry_date, period };
+        Prepared::with_reason(Command::DomainRenew(renew).with_terms(fee_terms(self.free)), self.reason)
     }
 }
 
@@ -98,13 +105,21 @@ pub struct RestoreDomain {
 
 impl Mutation for RestoreDomain {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let report = self.reason.clone();
+        self.prepare_with_report(context, &report)
+    }
+}
+
+impl RestoreDomain {
+    /// Restores with a report that is separate from the reason. It is sealed, because it may contain personal data.
+    pub fn prepare_with_report(self, context: &Context, report: &str) -> Result<Prepared, ApiError> {
         let (services, name) = (context.services(), CommandField::Object.parse_name(&self.name)?);
         let about = seal::SealContext {
             repository: &services.repository,
             kind: "restore_report",
             handle: name.as_str(),
         };
-        let report = services.keys.seal(&about, random()?, self.reason.as_bytes()).map_err(|_| no_keys())?;
+        let report = services.keys.seal(&about, random()?, report.as_bytes()).map_err(|_| no_keys())?;
         let restore = domain::DomainRestore {
             name: self.name,
             op: RestoreOp::Report,
@@ -131,9 +146,12 @@ pub struct DecideTransfer {
 impl Mutation for DecideTransfer {
     async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
         let op = if self.approve { TransferOp::Approve } else { TransferOp::Reject };
-        let command = domain::DomainTransfer { name: self.name, op, period: None, proof: AuthProof::Missing };
-        Ok(Prepared::with_reason(Command::DomainTransfer(command), self.reason))
+        Ok(Prepared::with_reason(transfer_command(self.name, op, AuthProof::Missing), self.reason))
     }
+}
+
+pub(super) fn transfer_command(name: String, op: TransferOp, proof: AuthProof) -> Command {
+    Command::DomainTransfer(domain::DomainTransfer { name, op, period: None, proof })
 }
 
 /// Moves a domain to another registrar, in any state. This adds no year and costs nothing.

@@ -1,11 +1,13 @@
 //! The labels of a TLD that are reserved or blocked.
 
 use super::manage::find_tld;
-use crate::{ApiError, ApiErrorKind, Context, DateTime, Query, Submitted, Workflow, context::scan};
+use crate::{
+    ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, Submitted, Workflow, context::scan,
+};
 use futures_util::{StreamExt, stream};
 use registry::{
     Command, Reply,
-    tld::{self, ReserveLabel, UnreserveLabel},
+    tld::{self, LabelBatch},
 };
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -72,15 +74,21 @@ impl ReserveLabels {
     pub const LABELS_MAX: usize = 1000;
 }
 
+impl ReserveLabels {
+    fn into_batch(self) -> LabelBatch {
+        LabelBatch { tld: self.name, labels: self.labels, kind: self.kind.into(), note: Some(self.note) }
+    }
+}
+
+impl Mutation for ReserveLabels {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        Ok(prepare_batch(self.into_batch()))
+    }
+}
+
 impl Workflow for ReserveLabels {
     async fn execute(self, context: &Context) -> Result<LabelsChanged, ApiError> {
-        let tld = canonical_tld(context, &self.name).await?;
-        let (kind, note) = (self.kind.into(), self.note);
-        let commands = self.labels.into_iter().map(|label| {
-            let command = ReserveLabel { tld: tld.clone(), label: label.clone(), kind, note: note.clone() };
-            (label, Command::ReserveLabel(command))
-        });
-        write_each_label(context, commands).await
+        write_batch(context, self.into_batch()).await
     }
 }
 
@@ -94,15 +102,37 @@ pub struct ReleaseLabels {
     pub labels: Vec<String>,
 }
 
+impl ReleaseLabels {
+    fn into_batch(self) -> LabelBatch {
+        LabelBatch { tld: self.name, labels: self.labels, kind: self.kind.into(), note: None }
+    }
+}
+
+impl Mutation for ReleaseLabels {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        Ok(prepare_batch(self.into_batch()))
+    }
+}
+
 impl Workflow for ReleaseLabels {
     async fn execute(self, context: &Context) -> Result<LabelsChanged, ApiError> {
-        let (tld, kind) = (canonical_tld(context, &self.name).await?, self.kind.into());
-        let commands = self.labels.into_iter().map(|label| {
-            let command = UnreserveLabel { tld: tld.clone(), label: label.clone(), kind };
-            (label, Command::UnreserveLabel(command))
-        });
-        write_each_label(context, commands).await
+        write_batch(context, self.into_batch()).await
     }
+}
+
+/// One label has a command of its own, which every feature level knows.
+fn prepare_batch(batch: LabelBatch) -> Prepared {
+    Prepared::new(match batch.labels.as_slice() {
+        [label] => batch.command_for(label),
+        _ => Command::LabelBatch(Box::new(batch)),
+    })
+}
+
+async fn write_batch(context: &Context, mut batch: LabelBatch) -> Result<LabelsChanged, ApiError> {
+    batch.tld = canonical_tld(context, &batch.tld).await?;
+    let commands: Vec<_> =
+        batch.labels.iter().map(|label| (label.clone(), batch.command_for(label))).collect();
+    write_each_label(context, commands.into_iter()).await
 }
 
 /// How many labels were changed, and which were rejected.

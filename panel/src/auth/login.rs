@@ -11,7 +11,7 @@ use crate::{
 };
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use registry::{
-    Command, Freshness, Outcome, Refusal, Timestamp,
+    Command, Freshness, Refusal, Timestamp,
     auth::{self, Credentials, SessionBegin, SessionEnd, SessionStepUp, User},
 };
 use serde::{Deserialize, Serialize};
@@ -134,16 +134,9 @@ pub async fn begin_session(
 ) -> Result<Result<PageResponse, Refusal>, PageError> {
     let secret: [u8; 32] = ctx.panel.random_bytes();
     let begin = SessionBegin { user: user.name.clone(), token: auth::token(&secret), code };
-    match ctx
-        .panel
-        .services
-        .backend
-        .submit(Command::SessionBegin(begin), user.actor(""), ctx.panel.services.svtrids.next())
-        .await?
-    {
-        Outcome::Done(_) => {}
-        Outcome::Refused(refusal) => return Ok(Err(refusal)),
-        Outcome::Internal | Outcome::Expired | Outcome::Superseded => return Err(PageError::Busy),
+    match ctx.submit(Command::SessionBegin(begin), user.actor("")).await? {
+        Ok(_) => {}
+        Err(refusal) => return Ok(Err(refusal)),
     }
     // the next page must know the session
     ctx.panel.services.backend.view(Freshness::Linearizable).await?;
@@ -233,19 +226,12 @@ pub async fn step_up(ctx: RequestContext) -> PageResult {
     let secret: [u8; 32] = ctx.panel.random_bytes();
     let command =
         SessionStepUp { user: user.name.clone(), token: *token, new_token: auth::token(&secret), code };
-    match ctx
-        .panel
-        .services
-        .backend
-        .submit(Command::SessionStepUp(command), user.actor(""), ctx.panel.services.svtrids.next())
-        .await?
-    {
-        Outcome::Done(_) => {}
-        Outcome::Refused(Refusal::CodeUsed) => {
+    match ctx.submit(Command::SessionStepUp(command), user.actor("")).await? {
+        Ok(_) => {}
+        Err(Refusal::CodeUsed) => {
             return Ok(PageResponse::InvalidForm(Box::new(step_up_page(&ctx, next, Some("code-used")))));
         }
-        Outcome::Refused(refusal) => return Err(PageError::Refused(refusal)),
-        Outcome::Internal | Outcome::Expired | Outcome::Superseded => return Err(PageError::Busy),
+        Err(refusal) => return Err(PageError::Refused(refusal)),
     }
     ctx.panel.services.backend.view(Freshness::Linearizable).await?;
     let cookie = URL_SAFE_NO_PAD.encode(secret);

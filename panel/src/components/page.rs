@@ -185,6 +185,13 @@ impl Page {
         Page { is_wide: true, ..self }
     }
 
+    /// Puts an alert above all blocks.
+    #[must_use]
+    pub fn alert(mut self, alert: Alert) -> Page {
+        self.blocks.insert(0, alert.into());
+        self
+    }
+
     #[must_use]
     pub fn block(mut self, block: impl Into<Block>) -> Page {
         self.blocks.push(block.into());

@@ -9,21 +9,20 @@ use crate::{
     csv_export::{self, CsvRow},
     error::PageError,
     i18n::{format_count, group_digits},
-    preview::{self, Proposal},
+    preview::{self, Dialog, with_reason},
     request::RequestContext,
     response::{PageResponse, PageResult},
 };
+use operations::{PostPayment, SetAccount};
 use registry::{
-    Command, DomainName,
+    DomainName,
     auth::Permission,
-    billing,
     billing::{
-        AccountSet, Currency, InvoiceFinder, InvoiceNumber, LedgerAccount, LedgerEntry, LedgerEntryKind,
-        Money, PostedEntry, RecordPayment,
+        self, Currency, InvoiceFinder, InvoiceNumber, LedgerAccount, LedgerEntry, LedgerEntryKind, Money,
+        PostedEntry,
     },
     engine::event::EventKey,
-    registrar,
-    registrar::Registrar,
+    registrar::{self, Registrar},
     tld,
     types::time::Month,
     view::{self, lists},
@@ -219,7 +218,7 @@ fn balance_stats(ctx: &RequestContext, currency: Currency, account: &LedgerAccou
     all
 }
 
-pub(super) fn kind_label(ctx: &RequestContext, kind: LedgerEntryKind) -> String {
+pub fn kind_label(ctx: &RequestContext, kind: LedgerEntryKind) -> String {
     ctx.t(&format!("entry-{}", kind.as_str().replace('_', "-")))
 }
 
@@ -432,51 +431,36 @@ fn with_billing_forms(
     page.block(Block::Columns("even", vec![pay.into()], vec![allow.into()]))
 }
 
-/// The command in the form. `None`: an amount or the currency can't be parsed.
-fn parse_command(ctx: &RequestContext, handle: &str) -> Option<(Command, &'static str)> {
+/// The payment in the form. `None`: its amount or currency can't be parsed.
+fn parse_payment(ctx: &RequestContext, registrar: &str) -> Option<PostPayment> {
     let currency = Currency::parse(&ctx.form.get("currency").to_uppercase())?;
-    let read = |name: &str| ctx.form.amount(name, currency);
-    let registrar = handle.to_owned();
-    if ctx.form.has("amount") {
-        let money = Money { units: read("amount")?, currency };
-        return Some((
-            Command::RecordPayment(RecordPayment {
-                registrar,
-                money,
-                reference: ctx.form.get("reference").into(),
-            }),
-            "payment",
-        ));
-    }
-    let optional = |name: &str| if ctx.form.get(name).is_empty() { Some(None) } else { read(name).map(Some) };
-    let set =
-        AccountSet { registrar, currency, limit: optional("limit")?, warn: optional("warn")?.map(Some) };
-    Some((Command::AccountSet(set), "account"))
+    let amount = Money { units: ctx.form.amount("amount", currency)?, currency }.to_string();
+    Some(PostPayment { registrar: registrar.into(), amount, reference: ctx.form.get("reference").into() })
+}
+
+/// The limits in the form. `None`: an amount or the currency can't be parsed.
+fn parse_limits(ctx: &RequestContext, registrar: &str) -> Option<SetAccount> {
+    let currency = Currency::parse(&ctx.form.get("currency").to_uppercase())?;
+    let optional = |name: &str| match ctx.form.get(name) {
+        "" => Some(None),
+        _ => ctx.form.amount(name, currency).map(|units| Some(currency.format_amount(units))),
+    };
+    let (limit, warn) = (optional("limit")?, optional("warn")?);
+    Some(SetAccount { registrar: registrar.into(), currency: currency.to_string(), limit, warn })
 }
 
 pub async fn change(ctx: RequestContext) -> PageResult {
     let owner = account_in_path(&ctx)?;
-    let PageResponse::Page(mut page) = statement_page(&ctx, &owner)? else { return Err(PageError::NotFound) };
-    let Some((mut command, word)) = parse_command(&ctx, &owner.registrar.handle) else {
-        return Ok(PageResponse::form_error(*page, ctx.t("amount-unreadable")));
-    };
-    if let Command::RecordPayment(pay) = &mut command {
-        pay.reference =
-            operations::payment_reference::resolve(&ctx.view, pay.money.currency, &pay.reference)?;
+    let PageResponse::Page(page) = statement_page(&ctx, &owner)? else { return Err(PageError::NotFound) };
+    let (handle, name) = (&owner.registrar.handle, owner.registrar.profile.name.as_str());
+    let dialog = |title| Dialog::new(ctx.t_args(title, &[("name", name.into())]), ctx.t("save"), &owner.path);
+    if ctx.form.has("amount") {
+        if let Some(payment) = parse_payment(&ctx, handle) {
+            return preview::propose(&ctx, with_reason(&ctx, payment), dialog("payment-title"), Some(*page))
+                .await;
+        }
+    } else if let Some(limits) = parse_limits(&ctx, handle) {
+        return preview::propose(&ctx, with_reason(&ctx, limits), dialog("account-title"), Some(*page)).await;
     }
-    let name = owner.registrar.profile.name.as_str();
-    let proposal = Proposal {
-        verb: command,
-        reason: ctx.form.get("reason").into(),
-        title: ctx.t_args(&format!("{word}-title"), &[("name", name.into())]),
-        button: ctx.t("save"),
-        stops: false,
-        back: owner.path.clone(),
-        done: owner.path.clone(),
-    };
-    preview::show_or_form(&ctx, proposal, |refusal| {
-        page.blocks.insert(0, preview::refusal_alert(&ctx, refusal).into());
-        *page
-    })
-    .await
+    Ok(PageResponse::form_error(*page, ctx.t("amount-unreadable")))
 }

@@ -1,28 +1,23 @@
 //! Four-eyes approval: pending requests, and earlier ones with their decisions.
 
-use super::{domains::actor_label, policy_drafts};
+use super::domains::actor_label;
 use crate::{
     bulk_preview::{self, BulkProposal},
     components::{
-        Block, Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property, Section,
-        Severity, Shape, Table,
+        Block, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property, Section, Severity,
+        Shape, Table,
     },
     effects,
     error::PageError,
-    i18n::group_digits,
-    preview::{self, Proposal},
+    preview::{self, Dialog},
     request::RequestContext,
     response::PageResult,
 };
+use operations::{GrantApproval, Mutation, Prepared, RejectApproval};
 use registry::{
-    Actor, Command, DomainName, Outcome,
-    audit::{history, history::field_text},
-    auth::{
-        approval,
-        approval::{Approval, ApprovalGrant, ApprovalReject},
-    },
-    billing::LedgerEntry,
-    registrar, tld,
+    Actor, Outcome,
+    audit::history::{self, field_text},
+    auth::approval::{self, Approval},
 };
 
 const ROWS: usize = 50;
@@ -135,24 +130,11 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     if let Outcome::Refused(refusal) = &preview.outcome {
         page = page.block(preview::refusal_alert(&ctx, refusal));
     }
-    page.blocks.extend(effects::effects_card(&ctx, command)?.map(Block::Card));
-    if !preview.entries.is_empty() {
-        page = page.block(entries_card(&ctx, &preview.entries)?);
-    }
-    if let Command::PolicySet(set) = &**command
-        && let Ok(tld_name) = DomainName::parse(&set.tld)
-        && let Some(tld) = tld::by_name(&ctx.view, &tld_name)?
-    {
-        page = policy_drafts::changes(&ctx, &tld.policy, &set.policy)?.into_iter().fold(page, Page::block);
-    } else {
-        for (at, object) in preview.objects.iter().enumerate() {
-            page = page.block(preview::object_card(&ctx, object, at));
-        }
-    }
+    page.blocks.extend(effects::blocks(&ctx, ctx.view.clone(), command, &preview).await?);
     let mut forms = Vec::new();
     let together = pending_in_batch(&ctx, &approval)?.len() as u64;
     for word in ["grant", "refuse"] {
-        if preview::would_succeed(&ctx, &decision_command(word, number)) {
+        if preview::would_succeed(&ctx, prepare_decision(&ctx, word, number).await?).await {
             let mut fields = vec![Field::hidden("say", word)];
             if together > 1 {
                 let label = ctx.t_args("approval-all", &[("n", together.into())]);
@@ -176,22 +158,12 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     Ok(page.into())
 }
 
-/// The ledger entries that would be posted, from each registrar's point of view.
-fn entries_card(ctx: &RequestContext, entries: &[LedgerEntry]) -> Result<Card, PageError> {
-    let columns = vec![Column::key(ctx.t("registrar")), Column::number(ctx.t("approval-balance"))];
-    let mut table = Table::new(ctx.t("entries"), columns);
-    for entry in entries {
-        let handle = registrar::handle_of(&ctx.view, entry.registrar)?;
-        table.push(vec![Cell::from(handle), group_digits(&entry.money.to_string()).into()]);
-    }
-    Ok(Card::new("entries", ctx.t("entries")).section(table))
-}
-
-fn decision_command(word: &str, number: u64) -> Command {
-    match word {
-        "grant" => Command::ApprovalGrant(ApprovalGrant { number }),
-        _ => Command::ApprovalReject(ApprovalReject { number }),
-    }
+async fn prepare_decision(ctx: &RequestContext, word: &str, number: u64) -> Result<Prepared, PageError> {
+    let context = ctx.operation_context()?;
+    Ok(match word {
+        "grant" => GrantApproval { number }.prepare(&context).await?,
+        _ => RejectApproval { number, reason: String::new() }.prepare(&context).await?,
+    })
 }
 
 pub async fn decide(ctx: RequestContext) -> PageResult {
@@ -201,33 +173,21 @@ pub async fn decide(ctx: RequestContext) -> PageResult {
     if ctx.form.has("all") {
         let all = pending_in_batch(&ctx, &approval)?;
         let object = ctx.t_args("batch-names", &[("n", (all.len() as u64).into())]);
+        let mut commands = Vec::new();
+        for (number, one) in all {
+            commands.push((one.object, prepare_decision(&ctx, word, number).await?.command));
+        }
         let batch = BulkProposal {
             title: self::title(&ctx, &Approval { object, ..approval }),
             button: ctx.t(&format!("approval-{word}")),
             reason: String::new(),
-            stops: word == "refuse",
+            destructive: word == "refuse",
             back: to,
-            verbs: all
-                .into_iter()
-                .map(|(number, one)| (one.object, decision_command(word, number)))
-                .collect(),
+            commands,
             missing: Vec::new(),
         };
         return bulk_preview::preview(&ctx, batch).await;
     }
-    let proposal = Proposal {
-        verb: decision_command(word, number),
-        reason: String::new(),
-        title: title.clone(),
-        button: ctx.t(&format!("approval-{word}")),
-        stops: word == "refuse",
-        back: to.clone(),
-        done: to.clone(),
-    };
-    preview::show_or_form(&ctx, proposal, |refusal| {
-        Page::new("approvals", title)
-            .block(preview::refusal_alert(&ctx, refusal))
-            .button(Button::new(to, ctx.t("back")))
-    })
-    .await
+    let dialog = Dialog::new(title, ctx.t(&format!("approval-{word}")), to).destructive(word == "refuse");
+    preview::propose(&ctx, prepare_decision(&ctx, word, number).await?, dialog, None).await
 }

@@ -8,19 +8,19 @@ use crate::{
     },
     csv_export,
     error::PageError,
-    preview::{self, Proposal},
+    preview::{self, Dialog},
     request::RequestContext,
     response::{PageResponse, PageResult},
     server::percent_encode,
 };
+use operations::{DeleteContact, Prepared, ReplaceContactData, RevealContact};
 use registry::{
-    Command, Outcome,
+    Command,
     audit::history::{ObjectKind, history},
     auth::Permission,
-    contact,
     contact::{
-        Contact, ContactCreate, ContactData, ContactDelete, ContactReveal, ContactUpdate, Phone, PostalInfo,
-        PostalInfoType, PreparedContact, UpdatedContactData,
+        self, Contact, ContactCreate, ContactData, Phone, PostalInfo, PostalInfoType, PreparedContact,
+        UpdatedContactData,
     },
     crypto::seal::SealError,
     registrar,
@@ -133,28 +133,24 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     // a registrar's users see their own contacts; staff must give a reason first
     let is_own = ctx.registrar().is_some() && ctx.has_permission(Permission::ContactWrite);
     let data = if is_own { Some(unseal(&ctx, &contact)?) } else { None };
-    Ok(page(&ctx, id, &contact, data.as_ref())?.into())
+    Ok(page(&ctx, id, &contact, data.as_ref()).await?.into())
 }
 
 /// Reveals personal data to staff. The journal first records who reads it, and why.
 pub async fn reveal(ctx: RequestContext) -> PageResult {
     let (id, contact) = find(&ctx)?;
     let data = unseal(&ctx, &contact)?;
-    let command = Command::ContactReveal(ContactReveal { handle: contact.handle.clone() });
-    let by = ctx.current_user()?.user.actor(ctx.form.get("reason"));
-    match ctx.panel.services.backend.submit(command, by, ctx.panel.services.svtrids.next()).await? {
-        Outcome::Done(_) => {
-            let mut page = page(&ctx, id, &contact, Some(&data))?;
-            page.blocks.insert(0, Alert::new(Severity::Info, ctx.t("look-noted")).into());
-            Ok(page.into())
+    let reveal = RevealContact { handle: contact.handle.clone(), reason: ctx.form.get("reason").into() };
+    Ok(match ctx.execute(reveal).await? {
+        Ok(_) => page(&ctx, id, &contact, Some(&data))
+            .await?
+            .alert(Alert::new(Severity::Info, ctx.t("look-noted")))
+            .into(),
+        Err(refusal) => {
+            let page = page(&ctx, id, &contact, None).await?;
+            PageResponse::InvalidForm(Box::new(page.alert(preview::refusal_alert(&ctx, &refusal))))
         }
-        Outcome::Refused(refusal) => {
-            let mut page = page(&ctx, id, &contact, None)?;
-            page.blocks.insert(0, preview::refusal_alert(&ctx, &refusal).into());
-            Ok(PageResponse::InvalidForm(Box::new(page)))
-        }
-        Outcome::Internal | Outcome::Expired | Outcome::Superseded => Err(PageError::Busy),
-    }
+    })
 }
 
 /// The form on which staff give their reason.
@@ -169,16 +165,17 @@ fn reveal_form(ctx: &RequestContext, handle: &str) -> Card {
     Card::new("look", ctx.t("personal-data")).section(form)
 }
 
-fn page(
+async fn page(
     ctx: &RequestContext,
     id: u64,
     contact: &Contact,
     data: Option<&ContactData>,
 ) -> Result<Page, PageError> {
     let sponsor = registrar::handle_of(&ctx.view, contact.sponsor)?;
-    let linked = view::domains_of_contact(&ctx.view, id);
-    let names: Vec<String> =
-        linked.take(20).map(|name| Ok(name?.to_string())).collect::<Result<_, PageError>>()?;
+    let names: Vec<String> = view::domains_of_contact(&ctx.view, id)
+        .take(20)
+        .map(|name| Ok(name?.to_string()))
+        .collect::<Result<_, PageError>>()?;
     let mut properties = vec![
         Property::new(ctx.t("registrar"), registrar_link(ctx, &sponsor)),
         Property::new(ctx.t("created"), ctx.texts.date_time(contact.created)),
@@ -208,7 +205,7 @@ fn page(
     let history_page = history(&ctx.view, ObjectKind::Contact, &contact.handle, None, 10)?;
     let mut page =
         Page::new("contacts", contact.handle.clone()).breadcrumb("/contacts", ctx.t("menu-contacts"));
-    let delete = Command::ContactDelete(ContactDelete { handle: contact.handle.clone() });
+    let delete = DeleteContact { handle: contact.handle.clone(), reason: String::new() };
     if ctx.registrar().is_some() && ctx.has_permission(Permission::ContactWrite) {
         page = page.button(
             Button::new(format!("{}/update", path(&contact.handle)), ctx.t("act-update"))
@@ -217,7 +214,7 @@ fn page(
         );
     }
     let mut details = Card::new("details", ctx.t("details")).section(Section::Properties(properties));
-    if preview::would_succeed(ctx, &delete) {
+    if preview::would_succeed(ctx, delete).await {
         let mut fields = Vec::new();
         if ctx.is_staff() {
             fields.push(Field::new("reason", ctx.t("reason"), "").required());
@@ -349,24 +346,10 @@ pub async fn create(ctx: RequestContext) -> PageResult {
     let data =
         PreparedContact::new(&ctx.panel.services.keys, &repository, &handle, ctx.panel.random_bytes(), &data);
     let create = ContactCreate::new(handle.clone(), data.map_err(seal_error)?, unset);
-    let proposal = Proposal {
-        verb: Command::ContactCreate(Box::new(create)),
-        reason: String::new(),
-        title: ctx.t_args("contact-create-title", &[("name", handle.as_str().into())]),
-        button: ctx.t("contact-create-button"),
-        stops: false,
-        back: "/contacts/new".into(),
-        done: path(&handle),
-    };
-    propose(&ctx, proposal, new_page(&ctx)).await
-}
-
-async fn propose(ctx: &RequestContext, proposal: Proposal, mut page: Page) -> PageResult {
-    preview::show_or_form(ctx, proposal, |refusal| {
-        page.blocks.insert(0, preview::refusal_alert(ctx, refusal).into());
-        page
-    })
-    .await
+    let title = ctx.t_args("contact-create-title", &[("name", handle.as_str().into())]);
+    let dialog = Dialog::new(title, ctx.t("contact-create-button"), path(&handle)).back("/contacts/new");
+    let create = Prepared::new(Command::ContactCreate(Box::new(create)));
+    preview::propose(&ctx, create, dialog, Some(new_page(&ctx))).await
 }
 
 fn edit_page(ctx: &RequestContext, contact: &Contact) -> Result<Page, PageError> {
@@ -393,37 +376,19 @@ pub async fn update(ctx: RequestContext) -> PageResult {
     let random = || ctx.panel.random_bytes();
     let new =
         UpdatedContactData::new(&ctx.panel.services.keys, &repository, &contact, (&old, data), true, random);
-    let update = ContactUpdate {
-        handle: contact.handle.clone(),
-        add: Vec::new(),
-        rem: Vec::new(),
-        data: Some(new.map_err(seal_error)?),
-        ..ContactUpdate::default()
-    };
-    let proposal = Proposal {
-        verb: Command::ContactUpdate(Box::new(update)),
-        reason: String::new(),
-        title: ctx.t_args("contact-update-title", &[("name", contact.handle.as_str().into())]),
-        button: ctx.t("act-update-button"),
-        stops: false,
-        back: format!("{}/update", path(&contact.handle)),
-        done: path(&contact.handle),
-    };
-    propose(&ctx, proposal, edit_page(&ctx, &contact)?).await
+    let update = ReplaceContactData { handle: contact.handle.clone(), data: new.map_err(seal_error)? };
+    let (title, to) = (
+        ctx.t_args("contact-update-title", &[("name", contact.handle.as_str().into())]),
+        path(&contact.handle),
+    );
+    let dialog = Dialog::new(title, ctx.t("act-update-button"), &to).back(format!("{to}/update"));
+    preview::propose(&ctx, update, dialog, Some(edit_page(&ctx, &contact)?)).await
 }
 
 pub async fn delete(ctx: RequestContext) -> PageResult {
     let (_, contact) = find(&ctx)?;
     let title = ctx.t_args("act-delete-title", &[("name", contact.handle.as_str().into())]);
-    let proposal = Proposal {
-        verb: Command::ContactDelete(ContactDelete { handle: contact.handle.clone() }),
-        reason: ctx.form.get("reason").into(),
-        title: title.clone(),
-        button: ctx.t("act-delete-button"),
-        stops: true,
-        back: path(&contact.handle),
-        done: "/contacts".into(),
-    };
-    let page = Page::new("contacts", title).button(Button::new(path(&contact.handle), ctx.t("back")));
-    propose(&ctx, proposal, page).await
+    let dialog = Dialog::new(title, ctx.t("act-delete-button"), "/contacts").back(path(&contact.handle));
+    let delete = DeleteContact { handle: contact.handle, reason: ctx.form.get("reason").into() };
+    preview::propose(&ctx, delete, dialog.destructive(true), None).await
 }

@@ -14,17 +14,16 @@ use crate::{
         Section, Severity, Shape, Table,
     },
     error::PageError,
-    preview::{self, Proposal},
+    preview::{self, Dialog},
     request::RequestContext,
     response::{PageResponse, PageResult},
 };
+use operations::{ApproveDisclosure, ProposeDisclosure, ShowDisclosure};
 use registry::{
-    Command, Outcome,
     auth::Permission,
     contact,
     disclosure::{
-        self, DisclosedData, DisclosureApplication, DisclosureApprove, DisclosurePropose, DisclosureRequest,
-        DisclosureReveal, DisclosureState, DocumentKind as Paper, Requester,
+        self, DisclosureApplication, DisclosureRequest, DisclosureState, DocumentKind as Paper, Requester,
     },
     verification::Claims,
 };
@@ -132,21 +131,16 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 pub async fn reveal(ctx: RequestContext) -> PageResult {
     let (number, request) = find(&ctx)?;
     let documents = document_cards(&ctx, &request)?;
-    let by = ctx.current_user()?.user.actor(ctx.form.get("reason"));
-    let command = Command::DisclosureReveal(DisclosureReveal { number });
-    match ctx.panel.services.backend.submit(command, by, ctx.panel.services.svtrids.next()).await? {
-        Outcome::Done(_) => {
-            let mut page = page(&ctx, number, &request, Some(documents))?;
-            page.blocks.insert(0, Alert::new(Severity::Info, ctx.t("look-noted")).into());
-            Ok(page.into())
+    let reveal = ShowDisclosure { number, reason: Some(ctx.form.get("reason").into()) };
+    Ok(match ctx.execute(reveal).await? {
+        Ok(_) => page(&ctx, number, &request, Some(documents))?
+            .alert(Alert::new(Severity::Info, ctx.t("look-noted")))
+            .into(),
+        Err(refusal) => {
+            let page = page(&ctx, number, &request, None)?;
+            PageResponse::InvalidForm(Box::new(page.alert(preview::refusal_alert(&ctx, &refusal))))
         }
-        Outcome::Refused(refusal) => {
-            let mut page = page(&ctx, number, &request, None)?;
-            page.blocks.insert(0, preview::refusal_alert(&ctx, &refusal).into());
-            Ok(PageResponse::InvalidForm(Box::new(page)))
-        }
-        Outcome::Internal | Outcome::Expired | Outcome::Superseded => Err(PageError::Busy),
-    }
+    })
 }
 
 /// What staff read to decide: the application, and only those fields of the registrant that could be disclosed.
@@ -326,28 +320,6 @@ fn decision_forms(
     approve.into_iter().chain(propose)
 }
 
-/// The registrant's current data, sealed for the requester.
-fn disclosed_data(
-    ctx: &RequestContext,
-    request: &DisclosureRequest,
-    fields: Claims,
-) -> Result<Option<DisclosedData>, PageError> {
-    let repository = ctx.panel.repository(&ctx.view)?;
-    let Some(registrant) =
-        disclosure::find_registrant(&ctx.view, &request.name)?.filter(|_| !fields.is_empty())
-    else {
-        return Ok(None);
-    };
-    let copy = disclosure::seal_copy(
-        sealing_context(ctx, &repository),
-        &request.code,
-        ctx.panel.random_bytes(),
-        &registrant,
-        fields,
-    );
-    copy.map(Some).map_err(seal_error)
-}
-
 pub async fn propose(ctx: RequestContext) -> PageResult {
     let (number, request) = find(&ctx)?;
     let (disclosed, text) = (checked_claims(&ctx), ctx.form.get("reason"));
@@ -355,34 +327,24 @@ pub async fn propose(ctx: RequestContext) -> PageResult {
         let page = page(&ctx, number, &request, None)?;
         return Ok(PageResponse::form_error(page, ctx.t("desk-reason-missing")));
     }
-    let repository = ctx.panel.repository(&ctx.view)?;
-    let reason = disclosure::seal(
-        sealing_context(&ctx, &repository),
-        (&request.code, Paper::Reason),
-        ctx.panel.random_bytes(),
-        text,
-    );
-    let reason = reason.map_err(seal_error)?;
-    let copy = if request.requires_approval() { None } else { disclosed_data(&ctx, &request, disclosed)? };
-    let command = DisclosurePropose { number, fields: disclosed, reason, copy };
-    decide(&ctx, number, &request, disclosed, Command::DisclosurePropose(Box::new(command))).await
+    let fields = disclosed.iter().map(|claim| claim.to_string()).collect();
+    let proposal = ProposeDisclosure { number, fields, reason: text.into() };
+    preview::propose(&ctx, proposal, decision_dialog(&ctx, number, &request, disclosed), None).await
 }
 
 pub async fn approve(ctx: RequestContext) -> PageResult {
     let (number, request) = find(&ctx)?;
     let Some(proposal) = &request.proposal else { return Err(PageError::NotFound) };
-    let copy = disclosed_data(&ctx, &request, proposal.fields)?;
-    let command = DisclosureApprove { number, proposed: proposal.at, copy };
-    decide(&ctx, number, &request, proposal.fields, Command::DisclosureApprove(Box::new(command))).await
+    let approval = ApproveDisclosure { number, proposal: proposal.at.0 };
+    preview::propose(&ctx, approval, decision_dialog(&ctx, number, &request, proposal.fields), None).await
 }
 
-async fn decide(
+fn decision_dialog(
     ctx: &RequestContext,
     number: u64,
     request: &DisclosureRequest,
     disclosed: Claims,
-    command: Command,
-) -> PageResult {
+) -> Dialog {
     let name = unicode(&request.name);
     let title = match disclosed.is_empty() {
         true => ctx.t_args("desk-refuse-title", &[("name", name.into())]),
@@ -391,18 +353,5 @@ async fn decide(
             &[("name", name.into()), ("fields", claim_labels(ctx, disclosed).into())],
         ),
     };
-    let proposal = Proposal {
-        verb: command,
-        reason: String::new(),
-        title: title.clone(),
-        button: ctx.t("desk-confirm"),
-        stops: disclosed.is_empty(),
-        back: path(number),
-        done: path(number),
-    };
-    preview::show_or_form(ctx, proposal, |refusal| {
-        let back = Button::new(path(number), ctx.t("back"));
-        Page::new("disclosure", title).block(preview::refusal_alert(ctx, refusal)).button(back)
-    })
-    .await
+    Dialog::new(title, ctx.t("desk-confirm"), path(number)).destructive(disclosed.is_empty())
 }

@@ -11,7 +11,7 @@ use crate::{
     server::percent_encode,
 };
 use registry::{
-    Actor, Command, DomainName, Freshness, Outcome, Refusal, Reply as RegistryReply,
+    Actor, Command, DomainName, Freshness, Refusal, Reply as RegistryReply,
     disclosure::{
         self, CollectionCode, DisclosedFields, DisclosureApplication, DisclosureCollect, DisclosureConfirm,
         DisclosureRequest, DisclosureState, DisclosureSubmit, DocumentKind as Paper, Requester,
@@ -218,12 +218,7 @@ pub async fn submit(
     ctx: &RequestContext,
     command: Command,
 ) -> Result<Result<RegistryReply, Refusal>, PageError> {
-    match ctx.panel.services.backend.submit(command, Actor::System, ctx.panel.services.svtrids.next()).await?
-    {
-        Outcome::Done(reply) => Ok(Ok(reply)),
-        Outcome::Refused(refusal) => Ok(Err(refusal)),
-        Outcome::Internal | Outcome::Expired | Outcome::Superseded => Err(PageError::Busy),
-    }
+    ctx.submit(command, Actor::System).await
 }
 
 /// In TLDs that disclose nothing, the registrar has the data.

@@ -10,8 +10,10 @@ use crate::{
 };
 use mail::template::MailLanguage;
 use registry::{
-    Actor, Freshness, Outcome, Refusal, RuleError, contact, disclosure, verification,
-    verification::{Claim, Claims, LinkPurpose, LinkResponse as RegistrantAnswer, OpenedLink, SignedLink},
+    Actor, Freshness, Refusal, RuleError, contact, disclosure,
+    verification::{
+        self, Claim, Claims, LinkPurpose, LinkResponse as RegistrantAnswer, OpenedLink, SignedLink,
+    },
     view,
 };
 use std::slice::from_ref;
@@ -46,17 +48,10 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
         return Err(PageError::InvalidLink);
     }
     for one in opened.iter().filter(|one| one.allows(choice)) {
-        match ctx
-            .panel
-            .services
-            .backend
-            .submit(one.command(choice), Actor::System, ctx.panel.services.svtrids.next())
-            .await?
-        {
-            Outcome::Done(_) => {}
-            Outcome::Refused(Refusal::LinkInvalid) => return Err(PageError::InvalidLink),
-            Outcome::Refused(refusal) => return Err(PageError::Refused(refusal)),
-            Outcome::Internal | Outcome::Expired | Outcome::Superseded => return Err(PageError::Busy),
+        match ctx.submit(one.command(choice), Actor::System).await? {
+            Ok(_) => {}
+            Err(Refusal::LinkInvalid) => return Err(PageError::InvalidLink),
+            Err(refusal) => return Err(PageError::Refused(refusal)),
         }
     }
     let alert = Alert::new(Severity::Ok, ctx.t(done));

@@ -8,17 +8,18 @@ use crate::{
     },
     csv_export,
     error::PageError,
-    preview::{self, Proposal},
+    preview::{self, Dialog},
     request::RequestContext,
     response::PageResult,
     server::percent_encode,
 };
+use operations::{CreateHost, DeleteHost, Mutation, UpdateHost};
 use registry::{
-    Command, DomainName,
+    DomainName,
     audit::history::{ObjectKind, history},
-    host::{Host, HostAddRem, HostCreate, HostDelete, HostUpdate, info},
-    registrar, view,
-    view::lists,
+    host::{Host, info},
+    registrar,
+    view::{self, lists},
 };
 use std::net::IpAddr;
 
@@ -121,9 +122,9 @@ fn address_list(ctx: &RequestContext, host: &Host) -> Line {
 pub async fn show(ctx: RequestContext) -> PageResult {
     let (id, host) = find(&ctx)?;
     let sponsor = registrar::handle_of(&ctx.view, host.sponsor)?;
-    let linked = view::domains_of_host(&ctx.view, id);
+
     let mut linked_domains = Vec::new();
-    for name in linked.take(200) {
+    for name in view::domains_of_host(&ctx.view, id).take(200) {
         let name = name?;
         // a registrar doesn't see which domains of others use the host
         let domain = registry::domain::find_effective(&ctx.view, &name)?;
@@ -146,13 +147,16 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     ];
     let mut page = Page::new("hosts", host.name.to_string()).breadcrumb("/hosts", ctx.t("menu-hosts"));
     let (to, name) = (path(&host.name), host.name.to_string());
-    let probe = HostAddRem { statuses: vec!["clientDeleteProhibited".into()], ..HostAddRem::default() };
-    let probe = HostUpdate { name: name.clone(), add: probe, ..HostUpdate::default() };
-    if preview::would_succeed(&ctx, &Command::HostUpdate(Box::new(probe))) {
+    let probe = UpdateHost {
+        name: name.clone(),
+        add: vec!["clientDeleteProhibited".into()],
+        ..UpdateHost::default()
+    };
+    if preview::would_succeed(&ctx, probe).await {
         page = page.button(Button::new(format!("{to}/update"), ctx.t("act-update")).icon("gear").primary());
     }
     let mut details = Card::new("details", ctx.t("details")).section(Section::Properties(properties));
-    if preview::would_succeed(&ctx, &Command::HostDelete(HostDelete { name })) {
+    if preview::would_succeed(&ctx, DeleteHost { name, reason: String::new() }).await {
         details = details.section(Section::Form(Form {
             action: format!("{to}/delete"),
             fields: reason_field(&ctx),
@@ -227,81 +231,56 @@ fn parse_addresses(ctx: &RequestContext) -> Result<Vec<IpAddr>, registry::Refusa
     ctx.form.words("addresses").into_iter().map(read).collect()
 }
 
-async fn propose(
+/// `request` gets the addresses of the form. `name` is the host's name afterwards.
+async fn propose<M: Mutation>(
     ctx: &RequestContext,
-    command: impl FnOnce(Vec<IpAddr>) -> Command,
+    request: impl FnOnce(Vec<IpAddr>) -> M,
     title: String,
-    mut page: Page,
-    done: String,
+    name: &str,
+    form: Page,
 ) -> PageResult {
-    let refused = |page: &mut Page, refusal: &registry::Refusal| {
-        page.blocks.insert(0, preview::refusal_alert(ctx, refusal).into());
-    };
-    let addresses = match parse_addresses(ctx) {
-        Ok(addresses) => addresses,
-        Err(refusal) => {
-            refused(&mut page, &refusal);
-            return Ok(crate::response::PageResponse::InvalidForm(Box::new(page)));
-        }
-    };
-    let proposal = Proposal {
-        verb: command(addresses),
-        reason: ctx.form.get("reason").into(),
-        button: ctx.t("save"),
-        title,
-        stops: false,
-        back: ctx.url.clone(),
-        done,
-    };
-    preview::show_or_form(ctx, proposal, |refusal| {
-        refused(&mut page, refusal);
-        page
-    })
-    .await
+    let dialog = Dialog::new(title, ctx.t("save"), format!("/hosts/{name}")).back(&ctx.url);
+    match parse_addresses(ctx) {
+        Ok(addresses) => preview::propose(ctx, request(addresses), dialog, Some(form)).await,
+        Err(refusal) => preview::show(ctx, Err(refusal.into()), dialog, Some(form)).await,
+    }
 }
 
 pub async fn create(ctx: RequestContext) -> PageResult {
     let name = ctx.form.get("name").trim_end_matches('.').to_ascii_lowercase();
-    let (title, done) =
-        (ctx.t_args("host-create-title", &[("name", name.as_str().into())]), format!("/hosts/{name}"));
-    let command = |addresses| Command::HostCreate(Box::new(HostCreate { name, addresses, sponsor: None }));
-    propose(&ctx, command, title, form_page(&ctx, None), done).await
+    let title = ctx.t_args("host-create-title", &[("name", name.as_str().into())]);
+
+    let request = |addresses| CreateHost {
+        name: name.clone(),
+        sponsor: String::new(),
+        addresses,
+        reason: String::new(),
+    };
+    propose(&ctx, request, title, &name, form_page(&ctx, None)).await
 }
 
 pub async fn update(ctx: RequestContext) -> PageResult {
     let (_, host) = find(&ctx)?;
     let name = ctx.form.get("name").trim_end_matches('.').to_ascii_lowercase();
     let title = ctx.t_args("act-update-title", &[("name", host.name.to_string().into())]);
-    let (page, done) = (form_page(&ctx, Some(&host)), format!("/hosts/{name}"));
-    let command = |new: Vec<IpAddr>| {
-        let without = |all: &[IpAddr], others: &[IpAddr]| HostAddRem {
-            addresses: all.iter().filter(|address| !others.contains(address)).copied().collect(),
-            statuses: Vec::new(),
-        };
-        let (add, rem) = (without(&new, &host.addresses), without(&host.addresses, &new));
-        let new_name = (name != host.name.as_str()).then_some(name);
-        Command::HostUpdate(Box::new(HostUpdate { name: host.name.to_string(), add, rem, new_name }))
+    let without = |all: &[IpAddr], others: &[IpAddr]| -> Vec<IpAddr> {
+        all.iter().filter(|address| !others.contains(address)).copied().collect()
     };
-    propose(&ctx, command, title, page, done).await
+    let request = |new: Vec<IpAddr>| UpdateHost {
+        name: host.name.to_string(),
+        add_addresses: without(&new, &host.addresses),
+        remove_addresses: without(&host.addresses, &new),
+        new_name: (name != host.name.as_str()).then(|| name.clone()),
+        reason: ctx.form.get("reason").into(),
+        ..UpdateHost::default()
+    };
+    propose(&ctx, request, title, &name, form_page(&ctx, Some(&host))).await
 }
 
 pub async fn delete(ctx: RequestContext) -> PageResult {
     let (_, host) = find(&ctx)?;
     let title = ctx.t_args("act-delete-title", &[("name", host.name.to_string().into())]);
-    let proposal = Proposal {
-        verb: Command::HostDelete(HostDelete { name: host.name.to_string() }),
-        reason: ctx.form.get("reason").into(),
-        title: title.clone(),
-        button: ctx.t("act-delete-button"),
-        stops: true,
-        back: path(&host.name),
-        done: "/hosts".into(),
-    };
-    let page = Page::new("hosts", title).button(Button::new(path(&host.name), ctx.t("back")));
-    preview::show_or_form(&ctx, proposal, |refusal| {
-        let mut page = page;
-        page.blocks.insert(0, preview::refusal_alert(&ctx, refusal).into());
-        page
-    })
-    .await
+    let dialog = Dialog::new(title, ctx.t("act-delete-button"), "/hosts").back(path(&host.name));
+    let delete = DeleteHost { name: host.name.to_string(), reason: ctx.form.get("reason").into() };
+    preview::propose(&ctx, delete, dialog.destructive(true), None).await
 }

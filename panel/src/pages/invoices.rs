@@ -11,6 +11,7 @@ use crate::{
     response::{PageResponse, PageResult, csv},
     server::percent_encode,
 };
+use operations::format_rate;
 use registry::{
     billing::{self, Invoice, InvoiceNumber, STANDARD, Seller, TaxTreatment},
     registrar::{self, PostalAddress},
@@ -216,12 +217,6 @@ fn item_label(ctx: &RequestContext, item: &billing::InvoiceItem) -> String {
     words.join(", ")
 }
 
-/// `21 %`. Rates are in hundredths of a percent.
-fn format_rate(rate: u16) -> String {
-    let text = format!("{}.{:02}", rate / 100, rate % 100);
-    format!("{} %", text.trim_end_matches('0').trim_end_matches('.'))
-}
-
 fn items_table(ctx: &RequestContext, invoice: &Invoice) -> Table {
     let columns = vec![
         Column::key(ctx.t("entry")),
@@ -280,14 +275,4 @@ fn export(ctx: &RequestContext, invoice: &Invoice) -> PageResponse {
         ]);
     }
     PageResponse::Csv { name: format!("invoice-{}", invoice.number), text: csv(rows) }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::format_rate;
-
-    #[test]
-    fn formats_rates_without_trailing_zeros() {
-        assert_eq!([2100, 950, 1025, 0].map(format_rate), ["21 %", "9.5 %", "10.25 %", "0 %"]);
-    }
 }

@@ -7,13 +7,13 @@ use crate::{
         Table,
     },
     error::PageError,
-    preview::{self, Proposal},
+    preview::{self, Dialog},
     request::{CurrentUser, RequestContext},
     response::{PageResponse, PageResult},
 };
 use registry::{
     Command, Outcome,
-    auth::{self, SessionEnd, UserSecrets},
+    auth::{self, SessionEnd},
 };
 
 pub async fn show(ctx: RequestContext) -> PageResult {
@@ -82,28 +82,8 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 
 /// Sets a new password and TOTP secret for the current user.
 pub async fn change_credentials(ctx: RequestContext) -> PageResult {
-    let user = &ctx.current_user()?.user;
-    let empty = || Page::new("me", user.name.clone()).button(Button::new("/me", ctx.t("back")));
-    let (password, codes) = match users::seal_credentials(&ctx, &user.name).await? {
-        Ok(sealed) => sealed,
-        Err(error) => {
-            return Ok(PageResponse::InvalidForm(Box::new(
-                empty().block(Alert::new(Severity::Error, error)),
-            )));
-        }
-    };
-    let secrets = UserSecrets { name: user.name.clone(), password: Some(password), totp_secret: Some(codes) };
-    let proposal = Proposal {
-        verb: Command::UserSecrets(Box::new(secrets)),
-        reason: String::new(),
-        title: ctx.t("own-secrets"),
-        button: ctx.t("save"),
-        stops: false,
-        back: "/me".into(),
-        done: "/me".into(),
-    };
-    preview::show_or_form(&ctx, proposal, |refusal| empty().block(preview::refusal_alert(&ctx, refusal)))
-        .await
+    let request = users::credentials(&ctx, &ctx.current_user()?.user.name);
+    preview::propose(&ctx, request, Dialog::new(ctx.t("own-secrets"), ctx.t("save"), "/me"), None).await
 }
 
 /// Ends all of the user's sessions, including this one.

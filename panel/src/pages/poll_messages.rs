@@ -9,9 +9,9 @@ use crate::{
     response::{PageResponse, PageResult},
 };
 use registry::{
-    Command, Outcome,
+    Command,
     auth::Permission,
-    poll::{queue, queue::PollAck},
+    poll::queue::{self, PollAck},
 };
 
 const LISTED_MAX: usize = 20;
@@ -56,16 +56,15 @@ pub async fn acknowledge(ctx: RequestContext) -> PageResult {
     let message = ctx.form.get("id").parse().map_err(|_| PageError::NotFound)?;
     let command = Command::PollAck(PollAck { message });
     let by = ctx.current_user()?.user.actor("");
-    match ctx.panel.services.backend.submit(command, by, ctx.panel.services.svtrids.next()).await? {
-        Outcome::Done(_) => {
+    match ctx.submit(command, by).await? {
+        Ok(_) => {
             ctx.latest_view().await;
             Ok(PageResponse::Redirect("/messages".into()))
         }
-        Outcome::Refused(refusal) => {
+        Err(refusal) => {
             let alert = Alert::new(Severity::Warn, error_text::refusal_message(ctx.texts, &refusal));
             let page = Page::new("messages", ctx.t("menu-messages")).block(alert);
             Ok(PageResponse::InvalidForm(Box::new(page.button(Button::new("/messages", ctx.t("back"))))))
         }
-        Outcome::Internal | Outcome::Expired | Outcome::Superseded => Err(PageError::Busy),
     }
 }

@@ -2,18 +2,17 @@
 
 use super::{registrar_profile, registrars};
 use crate::{
-    components::{Block, Button, Card, Field, FieldKind, Form, Page, Section},
+    components::{Block, Card, Field, FieldKind, Form, Page, Section},
     error::PageError,
-    preview::{self, Proposal},
+    preview::{self, Dialog},
     request::RequestContext,
     response::{PageResponse, PageResult},
 };
 use ipnet::IpNet;
-use operations::{CertificateError, ClientCertificate};
+use operations::{CertificateError, ClientCertificate, Mutation, UpdateRegistrar};
 use registry::{
-    Command,
     auth::Permission,
-    registrar::{self, AcceptedCertificate, AccessChange, Registrar, RegistrarUpdate},
+    registrar::{self, Registrar},
 };
 use std::net::IpAddr;
 
@@ -75,75 +74,45 @@ fn page(ctx: &RequestContext, registrar: &Registrar) -> Page {
 
 pub async fn change_password(ctx: RequestContext) -> PageResult {
     let registrar = own_registrar(&ctx)?;
-    let page = page(&ctx, &registrar);
-    match registrar_profile::password_command(&ctx, &registrar.handle).await? {
-        Ok(command) => propose(&ctx, command, page).await,
-        Err(error) => Ok(PageResponse::form_error(page, error)),
-    }
-}
-
-/// Reads a certificate in PEM, which may come with its chain. The error is the id of a text.
-fn parse_certificate(text: &str) -> Result<AcceptedCertificate, &'static str> {
-    match ClientCertificate::find(text.as_bytes()) {
-        Ok(found) => Ok(operations::pin_certificate(&found)),
-        Err(CertificateError::Missing) => Err("certificate-unreadable"),
-        Err(CertificateError::Ambiguous) => Err("certificate-ambiguous"),
-    }
+    propose(&ctx, registrar_profile::password_request(&ctx, &registrar), &registrar).await
 }
 
 /// The change in the form. The error is the id of a text.
-fn parse_change(ctx: &RequestContext, registrar: &Registrar) -> Result<AccessChange, &'static str> {
-    let mut change = AccessChange::default();
+fn parse_change(ctx: &RequestContext, registrar: &Registrar) -> Result<UpdateRegistrar, &'static str> {
+    let mut update = UpdateRegistrar { handle: registrar.handle.clone(), ..UpdateRegistrar::default() };
     if ctx.form.has("certificate") {
-        change.add_certificate = Some(parse_certificate(ctx.form.get("certificate"))?);
+        let pem = ctx.form.get("certificate");
+        ClientCertificate::find(pem.as_bytes()).map_err(|error| match error {
+            CertificateError::Missing => "certificate-unreadable",
+            CertificateError::Ambiguous => "certificate-ambiguous",
+        })?;
+        update.add_certificate = Some(pem.to_owned());
     } else if ctx.form.has("withdraw") {
-        let wanted = ctx.form.get("withdraw");
-        let found =
-            registrar.certificates.iter().find(|c| registry::types::dnssec::hex(&c.fingerprint) == wanted);
-        change.withdraw_certificate = Some(found.ok_or("certificate-unreadable")?.fingerprint);
+        update.withdraw_certificate = Some(ctx.form.get("withdraw").to_owned());
     } else {
-        let read = |text: String| {
-            text.parse::<IpNet>().or_else(|_| text.parse::<IpAddr>().map(IpNet::from).map_err(|_| ()))
+        let parse = |text: String| text.parse::<IpNet>().or_else(|_| text.parse::<IpAddr>().map(IpNet::from));
+        let new = ctx.form.words("networks").into_iter().map(parse).collect::<Result<Vec<_>, _>>();
+        let (new, old) = (new.map_err(|_| "network-unreadable")?, &registrar.allow_from);
+        let without = |all: &[IpNet], others: &[IpNet]| -> Vec<String> {
+            all.iter().filter(|network| !others.contains(network)).map(ToString::to_string).collect()
         };
-        let all = ctx.form.words("networks").into_iter().map(read).collect::<Result<Vec<IpNet>, _>>();
-        let all = all.map_err(|_| "network-unreadable")?;
-        change.allow_from_anywhere = all.is_empty() && !registrar.allow_from.is_empty();
-        if !change.allow_from_anywhere {
-            let removed = registrar.allow_from.iter().filter(|network| !all.contains(network));
-            change.disallow_from = removed.copied().collect();
-            change.allow_from =
-                all.iter().filter(|network| !registrar.allow_from.contains(network)).copied().collect();
+        update.allow_from_anywhere = new.is_empty() && !old.is_empty();
+        if !update.allow_from_anywhere {
+            (update.allow_from, update.disallow_from) = (without(&new, old), without(old, &new));
         }
     }
-    Ok(change)
+    Ok(update)
 }
 
 pub async fn update(ctx: RequestContext) -> PageResult {
     let registrar = own_registrar(&ctx)?;
-    let page = page(&ctx, &registrar);
-    let access = match parse_change(&ctx, &registrar) {
-        Ok(access) => access,
-        Err(id) => {
-            return Ok(PageResponse::form_error(page, ctx.t(id)));
-        }
-    };
-    let update = RegistrarUpdate { handle: registrar.handle.clone(), access, ..RegistrarUpdate::default() };
-    propose(&ctx, Command::RegistrarUpdate(Box::new(update)), page).await
+    match parse_change(&ctx, &registrar) {
+        Ok(update) => propose(&ctx, update, &registrar).await,
+        Err(id) => Ok(PageResponse::form_error(page(&ctx, &registrar), ctx.t(id))),
+    }
 }
 
-async fn propose(ctx: &RequestContext, command: Command, mut page: Page) -> PageResult {
-    let proposal = Proposal {
-        verb: command,
-        reason: String::new(),
-        title: ctx.t("access-title"),
-        button: ctx.t("save"),
-        stops: false,
-        back: "/access".into(),
-        done: "/access".into(),
-    };
-    preview::show_or_form(ctx, proposal, |refusal| {
-        page.blocks.insert(0, preview::refusal_alert(ctx, refusal).into());
-        page.button(Button::new("/access", ctx.t("back")))
-    })
-    .await
+async fn propose(ctx: &RequestContext, request: impl Mutation, registrar: &Registrar) -> PageResult {
+    let dialog = Dialog::new(ctx.t("access-title"), ctx.t("save"), "/access");
+    preview::propose(ctx, request, dialog, Some(page(ctx, registrar))).await
 }

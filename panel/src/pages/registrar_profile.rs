@@ -2,18 +2,16 @@
 
 use super::registrars::path;
 use crate::{
-    components::{Alert, Button, Card, Field, FieldKind, Form, Page, Section, Severity},
+    components::{Card, Field, FieldKind, Form, Page, Section},
     error::PageError,
-    preview::{self, Proposal},
+    preview::{self, Dialog, with_reason},
     request::RequestContext,
     response::{PageResponse, PageResult},
 };
+use operations::{Mutation, Secret, SetBillingProfile, SetRegistrarPassword, UpdateRegistrar, address_view};
 use registry::{
-    Command,
     auth::Permission,
-    crypto::password,
-    registrar,
-    registrar::{Edit, PostalAddress, Registrar, RegistrarPassword, RegistrarSetBilling, RegistrarUpdate},
+    registrar::{self, PostalAddress, Registrar},
 };
 
 fn find(ctx: &RequestContext) -> Result<Registrar, PageError> {
@@ -88,33 +86,17 @@ pub async fn edit(ctx: RequestContext) -> PageResult {
     Ok(page(&ctx, &find(&ctx)?).into())
 }
 
-async fn propose(
-    ctx: &RequestContext,
-    command: Command,
-    registrar: &Registrar,
-    mut page: Page,
-) -> PageResult {
+async fn propose(ctx: &RequestContext, request: impl Mutation, registrar: &Registrar) -> PageResult {
+    let title = ctx.t_args("registrar-edit-title", &[("name", registrar.profile.name.as_str().into())]);
     let to = path(&registrar.handle);
-    let proposal = Proposal {
-        verb: command,
-        reason: ctx.form.get("reason").into(),
-        title: ctx.t_args("registrar-edit-title", &[("name", registrar.profile.name.as_str().into())]),
-        button: ctx.t("save"),
-        stops: false,
-        back: format!("{to}/update"),
-        done: to,
-    };
-    preview::show_or_form(ctx, proposal, |refusal| {
-        page.blocks.insert(0, preview::refusal_alert(ctx, refusal).into());
-        page
-    })
-    .await
+    let dialog = Dialog::new(title, ctx.t("save"), &to).back(format!("{to}/update"));
+    preview::propose(ctx, with_reason(ctx, request), dialog, Some(page(ctx, registrar))).await
 }
 
-/// The change of a field: `None` if the form has the old value.
-fn field_change(ctx: &RequestContext, name: &str, old: &Option<String>) -> Edit<String> {
+/// The new value of a field, which is empty to clear it. `None`: the form has the old value.
+fn field_change(ctx: &RequestContext, name: &str, old: &Option<String>) -> Option<String> {
     let new = ctx.form.non_empty(name);
-    (new != *old).then_some(new)
+    (new != *old).then(|| new.unwrap_or_default())
 }
 
 pub async fn update(ctx: RequestContext) -> PageResult {
@@ -133,74 +115,42 @@ pub async fn update(ctx: RequestContext) -> PageResult {
         postal_code: form.non_empty("postal_code"),
         country: form.get("country").to_ascii_uppercase(),
     });
-    let update = RegistrarUpdate {
+    let update = UpdateRegistrar {
         handle: registrar.handle.clone(),
         name: form.non_empty("name").filter(|name| *name != old.name),
-        iana_id: (iana != old.iana_id).then_some(iana),
+        iana_id: (iana != old.iana_id).then(|| iana.unwrap_or(0)),
         url: field_change(&ctx, "url", &old.url),
         rdap_url: field_change(&ctx, "rdap_url", &old.rdap_url),
         email: field_change(&ctx, "email", &old.email),
         phone: field_change(&ctx, "phone", &old.phone),
         abuse_email: field_change(&ctx, "abuse_email", &old.abuse_email),
         abuse_phone: field_change(&ctx, "abuse_phone", &old.abuse_phone),
-        address: (address != old.address).then_some(address),
+        address: (address != old.address).then(|| address.map(address_view).unwrap_or_default()),
         sessions_max: sessions.filter(|max| *max != registrar.sessions_max),
-        ..RegistrarUpdate::default()
+        ..UpdateRegistrar::default()
     };
-    let page = page(&ctx, &registrar);
-    propose(&ctx, Command::RegistrarUpdate(Box::new(update)), &registrar, page).await
+    propose(&ctx, update, &registrar).await
 }
 
 pub async fn update_billing(ctx: RequestContext) -> PageResult {
     let registrar = find(&ctx)?;
-    let set = RegistrarSetBilling {
-        handle: registrar.handle.clone(),
+    let set = SetBillingProfile {
+        registrar: registrar.handle.clone(),
         vat_id: field_change(&ctx, "vat_id", &registrar.billing.vat_id),
         group: field_change(&ctx, "group", &registrar.billing.group),
     };
-    let page = page(&ctx, &registrar);
-    propose(&ctx, Command::RegistrarSetBilling(set), &registrar, page).await
+    propose(&ctx, set, &registrar).await
 }
 
-/// The command that sets the password in the form, or what is wrong with the password.
-///
-/// # Errors
-/// This node has no keys.
-pub async fn password_command(
-    ctx: &RequestContext,
-    handle: &str,
-) -> Result<Result<Command, String>, PageError> {
-    let secret = ctx.form.raw("password").to_owned();
-    if let Err(error) = password::validate(&secret, handle) {
-        return Ok(Err(error.to_owned()));
+/// The request that sets the password in the form.
+pub fn password_request(ctx: &RequestContext, registrar: &Registrar) -> SetRegistrarPassword {
+    SetRegistrarPassword {
+        handle: registrar.handle.clone(),
+        password: Secret::new(ctx.form.raw("password").into()),
     }
-    let (panel, repository, folded) =
-        (ctx.panel.clone(), ctx.panel.repository(&ctx.view)?, registrar::fold_handle(handle));
-    let seal = move || {
-        password::seal(
-            &panel.services.keys,
-            &repository,
-            &folded,
-            (panel.random_bytes(), panel.random_bytes()),
-            &secret,
-        )
-    };
-    let sealed =
-        tokio::task::spawn_blocking(seal).await.map_err(|error| PageError::Internal(error.to_string()))?;
-    let password = sealed.map_err(|error| PageError::Internal(error.to_string()))?;
-    Ok(Ok(Command::RegistrarPassword(Box::new(RegistrarPassword { handle: handle.to_owned(), password }))))
 }
 
 pub async fn change_password(ctx: RequestContext) -> PageResult {
     let registrar = find(&ctx)?;
-    let mut page = page(&ctx, &registrar);
-    match password_command(&ctx, &registrar.handle).await? {
-        Ok(command) => propose(&ctx, command, &registrar, page).await,
-        Err(error) => {
-            page.blocks.insert(0, Alert::new(Severity::Error, error).into());
-            Ok(PageResponse::InvalidForm(Box::new(
-                page.button(Button::new(path(&registrar.handle), ctx.t("back"))),
-            )))
-        }
-    }
+    propose(&ctx, password_request(&ctx, &registrar), &registrar).await
 }

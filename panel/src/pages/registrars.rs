@@ -8,22 +8,19 @@ use crate::{
     },
     error::PageError,
     i18n::format_count,
-    preview::{self, Proposal},
+    preview::{self, Dialog, with_reason},
     request::RequestContext,
     response::{PageResponse, PageResult},
 };
+use operations::{
+    CreateRegistrar, DateTime, Mutation, ResumeRegistrar, RevokeRegistrarAttestations, Secret,
+    SuspendRegistrar, UpdateRegistrar,
+};
 use registry::{
-    Command, Timestamp,
+    Timestamp,
     audit::history::{ObjectKind, history},
-    auth,
-    auth::Permission,
-    crypto::password,
-    registrar,
-    registrar::{
-        AcceptedCertificate, Registrar, RegistrarCreate, RegistrarProfile, RegistrarResume, RegistrarSuspend,
-        RegistrarUpdate, SESSIONS_DEFAULT,
-    },
-    verification::RevokeAttestations,
+    auth::{self, Permission},
+    registrar::{self, AcceptedCertificate, Registrar, RegistrarProfile},
     view::DomainFilter,
 };
 
@@ -236,44 +233,32 @@ fn tolerance_card(ctx: &RequestContext, registrar: &Registrar) -> Card {
     }))
 }
 
-async fn propose(ctx: RequestContext, word: &str, command: impl FnOnce(String) -> Command) -> PageResult {
+/// `request` gets the clID of the registrar in the path.
+async fn propose<M: Mutation>(
+    ctx: RequestContext,
+    word: &str,
+    request: impl FnOnce(String) -> M,
+) -> PageResult {
     let found = registrar::by_handle(&ctx.view, ctx.path.get("handle"))?;
     let (_, registrar) = found.ok_or(PageError::NotFound)?;
     let title =
         ctx.t_args(&format!("registrar-{word}-title"), &[("name", registrar.profile.name.as_str().into())]);
-    let to = path(&registrar.handle);
-    let proposal = Proposal {
-        verb: command(registrar.handle),
-        reason: ctx.form.get("reason").into(),
-        title: title.clone(),
-        button: ctx.t(&format!("registrar-{word}")),
-        stops: matches!(word, "suspend" | "distrust"),
-        back: to.clone(),
-        done: to.clone(),
-    };
-    preview::show_or_form(&ctx, proposal, |refusal| {
-        Page::new("registrars", title)
-            .block(preview::refusal_alert(&ctx, refusal))
-            .button(Button::new(to, ctx.t("back")))
-    })
-    .await
+    let dialog = Dialog::new(title, ctx.t(&format!("registrar-{word}")), path(&registrar.handle));
+    let dialog = dialog.destructive(matches!(word, "suspend" | "distrust"));
+    preview::propose(&ctx, with_reason(&ctx, request(registrar.handle)), dialog, None).await
 }
 
 pub async fn suspend(ctx: RequestContext) -> PageResult {
     let note = ctx.form.get("reason").to_owned();
-    propose(ctx, "suspend", |handle| Command::RegistrarSuspend(RegistrarSuspend { handle, note })).await
+    propose(ctx, "suspend", |handle| SuspendRegistrar { handle, note }).await
 }
 
 pub async fn resume(ctx: RequestContext) -> PageResult {
-    propose(ctx, "resume", |handle| Command::RegistrarResume(RegistrarResume { handle })).await
+    propose(ctx, "resume", |handle| ResumeRegistrar { handle }).await
 }
 
-fn set_attests(handle: String, attests: bool) -> Command {
-    Command::RegistrarUpdate(Box::new(RegistrarUpdate {
-        handle,
-        attests: Some(attests),
-        ..RegistrarUpdate::default()
-    }))
+fn set_attests(handle: String, attests: bool) -> UpdateRegistrar {
+    UpdateRegistrar { handle, attests: Some(attests), ..UpdateRegistrar::default() }
 }
 
 pub async fn accept_attestations(ctx: RequestContext) -> PageResult {
@@ -284,9 +269,8 @@ pub async fn decline_attestations(ctx: RequestContext) -> PageResult {
     propose(ctx, "decline", |handle| set_attests(handle, false)).await
 }
 
-fn set_tolerance(handle: String, is_on: bool) -> Command {
-    let update = RegistrarUpdate { handle, status_tolerance: Some(is_on), ..RegistrarUpdate::default() };
-    Command::RegistrarUpdate(Box::new(update))
+fn set_tolerance(handle: String, is_on: bool) -> UpdateRegistrar {
+    UpdateRegistrar { handle, status_tolerance: Some(is_on), ..UpdateRegistrar::default() }
 }
 
 pub async fn enable_tolerance(ctx: RequestContext) -> PageResult {
@@ -305,7 +289,8 @@ pub async fn revoke_attestations(ctx: RequestContext) -> PageResult {
             Page::new("registrars", registrar.profile.name.clone()).block(attestation_card(&ctx, &registrar));
         return Ok(PageResponse::form_error(page, ctx.t("date-unreadable")));
     };
-    propose(ctx, "distrust", |handle| Command::RevokeAttestations(RevokeAttestations { handle, since })).await
+    let (since, reason) = (DateTime(since), ctx.form.get("reason").into());
+    propose(ctx, "distrust", |registrar| RevokeRegistrarAttestations { registrar, since, reason }).await
 }
 
 fn new_page(ctx: &RequestContext) -> Page {
@@ -338,56 +323,30 @@ pub async fn new(ctx: RequestContext) -> PageResult {
 }
 
 pub async fn create(ctx: RequestContext) -> PageResult {
-    let (form, handle) = (&ctx.form, ctx.form.get("handle").to_owned());
-    let mut page = new_page(&ctx);
+    let (form, page) = (&ctx.form, new_page(&ctx));
     let iana_id = match ctx.number("iana", "iana-id") {
         Ok(number) => number,
         Err(error) => return Ok(PageResponse::form_error(page, error)),
     };
-    if let Err(error) = password::validate(form.get("password"), &handle) {
-        return Ok(PageResponse::form_error(page, error));
-    }
-    let (panel, repository) = (ctx.panel.clone(), ctx.panel.repository(&ctx.view)?);
-    let (folded, secret) = (registrar::fold_handle(&handle), form.get("password").to_owned());
-    let sealed = tokio::task::spawn_blocking(move || {
-        password::seal(
-            &panel.services.keys,
-            &repository,
-            &folded,
-            (panel.random_bytes(), panel.random_bytes()),
-            &secret,
-        )
-    });
-    let sealed = sealed.await.map_err(|error| PageError::Internal(error.to_string()))?;
-    let profile = RegistrarProfile {
+    let create = CreateRegistrar {
+        handle: form.get("handle").into(),
         name: form.get("name").into(),
         iana_id,
         url: form.non_empty("url"),
-        email: form.non_empty("email"),
+        whois_server: None,
+        rdap_url: None,
         abuse_email: form.non_empty("abuse_email"),
         abuse_phone: form.non_empty("abuse_phone"),
-        ..RegistrarProfile::default()
-    };
-    let create = RegistrarCreate {
-        handle: handle.clone(),
-        profile,
-        password: sealed.map_err(|error| PageError::Internal(error.to_string()))?,
+        address: None,
+        phone: None,
+        fax: None,
+        email: form.non_empty("email"),
         certificate: None,
         allow_from: Vec::new(),
-        sessions_max: SESSIONS_DEFAULT,
+        sessions_max: None,
+        password: Secret::new(form.get("password").into()),
     };
-    let proposal = Proposal {
-        verb: Command::RegistrarCreate(Box::new(create)),
-        reason: form.get("reason").into(),
-        title: ctx.t_args("accredit-title", &[("name", form.get("name").into())]),
-        button: ctx.t("accredit-button"),
-        stops: false,
-        back: "/registrars/new".into(),
-        done: path(&handle),
-    };
-    preview::show_or_form(&ctx, proposal, |refusal| {
-        page.blocks.insert(0, preview::refusal_alert(&ctx, refusal).into());
-        page
-    })
-    .await
+    let title = ctx.t_args("accredit-title", &[("name", form.get("name").into())]);
+    let dialog = Dialog::new(title, ctx.t("accredit-button"), path(&create.handle)).back("/registrars/new");
+    preview::propose(&ctx, with_reason(&ctx, create), dialog, Some(page)).await
 }

@@ -1,21 +1,19 @@
 //! Accounts of frequent requesters of registration data.
 
-use super::disclosure_request::{seal_error, sealing_context};
 use crate::{
     components::{
         Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Section, Severity, Shape,
         Table,
     },
     error::PageError,
-    preview::{self, Proposal},
+    preview::{self, Dialog},
     request::RequestContext,
     response::{PageResponse, PageResult},
 };
+use operations::{CloseRequesterAccount, OpenRequesterAccount, Secret, SetRequesterToken};
 use registry::{
-    Command, auth,
     auth::Permission,
-    disclosure,
-    disclosure::{DisclosureApplication, RequesterAccount, RequesterClose, RequesterOpen, RequesterToken},
+    disclosure::{self, RequesterAccount},
     tld::RequesterKind,
     types::dnssec::hex,
 };
@@ -78,7 +76,7 @@ fn required_input(ctx: &RequestContext, name: &'static str, label: &str) -> Fiel
 
 /// The fields that give somebody access: a new token, and how staff checked who gets it.
 fn access_fields(ctx: &RequestContext) -> Vec<Field> {
-    let text = ctx.form.non_empty("token").filter(|_| token_hash(ctx).is_some());
+    let text = ctx.form.non_empty("token").filter(|_| token(ctx).is_some());
     let text = text.unwrap_or_else(|| hex(&ctx.panel.random_bytes::<TOKEN_BYTES>()));
     vec![
         Field::new("token", ctx.t("requester-secret"), text).hint(ctx.t("requester-secret-hint")).required(),
@@ -86,11 +84,11 @@ fn access_fields(ctx: &RequestContext) -> Vec<Field> {
     ]
 }
 
-/// The hash of the token in the form. `None`: it is not like those that the form offers.
-fn token_hash(ctx: &RequestContext) -> Option<[u8; 32]> {
+/// The token in the form. `None`: it is not like those that the form offers.
+fn token(ctx: &RequestContext) -> Option<Secret> {
     let text = ctx.form.get("token");
     let is_valid = text.len() == 2 * TOKEN_BYTES && text.bytes().all(|byte| byte.is_ascii_hexdigit());
-    is_valid.then(|| auth::token(text.as_bytes()))
+    is_valid.then(|| Secret::new(text.to_owned()))
 }
 
 fn form(ctx: &RequestContext, action: String, fields: Vec<Field>) -> Form {
@@ -118,34 +116,20 @@ pub async fn new(ctx: RequestContext) -> PageResult {
 }
 
 pub async fn create(ctx: RequestContext) -> PageResult {
-    let (name, page) = (ctx.form.get("name"), new_page(&ctx));
-    let owner = DisclosureApplication {
-        name: ctx.form.get("person").into(),
-        email: ctx.form.get("email").into(),
-        reason: "-".into(),
-        language: "en".into(),
-    };
-    if let Some(field) = owner.invalid_field() {
-        return Ok(PageResponse::form_error(page, ctx.t(&format!("ask-{field}-wrong"))));
-    }
-    let Some(token) = token_hash(&ctx) else {
+    let (form, page) = (&ctx.form, new_page(&ctx));
+    let Some(token) = token(&ctx) else {
         return Ok(PageResponse::form_error(page, ctx.t("requester-secret-wrong")));
     };
-    let repository = ctx.panel.repository(&ctx.view)?;
-    let open = RequesterOpen {
-        name: name.into(),
-        kind: RequesterKind::parse(ctx.form.get("kind")).unwrap_or(RequesterKind::Anyone),
-        organisation: ctx.form.get("organisation").into(),
+    let open = OpenRequesterAccount {
+        name: form.get("name").into(),
+        kind: form.get("kind").into(),
+        organisation: form.get("organisation").into(),
+        person: form.get("person").into(),
+        email: form.get("email").into(),
         token,
-        owner: disclosure::seal_account(
-            sealing_context(&ctx, &repository),
-            name,
-            ctx.panel.random_bytes(),
-            &owner,
-        )
-        .map_err(seal_error)?,
+        reason: form.get("reason").into(),
     };
-    propose(&ctx, ("open", name), Command::RequesterOpen(Box::new(open)), page).await
+    preview::propose(&ctx, open, dialog(&ctx, "open", form.get("name")).back(NEW_PATH), Some(page)).await
 }
 
 fn edit_page(ctx: &RequestContext) -> Result<Page, PageError> {
@@ -173,34 +157,20 @@ pub async fn edit(ctx: RequestContext) -> PageResult {
 }
 
 pub async fn change(ctx: RequestContext) -> PageResult {
-    let (name, page) = (ctx.path.get("id"), edit_page(&ctx)?);
-    let (word, command) = match (ctx.form.get("act"), token_hash(&ctx)) {
-        ("close", _) => ("close", Command::RequesterClose(RequesterClose { name: name.into() })),
-        (_, Some(token)) => ("replace", Command::RequesterToken(RequesterToken { name: name.into(), token })),
-        (_, None) => return Ok(PageResponse::form_error(page, ctx.t("requester-secret-wrong"))),
+    let (name, page) = (ctx.path.get("id").to_owned(), edit_page(&ctx)?);
+    let reason = ctx.form.get("reason").to_owned();
+    if ctx.form.get("act") == "close" {
+        let dialog = dialog(&ctx, "close", &name).destructive(true);
+        return preview::propose(&ctx, CloseRequesterAccount { name, reason }, dialog, Some(page)).await;
+    }
+    let Some(token) = token(&ctx) else {
+        return Ok(PageResponse::form_error(page, ctx.t("requester-secret-wrong")));
     };
-    propose(&ctx, (word, name), command, page).await
+    let dialog = dialog(&ctx, "replace", &name);
+    preview::propose(&ctx, SetRequesterToken { name, token, reason }, dialog, Some(page)).await
 }
 
-async fn propose(
-    ctx: &RequestContext,
-    (word, name): (&str, &str),
-    command: Command,
-    mut page: Page,
-) -> PageResult {
+fn dialog(ctx: &RequestContext, word: &str, name: &str) -> Dialog {
     let button = ctx.t(&format!("requester-{word}"));
-    let proposal = Proposal {
-        verb: command,
-        reason: ctx.form.get("reason").into(),
-        title: format!("{button}: {name}"),
-        button,
-        stops: word == "close",
-        back: if word == "open" { NEW_PATH.into() } else { path(name) },
-        done: LIST_PATH.into(),
-    };
-    preview::show_or_form(ctx, proposal, |refusal| {
-        page.blocks.insert(0, preview::refusal_alert(ctx, refusal).into());
-        page
-    })
-    .await
+    Dialog::new(format!("{button}: {name}"), button, LIST_PATH).back(path(name))
 }

@@ -3,14 +3,14 @@
 use crate::{
     components::{Block, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Section, Table},
     error::PageError,
-    preview::{self, Proposal},
+    preview::{self, Dialog},
     request::RequestContext,
     response::PageResult,
 };
+use operations::{Mutation, ReleaseLabels, ReservationKind, ReserveLabels};
 use registry::{
-    Command,
     auth::Permission,
-    tld::{self, LabelEntry, ReservationType, ReserveLabel, UnreserveLabel},
+    tld::{self, LabelEntry, ReservationType},
 };
 
 /// The most labels that the page shows for each TLD.
@@ -89,34 +89,23 @@ pub async fn list(ctx: RequestContext) -> PageResult {
 }
 
 pub async fn change(ctx: RequestContext) -> PageResult {
-    let (name, note) = (ctx.form.get("name").to_ascii_lowercase(), ctx.form.get("note").to_owned());
-    let (label, tld_name) = name.split_once('.').unwrap_or((&name, ""));
-    let (label, tld) = (label.to_owned(), tld_name.to_owned());
-    let word = ctx.form.get("kind");
-    let (kind, is_freed) = match word {
-        "reserved" => (ReservationType::Reserved, false),
-        "blocked" => (ReservationType::Blocked, false),
-        "free-reserved" => (ReservationType::Reserved, true),
-        "free-blocked" => (ReservationType::Blocked, true),
+    let (domain, word) = (ctx.form.get("name").to_ascii_lowercase(), ctx.form.get("kind"));
+    let (label, tld) = domain.split_once('.').unwrap_or((&domain, ""));
+    let (name, labels, note) = (tld.to_owned(), vec![label.to_owned()], ctx.form.get("note"));
+    let kind = match word.trim_start_matches("free-") {
+        "reserved" => ReservationKind::Reserved,
+        "blocked" => ReservationKind::Blocked,
         _ => return Err(PageError::NotFound),
     };
-    let command = match is_freed {
-        true => Command::UnreserveLabel(UnreserveLabel { tld, label, kind }),
-        false => Command::ReserveLabel(ReserveLabel { tld, label, kind, note: note.clone() }),
+    let context = ctx.operation_context()?;
+    let mut prepared = match word.starts_with("free-") {
+        true => ReleaseLabels { name, kind, labels }.prepare(&context).await,
+        false => ReserveLabels { name, kind, labels, note: note.into() }.prepare(&context).await,
     };
-    let proposal = Proposal {
-        verb: command,
-        reason: note,
-        title: format!("{}: {name}", ctx.t(&format!("mark-{word}"))),
-        button: ctx.t("save"),
-        stops: false,
-        back: "/reserved".into(),
-        done: "/reserved".into(),
-    };
-    let mut page = page(&ctx)?;
-    preview::show_or_form(&ctx, proposal, |refusal| {
-        page.blocks.insert(0, preview::refusal_alert(&ctx, refusal).into());
-        page
-    })
-    .await
+    if let Ok(prepared) = &mut prepared {
+        prepared.reason = note.into();
+    }
+    let dialog =
+        Dialog::new(format!("{}: {domain}", ctx.t(&format!("mark-{word}"))), ctx.t("save"), "/reserved");
+    preview::show(&ctx, prepared, dialog, Some(page(&ctx)?)).await
 }

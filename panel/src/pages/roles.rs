@@ -7,15 +7,15 @@ use crate::{
         Severity, Table,
     },
     error::PageError,
-    preview::{self, Proposal},
+    preview::{self, Dialog},
     request::RequestContext,
     response::PageResult,
 };
+use operations::Prepared;
 use registry::{
     Command,
     audit::history::{ObjectKind, history},
-    auth,
-    auth::{Permission, Role, RoleChange},
+    auth::{self, Permission, Role, RoleChange},
 };
 
 fn path(name: &str) -> String {
@@ -163,26 +163,17 @@ pub async fn new(ctx: RequestContext) -> PageResult {
     Ok(new_page(&ctx)?.into())
 }
 
-async fn propose(ctx: &RequestContext, name: String, is_staff: bool, mut page: Page) -> PageResult {
+async fn propose(ctx: &RequestContext, name: String, is_staff: bool, page: Page) -> PageResult {
     let chosen = Permission::ALL.iter().filter(|permission| ctx.form.has(permission.as_str()));
     let mut permissions: Vec<Permission> = chosen.copied().collect();
     permissions.sort_unstable();
     let unchanged = name.parse::<Role>().ok().filter(|role| role.permissions() == permissions);
     let permissions = unchanged.is_none().then(|| permissions.iter().map(ToString::to_string).collect());
-    let proposal = Proposal {
-        verb: Command::RoleChange(Box::new(RoleChange { name: name.clone(), is_staff, permissions })),
-        reason: ctx.form.get("reason").into(),
-        title: ctx.t_args("role-title", &[("name", translate(ctx, &name).into())]),
-        button: ctx.t("save"),
-        stops: false,
-        back: path(&name),
-        done: path(&name),
-    };
-    preview::show_or_form(ctx, proposal, |refusal| {
-        page.blocks.insert(0, preview::refusal_alert(ctx, refusal).into());
-        page
-    })
-    .await
+    let title = ctx.t_args("role-title", &[("name", translate(ctx, &name).into())]);
+    let dialog = Dialog::new(title, ctx.t("save"), path(&name));
+    let command = Command::RoleChange(Box::new(RoleChange { name, is_staff, permissions }));
+    preview::propose(ctx, Prepared::with_reason(command, ctx.form.get("reason").into()), dialog, Some(page))
+        .await
 }
 
 pub async fn change(ctx: RequestContext) -> PageResult {

@@ -4,19 +4,18 @@ use super::{domains, registrar_link};
 use crate::{
     components::{Block, Card, Cell, Column, Field, Form, Inline, Line, Page, Section, Table},
     error::PageError,
-    error_text,
-    preview::{self, Proposal},
+    preview::{self, Dialog},
     request::RequestContext,
     response::{PageResponse, PageResult},
 };
+use operations::RequestTransfer;
 use registry::{
-    Command, DomainName, Refusal,
+    DomainName, Refusal,
     auth::Permission,
-    domain::{Domain, DomainTransfer, TransferOp, find_effective},
+    domain::{Domain, find_effective},
     registrar,
-    types::{authinfo, authinfo::AuthProof},
-    view,
-    view::lists,
+    types::authinfo::{self, AuthProof},
+    view::{self, lists},
 };
 
 const ROWS: usize = 100;
@@ -89,21 +88,10 @@ pub async fn request(ctx: RequestContext) -> PageResult {
         return Ok(PageResponse::InvalidForm(Box::new(page(&ctx, Some(&missing))?)));
     };
     let proof = check_authinfo(&ctx, &name, &domain).await?;
-    let op = TransferOp::Request;
-    let proposal = Proposal {
-        verb: Command::DomainTransfer(DomainTransfer { name: name.to_string(), op, period: None, proof }),
-        reason: String::new(),
-        title: ctx.t_args("transfer-title", &[("name", domains::unicode(&name).into())]),
-        button: ctx.t("transfer-button"),
-        stops: false,
-        back: "/transfers".into(),
-        done: "/transfers".into(),
-    };
-    let refused = |refusal: &Refusal| {
-        page(&ctx, Some(refusal))
-            .unwrap_or_else(|_| Page::new("transfers", error_text::refusal_message(ctx.texts, refusal)))
-    };
-    preview::show_or_form(&ctx, proposal, refused).await
+    let title = ctx.t_args("transfer-title", &[("name", domains::unicode(&name).into())]);
+    let dialog = Dialog::new(title, ctx.t("transfer-button"), "/transfers");
+    let request = RequestTransfer { name: name.to_string(), proof };
+    preview::propose(&ctx, request, dialog, Some(page(&ctx, None)?)).await
 }
 
 /// Checks the authinfo. Each wrong one delays the next attempt.

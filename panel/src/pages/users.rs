@@ -3,20 +3,18 @@
 use super::{domains::history_table, roles};
 use crate::{
     components::{
-        Alert, Block, Button, Card, Cell, Column, Field, Form, Inline, Page, Property, Section, Severity,
-        Shape, Table,
+        Block, Button, Card, Cell, Column, Field, Form, Inline, Page, Property, Section, Severity, Shape,
+        Table,
     },
     error::PageError,
-    preview::{self, Proposal},
+    preview::{self, Dialog, with_reason},
     request::RequestContext,
-    response::{PageResponse, PageResult},
+    response::PageResult,
 };
+use operations::{AddUser, RemoveUser, Secret, SetUserCredentials, UpdateUser};
 use registry::{
-    Command,
     audit::history::{ObjectKind, history},
-    auth,
-    auth::{Permission, Role, TotpSecret, User, UserAdd, UserRemove, UserSecrets, UserUpdate},
-    crypto::seal::Sealed,
+    auth::{self, Permission, TotpSecret, User},
     registrar,
 };
 
@@ -63,11 +61,6 @@ fn find(ctx: &RequestContext) -> Result<User, PageError> {
     let found = auth::user_by_name(&ctx.view, ctx.path.get("name"))?;
     let own = ctx.registrar();
     found.filter(|user| own.is_none() || user.registrar == own).ok_or(PageError::NotFound)
-}
-
-/// The role that the form names.
-fn role_in_form(ctx: &RequestContext) -> Result<Role, PageError> {
-    auth::role_by_name(&ctx.view, ctx.form.get("role"))?.ok_or(PageError::NotFound)
 }
 
 fn reason_field(ctx: &RequestContext) -> Option<Field> {
@@ -131,29 +124,11 @@ pub fn credential_fields(ctx: &RequestContext) -> Vec<Field> {
     ]
 }
 
-/// Seals the form's credentials, or says what is wrong with them.
-pub async fn seal_credentials(
-    ctx: &RequestContext,
-    name: &str,
-) -> Result<Result<(Sealed, Sealed), String>, PageError> {
-    let password = ctx.form.raw("password").to_owned();
-    if let Err(error) = auth::validate_password(&password, name) {
-        return Ok(Err(error.to_owned()));
-    }
-    let Some(codes) = TotpSecret::parse(ctx.form.get("codes")) else {
-        return Ok(Err(ctx.t("code-secret-unreadable")));
-    };
-    let (panel, repository, name) = (ctx.panel.clone(), ctx.panel.repository(&ctx.view)?, name.to_owned());
-    let sealed = tokio::task::spawn_blocking(move || {
-        let random = (panel.random_bytes(), panel.random_bytes());
-        let password = auth::seal_password(&panel.services.keys, &repository, &name, random, &password)?;
-        Ok::<_, registry::crypto::seal::SealError>((
-            password,
-            auth::seal_totp_secret(&panel.services.keys, &repository, &name, panel.random_bytes(), &codes)?,
-        ))
-    });
-    let sealed = sealed.await.map_err(|error| PageError::Internal(error.to_string()))?;
-    sealed.map(Ok).map_err(|error| PageError::Internal(error.to_string()))
+/// The password and TOTP secret of the form.
+pub fn credentials(ctx: &RequestContext, name: &str) -> SetUserCredentials {
+    let secret = |text: &str| Some(Secret::new(text.to_owned()));
+    let (password, code_secret) = (secret(ctx.form.raw("password")), secret(ctx.form.get("codes")));
+    SetUserCredentials { name: name.to_owned(), password, code_secret }
 }
 
 fn new_page(ctx: &RequestContext) -> Result<Page, PageError> {
@@ -183,83 +158,40 @@ pub async fn new(ctx: RequestContext) -> PageResult {
 }
 
 pub async fn add(ctx: RequestContext) -> PageResult {
-    let name = ctx.form.get("name").to_owned();
-    let page = new_page(&ctx)?;
-    let (password, codes) = match seal_credentials(&ctx, &name).await? {
-        Ok(sealed) => sealed,
-        Err(error) => {
-            return Ok(PageResponse::form_error(page, error));
-        }
-    };
-    let add = UserAdd {
-        name: name.clone(),
-        role: role_in_form(&ctx)?,
+    let SetUserCredentials { name, password, code_secret } = credentials(&ctx, ctx.form.get("name"));
+    let dialog = dialog(&ctx, "add-person-title", &name).back("/people/new");
+    let add = AddUser {
+        name,
+        role: ctx.form.get("role").into(),
         registrar: ctx.registrar().map(|id| registrar::handle_of(&ctx.view, id)).transpose()?,
         until: None,
-        certificate: None,
-        language: ctx.texts.tag().into(),
-        password: Some(password),
-        totp_secret: Some(codes),
+        language: Some(ctx.texts.tag().into()),
+        password,
+        code_secret,
     };
-    let title = ctx.t_args("add-person-title", &[("name", name.as_str().into())]);
-    propose(&ctx, Command::UserAdd(Box::new(add)), title, page, path(&name)).await
+    preview::propose(&ctx, with_reason(&ctx, add), dialog, Some(new_page(&ctx)?)).await
 }
 
-async fn propose(
-    ctx: &RequestContext,
-    command: Command,
-    title: String,
-    mut page: Page,
-    done: String,
-) -> PageResult {
-    let proposal = Proposal {
-        stops: matches!(command, Command::UserRemove(_)),
-        verb: command,
-        reason: ctx.form.get("reason").into(),
-        title,
-        button: ctx.t("save"),
-        back: ctx.url.clone(),
-        done,
-    };
-    preview::show_or_form(ctx, proposal, |refusal| {
-        page.blocks.insert(0, preview::refusal_alert(ctx, refusal).into());
-        page
-    })
-    .await
-}
-
-fn blank_page(ctx: &RequestContext, user: &User) -> Page {
-    Page::new("people", user.name.clone()).button(Button::new(path(&user.name), ctx.t("back")))
+fn dialog(ctx: &RequestContext, title: &str, name: &str) -> Dialog {
+    Dialog::new(ctx.t_args(title, &[("name", name.into())]), ctx.t("save"), path(name))
 }
 
 pub async fn change_role(ctx: RequestContext) -> PageResult {
-    let user = find(&ctx)?;
-    let role = Some(role_in_form(&ctx)?);
-    let update = UserUpdate { name: user.name.clone(), role, ..UserUpdate::default() };
-    let title = ctx.t_args("person-role-title", &[("name", user.name.as_str().into())]);
-    propose(&ctx, Command::UserUpdate(Box::new(update)), title, blank_page(&ctx, &user), path(&user.name))
-        .await
+    let name = find(&ctx)?.name;
+    let dialog = dialog(&ctx, "person-role-title", &name);
+    let update = UpdateUser { name, role: Some(ctx.form.get("role").into()), ..UpdateUser::default() };
+    preview::propose(&ctx, with_reason(&ctx, update), dialog, None).await
 }
 
 pub async fn change_credentials(ctx: RequestContext) -> PageResult {
-    let user = find(&ctx)?;
-    let (password, codes) = match seal_credentials(&ctx, &user.name).await? {
-        Ok(sealed) => sealed,
-        Err(error) => {
-            return Ok(PageResponse::InvalidForm(Box::new(
-                blank_page(&ctx, &user).block(Alert::new(Severity::Error, error)),
-            )));
-        }
-    };
-    let secrets = UserSecrets { name: user.name.clone(), password: Some(password), totp_secret: Some(codes) };
-    let title = ctx.t_args("person-secrets-title", &[("name", user.name.as_str().into())]);
-    propose(&ctx, Command::UserSecrets(Box::new(secrets)), title, blank_page(&ctx, &user), path(&user.name))
-        .await
+    let name = find(&ctx)?.name;
+    let dialog = dialog(&ctx, "person-secrets-title", &name);
+    preview::propose(&ctx, with_reason(&ctx, credentials(&ctx, &name)), dialog, None).await
 }
 
 pub async fn remove(ctx: RequestContext) -> PageResult {
-    let user = find(&ctx)?;
-    let command = Command::UserRemove(UserRemove { name: user.name.clone() });
-    let title = ctx.t_args("person-remove-title", &[("name", user.name.as_str().into())]);
-    propose(&ctx, command, title, blank_page(&ctx, &user), "/people".into()).await
+    let name = find(&ctx)?.name;
+    let title = ctx.t_args("person-remove-title", &[("name", name.as_str().into())]);
+    let dialog = Dialog::new(title, ctx.t("save"), "/people").back(path(&name)).destructive(true);
+    preview::propose(&ctx, with_reason(&ctx, RemoveUser { name }), dialog, None).await
 }

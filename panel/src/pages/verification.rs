@@ -4,25 +4,23 @@
 use super::contacts;
 use crate::{
     components::{
-        Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property, Section, Severity,
-        Shape, Table,
+        Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property, Section, Severity, Shape,
+        Table,
     },
     error::PageError,
     i18n::format_count,
-    preview::{self, Proposal},
+    preview::{self, Dialog},
     request::RequestContext,
     response::PageResult,
 };
+use operations::{ExtendCase, HoldCase, Mutation, OpenCase, ReviewClaims, WithdrawCase};
 use registry::{
-    Command, DomainName, Timestamp,
+    DomainName, Timestamp,
     auth::Permission,
     contact::{self, Contact},
     domain::Domain,
     tld::Policy,
-    verification::{
-        self, CaseDecide, CaseDecision, CaseItem, CaseOpen, Claim, ClaimState, Claims, VerificationReview,
-        VerificationStatus, Verifier,
-    },
+    verification::{self, CaseItem, Claim, ClaimState, Claims, VerificationStatus},
 };
 
 const ROWS: usize = 100;
@@ -34,7 +32,7 @@ pub fn is_enabled(ctx: &RequestContext) -> bool {
     tlds.is_ok_and(|tlds| tlds.any(|policy| !policy.verify.is_empty()))
 }
 
-fn claim_labels(ctx: &RequestContext, claims: Claims) -> String {
+pub fn claim_labels(ctx: &RequestContext, claims: Claims) -> String {
     claims.iter().map(|claim| ctx.t(&format!("proof-{claim}"))).collect::<Vec<_>>().join(", ")
 }
 
@@ -240,65 +238,45 @@ fn is_open(ctx: &RequestContext, domain: &Domain, number: u64) -> Result<bool, P
     Ok(verification::cases_of(&ctx.view, registrant)?.iter().any(|(_, case)| case.number == number))
 }
 
-async fn propose(
-    ctx: &RequestContext,
-    command: Command,
-    title: String,
-    to: String,
-    destructive: bool,
-) -> PageResult {
-    let proposal = Proposal {
-        verb: command,
-        reason: ctx.form.get("reason").into(),
-        title: title.clone(),
-        button: ctx.t("save"),
-        stops: destructive,
-        back: to.clone(),
-        done: to.clone(),
-    };
-    preview::show_or_form(ctx, proposal, |refusal| {
-        let back = Button::new(to, ctx.t("back")).primary();
-        Page::new("verification", title).block(preview::refusal_alert(ctx, refusal)).button(back)
-    })
-    .await
-}
-
 pub async fn review(ctx: RequestContext) -> PageResult {
-    let handle = ctx.path.get("handle").to_owned();
-    let of = |word: &str| {
+    let handle = ctx.path.get("handle");
+    let marked = |word: &str| -> Vec<String> {
         let chosen = Claim::ALL.into_iter().filter(|claim| ctx.form.get(claim.as_str()) == word);
-        chosen.fold(Claims::NONE, |all, claim| all.union(Claims::only(claim)))
+        chosen.map(|claim| claim.to_string()).collect()
     };
-    let command = VerificationReview {
-        handle: handle.clone(),
-        verified: of("good"),
-        failed: of("wrong"),
-        unclear: Claims::NONE,
-        insufficient: of("back"),
-        method: None,
-        by: Verifier::Registry,
-        case: None,
+    let review = ReviewClaims {
+        holder: handle.into(),
+        good: marked("good"),
+        wrong: marked("wrong"),
+        back: marked("back"),
+        reason: ctx.form.get("reason").into(),
     };
-    let title = ctx.t_args("judge-of", &[("name", handle.as_str().into())]);
-    propose(&ctx, Command::VerificationReview(command), title, contacts::path(&handle), false).await
+    let title = ctx.t_args("judge-of", &[("name", handle.into())]);
+    preview::propose(&ctx, review, Dialog::new(title, ctx.t("save"), contacts::path(handle)), None).await
 }
 
 pub async fn decide(ctx: RequestContext) -> PageResult {
-    let handle = ctx.path.get("handle").to_owned();
-    let (decision, word) = match ctx.form.get("decision") {
-        "extend" => (CaseDecision::Extend { days: ctx.form.get("days").parse().unwrap_or(0) }, "extend"),
-        "hold" => (CaseDecision::Hold, "hold"),
-        "withdraw" => (CaseDecision::Withdraw, "withdraw"),
+    let (handle, word, context) =
+        (ctx.path.get("handle"), ctx.form.get("decision"), ctx.operation_context()?);
+    let (holder, reason) = (handle.to_owned(), ctx.form.get("reason").to_owned());
+    let prepared = match word {
+        "extend" => {
+            let days = ctx.form.get("days").parse().unwrap_or(0);
+            ExtendCase { holder, zone: None, days, reason }.prepare(&context).await
+        }
+        "hold" => HoldCase { holder, zone: None, reason }.prepare(&context).await,
+        "withdraw" => WithdrawCase { holder, zone: None, reason }.prepare(&context).await,
         _ => return Err(PageError::NotFound),
     };
     let title = format!("{}: {handle}", ctx.t(&format!("case-{word}")));
-    let command = Command::CaseDecide(CaseDecide { handle: handle.clone(), tld: None, decision });
-    propose(&ctx, command, title, contacts::path(&handle), decision == CaseDecision::Hold).await
+    let dialog = Dialog::new(title, ctx.t("save"), contacts::path(handle)).destructive(word == "hold");
+    preview::show(&ctx, prepared, dialog, None).await
 }
 
 pub async fn open_case(ctx: RequestContext) -> PageResult {
-    let name = ctx.path.get("name").to_owned();
-    let title = ctx.t_args("case-open-title", &[("name", name.as_str().into())]);
-    let command = Command::CaseOpen(CaseOpen { name: name.clone(), level: ctx.form.get("level").into() });
-    propose(&ctx, command, title, super::domains::path(&name), false).await
+    let (name, form) = (ctx.path.get("name"), &ctx.form);
+    let open =
+        OpenCase { name: name.into(), level: form.get("level").into(), reason: form.get("reason").into() };
+    let title = ctx.t_args("case-open-title", &[("name", name.into())]);
+    preview::propose(&ctx, open, Dialog::new(title, ctx.t("save"), super::domains::path(name)), None).await
 }

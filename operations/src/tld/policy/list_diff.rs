@@ -48,13 +48,13 @@ struct ChangedRows {
 }
 
 impl ChangedRows {
-    fn add(&mut self, max: usize, label: &str, entries: [Option<String>; 2]) {
+    fn add(&mut self, label: &str, entries: [Option<String>; 2]) {
         match entries {
-            [Some(was), None] => self.removed.add(max, || format!("- {label}: no longer {was}")),
+            [Some(was), None] => self.removed.add(ROWS_MAX, || format!("- {label}: no longer {was}")),
             [Some(was), Some(is)] if was != is => {
-                self.changed.add(max, || format!("~ {label}: {was} -> {is}"));
+                self.changed.add(ROWS_MAX, || format!("~ {label}: {was} -> {is}"));
             }
-            [None, Some(is)] => self.added.add(max, || format!("+ {label}: {is}")),
+            [None, Some(is)] => self.added.add(ROWS_MAX, || format!("+ {label}: {is}")),
             _ => {}
         }
     }
@@ -97,14 +97,14 @@ pub(crate) struct ListDiff {
 }
 
 impl ListDiff {
-    fn add_rows(&mut self, max: usize, label: &str, was: &ListEntry, is: &ListEntry) {
+    fn add_rows(&mut self, label: &str, was: &ListEntry, is: &ListEntry) {
         let class = |listed: &ListEntry| listed.class.as_ref().map(|class| format!("class {class}"));
         let restriction = |listed: &ListEntry| {
             let (kind, note) = (listed.kind?, &listed.note);
             Some(if note.is_empty() { kind.to_string() } else { format!("{kind}, {note:?}") })
         };
-        self.premium.add(max, label, [was, is].map(class));
-        self.reserved.add(max, label, [was, is].map(restriction));
+        self.premium.add(label, [was, is].map(class));
+        self.reserved.add(label, [was, is].map(restriction));
     }
 
     /// Adds a label that would change.
@@ -115,7 +115,7 @@ impl ListDiff {
         label: &str,
         [was, is]: [&ListEntry; 2],
     ) -> Result<(), StorageError> {
-        self.add_rows(ROWS_MAX, label, was, is);
+        self.add_rows(label, was, is);
         if was.kind.is_some() && is.kind.is_none() {
             self.freed.add(NAMED_MAX, || label.to_owned());
         }
@@ -147,20 +147,6 @@ impl ListDiff {
             [self.premium.change("premium", "to another class"), self.reserved.change("reserved", "changed")];
         lists.into_iter().flatten().collect()
     }
-}
-
-/// What a command changes in the lists of premium and of reserved names, with at most `rows_max` rows of each kind.
-pub fn list_changes(
-    view: &View,
-    apply: &PolicyApply,
-    rows_max: usize,
-) -> Result<Vec<PolicyChange>, StorageError> {
-    let mut summary = ListDiff::default();
-    each_change(view, apply, |label, was, is| {
-        summary.add_rows(rows_max, label, was, is);
-        Ok(())
-    })?;
-    Ok(summary.changes())
 }
 
 /// Calls `each` with every label of a command, and its entries before and after.
@@ -198,7 +184,7 @@ pub(crate) fn between(old: &tld::LabelLists, new: &tld::LabelLists) -> Vec<Polic
     let (mut summary, unlisted) = (ListDiff::default(), ListEntry::default());
     for label in BTreeSet::from_iter(old.keys().chain(new.keys())) {
         let [was, is] = [old, new].map(|lists| lists.get(label).unwrap_or(&unlisted));
-        summary.add_rows(ROWS_MAX, label, was, is);
+        summary.add_rows(label, was, is);
     }
     summary.changes().into_iter().map(|change| PolicyChange { effect: String::new(), ..change }).collect()
 }

@@ -9,6 +9,7 @@ mod list_diff;
 mod list_files;
 mod lists;
 pub(crate) mod plan;
+mod replace;
 mod staging;
 mod versions;
 mod warnings;
@@ -16,7 +17,8 @@ mod warnings;
 pub use diagnostic::*;
 pub use diff::*;
 pub use file::*;
-pub use list_diff::*;
+
 pub use plan::*;
+pub use replace::*;
 pub use staging::*;
 pub use versions::*;

@@ -13,7 +13,7 @@ use crate::{
 use registry::{
     Actor, Command, DomainName, Outcome, Refusal, Timestamp,
     engine::{apply, feature_level, journal::JournalKey},
-    tld::{self, ListEntry, ListUpload, NewPolicy, Policy, PolicyApply, PolicySet, Tld, TldCreate},
+    tld::{self, ListEntry, ListUpload, NewPolicy, Policy, PolicyApply, Tld, TldCreate},
 };
 use ring::digest::{SHA256, digest};
 use serde::{Deserialize, Serialize};
@@ -152,7 +152,7 @@ async fn build_draft(
     text: String,
     lists: BTreeMap<String, String>,
 ) -> Result<Result<PolicyDraft, Vec<FileDiagnostic>>, ApiError> {
-    let (by, has_mail) = (context.actor().clone(), context.services().control.mail_server().is_some());
+    let by = context.actor().clone();
     let mut draft = scan(context.view().await?, move |view| {
         let too_large = staging::too_large(&text, &lists);
         if !too_large.is_empty() {
@@ -164,13 +164,8 @@ async fn build_draft(
         Ok(compare(view, &by, file, read)?.map_err(staging::limit_diagnostics))
     })
     .await?;
-    if let Ok(draft) = &mut draft
-        && !has_mail
-        && !draft.policy.parts().1.verify.is_empty()
-    {
-        let warning = "This node sends no mail. Unless the leader does, no holder is asked, and names leave the zone: see \
-                       [mail] in cluster.toml.";
-        draft.plan.thoughts.push(warning.into());
+    if let Ok(draft) = &mut draft {
+        draft.plan.thoughts.extend(warnings::missing_mail(context, draft.policy.parts().1));
     }
     Ok(draft)
 }
@@ -250,14 +245,20 @@ fn compare(
 }
 
 /// Describes what a command would do to a TLD's policy and lists. For other commands this is empty.
-pub(crate) fn describe(view: &View, command: &Command, at: Timestamp) -> Result<PolicyDescription, ApiError> {
+pub(crate) fn describe(
+    context: &Context,
+    view: &View,
+    command: &Command,
+) -> Result<PolicyDescription, ApiError> {
     let (policy, labels) = match command {
         Command::TldCreate(create) => ((&*create.name, &create.policy), ListDiff::default()),
         Command::PolicySet(set) => ((&*set.tld, &set.policy), ListDiff::default()),
         Command::PolicyApply(apply) => (apply.policy.parts(), ListDiff::for_command(view, apply)?),
         _ => return Ok(PolicyDescription::default()),
     };
-    describe_policy(view, policy, labels, at)
+    let mut description = describe_policy(view, policy, labels, context.services().backend.now())?;
+    description.warnings.extend(warnings::missing_mail(context, policy.1));
+    Ok(description)
 }
 
 fn describe_policy(
@@ -311,7 +312,7 @@ fn new_policy(index: u64, name: &DomainName, old: Option<&Tld>, file: &PolicyFil
         let roid_suffix = file.roid_suffix.clone().or_else(|| default_roid_suffix(name)).unwrap_or_default();
         return NewPolicy::Create(Box::new(TldCreate { name: zone, roid_suffix, policy }));
     };
-    NewPolicy::Set(Box::new(PolicySet { tld: zone, revision: old.row, policy, checked_at: Some(index) }))
+    NewPolicy::Set(super::replace::set_command(name, old, policy, index))
 }
 
 /// The command that applies a policy and its lists at once.

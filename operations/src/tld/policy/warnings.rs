@@ -1,6 +1,7 @@
 //! Warnings about a policy change: consequences that are easy to miss, who is notified, and what the change needs.
 
 use super::diff::pluralize;
+use crate::Context;
 use registry::{
     DomainName, Timestamp,
     billing::{Currency, PriceScope, Promotion, SUNRISE},
@@ -163,4 +164,11 @@ pub(crate) fn price_notices(
     let notified: BTreeSet<_> = notices.values().chain(lowered.iter().map(|(_, to)| to)).flatten().collect();
     let falls = lowered.first().map(|(sum, _)| format!("fee_over falls to {sum} without notice"));
     Ok((notified.len() as u64, early.map(|early| early.to_string()).or(falls)))
+}
+
+/// Warns of a policy that verifies registrants, on a node that can't write to them.
+pub(super) fn missing_mail(context: &Context, policy: &Policy) -> Option<String> {
+    let warning = "This node sends no mail. Unless the leader does, no holder is asked, and names leave the zone: see \
+                       [mail] in cluster.toml.";
+    (!policy.verify.is_empty() && context.services().control.mail_server().is_none()).then(|| warning.into())
 }

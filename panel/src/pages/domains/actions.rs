@@ -4,23 +4,22 @@ use super::{path, show, unicode};
 use crate::{
     components::{Button, Field, FieldKind, Form, Page},
     error::PageError,
-    preview::{self, Proposal},
+    preview::{self, Dialog},
     request::RequestContext,
     response::{PageResponse, PageResult},
 };
+use operations::{
+    ApiError, CancelTransfer, ContactLink, DecideTransfer, DeleteDomain, DsRecord, Mutation, Prepared,
+    RenewDomain, RestoreDomain, Secret, SetAuthInfo, UpdateDomain,
+};
 use registry::{
-    Command, DomainName, contact,
-    contact::ContactRole,
-    crypto::seal::SealContext,
-    domain::{
-        Domain, DomainAddRem, DomainDelete, DomainRenew, DomainRestore, DomainTransfer, DomainUpdate,
-        NameServers, Period, PeriodUnit, RestoreOp, SecDns, SecDnsUpdate, TransferOp,
-    },
+    DomainName,
+    contact::{self, ContactRole},
+    domain::{CLIENT_LOCK, Domain, REGISTRY_LOCK},
     host,
     types::{
-        authinfo::{AuthInfoStrength, AuthProof, NewAuthInfo},
-        dnssec,
-        dnssec::Ds,
+        dnssec::{self, Ds},
+        status::Status,
     },
 };
 use std::net::IpAddr;
@@ -71,11 +70,10 @@ impl DomainAction {
 }
 
 /// The buttons of a domain's page.
-pub(super) fn buttons(ctx: &RequestContext, name: &DomainName, domain: &Domain) -> Vec<Button> {
+pub(super) async fn buttons(ctx: &RequestContext, name: &DomainName, domain: &Domain) -> Vec<Button> {
     let mut buttons = Vec::new();
     for (action, word, icon) in ACTIONS {
-        let Ok(command) = probe_command(ctx, action, name, domain) else { continue };
-        if !preview::would_succeed(ctx, &command) {
+        if !is_possible(ctx, action, name, domain).await {
             continue;
         }
         let button =
@@ -89,132 +87,83 @@ pub(super) fn buttons(ctx: &RequestContext, name: &DomainName, domain: &Domain) 
     buttons
 }
 
-/// The simplest command of this kind, to find out whether it is possible.
-fn probe_command(
-    ctx: &RequestContext,
-    action: DomainAction,
-    name: &DomainName,
-    domain: &Domain,
-) -> Result<Command, PageError> {
-    let has = |part: &DomainAddRem| {
-        let status = part.statuses.first().and_then(|word| registry::types::status::Status::parse(word));
-        status.is_some_and(|status| domain.statuses.has(status))
-    };
-    match action {
+/// Whether the simplest request of this kind would be accepted.
+async fn is_possible(ctx: &RequestContext, action: DomainAction, name: &DomainName, domain: &Domain) -> bool {
+    let action = match action {
         // what is set already is not offered again
-        DomainAction::Hold if has(&hold_statuses(ctx)) => Err(PageError::NotFound),
-        DomainAction::Lock if has(&lock_statuses(ctx)) => Err(PageError::NotFound),
-        DomainAction::Update | DomainAction::SetAuthInfo => {
-            let unset = NewAuthInfo { strength: AuthInfoStrength::Empty, stored: None };
-            Ok(Command::DomainUpdate(Box::new(DomainUpdate {
-                name: name.to_string(),
-                authinfo: Some(unset),
-                ..DomainUpdate::default()
-            })))
-        }
-        _ => build_command(ctx, action, name, domain),
+        DomainAction::Hold if domain.statuses.has(hold_status(ctx)) => return false,
+        DomainAction::Lock if domain.statuses.has(lock_statuses(ctx)[0]) => return false,
+        // an update without a change would be refused
+        DomainAction::Update => DomainAction::SetAuthInfo,
+        other => other,
+    };
+    match prepare(ctx, action, name, domain).await {
+        Ok(Ok(prepared)) => preview::would_succeed(ctx, prepared).await,
+        _ => false,
     }
 }
 
-fn statuses_for_user(ctx: &RequestContext, of_clients: &[&str], of_the_registry: &[&str]) -> DomainAddRem {
-    let words = if ctx.is_staff() { of_the_registry } else { of_clients };
-    DomainAddRem {
-        statuses: words.iter().map(|word| (*word).to_owned()).collect(),
-        ..DomainAddRem::default()
-    }
+fn hold_status(ctx: &RequestContext) -> Status {
+    if ctx.is_staff() { Status::ServerHold } else { Status::ClientHold }
 }
 
-fn hold_statuses(ctx: &RequestContext) -> DomainAddRem {
-    statuses_for_user(ctx, &["clientHold"], &["serverHold"])
+fn lock_statuses(ctx: &RequestContext) -> [Status; 3] {
+    if ctx.is_staff() { REGISTRY_LOCK } else { CLIENT_LOCK }
 }
 
-fn lock_statuses(ctx: &RequestContext) -> DomainAddRem {
-    const CLIENT: [&str; 3] =
-        ["clientDeleteProhibited", "clientTransferProhibited", "clientUpdateProhibited"];
-    const SERVER: [&str; 3] =
-        ["serverDeleteProhibited", "serverTransferProhibited", "serverUpdateProhibited"];
-    statuses_for_user(ctx, &CLIENT, &SERVER)
-}
-
-/// The command for an action, with the form's values.
-pub(super) fn build_command(
+/// Fills the request for an action from the form, and prepares it.
+pub(super) async fn prepare(
     ctx: &RequestContext,
     action: DomainAction,
     name: &DomainName,
     domain: &Domain,
-) -> Result<Command, PageError> {
-    let of = |add: DomainAddRem, rem: DomainAddRem| {
-        Command::DomainUpdate(Box::new(DomainUpdate {
-            name: name.to_string(),
-            add,
-            rem,
-            ..DomainUpdate::default()
-        }))
-    };
-    let transfer = |op| {
-        let proof = AuthProof::Missing;
-        Command::DomainTransfer(DomainTransfer { name: name.to_string(), op, period: None, proof })
-    };
-    Ok(match action {
+) -> Result<Result<Prepared, ApiError>, PageError> {
+    let (context, form) = (ctx.operation_context()?, &ctx.form);
+    let unchanged =
+        UpdateDomain { name: name.to_string(), reason: form.get("reason").into(), ..UpdateDomain::default() };
+    let words =
+        |statuses: &[Status]| statuses.iter().map(|status| status.as_str().to_owned()).collect::<Vec<_>>();
+    let (text, reason) = (name.to_string(), unchanged.reason.clone());
+    let update = match action {
+        DomainAction::Hold => UpdateDomain { add: words(&[hold_status(ctx)]), ..unchanged },
+        DomainAction::Release => UpdateDomain { remove: words(&[hold_status(ctx)]), ..unchanged },
+        DomainAction::Lock => UpdateDomain { add: words(&lock_statuses(ctx)), ..unchanged },
+        DomainAction::Unlock => UpdateDomain { remove: words(&lock_statuses(ctx)), ..unchanged },
+        DomainAction::Update => with_form_changes(ctx, unchanged, name, domain)?,
         DomainAction::Renew => {
-            let from = ctx.form.non_empty("from").unwrap_or_else(|| domain.expiry.date());
-            let number = ctx.form.get("years").parse().unwrap_or(1);
-            let period = Some(Period { number, unit: PeriodUnit::Year });
-            Command::DomainRenew(DomainRenew { name: name.to_string(), from, period })
+            let years = Some(form.get("years").parse().unwrap_or(1));
+            let from = form.non_empty("from").unwrap_or_else(|| domain.expiry.date());
+            return Ok(Ok(RenewDomain { name: text, years, free: false, reason }.prepare_from(from)));
         }
-        DomainAction::Delete => Command::DomainDelete(DomainDelete { name: name.to_string(), cltrid: None }),
         DomainAction::Restore => {
-            let report = Some(seal_report(ctx, name)?);
-            let op = RestoreOp::Report;
-            Command::DomainRestore(DomainRestore { name: name.to_string(), op, report, change: None })
-        }
-        DomainAction::Approve => transfer(TransferOp::Approve),
-        DomainAction::Reject => transfer(TransferOp::Reject),
-        DomainAction::Cancel => transfer(TransferOp::Cancel),
-        DomainAction::Hold => of(hold_statuses(ctx), DomainAddRem::default()),
-        DomainAction::Release => of(DomainAddRem::default(), hold_statuses(ctx)),
-        DomainAction::Lock => of(lock_statuses(ctx), DomainAddRem::default()),
-        DomainAction::Unlock => of(DomainAddRem::default(), lock_statuses(ctx)),
-        DomainAction::SetAuthInfo => {
-            let level = registry::engine::feature_level::current(&ctx.view)?;
-            let made = NewAuthInfo::new(
-                &ctx.panel.services.keys,
-                level,
-                ctx.panel.random_bytes(),
-                ctx.form.get("code"),
+            let report: String = form.get("report").chars().take(REPORT_MAX / 4).collect();
+            return Ok(
+                RestoreDomain { name: text, free: false, reason }.prepare_with_report(&context, &report)
             );
-            let authinfo = Some(made.map_err(|error| PageError::Internal(error.to_string()))?);
-            Command::DomainUpdate(Box::new(DomainUpdate {
-                name: name.to_string(),
-                authinfo,
-                ..DomainUpdate::default()
-            }))
         }
-        DomainAction::Update => Command::DomainUpdate(Box::new(update_from_form(ctx, name, domain)?)),
-    })
-}
-
-/// Seals the report, because it may contain personal data.
-fn seal_report(ctx: &RequestContext, name: &DomainName) -> Result<registry::crypto::seal::Sealed, PageError> {
-    let repository = ctx.panel.repository(&ctx.view)?;
-    let context = SealContext { repository: &repository, kind: "restore_report", handle: name.as_str() };
-    let text: String = ctx.form.get("report").chars().take(REPORT_MAX / 4).collect();
-    ctx.panel
-        .services
-        .keys
-        .seal(&context, ctx.panel.random_bytes(), text.as_bytes())
-        .map_err(|error| PageError::Internal(error.to_string()))
+        DomainAction::Approve | DomainAction::Reject => {
+            let approve = action == DomainAction::Approve;
+            return Ok(DecideTransfer { name: text, approve, reason }.prepare(&context).await);
+        }
+        DomainAction::Cancel => return Ok(CancelTransfer { name: text, reason }.prepare(&context).await),
+        DomainAction::Delete => return Ok(DeleteDomain { name: text, reason }.prepare(&context).await),
+        DomainAction::SetAuthInfo => {
+            let authinfo = form.non_empty("code").map(Secret::new);
+            return Ok(SetAuthInfo { name: text, authinfo, reason }.prepare(&context).await);
+        }
+    };
+    Ok(update.prepare(&context).await)
 }
 
 /// The parts of a domain that the form can change.
 struct EditableFields {
-    parse_name_servers: Vec<String>,
+    name_servers: Vec<String>,
     registrant: String,
     contacts: Vec<(ContactRole, String)>,
     ds: Vec<String>,
 }
 
-const ROLES: [(ContactRole, &str); 3] =
+pub(super) const ROLES: [(ContactRole, &str); 3] =
     [(ContactRole::Admin, "admin"), (ContactRole::Tech, "tech"), (ContactRole::Billing, "billing")];
 
 fn format_ds(ds: &Ds) -> String {
@@ -244,25 +193,22 @@ fn editable_fields(ctx: &RequestContext, domain: &Domain) -> Result<EditableFiel
     let handle = |id: u64| Ok::<_, PageError>(contact::handle_of(&ctx.view, id)?);
     let contacts = domain.contacts.iter().map(|(role, id)| Ok((*role, handle(*id)?)));
     Ok(EditableFields {
-        parse_name_servers: hosts.chain(own).collect::<Result<_, PageError>>()?,
+        name_servers: hosts.chain(own).collect::<Result<_, PageError>>()?,
         registrant: domain.registrant.map(handle).transpose()?.unwrap_or_default(),
         contacts: contacts.collect::<Result<_, PageError>>()?,
         ds: domain.ds.iter().map(format_ds).collect(),
     })
 }
 
-/// Reads name servers, one on each line. Without host objects, the addresses follow the name.
-pub(super) fn parse_name_servers(lines: &[String], are_objects: bool) -> NameServers {
-    if are_objects {
-        let names = lines.iter().flat_map(|line| line.split_whitespace());
-        return NameServers::Objects(names.map(|name| name.trim_end_matches('.').to_owned()).collect());
-    }
-    let server = |line: &String| {
-        let mut words = line.split_whitespace();
-        let name = words.next().unwrap_or_default().trim_end_matches('.').to_owned();
-        (name, words.filter_map(|address| address.parse().ok()).collect())
+/// The name servers of a form, as requests have them. Without host objects, each line is a name and its addresses.
+pub(super) fn parse_name_servers(lines: &[String], are_objects: bool) -> Vec<String> {
+    let words = |line: &String| -> Vec<String> {
+        line.split_whitespace().map(|word| word.trim_end_matches('.').to_owned()).collect()
     };
-    NameServers::Attributes(lines.iter().map(server).collect())
+    match are_objects {
+        true => lines.iter().flat_map(words).collect(),
+        false => lines.iter().map(|line| words(line).join(",")).collect(),
+    }
 }
 
 /// Names the first DS record or glue address in the form that can't be parsed.
@@ -276,40 +222,34 @@ pub(super) fn find_syntax_error(ctx: &RequestContext, are_objects: bool) -> Opti
     Some(ctx.t_args("glue-unreadable", &[("text", unreadable.into())]))
 }
 
-/// The differences between the domain and the form.
-fn update_from_form(
+/// Adds the differences between the domain and the form to `update`.
+fn with_form_changes(
     ctx: &RequestContext,
+    mut update: UpdateDomain,
     name: &DomainName,
     domain: &Domain,
-) -> Result<DomainUpdate, PageError> {
-    let old = editable_fields(ctx, domain)?;
-    let are_objects = domain.attributes.is_empty() && uses_host_objects(ctx, name)?;
+) -> Result<UpdateDomain, PageError> {
+    let (old, are_objects) = (editable_fields(ctx, domain)?, uses_host_objects(ctx, name)?);
     let without = |all: &[String], others: &[String]| -> Vec<String> {
         let is_new = |line: &&String| !others.iter().any(|other| other.eq_ignore_ascii_case(line));
         all.iter().filter(is_new).cloned().collect()
     };
-    let mut update = DomainUpdate { name: name.to_string(), ..DomainUpdate::default() };
     let new = ctx.form.lines("servers");
-    update.add.hosts = parse_name_servers(&without(&new, &old.parse_name_servers), are_objects);
-    update.rem.hosts = parse_name_servers(&without(&old.parse_name_servers, &new), are_objects);
+    update.add_name_servers = parse_name_servers(&without(&new, &old.name_servers), are_objects);
+    update.remove_name_servers = parse_name_servers(&without(&old.name_servers, &new), are_objects);
     for (role, word) in ROLES {
         let had: Vec<String> =
             old.contacts.iter().filter(|(is, _)| *is == role).map(|(_, h)| h.clone()).collect();
-        let has = ctx.form.words(word);
-        update.add.contacts.extend(without(&has, &had).into_iter().map(|handle| (role, handle)));
-        update.rem.contacts.extend(without(&had, &has).into_iter().map(|handle| (role, handle)));
+        let (has, link) = (ctx.form.words(word), |handle| ContactLink { role: role.into(), handle });
+        update.add_contacts.extend(without(&has, &had).into_iter().map(link));
+        update.remove_contacts.extend(without(&had, &has).into_iter().map(link));
     }
     let registrant = ctx.form.get("owner").to_owned();
     update.registrant = (!registrant.eq_ignore_ascii_case(&old.registrant)).then_some(registrant);
+    let records =
+        |lines: Vec<String>| -> Vec<DsRecord> { lines.iter().filter_map(|line| line.parse().ok()).collect() };
     let ds = ctx.form.lines("ds");
-    let part = |lines: Vec<String>| SecDns {
-        ds: lines.iter().filter_map(|line| parse_ds(line)).collect(),
-        ..SecDns::default()
-    };
-    let (add, rem) = (part(without(&ds, &old.ds)), part(without(&old.ds, &ds)));
-    if !(add.ds.is_empty() && rem.ds.is_empty()) {
-        update.secdns = Some(SecDnsUpdate { add, rem, ..SecDnsUpdate::default() });
-    }
+    (update.add_ds, update.remove_ds) = (records(without(&ds, &old.ds)), records(without(&old.ds, &ds)));
     Ok(update)
 }
 
@@ -348,11 +288,8 @@ fn form_fields(ctx: &RequestContext, action: DomainAction, domain: &Domain) -> R
         }
         DomainAction::Update => {
             let old = editable_fields(ctx, domain)?;
-            let servers = Field::new(
-                "servers",
-                ctx.t("name-servers"),
-                input("servers", old.parse_name_servers.join("\n")),
-            );
+            let servers =
+                Field::new("servers", ctx.t("name-servers"), input("servers", old.name_servers.join("\n")));
             let mut fields = vec![servers.kind(FieldKind::TextArea(3)).hint(ctx.t("name-servers-hint"))];
             if !old.registrant.is_empty() || !old.contacts.is_empty() {
                 fields.push(Field::new("owner", ctx.t("owner"), input("owner", old.registrant.clone())));
@@ -413,7 +350,7 @@ fn page(
 
 pub async fn form(ctx: RequestContext) -> PageResult {
     let (found, action) = (show::find(&ctx)?, action_in_path(&ctx)?);
-    if !preview::would_succeed(&ctx, &probe_command(&ctx, action.0, &found.name, &found.domain)?) {
+    if !is_possible(&ctx, action.0, &found.name, &found.domain).await {
         return Err(PageError::Forbidden);
     }
     Ok(page(&ctx, action, &found.name, &found.domain)?.into())
@@ -422,28 +359,16 @@ pub async fn form(ctx: RequestContext) -> PageResult {
 pub async fn submit(ctx: RequestContext) -> PageResult {
     let (show::VisibleDomain { name, domain, .. }, (action, word)) =
         (show::find(&ctx)?, action_in_path(&ctx)?);
-    let to = path(name.as_str());
-    let proposal = Proposal {
-        verb: build_command(&ctx, action, &name, &domain)?,
-        reason: ctx.form.get("reason").into(),
-        title: ctx.t_args(&format!("act-{word}-title"), &[("name", unicode(&name).into())]),
-        button: ctx.t(&format!("act-{word}-button")),
-        stops: action.is_destructive(),
-        back: format!("{to}/{word}"),
-        done: to,
-    };
-    let form_page = page(&ctx, (action, word), &name, &domain)?;
-    if let Some(error) =
-        find_syntax_error(&ctx, domain.attributes.is_empty() && uses_host_objects(&ctx, &name)?)
-    {
-        return Ok(PageResponse::form_error(form_page, error));
+    let form = page(&ctx, (action, word), &name, &domain)?;
+    if let Some(error) = find_syntax_error(&ctx, uses_host_objects(&ctx, &name)?) {
+        return Ok(PageResponse::form_error(form, error));
     }
-    preview::show_or_form(&ctx, proposal, |refusal| {
-        let mut page = form_page;
-        page.blocks.insert(0, preview::refusal_alert(&ctx, refusal).into());
-        page
-    })
-    .await
+    let title = ctx.t_args(&format!("act-{word}-title"), &[("name", unicode(&name).into())]);
+    let to = path(name.as_str());
+    let dialog = Dialog::new(title, ctx.t(&format!("act-{word}-button")), &to)
+        .back(format!("{to}/{word}"))
+        .destructive(action.is_destructive());
+    preview::show(&ctx, prepare(&ctx, action, &name, &domain).await?, dialog, Some(form)).await
 }
 
 #[cfg(test)]

@@ -10,7 +10,6 @@ use crate::{
     response::{PageResponse, PageResult},
 };
 use registry::{Command, DomainName, auth::Permission, domain};
-use storage::View;
 
 /// The other actions need details for each domain.
 const BULK_ACTIONS: [DomainAction; 8] = [
@@ -88,9 +87,10 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
         Ok(names) => names,
         Err(message) => return refused(message),
     };
-    let (view, mut commands, mut missing) = (ctx.latest_view().await, Vec::new(), Vec::new());
+    let latest = RequestContext { view: ctx.latest_view().await, ..ctx.clone() };
+    let (mut commands, mut missing) = (Vec::new(), Vec::new());
     for (name, stored) in &names {
-        match command_for(&ctx, &view, action, stored)? {
+        match command_for(&latest, action, stored).await? {
             Some(command) => commands.push((name.clone(), command)),
             None => missing.push(name.clone()),
         }
@@ -100,23 +100,21 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
         title: ctx.t_args(&format!("many-{word}-title"), &n),
         button: ctx.t(&format!("many-{word}")),
         reason: ctx.form.get("reason").into(),
-        stops: action.is_destructive(),
+        destructive: action.is_destructive(),
         back: "/bulk".into(),
-        verbs: commands,
+        commands,
         missing,
     };
     bulk_preview::preview(&ctx, batch).await
 }
 
 /// The command for one name. `None`: it is not registered.
-fn command_for(
+async fn command_for(
     ctx: &RequestContext,
-    view: &View,
     action: DomainAction,
     stored: &str,
 ) -> Result<Option<Command>, PageError> {
     let Ok(name) = DomainName::parse(stored) else { return Ok(None) };
-    domain::find_effective(view, &name)?
-        .map(|domain| actions::build_command(ctx, action, &name, &domain))
-        .transpose()
+    let Some(domain) = domain::find_effective(&ctx.view, &name)? else { return Ok(None) };
+    Ok(Some(actions::prepare(ctx, action, &name, &domain).await??.command))
 }

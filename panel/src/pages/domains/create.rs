@@ -1,6 +1,9 @@
 //! Registers one or many domains in steps: availability and prices, details, preview, result.
 
-use super::{actions, path, unicode};
+use super::{
+    actions::{self, ROLES},
+    path, unicode,
+};
 use crate::{
     bulk_preview::{self, BulkProposal},
     components::{
@@ -10,24 +13,20 @@ use crate::{
     error::PageError,
     error_text,
     i18n::group_digits,
-    preview::{self, Proposal},
+    preview::{self, Dialog},
     request::RequestContext,
     response::{PageResponse, PageResult},
 };
+use operations::{ContactLink, CreateDomain, Mutation};
 use registry::{
-    Command, Refusal, RuleError,
+    Refusal, RuleError,
     billing::{Currency, Money, STANDARD, pricing::fee_check as price},
-    contact::ContactRole,
-    domain::{DomainCreate, Period, PeriodUnit, SecDns, check},
-    tld,
-    tld::DataModel,
-    types::authinfo::{AuthInfoStrength, NewAuthInfo},
+    domain::check,
+    tld::{self, DataModel},
     view,
 };
 
 const FORM: &str = "register";
-const ROLES: [(ContactRole, &str); 3] =
-    [(ContactRole::Admin, "admin"), (ContactRole::Tech, "tech"), (ContactRole::Billing, "billing")];
 
 pub async fn new(ctx: RequestContext) -> PageResult {
     let names = match crate::name_list::parse(&ctx, ctx.query.get("names")) {
@@ -213,8 +212,8 @@ fn details_form(ctx: &RequestContext) -> Result<Card, PageError> {
     Ok(Card::new("details", ctx.t("details")).hint(ctx.t("same-for-all")).section(Section::Form(form)))
 }
 
-/// The command for one of the names. TLDs without contacts get none, so that one form serves all of them.
-fn create_command(ctx: &RequestContext, stored: &str) -> Result<Command, PageError> {
+/// The request for one of the names. TLDs without contacts get none, so that one form serves all of them.
+fn create_request(ctx: &RequestContext, stored: &str) -> Result<CreateDomain, PageError> {
     let place = view::parse_name(stored).ok().map(|name| tld::locate(&ctx.view, &name)).transpose()?;
     let found = match place {
         Some(tld::NameLocation::Registrable { tld, .. }) => Some(tld),
@@ -223,18 +222,21 @@ fn create_command(ctx: &RequestContext, stored: &str) -> Result<Command, PageErr
     let takes_contacts = found.as_ref().is_none_or(|found| found.policy.data != DataModel::Minimum);
     let are_objects = found.is_none_or(|found| found.policy.hosts == tld::HostModel::Objects);
     let contacts = ROLES.into_iter().filter(|_| takes_contacts);
-    let contacts = contacts
-        .flat_map(|(role, field)| ctx.form.words(field).into_iter().map(move |handle| (role, handle)));
-    Ok(Command::DomainCreate(Box::new(DomainCreate {
+    let contacts = contacts.flat_map(|(role, field)| {
+        ctx.form.words(field).into_iter().map(move |handle| ContactLink { role: role.into(), handle })
+    });
+    Ok(CreateDomain {
         name: stored.to_owned(),
-        period: ctx.form.get("years").parse().ok().map(|number| Period { number, unit: PeriodUnit::Year }),
-        name_servers: actions::parse_name_servers(&ctx.form.lines("servers"), are_objects),
+        sponsor: String::new(),
+        years: ctx.form.get("years").parse().ok(),
         registrant: ctx.form.non_empty("owner").filter(|_| takes_contacts),
         contacts: contacts.collect(),
-        authinfo: NewAuthInfo { strength: AuthInfoStrength::Empty, stored: None },
-        secdns: SecDns::default(),
-        sponsor: None,
-    })))
+        name_servers: actions::parse_name_servers(&ctx.form.lines("servers"), are_objects),
+        ds: Vec::new(),
+        authinfo: None,
+        free: false,
+        reason: String::new(),
+    })
 }
 
 pub async fn register(ctx: RequestContext) -> PageResult {
@@ -259,31 +261,27 @@ pub async fn register(ctx: RequestContext) -> PageResult {
         format!("/domains/new?names={}", names.iter().map(|(_, name)| &**name).collect::<Vec<_>>().join("+"));
     let button = ctx.t_args("register-button", &[("n", (names.len() as u64).into())]);
     if let [(name, stored)] = names.as_slice() {
-        let proposal = Proposal {
-            verb: create_command(&ctx, stored)?,
-            reason: String::new(),
-            title: ctx.t_args("register-title", &[("name", name.as_str().into())]),
-            button,
-            stops: false,
-            back,
-            done: path(stored),
-        };
-        let form_page = page(&ctx, &names, None)?;
-        return preview::show_or_form(&ctx, proposal, |refusal| {
-            let mut page = form_page;
-            page.blocks.insert(0, preview::refusal_alert(&ctx, refusal).into());
-            page
-        })
+        let title = ctx.t_args("register-title", &[("name", name.as_str().into())]);
+        let dialog = Dialog::new(title, button, path(stored)).back(back);
+        return preview::propose(
+            &ctx,
+            create_request(&ctx, stored)?,
+            dialog,
+            Some(page(&ctx, &names, None)?),
+        )
         .await;
     }
-    let commands = names.iter().map(|(name, stored)| Ok((name.clone(), create_command(&ctx, stored)?)));
+    let (context, mut commands) = (ctx.operation_context()?, Vec::new());
+    for (name, stored) in &names {
+        commands.push((name.clone(), create_request(&ctx, stored)?.prepare(&context).await?.command));
+    }
     let batch = BulkProposal {
         title: ctx.t_args("register-many-title", &[("n", (names.len() as u64).into())]),
         button,
         reason: String::new(),
-        stops: false,
+        destructive: false,
         back: if back.len() > 4000 { "/domains/new".into() } else { back },
-        verbs: commands.collect::<Result<_, PageError>>()?,
+        commands,
         missing: Vec::new(),
     };
     bulk_preview::preview(&ctx, batch).await

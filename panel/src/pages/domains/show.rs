@@ -11,18 +11,13 @@ use crate::{
 };
 use registry::{
     Actor, DomainName, Timestamp,
-    audit::{
-        history,
-        history::{ChangeKind, HistoryEntry, ObjectKind},
-    },
+    audit::history::{self, ChangeKind, HistoryEntry, ObjectKind},
     domain::{
-        Domain, DomainStage, info,
-        info::{DomainInfo, HostsFilter, Visibility},
+        Domain, DomainStage,
+        info::{self, DomainInfo, HostsFilter, Visibility},
     },
-    tld,
-    tld::{NameLocation, Tld},
-    view,
-    view::DasStatus,
+    tld::{self, NameLocation, Tld},
+    view::{self, DasStatus},
 };
 use std::sync::Arc;
 
@@ -71,7 +66,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         .breadcrumb("/domains", ctx.t("menu-domains"))
         .subtitle(status(&ctx, &public.statuses))
         .subtitle(Line::from("ROID").and(Inline::Code(info.roid.clone())));
-    page.buttons = actions::buttons(&ctx, &name, &domain);
+    page.buttons = actions::buttons(&ctx, &name, &domain).await;
     let lifecycle_card = Card::new("life", ctx.t("life-cycle"))
         .hint(ctx.t_args("life-hint", &[("zone", tld_name.into())]))
         .section(Section::Lifecycle(lifecycle::stages(&ctx, &domain, &tld.policy)));

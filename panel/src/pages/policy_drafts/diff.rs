@@ -7,28 +7,39 @@ use crate::{
     request::RequestContext,
 };
 use registry::{
+    Command, DomainName,
     billing::Money,
-    tld::{BuyerKind, Policy, PriceChange, PriceComparison},
+    tld::{self, BuyerKind, Policy, PriceChange, PriceComparison},
 };
 
 /// Keys that the table of prices shows.
 const PRICE_KEY: &str = "price";
 
-pub fn cards(ctx: &RequestContext, old: &Policy, new: &Policy) -> Result<Vec<Card>, PageError> {
+/// The prices that a command changes, if it replaces a policy.
+pub fn price_changes(ctx: &RequestContext, command: &Command) -> Result<Option<Card>, PageError> {
+    let (name, new) = match command {
+        Command::PolicySet(set) => (set.tld.as_str(), &set.policy),
+        Command::PolicyApply(apply) => apply.policy.parts(),
+        _ => return Ok(None),
+    };
+    let Ok(name) = DomainName::parse(name) else { return Ok(None) };
+    tld::by_name(&ctx.view, &name)?.map_or(Ok(None), |old| price_card(ctx, &old.policy, new))
+}
+
+fn price_card(ctx: &RequestContext, old: &Policy, new: &Policy) -> Result<Option<Card>, PageError> {
     let prices: Vec<(BuyerKind, PriceChange)> = PriceComparison::new(old, new, ctx.state_time())
         .all(&ctx.view)?
         .into_iter()
         .flat_map(|(kind, changes)| changes.into_iter().map(move |change| (kind.clone(), change)))
         .collect();
-    let mut cards = Vec::new();
-    if !prices.is_empty() {
-        let title = ctx.t("prices-that-change");
-        cards.push(
-            Card::new("new-prices", title.clone())
-                .hint(ctx.t("prices-hint"))
-                .section(price_table(ctx, title, &prices)),
-        );
-    }
+    let title = ctx.t("prices-that-change");
+    let card = Card::new("new-prices", title.clone()).hint(ctx.t("prices-hint"));
+    Ok((!prices.is_empty()).then(|| card.section(price_table(ctx, title, &prices))))
+}
+
+/// The differences of a draft that has no preview.
+pub fn cards(ctx: &RequestContext, old: &Policy, new: &Policy) -> Result<Vec<Card>, PageError> {
+    let mut cards = Vec::from_iter(price_card(ctx, old, new)?);
     let title = ctx.t("rules-that-change");
     let columns = ["rule", "before", "after"].map(|id| ctx.t(id));
     let [rule, before, after] = columns;
@@ -36,7 +47,7 @@ pub fn cards(ctx: &RequestContext, old: &Policy, new: &Policy) -> Result<Vec<Car
         Table::new(title.clone(), vec![Column::key(rule), Column::new(before), Column::new(after)])
             .diff_style();
     for ((key, was), (_, is)) in old.pairs().into_iter().zip(new.pairs()) {
-        if was == is || (key == PRICE_KEY && !prices.is_empty()) {
+        if was == is || (key == PRICE_KEY && !cards.is_empty()) {
             continue;
         }
         let [removed, added] = [lines_only_in(&was, &is), lines_only_in(&is, &was)];

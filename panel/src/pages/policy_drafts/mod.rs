@@ -7,7 +7,7 @@ mod policy_form;
 mod price_form;
 mod promotion_and_phase_forms;
 
-pub use diff::cards as changes;
+pub use diff::price_changes;
 pub use policy_form::{form as rules, save as save_rules};
 pub use price_form::{form as prices, save as save_prices};
 pub use promotion_and_phase_forms::{add_phase, add_promotion, phase_form, promotion_form};
@@ -19,17 +19,16 @@ use crate::{
     },
     error::PageError,
     error_text,
-    preview::{self, PreviewOutcome, Proposal},
+    preview::{self, Dialog},
     request::RequestContext,
     response::{PageResponse, PageResult},
 };
 use editor::merge;
+use operations::{Mutation, ReplacePolicy};
 use registry::{
-    Command, DomainName, Outcome, Refusal,
+    Command, DomainName,
     auth::{Permission, approval},
-    tld,
-    tld::{DraftDrop, DraftKey, Policy, PolicyDraft, PolicySet, Tld},
-    view,
+    tld::{self, DraftDrop, DraftKey, Policy, PolicyDraft, Tld},
 };
 
 fn path(number: u64) -> String {
@@ -153,34 +152,16 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     if !ctx.has_permission(Permission::RulesDraft) {
         return Ok(with(plain().subtitle(state.to_inline(&ctx)), differences).into());
     }
-    let outcome = match check_domains(&ctx, &name, &tld.policy, &policy).await? {
-        Ok(complete) => {
-            let set = PolicySet { tld: draft.tld.clone(), revision: tld.row, policy, checked_at: complete };
-            let proposal = Proposal {
-                verb: Command::PolicySet(Box::new(set)),
-                reason: draft.title.clone(),
-                title: draft.title.clone(),
-                button: ctx.t("put-in-force"),
-                stops: false,
-                back: tlds::path(&name),
-                done: path(number),
-            };
-            preview::build(&ctx, proposal).await?
+    let replace = ReplacePolicy { tld: draft.tld.clone(), policy, reason: draft.title.clone() };
+    let prepared = replace.prepare(&ctx.operation_context()?).await;
+    let dialog =
+        Dialog::new(draft.title.clone(), ctx.t("put-in-force"), path(number)).back(tlds::path(&name));
+    let page = match preview::build(&ctx, prepared, dialog).await? {
+        Ok(mut page) => {
+            page.blocks.splice(..0, conflicts.map(Block::Card));
+            about(Page { menu_key: "drafts", ..page })
         }
-        Err(refusal) => PreviewOutcome::Refused(refusal),
-    };
-    let page = match outcome {
-        PreviewOutcome::Refused(refusal) => {
-            with(plain().block(preview::refusal_alert(&ctx, &refusal)), differences)
-        }
-        PreviewOutcome::Page(mut previewed) => {
-            // this page shows the differences better than the general preview does
-            previewed.blocks.retain(|block| !matches!(block, Block::Card(_)));
-            let last = previewed.blocks.len().saturating_sub(1);
-            let cards = conflicts.into_iter().chain(differences).map(Block::Card);
-            previewed.blocks.splice(last..last, cards);
-            about(Page { menu_key: "drafts", ..*previewed })
-        }
+        Err(alert) => with(plain().block(alert), differences),
     };
     Ok(end(page).into())
 }
@@ -206,25 +187,6 @@ fn with_discard_form(ctx: &RequestContext, number: u64, page: Page) -> Page {
         ..Form::default()
     };
     page.block(Card::new("drop", ctx.t("draft-drop")).section(Section::Form(form)))
-}
-
-/// Some changes need a scan of all domains first, to check that each meets the new policy.
-async fn check_domains(
-    ctx: &RequestContext,
-    tld_name: &DomainName,
-    old: &Policy,
-    new: &Policy,
-) -> Result<Result<Option<u64>, Refusal>, PageError> {
-    if new.key_needing_domain_scan(old).is_none() {
-        return Ok(Ok(None));
-    }
-    let (view, tld_name, old, new) = (ctx.view.clone(), tld_name.clone(), old.clone(), new.clone());
-    let scan = move || Ok((tld::first_obstacle(&view, &tld_name, &old, &new)?, view::log_index(&view)));
-    let found = tokio::task::spawn_blocking(scan)
-        .await
-        .map_err(|message| PageError::Internal(message.to_string()))?;
-    let (obstacle, index) = found.map_err(|error: storage::StorageError| PageError::from(error))?;
-    Ok(obstacle.map_or(Ok(Some(index)), Err))
 }
 
 /// Keys that a colleague changed after this draft did, with the original value, theirs and the draft's.
@@ -260,21 +222,14 @@ fn conflicts_card(ctx: &RequestContext, policy: &Policy, draft: &PolicyDraft) ->
 pub async fn discard(ctx: RequestContext) -> PageResult {
     let (number, draft) = find(&ctx)?;
     let command = Command::DraftDrop(DraftDrop { number });
-    match ctx
-        .panel
-        .services
-        .backend
-        .submit(command, ctx.current_user()?.user.actor(""), ctx.panel.services.svtrids.next())
-        .await?
-    {
-        Outcome::Done(_) => {
+    match ctx.submit(command, ctx.current_user()?.user.actor("")).await? {
+        Ok(_) => {
             ctx.latest_view().await;
             Ok(PageResponse::Redirect(format!("/zones/{}", draft.tld)))
         }
-        Outcome::Refused(refusal) => {
+        Err(refusal) => {
             let alert = Alert::new(Severity::Error, error_text::refusal_message(ctx.texts, &refusal));
             Ok(PageResponse::InvalidForm(Box::new(Page::new("drafts", draft.title).block(alert))))
         }
-        Outcome::Internal | Outcome::Expired | Outcome::Superseded => Err(PageError::Busy),
     }
 }
