@@ -2,7 +2,7 @@
 //! axe-core: contrast, names, order, landmarks.
 
 use crate::panel::{billing, browser::Browser};
-use base64::{Engine, engine::general_purpose::STANDARD};
+
 use serde_json::json;
 use std::{env, fs, path::Path};
 
@@ -93,7 +93,7 @@ async fn every_page_passes_axe() {
         println!("SKIPPED: axe-core is absent, so nobody judged the pages; run tests/run");
     }
     let pictures = target.join("pictures");
-    fs::create_dir_all(&pictures).expect("a folder for pictures");
+
     let has_all = env::var_os("NAMINGO_PICTURES").is_some();
     let mut findings = Vec::new();
     for (who, pages) in PAGES {
@@ -131,10 +131,7 @@ async fn save_screenshot(browser: &Browser, path: &Path) {
     let metrics = browser.devtools("Page.getLayoutMetrics", &json!({})).await;
     let size = &metrics["cssContentSize"];
     let clip = json!({ "x": 0, "y": 0, "width": size["width"], "height": size["height"], "scale": 1 });
-    let wish = json!({ "captureBeyondViewport": true, "clip": clip });
-    let picture = browser.devtools("Page.captureScreenshot", &wish).await;
-    let bytes = STANDARD.decode(picture["data"].as_str().expect("a picture"));
-    fs::write(path, bytes.expect("base64")).expect("a picture can be written");
+    browser.save_screenshot(path, &json!({ "captureBeyondViewport": true, "clip": clip })).await;
 }
 
 async fn axe_violations(browser: &Browser, axe: &str) -> Vec<String> {

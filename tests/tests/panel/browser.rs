@@ -1,5 +1,6 @@
 //! Controls a browser. After each click it waits for the next page, never for a fixed time.
 
+use base64::{Engine, engine::general_purpose::STANDARD};
 use fantoccini::{Client, ClientBuilder, Locator, elements::Element};
 use hyper_util::client::legacy::connect::HttpConnector;
 use ring::hmac;
@@ -8,6 +9,7 @@ use std::{
     cell::Cell,
     env, fs,
     io::{BufRead, BufReader, Read, Write},
+    path::Path,
     process::{Child, Command, Stdio},
     time::{Duration, Instant, SystemTime},
 };
@@ -85,6 +87,23 @@ impl Browser {
     pub async fn text(&self) -> String {
         let Ok(body) = self.client.find(Locator::Css("body")).await else { return String::new() };
         body.text().await.unwrap_or_default()
+    }
+
+    /// The targets of the links that match a CSS selector.
+    pub async fn hrefs(&self, selector: &str) -> Vec<String> {
+        let mut targets = Vec::new();
+        for link in self.client.find_all(Locator::Css(selector)).await.expect("a selector") {
+            targets.extend(link.attr("href").await.expect("its target"));
+        }
+        targets
+    }
+
+    /// Saves a PNG. `options` are those of Chrome's `Page.captureScreenshot`.
+    pub async fn save_screenshot(&self, path: &Path, options: &Value) {
+        let picture = self.devtools("Page.captureScreenshot", options).await;
+        let bytes = STANDARD.decode(picture["data"].as_str().expect("a picture"));
+        fs::create_dir_all(path.parent().expect("a folder")).expect("a folder for pictures");
+        fs::write(path, bytes.expect("base64")).expect("a picture can be written");
     }
 
     pub async fn contains(&self, text: &str) -> bool {

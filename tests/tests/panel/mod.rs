@@ -6,6 +6,7 @@
 mod accessibility;
 mod billing;
 mod browser;
+mod demo;
 mod disclosure;
 mod failover;
 mod user_tasks;
