@@ -332,3 +332,31 @@ pub fn format_rate(rate: u16) -> String {
 fn join(items: impl Iterator<Item = impl Display>) -> String {
     items.map(|item| item.to_string()).collect::<Vec<_>>().join(", ")
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn formats_rates_without_trailing_zeros() {
+        assert_eq!([2100, 950, 1025, 0].map(format_rate), ["21 %", "9.5 %", "10.25 %", "0 %"]);
+    }
+
+    #[test]
+    fn a_token_names_its_limits() {
+        let terms = TokenTerms {
+            labels: vec!["salt".into()],
+            until: Timestamp::parse("2027-01-01"),
+            discount: Some(Discount::Percent(85)),
+            ..TokenTerms::default()
+        };
+        let token =
+            Effect::CreateToken { tld: "test".into(), terms, registrars: vec!["alpha".into()], uses: 3 };
+        let lines = [
+            "make a token for salt at 85 % off; uses: 3",
+            "accept it for creates until 2027-01-01T00:00:00.000Z",
+            "accept it in .test from alpha",
+        ];
+        assert_eq!(token.to_string(), lines.join("\n"));
+    }
+}

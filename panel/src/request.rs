@@ -1,6 +1,6 @@
 //! The context of one request: its user, its parameters, and this node's state.
 
-use crate::{context::PanelContext, error::PageError, i18n::Texts};
+use crate::{components::Line, context::PanelContext, error::PageError, i18n::Texts};
 use operations::Mutation;
 use registry::{
     Actor, Command, Freshness, Outcome, Refusal, Reply, Timestamp,
@@ -136,9 +136,9 @@ impl RequestContext {
     ///
     /// # Errors
     /// A message that names the field. `label` is the id of the field's label.
-    pub fn number<N: FromStr>(&self, name: &str, label: &str) -> Result<Option<N>, String> {
+    pub fn number<N: FromStr>(&self, name: &str, label: &str) -> Result<Option<N>, Line> {
         let number = self.form.non_empty(name).map(|text| text.parse()).transpose();
-        number.map_err(|_| self.t_args("number-unreadable", &[("field", self.t(label).into())]))
+        number.map_err(|_| self.t_args("number-unreadable", &[("field", self.t(label).into())]).into())
     }
 
     /// The newest state; without a leader, this node's own state.

@@ -148,8 +148,8 @@ fn routes() -> Vec<Route> {
         get("/domains/{name}/history", DomainRead, domains::history),
         get("/domains/{name}/{act}", DomainRead, domains::form),
         post("/domains/{name}/{act}", DomainRead, domains::submit),
-        get("/bulk", Either(DomainWrite, DomainHold), domains::many),
-        post("/bulk", Either(DomainWrite, DomainHold), domains::act_on_many),
+        get("/bulk", Either(DomainWrite, DomainHold), domains::bulk_form),
+        post("/bulk", Either(DomainWrite, DomainHold), domains::bulk_submit),
         get("/transfers", DomainRead, transfers::list),
         post("/transfers", Portal(DomainWrite), transfers::request),
 
@@ -206,9 +206,9 @@ fn routes() -> Vec<Route> {
 
         get("/zones", RulesRead, tlds::list),
         get("/zones/{zone}", RulesRead, tlds::show),
-        get("/zones/{zone}/rules", Staff(RulesDraft), policy_drafts::rules),
-        post("/zones/{zone}/rules", Staff(RulesDraft), policy_drafts::save_rules),
-        get("/zones/{zone}/prices", Staff(RulesDraft), policy_drafts::prices),
+        get("/zones/{zone}/rules", Staff(RulesDraft), policy_drafts::policy_form),
+        post("/zones/{zone}/rules", Staff(RulesDraft), policy_drafts::save_policy),
+        get("/zones/{zone}/prices", Staff(RulesDraft), policy_drafts::price_form),
         post("/zones/{zone}/prices", Staff(RulesDraft), policy_drafts::save_prices),
         get("/zones/{zone}/promotion", Staff(RulesDraft), policy_drafts::promotion_form),
         post("/zones/{zone}/promotion", Staff(RulesDraft), policy_drafts::add_promotion),

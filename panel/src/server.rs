@@ -9,8 +9,7 @@ use crate::{
     layout,
     request::{CurrentUser, Params, RequestContext},
     response::{PageResponse, PageResult},
-    routes,
-    routes::{Method, Route, RouteAccess},
+    routes::{self, Method, Route, RouteAccess},
     verification_callback,
 };
 use axum::{
@@ -27,7 +26,7 @@ use net::{
     Listener, Metrics, Service, Shutdown, Tls,
     http::{ConnectionMetrics, HttpLimits, serve_connection},
 };
-use registry::{Command, Freshness, auth, view};
+use registry::{Command, Freshness, Unavailable, auth, view};
 use std::{convert::Infallible, net::IpAddr, sync::Arc, time::Duration};
 
 /// `__Host-` limits the cookie to this host and to TLS.
@@ -124,7 +123,7 @@ async fn handle(
     let is_public = route.is_some_and(|route| route.access == RouteAccess::Public);
     let ctx = match build_context(panel, &parts, (path, is_public), form).await {
         Ok(ctx) => ctx,
-        Err(message) => return Ok(text_response(StatusCode::SERVICE_UNAVAILABLE, &message)),
+        Err(error) => return Ok(text_response(StatusCode::SERVICE_UNAVAILABLE, &error.to_string())),
     };
     let answer = match route {
         _ if !is_trusted => Err(PageError::CrossSite),
@@ -159,19 +158,18 @@ async fn build_context(
     parts: &Parts,
     (path, is_public): (Params, bool),
     form: Params,
-) -> Result<RequestContext, String> {
-    let view = panel.services.backend.view(Freshness::Local).await.map_err(|message| message.to_string())?;
+) -> Result<RequestContext, Unavailable> {
+    let view = panel.services.backend.view(Freshness::Local).await?;
     let text = |name| parts.headers.get(name).and_then(|value: &HeaderValue| value.to_str().ok());
     let now = panel.services.backend.now();
     let is_behind = now.0 - view::state_time(&view).0 > LAG_MAX_MS;
     let token = session_secret(&parts.headers)
         .filter(|_| !is_behind && !is_public)
         .map(|secret| auth::token(&secret));
-    let found = token
-        .map(|token| Ok::<_, String>((token, auth::session(&view, &token, now).map_err(|e| e.to_string())?)));
+    let found = token.map(|token| Ok::<_, Unavailable>((token, auth::session(&view, &token, now)?)));
     let current_user = match found.transpose()? {
         Some((token, Some((user, session)))) => {
-            let permissions = auth::permissions(&view, user.role).map_err(|e| e.to_string())?;
+            let permissions = auth::permissions(&view, user.role)?;
             Some(CurrentUser { user, permissions, session, token })
         }
         _ => None,

@@ -2,7 +2,7 @@
 
 use super::{registrar_profile, registrars};
 use crate::{
-    components::{Block, Card, Field, FieldKind, Form, Page, Section},
+    components::{Block, Card, Field, FieldKind, Form, Line, Page, Section},
     error::PageError,
     preview::{self, Dialog},
     request::RequestContext,
@@ -77,14 +77,14 @@ pub async fn change_password(ctx: RequestContext) -> PageResult {
     propose(&ctx, registrar_profile::password_request(&ctx, &registrar), &registrar).await
 }
 
-/// The change in the form. The error is the id of a text.
-fn parse_change(ctx: &RequestContext, registrar: &Registrar) -> Result<UpdateRegistrar, &'static str> {
+/// The change in the form, or what is wrong with it.
+fn parse_change(ctx: &RequestContext, registrar: &Registrar) -> Result<UpdateRegistrar, Line> {
     let mut update = UpdateRegistrar { handle: registrar.handle.clone(), ..UpdateRegistrar::default() };
     if ctx.form.has("certificate") {
         let pem = ctx.form.get("certificate");
         ClientCertificate::find(pem.as_bytes()).map_err(|error| match error {
-            CertificateError::Missing => "certificate-unreadable",
-            CertificateError::Ambiguous => "certificate-ambiguous",
+            CertificateError::Missing => ctx.t("certificate-unreadable"),
+            CertificateError::Ambiguous => ctx.t("certificate-ambiguous"),
         })?;
         update.add_certificate = Some(pem.to_owned());
     } else if ctx.form.has("withdraw") {
@@ -92,7 +92,7 @@ fn parse_change(ctx: &RequestContext, registrar: &Registrar) -> Result<UpdateReg
     } else {
         let parse = |text: String| text.parse::<IpNet>().or_else(|_| text.parse::<IpAddr>().map(IpNet::from));
         let new = ctx.form.words("networks").into_iter().map(parse).collect::<Result<Vec<_>, _>>();
-        let (new, old) = (new.map_err(|_| "network-unreadable")?, &registrar.allow_from);
+        let (new, old) = (new.map_err(|_| ctx.t("network-unreadable"))?, &registrar.allow_from);
         let without = |all: &[IpNet], others: &[IpNet]| -> Vec<String> {
             all.iter().filter(|network| !others.contains(network)).map(ToString::to_string).collect()
         };
@@ -108,7 +108,7 @@ pub async fn update(ctx: RequestContext) -> PageResult {
     let registrar = own_registrar(&ctx)?;
     match parse_change(&ctx, &registrar) {
         Ok(update) => propose(&ctx, update, &registrar).await,
-        Err(id) => Ok(PageResponse::form_error(page(&ctx, &registrar), ctx.t(id))),
+        Err(message) => Ok(PageResponse::form_error(page(&ctx, &registrar), message)),
     }
 }
 

@@ -159,7 +159,7 @@ fn find_by_prefix(ctx: &RequestContext, text: &str) -> Result<(Vec<Line>, Option
     let own = ctx.registrar();
     if ctx.has_permission(Permission::DomainRead) && !text.is_empty() {
         let sponsor = own.map(|id| registrar::handle_of(&ctx.view, id)).transpose()?;
-        let filter = DomainFilter { registrar: sponsor, ..domains::filter(text, ctx.state_time()) };
+        let filter = DomainFilter { registrar: sponsor, ..domains::parse_filter(text, ctx.state_time()) };
         if let Ok(page) = view::domains(&ctx.view, &ctx.panel.cache, &filter, None, HITS_MAX) {
             found.extend(
                 page.domains

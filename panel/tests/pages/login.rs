@@ -147,3 +147,26 @@ async fn staff_need_step_up_for_bulk_actions() {
         .await;
     assert!(done.text.contains("1 of 1 names are done"), "{}", done.text);
 }
+
+#[tokio::test]
+async fn login_link_needs_the_key_and_a_local_client() {
+    let link = panel::login_link("support", "secret");
+    let mut demo = Harness::with_memory(panel::PanelMemory::with_login_links("secret"));
+    for _ in 0..2 {
+        let entered = demo.get("", &link).await;
+        assert_eq!((entered.status, &*entered.location), (303, "/"), "{}", entered.text);
+        let cookie = entered.headers["set-cookie"].split(';').next().unwrap();
+        let own = demo.request("", "GET", "/me", String::new(), &[("cookie", cookie)]).await;
+        assert!(own.status == 200 && own.text.contains("<h1>support</h1>"), "{}", own.text);
+    }
+    for wrong in [panel::login_link("support", "guess"), panel::login_link("nobody", "secret")] {
+        assert_eq!(demo.get("", &wrong).await.status, 404, "{wrong}");
+    }
+    demo.peer = [192, 0, 2, 1].into();
+    assert_eq!(demo.get("", &link).await.status, 404);
+
+    let production = Harness::new();
+    for link in [link, panel::login_link("support", "")] {
+        assert_eq!(production.get("", &link).await.status, 404, "{link}");
+    }
+}

@@ -39,6 +39,7 @@ use registry::{
 };
 use std::{
     collections::BTreeMap,
+    net::IpAddr,
     sync::{
         Arc, Mutex, OnceLock,
         atomic::{AtomicI64, Ordering},
@@ -60,6 +61,8 @@ pub struct Harness {
     app: TowerToHyperService<Router>,
     trids: Arc<SvTridGenerator>,
     pub keys: Arc<Keys>,
+    /// The address from which requests come.
+    pub peer: IpAddr,
     clock: Arc<AtomicI64>,
     stale: Arc<OnceLock<View>>,
 }
@@ -173,6 +176,10 @@ impl NodeControl for SingleNode {
 
 impl Harness {
     pub fn new() -> Harness {
+        Harness::with_memory(PanelMemory::default())
+    }
+
+    pub fn with_memory(memory: PanelMemory) -> Harness {
         let clock = Arc::new(AtomicI64::new(START.0 - MONTH_MS));
         let read = clock.clone();
         let backend = Standalone::memory(Arc::new(move || Timestamp(read.load(Ordering::Relaxed))));
@@ -187,15 +194,15 @@ impl Harness {
             REPOSITORY.into(),
             trids.clone(),
         );
-        let site = PanelContext {
+        let context = PanelContext {
             node: 1,
             services: Arc::new(services),
             cache: ViewCache::default(),
-            memory: PanelMemory::default(),
+            memory,
             provider: Some(provider()),
         };
-        let app = TowerToHyperService::new(panel::app(Arc::new(site)));
-        let harness = Harness { backend, app, trids, keys, clock, stale };
+        let app = TowerToHyperService::new(panel::app(Arc::new(context)));
+        let harness = Harness { backend, app, trids, keys, peer: [127, 0, 0, 1].into(), clock, stale };
         harness.bootstrap();
         harness
     }
@@ -391,6 +398,7 @@ impl Harness {
         for (name, value) in headers {
             request = request.header(*name, *value);
         }
+        let request = request.extension(panel::server::PeerAddress(self.peer));
         let response = self.app.call(request.body(body).unwrap()).await.unwrap();
         let (parts, body) = response.into_parts();
         let text = String::from_utf8(to_bytes(body, usize::MAX).await.unwrap().to_vec()).unwrap();

@@ -261,3 +261,17 @@ async fn hold_filter_matches_client_and_server_hold() {
         assert!(!held.contains("beta-dns.example"), "{user_name}: {held}");
     }
 }
+
+#[tokio::test]
+async fn author_and_approver_see_the_warnings_about_a_policy() {
+    const WARNING: &str = "Announce its end a year before";
+    let harness = Harness::new();
+    let fields = [("at_expiry", "\"hold\""), ("title", "No automatic renewal")];
+    let saved = harness.post("administrator", "/zones/example/rules", &fields).await;
+    assert_eq!(saved.status, 303, "{}", saved.text);
+    let draft = harness.get("administrator", &saved.location).await;
+    assert!(draft.text.contains(WARNING) && draft.text.contains("the next expiry of"), "{}", draft.text);
+    let sent = confirm(&harness, "administrator", &draft).await;
+    let approval = harness.get("finance", &sent.location).await;
+    assert!(sent.location.starts_with("/approvals/") && approval.text.contains(WARNING), "{}", approval.text);
+}

@@ -149,7 +149,10 @@ async fn approver_sees_the_new_threshold() {
     });
     assert_eq!(api_error::<operations::SetSeller>(&eve, seller).await.kind, ApiErrorKind::Waiting);
     let plan = node.request::<operations::ShowApproval>(json!({"number": 1})).await;
-    assert_eq!(plan.effects, ["let one person book up to 900.00 EUR alone"]);
+    assert_eq!(
+        plan.effects[..2],
+        ["let one person book up to 900.00 EUR alone", "issue invoices as Registry, 1 Quay, Ede, NL"]
+    );
 }
 
 #[tokio::test]

@@ -9,9 +9,9 @@ mod lifecycle;
 mod show;
 
 pub use actions::{form, submit};
-pub use bulk::{form as many, submit as act_on_many};
+pub use bulk::{form as bulk_form, submit as bulk_submit};
 pub use create::{new, register};
-pub use filter::parse as filter;
+pub use filter::parse as parse_filter;
 pub use show::{actor_label, history, history_table, show};
 
 use crate::{
@@ -88,7 +88,7 @@ pub fn status(ctx: &RequestContext, statuses: &[&str]) -> Inline {
 
 /// The requested filter, limited to the user's own registrar.
 fn tenant_filter(ctx: &RequestContext, text: &str) -> Result<DomainFilter, PageError> {
-    let requested = filter(text, ctx.panel.services.backend.now());
+    let requested = parse_filter(text, ctx.panel.services.backend.now());
     Ok(match ctx.registrar() {
         Some(id) => DomainFilter { registrar: Some(registrar::handle_of(&ctx.view, id)?), ..requested },
         None => requested,

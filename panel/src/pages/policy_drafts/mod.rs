@@ -8,8 +8,8 @@ mod price_form;
 mod promotion_and_phase_forms;
 
 pub use diff::price_changes;
-pub use policy_form::{form as rules, save as save_rules};
-pub use price_form::{form as prices, save as save_prices};
+pub use policy_form::{form as policy_form, save as save_policy};
+pub use price_form::{form as price_form, save as save_prices};
 pub use promotion_and_phase_forms::{add_phase, add_promotion, phase_form, promotion_form};
 
 use super::tlds;

@@ -2,7 +2,7 @@
 
 use super::editor::DraftEditor;
 use crate::{
-    components::{Button, Field, FieldKind, Form, Page},
+    components::{Button, Field, FieldKind, Form, Line, Page},
     preview,
     request::RequestContext,
     response::{PageResponse, PageResult},
@@ -120,7 +120,7 @@ pub async fn form(ctx: RequestContext) -> PageResult {
 }
 
 /// The new row, or the text that says what is wrong.
-fn parse_row(ctx: &RequestContext, base: &DraftEditor) -> Result<PriceRow, String> {
+fn parse_row(ctx: &RequestContext, base: &DraftEditor) -> Result<PriceRow, Line> {
     let code = ctx.form.get("currency").to_uppercase();
     let currency = Currency::parse(&code).ok_or_else(|| ctx.t("amount-unreadable"))?;
     let from = Timestamp::parse(ctx.form.get("from")).ok_or_else(|| ctx.t("date-unreadable"))?;
@@ -142,7 +142,7 @@ fn parse_row(ctx: &RequestContext, base: &DraftEditor) -> Result<PriceRow, Strin
         }
     }
     if prices.iter().all(Option::is_none) {
-        return Err(ctx.t("prices-same"));
+        return Err(ctx.t("prices-same").into());
     }
     let [create, renew, transfer, restore] = prices;
     let from = Some(from).filter(|from| *from > ctx.state_time());
