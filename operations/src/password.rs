@@ -39,7 +39,7 @@ impl PasswordHasher {
     /// The same for the control panel, which has stricter rules for passwords.
     pub async fn seal_for_user(&self, name: &str, password: Secret) -> Result<Sealed, ApiError> {
         let validated = auth::validate_password(password.expose(), name);
-        validated.map_err(|reason| ApiError::bad_request("password_unusable", reason))?;
+        validated.map_err(|reason| ApiError::bad_request("password_unusable", reason.to_string()))?;
         self.hash(name.to_owned(), password, auth::seal_password).await
     }
 
@@ -80,13 +80,13 @@ pub(crate) fn random<const N: usize>() -> Result<[u8; N], ApiError> {
 /// side by side are refused.
 fn validate_epp_password(password: &str, handle: &str) -> Result<(), ApiError> {
     let collapsed = !password.starts_with(' ') && !password.ends_with(' ') && !password.contains("  ");
-    let bad = |reason| ApiError::bad_request("password_unusable", reason);
+    let bad = |reason: &str| ApiError::bad_request("password_unusable", reason);
     if !collapsed || password.contains(char::is_control) {
         return Err(bad(
             "a password can't have leading, trailing or repeated spaces, since EPP removes them",
         ));
     }
-    password::validate(password, handle).map_err(bad)
+    password::validate(password, handle).map_err(|weak| bad(&weak.to_string()))
 }
 
 #[cfg(test)]

@@ -268,7 +268,9 @@ fn describe_evidence(db: &impl Read, mark: &VerifiedClaim) -> Result<String, Sto
 }
 
 fn parse_claims(words: &[String]) -> Result<Claims, ApiError> {
-    let read = |word: &String| word.parse::<Claim>().map_err(|reason| ApiError::bad_request("claim", reason));
+    let read = |word: &String| {
+        word.parse::<Claim>().map_err(|reason| ApiError::bad_request("claim", reason.to_string()))
+    };
     words.iter().map(read).collect()
 }
 

@@ -35,7 +35,10 @@ pub struct FindOutcome {
 impl Workflow for FindOutcome {
     /// Advances state time first. So a command that is old enough and not found can never be carried out later.
     async fn execute(self, context: &Context) -> Result<OutcomeView, ApiError> {
-        let svtrid: SvTrid = self.svtrid.parse().map_err(|form| ApiError::bad_request("svtrid", form))?;
+        let svtrid = self
+            .svtrid
+            .parse::<SvTrid>()
+            .map_err(|form| ApiError::bad_request("svtrid", form.to_string()))?;
         context.write(Command::Heartbeat).await?;
         let view = context.view().await?;
         let state_time = Timestamp(view.header().state_time);

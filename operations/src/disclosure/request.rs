@@ -245,8 +245,9 @@ fn claim_names(fields: Claims) -> Vec<String> {
 }
 
 fn parse_claims(fields: &[String]) -> Result<Claims, ApiError> {
-    let claim =
-        |word: &String| word.parse::<Claim>().map_err(|reason| ApiError::bad_request("fields", reason));
+    let claim = |word: &String| {
+        word.parse::<Claim>().map_err(|reason| ApiError::bad_request("fields", reason.to_string()))
+    };
     fields.iter().map(claim).collect()
 }
 

@@ -8,7 +8,7 @@ use crate::{
 };
 use registry::{
     DomainName, RuleError, Timestamp,
-    crypto::seal::Keys,
+    crypto::seal::{Keys, SealError},
     engine::event::StaffAlert,
     mail::{
         MailNotice, MailNoticeKind, MailRecipient, outbox,
@@ -79,7 +79,7 @@ pub(crate) fn prepare(
         OutboxItem::Mail(mail) => match registrant_mail(view, keys, settings, mail)? {
             Ok(Some(written)) => written,
             Ok(None) => return Ok(DraftOutcome::Outdated),
-            Err(reason) => return Ok(DraftOutcome::Unreadable(reason)),
+            Err(reason) => return Ok(DraftOutcome::Unreadable(reason.to_string())),
         },
         OutboxItem::Alert(alert) => match &settings.staff {
             Some(staff) => (staff.clone(), staff_mail(alert, Timestamp(view.header().state_time)), None),
@@ -111,7 +111,7 @@ fn registrant_mail(
     keys: &Keys,
     settings: &MailSettings,
     mail: &registry::mail::Mail,
-) -> Result<Result<Option<DraftParts>, String>, RuleError> {
+) -> Result<Result<Option<DraftParts>, SealError>, RuleError> {
     let (reader, addressed) = match outbox::open(view, keys, mail)? {
         Ok(Some(delivery)) => delivery,
         Ok(None) => return Ok(Ok(None)),
@@ -273,7 +273,7 @@ fn link(
     keys: &Keys,
     letters: &[&MailNotice],
     address: &str,
-) -> Result<Result<Option<String>, String>, StorageError> {
+) -> Result<Result<Option<String>, SealError>, StorageError> {
     let pages = letters.iter().filter_map(|letter| Some((purpose(letter)?, *letter)));
     let Some(((purpose, path, _), _)) = pages.clone().min_by_key(|((purpose, ..), _)| rank(*purpose)) else {
         return Ok(Ok(None));
@@ -287,7 +287,7 @@ fn link(
         LinkPurpose::Address => verification::address_link(view, keys, &letters, address)?,
         _ => verification::joined_link(keys, purpose, &numbers, address),
     };
-    Ok(link.map(|link| Some(format!("{path}{link}"))).map_err(|reason| reason.to_string()))
+    Ok(link.map(|link| Some(format!("{path}{link}"))))
 }
 
 fn rank(purpose: LinkPurpose) -> u8 {

@@ -143,15 +143,19 @@ pub enum ClaimVerdict {
     Unclear,
 }
 
-impl TryFrom<Value> for ClaimVerdict {
-    type Error = &'static str;
+#[derive(Debug, thiserror::Error)]
+#[error("a result is true, false or \"unclear\"")]
+pub struct InvalidVerdict;
 
-    fn try_from(value: Value) -> Result<ClaimVerdict, &'static str> {
+impl TryFrom<Value> for ClaimVerdict {
+    type Error = InvalidVerdict;
+
+    fn try_from(value: Value) -> Result<ClaimVerdict, InvalidVerdict> {
         match value {
             Value::Bool(true) => Ok(ClaimVerdict::Good),
             Value::Bool(false) => Ok(ClaimVerdict::Wrong),
             Value::String(text) if text == "unclear" => Ok(ClaimVerdict::Unclear),
-            _ => Err("a result is true, false or \"unclear\""),
+            _ => Err(InvalidVerdict),
         }
     }
 }

@@ -19,13 +19,10 @@ pub const TOTP_SECRET_LEN: usize = 20;
 /// Minimum length of a password in characters. It is longer than a registrar's because it gives more access.
 const PASSWORD_MIN: usize = 12;
 
-/// Checks a new password. The errors say what it should be like.
-///
-/// # Errors
-/// Too short, too long, too simple, or the user's name.
-pub fn validate_password(password: &str, name: &str) -> Result<(), &'static str> {
+/// Checks a user's new password, which must be longer than a registrar's.
+pub fn validate_password(password: &str, name: &str) -> Result<(), password::WeakPassword> {
     if password.chars().count() < PASSWORD_MIN {
-        return Err("the password of a person has 12 characters or more");
+        return Err(password::WeakPassword::TooShortForUser);
     }
     password::validate(password, name)
 }

@@ -285,13 +285,16 @@ impl fmt::Display for Role {
     }
 }
 
-impl FromStr for Role {
-    type Err = String;
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{0:?} is no role; there are {known}", known = Role::ALL.map(Role::as_str).join(", "))]
+pub struct ParseRoleError(String);
 
-    fn from_str(text: &str) -> Result<Role, String> {
-        let known = || Role::ALL.map(Role::as_str).join(", ");
+impl FromStr for Role {
+    type Err = ParseRoleError;
+
+    fn from_str(text: &str) -> Result<Role, ParseRoleError> {
         let found = Role::ALL.into_iter().find(|role| role.as_str() == text);
-        found.ok_or_else(|| format!("{text:?} is no role; there are {}", known()))
+        found.ok_or_else(|| ParseRoleError(text.to_owned()))
     }
 }
 

@@ -20,20 +20,31 @@ const LENGTH: RangeInclusive<usize> = 8..=128;
 /// How many different characters a new password needs.
 const DISTINCT_CHARS_MIN: usize = 5;
 
-/// Checks a new password. The errors say what it should be like. Length matters; no particular kinds of characters are
-/// required (NIST SP 800-63B).
-///
-/// # Errors
-/// Too short, too long, too simple, or the clID.
-pub fn validate(password: &str, handle: &str) -> Result<(), &'static str> {
+/// Why a new password is not accepted. The message says what it should be like.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum WeakPassword {
+    #[error("a password has 8 to 128 characters")]
+    Length,
+    #[error("the password of a person has 12 characters or more")]
+    TooShortForUser,
+    #[error("a password has at least 5 different characters")]
+    Repetitive,
+    #[error("a password is not the clID")]
+    SameAsName,
+    #[error("it is the old one")]
+    Unchanged,
+}
+
+/// Checks a new password. Length matters; no particular kinds of characters are required (NIST SP 800-63B).
+pub fn validate(password: &str, handle: &str) -> Result<(), WeakPassword> {
     let password = normalize(password);
     let different: BTreeSet<char> = password.chars().collect();
     if !LENGTH.contains(&password.chars().count()) {
-        Err("a password has 8 to 128 characters")
+        Err(WeakPassword::Length)
     } else if different.len() < DISTINCT_CHARS_MIN {
-        Err("a password has at least 5 different characters")
+        Err(WeakPassword::Repetitive)
     } else if password.eq_ignore_ascii_case(handle) {
-        Err("a password is not the clID")
+        Err(WeakPassword::SameAsName)
     } else {
         Ok(())
     }

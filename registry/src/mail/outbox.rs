@@ -8,7 +8,7 @@ use crate::{
     audit::usage::day_of,
     contact,
     contact::ContactData,
-    crypto::seal::Keys,
+    crypto::seal::{Keys, SealError},
     disclosure,
     disclosure::{DisclosureApplication, DocumentKind},
     engine::{
@@ -470,7 +470,7 @@ pub fn open<'m>(
     view: &impl Read,
     keys: &Keys,
     mail: &'m Mail,
-) -> Result<Result<Option<MailDelivery<'m>>, String>, RuleError> {
+) -> Result<Result<Option<MailDelivery<'m>>, SealError>, RuleError> {
     let delivery = open_notices(view, keys, mail.notices.iter(), false)?;
     let mut following = mail.notices.iter().filter(|notice| notice.kind.follows_registrant()).peekable();
     match (&delivery, following.peek().map(|notice| notice.contact)) {
@@ -487,7 +487,7 @@ fn open_notices<'m>(
     keys: &Keys,
     candidates: impl Iterator<Item = &'m MailNotice>,
     follows: bool,
-) -> Result<Result<Option<MailDelivery<'m>>, String>, RuleError> {
+) -> Result<Result<Option<MailDelivery<'m>>, SealError>, RuleError> {
     let (mut first, mut error, mut notices) = (None, None, Vec::new());
     for notice in candidates {
         match open_addressee(view, keys, notice, follows)? {
@@ -510,11 +510,11 @@ fn open_addressee(
     keys: &Keys,
     notice: &MailNotice,
     follows: bool,
-) -> Result<Result<Option<Addressee>, String>, RuleError> {
+) -> Result<Result<Option<Addressee>, SealError>, RuleError> {
     let repository = repository::load(view)?.name;
-    let open = |handle: &str, sealed| match contact::open(keys, &repository, handle, sealed) {
-        Ok(data) => Ok(Some(Addressee::Registrant(Box::new(data)))),
-        Err(reason) => Err(reason.to_string()),
+    let open = |handle: &str, sealed| {
+        contact::open(keys, &repository, handle, sealed)
+            .map(|data| Some(Addressee::Registrant(Box::new(data))))
     };
     Ok(match &notice.to {
         MailRecipient::Registrant { .. } | MailRecipient::PendingAddress { .. } => {
@@ -534,10 +534,7 @@ fn open_addressee(
             let opened = documents.map(|(sealed, code)| {
                 disclosure::open((keys, &repository), (code, DocumentKind::Application), sealed)
             });
-            opened
-                .transpose()
-                .map(|application| application.map(Addressee::Requester))
-                .map_err(|reason| reason.to_string())
+            opened.transpose().map(|application| application.map(Addressee::Requester))
         }
     })
 }

@@ -29,21 +29,24 @@ impl fmt::Display for SvTrid {
     }
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("an svTRID is NODE-BOOT-SEQUENCE, for example 1-00c0ffee00c0ffee-42")]
+pub struct ParseSvTridError;
+
 impl FromStr for SvTrid {
-    type Err = &'static str;
+    type Err = ParseSvTridError;
 
     fn from_str(s: &str) -> Result<Self, Self::Err> {
-        const FORM: &str = "an svTRID is NODE-BOOT-SEQUENCE, for example 1-00c0ffee00c0ffee-42";
         let mut parts = s.trim().split('-');
         let (Some(node), Some(boot), Some(seq), None) =
             (parts.next(), parts.next(), parts.next(), parts.next())
         else {
-            return Err(FORM);
+            return Err(ParseSvTridError);
         };
         Ok(SvTrid {
-            node: node.parse().map_err(|_| FORM)?,
-            boot: u64::from_str_radix(boot, 16).map_err(|_| FORM)?,
-            seq: seq.parse().map_err(|_| FORM)?,
+            node: node.parse().map_err(|_| ParseSvTridError)?,
+            boot: u64::from_str_radix(boot, 16).map_err(|_| ParseSvTridError)?,
+            seq: seq.parse().map_err(|_| ParseSvTridError)?,
         })
     }
 }

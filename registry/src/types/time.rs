@@ -137,20 +137,23 @@ impl Key for Month {
 #[serde(into = "String", try_from = "String")]
 pub struct TimeSpan(jiff::Span);
 
-impl FromStr for TimeSpan {
-    type Err = String;
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{0:?} is no length of time; write it as 45d, 1h30m or 1y")]
+pub struct ParseTimeSpanError(String);
 
-    fn from_str(text: &str) -> Result<TimeSpan, String> {
+impl FromStr for TimeSpan {
+    type Err = ParseTimeSpanError;
+
+    fn from_str(text: &str) -> Result<TimeSpan, ParseTimeSpanError> {
         let span = text.parse::<jiff::Span>().ok().filter(|span| span.is_positive());
-        span.map(TimeSpan)
-            .ok_or_else(|| format!("{text:?} is no length of time; write it as 45d, 1h30m or 1y"))
+        span.map(TimeSpan).ok_or_else(|| ParseTimeSpanError(text.to_owned()))
     }
 }
 
 impl TryFrom<String> for TimeSpan {
-    type Error = String;
+    type Error = ParseTimeSpanError;
 
-    fn try_from(text: String) -> Result<TimeSpan, String> {
+    fn try_from(text: String) -> Result<TimeSpan, ParseTimeSpanError> {
         text.parse()
     }
 }

@@ -37,12 +37,16 @@ impl fmt::Display for Claim {
     }
 }
 
-impl FromStr for Claim {
-    type Err = String;
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{0:?} is no claim; there are name, address, email and phone")]
+pub struct ParseClaimError(String);
 
-    fn from_str(text: &str) -> Result<Claim, String> {
+impl FromStr for Claim {
+    type Err = ParseClaimError;
+
+    fn from_str(text: &str) -> Result<Claim, ParseClaimError> {
         let found = Claim::ALL.into_iter().find(|claim| claim.as_str() == text);
-        found.ok_or_else(|| format!("{text:?} is no claim; there are name, address, email and phone"))
+        found.ok_or_else(|| ParseClaimError(text.to_owned()))
     }
 }
 
@@ -138,13 +142,15 @@ impl fmt::Display for RegistrantKind {
     }
 }
 
-impl FromStr for RegistrantKind {
-    type Err = String;
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{0:?} is no kind of holder; there are natural, legal, sole and unstated")]
+pub struct ParseRegistrantKindError(String);
 
-    fn from_str(text: &str) -> Result<RegistrantKind, String> {
+impl FromStr for RegistrantKind {
+    type Err = ParseRegistrantKindError;
+
+    fn from_str(text: &str) -> Result<RegistrantKind, ParseRegistrantKindError> {
         let found = RegistrantKind::ALL.into_iter().find(|kind| kind.as_str() == text);
-        found.ok_or_else(|| {
-            format!("{text:?} is no kind of holder; there are natural, legal, sole and unstated")
-        })
+        found.ok_or_else(|| ParseRegistrantKindError(text.to_owned()))
     }
 }

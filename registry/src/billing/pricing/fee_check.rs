@@ -232,7 +232,7 @@ impl PricedDomain<'_> {
     ) -> Result<CommandFee, RuleError> {
         let years = match years {
             Ok(years) => years,
-            Err(reason) => return Ok(refused(&reason)),
+            Err(error) => return Ok(refused(&error.to_string())),
         };
         let token = match (self.client.token, service) {
             (Some(token), BillableService::Create | BillableService::Transfer) => {
@@ -323,7 +323,7 @@ impl PricedDomain<'_> {
         }
         let years = years.and_then(|years| {
             let sold = (min..=max).contains(&years);
-            if sold { Ok(years) } else { Err(format!("sold for {min} to {max} years")) }
+            if sold { Ok(years) } else { Err(PeriodError::NotSold { min, max }) }
         });
         let mut fee = self.priced(view, BillableService::Create, years, at, phase)?;
         let early = self.tld.policy.early_access.as_ref().and_then(|early| early.fee(self.currency, at));
@@ -368,24 +368,32 @@ fn refused(reason: &str) -> CommandFee {
     CommandFee { reason: Some(reason.into()), ..CommandFee::default() }
 }
 
-/// The years of a request, or why there is no price for its period.
-type Years = Result<u8, String>;
+/// Why there is no price for a period.
+#[derive(Debug, thiserror::Error)]
+enum PeriodError {
+    #[error("too many years: {0} at most")]
+    TooLong(u8),
+    #[error("periods are whole years")]
+    NotWholeYears,
+    #[error("sold for {min} to {max} years")]
+    NotSold { min: u8, max: u8 },
+}
+
+type Years = Result<u8, PeriodError>;
 
 fn years(view: &View, period: Option<Period>, default: u8, max: u8) -> Result<Years, RuleError> {
     let Some(period) = period else { return Ok(Ok(default)) };
     let at_most = |number| u8::try_from(number).ok().filter(|years| *years <= max);
     let years = refusal_as_reason(period.years(view))?;
-    Ok(years.and_then(|number| at_most(number).ok_or_else(|| format!("too many years: {max} at most"))))
+    Ok(years.and_then(|number| at_most(number).ok_or(PeriodError::TooLong(max))))
 }
 
 /// Turns the refusal of a period into the reason for a missing price.
-fn refusal_as_reason<T>(years: Result<T, RuleError>) -> Result<Result<T, String>, RuleError> {
+fn refusal_as_reason<T>(years: Result<T, RuleError>) -> Result<Result<T, PeriodError>, RuleError> {
     match years {
         Ok(years) => Ok(Ok(years)),
-        Err(RuleError::Refused(Refusal::TransferPeriod { max, .. })) => {
-            Ok(Err(format!("too many years: {max} at most")))
-        }
-        Err(RuleError::Refused(_)) => Ok(Err("periods are whole years".into())),
+        Err(RuleError::Refused(Refusal::TransferPeriod { max, .. })) => Ok(Err(PeriodError::TooLong(max))),
+        Err(RuleError::Refused(_)) => Ok(Err(PeriodError::NotWholeYears)),
         Err(stop) => Err(stop),
     }
 }

@@ -64,13 +64,21 @@ impl From<ZoneNameServer> for String {
     }
 }
 
-impl TryFrom<String> for ZoneNameServer {
-    type Error = String;
+#[derive(Debug, thiserror::Error)]
+pub enum ParseNameServerError {
+    #[error("{0}")]
+    Name(crate::types::name::NameError),
+    #[error("{0:?} is no address")]
+    Address(String),
+}
 
-    fn try_from(text: String) -> Result<ZoneNameServer, String> {
+impl TryFrom<String> for ZoneNameServer {
+    type Error = ParseNameServerError;
+
+    fn try_from(text: String) -> Result<ZoneNameServer, ParseNameServerError> {
         let mut words = text.split_whitespace();
-        let name = DomainName::parse(words.next().unwrap_or_default()).map_err(|error| error.to_string())?;
-        let address = |word: &str| word.parse().map_err(|_| format!("{word:?} is no address"));
+        let name = DomainName::parse(words.next().unwrap_or_default()).map_err(ParseNameServerError::Name)?;
+        let address = |word: &str| word.parse().map_err(|_| ParseNameServerError::Address(word.to_owned()));
         Ok(ZoneNameServer { name, addresses: words.map(address).collect::<Result<_, _>>()? })
     }
 }
@@ -144,7 +152,7 @@ impl PolicyValue for Percent {
 mod tests {
     use super::*;
 
-    fn server(text: &str) -> Result<ZoneNameServer, String> {
+    fn server(text: &str) -> Result<ZoneNameServer, ParseNameServerError> {
         text.to_owned().try_into()
     }
 
