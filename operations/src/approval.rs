@@ -4,6 +4,7 @@ use crate::{
     ApiError, CommandDetails, Context, DateTime, FieldChangeView, Mutation, PolicyChange, Prepared, Query,
     context::scan,
 };
+use clap::Args;
 use registry::{
     Actor, Command, Outcome, Timestamp,
     audit::history::{field_text, preview_command},
@@ -16,10 +17,12 @@ use storage::{StorageError, View};
 const LIST_MAX: usize = 200;
 
 /// Lists the commands that wait for approval or, with `all`, also earlier ones, newest first.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ListApprovals {
+    /// Also list those that were decided or have expired
     #[serde(default)]
+    #[arg(long)]
     pub all: bool,
 }
 
@@ -34,9 +37,10 @@ impl Query for ListApprovals {
 }
 
 /// Shows one approval, with what its command would change now.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ShowApproval {
+    /// The number of the approval
     pub number: u64,
 }
 
@@ -74,9 +78,10 @@ impl Query for ShowApproval {
 }
 
 /// Approves a command, which is then executed in its author's name.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct GrantApproval {
+    /// The number of the approval
     pub number: u64,
 }
 
@@ -88,12 +93,14 @@ impl Mutation for GrantApproval {
 }
 
 /// Rejects a command. Nothing is done.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct RejectApproval {
+    /// The number of the approval
     pub number: u64,
-    /// For the journal.
+    /// The reason, kept in the journal
     #[serde(default)]
+    #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     pub reason: String,
 }
 

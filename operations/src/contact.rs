@@ -1,6 +1,7 @@
 //! Contacts: reading and changing them as the operator.
 
 use crate::{ApiError, Context, DateTime, Mutation, Prepared, Workflow};
+use clap::Args;
 use registry::{
     Command,
     contact::{self, ContactData, ContactReveal, Phone, PostalInfoType, info},
@@ -9,10 +10,13 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 
 /// Reads a contact. The journal keeps who read it, and why.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct RevealContact {
+    /// The contact's handle
     pub handle: String,
+    /// The reason, kept in the journal. The registrar is not notified
+    #[arg(long, value_name = "TEXT")]
     pub reason: String,
 }
 
@@ -40,13 +44,20 @@ impl Workflow for RevealContact {
 }
 
 /// Sets and removes server statuses.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
+#[command(group = clap::ArgGroup::new("change").required(true).multiple(true))]
 pub struct UpdateContact {
+    /// The contact's handle
     pub handle: String,
-    /// EPP words, such as `serverDeleteProhibited`.
+    /// Statuses to set: serverUpdateProhibited, serverDeleteProhibited or serverTransferProhibited
+    #[arg(long, value_name = "STATUS", group = "change")]
     pub add: Vec<String>,
+    /// Statuses to remove
+    #[arg(long, value_name = "STATUS", group = "change")]
     pub remove: Vec<String>,
+    /// The reason, kept in the journal and sent to the registrar
+    #[arg(long, value_name = "TEXT")]
     pub reason: String,
 }
 
@@ -74,10 +85,13 @@ impl Mutation for ReplaceContactData {
 }
 
 /// Deletes a contact that no domain uses.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct DeleteContact {
+    /// The contact's handle
     pub handle: String,
+    /// The reason, kept in the journal and sent to the registrar
+    #[arg(long, value_name = "TEXT")]
     pub reason: String,
 }
 

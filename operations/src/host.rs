@@ -3,6 +3,7 @@
 use crate::{
     ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, Submitted, operation::MutationReply,
 };
+use clap::Args;
 use registry::{
     Command,
     host::{self, HostAddRem, info},
@@ -11,9 +12,10 @@ use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
 use storage::View;
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ShowHost {
+    /// The host
     pub name: String,
 }
 
@@ -24,14 +26,20 @@ impl Query for ShowHost {
 }
 
 /// Creates a host for a registrar.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct CreateHost {
+    /// The host
     pub name: String,
-    /// The registrar that will sponsor it, by clID.
+    /// The registrar that will sponsor it, by clID
+    #[arg(long = "registrar", value_name = "CLID")]
     pub sponsor: String,
+    /// Its addresses, if it is in a TLD of this registry
     #[serde(default)]
+    #[arg(long = "address", value_name = "ADDRESS", num_args = 1..)]
     pub addresses: Vec<IpAddr>,
+    /// The reason, kept in the journal and sent to the registrar
+    #[arg(long, value_name = "TEXT")]
     pub reason: String,
 }
 
@@ -45,16 +53,29 @@ impl Mutation for CreateHost {
 }
 
 /// Sets and removes server statuses, and changes addresses and the name like the sponsor could.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
+#[command(group = clap::ArgGroup::new("change").required(true).multiple(true))]
 pub struct UpdateHost {
+    /// The host
     pub name: String,
-    /// EPP words, such as `serverUpdateProhibited`.
+    /// Statuses to set: serverUpdateProhibited or serverDeleteProhibited
+    #[arg(long, value_name = "STATUS", group = "change")]
     pub add: Vec<String>,
+    /// Statuses to remove
+    #[arg(long, value_name = "STATUS", group = "change")]
     pub remove: Vec<String>,
+    /// Addresses to add
+    #[arg(long = "add-address", value_name = "ADDRESS", num_args = 1.., group = "change")]
     pub add_addresses: Vec<IpAddr>,
+    /// Addresses to remove
+    #[arg(long = "remove-address", value_name = "ADDRESS", num_args = 1.., group = "change")]
     pub remove_addresses: Vec<IpAddr>,
+    /// Its new name; all domains that use it follow
+    #[arg(long = "rename", value_name = "NAME", group = "change")]
     pub new_name: Option<String>,
+    /// The reason, kept in the journal and sent to the registrar
+    #[arg(long, value_name = "TEXT")]
     pub reason: String,
 }
 
@@ -71,10 +92,13 @@ impl Mutation for UpdateHost {
 }
 
 /// Deletes a host that no domain uses.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct DeleteHost {
+    /// The host
     pub name: String,
+    /// The reason, kept in the journal and sent to the registrar
+    #[arg(long, value_name = "TEXT")]
     pub reason: String,
 }
 

@@ -1,6 +1,7 @@
 //! Emails that the registry sends, and those that bounced.
 
 use crate::{ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, Workflow, context::scan};
+use clap::Args;
 use registry::{
     Command,
     mail::outbox::{self, MailQueueAction},
@@ -93,9 +94,11 @@ impl Mutation for RetryMail {
 }
 
 /// Sends a test mail from the node that answers.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SendTestMail {
+    /// The address that gets it
+    #[arg(value_name = "ADDRESS")]
     pub to: String,
 }
 

@@ -6,6 +6,7 @@ use crate::{
     context::scan,
     operation::MutationReply,
 };
+use clap::Args;
 use registry::{
     Command, CommandField, Refusal, Reply,
     registrar::{self, AccessChange, Edit, PostalAddress, Registrar, RegistrarProfile, SESSIONS_DEFAULT},
@@ -13,44 +14,68 @@ use registry::{
 use serde::{Deserialize, Serialize};
 
 /// Creates a registrar.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct CreateRegistrar {
-    /// The clID, 3 to 16 characters.
+    /// The clID: 3 to 16 letters, digits and -._
     pub handle: String,
-    /// The public name.
+    /// The name that the public sees
+    #[arg(long)]
     pub name: String,
+    /// The registrar's id at IANA
     #[serde(default)]
+    #[arg(long, value_name = "NUMBER")]
     pub iana_id: Option<u32>,
+    /// Its home page
     #[serde(default)]
+    #[arg(long)]
     pub url: Option<String>,
+    /// The host of its WHOIS service
     #[serde(default)]
+    #[arg(long, value_name = "HOST")]
     pub whois_server: Option<String>,
+    /// The base URL of its RDAP service, with a slash at its end
     #[serde(default)]
+    #[arg(long, value_name = "URL")]
     pub rdap_url: Option<String>,
+    /// Where abuse is reported
     #[serde(default)]
+    #[arg(long, value_name = "ADDRESS")]
     pub abuse_email: Option<String>,
+    /// Where abuse is reported by phone: +CC.NUMBER
     #[serde(default)]
+    #[arg(long, value_name = "NUMBER")]
     pub abuse_phone: Option<String>,
     #[serde(default)]
+    #[command(flatten)]
     pub address: Option<RegistrarAddress>,
+    /// Its telephone: +CC.NUMBER
     #[serde(default)]
+    #[arg(long, value_name = "NUMBER")]
     pub phone: Option<String>,
+    /// Its fax: +CC.NUMBER
     #[serde(default)]
+    #[arg(long, value_name = "NUMBER")]
     pub fax: Option<String>,
+    /// Its public e-mail address
     #[serde(default)]
+    #[arg(long, value_name = "ADDRESS")]
     pub email: Option<String>,
     /// The client certificate that it must use at login: in PEM, or its SHA-256 fingerprint (64 hexadecimal digits,
     /// colons allowed). A fingerprint doesn't say when the certificate ends.
     #[serde(default)]
+    #[arg(skip)]
     pub certificate: Option<String>,
-    /// Networks or addresses that it may connect from; empty: anywhere.
+    /// Networks or addresses that it may connect from [default: anywhere]
     #[serde(default)]
+    #[arg(long, value_name = "NETWORK", num_args = 1..)]
     pub allow_from: Vec<String>,
-    /// How many EPP sessions it may have on one node; the default is 100.
+    /// EPP sessions that it may have open on one node [default: 100]
     #[serde(default)]
+    #[arg(long = "max-sessions", value_name = "NUMBER")]
     pub sessions_max: Option<u32>,
     /// 8 to 128 characters. Clients without loginSec-1.0 can only send 16.
+    #[arg(skip)]
     pub password: Secret,
 }
 
@@ -84,44 +109,78 @@ impl Mutation for CreateRegistrar {
 }
 
 /// Changes a registrar. Absent fields stay as they are. An empty text, or IANA id 0, clears a field.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct UpdateRegistrar {
+    /// The clID
     pub handle: String,
+    /// The name that the public sees
+    #[arg(long)]
     pub name: Option<String>,
+    /// The registrar's id at IANA; 0 for none
+    #[arg(long, value_name = "NUMBER")]
     pub iana_id: Option<u32>,
+    /// Its home page
+    #[arg(long)]
     pub url: Option<String>,
+    /// The host of its WHOIS service
+    #[arg(long, value_name = "HOST")]
     pub whois_server: Option<String>,
+    /// The base URL of its RDAP service, with a slash at its end
+    #[arg(long, value_name = "URL")]
     pub rdap_url: Option<String>,
+    /// Where abuse is reported
+    #[arg(long, value_name = "ADDRESS")]
     pub abuse_email: Option<String>,
+    /// Where abuse is reported by phone: +CC.NUMBER
+    #[arg(long, value_name = "NUMBER")]
     pub abuse_phone: Option<String>,
     /// Replaces the whole address.
+    #[command(flatten)]
     pub address: Option<RegistrarAddress>,
+    /// Its telephone: +CC.NUMBER
+    #[arg(long, value_name = "NUMBER")]
     pub phone: Option<String>,
+    /// Its fax: +CC.NUMBER
+    #[arg(long, value_name = "NUMBER")]
     pub fax: Option<String>,
+    /// Its public e-mail address
+    #[arg(long, value_name = "ADDRESS")]
     pub email: Option<String>,
     /// Makes this the only accepted certificate, as in [`CreateRegistrar`]; empty: none is required any more.
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[arg(skip)]
     pub certificate: Option<String>,
     /// Adds an accepted certificate, as in [`CreateRegistrar`].
+    #[arg(skip)]
     pub add_certificate: Option<String>,
-    /// Revokes a certificate: its sessions end on all nodes.
+    /// Revoke a certificate: its sessions end on every node
+    #[arg(long = "revoke-certificate", alias = "withdraw-certificate", value_name = "FINGERPRINT")]
     pub withdraw_certificate: Option<String>,
-    /// Removes all certificates, so that none is required any more.
+    /// Remove all certificates, and accept the password without one
+    #[arg(long, conflicts_with = "withdraw_certificate")]
     pub no_certificate: bool,
-    /// Adds networks that it may connect from.
+    /// Allow more networks or addresses
+    #[arg(long, value_name = "NETWORK", num_args = 1..)]
     pub allow_from: Vec<String>,
-    /// Removes networks from the list: sessions from there end on all nodes.
+    /// Remove networks or addresses: sessions from there end on every node
+    #[arg(long, value_name = "NETWORK", num_args = 1..)]
     pub disallow_from: Vec<String>,
-    /// Clears the list, so that it may connect from anywhere.
+    /// Clear the list of networks, and allow connections from anywhere
+    #[arg(long, conflicts_with_all = ["allow_from", "disallow_from"])]
     pub allow_from_anywhere: bool,
+    /// EPP sessions that it may have open on one node
+    #[arg(long = "max-sessions", value_name = "NUMBER")]
     pub sessions_max: Option<u32>,
-    /// Whether its new domains have contacts, in TLDs with `data = "registrar"`.
+    /// Whether its new domains have contacts, in TLDs that leave this to registrars (data = "registrar")
+    #[arg(long, value_name = "true|false")]
     pub maximum_data: Option<bool>,
-    /// Whether the registry accepts its attestations that it has verified registrants.
+    /// Whether the registry trusts this registrar's verification of registrants; agree on that in a contract
+    #[arg(long, value_name = "true|false")]
     pub attests: Option<bool>,
-    /// Whether it may add a status that is set, and remove one that is not.
+    /// Whether it may add a status that is set, and remove one that is not; for software that can't handle the error
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[arg(long, value_name = "true|false")]
     pub status_tolerance: Option<bool>,
 }
 
@@ -165,9 +224,10 @@ impl Query for ListRegistrars {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ShowRegistrar {
+    /// The clID
     pub handle: String,
 }
 
@@ -180,10 +240,12 @@ impl Query for ShowRegistrar {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SetRegistrarPassword {
+    /// The clID
     pub handle: String,
+    #[arg(skip)]
     pub password: Secret,
 }
 
@@ -196,12 +258,14 @@ impl Mutation for SetRegistrarPassword {
 }
 
 /// Suspends a registrar and ends its sessions on all nodes. If it is already suspended, only the note changes.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SuspendRegistrar {
+    /// The clID
     pub handle: String,
-    /// For operators; at most 255 characters.
+    /// Shown to operators only, at most 255 characters
     #[serde(default)]
+    #[arg(long, alias = "reason", value_name = "TEXT", default_value = "", hide_default_value = true)]
     pub note: String,
 }
 
@@ -212,9 +276,10 @@ impl Mutation for SuspendRegistrar {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ResumeRegistrar {
+    /// The clID
     pub handle: String,
 }
 
@@ -226,11 +291,16 @@ impl Mutation for ResumeRegistrar {
 }
 
 /// Moves everything that a registrar has to another one, a batch with each request.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct MovePortfolio {
+    /// The current registrar, by clID
     pub from: String,
+    /// The new registrar, by clID
+    #[arg(long, value_name = "CLID")]
     pub to: String,
+    /// The reason, kept in the journal and sent to both registrars
+    #[arg(long, value_name = "TEXT")]
     pub reason: String,
 }
 
@@ -264,17 +334,25 @@ impl MutationReply for PortfolioMoved {
 }
 
 /// A registrar's postal address.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct RegistrarAddress {
-    /// One to three lines.
+    /// One to three lines of its street address. An address is replaced as a whole
+    #[arg(long, value_name = "LINE", requires_all = ["city", "country"])]
     pub street: Vec<String>,
+    /// City
+    #[arg(long, required = false, requires = "street")]
     pub city: String,
+    /// State or province
     #[serde(default)]
+    #[arg(long, requires = "street")]
     pub state: Option<String>,
+    /// Postal code
     #[serde(default)]
+    #[arg(long, value_name = "CODE", requires = "street")]
     pub postal_code: Option<String>,
-    /// ISO 3166-1 alpha-2.
+    /// Country code of two letters (ISO 3166-1)
+    #[arg(long, value_name = "CC", required = false, requires = "street")]
     pub country: String,
 }
 

@@ -1,6 +1,7 @@
 //! The settings for verification, mail and disclosure that hold in all TLDs.
 
 use crate::{ApiError, Context, Query, Workflow};
+use clap::Args;
 use registry::{
     Command,
     tld::repository::{self, RepositorySettings},
@@ -19,14 +20,23 @@ impl Query for ShowSettings {
 }
 
 /// Changes some settings; the others stay as they are.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct UpdateSettings {
+    /// How many hours a new e-mail address waits for its confirmation; 0: it counts at once
+    #[arg(long, value_name = "HOURS")]
     pub email_change_hours: Option<u16>,
+    /// How many mails one address gets in a day
+    #[arg(long, value_name = "N")]
     pub mails_a_day: Option<u8>,
+    /// How many days a disclosure is hidden from the registrant, if an authority asks for secrecy
+    #[arg(long = "secrecy-days", alias = "quiet-days", value_name = "DAYS")]
     pub quiet_days: Option<u16>,
+    /// How many open disclosure requests one requester can have
+    #[arg(long, value_name = "N")]
     pub open_requests: Option<u16>,
-    /// Replaces the whole list.
+    /// Domains of throwaway mailboxes; they replace the present list
+    #[arg(long, value_name = "DOMAIN", num_args = 1..)]
     pub mail_domains: Option<Vec<String>>,
 }
 

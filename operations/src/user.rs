@@ -5,6 +5,7 @@ use crate::{
     certificate::{certificate_view, parse_certificate, parse_fingerprint},
     password::{no_keys, random},
 };
+use clap::Args;
 use registry::{
     Command, CommandField, Refusal, Timestamp,
     auth::{self, Role, TotpSecret, User, UserSecrets},
@@ -15,27 +16,33 @@ use serde::{Deserialize, Serialize};
 use storage::{StorageError, View};
 
 /// Adds a user.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct AddUser {
-    /// Lower-case letters, digits and inner hyphens. The name is never reused, even after the user was removed.
+    /// Lower-case letters, digits and inner hyphens. A name is never reused
     pub name: String,
-    /// `administrator`, `operator`, `read-only` and so on.
+    /// The role, which sets the user's permissions: administrator, operator, read-only and so on
+    #[arg(long)]
     pub role: String,
-    /// The clID of the user's registrar; absent: the user works for the registry.
+    /// The clID of the registrar that the user works for [default: the registry]
     #[serde(default)]
+    #[arg(long, value_name = "CLID")]
     pub registrar: Option<String>,
-    /// From this time on, the user has no access.
+    /// When the user's access ends: a date or an instant
     #[serde(default)]
+    #[arg(long, value_name = "TIME")]
     pub until: Option<DateTime>,
-    /// The language of the control panel; the default is `en`.
+    /// The language of the control panel [default: en]
     #[serde(default)]
+    #[arg(long, value_name = "CODE")]
     pub language: Option<String>,
     /// 12 to 128 characters. Without a password, the user can't use the control panel.
     #[serde(default)]
+    #[arg(skip)]
     pub password: Option<Secret>,
     /// The secret for one-time codes, in base 32.
     #[serde(default)]
+    #[arg(skip)]
     pub code_secret: Option<Secret>,
 }
 
@@ -57,20 +64,32 @@ impl Mutation for AddUser {
 }
 
 /// Changes a user. Absent fields stay as they are.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct UpdateUser {
+    /// The user
     pub name: String,
+    /// Another role
+    #[arg(long)]
     pub role: Option<String>,
+    /// When the user's access ends: a date or an instant
+    #[arg(long, value_name = "TIME", conflicts_with = "no_end")]
     pub until: Option<DateTime>,
-    /// Removes the end of access.
+    /// Remove the end date
+    #[arg(long)]
     pub no_end: bool,
+    /// The language of the control panel
+    #[arg(long, value_name = "CODE")]
     pub language: Option<String>,
     /// In PEM, or its SHA-256 fingerprint.
+    #[arg(skip)]
     pub add_certificate: Option<String>,
     /// The certificate's fingerprint. It is refused at once, on all nodes and on open connections.
+    #[arg(skip)]
     pub withdraw_certificate: Option<String>,
+    #[arg(skip)]
     pub add_unix_user: Option<String>,
+    #[arg(skip)]
     pub remove_unix_user: Option<String>,
 }
 
@@ -112,9 +131,10 @@ impl Mutation for SetUserCredentials {
 }
 
 /// Removes all of a user's rights, at once and for good.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct RemoveUser {
+    /// The user
     pub name: String,
 }
 
@@ -125,10 +145,12 @@ impl Mutation for RemoveUser {
 }
 
 /// Lists the users of the registry, or of one registrar.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ListUsers {
+    /// The clID of the registrar whose users are listed [default: the registry's staff]
     #[serde(default)]
+    #[arg(long, value_name = "CLID")]
     pub registrar: Option<String>,
 }
 
@@ -147,9 +169,10 @@ impl Query for ListUsers {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ShowUser {
+    /// The user
     pub name: String,
 }
 

@@ -1,6 +1,7 @@
 //! Verification of registrants: open cases, and the decisions of staff.
 
 use crate::{ApiError, Context, DateTime, Mutation, Prepared, Query};
+use clap::Args;
 use registry::{
     Command, CommandField, Refusal, contact, registrar,
     verification::{
@@ -15,10 +16,11 @@ use storage::{Read, StorageError};
 const CASES_MAX: usize = 200;
 
 /// Lists open cases: first those that wait for a user, then by date.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct ListCases {
-    /// Only cases of this TLD.
+    /// Only cases of this TLD
+    #[arg(long = "tld", alias = "zone", value_name = "TLD")]
     pub zone: Option<String>,
 }
 
@@ -59,9 +61,11 @@ pub struct CaseView {
 }
 
 /// Shows a registrant's verification status. This shows no personal data.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ShowVerification {
+    /// The registrant, by contact handle
+    #[arg(value_name = "REGISTRANT")]
     pub holder: String,
 }
 
@@ -124,16 +128,26 @@ pub struct ClaimView {
 }
 
 /// Records whether claims are true.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
+#[command(group = clap::ArgGroup::new("verdict").required(true).multiple(true))]
 pub struct ReviewClaims {
+    /// The registrant, by contact handle
+    #[arg(value_name = "REGISTRANT")]
     pub holder: String,
+    /// Claims that are verified
     #[serde(rename = "true")]
+    #[arg(long = "verified", alias = "true", value_name = "CLAIM", num_args = 1.., group = "verdict")]
     pub good: Vec<String>,
+    /// Claims that failed verification
     #[serde(rename = "false")]
+    #[arg(long = "failed", alias = "false", value_name = "CLAIM", num_args = 1.., group = "verdict")]
     pub wrong: Vec<String>,
-    /// What the registrant sent for these is not enough.
+    /// Claims with too little evidence; the registrant is asked again
+    #[arg(long = "insufficient", alias = "back", value_name = "CLAIM", num_args = 1.., group = "verdict")]
     pub back: Vec<String>,
+    /// The reason, kept in the journal
+    #[arg(long, value_name = "TEXT")]
     pub reason: String,
 }
 
@@ -154,12 +168,16 @@ impl Mutation for ReviewClaims {
 }
 
 /// Opens a case for one name, after somebody reported its registrant.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct OpenCase {
+    /// The domain
     pub name: String,
-    /// A level of the TLD's policy.
+    /// The verification level from the TLD's policy, which sets what the registrant must prove
+    #[arg(long, value_name = "LEVEL")]
     pub level: String,
+    /// The reason, kept in the journal
+    #[arg(long, value_name = "TEXT")]
     pub reason: String,
 }
 
@@ -171,13 +189,21 @@ impl Mutation for OpenCase {
 }
 
 /// Gives a registrant more time.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ExtendCase {
+    /// The registrant, by contact handle
+    #[arg(value_name = "REGISTRANT")]
     pub holder: String,
+    /// Only in this TLD [default: all TLDs]
     #[serde(default)]
+    #[arg(long = "tld", alias = "zone", value_name = "TLD")]
     pub zone: Option<String>,
+    /// How many days more
+    #[arg(long, value_name = "N")]
     pub days: u16,
+    /// The reason, kept in the journal
+    #[arg(long, value_name = "TEXT")]
     pub reason: String,
 }
 
@@ -189,12 +215,18 @@ impl Mutation for ExtendCase {
 }
 
 /// Takes a registrant's names out of the zone now.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct HoldCase {
+    /// The registrant, by contact handle
+    #[arg(value_name = "REGISTRANT")]
     pub holder: String,
+    /// Only in this TLD [default: all TLDs]
     #[serde(default)]
+    #[arg(long = "tld", alias = "zone", value_name = "TLD")]
     pub zone: Option<String>,
+    /// The reason, kept in the journal
+    #[arg(long, value_name = "TEXT")]
     pub reason: String,
 }
 
@@ -205,12 +237,18 @@ impl Mutation for HoldCase {
 }
 
 /// Closes a case without proof. The registrant's domains are back in the zone.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct WithdrawCase {
+    /// The registrant, by contact handle
+    #[arg(value_name = "REGISTRANT")]
     pub holder: String,
+    /// Only in this TLD [default: all TLDs]
     #[serde(default)]
+    #[arg(long = "tld", alias = "zone", value_name = "TLD")]
     pub zone: Option<String>,
+    /// The reason, kept in the journal
+    #[arg(long, value_name = "TEXT")]
     pub reason: String,
 }
 
@@ -221,12 +259,16 @@ impl Mutation for WithdrawCase {
 }
 
 /// Revokes the attestations that a registrar sent since a day, and accepts no more from it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct RevokeRegistrarAttestations {
-    /// Its clID.
+    /// The registrar, by clID
     pub registrar: String,
+    /// The first day whose attestations no longer count
+    #[arg(long, value_name = "DAY")]
     pub since: DateTime,
+    /// The reason, kept in the journal
+    #[arg(long, value_name = "TEXT")]
     pub reason: String,
 }
 

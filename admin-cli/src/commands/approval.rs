@@ -19,61 +19,42 @@ pub enum ApprovalCommand {
     #[command(after_long_help = "Examples:\n  \
         namingo-admin approval list\n  \
         namingo-admin approval list --all")]
-    List {
-        /// Also show those that were decided or have expired
-        #[arg(long)]
-        all: bool,
-    },
+    List(ListApprovals),
     /// Show a pending command, and what it would change now.
     #[command(after_long_help = "Example:\n  namingo-admin approval show 3")]
-    Show {
-        /// The number of the approval
-        number: u64,
-    },
+    Show(ShowApproval),
     /// Approve another user's command, and execute it in that user's name.
     ///
     /// If the objects have changed since, nothing happens. The author must then submit the command again.
     #[command(after_long_help = "Example:\n  namingo-admin approval approve 3")]
-    Approve {
-        /// The number of the approval
-        number: u64,
-    },
+    Approve(GrantApproval),
     /// Reject a pending command. Its author can do this, too.
     #[command(after_long_help = "Example:\n  namingo-admin approval reject 3 --reason \"wrong price\"")]
     #[command(alias = "refuse")]
-    Reject {
-        /// The number of the approval
-        number: u64,
-        /// The reason, kept in the journal
-        #[arg(long, value_name = "TEXT", default_value = "")]
-        reason: String,
-    },
+    Reject(RejectApproval),
 }
 
 impl ApprovalCommand {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         let client = target.client()?;
         match self {
-            ApprovalCommand::List { all } => {
-                let approvals = client.call(&ListApprovals { all }).await?;
+            ApprovalCommand::List(request) => {
+                let approvals = client.call(&request).await?;
                 let rows: Vec<_> = approvals.iter().map(row).collect();
                 CommandOutput::new(&approvals, columns(["NUMBER", "COMMAND", "BY", "UNTIL", "STATE"], &rows))
             }
-            ApprovalCommand::Show { number } => {
-                let pending = client.call(&ShowApproval { number }).await?;
-                CommandOutput::new(&pending, render(&pending))
+            ApprovalCommand::Show(request) => {
+                let reply = client.call(&request).await?;
+                CommandOutput::new(&reply, render(&reply))
             }
-            ApprovalCommand::Approve { number } => {
-                let receipt = client.call(&GrantApproval { number }).await?;
-                CommandOutput::new(&receipt, format!("approval {number}: done (svTRID {})", receipt.svtrid))
-            }
-            ApprovalCommand::Reject { number, reason } => {
-                let receipt = client.call(&RejectApproval { number, reason }).await?;
-                CommandOutput::new(
-                    &receipt,
-                    format!("approval {number}: refused (svTRID {})", receipt.svtrid),
-                )
-            }
+            ApprovalCommand::Approve(request) => CommandOutput::receipt(
+                &client.call(&request).await?,
+                &format!("approval {}: done", request.number),
+            ),
+            ApprovalCommand::Reject(request) => CommandOutput::receipt(
+                &client.call(&request).await?,
+                &format!("approval {}: rejected", request.number),
+            ),
         }
     }
 }

@@ -9,7 +9,7 @@ use crate::{
     },
     target_node::TargetNode,
 };
-use backup::{BackupLocation, BackupManifest, ClusterSelector, RestoredCluster, SelectedCluster};
+use backup::{BackupLocation, ClusterSelector, RestoredCluster, SelectedCluster};
 use clap::{Args, Subcommand};
 use cluster::{ClusterFile, NodeBundle, command_hint::quote};
 use operations::{BackupStatus, BackupView, CreateBackup, DateTime, ShowBackupStatus};
@@ -130,7 +130,7 @@ impl BackupCommand {
             BackupCommand::Create => create(target).await,
             BackupCommand::List(source) => {
                 let SelectedCluster { catalog, notice } = source.select().await?;
-                let all: Vec<BackupView> = catalog.backups.iter().map(to_view).collect();
+                let all: Vec<BackupView> = catalog.backups.iter().map(BackupView::from).collect();
                 CommandOutput::new(&all, notice + &render_table(&all))
             }
             BackupCommand::Verify(source) => verify(&source).await,
@@ -149,7 +149,7 @@ impl BackupCommand {
                     )));
                 }
                 let pruned = backup::prune(&catalog, before).await?;
-                let gone: Vec<BackupView> = pruned.backups.iter().map(to_view).collect();
+                let gone: Vec<BackupView> = pruned.backups.iter().map(BackupView::from).collect();
                 let (backups, files) = (gone.len(), pruned.log_files);
                 CommandOutput::new(
                     &gone,
@@ -240,7 +240,7 @@ async fn verify(source: &BackupSourceArgs) -> Result<CommandOutput, CliError> {
     let SelectedCluster { catalog, notice } = source.select().await?;
     let found = backup::verify(&catalog).await?;
     let checked = VerifyReport {
-        sound: found.intact.iter().map(to_view).collect(),
+        sound: found.intact.iter().map(BackupView::from).collect(),
         until: found.until.map(DateTime),
         damage: found.damage.iter().map(ToString::to_string).collect(),
     };
@@ -317,16 +317,6 @@ fn open_location(name: &str) -> Result<BackupLocation, CliError> {
             progress.show(&format!("{count} files listed, read or deleted"));
         }
     }))
-}
-
-fn to_view(backup: &BackupManifest) -> BackupView {
-    BackupView {
-        index: backup.index,
-        time: DateTime(backup.at()),
-        digest: backup.digest.clone(),
-        octets: backup.bytes(),
-        keys: backup.keys.keys().copied().collect(),
-    }
 }
 
 fn render_table(backups: &[BackupView]) -> String {

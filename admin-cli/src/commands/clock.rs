@@ -6,7 +6,7 @@ use crate::{
 };
 use clap::Subcommand;
 use cluster::command_hint;
-use operations::{AcceptClock, AdvanceClock, ClockView, ShowClock, TimeSpan};
+use operations::{AcceptClock, AdvanceClock, ClockView, ShowClock};
 
 #[derive(Debug, Subcommand)]
 pub enum ClockCommand {
@@ -21,11 +21,7 @@ pub enum ClockCommand {
         after_long_help = "Examples:\n  namingo-admin clock advance 45d\n  namingo-admin clock advance 1h30m\n  \
         namingo-admin clock advance 1y"
     )]
-    Advance {
-        /// How far: y, mo, w, d, h, m and s, for example 1y45d
-        #[arg(value_name = "TIME")]
-        by: TimeSpan,
-    },
+    Advance(AdvanceClock),
     /// Accept the clock after it jumped, or after the cluster was down for very long.
     ///
     /// A node whose clock jumped by more than 10 seconds does not lead. A cluster that was down for more than 30 days
@@ -44,8 +40,8 @@ impl ClockCommand {
                 let reply = client.call(&ShowClock {}).await?;
                 CommandOutput::new(&reply, render(&reply))
             }
-            ClockCommand::Advance { by } => {
-                let moved = client.call(&AdvanceClock { by }).await?;
+            ClockCommand::Advance(request) => {
+                let moved = client.call(&request).await?;
                 CommandOutput::new(&moved, render(&moved))
             }
             ClockCommand::Accept => {

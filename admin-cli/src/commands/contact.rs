@@ -1,7 +1,7 @@
 //! `namingo-admin contact …`
 
 use crate::{
-    commands::domain::actions::{LOCK, ReasonArg},
+    commands::domain::actions::lock_statuses,
     output::{
         columns::KeyValues,
         result::{CliError, CommandOutput},
@@ -10,7 +10,7 @@ use crate::{
 };
 use admin::Client;
 use clap::{Args, Subcommand};
-use operations::{ContactView, DeleteContact, PostalInfoView, Receipt, RevealContact, UpdateContact};
+use operations::{ContactView, DeleteContact, PostalInfoView, RevealContact, UpdateContact};
 
 #[derive(Debug, Subcommand)]
 pub enum ContactCommand {
@@ -19,86 +19,69 @@ pub enum ContactCommand {
     /// Ask a voter or a standby: an edge has no keys.
     #[command(after_long_help = "Example:\n  \
         namingo-admin contact show sh8013 --reason \"request of the police, 33/27\"")]
-    Show {
-        /// The handle
-        handle: String,
-        /// The reason, kept in the journal. The registrar is not notified
-        #[arg(long, value_name = "TEXT")]
-        reason: String,
-    },
+    Show(RevealContact),
     /// Lock a contact: its registrar can't change, delete or transfer it.
     #[command(after_long_help = "Example:\n  \
         namingo-admin contact lock sh8013 --reason \"case 1207\"")]
-    Lock(ContactArgs),
+    Lock(LockArgs),
     /// Remove the lock of a contact.
     #[command(after_long_help = "Example:\n  \
         namingo-admin contact unlock sh8013 --reason \"case 1207 is closed\"")]
-    Unlock(ContactArgs),
+    Unlock(LockArgs),
     /// Set or remove server statuses.
     #[command(after_long_help = "Example:\n  \
         namingo-admin contact update sh8013 --add serverDeleteProhibited --reason \"case 1207\"")]
-    Update(UpdateArgs),
+    Update(UpdateContact),
     /// Delete a contact that no domain uses.
     #[command(after_long_help = "Example:\n  \
         namingo-admin contact delete sh8013 --reason \"requested by the data subject, ticket 916\"")]
-    Delete(ContactArgs),
-}
-
-/// A contact, and the reason for the action.
-#[derive(Debug, Args)]
-pub struct ContactArgs {
-    /// The handle
-    handle: String,
-    #[command(flatten)]
-    why: ReasonArg,
+    Delete(DeleteContact),
 }
 
 #[derive(Debug, Args)]
-#[group(id = "change", required = true, multiple = true, args = ["add", "remove"])]
-pub struct UpdateArgs {
-    /// The handle
+pub struct LockArgs {
+    /// The contact's handle
     handle: String,
-    /// A status to set: serverUpdateProhibited, serverDeleteProhibited or serverTransferProhibited
-    #[arg(long, value_name = "STATUS")]
-    add: Vec<String>,
-    /// A status to remove
-    #[arg(long, value_name = "STATUS")]
-    remove: Vec<String>,
-    #[command(flatten)]
-    why: ReasonArg,
+    /// The reason, kept in the journal and sent to the registrar
+    #[arg(long, value_name = "TEXT")]
+    reason: String,
 }
 
 impl ContactCommand {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
-        let (client, lock) = (target.client()?, || LOCK.map(str::to_owned).to_vec());
+        let client = target.client()?;
         match self {
-            ContactCommand::Show { handle, reason } => {
-                let reply = client.call(&RevealContact { handle, reason }).await?;
+            ContactCommand::Show(request) => {
+                let reply = client.call(&request).await?;
                 CommandOutput::new(&reply, render(&reply))
             }
-            ContactCommand::Lock(ContactArgs { handle, why }) => {
-                update(&client, UpdateArgs { handle, why, add: lock(), remove: Vec::new() }, "locked").await
+            ContactCommand::Lock(LockArgs { handle, reason }) => {
+                update(
+                    &client,
+                    UpdateContact { handle, reason, add: lock_statuses(), remove: Vec::new() },
+                    "locked",
+                )
+                .await
             }
-            ContactCommand::Unlock(ContactArgs { handle, why }) => {
-                update(&client, UpdateArgs { handle, why, add: Vec::new(), remove: lock() }, "unlocked").await
+            ContactCommand::Unlock(LockArgs { handle, reason }) => {
+                update(
+                    &client,
+                    UpdateContact { handle, reason, add: Vec::new(), remove: lock_statuses() },
+                    "unlocked",
+                )
+                .await
             }
-            ContactCommand::Update(change) => update(&client, change, "changed").await,
-            ContactCommand::Delete(ContactArgs { handle, why }) => {
-                let delete = DeleteContact { handle, reason: why.text };
-                render_change(&delete.handle, "deleted", &client.call(&delete).await?)
-            }
+            ContactCommand::Update(request) => update(&client, request, "changed").await,
+            ContactCommand::Delete(request) => CommandOutput::receipt(
+                &client.call(&request).await?,
+                &format!("contact {} is deleted", request.handle),
+            ),
         }
     }
 }
 
-async fn update(client: &Client, change: UpdateArgs, what: &str) -> Result<CommandOutput, CliError> {
-    let UpdateArgs { handle, add, remove, why: reason } = change;
-    let update = UpdateContact { handle, add, remove, reason: reason.text };
-    render_change(&update.handle, what, &client.call(&update).await?)
-}
-
-fn render_change(handle: &str, what: &str, receipt: &Receipt) -> Result<CommandOutput, CliError> {
-    CommandOutput::new(receipt, format!("contact {handle} is {what} (svTRID {})", receipt.svtrid))
+async fn update(client: &Client, request: UpdateContact, what: &str) -> Result<CommandOutput, CliError> {
+    CommandOutput::receipt(&client.call(&request).await?, &format!("contact {} is {what}", request.handle))
 }
 
 fn render(contact: &ContactView) -> String {

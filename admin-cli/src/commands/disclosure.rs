@@ -5,18 +5,18 @@ use crate::{
     output::{
         columns::{KeyValues, columns, or_dash},
         result::{CliError, CommandOutput},
+        secrets::{GeneratedSecrets, Submission},
     },
     target_node::TargetNode,
 };
 use admin::CallError;
-use clap::{Args, Subcommand, ValueEnum};
+use clap::Subcommand;
 use cluster::command_hint;
 use operations::{
-    ApiErrorKind, ApproveDisclosure, CloseRequesterAccount, DateTime, DisclosureDecided, DisclosureDetails,
+    ApproveDisclosure, CloseRequesterAccount, DateTime, DisclosureDecided, DisclosureDetails,
     DisclosureDocumentsView, DisclosureView, ListDisclosures, ListRequesterAccounts, OpenRequesterAccount,
     ProposeDisclosure, Receipt, RequesterView, Secret, SetRequesterToken, ShowDisclosure,
 };
-use serde::Serialize;
 
 #[derive(Debug, Subcommand)]
 pub enum DisclosureCommand {
@@ -24,42 +24,17 @@ pub enum DisclosureCommand {
     #[command(after_long_help = "Examples:\n  \
         namingo-admin disclosure list\n  \
         namingo-admin disclosure list --answered")]
-    List {
-        /// List answered requests instead, newest first
-        #[arg(long)]
-        answered: bool,
-    },
+    List(ListDisclosures),
     /// Show a request. With --reason, also show the requester, their legal basis, and the requested data.
     ///
     /// Without --reason no personal data is shown. The journal keeps who read it, and why.
     #[command(after_long_help = "Example:\n  \
         namingo-admin disclosure show 1042 --reason \"to decide about it\"")]
-    Show {
-        /// The number of the request
-        number: u64,
-        /// Why you read personal data: kept in the journal
-        #[arg(long, value_name = "TEXT")]
-        reason: Option<String>,
-    },
+    Show(ShowDisclosure),
     /// Disclose some of the data. The policy may require four-eyes approval.
     #[command(after_long_help = "Example:\n  \
         namingo-admin disclosure propose 1042 --fields name,address --reason \"the trademark is registered\"")]
-    Propose {
-        /// The number of the request
-        number: u64,
-        /// The fields to disclose: name, address, email, phone
-        #[arg(
-            long = "fields",
-            alias = "give",
-            value_name = "FIELDS",
-            required = true,
-            value_delimiter = ','
-        )]
-        give: Vec<String>,
-        /// The reason; the requester reads it
-        #[arg(long, value_name = "TEXT")]
-        reason: String,
-    },
+    Propose(ProposeDisclosure),
     /// Reject a request. The policy may require four-eyes approval.
     #[command(after_long_help = "Example:\n  \
         namingo-admin disclosure reject 1042 --reason \"the request names no right that the name breaks\"")]
@@ -73,13 +48,7 @@ pub enum DisclosureCommand {
     },
     /// Approve what another user has proposed: the requester gets the response.
     #[command(after_long_help = "Example:\n  namingo-admin disclosure approve 1042 --proposal 1803902400000")]
-    Approve {
-        /// The number of the request
-        number: u64,
-        /// The proposal that you have read, as `disclosure show` names it
-        #[arg(long, value_name = "ID")]
-        proposal: i64,
-    },
+    Approve(ApproveDisclosure),
     /// Manage the accounts of authorities, incident response teams (CSIRTs), and dispute resolution providers.
     #[command(subcommand)]
     Account(AccountCommand),
@@ -94,63 +63,26 @@ pub enum AccountCommand {
     #[command(after_long_help = "Example:\n  \
         namingo-admin disclosure account open police-nl --kind authority --organisation \"National police\" \\\n    \
         --person \"J. Jansen\" --email desk@police.example --reason \"called back the number on its site\"")]
-    Open(OpenAccountArgs),
+    Open(OpenRequesterAccount),
     /// Generate a new token for an account. The old one stops working.
     #[command(after_long_help = "Example:\n  \
         namingo-admin disclosure account token police-nl --reason \"lost; called back\"")]
-    Token(AccountArgs),
+    Token(SetRequesterToken),
     /// Close an account. Its requests are still answered.
     #[command(after_long_help = "Example:\n  \
         namingo-admin disclosure account close police-nl --reason \"the team has moved\"")]
-    Close(AccountArgs),
+    Close(CloseRequesterAccount),
     /// List all accounts.
     #[command(after_long_help = "Example:\n  namingo-admin disclosure account list")]
     List,
-}
-
-#[derive(Clone, Copy, Debug, ValueEnum)]
-enum AccountKind {
-    Authority,
-    Csirt,
-    Dispute,
-}
-
-#[derive(Debug, Args)]
-pub struct OpenAccountArgs {
-    /// The name of the account: 2 to 32 lower-case letters, digits and hyphens
-    name: String,
-    /// The kind of requester; the TLD's policy says which data each kind can get
-    #[arg(long)]
-    kind: AccountKind,
-    /// The public body or company
-    #[arg(long, value_name = "NAME")]
-    organisation: String,
-    /// Who is responsible for the account
-    #[arg(long, value_name = "NAME")]
-    person: String,
-    /// The e-mail address to notify of answers
-    #[arg(long, value_name = "ADDRESS")]
-    email: String,
-    /// How you verified the applicant, for the journal
-    #[arg(long, value_name = "TEXT")]
-    reason: String,
-}
-
-#[derive(Debug, Args)]
-pub struct AccountArgs {
-    /// The name of the account
-    name: String,
-    /// The reason, kept in the journal
-    #[arg(long, value_name = "TEXT")]
-    reason: String,
 }
 
 impl DisclosureCommand {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         let client = target.client()?;
         match self {
-            DisclosureCommand::List { answered } => {
-                let all = client.call(&ListDisclosures { all: answered }).await?;
+            DisclosureCommand::List(request) => {
+                let all = client.call(&request).await?;
                 let rows: Vec<_> = all.iter().map(row).collect();
                 CommandOutput::new(
                     &all,
@@ -160,75 +92,41 @@ impl DisclosureCommand {
                     ),
                 )
             }
-            DisclosureCommand::Show { number, reason } => {
-                let page = client.call(&ShowDisclosure { number, reason }).await?;
-                CommandOutput::new(&page, render(&page))
+            DisclosureCommand::Show(request) => {
+                let reply = client.call(&request).await?;
+                CommandOutput::new(&reply, render(&reply))
             }
-            DisclosureCommand::Propose { number, give, reason } => render_decision(
-                number,
-                &client.call(&ProposeDisclosure { number, fields: give, reason }).await?,
-            ),
+            DisclosureCommand::Propose(request) => {
+                render_decision(request.number, &client.call(&request).await?)
+            }
             DisclosureCommand::Reject { number, reason } => {
                 let refuse = ProposeDisclosure { number, fields: Vec::new(), reason };
                 render_decision(number, &client.call(&refuse).await?)
             }
-            DisclosureCommand::Approve { number, proposal } => {
-                render_decision(number, &client.call(&ApproveDisclosure { number, proposal }).await?)
+            DisclosureCommand::Approve(request) => {
+                render_decision(request.number, &client.call(&request).await?)
             }
             DisclosureCommand::Account(account) => account.run(target).await,
         }
     }
 }
 
-/// A token that was generated here, and that nobody else knows yet.
-#[derive(Serialize)]
-struct NewToken<'a> {
-    #[serde(flatten)]
-    written: Option<&'a Receipt>,
-    token: &'a str,
-    /// Set if the command waits for four-eyes approval.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    waits: Option<&'a operations::ApiError>,
-}
-
 impl AccountCommand {
     async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         let client = target.client()?;
         match self {
-            AccountCommand::Open(OpenAccountArgs {
-                name,
-                kind,
-                organisation,
-                person: user,
-                email,
-                reason,
-            }) => {
-                let kind = match kind {
-                    AccountKind::Authority => "authority",
-                    AccountKind::Csirt => "csirt",
-                    AccountKind::Dispute => "dispute",
-                };
-                let (account, token, kind) = (name.clone(), generate()?, kind.to_owned());
-                let open = OpenRequesterAccount {
-                    name,
-                    kind,
-                    organisation,
-                    person: user,
-                    email,
-                    token: token.clone(),
-                    reason,
-                };
-                render_token(&account, &token, client.call(&open).await)
+            AccountCommand::Open(mut request) => {
+                request.token = generate()?;
+                render_token(&request.name, &request.token, client.call(&request).await)
             }
-            AccountCommand::Token(AccountArgs { name, reason }) => {
-                let token = generate()?;
-                let change = SetRequesterToken { name: name.clone(), token: token.clone(), reason };
-                render_token(&name, &token, client.call(&change).await)
+            AccountCommand::Token(mut request) => {
+                request.token = generate()?;
+                render_token(&request.name, &request.token, client.call(&request).await)
             }
-            AccountCommand::Close(AccountArgs { name, reason }) => {
-                let receipt = client.call(&CloseRequesterAccount { name: name.clone(), reason }).await?;
-                CommandOutput::new(&receipt, format!("account {name} is closed (svTRID {})", receipt.svtrid))
-            }
+            AccountCommand::Close(request) => CommandOutput::receipt(
+                &client.call(&request).await?,
+                &format!("account {} is closed", request.name),
+            ),
             AccountCommand::List => {
                 let all = client.call(&ListRequesterAccounts {}).await?;
                 let row = |account: &RequesterView| {
@@ -250,28 +148,14 @@ impl AccountCommand {
     }
 }
 
-/// The token is shown also if somebody must approve the account first.
 fn render_token(
     account: &str,
     token: &Secret,
     result: Result<Receipt, CallError>,
 ) -> Result<CommandOutput, CliError> {
-    let full_token = format!("{account}.{}", token.expose());
-    let (receipt, waits) = match result {
-        Ok(receipt) => (Some(receipt), None),
-        Err(CallError::Failed(failure)) if failure.kind == ApiErrorKind::Waiting => (None, Some(failure)),
-        Err(error) => return Err(error.into()),
-    };
-    let first = match (&receipt, &waits) {
-        (Some(receipt), _) => format!("account {account} has a new token (svTRID {})", receipt.svtrid),
-        (None, waits) => waits.as_ref().map(ToString::to_string).unwrap_or_default(),
-    };
-    let text = format!("{}\ntoken, shown only now: {full_token}\n", command_hint::complete(&first));
-    let answer = CommandOutput::new(
-        &NewToken { written: receipt.as_ref(), token: &full_token, waits: waits.as_ref() },
-        text,
-    )?;
-    Ok(if waits.is_some() { answer.awaiting_approval() } else { answer })
+    let token = format!("{account}.{}", token.expose());
+    let secrets = GeneratedSecrets { token: Some(&token), ..GeneratedSecrets::default() };
+    Submission::from_result(result)?.render(&format!("account {account} has a new token"), secrets)
 }
 
 fn render_decision(number: u64, decided: &DisclosureDecided) -> Result<CommandOutput, CliError> {

@@ -9,8 +9,7 @@ use crate::{
 };
 use clap::Args;
 use operations::{
-    DateTime, FindOutcome, JournalCursor, JournalRowView, JournalView, OutcomeView, PositionedJournalRow,
-    SearchJournal, SearchStart,
+    FindOutcome, JournalCursor, JournalRowView, JournalView, OutcomeView, PositionedJournalRow, SearchJournal,
 };
 
 /// Find the outcome of a command whose response was lost.
@@ -23,11 +22,8 @@ use operations::{
     namingo-admin outcome 1-00c0ffee00c0ffee-42\n  \
     namingo-admin outcome 1-00c0ffee00c0ffee-42 --since 2026-11-24")]
 pub struct OutcomeArgs {
-    /// The svTRID that the error message gave
-    svtrid: String,
-    /// How old the command may be: a number of days, a date, or an instant as 2026-11-24T12:00:00Z
-    #[arg(long, value_name = "TIME", default_value = "7")]
-    since: SearchStart,
+    #[command(flatten)]
+    request: FindOutcome,
 }
 
 /// Show who did what: the last commands, or those that match, newest first.
@@ -40,35 +36,15 @@ pub struct OutcomeArgs {
     namingo-admin journal --command policy_set --object example --json\n  \
     namingo-admin journal --rows 100 --before 51234")]
 pub struct JournalArgs {
-    /// How many rows, at most 1000
-    #[arg(long, alias = "limit", value_name = "N", default_value_t = 20, value_parser = clap::value_parser!(u16).range(1..=1000))]
-    rows: u16,
-    /// Only rows before this cursor: the end of the last page, or a log index
-    #[arg(long, value_name = "CURSOR")]
-    before: Option<String>,
-    /// From this time on: a date or an instant
-    #[arg(long, value_name = "TIME")]
-    since: Option<DateTime>,
-    /// Before this time
-    #[arg(long, value_name = "TIME")]
-    until: Option<DateTime>,
-    /// Done or approved by this user
-    #[arg(long = "user", alias = "person", value_name = "NAME")]
-    person: Option<String>,
-    /// About this object
-    #[arg(long, value_name = "NAME")]
-    object: Option<String>,
-    /// This command, as the journal names it: domain_update
-    #[arg(long = "command", alias = "verb", value_name = "WORD")]
-    verb: Option<String>,
+    #[command(flatten)]
+    request: SearchJournal,
 }
 
 impl OutcomeArgs {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
-        let view =
-            target.client()?.call(&FindOutcome { svtrid: self.svtrid.clone(), since: self.since }).await?;
+        let view = target.client()?.call(&self.request).await?;
         let found = view.row.is_some();
-        Ok(CommandOutput::new(&view, render_lookup(&self.svtrid, &view))?.with_success(found))
+        Ok(CommandOutput::new(&view, render_lookup(&self.request.svtrid, &view))?.with_success(found))
     }
 }
 
@@ -108,22 +84,14 @@ fn render_outcome(row: &JournalRowView) -> String {
 
 impl JournalArgs {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
-        let (client, wanted) = (target.client()?, usize::from(self.rows));
-        let mut query = SearchJournal {
-            rows: self.rows,
-            before: self.before.map(JournalCursor::Text),
-            since: self.since,
-            until: self.until,
-            person: self.person,
-            object: self.object,
-            verb: self.verb,
-        };
+        let (client, wanted) = (target.client()?, usize::from(self.request.rows));
+        let mut query = self.request;
         let mut view = client.call(&query).await?;
         // a page may end early if many rows had to be searched
         while view.rows.len() < wanted
             && let Some(next) = view.next.take()
         {
-            query.rows = u16::try_from(wanted - view.rows.len()).unwrap_or(self.rows);
+            query.rows = u16::try_from(wanted - view.rows.len()).unwrap_or(query.rows);
             query.before = Some(JournalCursor::Text(next));
             let page = client.call(&query).await?;
             view.rows.extend(page.rows);

@@ -9,7 +9,7 @@ use crate::{
 };
 use clap::Subcommand;
 use cluster::{command_hint, export_keys, import_keys};
-use operations::{DateTime, EpochView, KeysView, ListKeys, RetireKey, RotateKey};
+use operations::{EpochView, KeysView, ListKeys, RetireKey, RotateKey};
 use serde::Serialize;
 use std::{fmt::Write, path::PathBuf};
 
@@ -52,13 +52,7 @@ pub enum KeysCommand {
     /// An authInfo can't be moved to a new key. Any authInfo that still uses the old key is unset at the announced time, so
     /// warn the registrars first. After that time you can remove the key from the nodes.
     #[command(after_long_help = "Example:\n  namingo-admin keys retire 1 --at 2027-03-01")]
-    Retire {
-        /// The epoch's number
-        epoch: u32,
-        /// When: a date, or an instant as 2027-03-01T12:00:00Z
-        #[arg(long, value_name = "TIME")]
-        at: DateTime,
-    },
+    Retire(RetireKey),
 }
 
 /// The exported keys, as JSON.
@@ -97,13 +91,10 @@ impl KeysCommand {
                 );
                 CommandOutput::new(&done, command_hint::complete(&text))
             }
-            KeysCommand::Retire { epoch, at } => {
-                let receipt = target.client()?.call(&RetireKey { epoch, at }).await?;
-                let text = format!(
-                    "authInfo of epoch {epoch} is unset at {at}, then the epoch is retired (svTRID {})",
-                    receipt.svtrid
-                );
-                CommandOutput::new(&receipt, text)
+            KeysCommand::Retire(request) => {
+                let RetireKey { epoch, at } = &request;
+                let what = format!("authInfo of epoch {epoch} is unset at {at}, then the epoch is retired");
+                CommandOutput::receipt(&target.client()?.call(&request).await?, &what)
             }
         }
     }

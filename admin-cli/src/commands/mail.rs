@@ -30,10 +30,7 @@ pub enum MailCommand {
     Retry,
     /// Send a test mail from this node, with its settings.
     #[command(after_long_help = "Example:\n  namingo-admin mail test me@example.com")]
-    Test {
-        /// The address that gets it
-        address: String,
-    },
+    Test(SendTestMail),
     /// Report a bounced mail, so that the registrant is asked for another address.
     ///
     /// Reads the returned message from standard input, as a mail server delivers it to a program. With --message-id it needs
@@ -67,8 +64,8 @@ impl MailCommand {
                     format!("refused mails are tried again now (svTRID {})", done.svtrid),
                 )
             }
-            MailCommand::Test { address } => {
-                let done = client.call(&SendTestMail { to: address }).await?;
+            MailCommand::Test(request) => {
+                let done = client.call(&request).await?;
                 CommandOutput::new(
                     &done,
                     format!("{} has taken the mail; see whether it arrives", done.server),

@@ -2,31 +2,28 @@
 
 use crate::{
     commands::{cluster::membership, registrar},
-    input::{arguments, password::PasswordArgs},
+    input::{
+        arguments,
+        password::{NewPassword, PasswordArgs},
+    },
     output::{
         columns::{KeyValues, columns, or_dash},
         result::{CliError, CommandOutput},
+        secrets::{GeneratedSecrets, Submission},
     },
     target_node::{TargetNode, cluster_file},
 };
-use admin::CallError;
 use clap::{Args, Subcommand};
-use cluster::{PendingUserCertificate, command_hint};
+use cluster::PendingUserCertificate;
 use operations::{
-    AddUser, ApiError, ApiErrorKind, DateTime, ListUsers, Receipt, RemoveUser, Secret, SetUserCredentials,
-    ShowUser, UpdateUser, UserView,
+    AddUser, ListUsers, RemoveUser, Secret, SetUserCredentials, ShowUser, UpdateUser, UserView,
 };
 use registry::{
     Timestamp,
     auth::{Role, TOTP_SECRET_LEN, TotpSecret},
 };
 use ring::rand::{SecureRandom, SystemRandom};
-use serde::Serialize;
-use std::{
-    path::{Path, PathBuf},
-    sync::Arc,
-    time::SystemTime,
-};
+use std::{path::PathBuf, sync::Arc, time::SystemTime};
 
 #[derive(Debug, Subcommand)]
 pub enum UserCommand {
@@ -40,31 +37,21 @@ pub enum UserCommand {
     #[command(after_long_help = "Examples:\n  \
         namingo-admin user list\n  \
         namingo-admin user list --registrar alpha")]
-    List {
-        /// The clID of the registrar whose users are listed
-        #[arg(long, value_name = "CLID")]
-        registrar: Option<String>,
-    },
+    List(ListUsers),
     /// Show a user: role, permissions, certificates, sessions.
     #[command(after_long_help = "Example:\n  namingo-admin user show ada")]
-    Show {
-        /// The user
-        name: String,
-    },
+    Show(ShowUser),
     /// Change a user's role, end date or language.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin user update max --role abuse\n  \
         namingo-admin user update max --until 2027-12-31")]
     #[command(alias = "change")]
-    Update(UpdateArgs),
+    Update(UpdateUser),
     /// Revoke all of a user's access, immediately and permanently.
     ///
     /// Their certificates are refused and their sessions end, on all nodes.
     #[command(after_long_help = "Example:\n  namingo-admin user remove max")]
-    Remove {
-        /// The user
-        name: String,
-    },
+    Remove(RemoveUser),
     /// Reset a user's password, and optionally their TOTP secret. Their sessions end.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin user password ada\n  \
@@ -96,44 +83,13 @@ pub enum UserCommand {
 
 #[derive(Debug, Args)]
 pub struct AddArgs {
-    /// Lower-case letters, digits and inner hyphens
-    name: String,
-    /// The role, which sets the user's permissions
-    #[arg(long)]
-    role: String,
-    /// The clID of the registrar that the user works for [default: the registry]
-    #[arg(long, value_name = "CLID")]
-    registrar: Option<String>,
-    /// When the user's access ends: a date or an instant
-    #[arg(long, value_name = "TIME")]
-    until: Option<DateTime>,
-    /// The language of the control panel
-    #[arg(long, value_name = "CODE")]
-    language: Option<String>,
+    #[command(flatten)]
+    request: AddUser,
     /// Generate no password or TOTP secret: the user will only use certificates or Unix users
     #[arg(long, conflicts_with_all = ["password_stdin", "password_prompt", "password"])]
     no_panel: bool,
     #[command(flatten)]
     source: PasswordArgs,
-}
-
-#[derive(Debug, Args)]
-#[group(id = "change", required = true, multiple = true, args = ["role", "until", "no_end", "language"])]
-pub struct UpdateArgs {
-    /// The user
-    name: String,
-    /// Another role
-    #[arg(long)]
-    role: Option<String>,
-    /// When the user's access ends: a date or an instant
-    #[arg(long, value_name = "TIME", conflicts_with = "no_end")]
-    until: Option<DateTime>,
-    /// Remove the end date
-    #[arg(long)]
-    no_end: bool,
-    /// The language of the control panel
-    #[arg(long, value_name = "CODE")]
-    language: Option<String>,
 }
 
 #[derive(Debug, Subcommand)]
@@ -199,115 +155,38 @@ fn add_help() -> String {
     )
 }
 
-/// Secrets that were generated here, and that nobody else knows yet.
-#[derive(Clone, Copy, Default, Serialize)]
-struct GeneratedSecrets<'a> {
-    #[serde(flatten)]
-    written: Option<&'a Receipt>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    password: Option<&'a str>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    code_secret: Option<&'a str>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    directory: Option<&'a Path>,
-    /// Set if the command waits for four-eyes approval.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    waits: Option<&'a ApiError>,
-}
-
-/// Done, or waiting for four-eyes approval. Generated secrets are shown in both cases.
-enum Submission {
-    Done(Receipt),
-    AwaitingApproval(ApiError),
-}
-
-impl Submission {
-    fn from_result(answer: Result<Receipt, CliError>) -> Result<Submission, CliError> {
-        match answer {
-            Ok(receipt) => Ok(Submission::Done(receipt)),
-            Err(CliError::Call(CallError::Failed(failure))) if failure.kind == ApiErrorKind::Waiting => {
-                Ok(Submission::AwaitingApproval(failure))
-            }
-            Err(error) => Err(error),
-        }
-    }
-
-    fn render(&self, what: &str, secrets: GeneratedSecrets<'_>) -> Result<CommandOutput, CliError> {
-        let (receipt, waits) = match self {
-            Submission::Done(receipt) => (Some(receipt), None),
-            Submission::AwaitingApproval(failure) => (None, Some(failure)),
-        };
-        let mut text = match (receipt, waits) {
-            (Some(receipt), _) => format!("{what} (svTRID {})\n", receipt.svtrid),
-            (None, waits) => {
-                waits.map_or_else(String::new, |failure| command_hint::complete(&format!("{failure}\n")))
-            }
-        };
-        if let Some(password) = secrets.password {
-            text.push_str(&format!("password, shown only now: {password}\n"));
-        }
-        if let Some(secret) = secrets.code_secret {
-            text.push_str(&format!("secret of one-time codes, shown only now: {secret}\n"));
-            text.push_str(&format!(
-                "Put it into an app for such codes, or ask for one: namingo-admin user totp {secret}\n"
-            ));
-        }
-        if let Some(directory) = secrets.directory {
-            text.push_str(&format!(
-                "{} holds the certificate and its key: give it to the person, and keep no copy\n",
-                directory.display()
-            ));
-        }
-        let answer = CommandOutput::new(&GeneratedSecrets { written: receipt, waits, ..secrets }, text)?;
-        Ok(if waits.is_some() { answer.awaiting_approval() } else { answer })
-    }
-}
-
 impl UserCommand {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         match self {
             UserCommand::Add(add) => add.run(target).await,
-            UserCommand::List { registrar } => {
-                let all = target.client()?.call(&ListUsers { registrar }).await?;
+            UserCommand::List(request) => {
+                let all = target.client()?.call(&request).await?;
                 let rows: Vec<_> = all.iter().map(row).collect();
                 CommandOutput::new(
                     &all,
                     columns(["USER", "ROLE", "PANEL", "CERTIFICATES", "UNTIL", "SINCE"], &rows),
                 )
             }
-            UserCommand::Show { name } => {
-                let reply = target.client()?.call(&ShowUser { name }).await?;
+            UserCommand::Show(request) => {
+                let reply = target.client()?.call(&request).await?;
                 CommandOutput::new(&reply, render(&reply))
             }
-            UserCommand::Update(UpdateArgs { name, role, until, no_end, language }) => {
-                let change = UpdateUser { name, role, until, no_end, language, ..UpdateUser::default() };
-                update(target, &change, "is changed").await
-            }
-            UserCommand::Remove { name } => {
-                let receipt = target.client()?.call(&RemoveUser { name: name.clone() }).await?;
-                CommandOutput::new(
-                    &receipt,
-                    format!("{name} may do nothing any more (svTRID {})", receipt.svtrid),
-                )
-            }
+            UserCommand::Update(request) => update(target, &request, "is changed").await,
+            UserCommand::Remove(request) => CommandOutput::receipt(
+                &target.client()?.call(&request).await?,
+                &format!("{} may do nothing any more", request.name),
+            ),
             UserCommand::Password { name, reset_totp, source } => {
                 let chosen = source.choose()?;
-                let codes = reset_totp.then(generate_totp_secret).transpose()?;
-                let change = SetUserCredentials {
-                    name,
-                    password: Some(chosen.password.clone()),
-                    code_secret: codes.as_ref().map(|secret| Secret::new(secret.to_base32())),
-                };
-                let submitted =
-                    Submission::from_result(target.client()?.call(&change).await.map_err(CliError::Call))?;
-                let secret = codes.map(|secret| secret.to_base32());
-                let password = chosen.generated.then(|| chosen.password.expose());
+                let totp = reset_totp.then(generate_totp_secret).transpose()?;
+                let request =
+                    SetUserCredentials { name, password: Some(chosen.password.clone()), code_secret: totp };
                 let secrets = GeneratedSecrets {
-                    password,
-                    code_secret: secret.as_deref(),
-                    ..GeneratedSecrets::default()
+                    totp_secret: request.code_secret.as_ref().map(Secret::expose),
+                    ..chosen.secrets()
                 };
-                submitted.render(&format!("{} has a new password", change.name), secrets)
+                let what = format!("{} has a new password", request.name);
+                Submission::from_result(target.client()?.call(&request).await)?.render(&what, secrets)
             }
             UserCommand::Totp { secret } => {
                 let since = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
@@ -327,42 +206,31 @@ impl UserCommand {
     }
 }
 
-async fn update(target: &TargetNode, change: &UpdateUser, what: &str) -> Result<CommandOutput, CliError> {
-    let receipt = target.client()?.call(change).await?;
-    CommandOutput::new(&receipt, format!("{} {what} (svTRID {})", change.name, receipt.svtrid))
+async fn update(target: &TargetNode, request: &UpdateUser, what: &str) -> Result<CommandOutput, CliError> {
+    CommandOutput::receipt(&target.client()?.call(request).await?, &format!("{} {what}", request.name))
 }
 
-fn generate_totp_secret() -> Result<TotpSecret, CliError> {
+fn generate_totp_secret() -> Result<Secret, CliError> {
     let mut bytes = [0; TOTP_SECRET_LEN];
     let filled = SystemRandom::new().fill(&mut bytes);
     filled.map_err(|_| CliError::Failed("the system's random source failed".into()))?;
-    Ok(TotpSecret::new(bytes))
+    Ok(Secret::new(TotpSecret::new(bytes).to_base32()))
 }
 
 impl AddArgs {
     async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
-        let access = if self.no_panel {
-            None
-        } else {
-            Some((self.source.choose()?, generate_totp_secret()?.to_base32()))
+        let chosen = (!self.no_panel).then(|| self.source.choose()).transpose()?;
+        let request = AddUser {
+            password: chosen.as_ref().map(|chosen| chosen.password.clone()),
+            code_secret: (!self.no_panel).then(generate_totp_secret).transpose()?,
+            ..self.request
         };
-        let add = AddUser {
-            name: self.name,
-            role: self.role,
-            registrar: self.registrar,
-            until: self.until,
-            language: self.language,
-            password: access.as_ref().map(|(chosen, _)| chosen.password.clone()),
-            code_secret: access.as_ref().map(|(_, secret)| Secret::new(secret.clone())),
-        };
-        let submitted = Submission::from_result(target.client()?.call(&add).await.map_err(CliError::Call))?;
-        let generated = access.as_ref().filter(|(chosen, _)| chosen.generated);
         let secrets = GeneratedSecrets {
-            password: generated.map(|(chosen, _)| chosen.password.expose()),
-            code_secret: access.as_ref().map(|(_, secret)| secret.as_str()),
-            ..GeneratedSecrets::default()
+            totp_secret: request.code_secret.as_ref().map(Secret::expose),
+            ..chosen.as_ref().map(NewPassword::secrets).unwrap_or_default()
         };
-        submitted.render(&format!("{} is added", add.name), secrets)
+        Submission::from_result(target.client()?.call(&request).await)?
+            .render(&format!("{} is added", request.name), secrets)
     }
 }
 

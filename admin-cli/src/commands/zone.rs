@@ -29,10 +29,7 @@ pub enum ZoneCommand {
     ///
     /// The file has a fixed order: the same serial gives the same file at every node.
     #[command(after_long_help = "Example:\n  namingo-admin zone export example > example.zone")]
-    Export {
-        /// The zone
-        zone: String,
-    },
+    Export(ExportZone),
     /// Confirm that the changes which a check stopped are correct, and publish them.
     ///
     /// This approves all changes in the registry until now.
@@ -94,10 +91,7 @@ pub enum ProviderCommand {
     Update(ProviderArgs),
     /// Remove a provider. Its key is refused from then on.
     #[command(after_long_help = "Example:\n  namingo-admin zone provider remove quay")]
-    Remove {
-        /// The provider
-        name: String,
-    },
+    Remove(RemoveProvider),
 }
 
 #[derive(Debug, Args)]
@@ -117,7 +111,10 @@ impl ZoneCommand {
         let client = target.client()?;
         match self {
             ZoneCommand::Status => status(&client).await,
-            ZoneCommand::Export { zone } => export(&client, zone).await,
+            ZoneCommand::Export(request) => {
+                client.stream(&request, output::data).await?;
+                Ok(CommandOutput::empty())
+            }
             ZoneCommand::Approve(decide) => {
                 decide.run(&client, PublicationDecision::Approve, "is published as it is").await
             }
@@ -237,11 +234,6 @@ fn write_advice(text: &mut String, zone: &ZoneView) {
     let _ = write!(text, "\n{name} is {}: {}\n", zone.state, command_hint::complete(&advice));
 }
 
-async fn export(client: &Client, zone: String) -> Result<CommandOutput, CliError> {
-    client.stream(&ExportZone { zone }, output::data).await?;
-    Ok(CommandOutput::empty())
-}
-
 impl ProviderArgs {
     fn servers(&self) -> Vec<ProviderServer> {
         let server = |behind_signer: bool| {
@@ -267,13 +259,10 @@ impl ProviderCommand {
                     format!("{} has these servers now (svTRID {})", change.name, receipt.svtrid),
                 )
             }
-            ProviderCommand::Remove { name } => {
-                let receipt = client.call(&RemoveProvider { name: name.clone() }).await?;
-                CommandOutput::new(
-                    &receipt,
-                    format!("{name} gets no zones any more (svTRID {})", receipt.svtrid),
-                )
-            }
+            ProviderCommand::Remove(request) => CommandOutput::receipt(
+                &client.call(&request).await?,
+                &format!("{} gets no zones any more", request.name),
+            ),
         }
     }
 }

@@ -1,14 +1,14 @@
 //! Gets a new password: from standard input, the terminal, the command line, or at random.
 
-use crate::output::result::CliError;
+use crate::output::{result::CliError, secrets::GeneratedSecrets};
 use clap::Args;
 use operations::Secret;
 use ring::rand::{SecureRandom, SystemRandom};
 use rustix::termios::{LocalModes, OptionalActions, Termios, tcgetattr, tcsetattr};
 use std::{
-    convert::Infallible,
     fs::{File, OpenOptions},
-    io::{self, BufRead, BufReader, Read, Write},
+    io,
+    io::{BufRead, BufReader, Read, Write},
     path::Path,
 };
 
@@ -26,13 +26,8 @@ pub struct PasswordArgs {
     password_prompt: bool,
 
     /// The password itself; other users of this machine can see it in the list of processes
-    #[arg(long, value_name = "PASSWORD", value_parser = secret)]
+    #[arg(long, value_name = "PASSWORD")]
     password: Option<Secret>,
-}
-
-/// Wraps an argument so that `Debug` doesn't show it.
-pub fn secret(text: &str) -> Result<Secret, Infallible> {
-    Ok(Secret::new(text.to_owned()))
 }
 
 /// The longest line to read as a password.
@@ -47,6 +42,16 @@ const GENERATED_LENGTH: usize = 16;
 pub struct NewPassword {
     pub password: Secret,
     pub generated: bool,
+}
+
+impl NewPassword {
+    /// What must be shown: the password, if it was generated.
+    pub fn secrets(&self) -> GeneratedSecrets<'_> {
+        GeneratedSecrets {
+            password: self.generated.then(|| self.password.expose()),
+            ..GeneratedSecrets::default()
+        }
+    }
 }
 
 impl PasswordArgs {

@@ -3,13 +3,15 @@
 
 pub(crate) mod columns;
 pub(crate) mod result;
+pub(crate) mod secrets;
 
 use registry::types::text::is_unprintable;
 use serde_json::Value;
 use std::{
     collections::BTreeSet,
     fmt::Write as _,
-    io::{self, IsTerminal, Write},
+    io,
+    io::{IsTerminal, Write},
     sync::atomic::{AtomicBool, Ordering},
     time::{Duration, Instant},
 };

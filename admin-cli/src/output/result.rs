@@ -3,7 +3,7 @@
 use crate::output;
 use admin::CallError;
 use backup::BackupError;
-use operations::{ApiError, ApiErrorKind};
+use operations::{ApiError, ApiErrorKind, Receipt};
 use serde::Serialize;
 use std::io;
 
@@ -31,6 +31,11 @@ impl CommandOutput {
             status,
             is_data: false,
         })
+    }
+
+    /// The output of a write: what was done, and its svTRID.
+    pub fn receipt(receipt: &Receipt, what: &str) -> Result<CommandOutput, CliError> {
+        CommandOutput::new(receipt, format!("{what} (svTRID {})", receipt.svtrid))
     }
 
     /// Output whose text is meant for a file, such as CSV, XML or TOML. It is not escaped, except at a terminal.

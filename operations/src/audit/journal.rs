@@ -1,6 +1,7 @@
 //! The outcome of a command, and the rows of the journal.
 
 use crate::{ApiError, ApiErrorKind, Context, DateTime, Query, Workflow, context::scan};
+use clap::Args;
 use registry::{
     Command, Outcome, SvTrid, Timestamp,
     audit::{
@@ -23,12 +24,14 @@ use tokio::sync::Semaphore;
 const DAY_MS: i64 = 86_400_000;
 
 /// Requests the outcome of a command by its svTRID.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct FindOutcome {
+    /// The svTRID that the error message gave
     pub svtrid: String,
-    /// The maximum age of the command. Older rows are not searched.
+    /// How old the command may be: a number of days, a date, or an instant as 2026-11-24T12:00:00Z
     #[serde(default)]
+    #[arg(long, value_name = "TIME", default_value = "7")]
     pub since: SearchStart,
 }
 
@@ -109,24 +112,35 @@ pub struct OutcomeView {
 }
 
 /// Searches the journal, newest rows first. An absent field matches everything.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SearchJournal {
-    /// How many rows, at most [`SearchJournal::ROWS_MAX`].
+    /// How many rows, at most 1000
+    #[arg(long, alias = "limit", value_name = "N", default_value_t = 20, value_parser = clap::value_parser!(u16).range(1..=1000))]
     pub rows: u16,
-    /// Only rows before this position: a log index, or [`JournalView::next`] of the previous page.
+    /// Only rows before this cursor: the end of the previous page, or a log index
     #[serde(default)]
+    #[arg(long, value_name = "CURSOR")]
     pub before: Option<JournalCursor>,
+    /// From this time on: a date or an instant
     #[serde(default)]
+    #[arg(long, value_name = "TIME")]
     pub since: Option<DateTime>,
+    /// Before this time
     #[serde(default)]
+    #[arg(long, value_name = "TIME")]
     pub until: Option<DateTime>,
-    /// Who did or approved it, by name.
+    /// Done or approved by this user
     #[serde(default)]
+    #[arg(long = "user", alias = "person", value_name = "NAME")]
     pub person: Option<String>,
+    /// About this object
     #[serde(default)]
+    #[arg(long, value_name = "NAME")]
     pub object: Option<String>,
+    /// Only this command, as the journal names it, such as `domain_update`
     #[serde(default)]
+    #[arg(long = "command", alias = "verb", value_name = "NAME")]
     pub verb: Option<String>,
 }
 
@@ -172,6 +186,12 @@ pub enum JournalCursor {
     Index(u64),
     /// A log index, optionally followed by a hyphen and a step.
     Text(String),
+}
+
+impl From<String> for JournalCursor {
+    fn from(text: String) -> JournalCursor {
+        JournalCursor::Text(text)
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

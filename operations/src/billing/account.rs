@@ -2,6 +2,7 @@
 
 use super::amount::{parse_amount, parse_currency};
 use crate::{ApiError, Context, Mutation, Prepared, Query, context::scan};
+use clap::Args;
 use registry::{
     Command, CommandField, Refusal,
     billing::{self, Money},
@@ -12,9 +13,10 @@ use serde::{Deserialize, Serialize};
 use storage::{Read, View};
 
 /// Lists all accounts, or those of one registrar.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ListAccounts {
+    /// Only this registrar's
     #[serde(default)]
     pub registrar: Option<String>,
 }
@@ -59,15 +61,20 @@ pub struct AccountView {
 }
 
 /// Opens an account, or changes its limits.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SetAccount {
+    /// The registrar, by clID
     pub registrar: String,
+    /// The currency, as EUR
     pub currency: String,
+    /// How far below zero purchases may take the balance
     #[serde(default)]
+    #[arg(long, value_name = "AMOUNT")]
     pub limit: Option<String>,
-    /// An empty text removes it.
+    /// Warn the registrar when its available credit falls to this amount; "" removes it
     #[serde(default)]
+    #[arg(long, value_name = "AMOUNT")]
     pub warn: Option<String>,
 }
 
@@ -83,13 +90,18 @@ impl Mutation for SetAccount {
 }
 
 /// A registrar's data for prices and invoices. An empty text clears a field.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SetBillingProfile {
+    /// The registrar, by clID
     pub registrar: String,
+    /// Its VAT number, with the country prefix; "" removes it
     #[serde(default)]
+    #[arg(long, value_name = "NUMBER")]
     pub vat_id: Option<String>,
+    /// Its price group; "" removes it
     #[serde(default)]
+    #[arg(long, value_name = "NAME")]
     pub group: Option<String>,
 }
 

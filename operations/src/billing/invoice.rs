@@ -1,6 +1,7 @@
 //! Runs the monthly invoicing, and returns invoices as documents.
 
 use crate::{ApiError, Context, Query, Workflow, context::scan, invoice_xml};
+use clap::Args;
 use registry::{
     Command, CommandField, Refusal, Reply,
     billing::{self, Currency, Decimal, ExchangeRates, Invoice, InvoiceNumber, Money},
@@ -14,16 +15,18 @@ use std::collections::BTreeMap;
 const PAGE: usize = 100;
 
 /// Issues the invoices and credit notes of a month.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct CloseMonth {
-    /// `2027-03`.
+    /// The month, as 2027-03
     pub month: String,
     /// What one unit of a currency costs in the seller's currency: `USD` → `0.9217`.
     #[serde(default)]
+    #[arg(skip)]
     pub rates: BTreeMap<String, String>,
-    /// Only tells what would be issued.
+    /// Only show what would be issued
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[arg(long)]
     pub dry_run: bool,
 }
 
@@ -63,14 +66,16 @@ pub struct MonthClosed {
 }
 
 /// Lists invoices, newest first.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ListInvoices {
-    /// Lists credit notes instead.
+    /// List credit notes instead of invoices
     #[serde(default)]
+    #[arg(long)]
     pub credit_notes: bool,
-    /// The last number of the previous page.
+    /// Only those before this number, such as the last of the previous page
     #[serde(default)]
+    #[arg(long, value_name = "NUMBER")]
     pub before: Option<String>,
 }
 
@@ -102,9 +107,10 @@ pub struct InvoiceView {
 }
 
 /// Requests one invoice as EN 16931 in UBL 2.1.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ShowInvoice {
+    /// Its number
     pub number: String,
 }
 

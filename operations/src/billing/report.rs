@@ -2,6 +2,7 @@
 
 use super::invoice::parse_month;
 use crate::{ApiError, Context, DateTime, Query, context::scan};
+use clap::Args;
 use registry::{
     Timestamp,
     audit::history::{self, field_text},
@@ -22,7 +23,7 @@ use storage::View;
 const VERSIONS_MAX: usize = 1000;
 
 /// What a report lists.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, clap::ValueEnum)]
 #[serde(rename_all = "snake_case")]
 pub enum ReportSubject {
     /// Uses and discounts of promotions, by registrar and day, and what was refunded of them.
@@ -38,11 +39,13 @@ pub enum ReportSubject {
 }
 
 /// Requests a report on a month.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ShowReport {
+    /// What it lists
+    #[arg(value_name = "SUBJECT")]
     pub on: ReportSubject,
-    /// `2027-03`.
+    /// The month, as 2027-03
     pub month: String,
 }
 

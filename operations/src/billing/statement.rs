@@ -2,6 +2,7 @@
 
 use super::{account::registrar_id, amount::parse_currency, manual_entry::parse_entry_key};
 use crate::{ApiError, Context, DateTime, Query, context::scan};
+use clap::Args;
 use registry::{
     audit::history::field_text,
     billing::{self, InvoiceFinder, entries},
@@ -13,13 +14,16 @@ use storage::View;
 const PAGE: usize = 500;
 
 /// Lists the entries of an account, newest first.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ShowStatement {
+    /// The registrar, by clID
     pub registrar: String,
+    /// The currency of the account
     pub currency: String,
     /// [`StatementPage::next`] of the previous page.
     #[serde(default)]
+    #[arg(skip)]
     pub from: Option<String>,
 }
 
@@ -63,6 +67,9 @@ pub struct EntryView {
     pub from: Option<DateTime>,
     pub until: Option<DateTime>,
     pub amount: String,
+    /// The currency of the amounts, such as `EUR`. Nodes of 0.2.0 leave it out.
+    #[serde(default)]
+    pub currency: String,
     pub balance: String,
     pub list_price: String,
     /// `price 3` (a row of the price list at that time, counted from 1), `promotion spring`, `token` or `gift`.
@@ -88,6 +95,7 @@ fn entry_view(
     let billing::PostedEntry { key, entry, row } = booked;
     let currency = entry.money.currency;
     Ok(EntryView {
+        currency: currency.as_str().to_owned(),
         entry: key.to_string(),
         at,
         kind: entry.kind.as_str().into(),

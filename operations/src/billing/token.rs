@@ -5,6 +5,7 @@ use crate::{
     ApiError, Context, DateTime, Mutation, Prepared, Query, Workflow, context::scan, password::random,
     tld::manage::find_tld,
 };
+use clap::Args;
 use registry::{
     Command, CommandField, Refusal, Reply,
     billing::{self, AllocationToken, Currency, Discount, Money, STANDARD, TokenHash, TokenTerms},
@@ -18,29 +19,46 @@ use storage::{Read, View};
 const ALPHABET: &[u8; 32] = b"abcdefghijkmnpqrstuvwxyz23456789";
 
 /// Generates allocation tokens with the same terms.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct CreateToken {
+    /// The TLD
+    #[arg(value_name = "TLD")]
     pub zone: String,
+    /// Labels that the token is for
     #[serde(default)]
+    #[arg(long = "label", value_name = "LABEL")]
     pub labels: Vec<String>,
+    /// Price classes that it is for [default: standard]
     #[serde(default)]
+    #[arg(long = "class", value_name = "CLASS")]
     pub classes: Vec<String>,
+    /// Registrars that may use it [default: all]
     #[serde(default)]
+    #[arg(long = "registrar", value_name = "CLID")]
     pub registrars: Vec<String>,
+    /// How often it can be used
+    #[arg(long, value_name = "N", default_value_t = 1)]
     pub uses: u32,
+    /// When the token becomes valid
     #[serde(default)]
+    #[arg(long, value_name = "TIME")]
     pub from: Option<DateTime>,
+    /// When the token expires
     #[serde(default)]
+    #[arg(long, value_name = "TIME")]
     pub until: Option<DateTime>,
-    /// Discount on the first year.
+    /// Percent off the first year
     #[serde(default)]
+    #[arg(long, value_name = "N")]
     pub percent: Option<u8>,
-    /// The price of the first year instead, in each currency, such as `5.00 EUR`.
+    /// The price of the first year in each currency, as "5.00 EUR"
     #[serde(default)]
+    #[arg(long = "price", value_name = "AMOUNT", conflicts_with = "percent")]
     pub prices: Vec<String>,
-    /// For transfers instead of registrations.
+    /// For transfers, not for registrations
     #[serde(default)]
+    #[arg(long)]
     pub for_transfer: bool,
 }
 
@@ -91,9 +109,11 @@ pub struct TokenCreated {
     pub svtrid: String,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ListTokens {
+    /// The TLD
+    #[arg(value_name = "TLD")]
     pub zone: String,
 }
 
@@ -129,9 +149,10 @@ pub struct TokenView {
     pub for_transfer: bool,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct RemoveToken {
+    /// The token's number
     pub id: u64,
 }
 

@@ -1,6 +1,7 @@
 //! Backups of the cluster.
 
 use crate::{ApiError, ApiErrorKind, Context, DateTime, Query, Workflow};
+use backup::BackupManifest;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -55,6 +56,18 @@ pub struct BackupView {
     pub octets: u64,
     /// The epochs of the sealing keys that it needs.
     pub keys: Vec<u32>,
+}
+
+impl From<&BackupManifest> for BackupView {
+    fn from(backup: &BackupManifest) -> BackupView {
+        BackupView {
+            index: backup.index,
+            time: DateTime(backup.at()),
+            digest: backup.digest.clone(),
+            octets: backup.bytes(),
+            keys: backup.keys.keys().copied().collect(),
+        }
+    }
 }
 
 fn unavailable(error: impl fmt::Display) -> ApiError {

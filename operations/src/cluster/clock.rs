@@ -1,6 +1,7 @@
 //! The registry's time, and the nodes' clocks.
 
 use crate::{ApiError, ApiErrorKind, Context, DateTime, Query, Workflow};
+use clap::Args;
 use registry::{
     Actor, Command, Outcome, Reply, TimeSpan, Timestamp, cluster::test_clock, engine::scheduler,
     tld::repository,
@@ -34,9 +35,11 @@ pub struct ClockView {
 }
 
 /// Moves a clock that stands still. The reply comes when every reachable node has run all tasks due until then.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct AdvanceClock {
+    /// How far: y, mo, w, d, h, m and s, for example 1y45d
+    #[arg(value_name = "TIME")]
     pub by: TimeSpan,
 }
 

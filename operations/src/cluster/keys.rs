@@ -3,6 +3,7 @@
 use crate::{
     ApiError, ApiErrorKind, Context, DateTime, Mutation, NodeKeys, Prepared, Query, Workflow, context::scan,
 };
+use clap::Args;
 use registry::{
     Command,
     crypto::keys::{self, EpochStage, KeyActivate, KeyEpoch, KeyFingerprint, KeyPropose},
@@ -101,10 +102,13 @@ pub struct KeyRotated {
 }
 
 /// Announces when an epoch's authInfo will be unset. After that, the epoch is retired.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct RetireKey {
+    /// The epoch's number
     pub epoch: u32,
+    /// When: a date, or an instant as 2027-03-01T12:00:00Z
+    #[arg(long, value_name = "TIME")]
     pub at: DateTime,
 }
 

@@ -1,6 +1,7 @@
 //! Adding and removing nodes.
 
 use crate::{ApiError, ApiErrorKind, Context, Workflow, certificate::parse_fingerprint};
+use clap::Args;
 use registry::{
     Command, CommandField, Refusal, Reply,
     cluster::node::{self, NodeRole},
@@ -48,15 +49,19 @@ pub struct NodeAllocated {
 }
 
 /// Removes a node from the cluster for good.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct RemoveNode {
+    /// The node
+    #[arg(value_name = "N")]
     pub id: u64,
-    /// Accepts that only one voter or an even number of voters is left.
+    /// Remove it even if that leaves one voter, or an even number of voters
     #[serde(default)]
+    #[arg(long = "yes")]
     pub accept: bool,
-    /// Only checks whether the node could be removed.
+    /// Only check whether the node could be removed
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[arg(long)]
     pub dry_run: bool,
 }
 

@@ -5,6 +5,7 @@ use crate::{
     operation::MutationReply,
     password::{no_keys, random},
 };
+use clap::Args;
 use registry::{
     Command, CommandField, Refusal, Reply, contact,
     crypto::seal::{SealError, Sealed},
@@ -22,9 +23,11 @@ use storage::View;
 const LIST_MAX: usize = 200;
 
 /// Lists the requests that wait for an answer, the most urgent first; with `all` those that have one, newest first.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct ListDisclosures {
+    /// List answered requests instead, newest first
+    #[arg(long = "answered")]
     pub all: bool,
 }
 
@@ -40,11 +43,14 @@ impl Query for ListDisclosures {
 }
 
 /// Shows a request. With a reason also who asks and why, and the data that was asked for; the journal keeps who read it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ShowDisclosure {
+    /// The number of the request
     pub number: u64,
+    /// Why you read personal data, kept in the journal. Without a reason, none is shown
     #[serde(default)]
+    #[arg(long, value_name = "TEXT")]
     pub reason: Option<String>,
 }
 
@@ -74,13 +80,23 @@ impl Workflow for ShowDisclosure {
 }
 
 /// Gives some of the data, or refuses all of it. Where two users decide, this is the first half.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ProposeDisclosure {
+    /// The number of the request
     pub number: u64,
-    /// `name`, `address`, `email`, `phone`; empty: refuse.
+    /// The fields to disclose: `name`, `address`, `email`, `phone`. An empty list rejects the request.
+    #[arg(
+        long,
+        alias = "give",
+        value_name = "FIELDS",
+        required = true,
+        value_delimiter = ',',
+        help = "The fields to disclose: name, address, email, phone"
+    )]
     pub fields: Vec<String>,
-    /// The requester reads it.
+    /// The reason; the requester reads it
+    #[arg(long, value_name = "TEXT")]
     pub reason: String,
 }
 
@@ -122,11 +138,13 @@ impl Mutation for ProposeDisclosure {
 }
 
 /// Agrees with another user's proposal.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ApproveDisclosure {
+    /// The number of the request
     pub number: u64,
-    /// [`DisclosureView::proposal`] of what this user has read.
+    /// The proposal that you have read, as `disclosure show` names it
+    #[arg(long, value_name = "ID")]
     pub proposal: i64,
 }
 

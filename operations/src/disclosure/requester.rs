@@ -2,6 +2,7 @@
 
 use super::request::seal_error;
 use crate::{ApiError, Context, DateTime, Mutation, Prepared, Query, Secret, password::random};
+use clap::Args;
 use registry::{
     Command, auth,
     disclosure::{self, DisclosureApplication},
@@ -11,19 +12,28 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 
 /// Opens an account for an authority, a CSIRT, or a provider of dispute resolution.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct OpenRequesterAccount {
+    /// The name of the account: 2 to 32 lower-case letters, digits and hyphens
     pub name: String,
-    /// `authority`, `csirt` or `dispute`.
+    /// The kind of requester: authority, csirt or dispute. The TLD's policy says which data each kind can get
+    #[arg(long, value_parser = ["authority", "csirt", "dispute"])]
     pub kind: String,
+    /// The public body or company
+    #[arg(long, value_name = "NAME")]
     pub organisation: String,
-    /// Who is responsible for the account there.
+    /// Who is responsible for the account
+    #[arg(long, value_name = "NAME")]
     pub person: String,
+    /// The e-mail address to notify of decisions
+    #[arg(long, value_name = "ADDRESS")]
     pub email: String,
     /// The bearer token that the account sends with each request.
+    #[arg(skip)]
     pub token: Secret,
-    /// How staff checked who that is.
+    /// How you verified the applicant, kept in the journal
+    #[arg(long, value_name = "TEXT")]
     pub reason: String,
 }
 
@@ -59,11 +69,15 @@ impl Mutation for OpenRequesterAccount {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SetRequesterToken {
+    /// The name of the account
     pub name: String,
+    #[arg(skip)]
     pub token: Secret,
+    /// The reason, kept in the journal
+    #[arg(long, value_name = "TEXT")]
     pub reason: String,
 }
 
@@ -75,10 +89,13 @@ impl Mutation for SetRequesterToken {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct CloseRequesterAccount {
+    /// The name of the account
     pub name: String,
+    /// The reason, kept in the journal
+    #[arg(long, value_name = "TEXT")]
     pub reason: String,
 }
 

@@ -8,6 +8,7 @@ use crate::{
     ApiError, ContactLink, Context, DateTime, DsRecord, Mutation, Prepared, Secret, Submitted,
     operation::MutationReply,
 };
+use clap::Args;
 use registry::{
     Command, Reply,
     domain::{self, Period, PeriodUnit},
@@ -15,32 +16,44 @@ use registry::{
 use serde::{Deserialize, Serialize};
 
 /// Registers a domain for a registrar. The name may be reserved.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct CreateDomain {
+    /// The domain
     pub name: String,
-    /// The registrar that will sponsor it, by clID.
+    /// The registrar that will sponsor it, by clID
+    #[arg(long = "registrar", value_name = "CLID")]
     pub sponsor: String,
-    /// 1 to 10.
+    /// For how many years, 1 to 10 [default: 1]
     #[serde(default)]
+    #[arg(long, value_name = "N")]
     pub years: Option<u16>,
+    /// The registrant, by contact handle
     #[serde(default)]
+    #[arg(long, value_name = "HANDLE")]
     pub registrant: Option<String>,
     #[serde(default)]
+    #[arg(skip)]
     pub contacts: Vec<ContactLink>,
-    /// In a TLD without host objects, addresses may follow the name: `NAME,ADDRESS,ADDRESS`.
+    /// Name servers. In a TLD without host objects as NAME,ADDRESS,ADDRESS
     #[serde(default)]
+    #[arg(long = "ns", value_name = "HOST")]
     pub name_servers: Vec<String>,
+    /// DS records; on the command line as in a zone file, in quotes: "12345 13 2 49FD…"
     #[serde(default)]
+    #[arg(long, value_name = "RECORD")]
     pub ds: Vec<DsRecord>,
-    /// `None`: unset, which prevents transfers (RFC 9154).
+    /// The authorization information [default: unset, so that it can't be transferred]
     #[serde(default)]
+    #[arg(long, value_name = "TEXT")]
     pub authinfo: Option<Secret>,
     /// Whether the sponsor pays nothing. This needs a reason.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[arg(skip)]
     pub free: bool,
-    /// For the journal and the registrar; may be empty.
+    /// The reason, kept in the journal and sent to the registrar
     #[serde(default)]
+    #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     pub reason: String,
 }
 

@@ -1,6 +1,7 @@
 //! Lists and counts domains, page by page.
 
 use crate::{ApiError, Context, DateTime, Query, context::scan};
+use clap::Args;
 use registry::view::{self, ViewCache};
 use serde::{Deserialize, Serialize};
 
@@ -8,22 +9,33 @@ use serde::{Deserialize, Serialize};
 const PAGE: u16 = 100;
 
 /// The filter criteria. An absent field matches everything.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct DomainCriteria {
     /// Part of the name. With a `*` at the end, the beginning of the name.
+    #[arg(skip)]
     pub name: Option<String>,
+    /// In this TLD
+    #[arg(long = "tld", alias = "zone", value_name = "TLD")]
     pub zone: Option<String>,
-    /// The clID of the sponsor.
+    /// Of this registrar, by clID
+    #[arg(long, value_name = "CLID")]
     pub registrar: Option<String>,
-    /// An EPP status, such as `serverHold` or `redemptionPeriod`.
+    /// With this status: serverHold, clientTransferProhibited, inactive, redemptionPeriod and the like. Of several with
+    /// commas between them, any one
+    #[arg(long, value_name = "STATUS")]
     pub status: Option<String>,
-    /// The earliest expiry, inclusive.
+    /// That expire on this day or later
+    #[arg(long, value_name = "DAY")]
     pub expires_from: Option<DateTime>,
-    /// The latest expiry, exclusive.
+    /// That expire before this day
+    #[arg(long, value_name = "DAY")]
     pub expires_before: Option<DateTime>,
+    /// With this name server
+    #[arg(long = "ns", value_name = "HOST")]
     pub name_server: Option<String>,
-    /// The handle of a contact, in any role.
+    /// With this contact in any role, by handle
+    #[arg(long, value_name = "HANDLE")]
     pub contact: Option<String>,
 }
 

@@ -2,6 +2,7 @@
 
 use super::lifecycle::lifecycle_view;
 use crate::{ApiError, ContactLink, Context, DateTime, DsRecord, LifecycleView, Query, ReservationKind};
+use clap::Args;
 use registry::{
     Actor, DomainName, Refusal,
     domain::{HostAttribute, info},
@@ -12,9 +13,10 @@ use registry::{
 use serde::{Deserialize, Serialize};
 use storage::View;
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ShowDomain {
+    /// The domain
     pub name: String,
 }
 

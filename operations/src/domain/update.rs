@@ -10,6 +10,7 @@ use crate::{
     operation::MutationReply,
     password::{no_keys, random},
 };
+use clap::Args;
 use registry::{
     Command, CommandField,
     crypto::seal,
@@ -20,22 +21,42 @@ use serde::{Deserialize, Serialize};
 use storage::View;
 
 /// Sets and removes server statuses, and changes anything that the sponsor could change.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
+#[command(group = clap::ArgGroup::new("change").required(true).multiple(true))]
 pub struct UpdateDomain {
+    /// The domain
     pub name: String,
-    /// EPP words, such as `serverHold`.
+    /// Statuses to set: serverHold, serverRenewProhibited and the like
+    #[arg(long, value_name = "STATUS", group = "change")]
     pub add: Vec<String>,
+    /// Statuses to remove
+    #[arg(long, value_name = "STATUS", group = "change")]
     pub remove: Vec<String>,
-    /// As in [`CreateDomain`](crate::CreateDomain).
+    /// Name servers to add. In a TLD without host objects as NAME,ADDRESS,ADDRESS
+    #[arg(long = "add-ns", value_name = "HOST", group = "change")]
     pub add_name_servers: Vec<String>,
+    /// Name servers to remove
+    #[arg(long = "remove-ns", value_name = "HOST", group = "change")]
     pub remove_name_servers: Vec<String>,
+    /// DS records to add; on the command line in quotes: "12345 13 2 49FD…"
+    #[arg(long, value_name = "RECORD", group = "change")]
     pub add_ds: Vec<DsRecord>,
+    /// DS records to remove
+    #[arg(long, value_name = "RECORD", group = "change")]
     pub remove_ds: Vec<DsRecord>,
-    /// An empty handle removes the registrant.
+    /// The new registrant, by contact handle; "" for none
+    #[arg(long, value_name = "HANDLE", group = "change")]
     pub registrant: Option<String>,
+    /// Contacts to add; on the command line as tech=sh8013
+    #[arg(long = "add-contact", value_name = "TYPE=HANDLE", group = "change")]
     pub add_contacts: Vec<ContactLink>,
+    /// Contacts to remove
+    #[arg(long = "remove-contact", value_name = "TYPE=HANDLE", group = "change")]
     pub remove_contacts: Vec<ContactLink>,
+    /// The reason, kept in the journal and sent to the registrar. For a dispute, begin with "URS NUMBER" or "UDRP
+    /// NUMBER"
+    #[arg(long, value_name = "TEXT")]
     pub reason: String,
 }
 
@@ -48,10 +69,14 @@ impl Mutation for UpdateDomain {
 }
 
 /// Deletes a domain as its sponsor would, but ignores the clients' prohibitions.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct DeleteDomain {
+    /// The domain
     pub name: String,
+    /// The reason, kept in the journal and sent to the registrar. For a dispute, begin with "URS NUMBER" or "UDRP
+    /// NUMBER"
+    #[arg(long, value_name = "TEXT")]
     pub reason: String,
 }
 
@@ -63,16 +88,20 @@ impl Mutation for DeleteDomain {
 }
 
 /// Renews a domain. Its sponsor pays.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct RenewDomain {
+    /// The domain
     pub name: String,
-    /// The default is one year.
+    /// For how many years [default: 1]
     #[serde(default)]
+    #[arg(long, value_name = "N")]
     pub years: Option<u16>,
     /// Whether the sponsor pays nothing.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[arg(skip)]
     pub free: bool,
+    #[arg(skip)]
     pub reason: String,
 }
 
@@ -93,13 +122,16 @@ impl RenewDomain {
 }
 
 /// Restores a deleted domain at once. The reason also serves as the restore report.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct RestoreDomain {
+    /// The domain
     pub name: String,
     /// Whether the sponsor pays nothing.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[arg(skip)]
     pub free: bool,
+    #[arg(skip)]
     pub reason: String,
 }
 
@@ -134,12 +166,17 @@ impl RestoreDomain {
 }
 
 /// Approves or rejects a pending transfer instead of the sponsor.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct DecideTransfer {
+    /// The domain
     pub name: String,
-    /// `false`: the transfer is rejected.
+    /// Transfer the domain to the registrar that requested it. Otherwise the transfer is rejected
+    #[arg(long)]
     pub approve: bool,
+    /// The reason, kept in the journal and sent to the registrar. For a dispute, begin with "URS NUMBER" or "UDRP
+    /// NUMBER"
+    #[arg(long, value_name = "TEXT")]
     pub reason: String,
 }
 
@@ -155,12 +192,17 @@ pub(super) fn transfer_command(name: String, op: TransferOp, proof: AuthProof) -
 }
 
 /// Moves a domain to another registrar, in any state. This adds no year and costs nothing.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct MoveDomain {
+    /// The domain
     pub name: String,
-    /// The clID of the new sponsor.
+    /// The registrar that will sponsor it, by clID
+    #[arg(long, value_name = "CLID")]
     pub to: String,
+    /// The reason, kept in the journal and sent to the registrar. For a dispute, begin with "URS NUMBER" or "UDRP
+    /// NUMBER"
+    #[arg(long, value_name = "TEXT")]
     pub reason: String,
 }
 
@@ -172,11 +214,16 @@ impl Mutation for MoveDomain {
 }
 
 /// Moves a domain to a price class that costs its sponsor no more than the present one.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SetPriceClass {
+    /// The domain
     pub name: String,
+    /// A class of the TLD's price list, such as standard
+    #[arg(long = "to", value_name = "CLASS")]
     pub class: String,
+    /// The reason, kept in the journal and sent to the registrar
+    #[arg(long, value_name = "TEXT")]
     pub reason: String,
 }
 

@@ -5,6 +5,7 @@ use crate::{
     ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, Submitted, Workflow,
     operation::MutationReply, tld::manage::find_tld,
 };
+use clap::Args;
 use escrow::{ObjectRecord, RecordMeta, RecordTime};
 use registry::{
     Command, DomainName, Freshness, Outcome, Reply, engine::tables::TLD, import, types::dnssec::hex,
@@ -120,9 +121,12 @@ pub struct BatchImported {
 }
 
 /// Closes an import.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FinishImport {
+    /// The number of the import
     pub import: u64,
+    /// The reason, kept in the journal
+    #[arg(long, value_name = "TEXT")]
     pub reason: String,
 }
 

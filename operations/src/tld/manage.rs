@@ -4,6 +4,7 @@ use crate::{
     ApiError, ContactType, Context, DateTime, Mutation, Prepared, Query, Receipt, Workflow, context::scan,
     migration::dry_run::adoption_hint,
 };
+use clap::Args;
 use registry::{
     Command, CommandField, DomainName, Refusal,
     tld::{self, Tld},
@@ -124,9 +125,11 @@ impl Query for ListTlds {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ShowTld {
+    /// The TLD
+    #[arg(value_name = "TLD")]
     pub name: String,
 }
 

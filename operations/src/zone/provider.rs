@@ -5,6 +5,7 @@ use crate::{
     password::{no_keys, random},
 };
 use base64::{Engine, prelude::BASE64_STANDARD};
+use clap::Args;
 use registry::{
     Command,
     zone::{self, ProviderSet, Secondary, TSIG_SECRET_LEN},
@@ -79,9 +80,10 @@ impl Mutation for UpdateProvider {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct RemoveProvider {
+    /// The provider
     pub name: String,
 }
 

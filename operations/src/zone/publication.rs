@@ -5,6 +5,7 @@ use crate::{
     tld::manage::find_tld,
 };
 use bytes::Bytes;
+use clap::Args;
 use registry::{
     Command, DomainName,
     zone::{self, PublicationHold, PublishedZone},
@@ -130,9 +131,10 @@ pub enum PublicationDecision {
 }
 
 /// Requests the zone in service as a file. The response is text of any length.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ExportZone {
+    /// The zone
     pub zone: String,
 }
 

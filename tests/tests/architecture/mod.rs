@@ -56,7 +56,7 @@ const MAY_USE: [(&str, &[&str]); 23] = [
     ("dns", &["net", "registry", "storage"]),
     ("backup", &["cluster", "migrate", "raft", "registry", "storage"]),
     ("panel", &["activity", "mail", "net", "operations", "registry", "storage", "table"]),
-    ("operations", &["activity", "cluster", "escrow", "net", "registry", "storage", "table"]),
+    ("operations", &["activity", "backup", "cluster", "escrow", "net", "registry", "storage", "table"]),
     ("admin", &["cluster", "escrow", "net", "operations", "registry", "storage"]),
     ("table", &[]),
     ("escrow", &["table"]),

@@ -15,7 +15,7 @@ use admin::Client;
 use clap::{Args, Subcommand};
 use operations::{
     DateTime, EntryView, InvoiceView, ListAccounts, ListInvoices, PostEntry, PostPayment, SetAccount,
-    SetBillingProfile, ShowInvoice, ShowStatement,
+    SetBillingProfile, ShowInvoice, ShowReport, ShowStatement,
 };
 use seller::SellerArgs;
 use std::path::PathBuf;
@@ -26,17 +26,14 @@ pub enum BillingCommand {
     #[command(
         after_long_help = "Examples:\n  namingo-admin billing accounts\n  namingo-admin billing accounts alpha"
     )]
-    Accounts {
-        /// Only this registrar's
-        registrar: Option<String>,
-    },
+    Accounts(ListAccounts),
     /// Open an account, or change its credit limit and the threshold of its warning.
     ///
     /// A registrar pays in the first currency of a TLD in which it has an account.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin billing account alpha EUR\n  \
         namingo-admin billing account alpha EUR --limit 500.00 --warn 100.00")]
-    Account(AccountArgs),
+    Account(SetAccount),
     /// Set a registrar's price group and VAT number.
     ///
     /// An invoice waits if the VAT number lacks the prefix or the form of the registrar's country. The registry does not
@@ -45,7 +42,7 @@ pub enum BillingCommand {
         after_long_help = "Example:\n  namingo-admin billing profile alpha --vat-id NL001234567B01 --group volume"
     )]
     #[command(alias = "billing")]
-    Profile(ProfileArgs),
+    Profile(SetBillingProfile),
     /// Post a payment. Each bank reference is posted only once.
     ///
     /// Use a negative amount for a payment that the bank reversed. A file is CSV or .xlsx with the columns
@@ -74,12 +71,7 @@ pub enum BillingCommand {
     /// see the list as it was, run `tld export TLD --at TIME` with the time of the entry. For a transfer, use the time
     /// of its request.
     #[command(after_long_help = "Example:\n  namingo-admin billing statement alpha EUR > alpha.csv")]
-    Statement {
-        /// The registrar
-        registrar: String,
-        /// The currency of the account
-        currency: String,
-    },
+    Statement(ShowStatement),
     /// Show or change the seller's details for invoices.
     ///
     /// Only what you give changes. The first time, give at least the name and the address.
@@ -102,20 +94,10 @@ pub enum BillingCommand {
     #[command(
         after_long_help = "Examples:\n  namingo-admin billing invoices\n  namingo-admin billing invoices --credit-notes"
     )]
-    Invoices {
-        /// Credit notes in place of invoices
-        #[arg(long)]
-        credit_notes: bool,
-        /// Those before this number
-        #[arg(long, value_name = "NUMBER")]
-        before: Option<String>,
-    },
+    Invoices(ListInvoices),
     /// One invoice or credit note as XML (EN 16931, UBL 2.1).
     #[command(after_long_help = "Example:\n  namingo-admin billing invoice 2027-000123 > 2027-000123.xml")]
-    Invoice {
-        /// Its number
-        number: String,
-    },
+    Invoice(ShowInvoice),
     /// Recalculate the ledger from the journal, and report any differences.
     ///
     /// For a month, it also compares each account's balance and entries with the invoices, and lists anything unusual.
@@ -128,33 +110,7 @@ pub enum BillingCommand {
     #[command(
         after_long_help = "Example:\n  namingo-admin billing report promotions 2027-03 > promotions.csv"
     )]
-    Report(month_end::ReportArgs),
-}
-
-#[derive(Debug, Args)]
-pub struct AccountArgs {
-    /// The registrar
-    registrar: String,
-    /// The currency, as EUR
-    currency: String,
-    /// How far below zero purchases may take the balance
-    #[arg(long, value_name = "AMOUNT")]
-    limit: Option<String>,
-    /// Warn the registrar when its available credit falls to this amount; "" removes it
-    #[arg(long, value_name = "AMOUNT")]
-    warn: Option<String>,
-}
-
-#[derive(Debug, Args)]
-pub struct ProfileArgs {
-    /// The registrar
-    registrar: String,
-    /// Its VAT number, with the country prefix; "" removes it
-    #[arg(long, value_name = "NUMBER")]
-    vat_id: Option<String>,
-    /// Its price group; "" removes it
-    #[arg(long, value_name = "NAME")]
-    group: Option<String>,
+    Report(ShowReport),
 }
 
 #[derive(Debug, Args)]
@@ -197,43 +153,35 @@ impl BillingCommand {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         let client = target.client()?;
         match self {
-            BillingCommand::Accounts { registrar } => list_accounts(&client, registrar).await,
-            BillingCommand::Account(AccountArgs { registrar, currency, limit, warn }) => {
-                let set = SetAccount { registrar, currency, limit, warn };
-                let receipt = client.call(&set).await?;
-                let text = format!(
-                    "{} has an account in {} (svTRID {})",
-                    set.registrar, set.currency, receipt.svtrid
-                );
-                CommandOutput::new(&receipt, text)
-            }
-            BillingCommand::Profile(ProfileArgs { registrar, vat_id, group }) => {
-                let receipt = client.call(&SetBillingProfile { registrar, vat_id, group }).await?;
-                CommandOutput::new(&receipt, format!("changed (svTRID {})", receipt.svtrid))
+            BillingCommand::Accounts(request) => list_accounts(&client, &request).await,
+            BillingCommand::Account(request) => CommandOutput::receipt(
+                &client.call(&request).await?,
+                &format!("{} has an account in {}", request.registrar, request.currency),
+            ),
+            BillingCommand::Profile(request) => {
+                CommandOutput::receipt(&client.call(&request).await?, "changed")
             }
             BillingCommand::Pay(payment) => payment.run(&client).await,
             BillingCommand::Adjust(adjustment) => adjustment.run(&client).await,
-            BillingCommand::Statement { registrar, currency } => {
-                statement(&client, registrar, currency).await
-            }
+            BillingCommand::Statement(request) => statement(&client, request).await,
             BillingCommand::Seller(seller) => seller.run(&client).await,
             BillingCommand::Close(close) => close.run(&client).await,
-            BillingCommand::Invoices { credit_notes, before } => {
-                let all = client.call(&ListInvoices { credit_notes, before }).await?;
-                CommandOutput::new(&all, render_invoices(&all))
+            BillingCommand::Invoices(request) => {
+                let reply = client.call(&request).await?;
+                CommandOutput::new(&reply, render_invoices(&reply))
             }
-            BillingCommand::Invoice { number } => {
-                let found = client.call(&ShowInvoice { number }).await?;
+            BillingCommand::Invoice(request) => {
+                let found = client.call(&request).await?;
                 CommandOutput::data(&found, found.xml.clone())
             }
             BillingCommand::Reconcile(check) => check.run(&client).await,
-            BillingCommand::Report(report) => report.run(&client).await,
+            BillingCommand::Report(request) => month_end::report(&client, &request).await,
         }
     }
 }
 
-async fn list_accounts(client: &Client, registrar: Option<String>) -> Result<CommandOutput, CliError> {
-    let all = client.call(&ListAccounts { registrar }).await?;
+async fn list_accounts(client: &Client, request: &ListAccounts) -> Result<CommandOutput, CliError> {
+    let all = client.call(request).await?;
     let rows: Vec<_> = all
         .iter()
         .map(|a| {
@@ -318,23 +266,21 @@ impl PayArgs {
     }
 }
 
-async fn statement(client: &Client, registrar: String, currency: String) -> Result<CommandOutput, CliError> {
+async fn statement(client: &Client, mut request: ShowStatement) -> Result<CommandOutput, CliError> {
     let mut all: Vec<EntryView> = Vec::new();
-    let mut from = None;
     loop {
-        let (registrar, currency) = (registrar.clone(), currency.clone());
-        let page = client.call(&ShowStatement { registrar, currency, from }).await?;
+        let page = client.call(&request).await?;
         all.extend(page.entries);
-        from = page.next;
-        if from.is_none() {
+        request.from = page.next;
+        if request.from.is_none() {
             break;
         }
     }
     let heading = "entry,at,account,currency,kind,object,years,from,until,amount,balance,price rule,list price,charge,\
                    reference,invoice,reason,svTRID\n";
-    let text = all
-        .iter()
-        .fold(heading.to_owned(), |text, entry| text + &statement_line(&registrar, &currency, entry));
+    let text = all.iter().fold(heading.to_owned(), |text, entry| {
+        text + &statement_line(&request.registrar, &request.currency, entry)
+    });
     CommandOutput::data(&all, text)
 }
 

@@ -8,21 +8,18 @@ use crate::{
     },
 };
 use admin::Client;
-use clap::{Args, ValueEnum};
+use clap::Args;
 use cluster::command_hint;
-use operations::{CloseMonth, MonthReconciled, ReconcileLedger, ReconcileMonth, ReportSubject, ShowReport};
+use operations::{CloseMonth, MonthReconciled, ReconcileLedger, ReconcileMonth, ShowReport};
 use std::fmt::Write;
 
 #[derive(Debug, Args)]
 pub struct CloseArgs {
-    /// The month, as 2027-03
-    month: String,
+    #[command(flatten)]
+    request: CloseMonth,
     /// What one unit of a currency costs in the seller's currency, as USD=0.9217
     #[arg(long, value_name = "CURRENCY=RATE")]
     rate: Vec<String>,
-    /// Only print what would be issued
-    #[arg(long)]
-    dry_run: bool,
 }
 
 #[derive(Debug, Args)]
@@ -31,42 +28,21 @@ pub struct ReconcileArgs {
     month: Option<String>,
 }
 
-#[derive(Debug, Args)]
-pub struct ReportArgs {
-    /// What it lists
-    on: ReportKind,
-    /// The month, as 2027-03
-    month: String,
-}
-
-#[derive(Clone, Copy, Debug, ValueEnum)]
-enum ReportKind {
-    /// Uses, discounts and refunds, by registrar and day
-    Promotions,
-    /// Tokens that were made or used
-    Tokens,
-    /// Early access fees
-    EarlyAccess,
-    /// Names with a price class
-    Premium,
-    /// Special prices of registrars and groups, next to the list prices
-    OwnPrices,
-}
-
 impl CloseArgs {
     pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
         let rate =
             |text: &String| text.split_once('=').map(|(code, rate)| (code.to_owned(), rate.to_owned()));
         let form = || CliError::Usage("a rate is written as USD=0.9217".into());
         let rates = self.rate.iter().map(rate).collect::<Option<_>>().ok_or_else(form)?;
-        let closed = client.call(&CloseMonth { month: self.month, rates, dry_run: self.dry_run }).await?;
+        let request = CloseMonth { rates, ..self.request };
+        let closed = client.call(&request).await?;
         let waiting: String = closed.held.iter().map(|of| format!("needs attention: {of}\n")).collect();
         let complete = closed.held.is_empty();
         let issued = if closed.invoices.is_empty() {
             command_hint::complete(
                 "No new invoices. `namingo-admin billing invoices` lists the earlier ones.\n",
             )
-        } else if self.dry_run {
+        } else if request.dry_run {
             render_invoices(&closed.invoices)
                 + "This is a draft. Nothing was issued, and the numbers can still change.\n"
         } else {
@@ -117,19 +93,10 @@ fn render(report: &MonthReconciled) -> String {
     text
 }
 
-impl ReportArgs {
-    pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
-        let on = match self.on {
-            ReportKind::Promotions => ReportSubject::Promotions,
-            ReportKind::Tokens => ReportSubject::Tokens,
-            ReportKind::EarlyAccess => ReportSubject::EarlyAccess,
-            ReportKind::Premium => ReportSubject::Premium,
-            ReportKind::OwnPrices => ReportSubject::OwnPrices,
-        };
-        let report = client.call(&ShowReport { on, month: self.month }).await?;
-        let line =
-            |cells: &Vec<String>| table::line(cells.iter().map(|text| table::CsvCell::number_or_text(text)));
-        let text: String = std::iter::once(&report.heading).chain(&report.rows).map(line).collect();
-        CommandOutput::data(&report, text)
-    }
+pub async fn report(client: &Client, request: &ShowReport) -> Result<CommandOutput, CliError> {
+    let report = client.call(request).await?;
+    let line =
+        |cells: &Vec<String>| table::line(cells.iter().map(|text| table::CsvCell::number_or_text(text)));
+    let text: String = std::iter::once(&report.heading).chain(&report.rows).map(line).collect();
+    CommandOutput::data(&report, text)
 }

@@ -58,19 +58,6 @@ pub struct AddNodeArgs {
 }
 
 #[derive(Debug, Args)]
-pub struct RemoveNodeArgs {
-    /// The node
-    #[arg(value_name = "N")]
-    id: u64,
-    /// Remove it even if that leaves one voter, or an even number of voters
-    #[arg(long)]
-    yes: bool,
-    /// Only check whether the node could be removed
-    #[arg(long)]
-    dry_run: bool,
-}
-
-#[derive(Debug, Args)]
 pub struct RenewCertificateArgs {
     /// The node
     #[arg(value_name = "N")]
@@ -179,20 +166,18 @@ pub async fn call_any_node<O: Operation>(
     ))
 }
 
-impl RemoveNodeArgs {
-    pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
-        let RemoveNodeArgs { id, yes, dry_run } = self;
-        let removed = target.client()?.call(&RemoveNode { id, accept: yes, dry_run }).await?;
-        let voters = removed.voters.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
-        let text = match dry_run {
-            true => {
-                format!("node {id} can be removed; nodes that would vote: {voters}. Nothing was changed.")
-            }
-            false => format!(
-                "node {id} is removed for ever; nodes that vote now: {voters}\n\
+pub async fn remove(target: &TargetNode, request: &RemoveNode) -> Result<CommandOutput, CliError> {
+    let RemoveNode { id, dry_run, .. } = *request;
+    let removed = target.client()?.call(request).await?;
+    let voters = removed.voters.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
+    let text = match dry_run {
+        true => {
+            format!("node {id} can be removed; nodes that would vote: {voters}. Nothing was changed.")
+        }
+        false => format!(
+            "node {id} is removed for ever; nodes that vote now: {voters}\n\
                  Delete [node.{id}] from the configuration file, or give it to a new node with `cluster replace-node`."
-            ),
-        };
-        CommandOutput::new(&removed, text)
-    }
+        ),
+    };
+    CommandOutput::new(&removed, text)
 }

@@ -15,7 +15,7 @@ use crate::{
 use clap::Subcommand;
 use cluster::{ClusterFile, command_hint};
 use operations::{
-    ClusterStatus, CompareDigests, DigestReport, MemberDigest, MemberStatus, ShowClusterStatus,
+    ClusterStatus, CompareDigests, DigestReport, MemberDigest, MemberStatus, RemoveNode, ShowClusterStatus,
     TransferLeader,
 };
 use recover::RecoverArgs;
@@ -81,7 +81,7 @@ pub enum ClusterCommand {
     #[command(after_long_help = "Examples:\n  \
         namingo-admin cluster remove-node 4\n  \
         namingo-admin --node 1 cluster remove-node 2 --yes")]
-    RemoveNode(membership::RemoveNodeArgs),
+    RemoveNode(RemoveNode),
     /// Replace a node with a new one that has the same role, addresses and settings.
     ///
     /// Run this on the machine with the certificate authority (data_dir/ca). It moves leadership away if needed, removes
@@ -141,7 +141,7 @@ impl ClusterCommand {
                 CommandOutput::new(&status, render_status(&status))
             }
             ClusterCommand::AddNode(add) => add.run(target).await,
-            ClusterCommand::RemoveNode(remove) => remove.run(target).await,
+            ClusterCommand::RemoveNode(request) => membership::remove(target, &request).await,
             ClusterCommand::ReplaceNode(replace) => replace.run(target).await,
             ClusterCommand::RenewCertificate(renew) => renew.run(target).await,
             ClusterCommand::Recover(recover) => recover.run().await,

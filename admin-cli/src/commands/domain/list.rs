@@ -6,37 +6,8 @@ use crate::output::{
 };
 use admin::Client;
 use clap::Args;
-use operations::{
-    CountDomains, DateTime, DomainCriteria, DomainListItem, DomainListPage, DomainsCounted, ListDomains,
-};
+use operations::{CountDomains, DomainCriteria, DomainListItem, DomainListPage, DomainsCounted, ListDomains};
 use std::fmt::Write;
-
-/// What the domains have in common.
-#[derive(Debug, Args)]
-pub struct FilterArgs {
-    /// In this TLD
-    #[arg(long = "tld", alias = "zone", value_name = "TLD")]
-    zone: Option<String>,
-    /// Of this registrar, by clID
-    #[arg(long, value_name = "CLID")]
-    registrar: Option<String>,
-    /// With this status: serverHold, clientTransferProhibited, inactive, redemptionPeriod and the like. Of several
-    /// with commas between them, any one
-    #[arg(long, value_name = "STATUS")]
-    status: Option<String>,
-    /// That expire on this day or later
-    #[arg(long, value_name = "DAY")]
-    expires_from: Option<DateTime>,
-    /// That expire before this day
-    #[arg(long, value_name = "DAY")]
-    expires_before: Option<DateTime>,
-    /// With this name server
-    #[arg(long, value_name = "HOST")]
-    ns: Option<String>,
-    /// With this contact in any role, by handle
-    #[arg(long, value_name = "HANDLE")]
-    contact: Option<String>,
-}
 
 /// How much of the list is shown.
 #[derive(Debug, Args)]
@@ -52,7 +23,7 @@ pub struct PageArgs {
 #[derive(Debug, Args)]
 pub struct ListArgs {
     #[command(flatten)]
-    filter: FilterArgs,
+    filter: DomainCriteria,
     #[command(flatten)]
     page: PageArgs,
 }
@@ -68,22 +39,7 @@ pub struct SearchArgs {
 #[derive(Debug, Args)]
 pub struct CountArgs {
     #[command(flatten)]
-    filter: FilterArgs,
-}
-
-impl FilterArgs {
-    fn into_filter(self, name: Option<String>) -> DomainCriteria {
-        DomainCriteria {
-            name,
-            zone: self.zone,
-            registrar: self.registrar,
-            status: self.status,
-            expires_from: self.expires_from,
-            expires_before: self.expires_before,
-            name_server: self.ns,
-            contact: self.contact,
-        }
-    }
+    filter: DomainCriteria,
 }
 
 impl ListArgs {
@@ -93,7 +49,7 @@ impl ListArgs {
 
     /// Requests pages until there are enough domains, or no more.
     async fn run_with_name(self, client: &Client, name: Option<String>) -> Result<CommandOutput, CliError> {
-        let (filter, limit) = (self.filter.into_filter(name), self.page.limit as usize);
+        let (filter, limit) = (DomainCriteria { name, ..self.filter }, self.page.limit as usize);
         let mut all = DomainListPage { domains: Vec::new(), next: self.page.from };
         loop {
             let max = Some(u16::try_from(limit - all.domains.len()).unwrap_or(u16::MAX));
@@ -118,14 +74,20 @@ impl SearchArgs {
 
 impl CountArgs {
     pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
-        let mut all = DomainsCounted { count: 0, next: None };
-        let filter = self.filter.into_filter(None);
-        loop {
-            let part = client.call(&CountDomains { filter: filter.clone(), from: all.next.take() }).await?;
-            all = DomainsCounted { count: all.count + part.count, next: part.next };
-            if all.next.is_none() {
-                return CommandOutput::new(&all, all.count.to_string());
-            }
+        let count = count(client, &self.filter).await?;
+        CommandOutput::new(&DomainsCounted { count, next: None }, count.to_string())
+    }
+}
+
+/// Counts the domains that match, in as many requests as that needs.
+pub async fn count(client: &Client, filter: &DomainCriteria) -> Result<u64, CliError> {
+    let (mut count, mut from) = (0, None);
+    loop {
+        let page = client.call(&CountDomains { filter: filter.clone(), from }).await?;
+        count += page.count;
+        from = page.next;
+        if from.is_none() {
+            return Ok(count);
         }
     }
 }

@@ -4,17 +4,18 @@ pub(crate) mod actions;
 pub(crate) mod list;
 
 use crate::{
-    input::password::secret,
     output::{
         columns::KeyValues,
         result::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };
-use clap::{Args, Subcommand};
+use actions::{ChargeArgs, DomainArgs, hold_statuses, lock_statuses, render_change};
+use admin::Client;
+use clap::{ArgGroup, Args, Subcommand};
 use operations::{
-    ContactLink, ContactType, CreateDomain, DeletePreview, DomainView, DsRecord, RefundView, Secret,
-    ShowDomain,
+    ContactLink, ContactType, CreateDomain, DecideTransfer, DeleteDomain, DeletePreview, DomainView,
+    MoveDomain, RefundView, RenewDomain, RestoreDomain, SetPriceClass, ShowDomain, UpdateDomain,
 };
 
 #[derive(Debug, Subcommand)]
@@ -27,10 +28,7 @@ pub enum DomainCommand {
     Create(Box<CreateArgs>),
     /// Show everything about a domain: its state, and what happens next.
     #[command(after_long_help = "Example:\n  namingo-admin domain show example.test")]
-    Show {
-        /// The domain
-        name: String,
-    },
+    Show(ShowDomain),
     /// List domains by name: all, or those that match the filters.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin domain list --registrar alpha --expires-before 2027-04-01\n  \
@@ -47,22 +45,22 @@ pub enum DomainCommand {
     /// Take a domain out of the zone. It stays registered.
     #[command(after_long_help = "Example:\n  \
         namingo-admin domain hold bad.example --reason \"phishing, case 1207\"")]
-    Hold(actions::DomainArgs),
+    Hold(DomainArgs),
     /// Put a domain back into the zone.
     #[command(after_long_help = "Example:\n  \
         namingo-admin domain unhold bad.example --reason \"case 1207 is closed\"")]
-    Unhold(actions::DomainArgs),
+    Unhold(DomainArgs),
     /// Lock a domain: its registrar can renew it, and nothing else.
     ///
     /// The lock sets serverUpdateProhibited, serverDeleteProhibited and serverTransferProhibited. It cancels a transfer
     /// that waits for an answer.
     #[command(after_long_help = "Example:\n  \
         namingo-admin domain lock bank.example --reason \"requested by its registrant\"")]
-    Lock(actions::DomainArgs),
+    Lock(DomainArgs),
     /// Remove the lock of a domain.
     #[command(after_long_help = "Example:\n  \
         namingo-admin domain unlock bank.example --reason \"new name servers, ticket 912\"")]
-    Unlock(actions::DomainArgs),
+    Unlock(DomainArgs),
     /// Change a domain: the registry's statuses, name servers, DS records, contacts.
     ///
     /// Client statuses don't stop you. A server status does: remove it first.
@@ -70,34 +68,51 @@ pub enum DomainCommand {
         namingo-admin domain update bad.example --add serverRenewProhibited --reason \"court order 12/27\"\n  \
         namingo-admin domain update bad.example --remove-ns ns1.bad.example --add-ns ns.sinkhole.example \\\n      \
         --reason \"URS 4711: suspended\"")]
-    Update(Box<actions::UpdateArgs>),
+    Update(Box<UpdateDomain>),
     /// Delete a domain, as its registrar would.
     ///
     /// In the add grace period the name is free at once. Later it can be restored for some time; `domain show` says how long.
     /// Client statuses don't stop you. A server status does: remove it first.
     #[command(after_long_help = "Example:\n  \
         namingo-admin domain delete bad.example --reason \"court order 12/27\"")]
-    Delete(actions::DomainArgs),
+    Delete(DeleteDomain),
     /// Renew a domain; its registrar is charged.
     #[command(after_long_help = "Example:\n  \
         namingo-admin domain renew nic.example --years 2 --reason \"a name of the registry\"")]
-    Renew(actions::RenewArgs),
+    Renew {
+        #[command(flatten)]
+        request: RenewDomain,
+        #[command(flatten)]
+        charge: ChargeArgs,
+    },
     /// Restore a deleted domain at once. Its registrar is charged.
     ///
     /// Works until the end of the redemption period. No report is needed.
     #[command(after_long_help = "Example:\n  \
         namingo-admin domain restore shop.example --reason \"deleted by mistake, ticket 881\"")]
-    Restore(actions::RestoreArgs),
+    Restore {
+        #[command(flatten)]
+        request: RestoreDomain,
+        #[command(flatten)]
+        charge: ChargeArgs,
+    },
     /// Approve or reject a pending transfer for the registrar.
     #[command(after_long_help = "Example:\n  \
         namingo-admin domain transfer shop.example --approve --reason \"alpha does not answer, ticket 913\"")]
-    Transfer(actions::TransferArgs),
+    #[command(group = ArgGroup::new("decision").required(true).args(["approve", "reject"]))]
+    Transfer {
+        #[command(flatten)]
+        request: DecideTransfer,
+        /// Keep the domain at its registrar
+        #[arg(long)]
+        reject: bool,
+    },
     /// Move a domain to another registrar, free of charge and without renewing it.
     ///
     /// The expiry stays. The authInfo is unset, subordinate hosts go with it, and a pending transfer is cancelled.
     #[command(after_long_help = "Example:\n  \
         namingo-admin domain move shop.example --to beta --reason \"alpha lost its accreditation\"")]
-    Move(actions::MoveArgs),
+    Move(MoveDomain),
     /// Move a domain to a cheaper price class.
     ///
     /// No renewal, transfer or restore may cost its registrar more than before, so you can't undo this. It needs
@@ -105,107 +120,94 @@ pub enum DomainCommand {
     #[command(after_long_help = "Example:\n  \
         namingo-admin domain set-class shop.example --to standard --reason \"listed as premium by mistake\"")]
     #[command(alias = "class")]
-    SetClass(actions::SetClassArgs),
+    SetClass(SetPriceClass),
 }
 
 #[derive(Debug, Args)]
 pub struct CreateArgs {
-    /// The domain
-    name: String,
-    /// The registrar that will sponsor it, by clID
-    #[arg(long, value_name = "CLID")]
-    registrar: String,
-    /// How long, 1 to 10 [default: 1]
-    #[arg(long, value_name = "N")]
-    years: Option<u16>,
-    /// The registrant, by contact handle
-    #[arg(long, value_name = "HANDLE")]
-    registrant: Option<String>,
-    /// An administrative contact
+    #[command(flatten)]
+    request: CreateDomain,
+    /// Administrative contacts
     #[arg(long, value_name = "HANDLE")]
     admin: Vec<String>,
-    /// A billing contact
+    /// Billing contacts
     #[arg(long, value_name = "HANDLE")]
     billing: Vec<String>,
-    /// A technical contact
+    /// Technical contacts
     #[arg(long, value_name = "HANDLE")]
     tech: Vec<String>,
-    /// A name server. In a TLD without host objects as NAME,ADDRESS,ADDRESS
-    #[arg(long, value_name = "HOST")]
-    ns: Vec<String>,
-    /// A DS record as in a zone file, in quotes: "12345 13 2 49FD…"
-    #[arg(long, value_name = "RECORD")]
-    ds: Vec<DsRecord>,
-    /// The authorization information [default: unset, so that it can't be transferred]
-    #[arg(long, value_name = "TEXT", value_parser = secret)]
-    authinfo: Option<Secret>,
-    /// The reason, kept in the journal and sent to the registrar
-    #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
-    reason: String,
     /// Waive the fee, for this reason. A large waiver needs four-eyes approval
-    #[arg(long = "waive-fee", alias = "free", value_name = "REASON", conflicts_with = "reason")]
-    free: Option<String>,
+    #[arg(long, alias = "free", value_name = "REASON", conflicts_with = "reason")]
+    waive_fee: Option<String>,
 }
 
 impl DomainCommand {
     pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         let client = target.client()?;
         match self {
-            DomainCommand::Create(create) => {
-                let sponsor = create.registrar.clone();
-                let created = client.call(&create.into_request()).await?;
-                let warning =
-                    created.warning.as_ref().map(|text| format!("\nWarning: {text}")).unwrap_or_default();
-                let text = format!(
-                    "{} is registered for {sponsor} until {} (svTRID {}){warning}",
-                    created.name, created.expiry, created.svtrid
-                );
-                CommandOutput::new(&created, text)
-            }
-            DomainCommand::Show { name } => {
-                let reply = client.call(&ShowDomain { name }).await?;
+            DomainCommand::Create(create) => create.run(&client).await,
+            DomainCommand::Show(request) => {
+                let reply = client.call(&request).await?;
                 CommandOutput::new(&reply, render(&reply))
             }
             DomainCommand::List(list) => list.run(&client).await,
             DomainCommand::Search(search) => search.run(&client).await,
             DomainCommand::Count(count) => count.run(&client).await,
-            DomainCommand::Update(update) => update.run(&client).await,
-            DomainCommand::Hold(one) => one.hold(&client).await,
-            DomainCommand::Unhold(one) => one.unhold(&client).await,
-            DomainCommand::Lock(one) => one.lock(&client).await,
-            DomainCommand::Unlock(one) => one.unlock(&client).await,
-            DomainCommand::Delete(one) => one.delete(&client).await,
-            DomainCommand::Renew(renew) => renew.run(&client).await,
-            DomainCommand::Restore(restore) => restore.run(&client).await,
-            DomainCommand::Transfer(transfer) => transfer.run(&client).await,
-            DomainCommand::SetClass(class) => class.run(&client).await,
-            DomainCommand::Move(args) => args.run(&client).await,
+            DomainCommand::Hold(args) => args.add(&client, hold_statuses(), "out of the zone").await,
+            DomainCommand::Unhold(args) => {
+                args.remove(&client, hold_statuses(), "no longer held back from the zone").await
+            }
+            DomainCommand::Lock(args) => args.add(&client, lock_statuses(), "locked").await,
+            DomainCommand::Unlock(args) => args.remove(&client, lock_statuses(), "unlocked").await,
+            DomainCommand::Update(request) => {
+                render_change(&request.name, "changed", &client.call(&*request).await?)
+            }
+            DomainCommand::Delete(request) => {
+                render_change(&request.name, "deleted", &client.call(&request).await?)
+            }
+            DomainCommand::Renew { mut request, charge } => {
+                (request.free, request.reason) = charge.into_parts();
+                render_change(&request.name, "renewed", &client.call(&request).await?)
+            }
+            DomainCommand::Restore { mut request, charge } => {
+                (request.free, request.reason) = charge.into_parts();
+                render_change(&request.name, "restored", &client.call(&request).await?)
+            }
+            DomainCommand::Transfer { request, .. } => {
+                let what = if request.approve { "transferred" } else { "not transferred" };
+                render_change(&request.name, what, &client.call(&request).await?)
+            }
+            DomainCommand::Move(request) => {
+                render_change(&request.name, "moved", &client.call(&request).await?)
+            }
+            DomainCommand::SetClass(request) => {
+                let what = format!("in the price class {}", request.class);
+                render_change(&request.name, &what, &client.call(&request).await?)
+            }
         }
     }
 }
 
 impl CreateArgs {
-    fn into_request(self) -> CreateDomain {
-        let by_role = [
+    async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
+        let mut request = self.request;
+        for (role, handles) in [
             (ContactType::Admin, self.admin),
             (ContactType::Billing, self.billing),
             (ContactType::Tech, self.tech),
-        ];
-        let contacts = by_role
-            .into_iter()
-            .flat_map(|(role, handles)| handles.into_iter().map(move |handle| ContactLink { role, handle }));
-        CreateDomain {
-            name: self.name,
-            sponsor: self.registrar,
-            years: self.years,
-            registrant: self.registrant,
-            contacts: contacts.collect(),
-            name_servers: self.ns,
-            ds: self.ds,
-            authinfo: self.authinfo,
-            free: self.free.is_some(),
-            reason: self.free.unwrap_or(self.reason),
+        ] {
+            request.contacts.extend(handles.into_iter().map(|handle| ContactLink { role, handle }));
         }
+        if let Some(reason) = self.waive_fee {
+            (request.free, request.reason) = (true, reason);
+        }
+        let created = client.call(&request).await?;
+        let warning = created.warning.as_ref().map(|text| format!("\nWarning: {text}")).unwrap_or_default();
+        let text = format!(
+            "{} is registered for {} until {} (svTRID {}){warning}",
+            created.name, request.sponsor, created.expiry, created.svtrid
+        );
+        CommandOutput::new(&created, text)
     }
 }
 

@@ -32,8 +32,9 @@ use crate::{
 };
 use admin::Client;
 use clap::{Args, Subcommand};
+use cluster::command_hint;
 use escrow::SourceError;
-use operations::{FinishImport, ListImports};
+use operations::{FinishImport, ListAccounts, ListImports, ListRegistrars};
 use std::path::PathBuf;
 
 #[derive(Debug, Subcommand)]
@@ -59,13 +60,7 @@ pub enum ImportCommand {
     /// Finish an import: domains can be registered again, and the zones are published.
     #[command(after_long_help = "Example:\n  namingo-admin import finish 1 --reason \"all names are here\"")]
     #[command(alias = "end")]
-    Finish {
-        /// The number of the import
-        import: u64,
-        /// The reason, kept in the journal
-        #[arg(long, value_name = "TEXT")]
-        reason: String,
-    },
+    Finish(FinishImport),
     /// List all imports, the newest first.
     #[command(after_long_help = "Example:\n  namingo-admin import list")]
     List,
@@ -105,16 +100,34 @@ impl ImportCommand {
             ImportCommand::DryRun(files) => dry_run::run(&client, &files).await,
             ImportCommand::Run(run) => run.run(&client).await,
             ImportCommand::Compare(compare) => compare.run(&client).await,
-            ImportCommand::Finish { import, reason } => {
-                let receipt = client.call(&FinishImport { import, reason }).await?;
-                CommandOutput::new(
-                    &receipt,
-                    format!("import {import} is closed: its TLDs are open for registrations"),
-                )
-            }
+            ImportCommand::Finish(request) => finish(&client, &request).await,
             ImportCommand::List => list(&client).await,
         }
     }
+}
+
+async fn finish(client: &Client, request: &FinishImport) -> Result<CommandOutput, CliError> {
+    let receipt = client.call(request).await?;
+    let mut text = format!("import {} is closed: its TLDs are open for registrations", request.import);
+    // The import is finished, also if this user may not read accounts.
+    let unfunded = registrars_without_account(client).await.unwrap_or_default();
+    if let Some(first) = unfunded.first() {
+        let open = command_hint::complete(&format!(
+            "namingo-admin billing account {} EUR",
+            command_hint::quote(first)
+        ));
+        text += &format!(
+            "\nThese registrars have no account, so they can't buy or renew in a TLD with prices: {}\nTo open one: {open}",
+            unfunded.join(", ")
+        );
+    }
+    CommandOutput::new(&receipt, text)
+}
+
+async fn registrars_without_account(client: &Client) -> Result<Vec<String>, CliError> {
+    let accounts = client.call(&ListAccounts { registrar: None }).await?;
+    let handles = client.call(&ListRegistrars {}).await?.into_iter().map(|registrar| registrar.handle);
+    Ok(handles.filter(|handle| accounts.iter().all(|account| account.registrar != *handle)).collect())
 }
 
 async fn list(client: &Client) -> Result<CommandOutput, CliError> {

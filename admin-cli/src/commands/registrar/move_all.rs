@@ -1,7 +1,7 @@
 //! `namingo-admin registrar move-all`: moves thousands of domains in steps.
 
 use crate::{
-    commands::domain::actions::ReasonArg,
+    commands::domain::list,
     output,
     output::{
         Progress,
@@ -9,35 +9,20 @@ use crate::{
     },
 };
 use admin::Client;
-use clap::Args;
-use operations::{CountDomains, DomainCriteria, MovePortfolio, PortfolioMoved};
+use operations::{DomainCriteria, MovePortfolio, PortfolioMoved};
 
-#[derive(Debug, Args)]
-pub struct MoveAllArgs {
-    /// The current registrar, by clID
-    from: String,
-    /// The new registrar, by clID
-    #[arg(long, value_name = "CLID")]
-    to: String,
-    #[command(flatten)]
-    why: ReasonArg,
-}
-
-impl MoveAllArgs {
-    pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
-        if output::is_interactive() {
-            output::note(&format!("{} has {} domains", self.from, count_domains(client, &self.from).await?));
-        }
-        let step = MovePortfolio { from: self.from, to: self.to, reason: self.why.text };
-        let mut progress = Progress::default();
-        loop {
-            let moved = client.call(&step).await?;
-            progress.show(&render_progress(&moved));
-            if !moved.more {
-                let left = count_domains(client, &step.from).await?;
-                return CommandOutput::new(&moved, render(&step, &moved, left))
-                    .map(|answer| answer.with_success(left == 0));
-            }
+pub async fn run(client: &Client, step: &MovePortfolio) -> Result<CommandOutput, CliError> {
+    let remaining = DomainCriteria { registrar: Some(step.from.clone()), ..DomainCriteria::default() };
+    if output::is_interactive() {
+        output::note(&format!("{} has {} domains", step.from, list::count(client, &remaining).await?));
+    }
+    let mut progress = Progress::default();
+    loop {
+        let moved = client.call(step).await?;
+        progress.show(&render_progress(&moved));
+        if !moved.more {
+            let left = list::count(client, &remaining).await?;
+            return Ok(CommandOutput::new(&moved, render(step, &moved, left))?.with_success(left == 0));
         }
     }
 }
@@ -52,20 +37,6 @@ fn render(step: &MovePortfolio, moved: &PortfolioMoved, left: u64) -> String {
         "{to} has what {from} had, but for {left} domains: they are new, or the log of the leader names a defect. Repeat the \
          command later. {moved}"
     )
-}
-
-/// How many domains a registrar has.
-async fn count_domains(client: &Client, registrar: &str) -> Result<u64, CliError> {
-    let filter = DomainCriteria { registrar: Some(registrar.to_owned()), ..DomainCriteria::default() };
-    let (mut count, mut from) = (0, None);
-    loop {
-        let part = client.call(&CountDomains { filter: filter.clone(), from }).await?;
-        count += part.count;
-        from = part.next;
-        if from.is_none() {
-            return Ok(count);
-        }
-    }
 }
 
 fn render_progress(PortfolioMoved { domains, contacts, hosts, .. }: &PortfolioMoved) -> String {

@@ -15,8 +15,8 @@ use crate::{
 use admin::{CallError, Client};
 use clap::{Args, Subcommand};
 use operations::{
-    ApiError, ContactModel, ContactType, CreateTld, LabelView, LabelsChanged, ListLabels, ListTlds,
-    ReleaseLabels, ReservationKind, ReserveLabels, ShowTld, TldView,
+    ApiError, ContactModel, ContactType, CreateTld, DiffPolicy, LabelView, LabelsChanged, ListLabels,
+    ListPolicyVersions, ListTlds, ReleaseLabels, ReservationKind, ReserveLabels, ShowTld, TldView,
 };
 use serde::Serialize;
 use std::{fmt::Write, path::PathBuf};
@@ -44,8 +44,8 @@ pub enum TldCommand {
         namingo-admin tld show example\n  \
         namingo-admin tld show example --names --json")]
     Show {
-        /// The TLD
-        tld: String,
+        #[command(flatten)]
+        request: ShowTld,
         /// List the reserved and blocked names, too
         #[arg(long)]
         names: bool,
@@ -77,15 +77,12 @@ pub enum TldCommand {
     Apply(policy::ApplyArgs),
     /// List the versions of a TLD's policy: since when, by whom, why, and what changed.
     #[command(after_long_help = "Example:\n  namingo-admin tld history example")]
-    History {
-        /// The TLD
-        tld: String,
-    },
+    History(ListPolicyVersions),
     /// Show what changed in a TLD's policy and its lists between two dates, or since a date.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin tld diff example 2027-03-01\n  \
         namingo-admin tld diff example 2027-03-01 2027-06-01")]
-    Diff(policy::DiffArgs),
+    Diff(DiffPolicy),
     /// Reserve names: registrars can't register them, the operator can.
     ///
     /// Registered domains stay registered; the output lists them. Unblock a blocked name first.
@@ -161,12 +158,12 @@ impl TldCommand {
         match self {
             TldCommand::Create(create) => create.run(&client).await,
             TldCommand::List => list(&client).await,
-            TldCommand::Show { tld, names } => show(&client, tld, names).await,
+            TldCommand::Show { request, names } => show(&client, request, names).await,
             TldCommand::Export(export) => export.run(&client).await,
             TldCommand::Plan(look) => look.run(&client).await,
             TldCommand::Apply(apply) => apply.run(&client).await,
-            TldCommand::History { tld } => policy::history(&client, tld).await,
-            TldCommand::Diff(diff) => diff.run(&client).await,
+            TldCommand::History(request) => policy::history(&client, &request).await,
+            TldCommand::Diff(request) => policy::diff(&client, &request).await,
             TldCommand::Reserve(args) => args.run(&client, ReservationKind::Reserved).await,
             TldCommand::Block(args) => args.run(&client, ReservationKind::Blocked).await,
             TldCommand::Unreserve(names) => names.release(&client, ReservationKind::Reserved).await,
@@ -244,8 +241,8 @@ fn render_roles(roles: &[ContactType]) -> String {
     }
 }
 
-async fn show(client: &Client, name: String, names: bool) -> Result<CommandOutput, CliError> {
-    let tld = client.call(&ShowTld { name: name.clone() }).await?;
+async fn show(client: &Client, request: ShowTld, names: bool) -> Result<CommandOutput, CliError> {
+    let tld = client.call(&request).await?;
     let mut text = KeyValues::default()
         .with("TLD", &tld.name)
         .with("data", &tld.model)
@@ -258,7 +255,7 @@ async fn show(client: &Client, name: String, names: bool) -> Result<CommandOutpu
     if !names {
         return CommandOutput::new(&tld, text);
     }
-    let entries = list_all_labels(client, name).await?;
+    let entries = list_all_labels(client, request.name).await?;
     let rows: Vec<_> = entries
         .iter()
         .map(|m| {

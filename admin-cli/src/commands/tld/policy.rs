@@ -13,8 +13,8 @@ use admin::{CallError, Client};
 use clap::Args;
 use cluster::command_hint;
 use operations::{
-    ApplyPolicy, DateTime, DiffPolicy, ExportPolicy, FileDiagnostic, ListPolicyVersions, PlanPolicy,
-    PolicyApplied, PolicyChange, PolicyPlan, PolicyPlanned, PolicyVersion, read_policy,
+    ApplyPolicy, DiffPolicy, ExportPolicy, FileDiagnostic, ListPolicyVersions, PlanPolicy, PolicyApplied,
+    PolicyChange, PolicyPlan, PolicyPlanned, PolicyVersion, read_policy,
 };
 use registry::tld::DataModel;
 use std::{
@@ -31,11 +31,8 @@ const ERRORS_MAX: usize = 20;
 
 #[derive(Debug, Args)]
 pub struct ExportPolicyArgs {
-    /// The TLD
-    tld: String,
-    /// Export the policy in force at this time: a date, or an instant as 2027-11-24T12:00:00Z
-    #[arg(long, value_name = "TIME")]
-    at: Option<DateTime>,
+    #[command(flatten)]
+    request: ExportPolicy,
     /// Write it to this directory, with its lists of premium and reserved names beside it
     #[arg(long, value_name = "DIR")]
     to: Option<PathBuf>,
@@ -64,28 +61,16 @@ pub struct ApplyArgs {
     if_changed: bool,
 }
 
-#[derive(Debug, Args)]
-pub struct DiffArgs {
-    /// The TLD
-    tld: String,
-    /// The earlier date, or an instant as 2027-11-24T12:00:00Z
-    from: DateTime,
-    /// The later one [default: now]
-    to: Option<DateTime>,
-}
-
-impl DiffArgs {
-    pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
-        let changes = client.call(&DiffPolicy { name: self.tld, from: self.from, to: self.to }).await?;
-        if changes.is_empty() {
-            return CommandOutput::new(&changes, "The policy is the same.");
-        }
-        CommandOutput::new(&changes, render_diff(["KEY", "THEN", "LATER", ""], &changes))
+pub async fn diff(client: &Client, request: &DiffPolicy) -> Result<CommandOutput, CliError> {
+    let changes = client.call(request).await?;
+    if changes.is_empty() {
+        return CommandOutput::new(&changes, "The policy is the same.");
     }
+    CommandOutput::new(&changes, render_diff(["KEY", "THEN", "LATER", ""], &changes))
 }
 
-pub async fn history(client: &Client, name: String) -> Result<CommandOutput, CliError> {
-    let all = client.call(&ListPolicyVersions { name }).await?;
+pub async fn history(client: &Client, request: &ListPolicyVersions) -> Result<CommandOutput, CliError> {
+    let all = client.call(request).await?;
     let row = |(n, version): (usize, &PolicyVersion)| {
         let by = match &version.approver {
             Some(second) => format!("{} and {second}", version.by),
@@ -104,10 +89,10 @@ pub async fn history(client: &Client, name: String) -> Result<CommandOutput, Cli
 
 impl ExportPolicyArgs {
     pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
-        let lists = self.to.is_some();
-        let text = client.call(&ExportPolicy { name: self.tld.clone(), at: self.at, lists }).await?;
+        let request = ExportPolicy { lists: self.to.is_some(), ..self.request };
+        let text = client.call(&request).await?;
         let Some(directory) = self.to else { return CommandOutput::data(&text, text.file.clone()) };
-        let policy = (format!("{}.toml", self.tld), text.file.clone());
+        let policy = (format!("{}.toml", request.name), text.file.clone());
         fs::create_dir_all(&directory)
             .map_err(|e| CliError::Usage(format!("{}: {e}", directory.display())))?;
         let mut written = String::new();

@@ -4,6 +4,7 @@ use super::{diff, file, list_diff, list_files};
 use crate::{
     ApiError, ApiErrorKind, Context, DateTime, PolicyChange, Query, context::scan, tld::manage::find_tld,
 };
+use clap::Args;
 use registry::{
     Timestamp,
     audit::history::{self, field_text},
@@ -17,15 +18,19 @@ use storage::{Read, View};
 const VERSIONS_MAX: usize = 1000;
 
 /// Requests a TLD's policy as a file.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ExportPolicy {
+    /// The TLD
+    #[arg(value_name = "TLD")]
     pub name: String,
-    /// The policy at this time; `None`: the present one.
+    /// Export the policy in force at this time: a date, or an instant as 2027-11-24T12:00:00Z [default: now]
     #[serde(default)]
+    #[arg(long, value_name = "TIME")]
     pub at: Option<DateTime>,
     /// Whether to include its lists.
     #[serde(default)]
+    #[arg(skip)]
     pub lists: bool,
 }
 
@@ -50,9 +55,11 @@ impl Query for ExportPolicy {
 }
 
 /// Lists the versions of a TLD's policy, newest first.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ListPolicyVersions {
+    /// The TLD
+    #[arg(value_name = "TLD")]
     pub name: String,
 }
 
@@ -106,12 +113,15 @@ pub struct PolicyVersion {
 }
 
 /// Compares the policies that a TLD had at two times.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct DiffPolicy {
+    /// The TLD
+    #[arg(value_name = "TLD")]
     pub name: String,
+    /// The earlier date, or an instant as 2027-11-24T12:00:00Z
     pub from: DateTime,
-    /// `None`: now.
+    /// The later one [default: now]
     #[serde(default)]
     pub to: Option<DateTime>,
 }
