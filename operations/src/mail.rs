@@ -32,7 +32,7 @@ impl Query for ShowMailQueue {
             oldest: queue.oldest.map(DateTime),
             closed_since,
             error,
-            service_silent_since: queue.note_silence.map(DateTime),
+            service_silent_since: queue.provider_silence.map(DateTime),
             refused: queue.waiting.into_iter().map(refused).collect(),
             sent: queue.today.sent,
             given_up: queue.today.given_up,

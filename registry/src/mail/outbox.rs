@@ -63,7 +63,7 @@ pub struct OutboxCursor {
     pub day: i64,
     pub counts: DeliveryCounts,
     /// Since when the verification provider does not respond, and whether staff know it.
-    pub note_silence: Option<(Timestamp, bool)>,
+    pub provider_silence: Option<(Timestamp, bool)>,
 }
 
 impl Record for OutboxCursor {}
@@ -190,8 +190,8 @@ impl Rule for MailDone {
             DeliveryResult::Refused { .. } | DeliveryResult::Outdated => {}
         }
         match self.provider_responded {
-            Some(true) => cursor.note_silence = None,
-            Some(false) => cursor.note_silence = Some(note_silence(ctx, cursor.note_silence)),
+            Some(true) => cursor.provider_silence = None,
+            Some(false) => cursor.provider_silence = Some(note_silence(ctx, cursor.provider_silence)),
             None => {}
         }
         store_cursor(ctx, &OutboxCursor { server_error: None, ..cursor })?;
@@ -355,7 +355,7 @@ pub struct MailQueue {
     /// Since when the server takes no mail, and its last error.
     pub server_error: Option<(Timestamp, Box<str>)>,
     /// Since when the verification provider does not respond.
-    pub note_silence: Option<Timestamp>,
+    pub provider_silence: Option<Timestamp>,
     /// Mails that were refused and are tried again.
     pub waiting: Vec<(MailKey, DeferredMail)>,
     pub today: DeliveryCounts,
@@ -410,7 +410,7 @@ impl MailBacklog {
             oldest: self.mails.first().map(|(_, at)| *at),
             today: cursor.counts_of(now),
             server_error: cursor.server_error,
-            note_silence: cursor.note_silence.map(|(since, _)| since),
+            provider_silence: cursor.provider_silence.map(|(since, _)| since),
             waiting: view.range(&OUTBOX, ..).take(LISTED_MAX).collect::<Result<_, _>>()?,
         })
     }
