@@ -137,7 +137,8 @@ impl Context {
         Ok(Submitted { command, svtrid, reply })
     }
 
-    async fn execute(&self, actor: &Actor, command: Command) -> Result<(SvTrid, Reply), ApiError> {
+    /// Executes a command, or refuses it if it needs approval.
+    pub(crate) async fn execute(&self, actor: &Actor, command: Command) -> Result<(SvTrid, Reply), ApiError> {
         let svtrid = self.services.svtrids.next();
         match self.services.backend.execute(command, actor.clone(), svtrid).await? {
             Outcome::Done(reply) => Ok((svtrid, reply)),

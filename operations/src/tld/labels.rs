@@ -1,16 +1,14 @@
 //! The labels of a TLD that are reserved or blocked.
 
 use super::manage::find_tld;
-use crate::{
-    ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, Submitted, Workflow, context::scan,
-};
+use crate::{ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, Workflow, context::scan};
 use futures_util::{StreamExt, stream};
 use registry::{
-    Command, Reply,
+    Command, Refusal, Reply,
     tld::{self, LabelBatch},
 };
 use serde::{Deserialize, Serialize};
-use std::fmt;
+use std::{collections::BTreeSet, fmt};
 
 /// How many labels are processed at the same time: enough to fill the log's batches, but few compared to the commands
 /// of registrars.
@@ -71,10 +69,8 @@ pub struct ReserveLabels {
 
 impl ReserveLabels {
     /// How many labels one request can have. Send longer lists in parts.
-    pub const LABELS_MAX: usize = 1000;
-}
+    pub const LABELS_MAX: usize = LabelBatch::LABELS_MAX;
 
-impl ReserveLabels {
     fn into_batch(self) -> LabelBatch {
         LabelBatch { tld: self.name, labels: self.labels, kind: self.kind.into(), note: Some(self.note) }
     }
@@ -128,11 +124,64 @@ fn prepare_batch(batch: LabelBatch) -> Prepared {
     })
 }
 
+/// Sends one command per label, several at a time. A refused label doesn't stop the others; an unavailable cluster
+/// does. The labels that need approval wait for it together.
 async fn write_batch(context: &Context, mut batch: LabelBatch) -> Result<LabelsChanged, ApiError> {
     batch.tld = canonical_tld(context, &batch.tld).await?;
-    let commands: Vec<_> =
-        batch.labels.iter().map(|label| (label.clone(), batch.command_for(label))).collect();
-    write_each_label(context, commands.into_iter()).await
+    let max = ReserveLabels::LABELS_MAX;
+    if batch.labels.len() > max {
+        return Err(ApiError::bad_request("too_many_labels", format!("at most {max} labels at a time")));
+    }
+    let work: Vec<_> = std::mem::take(&mut batch.labels)
+        .into_iter()
+        .map(|label| {
+            let (context, command) = (context.clone(), batch.command_for(&label));
+            async move { (label, context.execute(context.actor(), command).await) }
+        })
+        .collect();
+    let mut results = stream::iter(work).buffered(CONCURRENCY);
+    let (mut changed, mut unapproved) = (LabelsChanged::default(), BTreeSet::new());
+    while let Some((label, result)) = results.next().await {
+        match result {
+            Ok((_, reply)) => {
+                changed.done += 1;
+                if reply == (Reply::LabelReserved { registered: true }) {
+                    changed.registered.push(label);
+                }
+            }
+            Err(error) if matches!(error.refusal.as_deref(), Some(Refusal::ApprovalRequired)) => {
+                unapproved.insert(label.to_ascii_lowercase());
+            }
+            Err(error) if error.kind == ApiErrorKind::Refused => {
+                changed.rejected.push(RejectedLabel { label, failure: error });
+            }
+            Err(error) => {
+                let message =
+                    format!("at label {label:?}, after {} were done: {}", changed.done, error.message);
+                return Err(ApiError { message, ..error });
+            }
+        }
+    }
+    if !unapproved.is_empty() {
+        let count = unapproved.len() as u64;
+        batch.labels = unapproved.into_iter().collect();
+        context
+            .submit(prepare_batch(batch))
+            .await
+            .map_err(|error| with_rejected(error, &changed.rejected))?;
+        // the approver has left meanwhile
+        changed.done += count;
+    }
+    Ok(changed)
+}
+
+/// Names the labels that are not part of an approval.
+fn with_rejected(error: ApiError, rejected: &[RejectedLabel]) -> ApiError {
+    let Some(RejectedLabel { label, failure }) = rejected.first() else { return error };
+    let count = rejected.len();
+    let message =
+        format!("{}. Refused labels: {count}; the first is {label:?}: {}", error.message, failure.message);
+    ApiError { message, ..error }
 }
 
 /// How many labels were changed, and which were rejected.
@@ -200,43 +249,4 @@ pub struct LabelView {
 /// Checks the TLD's name once, so that the error is not repeated for each label.
 async fn canonical_tld(context: &Context, text: &str) -> Result<String, ApiError> {
     find_tld(&context.view().await?, text).map(|(name, _)| name.to_string())
-}
-
-/// Sends one command per label, several at a time. A refused label doesn't stop the others; an unavailable cluster
-/// does.
-async fn write_each_label(
-    context: &Context,
-    commands: impl ExactSizeIterator<Item = (String, Command)> + Send,
-) -> Result<LabelsChanged, ApiError> {
-    let max = ReserveLabels::LABELS_MAX;
-    if commands.len() > max {
-        return Err(ApiError::bad_request("too_many_labels", format!("at most {max} labels at a time")));
-    }
-    let work: Vec<_> = commands
-        .map(|(label, command)| {
-            let context = context.clone();
-            async move { (label, context.write(command).await) }
-        })
-        .collect();
-    let mut results = stream::iter(work).buffered(CONCURRENCY);
-    let mut marked = LabelsChanged::default();
-    while let Some((label, result)) = results.next().await {
-        match result {
-            Ok(Submitted { reply, .. }) => {
-                marked.done += 1;
-                if reply == (Reply::LabelReserved { registered: true }) {
-                    marked.registered.push(label);
-                }
-            }
-            Err(error) if error.kind == ApiErrorKind::Refused => {
-                marked.rejected.push(RejectedLabel { label, failure: error });
-            }
-            Err(error) => {
-                let message =
-                    format!("at label {label:?}, after {} were done: {}", marked.done, error.message);
-                return Err(ApiError { message, ..error });
-            }
-        }
-    }
-    Ok(marked)
 }

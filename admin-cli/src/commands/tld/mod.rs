@@ -15,8 +15,9 @@ use crate::{
 use admin::{CallError, Client};
 use clap::{Args, Subcommand};
 use operations::{
-    ApiError, ContactModel, ContactType, CreateTld, DiffPolicy, LabelView, LabelsChanged, ListLabels,
-    ListPolicyVersions, ListTlds, ReleaseLabels, ReservationKind, ReserveLabels, ShowTld, TldView,
+    ApiError, ApiErrorKind, ContactModel, ContactType, CreateTld, DiffPolicy, LabelView, LabelsChanged,
+    ListLabels, ListPolicyVersions, ListTlds, ReleaseLabels, ReservationKind, ReserveLabels, ShowTld,
+    TldView,
 };
 use serde::Serialize;
 use std::{fmt::Write, path::PathBuf};
@@ -314,7 +315,7 @@ async fn send_in_batches<O: operations::Operation<Reply = LabelsChanged>>(
     part: impl Fn(Vec<String>) -> O,
 ) -> Result<LabelsChanged, CliError> {
     let mut progress = Progress::default();
-    let mut sum = LabelsChanged::default();
+    let (mut sum, mut waiting) = (LabelsChanged::default(), None::<ApiError>);
     for (n, some) in labels.chunks(BATCH_SIZE).enumerate() {
         if n > 0 {
             progress.show(&format!("{} of {} labels", n * BATCH_SIZE, labels.len()));
@@ -325,6 +326,12 @@ async fn send_in_batches<O: operations::Operation<Reply = LabelsChanged>>(
                 sum.registered.extend(marked.registered);
                 sum.rejected.extend(marked.rejected);
             }
+            // each batch is an approval of its own
+            Err(CallError::Failed(failure)) if failure.kind == ApiErrorKind::Waiting => {
+                let earlier =
+                    waiting.take().map(|earlier| earlier.message + ". Next batch: ").unwrap_or_default();
+                waiting = Some(ApiError { message: earlier + &failure.message, ..failure });
+            }
             Err(CallError::Failed(failure)) if sum.done > 0 => {
                 let message = format!("after {} labels of earlier batches: {}", sum.done, failure.message);
                 return Err(CallError::Failed(ApiError { message, ..failure }).into());
@@ -332,7 +339,7 @@ async fn send_in_batches<O: operations::Operation<Reply = LabelsChanged>>(
             Err(error) => return Err(error.into()),
         }
     }
-    Ok(sum)
+    waiting.map_or(Ok(sum), |failure| Err(CallError::Failed(failure).into()))
 }
 
 fn render_result(marked: &LabelsChanged, what: &str, tld: &str) -> Result<CommandOutput, CliError> {
