@@ -37,6 +37,7 @@ catalog! {
     Mutation "keys/retire" => RetireKey -> Receipt, [ClusterOperate];
 
     Workflow "tld/create" => CreateTld -> Receipt, [RulesDraft];
+    Mutation "tld/delete" => DeleteTld -> Receipt, [RulesDraft];
     Query "tld/list" => ListTlds -> Vec<TldView>, [RulesRead];
     Query "tld/show" => ShowTld -> TldView, [RulesRead];
     Query "tld/export" => ExportPolicy -> PolicyText, [RulesRead];
@@ -56,6 +57,7 @@ catalog! {
     Mutation "registrar/set-password" => SetRegistrarPassword -> Receipt, [RegistrarAccess];
     Mutation "registrar/suspend" => SuspendRegistrar -> Receipt, [RegistrarManage];
     Mutation "registrar/resume" => ResumeRegistrar -> Receipt, [RegistrarManage];
+    Mutation "registrar/delete" => DeleteRegistrar -> Receipt, [RegistrarManage];
     Mutation "registrar/move-all" => MovePortfolio -> PortfolioMoved, [RegistrarManage];
 
     Query "zone/status" => ListZones -> Vec<ZoneView>, [ClusterRead];

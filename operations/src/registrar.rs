@@ -468,3 +468,21 @@ fn access_change(update: &UpdateRegistrar) -> Result<AccessChange, ApiError> {
         allow_from_anywhere: update.allow_from_anywhere,
     })
 }
+
+/// Deletes a registrar that has no objects, users or ledger entries.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct DeleteRegistrar {
+    /// The clID
+    pub handle: String,
+    /// Kept in the journal
+    #[arg(long)]
+    pub reason: String,
+}
+
+impl Mutation for DeleteRegistrar {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let delete = registrar::RegistrarDelete { handle: self.handle };
+        Ok(Prepared::with_reason(Command::RegistrarDelete(delete), self.reason))
+    }
+}

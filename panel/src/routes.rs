@@ -198,6 +198,7 @@ fn routes() -> Vec<Route> {
         post("/registrars/{handle}/password", Staff(RegistrarAccess), registrar_profile::change_password),
         post("/registrars/{handle}/suspend", Staff(RegistrarManage), registrars::suspend),
         post("/registrars/{handle}/resume", Staff(RegistrarManage), registrars::resume),
+        post("/registrars/{handle}/delete", Staff(RegistrarManage), registrars::delete),
         post("/registrars/{handle}/trust", Staff(RegistrarManage), registrars::accept_attestations),
         post("/registrars/{handle}/decline", Staff(RegistrarManage), registrars::decline_attestations),
         post("/registrars/{handle}/tolerant", Staff(RegistrarManage), registrars::enable_tolerance),
@@ -206,6 +207,7 @@ fn routes() -> Vec<Route> {
 
         get("/zones", RulesRead, tlds::list),
         get("/zones/{zone}", RulesRead, tlds::show),
+        post("/zones/{zone}/delete", Staff(RulesDraft), tlds::delete),
         get("/zones/{zone}/rules", Staff(RulesDraft), policy_drafts::policy_form),
         post("/zones/{zone}/rules", Staff(RulesDraft), policy_drafts::save_policy),
         get("/zones/{zone}/prices", Staff(RulesDraft), policy_drafts::price_form),

@@ -187,3 +187,22 @@ fn to_view(view: &View, name: &DomainName, tld: Tld) -> Result<TldView, ApiError
         blocked,
     })
 }
+
+/// Deletes a TLD that has no domains, no ledger entries and no published zone.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct DeleteTld {
+    /// The TLD
+    #[arg(value_name = "TLD")]
+    pub name: String,
+    /// Kept in the journal
+    #[arg(long)]
+    pub reason: String,
+}
+
+impl Mutation for DeleteTld {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let delete = tld::TldDelete { name: self.name };
+        Ok(Prepared::with_reason(Command::TldDelete(delete), self.reason))
+    }
+}

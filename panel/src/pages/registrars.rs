@@ -13,8 +13,8 @@ use crate::{
     response::{PageResponse, PageResult},
 };
 use operations::{
-    CreateRegistrar, DateTime, Mutation, ResumeRegistrar, RevokeRegistrarAttestations, Secret,
-    SuspendRegistrar, UpdateRegistrar,
+    CreateRegistrar, DateTime, DeleteRegistrar, Mutation, ResumeRegistrar, RevokeRegistrarAttestations,
+    Secret, SuspendRegistrar, UpdateRegistrar,
 };
 use registry::{
     Timestamp,
@@ -124,6 +124,10 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     }
     right.push(tolerance_card(&ctx, &registrar).into());
     right.extend(suspension_card(&ctx, &registrar).map(Block::Card));
+    if ctx.is_staff() && ctx.has_permission(Permission::RegistrarManage) {
+        let (title, text) = (ctx.t("registrar-delete"), ctx.t("registrar-delete-text"));
+        right.push(delete_card(&ctx, &path(&registrar.handle), title, text).into());
+    }
     Ok(page.block(Block::Columns("aside", left, right)).into())
 }
 
@@ -255,6 +259,28 @@ pub async fn suspend(ctx: RequestContext) -> PageResult {
 
 pub async fn resume(ctx: RequestContext) -> PageResult {
     propose(ctx, "resume", |handle| ResumeRegistrar { handle }).await
+}
+
+/// The form that deletes the object whose page is at `path`.
+pub(super) fn delete_card(ctx: &RequestContext, path: &str, title: String, text: String) -> Card {
+    let form = Form {
+        action: format!("{path}/delete"),
+        fields: vec![Field::new("reason", ctx.t("reason"), "").in_form("delete").required()],
+        button: title.clone(),
+        destructive: true,
+        ..Form::default()
+    };
+    Card::new("delete", title).section(Line::from(text)).section(Section::Form(form))
+}
+
+pub async fn delete(ctx: RequestContext) -> PageResult {
+    let found = registrar::by_handle(&ctx.view, ctx.path.get("handle"))?;
+    let (_, Registrar { handle, .. }) = found.ok_or(PageError::NotFound)?;
+    let title = ctx.t_args("registrar-delete-title", &[("name", handle.as_str().into())]);
+    let dialog =
+        Dialog::new(title, ctx.t("registrar-delete"), "/registrars").back(path(&handle)).destructive(true);
+    preview::propose(&ctx, DeleteRegistrar { handle, reason: ctx.form.get("reason").into() }, dialog, None)
+        .await
 }
 
 fn set_attests(handle: String, attests: bool) -> UpdateRegistrar {

@@ -3,6 +3,7 @@
 use super::{
     domains::{self, history_table},
     prices,
+    registrars::delete_card,
 };
 use crate::{
     components::{
@@ -10,12 +11,15 @@ use crate::{
         TodoItem,
     },
     error::PageError,
+    preview::{self, Dialog},
     request::RequestContext,
     response::PageResult,
 };
+use operations::DeleteTld;
 use registry::{
     DomainName,
     audit::history::{ObjectKind, history},
+    auth::Permission,
     tld,
     tld::{KEYS, Policy, Tld},
     view::{self, DomainFilter},
@@ -115,9 +119,20 @@ pub async fn show(ctx: RequestContext) -> PageResult {
             Card::new("history", ctx.t("history")).section(history_table(&ctx, &history_page.entries)).into(),
         );
     }
+    if ctx.is_staff() && ctx.has_permission(Permission::RulesDraft) {
+        right.push(delete_card(&ctx, &path(&name), ctx.t("tld-delete"), ctx.t("tld-delete-text")).into());
+    }
     Ok(page
         .block(Block::Columns("aside", prices.into_iter().chain([all]).map(Block::Card).collect(), right))
         .into())
+}
+
+pub async fn delete(ctx: RequestContext) -> PageResult {
+    let (name, _) = find(&ctx)?;
+    let title = ctx.t_args("tld-delete-title", &[("name", name.as_str().into())]);
+    let dialog = Dialog::new(title, ctx.t("tld-delete"), "/zones").back(path(&name)).destructive(true);
+    let request = DeleteTld { name: name.to_string(), reason: ctx.form.get("reason").into() };
+    preview::propose(&ctx, request, dialog, None).await
 }
 
 /// Launch phases that are not over, the next one first.

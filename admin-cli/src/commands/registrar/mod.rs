@@ -14,8 +14,8 @@ use crate::{
 use admin::Client;
 use clap::{Args, Subcommand};
 use operations::{
-    CertificateView, CreateRegistrar, ListRegistrars, MovePortfolio, RegistrarAddress, RegistrarView,
-    ResumeRegistrar, SetRegistrarPassword, ShowRegistrar, SuspendRegistrar, UpdateRegistrar,
+    CertificateView, CreateRegistrar, DeleteRegistrar, ListRegistrars, MovePortfolio, RegistrarAddress,
+    RegistrarView, ResumeRegistrar, SetRegistrarPassword, ShowRegistrar, SuspendRegistrar, UpdateRegistrar,
 };
 
 #[derive(Debug, Subcommand)]
@@ -64,6 +64,11 @@ pub enum RegistrarCommand {
     /// End a suspension.
     #[command(after_long_help = "Example:\n  namingo-admin registrar resume alpha")]
     Resume(ResumeRegistrar),
+    /// Delete a registrar that has no objects, users or ledger entries.
+    ///
+    /// Its history stays, and its clID can be used again.
+    #[command(after_long_help = "Example:\n  namingo-admin registrar delete kelp2 --reason typo")]
+    Delete(DeleteRegistrar),
     /// Give all domains, contacts and hosts of a registrar to another one, free of charge.
     ///
     /// Expiry dates don't change. Suspend the registrar first, so that it creates nothing meanwhile. The move runs in steps;
@@ -127,6 +132,10 @@ impl RegistrarCommand {
             RegistrarCommand::Resume(request) => CommandOutput::receipt(
                 &client.call(&request).await?,
                 &format!("registrar {} can act again", request.handle),
+            ),
+            RegistrarCommand::Delete(request) => CommandOutput::receipt(
+                &client.call(&request).await?,
+                &format!("registrar {} is deleted", request.handle),
             ),
             RegistrarCommand::MoveAll(request) => move_all::run(&client, &request).await,
         }

@@ -15,9 +15,9 @@ use crate::{
 use admin::{CallError, Client};
 use clap::{Args, Subcommand};
 use operations::{
-    ApiError, ApiErrorKind, ContactModel, ContactType, CreateTld, DiffPolicy, LabelView, LabelsChanged,
-    ListLabels, ListPolicyVersions, ListTlds, ReleaseLabels, ReservationKind, ReserveLabels, ShowTld,
-    TldView,
+    ApiError, ApiErrorKind, ContactModel, ContactType, CreateTld, DeleteTld, DiffPolicy, LabelView,
+    LabelsChanged, ListLabels, ListPolicyVersions, ListTlds, ReleaseLabels, ReservationKind, ReserveLabels,
+    ShowTld, TldView,
 };
 use serde::Serialize;
 use std::{fmt::Write, path::PathBuf};
@@ -37,6 +37,11 @@ pub enum TldCommand {
         namingo-admin tld create example --minimum-data\n  \
         namingo-admin tld create test --require admin,tech --roid-suffix TEST")]
     Create(CreateTldArgs),
+    /// Delete a TLD that has no domains, no ledger entries and no published zone.
+    ///
+    /// Its reserved, blocked and premium names are deleted with it. Its history stays.
+    #[command(after_long_help = "Example:\n  namingo-admin tld delete exmaple --reason typo")]
+    Delete(DeleteTld),
     /// List all TLDs.
     #[command(after_long_help = "Example:\n  namingo-admin tld list")]
     List,
@@ -158,6 +163,10 @@ impl TldCommand {
         let client = target.client()?;
         match self {
             TldCommand::Create(create) => create.run(&client).await,
+            TldCommand::Delete(request) => CommandOutput::receipt(
+                &client.call(&request).await?,
+                &format!("TLD {} is deleted", request.name),
+            ),
             TldCommand::List => list(&client).await,
             TldCommand::Show { request, names } => show(&client, request, names).await,
             TldCommand::Export(export) => export.run(&client).await,
