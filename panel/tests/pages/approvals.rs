@@ -67,6 +67,26 @@ async fn overruling_a_registrar_needs_approval() {
 }
 
 #[tokio::test]
+async fn sole_administrator_deletes_a_mistyped_registrar_and_tld() {
+    let (harness, user_name) = (Harness::new(), "administrator");
+    let fields = [("name", "Kelp"), ("handle", "kelp2"), ("password", "Kq7.tR2_xW5+zD8")];
+    submit_and_confirm(&harness, user_name, "/registrars/new", &fields).await;
+    let policy = registry::tld::Policy::default();
+    let create = registry::tld::TldCreate { name: "exmaple".into(), roid_suffix: "X".into(), policy };
+    harness.run_ok(&Actor::operator("test"), Command::TldCreate(Box::new(create)));
+    for (list, name) in [("/registrars", "kelp2"), ("/zones", "exmaple")] {
+        let link = format!("href=\"{list}/{name}\"");
+        assert_shows(&harness.get(user_name, list).await, &[&link]);
+        let sent = submit_and_confirm(&harness, user_name, &format!("{list}/{name}/delete"), &[]).await;
+        assert!(sent.location.starts_with(list), "{}", sent.text);
+        assert!(!harness.get(user_name, list).await.text.contains(&link));
+    }
+    assert_shows(&harness.get(user_name, "/journal").await, &["Registrar deleted", "TLD deleted"]);
+    let in_use = harness.post(user_name, "/registrars/alpha/delete", &[REASON]).await;
+    assert_shows(&in_use, &["be deleted"]);
+}
+
+#[tokio::test]
 async fn bulk_action_is_approved_with_one_decision() {
     let harness = Harness::new();
     let names: Vec<String> = (0..101).map(|n| format!("spam-{n}.example")).collect();

@@ -105,6 +105,35 @@ async fn critical_commands_wait_for_approval() {
 }
 
 #[tokio::test]
+async fn list_of_labels_waits_as_one_approval() {
+    let (node, eve, ..) = node_with_user(Role::Administrator).await;
+    let tld = json!({"name": "example", "model": "minimum", "roid_suffix": "X"});
+    node.request::<operations::CreateTld>(tld).await;
+    node.request::<operations::AddUser>(json!({"name": "bob", "role": "administrator"})).await;
+    let labels = |labels: &[&str]| json!({"name": "example", "kind": "blocked", "labels": labels});
+    let listed =
+        async || node.request::<operations::ListLabels>(json!({"name": "example"})).await.marks.len();
+
+    let block = api_error::<operations::ReserveLabels>(&eve, labels(&["a", "b", "c_d", "e"])).await;
+    assert_eq!(block.kind, ApiErrorKind::Waiting);
+    assert!(block.message.contains("Refused labels: 1; the first is \"c_d\""), "{}", block.message);
+    assert_eq!((node.request::<operations::ListApprovals>(json!({})).await.len(), listed().await), (1, 0));
+    node.request::<operations::GrantApproval>(json!({"number": 1})).await;
+    assert_eq!(listed().await, 3);
+
+    let unblock = api_error::<operations::ReleaseLabels>(&eve, labels(&["a", "A", "b"])).await;
+    assert_eq!(unblock.kind, ApiErrorKind::Waiting);
+    node.request::<operations::GrantApproval>(json!({"number": 2})).await;
+    assert_eq!(listed().await, 1);
+
+    let delete = json!({"name": "example", "reason": "typo"});
+    assert_eq!(api_error::<operations::DeleteTld>(&eve, delete).await.kind, ApiErrorKind::Waiting);
+    node.request::<operations::ShowApproval>(json!({"number": 3})).await;
+    node.request::<operations::GrantApproval>(json!({"number": 3})).await;
+    assert!(eve.call(&operations::ListTlds {}).await.unwrap().is_empty());
+}
+
+#[tokio::test]
 async fn the_journal_is_searched_by_time_user_object_and_command() {
     let (node, eve, ..) = node_with_user(Role::Administrator).await;
     let start = node.now();
