@@ -1,11 +1,12 @@
 //! The objects of a registry, independent of the file format. Registrars and contacts are named by their identifiers.
 
 use crate::RecordTime;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
 /// The kinds of objects, in the order in which a registry can take them.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum RecordKind {
     Registrar,
@@ -48,7 +49,8 @@ impl fmt::Display for RecordKind {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// An object of a registry.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum ObjectRecord {
     Registrar(Box<RegistrarRecord>),
@@ -83,16 +85,23 @@ impl ObjectRecord {
 }
 
 /// What contacts, hosts and domains have in common.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RecordMeta {
+    /// The repository object identifier.
     pub roid: Option<String>,
-    /// The sponsor.
+    /// The clID of the sponsor.
     pub registrar: String,
+    /// The clID of the registrar that created it.
     pub creator: Option<String>,
+    /// When it was created.
     pub created: Option<RecordTime>,
+    /// The clID of the registrar that last changed it.
     pub updater: Option<String>,
+    /// When it was last changed.
     pub updated: Option<RecordTime>,
+    /// When it was last transferred.
     pub transferred: Option<RecordTime>,
+    /// The most recent transfer.
     pub transfer: Option<TransferRecord>,
     /// The statuses that somebody set.
     pub statuses: Vec<String>,
@@ -101,72 +110,105 @@ pub struct RecordMeta {
 }
 
 /// The most recent transfer.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct TransferRecord {
     /// `trStatus` of RFC 5730.
     pub status: String,
+    /// The clID of the registrar that requested it.
     pub gaining: String,
+    /// When it was requested.
     pub requested: RecordTime,
     /// Who must answer, or did.
     pub acting: String,
+    /// The deadline of a pending transfer, or when it ended.
     pub action: RecordTime,
+    /// The domain's expiry after the transfer.
     pub expiry: Option<RecordTime>,
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RegistrarRecord {
+    /// The clID.
     pub id: String,
+    /// The public name.
     pub name: String,
+    /// Its IANA registrar ID.
     pub iana_id: Option<u32>,
     /// `ok`, `readonly` or `terminated`.
     pub status: Option<String>,
+    /// The postal address.
     pub address: Option<AddressRecord>,
+    /// The phone number.
     pub phone: Option<String>,
+    /// The fax number.
     pub fax: Option<String>,
+    /// The email address.
     pub email: Option<String>,
+    /// Its website.
     pub url: Option<String>,
+    /// The host name of its WHOIS server.
     pub whois_server: Option<String>,
+    /// The base URL of its RDAP service.
     pub rdap_url: Option<String>,
+    /// The email address for abuse reports.
     pub abuse_email: Option<String>,
+    /// The phone number for abuse reports.
     pub abuse_phone: Option<String>,
+    /// When it was created.
     pub created: Option<RecordTime>,
+    /// When it was last changed.
     pub updated: Option<RecordTime>,
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct AddressRecord {
     /// At most three lines.
     pub street: Vec<String>,
+    /// The city.
     pub city: String,
+    /// The state or province.
     pub state: Option<String>,
+    /// The postal code.
     pub postal_code: Option<String>,
     /// ISO 3166-1, two letters.
     pub country: String,
 }
 
 /// A name that can't be registered, or only in a certain way.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ReservedRecord {
+    /// The domain name, with its TLD.
     pub name: String,
     /// `reserved`, `blocked` or `token`; empty: free, at another price.
     pub state: String,
+    /// A note for staff.
     pub note: Option<String>,
+    /// Its price class.
     pub class: Option<String>,
+    /// When it was created.
     pub created: Option<RecordTime>,
 }
 
 /// An individual or an organisation. Its texts are personal data, so `Debug` shows none.
-#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ContactRecord {
+    /// The contact ID.
     pub id: String,
+    /// Its ROID, sponsor, dates and statuses.
     pub past: RecordMeta,
+    /// One or two forms of name and address.
     pub postal: Vec<PostalRecord>,
+    /// The phone number.
     pub voice: Option<PhoneRecord>,
+    /// The fax number.
     pub fax: Option<PhoneRecord>,
+    /// The email address.
     pub email: String,
+    /// What its registrar wants shown or hidden.
     pub disclose: Option<DiscloseRecord>,
     /// `natural`, `legal` or `sole`: the contact's legal form. Deposits have no field for it.
     pub kind: Option<String>,
+    /// The transfer secret.
     pub authinfo: Option<String>,
 }
 
@@ -183,12 +225,15 @@ impl fmt::Debug for PostalRecord {
     }
 }
 
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PostalRecord {
     /// Whether it may have any script (`loc`), or only ASCII (`int`).
     pub is_local: bool,
+    /// The name of the individual or role.
     pub name: String,
+    /// The organisation.
     pub org: Option<String>,
+    /// The postal address.
     pub address: AddressRecord,
 }
 
@@ -199,32 +244,42 @@ impl fmt::Debug for PhoneRecord {
     }
 }
 
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PhoneRecord {
+    /// Such as `+31.201234567`.
     pub number: String,
+    /// The telephone extension.
     pub extension: Option<String>,
 }
 
 /// Which elements of a contact its registrar wants shown or hidden (RFC 5733 section 2.9).
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DiscloseRecord {
+    /// Whether the items are shown or hidden.
     pub show: bool,
     /// `name_int`, `org_loc`, `voice` and so on.
     pub items: Vec<String>,
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct HostRecord {
+    /// The host name.
     pub name: String,
+    /// Its ROID, sponsor, dates and statuses.
     pub past: RecordMeta,
+    /// Its IP addresses.
     pub addresses: Vec<String>,
 }
 
-#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DomainRecord {
+    /// The domain name.
     pub name: String,
+    /// Its ROID, sponsor, dates and statuses.
     pub past: RecordMeta,
+    /// When it expires.
     pub expiry: Option<RecordTime>,
+    /// The contact ID of the registrant.
     pub registrant: Option<String>,
     /// (`admin`, `billing` or `tech`; identifier)
     pub contacts: Vec<(String, String)>,
@@ -232,11 +287,15 @@ pub struct DomainRecord {
     pub hosts: Vec<String>,
     /// Name servers that are no objects.
     pub attributes: Vec<HostAttrRecord>,
+    /// Its DS records.
     pub ds: Vec<DsDataRecord>,
+    /// Its DNSKEY records.
     pub keys: Vec<KeyDataRecord>,
+    /// Its open grace periods.
     pub rgp: Vec<RgpRecord>,
     /// The price class in which it was bought.
     pub class: Option<String>,
+    /// The transfer secret.
     pub authinfo: Option<String>,
 }
 
@@ -262,35 +321,44 @@ impl fmt::Debug for DomainRecord {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct HostAttrRecord {
+    /// The host name.
     pub name: String,
+    /// Its IP addresses.
     pub addresses: Vec<String>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DsDataRecord {
+    /// The key tag of the DNSKEY.
     pub key_tag: u16,
+    /// The number of the key's algorithm.
     pub algorithm: u8,
+    /// The number of the digest algorithm.
     pub digest_type: u8,
     /// Hexadecimal, in upper case.
     pub digest: String,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct KeyDataRecord {
+    /// 257 for a key signing key.
     pub flags: u16,
+    /// Always 3.
     pub protocol: u8,
+    /// The number of the key's algorithm.
     pub algorithm: u8,
     /// Base64.
     pub key: String,
 }
 
 /// A period of RFC 3915. Deposits have no field for its end, so it is in the free text of the status.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RgpRecord {
     /// `addPeriod`, `redemptionPeriod` and so on.
     pub status: String,
+    /// When the period ends.
     pub until: Option<RecordTime>,
     /// How many years a delete takes back.
     pub years: Option<u8>,

@@ -10,6 +10,7 @@ use registry::{
     audit::history::{field_text, preview_command},
     auth::approval::{self, Approval},
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use storage::{StorageError, View};
 
@@ -17,7 +18,7 @@ use storage::{StorageError, View};
 const LIST_MAX: usize = 200;
 
 /// Lists the commands that wait for approval or, with `all`, also earlier ones, newest first.
-#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ListApprovals {
     /// Also list those that were decided or have expired
@@ -37,7 +38,7 @@ impl Query for ListApprovals {
 }
 
 /// Shows one approval, with what its command would change now.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ShowApproval {
     /// The number of the approval
@@ -78,7 +79,7 @@ impl Query for ShowApproval {
 }
 
 /// Approves a command, which is then executed in its author's name.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct GrantApproval {
     /// The number of the approval
@@ -93,7 +94,7 @@ impl Mutation for GrantApproval {
 }
 
 /// Rejects a command. Nothing is done.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RejectApproval {
     /// The number of the approval
@@ -111,7 +112,7 @@ impl Mutation for RejectApproval {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ApprovalView {
     pub number: u64,
     /// The command's name in the journal.
@@ -133,7 +134,7 @@ pub struct ApprovalView {
 }
 
 /// An approval with what its command would change now.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ApprovalDetails {
     #[serde(flatten)]
     pub approval: ApprovalView,
@@ -153,7 +154,7 @@ pub struct ApprovalDetails {
     pub obstacle: Option<String>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ObjectChange {
     pub object: String,
     pub changes: Vec<FieldChangeView>,

@@ -4,6 +4,7 @@ use crate::{ApiError, DateTime, domain::fields::decode_hex};
 use cluster::ClientCertificate;
 use ipnet::IpNet;
 use registry::{Timestamp, registrar::AcceptedCertificate};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
 
@@ -11,7 +12,7 @@ use std::net::IpAddr;
 const PEM: &str = "-----BEGIN";
 
 /// A client certificate that a registrar or a user may log in with.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CertificateView {
     /// SHA-256, in hexadecimal digits.
     pub fingerprint: String,

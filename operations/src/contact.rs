@@ -6,11 +6,12 @@ use registry::{
     Command,
     contact::{self, ContactData, ContactReveal, Phone, PostalInfoType, info},
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
 /// Reads a contact. The journal keeps who read it, and why.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RevealContact {
     /// The contact's handle
@@ -43,8 +44,8 @@ impl Workflow for RevealContact {
     }
 }
 
-/// Sets and removes server statuses.
-#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+/// Sets and removes server statuses of a contact.
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[command(group = clap::ArgGroup::new("change").required(true).multiple(true))]
 pub struct UpdateContact {
@@ -85,7 +86,7 @@ impl Mutation for ReplaceContactData {
 }
 
 /// Deletes a contact that no domain uses.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct DeleteContact {
     /// The contact's handle
@@ -103,7 +104,7 @@ impl Mutation for DeleteContact {
 }
 
 /// A contact with everything that its registrar submitted.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ContactView {
     pub handle: String,
     pub roid: String,
@@ -127,7 +128,7 @@ impl fmt::Debug for ContactView {
 }
 
 /// One of the two forms of a postal address.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PostalInfoView {
     /// `int` (ASCII) or `loc`.
     pub kind: String,

@@ -2,11 +2,12 @@
 
 use crate::password::no_keys;
 use registry::{Refusal, Unavailable, crypto::seal::SealError};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
 /// The kind of an error, which determines what to do about it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum ApiErrorKind {
     /// The request is invalid.
@@ -26,7 +27,7 @@ pub enum ApiErrorKind {
 }
 
 /// The body of every error response.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ApiError {
     pub kind: ApiErrorKind,
     /// A stable word: the refusal's, or for example `no_leader` or `unknown_outcome`.

@@ -8,14 +8,16 @@ use registry::{
     Command,
     host::{self, HostAddRem, info},
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
 use storage::View;
 
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Shows a host.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ShowHost {
-    /// The host
+    /// The host name
     pub name: String,
 }
 
@@ -26,10 +28,10 @@ impl Query for ShowHost {
 }
 
 /// Creates a host for a registrar.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CreateHost {
-    /// The host
+    /// The host name
     pub name: String,
     /// The registrar that will sponsor it, by clID
     #[arg(long = "registrar", value_name = "CLID")]
@@ -52,12 +54,12 @@ impl Mutation for CreateHost {
     }
 }
 
-/// Sets and removes server statuses, and changes addresses and the name like the sponsor could.
-#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+/// Changes a host's server statuses, addresses or name.
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[command(group = clap::ArgGroup::new("change").required(true).multiple(true))]
 pub struct UpdateHost {
-    /// The host
+    /// The host name
     pub name: String,
     /// Statuses to set: serverUpdateProhibited or serverDeleteProhibited
     #[arg(long, value_name = "STATUS", group = "change")]
@@ -92,10 +94,10 @@ impl Mutation for UpdateHost {
 }
 
 /// Deletes a host that no domain uses.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct DeleteHost {
-    /// The host
+    /// The host name
     pub name: String,
     /// The reason, kept in the journal and sent to the registrar
     #[arg(long, value_name = "TEXT")]
@@ -109,7 +111,7 @@ impl Mutation for DeleteHost {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct HostView {
     pub name: String,
     pub roid: String,
@@ -125,7 +127,7 @@ pub struct HostView {
 }
 
 /// The command was executed.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct HostChanged {
     pub svtrid: String,
     /// The host's new state; `None`: it was deleted.

@@ -6,10 +6,11 @@ use registry::{
     Command,
     mail::outbox::{self, MailQueueAction},
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// Requests [`MailQueueView`].
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+/// Shows the mail that waits to be sent, and why.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ShowMailQueue {}
 
@@ -42,7 +43,7 @@ impl Query for ShowMailQueue {
 }
 
 /// What waits to be sent, and why.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct MailQueueView {
     /// The mail server of the node that answers; absent if it has none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -71,7 +72,7 @@ pub struct MailQueueView {
 }
 
 /// A mail that will be tried again.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RefusedMail {
     /// Its position in the journal.
     pub mail: String,
@@ -82,8 +83,8 @@ pub struct RefusedMail {
     pub error: String,
 }
 
-/// Tries all mails again that were refused.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+/// Retries all mails that the mail server refused.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RetryMail {}
 
@@ -94,7 +95,7 @@ impl Mutation for RetryMail {
 }
 
 /// Sends a test mail from the node that answers.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SendTestMail {
     /// The address that gets it
@@ -116,14 +117,14 @@ impl Workflow for SendTestMail {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct TestMailSent {
     /// The server that took it.
     pub server: String,
 }
 
-/// Reports a permanent bounce.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Reports a hard bounce of a mail that the registry sent.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ReportBounce {
     /// Its `Message-ID`.
@@ -156,7 +157,7 @@ impl Workflow for ReportBounce {
 }
 
 /// What was done about a bounce.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct BounceReported {
     /// The registrant, if its address no longer counts.
     #[serde(default, skip_serializing_if = "Option::is_none")]

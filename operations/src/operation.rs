@@ -3,12 +3,13 @@
 use crate::{ApiError, ApiErrorKind, Context};
 use bytes::Bytes;
 use registry::{Actor, Command, Reply, SvTrid, auth::Permission};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::{future::Future, io};
 use tokio::sync::mpsc;
 
 /// A request that staff can send. The struct is the request's body. Only the catalog implements this trait.
-pub trait Operation: Serialize + DeserializeOwned + Send + 'static {
+pub trait Operation: Serialize + DeserializeOwned + JsonSchema + Send + 'static {
     /// The route below [`ROUTE_PREFIX`], such as `tld/create`.
     const NAME: &'static str;
     const KIND: OperationKind;
@@ -16,7 +17,7 @@ pub trait Operation: Serialize + DeserializeOwned + Send + 'static {
     /// command again.
     const PERMISSIONS: &'static [Permission];
     /// The response's body; `String` for a [`Stream`].
-    type Reply: Serialize + DeserializeOwned + Send;
+    type Reply: Serialize + DeserializeOwned + JsonSchema + Send;
 }
 
 /// The trait that executes an operation.
@@ -149,9 +150,10 @@ pub(crate) trait MutationReply: Sized {
     fn build(submitted: Submitted, context: &Context) -> impl Future<Output = Result<Self, ApiError>> + Send;
 }
 
-/// The response to a write without further data.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// The reply to a write without further data.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Receipt {
+    /// The command's server transaction ID, under which the journal keeps it.
     pub svtrid: String,
 }
 

@@ -11,10 +11,11 @@ use registry::{
     Command, CommandField, Refusal, Reply,
     registrar::{self, AccessChange, Edit, PostalAddress, Registrar, RegistrarProfile, SESSIONS_DEFAULT},
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// Creates a registrar.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CreateRegistrar {
     /// The clID: 3 to 16 letters, digits and -._
@@ -26,7 +27,7 @@ pub struct CreateRegistrar {
     #[serde(default)]
     #[arg(long, value_name = "NUMBER")]
     pub iana_id: Option<u32>,
-    /// Its home page
+    /// Its website
     #[serde(default)]
     #[arg(long)]
     pub url: Option<String>,
@@ -46,6 +47,7 @@ pub struct CreateRegistrar {
     #[serde(default)]
     #[arg(long, value_name = "NUMBER")]
     pub abuse_phone: Option<String>,
+    /// Its postal address.
     #[serde(default)]
     #[command(flatten)]
     pub address: Option<RegistrarAddress>,
@@ -74,7 +76,7 @@ pub struct CreateRegistrar {
     #[serde(default)]
     #[arg(long = "max-sessions", value_name = "NUMBER")]
     pub sessions_max: Option<u32>,
-    /// 8 to 128 characters. Clients without loginSec-1.0 can only send 16.
+    /// Its EPP password: 8 to 128 characters. Clients without loginSec-1.0 can only send 16.
     #[arg(skip)]
     pub password: Secret,
 }
@@ -109,10 +111,10 @@ impl Mutation for CreateRegistrar {
 }
 
 /// Changes a registrar. Absent fields stay as they are. An empty text, or IANA id 0, clears a field.
-#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct UpdateRegistrar {
-    /// The clID
+    /// The clID of the registrar
     pub handle: String,
     /// The name that the public sees
     #[arg(long)]
@@ -120,7 +122,7 @@ pub struct UpdateRegistrar {
     /// The registrar's id at IANA; 0 for none
     #[arg(long, value_name = "NUMBER")]
     pub iana_id: Option<u32>,
-    /// Its home page
+    /// Its website
     #[arg(long)]
     pub url: Option<String>,
     /// The host of its WHOIS service
@@ -147,11 +149,12 @@ pub struct UpdateRegistrar {
     /// Its public e-mail address
     #[arg(long, value_name = "ADDRESS")]
     pub email: Option<String>,
-    /// Makes this the only accepted certificate, as in [`CreateRegistrar`]; empty: none is required any more.
+    /// Makes this the only accepted client certificate: in PEM, or its SHA-256 fingerprint. With an empty text, none is
+    /// required any more.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[arg(skip)]
     pub certificate: Option<String>,
-    /// Adds an accepted certificate, as in [`CreateRegistrar`].
+    /// Adds an accepted client certificate: in PEM, or its SHA-256 fingerprint.
     #[arg(skip)]
     pub add_certificate: Option<String>,
     /// Revoke a certificate: its sessions end on every node
@@ -212,7 +215,8 @@ impl Mutation for UpdateRegistrar {
     }
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+/// Lists all registrars.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ListRegistrars {}
 
@@ -224,10 +228,11 @@ impl Query for ListRegistrars {
     }
 }
 
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Shows a registrar, without its password.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ShowRegistrar {
-    /// The clID
+    /// The clID of the registrar
     pub handle: String,
 }
 
@@ -240,11 +245,13 @@ impl Query for ShowRegistrar {
     }
 }
 
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Sets a registrar's EPP password.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SetRegistrarPassword {
-    /// The clID
+    /// The clID of the registrar
     pub handle: String,
+    /// The new password.
     #[arg(skip)]
     pub password: Secret,
 }
@@ -258,10 +265,10 @@ impl Mutation for SetRegistrarPassword {
 }
 
 /// Suspends a registrar and ends its sessions on all nodes. If it is already suspended, only the note changes.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SuspendRegistrar {
-    /// The clID
+    /// The clID of the registrar
     pub handle: String,
     /// Shown to operators only, at most 255 characters
     #[serde(default)]
@@ -276,10 +283,11 @@ impl Mutation for SuspendRegistrar {
     }
 }
 
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Ends a registrar's suspension.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ResumeRegistrar {
-    /// The clID
+    /// The clID of the registrar
     pub handle: String,
 }
 
@@ -290,8 +298,8 @@ impl Mutation for ResumeRegistrar {
     }
 }
 
-/// Moves everything that a registrar has to another one, a batch with each request.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Moves all objects of a registrar to another one. Repeat the request while the reply has `more`.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct MovePortfolio {
     /// The current registrar, by clID
@@ -314,7 +322,7 @@ impl Mutation for MovePortfolio {
 }
 
 /// How much was moved since the first request.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PortfolioMoved {
     pub domains: u64,
     pub contacts: u64,
@@ -334,20 +342,20 @@ impl MutationReply for PortfolioMoved {
 }
 
 /// A registrar's postal address.
-#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RegistrarAddress {
     /// One to three lines of its street address. An address is replaced as a whole
     #[arg(long, value_name = "LINE", requires_all = ["city", "country"])]
     pub street: Vec<String>,
-    /// City
+    /// The city
     #[arg(long, required = false, requires = "street")]
     pub city: String,
     /// State or province
     #[serde(default)]
     #[arg(long, requires = "street")]
     pub state: Option<String>,
-    /// Postal code
+    /// The postal code
     #[serde(default)]
     #[arg(long, value_name = "CODE", requires = "street")]
     pub postal_code: Option<String>,
@@ -357,14 +365,14 @@ pub struct RegistrarAddress {
 }
 
 /// When a registrar was suspended, and the operator's note.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SuspensionView {
     pub since: DateTime,
     pub note: String,
 }
 
 /// A registrar without its credentials.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RegistrarView {
     pub handle: String,
     pub name: String,
@@ -473,7 +481,7 @@ fn access_change(update: &UpdateRegistrar) -> Result<AccessChange, ApiError> {
 #[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct DeleteRegistrar {
-    /// The clID
+    /// The clID of the registrar
     pub handle: String,
     /// Kept in the journal
     #[arg(long)]

@@ -6,10 +6,11 @@ use registry::{
     Command,
     tld::repository::{self, RepositorySettings},
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// Shows the settings that hold for the registrants of all TLDs.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+/// Shows the settings for verification and disclosure that apply to all TLDs.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ShowSettings {}
 
@@ -19,8 +20,8 @@ impl Query for ShowSettings {
     }
 }
 
-/// Changes some settings; the others stay as they are.
-#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+/// Changes the settings for verification and disclosure that apply to all TLDs. Absent fields stay as they are.
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct UpdateSettings {
     /// How many hours a new e-mail address waits for its confirmation; 0: it counts at once
@@ -59,7 +60,7 @@ impl Workflow for UpdateSettings {
 }
 
 /// The settings that hold for the registrants of all TLDs.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SettingsView {
     /// How long a new e-mail address waits for its confirmation. 0: it counts at once.
     pub email_change_hours: u16,

@@ -12,11 +12,12 @@ use registry::{
     crypto::seal::Sealed,
     registrar,
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use storage::{StorageError, View};
 
 /// Adds a user.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct AddUser {
     /// Lower-case letters, digits and inner hyphens. A name is never reused
@@ -40,7 +41,7 @@ pub struct AddUser {
     #[serde(default)]
     #[arg(skip)]
     pub password: Option<Secret>,
-    /// The secret for one-time codes, in base 32.
+    /// The TOTP secret, in base 32.
     #[serde(default)]
     #[arg(skip)]
     pub code_secret: Option<Secret>,
@@ -64,12 +65,12 @@ impl Mutation for AddUser {
 }
 
 /// Changes a user. Absent fields stay as they are.
-#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct UpdateUser {
-    /// The user
+    /// The user's name
     pub name: String,
-    /// Another role
+    /// The new role
     #[arg(long)]
     pub role: Option<String>,
     /// When the user's access ends: a date or an instant
@@ -81,14 +82,16 @@ pub struct UpdateUser {
     /// The language of the control panel
     #[arg(long, value_name = "CODE")]
     pub language: Option<String>,
-    /// In PEM, or its SHA-256 fingerprint.
+    /// A client certificate to accept for this API: in PEM, or its SHA-256 fingerprint.
     #[arg(skip)]
     pub add_certificate: Option<String>,
-    /// The certificate's fingerprint. It is refused at once, on all nodes and on open connections.
+    /// The fingerprint of a certificate to withdraw. It is refused at once, on all nodes and on open connections.
     #[arg(skip)]
     pub withdraw_certificate: Option<String>,
+    /// A Unix account that may act as this user on a node's socket.
     #[arg(skip)]
     pub add_unix_user: Option<String>,
+    /// A Unix account that may no longer do so.
     #[arg(skip)]
     pub remove_unix_user: Option<String>,
 }
@@ -111,12 +114,15 @@ impl Mutation for UpdateUser {
 }
 
 /// Sets a new password, new one-time codes, or both. This ends the user's sessions.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SetUserCredentials {
+    /// The user's name.
     pub name: String,
+    /// The new password.
     #[serde(default)]
     pub password: Option<Secret>,
+    /// The TOTP secret, in base 32.
     #[serde(default)]
     pub code_secret: Option<Secret>,
 }
@@ -131,10 +137,10 @@ impl Mutation for SetUserCredentials {
 }
 
 /// Removes all of a user's rights, at once and for good.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RemoveUser {
-    /// The user
+    /// The user's name
     pub name: String,
 }
 
@@ -145,7 +151,7 @@ impl Mutation for RemoveUser {
 }
 
 /// Lists the users of the registry, or of one registrar.
-#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ListUsers {
     /// The clID of the registrar whose users are listed [default: the registry's staff]
@@ -169,10 +175,11 @@ impl Query for ListUsers {
     }
 }
 
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Shows a user with role and credentials, but no secrets.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ShowUser {
-    /// The user
+    /// The user's name
     pub name: String,
 }
 
@@ -185,7 +192,7 @@ impl Query for ShowUser {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct UserView {
     pub name: String,
     pub role: String,

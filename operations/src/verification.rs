@@ -9,14 +9,15 @@ use registry::{
         VerificationReview, VerifiedClaim, Verifier, list,
     },
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use storage::{Read, StorageError};
 
 /// How many cases one response has at most.
 const CASES_MAX: usize = 200;
 
-/// Lists open cases: first those that wait for a user, then by date.
-#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+/// Lists open verification cases: first those that need a decision by staff, then the rest by date.
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct ListCases {
     /// Only cases of this TLD
@@ -33,14 +34,14 @@ impl Query for ListCases {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CaseList {
     /// At most 200.
     pub cases: Vec<CaseView>,
 }
 
 /// What a registrant still has to prove in a TLD.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CaseView {
     pub holder: String,
     pub zone: String,
@@ -60,8 +61,8 @@ pub struct CaseView {
     pub delete: Option<DateTime>,
 }
 
-/// Shows a registrant's verification status. This shows no personal data.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Shows a registrant's verification status, without personal data.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ShowVerification {
     /// The registrant, by contact handle
@@ -104,7 +105,7 @@ impl Query for ShowVerification {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RegistrantView {
     pub holder: String,
     pub registrar: String,
@@ -117,7 +118,7 @@ pub struct RegistrantView {
     pub lapsed: Option<DateTime>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ClaimView {
     pub claim: String,
     /// `open`, `wanted`, `verified` or `false`.
@@ -127,8 +128,8 @@ pub struct ClaimView {
     pub proof: Option<String>,
 }
 
-/// Records whether claims are true.
-#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+/// Records the result of a review: whether a registrant's name, address, email and phone are correct.
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[command(group = clap::ArgGroup::new("verdict").required(true).multiple(true))]
 pub struct ReviewClaims {
@@ -167,8 +168,8 @@ impl Mutation for ReviewClaims {
     }
 }
 
-/// Opens a case for one name, after somebody reported its registrant.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Opens a verification case for one domain, after somebody reported its registrant.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct OpenCase {
     /// The domain
@@ -188,8 +189,8 @@ impl Mutation for OpenCase {
     }
 }
 
-/// Gives a registrant more time.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Gives a registrant more time for verification.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ExtendCase {
     /// The registrant, by contact handle
@@ -214,8 +215,8 @@ impl Mutation for ExtendCase {
     }
 }
 
-/// Takes a registrant's names out of the zone now.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Takes the domains of a registrant with an open verification case out of the zone now.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct HoldCase {
     /// The registrant, by contact handle
@@ -236,8 +237,8 @@ impl Mutation for HoldCase {
     }
 }
 
-/// Closes a case without proof. The registrant's domains are back in the zone.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Closes a registrant's verification case without evidence. The domains return to the zone.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct WithdrawCase {
     /// The registrant, by contact handle
@@ -258,8 +259,8 @@ impl Mutation for WithdrawCase {
     }
 }
 
-/// Revokes the attestations that a registrar sent since a day, and accepts no more from it.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Revokes the attestations that a registrar has made since a day, and accepts no more from it.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RevokeRegistrarAttestations {
     /// The registrar, by clID

@@ -2,16 +2,18 @@
 
 use crate::{ApiError, Context, DateTime, Query, context::scan};
 use registry::audit::history;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// Requests the changes of an object, newest first. The object may already be deleted.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Lists the changes of an object, newest first. The object may already be deleted.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ShowHistory {
+    /// The kind of object.
     pub kind: HistoryObjectKind,
     /// Its name, handle or clID.
     pub name: String,
-    /// [`HistoryView::next`] of the previous page.
+    /// The value of `next` in the previous page.
     #[serde(default)]
     pub from: Option<String>,
 }
@@ -27,7 +29,7 @@ impl Query for ShowHistory {
     }
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum HistoryObjectKind {
     Domain,
@@ -52,7 +54,7 @@ impl From<HistoryObjectKind> for history::ObjectKind {
 }
 
 /// One page.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct HistoryView {
     pub entries: Vec<HistoryEntryView>,
     /// Where the next page begins; `None`: this is the last one.
@@ -60,7 +62,7 @@ pub struct HistoryView {
 }
 
 /// What one command or deadline did to the object.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct HistoryEntryView {
     /// The journal row: log index, and the step within it.
     pub index: u64,
@@ -102,7 +104,7 @@ impl From<history::HistoryEntry> for HistoryEntryView {
     }
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum HistoryAction {
     Created,
@@ -121,7 +123,7 @@ impl From<history::ChangeKind> for HistoryAction {
 }
 
 /// A field before and after. Both are absent if the field is secret.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct FieldChangeView {
     pub field: String,
     pub before: Option<String>,

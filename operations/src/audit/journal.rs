@@ -13,6 +13,7 @@ use registry::{
         tables,
     },
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::sync::{
     Arc,
@@ -23,8 +24,8 @@ use tokio::sync::Semaphore;
 
 const DAY_MS: i64 = 86_400_000;
 
-/// Requests the outcome of a command by its svTRID.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Shows the outcome of a command. Use it after the error `unknown_outcome`.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct FindOutcome {
     /// The svTRID that the error message gave
@@ -74,7 +75,7 @@ impl Workflow for FindOutcome {
 }
 
 /// An instant, or a number of days before now.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum SearchStart {
     Days(u32),
@@ -99,10 +100,9 @@ impl std::str::FromStr for SearchStart {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct OutcomeView {
-    /// `None`: no such command issued since [`OutcomeView::since`] was carried out or refused up to
-    /// [`OutcomeView::state_time`].
+    /// Null if no such command, issued after `since`, was executed or refused up to `state_time`.
     pub row: Option<JournalRowView>,
     /// Commands issued before this were not searched.
     pub since: DateTime,
@@ -112,7 +112,7 @@ pub struct OutcomeView {
 }
 
 /// Searches the journal, newest rows first. An absent field matches everything.
-#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SearchJournal {
     /// How many rows, at most 1000
@@ -179,7 +179,7 @@ impl Query for SearchJournal {
 }
 
 /// A position in the journal.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(untagged, expecting = "expected a position in the journal, such as 51234 or \"51234-1\"")]
 pub enum JournalCursor {
     /// A log index.
@@ -194,7 +194,7 @@ impl From<String> for JournalCursor {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct JournalView {
     /// A page may have fewer rows than requested, or none, even if it is not the last.
     pub rows: Vec<PositionedJournalRow>,
@@ -204,7 +204,7 @@ pub struct JournalView {
 }
 
 /// A row and its position.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PositionedJournalRow {
     /// Log index.
     pub index: u64,
@@ -215,7 +215,7 @@ pub struct PositionedJournalRow {
 }
 
 /// One row of the journal.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct JournalRowView {
     pub at: DateTime,
     /// For a scheduled task, the instant at which it took effect.
@@ -242,7 +242,7 @@ pub struct JournalRowView {
 }
 
 /// A field that changed, and its old value.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PreviousValueView {
     pub field: String,
     pub old: String,

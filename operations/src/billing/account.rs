@@ -9,11 +9,12 @@ use registry::{
     engine::tables::ACCOUNT,
     registrar,
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use storage::{Read, View};
 
 /// Lists all accounts, or those of one registrar.
-#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ListAccounts {
     /// Only this registrar's
@@ -48,7 +49,7 @@ impl Query for ListAccounts {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct AccountView {
     pub registrar: String,
     pub balance: String,
@@ -61,7 +62,7 @@ pub struct AccountView {
 }
 
 /// Opens an account, or changes its limits.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SetAccount {
     /// The registrar, by clID
@@ -89,8 +90,8 @@ impl Mutation for SetAccount {
     }
 }
 
-/// A registrar's data for prices and invoices. An empty text clears a field.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Sets a registrar's price group and VAT number. An empty text clears a field.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SetBillingProfile {
     /// The registrar, by clID

@@ -8,6 +8,7 @@ use registry::{
     registrar,
     types::time::Month,
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -15,7 +16,7 @@ use std::collections::BTreeMap;
 const PAGE: usize = 100;
 
 /// Issues the invoices and credit notes of a month.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CloseMonth {
     /// The month, as 2027-03
@@ -58,7 +59,7 @@ impl Workflow for CloseMonth {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct MonthClosed {
     pub invoices: Vec<InvoiceView>,
     /// Registrars whose invoice waits for a user, and what it lacks.
@@ -66,7 +67,7 @@ pub struct MonthClosed {
 }
 
 /// Lists invoices, newest first.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ListInvoices {
     /// List credit notes instead of invoices
@@ -92,7 +93,7 @@ impl Query for ListInvoices {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct InvoiceView {
     pub number: String,
     /// The invoice that a credit note corrects.
@@ -106,11 +107,11 @@ pub struct InvoiceView {
     pub total: String,
 }
 
-/// Requests one invoice as EN 16931 in UBL 2.1.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Shows one invoice or credit note, with its XML (EN 16931 in UBL 2.1).
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ShowInvoice {
-    /// Its number
+    /// The number of the invoice or credit note
     pub number: String,
 }
 
@@ -123,7 +124,7 @@ impl Query for ShowInvoice {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct InvoiceDocument {
     pub invoice: InvoiceView,
     pub xml: String,

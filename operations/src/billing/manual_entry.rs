@@ -9,19 +9,22 @@ use registry::{
     Actor, Command, Outcome, Timestamp, billing,
     engine::{apply, event::EventKey},
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use storage::{Read, StorageError, View};
 
 /// Posts a manual entry.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct PostEntry {
+    /// The clID of the registrar.
     pub registrar: String,
+    /// The amount, such as `50.00 EUR`. A negative one debits the registrar.
     pub amount: String,
-    /// The charge that the entry partly refunds ([`EntryView::charge`]), or the manual entry that it takes back
-    /// ([`EntryView::entry`]).
+    /// The charge to refund in part, or the manual entry to reverse: `charge` or `entry` in a statement.
     #[serde(default)]
     pub of: Option<String>,
+    /// Why this is done. The journal keeps it, and statements show it.
     pub reason: String,
 }
 
@@ -38,10 +41,12 @@ impl Mutation for PostEntry {
 }
 
 /// Posts many manual entries at once, or none of them. Their total decides whether they need approval.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct PostEntries {
+    /// The entries to post.
     pub entries: Vec<NewEntry>,
+    /// Why this is done. The journal keeps it, and statements show it.
     pub reason: String,
 }
 
@@ -74,17 +79,20 @@ impl Workflow for PostEntries {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// A manual entry in a registrar's account.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewEntry {
+    /// The clID of the registrar.
     pub registrar: String,
+    /// The amount, such as `50.00 EUR`. A negative one debits the registrar.
     pub amount: String,
-    /// As in [`PostEntry::of`].
+    /// The charge to refund in part, or the manual entry to reverse: `charge` or `entry` in a statement.
     #[serde(default)]
     pub of: Option<String>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct EntryPosted {
     pub svtrid: String,
     /// The number of the approval that the entry waits for.

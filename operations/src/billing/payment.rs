@@ -7,15 +7,19 @@ use registry::{
     engine::{apply, tables::PAYMENT},
     registrar,
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use storage::{Read, View};
 
 /// Posts a payment. Each bank reference is posted only once.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct PostPayment {
+    /// The clID of the registrar.
     pub registrar: String,
+    /// The amount, such as `250.00 EUR`. It is negative for a payment that the bank reversed.
     pub amount: String,
+    /// The bank's reference for the payment.
     pub reference: String,
 }
 
@@ -39,10 +43,12 @@ impl Workflow for PostPayment {
     }
 }
 
-/// Posts nothing. The reply says for each payment why it would be refused. One that is posted already is not refused.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Checks payments without posting them. The reply has, for each payment, why it would be refused, or null. A payment
+/// that is posted already is not refused.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CheckPayments {
+    /// The payments to check.
     pub payments: Vec<PostPayment>,
 }
 

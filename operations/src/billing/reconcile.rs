@@ -3,13 +3,14 @@
 use super::invoice::parse_month;
 use crate::{ApiError, Context, Query, context::scan};
 use registry::billing::{self, Reconciliation};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// Compares accounts, entries and invoices of a month.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ReconcileMonth {
-    /// `2027-03`.
+    /// The month, such as `2027-03`.
     pub month: String,
 }
 
@@ -36,7 +37,7 @@ impl Query for ReconcileMonth {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct MonthReconciled {
     pub accounts: Vec<AccountMonthView>,
     /// Sales with reversed charge, for the sales list: registrar, VAT number, net sum.
@@ -48,7 +49,7 @@ pub struct MonthReconciled {
 }
 
 /// An account in a month.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct AccountMonthView {
     pub name: String,
     pub opening: String,
@@ -57,7 +58,7 @@ pub struct AccountMonthView {
 }
 
 /// Recalculates the ledger from the journal and returns every mismatch. Normally there is none.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ReconcileLedger {}
 

@@ -15,6 +15,7 @@ use registry::{
     tld::{self, Policy, Tld},
     types::time::Month,
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use storage::View;
@@ -23,7 +24,7 @@ use storage::View;
 const VERSIONS_MAX: usize = 1000;
 
 /// What a report lists.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, clap::ValueEnum)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema, clap::ValueEnum)]
 #[serde(rename_all = "snake_case")]
 pub enum ReportSubject {
     /// Uses and discounts of promotions, by registrar and day, and what was refunded of them.
@@ -38,11 +39,11 @@ pub enum ReportSubject {
     OwnPrices,
 }
 
-/// Requests a report on a month.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Reports on a month's promotions, tokens, early access fees, premium names or special prices.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ShowReport {
-    /// What it lists
+    /// What the report lists
     #[arg(value_name = "SUBJECT")]
     pub on: ReportSubject,
     /// The month, as 2027-03
@@ -69,7 +70,7 @@ impl Query for ShowReport {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct BillingReport {
     pub heading: Vec<String>,
     /// The last rows are the totals, one for each currency.

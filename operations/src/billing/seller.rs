@@ -9,11 +9,12 @@ use registry::{
     registrar::PostalAddress,
     tld::Amounts,
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use storage::Read;
 
-/// Requests the seller's details. The response is `None` until they are set.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+/// Shows the seller's details for invoices. The reply is null until they are set.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ShowSeller {}
 
@@ -40,14 +41,20 @@ impl Query for ShowSeller {
 }
 
 /// Sets all of the seller's details for invoices.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SetSeller {
+    /// The seller's legal name.
     pub name: String,
+    /// One to three lines.
     pub street: Vec<String>,
+    /// The postal code.
     pub postal_code: Option<String>,
+    /// The city
     pub city: String,
+    /// The country's two-letter code (ISO 3166-1).
     pub country: String,
+    /// The seller's VAT number, with the country prefix.
     #[serde(default)]
     pub vat_id: Option<String>,
     /// Its number in the company register.
@@ -55,10 +62,11 @@ pub struct SetSeller {
     pub company_id: Option<String>,
     /// Tax rates in percent, such as `21.00`, each with the instant from which it applies.
     pub rates: Vec<(DateTime, String)>,
-    /// The approval thresholds: the largest amounts that one user may post alone, such as `50.00 EUR`.
+    /// The approval thresholds: the largest amounts that a user may post without four-eyes approval, such as `50.00
+    /// EUR`.
     #[serde(default)]
     pub alone: Vec<String>,
-    /// The day on which months are closed by themselves, 1 to 28; 0: never.
+    /// The day on which months are closed automatically, 1 to 28. 0 means never.
     #[serde(default = "default_invoice_day")]
     pub invoice_day: u8,
     /// Whether tax is due when money comes in, not with the monthly invoice.

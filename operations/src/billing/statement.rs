@@ -7,6 +7,7 @@ use registry::{
     audit::history::field_text,
     billing::{self, InvoiceFinder, entries},
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use storage::View;
 
@@ -14,14 +15,14 @@ use storage::View;
 const PAGE: usize = 500;
 
 /// Lists the entries of an account, newest first.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ShowStatement {
     /// The registrar, by clID
     pub registrar: String,
     /// The currency of the account
     pub currency: String,
-    /// [`StatementPage::next`] of the previous page.
+    /// The value of `next` in the previous page.
     #[serde(default)]
     #[arg(skip)]
     pub from: Option<String>,
@@ -49,13 +50,13 @@ impl Query for ShowStatement {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct StatementPage {
     pub entries: Vec<EntryView>,
     pub next: Option<String>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct EntryView {
     pub entry: String,
     pub at: DateTime,

@@ -12,14 +12,15 @@ use registry::{
     engine::tables::TOKEN,
     registrar,
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use storage::{Read, View};
 
 /// Letters and digits that can't be confused with each other. Each has 5 bits.
 const ALPHABET: &[u8; 32] = b"abcdefghijkmnpqrstuvwxyz23456789";
 
-/// Generates allocation tokens with the same terms.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Generates an allocation token (RFC 8495), which unlocks reserved names or gives a discount. The reply shows it once.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CreateToken {
     /// The TLD
@@ -98,7 +99,7 @@ impl Workflow for CreateToken {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct TokenCreated {
     /// `None`: it waits for approval, and can be used after that.
     pub id: Option<u64>,
@@ -109,7 +110,8 @@ pub struct TokenCreated {
     pub svtrid: String,
 }
 
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Lists the allocation tokens of a TLD, without their secret values.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ListTokens {
     /// The TLD
@@ -135,7 +137,7 @@ impl Query for ListTokens {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct TokenView {
     pub id: u64,
     pub labels: Vec<String>,
@@ -149,7 +151,8 @@ pub struct TokenView {
     pub for_transfer: bool,
 }
 
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Withdraws an allocation token.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RemoveToken {
     /// The token's number

@@ -2,11 +2,12 @@
 
 use crate::{ApiError, ApiErrorKind, Context, DateTime, Query, Workflow};
 use backup::BackupManifest;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
-/// Starts a backup at this node, unless it is already making one. Send [`ShowBackupStatus`] until it is finished.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+/// Starts a backup at this node, unless it is already making one. Poll `backup/status` until it is finished.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CreateBackup {}
 
@@ -16,8 +17,8 @@ impl Workflow for CreateBackup {
     }
 }
 
-/// Requests the state of backups.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+/// Shows the newest backup, and whether this node is making one.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ShowBackupStatus {}
 
@@ -28,7 +29,7 @@ impl Query for ShowBackupStatus {
 }
 
 /// The state of backups, as a node sees it.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct BackupStatus {
     /// Where backups are stored.
     pub place: String,
@@ -45,7 +46,7 @@ pub struct BackupStatus {
 }
 
 /// A backup.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct BackupView {
     /// The last log entry that it includes.
     pub index: u64,

@@ -6,6 +6,7 @@ use registry::{
     Actor, Command, Outcome, Reply, TimeSpan, Timestamp, cluster::test_clock, engine::scheduler,
     tld::repository,
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 use storage::Read;
@@ -14,8 +15,8 @@ use storage::Read;
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(10);
 const CATCH_UP_INTERVAL: Duration = Duration::from_millis(5);
 
-/// Requests the registry's time.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+/// Shows the registry's time.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ShowClock {}
 
@@ -27,19 +28,20 @@ impl Query for ShowClock {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ClockView {
     pub now: DateTime,
-    /// Whether only [`AdvanceClock`] moves the clock. This is for test registries.
+    /// Whether only `clock/advance` moves the clock. This is for test registries.
     pub stands_still: bool,
 }
 
 /// Moves a clock that stands still. The reply comes when every reachable node has run all tasks due until then.
-#[derive(Args, Clone, Debug, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct AdvanceClock {
     /// How far: y, mo, w, d, h, m and s, for example 1y45d
     #[arg(value_name = "TIME")]
+    #[schemars(with = "String")]
     pub by: TimeSpan,
 }
 
@@ -61,7 +63,7 @@ impl Workflow for AdvanceClock {
 }
 
 /// Accepts the present clocks of this node and of the leader, after a jump or a long stop.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct AcceptClock {}
 
@@ -75,7 +77,7 @@ impl Workflow for AcceptClock {
 }
 
 /// The node's clock status afterwards.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ClockAccepted {
     pub clock: String,
 }

@@ -2,6 +2,7 @@
 
 use crate::{ApiError, ApiErrorKind, Context, DateTime, Query, Workflow};
 use registry::cluster::drill::Drill;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::{fmt, str::FromStr};
 
@@ -15,7 +16,7 @@ const KINDS: [(DrillKind, &str); 6] = [
 ];
 
 /// The fault that a drill causes.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum DrillKind {
     /// The leader's process is killed, and restarted a moment later.
@@ -49,10 +50,12 @@ impl FromStr for DrillKind {
     }
 }
 
-/// Starts a drill. The node that gets this request watches, and is not affected. Send [`ShowDrill`] for progress.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Starts a drill: a deliberate fault, to see how the cluster copes. The node that gets this request watches, and is
+/// not affected. Poll `drill/status` for progress.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct StartDrill {
+    /// The fault to cause.
     pub kind: DrillKind,
 }
 
@@ -63,8 +66,8 @@ impl Workflow for StartDrill {
     }
 }
 
-/// Requests the last drill that this node watched.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+/// Shows the progress or the result of the last drill that this node watched.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ShowDrill {}
 
@@ -82,7 +85,7 @@ impl Query for ShowDrill {
 }
 
 /// The progress or result of a drill. Every field is always present.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DrillReport {
     pub kind: DrillKind,
     pub began: Option<DateTime>,
@@ -126,7 +129,7 @@ impl DrillReport {
 }
 
 /// An expected event.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Milestone {
     pub what: String,
     /// Milliseconds since the start; `None`: it has not happened.

@@ -8,11 +8,12 @@ use registry::{
     mail::outbox::MailQueueAction,
     zone::{self, PublishedZone, ZoneDecide, ZoneDecision},
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use storage::{Read, StorageError, View};
 
-/// Requests [`JobsStatus`].
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+/// Shows the background jobs of all nodes, and whether outgoing effects are on hold after a restore.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ShowJobs {}
 
@@ -35,7 +36,7 @@ impl Query for ShowJobs {
 }
 
 /// Whether outgoing effects are held back, and how the background jobs do.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct JobsStatus {
     /// Since when they are held back; absent if they are not.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -51,7 +52,7 @@ pub struct JobsStatus {
 }
 
 /// A background job on one node, since that node started.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct JobView {
     pub node: u64,
     pub name: String,
@@ -80,8 +81,8 @@ impl JobView {
     }
 }
 
-/// Releases everything that was held back.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+/// Ends the hold after a restore: zone changes and mail go out again.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ResumeJobs {}
 
@@ -91,8 +92,8 @@ impl Mutation for ResumeJobs {
     }
 }
 
-/// Discards the waiting changes: zones stay as last published until somebody unfreezes them.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+/// Discards the changes that are on hold after a restore. Zones stay frozen as last published.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct DiscardHeldEffects {}
 
@@ -119,7 +120,7 @@ impl Workflow for DiscardHeldEffects {
 }
 
 /// What was discarded.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct HeldEffectsDiscarded {
     /// The zones that are frozen now.
     pub frozen: Vec<String>,

@@ -10,12 +10,13 @@ use registry::{
     engine::tables::{CONTACT, DOMAIN, KEY_EPOCH, REGISTRAR, USER},
     types::authinfo::AuthInfo,
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, fmt};
 use storage::{Read, StorageError, View};
 
-/// Requests [`KeysView`].
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+/// Lists the epochs of the sealing keys, which encrypt personal data: how much each seals, and which nodes have it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ListKeys {}
 
@@ -27,7 +28,7 @@ impl Query for ListKeys {
 }
 
 /// The epochs, how much is sealed with each, and which nodes have them.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct KeysView {
     /// The epoch for new records; absent until the first one is registered.
     pub current: Option<u32>,
@@ -37,7 +38,7 @@ pub struct KeysView {
     pub silent: Vec<UnreachableNode>,
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct EpochView {
     pub epoch: u32,
     /// The first 8 bytes of the secret's SHA-256, in hexadecimal digits; absent if no node has registered it.
@@ -64,14 +65,14 @@ pub struct EpochView {
     pub differs_on: Vec<u64>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct UnreachableNode {
     pub id: u64,
     pub why: String,
 }
 
 /// Generates a new secret, distributes it to every voter and standby, and seals with it from then on.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RotateKey {}
 
@@ -92,7 +93,7 @@ impl Workflow for RotateKey {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct KeyRotated {
     pub epoch: u32,
     pub fingerprint: String,
@@ -102,7 +103,7 @@ pub struct KeyRotated {
 }
 
 /// Announces when an epoch's authInfo will be unset. After that, the epoch is retired.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RetireKey {
     /// The epoch's number

@@ -6,11 +6,12 @@ use registry::{
     Command, CommandField, Refusal, Reply,
     cluster::node::{self, NodeRole},
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The role of a node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum NewNodeRole {
     Voter,
@@ -19,9 +20,10 @@ pub enum NewNodeRole {
 }
 
 /// Allocates an id for a new node, which may then join.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct AllocateNode {
+    /// The role of the new node.
     pub role: NewNodeRole,
     /// The cluster that the id is for. Ids of another cluster would be useless.
     pub cluster_id: String,
@@ -41,18 +43,19 @@ impl Workflow for AllocateNode {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct NodeAllocated {
     pub id: u64,
     /// The addresses at which nodes reach the voters. A new node contacts them.
+    #[schemars(with = "BTreeMap<u64, String>")]
     pub contacts: BTreeMap<u64, cluster::NodeAddress>,
 }
 
 /// Removes a node from the cluster for good.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RemoveNode {
-    /// The node
+    /// The ID of the node
     #[arg(value_name = "N")]
     pub id: u64,
     /// Remove it even if that leaves one voter, or an even number of voters
@@ -102,7 +105,7 @@ impl Workflow for RemoveNode {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct NodeRemoved {
     pub id: u64,
     /// The remaining voters.
@@ -110,9 +113,10 @@ pub struct NodeRemoved {
 }
 
 /// Revokes all certificates of a node except one.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CertifyNode {
+    /// The ID of the node.
     pub id: u64,
     /// The cluster whose authority issued it.
     pub cluster_id: String,
@@ -134,7 +138,7 @@ impl Workflow for CertifyNode {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct NodeCertified {
     pub id: u64,
 }

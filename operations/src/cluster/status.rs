@@ -2,11 +2,12 @@
 
 use crate::{ApiError, ApiErrorKind, Context, DateTime, Query, Workflow};
 use registry::{Command, engine::feature_level};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// Requests [`ClusterStatus`].
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+/// Shows the leader, the feature level and every member, as this node sees them.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ShowClusterStatus {}
 
@@ -17,7 +18,7 @@ impl Query for ShowClusterStatus {
 }
 
 /// The cluster as one node sees it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ClusterStatus {
     pub cluster_id: String,
     pub cluster_name: String,
@@ -33,7 +34,7 @@ pub struct ClusterStatus {
 }
 
 /// One member. Indexes are log indexes. They are absent if the answering node doesn't know them.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct MemberStatus {
     pub id: u64,
     /// `voter`, `standby` or `edge`.
@@ -70,7 +71,7 @@ pub struct MemberStatus {
 }
 
 /// Compares the digests of all members' states. Members that differ from the majority quarantine themselves.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CompareDigests {
     /// Whether each member also hashes all its rows again, which takes seconds for each million.
@@ -85,7 +86,7 @@ impl Query for CompareDigests {
 }
 
 /// The members' digests after the same log entry.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DigestReport {
     pub index: u64,
     /// The digest of more than half of the voters, in hexadecimal.
@@ -94,7 +95,7 @@ pub struct DigestReport {
 }
 
 /// One member's digest.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct MemberDigest {
     pub id: u64,
     /// Absent if the member did not answer, or if it got the entry as part of a snapshot.
@@ -108,9 +109,10 @@ pub struct MemberDigest {
 }
 
 /// Raises the cluster's feature level, if every member can read it. It never falls.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RaiseFeatureLevel {
+    /// The new feature level.
     pub to: u8,
 }
 
@@ -128,16 +130,16 @@ impl Workflow for RaiseFeatureLevel {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct FeatureLevelRaised {
     pub level: u8,
 }
 
 /// Hands leadership to another voter.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct TransferLeader {
-    /// `None`: the most up-to-date voter.
+    /// The ID of the new leader. The default is the most up-to-date voter.
     #[serde(default)]
     pub to: Option<u64>,
 }
@@ -151,7 +153,7 @@ impl Workflow for TransferLeader {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct NewLeader {
     pub leader: u64,
 }

@@ -15,6 +15,7 @@ use registry::{
     },
     verification::{Claim, Claims},
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::fmt;
 use storage::View;
@@ -22,8 +23,8 @@ use storage::View;
 /// How many requests a list has at most.
 const LIST_MAX: usize = 200;
 
-/// Lists the requests that wait for an answer, the most urgent first; with `all` those that have one, newest first.
-#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+/// Lists the open requests to disclose a registrant's data, the most urgent first.
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct ListDisclosures {
     /// List answered requests instead, newest first
@@ -42,8 +43,8 @@ impl Query for ListDisclosures {
     }
 }
 
-/// Shows a request. With a reason also who asks and why, and the data that was asked for; the journal keeps who read it.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Shows a request to disclose a registrant's data.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ShowDisclosure {
     /// The number of the request
@@ -79,8 +80,9 @@ impl Workflow for ShowDisclosure {
     }
 }
 
-/// Gives some of the data, or refuses all of it. Where two users decide, this is the first half.
-#[derive(Args, Clone, PartialEq, Eq, Serialize, Deserialize)]
+/// Grants some of the requested data, or refuses the request. Where the policy requires four-eyes approval, this is
+/// only a proposal.
+#[derive(Args, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ProposeDisclosure {
     /// The number of the request
@@ -94,6 +96,7 @@ pub struct ProposeDisclosure {
         value_delimiter = ',',
         help = "The fields to disclose: name, address, email, phone"
     )]
+    /// What to disclose: `name`, `address`, `email`, `phone`. An empty list refuses the request.
     pub fields: Vec<String>,
     /// The reason; the requester reads it
     #[arg(long, value_name = "TEXT")]
@@ -137,8 +140,8 @@ impl Mutation for ProposeDisclosure {
     }
 }
 
-/// Agrees with another user's proposal.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Approves another user's proposal for a disclosure request.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ApproveDisclosure {
     /// The number of the request
@@ -170,7 +173,7 @@ impl Mutation for ApproveDisclosure {
 }
 
 /// A request without personal data.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DisclosureView {
     pub number: u64,
     pub name: String,
@@ -209,7 +212,7 @@ pub struct DisclosureView {
 }
 
 /// What staff read to decide.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DisclosureDocumentsView {
     pub person: String,
     pub email: String,
@@ -231,7 +234,7 @@ impl fmt::Debug for DisclosureDocumentsView {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DisclosureDetails {
     pub request: DisclosureView,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -239,7 +242,7 @@ pub struct DisclosureDetails {
 }
 
 /// What became of a decision.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DisclosureDecided {
     pub svtrid: String,
     /// `proposed`: a second user must approve it.

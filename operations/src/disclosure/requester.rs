@@ -8,11 +8,12 @@ use registry::{
     disclosure::{self, DisclosureApplication},
     tld::RequesterKind,
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
-/// Opens an account for an authority, a CSIRT, or a provider of dispute resolution.
-#[derive(Args, Clone, PartialEq, Eq, Serialize, Deserialize)]
+/// Opens an account for sending disclosure requests: for an authority, a CSIRT or a dispute resolution provider.
+#[derive(Args, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct OpenRequesterAccount {
     /// The name of the account: 2 to 32 lower-case letters, digits and hyphens
@@ -29,7 +30,7 @@ pub struct OpenRequesterAccount {
     /// The e-mail address to notify of decisions
     #[arg(long, value_name = "ADDRESS")]
     pub email: String,
-    /// The bearer token that the account sends with each request.
+    /// The API token that the account sends with each request.
     #[arg(skip)]
     pub token: Secret,
     /// How you verified the applicant, kept in the journal
@@ -69,11 +70,13 @@ impl Mutation for OpenRequesterAccount {
     }
 }
 
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Replaces the API token of an account for disclosure requests.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SetRequesterToken {
     /// The name of the account
     pub name: String,
+    /// The new API token.
     #[arg(skip)]
     pub token: Secret,
     /// The reason, kept in the journal
@@ -89,7 +92,8 @@ impl Mutation for SetRequesterToken {
     }
 }
 
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Closes an account for disclosure requests.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CloseRequesterAccount {
     /// The name of the account
@@ -106,7 +110,8 @@ impl Mutation for CloseRequesterAccount {
     }
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+/// Lists the accounts for disclosure requests.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ListRequesterAccounts {}
 
@@ -124,7 +129,7 @@ impl Query for ListRequesterAccounts {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RequesterView {
     pub name: String,
     pub kind: String,

@@ -13,10 +13,11 @@ use registry::{
     Command, Reply,
     domain::{self, Period, PeriodUnit},
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// Registers a domain for a registrar. The name may be reserved.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CreateDomain {
     /// The domain
@@ -32,6 +33,7 @@ pub struct CreateDomain {
     #[serde(default)]
     #[arg(long, value_name = "HANDLE")]
     pub registrant: Option<String>,
+    /// The other contacts.
     #[serde(default)]
     #[arg(skip)]
     pub contacts: Vec<ContactLink>,
@@ -47,7 +49,7 @@ pub struct CreateDomain {
     #[serde(default)]
     #[arg(long, value_name = "TEXT")]
     pub authinfo: Option<Secret>,
-    /// Whether the sponsor pays nothing. This needs a reason.
+    /// Waives the fee: the sponsor pays nothing. This needs a reason.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[arg(skip)]
     pub free: bool,
@@ -80,7 +82,7 @@ impl Mutation for CreateDomain {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DomainCreated {
     pub svtrid: String,
     pub name: String,

@@ -9,12 +9,13 @@ use registry::{
     tld::{self, HostModel},
     types::dnssec,
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::{fmt, str::FromStr};
 use storage::View;
 
 /// The role of a contact other than the registrant.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum ContactType {
     Admin,
@@ -61,10 +62,13 @@ impl FromStr for ContactType {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// A contact of a domain.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ContactLink {
+    /// What the contact is for.
     pub role: ContactType,
+    /// The contact's ID.
     pub handle: String,
 }
 
@@ -79,13 +83,16 @@ impl FromStr for ContactLink {
 }
 
 /// A DS record.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct DsRecord {
+    /// The key tag of the DNSKEY.
     pub key_tag: u16,
+    /// The number of the key's algorithm, such as 13.
     pub algorithm: u8,
+    /// The number of the digest algorithm, such as 2 for SHA-256.
     pub digest_type: u8,
-    /// Hexadecimal digits.
+    /// The digest in hexadecimal.
     pub digest: String,
 }
 

@@ -13,10 +13,11 @@ use registry::{
     tld::{AtExpiry, Policy},
     verification::{self, VerificationCase},
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use storage::{Read, View};
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct LifecycleView {
     /// The open periods of RFC 3915, such as `addPeriod` and `redemptionPeriod`.
     pub periods: Vec<RgpPeriodView>,
@@ -30,13 +31,13 @@ pub struct LifecycleView {
     pub delete_now: DeletePreview,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RgpPeriodView {
     pub status: String,
     pub until: DateTime,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PendingTransferView {
     /// The clID of the registrar that requests the domain.
     pub to: String,
@@ -45,14 +46,14 @@ pub struct PendingTransferView {
     pub until: DateTime,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct NextDeadline {
     pub at: DateTime,
     pub what: String,
 }
 
 /// What a delete by the operator would do now.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DeletePreview {
     /// Why it would be refused.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -63,7 +64,7 @@ pub struct DeletePreview {
     pub refunds: Vec<RefundView>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RefundView {
     /// `create`, `renew`, `auto-renew` or `transfer`.
     pub what: String,

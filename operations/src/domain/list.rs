@@ -3,19 +3,20 @@
 use crate::{ApiError, Context, DateTime, Query, context::scan};
 use clap::Args;
 use registry::view::{self, ViewCache};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// How many domains a page has by default.
 const PAGE: u16 = 100;
 
 /// The filter criteria. An absent field matches everything.
-#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct DomainCriteria {
     /// Part of the name. With a `*` at the end, the beginning of the name.
     #[arg(skip)]
     pub name: Option<String>,
-    /// In this TLD
+    /// The TLD
     #[arg(long = "tld", alias = "zone", value_name = "TLD")]
     pub zone: Option<String>,
     /// Of this registrar, by clID
@@ -55,13 +56,14 @@ impl From<DomainCriteria> for view::DomainFilter {
 }
 
 /// Lists domains, sorted by name.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct ListDomains {
+    /// Which domains are meant. Without it, all are.
     pub filter: DomainCriteria,
-    /// [`DomainListPage::next`] of the previous page.
+    /// The value of `next` in the previous page.
     pub from: Option<String>,
-    /// The default is 100, the maximum 1000.
+    /// The size of a page. The default is 100, the maximum 1000.
     pub most: Option<u16>,
 }
 
@@ -81,14 +83,14 @@ impl Query for ListDomains {
 }
 
 /// One request examines only part of the state. So a page may be short or empty although there are more.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DomainListPage {
     pub domains: Vec<DomainListItem>,
     /// Where the next page begins; `None`: this is the last one.
     pub next: Option<String>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DomainListItem {
     pub name: String,
     pub registrar: String,
@@ -109,11 +111,13 @@ impl From<view::DomainItem> for DomainListItem {
     }
 }
 
-/// Counts part of the domains. Repeat with `next` and add up the answers until there is no `next`.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+/// Counts part of the domains. Repeat with `next` and add up the replies until there is no `next`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct CountDomains {
+    /// Which domains are meant. Without it, all are.
     pub filter: DomainCriteria,
+    /// The value of `next` in the previous page.
     pub from: Option<String>,
 }
 
@@ -128,7 +132,7 @@ impl Query for CountDomains {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DomainsCounted {
     pub count: u64,
     pub next: Option<String>,

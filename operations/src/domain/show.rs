@@ -10,10 +10,12 @@ use registry::{
     types::dnssec,
     view::ViewCache,
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use storage::View;
 
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Shows a domain with its statuses and its next deadline.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ShowDomain {
     /// The domain
@@ -27,7 +29,7 @@ impl Query for ShowDomain {
 }
 
 /// A domain with everything except the authInfo, which nobody can see.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DomainView {
     pub name: String,
     pub roid: String,

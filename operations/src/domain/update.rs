@@ -17,11 +17,12 @@ use registry::{
     domain::{self, DomainAddRem, Period, PeriodUnit, RestoreOp, SecDnsUpdate, TransferOp, info},
     types::authinfo::AuthProof,
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use storage::View;
 
-/// Sets and removes server statuses, and changes anything that the sponsor could change.
-#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+/// Changes a domain: its server statuses, and anything that its sponsor could change.
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[command(group = clap::ArgGroup::new("change").required(true).multiple(true))]
 pub struct UpdateDomain {
@@ -69,7 +70,7 @@ impl Mutation for UpdateDomain {
 }
 
 /// Deletes a domain as its sponsor would, but ignores the clients' prohibitions.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct DeleteDomain {
     /// The domain
@@ -88,7 +89,7 @@ impl Mutation for DeleteDomain {
 }
 
 /// Renews a domain. Its sponsor pays.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RenewDomain {
     /// The domain
@@ -97,10 +98,11 @@ pub struct RenewDomain {
     #[serde(default)]
     #[arg(long, value_name = "N")]
     pub years: Option<u16>,
-    /// Whether the sponsor pays nothing.
+    /// Waives the fee: the sponsor pays nothing.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[arg(skip)]
     pub free: bool,
+    /// Why this is done. The journal keeps it, and the sponsor reads it in a poll message.
     #[arg(skip)]
     pub reason: String,
 }
@@ -122,15 +124,16 @@ impl RenewDomain {
 }
 
 /// Restores a deleted domain at once. The reason also serves as the restore report.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RestoreDomain {
     /// The domain
     pub name: String,
-    /// Whether the sponsor pays nothing.
+    /// Waives the fee: the sponsor pays nothing.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[arg(skip)]
     pub free: bool,
+    /// Why this is done. The journal keeps it, and the sponsor reads it in a poll message.
     #[arg(skip)]
     pub reason: String,
 }
@@ -166,7 +169,7 @@ impl RestoreDomain {
 }
 
 /// Approves or rejects a pending transfer instead of the sponsor.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct DecideTransfer {
     /// The domain
@@ -192,7 +195,7 @@ pub(super) fn transfer_command(name: String, op: TransferOp, proof: AuthProof) -
 }
 
 /// Moves a domain to another registrar, in any state. This adds no year and costs nothing.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct MoveDomain {
     /// The domain
@@ -214,7 +217,7 @@ impl Mutation for MoveDomain {
 }
 
 /// Moves a domain to a price class that costs its sponsor no more than the present one.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SetPriceClass {
     /// The domain
@@ -235,7 +238,7 @@ impl Mutation for SetPriceClass {
 }
 
 /// The command was executed.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DomainChanged {
     pub svtrid: String,
     /// The domain's new state; `None`: the name is free.

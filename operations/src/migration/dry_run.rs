@@ -9,16 +9,19 @@ use registry::{
     registrar,
     tld::{self, AtExpiry, HostModel},
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use storage::View;
 
 /// How many hosts a refusal names.
 const NAMED_MAX: usize = 20;
 
-/// Says what would become of some objects. Changes nothing.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Shows what an import would do with some objects. Nothing is changed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DryRunImport {
+    /// The TLDs that are imported.
     pub zones: Vec<String>,
+    /// The objects from the old registry.
     pub objects: Vec<ObjectRecord>,
     /// The open import that would continue.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -69,7 +72,7 @@ impl Query for DryRunImport {
 
 /// What would be refused, and what differs from the TLD's policy but would be imported. The numbers are positions in
 /// the request.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ImportDryRun {
     pub refused: Vec<(usize, String)>,
     pub remarks: Vec<(usize, String)>,
@@ -84,7 +87,7 @@ pub struct ImportDryRun {
     pub taken: Vec<usize>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ImportNote {
     /// The object's position in the request.
     pub object: usize,
@@ -93,7 +96,7 @@ pub struct ImportNote {
 }
 
 /// What an import does to an object or to one of its values. The most severe comes first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum ImportEffect {
     /// The name is free at once.
@@ -108,8 +111,8 @@ pub enum ImportEffect {
     Kept,
 }
 
-/// Lists what a client must know of the TLDs to prepare an import.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Lists what a client must know of each TLD to prepare an import.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListImportTlds {}
 
 impl Query for ListImportTlds {
@@ -136,7 +139,7 @@ impl Query for ListImportTlds {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ImportTld {
     pub name: String,
     pub has_host_attributes: bool,
@@ -148,10 +151,12 @@ pub struct ImportTld {
     pub waiting_hosts: Vec<String>,
 }
 
-/// Which of these names exist here.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Finds out which of some objects exist here.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct FindExisting {
+    /// The kind of the objects.
     pub kind: RecordKind,
+    /// Their names or IDs.
     pub names: Vec<String>,
     /// Only contacts and domains of this registrar.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -4,6 +4,7 @@ use super::{exporter, import::find_tlds};
 use crate::{ApiError, ApiErrorKind, Chunks, Context, DateTime, Prepared, Stream, password::no_keys};
 use bytes::Bytes;
 use registry::{Command, Timestamp, auth::Permission, import};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::io;
 use storage::Read;
@@ -14,14 +15,15 @@ const BUFFERED_CHUNKS: usize = 8;
 /// The size of the chunks, in bytes.
 const CHUNK_BYTES: usize = 64 << 10;
 
-/// Sends all objects of some TLDs, from one state of the registry: an [`ExportHeader`] and then one JSON object on each
-/// line.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Exports all objects of some TLDs from one state of the registry. The reply has one JSON object on each line: first
+/// the time and the TLDs, then the objects.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ExportRegistry {
-    /// Empty: all TLDs.
+    /// The TLDs. An empty list means all.
     pub zones: Vec<String>,
-    /// Without contacts, the copy has no personal data.
+    /// Whether to include contacts. Without them, the export has no personal data.
     pub contacts: bool,
+    /// Why this is done. The journal keeps it.
     pub reason: String,
 }
 
@@ -59,7 +61,7 @@ impl Stream for ExportRegistry {
 }
 
 /// The first line of an export.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ExportHeader {
     pub at: DateTime,
     pub zones: Vec<String>,

@@ -10,6 +10,7 @@ use escrow::{ObjectRecord, RecordMeta, RecordTime};
 use registry::{
     Command, DomainName, Freshness, Outcome, Reply, engine::tables::TLD, import, types::dnssec::hex,
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use storage::{Read, View};
@@ -17,12 +18,14 @@ use storage::{Read, View};
 /// How many imports a list has.
 const LIST_MAX: usize = 100;
 
-/// Opens an import.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Begins an import from another registry.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct BeginImport {
+    /// The TLDs that are imported.
     pub zones: Vec<String>,
     /// SHA-256 of the files, as hex.
     pub source: String,
+    /// Why this is done. The journal keeps it.
     pub reason: String,
 }
 
@@ -38,7 +41,7 @@ impl Mutation for BeginImport {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ImportBegun {
     pub import: u64,
 }
@@ -50,12 +53,14 @@ impl MutationReply for ImportBegun {
     }
 }
 
-/// Imports a batch of objects.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Imports one batch of objects.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SendImportBatch {
+    /// The number of the import, from `import/begin`.
     pub import: u64,
-    /// The first batch has number 0.
+    /// The number of the batch. The first is 0.
     pub part: u32,
+    /// The objects from the old registry.
     pub objects: Vec<ObjectRecord>,
     /// The name servers of domains that were imported before.
     pub name_servers: Vec<(String, Vec<String>)>,
@@ -99,10 +104,13 @@ impl Workflow for SendImportBatch {
 }
 
 /// What the files say of a domain, to distinguish it from another one with the same name.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ImportOrigin {
+    /// Its ROID in the old registry.
     pub roid: Option<String>,
+    /// When it was created.
     pub created: Option<RecordTime>,
+    /// When it was last changed.
     pub updated: Option<RecordTime>,
 }
 
@@ -112,7 +120,7 @@ impl From<&RecordMeta> for ImportOrigin {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct BatchImported {
     /// What could not be imported, by its position in the batch: first the objects, then the name servers.
     pub refused: Vec<(usize, String)>,
@@ -120,8 +128,8 @@ pub struct BatchImported {
     pub next: u32,
 }
 
-/// Closes an import.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Finishes an import.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct FinishImport {
     /// The number of the import
     pub import: u64,
@@ -137,7 +145,8 @@ impl Mutation for FinishImport {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Lists all imports.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListImports {}
 
 impl Query for ListImports {
@@ -160,7 +169,7 @@ impl Query for ListImports {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ImportView {
     pub import: u64,
     pub zones: Vec<String>,

@@ -7,6 +7,7 @@ use registry::{
     Command, Refusal, Reply,
     tld::{self, LabelBatch},
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, fmt};
 
@@ -17,7 +18,7 @@ const CONCURRENCY: usize = 16;
 const PAGE: usize = 1000;
 
 /// Who can register a listed label: only the operator, nobody, or somebody with a token for it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum ReservationKind {
     Reserved,
@@ -55,14 +56,18 @@ impl fmt::Display for ReservationKind {
     }
 }
 
-/// Reserves or blocks labels. A label that already is so gets the new note. Registered names stay registered.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Reserves or blocks labels. One that is already reserved or blocked gets the new note. Registered domains stay
+/// registered.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ReserveLabels {
+    /// The TLD.
     pub name: String,
+    /// Who can still register the labels.
     pub kind: ReservationKind,
-    /// At most [`ReserveLabels::LABELS_MAX`].
+    /// The labels, without the TLD; at most 1000.
     pub labels: Vec<String>,
+    /// A note for staff.
     #[serde(default)]
     pub note: String,
 }
@@ -89,12 +94,14 @@ impl Workflow for ReserveLabels {
 }
 
 /// Removes reservations or blocks.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ReleaseLabels {
+    /// The TLD.
     pub name: String,
+    /// The kind of reservation to remove.
     pub kind: ReservationKind,
-    /// At most [`ReserveLabels::LABELS_MAX`].
+    /// The labels, without the TLD; at most 1000.
     pub labels: Vec<String>,
 }
 
@@ -185,7 +192,7 @@ fn with_rejected(error: ApiError, rejected: &[RejectedLabel]) -> ApiError {
 }
 
 /// How many labels were changed, and which were rejected.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct LabelsChanged {
     pub done: u64,
     /// The changed labels whose names are registered.
@@ -194,16 +201,17 @@ pub struct LabelsChanged {
     pub rejected: Vec<RejectedLabel>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RejectedLabel {
     pub label: String,
     pub failure: ApiError,
 }
 
 /// Lists the reserved, blocked and premium labels of a TLD in order, page by page.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ListLabels {
+    /// The TLD.
     pub name: String,
     /// The last label of the previous page.
     #[serde(default)]
@@ -228,13 +236,13 @@ impl Query for ListLabels {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct LabelPage {
     pub marks: Vec<LabelView>,
     pub more: bool,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct LabelView {
     pub label: String,
     /// `None`: the name is free, and only its price differs.

@@ -9,12 +9,13 @@ use registry::{
     Command, CommandField, DomainName, Refusal,
     tld::{self, Tld},
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::{fmt, str::FromStr};
 use storage::View;
 
 /// Whether domains of a TLD have contacts.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum ContactModel {
     Minimum,
@@ -66,10 +67,13 @@ impl FromStr for ContactModel {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Creates a TLD with the default policy.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CreateTld {
+    /// The TLD.
     pub name: String,
+    /// Whether its domains have contacts.
     pub model: ContactModel,
     /// Contact types that every domain needs besides the registrant.
     #[serde(default)]
@@ -112,7 +116,8 @@ impl Workflow for CreateTld {
     }
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+/// Lists all TLDs.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ListTlds {}
 
@@ -125,7 +130,8 @@ impl Query for ListTlds {
     }
 }
 
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Shows a TLD.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ShowTld {
     /// The TLD
@@ -144,7 +150,7 @@ impl Query for ShowTld {
 }
 
 /// A TLD and its policy.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct TldView {
     pub name: String,
     pub model: ContactModel,

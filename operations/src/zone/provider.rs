@@ -10,10 +10,11 @@ use registry::{
     Command,
     zone::{self, ProviderSet, Secondary, TSIG_SECRET_LEN},
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// A server that is notified of new serials.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ProviderServer {
     /// Address and port.
@@ -23,11 +24,13 @@ pub struct ProviderServer {
     pub behind_signer: bool,
 }
 
-/// Adds a provider. Its key is generated here and shown once.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Adds a DNS provider. Its TSIG key is generated here and shown once.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct AddProvider {
+    /// The name of the provider and of its key: 1 to 32 lower-case letters, digits and hyphens.
     pub name: String,
+    /// The provider's name servers.
     #[serde(default)]
     pub servers: Vec<ProviderServer>,
 }
@@ -53,7 +56,7 @@ impl Workflow for AddProvider {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ProviderAdded {
     pub svtrid: String,
     pub key: String,
@@ -65,10 +68,12 @@ pub struct ProviderAdded {
 }
 
 /// Replaces a provider's servers.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct UpdateProvider {
+    /// The name of the provider.
     pub name: String,
+    /// The provider's name servers.
     pub servers: Vec<ProviderServer>,
 }
 
@@ -80,10 +85,11 @@ impl Mutation for UpdateProvider {
     }
 }
 
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Removes a DNS provider. Its key is refused from then on.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RemoveProvider {
-    /// The provider
+    /// The name of the provider
     pub name: String,
 }
 
@@ -94,7 +100,8 @@ impl Mutation for RemoveProvider {
     }
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+/// Lists the DNS providers with their servers.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ListProviders {}
 
@@ -115,7 +122,7 @@ impl Query for ListProviders {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ProviderView {
     pub name: String,
     pub created: DateTime,

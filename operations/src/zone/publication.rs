@@ -10,6 +10,7 @@ use registry::{
     Command, DomainName,
     zone::{self, PublicationHold, PublishedZone},
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::{fmt, io};
 use storage::{StorageError, View};
@@ -18,8 +19,8 @@ use tokio::sync::mpsc;
 /// How many chunks of a zone file can wait for the client.
 const BUFFERED_CHUNKS: usize = 4;
 
-/// Requests the state of all zones, and which serials the providers' servers have.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+/// Shows whether each zone is published, and which serials the providers' servers have.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ListZones {}
 
@@ -36,7 +37,7 @@ impl Query for ListZones {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ZoneView {
     pub zone: String,
     pub state: ZoneState,
@@ -52,7 +53,7 @@ pub struct ZoneView {
     pub secondaries: Vec<SecondaryView>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum ZoneState {
     /// The zone follows the registry.
@@ -77,7 +78,7 @@ impl fmt::Display for ZoneState {
 }
 
 /// A provider's server, as the answering node sees it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SecondaryView {
     #[serde(skip)]
     pub zone: String,
@@ -94,13 +95,15 @@ pub struct SecondaryView {
     pub error: Option<String>,
 }
 
-/// Decides on the publication of a zone.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Freezes or unfreezes a zone, approves or discards the changes that a check stopped, or raises its serial.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct DecideZone {
+    /// The name of the zone.
     pub zone: String,
+    /// What to do.
     pub decision: PublicationDecision,
-    /// Why, for the journal.
+    /// Why this is done. The journal keeps it.
     #[serde(default)]
     pub reason: String,
 }
@@ -119,7 +122,7 @@ impl Mutation for DecideZone {
     }
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum PublicationDecision {
     Freeze,
@@ -130,11 +133,11 @@ pub enum PublicationDecision {
     After(u32),
 }
 
-/// Requests the zone in service as a file. The response is text of any length.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Exports the published zone as a zone file. The reply is text of any length.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ExportZone {
-    /// The zone
+    /// The name of the zone
     pub zone: String,
 }
 

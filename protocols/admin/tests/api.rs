@@ -373,7 +373,7 @@ async fn shows_the_cluster_and_transfers_leadership() {
     );
 }
 
-async fn raw(path: &Path, request: &str) -> String {
+pub async fn raw(path: &Path, request: &str) -> String {
     let mut stream = UnixStream::connect(path).await.unwrap();
     stream.write_all(request.as_bytes()).await.unwrap();
     let mut answer = Vec::new();

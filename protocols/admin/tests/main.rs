@@ -6,5 +6,6 @@ mod actions;
 mod api;
 mod membership;
 mod migration;
+mod openapi;
 mod permissions;
 mod support;

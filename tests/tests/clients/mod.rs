@@ -5,6 +5,7 @@
 mod das_single_digit;
 mod haproxy;
 mod instant_epp;
+mod openapi;
 mod registrar_guide;
 mod whmcs_module;
 

@@ -1,9 +1,10 @@
 //! An error in a policy file or in one of its lists.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// An error in a file, and how to correct it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct FileDiagnostic {
     /// The list that has the error, as the policy file names it; `None`: the policy file itself.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -6,11 +6,12 @@ use registry::{
     billing::{Currency, Discount, Money, Promotion},
     tld::{self, BuyerKind, ChangeScope, KEYS, Policy, PolicyKey, PriceChange, PriceComparison},
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use storage::View;
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PolicyChange {
     pub key: String,
     /// The old value, as in a policy file. For a new TLD it is the default.

@@ -16,16 +16,18 @@ use registry::{
     tld::{self, ListEntry, ListUpload, NewPolicy, Policy, PolicyApply, Tld, TldCreate},
 };
 use ring::digest::{SHA256, digest};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use storage::{Read, View, codec};
 
 /// Previews what a policy file would change. Nothing is changed.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct PlanPolicy {
+    /// The text of the policy file, in TOML.
     pub file: String,
-    /// The lists that the file refers to.
+    /// The text of each CSV list that the file refers to, by its file name.
     #[serde(default)]
     pub lists: BTreeMap<String, String>,
 }
@@ -40,17 +42,18 @@ impl Query for PlanPolicy {
     }
 }
 
-/// Applies a plan exactly as it was shown, or not at all.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Applies a policy file exactly as `tld/plan` showed it, or not at all.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ApplyPolicy {
+    /// The text of the policy file, in TOML.
     pub file: String,
-    /// The lists that the file refers to.
+    /// The text of each CSV list that the file refers to, by its file name.
     #[serde(default)]
     pub lists: BTreeMap<String, String>,
-    /// [`Plan::number`].
+    /// The value of `number` in the reply of `tld/plan`.
     pub plan: String,
-    /// Why, for the journal.
+    /// Why this is done. The journal keeps it.
     #[serde(default)]
     pub reason: String,
 }
@@ -85,7 +88,7 @@ impl Workflow for ApplyPolicy {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum PolicyPlanned {
     /// The errors in the files; of each file the first 1,000.
@@ -93,7 +96,7 @@ pub enum PolicyPlanned {
     Plan(PolicyPlan),
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum PolicyApplied {
     /// Nothing was changed, because the file has these errors.
@@ -107,7 +110,7 @@ pub enum PolicyApplied {
 }
 
 /// The changes that a policy file would make.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PolicyPlan {
     pub zone: String,
     /// `7f3c-22e1`: identifies the present policy and the new one.

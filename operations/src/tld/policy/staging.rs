@@ -7,6 +7,7 @@ use registry::{
     tld::{self, LIST_ENTRIES_MAX, ListEntry, ListStage, ListState, ListUpload, PART_LABELS_MAX},
 };
 use ring::digest::{Context as Hash, SHA256};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use storage::{Read, codec};
@@ -28,10 +29,11 @@ const DIAGNOSTICS_MAX: usize = 1000;
 /// The longest message of an error, in characters. It may quote a cell.
 const MESSAGE_MAX: usize = 1000;
 
-/// Requests the progress of a long change to a TLD's lists.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Shows the progress of a long change to a TLD's lists.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ShowListProgress {
+    /// The TLD.
     pub name: String,
 }
 
@@ -47,7 +49,7 @@ impl Query for ShowListProgress {
     }
 }
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListProgress {
     /// How many labels change; 0: there is no such change.
     pub labels: u64,

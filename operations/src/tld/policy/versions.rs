@@ -10,6 +10,7 @@ use registry::{
     audit::history::{self, field_text},
     tld::{self, Policy, Tld},
 };
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use storage::{Read, View};
@@ -17,8 +18,8 @@ use storage::{Read, View};
 /// How many versions are listed.
 const VERSIONS_MAX: usize = 1000;
 
-/// Requests a TLD's policy as a file.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// Exports a TLD's policy as a TOML file.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ExportPolicy {
     /// The TLD
@@ -28,7 +29,7 @@ pub struct ExportPolicy {
     #[serde(default)]
     #[arg(long, value_name = "TIME")]
     pub at: Option<DateTime>,
-    /// Whether to include its lists.
+    /// Whether to include its lists of premium and reserved names.
     #[serde(default)]
     #[arg(skip)]
     pub lists: bool,
@@ -55,7 +56,7 @@ impl Query for ExportPolicy {
 }
 
 /// Lists the versions of a TLD's policy, newest first.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ListPolicyVersions {
     /// The TLD
@@ -100,7 +101,7 @@ impl Query for ListPolicyVersions {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PolicyVersion {
     pub from: DateTime,
     pub by: String,
@@ -113,7 +114,7 @@ pub struct PolicyVersion {
 }
 
 /// Compares the policies that a TLD had at two times.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct DiffPolicy {
     /// The TLD
@@ -141,7 +142,7 @@ impl Query for DiffPolicy {
 }
 
 /// The text of a policy file.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PolicyText {
     pub file: String,
     /// The lists that belong to it, by the names that the file uses.

@@ -1,4 +1,5 @@
 //! The HTTP/1.1 interface: `POST /v1/NAME` with a JSON object, answered by JSON. It limits body, time and header.
+//! `GET /v1/openapi.json` describes all operations.
 
 use super::{Server, auth::Caller};
 use crate::size_limits;
@@ -11,7 +12,9 @@ use hyper::{
     service::service_fn,
 };
 use net::{Shutdown, http::HttpLimits};
-use operations::{ApiError, ApiErrorKind, Chunks, Context, OperationOutput, ROUTE_PREFIX, dispatch};
+use operations::{
+    ApiError, ApiErrorKind, Chunks, Context, OperationOutput, ROUTE_PREFIX, dispatch, openapi_json,
+};
 use std::{
     convert::Infallible,
     io,
@@ -121,10 +124,14 @@ async fn respond(server: &Server, caller: &Caller, request: Request<Incoming>) -
             (status_code(&error), ResponseBody::Full(Some(body.into())))
         }
     };
+    let content_type = match body {
+        ResponseBody::Full(_) => "application/json",
+        ResponseBody::Streamed(_) => "text/plain; charset=utf-8",
+    };
     let mut response = Response::new(body);
     *response.status_mut() = status;
     let headers = response.headers_mut();
-    headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
+    headers.insert(CONTENT_TYPE, HeaderValue::from_static(content_type));
     if status == StatusCode::FORBIDDEN {
         headers.insert(CONNECTION, HeaderValue::from_static("close"));
     }
@@ -157,10 +164,13 @@ async fn handle_request(
     request: Request<Incoming>,
 ) -> Result<ResponseBody, ApiError> {
     let context = Context::for_caller(server.inner.services.clone(), Arc::new(caller.clone())).await?;
+    let name = path.strip_prefix(ROUTE_PREFIX).unwrap_or_default();
+    if request.method() == Method::GET && name == "openapi.json" {
+        return Ok(ResponseBody::Full(Some(openapi_json().into())));
+    }
     if request.method() != Method::POST {
         return Err(ApiError::bad_request("method", "every operation is a POST with a JSON object"));
     }
-    let name = path.strip_prefix(ROUTE_PREFIX).unwrap_or_default();
     let is_short =
         request.body().size_hint().upper().is_some_and(|bytes| bytes <= size_limits::BODY_MAX as u64);
     let is_long = !is_short && size_limits::request_max(name) > size_limits::BODY_MAX;

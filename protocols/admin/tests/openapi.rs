@@ -1,0 +1,56 @@
+//! Tests the OpenAPI document: it is served, its copy in the docs is current, and it describes every request.
+
+use crate::{api::raw, support::Node};
+use serde_json::Value;
+use std::{collections::BTreeSet, env, fs};
+
+const COPY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/reference/openapi.json");
+
+#[tokio::test]
+async fn docs_have_the_served_document() {
+    let node = Node::start().await;
+    let request = "GET /v1/openapi.json HTTP/1.1\r\nhost: x\r\nconnection: close\r\n\r\n";
+    let response = raw(&node.socket, request).await;
+    let (head, served) = response.split_once("\r\n\r\n").unwrap();
+    assert!(head.starts_with("HTTP/1.1 200 ") && head.contains("content-type: application/json"), "{head}");
+    if env::var_os("UPDATE_GOLDEN").is_some() {
+        fs::write(COPY, served).unwrap();
+    }
+    let is_current = fs::read_to_string(COPY).is_ok_and(|copy| copy == served);
+    assert!(is_current, "docs/reference/openapi.json is stale: run this test with UPDATE_GOLDEN=1");
+}
+
+#[test]
+fn every_operation_and_request_field_has_a_description() {
+    let document: Value = serde_json::from_str(operations::openapi_json()).unwrap();
+    let (mut missing, mut seen, mut pending) = (Vec::new(), BTreeSet::new(), Vec::new());
+    for (path, item) in document["paths"].as_object().unwrap() {
+        if item["post"]["summary"].as_str().is_none_or(str::is_empty) {
+            missing.push(path.clone());
+        }
+        find_references(&item["post"]["requestBody"], &mut pending);
+    }
+    while let Some(reference) = pending.pop() {
+        if !seen.insert(reference) {
+            continue;
+        }
+        let schema = document.pointer(reference.trim_start_matches('#')).unwrap();
+        find_references(schema, &mut pending);
+        let fields = schema["properties"].as_object().into_iter().flatten();
+        let bare = fields.filter(|(_, field)| !field["description"].is_string());
+        missing.extend(bare.map(|(name, _)| format!("{reference}.{name}")));
+    }
+    assert!(seen.contains("#/components/schemas/DomainFilter"), "nested types were not checked");
+    assert!(missing.is_empty(), "these need a doc comment: {missing:#?}");
+}
+
+fn find_references<'v>(value: &'v Value, found: &mut Vec<&'v str>) {
+    match value {
+        Value::Object(members) => {
+            found.extend(members.get("$ref").and_then(Value::as_str));
+            members.values().for_each(|member| find_references(member, found));
+        }
+        Value::Array(items) => items.iter().for_each(|item| find_references(item, found)),
+        _ => {}
+    }
+}
