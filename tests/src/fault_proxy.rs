@@ -28,6 +28,11 @@ pub enum ProxyMode {
     /// Passes requests on, and responses up to this text. Of what comes next, only the first half arrives.
     /// `"\r\n\r\n"` stalls in an HTTP body, `""` in the first response. Datagrams are answered by half.
     StallAfter(&'static str),
+    /// New connections wait for the next mode. Open ones and datagrams pass.
+    Hold,
+    /// Passes this many bytes of each connection's responses, and drops the rest until the service closes it.
+    /// Datagrams pass.
+    CutAfter(usize),
 }
 
 pub struct FaultProxy {
@@ -97,13 +102,16 @@ impl Shared {
     }
 
     fn serve(&self, client: &TcpStream) {
+        while self.mode() == ProxyMode::Hold {
+            sleep(Duration::from_millis(5));
+        }
         match self.mode() {
             ProxyMode::Refuse => return self.hit(),
             ProxyMode::Silent => {
                 self.hit();
                 return drop(std::io::copy(&mut &*client, &mut std::io::sink()));
             }
-            ProxyMode::Pass | ProxyMode::StallAfter(_) => {}
+            _ => {}
         }
         let Ok(service) = TcpStream::connect(self.service) else { return };
         drop((client.set_nodelay(true), service.set_nodelay(true)));
@@ -122,12 +130,13 @@ impl Shared {
 
     /// Copies one direction until it ends.
     fn copy(&self, (mut from, mut to): (&TcpStream, &TcpStream), is_dead: &AtomicBool, is_response: bool) {
-        let (mut buffer, mut saw_text) = (vec![0; 64 << 10], false);
+        let (mut buffer, mut saw_text, mut total) = (vec![0; 64 << 10], false, 0);
         while let Ok(length @ 1..) = from.read(&mut buffer) {
             if is_dead.load(Ordering::Acquire) {
                 continue;
             }
-            let passed = match self.mode() {
+            let mode = self.mode();
+            let passed = match mode {
                 ProxyMode::Refuse => {
                     self.hit();
                     return drop((from.shutdown(Shutdown::Both), to.shutdown(Shutdown::Both)));
@@ -138,10 +147,12 @@ impl Shared {
                     saw_text = start.is_some();
                     start.map_or(length, |start| start.midpoint(length))
                 }
-                ProxyMode::Pass | ProxyMode::StallAfter(_) => length,
+                ProxyMode::CutAfter(limit) if is_response => limit.saturating_sub(total).min(length),
+                _ => length,
             };
+            total += passed;
             if passed < length {
-                is_dead.store(true, Ordering::Release);
+                is_dead.store(!matches!(mode, ProxyMode::CutAfter(_)), Ordering::Release);
                 self.hit();
             }
             if to.write_all(&buffer[..passed]).is_err() {
@@ -153,7 +164,10 @@ impl Shared {
     fn relay(&self, proxy: &UdpSocket) {
         let mut buffer = [0; 4096];
         while let Ok((length, client)) = proxy.recv_from(&mut buffer) {
-            let mode = self.mode();
+            let mode = match self.mode() {
+                ProxyMode::Hold | ProxyMode::CutAfter(_) => ProxyMode::Pass,
+                other => other,
+            };
             if mode != ProxyMode::Pass {
                 self.hit();
             }

@@ -2,7 +2,6 @@
 
 pub mod epp;
 pub mod fault_proxy;
-pub mod holding_proxy;
 pub mod mail_server;
 pub mod name_servers;
 mod overdue_alert;

@@ -8,7 +8,6 @@ use std::{
 use tests::{
     epp::Session,
     fault_proxy::{FaultProxy, ProxyMode},
-    holding_proxy::HoldingProxy,
     name_servers::{NameServer, NameServerPorts, are_installed},
     test_cluster::TestCluster,
 };
@@ -111,14 +110,14 @@ fn interrupted_zone_transfer_keeps_old_zone() {
     for (file, place) in [("knot-secondary.conf", "192.0.2.23"), ("bind-secondary.conf", "192.0.2.22")] {
         let mut registry = TestCluster::start(3, 0);
         let leader = registry.leader();
-        // The leader comes first in the server's list. BIND would wait for minutes at a closed proxy before it.
+        // The leader comes first in the server's list. BIND would wait for minutes at a holding proxy before it.
         let order = [leader, leader % 3 + 1, (leader + 1) % 3 + 1];
-        let gates = order.map(|node| HoldingProxy::start(registry.at(node, 7053)));
-        let [only, others @ ..] = &gates;
-        only.open();
+        let proxies = order.map(|node| FaultProxy::start(registry.at(node, 7053)));
+        let [only, others @ ..] = &proxies;
+        others.iter().for_each(|proxy| proxy.set(ProxyMode::Hold));
         let ports = NameServerPorts::default();
         let secret = registry.provider("quay", &[ports.address(place)], &[]);
-        let nodes = gates.each_ref().map(|gate| gate.at);
+        let nodes = proxies.each_ref().map(|proxy| proxy.at);
         let server = NameServer::start_behind(nodes, (file, place), &ports, ("quay", &secret));
         registry.set_policy("example", &[("dns", DNS)]);
         let mut session = registry.session(leader % 3 + 1, "alpha");
@@ -126,20 +125,19 @@ fn interrupted_zone_transfer_keeps_old_zone() {
         wait_resolves(&server, "old.example");
 
         // all changes come with one transfer
-        only.close();
+        only.set(ProxyMode::Hold);
         let names: Vec<String> = (0..100).map(|n| format!("a-name-of-some-length-{n}.example")).collect();
         names.iter().for_each(|name| create(&mut session, name));
         let before = server.serial().unwrap();
-        only.cut_after(2000);
-        only.open();
-        only.wait_cut();
+        only.set(ProxyMode::CutAfter(2000));
+        only.wait_hit();
         registry.kill(leader);
         sleep(Duration::from_millis(500));
         let has = |name: &String| server.dig(&[name, "A"]).contains("ns1.demo-dns.example.");
         assert!(!names.iter().any(has) && server.serial() == Some(before));
         wait_resolves(&server, "old.example");
 
-        others.iter().for_each(HoldingProxy::open);
+        others.iter().for_each(|proxy| proxy.set(ProxyMode::Pass));
         let (until, mut serial) = (Instant::now() + Duration::from_secs(90), before);
         while !has(&names[99]) {
             let now = server.serial().unwrap();
