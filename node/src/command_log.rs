@@ -14,6 +14,18 @@ const RESPONSE_TIMEOUT: Duration = Duration::from_secs(3);
 /// Largest response between nodes, in bytes. Older commands come with the next page.
 const RESPONSE_BYTES_MAX: usize = 60 << 10;
 
+#[derive(Debug, thiserror::Error)]
+pub enum SearchError {
+    #[error("this node keeps no commands")]
+    NoLog,
+    #[error("no question about commands")]
+    MalformedQuery,
+    #[error(transparent)]
+    Io(#[from] std::io::Error),
+    #[error(transparent)]
+    Task(#[from] tokio::task::JoinError),
+}
+
 /// The matching commands of all nodes, newest first, and the nodes that did not answer.
 pub async fn search_cluster(
     cluster: &RaftNode,
@@ -47,18 +59,17 @@ pub async fn search_cluster(
 async fn search_command_log(
     command_log: Option<CommandLog>,
     query: CommandQuery,
-) -> Result<CommandMatches, String> {
-    let command_log = command_log.ok_or("this node keeps no commands")?;
-    let found = tokio::task::spawn_blocking(move || command_log.search(&query)).await;
-    found.map_err(|reason| reason.to_string())?.map_err(|reason| reason.to_string())
+) -> Result<CommandMatches, SearchError> {
+    let command_log = command_log.ok_or(SearchError::NoLog)?;
+    Ok(tokio::task::spawn_blocking(move || command_log.search(&query)).await??)
 }
 
 /// Handles another node's command log query.
-pub async fn handle_request(command_log: Option<CommandLog>, request: &[u8]) -> Result<Vec<u8>, String> {
+pub async fn handle_request(command_log: Option<CommandLog>, request: &[u8]) -> Result<Vec<u8>, SearchError> {
     let query = request
         .get(1..)
         .and_then(|query| codec::decode_record(query).ok())
-        .ok_or("no question about commands")?;
+        .ok_or(SearchError::MalformedQuery)?;
     let mut found = search_command_log(command_log, query).await?;
     loop {
         let reply = codec::encode_record(&found);

@@ -128,16 +128,16 @@ struct RunArgs {
     socket_dir: Option<PathBuf>,
 }
 
-fn parse_voter_count(text: &str) -> Result<u64, String> {
+fn parse_voter_count(text: &str) -> Result<u64, &'static str> {
     match text.parse() {
         Ok(n @ (1 | 3 | 5)) => Ok(n),
-        _ => Err("a cluster has 1, 3 or 5 voters: an even number survives no more failures".into()),
+        _ => Err("a cluster has 1, 3 or 5 voters: an even number survives no more failures"),
     }
 }
 
-fn parse_instant(text: &str) -> Result<Timestamp, String> {
+fn parse_instant(text: &str) -> Result<Timestamp, &'static str> {
     let at = Timestamp::parse(text).filter(|at| *at > Timestamp(0));
-    at.ok_or_else(|| "write an instant after 1970 as 2027-03-01T12:00:00Z, or a date".into())
+    at.ok_or("write an instant after 1970 as 2027-03-01T12:00:00Z, or a date")
 }
 
 /// Runs the program with the arguments of this process.

@@ -24,7 +24,7 @@ use crate::{
     runtimes::Runtimes,
     servers::{self, Servers},
     shutdown,
-    status_http::{Readiness, StatusServer},
+    status_http::StatusServer,
 };
 use activity::CommandLog;
 use cluster::{ClusterFile, NodeBundle, NodeSection, command_hint, paths::COMMAND_LOG};
@@ -153,9 +153,7 @@ async fn serve(
     let for_peers = (&service_metrics, raft_threads);
     consensus::serve_peers(&mut tasks, peer_listener, bundle, &cluster, &injector, for_peers)?;
     let command_log = open_command_log(bundle, section.addresses.epp.is_some());
-    let readiness = Arc::new(Readiness::default());
-    let svtrids = Arc::new(SvTridGenerator::new(bundle.node, random_u64()));
-    let jobs = build_jobs(file, &cluster, &ring, &svtrids, &readiness, &node_metrics)?;
+    let jobs = build_jobs(file, bundle, &cluster, ring, &node_metrics)?;
     jobs.start(&mut tasks, (file, bundle, demo), command_log.clone(), mail_settings.clone());
     if demo != DevMode::Off {
         tasks.spawn(demo::seed(jobs.clone(), command_log.clone()));
@@ -166,54 +164,30 @@ async fn serve(
     let (trigger, shutdown) = net::shutdown();
     let endpoint = (section.addresses.admin.listen_address(), service_metrics.clone());
     let watch = Arc::new(dns::SecondaryMonitor::default());
-    let control = Arc::new(NodeController {
-        cluster: cluster.clone(),
-        bootstrap: Arc::new(bundle.manifest.clone()),
-        svtrids: svtrids.clone(),
-        key_ring: ring.clone(),
-        backups,
-        drills,
-        mail: mail_settings.clone(),
-        watch: watch.clone(),
-        metrics: node_metrics.clone(),
-        job_registry: jobs.job_registry.clone(),
-        elections: jobs.elections.clone(),
-        command_log: command_log.clone(),
-    });
-    let (keys, repository) = (ring.keys().clone(), bundle.manifest.repository.name.clone());
-    let services = Arc::new(Services::new(cluster.clone(), control, keys, repository, svtrids));
+    let services = build_services(bundle, &jobs, (backups, drills), &watch, (&mail_settings, &command_log));
     tasks.spawn(node_control::serve(bundle, socket_dir, endpoint, services.clone(), shutdown.clone()).await?);
     register_collectors(&mut registry, &jobs, &watch, mail_settings.is_some());
     if let Some(address) = section.addresses.metrics {
-        let (readiness, metrics) = (readiness.clone(), service_metrics.clone());
+        let (readiness, metrics) = (jobs.readiness.clone(), service_metrics.clone());
         let page = StatusServer { registry, readiness, metrics, dir: bundle.dir.join(&file.repository.name) };
         tasks.spawn(page.open(address, cluster.clone()).await?);
     }
 
     let mut open = None;
     let serving = async {
-        bootstrap_or_join(&cluster, bundle, &section.addresses.raft).await?;
-        catch_up(&cluster, section.role).await;
-        ring.ensure_complete().await?;
-        jobs.reseal_migrated().await?;
-        if demo != DevMode::Off {
-            demo::wait_until_seeded(&jobs).await;
-        }
-        let metrics = service_metrics;
-        let service = mail_settings.and_then(|mail_settings| mail_settings.provider);
-
+        become_ready(&jobs, bundle, section, demo).await?;
         let parts = servers::ServerDependencies {
             services,
-            metrics,
+            metrics: service_metrics,
             node_metrics,
             hangups,
             watch,
             command_log,
-            verification_provider: service,
+            verification_provider: mail_settings.and_then(|settings| settings.provider),
             login_key: demo.login_key(),
         };
         let servers = open.insert(Servers::open(file, bundle.node, &jobs, parts, &shutdown).await?);
-        readiness.set_serving(true);
+        jobs.readiness.set_serving(true);
         tracing::info!(node = bundle.node, "ready");
         Err(servers.wait_for_failure().await)
     };
@@ -224,7 +198,7 @@ async fn serve(
         result = serving => result,
     };
     tracing::info!(node = bundle.node, "stopping");
-    readiness.set_serving(false);
+    jobs.readiness.set_serving(false);
     cluster.begin_shutdown();
     trigger.request();
     if let Some(servers) = open {
@@ -236,24 +210,62 @@ async fn serve(
     result.and_then(|then| closed.map(|()| then))
 }
 
+/// Joins the cluster, and waits until this node has all that it needs to serve clients.
+async fn become_ready(jobs: &Jobs, bundle: &NodeBundle, section: &NodeSection, demo: DevMode) -> NodeResult {
+    bootstrap_or_join(&jobs.cluster, bundle, &section.addresses.raft).await?;
+    catch_up(&jobs.cluster, section.role).await;
+    jobs.key_ring.ensure_complete().await?;
+    jobs.reseal_migrated().await?;
+    if demo != DevMode::Off {
+        demo::wait_until_seeded(jobs).await;
+    }
+    Ok(())
+}
+
 /// The background jobs, before they start.
 fn build_jobs(
     file: &ClusterFile,
+    bundle: &NodeBundle,
     cluster: &RaftNode,
-    ring: &Arc<KeyRing>,
-    svtrids: &Arc<SvTridGenerator>,
-    readiness: &Arc<Readiness>,
+    key_ring: Arc<KeyRing>,
     metrics: &NodeMetrics,
 ) -> Result<Jobs, FatalError> {
     Ok(Jobs {
         job_registry: job::JobRegistry::new(crate::fault_injection::job_speedup(file)?),
         elections: crate::jobs::Elections::default(),
         cluster: cluster.clone(),
-        svtrids: svtrids.clone(),
-        key_ring: ring.clone(),
-        readiness: readiness.clone(),
+        svtrids: Arc::new(SvTridGenerator::new(bundle.node, random_u64())),
+        key_ring,
+        readiness: Arc::default(),
         metrics: metrics.clone(),
     })
+}
+
+/// What the administration API and the control panel work with.
+fn build_services(
+    bundle: &NodeBundle,
+    jobs: &Jobs,
+    (backups, drills): (Arc<BackupService>, Arc<DrillRunner>),
+    watch: &Arc<dns::SecondaryMonitor>,
+    (mail, command_log): (&Option<::mail::MailSettings>, &Option<CommandLog>),
+) -> Arc<Services> {
+    let Jobs { job_registry, cluster, elections, svtrids, key_ring, metrics, .. } = jobs.clone();
+    let (keys, repository) = (key_ring.keys().clone(), bundle.manifest.repository.name.clone());
+    let control = Arc::new(NodeController {
+        cluster: cluster.clone(),
+        bootstrap: Arc::new(bundle.manifest.clone()),
+        svtrids: svtrids.clone(),
+        key_ring,
+        backups,
+        drills,
+        mail: mail.clone(),
+        watch: watch.clone(),
+        metrics,
+        job_registry,
+        elections,
+        command_log: command_log.clone(),
+    });
+    Arc::new(Services::new(cluster, control, keys, repository, svtrids))
 }
 
 /// Adds the metrics that are read from the state.

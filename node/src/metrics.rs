@@ -31,7 +31,7 @@ pub struct NodeMetrics {
     internal: Counter,
     invoices_waiting: Gauge,
     certificates: Family<Label, Gauge>,
-    set_domain_count: Family<Label, Gauge>,
+    domains: Family<Label, Gauge>,
     backups: Family<Label, Gauge>,
     backups_failing: Family<Label, Gauge>,
     backup_interval: Gauge,
@@ -54,7 +54,7 @@ impl NodeMetrics {
             internal: Counter::default(),
             invoices_waiting: Gauge::default(),
             certificates: Family::default(),
-            set_domain_count: Family::default(),
+            domains: Family::default(),
             backups: Family::default(),
             backups_failing: Family::default(),
             backup_interval: Gauge::default(),
@@ -91,7 +91,7 @@ impl NodeMetrics {
         registry.register(
             "namingo_domains",
             "Registered domains of a zone, counted now and then",
-            self.set_domain_count.clone(),
+            self.domains.clone(),
         );
         registry.register_with_unit(
             "namingo_backup_time",
@@ -125,7 +125,7 @@ impl NodeMetrics {
     }
 
     pub fn set_domain_count(&self, tld: &str, count: i64) {
-        self.set_domain_count.get_or_create(&[("zone", tld.to_owned())]).set(count);
+        self.domains.get_or_create(&[("zone", tld.to_owned())]).set(count);
     }
 
     /// Records up to which time the registry can be restored. `what` is the last full backup or the log.

@@ -45,9 +45,9 @@ pub struct NodeController {
 }
 
 impl NodeController {
-    async fn best_successor(&self) -> Result<u64, String> {
+    async fn best_successor(&self) -> Result<u64, ControlError> {
         let leader = self.cluster.leader().ok_or("the cluster has no leader at the moment")?;
-        let status = self.cluster.status_of(leader, STATUS_TIMEOUT).await.map_err(|e| e.to_string())?;
+        let status = self.cluster.status_of(leader, STATUS_TIMEOUT).await?;
         status.successor().ok_or_else(|| "there is no other voter that could lead".into())
     }
 

@@ -49,10 +49,10 @@ const PLAIN: &str = "text/plain; charset=utf-8";
 /// The state behind `/readyz`.
 #[derive(Debug, Default)]
 pub struct Readiness {
-    set_serving: AtomicBool,
-    set_quorum: AtomicBool,
-    set_disk_full: AtomicBool,
-    set_clock: Mutex<ClockState>,
+    serving: AtomicBool,
+    has_quorum: AtomicBool,
+    disk_full: AtomicBool,
+    clock: Mutex<ClockState>,
 }
 
 /// Why `/readyz` fails.
@@ -71,26 +71,26 @@ enum NotReady {
 impl Readiness {
     /// Whether the services are open.
     pub fn set_serving(&self, value: bool) {
-        self.set_serving.store(value, Ordering::Release);
+        self.serving.store(value, Ordering::Release);
     }
 
     /// Whether there is a leader with a majority.
     pub fn set_quorum(&self, value: bool) {
-        self.set_quorum.store(value, Ordering::Release);
+        self.has_quorum.store(value, Ordering::Release);
     }
 
     fn has_quorum(&self) -> bool {
-        self.set_quorum.load(Ordering::Acquire)
+        self.has_quorum.load(Ordering::Acquire)
     }
 
     /// Whether a write is waiting for disk space.
     pub fn set_disk_full(&self, value: bool) {
-        self.set_disk_full.store(value, Ordering::Release);
+        self.disk_full.store(value, Ordering::Release);
     }
 
     /// The state of this node's clock.
     pub fn set_clock(&self, state: ClockState) {
-        *self.set_clock.lock().unwrap_or_else(PoisonError::into_inner) = state;
+        *self.clock.lock().unwrap_or_else(PoisonError::into_inner) = state;
     }
 
     pub fn is_ready(&self) -> bool {
@@ -98,11 +98,11 @@ impl Readiness {
     }
 
     fn check(&self) -> Result<(), NotReady> {
-        let clock = *self.set_clock.lock().unwrap_or_else(PoisonError::into_inner);
-        if !self.set_serving.load(Ordering::Acquire) {
+        let clock = *self.clock.lock().unwrap_or_else(PoisonError::into_inner);
+        if !self.serving.load(Ordering::Acquire) {
             return Err(NotReady::Starting);
         }
-        if self.set_disk_full.load(Ordering::Acquire) {
+        if self.disk_full.load(Ordering::Acquire) {
             return Err(NotReady::DiskFull);
         }
         // If the clock is wrong, report it first, because it can be the reason why there is no progress.

@@ -122,7 +122,7 @@ impl Jobs {
             let batch = scan_blocking(&self.cluster, self.key_ring.keys().clone(), goal.clone(), at).await?;
             cursor = batch.next.clone();
             stats.changed += batch.object_count();
-            stats.stuck += batch.record_failure;
+            stats.stuck += batch.failures;
             self.send(goal, batch).await?;
             progress.report();
             sleep(BATCH_PAUSE).await;

@@ -90,7 +90,7 @@ pub(super) struct Batch {
     /// Domains and contacts whose authInfo is removed, by epoch.
     pub(super) unset: AuthInfoRemovals,
     /// Records that can't be decrypted.
-    pub(super) record_failure: usize,
+    pub(super) failures: usize,
     pub(super) next: Option<ScanCursor>,
 }
 
@@ -113,7 +113,7 @@ impl Batch {
 
     fn record_failure(&mut self, what: &str, error: SealError) {
         tracing::error!(%error, "{what} can't be sealed anew");
-        self.record_failure += 1;
+        self.failures += 1;
     }
 }
 

@@ -138,7 +138,7 @@ impl Fixture {
             let batch = scan(&self.view(), (&self.keys, "main"), goal, at).unwrap();
             assert!(batch.object_count() <= BATCH + 1);
             tally.changed += batch.object_count();
-            tally.stuck += batch.record_failure;
+            tally.stuck += batch.failures;
             let next = batch.next.clone();
             let (reseal, unset) = batch.into_commands(goal.current);
             reseal.into_iter().for_each(|reseal| self.run(Command::Reseal(Box::new(reseal))));
@@ -239,5 +239,5 @@ fn counts_and_skips_undecryptable_records() {
     let goal = ReencryptGoal::from_view(&fixture.view()).unwrap().unwrap();
     let batch =
         scan(&fixture.view(), (&without, "main"), &goal, ScanCursor::Contacts { after: None }).unwrap();
-    assert_eq!((batch.object_count(), batch.record_failure), (0, 1));
+    assert_eq!((batch.object_count(), batch.failures), (0, 1));
 }
