@@ -5,7 +5,7 @@
 
 mod backups;
 mod clock;
-mod command_log;
+mod command_search;
 mod consensus;
 mod data_dir;
 mod demo;

@@ -26,8 +26,8 @@ use crate::{
     shutdown,
     status_http::StatusServer,
 };
-use activity::CommandLog;
 use cluster::{ClusterFile, NodeBundle, NodeSection, command_hint, paths::COMMAND_LOG};
+use command_log::CommandLog;
 use operations::Services;
 use prometheus_client::registry::Registry;
 use registry::SvTridGenerator;
@@ -284,7 +284,7 @@ fn register_collectors(
 /// Opens the command log, if this node serves EPP.
 fn open_command_log(bundle: &NodeBundle, serves_epp: bool) -> Option<CommandLog> {
     let dir = bundle.dir.join(COMMAND_LOG);
-    let opened = serves_epp.then(|| CommandLog::open(&dir, activity::RetentionLimits::default()))?;
+    let opened = serves_epp.then(|| CommandLog::open(&dir, command_log::RetentionLimits::default()))?;
     opened
         .inspect_err(
             |reason| tracing::warn!(%reason, dir = %dir.display(), "no commands are kept for the panel"),

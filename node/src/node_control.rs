@@ -2,13 +2,13 @@
 //! `DIR/node-N/admin.sock` and mutual TLS.
 
 use crate::{
-    backups::BackupService, command_log, consensus::RaftNode, drills::DrillRunner, error::FatalError,
+    backups::BackupService, command_search, consensus::RaftNode, drills::DrillRunner, error::FatalError,
     jobs::Elections, keys::KeyRing, metrics::NodeMetrics,
 };
-use activity::{CommandLog, CommandMatches, CommandQuery};
 use admin::{Server, TlsSocket, UnixSocket};
 use async_trait::async_trait;
 use cluster::{BootstrapManifest, NodeBundle, paths};
+use command_log::{CommandLog, CommandMatches, CommandQuery};
 use futures_util::future::OptionFuture;
 use net::Shutdown;
 use operations::{
@@ -166,7 +166,7 @@ impl NodeControl for NodeController {
     }
 
     async fn command_log(&self, query: CommandQuery) -> (CommandMatches, Vec<u64>) {
-        command_log::search_cluster(&self.cluster, self.command_log.clone(), query).await
+        command_search::search_cluster(&self.cluster, self.command_log.clone(), query).await
     }
 
     fn secondaries(&self) -> Vec<SecondaryView> {

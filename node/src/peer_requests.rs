@@ -1,14 +1,14 @@
 //! Dispatches the requests of other nodes that are not about consensus.
 
 use crate::{
-    command_log::{self, COMMAND_LOG_REQUEST},
+    command_search::{self, COMMAND_LOG_REQUEST},
     drills::{DRILL_REQUEST, DrillRunner},
     jobs::{
         Jobs,
         status::{JOB_STATUS_REQUEST, job_status},
     },
 };
-use activity::CommandLog;
+use command_log::CommandLog;
 use raft::RequestHandler;
 use std::sync::Arc;
 use zeroize::Zeroizing;
@@ -21,7 +21,9 @@ pub fn register_handler(jobs: &Jobs, drills: &Arc<DrillRunner>, command_log: Opt
         let frame = frame.clone();
         Box::pin(async move {
             match request.first() {
-                Some(&COMMAND_LOG_REQUEST) => Ok(command_log::handle_request(command_log, &request).await?),
+                Some(&COMMAND_LOG_REQUEST) => {
+                    Ok(command_search::handle_request(command_log, &request).await?)
+                }
                 Some(&DRILL_REQUEST) => Ok(drills.handle_request(from, role, &request).await?),
                 Some(&JOB_STATUS_REQUEST) => Ok(job_status(&frame)),
                 _ => Ok(ring.handle_request(from, role, Zeroizing::new(request)).await?),

@@ -8,8 +8,8 @@ use crate::{
     metrics::NodeMetrics,
     reload::{Reloader, ServerCertificate},
 };
-use activity::CommandLog;
 use cluster::{ClusterFile, NodeAddresses, ServiceLimits};
+use command_log::CommandLog;
 use net::{
     BindError, ClientTimeouts, Listener, ListenerLimits, Metrics, PlainTcp, QueryRates, Service, Shutdown,
     tls::ServerIdentity,

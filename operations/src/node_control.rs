@@ -4,8 +4,8 @@ use crate::{
     BackupStatus, ClusterMembership, ClusterStatus, DigestReport, DrillKind, DrillReport, JobView,
     SecondaryView,
 };
-use activity::{CommandMatches, CommandQuery};
 use async_trait::async_trait;
+use command_log::{CommandMatches, CommandQuery};
 use registry::{DomainName, Timestamp, Unavailable, crypto::keys::KeyFingerprint};
 use std::collections::BTreeMap;
 use storage::View;

@@ -8,7 +8,7 @@ use super::{
     setup::{self, REGISTRARS},
 };
 use crate::{clock, jobs::JobError, random::random};
-use activity::{CommandLog, CommandRecord};
+use command_log::{CommandLog, CommandRecord};
 use futures_util::future::join_all;
 use job::JobProgress;
 use registry::{

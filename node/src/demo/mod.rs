@@ -17,7 +17,7 @@ use crate::{
     clock,
     jobs::{JobError, Jobs},
 };
-use activity::CommandLog;
+use command_log::CommandLog;
 use job::{JobProgress, JobSpec};
 use registry::{
     Actor, Backend, Command, DomainName, Freshness, Outcome, Reply,

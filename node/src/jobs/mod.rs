@@ -69,7 +69,7 @@ impl Jobs {
         &self,
         tasks: &mut JoinSet<()>,
         (file, bundle, demo): (&ClusterFile, &NodeBundle, DevMode),
-        command_log: Option<activity::CommandLog>,
+        command_log: Option<command_log::CommandLog>,
         mail: Option<mail::MailSettings>,
     ) {
         let operator = post_upgrade::operator_certificate(bundle);

@@ -2,7 +2,7 @@
 //! that it served.
 
 use super::{JobError, Jobs};
-use activity::CommandLog;
+use command_log::CommandLog;
 use job::{JobProgress, JobSpec};
 use registry::{
     Actor, Command, Outcome,

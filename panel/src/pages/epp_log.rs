@@ -10,7 +10,7 @@ use crate::{
     response::{PageResponse, PageResult, csv},
     server::percent_encode,
 };
-use activity::{CommandQuery, CommandRecord};
+use command_log::{CommandQuery, CommandRecord};
 use registry::{Timestamp, registrar};
 
 const ROWS: usize = 40;

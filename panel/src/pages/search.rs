@@ -9,7 +9,7 @@ use crate::{
     response::{PageResponse, PageResult},
     server::percent_encode,
 };
-use activity::CommandQuery;
+use command_log::CommandQuery;
 use registry::{
     SvTrid, auth,
     auth::{Permission, approval},

@@ -2,7 +2,7 @@
 
 use std::{sync::Arc, time::Duration};
 
-use activity::CommandLog;
+use command_log::CommandLog;
 use net::{FairScheduler, Metrics};
 use registry::{
     SvTridGenerator,

@@ -149,8 +149,9 @@ impl<B: Backend> Session<B> {
         let span = TraceSpan::root(svtrid);
         let read = request::parse(frame);
         // nothing is stored before the login
-        let is_logged =
-            self.client.is_some() && self.service.command_log.is_some() && frame.len() <= activity::FRAME_MAX;
+        let is_logged = self.client.is_some()
+            && self.service.command_log.is_some()
+            && frame.len() <= command_log::FRAME_MAX;
         let sent = if is_logged { frame.to_vec() } else { Vec::new() };
         let reservation = frames.release();
         let (xml, ends) = self.respond(read, (svtrid, &span), started, &sent).await;
@@ -206,12 +207,12 @@ impl<B: Backend> Session<B> {
         started: Instant,
         sent: &[u8],
     ) {
-        let Some((activity, client)) = self.service.command_log.as_ref().zip(self.client.as_ref()) else {
+        let Some((log, client)) = self.service.command_log.as_ref().zip(self.client.as_ref()) else {
             return;
         };
         let error = response.result.as_ref().err();
-        let text = |_: &EppError| activity::mask_frame(&String::from_utf8_lossy(sent), verb);
-        activity.append(activity::CommandRecord {
+        let text = |_: &EppError| command_log::mask_frame(&String::from_utf8_lossy(sent), verb);
+        log.append(command_log::CommandRecord {
             at: (self.service.clock)().0,
             node: response.svtrid.node,
             svtrid: response.svtrid.to_string(),

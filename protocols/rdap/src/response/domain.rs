@@ -34,16 +34,16 @@ impl<'a> VisibleDomain<'a> {
 pub(crate) struct EncodedDomain {
     icann: bool,
     is_redacted: bool,
-    write_start: Box<[u8]>,
+    start: Box<[u8]>,
     registrar: Arc<Template<1>>,
     /// Has gaps for the URI and the time of the data.
-    write_end: Template<2>,
+    end: Template<2>,
 }
 
 impl EncodedDomain {
     /// Size in bytes. Includes the registrar's part, although answers share it until it changes.
     pub(crate) fn len(&self) -> usize {
-        self.write_start.len() + self.registrar.len() + self.write_end.len()
+        self.start.len() + self.registrar.len() + self.end.len()
     }
 }
 
@@ -79,14 +79,14 @@ impl ResponseContext<'_> {
             end
         });
         let (icann, is_redacted) = (visible.domain.icann, !visible.redacted.is_empty());
-        EncodedDomain { icann, is_redacted, write_start: first.into(), registrar, write_end: end }
+        EncodedDomain { icann, is_redacted, start: first.into(), registrar, end }
     }
 
     fn assemble(&self, parts: &EncodedDomain, at: Timestamp) -> RdapResponse {
         let mut body = self.domain_head(parts.icann, parts.is_redacted);
-        body.extend_from_slice(&parts.write_start);
+        body.extend_from_slice(&parts.start);
         parts.registrar.fill(&mut body, [&self.escaped]);
-        parts.write_end.fill(&mut body, [&self.escaped, &at.to_string()]);
+        parts.end.fill(&mut body, [&self.escaped, &at.to_string()]);
         RdapResponse::found(body)
     }
 

@@ -103,10 +103,10 @@ mod tests {
     }
 
     /// Waits until a search finds all records.
-    fn wait_for_records(activity: &CommandLog, count: usize) -> Vec<CommandRecord> {
+    fn wait_for_records(log: &CommandLog, count: usize) -> Vec<CommandRecord> {
         let query = CommandQuery { most: RESULTS_MAX, ..CommandQuery::default() };
         for _ in 0..600 {
-            let found = activity.search(&query).unwrap().records;
+            let found = log.search(&query).unwrap().records;
             if found.len() >= count {
                 return found;
             }
@@ -118,15 +118,15 @@ mod tests {
     #[test]
     fn filters_by_registrar_result_time_and_words() {
         let dir = tempfile::tempdir().unwrap();
-        let activity = CommandLog::open(dir.path(), RetentionLimits::default()).unwrap();
+        let log = CommandLog::open(dir.path(), RetentionLimits::default()).unwrap();
         for (at, registrar, object, code) in
             [(1, 3, "a.test", 1000), (2, 3, "b.test", 2302), (3, 4, "a.test", 2303)]
         {
-            activity.append(record(at, registrar, object, code));
+            log.append(record(at, registrar, object, code));
         }
-        assert_eq!(wait_for_records(&activity, 3).iter().map(|r| r.at).collect::<Vec<_>>(), [3, 2, 1]);
+        assert_eq!(wait_for_records(&log, 3).iter().map(|r| r.at).collect::<Vec<_>>(), [3, 2, 1]);
         let find = |query: CommandQuery| -> Vec<i64> {
-            let found = activity.search(&CommandQuery { most: 10, ..query }).unwrap();
+            let found = log.search(&CommandQuery { most: 10, ..query }).unwrap();
             found.records.iter().map(|r| r.at).collect()
         };
         assert_eq!(find(CommandQuery { registrar: Some(3), ..CommandQuery::default() }), [2, 1]);
@@ -142,11 +142,11 @@ mod tests {
     fn deletes_the_oldest_files() {
         let dir = tempfile::tempdir().unwrap();
         let limits = RetentionLimits { file_bytes: 200, total_bytes: 1000, ..RetentionLimits::default() };
-        let activity = CommandLog::open(dir.path(), limits).unwrap();
+        let log = CommandLog::open(dir.path(), limits).unwrap();
         for at in 0..100 {
-            activity.append(record(at, 3, "a.test", 1000));
+            log.append(record(at, 3, "a.test", 1000));
         }
-        while wait_for_records(&activity, 1)[0].at != 99 {
+        while wait_for_records(&log, 1)[0].at != 99 {
             sleep(Duration::from_millis(100));
         }
         let bytes: u64 =

@@ -69,7 +69,7 @@ impl CommandLog {
         let (queue, records) = sync_channel(QUEUE_CAPACITY);
         let counts = Arc::default();
         let writer = Writer { dir: dir.to_owned(), limits, current: None, counts: Arc::clone(&counts) };
-        thread::Builder::new().name("activity".into()).spawn(move || writer.run(&records))?;
+        thread::Builder::new().name("command-log".into()).spawn(move || writer.run(&records))?;
         Ok(CommandLog { dir: dir.into(), queue, dropped: Arc::default(), counts })
     }
 

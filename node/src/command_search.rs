@@ -1,7 +1,7 @@
 //! Searches the EPP command logs of all nodes.
 
 use crate::consensus::RaftNode;
-use activity::{CommandLog, CommandMatches, CommandQuery};
+use command_log::{CommandLog, CommandMatches, CommandQuery};
 use futures_util::future::join_all;
 use raft::RaftRole;
 use std::time::Duration;
