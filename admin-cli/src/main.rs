@@ -166,10 +166,10 @@ async fn main() -> ExitCode {
     let json = cli.json;
     output::set_json(json);
     match run(cli).await {
-        Ok(answer) => {
+        Ok(result) => {
             // a reader that stops early (`| head`) is fine
-            let _ = answer.print(json);
-            ExitCode::from(answer.status)
+            let _ = result.print(json);
+            ExitCode::from(result.status)
         }
         Err(stop) => {
             if json {

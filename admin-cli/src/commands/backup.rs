@@ -46,8 +46,8 @@ pub enum BackupCommand {
     Verify(BackupSourceArgs),
     /// Remove old backups and their part of the log. The newest backup always stays (works without a node).
     ///
-    /// The last backup before the N days stays too, because their first hours are restored from it. The cluster does the
-    /// same by itself.
+    /// The last backup before the N days stays too, because their first hours are restored from it. The cluster does
+    /// the same by itself.
     #[command(after_long_help = "Example:\n  namingo-admin backup prune --keep-days 30")]
     Prune {
         #[command(flatten)]
@@ -59,7 +59,8 @@ pub enum BackupCommand {
     /// Create a new cluster from a backup (works without a node).
     ///
     /// Describe the new cluster in a file like cluster.toml, with its own data_dir and addresses. Its nodes get new
-    /// numbers, which are written to that file. Zones are not published until you run `namingo-admin restore-hold resume`.
+    /// numbers, which are written to that file. Zones are not published until you run `namingo-admin restore-hold
+    /// resume`.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin backup restore --from /media/backup --keys namingo.keys --config new.toml\n  \
         namingo-admin backup restore --from /media/backup --keys namingo.keys --config new.toml \\\n    \
@@ -164,8 +165,8 @@ impl BackupCommand {
                 if restore.dry_run {
                     let dry_run =
                         backup::restore_dry_run(&catalog, at, &restore.keys, &restore.config).await?;
-                    let answer = recover::render_dry_run(&dry_run)?;
-                    return Ok(CommandOutput { text: notice + &answer.text, ..answer });
+                    let output = recover::render_dry_run(&dry_run)?;
+                    return Ok(CommandOutput { text: notice + &output.text, ..output });
                 }
                 let bootstrapped = backup::restore(&catalog, at, &restore.keys, &restore.config).await?;
                 render_bootstrap(
@@ -250,7 +251,6 @@ async fn verify(source: &BackupSourceArgs) -> Result<CommandOutput, CliError> {
         text.push_str(if checked.damage.is_empty() { &until } else { "" });
     }
     for damage in &checked.damage {
-        // Writing into a String can't fail.
         let _ = writeln!(text, "DAMAGED: {damage}");
     }
     Ok(CommandOutput::new(&checked, text)?
@@ -263,7 +263,7 @@ pub fn render_bootstrap(
     config: &std::path::Path,
     before: &str,
 ) -> Result<CommandOutput, CliError> {
-    let RestoredCluster { cluster: made, first, renumbered, index, time, digest } = bootstrapped;
+    let RestoredCluster { cluster, first, renumbered, index, time, digest } = bootstrapped;
     let changes: Vec<String> =
         renumbered.iter().map(|(old, new)| format!("[node.{old}] is now [node.{new}]")).collect();
     let start = |id: u64| format!("  namingo-node run --config {} --id {id}\n", quote(config));
@@ -271,37 +271,36 @@ pub fn render_bootstrap(
         "{before}The new cluster {} goes on after entry {index} of {time} (digest {digest}).\n\
          Updated {}: {}.\n\
          Start node {first}, which has the data:\n{}",
-        made.cluster_id,
+        cluster.cluster_id,
         config.display(),
         changes.join(", "),
         start(*first)
     );
-    let others: Vec<u64> = made.nodes.iter().copied().filter(|id| id != first).collect();
+    let others: Vec<u64> = cluster.nodes.iter().copied().filter(|id| id != first).collect();
     if !others.is_empty() {
         let folders: Vec<String> = others.iter().map(|id| format!("node-{id}/")).collect();
-        // Writing into a String can't fail.
         let _ = writeln!(
             text,
             "Copy {} and {} of {} to their machines and start them as well; they join by themselves:",
             config.display(),
             folders.join(", "),
-            made.data_dir.display()
+            cluster.data_dir.display()
         );
         text.extend(others.into_iter().map(start));
     }
-    let options = format!("--data-dir {} --node {first}", quote(&made.data_dir));
+    let options = format!("--data-dir {} --node {first}", quote(&cluster.data_dir));
     let _ = write!(
         text,
         "Zones, mail and automatic backups are on hold. Check the registry, and release them unless this is a practice \
          copy:\n  namingo-admin {options} restore-hold status\n  namingo-admin {options} restore-hold resume\n"
     );
     let restored = RestoreReport {
-        cluster_id: &made.cluster_id,
+        cluster_id: &cluster.cluster_id,
         index: *index,
         time: time.to_string(),
         digest,
         first_node: *first,
-        nodes: &made.nodes,
+        nodes: &cluster.nodes,
         renumbered,
     };
     CommandOutput::new(&restored, text)

@@ -105,11 +105,11 @@ fn render(contact: &ContactView) -> String {
 }
 
 fn with_postal_info(fields: KeyValues, postal: &PostalInfoView) -> KeyValues {
-    let place =
+    let locality =
         [postal.postal_code.as_deref(), Some(&postal.city), postal.state.as_deref(), Some(&postal.country)];
-    let place = place.into_iter().flatten().collect::<Vec<_>>().join(", ");
+    let locality = locality.into_iter().flatten().collect::<Vec<_>>().join(", ");
     fields
         .with("name", &postal.name)
         .with_optional("organization", postal.org.as_ref())
-        .with_each("address", postal.street.iter().chain([&place]))
+        .with_each("address", postal.street.iter().chain([&locality]))
 }

@@ -185,7 +185,7 @@ fn row(request: &DisclosureView) -> [String; 7] {
 fn render(DisclosureDetails { request, papers: documents }: &DisclosureDetails) -> String {
     let marks = [(request.urgent, "urgent"), (request.quiet, "the registrant must not be notified yet")];
     let list = |fields: &Vec<String>| if fields.is_empty() { "nothing".into() } else { fields.join(", ") };
-    let sheet = KeyValues::default()
+    let fields = KeyValues::default()
         .with("request", &request.number)
         .with("name", &request.name)
         .with("from", &request.who)
@@ -205,7 +205,7 @@ fn render(DisclosureDetails { request, papers: documents }: &DisclosureDetails) 
         .with_optional("answered", request.answered)
         .with_optional("given", request.answered.map(|_: DateTime| list(&request.granted)))
         .with_optional("read", request.collected);
-    documents.iter().fold(sheet, with_documents).text()
+    documents.iter().fold(fields, with_documents).text()
 }
 
 fn with_documents(fields: KeyValues, documents: &DisclosureDocumentsView) -> KeyValues {

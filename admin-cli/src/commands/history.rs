@@ -72,7 +72,6 @@ impl HistoryCommand {
         all.entries.truncate(max);
         let mut text: String = all.entries.iter().map(|entry| render_entry(entry, &args.name)).collect();
         if is_truncated {
-            // Writing into a String can't fail.
             let _ = writeln!(text, "There are earlier changes: use --changes {}", max.saturating_mul(5));
         }
         CommandOutput::new(&all.entries, text)

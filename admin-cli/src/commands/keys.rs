@@ -17,8 +17,8 @@ use std::{fmt::Write, path::PathBuf};
 pub enum KeysCommand {
     /// List the key epochs: how much is encrypted with each, and which nodes have it.
     ///
-    /// Reads every contact and domain, which takes seconds for each million. The exit status is 1 if a node that needs a
-    /// key lacks it or has another one.
+    /// Reads every contact and domain, which takes seconds for each million. The exit status is 1 if a node that needs
+    /// a key lacks it or has another one.
     #[command(after_long_help = "Example:\n  namingo-admin keys list")]
     List,
     /// Write the encryption keys of a node of this machine into a file, as a backup (works without a node).
@@ -43,14 +43,14 @@ pub enum KeysCommand {
     },
     /// Generate a new key, distribute it to every voter and standby, and encrypt with it from then on.
     ///
-    /// Older data is encrypted again in the background. If a node can't be reached, nothing changes: run the same command
-    /// again later.
+    /// Older data is encrypted again in the background. If a node can't be reached, nothing changes: run the same
+    /// command again later.
     #[command(after_long_help = "Example:\n  namingo-admin keys rotate")]
     Rotate,
     /// Announce when an old key will be retired.
     ///
-    /// An authInfo can't be moved to a new key. Any authInfo that still uses the old key is unset at the announced time, so
-    /// warn the registrars first. After that time you can remove the key from the nodes.
+    /// An authInfo can't be moved to a new key. Any authInfo that still uses the old key is unset at the announced
+    /// time, so warn the registrars first. After that time you can remove the key from the nodes.
     #[command(after_long_help = "Example:\n  namingo-admin keys retire 1 --at 2027-03-01")]
     Retire(RetireKey),
 }
@@ -106,7 +106,6 @@ fn export(target: &TargetNode, file: PathBuf) -> Result<CommandOutput, CliError>
         export_keys(&dir, &file).map_err(|e| CliError::Failed(e.to_string()))?.into_iter().collect();
     let mut text = format!("{} holds now:\n", file.display());
     for (epoch, fingerprint) in &epochs {
-        // Writing into a String can't fail.
         let _ = writeln!(text, "  epoch {epoch}  {}", hexadecimal(fingerprint));
     }
     text.push_str(
@@ -155,7 +154,6 @@ fn render(view: &KeysView) -> String {
     let rows: Vec<_> = view.epochs.iter().map(|epoch| row(view, epoch)).collect();
     let mut out = columns(heading, &rows);
     for node in &view.silent {
-        // Writing into a String can't fail.
         let _ = writeln!(out, "node {} did not report its keys: {}", node.id, node.why);
     }
     out

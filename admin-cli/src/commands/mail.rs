@@ -33,8 +33,8 @@ pub enum MailCommand {
     Test(SendTestMail),
     /// Report a bounced mail, so that the registrant is asked for another address.
     ///
-    /// Reads the returned message from standard input, as a mail server delivers it to a program. With --message-id it needs
-    /// no message. Only reports that a mailbox or domain does not exist have an effect.
+    /// Reads the returned message from standard input, as a mail server delivers it to a program. With --message-id it
+    /// needs no message. Only reports that a mailbox or domain does not exist have an effect.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin mail bounce < message.eml\n  \
         namingo-admin mail bounce --message-id 4711.0.1.9f86d081884c7d659a2feaa0c55ad015@registry.example")]
@@ -43,7 +43,7 @@ pub enum MailCommand {
         /// The Message-ID of the registry's mail, if you have no report of a mail server
         #[arg(long, value_name = "ID")]
         message_id: Option<String>,
-        /// Why it came back
+        /// The status code of the bounce (RFC 3463)
         #[arg(long, value_name = "STATUS", default_value = "5.1.1", requires = "message_id")]
         status: String,
     },

@@ -211,14 +211,14 @@ impl RstArgs {
         Ok(CommandOutput::new(&report, render_report(&report, inputs.seed))?.with_success(complete))
     }
 
-    fn inputs(&self, place: &EppEndpoint) -> Result<RstInputs, CliError> {
+    fn inputs(&self, endpoint: &EppEndpoint) -> Result<RstInputs, CliError> {
         let (one, two, registry) = (&self.one, &self.two, &self.registry);
         let extension =
             registry.login_extension.as_ref().map(|path| input::read_text(path, input::SMALL_FILE_MAX));
         let extension = extension.transpose()?;
         let registrar =
             |clid: &str, password: &Option<PathBuf>, identity: Option<_>, data: Option<DataModelArg>| {
-                let mut login = place.login(clid, password.as_deref())?;
+                let mut login = endpoint.login(clid, password.as_deref())?;
                 login.extension.clone_from(&extension);
                 let has_certificate = identity.is_some();
                 let data = data.or(registry.data_model).map(|data| match data {
@@ -227,7 +227,7 @@ impl RstArgs {
                 });
                 Ok::<_, CliError>(RstRegistrar {
                     login,
-                    tls: place.tls(identity.as_ref())?,
+                    tls: endpoint.tls(identity.as_ref())?,
                     has_certificate,
                     data,
                 })
@@ -236,8 +236,8 @@ impl RstArgs {
         let second = identity(two.certificate02.as_ref(), two.key02.as_ref());
         let without = |element: &&str| !registry.without_contact_element.iter().any(|known| known == element);
         Ok(RstInputs {
-            hosts: place.hosts.clone(),
-            servers: place.servers(&place.tls(None)?)?,
+            hosts: endpoint.hosts.clone(),
+            servers: endpoint.servers(&endpoint.tls(None)?)?,
             tlds: self.zones.iter().map(|zone| zone.trim_matches('.').to_lowercase()).collect(),
             registrars: [
                 registrar(&one.clid01, &one.pwd01_file, first, one.clid01_data_model)?,
@@ -283,13 +283,12 @@ fn render_frame(xml: &str) -> String {
 
 fn render_report(report: &RstReport, seed: u64) -> String {
     let row = |f: &Finding| {
-        let place = if f.zone.is_empty() { f.case.to_owned() } else { format!("{} .{}", f.case, f.zone) };
-        [place, f.verdict.to_string(), f.what.clone(), f.expected.clone(), f.received.clone()]
+        let case = if f.zone.is_empty() { f.case.to_owned() } else { format!("{} .{}", f.case, f.zone) };
+        [case, f.verdict.to_string(), f.what.clone(), f.expected.clone(), f.received.clone()]
     };
     let rows: Vec<[String; 5]> = report.findings.iter().map(row).collect();
     let mut text = columns(["CASE", "RESULT", "WHAT", "EXPECTED", "RECEIVED"], &rows);
     for finding in &report.findings {
-        // writing into a String can't fail
         if !finding.exchanges.is_empty() || finding.verdict == Verdict::Failed {
             let _ = writeln!(text, "\n{} {}: {}", finding.case, finding.verdict, finding.what);
         }

@@ -41,9 +41,9 @@ async fn add(client: &Client, request: &CreateToken) -> Result<CommandOutput, Cl
         ),
         (None, None) => "It is shown now and never again.".to_owned(),
     };
-    let answer =
+    let output =
         CommandOutput::new(&created, format!("{}\n{}", created.token, command_hint::complete(&text)))?;
-    Ok(if created.waits.is_some() { answer.awaiting_approval() } else { answer })
+    Ok(if created.waits.is_some() { output.awaiting_approval() } else { output })
 }
 
 impl TokenCommand {

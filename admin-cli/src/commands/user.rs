@@ -96,8 +96,8 @@ pub struct AddArgs {
 pub enum CertificateCommand {
     /// Make a certificate and its key, and have the cluster accept it.
     ///
-    /// Run this on the machine with the certificate authority (data_dir/ca). Give the user the new directory admin-NAME,
-    /// for --admin-cert-dir. A user can have two certificates at a time.
+    /// Run this on the machine with the certificate authority (data_dir/ca). Give the user the new directory
+    /// admin-NAME, for --admin-cert-dir. A user can have two certificates at a time.
     #[command(after_long_help = "Example:\n  \
         namingo-admin user certificate issue ada --config cluster.toml")]
     Issue {
@@ -122,7 +122,8 @@ pub enum CertificateCommand {
 pub enum UnixUserCommand {
     /// Let a Unix user on the nodes' machines act as this user.
     ///
-    /// With the package, that is all. Otherwise start the node with --socket-dir, and give this program the same option.
+    /// With the package, that is all. Otherwise start the node with --socket-dir, and give this program the same
+    /// option.
     #[command(after_long_help = "Example:\n  namingo-admin user unix-user add ada ada")]
     Add {
         /// The user

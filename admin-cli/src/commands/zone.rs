@@ -76,8 +76,8 @@ pub struct DecisionArgs {
 pub enum ProviderCommand {
     /// Add a provider. Its key is shown once.
     ///
-    /// To replace a key, add a provider of another name with the same servers, give them the new key, and remove the old
-    /// one.
+    /// To replace a key, add a provider of another name with the same servers, give them the new key, and remove the
+    /// old one.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin zone provider add quay --server 192.0.2.1:53 --server 192.0.2.2:53\n  \
         namingo-admin zone provider add signer --server 192.0.2.9:53 --behind-signer 192.0.2.1:53")]
@@ -189,7 +189,6 @@ async fn status(client: &Client) -> Result<CommandOutput, CliError> {
         write_advice(&mut text, zone);
         if let Some(serial) = zone.secondaries.iter().filter_map(|server| serial_ahead(zone, server)).max() {
             let name = &zone.zone;
-            // writing into a String can't fail
             let _ = write!(
                 text,
                 "\nA server of {name} has a higher serial than the registry, for example after a migration or a restore.\n  \
@@ -230,7 +229,6 @@ fn write_advice(text: &mut String, zone: &ZoneView) {
             format!("{check_failure}: `namingo-admin tld export {name}` shows the key.")
         }
     };
-    // writing into a String can't fail
     let _ = write!(text, "\n{name} is {}: {}\n", zone.state, command_hint::complete(&advice));
 }
 

@@ -93,18 +93,18 @@ pub fn read_existing(owner: &str, file: Option<&Path>) -> Result<Secret, CliErro
 }
 
 /// Prompts at the terminal without showing the input.
-fn prompt_hidden<const N: usize>(questions: [&str; N], instead: &str) -> Result<[Secret; N], CliError> {
+fn prompt_hidden<const N: usize>(prompts: [&str; N], instead: &str) -> Result<[Secret; N], CliError> {
     let failed =
         |e: io::Error| CliError::Failed(format!("there is no terminal to ask at: {e}; use {instead}"));
     let tty = OpenOptions::new().read(true).write(true).open("/dev/tty").map_err(failed)?;
     let _silent = EchoGuard::new(&tty).map_err(failed)?;
-    let mut answers = [const { None }; N];
-    for (question, answer) in questions.iter().zip(&mut answers) {
-        (&tty).write_all(crate::output::one_line(question).as_bytes()).map_err(failed)?;
-        *answer = Some(read_line(OneLine(&tty))?);
+    let mut inputs = [const { None }; N];
+    for (prompt, input) in prompts.iter().zip(&mut inputs) {
+        (&tty).write_all(crate::output::one_line(prompt).as_bytes()).map_err(failed)?;
+        *input = Some(read_line(OneLine(&tty))?);
         (&tty).write_all(b"\n").map_err(failed)?;
     }
-    Ok(answers.map(|answer| answer.expect("each question was asked")))
+    Ok(inputs.map(|input| input.expect("each prompt was asked")))
 }
 
 /// Reads one line from a terminal. A terminal returns one line at a time. Reading byte by byte leaves the next line for

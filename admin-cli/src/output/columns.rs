@@ -20,7 +20,6 @@ pub fn columns<const N: usize>(heading: [&str; N], rows: &[[String; N]]) -> Stri
 fn write_line<const N: usize>(out: &mut String, cells: &[&str; N], widths: &[usize; N]) {
     let start = out.len();
     for (cell, width) in cells.iter().zip(widths) {
-        // Writing into a String can't fail.
         let _ = write!(out, "{:<width$}  ", one_line(cell));
     }
     out.truncate(start + out[start..].trim_end().len());

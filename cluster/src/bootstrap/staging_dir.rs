@@ -84,8 +84,8 @@ pub(crate) fn write_new(path: &Path, bytes: &[u8], mode: u32) -> Result<(), Init
     write().map_err(|e| InitError::io(path, e))
 }
 
-/// Gives what root has created to the user who owns `like`, with everything below it. Else a node that runs as that user
-/// could not read it.
+/// Gives what root has created to the user who owns `like`, with everything below it. Else a node that runs as that
+/// user could not read it.
 pub(crate) fn chown_like(path: &Path, like: &Path) -> Result<(), InitError> {
     let owner = fs::metadata(like).map_err(|e| InitError::io(like, e))?;
     if owner.uid() == 0 {

@@ -30,8 +30,8 @@ impl NodeAddress {
         }
     }
 
-    /// Where the node itself listens. One with a host name listens on every address of its machine, because the name may
-    /// be that of a router, and may change.
+    /// Where the node itself listens. One with a host name listens on every address of its machine, because the name
+    /// may be that of a router, and may change.
     pub fn listen_address(&self) -> SocketAddr {
         match self {
             NodeAddress::Ip(address) => *address,

@@ -21,8 +21,6 @@ pub enum CertificateError {
 }
 
 impl ClientCertificate {
-    /// # Errors
-    /// [`CertificateError`].
     pub fn find(file: &[u8]) -> Result<ClientCertificate, CertificateError> {
         let mut all = match X509Certificate::from_der(file) {
             Ok(([], _)) => vec![CertificateDer::from(file.to_vec())],

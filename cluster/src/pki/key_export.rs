@@ -144,7 +144,6 @@ fn secrets(file: &Path, content: &KeyFile) -> Result<SealingKeys, BundleError> {
 
 fn hex(bytes: &[u8]) -> String {
     bytes.iter().fold(String::with_capacity(bytes.len() * 2), |mut text, byte| {
-        // Writing to a String can't fail.
         let _ = write!(text, "{byte:02x}");
         text
     })

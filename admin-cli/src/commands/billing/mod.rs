@@ -36,8 +36,8 @@ pub enum BillingCommand {
     Account(SetAccount),
     /// Set a registrar's price group and VAT number.
     ///
-    /// An invoice waits if the VAT number lacks the prefix or the form of the registrar's country. The registry does not
-    /// look numbers up in VIES: do that yourself, and keep the result.
+    /// An invoice waits if the VAT number lacks the prefix or the form of the registrar's country. The registry does
+    /// not look numbers up in VIES: do that yourself, and keep the result.
     #[command(
         after_long_help = "Example:\n  namingo-admin billing profile alpha --vat-id NL001234567B01 --group volume"
     )]

@@ -83,7 +83,6 @@ fn render(report: &MonthReconciled) -> String {
     text += "\nCompare the bank's account with its statement.\n";
     for (mark, lines) in [("warning", &report.look), ("WRONG", &report.wrong)] {
         for line in lines {
-            // Writing into a String can't fail.
             let _ = writeln!(text, "{mark}: {}", command_hint::complete(line));
         }
     }

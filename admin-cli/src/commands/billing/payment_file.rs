@@ -134,7 +134,7 @@ async fn validate_payments(
                 );
                 return Ok(());
             }
-            answer => answer?,
+            result => result?,
         };
         for ((line, _), refusal) in part.iter().zip(refusals) {
             if let Some(refusal) = refusal {
@@ -172,8 +172,8 @@ pub async fn post_manual_entries(
     file: &Path,
     reason: String,
 ) -> Result<EntryPosted, CliError> {
-    let why = "belongs to payments: post those with `billing pay --file`, or remove the column";
-    let layout = layout(ENTRY).refuse_columns(&["reference"], why);
+    let problem = "belongs to payments: post those with `billing pay --file`, or remove the column";
+    let layout = layout(ENTRY).refuse_columns(&["reference"], problem);
     let rows = table_file::read(file, &layout, NOTHING_POSTED, |row| {
         let of = row.value("entry").map(str::to_owned);
         let is_entry = |text: &str| text.split('.').map(|part| part.parse::<u64>().is_ok()).eq([true; 3]);
@@ -188,12 +188,12 @@ pub async fn post_manual_entries(
     client.call(&PostEntries { entries, reason }).await.map_err(|mut error| {
         // the node counts entries, not lines
         if let CallError::Failed(failure) = &mut error
-            && let Some((number, why)) =
+            && let Some((number, problem)) =
                 failure.message.strip_prefix("entry ").and_then(|rest| rest.split_once(": "))
             && let Some(line) =
                 number.parse::<usize>().ok().and_then(|number| lines.get(number.checked_sub(1)?))
         {
-            failure.message = located(file, Some(*line), &format!("{why}; nothing was posted"));
+            failure.message = located(file, Some(*line), &format!("{problem}; nothing was posted"));
         }
         error.into()
     })

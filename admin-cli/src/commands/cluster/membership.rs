@@ -152,7 +152,7 @@ pub async fn call_any_node<O: Operation>(
     for client in clients {
         match client.call(operation).await {
             Err(e @ CallError::Unreachable { .. }) => unreachable = Some(e),
-            answer => return Ok(answer?),
+            result => return Ok(result?),
         }
     }
     Err(unreachable.map_or_else(

@@ -66,8 +66,8 @@ pub enum ClusterCommand {
     /// Add a node: assign its number, and create its directory and its section in cluster.toml.
     ///
     /// Run this on the machine with the certificate authority (data_dir/ca). Then copy the new directory to the node's
-    /// machine and start the node. It joins automatically. A voter votes once it has caught up. Voters and standbys also
-    /// get the encryption keys.
+    /// machine and start the node. It joins automatically. A voter votes once it has caught up. Voters and standbys
+    /// also get the encryption keys.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin cluster add-node --config cluster.toml --role voter \\\n    \
         --raft 192.0.2.4:7001 --admin 192.0.2.4:7091 --epp 0.0.0.0:700\n  \
@@ -84,18 +84,18 @@ pub enum ClusterCommand {
     RemoveNode(RemoveNode),
     /// Replace a node with a new one that has the same role, addresses and settings.
     ///
-    /// Run this on the machine with the certificate authority (data_dir/ca). It moves leadership away if needed, removes
-    /// the node, creates the new node's directory, and gives it the old section in cluster.toml. If the new machine has
-    /// other addresses, change them in that section first. If the command is interrupted, repeat it.
+    /// Run this on the machine with the certificate authority (data_dir/ca). It moves leadership away if needed,
+    /// removes the node, creates the new node's directory, and gives it the old section in cluster.toml. If the new
+    /// machine has other addresses, change them in that section first. If the command is interrupted, repeat it.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin cluster replace-node 2\n  \
         namingo-admin cluster replace-node 2 --config cluster.toml --yes")]
     ReplaceNode(ReplaceNodeArgs),
     /// Give a node a new certificate and revoke its old ones, for example after its key was copied.
     ///
-    /// Run this on the machine with the certificate authority (data_dir/ca). Every node refuses the old certificate within
-    /// a second, on open connections too. The node is cut off until it runs with the new one. If it leads, move leadership
-    /// first.
+    /// Run this on the machine with the certificate authority (data_dir/ca). Every node refuses the old certificate
+    /// within a second, on open connections too. The node is cut off until it runs with the new one. If it leads, move
+    /// leadership first.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin cluster renew-certificate 4 --config cluster.toml\n  \
         namingo-admin --endpoint https://192.0.2.1:7091 cluster renew-certificate 4")]
@@ -110,8 +110,8 @@ pub enum ClusterCommand {
     Upgrade(UpgradeArgs),
     /// Start a new cluster from one node's disk, when the majority of the old one is lost for good.
     ///
-    /// Works without a running node. First it only shows what would be lost, and which last commands are uncertain. The node's
-    /// directory is not changed. Nodes of the old cluster can't talk to the new one.
+    /// Works without a running node. First it only shows what would be lost, and which last commands are uncertain. The
+    /// node's directory is not changed. Nodes of the old cluster can't talk to the new one.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin cluster recover --from data/cluster/node-1 --config recovered.toml\n  \
         namingo-admin cluster recover --from data/cluster/node-1 --config recovered.toml --yes")]
@@ -225,7 +225,6 @@ fn render_status(status: &ClusterStatus) -> String {
     out.push('\n');
     for member in &status.members {
         let addresses: Vec<_> = member.addresses.iter().map(|(name, at)| format!("{name} {at}")).collect();
-        // Writing into a String can't fail.
         let _ = writeln!(out, "node {}: {}", member.id, addresses.join(", "));
     }
     for member in

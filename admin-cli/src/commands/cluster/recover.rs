@@ -80,9 +80,9 @@ pub fn render_skipped(bootstrapped: &RestoredCluster) -> String {
 
 /// The result of a restore with `--dry-run`.
 pub fn render_dry_run(bootstrapped: &RestoredCluster) -> Result<CommandOutput, CliError> {
-    let RestoredCluster { index, time, digest, cluster: made, .. } = bootstrapped;
+    let RestoredCluster { index, time, digest, cluster, .. } = bootstrapped;
     let json = serde_json::json!({
-        "index": index, "time": time.to_string(), "digest": digest, "nodes": made.nodes, "dry_run": true,
+        "index": index, "time": time.to_string(), "digest": digest, "nodes": cluster.nodes, "dry_run": true,
     });
     let text = format!(
         "{}The restore would succeed, up to entry {index} of {time} (digest {digest}). Nothing was changed.",

@@ -151,7 +151,7 @@ impl ReplaceNodeArgs {
             match failure.reason.as_str() {
                 // It is removed already.
                 "node_invalid" => return Ok(()),
-                // A founding edge or standby that never started is unknown to the cluster.
+                // An initial edge or standby that never started is unknown to the cluster.
                 "not_found" => return Ok(()),
                 "node_leads" if dry_run => return Ok(()),
                 // If this fails, the next round says that the node still leads.

@@ -100,7 +100,6 @@ fn render(page: &DomainListPage) -> String {
     let rows: Vec<_> = page.domains.iter().map(row).collect();
     let mut text = columns(["NAME", "REGISTRAR", "EXPIRES", "STATUS"], &rows);
     if let Some(next) = &page.next {
-        // Writing into a String can't fail.
         let _ = writeln!(text, "There are more: use --from {next}");
     }
     text

@@ -71,8 +71,8 @@ pub enum DomainCommand {
     Update(Box<UpdateDomain>),
     /// Delete a domain, as its registrar would.
     ///
-    /// In the add grace period the name is free at once. Later it can be restored for some time; `domain show` says how long.
-    /// Client statuses don't stop you. A server status does: remove it first.
+    /// In the add grace period the name is free at once. Later it can be restored for some time; `domain show` says how
+    /// long. Client statuses don't stop you. A server status does: remove it first.
     #[command(after_long_help = "Example:\n  \
         namingo-admin domain delete bad.example --reason \"court order 12/27\"")]
     Delete(DeleteDomain),
@@ -116,7 +116,8 @@ pub enum DomainCommand {
     /// Move a domain to a cheaper price class.
     ///
     /// No renewal, transfer or restore may cost its registrar more than before, so you can't undo this. It needs
-    /// four-eyes approval. Nothing is refunded. The premium list stays as it is, and counts again once the name is free.
+    /// four-eyes approval. Nothing is refunded. The premium list stays as it is, and counts again once the name is
+    /// free.
     #[command(after_long_help = "Example:\n  \
         namingo-admin domain set-class shop.example --to standard --reason \"listed as premium by mistake\"")]
     #[command(alias = "class")]

@@ -18,7 +18,6 @@ const STYLE: &str = "body{font:16px/1.5 system-ui,sans-serif;max-width:62rem;mar
 /// The report as an HTML page.
 pub fn drill_report_html(report: &DrillReport) -> String {
     let mut page = String::new();
-    // Writing into a String can't fail.
     let _ = write_page(&mut page, report);
     page
 }

@@ -88,7 +88,6 @@ fn render(report: &DrillReport) -> String {
         })
         .collect();
     text.push_str(&columns(["AFTER", "WHAT"], &rows));
-    // Writing into a String can't fail.
     let _ = writeln!(
         text,
         "\nlongest time without a write: {} ms; writes: {}, failed: {}",

@@ -227,7 +227,7 @@ fn renew(session: &mut Session, name: &str, years: u8) -> Result<String, CliErro
     let key = elements("name", [name]);
     let known = session.command(&object("info", "domain", &key)).map_err(|e| super::connection_error(&e))?;
     let refused =
-        |answer: &EppResponse| CliError::Failed(format!("{name}: {} {}", answer.code, answer.message));
+        |response: &EppResponse| CliError::Failed(format!("{name}: {} {}", response.code, response.message));
     let expiry = known.root.text("exDate").and_then(|date| date.get(..10)).ok_or_else(|| refused(&known))?;
     let body = format!("{key}<curExpDate>{expiry}</curExpDate><period unit=\"y\">{years}</period>");
     Ok(object("renew", "domain", &body))
@@ -246,8 +246,8 @@ fn read_documents(file: &Path) -> Result<Vec<String>, CliError> {
     let parts = text.split_inclusive(END).map(str::trim).filter(|part| !part.is_empty());
     let all: Vec<String> = parts.map(str::to_owned).collect();
     if all.is_empty() || !all.iter().all(|part| part.ends_with(END)) {
-        let place = file.display();
-        return Err(CliError::Usage(format!("{place}: a frame is a document that ends with {END}")));
+        let path = file.display();
+        return Err(CliError::Usage(format!("{path}: a frame is a document that ends with {END}")));
     }
     Ok(all)
 }

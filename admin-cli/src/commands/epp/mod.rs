@@ -49,7 +49,7 @@ pub struct EppArgs {
     #[arg(long)]
     xml: bool,
     #[command(subcommand)]
-    verb: Option<EppSubcommand>,
+    command: Option<EppSubcommand>,
 }
 
 /// A command of the session; `quit` ends it.
@@ -57,7 +57,7 @@ pub struct EppArgs {
 #[command(name = "", no_binary_name = true, disable_help_flag = true, disable_version_flag = true)]
 struct InputLine {
     #[command(subcommand)]
-    verb: EppSubcommand,
+    command: EppSubcommand,
 }
 
 impl EppArgs {
@@ -67,39 +67,39 @@ impl EppArgs {
         let tls = endpoint.tls(client_identity.as_ref())?;
         let login = endpoint.login(&self.registrar, self.password_file.as_deref())?;
         let mut session = Session::open_any(&endpoint.servers(&tls)?).map_err(|e| connection_error(&e))?;
-        let answer = session.login(&login).map_err(|e| connection_error(&e))?;
-        if !answer.is_success() {
+        let response = session.login(&login).map_err(|e| connection_error(&e))?;
+        if !response.is_success() {
             return Err(CliError::Failed(format!(
                 "login of {}: {} {}",
-                login.registrar, answer.code, answer.message
+                login.registrar, response.code, response.message
             )));
         }
-        let answer = match &self.verb {
+        let result = match &self.command {
             Some(command) => self.execute(&mut session, command)?,
             None => self.run_interactive(&mut session, json)?,
         };
         // the replies have arrived, so a failed logout doesn't matter
         let _ = session.command("<logout/>");
-        Ok(answer)
+        Ok(result)
     }
 
     fn execute(&self, session: &mut Session, command: &EppSubcommand) -> Result<CommandOutput, CliError> {
         let (mut text, mut replies, mut complete) = (String::new(), Vec::new(), true);
         for frame in command.frames(session)? {
-            let answer = session.exchange(&frame).map_err(|e| connection_error(&e))?;
+            let document = session.exchange(&frame).map_err(|e| connection_error(&e))?;
             if self.xml {
-                text += &format!("{}\n\n{}\n\n", frame::indented(&frame), frame::indented(&answer));
+                text += &format!("{}\n\n{}\n\n", frame::indented(&frame), frame::indented(&document));
             }
-            let reply = response::EppReply::parse(&answer)?;
+            let reply = response::EppReply::parse(&document)?;
             complete &= reply.code < 2000;
             if !self.xml {
                 text += &reply.to_string();
             }
             replies.push(reply);
         }
-        let answer =
+        let result =
             if self.xml { CommandOutput::data(&replies, text) } else { CommandOutput::new(&replies, text) };
-        Ok(answer?.with_success(complete))
+        Ok(result?.with_success(complete))
     }
 
     /// Reads commands until the input ends.
@@ -118,16 +118,16 @@ impl EppArgs {
             if ["quit", "exit", "logout"].contains(&words[0]) {
                 break;
             }
-            let answer = match InputLine::try_parse_from(&words) {
-                Ok(line) => self.execute(session, &line.verb)?,
+            let result = match InputLine::try_parse_from(&words) {
+                Ok(line) => self.execute(session, &line.command)?,
                 Err(error) => {
                     output::note(&error.render().to_string());
                     complete &= is_interactive || error.exit_code() == 0;
                     continue;
                 }
             };
-            complete &= answer.status == 0 || is_interactive;
-            answer.print(json).map_err(|e| CliError::Failed(e.to_string()))?;
+            complete &= result.status == 0 || is_interactive;
+            result.print(json).map_err(|e| CliError::Failed(e.to_string()))?;
         }
         Ok(CommandOutput::empty().with_success(complete))
     }

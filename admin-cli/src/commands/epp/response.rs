@@ -58,10 +58,10 @@ mod tests {
 
     #[test]
     fn renders_a_response_as_aligned_lines() {
-        let answer = "<epp><response><result code='1000'><msg>Done</msg></result><resData><chkData><cd>\
+        let document = "<epp><response><result code='1000'><msg>Done</msg></result><resData><chkData><cd>\
                       <name avail='0'>a.test</name><reason>In use</reason></cd></chkData></resData>\
                       <trID><svTRID>1-2</svTRID></trID></response></epp>";
-        let output = EppReply::parse(answer).unwrap().to_string();
+        let output = EppReply::parse(document).unwrap().to_string();
         assert_eq!(output, "1000 Done\n  name    a.test  avail=0\n  reason  In use\n  svTRID  1-2\n");
     }
 }

@@ -175,8 +175,8 @@ impl Comparison {
                 items.retain(|item| !self.stored.has(RecordKind::Domain, &item.name));
                 let (names, objects): (Vec<_>, _) =
                     items.into_iter().map(|item| (item.name, item.object)).unzip();
-                let tried = self.input.dry_run(client, None, objects).await?;
-                let purged = tried.notes.iter().filter(|note| note.effect == Purged);
+                let dry_run = self.input.dry_run(client, None, objects).await?;
+                let purged = dry_run.notes.iter().filter(|note| note.effect == Purged);
                 self.rewrite.purged.extend(purged.filter_map(|note| names.get(note.object)).cloned());
             }
         }
@@ -184,7 +184,7 @@ impl Comparison {
     }
 
     fn compare(&mut self, expected: &ExpectedState<'_>, item: SourceItem) -> Result<(), CliError> {
-        let SourceItem { place: location, name, mut object, mut notes } = item;
+        let SourceItem { location, name, mut object, mut notes } = item;
         let kind = object.kind();
         self.rewrite.apply(expected.index, &mut object, &mut notes);
         let Some(stored) = self.stored.take(kind, &object.name())? else {
@@ -346,6 +346,6 @@ impl Comparison {
         };
         let report =
             CompareReport { counts, first: &self.mismatches.first, notes: self.notes.groups(), reading };
-        CommandOutput::new(&report, text).map(|answer| answer.with_success(passes))
+        CommandOutput::new(&report, text).map(|output| output.with_success(passes))
     }
 }

@@ -74,7 +74,7 @@ pub async fn run(client: &Client, files: &SourceArgs) -> Result<CommandOutput, C
         reading: &index.reading,
     };
     CommandOutput::new(&report, operations::command_hint::complete(&text))
-        .map(|answer| answer.with_success(is_clean))
+        .map(|output| output.with_success(is_clean))
 }
 
 impl ImportPlan {

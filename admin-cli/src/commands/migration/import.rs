@@ -106,7 +106,7 @@ impl ImportArgs {
         };
         let is_complete = report.refused == 0 && report.reading.unread.is_empty();
         CommandOutput::new(&report, operations::command_hint::complete(&text))
-            .map(|answer| answer.with_success(is_complete))
+            .map(|output| output.with_success(is_complete))
     }
 
     /// Stops before anything is written, unless the options allow what the plan leaves out.
@@ -174,10 +174,10 @@ impl ImportArgs {
                     Some((name.clone(), origins.get(input.index.superordinate(name)?)?.clone()))
                 };
                 request.origins = sent.iter().filter_map(|(_, _, name)| origin(name)).collect();
-                let answer = send_with_retries(client, &request).await?;
-                imported += request.objects.len().saturating_sub(answer.refused.len()) as u64;
+                let reply = send_with_retries(client, &request).await?;
+                imported += request.objects.len().saturating_sub(reply.refused.len()) as u64;
                 // only what has changed here since the plan was made
-                for (n, reason) in answer.refused {
+                for (n, reason) in reply.refused {
                     let Some((location, kind, name)) = sent.get(n) else { continue };
                     plan.refused.add(ImportFinding::new(location, *kind, name, reason))?;
                 }
@@ -208,7 +208,7 @@ impl ImportArgs {
             }
             // an earlier batch may have met an object that was created after the plan was made
             if let Some(reason) = plan.unmet_dependency(&dependencies(&input.index, &item.object)) {
-                plan.refused.add(ImportFinding::new(&item.place, kind, &item.name, reason))?;
+                plan.refused.add(ImportFinding::new(&item.location, kind, &item.name, reason))?;
                 continue;
             }
             plan.rewrite.apply(&input.index, &mut item.object, &mut item.notes);
@@ -225,7 +225,7 @@ fn fill_request(
     phase: ImportPhase,
 ) -> Vec<(FileLocation, RecordKind, String)> {
     let mut sent = Vec::new();
-    for SourceItem { place: location, name, object, .. } in items {
+    for SourceItem { location, name, object, .. } in items {
         sent.push((location, object.kind(), name));
         match (phase, object) {
             (ImportPhase::NameServers, ObjectRecord::Domain(domain)) => {
@@ -245,7 +245,7 @@ fn fill_request(
 async fn send_with_retries(client: &Client, part: &SendImportBatch) -> Result<BatchImported, CliError> {
     for _ in 1..MAX_ATTEMPTS {
         match client.call(part).await {
-            Ok(answer) => return Ok(answer),
+            Ok(reply) => return Ok(reply),
             Err(CallError::Failed(failure))
                 if !matches!(failure.kind, FailureKind::Unavailable | FailureKind::Unknown) =>
             {

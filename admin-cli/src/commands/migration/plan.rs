@@ -1,5 +1,5 @@
-//! Decides what becomes of every object. `import dry-run` prints this plan, and `import run` sends only what it accepts,
-//! so both refuse the same objects.
+//! Decides what becomes of every object. `import dry-run` prints this plan, and `import run` sends only what it
+//! accepts, so both refuse the same objects.
 //!
 //! The node validates each object with the rule that imports it. What depends on other objects of the files is decided
 //! here.
@@ -42,7 +42,7 @@ pub struct ImportPlan {
 
 /// An object that can be imported if its dependencies can. Parents and their hosts depend on each other.
 struct Undecided {
-    place: FileLocation,
+    location: FileLocation,
     key: ObjectKey,
     needs: Vec<ObjectKey>,
     notes: Vec<Note>,
@@ -79,18 +79,12 @@ impl ImportPlan {
             let mut batches = Batches::spawn(&input, phase);
             while let Some(items) = batches.next().await? {
                 checked += items.len();
-                for SourceItem { place: location, name, object, notes } in
-                    plan.validate_batch(client, items).await?
+                for SourceItem { location, name, object, notes } in plan.validate_batch(client, items).await?
                 {
                     if matches!(phase, ImportPhase::Parents | ImportPhase::Subordinates) {
                         let mut needs = dependencies(&input.index, &object);
                         needs.retain(|(kind, _)| matches!(kind, RecordKind::Host | RecordKind::Domain));
-                        undecided.push(Undecided {
-                            place: location,
-                            key: (object.kind(), name),
-                            needs,
-                            notes,
-                        });
+                        undecided.push(Undecided { location, key: (object.kind(), name), needs, notes });
                     } else {
                         plan.notes.add(&location, object.kind(), &name, notes)?;
                     }
@@ -156,7 +150,7 @@ impl ImportPlan {
                 .or(outside)
                 .or_else(|| self.unmet_dependency(&dependencies(&input.index, &item.object)));
             if let Some(reason) = refusal.or_else(|| self.track(&mut item, exists)) {
-                self.refused.add(ImportFinding::new(&item.place, kind, &item.name, reason))?;
+                self.refused.add(ImportFinding::new(&item.location, kind, &item.name, reason))?;
                 continue;
             }
             if exists {
@@ -222,7 +216,7 @@ impl ImportPlan {
             object.needs.iter().for_each(|key| dependents.entry(key).or_default().push(object));
         }
         let mut unchecked: Vec<&Undecided> = all.iter().rev().collect();
-        while let Some(Undecided { place: location, key, needs, .. }) = unchecked.pop() {
+        while let Some(Undecided { location, key, needs, .. }) = unchecked.pop() {
             if let Some(reason) = self.unmet_dependency(needs).filter(|_| !self.refused.has(key.0, &key.1)) {
                 self.refused.add(ImportFinding::new(location, key.0, &key.1, reason))?;
                 unchecked.extend(dependents.remove(key).unwrap_or_default());
@@ -231,7 +225,7 @@ impl ImportPlan {
         let accepted: Vec<_> = all.into_iter().filter(|it| !self.refused.has(it.key.0, &it.key.1)).collect();
         let purged = accepted.iter().filter(|it| it.notes.iter().any(|(effect, _)| *effect == Purged));
         self.rewrite.purged = purged.map(|it| it.key.1.clone()).collect();
-        for Undecided { place: location, key: (kind, name), needs, mut notes } in accepted {
+        for Undecided { location, key: (kind, name), needs, mut notes } in accepted {
             let is_purged = |host: &str| self.rewrite.is_purged(&self.input.index, host);
             if kind == RecordKind::Host && is_purged(&name) {
                 notes = vec![note(Purged, PURGED_WITH_DOMAIN)];

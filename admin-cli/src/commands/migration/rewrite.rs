@@ -1,5 +1,5 @@
-//! Changes to objects that depend on the registry: contacts get a prefix if their handles are taken, and hosts go with a
-//! domain that is purged at once.
+//! Changes to objects that depend on the registry: contacts get a prefix if their handles are taken, and hosts go with
+//! a domain that is purged at once.
 
 use super::{
     batches::{Batches, ImportPhase},
@@ -23,7 +23,7 @@ pub struct Rewrite {
 }
 
 impl Rewrite {
-    /// Finds the contacts that need the prefix. The answer is the same before, during and after the import: a contact
+    /// Finds the contacts that need the prefix. The result is the same before, during and after the import: a contact
     /// needs it if its handle belongs to another one, or if it is here under its new handle.
     pub async fn build(client: &Client, input: &Arc<ImportSource>) -> Result<Rewrite, CliError> {
         let Some(prefix) = input.files.contact_prefix.clone() else { return Ok(Rewrite::default()) };

@@ -30,7 +30,7 @@ pub struct ImportSource {
 
 /// An object, and what was done to it since it was read.
 pub struct SourceItem {
-    pub place: FileLocation,
+    pub location: FileLocation,
     /// [`ObjectRecord::name`], as in the files.
     pub name: String,
     pub object: ObjectRecord,
@@ -77,7 +77,7 @@ impl ImportSource {
             if let ObjectRecord::Domain(domain) = &mut object {
                 self.use_attributes(domain, &mut notes);
             }
-            each(SourceItem { place: location, name: key.1, object, notes })
+            each(SourceItem { location, name: key.1, object, notes })
         })?;
         Ok(())
     }

@@ -71,8 +71,8 @@ pub enum RegistrarCommand {
     Delete(DeleteRegistrar),
     /// Give all domains, contacts and hosts of a registrar to another one, free of charge.
     ///
-    /// Expiry dates don't change. Suspend the registrar first, so that it creates nothing meanwhile. The move runs in steps;
-    /// if it is interrupted, run the same command again. Both registrars get one message.
+    /// Expiry dates don't change. Suspend the registrar first, so that it creates nothing meanwhile. The move runs in
+    /// steps; if it is interrupted, run the same command again. Both registrars get one message.
     #[command(after_long_help = "Example:\n  \
         namingo-admin registrar move-all alpha --to beta --reason \"alpha lost its accreditation\"")]
     MoveAll(MovePortfolio),

@@ -26,7 +26,7 @@ impl<'c> ListProgressWatcher<'c> {
     /// Shows progress until a request is answered.
     pub async fn during<T>(&mut self, request: impl Future<Output = T>) -> T {
         tokio::select! {
-            answer = request => answer,
+            reply = request => reply,
             never = self.follow_request() => match never {},
         }
     }

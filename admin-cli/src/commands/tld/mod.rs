@@ -136,7 +136,8 @@ pub struct LabelArgs {
     /// The labels: "nic" for nic.example
     #[arg(required_unless_present = "file")]
     labels: Vec<String>,
-    /// A text, CSV or .xlsx file with one label or name per line, "-" for standard input; lines that begin with # are skipped
+    /// A text, CSV or .xlsx file with one label or name per line, "-" for standard input; lines that begin with # are
+    /// skipped
     #[arg(long, value_name = "FILE")]
     file: Option<PathBuf>,
 }
@@ -170,7 +171,7 @@ impl TldCommand {
             TldCommand::List => list(&client).await,
             TldCommand::Show { request, names } => show(&client, request, names).await,
             TldCommand::Export(export) => export.run(&client).await,
-            TldCommand::Plan(look) => look.run(&client).await,
+            TldCommand::Plan(plan) => plan.run(&client).await,
             TldCommand::Apply(apply) => apply.run(&client).await,
             TldCommand::History(request) => policy::history(&client, &request).await,
             TldCommand::Diff(request) => policy::diff(&client, &request).await,
@@ -366,7 +367,6 @@ fn render_result(marked: &LabelsChanged, what: &str, tld: &str) -> Result<Comman
 /// Prints the first lines, and how many more there are.
 fn write_truncated(text: &mut String, mut lines: impl ExactSizeIterator<Item = String>, what: &str) {
     for line in lines.by_ref().take(PRINTED_MAX) {
-        // Writing into a String can't fail.
         let _ = writeln!(text, "{line}");
     }
     if lines.len() > 0 {

@@ -209,7 +209,6 @@ fn render_errors(
     for of_file in errors.chunk_by(|one, next| one.list == next.list) {
         let file = of_file[0].list.as_ref().map_or_else(|| file.to_owned(), |list| file.with_file_name(list));
         for error in of_file.iter().take(ERRORS_MAX) {
-            // Writing into a String can't fail.
             let _ = writeln!(text, "{}:{}: {}", file.display(), error.line, error.message);
         }
         let count: usize = of_file.iter().map(|error| 1 + error.more).sum();
@@ -249,9 +248,8 @@ fn render_next_step(plan: &PolicyPlan, file: &Path) -> String {
     }
     let mut about = render_warnings(&plan.thoughts);
     if plan.told > 0 {
-        let whom = if plan.told == 1 { "registrar" } else { "registrars" };
-        // Writing into a String can't fail.
-        let _ = writeln!(about, "Notified: {} {whom}, by message and mail, when it is applied.", plan.told);
+        let noun = if plan.told == 1 { "registrar" } else { "registrars" };
+        let _ = writeln!(about, "Notified: {} {noun}, by message and mail, when it is applied.", plan.told);
     }
     if !plan.needs.is_empty() {
         let _ = writeln!(about, "Needed: {}.", plan.needs.join("; "));
