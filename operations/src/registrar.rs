@@ -478,7 +478,7 @@ fn access_change(update: &UpdateRegistrar) -> Result<AccessChange, ApiError> {
 }
 
 /// Deletes a registrar that has no objects, users or ledger entries.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct DeleteRegistrar {
     /// The clID of the registrar

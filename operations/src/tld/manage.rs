@@ -195,7 +195,7 @@ fn to_view(view: &View, name: &DomainName, tld: Tld) -> Result<TldView, ApiError
 }
 
 /// Deletes a TLD that has no domains, no ledger entries and no published zone.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct DeleteTld {
     /// The TLD

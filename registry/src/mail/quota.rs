@@ -37,7 +37,7 @@ pub struct RecipientQuota {
     /// Whether staff know that notices were dropped since the last mail.
     has_overflowed: bool,
     /// When the next mail may be sent; only used while notices wait.
-    next_task: Timestamp,
+    next_send: Timestamp,
 }
 
 impl Record for RecipientQuota {}
@@ -46,7 +46,7 @@ impl RecipientQuota {
     /// When the waiting notices are sent.
     pub fn next_task(&self) -> Option<ScheduledTask> {
         (!self.waiting.is_empty())
-            .then_some(ScheduledTask { at: self.next_task, kind: TaskKind::Verification })
+            .then_some(ScheduledTask { at: self.next_send, kind: TaskKind::Verification })
     }
 
     /// Forgets old mails, and returns when the next one may be sent.
@@ -123,16 +123,16 @@ pub(crate) fn send_or_queue(
     let old = ctx.get(&RECIPIENT_QUOTA, &mailbox)?;
     let mut new = old.clone().unwrap_or_default();
     if new.waiting.is_empty() {
-        new.next_task = new.next_allowed(ctx)?;
+        new.next_send = new.next_allowed(ctx)?;
     }
     if let (MailNoticeKind::Objection { .. }, Some(until)) = (notice.kind, &mut notice.until) {
         // An objection period takes a third of the time for the decision. Its mail waits for another third at most, so
         // an urgent request can exceed the limit, once in eight hours.
-        new.next_task = new.next_task.min(*until);
-        *until = until.plus_ms((new.next_task.0 - ctx.at.0).max(0));
+        new.next_send = new.next_send.min(*until);
+        *until = until.plus_ms((new.next_send.0 - ctx.at.0).max(0));
     }
     let until = notice.until;
-    if new.waiting.is_empty() && new.next_task <= ctx.at {
+    if new.waiting.is_empty() && new.next_send <= ctx.at {
         new.send(ctx, Mail { address, notices: vec![notice] });
     } else {
         new.enqueue(ctx, (address, notice))?;
@@ -159,11 +159,11 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, mailbox: ValueHash) -> Result<
     }
     new.waiting.sort_by_key(|(_, notice)| Urgency::of(notice));
     // variants of an address may have different readers, so they never share a mail
-    while let Some(&(address, _)) = new.waiting.first().filter(|_| new.next_task <= ctx.at) {
+    while let Some(&(address, _)) = new.waiting.first().filter(|_| new.next_send <= ctx.at) {
         let same = new.waiting.extract_if(.., |(other, _)| *other == address).take(NOTICES_MAX);
         let notices = same.map(|(_, notice)| notice).collect();
         new.send(ctx, Mail { address, notices });
-        new.next_task = new.next_allowed(ctx)?;
+        new.next_send = new.next_allowed(ctx)?;
     }
     write(ctx, mailbox, Some(&old), Some(&new).filter(|new| !new.is_outdated(ctx.at)))?;
     for notice in moved {

@@ -1,8 +1,9 @@
 //! Tasks that became due during a downtime must have the same effect as if they had run on time.
 
 use crate::{
-    determinism::{Node, assert_consistent, event, log_of},
+    determinism::{Node, assert_consistent},
     fixture::*,
+    random_history::{event, log_of},
     refusals::lifecycle,
 };
 use proptest::{collection::vec, prelude::*};

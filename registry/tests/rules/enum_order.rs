@@ -49,10 +49,9 @@ use registry::{
         status::{Status, Statuses},
         time::Month,
     },
-    verification,
     verification::{
-        CaseOpen, CaseReason, Claim, Claims, LinkResponse, MailBounced, RegistrantEvent, RegistrantKind,
-        RegistrantResponse, RegistrantState, RevokeAttestations, VerificationMethod,
+        self, CaseOpen, CaseReason, Claim, Claims, LinkResponse, MailBounced, RegistrantEvent,
+        RegistrantKind, RegistrantResponse, RegistrantState, RevokeAttestations, VerificationMethod,
     },
     zone::{ProviderRemove, ZoneCheckFailure, ZoneDecision, ZonePublish},
 };
@@ -80,6 +79,7 @@ macro_rules! pinned {
 
 mod billing;
 mod data;
+mod transfer;
 
 const T: Timestamp = Timestamp(0);
 
@@ -495,33 +495,6 @@ pinned! { operations OperatorAction {
     Delete = OperatorAction::Delete { gone: false },
     Restore = OperatorAction::Restore { report: false },
     Create = OperatorAction::Create,
-} }
-
-pinned! { causes TransferEndCause {
-    Registrar = TransferEndCause::Registrar,
-    Deadline = TransferEndCause::Deadline,
-    NoWait = TransferEndCause::NoWait,
-    Operator = TransferEndCause::Operator,
-    Lock = TransferEndCause::Lock,
-    Delete = TransferEndCause::Delete,
-    Expiry = TransferEndCause::Expiry,
-    Unverified = TransferEndCause::Unverified,
-} }
-
-pinned! { transfer_statuses TransferStatus {
-    Pending = TransferStatus::Pending,
-    ClientApproved = TransferStatus::ClientApproved,
-    ClientRejected = TransferStatus::ClientRejected,
-    ClientCancelled = TransferStatus::ClientCancelled,
-    ServerApproved = TransferStatus::ServerApproved,
-    ServerCancelled = TransferStatus::ServerCancelled,
-} }
-
-pinned! { transfer_ops TransferOp {
-    Request = TransferOp::Request,
-    Approve = TransferOp::Approve,
-    Reject = TransferOp::Reject,
-    Cancel = TransferOp::Cancel,
 } }
 
 pinned! { restore_ops RestoreOp { Request = RestoreOp::Request, Report = RestoreOp::Report, } }

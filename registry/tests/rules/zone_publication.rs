@@ -1,8 +1,8 @@
 //! Tests that published zones follow the registry, and that the checks stop bad versions.
 
 use crate::{
-    determinism::{event, log_of},
     fixture::*,
+    random_history::{event, log_of},
     refusals::{Case, lifecycle},
 };
 use proptest::{collection::vec, prelude::*};
