@@ -181,6 +181,6 @@ impl TargetNode {
             [paths::ADMIN_CERTIFICATE, paths::ADMIN_KEY, paths::CA_CERTIFICATE].map(|name| dir.join(name));
         let own = TlsCredentials::load(&certificate, &key, &authority)
             .map_err(|e| CliError::Usage(format!("{e} (choose the directory with --admin-cert-dir)")))?;
-        Client::https(url, &own).map_err(CliError::Usage)
+        Client::https(url, &own).map_err(|e| CliError::Usage(e.to_string()))
     }
 }

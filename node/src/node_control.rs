@@ -230,7 +230,7 @@ impl NodeControl for NodeController {
 
     async fn node_keys(&self) -> BTreeMap<u64, NodeKeys> {
         let by_node = self.key_ring.keys_by_node(&self.cluster).await;
-        by_node.into_iter().map(|(id, keys)| (id, keys.map_err(|e| e.to_string()))).collect()
+        by_node.into_iter().map(|(id, keys)| (id, keys.map_err(Into::into))).collect()
     }
 
     async fn generate_key(

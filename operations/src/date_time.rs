@@ -1,5 +1,6 @@
 //! Instants in requests and responses.
 
+use crate::ParseFieldError;
 use registry::Timestamp;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};
@@ -39,13 +40,11 @@ impl JsonSchema for DateTime {
 }
 
 impl std::str::FromStr for DateTime {
-    type Err = String;
+    type Err = ParseFieldError;
 
     /// Parses an RFC 3339 instant, or a date, which means its first instant in UTC.
-    fn from_str(text: &str) -> Result<DateTime, String> {
-        Timestamp::parse(text)
-            .map(DateTime)
-            .ok_or_else(|| format!("{text:?} is neither a date nor an RFC 3339 instant"))
+    fn from_str(text: &str) -> Result<DateTime, ParseFieldError> {
+        Timestamp::parse(text).map(DateTime).ok_or_else(|| ParseFieldError::DateTime(text.to_owned()))
     }
 }
 

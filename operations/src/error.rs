@@ -126,3 +126,22 @@ impl fmt::Display for ApiError {
 }
 
 impl std::error::Error for ApiError {}
+
+/// Why a text on a command line is not a value of a request's field.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum ParseFieldError {
+    #[error("{0:?} is neither a date nor an RFC 3339 instant")]
+    DateTime(String),
+    #[error("{0:?} is neither a date nor an RFC 3339 instant, nor a number of days")]
+    SearchStart(String),
+    #[error("a drill is one of {known}")]
+    DrillKind { known: String },
+    #[error("a data model is minimum (no contacts), maximum, or registrar (as each one does)")]
+    ContactModel,
+    #[error("a contact type is admin, billing or tech")]
+    ContactType,
+    #[error("a contact reads TYPE=HANDLE, such as tech=sh8013")]
+    ContactLink,
+    #[error("a DS reads \"KEYTAG ALGORITHM DIGESTTYPE DIGEST\", as in a zone file")]
+    DsRecord,
+}

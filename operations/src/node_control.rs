@@ -14,7 +14,7 @@ use storage::View;
 pub type ControlError = Box<dyn std::error::Error + Send + Sync>;
 
 /// The key epochs that a node has, or why it did not answer.
-pub type NodeKeys = Result<BTreeMap<u32, KeyFingerprint>, String>;
+pub type NodeKeys = Result<BTreeMap<u32, KeyFingerprint>, ControlError>;
 
 /// The result of an election.
 #[derive(Clone, Copy, Debug)]

@@ -1,7 +1,7 @@
 //! The outcome of a command, and the rows of the journal.
 
-use crate::{ApiError, ApiErrorKind, Context, DateTime, Query, Workflow, context::scan};
 use clap::Args;
+use crate::{ApiError, ApiErrorKind, Context, DateTime, ParseFieldError, Query, Workflow, context::scan};
 use registry::{
     Command, Outcome, SvTrid, Timestamp,
     audit::{
@@ -89,14 +89,14 @@ impl Default for SearchStart {
 }
 
 impl std::str::FromStr for SearchStart {
-    type Err = String;
+    type Err = ParseFieldError;
 
     /// Parses a number of days, a date or an RFC 3339 instant.
-    fn from_str(text: &str) -> Result<SearchStart, String> {
+    fn from_str(text: &str) -> Result<SearchStart, ParseFieldError> {
         if let Ok(days) = text.parse() {
             return Ok(SearchStart::Days(days));
         }
-        text.parse().map(SearchStart::At).map_err(|reason| format!("{reason}, nor a number of days"))
+        text.parse().map(SearchStart::At).map_err(|_| ParseFieldError::SearchStart(text.to_owned()))
     }
 }
 

@@ -111,7 +111,7 @@ fn in_entry(number: usize, error: ApiError) -> ApiError {
     ApiError { message: format!("entry {number}: {}", error.message), ..error }
 }
 
-/// Names the first entry that would be refused with the same words by itself, if there is one.
+/// Names the first entry that would be refused in the same way by itself, if there is one.
 fn locate_refused_entry(
     view: &View,
     by: &Actor,
@@ -121,7 +121,7 @@ fn locate_refused_entry(
     let now = Timestamp(view.header().state_time);
     for (number, book) in (1..=billing::MANUAL_ENTRIES_MAX).zip(entries) {
         if let (Outcome::Refused(refusal), _) = apply::dry_run(view, by, &Command::ManualEntry(book), now)?
-            && refusal.to_string() == error.message
+            && error.refusal.as_deref() == Some(&refusal)
         {
             return Ok(in_entry(number, error));
         }

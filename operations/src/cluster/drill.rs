@@ -1,6 +1,6 @@
 //! Drills: deliberate faults, and how the cluster coped.
 
-use crate::{ApiError, ApiErrorKind, Context, DateTime, Query, Workflow};
+use crate::{ApiError, ApiErrorKind, Context, DateTime, ParseFieldError, Query, Workflow};
 use registry::cluster::drill::Drill;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -41,12 +41,12 @@ impl fmt::Display for DrillKind {
 }
 
 impl FromStr for DrillKind {
-    type Err = String;
+    type Err = ParseFieldError;
 
-    fn from_str(text: &str) -> Result<DrillKind, String> {
+    fn from_str(text: &str) -> Result<DrillKind, ParseFieldError> {
         let names = || KINDS.map(|(_, name)| name).join(", ");
         let known = KINDS.iter().find(|(_, name)| *name == text);
-        known.map(|(kind, _)| *kind).ok_or_else(|| format!("a drill is one of {}", names()))
+        known.map(|(kind, _)| *kind).ok_or_else(|| ParseFieldError::DrillKind { known: names() })
     }
 }
 

@@ -142,7 +142,7 @@ fn overview(view: &View, by_node: &BTreeMap<u64, NodeKeys>) -> Result<KeysView, 
         .collect();
     count_sealed(view, &mut epochs)?;
     let silent = by_node.iter().filter_map(|(id, reply)| {
-        let reason = reply.as_ref().err()?.clone();
+        let reason = reply.as_ref().err()?.to_string();
         Some(UnreachableNode { id: *id, why: reason })
     });
     Ok(KeysView {

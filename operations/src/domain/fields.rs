@@ -1,6 +1,6 @@
 //! The contacts, name servers and DS records in a request, and their conversion for the registry's commands.
 
-use crate::ApiError;
+use crate::{ApiError, ParseFieldError};
 use registry::{
     DomainName,
     billing::PurchaseTerms,
@@ -50,14 +50,14 @@ impl fmt::Display for ContactType {
 }
 
 impl FromStr for ContactType {
-    type Err = &'static str;
+    type Err = ParseFieldError;
 
     fn from_str(s: &str) -> Result<ContactType, Self::Err> {
         match s {
             "admin" => Ok(ContactType::Admin),
             "billing" => Ok(ContactType::Billing),
             "tech" => Ok(ContactType::Tech),
-            _ => Err("a contact type is admin, billing or tech"),
+            _ => Err(ParseFieldError::ContactType),
         }
     }
 }
@@ -74,10 +74,10 @@ pub struct ContactLink {
 
 /// `tech=sh8013`.
 impl FromStr for ContactLink {
-    type Err = &'static str;
+    type Err = ParseFieldError;
 
     fn from_str(s: &str) -> Result<ContactLink, Self::Err> {
-        let (role, handle) = s.split_once('=').ok_or("a contact reads TYPE=HANDLE, such as tech=sh8013")?;
+        let (role, handle) = s.split_once('=').ok_or(ParseFieldError::ContactLink)?;
         Ok(ContactLink { role: role.parse()?, handle: handle.to_owned() })
     }
 }
@@ -104,10 +104,10 @@ impl fmt::Display for DsRecord {
 }
 
 impl FromStr for DsRecord {
-    type Err = &'static str;
+    type Err = ParseFieldError;
 
     fn from_str(s: &str) -> Result<DsRecord, Self::Err> {
-        const FORM: &str = "a DS reads \"KEYTAG ALGORITHM DIGESTTYPE DIGEST\", as in a zone file";
+        const FORM: ParseFieldError = ParseFieldError::DsRecord;
         let mut words = s.split_whitespace();
         let mut word = || words.next().ok_or(FORM);
         let key_tag = word()?.parse().map_err(|_| FORM)?;

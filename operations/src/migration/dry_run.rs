@@ -44,7 +44,7 @@ impl Query for DryRunImport {
                         items.push(item);
                         positions.push(n);
                     }
-                    Err(reason) => report.refused.push((n, reason)),
+                    Err(error) => report.refused.push((n, error.to_string())),
                 }
             }
             let results = import::dry_run(view, zones, self.import, &items, at)?;

@@ -16,7 +16,7 @@ use registry::{
     },
     crypto::{
         password,
-        seal::{Keys, NONCE_BYTES, Sealed},
+        seal::{Keys, NONCE_BYTES, SealError, Sealed},
     },
     domain::{NameServers, SecDns},
     engine::event::BillableService,
@@ -42,6 +42,39 @@ use std::{
     sync::{Arc, OnceLock},
 };
 use storage::View;
+
+/// Why an object of a file can't be imported.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum ConvertError {
+    #[error("a contact of type {0:?} does not exist")]
+    ContactType(String),
+    #[error("it has no expiry date")]
+    NoExpiry,
+    #[error("the status {0:?} does not exist")]
+    Status(String),
+    #[error("the status {0:?} does not exist: grace periods belong in the column rgp")]
+    GraceAsStatus(String),
+    #[error("the transfer status {0:?} does not exist")]
+    TransferStatus(String),
+    #[error("the grace period {0:?} does not exist")]
+    GracePeriod(String),
+    #[error("an element {0:?} can't be shown or hidden")]
+    DiscloseItem(String),
+    #[error("{0:?} is not an IP address")]
+    Address(String),
+    #[error("the state {0:?} does not exist")]
+    LabelState(String),
+    #[error("the digest of DS {key_tag} is not hexadecimal")]
+    Digest { key_tag: u16 },
+    #[error("a public key is not Base64")]
+    PublicKey,
+    #[error("{0}")]
+    RegistrantKind(String),
+    #[error(transparent)]
+    Seal(#[from] SealError),
+    #[error("{}", .0.message)]
+    Random(#[from] ApiError),
+}
 
 /// Seals and hashes with the keys of this node.
 pub(crate) struct Importer {
@@ -79,7 +112,7 @@ impl Importer {
                     items.push(item);
                     positions.push(n);
                 }
-                Err(reason) => refused.push((n, reason)),
+                Err(error) => refused.push((n, error.to_string())),
             }
         }
         for (n, (domain, hosts)) in name_servers.into_iter().enumerate() {
@@ -90,7 +123,7 @@ impl Importer {
         (items, positions, refused)
     }
 
-    pub fn convert(&self, object: ObjectRecord) -> Result<ImportItem, String> {
+    pub fn convert(&self, object: ObjectRecord) -> Result<ImportItem, ConvertError> {
         Ok(match object {
             ObjectRecord::Registrar(registrar) => {
                 ImportItem::Registrar(Box::new(self.registrar(*registrar)?))
@@ -102,26 +135,24 @@ impl Importer {
         })
     }
 
-    fn authinfo(&self, text: Option<&String>) -> Result<NewAuthInfo, String> {
-        let salt = random::<SALT_LEN>().map_err(|failure| failure.message)?;
+    fn authinfo(&self, text: Option<&String>) -> Result<NewAuthInfo, ConvertError> {
+        let salt = random::<SALT_LEN>()?;
         let text = text.map_or("", String::as_str);
-        NewAuthInfo::for_import(&self.keys, salt, text).map_err(|error| error.to_string())
+        Ok(NewAuthInfo::for_import(&self.keys, salt, text)?)
     }
 
-    fn nonce(&self) -> Result<[u8; NONCE_BYTES], String> {
-        random().map_err(|error| error.message)
+    fn nonce(&self) -> Result<[u8; NONCE_BYTES], ConvertError> {
+        Ok(random()?)
     }
 
-    fn password(&self, handle: &str) -> Result<Sealed, String> {
-        let (salt, secret) = (random(), random::<32>());
-        let (salt, secret) =
-            (salt.map_err(|failure| failure.message)?, secret.map_err(|failure| failure.message)?);
+    fn password(&self, handle: &str) -> Result<Sealed, ConvertError> {
+        let (salt, secret) = (random()?, random::<32>()?);
         let hash = self.password.get_or_init(|| password::hash(salt, &BASE64_STANDARD.encode(secret)));
         let sealed = password::seal_hash(&self.keys, &self.repository.name, handle, self.nonce()?, hash);
-        sealed.map_err(|error| error.to_string())
+        Ok(sealed?)
     }
 
-    fn registrar(&self, registrar: RegistrarRecord) -> Result<ImportedRegistrar, String> {
+    fn registrar(&self, registrar: RegistrarRecord) -> Result<ImportedRegistrar, ConvertError> {
         let password = self.password(&registry::registrar::fold_handle(&registrar.id))?;
         let suspended = registrar.status.filter(|status| status != "ok");
         let address =
@@ -154,7 +185,7 @@ impl Importer {
         })
     }
 
-    fn contact(&self, contact: ContactRecord) -> Result<ImportedContact, String> {
+    fn contact(&self, contact: ContactRecord) -> Result<ImportedContact, ConvertError> {
         let postal = contact.postal.into_iter().map(|postal| {
             let AddressRecord { street, city, state, postal_code, country } = postal.address;
             PostalInfo {
@@ -169,30 +200,31 @@ impl Importer {
             }
         });
         let phone = |phone: PhoneRecord| contact::Phone { number: phone.number, extension: phone.extension };
+        let kind = contact.kind.as_deref().map_or(Ok(RegistrantKind::Unstated), str::parse::<RegistrantKind>);
         let data = ContactData {
             postal: postal.collect(),
             voice: contact.voice.map(phone),
             fax: contact.fax.map(phone),
             email: contact.email,
             disclose: contact.disclose.as_ref().map(disclose).transpose()?,
-            kind: contact.kind.as_deref().map_or(Ok(RegistrantKind::Unstated), str::parse)?,
+            kind: kind.map_err(|error| ConvertError::RegistrantKind(error.to_string()))?,
         };
         let prepared = PreparedContact::new(&self.keys, &self.repository, &contact.id, self.nonce()?, &data);
         Ok(ImportedContact {
-            data: prepared.map_err(|error| error.to_string())?,
+            data: prepared?,
             authinfo: self.authinfo(contact.authinfo.as_ref())?,
             provenance: provenance(contact.past)?,
             handle: contact.id,
         })
     }
 
-    fn domain(&self, domain: DomainRecord) -> Result<ImportedDomain, String> {
+    fn domain(&self, domain: DomainRecord) -> Result<ImportedDomain, ConvertError> {
         let contact = |(role, handle): (String, String)| {
             let role = match role.as_str() {
                 "admin" => ContactRole::Admin,
                 "tech" => ContactRole::Tech,
                 "billing" => ContactRole::Billing,
-                other => return Err(format!("a contact of type {other:?} does not exist")),
+                other => return Err(ConvertError::ContactType(other.into())),
             };
             Ok((role, handle))
         };
@@ -202,7 +234,7 @@ impl Importer {
             let server = |server: escrow::HostAttrRecord| Ok((server.name, addresses(&server.addresses)?));
             let bare = domain.hosts.into_iter().map(|name| Ok((name, Vec::new())));
             let all = domain.attributes.into_iter().map(server).chain(bare);
-            NameServers::Attributes(all.collect::<Result<_, String>>()?)
+            NameServers::Attributes(all.collect::<Result<_, ConvertError>>()?)
         };
         let secdns = SecDns {
             ds: domain.ds.iter().map(ds).collect::<Result<_, _>>()?,
@@ -212,7 +244,7 @@ impl Importer {
         Ok(ImportedDomain {
             is_deleted: domain.past.computed.iter().any(|status| status == "pendingDelete"),
             provenance: provenance(domain.past)?,
-            expiry: timestamp(domain.expiry.ok_or("it has no expiry date")?),
+            expiry: timestamp(domain.expiry.ok_or(ConvertError::NoExpiry)?),
             registrant: domain.registrant,
             contacts: domain.contacts.into_iter().map(contact).collect::<Result<_, _>>()?,
             name_servers,
@@ -237,11 +269,11 @@ fn origin(origin: &ImportOrigin) -> DomainOrigin {
     }
 }
 
-fn provenance(past: RecordMeta) -> Result<import::Provenance, String> {
+fn provenance(past: RecordMeta) -> Result<import::Provenance, ConvertError> {
     let status = |word: &String| {
         let is_rgp = word.ends_with("Period") || word == "pendingRestore";
-        let remedy = if is_rgp { ": grace periods belong in the column rgp" } else { "" };
-        Status::parse(word).ok_or_else(|| format!("the status {word:?} does not exist{remedy}"))
+        let error = if is_rgp { ConvertError::GraceAsStatus } else { ConvertError::Status };
+        Status::parse(word).ok_or_else(|| error(word.clone()))
     };
     Ok(import::Provenance {
         roid: past.roid,
@@ -256,7 +288,7 @@ fn provenance(past: RecordMeta) -> Result<import::Provenance, String> {
     })
 }
 
-fn transfer(transfer: TransferRecord) -> Result<ImportedTransfer, String> {
+fn transfer(transfer: TransferRecord) -> Result<ImportedTransfer, ConvertError> {
     let all = [
         TransferStatus::Pending,
         TransferStatus::ClientApproved,
@@ -267,7 +299,7 @@ fn transfer(transfer: TransferRecord) -> Result<ImportedTransfer, String> {
     ];
     let status = all.into_iter().find(|status| status.word() == transfer.status);
     Ok(ImportedTransfer {
-        status: status.ok_or_else(|| format!("the transfer status {:?} does not exist", transfer.status))?,
+        status: status.ok_or_else(|| ConvertError::TransferStatus(transfer.status.clone()))?,
         gaining: transfer.gaining,
         requested: timestamp(transfer.requested),
         acting: transfer.acting,
@@ -276,7 +308,7 @@ fn transfer(transfer: TransferRecord) -> Result<ImportedTransfer, String> {
     })
 }
 
-fn rgp(rgp: &RgpRecord, watermark: Option<RecordTime>) -> Result<ImportedRgpStatus, String> {
+fn rgp(rgp: &RgpRecord, watermark: Option<RecordTime>) -> Result<ImportedRgpStatus, ConvertError> {
     let grace =
         |what| ImportedRgpStatus::Grace { service: what, until: rgp.until.map(timestamp), years: rgp.years };
     // A stage that ran at the watermark has not ended before it: such an end counts as unknown.
@@ -289,11 +321,11 @@ fn rgp(rgp: &RgpRecord, watermark: Option<RecordTime>) -> Result<ImportedRgpStat
         "redemptionPeriod" => ImportedRgpStatus::Redemption { until },
         "pendingRestore" => ImportedRgpStatus::PendingRestore { until },
         "pendingDelete" => ImportedRgpStatus::PendingDelete { until },
-        other => return Err(format!("the grace period {other:?} does not exist")),
+        other => return Err(ConvertError::GracePeriod(other.into())),
     })
 }
 
-fn disclose(preference: &escrow::DiscloseRecord) -> Result<Disclose, String> {
+fn disclose(preference: &escrow::DiscloseRecord) -> Result<Disclose, ConvertError> {
     let item = |item: &String| {
         Ok(match item.as_str() {
             "name_int" => DiscloseItem::Name(PostalInfoType::Int),
@@ -305,20 +337,20 @@ fn disclose(preference: &escrow::DiscloseRecord) -> Result<Disclose, String> {
             "voice" => DiscloseItem::Voice,
             "fax" => DiscloseItem::Fax,
             "email" => DiscloseItem::Email,
-            other => return Err(format!("an element {other:?} can't be shown or hidden")),
+            other => return Err(ConvertError::DiscloseItem(other.into())),
         })
     };
     Ok(Disclose {
         show: preference.show,
-        items: preference.items.iter().map(item).collect::<Result<_, String>>()?,
+        items: preference.items.iter().map(item).collect::<Result<_, ConvertError>>()?,
     })
 }
 
-fn addresses(texts: &[String]) -> Result<Vec<IpAddr>, String> {
-    texts.iter().map(|text| text.parse().map_err(|_| format!("{text:?} is not an IP address"))).collect()
+fn addresses(texts: &[String]) -> Result<Vec<IpAddr>, ConvertError> {
+    texts.iter().map(|text| text.parse().map_err(|_| ConvertError::Address(text.clone()))).collect()
 }
 
-fn import_host(host: HostRecord) -> Result<ImportedHost, String> {
+fn import_host(host: HostRecord) -> Result<ImportedHost, ConvertError> {
     Ok(ImportedHost {
         name: host.name,
         addresses: addresses(&host.addresses)?,
@@ -327,13 +359,13 @@ fn import_host(host: HostRecord) -> Result<ImportedHost, String> {
     })
 }
 
-fn import_label(reserved: ReservedRecord) -> Result<ImportedLabel, String> {
+fn import_label(reserved: ReservedRecord) -> Result<ImportedLabel, ConvertError> {
     let kind = match reserved.state.as_str() {
         "" => None,
         "reserved" => Some(ReservationType::Reserved),
         "blocked" => Some(ReservationType::Blocked),
         "token" => Some(ReservationType::Token),
-        other => return Err(format!("the state {other:?} does not exist")),
+        other => return Err(ConvertError::LabelState(other.into())),
     };
     Ok(ImportedLabel {
         name: reserved.name,
@@ -344,10 +376,10 @@ fn import_label(reserved: ReservedRecord) -> Result<ImportedLabel, String> {
     })
 }
 
-fn ds(ds: &escrow::DsDataRecord) -> Result<Ds, String> {
+fn ds(ds: &escrow::DsDataRecord) -> Result<Ds, ConvertError> {
     let byte = |n: usize| ds.digest.get(n..n + 2).and_then(|hex| u8::from_str_radix(hex, 16).ok());
     let digest: Option<Vec<u8>> = (0..ds.digest.len()).step_by(2).map(byte).collect();
-    let digest = digest.ok_or_else(|| format!("the digest of DS {} is not hexadecimal", ds.key_tag))?;
+    let digest = digest.ok_or(ConvertError::Digest { key_tag: ds.key_tag })?;
     Ok(Ds {
         key_tag: ds.key_tag,
         algorithm: ds.algorithm,
@@ -356,7 +388,7 @@ fn ds(ds: &escrow::DsDataRecord) -> Result<Ds, String> {
     })
 }
 
-fn key(key: &escrow::KeyDataRecord) -> Result<DnsKey, String> {
-    let bytes = BASE64_STANDARD.decode(&key.key).map_err(|_| "a public key is not Base64".to_owned())?;
+fn key(key: &escrow::KeyDataRecord) -> Result<DnsKey, ConvertError> {
+    let bytes = BASE64_STANDARD.decode(&key.key).map_err(|_| ConvertError::PublicKey)?;
     Ok(DnsKey { flags: key.flags, protocol: key.protocol, algorithm: key.algorithm, key: bytes.into() })
 }

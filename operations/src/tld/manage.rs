@@ -1,8 +1,8 @@
 //! Creates, lists and shows TLDs.
 
 use crate::{
-    ApiError, ContactType, Context, DateTime, Mutation, Prepared, Query, Receipt, Workflow, context::scan,
-    migration::dry_run::adoption_hint,
+    ApiError, ContactType, Context, DateTime, Mutation, ParseFieldError, Prepared, Query, Receipt, Workflow,
+    context::scan, migration::dry_run::adoption_hint,
 };
 use clap::Args;
 use registry::{
@@ -55,14 +55,14 @@ impl fmt::Display for ContactModel {
 }
 
 impl FromStr for ContactModel {
-    type Err = &'static str;
+    type Err = ParseFieldError;
 
     fn from_str(s: &str) -> Result<ContactModel, Self::Err> {
         match s {
             "minimum" => Ok(ContactModel::Minimum),
             "maximum" => Ok(ContactModel::Maximum),
             "registrar" => Ok(ContactModel::Registrar),
-            _ => Err("a data model is minimum (no contacts), maximum, or registrar (as each one does)"),
+            _ => Err(ParseFieldError::ContactModel),
         }
     }
 }

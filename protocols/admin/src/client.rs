@@ -21,7 +21,7 @@ use std::{
 use tokio::{
     io::{AsyncRead, AsyncWrite},
     net::{TcpStream, UnixStream},
-    time::timeout,
+    time::{error::Elapsed, timeout},
 };
 use tokio_rustls::TlsConnector;
 
@@ -43,16 +43,62 @@ enum Endpoint {
 }
 
 /// Why a request failed.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub enum CallError {
     /// The node could not be reached; nothing was done.
+    #[error("cannot reach the node at {endpoint}: {reason}")]
     Unreachable { endpoint: String, reason: String },
     /// The connection broke after the request was sent, so it may have been carried out.
+    #[error(
+        "the connection to {endpoint} broke before the answer came ({reason}); the operation may have been done: look \
+         before you repeat it"
+    )]
     Broken { endpoint: String, reason: String },
     /// The node responded that it did not execute the request, and why.
+    #[error(transparent)]
     Failed(ApiError),
     /// This program can't decode the node's response.
+    #[error("the node's answer is not understood ({0}); are both of the same version?")]
     InvalidResponse(String),
+}
+
+/// Why there is no client for a URL.
+#[derive(Debug, thiserror::Error)]
+pub enum EndpointError {
+    #[error("{0:?} is not an endpoint such as https://192.0.2.1:7091")]
+    Url(String),
+    #[error(transparent)]
+    Credentials(Box<dyn std::error::Error + Send + Sync>),
+}
+
+/// Why a connection could not be made, or broke.
+#[derive(Debug, thiserror::Error)]
+enum TransportError {
+    #[error(
+        "a socket's path has at most {max} octets and this has {bytes}; use a relative path, or --endpoint",
+        max = SOCKET_PATH_MAX
+    )]
+    PathTooLong { bytes: usize },
+    #[error("there is no such socket; is the node running, and is this its directory?")]
+    NoSocket,
+    #[error("the node is not running")]
+    NotRunning,
+    #[error("this user may not enter the node's directory; run as the node's user, or use its --socket-dir")]
+    NoAccess,
+    #[error("the server showed a certificate that is not a node's")]
+    NotANode,
+    #[error("no answer in {} s", CONNECT_TIMEOUT.as_secs())]
+    ConnectTimeout,
+    #[error("no answer in time")]
+    ResponseTimeout(#[from] Elapsed),
+    #[error(transparent)]
+    Io(#[from] io::Error),
+    #[error(transparent)]
+    Http(#[from] hyper::Error),
+    #[error(transparent)]
+    Request(#[from] hyper::http::Error),
+    #[error(transparent)]
+    Body(Box<dyn std::error::Error + Send + Sync>),
 }
 
 impl Client {
@@ -62,36 +108,29 @@ impl Client {
     }
 
     /// A node on any machine, by `https://HOST:PORT`.
-    ///
-    /// # Errors
-    /// The URL has another form, or the credentials are unusable.
-    pub fn https(url: &str, credentials: &TlsCredentials) -> Result<Client, String> {
-        let form = || format!("{url:?} is not an endpoint such as https://192.0.2.1:7091");
+    pub fn https(url: &str, credentials: &TlsCredentials) -> Result<Client, EndpointError> {
+        let form = || EndpointError::Url(url.to_owned());
         let address = url.strip_prefix("https://").map(|rest| rest.strip_suffix('/').unwrap_or(rest));
         let address = address.ok_or_else(form)?;
         let (host, port) = address.rsplit_once(':').ok_or_else(form)?;
         port.parse::<u16>().map_err(|_| form())?;
         let host = host.strip_prefix('[').and_then(|host| host.strip_suffix(']')).unwrap_or(host);
         let name = ServerName::try_from(host.to_owned()).map_err(|_| form())?;
-        let config = tls::admin_config(credentials).map_err(|e| e.to_string())?;
+        let config = tls::admin_config(credentials).map_err(|e| EndpointError::Credentials(e.into()))?;
         Ok(Client { endpoint: Endpoint::Tls { address: address.to_owned(), name, config } })
     }
 
     /// Sends a request and waits for the response.
     pub async fn call<O: Operation>(&self, operation: &O) -> Result<O::Reply, CallError> {
-        let body = encode(operation)?;
-        let stream = match timeout(CONNECT_TIMEOUT, self.connect()).await {
-            Ok(Ok(stream)) => stream,
-            Ok(Err(reason)) => return Err(self.unreachable(reason)),
-            Err(_) => return Err(self.unreachable("no answer in 10 s".to_owned())),
-        };
-        match timeout(RESPONSE_TIMEOUT, exchange(stream, &self.host(), O::NAME, body)).await {
-            Ok(Ok((status, body))) => decode::<O>(status, &body),
-            Ok(Err(reason)) => Err(CallError::Broken { endpoint: self.to_string(), reason }),
-            Err(_) => {
-                Err(CallError::Broken { endpoint: self.to_string(), reason: "no answer in time".to_owned() })
-            }
-        }
+        let (status, body) = self.send(O::NAME, encode(operation)?).await?;
+        decode::<O>(status, &body)
+    }
+
+    /// Has no type parameters, so that it is compiled once.
+    async fn send(&self, name: &str, body: Vec<u8>) -> Result<(StatusCode, Bytes), CallError> {
+        let stream = self.open().await?;
+        let response = timeout(RESPONSE_TIMEOUT, exchange(stream, &self.host(), name, body)).await;
+        response.unwrap_or_else(|late| Err(late.into())).map_err(|error| self.broken(&error))
     }
 
     /// Requests a text that may be long, and passes it to `out` as it arrives.
@@ -104,20 +143,23 @@ impl Client {
         out: impl FnMut(&[u8]) -> io::Result<()>,
     ) -> Result<(), CallError> {
         let body = encode(operation)?;
-        let stream = match timeout(CONNECT_TIMEOUT, self.connect()).await {
-            Ok(Ok(stream)) => stream,
-            Ok(Err(reason)) => return Err(self.unreachable(reason)),
-            Err(_) => return Err(self.unreachable("no answer in 10 s".to_owned())),
-        };
+        let stream = self.open().await?;
         match exchange_streaming(stream, &self.host(), O::NAME, body, out).await {
             Ok(None) => Ok(()),
             Ok(Some((status, body))) => decode::<O>(status, &body).map(drop),
-            Err(reason) => Err(CallError::Broken { endpoint: self.to_string(), reason }),
+            Err(error) => Err(self.broken(&error)),
         }
     }
 
-    fn unreachable(&self, reason: String) -> CallError {
-        CallError::Unreachable { endpoint: self.to_string(), reason }
+    async fn open(&self) -> Result<Box<dyn Connection>, CallError> {
+        let connected =
+            timeout(CONNECT_TIMEOUT, self.connect()).await.unwrap_or(Err(TransportError::ConnectTimeout));
+        connected
+            .map_err(|error| CallError::Unreachable { endpoint: self.to_string(), reason: error.to_string() })
+    }
+
+    fn broken(&self, error: &TransportError) -> CallError {
+        CallError::Broken { endpoint: self.to_string(), reason: error.to_string() }
     }
 
     fn host(&self) -> String {
@@ -127,42 +169,34 @@ impl Client {
         }
     }
 
-    async fn connect(&self) -> Result<Box<dyn Connection>, String> {
+    async fn connect(&self) -> Result<Box<dyn Connection>, TransportError> {
         match &self.endpoint {
             Endpoint::Socket(path) => Ok(Box::new(connect_unix(path).await?)),
             Endpoint::Tls { address, name, config } => {
-                let tcp = TcpStream::connect(address).await.map_err(|e| e.to_string())?;
+                let tcp = TcpStream::connect(address).await?;
                 let connector = TlsConnector::from(config.clone());
-                let stream = connector.connect(name.clone(), tcp).await.map_err(|e| e.to_string())?;
+                let stream = connector.connect(name.clone(), tcp).await?;
                 let peer_cert = stream.get_ref().1.peer_certificates().and_then(|chain| chain.first());
                 // The authority also issues certificates for EPP servers, which are not nodes.
                 match peer_cert.and_then(tls::identity_of) {
                     Some(PeerIdentity::Node(_)) => Ok(Box::new(stream)),
-                    _ => Err("the server showed a certificate that is not a node's".to_owned()),
+                    _ => Err(TransportError::NotANode),
                 }
             }
         }
     }
 }
 
-async fn connect_unix(path: &Path) -> Result<UnixStream, String> {
+async fn connect_unix(path: &Path) -> Result<UnixStream, TransportError> {
     let bytes = path.as_os_str().len();
     if bytes > SOCKET_PATH_MAX {
-        return Err(format!(
-            "a socket's path has at most {SOCKET_PATH_MAX} octets and this has {bytes}; use a relative path, or \
-             --endpoint"
-        ));
+        return Err(TransportError::PathTooLong { bytes });
     }
     UnixStream::connect(path).await.map_err(|e| match e.kind() {
-        io::ErrorKind::NotFound => {
-            "there is no such socket; is the node running, and is this its directory?".to_owned()
-        }
-        io::ErrorKind::ConnectionRefused => "the node is not running".to_owned(),
-        io::ErrorKind::PermissionDenied => {
-            "this user may not enter the node's directory; run as the node's user, or use its --socket-dir"
-                .to_owned()
-        }
-        _ => e.to_string(),
+        io::ErrorKind::NotFound => TransportError::NoSocket,
+        io::ErrorKind::ConnectionRefused => TransportError::NotRunning,
+        io::ErrorKind::PermissionDenied => TransportError::NoAccess,
+        _ => e.into(),
     })
 }
 
@@ -188,13 +222,13 @@ fn encode<O: Operation>(operation: &O) -> Result<Vec<u8>, CallError> {
     Ok(body)
 }
 
-fn build_request(host: &str, name: &str, body: Vec<u8>) -> Result<Request<Full<Bytes>>, String> {
+fn build_request(host: &str, name: &str, body: Vec<u8>) -> Result<Request<Full<Bytes>>, TransportError> {
     let request = Request::builder()
         .method(Method::POST)
         .uri(format!("{ROUTE_PREFIX}{name}"))
         .header(HOST, host)
         .header(CONTENT_TYPE, "application/json");
-    request.body(Full::new(Bytes::from(body))).map_err(|e| e.to_string())
+    Ok(request.body(Full::new(Bytes::from(body)))?)
 }
 
 /// Passes the text to `out`. An error response is returned instead.
@@ -204,40 +238,39 @@ async fn exchange_streaming(
     name: &str,
     body: Vec<u8>,
     mut out: impl FnMut(&[u8]) -> io::Result<()>,
-) -> Result<Option<(StatusCode, Bytes)>, String> {
-    let text = |e: &dyn fmt::Display| e.to_string();
-    let (mut sender, connection) = http1::handshake(TokioIo::new(stream)).await.map_err(|e| text(&e))?;
+) -> Result<Option<(StatusCode, Bytes)>, TransportError> {
+    let (mut sender, connection) = http1::handshake(TokioIo::new(stream)).await?;
     let request = build_request(host, name, body)?;
     let answered = async {
-        let response = with_timeout(sender.send_request(request)).await?.map_err(|e| text(&e))?;
+        let response = with_timeout(sender.send_request(request)).await??;
         let (status, mut body) = (response.status(), response.into_body());
         if status != StatusCode::OK {
             let body = with_timeout(Limited::new(body, size_limits::response_max(name)).collect())
                 .await?
-                .map_err(|e| text(&e))?;
+                .map_err(TransportError::Body)?;
             return Ok(Some((status, body.to_bytes())));
         }
         while let Some(frame) = with_timeout(body.frame()).await? {
-            if let Ok(chunk) = frame.map_err(|e| text(&e))?.into_data() {
-                out(&chunk).map_err(|e| text(&e))?;
+            if let Ok(chunk) = frame?.into_data() {
+                out(&chunk)?;
             }
         }
         drop(sender);
-        Ok(None)
+        Ok::<_, TransportError>(None)
     };
     tokio::pin!(answered, connection);
     tokio::select! {
         answered = &mut answered => answered,
         ended = &mut connection => match ended {
             Ok(()) => answered.await,
-            Err(reason) => Err(reason.to_string()),
+            Err(error) => Err(error.into()),
         },
     }
 }
 
 /// A long text has no deadline as a whole, but each chunk of it has.
-async fn with_timeout<T>(step: impl Future<Output = T>) -> Result<T, String> {
-    timeout(RESPONSE_TIMEOUT, step).await.map_err(|_| "no answer in time".to_owned())
+async fn with_timeout<T>(step: impl Future<Output = T>) -> Result<T, TransportError> {
+    Ok(timeout(RESPONSE_TIMEOUT, step).await?)
 }
 
 async fn exchange(
@@ -245,24 +278,23 @@ async fn exchange(
     host: &str,
     name: &str,
     body: Vec<u8>,
-) -> Result<(StatusCode, Bytes), String> {
-    let text = |e: &dyn fmt::Display| e.to_string();
-    let (mut sender, connection) = http1::handshake(TokioIo::new(stream)).await.map_err(|e| text(&e))?;
+) -> Result<(StatusCode, Bytes), TransportError> {
+    let (mut sender, connection) = http1::handshake(TokioIo::new(stream)).await?;
     let request = build_request(host, name, body)?;
     let answered = async {
-        let response = sender.send_request(request).await.map_err(|e| text(&e))?;
+        let response = sender.send_request(request).await?;
         let status = response.status();
         let body = Limited::new(response.into_body(), size_limits::response_max(name))
             .collect()
             .await
-            .map_err(|e| text(&e))?;
+            .map_err(TransportError::Body)?;
         drop(sender);
-        Ok((status, body.to_bytes()))
+        Ok::<_, TransportError>((status, body.to_bytes()))
     };
     let (answered, driven) = tokio::join!(answered, connection);
     match (answered, driven) {
         // The reason why the connection broke is more useful than the fact.
-        (Err(_), Err(reason)) => Err(reason.to_string()),
+        (Err(_), Err(error)) => Err(error.into()),
         (answered, _) => answered,
     }
 }
@@ -274,24 +306,3 @@ fn decode<O: Operation>(status: StatusCode, body: &[u8]) -> Result<O::Reply, Cal
     }
     Err(CallError::Failed(serde_json::from_slice(body).map_err(garbled)?))
 }
-
-impl fmt::Display for CallError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            CallError::Unreachable { endpoint, reason } => {
-                write!(f, "cannot reach the node at {endpoint}: {reason}")
-            }
-            CallError::Broken { endpoint, reason } => write!(
-                f,
-                "the connection to {endpoint} broke before the answer came ({reason}); the operation may have been \
-                 done: look before you repeat it"
-            ),
-            CallError::Failed(error) => error.fmt(f),
-            CallError::InvalidResponse(reason) => {
-                write!(f, "the node's answer is not understood ({reason}); are both of the same version?")
-            }
-        }
-    }
-}
-
-impl std::error::Error for CallError {}

@@ -7,7 +7,7 @@ pub mod client;
 pub mod server;
 mod size_limits;
 
-pub use client::{CallError, Client};
+pub use client::{CallError, Client, EndpointError};
 pub use server::{Server, SocketError, TlsSocket, UnixSocket};
 
 /// Maximum length of a path in a Unix socket address, in bytes (`sun_path` without its final zero).

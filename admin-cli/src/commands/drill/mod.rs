@@ -47,7 +47,7 @@ impl DrillArgs {
         let mut report = if self.what == "status" {
             client.call(&ShowDrill {}).await?
         } else {
-            let kind: DrillKind = self.what.parse().map_err(CliError::Usage)?;
+            let kind = self.what.parse::<DrillKind>().map_err(|e| CliError::Usage(e.to_string()))?;
             let mut report = client.call(&StartDrill { kind }).await?;
             while report.running {
                 tokio::time::sleep(POLL_INTERVAL).await;

@@ -20,10 +20,27 @@ const KINDS: [(&str, ReservationType); 4] = [
     ("token", ReservationType::Token),
 ];
 
+/// Why a row of a list is invalid.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum LabelRowError {
+    #[error("{0:?} is not a label of the zone")]
+    InvalidLabel(String),
+    #[error("{0} is there twice")]
+    Duplicate(String),
+    #[error("{0} has no class: a row is label,class")]
+    NoClass(String),
+    #[error("{label} has the class {class}, for which there is no price. There are: {known}")]
+    UnpricedClass { label: String, class: String, known: String },
+    #[error("{label},{kind}: a row is label,kind,note, with the kind operator, blocked or token")]
+    UnknownKind { label: String, kind: String },
+    #[error("the note of {0} is too long: at most {max} characters", max = NOTE_MAX)]
+    NoteTooLong(String),
+}
+
 /// A list with its name in the policy file.
 pub(crate) struct LabelFile<'a> {
     pub name: &'a str,
-    pub to_csv: &'a str,
+    pub text: &'a str,
     pub tld: &'a str,
 }
 
@@ -34,7 +51,7 @@ impl LabelFile<'_> {
         layout: &TableLayout,
         diagnostics: &mut Vec<FileDiagnostic>,
         notices: &mut Vec<String>,
-        value: impl Fn(&str, &TableRow) -> Result<T, String>,
+        value: impl Fn(&str, &TableRow) -> Result<T, LabelRowError>,
     ) -> BTreeMap<String, T> {
         let mut found = BTreeMap::new();
         let mut refuse = |error: Error| {
@@ -44,24 +61,24 @@ impl LabelFile<'_> {
                 ..FileDiagnostic::at(line, error.message)
             });
         };
-        let Ok(mut reader) = TableReader::new(TableSource::text(self.to_csv), layout).map_err(&mut refuse)
+        let Ok(mut reader) = TableReader::new(TableSource::text(self.text), layout).map_err(&mut refuse)
         else {
             return found;
         };
         let mut add = |row: &TableRow| {
             let (label, zone) = (label_csv::normalize_label(row.get("label"), self.tld), self.tld);
             if label.contains('.') || DomainName::parse(&format!("{label}.{zone}")).is_err() {
-                return Err(format!("{label:?} is not a label of the zone"));
+                return Err(LabelRowError::InvalidLabel(label));
             }
             let value = value(&label, row)?;
             match found.entry(label) {
                 Entry::Vacant(entry) => entry.insert(value),
-                Entry::Occupied(entry) => return Err(format!("{} is there twice", entry.key())),
+                Entry::Occupied(entry) => return Err(LabelRowError::Duplicate(entry.key().clone())),
             };
             Ok(())
         };
         for row in reader.by_ref() {
-            row.and_then(|row| add(&row).map_err(|reason| Error::in_row(row.line, reason)))
+            row.and_then(|row| add(&row).map_err(|error| Error::in_row(row.line, error.to_string())))
                 .unwrap_or_else(&mut refuse);
         }
         notices.extend(reader.notices().iter().map(|notice| format!("{}, {notice}.", self.name)));
@@ -70,10 +87,10 @@ impl LabelFile<'_> {
 }
 
 /// Reads a row of premium names. The class is spelled as in the prices.
-pub(crate) fn parse_class(file: &PolicyFile, label: &str, row: &TableRow) -> Result<Box<str>, String> {
+pub(crate) fn parse_class(file: &PolicyFile, label: &str, row: &TableRow) -> Result<Box<str>, LabelRowError> {
     let class = row.get("class");
     if class.is_empty() {
-        return Err(format!("{label} has no class: a row is label,class"));
+        return Err(LabelRowError::NoClass(label.into()));
     }
     let priced = || file.policy.price.iter().map(|row| &*row.class);
     if !file.is_parsed("price") || priced().any(|known| known == class) {
@@ -85,19 +102,20 @@ pub(crate) fn parse_class(file: &PolicyFile, label: &str, row: &TableRow) -> Res
     }
     let known: BTreeSet<_> = priced().filter(|known| *known != STANDARD).collect();
     let known = if known.is_empty() { "none".to_owned() } else { Vec::from_iter(known).join(", ") };
-    Err(format!("{label} has the class {class}, for which there is no price. There are: {known}"))
+    Err(LabelRowError::UnpricedClass { label: label.into(), class: class.into(), known })
 }
 
 /// Reads a row of reserved names.
-pub(crate) fn parse_reservation(label: &str, row: &TableRow) -> Result<(ReservationType, String), String> {
+pub(crate) fn parse_reservation(
+    label: &str,
+    row: &TableRow,
+) -> Result<(ReservationType, String), LabelRowError> {
     let (word, note) = (row.get("kind"), row.exact("note"));
     let Some((_, kind)) = KINDS.iter().find(|(known, _)| table::same_word(known, word)) else {
-        return Err(format!(
-            "{label},{word}: a row is label,kind,note, with the kind operator, blocked or token"
-        ));
+        return Err(LabelRowError::UnknownKind { label: label.into(), kind: word.into() });
     };
     if note.chars().count() > NOTE_MAX {
-        return Err(format!("the note of {label} is too long: at most {NOTE_MAX} characters"));
+        return Err(LabelRowError::NoteTooLong(label.into()));
     }
     Ok((*kind, note.to_owned()))
 }

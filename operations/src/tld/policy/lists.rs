@@ -35,13 +35,13 @@ impl PolicyLists {
         let (diagnostics, notices) = (&mut lists.diagnostics, &mut lists.notices);
         if let Some((name, text)) = premium {
             let (list, class) =
-                (LabelFile { name, to_csv: text, tld: zone }, |label: &str, row: &table::TableRow| {
+                (LabelFile { name, text, tld: zone }, |label: &str, row: &table::TableRow| {
                     parse_class(file, label, row)
                 });
             lists.premium = Some(list.read(&label_csv::premium(), diagnostics, notices, class));
         }
         if let Some((name, text)) = reserved {
-            let list = LabelFile { name, to_csv: text, tld: zone };
+            let list = LabelFile { name, text, tld: zone };
             lists.reserved = Some(list.read(&label_csv::reserved(), diagnostics, notices, parse_reservation));
         }
         lists

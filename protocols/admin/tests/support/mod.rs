@@ -152,7 +152,7 @@ impl NodeControl for TwoNodes {
     /// Node 1 stores generated secrets, node 2 does not answer, and the key of epoch 3 can't be distributed.
     async fn node_keys(&self) -> BTreeMap<u64, NodeKeys> {
         let held = BTreeMap::from([(1, secret_of(1)), (2, secret_of(7))]);
-        BTreeMap::from([(1, Ok(held)), (2, Err("not reachable".to_owned()))])
+        BTreeMap::from([(1, Ok(held)), (2, Err("not reachable".into()))])
     }
 
     async fn generate_key(
