@@ -73,7 +73,7 @@ catalog! {
     Query "domain/show" => ShowDomain -> DomainView, [DomainRead];
     Query "domain/list" => ListDomains -> DomainListPage, [DomainRead];
     Query "domain/count" => CountDomains -> DomainsCounted, [DomainRead];
-    Mutation "domain/update" => UpdateDomain -> DomainChanged, [DomainHold];
+    Mutation "domain/update" => UpdateDomain -> DomainChanged, [DomainWrite | DomainHold];
     Mutation "domain/delete" => DeleteDomain -> DomainChanged, [DomainWrite];
     Mutation "domain/renew" => RenewDomain -> DomainChanged, [DomainWrite];
     Mutation "domain/restore" => RestoreDomain -> DomainChanged, [DomainWrite];

@@ -1,7 +1,7 @@
 //! The outcome of a command, and the rows of the journal.
 
-use clap::Args;
 use crate::{ApiError, ApiErrorKind, Context, DateTime, ParseFieldError, Query, Workflow, context::scan};
+use clap::Args;
 use registry::{
     Command, Outcome, SvTrid, Timestamp,
     audit::{

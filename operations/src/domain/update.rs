@@ -13,9 +13,10 @@ use crate::{
 use clap::Args;
 use registry::{
     Command, CommandField,
+    auth::Permission,
     crypto::seal,
     domain::{self, DomainAddRem, Period, PeriodUnit, RestoreOp, SecDnsUpdate, TransferOp, info},
-    types::authinfo::AuthProof,
+    types::{authinfo::AuthProof, status::Status},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -63,8 +64,12 @@ pub struct UpdateDomain {
 
 impl Mutation for UpdateDomain {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let reason = self.reason.clone();
-        let update = update_command(&context.view().await?, self)?;
+        let (view, reason) = (context.view().await?, self.reason.clone());
+        // the rule asks for this permission only if nothing else changes
+        if self.add.iter().chain(&self.remove).any(|word| Status::parse(word) == Some(Status::ServerHold)) {
+            context.ensure_permission(&view, Permission::DomainHold)?;
+        }
+        let update = update_command(&view, self)?;
         Ok(Prepared::with_reason(Command::DomainUpdate(Box::new(update)), reason))
     }
 }

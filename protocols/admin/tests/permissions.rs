@@ -4,7 +4,10 @@ use crate::support::{Certificates, Node};
 use admin::{CallError, Client};
 use cluster::TlsCredentials;
 use operations::{ApiErrorKind, Operation};
-use registry::auth::{Role, TotpSecret};
+use registry::{
+    Actor, Command, Outcome, SvTrid,
+    auth::{Role, RoleChange, TotpSecret},
+};
 use serde_json::json;
 use std::net::SocketAddr;
 use tokio::{
@@ -205,4 +208,39 @@ async fn approver_sees_the_same_plan_as_the_author() {
     let shown = node.request::<operations::ShowApproval>(json!({"number": 1})).await;
     assert_eq!(shown.policy[0].rows, ["- hate: no longer blocked", "+ nic: reserved"]);
     assert_eq!((shown.policy, shown.thoughts), (plan.changes, plan.thoughts));
+}
+
+/// A node with `shop.example`, and a user whose role has exactly these permissions.
+async fn node_with_permissions(permissions: &[&str]) -> (Node, Client) {
+    let (node, eve, ..) = node_with_user(Role::Support).await;
+    node.request::<operations::CreateTld>(json!({"name": "example", "model": "minimum", "roid_suffix": "X"}))
+        .await;
+    node.create_registrars(&["alpha"]).await;
+    node.register("shop.example").await;
+    let permissions = Some(permissions.iter().map(|word| (*word).to_owned()).collect());
+    let change = RoleChange { name: "support".into(), is_staff: true, permissions };
+    let svtrid = SvTrid { node: 9, boot: 9, seq: 1 };
+    let outcome = node.backend.run(Command::RoleChange(Box::new(change)), Actor::System, svtrid).unwrap();
+    assert!(matches!(outcome, Outcome::Done(_)), "{outcome:?}");
+    (node, eve)
+}
+
+/// Sends a request that must succeed.
+async fn call<O: Operation>(client: &Client, request: serde_json::Value) -> O::Reply {
+    client.call(&serde_json::from_value::<O>(request).unwrap()).await.unwrap()
+}
+
+#[tokio::test]
+async fn a_domain_update_needs_domain_hold_only_for_holds() {
+    let add = |statuses: &[&str]| json!({"name": "shop.example", "add": statuses, "reason": "case 7"});
+    let (_node, eve) = node_with_permissions(&["domain.read", "domain.write"]).await;
+    call::<operations::UpdateDomain>(&eve, add(&["serverDeleteProhibited"])).await;
+    for statuses in [&["serverHold"][..], &["serverHold", "serverRenewProhibited"]] {
+        let error = api_error::<operations::UpdateDomain>(&eve, add(statuses)).await;
+        assert!(error.message.ends_with("domain.hold"), "{error}");
+    }
+    let (_node, eve) = node_with_permissions(&["domain.read", "domain.hold"]).await;
+    call::<operations::UpdateDomain>(&eve, add(&["serverHold"])).await;
+    let error = api_error::<operations::UpdateDomain>(&eve, add(&["serverDeleteProhibited"])).await;
+    assert!(error.message.ends_with("domain.write"), "{error}");
 }
