@@ -51,7 +51,7 @@ catalog! {
     Query "tld/marks" => ListLabels -> LabelPage, [RulesRead];
 
     Mutation "registrar/create" => CreateRegistrar -> Receipt, [RegistrarManage];
-    Mutation "registrar/update" => UpdateRegistrar -> Receipt, [RegistrarAccess];
+    Mutation "registrar/update" => UpdateRegistrar -> Receipt, [RegistrarAccess | RegistrarManage];
     Query "registrar/list" => ListRegistrars -> Vec<RegistrarView>, [RegistrarRead];
     Query "registrar/show" => ShowRegistrar -> RegistrarView, [RegistrarRead];
     Mutation "registrar/set-password" => SetRegistrarPassword -> Receipt, [RegistrarAccess];

@@ -9,6 +9,7 @@ use crate::{
 use clap::Args;
 use registry::{
     Command, CommandField, Refusal, Reply,
+    auth::Permission,
     registrar::{self, AccessChange, Edit, PostalAddress, Registrar, RegistrarProfile, SESSIONS_DEFAULT},
 };
 use schemars::JsonSchema;
@@ -188,8 +189,12 @@ pub struct UpdateRegistrar {
 }
 
 impl Mutation for UpdateRegistrar {
-    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
         let access = access_change(&self)?;
+        // the rule asks for this permission only if nothing else changes
+        if access != AccessChange::default() {
+            context.ensure_permission(&context.view().await?, Permission::RegistrarAccess)?;
+        }
         let update = registrar::RegistrarUpdate {
             handle: self.handle,
             name: self.name,

@@ -244,3 +244,12 @@ async fn a_domain_update_needs_domain_hold_only_for_holds() {
     let error = api_error::<operations::UpdateDomain>(&eve, add(&["serverDeleteProhibited"])).await;
     assert!(error.message.ends_with("domain.write"), "{error}");
 }
+
+#[tokio::test]
+async fn a_registrar_update_needs_registrar_access_only_for_access() {
+    let (_node, eve) = node_with_permissions(&["registrar.read", "registrar.manage"]).await;
+    call::<operations::UpdateRegistrar>(&eve, json!({"handle": "alpha", "name": "Alpha Ltd"})).await;
+    let both = json!({"handle": "alpha", "name": "Alpha", "allow_from": ["192.0.2.1"]});
+    let error = api_error::<operations::UpdateRegistrar>(&eve, both).await;
+    assert!(error.message.ends_with("registrar.access"), "{error}");
+}
