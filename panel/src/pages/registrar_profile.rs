@@ -66,9 +66,13 @@ fn page(ctx: &RequestContext, registrar: &Registrar) -> Page {
         ctx.t_args("registrar-edit-title", &[("name", profile.name.as_str().into())]),
     )
     .breadcrumb("/registrars", ctx.t("menu-registrars"))
-    .breadcrumb(to.clone(), profile.name.clone())
-    .block(Card::new("data", ctx.t("profile")).section(form("update", data)))
-    .block(Card::new("billing", ctx.t("group-money")).section(form("billing", billing)));
+    .breadcrumb(to.clone(), profile.name.clone());
+    if ctx.has_permission(Permission::RegistrarManage) {
+        page = page.block(Card::new("data", ctx.t("profile")).section(form("update", data)));
+    }
+    if ctx.has_permission(Permission::AccountCredit) {
+        page = page.block(Card::new("billing", ctx.t("group-money")).section(form("billing", billing)));
+    }
     if ctx.has_permission(Permission::RegistrarAccess) {
         let fields = vec![password_field(ctx), reason_field(ctx, "password")];
         page = page.block(Card::new("password", ctx.t("epp-password")).section(form("password", fields)));
@@ -82,6 +86,12 @@ pub fn password_field(ctx: &RequestContext) -> Field {
         .required()
 }
 
+/// The page with the forms, by a route that the user may open.
+pub fn edit_path(ctx: &RequestContext, registrar: &Registrar) -> Option<String> {
+    let can_open = |form: &&str| crate::routes::can_open(ctx, &format!("/registrars/{{handle}}/{form}"));
+    ["update", "billing"].into_iter().find(can_open).map(|form| format!("{}/{form}", path(&registrar.handle)))
+}
+
 pub async fn edit(ctx: RequestContext) -> PageResult {
     Ok(page(&ctx, &find(&ctx)?).into())
 }
@@ -89,7 +99,8 @@ pub async fn edit(ctx: RequestContext) -> PageResult {
 async fn propose(ctx: &RequestContext, request: impl Mutation, registrar: &Registrar) -> PageResult {
     let title = ctx.t_args("registrar-edit-title", &[("name", registrar.profile.name.as_str().into())]);
     let to = path(&registrar.handle);
-    let dialog = Dialog::new(title, ctx.t("save"), &to).back(format!("{to}/update"));
+    let dialog =
+        Dialog::new(title, ctx.t("save"), &to).back(edit_path(ctx, registrar).unwrap_or_else(|| to.clone()));
     preview::propose(ctx, with_reason(ctx, request), dialog, Some(page(ctx, registrar))).await
 }
 

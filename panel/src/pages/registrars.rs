@@ -77,8 +77,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     if ctx.is_staff() {
         page = page.breadcrumb("/registrars", ctx.t("menu-registrars"));
     }
-    if crate::routes::can_open(&ctx, "/registrars/{handle}/update") {
-        let to = format!("{}/update", path(&registrar.handle));
+    if let Some(to) = super::registrar_profile::edit_path(&ctx, &registrar) {
         page = page.button(Button::new(to, ctx.t("change")).icon("gear"));
     }
     if crate::routes::can_open(&ctx, "/registrars/{handle}/account") {

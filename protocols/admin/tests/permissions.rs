@@ -253,3 +253,14 @@ async fn a_registrar_update_needs_registrar_access_only_for_access() {
     let error = api_error::<operations::UpdateRegistrar>(&eve, both).await;
     assert!(error.message.ends_with("registrar.access"), "{error}");
 }
+
+#[tokio::test]
+async fn finance_sets_a_billing_profile_with_approval() {
+    let (node, eve, ..) = node_with_user(Role::Finance).await;
+    node.create_registrars(&["alpha"]).await;
+    call::<operations::SetBillingProfile>(&eve, json!({"registrar": "alpha", "vat_id": "NL123456789B01"}))
+        .await;
+    node.request::<operations::AddUser>(json!({"name": "bob", "role": "finance"})).await;
+    let group = json!({"registrar": "alpha", "group": "large"});
+    assert_eq!(api_error::<operations::SetBillingProfile>(&eve, group).await.kind, ApiErrorKind::Waiting);
+}

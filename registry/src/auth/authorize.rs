@@ -9,12 +9,13 @@ use crate::{
     engine::{
         actor::Actor,
         command::Command,
+        feature_level,
         refusal::{Refusal, RuleError},
     },
     types::time::Timestamp,
     verification::CaseDecision,
 };
-use storage::Read;
+use storage::{Read, StorageError};
 
 /// The permission that `by` needs for a command. `None`: every user may issue it, and the rule checks who owns the
 /// object.
@@ -47,8 +48,7 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
         | Command::RegistrarUpdate(_)
         | Command::RegistrarSuspend(_)
         | Command::RegistrarResume(_)
-        | Command::RegistrarMoveAll(_)
-        | Command::RegistrarSetBilling(_) => Some(RegistrarManage),
+        | Command::RegistrarMoveAll(_) => Some(RegistrarManage),
         Command::TldCreate(_)
         | Command::TldDelete(_)
         | Command::PolicySet(_)
@@ -67,6 +67,7 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
         Command::CommandWithTerms(_)
         | Command::DomainSetClass(_)
         | Command::AccountSet(_)
+        | Command::RegistrarSetBilling(_)
         | Command::RecordPayment(_)
         | Command::ManualEntry(_)
         | Command::ManualEntryBatch(_)
@@ -154,7 +155,7 @@ pub(crate) fn ensure_permitted(
     let Some(name) = by.user_name() else { return Ok(()) };
     let user = active_user(db, name, at)?.filter(|user| user.registrar == by.registrar());
     let user = user.ok_or_else(|| Refusal::UserUnknown { name: name.into() })?;
-    for permission in required_permissions(command, by) {
+    for permission in required_permissions(db, command, by)? {
         if !user.has_permission(db, permission)? {
             let (role, permission) = (roles::role_name(db, user.role)?, permission.to_string());
             return Err(Refusal::NotPermitted { name: user.name, role, permission }.into());
@@ -164,8 +165,20 @@ pub(crate) fn ensure_permitted(
 }
 
 /// A fee waiver or a cheaper class needs two permissions: for billing and for the command.
-pub(super) fn required_permissions(command: &Command, by: &Actor) -> impl Iterator<Item = Permission> {
+pub(super) fn required_permissions(
+    db: &impl Read,
+    command: &Command,
+    by: &Actor,
+) -> Result<Vec<Permission>, StorageError> {
+    let requested = if let Command::ApprovalRequest(request) = command { &*request.command } else { command };
+    // nodes of older releases ask for this, and all nodes must decide alike
+    if matches!(requested, Command::RegistrarSetBilling(_)) && feature_level::current(db)? < 3 {
+        return Ok(vec![Permission::RegistrarManage]);
+    }
     let is_fee_waiver = matches!(command, Command::CommandWithTerms(bid) if bid.terms.waives_fee)
         || matches!(command, Command::DomainSetClass(_));
-    required_permission(command, by).into_iter().chain(is_fee_waiver.then_some(Permission::DomainWrite))
+    Ok(required_permission(command, by)
+        .into_iter()
+        .chain(is_fee_waiver.then_some(Permission::DomainWrite))
+        .collect())
 }

@@ -82,7 +82,7 @@ pub fn has_approver(
     command: &Command,
     at: Timestamp,
 ) -> Result<bool, StorageError> {
-    has_colleague_with(db, by, &required_permissions(command, by).collect::<Vec<_>>(), at)
+    has_colleague_with(db, by, &required_permissions(db, command, by)?, at)
 }
 
 /// Whether another of the registry's users is active and has all these permissions.
@@ -139,6 +139,8 @@ pub fn requires_approval(
         | Command::SettingsSet(_) => Ok(feature_level::current(db)? >= 3),
         // it lowers every later renewal, so its worth has no limit
         Command::DomainSetClass(_) => Ok(true),
+        // a price group changes what a registrar pays
+        Command::RegistrarSetBilling(_) => Ok(by.is_operator()),
         Command::ApprovalRequest(_) => Ok(false),
         // these take nothing from a registrar; waived fees count towards the approval threshold
         Command::PollAck(_) => Ok(false),
