@@ -4,6 +4,7 @@
 
 mod actions;
 mod api;
+mod catalog;
 mod membership;
 mod migration;
 mod openapi;

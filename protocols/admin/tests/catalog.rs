@@ -1,0 +1,239 @@
+//! Compares the permissions in the catalog with those that the registry's rules require for the same commands.
+
+use crate::support::{KEYS, Node, TwoNodes, secret_of};
+use operations::{
+    AddUser, BoxFuture, Context, CreateTld, CreateToken, DynBackend, Operation, OperationKind,
+    OperationVisitor, PlanPolicy, PolicyPlanned, Services,
+};
+use registry::{
+    Actor, Command, Freshness, Outcome, Standalone, SvTrid, SvTridGenerator, Timestamp, Unavailable,
+    auth::{self, Permission},
+    crypto::{
+        keys::{KeyActivate, KeyPropose},
+        seal::{Keys, NONCE_BYTES},
+    },
+    disclosure::{
+        self, CollectionCode, DisclosureApplication, DisclosureConfirm, DisclosureSubmit, DocumentKind,
+        Requester,
+    },
+    verification::Claim,
+};
+use serde_json::{Value, json};
+use std::{
+    collections::BTreeSet,
+    future::ready,
+    sync::{Arc, Mutex},
+};
+use storage::View;
+
+/// Operations that act on the node and submit no command.
+const WITHOUT_COMMAND: [&str; 6] =
+    ["clock/accept", "cluster/transfer-leader", "backup/create", "drill/start", "mail/test", "zone/export"];
+
+/// Operations whose command needs a long history: a sent mail, a month with charges, a proposal of a colleague, or
+/// members that all answer.
+const NOT_REACHED: [&str; 4] = ["mail/returned", "money/close", "disclosure/approve", "cluster/upgrade"];
+
+/// Commands that only record that a query was made. Their rule does not decide who may send the query.
+const QUERIES: [&str; 2] = ["outcome", "disclosure/show"];
+
+/// Requests that lead to each kind of command of an operation. [`complete`] adds the other required fields.
+fn requests(route: &str, fixture: &Fixture) -> Vec<Value> {
+    let (digest, cluster) = ("00".repeat(32), "00112233445566778899aabbccddeeff");
+    let money = json!({"amount": "1.00 EUR"});
+    match route {
+        "clock/advance" => vec![json!({"by": "1d"})],
+        "cluster/allocate-node" => vec![json!({"role": "edge", "cluster_id": cluster})],
+        "cluster/certify-node" => vec![json!({"id": 3, "cluster_id": cluster, "certificate": digest})],
+        "cluster/remove-node" => vec![json!({"id": 3})],
+        "tld/create" => vec![json!({"model": "minimum"})],
+        "tld/apply" => vec![json!({"file": POLICY, "plan": fixture.plan})],
+        "tld/mark" | "tld/unmark" => vec![json!({"name": "example", "kind": "blocked", "labels": ["nic"]})],
+        "registrar/create" | "registrar/set-password" => vec![json!({"password": "alpha-secret"})],
+        "registrar/update" => vec![json!({"allow_from_anywhere": true}), json!({"name": "Alpha"})],
+        "registrar/move-all" => vec![json!({"from": "alpha", "to": "beta"})],
+        "zone/decide" => vec![json!({"decision": "freeze"})],
+        "domain/update" => ["serverHold", "serverDeleteProhibited"]
+            .map(|status| json!({"name": "shop.example", "add": [status], "reason": "test"}))
+            .into(),
+        "host/update" | "contact/update" | "verification/judge" => vec![json!({"reason": "test"})],
+        "contact/show" => vec![json!({"handle": "ada-1"})],
+        "money/account" => vec![json!({"currency": "EUR"})],
+        "money/pay" | "money/book" => vec![money],
+        "token/remove" => vec![json!({"id": fixture.token})],
+        "disclosure/propose" => vec![json!({"number": fixture.disclosure})],
+        "person/add" => vec![json!({"role": "auditor"})],
+        "import/begin" => vec![json!({"source": digest})],
+        "disclosure/account/open" => vec![json!({"kind": "csirt", "email": "desk@example.net"})],
+        _ => vec![json!({})],
+    }
+}
+
+const POLICY: &str = "zone = \"other\"";
+
+type Parser = fn(&Value) -> Result<(), String>;
+
+/// Gives each missing field the first value that has its type.
+fn complete(mut request: Value, parse: Parser) -> Value {
+    let missing = |request: &Value| match parse(request) {
+        Ok(()) => Ok(None),
+        Err(error) => match error.strip_prefix("missing field `") {
+            Some(rest) => Ok(rest.split('`').next().map(str::to_owned)),
+            None => Err(error),
+        },
+    };
+    while let Some(field) = missing(&request).unwrap_or_else(|error| panic!("{request}: {error}")) {
+        let values =
+            [json!("shop.example"), json!(1), json!(false), json!([]), json!({}), json!("2030-01-01")];
+        let fits = values.into_iter().any(|value| {
+            request[&field] = value;
+            missing(&request).is_ok()
+        });
+        assert!(fits, "`requests` must give a value for {field} in {request}");
+    }
+    request
+}
+
+/// The operations that may submit commands.
+#[derive(Default)]
+struct Actions(Vec<(&'static str, &'static [Permission], Parser)>);
+
+impl OperationVisitor for Actions {
+    fn operation<O: Operation>(&mut self) {
+        if O::KIND != OperationKind::Query {
+            let parse: Parser =
+                |request| serde_json::from_value::<O>(request.clone()).map(drop).map_err(|e| e.to_string());
+            self.0.push((O::NAME, O::PERMISSIONS, parse));
+        }
+    }
+}
+
+/// Keeps the command that is submitted, and executes nothing.
+struct Recorder {
+    registry: Standalone,
+    submitted: Arc<Mutex<Option<Command>>>,
+}
+
+impl DynBackend for Recorder {
+    fn now(&self) -> Timestamp {
+        self.registry.now()
+    }
+
+    fn view(&self, _: Freshness) -> BoxFuture<'_, Result<View, Unavailable>> {
+        Box::pin(ready(Ok(self.registry.store().view())))
+    }
+
+    fn submit(&self, command: Command, _: Actor, _: SvTrid) -> BoxFuture<'_, Result<Outcome, Unavailable>> {
+        *self.submitted.lock().unwrap() = Some(command);
+        Box::pin(ready(Err(Unavailable::Busy)))
+    }
+
+    fn execute(
+        &self,
+        command: Command,
+        by: Actor,
+        svtrid: SvTrid,
+    ) -> BoxFuture<'_, Result<Outcome, Unavailable>> {
+        self.submit(command, by, svtrid)
+    }
+}
+
+/// A registry with every object that an operation reads before it builds its command.
+struct Fixture {
+    node: Node,
+    /// The number of the plan for [`POLICY`].
+    plan: String,
+    token: Option<u64>,
+    disclosure: Value,
+}
+
+async fn fixture() -> Fixture {
+    let node = Node::start().await;
+    node.request::<CreateTld>(json!({"name": "example", "model": "minimum", "roid_suffix": "X"})).await;
+    node.create_registrars(&["alpha", "beta"]).await;
+    node.register("shop.example").await;
+    node.request::<CreateTld>(json!({"name": "thick", "model": "maximum", "roid_suffix": "Y"})).await;
+    node.create_contact("ada-1");
+    node.request::<AddUser>(json!({"name": "ada", "role": "administrator"})).await;
+    let code = CollectionCode::hash(&CollectionCode::format([1; 12]));
+    let application = DisclosureApplication {
+        name: "Eve".into(),
+        email: "eve@example.net".into(),
+        reason: "a case".into(),
+        language: "en".into(),
+    };
+    let sealed = disclosure::seal(
+        (&*KEYS, "main"),
+        (&code, DocumentKind::Application),
+        [3; NONCE_BYTES],
+        &application,
+    );
+    let request = DisclosureSubmit {
+        requester: Requester::Individual([1; 32]),
+        name: "shop.example".into(),
+        legal_basis: "crime".into(),
+        fields: [Claim::Name].into_iter().collect(),
+        is_urgent: false,
+        wants_secrecy: false,
+        code,
+        application: sealed.unwrap(),
+        copy: None,
+    };
+    let commands = [
+        Command::KeyPropose(KeyPropose { epoch: 1, fingerprint: secret_of(1) }),
+        Command::KeyActivate(KeyActivate { epoch: 1, fingerprint: secret_of(1) }),
+    ];
+    let run = |seq, command| match node
+        .backend
+        .run(command, Actor::System, SvTrid { node: 9, boot: 9, seq })
+        .unwrap()
+    {
+        Outcome::Done(reply) => reply,
+        other => panic!("{other:?}"),
+    };
+    (1..).zip(commands).for_each(|(seq, command)| drop(run(seq, command)));
+    let registry::Reply::Disclosure { number, .. } = run(3, Command::DisclosureSubmit(Box::new(request)))
+    else {
+        panic!("the reply of another command")
+    };
+    run(4, Command::DisclosureConfirm(DisclosureConfirm { number }));
+    let token =
+        node.request::<CreateToken>(json!({"zone": "example", "labels": ["nic"], "uses": 1})).await.id;
+    let PolicyPlanned::Plan(plan) = node.request::<PlanPolicy>(json!({"file": POLICY})).await else {
+        panic!("the policy has errors")
+    };
+    Fixture { node, plan: plan.number, token, disclosure: json!(number) }
+}
+
+#[tokio::test]
+async fn the_catalog_asks_for_the_permissions_that_the_rules_require() {
+    let fixture = fixture().await;
+    let (registry, submitted) = (&fixture.node.backend, Arc::new(Mutex::new(None)));
+    let (keys, svtrids) = (Arc::new(Keys::new(&[(1, [7; 64])].into())), Arc::new(SvTridGenerator::new(2, 2)));
+    let mut services = Services::new(registry.clone(), Arc::new(TwoNodes), keys, "main".into(), svtrids);
+    services.backend = Box::new(Recorder { registry: registry.clone(), submitted: submitted.clone() });
+    let view = registry.store().view();
+    let ada = auth::user_by_name(&view, "ada").unwrap().unwrap();
+    let context = Context::for_session(Arc::new(services), &ada, view);
+    let mut actions = Actions::default();
+    operations::each_operation(&mut actions);
+    let skipped = [&WITHOUT_COMMAND[..], &NOT_REACHED, &QUERIES].concat();
+    let mut differences = Vec::new();
+    for (route, declared, parse) in actions.0.into_iter().filter(|(route, ..)| !skipped.contains(route)) {
+        let mut required = BTreeSet::new();
+        for request in requests(route, &fixture) {
+            let body = complete(request, parse).to_string();
+            let result = operations::dispatch(context.clone(), route, body.as_bytes()).await;
+            match submitted.lock().unwrap().take() {
+                Some(command) => required.extend(auth::required_permission(&command, context.actor())),
+                None => differences.push(format!("{route} {body} submits no command: {result:?}")),
+            }
+        }
+        // where the catalog asks for nothing, the rule alone decides
+        if !declared.is_empty() && required != BTreeSet::from_iter(declared.iter().copied()) {
+            differences
+                .push(format!("{route}: the catalog asks for {declared:?}, the rules for {required:?}"));
+        }
+    }
+    assert!(differences.is_empty(), "{}", differences.join("\n"));
+}
