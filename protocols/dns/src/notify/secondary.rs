@@ -197,7 +197,7 @@ impl SecondaryState {
                 self.check_goal(now);
             }
             (Request::Probe(probe), Response::Probed { is_current: true }) => {
-                if let Some(goal) = self.goal.as_mut().filter(|goal| !is_before(serial, goal.serial)) {
+                if let Some(goal) = self.goal.as_mut().filter(|goal| has_reached(serial, goal.serial)) {
                     goal.probes.queries.retain(|open| open != probe);
                 }
                 self.check_goal(now);
@@ -224,7 +224,7 @@ impl SecondaryState {
         }
         let is_serial_right = match self.behind_signer || self.is_signed {
             true => goal.probes.is_conclusive || goal.previous != Some(serial),
-            false => !is_before(serial, goal.serial),
+            false => has_reached(serial, goal.serial),
         };
         if !is_serial_right {
             return self.mark_lagging(now);
@@ -250,9 +250,8 @@ impl SecondaryState {
     }
 }
 
-/// Compares serials (RFC 1982).
-fn is_before(serial: u32, other: u32) -> bool {
-    serial.wrapping_sub(other) >= 1 << 31
+fn has_reached(serial: u32, goal: u32) -> bool {
+    serial == goal || registry::zone::serial::is_later(serial, goal)
 }
 
 /// The pause after a number of attempts: first the given steps, then the last one doubled each time.
