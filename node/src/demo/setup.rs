@@ -117,3 +117,15 @@ fn seller() -> Seller {
         currency: None,
     }
 }
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn policy_files_have_no_errors() {
+        for (name, text) in super::POLICIES {
+            let file = operations::read_policy(text);
+            assert_eq!(file.tld.as_deref(), Some(name));
+            assert!(file.diagnostics.is_empty(), "{name}: {:?}", file.diagnostics);
+        }
+    }
+}
