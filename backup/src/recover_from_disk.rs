@@ -8,7 +8,7 @@ use crate::{BackupError, RestoredCluster, bootstrap::RestoreTarget, restore::rep
 use cluster::{NodeBundle, SealingKeys, load_keys, paths};
 use migrate::{CheckedDataDir, OverlayDisk};
 use raft::RecoveredLog;
-use registry::{StampedRequest, Timestamp, engine::tables};
+use registry::{RegistrarId, StampedRequest, Timestamp, engine::tables};
 use std::{fs, io, path::Path, sync::Arc, thread};
 use storage::{Log, Read, Store, StoreOptions, View};
 
@@ -40,7 +40,7 @@ pub struct UncertainCommand {
 impl UncertainCommand {
     fn from_entry(index: u64, entry: &StampedRequest, view: &View) -> Option<UncertainCommand> {
         let command = &entry.request;
-        let handle = |id: u64| match view.get(&tables::REGISTRAR, &id) {
+        let handle = |id: RegistrarId| match view.get(&tables::REGISTRAR, &id) {
             Ok(Some(registrar)) => registrar.handle,
             _ => format!("registrar {id}"),
         };

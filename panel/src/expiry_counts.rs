@@ -2,7 +2,7 @@
 //! cached count, which is refreshed in the background.
 
 use crate::{error::PageError, request::RequestContext};
-use registry::view;
+use registry::{RegistrarId, view};
 use std::{
     collections::HashMap,
     sync::{Arc, Mutex, MutexGuard, PoisonError},
@@ -30,15 +30,15 @@ struct CachedCounts {
 }
 
 #[derive(Default)]
-pub struct ExpiryCache(Mutex<HashMap<Option<u64>, CachedCounts>>);
+pub struct ExpiryCache(Mutex<HashMap<Option<RegistrarId>, CachedCounts>>);
 
 impl ExpiryCache {
-    fn lock(&self) -> MutexGuard<'_, HashMap<Option<u64>, CachedCounts>> {
+    fn lock(&self) -> MutexGuard<'_, HashMap<Option<RegistrarId>, CachedCounts>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// The last count, and whether the caller must count again.
-    fn get(&self, registrar: Option<u64>) -> (Option<WeeklyCounts>, bool) {
+    fn get(&self, registrar: Option<RegistrarId>) -> (Option<WeeklyCounts>, bool) {
         let mut counts = self.lock();
         if counts.len() >= CAPACITY && !counts.contains_key(&registrar) {
             counts.retain(|_, count| count.is_counting);
@@ -51,7 +51,7 @@ impl ExpiryCache {
         (count.weeks, is_due)
     }
 
-    fn store(&self, registrar: Option<u64>, weeks: Option<WeeklyCounts>, elapsed: Duration) {
+    fn store(&self, registrar: Option<RegistrarId>, weeks: Option<WeeklyCounts>, elapsed: Duration) {
         if let Some(count) = self.lock().get_mut(&registrar) {
             count.weeks = weeks.or(count.weeks);
             count.until = Instant::now() + TTL_MIN.max(elapsed * TTL_FACTOR);

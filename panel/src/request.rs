@@ -3,7 +3,7 @@
 use crate::{components::Line, context::PanelContext, error::PageError, i18n::Texts};
 use operations::Mutation;
 use registry::{
-    Actor, Command, Freshness, Outcome, Refusal, Reply, Timestamp,
+    Actor, Command, Freshness, Outcome, Refusal, RegistrarId, Reply, Timestamp,
     auth::{PanelSession, Permission, SessionToken, Tenant, User},
     billing::{Currency, Decimal},
     view,
@@ -124,7 +124,7 @@ impl RequestContext {
     }
 
     /// The registrar that the user works for.
-    pub fn registrar(&self) -> Option<u64> {
+    pub fn registrar(&self) -> Option<RegistrarId> {
         self.current_user.as_ref().and_then(|current| current.user.registrar)
     }
 

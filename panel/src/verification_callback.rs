@@ -7,7 +7,7 @@ use axum::{
 };
 use mail::provider::{ClaimVerdict, ProviderResults, SIGNATURE_HEADER, TIME_HEADER};
 use registry::{
-    Actor, Command, Freshness, Outcome,
+    Actor, Command, ContactId, Freshness, Outcome,
     verification::{
         Claims, VerificationReview, Verifier,
         provider::{ProviderResult, method_of},
@@ -81,7 +81,7 @@ async fn build_command(panel: &PanelContext, results: &ProviderResults) -> Resul
         .view(Freshness::Linearizable)
         .await
         .map_err(|message| unavailable(message.to_string()))?;
-    let contact = view::contact_by_id(&view, registrant)
+    let contact = view::contact_by_id(&view, ContactId(registrant))
         .map_err(|message| unavailable(message.to_string()))?
         .ok_or_else(gone)?;
     let review = VerificationReview {

@@ -178,12 +178,13 @@ impl Drop for WaitingGuard<'_> {
 mod tests {
     use super::*;
     use crate::types::LiveConfig;
+    use registry::RegistrarId;
     use std::sync::{
         Mutex,
         atomic::{AtomicBool, AtomicUsize},
     };
 
-    const ALPHA: Actor = Actor::Registrar(1);
+    const ALPHA: Actor = Actor::Registrar(RegistrarId(1));
 
     fn backpressure(writes: usize, proposals: usize) -> Arc<Backpressure> {
         Arc::new(Backpressure::new(WriteLimits { writes, proposals }))
@@ -209,7 +210,8 @@ mod tests {
         for n in 0..5 {
             let (limiter, order) = (limiter.clone(), order.clone());
             waiting.push(tokio::spawn(async move {
-                let _permit = limiter.acquire_write::<LiveConfig>(&Actor::Registrar(n)).await.unwrap();
+                let _permit =
+                    limiter.acquire_write::<LiveConfig>(&Actor::Registrar(RegistrarId(n))).await.unwrap();
                 order.lock().unwrap().push(n);
             }));
             tokio::task::yield_now().await;
@@ -260,7 +262,8 @@ mod tests {
         for n in 0..50 {
             let (limiter, now, max) = (limiter.clone(), now.clone(), max.clone());
             all.push(tokio::spawn(async move {
-                let _permit = limiter.acquire_write::<LiveConfig>(&Actor::Registrar(n)).await.unwrap();
+                let _permit =
+                    limiter.acquire_write::<LiveConfig>(&Actor::Registrar(RegistrarId(n))).await.unwrap();
                 max.fetch_max(now.fetch_add(1, Ordering::SeqCst) + 1, Ordering::SeqCst);
                 tokio::time::sleep(Duration::from_millis(10)).await;
                 now.fetch_sub(1, Ordering::SeqCst);

@@ -2,7 +2,7 @@
 
 use crate::support::{Harness, Node};
 use raft::{RaftRole, WriteLimits};
-use registry::{Actor, Backend, Freshness, Outcome, Unavailable};
+use registry::{Actor, Backend, Freshness, Outcome, RegistrarId, Unavailable};
 use std::time::Duration;
 use storage::{Read, WritePressure};
 use tokio::task::JoinHandle;
@@ -12,9 +12,9 @@ const VOTERS: [RaftRole; 3] = [RaftRole::Voter, RaftRole::Voter, RaftRole::Voter
 /// Starts a write by a registrar. The registry refuses it, but that outcome goes through the log like any other.
 fn write(harness: &Harness, node: &Node, n: usize) -> JoinHandle<Result<Outcome, Unavailable>> {
     let (node, svtrid) = (node.clone(), harness.svtrid(node.id()));
-    tokio::spawn(
-        async move { node.submit(Harness::reserve(&format!("n{n}")), Actor::Registrar(9), svtrid).await },
-    )
+    tokio::spawn(async move {
+        node.submit(Harness::reserve(&format!("n{n}")), Actor::Registrar(RegistrarId(9)), svtrid).await
+    })
 }
 
 fn is_decided(outcome: &Result<Outcome, Unavailable>) -> bool {
@@ -86,7 +86,7 @@ async fn an_overloaded_leader_proposes_nothing() {
     let view = other.view(Freshness::Linearizable).await.unwrap();
     let journal = view
         .range(&registry::engine::tables::JOURNAL, ..)
-        .filter(|row| row.as_ref().is_ok_and(|(_, row)| row.by == Actor::Registrar(9)));
+        .filter(|row| row.as_ref().is_ok_and(|(_, row)| row.by == Actor::Registrar(RegistrarId(9))));
     assert_eq!(journal.count(), 0);
 }
 

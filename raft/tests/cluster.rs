@@ -251,7 +251,7 @@ async fn a_node_whose_state_differs_is_found_and_withdrawn() {
     // change one node's memory without the log
     let odd = harness.node(4);
     let mut tx = odd.store().begin();
-    tx.insert(&registry::engine::tables::REGISTRAR_IANA, &7, &7).unwrap();
+    tx.insert(&registry::engine::tables::REGISTRAR_IANA, &7, &registry::RegistrarId(7)).unwrap();
     let header = tx.header().clone();
     tx.commit(header.index, header.meta);
     let found = harness.node(1).compare_digests(harness.svtrid(1), false).await.unwrap();
@@ -279,7 +279,7 @@ async fn where_no_digest_has_a_majority_nobody_is_withdrawn_and_all_are_shown() 
     let odd = harness.node(2);
     odd.view(Freshness::Linearizable).await.unwrap();
     let mut tx = odd.store().begin();
-    tx.insert(&registry::engine::tables::REGISTRAR_IANA, &7, &7).unwrap();
+    tx.insert(&registry::engine::tables::REGISTRAR_IANA, &7, &registry::RegistrarId(7)).unwrap();
     let header = tx.header().clone();
     tx.commit(header.index, header.meta);
     let found = harness.node(1).compare_digests(harness.svtrid(1), false).await.unwrap();

@@ -338,7 +338,7 @@ fn commands(registry: &mut Registry, day: i64, weight: i64) -> Done {
         };
         let commands = (weight * 40_000 / (endpoints as i64 + 1)) as u64;
         let refused = if day == 40 { commands / 2 } else { commands / 50 };
-        days.insert((id, today), Usage { commands, refused, ..Usage::default() });
+        days.insert((id.0, today), Usage { commands, refused, ..Usage::default() });
     }
     registry.execute_or_fail(&operator(), Command::UsageCount(Box::new(UsageCount::of_days(None, days))))
 }

@@ -3,7 +3,7 @@
 use super::rows::{Actor, AuthInfo, ContactSummary, PublicContact, Repository};
 use crate::Error;
 use registry::{
-    DomainName, SvTrid, Timestamp,
+    ContactId, DomainName, RegistrarId, SvTrid, Timestamp,
     cluster::node::NodeRole,
     contact::ContactRole,
     crypto::{keys::KeyFingerprint, seal::Sealed},
@@ -45,7 +45,7 @@ pub enum Command {
     KeyActivate { epoch: u32, fingerprint: KeyFingerprint },
     Reseal(Reseal),
     KeyRetire { epoch: u32, at: Timestamp },
-    AuthInfoUnset { epoch: u32, domains: Vec<DomainName>, contacts: Vec<u64> },
+    AuthInfoUnset { epoch: u32, domains: Vec<DomainName>, contacts: Vec<ContactId> },
     KeyRetired { epoch: u32 },
     NodeAllocate { role: NodeRole, at_least: u64 },
     NodeRemove { id: u64, role: NodeRole },
@@ -141,9 +141,9 @@ pub struct ContactCreate {
 pub struct Reseal {
     pub epoch: u32,
     /// (contact, its revision, its new data)
-    pub contacts: Vec<(u64, u64, Sealed)>,
+    pub contacts: Vec<(ContactId, u64, Sealed)>,
     /// (registrar, the password as it was sealed, and as it is now)
-    pub passwords: Vec<(u64, Sealed, Sealed)>,
+    pub passwords: Vec<(RegistrarId, Sealed, Sealed)>,
 }
 
 impl Command {

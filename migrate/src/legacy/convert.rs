@@ -3,7 +3,7 @@
 
 use super::rows::{self as old, Origin};
 use registry::{
-    Actor, DomainName, Timestamp,
+    Actor, DomainName, HostId, Timestamp,
     cluster::node::Node,
     contact::{ClaimHashes, Contact, RiskSignals},
     domain::{Domain, DomainStage},
@@ -187,7 +187,7 @@ fn contact(old: old::Contact) -> Result<Contact, StorageError> {
     })
 }
 
-fn insert_host(tx: &mut Tx, id: u64, old: old::Host) -> Result<(), StorageError> {
+fn insert_host(tx: &mut Tx, id: HostId, old: old::Host) -> Result<(), StorageError> {
     let old::Host { name, origin, addresses, statuses, superordinate } = old;
     let Origin { sponsor, creator, created, updater, updated } = origin;
     if let Some(domain) = &superordinate {

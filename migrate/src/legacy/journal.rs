@@ -6,7 +6,7 @@ use super::{
     rows as old,
 };
 use registry::{
-    DomainName, Outcome, Timestamp,
+    DomainName, Outcome, RegistrarId, Timestamp,
     contact::ContactPrevious,
     crypto::keys::{EpochStage, KeyEpoch},
     domain::DomainPrevious,
@@ -66,7 +66,7 @@ struct Converter {
     /// A registrar's profile before each row that updated it.
     profiles: BTreeMap<JournalKey, RegistrarProfile>,
     /// The keys of the waiting messages, by the domain and the time of its renewal.
-    messages: BTreeMap<(String, Timestamp), (u64, u64)>,
+    messages: BTreeMap<(String, Timestamp), (RegistrarId, u64)>,
     /// When each key epoch began.
     activated: BTreeMap<u32, Timestamp>,
 }

@@ -4,7 +4,7 @@
 //! It goes from the newest contact to the oldest. So a look at the oldest tells whether any work is left.
 
 use registry::{
-    RuleError, contact,
+    ContactId, RuleError, contact,
     contact::{ClaimHashes, Contact, ContactData, PreparedContact},
     crypto::{
         keys::{Reseal, ResealedContact},
@@ -31,7 +31,7 @@ fn lacks_hashes(contact: &Contact) -> bool {
 }
 
 /// The number of the oldest contact that waits. `None` if all are done.
-pub fn oldest_waiting(view: &View, keys: &Keys) -> Result<Option<u64>, RuleError> {
+pub fn oldest_waiting(view: &View, keys: &Keys) -> Result<Option<ContactId>, RuleError> {
     for item in view.range(&CONTACT, ..) {
         let (id, contact) = item?;
         if !lacks_hashes(&contact) {
@@ -52,7 +52,7 @@ pub fn oldest_waiting(view: &View, keys: &Keys) -> Result<Option<u64>, RuleError
 pub fn next_command(
     view: &View,
     keys: &Keys,
-    (oldest, newest): (u64, u64),
+    (oldest, newest): (ContactId, ContactId),
     mut random: impl FnMut() -> [u8; NONCE_BYTES],
 ) -> Result<Reseal, RuleError> {
     let repository = repository::load(view)?;

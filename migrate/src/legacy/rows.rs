@@ -2,7 +2,7 @@
 
 use super::refusal::Refusal;
 use registry::{
-    DomainName, SvTrid, Timestamp,
+    ContactId, DomainId, DomainName, HostId, RegistrarId, SvTrid, Timestamp, TldId,
     cluster::node::{NodeRole, NodeState},
     contact::{ContactDataError, ContactRole, Disclose, PublicPostal},
     crypto::seal::Sealed,
@@ -17,14 +17,14 @@ use storage::{Index, Record, Table};
 
 pub const REPOSITORY: Table<u8, Repository> = Table::new(1, "repository");
 pub const TLD: Table<DomainName, Tld> = Table::new(2, "tld");
-pub const LABEL_ENTRY: Table<(u64, String), LabelEntry> = Table::new(3, "mark");
-pub const REGISTRAR: Table<u64, Registrar> = Table::new(4, "registrar");
+pub const LABEL_ENTRY: Table<(TldId, String), LabelEntry> = Table::new(3, "mark");
+pub const REGISTRAR: Table<RegistrarId, Registrar> = Table::new(4, "registrar");
 pub const DOMAIN: Table<DomainName, Domain> = Table::new(6, "domain");
-pub const HOST: Table<u64, Host> = Table::new(10, "host");
-pub const CONTACT: Table<u64, Contact> = Table::new(13, "contact");
+pub const HOST: Table<HostId, Host> = Table::new(10, "host");
+pub const CONTACT: Table<ContactId, Contact> = Table::new(13, "contact");
 /// (instant, kind, domain)
 pub const DUE: Index<(i64, u8, DomainName)> = Index::new(15, "due");
-pub const POLL: Table<(u64, u64), Message> = Table::new(16, "poll");
+pub const POLL: Table<(RegistrarId, u64), Message> = Table::new(16, "poll");
 pub const JOURNAL: Table<JournalKey, JournalRow> = Table::new(17, "journal");
 pub const NODE: Table<u64, Node> = Table::new(25, "node");
 
@@ -40,7 +40,7 @@ pub struct Repository {
 
 #[derive(Serialize, Deserialize)]
 pub struct Tld {
-    pub id: u64,
+    pub id: TldId,
     pub created: Timestamp,
     pub model: DataModel,
     pub contacts_required: Vec<ContactRole>,
@@ -69,21 +69,21 @@ pub struct Registrar {
 /// How a domain, a host or a contact came to be.
 #[derive(Clone, Copy, Serialize, Deserialize)]
 pub struct Origin {
-    pub sponsor: u64,
-    pub creator: u64,
+    pub sponsor: RegistrarId,
+    pub creator: RegistrarId,
     pub created: Timestamp,
-    pub updater: Option<u64>,
+    pub updater: Option<RegistrarId>,
     pub updated: Option<Timestamp>,
 }
 
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Domain {
-    pub id: u64,
+    pub id: DomainId,
     pub origin: Origin,
     pub expiry: Timestamp,
-    pub registrant: Option<u64>,
-    pub contacts: Vec<(ContactRole, u64)>,
-    pub hosts: Vec<u64>,
+    pub registrant: Option<ContactId>,
+    pub contacts: Vec<(ContactRole, ContactId)>,
+    pub hosts: Vec<HostId>,
     pub statuses: Statuses,
     pub ds: Vec<Ds>,
     pub authinfo: Option<AuthInfo>,
@@ -174,7 +174,7 @@ pub type Changes = Vec<(String, String)>;
 
 #[derive(Clone, Serialize, Deserialize)]
 pub enum Actor {
-    Registrar(u64),
+    Registrar(RegistrarId),
     Operator(String),
     System,
 }
@@ -195,8 +195,8 @@ pub enum Reply {
     ContactCreated { handle: String, created: Timestamp },
     Ticked { done: u32, more: bool },
     Acknowledged { left: u64, next: Option<u64> },
-    RegistrarCreated { id: u64 },
-    TldCreated { id: u64 },
+    RegistrarCreated { id: RegistrarId },
+    TldCreated { id: TldId },
     Checkpointed { index: u64, digest: u128 },
     NodeAllocated { id: u64 },
     LabelReserved { registered: bool },

@@ -269,7 +269,7 @@ impl History<'_> {
             other => return Err(JobError::from(other).context(command.object())),
         };
         let Some(registrar) = self.actors[*registrar].registrar() else { return Ok(()) };
-        let day = self.usage.entry((registrar, usage::day_of(now))).or_default();
+        let day = self.usage.entry((registrar.0, usage::day_of(now))).or_default();
         day.commands += 1;
         day.refused += u64::from(!refusal.is_empty());
         if days_ago < LOGGED_DAYS {
@@ -277,7 +277,7 @@ impl History<'_> {
                 at: now.0,
                 node: self.seeder.jobs.cluster.id(),
                 svtrid,
-                registrar,
+                registrar: registrar.0,
                 verb: command.name().replace('_', ":"),
                 object: command.object(),
                 code,

@@ -4,7 +4,7 @@ use super::Jobs;
 use crate::{error::FatalError, random::random};
 use cluster::{NodeBundle, paths};
 use migrate::legacy::reseal_contacts;
-use registry::{Actor, Command, Outcome, RuleError};
+use registry::{Actor, Command, ContactId, Outcome, RuleError};
 use rustls::pki_types::{CertificateDer, pem::PemObject};
 use std::time::Duration;
 
@@ -20,7 +20,7 @@ impl Jobs {
         if self.key_ring.keys().epoch_count() == 0 {
             return Ok(());
         }
-        let mut newest = u64::MAX;
+        let mut newest = ContactId::MAX;
         loop {
             let (store, keys) = (self.cluster.store().clone(), self.key_ring.keys().clone());
             let is_leader = self.cluster.is_leader();
@@ -35,7 +35,7 @@ impl Jobs {
             match next.await.map_err(|e| FatalError::with_context("sealing the migrated contacts", e))? {
                 Ok(None) => return Ok(()),
                 Ok(Some(Some(reseal))) => {
-                    newest = reseal.contacts.first().map_or(u64::MAX, |first| first.id);
+                    newest = reseal.contacts.first().map_or(ContactId::MAX, |first| first.id);
                     let outcome = self.submit(Command::Reseal(Box::new(reseal)), Actor::System).await;
                     if matches!(outcome, Ok(Outcome::Done(_))) {
                         continue;

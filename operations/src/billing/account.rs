@@ -4,7 +4,7 @@ use super::amount::{parse_amount, parse_currency};
 use crate::{ApiError, Context, Mutation, Prepared, Query, context::scan};
 use clap::Args;
 use registry::{
-    Command, CommandField, Refusal,
+    Command, CommandField, Refusal, RegistrarId,
     billing::{self, Money},
     engine::tables::ACCOUNT,
     registrar,
@@ -29,6 +29,7 @@ impl Query for ListAccounts {
             let mut all = Vec::new();
             for item in view.range(&ACCOUNT, ..) {
                 let ((kind, id, currency), account) = item?;
+                let id = RegistrarId(id);
                 if kind != 0 || own.is_some_and(|own| own != id) {
                     continue;
                 }
@@ -115,7 +116,7 @@ impl Mutation for SetBillingProfile {
     }
 }
 
-pub(crate) fn registrar_id(view: &View, handle: &str) -> Result<u64, ApiError> {
+pub(crate) fn registrar_id(view: &View, handle: &str) -> Result<RegistrarId, ApiError> {
     let missing = || Refusal::NotFound { about: CommandField::Object, object: handle.into() };
     Ok(registrar::by_handle(view, handle)?.ok_or_else(missing)?.0)
 }

@@ -4,7 +4,7 @@ use super::invoice::parse_month;
 use crate::{ApiError, Context, DateTime, Query, context::scan};
 use clap::Args;
 use registry::{
-    Timestamp,
+    Timestamp, TldId,
     audit::history::{self, field_text},
     billing::{
         self, Buyer, Currency, LedgerEntryKind, PostedEntry, PriceScope, PricedBy, PricedCommand, STANDARD,
@@ -204,7 +204,7 @@ fn by_domain(
 }
 
 /// The policies of a TLD, newest first, each with the instant from which it applied.
-fn policies(view: &View, zone: u64) -> Result<Vec<(Timestamp, Policy)>, ApiError> {
+fn policies(view: &View, zone: TldId) -> Result<Vec<(Timestamp, Policy)>, ApiError> {
     let Some((name, now)) = tld::by_id(view, zone)? else { return Ok(Vec::new()) };
     let all = history::versions::<Tld>(view, name.as_str(), Some(now), VERSIONS_MAX)?;
     Ok(all.into_iter().filter_map(|v| Some((v.row.at, v.values?.policy?))).collect())

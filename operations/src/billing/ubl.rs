@@ -261,7 +261,7 @@ mod tests {
             issued: Timestamp::parse("2027-04-02").unwrap(),
             month: Month::parse("2027-03").unwrap(),
             currency: Currency::parse("EUR").unwrap(),
-            registrar: 3,
+            registrar: registry::RegistrarId(3),
             seller: Seller {
                 name: "Registry".into(),
                 address: address("NL"),

@@ -7,7 +7,7 @@ use crate::{
 };
 use clap::Args;
 use registry::{
-    Command, CommandField, Refusal, Reply, contact,
+    Command, CommandField, DisclosureId, Refusal, Reply, contact,
     crypto::seal::{SealError, Sealed},
     disclosure::{
         self, DisclosedData, DisclosureApplication, DisclosureRequest, DisclosureState, DocumentKind,
@@ -57,7 +57,7 @@ pub struct ShowDisclosure {
 
 impl Mutation for ShowDisclosure {
     async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
-        let reveal = disclosure::DisclosureReveal { number: self.number };
+        let reveal = disclosure::DisclosureReveal { number: DisclosureId(self.number) };
         Ok(Prepared::with_reason(Command::DisclosureReveal(reveal), self.reason.unwrap_or_default()))
     }
 }
@@ -65,7 +65,7 @@ impl Mutation for ShowDisclosure {
 impl Workflow for ShowDisclosure {
     /// Shows personal data only after the journal has recorded the access.
     async fn execute(self, context: &Context) -> Result<DisclosureDetails, ApiError> {
-        let (number, at) = (self.number, context.services().backend.now());
+        let (number, at) = (DisclosureId(self.number), context.services().backend.now());
         let (request, documents) = {
             let view = context.view().await?;
             let request = find_request(&view, number)?;
@@ -112,7 +112,8 @@ impl fmt::Debug for ProposeDisclosure {
 
 impl Mutation for ProposeDisclosure {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let (number, fields, reason) = (self.number, parse_claims(&self.fields)?, self.reason.trim());
+        let (number, fields, reason) =
+            (DisclosureId(self.number), parse_claims(&self.fields)?, self.reason.trim());
         if reason.is_empty() || reason.chars().count() > disclosure::REASON_MAX {
             let why =
                 format!("say why, in {} characters at most: the requester reads it", disclosure::REASON_MAX);
@@ -153,7 +154,7 @@ pub struct ApproveDisclosure {
 
 impl Mutation for ApproveDisclosure {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let number = self.number;
+        let number = DisclosureId(self.number);
         let command = {
             let view = context.view().await?;
             let request = find_request(&view, number)?;
@@ -273,19 +274,19 @@ fn parse_claims(fields: &[String]) -> Result<Claims, ApiError> {
 }
 
 /// A request that staff may see: it was confirmed, and its deadline runs.
-fn find_request(view: &View, number: u64) -> Result<DisclosureRequest, ApiError> {
+fn find_request(view: &View, number: DisclosureId) -> Result<DisclosureRequest, ApiError> {
     let found = disclosure::by_number(view, number)?.filter(|request| request.received.is_some());
     let missing = || Refusal::NotFound { about: CommandField::Object, object: format!("request {number}") };
     Ok(found.ok_or_else(missing)?)
 }
 
-fn to_view(number: u64, request: &DisclosureRequest, now: registry::Timestamp) -> DisclosureView {
+fn to_view(number: DisclosureId, request: &DisclosureRequest, now: registry::Timestamp) -> DisclosureView {
     let (proposal, answer) = (request.proposal.as_ref(), request.decision.as_ref());
     let received = request.received.unwrap_or(request.submitted);
     let proposer = proposal.map(|proposal| proposal.by.to_string());
     let users = answer.map(|answer| answer.deciders.iter().map(ToString::to_string).collect());
     DisclosureView {
-        number,
+        number: number.0,
         name: request.name.to_string(),
         who: request.requester_kind.to_string(),
         account: match &request.requester {

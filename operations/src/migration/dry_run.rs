@@ -4,7 +4,7 @@ use super::{import::find_tlds, import_notes, importer::Importer};
 use crate::{ApiError, Context, Query, context::scan};
 use escrow::{ObjectRecord, RecordKind, RecordTime};
 use registry::{
-    DomainName, Refusal, contact, domain, host,
+    DomainName, Refusal, RegistrarId, contact, domain, host,
     import::{self, DryRunResult},
     registrar,
     tld::{self, AtExpiry, HostModel},
@@ -192,15 +192,15 @@ impl Query for FindExisting {
 }
 
 /// The ids of an object and of its sponsor.
-fn find_object(view: &View, kind: RecordKind, name: &str) -> Result<Option<(u64, u64)>, ApiError> {
+fn find_object(view: &View, kind: RecordKind, name: &str) -> Result<Option<(u64, RegistrarId)>, ApiError> {
     Ok(match (kind, DomainName::parse(name)) {
-        (RecordKind::Registrar, _) => registrar::by_handle(view, name)?.map(|(id, _)| (id, id)),
+        (RecordKind::Registrar, _) => registrar::by_handle(view, name)?.map(|(id, _)| (id.0, id)),
         (RecordKind::Contact, _) => {
-            contact::by_handle(view, name)?.map(|(id, contact)| (id, contact.sponsor))
+            contact::by_handle(view, name)?.map(|(id, contact)| (id.0, contact.sponsor))
         }
-        (RecordKind::Host, Ok(name)) => host::by_name(view, &name)?.map(|(id, host)| (id, host.sponsor)),
+        (RecordKind::Host, Ok(name)) => host::by_name(view, &name)?.map(|(id, host)| (id.0, host.sponsor)),
         (RecordKind::Domain | RecordKind::Reserved, Ok(name)) => {
-            domain::by_name(view, &name)?.map(|domain| (domain.id, domain.sponsor))
+            domain::by_name(view, &name)?.map(|domain| (domain.id.0, domain.sponsor))
         }
         (_, Err(_)) => None,
     })

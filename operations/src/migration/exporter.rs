@@ -8,7 +8,7 @@ use escrow::{
     RgpRecord, TransferRecord,
 };
 use registry::{
-    DomainName, Timestamp,
+    ContactId, DomainName, ObjectId, RegistrarId, Timestamp,
     billing::STANDARD,
     contact::{self, ContactData, DiscloseItem, PostalInfoType},
     crypto::seal::Keys,
@@ -44,7 +44,7 @@ pub(crate) struct Exporter<'v> {
     /// The keys and the repository's name, if contacts are exported too.
     keys: Option<(&'v Keys, String)>,
     /// Registrars by id.
-    registrars: BTreeMap<u64, String>,
+    registrars: BTreeMap<RegistrarId, String>,
     at: Timestamp,
 }
 
@@ -97,9 +97,13 @@ impl<'v> Exporter<'v> {
     }
 
     /// Whether an object is exported, and whether it is linked. It is exported if a domain of these TLDs uses it, or none.
-    fn is_exported(&self, links: &Index<(u64, DomainName)>, id: u64) -> Result<(bool, bool), ApiError> {
+    fn is_exported<I: ObjectId>(
+        &self,
+        links: &Index<(I, DomainName)>,
+        id: I,
+    ) -> Result<(bool, bool), ApiError> {
         let mut is_linked = false;
-        for link in self.view.keys(links, (id, DomainName::lowest())..(id + 1, DomainName::lowest())) {
+        for link in self.view.keys(links, id.name_keys()) {
             is_linked = true;
             let (_, domain) = link?;
             if self.is_complete || domain.parent().is_some_and(|zone| self.tlds.contains(&zone)) {
@@ -207,7 +211,7 @@ impl<'v> Exporter<'v> {
             ..statuses(found.statuses, &words)
         };
         let has_contacts = self.keys.is_some();
-        let handle = |id: u64| contact::handle_of(self.view, id).map_err(ApiError::from);
+        let handle = |id: ContactId| contact::handle_of(self.view, id).map_err(ApiError::from);
         let contacts = found.contacts.iter().filter(|_| has_contacts);
         let is_keyed = tld.policy.dnssec == DnssecInterface::Key;
         Ok(DomainRecord {
@@ -260,7 +264,7 @@ impl<'v> Exporter<'v> {
         found.open_graces(self.at).map(grace).chain(stage).collect()
     }
 
-    fn registrar(&self, id: u64) -> String {
+    fn registrar(&self, id: RegistrarId) -> String {
         self.registrars.get(&id).cloned().unwrap_or_default()
     }
 }

@@ -15,7 +15,7 @@ use crate::{
 };
 use operations::{PostPayment, SetAccount};
 use registry::{
-    DomainName,
+    DomainName, RegistrarId, TldId,
     auth::Permission,
     billing::{
         self, Currency, InvoiceFinder, InvoiceNumber, LedgerAccount, LedgerEntry, LedgerEntryKind, Money,
@@ -34,7 +34,7 @@ const ENTRIES_MAX: usize = 20_000;
 
 /// The owner of the account, and the path of the page.
 struct AccountOwner {
-    id: u64,
+    id: RegistrarId,
     registrar: Registrar,
     path: String,
 }
@@ -73,7 +73,11 @@ fn start_cursor(ctx: &RequestContext) -> Result<Option<EventKey>, PageError> {
     ctx.query.non_empty("from").map(|text| parse_cursor(&text).ok_or(PageError::NotFound)).transpose()
 }
 
-fn load_statement(ctx: &RequestContext, id: u64, currency: Currency) -> Result<Option<Statement>, PageError> {
+fn load_statement(
+    ctx: &RequestContext,
+    id: RegistrarId,
+    currency: Currency,
+) -> Result<Option<Statement>, PageError> {
     let from = start_cursor(ctx)?;
     let mut entries = Vec::new();
     let mut month = None;
@@ -234,13 +238,13 @@ pub(super) fn entry_label(ctx: &RequestContext, entry: &LedgerEntry) -> String {
 /// The entries of one kind on one day.
 struct DayGroup {
     name: String,
-    tld: u64,
+    tld: TldId,
     number: u64,
     units: i64,
     balance: i64,
 }
 
-fn tld_names(ctx: &RequestContext) -> Result<BTreeMap<u64, DomainName>, PageError> {
+fn tld_names(ctx: &RequestContext) -> Result<BTreeMap<TldId, DomainName>, PageError> {
     Ok(tld::all(&ctx.view)?.into_iter().map(|(name, tld)| (tld.id, name)).collect())
 }
 
@@ -360,7 +364,7 @@ fn export(ctx: &RequestContext, owner: &AccountOwner, currency: Currency) -> Pag
 
 fn csv_row(
     ctx: &RequestContext,
-    tlds: &BTreeMap<u64, DomainName>,
+    tlds: &BTreeMap<TldId, DomainName>,
     booked: &PostedEntry,
     invoice: Option<InvoiceNumber>,
 ) -> CsvRow {

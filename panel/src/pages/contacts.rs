@@ -15,7 +15,7 @@ use crate::{
 };
 use operations::{DeleteContact, Prepared, ReplaceContactData, RevealContact};
 use registry::{
-    Command,
+    Command, ContactId,
     audit::history::{ObjectKind, history},
     auth::Permission,
     contact::{
@@ -34,7 +34,7 @@ const ROWS: usize = 50;
 const EXPORT_STEP: usize = 1000;
 
 /// A contact that the user may see.
-fn find(ctx: &RequestContext) -> Result<(u64, Contact), PageError> {
+fn find(ctx: &RequestContext) -> Result<(ContactId, Contact), PageError> {
     let found = contact::find_effective(&ctx.view, ctx.path.get("handle"))?;
     let tenant = ctx.tenant()?;
     found.filter(|(_, contact)| tenant.covers(contact.sponsor)).ok_or(PageError::NotFound)
@@ -167,7 +167,7 @@ fn reveal_form(ctx: &RequestContext, handle: &str) -> Card {
 
 async fn page(
     ctx: &RequestContext,
-    id: u64,
+    id: ContactId,
     contact: &Contact,
     data: Option<&ContactData>,
 ) -> Result<Page, PageError> {

@@ -8,7 +8,7 @@ use crate::{
     response::{PageResponse, PageResult},
 };
 use registry::{
-    Command, DomainName, Refusal, Reply as RegistryReply, auth,
+    Command, DisclosureId, DomainName, Refusal, Reply as RegistryReply, auth,
     disclosure::{
         self, CollectionCode, DisclosureApplication, DisclosureSubmit, DocumentKind as Paper, REASON_MAX,
         Requester, RequesterAccount,
@@ -36,7 +36,7 @@ struct RequestBody {
 
 #[derive(Serialize)]
 struct CreatedBody {
-    number: u64,
+    number: DisclosureId,
     state: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]
     due: Option<String>,

@@ -9,7 +9,7 @@ use crate::{
     server::percent_encode,
 };
 use registry::{
-    Command, Freshness, contact, disclosure,
+    Command, ContactId, DisclosureId, Freshness, contact, disclosure,
     disclosure::{
         DisclosureApplication, DisclosureObjection, DisclosureRequest, DocumentKind as Paper, REASON_MAX,
     },
@@ -22,9 +22,9 @@ use storage::View;
 /// What a link opens. One mail may be about several contacts or requests.
 enum LinkTarget {
     /// The logs of the registrant's contacts.
-    Log(Vec<u64>),
+    Log(Vec<ContactId>),
     /// Requests to which the registrant can object, by their numbers.
-    Objection(Vec<(u64, DisclosureRequest)>),
+    Objection(Vec<(DisclosureId, DisclosureRequest)>),
 }
 
 /// Reads the link in the path. Whatever is wrong with it, the response is the same.
@@ -51,14 +51,14 @@ fn resolve_link(ctx: &RequestContext, view: &View) -> Result<Option<LinkTarget>,
     let (mut registrants, mut requests) = (Vec::new(), Vec::new());
     for number in &link.numbers {
         match link.link.purpose {
-            LinkPurpose::Log if is_for(*number)? => registrants.push(*number),
+            LinkPurpose::Log if is_for(ContactId(*number))? => registrants.push(ContactId(*number)),
             LinkPurpose::Objection => {
-                let request = disclosure::by_number(view, *number)?;
+                let request = disclosure::by_number(view, DisclosureId(*number))?;
                 let Some(request) = request else { continue };
                 if let Some(period) = &request.objection_period
                     && is_for(period.registrant)?
                 {
-                    requests.push((*number, request));
+                    requests.push((DisclosureId(*number), request));
                 }
             }
             _ => {}
@@ -95,7 +95,8 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 /// Records a registrant's response to a request.
 pub async fn submit_objection(ctx: RequestContext) -> PageResult {
     let LinkTarget::Objection(requests) = open_link(&ctx).await? else { return Err(PageError::NotFound) };
-    let is_selected = |(number, _): &(u64, DisclosureRequest)| ctx.form.get("request") == number.to_string();
+    let is_selected =
+        |(number, _): &(DisclosureId, DisclosureRequest)| ctx.form.get("request") == number.to_string();
     let is_last = requests.len() == 1;
     let (number, request) = requests.into_iter().find(is_selected).ok_or(PageError::NotFound)?;
     let registrant = request.objection_period.ok_or(PageError::NotFound)?.registrant;
@@ -134,7 +135,7 @@ fn requester_name(ctx: &RequestContext, request: &DisclosureRequest) -> Result<S
 }
 
 /// Every disclosure that the registrant may know of: `registrants` are the numbers of its contacts.
-fn disclosures_card(ctx: &RequestContext, registrants: &[u64]) -> Result<Block, PageError> {
+fn disclosures_card(ctx: &RequestContext, registrants: &[ContactId]) -> Result<Block, PageError> {
     let mut all = Vec::new();
     for registrant in registrants {
         all.extend(disclosure::list_disclosed(&ctx.view, *registrant, ctx.panel.services.backend.now())?);
@@ -152,7 +153,7 @@ fn disclosures_card(ctx: &RequestContext, registrants: &[u64]) -> Result<Block, 
         Column::new(ctx.t("request-given")),
         Column::new(ctx.t("domain-name")).secondary(),
     ];
-    let row = |(_, request): &(u64, DisclosureRequest)| {
+    let row = |(_, request): &(DisclosureId, DisclosureRequest)| {
         let answer = request.decision.as_ref().ok_or(PageError::NotFound)?;
         Ok::<_, PageError>(vec![
             Cell::from(ctx.texts.date(answer.at)),
@@ -167,7 +168,7 @@ fn disclosures_card(ctx: &RequestContext, registrants: &[u64]) -> Result<Block, 
 }
 
 /// The form with which a registrant answers a request, before staff decide.
-fn objection_form(ctx: &RequestContext, number: u64, request: &DisclosureRequest) -> Card {
+fn objection_form(ctx: &RequestContext, number: DisclosureId, request: &DisclosureRequest) -> Card {
     let text = Field::new("text", ctx.t("objection-text"), "").kind(FieldKind::TextArea(6));
     let form = Form {
         action: format!("/holder/{}", percent_encode(ctx.path.get("link"))),

@@ -20,6 +20,7 @@ use crate::{
 };
 use operations::{ApproveDisclosure, ProposeDisclosure, ShowDisclosure};
 use registry::{
+    DisclosureId,
     auth::Permission,
     contact,
     disclosure::{
@@ -33,7 +34,7 @@ const HOUR_MS: i64 = 3_600_000;
 /// Less than a third of the usual time.
 const SOON_MS: i64 = 24 * HOUR_MS;
 
-fn path(number: u64) -> String {
+fn path(number: DisclosureId) -> String {
     format!("/disclosure/{number}")
 }
 
@@ -70,7 +71,7 @@ fn requester(ctx: &RequestContext, request: &DisclosureRequest) -> Line {
     }
 }
 
-fn table(ctx: &RequestContext, caption: String, all: &[(u64, DisclosureRequest)]) -> Table {
+fn table(ctx: &RequestContext, caption: String, all: &[(DisclosureId, DisclosureRequest)]) -> Table {
     let columns = vec![
         Column::key(ctx.t("domain-name")),
         Column::new(ctx.t("desk-time")),
@@ -79,7 +80,7 @@ fn table(ctx: &RequestContext, caption: String, all: &[(u64, DisclosureRequest)]
         Column::new(ctx.t("ask-ground")).secondary(),
         Column::new(ctx.t("request-fields")).tertiary(),
     ];
-    let row = |(number, request): &(u64, DisclosureRequest)| {
+    let row = |(number, request): &(DisclosureId, DisclosureRequest)| {
         let time = match &request.decision {
             Some(answer) => ctx.texts.date_time(answer.at).into(),
             None => time_left(ctx, request),
@@ -100,7 +101,7 @@ fn table(ctx: &RequestContext, caption: String, all: &[(u64, DisclosureRequest)]
 pub async fn list(ctx: RequestContext) -> PageResult {
     let (waiting, answered) =
         (disclosure::list_open(&ctx.view, ROWS)?, disclosure::list_decided(&ctx.view, None, ROWS / 4)?);
-    let card = |id, title: &str, none: &str, all: &[(u64, DisclosureRequest)]| {
+    let card = |id, title: &str, none: &str, all: &[(DisclosureId, DisclosureRequest)]| {
         let (title, card) = (ctx.t(title), Card::new(id, ctx.t(title)));
         match all.is_empty() {
             true => card.section(Line::from(ctx.t(none))),
@@ -116,7 +117,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         .into())
 }
 
-fn find(ctx: &RequestContext) -> Result<(u64, DisclosureRequest), PageError> {
+fn find(ctx: &RequestContext) -> Result<(DisclosureId, DisclosureRequest), PageError> {
     let number = ctx.path.get("id").parse().map_err(|_| PageError::NotFound)?;
     let found = disclosure::by_number(&ctx.view, number)?.filter(|request| request.received.is_some());
     Ok((number, found.ok_or(PageError::NotFound)?))
@@ -131,7 +132,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 pub async fn reveal(ctx: RequestContext) -> PageResult {
     let (number, request) = find(&ctx)?;
     let documents = document_cards(&ctx, &request)?;
-    let reveal = ShowDisclosure { number, reason: Some(ctx.form.get("reason").into()) };
+    let reveal = ShowDisclosure { number: number.0, reason: Some(ctx.form.get("reason").into()) };
     Ok(match ctx.execute(reveal).await? {
         Ok(_) => page(&ctx, number, &request, Some(documents))?
             .alert(Alert::new(Severity::Info, ctx.t("look-noted")))
@@ -185,7 +186,7 @@ fn document_cards(ctx: &RequestContext, request: &DisclosureRequest) -> Result<[
 
 fn page(
     ctx: &RequestContext,
-    number: u64,
+    number: DisclosureId,
     request: &DisclosureRequest,
     documents: Option<[Card; 2]>,
 ) -> Result<Page, PageError> {
@@ -268,7 +269,7 @@ fn request_properties(ctx: &RequestContext, request: &DisclosureRequest) -> Resu
     Ok(properties)
 }
 
-fn reveal_form(ctx: &RequestContext, number: u64) -> Card {
+fn reveal_form(ctx: &RequestContext, number: DisclosureId) -> Card {
     let field = Field::new("reason", ctx.t("reason"), "").hint(ctx.t("look-reason-hint"));
     let form = Form {
         action: format!("{}/look", path(number)),
@@ -282,7 +283,7 @@ fn reveal_form(ctx: &RequestContext, number: u64) -> Card {
 /// The forms that the user can use now.
 fn decision_forms(
     ctx: &RequestContext,
-    number: u64,
+    number: DisclosureId,
     request: &DisclosureRequest,
 ) -> impl Iterator<Item = Card> {
     let is_in_objection_period = request.objection_deadline(ctx.panel.services.backend.now()).is_some();
@@ -328,20 +329,20 @@ pub async fn propose(ctx: RequestContext) -> PageResult {
         return Ok(PageResponse::form_error(page, ctx.t("desk-reason-missing")));
     }
     let fields = disclosed.iter().map(|claim| claim.to_string()).collect();
-    let proposal = ProposeDisclosure { number, fields, reason: text.into() };
+    let proposal = ProposeDisclosure { number: number.0, fields, reason: text.into() };
     preview::propose(&ctx, proposal, decision_dialog(&ctx, number, &request, disclosed), None).await
 }
 
 pub async fn approve(ctx: RequestContext) -> PageResult {
     let (number, request) = find(&ctx)?;
     let Some(proposal) = &request.proposal else { return Err(PageError::NotFound) };
-    let approval = ApproveDisclosure { number, proposal: proposal.at.0 };
+    let approval = ApproveDisclosure { number: number.0, proposal: proposal.at.0 };
     preview::propose(&ctx, approval, decision_dialog(&ctx, number, &request, proposal.fields), None).await
 }
 
 fn decision_dialog(
     ctx: &RequestContext,
-    number: u64,
+    number: DisclosureId,
     request: &DisclosureRequest,
     disclosed: Claims,
 ) -> Dialog {

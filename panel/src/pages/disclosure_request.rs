@@ -11,7 +11,7 @@ use crate::{
     server::percent_encode,
 };
 use registry::{
-    Actor, Command, DomainName, Freshness, Refusal, Reply as RegistryReply,
+    Actor, Command, DisclosureId, DomainName, Freshness, Refusal, RegistrarId, Reply as RegistryReply,
     disclosure::{
         self, CollectionCode, DisclosedFields, DisclosureApplication, DisclosureCollect, DisclosureConfirm,
         DisclosureRequest, DisclosureState, DisclosureSubmit, DocumentKind as Paper, Requester,
@@ -233,7 +233,7 @@ fn registrar_referral(ctx: &RequestContext, name: &DomainName) -> Result<Page, P
         .block(Card::new("registrar", ctx.t("registrar")).section(Section::Properties(properties))))
 }
 
-fn registrar_properties(ctx: &RequestContext, sponsor: u64) -> Result<Vec<Property>, PageError> {
+fn registrar_properties(ctx: &RequestContext, sponsor: RegistrarId) -> Result<Vec<Property>, PageError> {
     let Some(registrar) = registrar::by_id(&ctx.view, sponsor)? else { return Ok(Vec::new()) };
     let profile = registrar.profile;
     let optional = |id: &str, value: Option<String>| value.map(|value| Property::new(ctx.t(id), value));
@@ -245,7 +245,9 @@ fn registrar_properties(ctx: &RequestContext, sponsor: u64) -> Result<Vec<Proper
 }
 
 /// The request that the link of the path opens, in the newest state.
-async fn find(ctx: &RequestContext) -> Result<(u64, DisclosureRequest, DisclosureApplication), PageError> {
+async fn find(
+    ctx: &RequestContext,
+) -> Result<(DisclosureId, DisclosureRequest, DisclosureApplication), PageError> {
     if ctx.panel.memory.link_throttle.is_blocked(ctx.peer) {
         return Err(PageError::RateLimited(ctx.panel.memory.link_throttle.retry_after_s(ctx.peer)));
     }

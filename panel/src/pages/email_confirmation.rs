@@ -135,11 +135,11 @@ fn related_links(ctx: &RequestContext, opened: &[OpenedLink]) -> Result<Line, Pa
         for (number, request) in disclosure::list_objectable(&ctx.view, one.number)? {
             let text =
                 ctx.t_args("link-objection", &[("name", super::domains::unicode(&request.name).into())]);
-            line = line.and(Inline::link(page(LinkPurpose::Objection, number)?, text));
+            line = line.and(Inline::link(page(LinkPurpose::Objection, number.0)?, text));
         }
         // whoever has not confirmed the address may not be the registrant
         if is_confirmed(one) {
-            line = line.and(Inline::link(page(LinkPurpose::Log, one.number)?, ctx.t("link-log")));
+            line = line.and(Inline::link(page(LinkPurpose::Log, one.number.0)?, ctx.t("link-log")));
         }
     }
     Ok(line)

@@ -11,13 +11,13 @@ use crate::{
     server::percent_encode,
 };
 use command_log::{CommandQuery, CommandRecord};
-use registry::{Timestamp, registrar};
+use registry::{RegistrarId, Timestamp, registrar};
 
 const ROWS: usize = 40;
 
 fn parse_query(ctx: &RequestContext) -> CommandQuery {
     CommandQuery {
-        registrar: ctx.registrar(),
+        registrar: ctx.registrar().map(|id| id.0),
         words: ctx.query.get("q").split_whitespace().map(str::to_owned).collect(),
         refused: ctx.query.get("only") != "all",
         before: ctx.query.get("before").parse().ok(),
@@ -74,7 +74,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         return Ok(page.into());
     };
     let one = CommandQuery {
-        registrar: ctx.registrar(),
+        registrar: ctx.registrar().map(|id| id.0),
         words: vec![id],
         most: 1,
         frames: true,
@@ -172,7 +172,7 @@ fn record_properties(ctx: &RequestContext, record: &CommandRecord) -> Section {
         Property::new(ctx.t("result-code"), record.code.to_string()),
     ];
     if ctx.is_staff()
-        && let Ok(handle) = registrar::handle_of(&ctx.view, record.registrar)
+        && let Ok(handle) = registrar::handle_of(&ctx.view, RegistrarId(record.registrar))
     {
         properties.insert(0, Property::new(ctx.t("registrar"), registrar_link(ctx, &handle)));
     }

@@ -15,7 +15,7 @@ use crate::{
 };
 use operations::{CreateHost, DeleteHost, Mutation, UpdateHost};
 use registry::{
-    DomainName,
+    DomainName, HostId,
     audit::history::{ObjectKind, history},
     host::{Host, info},
     registrar,
@@ -32,7 +32,7 @@ fn path(name: &DomainName) -> String {
 }
 
 /// A host that the user may see.
-fn find(ctx: &RequestContext) -> Result<(u64, Host), PageError> {
+fn find(ctx: &RequestContext) -> Result<(HostId, Host), PageError> {
     let name = view::parse_name(ctx.path.get("name")).map_err(|_| PageError::NotFound)?;
     let tenant = ctx.tenant()?;
     info::find_effective(&ctx.view, &name)?

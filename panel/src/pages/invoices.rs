@@ -13,6 +13,7 @@ use crate::{
 };
 use operations::format_rate;
 use registry::{
+    RegistrarId,
     billing::{self, Invoice, InvoiceNumber, STANDARD, Seller, TaxTreatment},
     registrar::{self, PostalAddress},
 };
@@ -33,7 +34,7 @@ struct InvoicePage {
 
 fn find_page(
     ctx: &RequestContext,
-    registrar: Option<u64>,
+    registrar: Option<RegistrarId>,
     is_credit: bool,
     before: Option<InvoiceNumber>,
 ) -> Result<InvoicePage, PageError> {

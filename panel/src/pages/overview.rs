@@ -13,7 +13,7 @@ use crate::{
     response::PageResult,
 };
 use registry::{
-    Timestamp,
+    RegistrarId, Timestamp,
     audit::{usage, usage::Usage},
     auth::Permission,
     billing::{Currency, LedgerAccount},
@@ -233,7 +233,7 @@ async fn registrar_overview(ctx: &RequestContext) -> PageResult {
 }
 
 /// What the registrar can still spend, in each currency.
-fn funds_stats(ctx: &RequestContext, registrar: u64) -> Result<Vec<Stat>, PageError> {
+fn funds_stats(ctx: &RequestContext, registrar: RegistrarId) -> Result<Vec<Stat>, PageError> {
     if !ctx.has_permission(Permission::AccountRead) {
         return Ok(Vec::new());
     }

@@ -17,7 +17,7 @@ use operations::{
     Secret, SuspendRegistrar, UpdateRegistrar,
 };
 use registry::{
-    Timestamp,
+    RegistrarId, Timestamp,
     audit::history::{ObjectKind, history},
     auth::{self, Permission},
     registrar::{self, AcceptedCertificate, Registrar, RegistrarProfile},
@@ -45,7 +45,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         Column::number(ctx.t("messages")).secondary(),
         Column::new(ctx.t("with-us-since")).tertiary(),
     ];
-    let row = |(id, registrar): &(u64, Registrar)| {
+    let row = |(id, registrar): &(RegistrarId, Registrar)| {
         let waiting = ctx.panel.cache.poll_head(&ctx.view, *id)?.map_or(0, |waiting| waiting.count);
         Ok::<_, PageError>(vec![
             Cell::from(Inline::object_link(path(&registrar.handle), registrar.profile.name.as_str())),

@@ -61,7 +61,7 @@ async fn find_by_cltrid(ctx: &RequestContext, text: &str) -> Option<String> {
         return None;
     }
     let query = CommandQuery {
-        registrar: ctx.registrar(),
+        registrar: ctx.registrar().map(|id| id.0),
         words: vec![text.to_owned()],
         most: 1,
         ..CommandQuery::default()

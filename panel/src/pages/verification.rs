@@ -15,7 +15,7 @@ use crate::{
 };
 use operations::{ExtendCase, HoldCase, Mutation, OpenCase, ReviewClaims, WithdrawCase};
 use registry::{
-    DomainName, Timestamp,
+    ContactId, DomainName, Timestamp,
     auth::Permission,
     contact::{self, Contact},
     domain::Domain,
@@ -107,7 +107,7 @@ fn claim_status(ctx: &RequestContext, state: ClaimState) -> Inline {
 }
 
 /// What a registrant has proved, what is missing, and what staff can do about it.
-pub fn contact_cards(ctx: &RequestContext, id: u64, contact: &Contact) -> Result<Vec<Card>, PageError> {
+pub fn contact_cards(ctx: &RequestContext, id: ContactId, contact: &Contact) -> Result<Vec<Card>, PageError> {
     if !is_enabled(ctx) || !ctx.has_permission(Permission::VerificationRead) {
         return Ok(Vec::new());
     }

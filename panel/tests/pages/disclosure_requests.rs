@@ -2,7 +2,7 @@
 
 use crate::support::{Harness, REPOSITORY, TestResponse, hidden_field};
 use registry::{
-    Actor, Command, DomainName, auth,
+    Actor, Command, DisclosureId, DomainName, auth,
     crypto::seal::{Keys, SECRET_LEN},
     disclosure,
     disclosure::{DisclosureApplication, DisclosureRequest, RequesterOpen},
@@ -66,7 +66,7 @@ async fn send_request(harness: &Harness, more: &[(&str, &str)]) -> TestResponse 
     harness.post("", "/disclosure/new", &fields).await
 }
 
-fn newest(harness: &Harness) -> (u64, DisclosureRequest) {
+fn newest(harness: &Harness) -> (DisclosureId, DisclosureRequest) {
     harness.backend.store().view().range_rev(&DISCLOSURE, ..).next().unwrap().unwrap()
 }
 
@@ -159,9 +159,9 @@ async fn request_goes_from_form_to_disclosure() {
     let registrant = newest(&harness).1.registrant().unwrap();
     let log =
         |purpose, number| format!("/holder/{}", SignedLink::sign(&keys(), purpose, number, EMAIL).unwrap());
-    let log = harness.get("", &log(LinkPurpose::Log, registrant)).await;
+    let log = harness.get("", &log(LinkPurpose::Log, registrant.0)).await;
     assert!(log.text.contains("Rita Rights") && !log.text.contains(JUSTIFICATION), "{}", log.text);
-    let forged = SignedLink::sign(&keys(), LinkPurpose::Log, registrant, "eve@alpha.test").unwrap();
+    let forged = SignedLink::sign(&keys(), LinkPurpose::Log, registrant.0, "eve@alpha.test").unwrap();
     assert_eq!(harness.get("", &format!("/holder/{forged}")).await.status, 404);
 }
 
@@ -174,7 +174,7 @@ async fn registrant_can_object_before_the_decision() {
     let early = harness.post("desk", &format!("{path}/propose"), &[("reason", "a")]).await;
     assert!(early.status == 422 && early.text.contains("The holder can answer first"), "{}", early.text);
     let page =
-        format!("/holder/{}", SignedLink::sign(&keys(), LinkPurpose::Objection, number, EMAIL).unwrap());
+        format!("/holder/{}", SignedLink::sign(&keys(), LinkPurpose::Objection, number.0, EMAIL).unwrap());
     let form = harness.get("", &page).await;
     assert!(
         form.text.contains("a right of yours is violated") && !form.text.contains("Rita"),

@@ -22,7 +22,13 @@ fn link(harness: &Harness, purpose: LinkPurpose, registrants: &[&str], address: 
     let keys = Keys::new(&BTreeMap::from([(1, KEY)]));
     format!(
         "/verify/{}",
-        joined_link(&keys, purpose, &registrants.iter().map(number).collect::<Vec<_>>(), address).unwrap()
+        joined_link(
+            &keys,
+            purpose,
+            &registrants.iter().map(number).map(|id| id.0).collect::<Vec<_>>(),
+            address
+        )
+        .unwrap()
     )
 }
 

@@ -4,7 +4,7 @@ use crate::support::Node;
 use escrow::{ObjectRecord, RecordKind};
 use operations::{BeginImport, CreateTld, DryRunImport, ExportRegistry, FinishImport, SendImportBatch};
 use registry::{
-    Actor, Command, SvTrid,
+    Actor, Command, RegistrarId, SvTrid,
     contact::ContactRole,
     domain::{
         DomainAddRem, DomainCreate, DomainDelete, DomainRenew, DomainRestore, DomainTransfer, DomainUpdate,
@@ -62,8 +62,10 @@ impl RandomHistory {
             let own = Actor::Registrar(domain.sponsor);
             if n % 3 == 0 {
                 let proof = domain.authinfo.map_or(AuthProof::Wrong, AuthProof::Matches);
-                let (op, other) =
-                    (TransferOp::Request, Actor::Registrar(if domain.sponsor == 2 { 3 } else { 2 }));
+                let (op, other) = (
+                    TransferOp::Request,
+                    Actor::Registrar(RegistrarId(if domain.sponsor.0 == 2 { 3 } else { 2 })),
+                );
                 self.run(other, Command::DomainTransfer(DomainTransfer { name, op, period: None, proof }));
             } else {
                 self.run(
@@ -77,7 +79,7 @@ impl RandomHistory {
     }
 
     fn random_action(&mut self) {
-        let by = Actor::Registrar([2, 2, 2, 3, 4][usize::try_from(self.below(5)).unwrap()]);
+        let by = Actor::Registrar(RegistrarId([2, 2, 2, 3, 4][usize::try_from(self.below(5)).unwrap()]));
         let name = format!("n{}.test", self.below(9));
         let inside = format!("ns1.n{}.test", self.below(9));
         let years = |number| Some(Period { number, unit: PeriodUnit::Year });
@@ -241,7 +243,7 @@ async fn export_and_import_preserve_any_registry() {
         (0..3).for_each(|n| node.create_contact(&format!("c-{n}")));
         let mut history = RandomHistory { node, rng: seed, sent: 0 };
         let far = HostCreate { name: "ns.far.example".into(), addresses: Vec::new(), sponsor: None };
-        history.run(Actor::Registrar(2), Command::HostCreate(Box::new(far)));
+        history.run(Actor::Registrar(RegistrarId(2)), Command::HostCreate(Box::new(far)));
         (0..400).for_each(|_| history.random_action());
         history.end();
         let before = objects(&history.node).await;

@@ -7,7 +7,7 @@ use domain::{
     rdata::{Ns, Ptr, Txt},
 };
 use registry::{
-    DomainName,
+    DomainName, TldId,
     zone::{self, PublishedZone, ZoneTransferKind},
 };
 use storage::{StorageError, View};
@@ -22,7 +22,7 @@ pub fn catalog_name(repository: &str) -> String {
 
 pub(crate) enum ServedZone {
     Zone(DomainName, Box<PublishedZone>),
-    Catalog { name: WireName, serial: u32, members: Vec<(u64, DomainName)> },
+    Catalog { name: WireName, serial: u32, members: Vec<(TldId, DomainName)> },
 }
 
 /// How much of a zone a client requests.
@@ -137,7 +137,7 @@ impl ServedZone {
 }
 
 /// The catalog's records (RFC 9432 section 4): a placeholder name server, the version, and a pointer to each zone.
-fn catalog(name: &WireName, members: &[(u64, DomainName)]) -> Vec<DnsRecord> {
+fn catalog(name: &WireName, members: &[(TldId, DomainName)]) -> Vec<DnsRecord> {
     let child = |labels: &[&str]| {
         let own: Vec<_> = name.iter().filter(|label| !label.is_root()).map(|l| l.to_string()).collect();
         let labels = labels.iter().copied().chain(own.iter().map(String::as_str));

@@ -8,7 +8,7 @@ use std::{
     time::Duration,
 };
 
-use registry::{Backend, Refusal};
+use registry::{Backend, Refusal, RegistrarId};
 use tokio::time::{Instant, sleep};
 
 use crate::{error::EppError, result_code::ResultCode, session::Session, xml::ErrorValue};
@@ -27,7 +27,7 @@ const OBJECTS_MAX: usize = 1000;
 
 /// Wrong values at this node, by registrar and object.
 #[derive(Debug, Default)]
-pub struct AuthInfoThrottle(Mutex<BTreeMap<u64, BTreeMap<String, WrongAttempts>>>);
+pub struct AuthInfoThrottle(Mutex<BTreeMap<RegistrarId, BTreeMap<String, WrongAttempts>>>);
 
 #[derive(Clone, Copy, Debug)]
 struct WrongAttempts {
@@ -42,19 +42,19 @@ impl WrongAttempts {
 }
 
 impl AuthInfoThrottle {
-    fn lock(&self) -> MutexGuard<'_, BTreeMap<u64, BTreeMap<String, WrongAttempts>>> {
+    fn lock(&self) -> MutexGuard<'_, BTreeMap<RegistrarId, BTreeMap<String, WrongAttempts>>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Whether a registrar has used up its attempts for an object.
-    pub(crate) fn is_exhausted(&self, registrar: u64, object: &ErrorValue) -> bool {
+    pub(crate) fn is_exhausted(&self, registrar: RegistrarId, object: &ErrorValue) -> bool {
         let (all, now) = (self.lock(), Instant::now());
         let attempts = all.get(&registrar).and_then(|objects| objects.get(&key(object)));
         attempts.is_some_and(|attempts| attempts.times >= ATTEMPTS_MAX && attempts.is_recent(now))
     }
 
     /// Counts a wrong value. Returns how many there are now.
-    fn record(&self, registrar: u64, object: &ErrorValue) -> u32 {
+    fn record(&self, registrar: RegistrarId, object: &ErrorValue) -> u32 {
         let (mut all, now, key) = (self.lock(), Instant::now(), key(object));
         let objects = all.entry(registrar).or_default();
         if objects.len() >= OBJECTS_MAX && !objects.contains_key(&key) {
@@ -85,7 +85,7 @@ fn evict(objects: &mut BTreeMap<String, WrongAttempts>, now: Instant) {
 
 impl<B: Backend> Session<B> {
     /// Handles a refused command. If its authInfo was wrong, delays the response, and may end the session.
-    pub(crate) async fn throttle_error(&mut self, registrar: u64, error: EppError) -> EppError {
+    pub(crate) async fn throttle_error(&mut self, registrar: RegistrarId, error: EppError) -> EppError {
         let throttle = [Refusal::AuthInfoWrong.reason(), Refusal::TokenWrong.reason()];
         if error.refusal.is_none_or(|refusal| !throttle.contains(&refusal)) {
             return error;

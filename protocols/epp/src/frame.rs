@@ -4,6 +4,7 @@
 //! share. A single registrar may use only part of it. If no memory is free, the frame waits. If none becomes free in
 //! time, the frame is skipped and the connection continues.
 
+use registry::RegistrarId;
 use std::{fmt, io, sync::Arc, time::Duration};
 
 use tokio::{
@@ -161,9 +162,9 @@ impl<S: AsyncRead + AsyncWrite + Unpin> FrameStream<S> {
     }
 
     /// Counts long frames for this registrar from now on.
-    pub fn set_registrar(&mut self, registrar: u64) {
+    pub fn set_registrar(&mut self, registrar: RegistrarId) {
         if self.share.is_none() {
-            self.share = Some(self.budget.quota.join(registrar));
+            self.share = Some(self.budget.quota.join(registrar.0));
         }
     }
 

@@ -10,7 +10,7 @@ use std::{
     time::Duration,
 };
 
-use registry::{Backend, Freshness, Timestamp, registrar::ClientInfo, view::ViewCache};
+use registry::{Backend, Freshness, RegistrarId, Timestamp, registrar::ClientInfo, view::ViewCache};
 use storage::{StorageError, View};
 use tokio::{sync::Notify, time::sleep};
 use tracing::{info, warn};
@@ -26,7 +26,7 @@ pub struct OpenSessions(Arc<Mutex<SessionTable>>);
 #[derive(Debug, Default)]
 struct SessionTable {
     next: u64,
-    by_registrar: BTreeMap<u64, BTreeMap<u64, OpenSession>>,
+    by_registrar: BTreeMap<RegistrarId, BTreeMap<u64, OpenSession>>,
 }
 
 #[derive(Debug)]
@@ -39,7 +39,7 @@ struct OpenSession {
 #[derive(Debug)]
 pub(crate) struct SessionGuard {
     sessions: OpenSessions,
-    registrar: u64,
+    registrar: RegistrarId,
     number: u64,
     end: Arc<Notify>,
 }
@@ -50,7 +50,12 @@ impl OpenSessions {
     }
 
     /// Adds a session of `registrar`, unless it already has `max`.
-    pub(crate) fn register(&self, registrar: u64, client_info: ClientInfo, max: u32) -> Option<SessionGuard> {
+    pub(crate) fn register(
+        &self,
+        registrar: RegistrarId,
+        client_info: ClientInfo,
+        max: u32,
+    ) -> Option<SessionGuard> {
         let mut table = self.lock();
         let open_count = table.by_registrar.get(&registrar).map_or(0, BTreeMap::len);
         if open_count >= usize::try_from(max).unwrap_or(usize::MAX) {
@@ -77,7 +82,7 @@ impl OpenSessions {
     }
 
     fn check_all(&self, view: &View, cache: &ViewCache, at: Timestamp) -> Result<(), StorageError> {
-        let present: Vec<u64> = self.lock().by_registrar.keys().copied().collect();
+        let present: Vec<RegistrarId> = self.lock().by_registrar.keys().copied().collect();
         for registrar in present {
             if let Some(access) = &*cache.access(view, registrar)? {
                 self.end(registrar, |client_info| {
@@ -89,11 +94,11 @@ impl OpenSessions {
     }
 
     /// Asks a registrar's sessions to finish if `reason` returns one.
-    fn end(&self, registrar: u64, reason: impl Fn(&ClientInfo) -> Option<&'static str>) {
+    fn end(&self, registrar: RegistrarId, reason: impl Fn(&ClientInfo) -> Option<&'static str>) {
         let table = self.lock();
         for session in table.by_registrar.get(&registrar).into_iter().flat_map(BTreeMap::values) {
             if let Some(why) = reason(&session.client_info) {
-                info!(registrar, address = %session.client_info.address, why, "a session ends");
+                info!(registrar = registrar.0, address = %session.client_info.address, why, "a session ends");
                 session.end.notify_one();
             }
         }

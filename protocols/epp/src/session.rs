@@ -8,7 +8,8 @@ use std::{sync::Arc, time::Instant};
 
 use net::{CloseReason, CommandMetrics, ConnectionDeadline, Interrupted, Peer, Service, Shutdown};
 use registry::{
-    Actor, Backend, Freshness, Refusal, SvTrid, Unavailable, engine::trace::TraceSpan, registrar::ClientInfo,
+    Actor, Backend, Freshness, Refusal, RegistrarId, SvTrid, Unavailable, engine::trace::TraceSpan,
+    registrar::ClientInfo,
 };
 use tokio::io::{AsyncRead, AsyncWrite};
 use tracing::{debug, info, warn};
@@ -44,7 +45,7 @@ pub(crate) struct Session<B> {
 
 #[derive(Debug)]
 pub(crate) struct LoggedInClient {
-    pub(crate) id: u64,
+    pub(crate) id: RegistrarId,
     /// Its clID.
     pub(crate) handle: String,
     /// The name of the repository, to which encrypted records are bound.
@@ -109,7 +110,7 @@ impl<B: Backend> Session<B> {
         loop {
             // Before the login, the time limit counts from the greeting, whatever the client sends.
             if let Some(client) = &self.client {
-                scheduler.set_key(Some(client.id));
+                scheduler.set_key(Some(client.id.0));
                 frames.set_registrar(client.id);
                 frames.set_max_bytes(self.service.limits.frame_bytes_max);
                 deadline.reset(self.service.limits.idle);
@@ -217,7 +218,7 @@ impl<B: Backend> Session<B> {
             node: response.svtrid.node,
             svtrid: response.svtrid.to_string(),
             cltrid: response.cltrid.clone().unwrap_or_default(),
-            registrar: client.id,
+            registrar: client.id.0,
             verb: verb.to_owned(),
             object,
             code: response.code().number(),

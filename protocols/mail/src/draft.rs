@@ -7,7 +7,7 @@ use crate::{
     template::{MailContent as Text, MailLanguage, TemplateArg, TemplateSection},
 };
 use registry::{
-    DomainName, RuleError, Timestamp,
+    ContactId, DomainName, RuleError, Timestamp,
     crypto::seal::{Keys, SealError},
     engine::event::StaffAlert,
     mail::{
@@ -197,7 +197,7 @@ fn is_current(view: &View, letter: &MailNotice) -> Result<bool, StorageError> {
 }
 
 /// What a registrant still has to prove, in all TLDs.
-fn unverified_claims(view: &View, contact: u64) -> Result<Claims, StorageError> {
+fn unverified_claims(view: &View, contact: ContactId) -> Result<Claims, StorageError> {
     let cases = verification::cases_of(view, contact)?;
     Ok(cases.iter().fold(Claims::NONE, |all, (_, case)| all.union(case.wanted)))
 }
@@ -306,19 +306,19 @@ fn purpose(letter: &MailNotice) -> Option<(LinkPurpose, &'static str, u64)> {
         MailNoticeKind::VerificationRequest
         | MailNoticeKind::Reminder { .. }
         | MailNoticeKind::Suspended
-        | MailNoticeKind::NewAddress => (LinkPurpose::Address, "verify/", letter.contact),
+        | MailNoticeKind::NewAddress => (LinkPurpose::Address, "verify/", letter.contact.0),
         MailNoticeKind::OldAddress if letter.until.is_some() => {
-            (LinkPurpose::Stop, "verify/", letter.contact)
+            (LinkPurpose::Stop, "verify/", letter.contact.0)
         }
         MailNoticeKind::OldAddress
         | MailNoticeKind::Unverified
         | MailNoticeKind::Transfer
         | MailNoticeKind::Balance
         | MailNoticeKind::Prices => return None,
-        MailNoticeKind::Objection { request } => (LinkPurpose::Objection, "holder/", request),
-        MailNoticeKind::Disclosed { .. } => (LinkPurpose::Log, "holder/", letter.contact),
+        MailNoticeKind::Objection { request } => (LinkPurpose::Objection, "holder/", request.0),
+        MailNoticeKind::Disclosed { .. } => (LinkPurpose::Log, "holder/", letter.contact.0),
         MailNoticeKind::Confirm { request } | MailNoticeKind::Decision { request } => {
-            (LinkPurpose::Request, "disclosure/r/", request)
+            (LinkPurpose::Request, "disclosure/r/", request.0)
         }
     })
 }

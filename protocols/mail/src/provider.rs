@@ -14,7 +14,7 @@ use hyper::{
 };
 use hyper_util::rt::TokioIo;
 use registry::{
-    Timestamp,
+    ContactId, Timestamp,
     contact::{ContactData, PostalInfo},
     verification::{self, Claim, Claims},
 };
@@ -204,7 +204,7 @@ impl VerificationProvider {
     pub fn build_request(
         &self,
         view: &View,
-        (contact, data): (u64, &ContactData),
+        (contact, data): (ContactId, &ContactData),
         language: &'static str,
     ) -> Result<Option<ProviderRequest>, StorageError> {
         let cases = verification::cases_of(view, contact)?;

@@ -9,7 +9,7 @@ use super::{
 };
 use openraft::type_config::TypeConfigExt;
 use registry::{
-    Actor, Backend, Command, DomainName, Freshness, Outcome, Reply, SvTrid, Unavailable,
+    Actor, Backend, Command, DomainName, Freshness, Outcome, RegistrarId, Reply, SvTrid, TldId, Unavailable,
     domain::{DomainCreate, NameServers, SecDns},
     engine::tables::{DOMAIN, LABEL_ENTRY},
     tld::{ReservationType, ReserveLabel, UnreserveLabel},
@@ -63,8 +63,8 @@ pub struct History {
     next_seq: BTreeMap<u64, u64>,
     pub sent: BTreeMap<SvTrid, SentCommand>,
     pub reads: Vec<ObservedRead>,
-    pub tld: u64,
-    pub registrars: Vec<u64>,
+    pub tld: TldId,
+    pub registrars: Vec<RegistrarId>,
 }
 
 impl History {
@@ -171,7 +171,7 @@ async fn read(world: &World, node: u64, object: Object, linearizable: bool) {
 }
 
 /// The value of an object in a view.
-pub fn value(view: &View, tld: u64, object: &Object) -> Option<String> {
+pub fn value(view: &View, tld: TldId, object: &Object) -> Option<String> {
     match object {
         Object::Label(label) => view.get(&LABEL_ENTRY, &(tld, label.clone())).unwrap().map(|mark| mark.note),
         Object::Domain(name) => {

@@ -2,7 +2,7 @@
 //! nodes that answered them. Both go through the log, so that every node shows the same figures. They are a minute old.
 
 use crate::{
-    domain,
+    RegistrarId, TldId, domain,
     engine::{
         event::Event,
         journal::{JournalKey, JournalRow},
@@ -178,21 +178,22 @@ pub fn count(view: &View) -> Result<Option<UsageCount>, StorageError> {
 /// Counts all domains. This takes a second for a million, and happens once.
 fn count_all_domains(
     view: &View,
-    tlds: &[(DomainName, u64)],
+    tlds: &[(DomainName, TldId)],
     days: &mut BTreeMap<DayKey, Usage>,
 ) -> Result<(), StorageError> {
     days.entry((ALL, EVER)).or_default();
     for item in view.range(&DOMAIN, ..) {
         let (name, domain) = item?;
-        for of in [Some(ALL), Some(domain.sponsor), tld_of(&name, tlds)].into_iter().flatten() {
+        for of in [Some(ALL), Some(domain.sponsor.0), tld_of(&name, tlds)].into_iter().flatten() {
             days.entry((of, EVER)).or_default().registered += 1;
         }
     }
     Ok(())
 }
 
-fn tld_of(name: &DomainName, tlds: &[(DomainName, u64)]) -> Option<u64> {
-    tlds.iter().find(|(tld, _)| name.is_child_of(tld)).map(|(_, id)| *id)
+/// The key of the sums of a domain's TLD.
+fn tld_of(name: &DomainName, tlds: &[(DomainName, TldId)]) -> Option<u64> {
+    tlds.iter().find(|(tld, _)| name.is_child_of(tld)).map(|(_, id)| id.0)
 }
 
 /// Adds an event to the sums of all days.
@@ -200,7 +201,7 @@ fn add_to_totals(
     view: &View,
     row: &JournalRow,
     event: &Event,
-    tlds: &[(DomainName, u64)],
+    tlds: &[(DomainName, TldId)],
     days: &mut BTreeMap<DayKey, Usage>,
 ) -> Result<(), StorageError> {
     let Event::Domain { name, change } = event else { return Ok(()) };
@@ -211,13 +212,13 @@ fn add_to_totals(
         }
     };
     let (come, gone) = (Usage { registered: 1, ..Usage::default() }, Usage { gone: 1, ..Usage::default() });
-    let tld = tld_of(name, tlds);
+    let (tld, key) = (tld_of(name, tlds), |id: Option<RegistrarId>| id.map(|id| id.0));
     match change {
-        RecordChange::Created => [Some(ALL), tld, sponsor(view, name, row)?].map(|of| add(of, come)),
-        RecordChange::Deleted { was, .. } => [Some(ALL), tld, was.sponsor].map(|of| add(of, gone)),
+        RecordChange::Created => [Some(ALL), tld, key(sponsor(view, name, row)?)].map(|of| add(of, come)),
+        RecordChange::Deleted { was, .. } => [Some(ALL), tld, key(was.sponsor)].map(|of| add(of, gone)),
         RecordChange::Updated { was, .. } if was.sponsor.is_some() => {
             let moved_in = Usage { moved_in: 1, ..Usage::default() };
-            [add(was.sponsor, gone), add(sponsor(view, name, row)?, moved_in), ()]
+            [add(key(was.sponsor), gone), add(key(sponsor(view, name, row)?), moved_in), ()]
         }
         RecordChange::Updated { .. } => [(); 3],
     };
@@ -232,9 +233,9 @@ fn add_to_day(
 ) -> Result<(), StorageError> {
     let Event::Domain { name, change } = event else { return Ok(()) };
     let day = day_of(row.due.unwrap_or(row.at));
-    let mut add = |registrar: Option<u64>, usage: Usage| {
+    let mut add = |registrar: Option<RegistrarId>, usage: Usage| {
         if let Some(registrar) = registrar {
-            let old = days.entry((registrar, day)).or_default();
+            let old = days.entry((registrar.0, day)).or_default();
             *old = old.plus(usage);
         }
     };
@@ -252,7 +253,7 @@ fn add_to_day(
 }
 
 /// The registrar that got the domain: the author of the command, or the present sponsor.
-fn sponsor(view: &View, name: &DomainName, row: &JournalRow) -> Result<Option<u64>, StorageError> {
+fn sponsor(view: &View, name: &DomainName, row: &JournalRow) -> Result<Option<RegistrarId>, StorageError> {
     Ok(row.by.registrar().or(domain::by_name(view, name)?.map(|domain| domain.sponsor)))
 }
 
@@ -260,7 +261,7 @@ fn sponsor(view: &View, name: &DomainName, row: &JournalRow) -> Result<Option<u6
 /// without activity are included.
 pub fn days(
     db: &impl Read,
-    registrar: Option<u64>,
+    registrar: Option<RegistrarId>,
     today: i64,
     number: i64,
 ) -> Result<Vec<Usage>, StorageError> {
@@ -275,7 +276,7 @@ pub fn days(
         Ok::<_, StorageError>(())
     };
     match registrar {
-        Some(id) => add(id)?,
+        Some(id) => add(id.0)?,
         None => add(ALL)?,
     }
     Ok(all.into_values().collect())

@@ -40,6 +40,7 @@ pub use user_secrets::UserSecrets;
 pub use user_update::UserUpdate;
 
 use crate::{
+    ObjectId, RegistrarId,
     audit::history::field_text,
     crypto::seal::Sealed,
     engine::{
@@ -66,7 +67,7 @@ record! {
     pub struct User, UserPrevious named by String {
         name: String,
         /// The registrar that the user works for; `None`: the registry.
-        registrar: Option<u64> => "registrar" field_text::employer,
+        registrar: Option<RegistrarId> => "registrar" field_text::employer,
         role: Role => "role" field_text::role,
         created: Timestamp,
         /// From this time on, the user has no access.
@@ -155,7 +156,7 @@ fn user_by_credential(
 }
 
 /// The users of a registrar, or of the registry, by name, without removed ones.
-pub fn users_of_tenant(db: &impl Read, registrar: Option<u64>) -> Result<Vec<User>, StorageError> {
+pub fn users_of_tenant(db: &impl Read, registrar: Option<RegistrarId>) -> Result<Vec<User>, StorageError> {
     let mut users = Vec::new();
     for key in db.keys(&USER_BY_TENANT, tenant_range(registrar)) {
         users.extend(user_by_name(db, &key?.1)?);
@@ -164,9 +165,9 @@ pub fn users_of_tenant(db: &impl Read, registrar: Option<u64>) -> Result<Vec<Use
 }
 
 /// The range of a registrar's users in [`USER_BY_TENANT`]. The registry's users use the number 0, which no registrar has.
-fn tenant_range(registrar: Option<u64>) -> std::ops::Range<(u64, String)> {
-    let id = registrar.unwrap_or(0);
-    (id, String::new())..(id + 1, String::new())
+fn tenant_range(registrar: Option<RegistrarId>) -> std::ops::Range<(RegistrarId, String)> {
+    let id = registrar.unwrap_or(RegistrarId::NONE);
+    (id, String::new())..(id.successor(), String::new())
 }
 
 /// A user whom the author of a command may manage. The registry's users manage everybody, others only their own
@@ -185,7 +186,8 @@ fn load_managed(ctx: &RuleContext<'_>, name: &str) -> Result<User, RuleError> {
 fn write(ctx: &mut RuleContext<'_>, old: Option<&User>, new: &mut User) -> Result<(), StorageError> {
     let name = new.name.clone();
     ctx.save(&USER, &name, &name, old, Some(new))?;
-    let tenant_key = |p: &User| p.removed.is_none().then(|| (p.registrar.unwrap_or(0), p.name.clone()));
+    let tenant_key =
+        |p: &User| p.removed.is_none().then(|| (p.registrar.unwrap_or(RegistrarId::NONE), p.name.clone()));
     ctx.reindex(&USER_BY_TENANT, old.and_then(tenant_key), tenant_key(new))?;
     let (had, has) = (old.map(User::credential_keys).unwrap_or_default(), new.credential_keys());
     // keep revoked certificates, so that they can't be used again

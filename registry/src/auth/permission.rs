@@ -2,6 +2,7 @@
 //! API and the rules all call it. The sets here are the defaults; [`super::roles`] has those that were changed.
 
 use super::{User, roles};
+use crate::RegistrarId;
 use serde::{Deserialize, Serialize};
 use std::{fmt, str::FromStr};
 use storage::{Read, StorageError};
@@ -304,12 +305,12 @@ pub enum Tenant {
     /// All objects.
     Registry,
     /// Only those of one registrar, by its number. The user sees nothing of others.
-    Registrar(u64),
+    Registrar(RegistrarId),
 }
 
 impl Tenant {
     /// Whether this includes objects of `registrar`.
-    pub fn covers(self, registrar: u64) -> bool {
+    pub fn covers(self, registrar: RegistrarId) -> bool {
         match self {
             Tenant::Registry => true,
             Tenant::Registrar(own) => own == registrar,

@@ -5,6 +5,7 @@ use super::{
     write,
 };
 use crate::{
+    RegistrarId,
     crypto::seal::Sealed,
     engine::{
         actor::Actor,
@@ -87,7 +88,7 @@ impl Rule for UserAdd {
 
 impl UserAdd {
     /// The registrar that the new user works for. Users of a registrar can only add colleagues.
-    fn employer(&self, ctx: &RuleContext<'_>) -> Result<Option<u64>, RuleError> {
+    fn employer(&self, ctx: &RuleContext<'_>) -> Result<Option<RegistrarId>, RuleError> {
         let Some(handle) = &self.registrar else {
             ctx.by.ensure_operator()?;
             return Ok(None);

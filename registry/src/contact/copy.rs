@@ -2,6 +2,7 @@
 
 use super::{Contact, PreparedContact, availability, ensure_current, load_linked, open, write};
 use crate::{
+    ContactId, RegistrarId,
     crypto::seal::{Keys, NONCE_BYTES, SealError, Sealed},
     engine::{refusal::RuleError, rule::RuleContext},
     tld::repository::Repository,
@@ -14,7 +15,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ContactCopy {
     /// The number of the contact.
-    pub original: u64,
+    pub original: ContactId,
     /// The data that was copied. Unlike the contact's row, the losing registrar can't keep changing it to delay the copy.
     pub based_on: Sealed,
     pub handle: String,
@@ -27,7 +28,7 @@ impl ContactCopy {
     pub(crate) fn new(
         keys: &Keys,
         repository: &Repository,
-        (id, original): (u64, Contact),
+        (id, original): (ContactId, Contact),
         handle: String,
         nonce: [u8; NONCE_BYTES],
     ) -> Result<ContactCopy, SealError> {
@@ -41,7 +42,11 @@ impl ContactCopy {
     ///
     /// # Errors
     /// [`RuleError::Superseded`] if the data has changed or the handle is taken; [`RuleError::Due`]; a storage fault.
-    pub(crate) fn create(&self, ctx: &mut RuleContext<'_>, sponsor: u64) -> Result<u64, RuleError> {
+    pub(crate) fn create(
+        &self,
+        ctx: &mut RuleContext<'_>,
+        sponsor: RegistrarId,
+    ) -> Result<ContactId, RuleError> {
         let original = load_linked(ctx, self.original)?;
         ensure_current(ctx, &original)?;
         if original.sealed != self.based_on || availability(ctx, &self.handle)?.is_some() {
@@ -68,7 +73,7 @@ impl ContactCopy {
         copy.verification.drop_references(Claims::ALL);
         // after a key rotation, the same values have other hashes
         copy.refute(found_false);
-        let id = ctx.next_id();
+        let id = ContactId(ctx.next_id());
         write(ctx, id, None, Some(&mut copy))?;
         Ok(id)
     }

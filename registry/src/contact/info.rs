@@ -3,6 +3,7 @@
 
 use super::{Contact, find_effective};
 use crate::{
+    ContactId, ObjectId,
     domain::{info::Visibility, is_linked_by},
     engine::{
         actor::Actor,
@@ -10,7 +11,7 @@ use crate::{
         tables::DOMAIN_CONTACT,
     },
     registrar,
-    types::{name::DomainName, roid},
+    types::roid,
 };
 use storage::{Read, View};
 
@@ -29,7 +30,7 @@ pub struct ContactInfo {
 ///
 /// # Errors
 /// No such contact; a storage fault.
-pub fn find(db: &View, by: &Actor, handle: &str) -> Result<(u64, Contact, Visibility), RuleError> {
+pub fn find(db: &View, by: &Actor, handle: &str) -> Result<(ContactId, Contact, Visibility), RuleError> {
     let missing = || Refusal::NotFound { about: CommandField::Object, object: handle.into() };
     let (id, contact) = find_effective(db, handle)?.ok_or_else(missing)?;
     let full = match by.registrar() {
@@ -43,14 +44,14 @@ pub fn find(db: &View, by: &Actor, handle: &str) -> Result<(u64, Contact, Visibi
 /// The client sponsors neither the contact nor a domain that uses it, and did not prove the authInfo.
 pub fn info(
     db: &impl Read,
-    id: u64,
+    id: ContactId,
     contact: Contact,
     visibility: Visibility,
 ) -> Result<ContactInfo, RuleError> {
     if visibility == Visibility::Limited {
         return Err(Refusal::NotSponsor { about: CommandField::Object, object: contact.handle }.into());
     }
-    let range = (id, DomainName::lowest())..(id + 1, DomainName::lowest());
+    let range = id.name_keys();
     let linked = db.keys(&DOMAIN_CONTACT, range).next().transpose()?.is_some();
     Ok(ContactInfo {
         statuses: contact.status_names(linked),

@@ -3,6 +3,7 @@
 
 use super::{ContactData, ContactSummary, PostalInfoType, PublicContact, data, public_data};
 use crate::{
+    RegistrarId,
     crypto::seal::{Keys, NONCE_BYTES, SealError, Sealed},
     tld::repository::Repository,
     verification::{Claim, Claims, RegistrantKind},
@@ -49,8 +50,8 @@ pub struct ValueHash(u64);
 
 impl ValueHash {
     /// Stands for the address of a registrar. It has its own mail quota, which others can't use up.
-    pub(crate) fn of_registrar(id: u64) -> ValueHash {
-        ValueHash(id)
+    pub(crate) fn of_registrar(id: RegistrarId) -> ValueHash {
+        ValueHash(id.0)
     }
 }
 

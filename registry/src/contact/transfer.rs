@@ -3,6 +3,7 @@
 
 use super::{Contact, by_handle, find, find_effective, write};
 use crate::{
+    ContactId, RegistrarId,
     audit::{history, history::ObjectKind},
     engine::{
         actor::Actor,
@@ -104,7 +105,7 @@ impl Contact {
     }
 
     /// The authInfo that is also valid for domains that use this contact, provided that `sponsor` sponsors both.
-    pub(crate) fn authinfo_for(&self, sponsor: u64, at: Timestamp) -> Option<AuthInfo> {
+    pub(crate) fn authinfo_for(&self, sponsor: RegistrarId, at: Timestamp) -> Option<AuthInfo> {
         let is_leaving = self.pending_transfer().is_some_and(|transfer| transfer.action <= at);
         self.authinfo.filter(|_| self.sponsor == sponsor && !is_leaving)
     }
@@ -119,7 +120,7 @@ impl Contact {
     pub(super) fn change_sponsor(
         &mut self,
         ctx: &mut RuleContext<'_>,
-        gaining: u64,
+        gaining: RegistrarId,
     ) -> Result<(), StorageError> {
         self.end_transfer(ctx, TransferStatus::ServerCancelled, TransferEndCause::Operator)?;
         self.sponsor = gaining;
@@ -159,7 +160,12 @@ impl Contact {
 }
 
 /// Moves a contact to another registrar at once.
-pub(crate) fn reassign(ctx: &mut RuleContext<'_>, id: u64, old: &Contact, to: u64) -> Result<(), RuleError> {
+pub(crate) fn reassign(
+    ctx: &mut RuleContext<'_>,
+    id: ContactId,
+    old: &Contact,
+    to: RegistrarId,
+) -> Result<(), RuleError> {
     // an overdue task runs first
     find(ctx, &old.handle)?;
     let mut new = old.clone();

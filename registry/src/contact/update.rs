@@ -5,6 +5,7 @@ use super::{
     notify_operation, open, prepare, write,
 };
 use crate::{
+    ContactId,
     crypto::seal::{Keys, NONCE_BYTES, SealError},
     domain::{ensure_linked_only_by, is_linked_by},
     engine::{
@@ -199,7 +200,7 @@ impl ContactUpdate {
 
     /// The contact of an update that only adds evidence. It may belong to the previous sponsor of a domain of this
     /// registrant.
-    fn load_for_evidence(&self, ctx: &RuleContext<'_>) -> Result<(u64, Contact), RuleError> {
+    fn load_for_evidence(&self, ctx: &RuleContext<'_>) -> Result<(ContactId, Contact), RuleError> {
         let missing = || Refusal::NotFound { about: CommandField::Object, object: self.handle.clone() };
         let (id, contact) = find(ctx, &self.handle)?.ok_or_else(missing)?;
         let by = ctx.by.registrar().filter(|by| *by != contact.sponsor);
@@ -259,7 +260,7 @@ impl ContactUpdate {
     fn follow_up(
         &self,
         ctx: &mut RuleContext<'_>,
-        id: u64,
+        id: ContactId,
         old: &Contact,
         new: &Contact,
     ) -> Result<(), RuleError> {
@@ -302,7 +303,7 @@ impl ContactUpdate {
 
 fn contact_email(
     to: MailRecipient,
-    contact: u64,
+    contact: ContactId,
     of: &Contact,
     kind: MailNoticeKind,
     until: Option<Timestamp>,

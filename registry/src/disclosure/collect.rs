@@ -1,17 +1,20 @@
 //! Lets the requester collect the disclosed data.
 
 use super::{CollectionCode, MAX_CODE_ATTEMPTS, find, not_found, object_name, submit::ensure_system, write};
-use crate::engine::{
-    outcome::Reply,
-    refusal::RuleError,
-    rule::{Rule, RuleContext},
+use crate::{
+    DisclosureId,
+    engine::{
+        outcome::Reply,
+        refusal::RuleError,
+        rule::{Rule, RuleContext},
+    },
 };
 use serde::{Deserialize, Serialize};
 
 /// Checks the code that a requester typed. The node shows the copy only after this has succeeded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DisclosureCollect {
-    pub number: u64,
+    pub number: DisclosureId,
     pub code: CollectionCode,
 }
 

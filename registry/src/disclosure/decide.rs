@@ -8,6 +8,7 @@ use super::{
     write,
 };
 use crate::{
+    DisclosureId,
     auth::{self, Permission},
     crypto::seal::Sealed,
     engine::{
@@ -25,7 +26,7 @@ use serde::{Deserialize, Serialize};
 /// Decides a request, or proposes a decision if it needs four-eyes approval.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DisclosurePropose {
-    pub number: u64,
+    pub number: DisclosureId,
     /// The fields to disclose; empty: the request is refused.
     pub fields: Claims,
     /// Why; the requester reads it.
@@ -37,14 +38,14 @@ pub struct DisclosurePropose {
 /// Agrees with what another user has proposed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DisclosureApprove {
-    pub number: u64,
+    pub number: DisclosureId,
     /// When the proposal was made that this user has read.
     pub proposed: Timestamp,
     pub copy: Option<DisclosedData>,
 }
 
 /// A request about which staff can decide now.
-fn load_decidable(ctx: &RuleContext<'_>, number: u64) -> Result<DisclosureRequest, RuleError> {
+fn load_decidable(ctx: &RuleContext<'_>, number: DisclosureId) -> Result<DisclosureRequest, RuleError> {
     ctx.by.ensure_operator()?;
     let request = find(ctx, number)?;
     if request.received.is_none() {
@@ -141,7 +142,7 @@ impl Rule for DisclosureApprove {
 
 fn decide(
     ctx: &mut RuleContext<'_>,
-    number: u64,
+    number: DisclosureId,
     request: &mut DisclosureRequest,
     fields: Claims,
     copy: Option<&DisclosedData>,

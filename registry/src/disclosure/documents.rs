@@ -3,7 +3,7 @@
 
 use super::{DisclosureRequest, RegistrantContact, by_number};
 use crate::{
-    contact,
+    ContactId, DisclosureId, contact,
     contact::{ContactData, Phone, PostalInfo, is_email},
     crypto::seal::{Keys, NONCE_BYTES, SealContext, SealError, Sealed},
     engine::journal::JournalKey,
@@ -107,7 +107,7 @@ pub type DisclosedFields = Vec<(Claim, Vec<String>)>;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DisclosedData {
     /// The id of the contact, and its version.
-    pub registrant: u64,
+    pub registrant: ContactId,
     pub row: JournalKey,
     pub fields: Claims,
     pub sealed: Sealed,
@@ -303,8 +303,12 @@ pub fn address_hash((keys, repository): (&Keys, &str), address: &str) -> Result<
 ///
 /// # Errors
 /// This node has no keys.
-pub fn link(keys: &Keys, number: u64, application: &DisclosureApplication) -> Result<String, SealError> {
-    SignedLink::sign(keys, LinkPurpose::Request, number, &application.email).map(|link| link.to_string())
+pub fn link(
+    keys: &Keys,
+    number: DisclosureId,
+    application: &DisclosureApplication,
+) -> Result<String, SealError> {
+    SignedLink::sign(keys, LinkPurpose::Request, number.0, &application.email).map(|link| link.to_string())
 }
 
 /// The request that a link opens, with its number and requester. `None`: the link is forged, or the request is gone.
@@ -312,17 +316,17 @@ pub fn by_link(
     (keys, repository): (&Keys, &str),
     db: &impl Read,
     text: &str,
-) -> Result<Option<(u64, DisclosureRequest, DisclosureApplication)>, StorageError> {
+) -> Result<Option<(DisclosureId, DisclosureRequest, DisclosureApplication)>, StorageError> {
     let Some(link) = SignedLink::parse(text).filter(|link| link.purpose == LinkPurpose::Request) else {
         return Ok(None);
     };
-    let Some(request) = by_number(db, link.number)? else { return Ok(None) };
+    let Some(request) = by_number(db, DisclosureId(link.number))? else { return Ok(None) };
     let application = request.documents.application.as_ref();
     let application = application
         .and_then(|sealed| open((keys, repository), (&request.code, DocumentKind::Application), sealed).ok());
     let found =
         application.filter(|application: &DisclosureApplication| link.is_valid_for(keys, &application.email));
-    Ok(found.map(|application| (link.number, request, application)))
+    Ok(found.map(|application| (DisclosureId(link.number), request, application)))
 }
 
 #[cfg(test)]

@@ -5,6 +5,7 @@ use super::{
     send_email, write,
 };
 use crate::{
+    DisclosureId,
     engine::{
         event::{Event, StaffAlert},
         refusal::RuleError,
@@ -38,7 +39,7 @@ impl DisclosureRequest {
 }
 
 /// Runs the next task of a request. Returns its name in the journal.
-pub(crate) fn run_task(ctx: &mut RuleContext<'_>, number: u64) -> Result<&'static str, RuleError> {
+pub(crate) fn run_task(ctx: &mut RuleContext<'_>, number: DisclosureId) -> Result<&'static str, RuleError> {
     let old = by_number(ctx, number)?.ok_or(RuleError::Superseded)?;
     let mut new = old.clone();
     let Some(received) = old.received else {

@@ -34,6 +34,7 @@ pub use submit::{DisclosureConfirm, DisclosureSubmit};
 pub use triage::{RegistrantContact, Triage, automatic_disclosure, evaluate, find_registrant};
 
 use crate::{
+    ContactId, DisclosureId,
     engine::{
         refusal::{CommandField, Refusal, RuleError},
         rule::RuleContext,
@@ -164,7 +165,7 @@ impl Record for DisclosureRequest {}
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ObjectionPeriod {
     /// The id of the registrant's contact.
-    pub registrant: u64,
+    pub registrant: ContactId,
     pub until: Timestamp,
     pub list_decided: Option<Timestamp>,
 }
@@ -187,7 +188,7 @@ pub struct DisclosureDecision {
     /// The users who decided; empty for an automatic decision.
     pub deciders: Vec<Box<str>>,
     /// The id of the contact whose data was disclosed.
-    pub registrant: Option<u64>,
+    pub registrant: Option<ContactId>,
     /// When the registrant is notified.
     pub notify_at: Option<Timestamp>,
     pub is_notified: bool,
@@ -235,7 +236,7 @@ impl DisclosureRequest {
     }
 
     /// The id of the contact whose data was disclosed, or who can object.
-    pub fn registrant(&self) -> Option<u64> {
+    pub fn registrant(&self) -> Option<ContactId> {
         let of_answer = self.decision.as_ref().and_then(|answer| answer.registrant);
         of_answer.or(self.objection_period.map(|hearing| hearing.registrant))
     }
@@ -249,7 +250,7 @@ impl DisclosureRequest {
 /// Sends an email about a request to its requester or the registrant. An objection period begins when its email is sent.
 fn send_email(
     ctx: &mut RuleContext<'_>,
-    number: u64,
+    number: DisclosureId,
     request: &mut DisclosureRequest,
     kind: MailNoticeKind,
 ) -> Result<(), RuleError> {
@@ -261,7 +262,7 @@ fn send_email(
     let name = Some(request.name.clone());
     let letter = |to, contact| MailNotice { to, contact, kind, name, names: 1, registrar: None, until };
     if !matches!(kind, MailNoticeKind::Objection { .. } | MailNoticeKind::Disclosed { .. }) {
-        mail::to_requester(ctx, letter(MailRecipient::Requester { request: number }, 0));
+        mail::to_requester(ctx, letter(MailRecipient::Requester { request: number }, ContactId::NONE));
         return Ok(());
     }
     // a contact may be gone when a long secrecy period ends
@@ -279,16 +280,16 @@ fn send_email(
 }
 
 /// A request by its number.
-pub fn by_number(db: &impl Read, number: u64) -> Result<Option<DisclosureRequest>, StorageError> {
+pub fn by_number(db: &impl Read, number: DisclosureId) -> Result<Option<DisclosureRequest>, StorageError> {
     db.get(&DISCLOSURE, &number)
 }
 
-fn not_found(number: u64) -> Refusal {
+fn not_found(number: DisclosureId) -> Refusal {
     Refusal::NotFound { about: CommandField::Object, object: object_name(number) }
 }
 
 /// A request's name in the journal.
-fn object_name(number: u64) -> String {
+fn object_name(number: DisclosureId) -> String {
     format!("request {number}")
 }
 
@@ -296,7 +297,7 @@ fn object_name(number: u64) -> String {
 ///
 /// # Errors
 /// There is none; [`RuleError::Overdue`] if an overdue task must run first.
-fn find(ctx: &RuleContext<'_>, number: u64) -> Result<DisclosureRequest, RuleError> {
+fn find(ctx: &RuleContext<'_>, number: DisclosureId) -> Result<DisclosureRequest, RuleError> {
     let request = by_number(ctx, number)?.ok_or_else(|| not_found(number))?;
     match request.next_task() {
         Some(next) if next.at <= ctx.at => Err(RuleError::Overdue(TaskTarget::Disclosure(number))),
@@ -305,12 +306,15 @@ fn find(ctx: &RuleContext<'_>, number: u64) -> Result<DisclosureRequest, RuleErr
 }
 
 /// The next task of a request.
-pub(crate) fn next_task(db: &impl Read, number: u64) -> Result<Option<ScheduledTask>, StorageError> {
+pub(crate) fn next_task(db: &impl Read, number: DisclosureId) -> Result<Option<ScheduledTask>, StorageError> {
     Ok(by_number(db, number)?.and_then(|request| request.next_task()))
 }
 
 /// The requests that wait for an answer, the most urgent first, at most `limit`.
-pub fn list_open(db: &impl Read, limit: usize) -> Result<Vec<(u64, DisclosureRequest)>, StorageError> {
+pub fn list_open(
+    db: &impl Read,
+    limit: usize,
+) -> Result<Vec<(DisclosureId, DisclosureRequest)>, StorageError> {
     let numbers: Vec<_> = db.keys(&DISCLOSURE_OPEN, ..).take(limit).collect::<Result<_, _>>()?;
     let found = numbers.into_iter().map(|(_, number)| Ok(by_number(db, number)?.map(|r| (number, r))));
     found.filter_map(Result::transpose).collect()
@@ -324,10 +328,10 @@ pub fn count_open(db: &impl Read, max: usize) -> Result<usize, StorageError> {
 /// The newest requests below `before` that were answered, newest first, at most `limit`.
 pub fn list_decided(
     db: &impl Read,
-    before: Option<u64>,
+    before: Option<DisclosureId>,
     limit: usize,
-) -> Result<Vec<(u64, DisclosureRequest)>, StorageError> {
-    let all = db.range_rev(&DISCLOSURE, ..before.unwrap_or(u64::MAX));
+) -> Result<Vec<(DisclosureId, DisclosureRequest)>, StorageError> {
+    let all = db.range_rev(&DISCLOSURE, ..before.unwrap_or(DisclosureId::MAX));
     all.filter(|item| item.as_ref().map_or(true, |(_, request)| request.decision.is_some()))
         .take(limit)
         .collect()
@@ -336,7 +340,7 @@ pub fn list_decided(
 /// The only function that writes a request's row and its indexes: replaces `old` by `new`.
 fn write(
     ctx: &mut RuleContext<'_>,
-    number: u64,
+    number: DisclosureId,
     old: Option<&DisclosureRequest>,
     new: Option<&DisclosureRequest>,
 ) -> Result<(), StorageError> {

@@ -2,6 +2,7 @@
 
 use super::{DisclosureRequest, by_number, find, not_found, object_name, submit::ensure_system, write};
 use crate::{
+    ContactId, DisclosureId,
     crypto::seal::Sealed,
     engine::{
         outcome::Reply,
@@ -20,9 +21,9 @@ const LOG_MAX: usize = 200;
 /// The registrant responds before staff decide. This ends the objection period.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DisclosureObjection {
-    pub number: u64,
+    pub number: DisclosureId,
     /// The id of the registrant's contact, which its link proves.
-    pub registrant: u64,
+    pub registrant: ContactId,
     /// What it says to staff.
     pub text: Option<Sealed>,
 }
@@ -55,10 +56,13 @@ impl Rule for DisclosureObjection {
 
 fn list_for_registrant(
     db: &impl Read,
-    registrant: u64,
-) -> Result<Vec<(u64, DisclosureRequest)>, StorageError> {
+    registrant: ContactId,
+) -> Result<Vec<(DisclosureId, DisclosureRequest)>, StorageError> {
     let numbers: Vec<_> = db
-        .keys_rev(&DISCLOSURE_BY_REGISTRANT, (registrant, 0)..=(registrant, u64::MAX))
+        .keys_rev(
+            &DISCLOSURE_BY_REGISTRANT,
+            (registrant, DisclosureId::NONE)..=(registrant, DisclosureId::MAX),
+        )
         .take(LOG_MAX)
         .collect::<Result<_, _>>()?;
     let found = numbers.into_iter().map(|(_, number)| Ok(by_number(db, number)?.map(|r| (number, r))));
@@ -68,9 +72,9 @@ fn list_for_registrant(
 /// The disclosures that a registrant may know of at `at`, newest first.
 pub fn list_disclosed(
     db: &impl Read,
-    registrant: u64,
+    registrant: ContactId,
     at: Timestamp,
-) -> Result<Vec<(u64, DisclosureRequest)>, StorageError> {
+) -> Result<Vec<(DisclosureId, DisclosureRequest)>, StorageError> {
     let is_known = |request: &DisclosureRequest| {
         let answer = request.decision.as_ref().filter(|answer| answer.registrant == Some(registrant));
         answer.and_then(|answer| answer.notify_at).is_some_and(|tell| tell <= at)
@@ -81,8 +85,8 @@ pub fn list_disclosed(
 /// The requests to which a registrant can still object.
 pub fn list_objectable(
     db: &impl Read,
-    registrant: u64,
-) -> Result<Vec<(u64, DisclosureRequest)>, StorageError> {
+    registrant: ContactId,
+) -> Result<Vec<(DisclosureId, DisclosureRequest)>, StorageError> {
     let is_asked = |request: &DisclosureRequest| {
         request.decision.is_none()
             && request.objection_period.is_some_and(|hearing| hearing.registrant == registrant)

@@ -1,18 +1,21 @@
 //! Records that somebody reads the documents of a request, and the requested data. Nothing else changes.
 
 use super::{find, not_found, object_name};
-use crate::engine::{
-    actor::Actor,
-    outcome::Reply,
-    refusal::{Refusal, RuleError},
-    rule::{Rule, RuleContext},
+use crate::{
+    DisclosureId,
+    engine::{
+        actor::Actor,
+        outcome::Reply,
+        refusal::{Refusal, RuleError},
+        rule::{Rule, RuleContext},
+    },
 };
 use serde::{Deserialize, Serialize};
 
 /// Must be committed before anything is shown. The journal keeps who reads it, and why.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DisclosureReveal {
-    pub number: u64,
+    pub number: DisclosureId,
 }
 
 impl Rule for DisclosureReveal {

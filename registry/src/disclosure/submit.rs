@@ -7,6 +7,7 @@ use super::{
     write,
 };
 use crate::{
+    DisclosureId,
     crypto::seal::Sealed,
     engine::{
         actor::Actor,
@@ -41,7 +42,7 @@ pub struct DisclosureSubmit {
 /// Confirms the e-mail address of a request. Its clock begins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DisclosureConfirm {
-    pub number: u64,
+    pub number: DisclosureId,
 }
 
 /// Requesters and registrants act through the node that checked their link.
@@ -49,7 +50,7 @@ pub(super) fn ensure_system(by: &Actor) -> Result<(), RuleError> {
     if *by == Actor::System { Ok(()) } else { Err(Refusal::NotOperator.into()) }
 }
 
-pub(super) fn reply(number: u64, request: &DisclosureRequest) -> Reply {
+pub(super) fn reply(number: DisclosureId, request: &DisclosureRequest) -> Reply {
     Reply::Disclosure { number, state: request.state(), due: request.due() }
 }
 
@@ -97,7 +98,7 @@ impl Rule for DisclosureSubmit {
             },
         };
         // one entry of the log makes one request, and numbers of requests that lapsed are not used again
-        let number = ctx.row.0;
+        let number = DisclosureId(ctx.row.0);
         match who {
             RequesterKind::Anyone => {
                 send_email(ctx, number, &mut request, MailNoticeKind::Confirm { request: number })?
@@ -118,7 +119,9 @@ fn ensure_below_limit(ctx: &RuleContext<'_>, requester: &Requester) -> Result<()
     };
     let key = requester.key();
     let mut count = 0;
-    for item in ctx.keys(&DISCLOSURE_BY_REQUESTER, (key.clone(), 0)..=(key, u64::MAX)) {
+    for item in
+        ctx.keys(&DISCLOSURE_BY_REQUESTER, (key.clone(), DisclosureId::NONE)..=(key, DisclosureId::MAX))
+    {
         find(ctx, item?.1)?;
         count += 1;
     }

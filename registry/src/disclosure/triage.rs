@@ -6,7 +6,7 @@ use super::{
     send_email,
 };
 use crate::{
-    contact,
+    ContactId, DisclosureId, contact,
     contact::{Contact, PublicContact},
     domain,
     engine::{
@@ -22,7 +22,7 @@ use crate::{
 use storage::{StorageError, View};
 
 /// A registrant's contact and its id.
-pub type RegistrantContact = (u64, Contact);
+pub type RegistrantContact = (ContactId, Contact);
 
 /// The result of evaluating a request against the policy.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -110,7 +110,7 @@ pub(super) fn parse_registrable(ctx: &RuleContext<'_>, text: &str) -> Result<Dom
 /// Starts the clock of a request, or answers it at once. `copy` is needed if data is given without a decision.
 pub(super) fn receive(
     ctx: &mut RuleContext<'_>,
-    number: u64,
+    number: DisclosureId,
     request: &mut DisclosureRequest,
     copy: Option<&DisclosedData>,
 ) -> Result<(), RuleError> {
@@ -144,7 +144,7 @@ pub(super) fn receive(
 /// Discloses data. The accepting node has sealed the copy; it must hold the registrant's current data, and no other fields.
 pub(super) fn grant(
     ctx: &mut RuleContext<'_>,
-    number: u64,
+    number: DisclosureId,
     request: &mut DisclosureRequest,
     fields: Claims,
     copy: Option<&DisclosedData>,
@@ -176,7 +176,7 @@ pub(super) fn grant(
 /// Answers a request without data, and writes to the requester.
 pub(super) fn close(
     ctx: &mut RuleContext<'_>,
-    number: u64,
+    number: DisclosureId,
     request: &mut DisclosureRequest,
     state: DisclosureState,
     deciders: Vec<Box<str>>,

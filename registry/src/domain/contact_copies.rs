@@ -6,7 +6,7 @@
 
 use super::{Domain, by_name, find, write};
 use crate::{
-    contact,
+    ContactId, contact,
     contact::ContactCopy,
     crypto::seal::{Keys, NONCE_BYTES, SealError},
     engine::{
@@ -98,7 +98,7 @@ impl Domain {
     }
 
     /// The contacts that another registrar sponsors.
-    fn foreign_contacts(&self, db: &impl Read) -> Result<BTreeSet<u64>, StorageError> {
+    fn foreign_contacts(&self, db: &impl Read) -> Result<BTreeSet<ContactId>, StorageError> {
         let mut foreign = BTreeSet::new();
         for id in self.registrant.iter().chain(self.contacts.iter().map(|(_, id)| id)) {
             if contact::load_linked(db, *id)?.sponsor != self.sponsor {

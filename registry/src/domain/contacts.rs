@@ -3,7 +3,7 @@
 
 use super::Domain;
 use crate::{
-    contact,
+    ContactId, RegistrarId, contact,
     contact::ContactRole,
     engine::{
         refusal::{CommandField, Refusal, RuleError},
@@ -20,9 +20,9 @@ pub(super) type RequiredContacts<'p> = Option<&'p BTreeSet<ContactRole>>;
 /// Adds contacts to a list; they must have the same sponsor as the domain, unless they are in `repeatable`.
 pub(super) fn add_contacts(
     ctx: &RuleContext<'_>,
-    sponsor: u64,
-    repeatable: &[(ContactRole, u64)],
-    list: &mut Vec<(ContactRole, u64)>,
+    sponsor: RegistrarId,
+    repeatable: &[(ContactRole, ContactId)],
+    list: &mut Vec<(ContactRole, ContactId)>,
     requested: &[(ContactRole, String)],
 ) -> Result<(), RuleError> {
     let before = list.len();
@@ -46,7 +46,7 @@ pub(super) fn add_contacts(
 /// Removes contacts from a list, whoever sponsors them.
 pub(super) fn remove_contacts(
     db: &impl Read,
-    list: &mut Vec<(ContactRole, u64)>,
+    list: &mut Vec<(ContactRole, ContactId)>,
     requested: &[(ContactRole, String)],
 ) -> Result<(), RuleError> {
     for (role, handle) in requested {
@@ -59,21 +59,21 @@ pub(super) fn remove_contacts(
 
 pub(super) fn sponsored_contact(
     ctx: &RuleContext<'_>,
-    sponsor: u64,
+    sponsor: RegistrarId,
     about: CommandField,
     handle: &str,
-) -> Result<u64, RuleError> {
+) -> Result<ContactId, RuleError> {
     linked_or_sponsored(ctx, sponsor, None, about, handle)
 }
 
 /// Finds a contact of `sponsor`, or one of `linked`: repeating a link that exists is no new use of a contact.
 pub(super) fn linked_or_sponsored(
     ctx: &RuleContext<'_>,
-    sponsor: u64,
-    linked: impl IntoIterator<Item = u64>,
+    sponsor: RegistrarId,
+    linked: impl IntoIterator<Item = ContactId>,
     about: CommandField,
     handle: &str,
-) -> Result<u64, RuleError> {
+) -> Result<ContactId, RuleError> {
     let (id, contact) = contact::find(ctx, handle)?.ok_or_else(|| missing(about, handle))?;
     if contact.sponsor != sponsor && !linked.into_iter().any(|known| known == id) {
         return Err(Refusal::NotSponsor { about, object: handle.into() }.into());

@@ -2,6 +2,7 @@
 
 use super::{by_name, find_without_hosts};
 use crate::{
+    ObjectId, RegistrarId,
     engine::{
         refusal::{Refusal, RuleError},
         rule::RuleContext,
@@ -14,7 +15,7 @@ use std::collections::BTreeSet;
 use storage::{Index, Read, StorageError};
 
 /// The index of domains by one kind of object.
-type LinkIndex = Index<(u64, DomainName)>;
+type LinkIndex<I> = Index<(I, DomainName)>;
 
 /// How many links are counted at most.
 const COUNTED_MAX: usize = 100;
@@ -25,17 +26,21 @@ const OVERDUE_MAX: usize = 10;
 /// Steps of a search for a domain that is in two indexes; this takes some milliseconds.
 const SEEKS_MAX: usize = 1000;
 
-fn links(
+fn links<I: ObjectId>(
     ctx: &RuleContext<'_>,
-    index: &LinkIndex,
-    id: u64,
+    index: &LinkIndex<I>,
+    id: I,
 ) -> impl Iterator<Item = Result<DomainName, StorageError>> {
-    let all = ctx.keys(index, (id, DomainName::lowest())..(id + 1, DomainName::lowest()));
+    let all = ctx.keys(index, id.name_keys());
     all.map(|link| link.map(|(_, name)| name))
 }
 
 /// Whether a domain uses the object. Domains with an overdue task that would end this still count.
-pub(crate) fn is_used(ctx: &RuleContext<'_>, index: &LinkIndex, id: u64) -> Result<bool, StorageError> {
+pub(crate) fn is_used<I: ObjectId>(
+    ctx: &RuleContext<'_>,
+    index: &LinkIndex<I>,
+    id: I,
+) -> Result<bool, StorageError> {
     Ok(links(ctx, index, id).next().transpose()?.is_some())
 }
 
@@ -44,10 +49,10 @@ pub(crate) fn is_used(ctx: &RuleContext<'_>, index: &LinkIndex, id: u64) -> Resu
 ///
 /// # Errors
 /// How many domains use it; [`RuleError::Overdue`]; a storage fault.
-pub(crate) fn ensure_unlinked(
+pub(crate) fn ensure_unlinked<I: ObjectId>(
     ctx: &RuleContext<'_>,
-    index: &LinkIndex,
-    id: u64,
+    index: &LinkIndex<I>,
+    id: I,
     object: &str,
 ) -> Result<(), RuleError> {
     let (mut domains, mut due) = (0, None);
@@ -70,11 +75,11 @@ pub(crate) fn ensure_unlinked(
 ///
 /// # Errors
 /// Another registrar's domain uses it; [`RuleError::Overdue`]; a storage fault.
-pub(crate) fn ensure_linked_only_by(
+pub(crate) fn ensure_linked_only_by<I: ObjectId>(
     ctx: &RuleContext<'_>,
-    index: &LinkIndex,
-    id: u64,
-    sponsor: u64,
+    index: &LinkIndex<I>,
+    id: I,
+    sponsor: RegistrarId,
     object: &str,
 ) -> Result<(), RuleError> {
     let others = || RuleError::from(Refusal::LinkedByOthers { object: object.into() });
@@ -103,11 +108,11 @@ pub(crate) fn ensure_linked_only_by(
 }
 
 /// The sponsors of the domains that use the object. Very long lists of links are not examined to the end.
-pub(crate) fn linking_sponsors(
+pub(crate) fn linking_sponsors<I: ObjectId>(
     ctx: &RuleContext<'_>,
-    index: &LinkIndex,
-    id: u64,
-) -> Result<BTreeSet<u64>, StorageError> {
+    index: &LinkIndex<I>,
+    id: I,
+) -> Result<BTreeSet<RegistrarId>, StorageError> {
     let mut sponsors = BTreeSet::new();
     for name in links(ctx, index, id).take(SCANNED_MAX) {
         sponsors.extend(by_name(ctx, &name?)?.map(|domain| domain.sponsor));
@@ -117,24 +122,31 @@ pub(crate) fn linking_sponsors(
 
 /// Whether a domain of this registrar uses the object. Both indexes are sorted by name, so each lookup skips to the
 /// next name that can be in both.
-pub(crate) fn is_linked_by(
+pub(crate) fn is_linked_by<I: ObjectId>(
     db: &impl Read,
-    index: &LinkIndex,
-    id: u64,
-    registrar: u64,
+    index: &LinkIndex<I>,
+    id: I,
+    registrar: RegistrarId,
 ) -> Result<bool, StorageError> {
-    let next = |index: &LinkIndex, id: u64, from: DomainName| {
-        let key = db.keys(index, (id, from)..(id + 1, DomainName::lowest())).next();
-        key.transpose().map(|key| key.map(|(_, name)| name))
-    };
     let mut from = DomainName::lowest();
     for _ in 0..SEEKS_MAX {
-        let Some(linked) = next(index, id, from)? else { return Ok(false) };
-        match next(&DOMAIN_SPONSOR, registrar, linked.clone())? {
+        let Some(linked) = seek(db, index, id, from)? else { return Ok(false) };
+        match seek(db, &DOMAIN_SPONSOR, registrar, linked.clone())? {
             None => return Ok(false),
             Some(own) if own == linked => return Ok(true),
             Some(own) => from = own,
         }
     }
     Ok(false)
+}
+
+/// The first domain from `from` on that an index has for an id.
+fn seek<I: ObjectId>(
+    db: &impl Read,
+    index: &LinkIndex<I>,
+    id: I,
+    from: DomainName,
+) -> Result<Option<DomainName>, StorageError> {
+    let key = db.keys(index, (id, from)..id.name_keys().end).next();
+    key.transpose().map(|key| key.map(|(_, name)| name))
 }

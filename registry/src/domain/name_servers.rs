@@ -6,6 +6,7 @@ use super::{
     contacts::{absent, missing, present, remove},
 };
 use crate::{
+    HostId,
     engine::refusal::{CommandField, Refusal, RuleError},
     host,
     tld::{HOSTS_MAX, HostModel, Policy},
@@ -102,7 +103,7 @@ fn ensure_below_limit<T>(
         .map_or(Ok(()), |item| Err(Refusal::TooManyHosts { about, host: name(item).clone(), max: HOSTS_MAX }))
 }
 
-fn add_objects(db: &impl Read, list: &mut Vec<u64>, names: &[String]) -> Result<(), RuleError> {
+fn add_objects(db: &impl Read, list: &mut Vec<HostId>, names: &[String]) -> Result<(), RuleError> {
     let (before, about) = (list.len(), CommandField::NameServer);
     ensure_below_limit(about, before, names, |name| name)?;
     for text in names {
@@ -120,7 +121,7 @@ fn add_objects(db: &impl Read, list: &mut Vec<u64>, names: &[String]) -> Result<
     Ok(())
 }
 
-fn remove_objects(db: &impl Read, list: &mut Vec<u64>, names: &[String]) -> Result<(), RuleError> {
+fn remove_objects(db: &impl Read, list: &mut Vec<HostId>, names: &[String]) -> Result<(), RuleError> {
     for text in names {
         let name = CommandField::NameServer.parse_name(text)?;
         let missing = || missing(CommandField::NameServer, name.as_str());

@@ -3,6 +3,7 @@
 
 use super::{Domain, load_sponsored, write};
 use crate::{
+    RegistrarId,
     billing::{STANDARD, account_in, buyer},
     engine::{
         outcome::Reply,
@@ -62,7 +63,7 @@ impl DomainSetClass {
         ctx: &RuleContext<'_>,
         policy: &Policy,
         old: &str,
-        registrar: u64,
+        registrar: RegistrarId,
     ) -> Result<(), RuleError> {
         let first = policy.currencies.first().ok_or_else(|| invalid("the zone has no prices".into()))?;
         let currency = account_in(ctx, policy, registrar)?.map_or(*first, |(currency, _)| currency);

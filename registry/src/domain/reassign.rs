@@ -2,6 +2,7 @@
 
 use super::{Domain, find_effective, find_without_hosts, load_sponsored, write};
 use crate::{
+    ObjectId, RegistrarId,
     audit::history::ObjectKind,
     billing::renewal_obstacle,
     engine::{
@@ -58,11 +59,11 @@ impl Rule for DomainMove {
 /// [`RuleError::Due`], before anything is moved; a domain has no price for the new sponsor; a storage fault.
 pub(crate) fn move_batch(
     ctx: &mut RuleContext<'_>,
-    from: u64,
-    to: u64,
+    from: RegistrarId,
+    to: RegistrarId,
     max: usize,
 ) -> Result<usize, RuleError> {
-    let own = ctx.keys(&DOMAIN_SPONSOR, (from, DomainName::lowest())..(from + 1, DomainName::lowest()));
+    let own = ctx.keys(&DOMAIN_SPONSOR, from.name_keys());
     let mut names = Vec::new();
     for key in own.take(10 * max) {
         let name = key?.1;
@@ -86,9 +87,9 @@ pub(crate) fn move_batch(
 }
 
 /// Checks that every domain of a registrar has a renewal price for another one.
-pub(crate) fn ensure_all_renewable(view: &View, from: u64, to: u64) -> Result<(), RuleError> {
+pub(crate) fn ensure_all_renewable(view: &View, from: RegistrarId, to: RegistrarId) -> Result<(), RuleError> {
     let at = Timestamp(view.header().state_time);
-    for key in view.keys(&DOMAIN_SPONSOR, (from, DomainName::lowest())..(from + 1, DomainName::lowest())) {
+    for key in view.keys(&DOMAIN_SPONSOR, from.name_keys()) {
         let name = key?.1;
         if let Some(domain) = find_effective(view, &name)? {
             ensure_renewable(view, &name, &domain, to, at)?;
@@ -101,7 +102,7 @@ fn ensure_renewable(
     db: &impl Read,
     name: &DomainName,
     domain: &Domain,
-    to: u64,
+    to: RegistrarId,
     at: Timestamp,
 ) -> Result<(), RuleError> {
     let tld = tld::for_domain(db, name)?;

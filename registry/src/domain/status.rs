@@ -2,6 +2,7 @@
 
 use super::{Domain, DomainStage, HostAttribute, lifecycle::days};
 use crate::{
+    HostId,
     engine::{refusal::RuleError, rule::RuleContext},
     host,
     poll::message::{OperatorAction, PollMessage},
@@ -45,7 +46,7 @@ pub struct DomainState {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Delegation<'d> {
     /// Host objects by id.
-    pub hosts: &'d [u64],
+    pub hosts: &'d [HostId],
     /// Name servers in a TLD without host objects, each with its glue.
     pub attributes: &'d [HostAttribute],
     pub ds: &'d [Ds],

@@ -3,6 +3,7 @@
 
 use super::Domain;
 use crate::{
+    ContactId, HostId, RegistrarId,
     engine::{
         event::Event,
         rule::RuleContext,
@@ -28,11 +29,11 @@ pub(crate) fn write(
         new.graces.retain(|grace| grace.until > ctx.at);
     }
     let new = ctx.save(&DOMAIN, name, name, old, new)?;
-    let key = |id: u64| (id, name.clone());
-    let sponsor = |d: &Domain| d.sponsor;
-    ctx.reindex(&DOMAIN_SPONSOR, old.map(sponsor).map(key), new.map(sponsor).map(key))?;
-    ctx.reindex(&DOMAIN_CONTACT, contacts(old).map(key), contacts(new).map(key))?;
-    ctx.reindex(&DOMAIN_HOST, hosts(old).map(key), hosts(new).map(key))?;
+    let sponsor = |d: &Domain| (d.sponsor, name.clone());
+    let (contact, host) = (|id: ContactId| (id, name.clone()), |id: HostId| (id, name.clone()));
+    ctx.reindex(&DOMAIN_SPONSOR, old.map(sponsor), new.map(sponsor))?;
+    ctx.reindex(&DOMAIN_CONTACT, contacts(old).map(contact), contacts(new).map(contact))?;
+    ctx.reindex(&DOMAIN_HOST, hosts(old).map(host), hosts(new).map(host))?;
     ctx.reindex(&DOMAIN_TRANSFER, transfer_keys(name, old), transfer_keys(name, new))?;
     scheduler::reschedule(
         ctx,
@@ -46,17 +47,20 @@ pub(crate) fn write(
     Ok(())
 }
 
-fn contacts(domain: Option<&Domain>) -> impl Iterator<Item = u64> {
+fn contacts(domain: Option<&Domain>) -> impl Iterator<Item = ContactId> {
     domain.into_iter().flat_map(|d| d.registrant.into_iter().chain(d.contacts.iter().map(|(_, id)| *id)))
 }
 
-fn hosts(domain: Option<&Domain>) -> impl Iterator<Item = u64> {
+fn hosts(domain: Option<&Domain>) -> impl Iterator<Item = HostId> {
     domain.into_iter().flat_map(|d| d.hosts.iter().copied())
 }
 
-fn transfer_keys(name: &DomainName, domain: Option<&Domain>) -> impl Iterator<Item = (u64, i64, DomainName)> {
+fn transfer_keys(
+    name: &DomainName,
+    domain: Option<&Domain>,
+) -> impl Iterator<Item = (RegistrarId, i64, DomainName)> {
     let pending = domain.and_then(Domain::pending_transfer).into_iter();
     pending.flat_map(|transfer| {
-        [0, transfer.losing, transfer.gaining].map(|id| (id, transfer.action.0, name.clone()))
+        [RegistrarId::NONE, transfer.losing, transfer.gaining].map(|id| (id, transfer.action.0, name.clone()))
     })
 }

@@ -1,12 +1,15 @@
 //! Who issues a command, and what they may do.
 
-use crate::engine::refusal::{Refusal, RuleError};
+use crate::{
+    RegistrarId,
+    engine::refusal::{Refusal, RuleError},
+};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Actor {
     /// A logged-in registrar, by object number.
-    Registrar(u64),
+    Registrar(RegistrarId),
     /// Somebody who works for the registry, through the operator's API.
     Operator {
         who: Staff,
@@ -17,7 +20,7 @@ pub enum Actor {
     System,
     /// A registrar's employee, through the control panel.
     User {
-        registrar: u64,
+        registrar: RegistrarId,
         /// The user's name; names are never reused.
         name: Box<str>,
     },
@@ -75,7 +78,7 @@ impl Actor {
     }
 
     /// The registrar's number, if a registrar or one of its users acts.
-    pub fn registrar(&self) -> Option<u64> {
+    pub fn registrar(&self) -> Option<RegistrarId> {
         match self {
             Actor::Registrar(registrar) | Actor::User { registrar, .. } => Some(*registrar),
             Actor::Operator { .. } | Actor::System => None,

@@ -1,6 +1,7 @@
 //! Events: what a rule did. The journal row stores the events. Poll messages and accounts refer to them.
 
 use crate::{
+    DisclosureId, RegistrarId,
     auth::{RoleSetPrevious, UserPrevious},
     billing::{LedgerEntry, Seller},
     cluster::node::Node,
@@ -38,7 +39,7 @@ pub enum Event {
     },
     /// A poll message to a registrar.
     Notice {
-        to: u64,
+        to: RegistrarId,
         message: PollMessage,
     },
     Host {
@@ -77,7 +78,7 @@ pub enum Event {
     Case(Box<CaseEvent>),
     /// The same message to many registrars.
     Broadcast {
-        to: Vec<u64>,
+        to: Vec<RegistrarId>,
         message: PollMessage,
     },
     /// The allocation token with this number was used.
@@ -103,7 +104,7 @@ pub enum StaffAlert {
     /// The verification provider has not responded for a day.
     ProviderSilent { since: Timestamp },
     /// A third of the time for a disclosure request is over, two thirds, or all of it.
-    DisclosureDeadline { request: u64, name: DomainName, due: Timestamp },
+    DisclosureDeadline { request: DisclosureId, name: DomainName, due: Timestamp },
     /// Too many notices wait for the address of this registrant.
     NoticesDropped { registrant: String },
 }
@@ -120,7 +121,7 @@ pub enum BillableService {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Payment {
-    pub registrar: u64,
+    pub registrar: RegistrarId,
     pub service: BillableService,
     pub years: u8,
 }
@@ -150,7 +151,7 @@ impl std::fmt::Display for EventKey {
 impl Record for EventKey {}
 
 /// The registrars that get a poll message for an event.
-pub(crate) fn recipients(event: &Event) -> &[u64] {
+pub(crate) fn recipients(event: &Event) -> &[RegistrarId] {
     match event {
         Event::Notice { to, .. } => std::slice::from_ref(to),
         Event::Broadcast { to, .. } => to,

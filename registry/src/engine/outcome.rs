@@ -2,6 +2,7 @@
 //! sent again.
 
 use crate::{
+    DisclosureId, RegistrarId, TldId,
     billing::{FeeData, InvoiceNumber},
     disclosure::DisclosureState,
     domain::TransferInfo,
@@ -58,10 +59,10 @@ pub enum Reply {
         next: Option<u64>,
     },
     RegistrarCreated {
-        id: u64,
+        id: RegistrarId,
     },
     TldCreated {
-        id: u64,
+        id: TldId,
     },
     /// The digest of the replicated state right after the entry.
     Checkpoint {
@@ -127,7 +128,7 @@ pub enum Reply {
     },
     /// The state of a disclosure request, and when its decision is due.
     Disclosure {
-        number: u64,
+        number: DisclosureId,
         state: DisclosureState,
         due: Option<Timestamp>,
     },

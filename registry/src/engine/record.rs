@@ -5,6 +5,7 @@
 //! change, and each change names the row of the previous one. So a history needs no index. [`crate::audit::history`] reads it.
 
 use crate::{
+    ObjectId,
     audit::history::ObjectKind,
     engine::{
         event::Event,
@@ -211,10 +212,10 @@ impl RuleContext<'_> {
     }
 
     /// Updates a lookup table after a record changed: removes its old key and adds the new one.
-    pub(crate) fn update_lookup<K: Key>(
+    pub(crate) fn update_lookup<K: Key, I: ObjectId>(
         &mut self,
-        table: &Table<K, u64>,
-        id: u64,
+        table: &Table<K, I>,
+        id: I,
         had: Option<K>,
         has: Option<K>,
     ) -> Result<(), StorageError> {
@@ -225,8 +226,8 @@ impl RuleContext<'_> {
         has.map_or(Ok(()), |has| self.insert(table, &has, &id))
     }
 
-    /// Stores the name of an object that others refer to by number, so that their history can name it after it was
-    /// deleted.
+    /// Stores the name of an object that others refer to by id, so that their history can name it after it was
+    /// deleted. Ids are unique across all kinds of objects.
     pub(crate) fn remember_name(&mut self, id: u64, name: &impl fmt::Display) -> Result<(), StorageError> {
         self.insert(&FORMER_NAME, &id, &name.to_string())
     }

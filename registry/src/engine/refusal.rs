@@ -2,6 +2,7 @@
 //! value. One table has everything about it. Refusals never contain personal data or secrets.
 
 use crate::{
+    DisclosureId,
     billing::{Currency, Money},
     contact::{ContactDataError, ContactRole},
     engine::scheduler::TaskTarget,
@@ -400,7 +401,7 @@ refusals! {
         "holder_asked", 2304, None, "the holder can answer first, until {until}: decide after that";
     TooManyRequests { max: u16 } =>
         "too_many_requests", 2306, None, "at most {max} requests at a time: wait for an answer first";
-    RequestDecided { number: u64 } =>
+    RequestDecided { number: DisclosureId } =>
         "request_answered", 2304, None, "request {number} has its answer already";
     RequesterInvalid { field: String, reason: String } =>
         "requester_invalid", 2005, None, "{field} of the account: {reason}";

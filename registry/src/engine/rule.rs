@@ -1,6 +1,7 @@
 //! The interface of a command. Each command is a struct that implements this trait, in its own file.
 
 use crate::{
+    RegistrarId,
     billing::{PendingCharges, PurchaseTerms},
     engine::{
         actor::Actor,
@@ -122,7 +123,7 @@ impl<'t> RuleContext<'t> {
     }
 
     /// Sends a message to a registrar. The author of the command gets none, since it gets the reply.
-    pub(crate) fn notify(&mut self, registrar: u64, message: PollMessage) {
+    pub(crate) fn notify(&mut self, registrar: RegistrarId, message: PollMessage) {
         if self.by.registrar() != Some(registrar) {
             self.emit(Event::Notice { to: registrar, message });
         }

@@ -6,7 +6,7 @@
 //! tasks wait for each other.
 
 use crate::{
-    Outcome, Reply, billing, contact,
+    DisclosureId, Outcome, RegistrarId, Reply, TldId, billing, contact,
     contact::ValueHash,
     disclosure, domain,
     engine::{
@@ -44,7 +44,7 @@ pub enum TaskTarget {
     /// By its folded handle.
     Contact(String),
     /// Domains that a registrar deleted in their add grace period: registrar, TLD, month.
-    AddGrace(u64, u64, Month),
+    AddGrace(RegistrarId, TldId, Month),
     /// A verification case: the registrant's folded handle, and the TLD.
     Case(String, DomainName),
     /// The cases of a TLD that no longer verifies registrants.
@@ -52,9 +52,9 @@ pub enum TaskTarget {
     /// Notices that wait for an email address, by its hash.
     Mailbox(ValueHash),
     /// The revoked attestations of a registrar.
-    Revocation(u64),
+    Revocation(RegistrarId),
     /// A disclosure request, by its number.
-    Disclosure(u64),
+    Disclosure(DisclosureId),
     /// A long change to the lists of a TLD, by its number.
     ListChange(u64),
 }
@@ -113,13 +113,13 @@ impl Key for TaskTarget {
         match u8::decode(b)? {
             0 => Ok(TaskTarget::Domain(DomainName::decode(b)?)),
             1 => Ok(TaskTarget::Contact(String::decode(b)?)),
-            2 => <(u64, u64, Month)>::decode(b)
+            2 => <(RegistrarId, TldId, Month)>::decode(b)
                 .map(|(registrar, tld, month)| TaskTarget::AddGrace(registrar, tld, month)),
             3 => Ok(TaskTarget::Case(String::decode(b)?, DomainName::decode(b)?)),
             4 => Ok(TaskTarget::Tld(DomainName::decode(b)?)),
             5 => Ok(TaskTarget::Mailbox(ValueHash::decode(b)?)),
-            6 => Ok(TaskTarget::Revocation(u64::decode(b)?)),
-            7 => u64::decode(b).map(TaskTarget::Disclosure),
+            6 => Ok(TaskTarget::Revocation(RegistrarId::decode(b)?)),
+            7 => DisclosureId::decode(b).map(TaskTarget::Disclosure),
             8 => u64::decode(b).map(TaskTarget::ListChange),
             kind => Err(StorageError::corrupt(format!("no object of kind {kind} is ever due"))),
         }

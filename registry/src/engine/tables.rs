@@ -3,6 +3,7 @@
 //! The numbers and the names in quotes are part of the file format, and are never reused.
 
 use crate::{
+    ContactId, DisclosureId, HostId, RegistrarId, TldId,
     audit::usage::{DayKey, Usage, UsageCursor},
     auth::{
         PanelSession, RoleSet, SessionToken, User,
@@ -45,38 +46,38 @@ use storage::{Index, Table, TableMeta};
 pub const REPOSITORY: Table<u8, Repository> = Table::new(1, "repository");
 pub const TLD: Table<DomainName, Tld> = Table::new(2, "tld");
 /// Reserved and blocked labels: (TLD number, label).
-pub const LABEL_ENTRY: Table<(u64, String), LabelEntry> = Table::new(3, "mark");
+pub const LABEL_ENTRY: Table<(TldId, String), LabelEntry> = Table::new(3, "mark");
 /// What the lists said about a label before each change.
 pub const FORMER_LABEL_ENTRY: Table<LabelHistoryKey, ListEntry> = Table::new(96, "former_mark");
 /// Long changes to the lists that are not written yet, by number.
 pub const LIST_CHANGE: Table<u64, ListChange> = Table::new(97, "list_change");
 /// (change, last label) → a part of its entries.
 pub const LIST_PART: Table<(u64, String), ListPart> = Table::new(98, "list_part");
-pub const REGISTRAR: Table<u64, Registrar> = Table::new(4, "registrar");
+pub const REGISTRAR: Table<RegistrarId, Registrar> = Table::new(4, "registrar");
 /// Folded clID → registrar.
-pub const REGISTRAR_HANDLE: Table<String, u64> = Table::new(5, "registrar_handle");
+pub const REGISTRAR_HANDLE: Table<String, RegistrarId> = Table::new(5, "registrar_handle");
 pub const DOMAIN: Table<DomainName, Domain> = Table::new(6, "domain");
 /// (sponsor, name)
-pub const DOMAIN_SPONSOR: Index<(u64, DomainName)> = Index::new(7, "domain_sponsor");
+pub const DOMAIN_SPONSOR: Index<(RegistrarId, DomainName)> = Index::new(7, "domain_sponsor");
 /// Pending transfers: (losing or gaining registrar, deadline in milliseconds, name). Registrar 0 has all of them.
-pub const DOMAIN_TRANSFER: Index<(u64, i64, DomainName)> = Index::new(75, "domain_transfer");
+pub const DOMAIN_TRANSFER: Index<(RegistrarId, i64, DomainName)> = Index::new(75, "domain_transfer");
 /// Transferred domains that wait for copies of their contacts.
 pub const COPY_QUEUE: Index<DomainName> = Index::new(76, "copy_queue");
 /// (contact, domain): makes a contact `linked`.
-pub const DOMAIN_CONTACT: Index<(u64, DomainName)> = Index::new(8, "domain_contact");
+pub const DOMAIN_CONTACT: Index<(ContactId, DomainName)> = Index::new(8, "domain_contact");
 /// (host, domain): makes a host `linked`.
-pub const DOMAIN_HOST: Index<(u64, DomainName)> = Index::new(9, "domain_host");
-pub const HOST: Table<u64, Host> = Table::new(10, "host");
-pub const HOST_NAME: Table<DomainName, u64> = Table::new(11, "host_name");
+pub const DOMAIN_HOST: Index<(HostId, DomainName)> = Index::new(9, "domain_host");
+pub const HOST: Table<HostId, Host> = Table::new(10, "host");
+pub const HOST_NAME: Table<DomainName, HostId> = Table::new(11, "host_name");
 /// (superordinate domain, host)
-pub const HOST_SUPERORDINATE: Index<(DomainName, u64)> = Index::new(12, "host_superordinate");
-pub const CONTACT: Table<u64, Contact> = Table::new(13, "contact");
+pub const HOST_SUPERORDINATE: Index<(DomainName, HostId)> = Index::new(12, "host_superordinate");
+pub const CONTACT: Table<ContactId, Contact> = Table::new(13, "contact");
 /// Folded handle → contact.
-pub const CONTACT_HANDLE: Table<String, u64> = Table::new(14, "contact_handle");
+pub const CONTACT_HANDLE: Table<String, ContactId> = Table::new(14, "contact_handle");
 /// (instant in ms, kind, object): deadlines.
 pub const DUE: Index<(i64, u8, TaskTarget)> = Index::new(15, "due");
 /// (registrar, message): the message queues.
-pub const POLL: Table<(u64, u64), EventKey> = Table::new(16, "poll");
+pub const POLL: Table<(RegistrarId, u64), EventKey> = Table::new(16, "poll");
 /// (log index, step): everything that happened, in order, for ever.
 pub const JOURNAL: Table<JournalKey, JournalRow> = Table::new(17, "journal");
 /// svTRID → journal row; in memory, rebuilt from the end of the journal.
@@ -84,13 +85,13 @@ pub const OUTCOME: Table<SvTrid, JournalKey> = Table::volatile(18, "outcome");
 /// (instant in ms at which the outcome is forgotten, svTRID); in memory.
 pub const OUTCOME_UNTIL: Index<(i64, SvTrid)> = Index::volatile(19, "outcome_until");
 /// Registrar → how many messages wait and where they begin, so that a poll need not count or search them.
-pub const POLL_QUEUE: Table<u64, PollQueue> = Table::new(20, "poll_queue");
+pub const POLL_QUEUE: Table<RegistrarId, PollQueue> = Table::new(20, "poll_queue");
 /// IANA id → registrar.
-pub const REGISTRAR_IANA: Table<u32, u64> = Table::new(21, "registrar_iana");
+pub const REGISTRAR_IANA: Table<u32, RegistrarId> = Table::new(21, "registrar_iana");
 /// (folded name, registrar): names need not be unique.
-pub const REGISTRAR_NAME: Index<(String, u64)> = Index::new(22, "registrar_name");
+pub const REGISTRAR_NAME: Index<(String, RegistrarId)> = Index::new(22, "registrar_name");
 /// Suspended registrars. Checked for every command of a registrar, and read by every node.
-pub const REGISTRAR_SUSPENDED: Index<u64> = Index::new(23, "registrar_suspended");
+pub const REGISTRAR_SUSPENDED: Index<RegistrarId> = Index::new(23, "registrar_suspended");
 /// Epochs of the sealing keys, by number; no secrets.
 pub const KEY_EPOCH: Table<u32, KeyEpoch> = Table::new(24, "key_epoch");
 /// Nodes that were allocated or removed, by number. Rows stay for ever.
@@ -106,7 +107,7 @@ pub const HOST_COUNT: Table<DomainName, u64> = Table::new(29, "host_count");
 /// Users by name, including removed ones. Rows stay for ever.
 pub const USER: Table<String, User> = Table::new(30, "person");
 /// (registrar, or 0 for the registry; name): users who are not removed.
-pub const USER_BY_TENANT: Index<(u64, String)> = Index::new(31, "person_of");
+pub const USER_BY_TENANT: Index<(RegistrarId, String)> = Index::new(31, "person_of");
 /// Certificate or Unix user → user, for the operator's API.
 pub const USER_CREDENTIAL: Table<String, String> = Table::new(32, "person_proof");
 /// User → the number of the last one-time code used.
@@ -122,13 +123,13 @@ pub const APPROVAL: Table<u64, Approval> = Table::new(37, "approval");
 /// Staff user → what they did without approval on their last day of such work.
 pub const DAILY_TOTALS: Table<String, DailyTotals> = Table::new(39, "daily_totals");
 /// Registrar → the progress of the operator's move of everything that it has.
-pub const BULK_MOVE: Table<u64, BulkMove> = Table::new(38, "bulk_move");
+pub const BULK_MOVE: Table<RegistrarId, BulkMove> = Table::new(38, "bulk_move");
 /// Published zones.
 pub const ZONE: Table<DomainName, PublishedZone> = Table::new(40, "zone");
 /// (zone, labels from the right) → the published records of a name, in the canonical order of the DNS.
-pub const ZONE_NODE: Table<(u64, String), ZoneNode> = Table::new(41, "zone_node");
+pub const ZONE_NODE: Table<(TldId, String), ZoneNode> = Table::new(41, "zone_node");
 /// (zone, number) → the changes from one serial to the next.
-pub const ZONE_DIFFERENCE: Table<(u64, u64), ZoneDiff> = Table::new(42, "zone_difference");
+pub const ZONE_DIFFERENCE: Table<(TldId, u64), ZoneDiff> = Table::new(42, "zone_difference");
 /// Providers that receive the zones, by name.
 pub const PROVIDER: Table<String, DnsProvider> = Table::new(43, "provider");
 /// (registrar, day since 1970) → counts for charts.
@@ -139,40 +140,41 @@ pub const USAGE_CURSOR: Table<u8, UsageCursor> = Table::new(58, "usage_place");
 /// (kind of owner, its number, currency): accounts of registrars, and those on the other side of their entries.
 pub const ACCOUNT: Table<AccountKey, LedgerAccount> = Table::new(50, "account");
 /// (TLD, promotion, registrar or 0): how often a limited promotion was used.
-pub const PROMOTION_USE: Table<(u64, String, u64), u64> = Table::new(51, "promotion_use");
+pub const PROMOTION_USE: Table<(TldId, String, RegistrarId), u64> = Table::new(51, "promotion_use");
 /// (log index, step, event) of a charge: how much of it was refunded.
 pub const REFUNDED: Table<(u64, u16, u16), u64> = Table::new(52, "given_back");
 /// (registrar, TLD, month): how many new domains were kept, and how many were deleted in their add grace period.
-pub const ADD_GRACE: Table<(u64, u64, Month), AgpCounts> = Table::new(53, "add_grace");
+pub const ADD_GRACE: Table<(RegistrarId, TldId, Month), AgpCounts> = Table::new(53, "add_grace");
 /// (registrar, TLD, month, number): the refund for each deleted domain, until the month is over.
-pub const ADD_GRACE_DELETED: Table<(u64, u64, Month, u32), AgpRefund> = Table::new(54, "add_grace_deleted");
+pub const ADD_GRACE_DELETED: Table<(RegistrarId, TldId, Month, u32), AgpRefund> =
+    Table::new(54, "add_grace_deleted");
 /// SHA-256 of an allocation token → what it can be used for.
 pub const TOKEN: Table<[u8; 32], billing::AllocationToken> = Table::new(55, "token");
 /// (currency, the bank's reference) → the entry of a payment.
 pub const PAYMENT: Table<(Currency, String), EventKey> = Table::new(56, "payment");
 
 /// Disclosure requests, by number.
-pub const DISCLOSURE: Table<u64, DisclosureRequest> = Table::new(80, "request");
+pub const DISCLOSURE: Table<DisclosureId, DisclosureRequest> = Table::new(80, "request");
 /// Accounts of frequent requesters, by name. Rows stay for ever.
 pub const REQUESTER: Table<String, disclosure::RequesterAccount> = Table::new(81, "requester");
 /// (requester, request): what is under way.
-pub const DISCLOSURE_BY_REQUESTER: Index<(String, u64)> = Index::new(82, "request_of");
+pub const DISCLOSURE_BY_REQUESTER: Index<(String, DisclosureId)> = Index::new(82, "request_of");
 /// (instant in ms at which the decision is due, request): undecided requests.
-pub const DISCLOSURE_OPEN: Index<(i64, u64)> = Index::new(83, "request_open");
+pub const DISCLOSURE_OPEN: Index<(i64, DisclosureId)> = Index::new(83, "request_open");
 /// (contact, request): who got a registrant's data, or wants it.
-pub const DISCLOSURE_BY_REGISTRANT: Index<(u64, u64)> = Index::new(84, "request_holder");
+pub const DISCLOSURE_BY_REGISTRANT: Index<(ContactId, DisclosureId)> = Index::new(84, "request_holder");
 
 /// The seller; the only key is 0.
 pub const SELLER: Table<u8, billing::Seller> = Table::new(60, "seller");
 /// (1 for credit notes, year, number): invoices and credit notes as issued.
 pub const INVOICE: Table<(u8, u32, u64), billing::Invoice> = Table::new(61, "invoice");
 /// (registrar, currency, month) → the number of its invoice.
-pub const BILLED: Table<(u64, Currency, Month), billing::InvoiceNumber> = Table::new(62, "billed");
+pub const BILLED: Table<(RegistrarId, Currency, Month), billing::InvoiceNumber> = Table::new(62, "billed");
 
 /// 0 → the cluster's feature level, once it was raised ([`crate::engine::feature_level`]).
 pub const LEVEL: Table<u8, u64> = Table::new(88, "level");
 /// (contact, TLD) → what the registrant still has to prove there, and by when.
-pub const CASE: Table<(u64, DomainName), VerificationCase> = Table::new(70, "case");
+pub const CASE: Table<(ContactId, DomainName), VerificationCase> = Table::new(70, "case");
 /// The hash of an e-mail address → the mails that it got in the last day.
 pub const RECIPIENT_QUOTA: Table<ValueHash, RecipientQuota> = Table::new(71, "reach");
 /// TLD → how many domains were suspended today because their registrants were not verified.
@@ -180,7 +182,7 @@ pub const SUSPENSION_LIMIT: Table<DomainName, SuspensionLimit> = Table::new(72, 
 /// 0 → where the search for due work begins: no row of [`DUE`] is before it.
 pub const DUE_HEAD: Table<u8, QueueHead> = Table::new(63, "due_head");
 /// (TLD, promotion) → a promotion that is no longer in the TLD's policy. Its name stays taken.
-pub const PROMOTION_ENDED: Table<(u64, String), Promotion> = Table::new(64, "promotion_ended");
+pub const PROMOTION_ENDED: Table<(TldId, String), Promotion> = Table::new(64, "promotion_ended");
 /// (registrar, currency, year, number) → what no monthly invoice has deducted of an advance invoice yet.
 pub const ADVANCE: Table<AdvanceKey, AdvancePayment> = Table::new(65, "advance");
 /// How far the journal's mails have been sent; the only key is 0.
@@ -199,7 +201,7 @@ pub const DRAFT: Table<u64, PolicyDraft> = Table::new(94, "draft");
 pub const DRILL: Table<i64, Drill> = Table::new(95, "drill");
 
 /// Registrar → the progress of the revocation of its attestations.
-pub const REVOCATION: Table<u64, AttestationRevocation> = Table::new(73, "distrust");
+pub const REVOCATION: Table<RegistrarId, AttestationRevocation> = Table::new(73, "distrust");
 /// (TLD, year, what is counted) → a verification statistic.
 pub const VERIFY_COUNT: Table<CountKey, u64> = Table::new(74, "verify_count");
 

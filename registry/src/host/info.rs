@@ -2,7 +2,7 @@
 
 use super::{Host, by_name};
 use crate::{
-    domain,
+    HostId, ObjectId, domain,
     engine::{
         refusal::{CommandField, Refusal, RuleError},
         tables::DOMAIN_HOST,
@@ -34,7 +34,7 @@ pub fn info(db: &View, name: &str) -> Result<HostInfo, RuleError> {
 }
 
 /// Adds the derived values.
-pub(super) fn build(db: &impl Read, id: u64, host: Host, linked: bool) -> Result<HostInfo, RuleError> {
+pub(super) fn build(db: &impl Read, id: HostId, host: Host, linked: bool) -> Result<HostInfo, RuleError> {
     Ok(HostInfo {
         roid: roid::host(db, id, &host)?,
         statuses: host.statuses.words(false, linked).into_iter().map(str::to_owned).collect(),
@@ -47,7 +47,7 @@ pub(super) fn build(db: &impl Read, id: u64, host: Host, linked: bool) -> Result
 
 /// A host as it is at the view's state time. A subordinate host has the sponsor of its superordinate domain, and is
 /// removed together with it.
-pub fn find_effective(db: &View, name: &DomainName) -> Result<Option<(u64, Host)>, StorageError> {
+pub fn find_effective(db: &View, name: &DomainName) -> Result<Option<(HostId, Host)>, StorageError> {
     let Some((id, host)) = by_name(db, name)? else { return Ok(None) };
     let Some(superordinate) = &host.superordinate else { return Ok(Some((id, host))) };
     Ok(domain::find_effective(db, superordinate)?
@@ -58,8 +58,8 @@ pub fn find_effective(db: &View, name: &DomainName) -> Result<Option<(u64, Host)
 const LINKS_MAX: usize = 100;
 
 /// Whether a domain delegates to the host.
-pub fn is_linked(db: &View, id: u64) -> Result<bool, StorageError> {
-    let links = db.keys(&DOMAIN_HOST, (id, DomainName::lowest())..(id + 1, DomainName::lowest()));
+pub fn is_linked(db: &View, id: HostId) -> Result<bool, StorageError> {
+    let links = db.keys(&DOMAIN_HOST, id.name_keys());
     for link in links.take(LINKS_MAX) {
         if domain::find_effective(db, &link?.1)?.is_some() {
             return Ok(true);

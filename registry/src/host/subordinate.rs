@@ -2,7 +2,7 @@
 
 use super::{load_linked, write};
 use crate::{
-    domain,
+    HostId, ObjectId, domain,
     engine::{
         refusal::RuleError,
         rule::RuleContext,
@@ -18,8 +18,8 @@ use storage::{Read, StorageError};
 const UNLINK_MAX: usize = 100;
 
 /// The ids of a domain's subordinate hosts.
-fn subordinate_ids(ctx: &RuleContext<'_>, domain: &DomainName) -> Result<Vec<u64>, StorageError> {
-    let keys = ctx.keys(&HOST_SUPERORDINATE, (domain.clone(), 0)..=(domain.clone(), u64::MAX));
+fn subordinate_ids(ctx: &RuleContext<'_>, domain: &DomainName) -> Result<Vec<HostId>, StorageError> {
+    let keys = ctx.keys(&HOST_SUPERORDINATE, (domain.clone(), HostId::NONE)..=(domain.clone(), HostId::MAX));
     keys.map(|key| Ok(key?.1)).collect()
 }
 
@@ -28,7 +28,8 @@ pub(crate) fn first_subordinate(
     ctx: &RuleContext<'_>,
     domain: &DomainName,
 ) -> Result<Option<DomainName>, StorageError> {
-    let first = ctx.keys(&HOST_SUPERORDINATE, (domain.clone(), 0)..=(domain.clone(), u64::MAX)).next();
+    let first =
+        ctx.keys(&HOST_SUPERORDINATE, (domain.clone(), HostId::NONE)..=(domain.clone(), HostId::MAX)).next();
     first.transpose()?.map(|(_, id)| Ok(load_linked(ctx, id)?.name)).transpose()
 }
 
@@ -37,7 +38,7 @@ pub(crate) fn first_subordinate(
 pub(crate) fn unlink_subordinates(ctx: &mut RuleContext<'_>, domain: &DomainName) -> Result<bool, RuleError> {
     let mut left = UNLINK_MAX;
     for id in subordinate_ids(ctx, domain)? {
-        let users = ctx.keys(&DOMAIN_HOST, (id, DomainName::lowest())..(id + 1, DomainName::lowest()));
+        let users = ctx.keys(&DOMAIN_HOST, id.name_keys());
         let others = users.filter(|user| user.as_ref().map_or(true, |(_, name)| name != domain));
         let others: Vec<_> = others.take(left + 1).collect::<Result<_, _>>()?;
         for (_, user) in others {
@@ -49,7 +50,7 @@ pub(crate) fn unlink_subordinates(ctx: &mut RuleContext<'_>, domain: &DomainName
     Ok(true)
 }
 
-fn unlink(ctx: &mut RuleContext<'_>, id: u64, user: &DomainName) -> Result<(), RuleError> {
+fn unlink(ctx: &mut RuleContext<'_>, id: HostId, user: &DomainName) -> Result<(), RuleError> {
     let Some(old) = domain::find(ctx, user)? else { return Ok(()) };
     let mut new = old.clone();
     new.hosts.retain(|of| *of != id);

@@ -7,6 +7,7 @@ use super::{
     info, load_sponsored, notify_operation, write,
 };
 use crate::{
+    HostId,
     domain::{ensure_linked_only_by, is_used, linking_sponsors},
     engine::{
         outcome::Reply,
@@ -81,7 +82,7 @@ impl Rule for HostUpdate {
 /// Notifies the other registrars whose domains use the host, once each.
 fn notify_linking_sponsors(
     ctx: &mut RuleContext<'_>,
-    id: u64,
+    id: HostId,
     new: &Host,
     was: &str,
 ) -> Result<(), RuleError> {
@@ -119,7 +120,7 @@ impl HostUpdate {
 
 /// The new name must be one that a new host could have. An external host can't be renamed while other registrars'
 /// domains use it.
-fn rename(ctx: &RuleContext<'_>, id: u64, new: &mut Host, text: &str) -> Result<(), RuleError> {
+fn rename(ctx: &RuleContext<'_>, id: HostId, new: &mut Host, text: &str) -> Result<(), RuleError> {
     if new.superordinate.is_none() {
         ensure_linked_only_by(ctx, &DOMAIN_HOST, id, new.sponsor, new.name.as_str())?;
     }

@@ -4,7 +4,7 @@
 //! there. The others are adopted when the import ends.
 
 use crate::{
-    domain,
+    HostId, domain,
     engine::{refusal::RuleError, rule::RuleContext, tables::HOST},
     host,
     host::Host,
@@ -20,13 +20,13 @@ pub const ADOPTED_MAX: usize = 10_000;
 /// A host that is inside a TLD, but not linked to its superordinate domain.
 #[derive(Debug)]
 pub struct UnadoptedHost {
-    pub id: u64,
+    pub id: HostId,
     pub host: Host,
     pub domain: DomainName,
 }
 
 /// Those of these hosts that are not adopted yet.
-pub fn unadopted_hosts(db: &impl Read, ids: &[u64]) -> Result<Vec<UnadoptedHost>, StorageError> {
+pub fn unadopted_hosts(db: &impl Read, ids: &[HostId]) -> Result<Vec<UnadoptedHost>, StorageError> {
     let mut waiting = Vec::new();
     for id in ids {
         let Some(host) = db.get(&HOST, id)?.filter(|host| host.superordinate.is_none()) else { continue };

@@ -2,6 +2,7 @@
 
 use super::{Provenance, provenance::Resolver};
 use crate::{
+    ContactId,
     contact::{Contact, PreparedContact, are_supported, by_handle, is_handle, write},
     engine::{
         feature_level,
@@ -85,7 +86,7 @@ impl ImportedContact {
             authinfo,
             row: ctx.row,
         };
-        let id = ctx.next_id();
+        let id = ContactId(ctx.next_id());
         Ok(write(ctx, id, None, Some(&mut new))?)
     }
 }

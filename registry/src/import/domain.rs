@@ -7,7 +7,7 @@ use super::{
     reserved_name::priced_class,
 };
 use crate::{
-    contact,
+    ContactId, DomainId, RegistrarId, contact,
     contact::ContactRole,
     domain,
     domain::{DeletedBy, Domain, DomainStage, GracePeriod, NameServers, SecDns, write},
@@ -88,7 +88,7 @@ pub enum ImportedRgpStatus {
 }
 
 /// The registrant, and the other contacts with their roles.
-type Contacts = (Option<u64>, Vec<(ContactRole, u64)>);
+type Contacts = (Option<ContactId>, Vec<(ContactRole, ContactId)>);
 
 impl ImportedDomain {
     pub(super) fn import(
@@ -120,7 +120,7 @@ impl ImportedDomain {
         }
         let class = self.class(ctx, &tld, &name, resolved.sponsor)?;
         let mut new = Domain {
-            id: 0,
+            id: DomainId::NONE,
             sponsor: resolved.sponsor,
             creator: resolved.creator,
             created: resolved.created,
@@ -151,7 +151,7 @@ impl ImportedDomain {
         new.change_dnssec(&name, tld.policy.dnssec, &SecDns::default(), &secdns)?;
         new.ds.extend(old);
         resolved.reserve_roid(ctx);
-        new.id = ctx.next_id();
+        new.id = DomainId(ctx.next_id());
         Ok(write(ctx, &name, None, Some(&mut new))?)
     }
 
@@ -161,7 +161,7 @@ impl ImportedDomain {
         ctx: &RuleContext<'_>,
         tld: &Tld,
         name: &DomainName,
-        sponsor: u64,
+        sponsor: RegistrarId,
     ) -> Result<Option<Box<str>>, RuleError> {
         let class = match &self.class {
             Some(class) => priced_class(tld, class)?,
@@ -182,13 +182,15 @@ impl ImportedDomain {
         ctx: &RuleContext<'_>,
         resolver: &Resolver<'_>,
         tld: &Tld,
-        sponsor: u64,
+        sponsor: RegistrarId,
     ) -> Result<Contacts, RuleError> {
         let find = |about: CommandField, handle: &String| {
             let missing = || Refusal::NotFound { about, object: handle.clone() };
             // its id is enough
             let found = ctx.get(&CONTACT_HANDLE, &contact::fold_handle(handle))?;
-            Ok::<_, RuleError>(found.or(resolver.is_dry_run.then_some(ASSUMED_ID)).ok_or_else(missing)?)
+            Ok::<_, RuleError>(
+                found.or(resolver.is_dry_run.then_some(ContactId(ASSUMED_ID))).ok_or_else(missing)?,
+            )
         };
         if tld.policy.required_contacts(ctx, sponsor)?.is_none() {
             return match (&self.registrant, self.contacts.first()) {
@@ -204,7 +206,7 @@ impl ImportedDomain {
         let mut contacts = Vec::new();
         for (role, handle) in &self.contacts {
             let item = (*role, find(CommandField::Contact, handle)?);
-            if contacts.contains(&item) && item.1 != ASSUMED_ID {
+            if contacts.contains(&item) && item.1 != ContactId(ASSUMED_ID) {
                 return Err(Refusal::ContactRepeated { role: *role, handle: handle.clone() }.into());
             }
             contacts.push(item);

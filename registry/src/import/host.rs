@@ -2,7 +2,7 @@
 
 use super::{DomainOrigin, Provenance, provenance::Resolver};
 use crate::{
-    domain,
+    HostId, domain,
     engine::{
         feature_level,
         refusal::{CommandField, Refusal, RuleError},
@@ -86,7 +86,7 @@ impl ImportedHost {
             roid: resolved.roid,
             row: ctx.row,
         };
-        let id = old.as_ref().map_or_else(|| ctx.next_id(), |(id, _)| *id);
+        let id = old.as_ref().map_or_else(|| HostId(ctx.next_id()), |(id, _)| *id);
         Ok(write(ctx, id, old.as_ref().map(|(_, old)| old), Some(&mut new))?)
     }
 }

@@ -32,6 +32,7 @@ pub use registrar::ImportedRegistrar;
 pub use reserved_name::ImportedLabel;
 
 use crate::{
+    HostId,
     engine::{
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
@@ -63,7 +64,7 @@ pub struct Import {
     pub counts: ImportCounts,
     /// The hosts that were below one of its TLDs before that TLD was created.
     #[serde(with = "storage::Since::<3>")]
-    pub adopted: Vec<u64>,
+    pub adopted: Vec<HostId>,
 }
 
 impl Record for Import {}
@@ -156,7 +157,7 @@ impl Rule for ImportEnd {
 }
 
 /// Returns [`Import::adopted`].
-fn close(ctx: &mut RuleContext<'_>, number: u64) -> Result<Vec<u64>, RuleError> {
+fn close(ctx: &mut RuleContext<'_>, number: u64) -> Result<Vec<HostId>, RuleError> {
     let old = load_open(ctx, number)?;
     for name in &old.tlds {
         if let Some(tld) = ctx.get(&TLD, name)?.filter(|tld| tld.import == Some(number)) {

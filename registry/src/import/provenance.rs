@@ -2,6 +2,7 @@
 
 use super::{Import, batch::invalid};
 use crate::{
+    RegistrarId,
     domain::Domain,
     engine::{
         refusal::{CommandField, Refusal, RuleError},
@@ -65,10 +66,10 @@ pub struct ImportedTransfer {
 /// [`Provenance`] with registrar ids instead of clIDs.
 pub(super) struct ResolvedProvenance {
     pub roid: Option<Box<str>>,
-    pub sponsor: u64,
-    pub creator: u64,
+    pub sponsor: RegistrarId,
+    pub creator: RegistrarId,
     pub created: Timestamp,
-    pub updater: Option<u64>,
+    pub updater: Option<RegistrarId>,
     pub updated: Option<Timestamp>,
     pub transferred: Option<Timestamp>,
     pub transfer: Option<Transfer>,
@@ -78,7 +79,7 @@ pub(super) struct ResolvedProvenance {
 /// Caches what many objects of a batch refer to.
 pub(super) struct Resolver<'i> {
     import: &'i Import,
-    registrars: BTreeMap<String, u64>,
+    registrars: BTreeMap<String, RegistrarId>,
     /// Whether missing objects are assumed to be imported earlier. Only for dry runs, whose writes are dropped.
     pub is_dry_run: bool,
 }
@@ -106,7 +107,7 @@ impl Resolver<'_> {
 
     /// Whether this import created the domain. Nobody else can create one in its TLDs.
     pub fn created(&self, domain: &Domain) -> bool {
-        domain.id >= self.import.first_id
+        domain.id.0 >= self.import.first_id
     }
 
     /// # Errors
@@ -124,14 +125,14 @@ impl Resolver<'_> {
         Err(invalid("domain", format!("{name} is another registration here than in the files")))
     }
 
-    pub fn registrar(&mut self, db: &impl Read, handle: &str) -> Result<u64, RuleError> {
+    pub fn registrar(&mut self, db: &impl Read, handle: &str) -> Result<RegistrarId, RuleError> {
         if let Some(id) = self.registrars.get(handle) {
             return Ok(*id);
         }
         let missing =
             || Refusal::NotFound { about: CommandField::Object, object: format!("registrar {handle}") };
         let found = registrar::by_handle(db, handle)?.map(|(id, _)| id);
-        let id = found.or(self.is_dry_run.then_some(ASSUMED_ID)).ok_or_else(missing)?;
+        let id = found.or(self.is_dry_run.then_some(RegistrarId(ASSUMED_ID))).ok_or_else(missing)?;
         self.registrars.insert(handle.to_owned(), id);
         Ok(id)
     }
@@ -179,7 +180,7 @@ impl Resolver<'_> {
         &mut self,
         db: &impl Read,
         provenance: &ImportedTransfer,
-        sponsor: u64,
+        sponsor: RegistrarId,
     ) -> Result<Transfer, RuleError> {
         let gaining = self.registrar(db, &provenance.gaining)?;
         let acting = self.registrar(db, &provenance.acting)?;

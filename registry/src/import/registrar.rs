@@ -2,6 +2,7 @@
 
 use super::batch::invalid;
 use crate::{
+    RegistrarId,
     contact::is_handle,
     crypto::seal::Sealed,
     engine::{
@@ -59,7 +60,7 @@ impl ImportedRegistrar {
             status_tolerance: false,
             row: ctx.row,
         };
-        let id = ctx.next_id();
+        let id = RegistrarId(ctx.next_id());
         Ok(write(ctx, id, None, &mut new)?)
     }
 }

@@ -10,6 +10,7 @@ pub use quota::RecipientQuota;
 pub(crate) use quota::{next_task, run_task, send_or_queue};
 
 use crate::{
+    ContactId, DisclosureId, RegistrarId,
     contact::{Contact, ValueHash},
     crypto::seal::Sealed,
     engine::{event::Event, rule::RuleContext},
@@ -40,9 +41,9 @@ pub enum MailRecipient {
     /// data with this address, for [`crate::contact::open`].
     Former { handle: String, data: Sealed },
     /// Whoever asked for the disclosure of data, by the number of the request.
-    Requester { request: u64 },
+    Requester { request: DisclosureId },
     /// The address in a registrar's profile.
-    Registrar { id: u64 },
+    Registrar { id: RegistrarId },
 }
 
 impl MailRecipient {
@@ -70,13 +71,13 @@ impl MailRecipient {
 pub struct MailNotice {
     pub to: MailRecipient,
     /// The contact that it is about, by its number; 0 for notices to requesters and registrars.
-    pub contact: u64,
+    pub contact: ContactId,
     pub kind: MailNoticeKind,
     /// One of the domains concerned, and how many there are. Large numbers are not counted to the end.
     pub name: Option<DomainName>,
     pub names: u32,
     /// The registrar of that domain.
-    pub registrar: Option<u64>,
+    pub registrar: Option<RegistrarId>,
     /// Until when the reader has to do something, or can.
     pub until: Option<Timestamp>,
 }
@@ -95,13 +96,13 @@ pub enum MailNoticeKind {
     /// To the old address: it is to be replaced, which can be stopped before `until`. `None`: it was replaced.
     OldAddress,
     /// Somebody asks for the registrant's data; it can object before `until`.
-    Objection { request: u64 },
+    Objection { request: DisclosureId },
     /// Somebody was given the registrant's data.
-    Disclosed { request: u64 },
+    Disclosed { request: DisclosureId },
     /// To a requester: please confirm the request before `until`.
-    Confirm { request: u64 },
+    Confirm { request: DisclosureId },
     /// To a requester: the request is answered.
-    Decision { request: u64 },
+    Decision { request: DisclosureId },
     /// To a registrar: domains of its customers are out of the zone, or leave it soon because data is false.
     Unverified,
     /// To a registrar: another one requests the transfer of one of its domains.
@@ -153,7 +154,7 @@ pub fn to_requester(ctx: &mut RuleContext<'_>, notice: MailNotice) {
 /// Points a registrar to a message that it must not miss, if its profile has an address. It may have no poll client.
 pub(crate) fn to_registrar(
     ctx: &mut RuleContext<'_>,
-    id: u64,
+    id: RegistrarId,
     kind: MailNoticeKind,
 ) -> Result<(), StorageError> {
     if registrar::by_id(ctx, id)?.is_none_or(|found| found.profile.email.is_none()) {
@@ -161,7 +162,7 @@ pub(crate) fn to_registrar(
     }
     let notice = MailNotice {
         to: MailRecipient::Registrar { id },
-        contact: 0,
+        contact: ContactId::NONE,
         kind,
         name: None,
         names: 0,

@@ -1,6 +1,7 @@
 //! The message queue of a registrar (RFC 5730 section 2.9.2.3). Messages are read and acknowledged in order.
 
 use crate::{
+    RegistrarId,
     engine::{
         actor::Actor,
         event::{Event, EventKey},
@@ -103,26 +104,33 @@ pub struct PollQueue {
 impl Record for PollQueue {}
 
 /// The oldest message of a registrar, and how many wait.
-pub fn first(db: &impl Read, registrar: u64) -> Result<Option<(u64, QueuedMessage, u64)>, StorageError> {
+pub fn first(
+    db: &impl Read,
+    registrar: RegistrarId,
+) -> Result<Option<(u64, QueuedMessage, u64)>, StorageError> {
     let Some(queue) = db.get(&POLL_QUEUE, &registrar)? else { return Ok(None) };
     let found = db.range(&POLL, (registrar, queue.head)..=(registrar, u64::MAX)).next().transpose()?;
     found.map(|((_, id), key)| Ok((id, message(db, key)?, queue.len))).transpose()
 }
 
 /// The oldest messages of a registrar, with their numbers.
-pub fn oldest(db: &impl Read, registrar: u64, max: usize) -> Result<Vec<(u64, QueuedMessage)>, StorageError> {
+pub fn oldest(
+    db: &impl Read,
+    registrar: RegistrarId,
+    max: usize,
+) -> Result<Vec<(u64, QueuedMessage)>, StorageError> {
     let head = db.get(&POLL_QUEUE, &registrar)?.map_or(0, |queue| queue.head);
     let rows = db.range(&POLL, (registrar, head)..=(registrar, u64::MAX)).take(max);
     rows.map(|row| row.and_then(|((_, id), key)| Ok((id, message(db, key)?)))).collect()
 }
 
 /// How many messages wait for a registrar.
-pub fn len(db: &impl Read, registrar: u64) -> Result<u64, StorageError> {
+pub fn len(db: &impl Read, registrar: RegistrarId) -> Result<u64, StorageError> {
     Ok(db.get(&POLL_QUEUE, &registrar)?.map_or(0, |queue| queue.len))
 }
 
 /// Puts a message into a registrar's queue.
-pub fn enqueue(tx: &mut Tx, registrar: u64, message: &EventKey) -> Result<(), StorageError> {
+pub fn enqueue(tx: &mut Tx, registrar: RegistrarId, message: &EventKey) -> Result<(), StorageError> {
     let id = tx.next_id();
     tx.insert(&POLL, &(registrar, id), message)?;
     match tx.get(&POLL_QUEUE, &registrar)? {

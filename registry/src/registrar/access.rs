@@ -4,7 +4,7 @@
 //! The password is in `crate::crypto::password`. `epp` ends the sessions.
 
 use super::{Registrar, create::invalid};
-use crate::{engine::refusal::Refusal, types::time::Timestamp};
+use crate::{RegistrarId, engine::refusal::Refusal, types::time::Timestamp};
 use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
@@ -105,7 +105,7 @@ impl AccessRules {
 }
 
 /// The access rules of a registrar; `None`: there is no such registrar, so nobody may log in.
-pub fn access(db: &impl Read, registrar: u64) -> Result<Option<AccessRules>, StorageError> {
+pub fn access(db: &impl Read, registrar: RegistrarId) -> Result<Option<AccessRules>, StorageError> {
     Ok(super::by_id(db, registrar)?.map(|registrar| AccessRules::new(&registrar)))
 }
 

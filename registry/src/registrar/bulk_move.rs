@@ -7,7 +7,7 @@
 
 use super::{acting_for, by_handle, handle_of, load_as_operator};
 use crate::{
-    contact, domain,
+    ContactId, HostId, ObjectId, RegistrarId, contact, domain,
     engine::{
         outcome::Reply,
         refusal::{Refusal, RuleError},
@@ -39,13 +39,13 @@ pub struct RegistrarMoveAll {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BulkMove {
     /// The registrar that gets the objects.
-    pub to: u64,
+    pub to: RegistrarId,
     pub domains: u64,
     pub contacts: u64,
     pub hosts: u64,
     /// The last contact and the last host examined.
-    last_contact: u64,
-    last_host: u64,
+    last_contact: ContactId,
+    last_host: HostId,
 }
 
 impl Record for BulkMove {}
@@ -107,7 +107,7 @@ impl Rule for RegistrarMoveAll {
 
 impl BulkMove {
     /// Moves another batch. `false`: nothing is left.
-    fn move_batch(&mut self, ctx: &mut RuleContext<'_>, from: u64) -> Result<bool, RuleError> {
+    fn move_batch(&mut self, ctx: &mut RuleContext<'_>, from: RegistrarId) -> Result<bool, RuleError> {
         let to = self.to;
         let domains = domain::move_batch(ctx, from, self.to, DOMAINS_MAX)?;
         self.domains += domains as u64;
@@ -135,7 +135,7 @@ impl BulkMove {
     }
 
     /// Sends one message to each of the two registrars, however many objects there were.
-    fn notify(&self, ctx: &mut RuleContext<'_>, from: u64) -> Result<(), RuleError> {
+    fn notify(&self, ctx: &mut RuleContext<'_>, from: RegistrarId) -> Result<(), RuleError> {
         let BulkMove { to, domains, contacts, hosts, .. } = *self;
         if domains + contacts + hosts > 0 {
             let (giving, taking) = (handle_of(ctx, from)?, handle_of(ctx, to)?);
@@ -148,10 +148,10 @@ impl BulkMove {
 }
 
 /// The next rows of a table after an id.
-fn rows_after<T: Record>(
+fn rows_after<I: ObjectId, T: Record>(
     ctx: &RuleContext<'_>,
-    table: &Table<u64, T>,
-    last: u64,
-) -> Result<Vec<(u64, T)>, StorageError> {
+    table: &Table<I, T>,
+    last: I,
+) -> Result<Vec<(I, T)>, StorageError> {
     ctx.range(table, (Bound::Excluded(last), Bound::Unbounded)).take(SCANNED_MAX).collect()
 }

@@ -2,7 +2,7 @@
 
 use super::{fold_handle, fold_name, load_as_operator};
 use crate::{
-    Refusal, Reply, RuleError, auth,
+    Refusal, RegistrarId, Reply, RuleError, auth,
     billing::{AccountOwner, Currency},
     engine::{
         rule::{Rule, RuleContext},
@@ -63,14 +63,14 @@ impl Rule for RegistrarDelete {
         ctx.reindex(&REGISTRAR_NAME, [(fold_name(&old.profile.name), id)], [])?;
         // its id stays suspended for ever, so a command that was already on its way is refused
         ctx.reindex(&REGISTRAR_SUSPENDED, old.suspended.as_ref().map(|_| id), [id])?;
-        ctx.remember_name(id, &old.handle)?;
+        ctx.remember_name(id.0, &old.handle)?;
         Ok(Reply::Ok)
     }
 }
 
 /// Something that still names the registrar. The last checks read all objects of the repository, which is acceptable for
 /// so rare a command.
-fn first_use(db: &impl Read, id: u64, handle: &str) -> Result<Option<String>, StorageError> {
+fn first_use(db: &impl Read, id: RegistrarId, handle: &str) -> Result<Option<String>, StorageError> {
     if let Some(user) = auth::users_of_tenant(db, Some(id))?.first() {
         return Ok(Some(format!("it has the user {}", user.name)));
     }

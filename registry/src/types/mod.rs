@@ -3,6 +3,7 @@
 pub mod authinfo;
 pub mod country;
 pub mod dnssec;
+pub mod id;
 pub mod name;
 pub mod roid;
 pub mod status;

@@ -2,6 +2,7 @@
 //! another registry have a stored one.
 
 use crate::{
+    ContactId, HostId,
     contact::Contact,
     domain::Domain,
     engine::refusal::RuleError,
@@ -16,22 +17,22 @@ pub fn domain(domain: &Domain, tld: &Tld) -> String {
 }
 
 /// `H12-NAMINGO`: the suffix is the repository's.
-pub fn host(db: &impl Read, id: u64, host: &Host) -> Result<String, RuleError> {
+pub fn host(db: &impl Read, id: HostId, host: &Host) -> Result<String, RuleError> {
     Ok(of_host(id, host, &repository::load(db)?.roid_suffix))
 }
 
 /// `C12-NAMINGO`: the suffix is the repository's.
-pub fn contact(db: &impl Read, id: u64, contact: &Contact) -> Result<String, RuleError> {
+pub fn contact(db: &impl Read, id: ContactId, contact: &Contact) -> Result<String, RuleError> {
     Ok(of_contact(id, contact, &repository::load(db)?.roid_suffix))
 }
 
 /// A host's ROID, with the repository's suffix.
-pub(crate) fn of_host(id: u64, host: &Host, suffix: &str) -> String {
+pub(crate) fn of_host(id: HostId, host: &Host, suffix: &str) -> String {
     imported(host.roid.as_deref()).unwrap_or_else(|| format!("H{id}-{suffix}"))
 }
 
 /// A contact's ROID, with the repository's suffix.
-pub(crate) fn of_contact(id: u64, contact: &Contact, suffix: &str) -> String {
+pub(crate) fn of_contact(id: ContactId, contact: &Contact, suffix: &str) -> String {
     imported(contact.roid.as_deref()).unwrap_or_else(|| format!("C{id}-{suffix}"))
 }
 

@@ -2,6 +2,7 @@
 //! ends, and who may end it.
 
 use crate::{
+    RegistrarId,
     audit::history::ObjectKind,
     engine::{actor::Actor, refusal::Refusal, rule::RuleContext},
     poll::message::{PollMessage, TransferEndCause},
@@ -17,8 +18,8 @@ use storage::{Read, StorageError};
 /// The most recent transfer of an object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Transfer {
-    pub gaining: u64,
-    pub losing: u64,
+    pub gaining: RegistrarId,
+    pub losing: RegistrarId,
     pub requested: Timestamp,
     /// While it is pending: the deadline for an answer. Afterwards: when it ended.
     pub action: Timestamp,
@@ -148,12 +149,12 @@ impl Transfer {
 const CHANGES_SEARCHED: usize = 100;
 
 impl Transfer {
-    fn has_party(&self, registrar: u64) -> bool {
+    fn has_party(&self, registrar: RegistrarId) -> bool {
         self.gaining == registrar || self.losing == registrar
     }
 
     /// Whether `by` may query this transfer, the latest of an object, without its authInfo.
-    pub(crate) fn is_open_to(&self, by: &Actor, sponsor: u64) -> bool {
+    pub(crate) fn is_open_to(&self, by: &Actor, sponsor: RegistrarId) -> bool {
         by.registrar().is_none_or(|id| id == sponsor || self.has_party(id))
     }
 
@@ -201,7 +202,7 @@ pub(crate) fn end_cause(by: &Actor) -> TransferEndCause {
 ///
 /// # Errors
 /// The author is no registrar, or already sponsors the object.
-pub(crate) fn gaining(by: &Actor, sponsor: u64, object: &str) -> Result<u64, Refusal> {
+pub(crate) fn gaining(by: &Actor, sponsor: RegistrarId, object: &str) -> Result<RegistrarId, Refusal> {
     let gaining = by.registrar().ok_or_else(|| Refusal::NotParty { name: object.into() })?;
     if gaining == sponsor { Err(Refusal::AlreadySponsor { name: object.into() }) } else { Ok(gaining) }
 }

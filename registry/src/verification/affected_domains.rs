@@ -5,7 +5,7 @@ use super::{
     case::{CaseKey, find},
 };
 use crate::{
-    contact,
+    ContactId, ObjectId, RegistrarId, contact,
     contact::fold_handle,
     domain,
     domain::{Domain, DomainStage},
@@ -32,12 +32,12 @@ pub(super) struct AffectedDomains {
     pub inside: u32,
     pub first: Option<DomainName>,
     /// For each sponsor the first of its own names, and how many it has.
-    pub sponsors: BTreeMap<u64, (DomainName, u32)>,
+    pub sponsors: BTreeMap<RegistrarId, (DomainName, u32)>,
 }
 
 impl AffectedDomains {
     /// Adds a name.
-    pub fn add(&mut self, name: &DomainName, sponsor: u64, is_inside: bool) {
+    pub fn add(&mut self, name: &DomainName, sponsor: RegistrarId, is_inside: bool) {
         self.count += 1;
         self.inside += u32::from(is_inside);
         self.first.get_or_insert_with(|| name.clone());
@@ -48,13 +48,14 @@ impl AffectedDomains {
 /// The domains of a registrant in a TLD after the name `after`, except deleted ones.
 fn domains_of<'d>(
     db: &'d impl Read,
-    contact: u64,
+    contact: ContactId,
     tld_name: &'d DomainName,
     after: Option<DomainName>,
 ) -> impl Iterator<Item = Result<(DomainName, Domain), StorageError>> + 'd {
     let from = after
         .map_or(Bound::Included((contact, DomainName::lowest())), |name| Bound::Excluded((contact, name)));
-    let links = db.keys(&DOMAIN_CONTACT, (from, Bound::Excluded((contact + 1, DomainName::lowest()))));
+    let links =
+        db.keys(&DOMAIN_CONTACT, (from, Bound::Excluded((contact.successor(), DomainName::lowest()))));
     let names = links.take(SCANNED_MAX).map(|link| link.map(|(_, name)| name));
     let here = names.filter(|name| name.as_ref().map_or(true, |name| name.is_child_of(tld_name)));
     let domains = here.filter_map(|name| match name {
@@ -70,7 +71,7 @@ fn domains_of<'d>(
 /// The domains that a case affects, or all of a registrant in a TLD.
 pub(super) fn affected(
     db: &impl Read,
-    contact: u64,
+    contact: ContactId,
     tld_name: &DomainName,
     case: Option<&VerificationCase>,
 ) -> Result<AffectedDomains, StorageError> {
@@ -116,7 +117,7 @@ pub(super) fn next_batch(
         let from = from.map_or(Bound::Included((key.contact, DomainName::lowest())), |name| {
             Bound::Excluded((key.contact, name))
         });
-        ctx.keys(&DOMAIN_CONTACT, (from, Bound::Excluded((key.contact + 1, DomainName::lowest()))))
+        ctx.keys(&DOMAIN_CONTACT, (from, Bound::Excluded((key.contact.successor(), DomainName::lowest()))))
     };
     let mut found = Vec::new();
     let mut last = None;
@@ -141,7 +142,7 @@ pub(super) fn next_batch(
 /// The TLDs that verify their registrants and in which the contact holds a domain.
 pub(super) fn verifying_tlds(
     ctx: &RuleContext<'_>,
-    contact: u64,
+    contact: ContactId,
 ) -> Result<Vec<(DomainName, Arc<Tld>)>, RuleError> {
     let tlds = ctx.cached(TLD.meta(), TldCache::load)?;
     let mut found = Vec::new();

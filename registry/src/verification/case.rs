@@ -3,7 +3,7 @@
 
 use super::Claims;
 use crate::{
-    contact,
+    ContactId, ObjectId, contact,
     contact::{Contact, fold_handle},
     domain::Domain,
     engine::{
@@ -125,7 +125,7 @@ pub enum VerificationStatus {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CaseEvent {
     /// The id of the contact.
-    pub contact: u64,
+    pub contact: ContactId,
     pub tld: DomainName,
     pub number: u64,
     pub revision: u32,
@@ -159,13 +159,13 @@ pub enum CaseTransition {
 /// The registrant and the TLD of a case.
 #[derive(Clone, Debug)]
 pub(crate) struct CaseKey {
-    pub contact: u64,
+    pub contact: ContactId,
     pub handle: String,
     pub tld: DomainName,
 }
 
 impl CaseKey {
-    pub fn new(id: u64, contact: &Contact, tld_name: &DomainName) -> CaseKey {
+    pub fn new(id: ContactId, contact: &Contact, tld_name: &DomainName) -> CaseKey {
         CaseKey { contact: id, handle: contact.handle.clone(), tld: tld_name.clone() }
     }
 
@@ -173,7 +173,7 @@ impl CaseKey {
         TaskTarget::Case(fold_handle(&self.handle), self.tld.clone())
     }
 
-    fn row_key(&self) -> (u64, DomainName) {
+    fn row_key(&self) -> (ContactId, DomainName) {
         (self.contact, self.tld.clone())
     }
 }
@@ -314,13 +314,20 @@ pub(crate) fn next(
 }
 
 /// The cases of a registrant, with their TLDs.
-pub fn cases_of(db: &impl Read, contact: u64) -> Result<Vec<(DomainName, VerificationCase)>, StorageError> {
-    let all = db.range(&CASE, (contact, DomainName::lowest())..(contact + 1, DomainName::lowest()));
+pub fn cases_of(
+    db: &impl Read,
+    contact: ContactId,
+) -> Result<Vec<(DomainName, VerificationCase)>, StorageError> {
+    let all = db.range(&CASE, contact.name_keys());
     all.map(|row| row.map(|((_, tld_name), case)| (tld_name, case))).collect()
 }
 
 /// Removes the cases of a contact that is deleted. It has no names any more.
-pub(crate) fn remove_all(ctx: &mut RuleContext<'_>, id: u64, contact: &Contact) -> Result<(), StorageError> {
+pub(crate) fn remove_all(
+    ctx: &mut RuleContext<'_>,
+    id: ContactId,
+    contact: &Contact,
+) -> Result<(), StorageError> {
     for (tld_name, case) in cases_of(ctx, id)? {
         let key = CaseKey::new(id, contact, &tld_name);
         write(ctx, &key, Some(&case), None)?;

@@ -2,7 +2,7 @@
 
 use super::{VerificationCase, affected_domains::affected};
 use crate::{
-    contact,
+    RegistrarId, contact,
     domain::is_linked_by,
     engine::tables::{CASE, DOMAIN_CONTACT},
     types::name::DomainName,
@@ -33,7 +33,7 @@ impl CaseItem {
 /// contacts and names.
 pub fn list(
     db: &View,
-    registrar: Option<u64>,
+    registrar: Option<RegistrarId>,
     tld_name: Option<&DomainName>,
     max: usize,
 ) -> Result<Vec<CaseItem>, StorageError> {

@@ -1,7 +1,7 @@
 //! Evidence says how a claim was verified. The contact keeps the claim as verified as long as its value stays the same.
 
 use super::{Claim, Claims, RegistrantKind};
-use crate::{crypto::seal::Sealed, types::time::Timestamp};
+use crate::{RegistrarId, crypto::seal::Sealed, types::time::Timestamp};
 use serde::{Deserialize, Serialize};
 
 /// How somebody verified claims. The order is replicated: append only.
@@ -106,7 +106,7 @@ impl Evidence {
 /// Who verified a claim. The order is replicated: append only.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Verifier {
-    Registrar(u64),
+    Registrar(RegistrarId),
     /// The registry, by its own links or by its staff.
     Registry,
     /// The registry's verification provider.

@@ -7,7 +7,7 @@ use super::{
     state::{email_registrant, notify},
 };
 use crate::{
-    contact,
+    ContactId, contact,
     contact::Contact,
     domain,
     engine::{
@@ -43,7 +43,7 @@ pub struct SuspensionLimit {
     /// How many names left the zone on that day.
     suspended: u32,
     /// Set while the cases of a TLD that no longer verifies are ended: since when, and the last contact examined.
-    ending: Option<(Timestamp, u64)>,
+    ending: Option<(Timestamp, ContactId)>,
 }
 
 impl Record for SuspensionLimit {}
@@ -274,7 +274,7 @@ pub(super) fn end(
 /// A TLD no longer verifies: its cases end from now on, and its domains are back in the zone at once.
 pub(crate) fn end_all(ctx: &mut RuleContext<'_>, tld_name: &DomainName) -> Result<(), RuleError> {
     let old = ctx.get(&SUSPENSION_LIMIT, tld_name)?;
-    let new = SuspensionLimit { ending: Some((ctx.at, 0)), ..old.clone().unwrap_or_default() };
+    let new = SuspensionLimit { ending: Some((ctx.at, ContactId::NONE)), ..old.clone().unwrap_or_default() };
     Ok(write_limit(ctx, tld_name, old.as_ref(), &new)?)
 }
 

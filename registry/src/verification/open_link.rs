@@ -4,7 +4,7 @@ use super::{
     Claim, LinkPurpose, LinkResponse, RegistrantResponse, RegistrantState, SignedLink, is_suspended, state,
 };
 use crate::{
-    contact,
+    ContactId, contact,
     contact::{Contact, ValueHash},
     crypto::seal::{Keys, SealError},
     domain,
@@ -26,7 +26,7 @@ use storage::{Read, StorageError, View};
 pub struct OpenedLink {
     pub link: SignedLink,
     /// The contact's id.
-    pub number: u64,
+    pub number: ContactId,
     pub contact: Contact,
     pub state: RegistrantState,
     /// Whether the link was sent to an address that waits for its confirmation.
@@ -89,7 +89,7 @@ pub fn address_link(
             MailRecipient::PendingAddress { serial } => serial,
             _ => contact::load_linked(db, letter.contact)?.verification.serials.link,
         };
-        all.insert(letter.contact, format!("_{serial:x}"));
+        all.insert(letter.contact.0, format!("_{serial:x}"));
     }
     let (numbers, serials): (Vec<u64>, String) = all.into_iter().unzip();
     Ok(join_with(keys, LinkPurpose::Address, &numbers, &serials, address))
@@ -134,8 +134,8 @@ impl JoinedLink {
     }
 
     /// The serial that the link has for a contact. Without any it is for the contact's first address.
-    fn serial(&self, number: u64) -> Option<u32> {
-        let index = self.numbers.iter().position(|own| *own == number)?;
+    fn serial(&self, number: ContactId) -> Option<u32> {
+        let index = self.numbers.iter().position(|own| *own == number.0)?;
         u32::from_str_radix(self.others.split('_').nth(index + 1).unwrap_or("0"), 16).ok()
     }
 
@@ -154,7 +154,7 @@ pub fn open_joined_link(db: &View, keys: &Keys, text: &str) -> Result<Vec<Opened
     let joined = JoinedLink::parse(text).filter(is_registrants).ok_or_else(dead)?;
     let mut opened = Vec::new();
     for number in &joined.numbers {
-        match open_one(db, keys, &joined, *number) {
+        match open_one(db, keys, &joined, ContactId(*number)) {
             Ok(one) => opened.push(one),
             Err(RuleError::Refused(_)) => {}
             Err(other) => return Err(other),
@@ -170,14 +170,14 @@ pub fn open_joined_link(db: &View, keys: &Keys, text: &str) -> Result<Vec<Opened
 pub fn open_link(db: &View, keys: &Keys, text: &str) -> Result<OpenedLink, RuleError> {
     let joined = JoinedLink::parse(text).filter(|joined| is_registrants(joined) && joined.numbers.len() == 1);
     let joined = joined.ok_or(Refusal::LinkInvalid)?;
-    open_one(db, keys, &joined, joined.link.number)
+    open_one(db, keys, &joined, ContactId(joined.link.number))
 }
 
 fn is_registrants(joined: &JoinedLink) -> bool {
     matches!(joined.link.purpose, LinkPurpose::Address | LinkPurpose::Stop)
 }
 
-fn open_one(db: &View, keys: &Keys, joined: &JoinedLink, number: u64) -> Result<OpenedLink, RuleError> {
+fn open_one(db: &View, keys: &Keys, joined: &JoinedLink, number: ContactId) -> Result<OpenedLink, RuleError> {
     let link = joined.link;
     let dead = || RuleError::from(Refusal::LinkInvalid);
     let contact = db.get(&CONTACT, &number)?.ok_or_else(dead)?;

@@ -9,7 +9,7 @@ use super::{
     triggers::{RecheckReason, recheck_all},
 };
 use crate::{
-    contact,
+    ContactId, contact,
     contact::{Contact, PendingEmailChange, ValueHash},
     engine::{
         outcome::Reply,
@@ -81,7 +81,11 @@ pub(crate) fn attest(
 ///
 /// # Errors
 /// [`Stop::Due`]; a storage fault.
-pub(crate) fn close_verified(ctx: &mut RuleContext<'_>, id: u64, contact: &Contact) -> Result<(), RuleError> {
+pub(crate) fn close_verified(
+    ctx: &mut RuleContext<'_>,
+    id: ContactId,
+    contact: &Contact,
+) -> Result<(), RuleError> {
     let verified = contact.verification.verified();
     for (tld_name, _) in cases_of(ctx, id)? {
         let key = CaseKey::new(id, contact, &tld_name);
@@ -104,7 +108,7 @@ pub(crate) fn close_verified(ctx: &mut RuleContext<'_>, id: u64, contact: &Conta
 /// [`Stop::Due`]; a storage fault.
 pub(crate) fn revise(
     ctx: &mut RuleContext<'_>,
-    id: u64,
+    id: ContactId,
     contact: &Contact,
     changed: Claims,
 ) -> Result<(), RuleError> {
@@ -126,7 +130,11 @@ pub(crate) fn revise(
 ///
 /// # Errors
 /// [`Stop::Due`]; a storage fault.
-pub(crate) fn resend_request(ctx: &mut RuleContext<'_>, id: u64, contact: &Contact) -> Result<(), RuleError> {
+pub(crate) fn resend_request(
+    ctx: &mut RuleContext<'_>,
+    id: ContactId,
+    contact: &Contact,
+) -> Result<(), RuleError> {
     for (tld_name, _) in cases_of(ctx, id)? {
         let key = CaseKey::new(id, contact, &tld_name);
         let Some(case) = find(ctx, &key)?.filter(|case| case.wanted.has(Claim::Email)) else { continue };
@@ -323,14 +331,14 @@ impl Rule for VerificationReview {
 
 impl VerificationReview {
     /// The claims that may be reviewed: the provider has seen only those that its case requires. `None`: it is too late.
-    fn reviewable(&self, ctx: &RuleContext<'_>, id: u64) -> Result<Option<Claims>, RuleError> {
+    fn reviewable(&self, ctx: &RuleContext<'_>, id: ContactId) -> Result<Option<Claims>, RuleError> {
         let Some(key) = self.case else { return Ok(Some(Claims::ALL)) };
         let found = cases_of(ctx, id)?.into_iter().find(|(_, case)| (case.number, case.revision) == key);
         Ok(found.map(|(_, case)| case.wanted))
     }
 
     /// Stops the clock of the cases during a review, or starts it again.
-    fn review(&self, ctx: &mut RuleContext<'_>, id: u64, contact: &Contact) -> Result<(), RuleError> {
+    fn review(&self, ctx: &mut RuleContext<'_>, id: ContactId, contact: &Contact) -> Result<(), RuleError> {
         for (tld_name, _) in cases_of(ctx, id)? {
             let key = CaseKey::new(id, contact, &tld_name);
             let Some(old) = find(ctx, &key)? else { continue };

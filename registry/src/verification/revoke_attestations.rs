@@ -6,7 +6,7 @@ use super::{
     triggers::{RecheckReason, recheck_all},
 };
 use crate::{
-    contact,
+    ContactId, RegistrarId, contact,
     contact::Contact,
     engine::{
         outcome::Reply,
@@ -40,7 +40,7 @@ pub struct RevokeAttestations {
 pub struct AttestationRevocation {
     since: Timestamp,
     /// The last contact that was examined.
-    after: u64,
+    after: ContactId,
     next: Timestamp,
 }
 
@@ -64,14 +64,14 @@ impl Rule for RevokeAttestations {
         let id = registrar::stop_attestations(ctx, &self.handle)?;
         let old = ctx.get(&REVOCATION, &id)?;
         let since = old.map_or(self.since, |old| old.since.min(self.since));
-        write(ctx, id, old, Some(AttestationRevocation { since, after: 0, next: ctx.at }))?;
+        write(ctx, id, old, Some(AttestationRevocation { since, after: ContactId::NONE, next: ctx.at }))?;
         Ok(Reply::Ok)
     }
 }
 
 fn write(
     ctx: &mut RuleContext<'_>,
-    id: u64,
+    id: RegistrarId,
     old: Option<AttestationRevocation>,
     new: Option<AttestationRevocation>,
 ) -> Result<(), StorageError> {
@@ -86,12 +86,18 @@ fn write(
 }
 
 /// When the next batch of this registrar's attestations is revoked.
-pub(crate) fn next_revocation_task(db: &impl Read, id: u64) -> Result<Option<ScheduledTask>, StorageError> {
+pub(crate) fn next_revocation_task(
+    db: &impl Read,
+    id: RegistrarId,
+) -> Result<Option<ScheduledTask>, StorageError> {
     Ok(db.get(&REVOCATION, &id)?.map(|revocation| revocation.next()))
 }
 
 /// Revokes the next batch of a registrar's attestations. Returns the task's name in the journal.
-pub(crate) fn run_revocation_task(ctx: &mut RuleContext<'_>, id: u64) -> Result<&'static str, RuleError> {
+pub(crate) fn run_revocation_task(
+    ctx: &mut RuleContext<'_>,
+    id: RegistrarId,
+) -> Result<&'static str, RuleError> {
     let old = ctx.get(&REVOCATION, &id)?.ok_or(RuleError::Superseded)?;
     let tlds = ctx.cached(TLD.meta(), TldCache::load)?;
     let limits =
@@ -128,7 +134,7 @@ pub(crate) fn run_revocation_task(ctx: &mut RuleContext<'_>, id: u64) -> Result<
 }
 
 /// The claims that are verified only by this registrar's attestation.
-fn attested_claims(contact: &Contact, registrar: u64, since: Timestamp) -> Claims {
+fn attested_claims(contact: &Contact, registrar: RegistrarId, since: Timestamp) -> Claims {
     let is_its = |claim: &Claim| {
         let verified_claim = contact.verification.verified_claim(*claim);
         verified_claim.is_some_and(|verified_claim| {

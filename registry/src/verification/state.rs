@@ -6,6 +6,7 @@ use super::{
     case::{CaseKey, cases_of},
 };
 use crate::{
+    ContactId,
     contact::Contact,
     engine::{event::Event, refusal::RuleError, rule::RuleContext, tables::TLD},
     mail,
@@ -95,7 +96,7 @@ pub fn is_offered(db: &impl Read) -> Result<bool, StorageError> {
 }
 
 /// The verification state of a registrant, with all of its cases.
-pub fn state(db: &impl Read, id: u64, contact: &Contact) -> Result<RegistrantState, StorageError> {
+pub fn state(db: &impl Read, id: ContactId, contact: &Contact) -> Result<RegistrantState, StorageError> {
     let mut all = Vec::new();
     for (tld_name, case) in cases_of(db, id)? {
         let names = affected(db, id, &tld_name, Some(&case))?.count;

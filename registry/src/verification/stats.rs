@@ -2,6 +2,7 @@
 
 use super::{CaseTransition, RegistrantEvent, VerificationStatus};
 use crate::{
+    TldId,
     engine::{event::Event, journal::JournalRow, record::RecordChange, tables::VERIFY_COUNT},
     poll::message::PollMessage,
     types::{
@@ -17,7 +18,7 @@ const DAY_MS: i64 = 86_400_000;
 const DAYS: &str = "days ";
 
 /// The id of a TLD, a year, and what is counted.
-pub type CountKey = (u64, u32, String);
+pub type CountKey = (TldId, u32, String);
 
 /// One year of one TLD.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -29,7 +30,7 @@ pub struct VerificationStats {
 }
 
 /// Adds a row of the journal to the counts. `tlds`: their names and ids.
-pub(crate) fn count(row: &JournalRow, tlds: &[(DomainName, u64)], counts: &mut BTreeMap<CountKey, u64>) {
+pub(crate) fn count(row: &JournalRow, tlds: &[(DomainName, TldId)], counts: &mut BTreeMap<CountKey, u64>) {
     let at = row.due.unwrap_or(row.at);
     let mut add = |tld_name: Option<&DomainName>, what: &str, number: u32| {
         if let Some((_, id)) = tlds.iter().find(|(name, _)| Some(name) == tld_name) {
@@ -92,7 +93,7 @@ pub(crate) fn count(row: &JournalRow, tlds: &[(DomainName, u64)], counts: &mut B
 /// The statistics of a TLD for the years that are over at `at`.
 pub fn years(
     db: &impl Read,
-    tld_name: u64,
+    tld_name: TldId,
     at: Timestamp,
 ) -> Result<BTreeMap<u32, VerificationStats>, StorageError> {
     let (mut years, mut answers) =

@@ -8,7 +8,7 @@ use super::{
     state::{email_registrant, notify},
 };
 use crate::{
-    contact,
+    ContactId, ObjectId, RegistrarId, contact,
     contact::Contact,
     domain,
     domain::Domain,
@@ -33,8 +33,8 @@ impl Policy {
     fn level(
         &self,
         db: &impl Read,
-        (id, contact): (u64, &Contact),
-        (label, sponsor): (&str, u64),
+        (id, contact): (ContactId, &Contact),
+        (label, sponsor): (&str, RegistrarId),
         at: Timestamp,
     ) -> Result<Option<&VerificationLevel>, StorageError> {
         let mut points = 0u32;
@@ -50,8 +50,8 @@ impl Policy {
         &self,
         db: &impl Read,
         risk: &RiskRule,
-        (id, contact): (u64, &Contact),
-        (label, sponsor): (&str, u64),
+        (id, contact): (ContactId, &Contact),
+        (label, sponsor): (&str, RegistrarId),
         at: Timestamp,
     ) -> Result<bool, StorageError> {
         let signs = contact.summary.risk_signals;
@@ -69,8 +69,7 @@ impl Policy {
                 risk.any.iter().any(|known| known.eq_ignore_ascii_case(&handle))
             }
             RiskFactor::Names => {
-                let links =
-                    db.keys(&DOMAIN_CONTACT, (id, DomainName::lowest())..(id + 1, DomainName::lowest()));
+                let links = db.keys(&DOMAIN_CONTACT, id.name_keys());
                 let max = usize::try_from(risk.over).unwrap_or(usize::MAX).min(SCANNED_MAX);
                 links.take(max + 1).count() > max
             }
@@ -465,7 +464,7 @@ pub(crate) enum RecheckReason {
 /// Requests verification of a registrant for all its domains, in every TLD that verifies.
 pub(crate) fn recheck_all(
     ctx: &mut RuleContext<'_>,
-    id: u64,
+    id: ContactId,
     contact: &Contact,
     recheck: RecheckReason,
 ) -> Result<(), RuleError> {

@@ -3,7 +3,7 @@
 
 use super::registrar::{self, PublicRegistrar};
 use crate::{
-    DomainName, RuleError, Timestamp,
+    DomainName, RegistrarId, RuleError, Timestamp,
     audit::history,
     engine::tables::{POLL_QUEUE, REGISTRAR, REPOSITORY, TLD},
     poll::queue,
@@ -72,7 +72,7 @@ impl ViewCache {
         name: &DomainName,
         tld: &Tld,
     ) -> Result<Arc<PolicyHistory>, StorageError> {
-        self.policies.get(view, tld.id, || {
+        self.policies.get(view, tld.id.0, || {
             let all = history::versions(view, name.as_str(), Some(tld.clone()), POLICIES_MAX)?;
             let policy = |version: history::ObjectVersion<Tld>| {
                 Some((version.row.due.unwrap_or(version.row.at), version.values?.policy?))
@@ -85,22 +85,30 @@ impl ViewCache {
     ///
     /// # Errors
     /// A storage fault. A number without a registrar means corruption.
-    pub(crate) fn registrar(&self, view: &View, id: u64) -> Result<Arc<PublicRegistrar>, StorageError> {
-        self.registrars.get(view, id, || registrar::by_id(view, id))
+    pub(crate) fn registrar(
+        &self,
+        view: &View,
+        id: RegistrarId,
+    ) -> Result<Arc<PublicRegistrar>, StorageError> {
+        self.registrars.get(view, id.0, || registrar::by_id(view, id))
     }
 
     /// The access rules of a registrar's sessions.
-    pub fn access(&self, view: &View, registrar: u64) -> Result<Arc<Option<AccessRules>>, StorageError> {
-        self.access.get(view, registrar, || access(view, registrar))
+    pub fn access(
+        &self,
+        view: &View,
+        registrar: RegistrarId,
+    ) -> Result<Arc<Option<AccessRules>>, StorageError> {
+        self.access.get(view, registrar.0, || access(view, registrar))
     }
 
     /// The head of a registrar's queue: [`queue::first`] without the message. Adding or removing a message always
     /// changes the queue's own row, too, so the revision of that table shows every change.
-    pub fn poll_head(&self, view: &View, registrar: u64) -> Result<Option<PollHead>, StorageError> {
+    pub fn poll_head(&self, view: &View, registrar: RegistrarId) -> Result<Option<PollHead>, StorageError> {
         let first = || {
             let first = queue::first(view, registrar)?;
             Ok::<_, StorageError>(first.map(|(id, _, count)| PollHead { count, id }))
         };
-        self.poll_head.get(view, registrar, first).map(|poll_head| *poll_head)
+        self.poll_head.get(view, registrar.0, first).map(|poll_head| *poll_head)
     }
 }

@@ -5,7 +5,7 @@
 
 use super::{ViewCache, domain::statuses};
 use crate::{
-    DomainName, Refusal, RuleError, Timestamp, contact,
+    ContactId, DomainName, HostId, ObjectId, Refusal, RegistrarId, RuleError, Timestamp, contact,
     domain::{Domain, find_effective},
     engine::{
         refusal::CommandField,
@@ -154,20 +154,22 @@ struct Search<'s> {
     prefix: String,
     part: String,
     tld: Option<DomainName>,
-    sponsor: Option<u64>,
+    sponsor: Option<RegistrarId>,
     statuses: Vec<&'s str>,
     expiry: Range<Timestamp>,
-    contact: Option<u64>,
+    contact: Option<ContactId>,
     name_server: Option<NameServer>,
 }
 
 struct NameServer {
     name: DomainName,
     /// The number of the host object with this name.
-    id: Option<u64>,
+    id: Option<HostId>,
     /// Whether a domain may have the name server as a host attribute.
     may_be_attribute: bool,
 }
+
+type Names<'s> = Box<dyn Iterator<Item = Result<DomainName, StorageError>> + 's>;
 
 impl<'s> Search<'s> {
     fn new(db: &'s View, cache: &'s ViewCache, filter: &'s DomainFilter) -> Result<Search<'s>, RuleError> {
@@ -211,24 +213,36 @@ impl<'s> Search<'s> {
         })
     }
 
-    /// The index with the fewest names; `None`: all domains must be examined.
-    fn index(&self) -> Option<(&'static Index<(u64, DomainName)>, u64)> {
-        let host = self.name_server.as_ref().filter(|host| !host.may_be_attribute).and_then(|host| host.id);
-        let by_contact = self.contact.map(|id| (&DOMAIN_CONTACT, id));
-        let by_host = host.map(|id| (&DOMAIN_HOST, id));
-        by_contact.or(by_host).or_else(|| self.sponsor.map(|id| (&DOMAIN_SPONSOR, id)))
+    /// The host object that every match uses.
+    fn host(&self) -> Option<HostId> {
+        self.name_server.as_ref().filter(|host| !host.may_be_attribute).and_then(|host| host.id)
     }
 
     /// Whether the index alone decides which domains match, without reading them.
     fn needs_names_only(&self) -> bool {
         let filters = [self.contact.is_some(), self.name_server.is_some(), self.sponsor.is_some()];
-        let indexed = filters.into_iter().filter(|is| *is).count() <= usize::from(self.index().is_some());
+        let has_index = self.contact.is_some() || self.host().is_some() || self.sponsor.is_some();
+        let indexed = filters.into_iter().filter(|is| *is).count() <= usize::from(has_index);
         indexed && self.statuses.is_empty() && self.expiry == (Timestamp(i64::MIN)..Timestamp(i64::MAX))
     }
 
-    fn names(&self, from: DomainName) -> Box<dyn Iterator<Item = Result<DomainName, StorageError>> + '_> {
-        let Some((index, id)) = self.index() else { return Box::new(self.db.row_keys(&DOMAIN, from..)) };
-        let keys = self.db.keys(index, (id, from)..(id + 1, DomainName::lowest()));
+    /// The candidates from a name on, from the index with the fewest names, or else all domains.
+    fn names(&self, from: DomainName) -> Names<'_> {
+        match (self.contact, self.host(), self.sponsor) {
+            (Some(id), ..) => self.indexed(&DOMAIN_CONTACT, id, from),
+            (_, Some(id), _) => self.indexed(&DOMAIN_HOST, id, from),
+            (.., Some(id)) => self.indexed(&DOMAIN_SPONSOR, id, from),
+            _ => Box::new(self.db.row_keys(&DOMAIN, from..)),
+        }
+    }
+
+    fn indexed<I: ObjectId>(
+        &self,
+        index: &'static Index<(I, DomainName)>,
+        id: I,
+        from: DomainName,
+    ) -> Names<'_> {
+        let keys = self.db.keys(index, (id, from)..id.name_keys().end);
         Box::new(keys.map(|key| key.map(|(_, name)| name)))
     }
 

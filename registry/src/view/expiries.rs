@@ -2,6 +2,7 @@
 
 use super::lookup::{indexed_domains, state_time};
 use crate::{
+    RegistrarId,
     domain::{self, Domain, DomainStage},
     engine::{
         scheduler::TaskTarget,
@@ -16,7 +17,7 @@ const WEEK_MS: i64 = 7 * 86_400_000;
 /// registry.
 pub fn expiries_by_week<const WEEKS: usize>(
     db: &View,
-    registrar: Option<u64>,
+    registrar: Option<RegistrarId>,
 ) -> Result<[u64; WEEKS], StorageError> {
     let now = state_time(db);
     let mut weeks = [0; WEEKS];

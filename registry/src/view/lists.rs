@@ -3,7 +3,7 @@
 //! own objects.
 
 use crate::{
-    DomainName,
+    DomainName, ObjectId, RegistrarId,
     billing::{AccountKey, AccountOwner, Currency, LedgerAccount, account_in},
     contact,
     contact::Contact,
@@ -21,7 +21,7 @@ use storage::{Read, StorageError, View};
 const SCANNED_MAX: usize = 20_000;
 
 /// The accounts of a registrar, by currency.
-pub fn accounts(db: &View, registrar: u64) -> Result<Vec<(Currency, LedgerAccount)>, StorageError> {
+pub fn accounts(db: &View, registrar: RegistrarId) -> Result<Vec<(Currency, LedgerAccount)>, StorageError> {
     let first = AccountOwner::Registrar(registrar).key(Currency::default());
     let own = |item: &Result<(AccountKey, LedgerAccount), StorageError>| {
         item.as_ref().map_or(true, |(key, _)| (key.0, key.1) == (first.0, first.1))
@@ -32,7 +32,10 @@ pub fn accounts(db: &View, registrar: u64) -> Result<Vec<(Currency, LedgerAccoun
 
 /// The account for clients that know only one: the first by currency from which the registrar pays in some TLD, or
 /// else its first.
-pub fn primary_account(db: &View, registrar: u64) -> Result<Option<(Currency, LedgerAccount)>, StorageError> {
+pub fn primary_account(
+    db: &View,
+    registrar: RegistrarId,
+) -> Result<Option<(Currency, LedgerAccount)>, StorageError> {
     let mut in_use = Vec::new();
     for (_, tld) in TldCache::load(db)?.names() {
         in_use.extend(account_in(db, &tld.policy, registrar)?.map(|(currency, _)| currency));
@@ -66,7 +69,7 @@ fn paginate<K: Clone, T>(
 /// Contacts whose handles begin with `prefix`, sorted by handle, from the handle `from` on.
 pub fn contacts(
     db: &View,
-    registrar: Option<u64>,
+    registrar: Option<RegistrarId>,
     prefix: &str,
     from: Option<&str>,
     max: usize,
@@ -85,7 +88,7 @@ pub fn contacts(
 /// Hosts whose names begin with `prefix`, sorted by name, from the name `from` on.
 pub fn hosts(
     db: &View,
-    registrar: Option<u64>,
+    registrar: Option<RegistrarId>,
     prefix: &str,
     from: Option<&DomainName>,
     max: usize,
@@ -106,15 +109,15 @@ pub fn hosts(
 /// has requested.
 pub fn transfers(
     db: &View,
-    registrar: Option<u64>,
+    registrar: Option<RegistrarId>,
 ) -> impl Iterator<Item = Result<(DomainName, Domain), StorageError>> {
     let first = |id| (id, i64::MIN, DomainName::lowest());
-    let id = registrar.unwrap_or(0);
-    let pending = move |(_, _, name): (u64, i64, DomainName)| {
+    let id = registrar.unwrap_or(RegistrarId::NONE);
+    let pending = move |(_, _, name): (RegistrarId, i64, DomainName)| {
         let domain = find_effective(db, &name)?.filter(|domain| domain.pending_transfer().is_some());
         Ok(domain.map(|domain| (name, domain)))
     };
-    let keys = db.keys(&DOMAIN_TRANSFER, first(id)..first(id + 1)).take(SCANNED_MAX);
+    let keys = db.keys(&DOMAIN_TRANSFER, first(id)..first(id.successor())).take(SCANNED_MAX);
     keys.filter_map(move |key| key.and_then(pending).transpose())
 }
 
@@ -122,7 +125,7 @@ pub fn transfers(
 /// are returned.
 pub fn journal(
     db: &View,
-    registrar: Option<u64>,
+    registrar: Option<RegistrarId>,
     before: Option<JournalKey>,
     max: usize,
     wanted: impl Fn(&JournalRow) -> bool,

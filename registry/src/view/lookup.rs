@@ -2,7 +2,7 @@
 //! permission: the caller decides who may see the result.
 
 use crate::{
-    DomainName, Outcome, SvTrid, Timestamp,
+    ContactId, DomainName, HostId, ObjectId, Outcome, SvTrid, Timestamp,
     billing::Seller,
     contact::Contact,
     engine::{
@@ -24,7 +24,7 @@ pub fn log_index(db: &View) -> u64 {
     db.header().index
 }
 
-pub fn contact_by_id(db: &View, id: u64) -> Result<Option<Contact>, StorageError> {
+pub fn contact_by_id(db: &View, id: ContactId) -> Result<Option<Contact>, StorageError> {
     db.get(&CONTACT, &id)
 }
 
@@ -39,21 +39,24 @@ pub fn zone_state(db: &View, name: &DomainName) -> Result<Option<PublishedZone>,
 }
 
 /// The domains of all registrars that use a contact, sorted by name.
-pub fn domains_of_contact(db: &View, id: u64) -> impl Iterator<Item = Result<DomainName, StorageError>> {
+pub fn domains_of_contact(
+    db: &View,
+    id: ContactId,
+) -> impl Iterator<Item = Result<DomainName, StorageError>> {
     indexed_domains(db, &DOMAIN_CONTACT, id)
 }
 
 /// The domains of all registrars that use a host, sorted by name.
-pub fn domains_of_host(db: &View, id: u64) -> impl Iterator<Item = Result<DomainName, StorageError>> {
+pub fn domains_of_host(db: &View, id: HostId) -> impl Iterator<Item = Result<DomainName, StorageError>> {
     indexed_domains(db, &DOMAIN_HOST, id)
 }
 
-pub(super) fn indexed_domains(
+pub(super) fn indexed_domains<I: ObjectId>(
     db: &View,
-    index: &'static Index<(u64, DomainName)>,
-    id: u64,
+    index: &'static Index<(I, DomainName)>,
+    id: I,
 ) -> impl Iterator<Item = Result<DomainName, StorageError>> {
-    db.keys(index, (id, DomainName::lowest())..(id + 1, DomainName::lowest())).map(|key| Ok(key?.1))
+    db.keys(index, id.name_keys()).map(|key| Ok(key?.1))
 }
 
 pub fn journal_row(db: &View, key: JournalKey) -> Result<Option<JournalRow>, StorageError> {

@@ -1,7 +1,7 @@
 //! The public data of a registrar.
 
 use crate::{
-    Timestamp,
+    RegistrarId, Timestamp,
     registrar::{self, Registrar, RegistrarProfile},
 };
 use storage::{Read, StorageError};
@@ -9,7 +9,7 @@ use storage::{Read, StorageError};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PublicRegistrar {
     /// The number of the registrar.
-    pub id: u64,
+    pub id: RegistrarId,
     /// The clID.
     pub handle: String,
     pub profile: RegistrarProfile,
@@ -18,7 +18,7 @@ pub struct PublicRegistrar {
 }
 
 impl PublicRegistrar {
-    fn of(id: u64, registrar: Registrar) -> PublicRegistrar {
+    fn of(id: RegistrarId, registrar: Registrar) -> PublicRegistrar {
         PublicRegistrar {
             id,
             handle: registrar.handle,
@@ -39,10 +39,10 @@ pub fn registrars(db: &impl Read, text: &str) -> Result<Vec<PublicRegistrar>, St
     Ok(registrar::search(db, text)?.into_iter().map(|(id, r)| PublicRegistrar::of(id, r)).collect())
 }
 
-pub(super) fn by_id(db: &impl Read, id: u64) -> Result<PublicRegistrar, StorageError> {
+pub(super) fn by_id(db: &impl Read, id: RegistrarId) -> Result<PublicRegistrar, StorageError> {
     registrar::by_id(db, id)?.map(|r| PublicRegistrar::of(id, r)).ok_or_else(|| StorageError::Corrupt {
         table: crate::engine::tables::REGISTRAR.meta().name,
-        key: id.to_be_bytes().to_vec(),
+        key: id.0.to_be_bytes().to_vec(),
         reason: "an object names a registrar that does not exist".into(),
     })
 }

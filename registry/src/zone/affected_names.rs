@@ -1,6 +1,7 @@
 //! Finds the names whose records in some zone may change because of a journal event.
 
 use crate::{
+    ObjectId,
     domain::HostAttribute,
     engine::{
         event::Event,
@@ -41,7 +42,7 @@ pub(super) fn affected_names(db: &impl Read, event: &Event) -> Result<Option<Vec
             if was.name.is_some()
                 && let Some((id, _)) = host::by_name(db, name)?
             {
-                let users = db.keys(&DOMAIN_HOST, (id, DomainName::lowest())..(id + 1, DomainName::lowest()));
+                let users = db.keys(&DOMAIN_HOST, id.name_keys());
                 for user in users.take(AFFECTED_MAX + 1) {
                     names.push(user?.1);
                 }
@@ -49,7 +50,7 @@ pub(super) fn affected_names(db: &impl Read, event: &Event) -> Result<Option<Vec
         }
         Event::Case(step) if step.changes_zone => {
             let of = step.contact;
-            let links = db.keys(&DOMAIN_CONTACT, (of, DomainName::lowest())..(of + 1, DomainName::lowest()));
+            let links = db.keys(&DOMAIN_CONTACT, of.name_keys());
             for link in links.take(AFFECTED_MAX + 1) {
                 names.push(link?.1);
             }

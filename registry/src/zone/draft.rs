@@ -2,6 +2,7 @@
 
 use super::{RecordsChange, ZoneNode, content, sort_key};
 use crate::{
+    TldId,
     engine::tables::{TLD, ZONE_NODE},
     tld::{DnsPolicy, TldCache},
     types::name::DomainName,
@@ -24,13 +25,13 @@ pub(super) struct ZoneDraft<'d, D> {
     pub db: &'d D,
     pub tlds: Arc<TldCache>,
     pub zone: &'d DomainName,
-    id: u64,
+    id: TldId,
     pub nodes: BTreeMap<DomainName, NodeChange>,
 }
 
 impl<'d, D: Read> ZoneDraft<'d, D> {
     /// `id`: the zone's number.
-    pub fn new(db: &'d D, zone: &'d DomainName, id: u64) -> Result<ZoneDraft<'d, D>, StorageError> {
+    pub fn new(db: &'d D, zone: &'d DomainName, id: TldId) -> Result<ZoneDraft<'d, D>, StorageError> {
         Ok(ZoneDraft { db, tlds: db.cached(TLD.meta(), TldCache::load)?, zone, id, nodes: BTreeMap::new() })
     }
 

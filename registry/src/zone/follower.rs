@@ -8,6 +8,7 @@ use super::{
     read::name_at,
 };
 use crate::{
+    ObjectId, TldId,
     cluster::restore_hold,
     engine::{
         journal::JournalKey,
@@ -170,7 +171,7 @@ impl PendingWork {
         self.sweep.is_none() && self.names.len() == names.len()
     }
 
-    fn advance_sweep(&mut self, view: &View, zone: &DomainName, id: u64) -> Result<(), StorageError> {
+    fn advance_sweep(&mut self, view: &View, zone: &DomainName, id: TldId) -> Result<(), StorageError> {
         self.sweep = match self.sweep.take() {
             None => None,
             Some(Sweep::Domains { after }) => {
@@ -192,7 +193,7 @@ impl PendingWork {
                 })
             }
             Some(Sweep::Nodes { after }) => {
-                let range = (Bound::Excluded((id, after)), Bound::Excluded((id + 1, String::new())));
+                let range = (Bound::Excluded((id, after)), Bound::Excluded((id.successor(), String::new())));
                 let mut last = None;
                 for key in view.row_keys(&ZONE_NODE, range).take(ROWS_MAX) {
                     let (_, place) = key?;
@@ -231,7 +232,7 @@ fn needs_publish(
     }
 }
 
-fn may_open(view: &View, name: &DomainName, id: u64, dns: &DnsPolicy) -> Result<bool, StorageError> {
+fn may_open(view: &View, name: &DomainName, id: TldId, dns: &DnsPolicy) -> Result<bool, StorageError> {
     Ok(checks::check_apex(&mut ZoneDraft::new(view, name, id)?, dns)?
         .is_none_or(|failure| failure.is_approvable()))
 }

@@ -30,6 +30,7 @@ pub use read::{
 };
 
 use crate::{
+    TldId,
     engine::journal::JournalKey,
     tld::DnsPolicy,
     types::{dnssec::Ds, name::DomainName, time::Timestamp},
@@ -61,7 +62,7 @@ impl Record for ZoneNode {}
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PublishedZone {
     /// The number of its TLD.
-    pub id: u64,
+    pub id: TldId,
     /// `None` while the first version is being built.
     pub serial: Option<u32>,
     /// When this serial was published.
@@ -90,7 +91,7 @@ pub struct PublishedZone {
 impl Record for PublishedZone {}
 
 impl PublishedZone {
-    fn new(id: u64, at: Timestamp) -> PublishedZone {
+    fn new(id: TldId, at: Timestamp) -> PublishedZone {
         PublishedZone {
             id,
             serial: None,

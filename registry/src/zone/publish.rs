@@ -6,6 +6,7 @@ use super::{
     serial, sort_key,
 };
 use crate::{
+    TldId,
     engine::{
         event::Event,
         journal::JournalKey,
@@ -174,7 +175,7 @@ pub(super) fn write(
 fn write_nodes(
     ctx: &mut RuleContext<'_>,
     zone: &DomainName,
-    id: u64,
+    id: TldId,
     nodes: BTreeMap<DomainName, NodeChange>,
 ) -> Result<(), StorageError> {
     for (name, NodeChange { old: was, new: is }) in nodes.into_iter().filter(|(_, pair)| pair.old != pair.new)

@@ -2,6 +2,7 @@
 
 use super::{PublishedZone, ZoneCheckFailure, ZoneDiff, ZoneNode, ZoneRecords, checks, draft::ZoneDraft};
 use crate::{
+    ObjectId, TldId,
     engine::tables::{ZONE, ZONE_DIFFERENCE, ZONE_NODE},
     tld,
     types::{name::DomainName, time::Timestamp},
@@ -37,7 +38,7 @@ pub fn nodes<'d>(
     name: &'d DomainName,
     zone: &PublishedZone,
 ) -> impl Iterator<Item = Result<NamedRecords, StorageError>> + 'd {
-    let rows = db.range(&ZONE_NODE, (zone.id, String::new())..(zone.id + 1, String::new()));
+    let rows = db.range(&ZONE_NODE, (zone.id, String::new())..(zone.id.successor(), String::new()));
     rows.map(|row| row.and_then(|((_, key), ZoneNode { records, .. })| Ok((name_at(name, &key)?, records))))
 }
 
@@ -106,7 +107,7 @@ pub fn differences<'d>(
 
 /// The zones in service with their numbers, and a serial for the list. The serial rises whenever a zone is added. Zones
 /// are never removed.
-pub fn catalog(db: &impl Read) -> Result<(u32, Vec<(u64, DomainName)>), StorageError> {
+pub fn catalog(db: &impl Read) -> Result<(u32, Vec<(TldId, DomainName)>), StorageError> {
     let mut members = Vec::new();
     let mut last = Timestamp(0);
     for item in db.range(&ZONE, ..) {

@@ -11,7 +11,7 @@ use crate::{
 };
 use notation::{describe_entry, fee_data, fees, issued_as, parse_fee_query, terms};
 use registry::{
-    Actor, Command, DomainName, Outcome, Refusal, Reply, RuleError, Staff, Timestamp,
+    Actor, Command, DomainName, Outcome, Refusal, RegistrarId, Reply, RuleError, Staff, Timestamp,
     auth::{Role, approval::newest},
     billing::{
         AccountSet, Currency, Decimal, Discount, ExchangeRates, FeeData, LedgerEntryKind, ManualEntry, Money,
@@ -43,13 +43,13 @@ const REGISTRARS: [&str; 3] = ["alpha", "beta", "gamma"];
 
 fn actor(by: &str) -> Actor {
     match REGISTRARS.iter().position(|handle| *handle == by) {
-        Some(n) => Actor::Registrar(3 + n as u64),
+        Some(n) => Actor::Registrar(RegistrarId(3 + n as u64)),
         None => operator(),
     }
 }
 
-fn handle(registrar: u64) -> &'static str {
-    REGISTRARS[registrar as usize - 3]
+fn handle(registrar: RegistrarId) -> &'static str {
+    REGISTRARS[registrar.0 as usize - 3]
 }
 
 /// A policy from the keys of a file. Instants may be offsets from the start.
@@ -541,10 +541,11 @@ fn accounts_lead_to_their_entries() {
         fixture.done(&operator(), Command::RecordPayment(pay));
     }
     let view = fixture.view();
-    let all: Vec<_> =
-        registry::billing::entries(&view, 3, euro.currency, None).map(|entry| entry.unwrap()).collect();
+    let all: Vec<_> = registry::billing::entries(&view, RegistrarId(3), euro.currency, None)
+        .map(|entry| entry.unwrap())
+        .collect();
     let references: Vec<_> = all.iter().map(|booked| &*booked.entry.reference).collect();
     assert_eq!(references, ["bank-3", "bank-2", "bank-1"]);
     let from: Option<EventKey> = all[0].entry.previous;
-    assert_eq!(registry::billing::entries(&view, 3, euro.currency, from).count(), 2);
+    assert_eq!(registry::billing::entries(&view, RegistrarId(3), euro.currency, from).count(), 2);
 }

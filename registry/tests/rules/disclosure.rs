@@ -7,7 +7,7 @@ use crate::{
     users::add,
 };
 use registry::{
-    Actor, Command, Outcome, Refusal,
+    Actor, Command, ContactId, DisclosureId, Outcome, Refusal,
     auth::Role,
     contact::ContactData,
     crypto::seal::NONCE_BYTES,
@@ -28,7 +28,7 @@ use storage::{Read, View};
 
 const NAME: Claims = Claims::only(Claim::Name);
 
-pub fn refuse(number: u64) -> Command {
+pub fn refuse(number: DisclosureId) -> Command {
     propose(number, &CollectionCode::hash(""), Claims::NONE, None)
 }
 
@@ -108,7 +108,7 @@ pub fn random(number: usize, object: usize, view: &View) -> (Actor, Command) {
         6 => by(|r| r.documents.seal_copy.is_some()),
         _ => by(|r| r.state() == DisclosureState::Open),
     }
-    .map_or((0, None), |(number, request)| (number, Some(request)));
+    .map_or((DisclosureId::NONE, None), |(number, request)| (number, Some(request)));
     let fields = [NAME, Claims::ALL][object % 2];
     let staff = crate::users::staff(["ada", "bob"][object % 2]);
     let command = match (number, request) {
@@ -127,7 +127,7 @@ pub fn random(number: usize, object: usize, view: &View) -> (Actor, Command) {
         (3, Some(request)) => return (staff, decision_on(view, (number_of, &request), fields, false)),
         (4, Some(request)) => return (staff, decision_on(view, (number_of, &request), fields, true)),
         (5, Some(request)) => {
-            let registrant = request.objection_period.map_or(0, |hearing| hearing.registrant);
+            let registrant = request.objection_period.map_or(ContactId::NONE, |hearing| hearing.registrant);
             Command::DisclosureObjection(Box::new(DisclosureObjection {
                 number: number_of,
                 registrant,

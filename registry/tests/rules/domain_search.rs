@@ -2,7 +2,7 @@
 
 use crate::{fixture::*, refusals::lifecycle};
 use registry::{
-    Refusal,
+    Refusal, RegistrarId,
     domain::{DomainCreate, TransferOp},
     engine::refusal::CommandField,
     types::authinfo::AuthProof,
@@ -164,7 +164,7 @@ fn a_pending_transfer_is_listed_although_its_name_expires_first() {
     fixture.done(&operator(), set_policy(&fixture, "example", policy));
     fixture.done(&ALPHA, create(DomainCreate { authinfo: strong(), ..domain("a.example") }));
     fixture.advance(363 * DAY);
-    let readers = [None, ALPHA.registrar(), BETA.registrar(), Some(99)];
+    let readers = [None, ALPHA.registrar(), BETA.registrar(), Some(RegistrarId(99))];
     let listed = || readers.map(|reader| view::lists::transfers(&fixture.view(), reader).count());
     fixture
         .done(&BETA, lifecycle::transfer("a.example", TransferOp::Request, lifecycle::valid_proof(), None));

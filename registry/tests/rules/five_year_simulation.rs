@@ -6,7 +6,7 @@
 
 use crate::{determinism::assert_consistent, fixture::*, refusals::lifecycle};
 use registry::{
-    Actor, Command, DomainName, Outcome, Reply, Request, StampedRequest, Timestamp, domain,
+    Actor, Command, DomainName, Outcome, RegistrarId, Reply, Request, StampedRequest, Timestamp, domain,
     domain::{Domain, DomainAddRem, DomainCreate, DomainStage, DomainUpdate, RestoreOp, TransferOp},
     engine::{
         apply::{CommittedEntry, apply_batch},
@@ -25,7 +25,7 @@ const COMMANDS: usize = 12;
 const SECOND: i64 = 1000;
 /// How many entries a node can be behind.
 const BEHIND_MAX: usize = 200;
-const DELTA: Actor = Actor::Registrar(6);
+const DELTA: Actor = Actor::Registrar(RegistrarId(6));
 
 /// How many names there are. A few are enough for most runs.
 #[allow(clippy::disallowed_methods, reason = "the size of a longer run is asked for from outside")]

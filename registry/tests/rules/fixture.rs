@@ -8,8 +8,8 @@ pub mod history_recorder;
 
 use history_recorder::Recorder;
 use registry::{
-    Actor, Command, DomainName, Outcome, Refusal, Reply, Request, RuleError, StampedRequest, Standalone,
-    SvTrid, Timestamp, contact,
+    Actor, Command, DomainName, Outcome, Refusal, RegistrarId, Reply, Request, RuleError, StampedRequest,
+    Standalone, SvTrid, Timestamp, contact,
     contact::{
         ContactCreate, ContactData, ContactRole, ContactUpdate, Phone, PostalInfo, PostalInfoType,
         PreparedContact, UpdatedContactData,
@@ -50,9 +50,9 @@ pub const SECOND: i64 = 1000;
 pub const DAY: i64 = 86_400 * SECOND;
 
 /// The TLDs have the numbers 1 and 2.
-pub const ALPHA: Actor = Actor::Registrar(3);
-pub const BETA: Actor = Actor::Registrar(4);
-pub const GAMMA: Actor = Actor::Registrar(5);
+pub const ALPHA: Actor = Actor::Registrar(RegistrarId(3));
+pub const BETA: Actor = Actor::Registrar(RegistrarId(4));
+pub const GAMMA: Actor = Actor::Registrar(RegistrarId(5));
 
 pub fn operator() -> Actor {
     Actor::operator("test")

@@ -7,7 +7,7 @@ use crate::{
     refusals::Case,
 };
 use registry::{
-    Actor, Command, CommandField, DomainName, Refusal, Reply, Timestamp,
+    Actor, Command, CommandField, DomainId, DomainName, Refusal, RegistrarId, Reply, Timestamp,
     billing::{AccountSet, Money},
     domain,
     domain::{DomainStage, DomainTransfer, SecDns, TransferOp, TransferStatus},
@@ -211,7 +211,7 @@ fn import_preserves_all_data() {
 
     let view = fixture.view();
     let a = stored(&fixture, "a.test");
-    assert_eq!((a.sponsor, a.creator, a.updater), (3, 4, Some(5)));
+    assert_eq!((a.sponsor, a.creator, a.updater), (RegistrarId(3), RegistrarId(4), Some(RegistrarId(5))));
     assert_eq!((a.created, a.expiry), (START.minus_years(3), START.plus_ms(180 * DAY)));
     assert!(a.statuses.has(Status::ClientHold) && a.statuses.has(Status::ServerRenewProhibited));
     assert_eq!((a.hosts.len(), a.ds.len(), a.stage), (1, 1, DomainStage::Active));
@@ -223,7 +223,7 @@ fn import_preserves_all_data() {
     assert!(foreign.addresses.is_empty(), "nobody needs the address of a host outside");
     // nobody paid, and nobody got a message
     for registrar in 3..6 {
-        assert_eq!(queue::len(&view, registrar).unwrap(), 0);
+        assert_eq!(queue::len(&view, RegistrarId(registrar)).unwrap(), 0);
     }
     let events = view.range(&JOURNAL, ..).flat_map(|row| row.unwrap().1.events);
     assert!(
@@ -257,7 +257,7 @@ fn new_objects_never_reuse_an_imported_roid() {
     assert_eq!(import_batch(&fixture, 0, vec![domain_of(imported_domain("old.example"))]), []);
     fixture.done(&operator(), end(1));
     fixture.done(&ALPHA, create(domain("new.example")));
-    assert!(stored(&fixture, "new.example").id > 900);
+    assert!(stored(&fixture, "new.example").id > DomainId(900));
 }
 
 #[test]
@@ -360,7 +360,7 @@ fn lifecycle_continues_after_import() {
         proof: AuthProof::Missing,
     };
     fixture.done(&ALPHA, Command::DomainTransfer(approve));
-    assert_eq!(stored(&fixture, "t.example").sponsor, 4);
+    assert_eq!(stored(&fixture, "t.example").sponsor, RegistrarId(4));
     fixture.advance(3 * DAY);
     fixture.tick(100);
     assert!(matches!(stored(&fixture, "r.example").stage, DomainStage::PendingDelete { .. }));

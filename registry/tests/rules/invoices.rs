@@ -7,7 +7,7 @@ use crate::{
     refusals::lifecycle::delete,
 };
 use registry::{
-    Command, Reply, Timestamp,
+    Command, RegistrarId, Reply, Timestamp,
     billing::{
         AccountSet, Currency, ExchangeRates, Invoice, InvoiceFinder, InvoiceNumber, LedgerEntryKind,
         ManualEntry, ManualEntryBatch, MissingInvoiceData, Money, MonthReport, PostedEntry, Reconciliation,
@@ -46,7 +46,7 @@ fn start_in(fixture: Fixture, seller: Seller) -> Fixture {
 }
 
 fn balance(fixture: &Fixture, currency: Currency) -> String {
-    currency.format_amount(account(&fixture.view(), 3, currency).unwrap().unwrap().balance)
+    currency.format_amount(account(&fixture.view(), RegistrarId(3), currency).unwrap().unwrap().balance)
 }
 
 /// Closes a month like the leader does, and returns the invoices.
@@ -240,7 +240,7 @@ fn on_credit(fixture: Fixture, seller: Seller) -> Fixture {
 }
 
 fn newest_entry(fixture: &Fixture) -> PostedEntry {
-    entries(&fixture.view(), 3, euro("1.00").currency, None).next().unwrap().unwrap()
+    entries(&fixture.view(), RegistrarId(3), euro("1.00").currency, None).next().unwrap().unwrap()
 }
 
 /// Registers a name for alpha. Returns its last entry.

@@ -2,7 +2,7 @@
 
 use crate::{fixture::*, zone_publication};
 use registry::{
-    Actor, Command, DomainName, Outcome, Timestamp, contact,
+    Actor, Command, ContactId, DomainName, Outcome, Timestamp, contact,
     contact::ContactCreate,
     crypto::{
         keys,
@@ -43,7 +43,7 @@ pub fn retire(epoch: u32, at: Timestamp) -> Command {
     Command::KeyRetire(KeyRetire { epoch, at })
 }
 
-pub fn unset_authinfo(epoch: u32, domains: &[&str], contacts: &[u64]) -> Command {
+pub fn unset_authinfo(epoch: u32, domains: &[&str], contacts: &[ContactId]) -> Command {
     let domains = domains.iter().map(|name| DomainName::parse(name).expect("a name")).collect();
     Command::AuthInfoUnset(Box::new(AuthInfoUnset { epoch, domains, contacts: contacts.to_vec() }))
 }
@@ -115,7 +115,7 @@ fn resealed_records_open_with_the_new_key_alone_and_changed_ones_are_left() {
             contacts: vec![
                 ResealedContact { id, row: old.row, parts: parts.clone() },
                 ResealedContact { id: other, row: (stale.row.0 + 1, 0), parts: parts.clone() },
-                ResealedContact { id: 999, row: (1, 0), parts },
+                ResealedContact { id: ContactId(999), row: (1, 0), parts },
             ],
             passwords: vec![
                 ResealedPassword { registrar: alpha, old: before.password.clone(), sealed: hash.clone() },
@@ -182,7 +182,7 @@ fn ended_epoch_unsets_authinfo_and_accepts_no_data() {
     assert_eq!(fixture.run(&ALPHA, create_contact(contact("late-1"))), Outcome::Superseded);
     let (id, _) = contact::by_handle(&fixture.view(), "old-1").unwrap().unwrap();
     let names = ["old.example", "late.example", "later.example", "new.example", "nobody.example"];
-    fixture.done(&Actor::System, unset_authinfo(1, &names, &[id, 999]));
+    fixture.done(&Actor::System, unset_authinfo(1, &names, &[id, ContactId(999)]));
     let of = |name: &str| {
         let name = DomainName::parse(name).unwrap();
         fixture.view().get(&DOMAIN, &name).unwrap().unwrap().authinfo

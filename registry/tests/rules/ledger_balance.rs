@@ -10,7 +10,7 @@ use crate::{
     refusals::lifecycle,
 };
 use registry::{
-    Actor, Command, DomainName, Outcome, StampedRequest,
+    Actor, Command, DomainName, Outcome, RegistrarId, StampedRequest,
     billing::{
         AccountSet, Currency, Decimal, Discount, ExchangeRates, FeeLimit, LedgerEntryKind, ManualEntry,
         ManualEntryBatch, Money, PurchaseTerms, Reconciliation, RecordPayment, Seller, SellerSet,
@@ -166,7 +166,7 @@ fn next(fixture: &Fixture, rng: &mut Rng, nth: usize) -> (Actor, Command) {
 /// Takes back a recent manual entry of beta, or refunds a part of a recent charge of any kind.
 fn correction(fixture: &Fixture, rng: &mut Rng) -> Command {
     let (view, age) = (fixture.view(), usize::try_from(rng.below(8)).unwrap());
-    let mut all = entries(&view, 4, euro(0).currency, None).map(Result::unwrap);
+    let mut all = entries(&view, RegistrarId(4), euro(0).currency, None).map(Result::unwrap);
     let found = match age {
         // these fees are too rare to be met by chance
         7 => all.take(200).find(|booked| {
@@ -185,7 +185,8 @@ fn correction(fixture: &Fixture, rng: &mut Rng) -> Command {
 
 /// Checks that the history has refunded a fee without a service, and has taken back a refund.
 fn assert_corrected(fixture: &Fixture) {
-    let all: Vec<_> = entries(&fixture.view(), 4, euro(0).currency, None).map(Result::unwrap).collect();
+    let all: Vec<_> =
+        entries(&fixture.view(), RegistrarId(4), euro(0).currency, None).map(Result::unwrap).collect();
     assert!(all.iter().any(|fee| all.iter().any(|refund| refund.entry.charge == Some(fee.key))));
     assert!(all.iter().any(|booked| booked.entry.reverses().is_some() && booked.entry.charge.is_some()));
 }

@@ -2,7 +2,7 @@
 
 use crate::{fixture::*, refusals::lifecycle};
 use registry::{
-    Actor, Command, CommandField, DomainName, Outcome, Refusal, Reply, contact,
+    Actor, Command, CommandField, DomainName, Outcome, Refusal, RegistrarId, Reply, contact,
     contact::{ContactDelete, ContactReveal, ContactUpdate},
     domain,
     domain::{DomainCreate, TransferOp},
@@ -93,7 +93,7 @@ fn the_number_of_a_dispute_is_read_from_the_reason() {
         ("case 1207", None),
     ] {
         fixture.done(&operator_with_reason(reason), lifecycle::statuses("a.example", &["serverHold"], &[]));
-        let (id, message, _) = queue::first(&fixture.view(), 3).unwrap().unwrap();
+        let (id, message, _) = queue::first(&fixture.view(), RegistrarId(3)).unwrap().unwrap();
         assert_eq!(message.dispute_case(), case, "{reason}");
         fixture.done(&ALPHA, ack(id));
     }
@@ -155,14 +155,14 @@ fn bulk_transfer_runs_in_resumable_batches() {
     let view = fixture.view();
     let name = |text: &str| DomainName::parse(text).unwrap();
     let moved = domain::by_name(&view, &name("a.test")).unwrap().unwrap();
-    assert_eq!((moved.sponsor, moved.authinfo, moved.expiry), (4, None, START.plus_years(1)));
+    assert_eq!((moved.sponsor, moved.authinfo, moved.expiry), (RegistrarId(4), None, START.plus_years(1)));
     assert_eq!((moved.contacts.len(), moved.hosts.len(), moved.pending_transfer()), (2, 1, None));
     for (host, sponsor) in
         [("ns1.farm.invalid", "beta"), ("ns1.a.test", "beta"), ("ns2.farm.invalid", "beta")]
     {
         assert_eq!(host::info::info(&view, host).unwrap().sponsor, sponsor, "{host}");
     }
-    assert_eq!(contact::by_handle(&view, "reg-1").unwrap().unwrap().1.sponsor, 4);
+    assert_eq!(contact::by_handle(&view, "reg-1").unwrap().unwrap().1.sponsor, RegistrarId(4));
     assert_eq!(view.range(&BULK_MOVE, ..).count(), 0);
 
     let one = "the registry gave all that alpha had to beta: domains: 250, contacts: 3, hosts: 1; reason: the contract ended";

@@ -8,7 +8,7 @@ use crate::{
     users::{add, grant, request, staff},
 };
 use registry::{
-    Actor, Command, Refusal, Reply, Timestamp,
+    Actor, Command, Refusal, RegistrarId, Reply, Timestamp,
     auth::{Role, approval::newest},
     billing::{
         AccountSet, Discount, ManualEntry, ManualEntryBatch, Money, PurchaseTerms, Seller, SellerSet,
@@ -147,7 +147,7 @@ fn an_account_that_nobody_opened_gives_way_to_another() {
     fixture.done(&ALPHA, create(domain("b.example")));
     let balance = |code: &str| {
         let currency = Money::parse(&format!("1.00 {code}")).unwrap().currency;
-        account(&fixture.view(), 3, currency).unwrap().unwrap().balance
+        account(&fixture.view(), RegistrarId(3), currency).unwrap().unwrap().balance
     };
     assert_eq!((balance("EUR"), balance("USD")), (0, 8700));
 }
@@ -192,7 +192,10 @@ fn the_name_of_a_promotion_is_used_once() {
     fixture.done(&operator(), sell(&fixture, &promotion(10, 1)));
     fixture.done(&ALPHA, create(domain("b.example")));
     let euro = Money::parse("1.00 EUR").unwrap().currency;
-    assert_eq!(account(&fixture.view(), 3, euro).unwrap().unwrap().balance, 10_000 - 1080 - 1200);
+    assert_eq!(
+        account(&fixture.view(), RegistrarId(3), euro).unwrap().unwrap().balance,
+        10_000 - 1080 - 1200
+    );
 }
 
 /// A TLD with prices, and two users who may change them.
@@ -246,7 +249,7 @@ fn large_credits_and_waivers_need_approval() {
     assert_eq!(fixture.refused(&staff("ada"), free("ruby.example")), Refusal::ApprovalRequired);
     fixture.advance(DAY);
     fixture.done(&staff("ada"), free("cheap.example"));
-    assert_eq!(account(&fixture.view(), 3, euro).unwrap().unwrap().balance, 15_000);
+    assert_eq!(account(&fixture.view(), RegistrarId(3), euro).unwrap().unwrap().balance, 15_000);
 }
 
 #[test]
@@ -379,7 +382,8 @@ fn a_check_has_the_fees_of_the_opening_day_and_uses_a_token_for_its_command_only
         &operator(),
         token(TokenTerms { discount: Some(Discount::Percent(50)), ..TokenTerms::default() }),
     );
-    let asker = fees::FeeClient { registrar: 3, currency: None, token: Some(TokenHash::new("open")) };
+    let asker =
+        fees::FeeClient { registrar: RegistrarId(3), currency: None, token: Some(TokenHash::new("open")) };
     let asks = [fees::FeeCommand::Create, fees::FeeCommand::Transfer].map(|command| fees::FeeQuery {
         command,
         period: None,
@@ -476,7 +480,7 @@ fn a_check_has_the_prices_of_a_phase_named_open_while_it_lasts() {
         sell(&fixture, &(with(r#"{ currency = "EUR", phase = "open", create = "80.00" }"#) + phase)),
     );
     open(&fixture, "alpha", "EUR");
-    let asker = fees::FeeClient { registrar: 3, currency: None, token: None };
+    let asker = fees::FeeClient { registrar: RegistrarId(3), currency: None, token: None };
     let asks = [None, Some("open".into())].map(|phase| fees::FeeQuery {
         command: fees::FeeCommand::Create,
         period: None,

@@ -8,7 +8,7 @@ use crate::{
     users::{add, grant, request, staff},
 };
 use registry::{
-    Command, Refusal,
+    Command, Refusal, RegistrarId,
     auth::Role,
     billing::{PurchaseTerms, pricing::fee_check as fees},
     domain::{DomainCreate, DomainSetClass},
@@ -34,7 +34,7 @@ fn registered(prices: &str) -> Fixture {
 }
 
 fn fee(fixture: &Fixture, command: fees::FeeCommand, period: u16) -> i64 {
-    let asker = fees::FeeClient { registrar: 3, currency: None, token: None };
+    let asker = fees::FeeClient { registrar: RegistrarId(3), currency: None, token: None };
     let ask = fees::FeeQuery { command, period: years(period), phase: None };
     fees::check_fees(&fixture.view(), &asker, "ruby.example", &[ask]).unwrap().fees[0].lines[0].units
 }

@@ -7,7 +7,7 @@ use crate::{
     users::{locked, staff, unlock},
 };
 use registry::{
-    Command, DomainName, Refusal,
+    Command, DomainName, Refusal, RegistrarId,
     billing::{
         AccountSet, Decimal, Discount, FeeLimit, Money, PurchaseTerms, Reconciliation, RecordPayment,
         TokenCreate, TokenHash, TokenTerms, account,
@@ -96,7 +96,7 @@ fn a_transfer_that_began_without_a_price_ends_without_one() {
     // beta has no account; this must not affect alpha
     fixture.done(&ALPHA, transfer("a.example", TransferOp::Approve, AuthProof::Missing, None));
     let (view, euro) = (fixture.view(), Money::parse("1.00 EUR").unwrap().currency);
-    assert_eq!(account(&view, 4, euro).unwrap(), None);
+    assert_eq!(account(&view, RegistrarId(4), euro).unwrap(), None);
     assert_eq!(Reconciliation::default().advance(&view).unwrap(), Vec::<String>::new());
 }
 
@@ -219,7 +219,7 @@ fn failed_transfer_uses_no_promotion() {
         fixture.done(&ALPHA, create(DomainCreate { authinfo: strong(), ..domain(name) }));
     }
     let euro = Money::parse("1.00 EUR").unwrap().currency;
-    let held = || account(&fixture.view(), 4, euro).unwrap().unwrap().held;
+    let held = || account(&fixture.view(), RegistrarId(4), euro).unwrap().unwrap().held;
     for (op, by) in [(TransferOp::Reject, &ALPHA), (TransferOp::Cancel, &BETA), (TransferOp::Approve, &ALPHA)]
     {
         fixture.done(&BETA, transfer("a.example", TransferOp::Request, valid_proof(), None));

@@ -2,7 +2,7 @@
 
 use crate::{fixture::*, refusals::lifecycle};
 use registry::{
-    Actor, Command, DomainName, Outcome, Refusal, Reply, Timestamp,
+    Actor, Command, DomainName, Outcome, Refusal, RegistrarId, Reply, Timestamp,
     contact::ContactDelete,
     domain,
     domain::{DomainAddRem, DomainCreate, DomainUpdate},
@@ -226,25 +226,25 @@ fn sponsor_is_notified_of_each_renewal() {
     let fixture = Fixture::new();
     fixture.done(&ALPHA, create(domain("a.example")));
     fixture.done(&BETA, create(domain("b.example")));
-    assert_eq!(queue::first(&fixture.view(), 3).unwrap(), None);
+    assert_eq!(queue::first(&fixture.view(), RegistrarId(3)).unwrap(), None);
     fixture.set(START.plus_years(2));
     while fixture.tick(500).1 {}
-    let (first, message, waiting) = queue::first(&fixture.view(), 3).unwrap().unwrap();
+    let (first, message, waiting) = queue::first(&fixture.view(), RegistrarId(3)).unwrap().unwrap();
     let (name, expiry) = ("a.example".into(), START.plus_years(2));
     let refund_until = Some(START.plus_years(1).plus_ms(45 * DAY));
     let news = PollMessage::DomainAutoRenewed { name, expiry, refund_until };
     assert_eq!((message.at, message.content, waiting), (START.plus_years(1), news, 2));
-    assert_eq!(queue::len(&fixture.view(), 4).unwrap(), 2);
-    assert_eq!(queue::len(&fixture.view(), 5).unwrap(), 0);
+    assert_eq!(queue::len(&fixture.view(), RegistrarId(4)).unwrap(), 2);
+    assert_eq!(queue::len(&fixture.view(), RegistrarId(5)).unwrap(), 0);
     // nobody can acknowledge another registrar's message
     fixture.refused(&BETA, ack(first));
     let reply = fixture.done(&ALPHA, ack(first));
-    let (second, later, waiting) = queue::first(&fixture.view(), 3).unwrap().unwrap();
+    let (second, later, waiting) = queue::first(&fixture.view(), RegistrarId(3)).unwrap().unwrap();
     assert_eq!(reply, Reply::Acknowledged { left: 1, next: Some(second) });
     assert_eq!((later.at, waiting), (START.plus_years(2), 1));
     assert_eq!(fixture.refused(&ALPHA, ack(first)), Refusal::MessageNotFound { id: first.to_string() });
     assert_eq!(fixture.done(&ALPHA, ack(second)), Reply::Acknowledged { left: 0, next: None });
-    assert_eq!(queue::first(&fixture.view(), 3).unwrap(), None);
+    assert_eq!(queue::first(&fixture.view(), RegistrarId(3)).unwrap(), None);
 }
 
 #[test]
@@ -265,11 +265,11 @@ fn messages_may_be_acknowledged_out_of_order_and_new_ones_come_behind() {
     assert_eq!(fixture.done(&ALPHA, ack(three)), acked(1, Some(one)));
     assert_eq!(fixture.done(&ALPHA, ack(one)), acked(0, None));
     renew(4);
-    let (four, _, waiting) = queue::first(&fixture.view(), 3).unwrap().unwrap();
+    let (four, _, waiting) = queue::first(&fixture.view(), RegistrarId(3)).unwrap().unwrap();
     assert_eq!((ids(), waiting), (vec![four], 1));
     renew(5);
-    assert_eq!(queue::first(&fixture.view(), 3).unwrap().unwrap().0, four);
-    assert_eq!(queue::len(&fixture.view(), 3).unwrap(), 2);
+    assert_eq!(queue::first(&fixture.view(), RegistrarId(3)).unwrap().unwrap().0, four);
+    assert_eq!(queue::len(&fixture.view(), RegistrarId(3)).unwrap(), 2);
     verify_digest(&fixture.view()).unwrap();
 }
 
@@ -415,7 +415,7 @@ fn the_purge_of_a_host_that_many_names_use_takes_several_steps() {
     while fixture.tick(500).1 {}
     let commands: Vec<_> = last_rows(&fixture).iter().map(|row| row.command.to_string()).collect();
     assert_eq!(commands, ["expire", "auto_delete", "pending_delete", "purge_hosts", "purge_hosts", "purge"]);
-    assert_eq!(queue::len(&fixture.view(), 4).unwrap(), 250);
+    assert_eq!(queue::len(&fixture.view(), RegistrarId(4)).unwrap(), 250);
     assert_eq!(fixture.view().keys(&DOMAIN_HOST, ..).count(), 0);
     verify_digest(&fixture.view()).unwrap();
 }
@@ -450,7 +450,7 @@ fn host_rename_notifies_registrars_that_use_it() {
     fixture.done(&ALPHA, Command::HostUpdate(Box::new(rename)));
     let waiting = [&ALPHA, &BETA].map(|by| queue::len(&fixture.view(), by.registrar().unwrap()).unwrap());
     assert_eq!(waiting, [0, 1]);
-    let (_, message, _) = queue::first(&fixture.view(), 4).unwrap().unwrap();
+    let (_, message, _) = queue::first(&fixture.view(), RegistrarId(4)).unwrap().unwrap();
     let text = "the name server ns1.host.example, which your domains use, is called ns2.host.example now";
     assert_eq!(
         (message.to_string().as_str(), message.who(&fixture.view()).unwrap().as_str()),

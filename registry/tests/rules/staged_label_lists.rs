@@ -2,7 +2,7 @@
 
 use crate::fixture::*;
 use registry::{
-    Actor, Command, DomainName, Outcome, Refusal, Timestamp,
+    Actor, Command, DomainName, Outcome, Refusal, RegistrarId, Timestamp,
     engine::tables::{LABEL_ENTRY, LIST_CHANGE, LIST_PART},
     tld,
     tld::{LabelLists, ListEntry, ListStage, ListUpload, NewPolicy, PolicyApply, ReservationType},
@@ -184,7 +184,7 @@ fn only_a_complete_and_current_change_is_committed() {
 fn bad_parts_are_refused() {
     let fixture = populated();
     let first = |marks: &Labels| parts(&fixture, marks).remove(0);
-    assert_eq!(fixture.refused(&Actor::Registrar(3), first(&labels())), Refusal::NotOperator);
+    assert_eq!(fixture.refused(&Actor::Registrar(RegistrarId(3)), first(&labels())), Refusal::NotOperator);
     let unsorted = labels().into_iter().rev().collect();
     assert!(fixture.refused(&operator(), first(&unsorted)).to_string().contains("name-29 is out of order"));
     let wordy =

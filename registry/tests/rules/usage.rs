@@ -2,7 +2,7 @@
 
 use crate::{fixture::*, refusals::lifecycle};
 use registry::{
-    Command, Outcome,
+    Command, Outcome, RegistrarId,
     audit::{usage, usage::UsageCount},
     domain::DomainMove,
     engine::tables::DOMAIN_SPONSOR,
@@ -48,5 +48,5 @@ fn commands_count_for_the_registrar_and_for_all() {
     let days = [((3, today), usage(5)), ((4, today), usage(7))].into();
     fixture.done(&operator(), Command::UsageCount(Box::new(UsageCount::of_days(None, days))));
     let of = |registrar| usage::days(&fixture.view(), registrar, today, 1).unwrap()[0].commands;
-    assert_eq!((of(Some(3)), of(Some(4)), of(None)), (5, 7, 12));
+    assert_eq!((of(Some(RegistrarId(3))), of(Some(RegistrarId(4))), of(None)), (5, 7, 12));
 }

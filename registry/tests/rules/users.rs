@@ -2,7 +2,7 @@
 
 use crate::{fixture::*, refusals::lifecycle, zone_publication};
 use registry::{
-    Actor, Command, Outcome, Refusal, Reply,
+    Actor, Command, Outcome, Refusal, RegistrarId, Reply,
     audit::export::ListExport,
     auth,
     auth::{
@@ -35,7 +35,7 @@ pub fn staff(name: &str) -> Actor {
 
 /// A user of alpha.
 pub fn registrar_user(name: &str) -> Actor {
-    Actor::User { registrar: 3, name: name.into() }
+    Actor::User { registrar: RegistrarId(3), name: name.into() }
 }
 
 pub fn new_user(name: &str, role: Role) -> UserAdd {
@@ -159,7 +159,7 @@ fn users_of_a_registrar_act_for_it_and_for_nobody_else() {
     fixture.done(&registrar_user("olga"), add("rita", Role::Reader));
     fixture.done(&registrar_user("enno"), create(domain("a.example")));
     let name = registry::DomainName::parse("a.example").unwrap();
-    assert_eq!(domain::by_name(&fixture.view(), &name).unwrap().unwrap().sponsor, 3);
+    assert_eq!(domain::by_name(&fixture.view(), &name).unwrap().unwrap().sponsor, RegistrarId(3));
     let access = AccessChange { allow_from: vec!["192.0.2.0/24".parse().unwrap()], ..Default::default() };
     let change = |handle: &str, access: &AccessChange| {
         update_registrar(RegistrarUpdate {
@@ -189,7 +189,7 @@ fn users_of_a_registrar_act_for_it_and_for_nobody_else() {
         auth::users_of_tenant(&fixture.view(), of).unwrap().into_iter().map(|p| p.name).collect::<Vec<_>>()
     };
     assert_eq!(
-        (names(Some(3)), names(None)),
+        (names(Some(RegistrarId(3))), names(None)),
         (vec!["enno".into(), "olga".into(), "rita".into()], Vec::new())
     );
     // the users of a suspended registrar can't do anything either
@@ -587,7 +587,7 @@ pub fn random(number: usize, object: usize, view: &View) -> (Actor, Command) {
 pub fn assert_consistent(view: &View) {
     let people: Vec<_> = view.range(&USER, ..).map(|row| row.unwrap().1).collect();
     let there = people.iter().filter(|user| user.removed.is_none());
-    let of: BTreeSet<_> = there.map(|p| (p.registrar.unwrap_or(0), p.name.clone())).collect();
+    let of: BTreeSet<_> = there.map(|p| (p.registrar.unwrap_or(RegistrarId(0)), p.name.clone())).collect();
     assert_eq!(view.keys(&USER_BY_TENANT, ..).map(Result::unwrap).collect::<BTreeSet<_>>(), of);
     let users: usize = people.iter().map(|p| p.unix_users.len()).sum();
     let proofs = view.range(&USER_CREDENTIAL, ..).filter(|row| row.as_ref().unwrap().0.starts_with("user "));

@@ -8,7 +8,7 @@ use crate::{
     users, zone_publication,
 };
 use registry::{
-    Actor, Command, DomainName, Refusal,
+    Actor, Command, DisclosureId, DomainName, Refusal,
     audit::usage,
     auth::Role,
     contact,
@@ -309,7 +309,8 @@ fn command_that_opens_a_case_can_be_approved() {
 fn objection_notice_follows_its_registrant_to_a_new_address() {
     let fixture = requiring(Claim::Email);
     create_registrant(&fixture, "ada", VICTIM);
-    let (mut mail, kind) = (mails(&fixture).pop().unwrap(), MailNoticeKind::Objection { request: 1 });
+    let (mut mail, kind) =
+        (mails(&fixture).pop().unwrap(), MailNoticeKind::Objection { request: DisclosureId(1) });
     mail.notices.push(MailNotice { kind, ..mail.notices[0].clone() });
     fixture.done(&ALPHA, update_contact(&fixture, "ada", &with_email("new@example.com")));
     assert_eq!(delivery(&fixture, &mail), ("new@example.com".into(), vec![kind]));

@@ -7,7 +7,7 @@ use crate::{
 };
 use proptest::{collection::vec, prelude::*};
 use registry::{
-    Actor, Command, DomainName, Refusal,
+    Actor, Command, DomainName, HostId, Refusal,
     cluster::restore_hold::RestoreHold,
     crypto::seal::{NONCE_BYTES, Sealed},
     domain::{DomainAddRem, DomainCreate, DomainUpdate, NameServers},
@@ -77,7 +77,7 @@ pub fn published(view: &View, zone: &DomainName) -> Content {
 /// servers.
 fn expected(view: &View, zone: &DomainName) -> Content {
     let tld = tld::by_name(view, zone).unwrap().unwrap();
-    let hosts: BTreeMap<u64, _> = view.range(&HOST, ..).map(Result::unwrap).collect();
+    let hosts: BTreeMap<HostId, _> = view.range(&HOST, ..).map(Result::unwrap).collect();
     let mut content = Content::new();
     let mut addresses: BTreeMap<DomainName, Vec<IpAddr>> =
         hosts.values().map(|host| (host.name.clone(), host.addresses.clone())).collect();

@@ -30,7 +30,7 @@ fn voter_faults_fire_alerts() {
     let odd = registry.leader() % 3 + 1;
     registry.kill(odd);
     prometheus.wait_firing("NodeDown");
-    alter(&registry, odd, |state| state.insert(&REGISTRAR_IANA, &7, &7).unwrap());
+    alter(&registry, odd, |state| state.insert(&REGISTRAR_IANA, &7, &registry::RegistrarId(7)).unwrap());
     registry.start_node(odd);
     prometheus.wait_resolved("NodeDown");
     let (_, said) = registry.admin(registry.leader(), &["cluster", "status", "--digest"]);

@@ -6,7 +6,7 @@ use crate::legacy::{
     rows::{AuthInfo, CONTACT, Contact, DOMAIN, Domain, REGISTRAR, Registrar, Reply},
 };
 use registry::{
-    DomainName, Timestamp,
+    ContactId, DomainName, Timestamp,
     crypto::{
         keys,
         keys::{EpochStage, KeyEpoch, KeyFingerprint},
@@ -63,7 +63,12 @@ impl ReplayContext<'_> {
         self.put(&KEY_EPOCH, &epoch, &KeyEpoch { stage: EpochStage::Retiring { since, at }, ..old })
     }
 
-    pub(super) fn unset_authinfo(&mut self, epoch: u32, domains: &[DomainName], contacts: &[u64]) -> Applied {
+    pub(super) fn unset_authinfo(
+        &mut self,
+        epoch: u32,
+        domains: &[DomainName],
+        contacts: &[ContactId],
+    ) -> Applied {
         ensure(self.get(&KEY_EPOCH, &epoch)?.is_over(self.at))?;
         let is_of_epoch =
             |authinfo: Option<AuthInfo>| authinfo.is_some_and(|authinfo| authinfo.epoch == epoch);

@@ -10,7 +10,7 @@ use crate::legacy::{
     },
 };
 use registry::{
-    DomainName,
+    ContactId, DomainId, DomainName, HostId,
     contact::fold_handle,
     engine::tables::{
         CONTACT_HANDLE, DOMAIN_CONTACT, DOMAIN_HOST, DOMAIN_SPONSOR, HOST_NAME, HOST_SUPERORDINATE,
@@ -59,7 +59,7 @@ impl ReplayContext<'_> {
         let NameServers::Objects(hosts) = &create.name_servers;
         let hosts = hosts.iter().map(|host| self.get(&HOST_NAME, &parse(host)?)).collect::<Result<_, _>>()?;
         let domain = Domain {
-            id: self.tx.next_id(),
+            id: DomainId(self.tx.next_id()),
             origin: self.origin(create.sponsor.as_deref())?,
             expiry: self.at.plus_years(years),
             registrant,
@@ -91,9 +91,12 @@ impl ReplayContext<'_> {
         if self.tx.has(&HOST_NAME, &name)? {
             return Err(Refusal::Exists { object: name.to_string() }.into());
         }
-        let (origin, id) = (self.origin(create.sponsor.as_deref())?, self.tx.next_id());
+        let (origin, id) = (self.origin(create.sponsor.as_deref())?, HostId(self.tx.next_id()));
         if let Some(domain) = &superordinate {
-            let others = self.tx.keys(&HOST_SUPERORDINATE, (domain.clone(), 0)..(domain.clone(), id)).count();
+            let others = self
+                .tx
+                .keys(&HOST_SUPERORDINATE, (domain.clone(), HostId::NONE)..(domain.clone(), id))
+                .count();
             ensure(others < SUBORDINATES_MAX && self.get(&DOMAIN, domain)?.origin.sponsor == origin.sponsor)?;
             self.tx.add(&HOST_SUPERORDINATE, &(domain.clone(), id))?;
         }
@@ -117,7 +120,7 @@ impl ReplayContext<'_> {
             sealed: create.sealed.clone(),
             authinfo: create.authinfo.stored,
         };
-        let id = self.tx.next_id();
+        let id = ContactId(self.tx.next_id());
         self.put(&CONTACT, &id, &contact)?;
         self.put(&CONTACT_HANDLE, &fold_handle(&contact.handle), &id)?;
         Ok(Reply::ContactCreated { handle: contact.handle, created: self.at })

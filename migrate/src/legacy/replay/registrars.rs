@@ -7,6 +7,7 @@ use crate::legacy::{
     rows::{Actor, Message, POLL, REGISTRAR, Registrar, Reply},
 };
 use registry::{
+    RegistrarId,
     crypto::seal::Sealed,
     engine::tables::{POLL_QUEUE, REGISTRAR_HANDLE, REGISTRAR_IANA, REGISTRAR_NAME, REGISTRAR_SUSPENDED},
     poll::queue::PollQueue,
@@ -16,13 +17,13 @@ use registry::{
 use storage::Read;
 
 impl ReplayContext<'_> {
-    fn registrar(&self, handle: &str) -> Result<(u64, Registrar), RuleError> {
+    fn registrar(&self, handle: &str) -> Result<(RegistrarId, Registrar), RuleError> {
         let id = self.get(&REGISTRAR_HANDLE, &fold_handle(handle))?;
         Ok((id, self.get(&REGISTRAR, &id)?))
     }
 
     /// The registrar that sent the command, or that the operator named.
-    pub(super) fn sponsor(&self, named: Option<&str>) -> Result<u64, RuleError> {
+    pub(super) fn sponsor(&self, named: Option<&str>) -> Result<RegistrarId, RuleError> {
         match &self.entry.by {
             Actor::Registrar(id) => Ok(*id),
             _ => Ok(self.registrar(named.ok_or(RuleError::Conflict)?)?.0),
@@ -33,7 +34,7 @@ impl ReplayContext<'_> {
         if self.tx.has(&REGISTRAR_HANDLE, &fold_handle(&create.handle))? {
             return Err(Refusal::Exists { object: create.handle.clone() }.into());
         }
-        let id = self.tx.next_id();
+        let id = RegistrarId(self.tx.next_id());
         let new = Registrar {
             handle: create.handle.clone(),
             created: self.at,
@@ -101,7 +102,7 @@ impl ReplayContext<'_> {
     }
 
     /// Writes a registrar and its indexes.
-    fn store_registrar(&mut self, id: u64, old: Option<&Registrar>, new: &Registrar) -> Applied {
+    fn store_registrar(&mut self, id: RegistrarId, old: Option<&Registrar>, new: &Registrar) -> Applied {
         let name = |registrar: &Registrar| (registrar.profile.name.trim().to_lowercase(), id);
         if let Some(old) = old {
             self.tx.remove_key(&REGISTRAR_NAME, &name(old))?;
@@ -121,7 +122,7 @@ impl ReplayContext<'_> {
         self.put(&REGISTRAR, &id, new)
     }
 
-    pub(super) fn notify(&mut self, registrar: u64, message: &Message) -> Applied {
+    pub(super) fn notify(&mut self, registrar: RegistrarId, message: &Message) -> Applied {
         let id = self.tx.next_id();
         self.put(&POLL, &(registrar, id), message)?;
         let queue = self.tx.get(&POLL_QUEUE, &registrar)?.unwrap_or(PollQueue { len: 0, head: id });

@@ -6,7 +6,7 @@ use crate::legacy::{
     refusal::Refusal,
     rows::{DOMAIN, LABEL_ENTRY, LabelEntry, Reply, TLD, Tld},
 };
-use registry::{DomainName, engine::tables::HOST_NAME};
+use registry::{DomainName, TldId, engine::tables::HOST_NAME};
 use storage::{Read, StorageError};
 
 /// Where a name is in relation to the TLDs.
@@ -16,7 +16,7 @@ pub(super) enum Location {
     /// It is this registrable name of the TLD with this number, or below it.
     Domain {
         name: DomainName,
-        tld: u64,
+        tld: TldId,
     },
 }
 
@@ -53,7 +53,7 @@ impl ReplayContext<'_> {
         let mut contacts_required = create.contacts_required.clone();
         contacts_required.sort_unstable();
         contacts_required.dedup();
-        let (id, roid_suffix) = (self.tx.next_id(), create.roid_suffix.clone());
+        let (id, roid_suffix) = (TldId(self.tx.next_id()), create.roid_suffix.clone());
         self.put(
             &TLD,
             &name,
@@ -63,7 +63,7 @@ impl ReplayContext<'_> {
     }
 
     /// The key of a label's entry, and the full name.
-    fn label_key(&self, label: &Label) -> Result<((u64, String), DomainName), RuleError> {
+    fn label_key(&self, label: &Label) -> Result<((TldId, String), DomainName), RuleError> {
         let tld = parse(&label.tld)?;
         let name = parse(&format!("{}.{tld}", label.label))?;
         Ok(((self.get(&TLD, &tld)?.id, name.label().to_owned()), name))

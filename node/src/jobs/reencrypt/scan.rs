@@ -3,7 +3,7 @@
 
 use crate::random::random;
 use registry::{
-    DomainName, Timestamp, auth, contact,
+    ContactId, DisclosureId, DomainName, Timestamp, auth, contact,
     crypto::{
         keys,
         keys::{
@@ -66,16 +66,16 @@ impl ReencryptGoal {
 /// The position of a pass.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum ScanCursor {
-    Contacts { after: Option<u64> },
+    Contacts { after: Option<ContactId> },
     Registrars,
     Users,
     Reports { after: Option<DomainName> },
-    Requests { after: Option<u64> },
+    Requests { after: Option<DisclosureId> },
     Domains { after: Option<DomainName> },
 }
 
 /// Domains and contacts, by epoch.
-pub(super) type AuthInfoRemovals = BTreeMap<u32, (Vec<DomainName>, Vec<u64>)>;
+pub(super) type AuthInfoRemovals = BTreeMap<u32, (Vec<DomainName>, Vec<ContactId>)>;
 
 /// Changes that are ready to be sent.
 #[derive(Debug, Default)]
@@ -243,7 +243,7 @@ fn scan_requests(
     view: &View,
     (keys, repository): (&Keys, &str),
     goal: &ReencryptGoal,
-    after: Option<u64>,
+    after: Option<DisclosureId>,
     batch: &mut Batch,
 ) -> Result<(), StorageError> {
     let accounts = if after.is_none() { disclosure::list_accounts(view)? } else { Vec::new() };

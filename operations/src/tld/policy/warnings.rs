@@ -3,7 +3,7 @@
 use super::diff::pluralize;
 use crate::Context;
 use registry::{
-    DomainName, Timestamp,
+    DomainName, RegistrarId, Timestamp,
     billing::{Currency, PriceScope, Promotion, SUNRISE},
     host,
     tld::{self, AtExpiry, Policy, PriceComparison, early_rise},
@@ -69,7 +69,8 @@ pub(crate) fn hidden_price_increases(
                 .push(format!("The promotion {name} is running, and registrars count on it until {last}."));
         }
     }
-    let has_moved = |(id, is): &&(u64, Currency)| before.iter().any(|(known, was)| known == id && was != is);
+    let has_moved =
+        |(id, is): &&(RegistrarId, Currency)| before.iter().any(|(known, was)| known == id && was != is);
     let moved = tld::payers(view, new)?.iter().filter(has_moved).count();
     if moved > 0 {
         let whom = pluralize(moved as u64, "registrar");

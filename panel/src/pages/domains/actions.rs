@@ -13,7 +13,7 @@ use operations::{
     RenewDomain, RestoreDomain, Secret, SetAuthInfo, UpdateDomain,
 };
 use registry::{
-    DomainName,
+    ContactId, DomainName,
     contact::{self, ContactRole},
     domain::{CLIENT_LOCK, Domain, REGISTRY_LOCK},
     host,
@@ -190,7 +190,7 @@ fn editable_fields(ctx: &RequestContext, domain: &Domain) -> Result<EditableFiel
         let addresses = host.addresses.iter().map(|address| format!(" {address}"));
         Ok(addresses.fold(host.name.to_string(), |text, address| text + &address))
     });
-    let handle = |id: u64| Ok::<_, PageError>(contact::handle_of(&ctx.view, id)?);
+    let handle = |id: ContactId| Ok::<_, PageError>(contact::handle_of(&ctx.view, id)?);
     let contacts = domain.contacts.iter().map(|(role, id)| Ok((*role, handle(*id)?)));
     Ok(EditableFields {
         name_servers: hosts.chain(own).collect::<Result<_, PageError>>()?,

@@ -246,9 +246,9 @@ async fn export(ctx: RequestContext, text: String, filter: DomainFilter) -> Page
 pub fn count_label(ctx: &RequestContext, filter: &DomainFilter) -> Result<String, PageError> {
     let of = match (&filter.registrar, &filter.tld) {
         (None, None) => Some(None),
-        (Some(handle), None) => registrar::by_handle(&ctx.view, handle)?.map(|(id, _)| Some(id)),
+        (Some(handle), None) => registrar::by_handle(&ctx.view, handle)?.map(|(id, _)| Some(id.0)),
         (None, Some(tld_name)) => match registry::DomainName::parse(tld_name) {
-            Ok(tld_name) => tld::by_name(&ctx.view, &tld_name)?.map(|tld| Some(tld.id)),
+            Ok(tld_name) => tld::by_name(&ctx.view, &tld_name)?.map(|tld| Some(tld.id.0)),
             Err(_) => None,
         },
         (Some(_), Some(_)) => None,

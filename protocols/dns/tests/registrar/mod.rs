@@ -1,7 +1,7 @@
 //! Three nodes in memory that apply the same log, with a registrar that sends random commands.
 
 use registry::{
-    Actor, Command, Outcome, Standalone, SvTridGenerator, Timestamp,
+    Actor, Command, HostId, Outcome, RegistrarId, Standalone, SvTridGenerator, Timestamp,
     crypto::{password, seal::Keys},
     domain::{DomainAddRem, DomainCreate, DomainDelete, DomainUpdate, NameServers, SecDns},
     engine::tables::{DOMAIN, HOST},
@@ -54,7 +54,7 @@ impl Registrar {
         let mut new =
             Registrar { nodes, clock, trids, follower, random: 88_172_645_463_325_252, by: Actor::System };
         new.bootstrap();
-        new.by = Actor::Registrar(2);
+        new.by = Actor::Registrar(RegistrarId(2));
         new
     }
 
@@ -228,7 +228,7 @@ impl Registrar {
     /// The expected delegations and glue as lines, derived only from domains and hosts.
     pub fn expected(&self) -> BTreeSet<String> {
         let view = self.view();
-        let hosts: BTreeMap<u64, _> = view.range(&HOST, ..).map(Result::unwrap).collect();
+        let hosts: BTreeMap<HostId, _> = view.range(&HOST, ..).map(Result::unwrap).collect();
         let mut lines = BTreeSet::new();
         for item in view.range(&DOMAIN, ..) {
             let (name, domain) = item.unwrap();

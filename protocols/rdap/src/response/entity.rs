@@ -36,7 +36,7 @@ impl ResponseContext<'_> {
         db: &View,
         registrar: &PublicRegistrar,
     ) -> Result<Arc<Template<1>>, StorageError> {
-        self.service.registrars.get(db, registrar.id, || {
+        self.service.registrars.get(db, registrar.id.0, || {
             Ok(Template::new(|[uri]| {
                 let context = ResponseContext::for_uri(self.service, uri.to_owned());
                 let mut json = Vec::new();

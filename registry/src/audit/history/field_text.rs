@@ -1,7 +1,7 @@
 //! Converts values to text for a history, with names instead of numbers. `None`: there is no value.
 
 use crate::{
-    auth,
+    ContactId, HostId, RegistrarId, auth,
     auth::Role,
     cluster::node::Node,
     contact::ContactRole,
@@ -63,7 +63,7 @@ pub(crate) fn texts(_: &impl Read, texts: &[String]) -> FieldText {
 }
 
 /// The registrar that a user works for; `None` if the user works for the registry.
-pub(crate) fn employer(db: &impl Read, registrar: &Option<u64>) -> FieldText {
+pub(crate) fn employer(db: &impl Read, registrar: &Option<RegistrarId>) -> FieldText {
     registrar.map(|id| registrar::handle_of(db, id)).transpose()
 }
 
@@ -71,7 +71,7 @@ pub(crate) fn role(db: &impl Read, role: &Role) -> FieldText {
     auth::role_name(db, *role).map(Some)
 }
 
-pub(crate) fn registrar(db: &impl Read, id: &u64) -> FieldText {
+pub(crate) fn registrar(db: &impl Read, id: &RegistrarId) -> FieldText {
     registrar::handle_of(db, *id).map(Some)
 }
 
@@ -80,22 +80,23 @@ fn former_name(db: &impl Read, id: u64) -> Result<String, StorageError> {
     Ok(db.get(&FORMER_NAME, &id)?.unwrap_or_else(|| format!("number {id}")))
 }
 
-fn handle(db: &impl Read, id: u64) -> Result<String, StorageError> {
-    db.get(&CONTACT, &id)?.map_or_else(|| former_name(db, id), |contact| Ok(contact.handle))
+fn handle(db: &impl Read, id: ContactId) -> Result<String, StorageError> {
+    db.get(&CONTACT, &id)?.map_or_else(|| former_name(db, id.0), |contact| Ok(contact.handle))
 }
 
-pub(crate) fn contact(db: &impl Read, id: &Option<u64>) -> FieldText {
+pub(crate) fn contact(db: &impl Read, id: &Option<ContactId>) -> FieldText {
     id.map(|id| handle(db, id)).transpose()
 }
 
-pub(crate) fn contacts(db: &impl Read, contacts: &[(ContactRole, u64)]) -> FieldText {
+pub(crate) fn contacts(db: &impl Read, contacts: &[(ContactRole, ContactId)]) -> FieldText {
     let labels = contacts.iter().map(|(role, id)| Ok(format!("{role} {}", handle(db, *id)?)));
     Ok(list(labels.collect::<Result<Vec<_>, StorageError>>()?))
 }
 
-pub(crate) fn hosts(db: &impl Read, hosts: &[u64]) -> FieldText {
-    let name =
-        |id: &u64| db.get(&HOST, id)?.map_or_else(|| former_name(db, *id), |host| Ok(host.name.to_string()));
+pub(crate) fn hosts(db: &impl Read, hosts: &[HostId]) -> FieldText {
+    let name = |id: &HostId| {
+        db.get(&HOST, id)?.map_or_else(|| former_name(db, id.0), |host| Ok(host.name.to_string()))
+    };
     Ok(list(hosts.iter().map(name).collect::<Result<Vec<_>, StorageError>>()?))
 }
 

@@ -2,7 +2,7 @@
 
 use super::{ChangeKind, FieldChange, ObjectKind, changes};
 use crate::{
-    auth,
+    RegistrarId, auth,
     billing::LedgerEntry,
     contact, domain,
     engine::{
@@ -30,7 +30,7 @@ pub struct CommandPreview {
     /// Ledger entries.
     pub entries: Vec<LedgerEntry>,
     /// The numbers of the registrars that would get a message.
-    pub notices: Vec<u64>,
+    pub notices: Vec<RegistrarId>,
 }
 
 /// An object that would change.

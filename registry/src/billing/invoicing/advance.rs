@@ -7,6 +7,7 @@ use super::{
     vat_id,
 };
 use crate::{
+    RegistrarId,
     billing::{
         AccountOwner, Currency, Invoice, InvoiceNumber, LedgerEntryKind, Money, STANDARD, TaxTreatment,
         VatAt, ledger::account::AccountChanges,
@@ -38,7 +39,7 @@ pub struct AdvancePayment {
 impl Record for AdvancePayment {}
 
 /// Registrar, currency, year and number of the advance invoice.
-pub type AdvanceKey = (u64, Currency, u32, u64);
+pub type AdvanceKey = (RegistrarId, Currency, u32, u64);
 
 fn number(key: AdvanceKey) -> InvoiceNumber {
     InvoiceNumber { is_credit: false, year: key.2, nth: key.3 }
@@ -53,7 +54,7 @@ fn without_tax(gross: i64, rate: u16) -> i64 {
 /// The advance invoices of an account that are not used up, oldest first.
 fn list_open(
     db: &impl Read,
-    registrar: u64,
+    registrar: RegistrarId,
     currency: Currency,
 ) -> Result<Vec<(AdvanceKey, AdvancePayment)>, StorageError> {
     db.range(&ADVANCE, (registrar, currency, 0, 0)..=(registrar, currency, u32::MAX, u64::MAX)).collect()
@@ -63,7 +64,7 @@ fn list_open(
 pub(crate) fn invoice_payment(
     ctx: &mut RuleContext<'_>,
     accounts: &mut AccountChanges,
-    registrar: u64,
+    registrar: RegistrarId,
     paid: Money,
 ) -> Result<(), RuleError> {
     let Some(seller) = ctx.get(&SELLER, &0)?.filter(|seller| seller.vat_at == VatAt::Payment) else {
@@ -144,7 +145,7 @@ fn use_up(
 /// What a monthly invoice over `net` deducts, by advance invoice.
 pub(super) fn deductible(
     db: &impl Read,
-    registrar: u64,
+    registrar: RegistrarId,
     currency: Currency,
     mut net: i64,
 ) -> Result<BTreeMap<InvoiceNumber, i64>, StorageError> {
@@ -166,7 +167,7 @@ pub(super) fn deductible(
 /// [`RuleError::Superseded`]: an advance has changed since; a storage fault.
 pub(super) fn deduct(
     ctx: &mut RuleContext<'_>,
-    registrar: u64,
+    registrar: RegistrarId,
     currency: Currency,
     parts: &BTreeMap<InvoiceNumber, i64>,
 ) -> Result<InvoiceItems, RuleError> {

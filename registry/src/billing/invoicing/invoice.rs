@@ -2,6 +2,7 @@
 
 use super::vat_id::is_in_eu;
 use crate::{
+    RegistrarId,
     billing::{Currency, LedgerEntryKind, Money, STANDARD, Seller},
     engine::tables::INVOICE,
     registrar::PostalAddress,
@@ -106,7 +107,7 @@ pub struct Invoice {
     pub issued: Timestamp,
     pub month: Month,
     pub currency: Currency,
-    pub registrar: u64,
+    pub registrar: RegistrarId,
     pub seller: Seller,
     pub buyer: BilledTo,
     pub tax: TaxTreatment,

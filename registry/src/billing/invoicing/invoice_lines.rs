@@ -2,6 +2,7 @@
 
 use super::{advance::deductible, invoice::by_number, missing_data::tax_or_missing, month_end::net};
 use crate::{
+    RegistrarId, TldId,
     billing::{
         Currency, ExchangeRates, InvoiceItem, InvoiceItems, InvoiceNumber, MissingInvoiceData, MonthClose,
         PostedEntry, STANDARD, Seller, TaxTreatment, charge_of, entries, load_entry,
@@ -17,7 +18,7 @@ use std::collections::{BTreeMap, BTreeSet, btree_map};
 use storage::{Read, StorageError};
 
 /// Registrar, currency, month.
-pub(super) type AccountMonthKey = (u64, Currency, Month);
+pub(super) type AccountMonthKey = (RegistrarId, Currency, Month);
 
 /// The totals of a month, or what its invoice lacks.
 pub(super) fn sum_month(
@@ -109,7 +110,7 @@ fn origin(db: &impl Read, original: EventKey) -> Result<PostedEntry, StorageErro
 /// An entry as an item without tax. `tlds` caches the names that were looked up.
 fn item(
     db: &impl Read,
-    tlds: &mut BTreeMap<u64, String>,
+    tlds: &mut BTreeMap<TldId, String>,
     posted: &PostedEntry,
     price: i64,
 ) -> Result<InvoiceItem, StorageError> {

@@ -8,6 +8,7 @@ use super::{
     invoice_lines::{AccountMonthKey, sum_month},
 };
 use crate::{
+    RegistrarId, TldId,
     billing::{
         AccountOwner, Currency, Invoice, LedgerEntryKind, MissingInvoiceData, Money, Seller,
         ledger::{
@@ -37,7 +38,7 @@ use storage::{Read, StorageError, View};
 /// Closes a month of one account.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MonthClose {
-    pub registrar: u64,
+    pub registrar: RegistrarId,
     pub currency: Currency,
     pub month: Month,
     /// Charges that were not refunded.
@@ -56,7 +57,7 @@ pub type ExchangeRates = BTreeMap<Currency, u64>;
 /// An account whose invoice is blocked by missing data.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BlockedInvoice {
-    pub registrar: u64,
+    pub registrar: RegistrarId,
     pub currency: Currency,
     pub missing: MissingInvoiceData,
 }
@@ -176,10 +177,10 @@ fn past_invoice_day(view: &View) -> Result<Option<(Seller, Vec<AccountMonthKey>)
 
 /// The accounts with entries that are not invoiced, and their first month.
 fn open_accounts(view: &View) -> impl Iterator<Item = Result<AccountMonthKey, StorageError>> {
-    let registrars = view.range(&ACCOUNT, ..(AccountOwner::Tld(0).key(Currency::default())));
+    let registrars = view.range(&ACCOUNT, ..(AccountOwner::Tld(TldId::NONE).key(Currency::default())));
     registrars.filter_map(|item| match item {
         Ok(((_, registrar, currency), account)) => {
-            account.open.first().map(|(first, ..)| Ok((registrar, currency, *first)))
+            account.open.first().map(|(first, ..)| Ok((RegistrarId(registrar), currency, *first)))
         }
         Err(error) => Some(Err(error)),
     })
@@ -303,7 +304,7 @@ impl Invoice {
 pub(super) fn new_invoice(
     at: Timestamp,
     seller: Seller,
-    (registrar, buyer): (u64, Registrar),
+    (registrar, buyer): (RegistrarId, Registrar),
     currency: Currency,
 ) -> Option<Invoice> {
     let tax = tax(&seller, &buyer)?;

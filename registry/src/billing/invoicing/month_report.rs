@@ -2,6 +2,7 @@
 //! needs attention.
 
 use crate::{
+    RegistrarId, TldId,
     billing::{
         AccountKey, AccountOwner, Currency, ExchangeRates, Invoice, InvoiceNumber, LedgerAccount,
         LedgerEntry, LedgerEntryKind, Money, PostedEntry, TaxTreatment, blocked_invoices, entries,
@@ -60,7 +61,7 @@ struct Sums {
     stated: BTreeMap<AccountKey, (i64, i64)>,
     tax: BTreeMap<Currency, i64>,
     /// By registrar and currency: the entries that belong on the month's invoice.
-    sold: BTreeMap<(u64, Currency), i64>,
+    sold: BTreeMap<(RegistrarId, Currency), i64>,
 }
 
 /// The index of the first journal row at or after an instant.
@@ -163,8 +164,10 @@ fn missing_tax_currency(invoices: &[Invoice]) -> Option<String> {
 
 fn name_of(view: &View, (kind, id, _): AccountKey) -> Result<String, StorageError> {
     Ok(match kind {
-        0 => registrar::handle_of(view, id)?,
-        1 => tld::by_id(view, id)?.map_or_else(|| format!("zone {id}"), |(name, _)| format!(".{name}")),
+        0 => registrar::handle_of(view, RegistrarId(id))?,
+        1 => {
+            tld::by_id(view, TldId(id))?.map_or_else(|| format!("zone {id}"), |(name, _)| format!(".{name}"))
+        }
         2 => "bank".into(),
         3 => "tax".into(),
         _ => "corrections".into(),
@@ -188,7 +191,7 @@ impl MonthReport {
                     .push(format!("{name}: goes from {from} to {to}, its entries say {first} to {last}"));
             }
             if key.0 == 0 && closing < 0 {
-                let since = below_zero_since(view, key.1, key.2, month.next().start())?;
+                let since = below_zero_since(view, RegistrarId(key.1), key.2, month.next().start())?;
                 self.warnings.push(format!("{name}: {} since {}", money(closing), since.date()));
             }
             if opening != 0 || closing != 0 || of(&sums.moved) != 0 {
@@ -211,7 +214,7 @@ impl MonthReport {
         invoices: &[Invoice],
     ) -> Result<(), StorageError> {
         let (mut tax, mut sold) = (sums.tax.clone(), sums.sold.clone());
-        let mut union = BTreeMap::<(u64, String, Currency), i64>::new();
+        let mut union = BTreeMap::<(RegistrarId, String, Currency), i64>::new();
         for invoice in invoices {
             let sign = if invoice.number.is_credit { -1 } else { 1 };
             if Month::of(invoice.issued) == month {
@@ -273,7 +276,7 @@ impl MonthReport {
 /// Since when an account that is below zero before an instant has been so.
 fn below_zero_since(
     view: &View,
-    registrar: u64,
+    registrar: RegistrarId,
     currency: Currency,
     before: Timestamp,
 ) -> Result<Timestamp, StorageError> {

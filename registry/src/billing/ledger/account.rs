@@ -2,6 +2,7 @@
 //! currency add up to zero.
 
 use crate::{
+    RegistrarId, TldId,
     billing::{Currency, Money},
     engine::{
         event::{Event, EventKey},
@@ -19,9 +20,9 @@ use storage::{Read, Record, StorageError};
 /// The owner of an account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum AccountOwner {
-    Registrar(u64),
+    Registrar(RegistrarId),
     /// What a TLD has earned.
-    Tld(u64),
+    Tld(TldId),
     Bank,
     Tax,
     /// The other side of manual entries.
@@ -34,8 +35,8 @@ pub type AccountKey = (u8, u64, Currency);
 impl AccountOwner {
     pub fn key(self, currency: Currency) -> AccountKey {
         match self {
-            AccountOwner::Registrar(id) => (0, id, currency),
-            AccountOwner::Tld(id) => (1, id, currency),
+            AccountOwner::Registrar(id) => (0, id.0, currency),
+            AccountOwner::Tld(id) => (1, id.0, currency),
             AccountOwner::Bank => (2, 0, currency),
             AccountOwner::Tax => (3, 0, currency),
             AccountOwner::Corrections => (4, 0, currency),
@@ -115,7 +116,7 @@ impl LedgerAccount {
 /// The account of a registrar.
 pub fn account(
     db: &impl Read,
-    registrar: u64,
+    registrar: RegistrarId,
     currency: Currency,
 ) -> Result<Option<LedgerAccount>, StorageError> {
     db.get(&ACCOUNT, &AccountOwner::Registrar(registrar).key(currency))

@@ -3,6 +3,7 @@
 
 use super::pending_charges::entry;
 use crate::{
+    RegistrarId, TldId,
     billing::{LedgerEntry, LedgerEntryKind, Money},
     engine::{
         event::EventKey,
@@ -43,7 +44,7 @@ pub struct AgpRefund {
 
 impl Record for AgpRefund {}
 
-type MonthKey = (u64, u64, Month);
+type MonthKey = (RegistrarId, TldId, Month);
 
 fn change(
     ctx: &mut RuleContext<'_>,
@@ -63,8 +64,8 @@ fn change(
 /// Changes the number of names that were kept.
 pub(super) fn count_kept(
     ctx: &mut RuleContext<'_>,
-    registrar: u64,
-    tld: u64,
+    registrar: RegistrarId,
+    tld: TldId,
     month: Month,
     change_by: i32,
 ) -> Result<(), StorageError> {

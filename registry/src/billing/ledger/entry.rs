@@ -2,6 +2,7 @@
 //! that caused it, so there is no charge without its effect.
 
 use crate::{
+    RegistrarId, TldId,
     billing::{AccountOwner, Currency, Money, PricedBy, account},
     engine::{
         event::{BillableService, Event, EventKey},
@@ -91,10 +92,10 @@ impl From<BillableService> for LedgerEntryKind {
 /// One movement.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LedgerEntry {
-    pub registrar: u64,
+    pub registrar: RegistrarId,
     pub kind: LedgerEntryKind,
-    /// The TLD on the other side; 0: none.
-    pub tld: u64,
+    /// The TLD on the other side, or [`TldId::NONE`].
+    pub tld: TldId,
     /// From the registrar's point of view: a charge is negative.
     pub money: Money,
     /// The registrar's balance afterwards.
@@ -157,7 +158,7 @@ impl PostedEntry {
 /// The entries of a registrar's account, newest first, starting with `from` if given.
 pub fn entries<'d>(
     db: &'d impl Read,
-    registrar: u64,
+    registrar: RegistrarId,
     currency: Currency,
     from: Option<EventKey>,
 ) -> impl Iterator<Item = Result<PostedEntry, StorageError>> + 'd {

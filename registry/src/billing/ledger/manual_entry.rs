@@ -8,6 +8,7 @@ use super::{
     reconciliation::key,
 };
 use crate::{
+    RegistrarId,
     billing::{LedgerEntryKind, Money, PostedEntry, Seller},
     domain,
     engine::{
@@ -125,7 +126,7 @@ impl ManualEntry {
     fn find_corrected(
         &self,
         ctx: &RuleContext<'_>,
-        registrar: u64,
+        registrar: RegistrarId,
         of: EventKey,
     ) -> Result<Corrected, RuleError> {
         let is_own = |PostedEntry { entry, .. }: &PostedEntry| {

@@ -5,6 +5,7 @@ use super::{
     pending_charges::{entry, post},
 };
 use crate::{
+    RegistrarId,
     billing::{
         AccountOwner, BalanceAlert, Buyer, Currency, LedgerEntry, LedgerEntryKind, Money, PricedCommand,
         account_in, invoicing::advance,
@@ -56,7 +57,7 @@ pub(super) fn validate_amount(units: i64) -> Result<(), RuleError> {
 }
 
 /// The id of a registrar that the operator names.
-pub(super) fn registrar_id(ctx: &RuleContext<'_>, handle: &str) -> Result<u64, RuleError> {
+pub(super) fn registrar_id(ctx: &RuleContext<'_>, handle: &str) -> Result<RegistrarId, RuleError> {
     ctx.by.ensure_operator()?;
     registrar::acting_for(ctx, ctx.by, Some(handle))
 }
@@ -66,7 +67,7 @@ pub(super) fn account_owner(
     ctx: &RuleContext<'_>,
     handle: &str,
     currency: Currency,
-) -> Result<u64, RuleError> {
+) -> Result<RegistrarId, RuleError> {
     let id = registrar_id(ctx, handle)?;
     if ctx.has(&ACCOUNT, &AccountOwner::Registrar(id).key(currency))? {
         return Ok(id);
@@ -140,7 +141,11 @@ impl Rule for RecordPayment {
 }
 
 /// Checks that a registrar's names can still be renewed if it opens an account in this currency, and pays from it then.
-fn ensure_renewable_in(ctx: &RuleContext<'_>, registrar: u64, currency: Currency) -> Result<(), RuleError> {
+fn ensure_renewable_in(
+    ctx: &RuleContext<'_>,
+    registrar: RegistrarId,
+    currency: Currency,
+) -> Result<(), RuleError> {
     let buyer = Buyer::default();
     for (name, tld) in tld::all(ctx)? {
         let policy = &tld.policy;

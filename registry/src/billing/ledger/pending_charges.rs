@@ -3,6 +3,7 @@
 
 use super::{account::AccountChanges, agp_limit};
 use crate::{
+    RegistrarId, TldId,
     billing::{
         AccountOwner, Currency, Discount, LedgerEntry, LedgerEntryKind, Money, PricedBy, Quote, STANDARD,
         pricing::{
@@ -67,7 +68,7 @@ enum ChargeMode {
 pub(crate) struct BillableItem<'a> {
     pub tld: &'a Tld,
     pub class: Option<&'a str>,
-    pub registrar: u64,
+    pub registrar: RegistrarId,
     pub service: BillableService,
     pub years: u8,
     /// For how many days a delete refunds it.
@@ -149,7 +150,7 @@ impl RuleContext<'_> {
         &mut self,
         tld: &Tld,
         class: Option<&str>,
-        registrar: u64,
+        registrar: RegistrarId,
     ) -> Result<(), StorageError> {
         if let Some(no) = renewal_obstacle(self, tld, class, registrar, self.at)? {
             self.charges.obstacle.get_or_insert(no);
@@ -158,7 +159,7 @@ impl RuleContext<'_> {
     }
 
     /// Releases the money reserved for a transfer.
-    pub(crate) fn release_funds(&mut self, registrar: u64, held: Money) {
+    pub(crate) fn release_funds(&mut self, registrar: RegistrarId, held: Money) {
         let entry = entry(registrar, LedgerEntryKind::Transfer, Money { units: -held.units, ..held });
         self.charges.lines.push(Line { mode: ChargeMode::Release, entry, grace_days: 0, is_standard: true });
     }
@@ -168,7 +169,7 @@ impl RuleContext<'_> {
     pub(crate) fn return_discount_use(
         &mut self,
         tld: &Tld,
-        registrar: u64,
+        registrar: RegistrarId,
         held: &Quote,
     ) -> Result<(), StorageError> {
         match (&held.priced_by, held.token) {
@@ -293,11 +294,11 @@ impl RuleContext<'_> {
 }
 
 /// An entry with only its basic fields set.
-pub(crate) fn entry(registrar: u64, kind: LedgerEntryKind, money: Money) -> LedgerEntry {
+pub(crate) fn entry(registrar: RegistrarId, kind: LedgerEntryKind, money: Money) -> LedgerEntry {
     LedgerEntry {
         registrar,
         kind,
-        tld: 0,
+        tld: TldId::NONE,
         money,
         balance: 0,
         previous: None,
@@ -328,7 +329,7 @@ pub(super) fn add_refunded(
 
 impl PendingCharges {
     /// What the actor itself buys with this command.
-    fn purchases(&self, buyer: u64) -> impl Iterator<Item = &Line> {
+    fn purchases(&self, buyer: RegistrarId) -> impl Iterator<Item = &Line> {
         let asks = |line: &&Line| matches!(line.mode, ChargeMode::Charge | ChargeMode::Hold);
         self.lines.iter().filter(move |line| line.entry.registrar == buyer).filter(asks)
     }
@@ -418,7 +419,7 @@ impl PendingCharges {
     }
 
     /// The lines in the buyer's reply: fees in their order, then credits. Lines of 0.00 are left out.
-    fn fee_lines(&self, buyer: u64, currency: Currency) -> Vec<FeeLine> {
+    fn fee_lines(&self, buyer: RegistrarId, currency: Currency) -> Vec<FeeLine> {
         let is_for_buyer = |entry: &LedgerEntry| (entry.registrar, entry.money.currency) == (buyer, currency);
         let lines = self.lines.iter().filter(|line| is_for_buyer(&line.entry));
         let fee_line = |line: &Line| {

@@ -5,6 +5,7 @@
 //! it doesn't depend on the sealing keys.
 
 use crate::{
+    RegistrarId, TldId,
     billing::{
         Buyer, Currency, Discount, Price, PriceRow, PricedCommand, STANDARD, account_in,
         ledger::payment::invalid,
@@ -52,11 +53,11 @@ impl fmt::Debug for TokenHash {
 pub struct AllocationToken {
     /// The number by which the operator refers to it.
     pub id: u64,
-    pub tld: u64,
+    pub tld: TldId,
     pub created: Timestamp,
     pub terms: TokenTerms,
     /// The registrars that may use it; empty: all of them.
-    pub registrars: Vec<u64>,
+    pub registrars: Vec<RegistrarId>,
     pub uses_left: u32,
 }
 
@@ -98,7 +99,7 @@ pub struct TokenUse<'a> {
     /// Whether the name is reserved for tokens.
     pub is_reserved: bool,
     pub service: BillableService,
-    pub registrar: u64,
+    pub registrar: RegistrarId,
     pub at: Timestamp,
 }
 

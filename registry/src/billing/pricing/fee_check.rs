@@ -2,6 +2,7 @@
 
 use super::quote::no_account;
 use crate::{
+    RegistrarId,
     billing::{
         Currency, FeeData, FeeLine, LedgerEntryKind, Money, OPEN, Order, STANDARD, TokenHash, TokenUse,
         account_in, phase_at,
@@ -44,7 +45,7 @@ pub struct FeeQuery {
 /// The registrar that checks fees, with its currency and token.
 #[derive(Clone, Copy, Debug)]
 pub struct FeeClient<'a> {
-    pub registrar: u64,
+    pub registrar: RegistrarId,
     /// The code of the currency that it wants prices in.
     pub currency: Option<&'a str>,
     pub token: Option<TokenHash>,
@@ -146,7 +147,11 @@ pub fn check_fees(
 ///
 /// # Errors
 /// The name is malformed; a storage fault.
-pub fn pending_transfer(view: &View, registrar: u64, text: &str) -> Result<Option<(u8, FeeData)>, RuleError> {
+pub fn pending_transfer(
+    view: &View,
+    registrar: RegistrarId,
+    text: &str,
+) -> Result<Option<(u8, FeeData)>, RuleError> {
     let name = CommandField::Object.parse_name(text)?;
     let Some(domain) = domain::find_effective(view, &name)? else { return Ok(None) };
     let Some(transfer) = domain.pending_transfer().filter(|transfer| transfer.years > 0) else {

@@ -3,6 +3,7 @@
 
 use super::promotion::Promotion;
 use crate::{
+    RegistrarId, TldId,
     billing::{
         Buyer, Currency, Discount, LedgerAccount, Money, OPEN, PricePart, PriceScope, PricedCommand,
         PricingContext, STANDARD, TokenHash, ledger::account::account, phase_at,
@@ -27,7 +28,7 @@ pub struct Order<'a> {
     pub tld: &'a Tld,
     /// The price class of the name.
     pub class: &'a str,
-    pub registrar: u64,
+    pub registrar: RegistrarId,
     pub service: BillableService,
     pub years: u8,
     pub at: Timestamp,
@@ -82,7 +83,7 @@ impl fmt::Display for PricedBy {
 pub fn account_in(
     db: &impl Read,
     policy: &Policy,
-    registrar: u64,
+    registrar: RegistrarId,
 ) -> Result<Option<(Currency, LedgerAccount)>, StorageError> {
     let mut other = None;
     for currency in &policy.currencies {
@@ -96,7 +97,7 @@ pub fn account_in(
 }
 
 /// The registrar's properties that prices depend on. They are read only if some price needs them.
-pub fn buyer(db: &impl Read, policy: &Policy, registrar: u64) -> Result<Buyer, StorageError> {
+pub fn buyer(db: &impl Read, policy: &Policy, registrar: RegistrarId) -> Result<Buyer, StorageError> {
     let is_asked = policy.price.iter().any(|row| row.whom != PriceScope::Everybody)
         || policy.promotion.iter().any(|promotion| !promotion.whom.is_empty());
     let found = if is_asked { registrar::by_id(db, registrar)? } else { None };
@@ -211,7 +212,7 @@ pub(crate) fn renewal_obstacle(
     db: &impl Read,
     tld: &Tld,
     class: Option<&str>,
-    registrar: u64,
+    registrar: RegistrarId,
     at: Timestamp,
 ) -> Result<Option<Refusal>, StorageError> {
     let policy = &tld.policy;
@@ -234,19 +235,19 @@ pub(crate) fn no_account(policy: &Policy) -> Refusal {
     Refusal::NoAccount { currencies: currencies.join(" or ") }
 }
 
-type UseKey = (u64, String, u64);
+type UseKey = (TldId, String, RegistrarId);
 
 /// The rows that count a promotion's uses: in total, and by one registrar.
-fn counters(tld: u64, promotion: &Promotion, registrar: u64) -> [(UseKey, Option<u32>); 2] {
+fn counters(tld: TldId, promotion: &Promotion, registrar: RegistrarId) -> [(UseKey, Option<u32>); 2] {
     let key = |registrar| (tld, promotion.name.to_string(), registrar);
-    [(key(0), promotion.limit), (key(registrar), promotion.limit_each)]
+    [(key(RegistrarId::NONE), promotion.limit), (key(registrar), promotion.limit_each)]
 }
 
 fn has_uses_left(
     db: &impl Read,
-    tld: u64,
+    tld: TldId,
     promotion: &Promotion,
-    registrar: u64,
+    registrar: RegistrarId,
 ) -> Result<bool, StorageError> {
     for (key, limit) in counters(tld, promotion, registrar) {
         let Some(limit) = limit else { continue };
@@ -263,7 +264,7 @@ pub(crate) fn count_use(
     tx: &mut storage::Tx,
     tld: &Tld,
     name: &str,
-    registrar: u64,
+    registrar: RegistrarId,
     change_by: i64,
 ) -> Result<(), StorageError> {
     let Some(promotion) = tld.policy.promotion.iter().find(|promotion| *promotion.name == *name) else {

@@ -3,6 +3,7 @@
 
 use super::{current, ensure_batch_size, object};
 use crate::{
+    ContactId, DisclosureId, RegistrarId,
     auth::User,
     contact::ResealedParts,
     crypto::seal::Sealed,
@@ -38,7 +39,7 @@ pub struct Reseal {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ResealedContact {
-    pub id: u64,
+    pub id: ContactId,
     /// [`Contact::row`] of the contact whose data this is.
     pub row: JournalKey,
     pub parts: ResealedParts,
@@ -46,7 +47,7 @@ pub struct ResealedContact {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ResealedPassword {
-    pub registrar: u64,
+    pub registrar: RegistrarId,
     pub old: Sealed,
     pub sealed: Sealed,
 }
@@ -80,7 +81,7 @@ pub struct ResealedProvider {
 /// The documents of a disclosure request.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ResealedDisclosure {
-    pub number: u64,
+    pub number: DisclosureId,
     pub old: DisclosureDocuments,
     pub documents: DisclosureDocuments,
 }

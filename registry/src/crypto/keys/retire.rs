@@ -2,7 +2,7 @@
 
 use super::{EpochStage, KeyEpoch, advance, current, ensure_batch_size, invalid, load_for_operator, object};
 use crate::{
-    contact,
+    ContactId, contact,
     contact::Contact,
     domain,
     domain::Domain,
@@ -30,7 +30,7 @@ pub struct KeyRetire {
 pub struct AuthInfoUnset {
     pub epoch: u32,
     pub domains: Vec<DomainName>,
-    pub contacts: Vec<u64>,
+    pub contacts: Vec<ContactId>,
 }
 
 /// Records that nothing is left of an epoch whose announced end has come. Nothing new can appear: from that time on,

@@ -3,7 +3,7 @@
 
 use super::{Attempt, CommittedEntry, PANIC_HOOK, apply_batch, attempt, early_refusal, is_inside_rule};
 use crate::{
-    Actor, DomainName, Outcome, Refusal, Reply, RuleError, StampedRequest, Timestamp,
+    Actor, DomainName, Outcome, Refusal, RegistrarId, Reply, RuleError, StampedRequest, Timestamp,
     engine::{
         event::Event,
         journal,
@@ -113,7 +113,7 @@ fn panic_inside_storage_is_a_storage_error() {
     let name = DomainName::parse("broken.example").unwrap();
     let mut tx = fixture.backend.store().begin();
     // a row that the create rule overlooks: the store's own assertion panics on it
-    tx.add(&DOMAIN_SPONSOR, &(3, name)).unwrap();
+    tx.add(&DOMAIN_SPONSOR, &(RegistrarId(3), name)).unwrap();
     let index = fixture.view().header().index;
     tx.commit(index, Arc::from([].as_slice()));
     let steps = steps(&fixture, &["a.example", "broken.example"]);
@@ -140,7 +140,7 @@ fn refusal_rolls_back_writes() {
     let mut tx = fixture.backend.store().begin();
     let (before, writer) = (tx.header().clone(), JournalWriter::dry(1, START));
     let attempt = attempt(&mut tx, &ALPHA, START, &writer, None, |ctx| -> Result<(), RuleError> {
-        let id = ctx.next_id();
+        let id = RegistrarId(ctx.next_id());
         ctx.add(&REGISTRAR_SUSPENDED, &id)?;
         Err(Refusal::NothingToDo.into())
     });
@@ -192,7 +192,7 @@ fn postponed_task_is_retried_daily_until_it_succeeds() {
     fixture.advance(scheduler::RETRY_MS);
     fixture.tick(scheduler::TICK_MAX);
     assert_eq!(expiry(&fixture, "poison.example"), due_at.plus_years(1));
-    assert_eq!(queue::len(&fixture.view(), 3).unwrap(), 20);
+    assert_eq!(queue::len(&fixture.view(), RegistrarId(3)).unwrap(), 20);
     assert_eq!(
         due_rows_of_poison(&fixture),
         [(due_at.plus_years(1).0, scheduler::TaskKind::Lifecycle as u8)]
@@ -208,9 +208,13 @@ fn bulk_transfer_skips_domain_with_postponed_task() {
     while with_panics(|| fixture.done(&by, fixture::move_all("alpha", "beta")))
         != (Reply::RegistrarMoved { domains: 19, contacts: 0, hosts: 0, more: false })
     {}
-    let left: Vec<_> =
-        fixture.view().keys(&DOMAIN_SPONSOR, ..).map(Result::unwrap).filter(|(id, _)| *id == 3).collect();
-    assert_eq!(left, [(3, DomainName::parse("poison.example").unwrap())]);
+    let left: Vec<_> = fixture
+        .view()
+        .keys(&DOMAIN_SPONSOR, ..)
+        .map(Result::unwrap)
+        .filter(|(id, _)| *id == RegistrarId(3))
+        .collect();
+    assert_eq!(left, [(RegistrarId(3), DomainName::parse("poison.example").unwrap())]);
     verify_digest(&fixture.view()).unwrap();
 }
 

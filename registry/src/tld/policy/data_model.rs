@@ -3,6 +3,7 @@
 //! for price classes.
 
 use crate::{
+    RegistrarId,
     billing::{Buyer, Currency, PricedCommand, STANDARD, account_in},
     contact::ContactRole,
     domain::Domain,
@@ -19,7 +20,7 @@ impl Policy {
     pub fn required_contacts(
         &self,
         db: &impl Read,
-        registrar: u64,
+        registrar: RegistrarId,
     ) -> Result<Option<&BTreeSet<ContactRole>>, StorageError> {
         let has_contacts = match self.data {
             DataModel::Minimum => false,
@@ -65,7 +66,7 @@ impl Policy {
         &self,
         db: &impl Read,
         class: &str,
-        sponsor: u64,
+        sponsor: RegistrarId,
     ) -> Result<Option<Currency>, StorageError> {
         let Some(first) = self.currencies.first() else { return Ok(None) };
         if !self.needs_renewal_prices(db)? {

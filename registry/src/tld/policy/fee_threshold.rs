@@ -3,6 +3,7 @@
 
 use super::price_changes::payers;
 use crate::{
+    RegistrarId,
     billing::{Currency, Money},
     engine::{
         event::Event,
@@ -24,7 +25,7 @@ pub fn fee_over_notices(
     db: &impl Read,
     old: &Policy,
     new: &Policy,
-) -> Result<Vec<(Money, Vec<u64>)>, StorageError> {
+) -> Result<Vec<(Money, Vec<RegistrarId>)>, StorageError> {
     if feature_level::current(db)? < 2 {
         return Ok(Vec::new());
     }

@@ -1,6 +1,7 @@
 //! Compares two price lists: which prices change, for whom and when; and whether one rises with too little notice.
 
 use crate::{
+    RegistrarId, TldId,
     billing::{
         AccountOwner, Buyer, Currency, Money, PriceRow, PriceScope, PricedCommand, PricingContext, STANDARD,
         account_in, phase_at,
@@ -268,10 +269,11 @@ pub fn early_rise<'c>(
 }
 
 /// The registrars that can pay in a TLD, each with its currency.
-pub fn payers(db: &impl Read, policy: &Policy) -> Result<Vec<(u64, Currency)>, StorageError> {
+pub fn payers(db: &impl Read, policy: &Policy) -> Result<Vec<(RegistrarId, Currency)>, StorageError> {
     let (mut payers, mut last) = (Vec::new(), None);
-    for item in db.range(&ACCOUNT, ..AccountOwner::Tld(0).key(Currency::default())) {
+    for item in db.range(&ACCOUNT, ..AccountOwner::Tld(TldId::NONE).key(Currency::default())) {
         let ((_, id, _), _) = item?;
+        let id = RegistrarId(id);
         // a registrar can have several accounts
         if last.replace(id) != Some(id) {
             payers.extend(account_in(db, policy, id)?.map(|(currency, _)| (id, currency)));
@@ -287,8 +289,8 @@ pub fn payers(db: &impl Read, policy: &Policy) -> Result<Vec<(u64, Currency)>, S
 pub fn price_notices(
     db: &impl Read,
     comparison: &mut PriceComparison<'_>,
-) -> Result<BTreeMap<Vec<PriceChange>, Vec<u64>>, RuleError> {
-    let mut notices: BTreeMap<Vec<PriceChange>, Vec<u64>> = BTreeMap::new();
+) -> Result<BTreeMap<Vec<PriceChange>, Vec<RegistrarId>>, RuleError> {
+    let mut notices: BTreeMap<Vec<PriceChange>, Vec<RegistrarId>> = BTreeMap::new();
     if comparison.changed.is_empty() {
         return Ok(notices);
     }

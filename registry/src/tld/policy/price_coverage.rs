@@ -3,6 +3,7 @@
 
 use super::validation::refuse_first;
 use crate::{
+    RegistrarId, TldId,
     billing::{AccountOwner, Buyer, Currency, Price, PriceRow, PricedCommand, STANDARD, account_in},
     engine::{
         feature_level,
@@ -142,7 +143,7 @@ impl Policy {
         }
         for item in db.range(&ACCOUNT, ..) {
             let (key, _) = item?;
-            let (_, id, currency) = key;
+            let (id, currency) = (RegistrarId(key.1), key.2);
             let could_pay =
                 key == AccountOwner::Registrar(id).key(currency) && old.currencies.contains(&currency);
             if could_pay && account_in(db, self, id)?.is_none() {
@@ -162,7 +163,7 @@ impl Policy {
     pub(super) fn retire_promotions(
         &self,
         ctx: &mut RuleContext<'_>,
-        tld_id: u64,
+        tld_id: TldId,
         old: &Policy,
     ) -> Result<(), RuleError> {
         let lacks = |policy: &Policy, name: &str| policy.promotion.iter().all(|known| *known.name != *name);

@@ -5,6 +5,7 @@ use super::{
     spanned_value::{Fields, PolicyReader, RawValue, SpannedValue},
 };
 use crate::{
+    RegistrarId,
     billing::{
         Currency, Decimal, Discount, EarlyAccess, LaunchPhase, Money, Price, PriceRow, PriceScope,
         PricedCommand, Promotion, STANDARD, SUNRISE,
@@ -94,7 +95,7 @@ impl Policy {
 impl Policy {
     /// # Errors
     /// [`Refusal::NotAdmitted`]; a storage fault.
-    pub(crate) fn ensure_admitted(&self, db: &impl Read, registrar: u64) -> Result<(), RuleError> {
+    pub(crate) fn ensure_admitted(&self, db: &impl Read, registrar: RegistrarId) -> Result<(), RuleError> {
         if self.registrars == AdmittedRegistrars::All {
             return Ok(());
         }

@@ -3,6 +3,7 @@
 
 use super::{lists::record_history, staged_change};
 use crate::{
+    TldId,
     billing::STANDARD,
     domain,
     engine::{
@@ -97,7 +98,7 @@ pub fn label_entry(db: &impl Read, tld: &Tld, name: &DomainName) -> Result<Optio
 /// The entry of a label in a TLD.
 pub fn label_entry_by_id(
     db: &impl Read,
-    parent: u64,
+    parent: TldId,
     label: &str,
 ) -> Result<Option<LabelEntry>, StorageError> {
     let stored = db.get(&LABEL_ENTRY, &(parent, label.to_owned()))?;
@@ -190,7 +191,7 @@ impl Rule for SetPremiumClass {
 /// Writes an entry, and records the old one in the journal.
 pub(crate) fn put(
     ctx: &mut RuleContext<'_>,
-    key: &(u64, String),
+    key: &(TldId, String),
     old: Option<LabelEntry>,
     new: &LabelEntry,
 ) -> Result<(), StorageError> {
@@ -207,7 +208,7 @@ pub(crate) fn put(
 pub(super) fn store(
     ctx: &mut RuleContext<'_>,
     version: (Timestamp, u64),
-    key: &(u64, String),
+    key: &(TldId, String),
     old: Option<&LabelEntry>,
     new: &LabelEntry,
 ) -> Result<bool, StorageError> {
@@ -224,7 +225,11 @@ pub(super) fn store(
 }
 
 /// The key of a label's entry, which can then be read and changed, and the full name.
-fn find(ctx: &mut RuleContext<'_>, tld: &str, label: &str) -> Result<((u64, String), DomainName), RuleError> {
+fn find(
+    ctx: &mut RuleContext<'_>,
+    tld: &str,
+    label: &str,
+) -> Result<((TldId, String), DomainName), RuleError> {
     ctx.by.ensure_operator()?;
     let parent = DomainName::parse(tld).map_err(|error| Refusal::NameSyntax {
         about: CommandField::Object,

@@ -3,6 +3,7 @@
 
 use super::staged_change::{pending, staged_entries};
 use crate::{
+    ObjectId, TldId,
     engine::{
         feature_level,
         rule::RuleContext,
@@ -15,7 +16,7 @@ use std::{cmp::Ordering, collections::BTreeMap, ops::Bound};
 use storage::{Read, StorageError};
 
 /// TLD, time and log index of a change, label.
-pub type LabelHistoryKey = (u64, i64, u64, String);
+pub type LabelHistoryKey = (TldId, i64, u64, String);
 
 /// What the lists say about each label that is on one of them.
 pub type LabelLists = BTreeMap<String, ListEntry>;
@@ -24,7 +25,7 @@ pub type LabelLists = BTreeMap<String, ListEntry>;
 pub(super) fn record_history(
     ctx: &mut RuleContext<'_>,
     (at, index): (Timestamp, u64),
-    (tld_id, label): &(u64, String),
+    (tld_id, label): &(TldId, String),
     old: Option<&LabelEntry>,
 ) -> Result<(), StorageError> {
     let key = (*tld_id, at.0, index, label.clone());
@@ -35,13 +36,14 @@ pub(super) fn record_history(
 }
 
 /// The lists of a TLD at an instant; `None`: now.
-pub fn lists(db: &impl Read, tld_id: u64, at: Option<Timestamp>) -> Result<LabelLists, StorageError> {
+pub fn lists(db: &impl Read, tld_id: TldId, at: Option<Timestamp>) -> Result<LabelLists, StorageError> {
     let pending = pending(db, tld_id)?.filter(|(_, commit)| at.is_none_or(|at| commit.at <= at));
     let labels = merged(db, tld_id, String::new(), pending);
     let mut lists: LabelLists =
         labels.map(|item| item.map(|(label, entry)| (label, entry.into()))).collect::<Result<_, _>>()?;
     let Some(at) = at else { return Ok(lists) };
-    let later = (tld_id, at.0.saturating_add(1), 0, String::new())..(tld_id + 1, i64::MIN, 0, String::new());
+    let later =
+        (tld_id, at.0.saturating_add(1), 0, String::new())..(tld_id.successor(), i64::MIN, 0, String::new());
     for item in db.range_rev(&FORMER_LABEL_ENTRY, later) {
         let ((.., label), was) = item?;
         lists.insert(label, was);
@@ -53,7 +55,7 @@ pub fn lists(db: &impl Read, tld_id: u64, at: Option<Timestamp>) -> Result<Label
 /// Whether the command at this time and log index changed the lists of a TLD.
 pub fn has_changed_lists(
     db: &impl Read,
-    tld_id: u64,
+    tld_id: TldId,
     at: Timestamp,
     index: u64,
 ) -> Result<bool, StorageError> {
@@ -65,15 +67,15 @@ pub fn has_changed_lists(
 }
 
 /// The log index of the last command whose change to the lists of a TLD is written, at least in part.
-pub(super) fn last_change(db: &impl Read, tld_id: u64) -> Result<Option<u64>, StorageError> {
-    let all = (tld_id, i64::MIN, 0, String::new())..(tld_id + 1, i64::MIN, 0, String::new());
+pub(super) fn last_change(db: &impl Read, tld_id: TldId) -> Result<Option<u64>, StorageError> {
+    let all = (tld_id, i64::MIN, 0, String::new())..(tld_id.successor(), i64::MIN, 0, String::new());
     Ok(db.range_rev(&FORMER_LABEL_ENTRY, all).next().transpose()?.map(|((_, _, index, _), _)| index))
 }
 
 /// The label entries of a TLD that come after the label `after`, in order.
 pub fn label_entries<R: Read>(
     db: &R,
-    tld_id: u64,
+    tld_id: TldId,
     after: String,
 ) -> Result<impl Iterator<Item = Result<(String, LabelEntry), StorageError>>, StorageError> {
     Ok(merged(db, tld_id, after, pending(db, tld_id)?))
@@ -82,11 +84,12 @@ pub fn label_entries<R: Read>(
 /// The stored entries, overlaid with those of a change that is being written.
 fn merged<R: Read>(
     db: &R,
-    tld_id: u64,
+    tld_id: TldId,
     after: String,
     pending: Option<(u64, ListCommit)>,
 ) -> impl Iterator<Item = Result<(String, LabelEntry), StorageError>> {
-    let keys = (Bound::Excluded((tld_id, after.clone())), Bound::Excluded((tld_id + 1, String::new())));
+    let keys =
+        (Bound::Excluded((tld_id, after.clone())), Bound::Excluded((tld_id.successor(), String::new())));
     let mut stored = db.range(&LABEL_ENTRY, keys).peekable();
     let mut staged =
         pending.map(|(number, _)| staged_entries(db, number, after)).into_iter().flatten().peekable();

@@ -8,6 +8,7 @@
 
 use super::{label::store, lists::last_change};
 use crate::{
+    TldId,
     engine::{
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
@@ -70,7 +71,7 @@ pub enum ListState {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListCommit {
     /// The id of the TLD.
-    pub tld: u64,
+    pub tld: TldId,
     pub at: Timestamp,
     pub index: u64,
 }
@@ -289,7 +290,7 @@ impl ListCommit {
 }
 
 /// The change of a TLD that is in effect but not written completely; with its number.
-pub(crate) fn pending(db: &impl Read, tld: u64) -> Result<Option<(u64, ListCommit)>, StorageError> {
+pub(crate) fn pending(db: &impl Read, tld: TldId) -> Result<Option<(u64, ListCommit)>, StorageError> {
     let committed = db.cached(LIST_CHANGE.meta(), |db| {
         let commit = |(number, change): (u64, ListChange)| match change.state {
             ListState::Committed(commit) => Some((number, commit)),
@@ -329,7 +330,7 @@ pub fn staged_entries<R: Read>(
 /// Writes the pending entry of a label now, so that a later command can change it.
 pub(crate) fn write_pending(
     ctx: &mut RuleContext<'_>,
-    (tld, label): &(u64, String),
+    (tld, label): &(TldId, String),
 ) -> Result<(), StorageError> {
     let Some((number, commit)) = pending(ctx, *tld)? else { return Ok(()) };
     let Some((key, old)) = part_of(ctx, number, label)? else { return Ok(()) };

@@ -3,7 +3,7 @@
 use super::{Case, assert_cases};
 use crate::fixture::*;
 use registry::{
-    Command, CommandField, DomainName, Refusal,
+    Command, CommandField, DomainName, Refusal, RegistrarId,
     billing::{
         AccountSet, Currency, Decimal, ExchangeRates, FeeLimit, ManualEntry, Money, PurchaseTerms,
         RecordPayment, SellerSet, TokenCreate, TokenHash, TokenRemove, TokenTerms, prepare_month_end,
@@ -186,7 +186,7 @@ fn launch(fixture: &Fixture) -> Vec<Case> {
     fixture.heartbeat();
     let opens = registry::Timestamp::parse("2026-07-01").unwrap();
     let closed = fixture.refused(&ALPHA, create(domain("a.example")));
-    let asker = FeeClient { registrar: 3, currency: None, token: None };
+    let asker = FeeClient { registrar: RegistrarId(3), currency: None, token: None };
     let asked = FeeQuery { command: FeeCommand::Create, period: None, phase: Some("landrush".into()) };
     vec![
         (closed, Refusal::PhaseClosed { phase: "sunrise".into(), opens }),
@@ -203,7 +203,7 @@ fn operator_can_waive_a_fee_and_the_price_is_recorded() {
     let gift = PurchaseTerms { waives_fee: true, ..PurchaseTerms::default() };
     let free = create(DomainCreate { sponsor: Some("alpha".into()), ..domain("a.example") }).with_terms(gift);
     fixture.done(&operator(), free);
-    let entry = registry::billing::entries(&fixture.view(), 3, euro("1.00").currency, None)
+    let entry = registry::billing::entries(&fixture.view(), RegistrarId(3), euro("1.00").currency, None)
         .next()
         .unwrap()
         .unwrap()

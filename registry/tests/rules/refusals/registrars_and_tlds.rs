@@ -3,7 +3,7 @@
 use super::{Case, assert_cases};
 use crate::fixture::*;
 use registry::{
-    Command, CommandField, Refusal, Reply,
+    Command, CommandField, Refusal, RegistrarId, Reply,
     cluster::test_clock::ClockAdvance,
     contact::ContactRole,
     registrar,
@@ -202,8 +202,9 @@ pub fn suspension() -> Vec<Case> {
 #[test]
 fn a_suspended_registrar_can_act_again_when_it_is_resumed() {
     let fixture = Fixture::new();
-    let is_suspended =
-        |fixture: &Fixture| registrar::is_suspended(&fixture.view(), 3).expect("storage is sound");
+    let is_suspended = |fixture: &Fixture| {
+        registrar::is_suspended(&fixture.view(), RegistrarId(3)).expect("storage is sound")
+    };
     fixture.done(&operator(), suspend("alpha", "unpaid"));
     fixture.advance(SECOND);
     fixture.done(&operator(), suspend("alpha", "unpaid since May"));

@@ -5,7 +5,7 @@ use crate::{
     scenario_file::{Step, sorted},
 };
 use registry::{
-    Actor, Command, DomainName, Outcome, Reply, Staff, Timestamp,
+    Actor, Command, DisclosureId, DomainName, Outcome, Reply, Staff, Timestamp,
     auth::{Role, UserAdd},
     crypto::seal::NONCE_BYTES,
     disclosure,
@@ -77,7 +77,12 @@ pub fn submit_as(
     Command::DisclosureSubmit(new)
 }
 
-pub fn propose(number: u64, code: &CollectionCode, fields: Claims, copy: Option<DisclosedData>) -> Command {
+pub fn propose(
+    number: DisclosureId,
+    code: &CollectionCode,
+    fields: Claims,
+    copy: Option<DisclosedData>,
+) -> Command {
     let reason =
         disclosure::seal((&keys(), "main"), (code, DocumentKind::Reason), [7; NONCE_BYTES], "so it is")
             .unwrap();
@@ -95,13 +100,13 @@ pub fn staff_user(who: &str) -> Actor {
     Actor::Operator { who: Staff::User(who.into()), reason: "".into() }
 }
 
-fn find(fixture: &Fixture, domain: &str) -> Option<(u64, DisclosureRequest)> {
+fn find(fixture: &Fixture, domain: &str) -> Option<(DisclosureId, DisclosureRequest)> {
     let view = fixture.view();
     view.range_rev(&DISCLOSURE, ..).map(Result::unwrap).find(|(_, request)| request.name == name(domain))
 }
 
 /// The newest request for a name.
-pub fn newest(fixture: &Fixture, domain: &str) -> (u64, DisclosureRequest) {
+pub fn newest(fixture: &Fixture, domain: &str) -> (DisclosureId, DisclosureRequest) {
     find(fixture, domain).unwrap_or_else(|| panic!("no request for {domain}"))
 }
 
@@ -113,7 +118,7 @@ pub fn decision(fixture: &Fixture, domain: &str, fields: Claims, is_approval: bo
 
 pub fn decision_on(
     view: &View,
-    (number, request): (u64, &DisclosureRequest),
+    (number, request): (DisclosureId, &DisclosureRequest),
     fields: Claims,
     is_approval: bool,
 ) -> Command {
@@ -179,7 +184,7 @@ pub fn execute(fixture: &Fixture, accounts: &Accounts, step: &Step) -> Option<u1
         }
         // the link of a request that is gone leads to none
         "confirm" if domain.contains('.') => {
-            let number = find(fixture, domain).map_or(0, |(number, _)| number);
+            let number = find(fixture, domain).map_or(DisclosureId::NONE, |(number, _)| number);
             (Actor::System, Command::DisclosureConfirm(DisclosureConfirm { number }))
         }
         "propose" if step.is("refuse") => (who(), decision(fixture, domain, Claims::NONE, false)),
@@ -257,7 +262,7 @@ pub fn compare(fixture: &Fixture, step: &Step, location: &str) {
 /// What a registrant reads about disclosures.
 fn log(fixture: &Fixture, registrant: &str) -> Vec<String> {
     let (id, _) = registry::contact::by_handle(&fixture.view(), registrant).unwrap().unwrap();
-    let line = |(_, request): (u64, DisclosureRequest)| {
+    let line = |(_, request): (DisclosureId, DisclosureRequest)| {
         let fields: Vec<_> = request.decision.as_ref().unwrap().fields.iter().map(Claim::as_str).collect();
         format!("{} {} {}", requester_name(&request), request.legal_basis, fields.join("+"))
     };

@@ -7,7 +7,7 @@ use crate::{
     scenario_file::{Scenario, Step, sorted},
 };
 use registry::{
-    Actor, Command, CommandField, DomainName, Outcome, Reply, RuleError, Timestamp, contact,
+    Actor, Command, CommandField, DomainName, Outcome, RegistrarId, Reply, RuleError, Timestamp, contact,
     contact::{ContactData, ContactDelete},
     domain,
     domain::{
@@ -40,13 +40,13 @@ fn name(text: &str) -> DomainName {
 
 pub fn actor(by: &str) -> Actor {
     match REGISTRARS.iter().position(|handle| *handle == by) {
-        Some(n) => Actor::Registrar(3 + n as u64),
+        Some(n) => Actor::Registrar(RegistrarId(3 + n as u64)),
         None => operator(),
     }
 }
 
-fn handle(registrar: u64) -> &'static str {
-    REGISTRARS[registrar as usize - 3]
+fn handle(registrar: RegistrarId) -> &'static str {
+    REGISTRARS[registrar.0 as usize - 3]
 }
 
 fn policy(profile: &Table) -> Policy {

@@ -10,7 +10,7 @@ use crate::{
     scenario_file::{self, Scenario, Step, sorted},
 };
 use registry::{
-    Actor, Command, RuleError, Timestamp, contact,
+    Actor, Command, ContactId, RuleError, Timestamp, contact,
     contact::{Contact, ContactCreate, ContactData, ContactUpdate, Phone, UpdatedContactData},
     mail::{MailNoticeKind, outbox, outbox::Addressee},
     registrar::RegistrarUpdate,
@@ -117,7 +117,7 @@ impl<'s> VerificationRunner<'s> {
         repository::load(&self.lifecycle.fixture.view()).unwrap()
     }
 
-    fn contact(&self, handle: &str) -> (u64, Contact) {
+    fn contact(&self, handle: &str) -> (ContactId, Contact) {
         contact::find_effective(&self.lifecycle.fixture.view(), handle)
             .unwrap()
             .unwrap_or_else(|| panic!("no contact {handle}"))
@@ -318,7 +318,7 @@ impl<'s> VerificationRunner<'s> {
                 let link = if letter.kind == MailNoticeKind::OldAddress {
                     (
                         LinkPurpose::Stop,
-                        SignedLink::sign(&keys(), LinkPurpose::Stop, letter.contact, &data.email)
+                        SignedLink::sign(&keys(), LinkPurpose::Stop, letter.contact.0, &data.email)
                             .unwrap()
                             .to_string(),
                     )
