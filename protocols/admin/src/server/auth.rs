@@ -32,7 +32,7 @@ impl Principal for Caller {
                 let reason = || {
                     forbidden(format!(
                         "the Unix user {unix_user} is not linked to a person; an administrator can link it with \
-                     `person unix-user add`"
+                     `user unix-user add`"
                     ))
                 };
                 auth::user_by_unix_user(view, unix_user, at)?.ok_or_else(reason).map(Some)
