@@ -148,10 +148,12 @@ fn command_line() -> clap::Command {
 
 /// Says which options may be repeated. Their comments don't, because many of them also describe a list in the API.
 fn mark_repeatable(command: clap::Command) -> clap::Command {
+    let is_list = |arg: &Arg| {
+        let has_one_kind_of_value = arg.get_value_names().is_none_or(|names| names.len() == 1);
+        matches!(arg.get_action(), ArgAction::Append) && !arg.is_positional() && has_one_kind_of_value
+    };
     let mark = |arg: Arg| match arg.get_help().map(ToString::to_string) {
-        Some(help) if matches!(arg.get_action(), ArgAction::Append) && !arg.is_positional() => {
-            arg.help(format!("{help} [may be repeated]"))
-        }
+        Some(help) if is_list(&arg) => arg.help(format!("{help} [may be repeated]")),
         _ => arg,
     };
     command.mut_args(mark).mut_subcommands(mark_repeatable)

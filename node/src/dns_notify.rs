@@ -79,7 +79,7 @@ impl Collector for ZoneCollector {
             each(|z| f64::from(u8::from(z.frozen))),
         )?;
         let is_on_hold = restore_hold::since(&self.store.view()).map_err(|_| fmt::Error)?.is_some();
-        let help = "Whether nothing goes out to the world since a restore (1) or it does (0): namingo-admin restore-hold status";
+        let help = "Whether zones, mail and backups are on hold since a restore (1) or not (0): namingo-admin restore-hold status";
         let samples = vec![(Labels::new(), f64::from(u8::from(is_on_hold)))];
         encode_family(&mut encoder, ("namingo_jobs_held", help, None), samples)?;
         let seen = self.watch.statuses();

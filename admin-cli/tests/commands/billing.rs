@@ -121,3 +121,14 @@ async fn an_invoice_has_the_whole_address() {
     let xml = run_line(&node, "money invoice 2027-000001").await;
     assert!(xml.contains(">OR</cbc:CountrySubentity><cac:AddressLine><cbc:Line>100 Main St<"), "{xml}");
 }
+
+#[tokio::test]
+async fn the_entries_of_a_statement_name_their_currency() {
+    let node = start().await;
+    run_line(&node, "billing pay alpha 5.00_EUR --reference R1").await;
+    let entries = run_line(&node, "billing statement alpha EUR --json").await;
+    assert!(
+        entries.contains("\"amount\": \"5.00\"") && entries.contains("\"currency\": \"EUR\""),
+        "{entries}"
+    );
+}

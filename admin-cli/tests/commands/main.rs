@@ -249,6 +249,33 @@ async fn a_cluster_is_bootstrapped_and_reached_over_tls() {
 }
 
 #[tokio::test]
+async fn a_malformed_tld_is_not_blamed_on_its_roid_suffix() {
+    let output = run(tempfile::tempdir().unwrap().path(), "", &["tld", "create", "a b"]).await;
+    assert!(output.status == 2 && output.err.contains("\"a b\" is not the name of a TLD"), "{}", output.err);
+}
+
+/// The node that is named does not exist, so the error shows which file was read, and no connection is made.
+#[tokio::test]
+async fn the_epp_client_finds_the_file_of_a_cluster() {
+    let (dir, path) = example();
+    let data_dir = ClusterFile::load(&path).unwrap().data_dir();
+    fs::create_dir_all(&data_dir).unwrap();
+    fs::copy(&path, dir.path().join("other.toml")).unwrap();
+    for (options, file) in [
+        (["--data-dir", data_dir.to_str().unwrap()], "cluster.toml"),
+        (["--config", "other.toml"], "other.toml"),
+    ] {
+        let arguments = [&["epp", "--node", "9"], &options[..], &["--as", "alpha", "hello"]].concat();
+        let output = run(dir.path(), "", &arguments).await;
+        assert!(
+            output.err.starts_with(&format!("namingo-admin: {file}: node 9 has no EPP")),
+            "{}",
+            output.err
+        );
+    }
+}
+
+#[tokio::test]
 async fn local_errors_are_reported_without_a_node() {
     let dir = tempfile::tempdir().unwrap();
     let output = run(dir.path(), "", &["tld", "list"]).await;
@@ -268,6 +295,10 @@ async fn local_errors_are_reported_without_a_node() {
         &["registrar", "create", "alpha", "--name", "x", "--password", "y", "--password-stdin"],
         &["domain", "create", "x.example", "--registrar", "alpha", "--ds", "nonsense"],
         &["journal", "--rows", "0"],
+        &["domain", "transfer", "x.example", "--approve", "--reject", "--reason", "r"],
+        &["domain", "transfer", "x.example", "--reason", "r"],
+        &["domain", "update", "x.example", "--reason", "r"],
+        &["registrar", "update", "alpha", "--city", "Oslo"],
         &["tld", "list", "--node", "1", "--endpoint", "https://127.0.0.1:7091"],
     ] {
         assert_eq!(run(dir.path(), "", wrong).await.status, 2, "{wrong:?}");

@@ -58,6 +58,30 @@ async fn a_policy_is_exported_planned_and_applied() {
 }
 
 #[tokio::test]
+async fn if_changed_makes_a_repeated_apply_succeed() {
+    let node = Node::start().await;
+    write(&node, "zone = \"shop\"\n", "", "");
+    let plan = apply(&node).await;
+    let again = ["tld", "apply", "gtld.toml", "--plan", plan.trim_end().rsplit(' ').next().unwrap()];
+    let if_changed = [&again[..], &["--if-changed"]].concat();
+    assert_eq!(run_on(&node, &again).await.status, 1);
+    assert_eq!(run_ok(&node, &if_changed).await, ".shop has this policy already; nothing was changed.\n");
+    write(&node, "zone = \"shop\"\nlock_after_create_days = 60\n", "", "");
+    assert_eq!(run_on(&node, &if_changed).await.status, 1, "a change still needs its own plan");
+}
+
+#[tokio::test]
+async fn a_plan_says_whether_contacts_are_allowed() {
+    let node = Node::start().await;
+    write(&node, "zone = \"shop\"\n", "", "");
+    assert_contains(&run_ok(&node, PLAN).await, &["Contacts: NOT ALLOWED", "write data = \"maximum\""]);
+    run_ok(&node, &["tld", "create", "shop"]).await;
+    assert_contains(&run_ok(&node, PLAN).await, &["Contacts: NOT ALLOWED"]);
+    write(&node, "zone = \"town\"\ndata = \"maximum\"\n", "", "");
+    assert_contains(&run_ok(&node, PLAN).await, &["Contacts: allowed. Every domain needs a registrant."]);
+}
+
+#[tokio::test]
 async fn errors_name_file_and_line() {
     let node = Node::start().await;
     fs::write(node.data_dir().join("new.toml"), "zone = \"new-names\"\nicann = true\nredemption_days = 40\n")

@@ -20,7 +20,8 @@ fn imports_a_cocca_export() {
     assert_contains(&dry_run, &expected);
     admin(&registry, &format!("import run {FILES} --mend --add-registrars --reason test"));
     admin(&registry, &format!("import compare {FILES} --mend --reason test"));
-    admin(&registry, "import end 1 --reason test");
+    let finished = admin(&registry, "import end 1 --reason test");
+    assert_contains(&finished, &["These registrars have no account", "billing account"]);
 
     let copy = folder.path().join("copy");
     admin(&registry, &format!("export {} --zone moved --reason test", copy.display()));
