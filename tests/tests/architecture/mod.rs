@@ -8,6 +8,7 @@ mod module_cycles;
 mod mutation_script;
 mod source_files;
 mod test_files;
+mod typed_errors;
 
 use source_files::{files, functions, lines_with, root, rust};
 
