@@ -19,10 +19,8 @@ use tokio::{
 };
 
 fn api_error<T: std::fmt::Debug>(result: Result<T, CallError>) -> operations::ApiError {
-    match result {
-        Err(CallError::Failed(error)) => error,
-        other => panic!("expected a failure of the operation, got {other:?}"),
-    }
+    let Err(CallError::Failed(error)) = result else { panic!("expected an API error, got {result:?}") };
+    error
 }
 
 fn tld(name: &str, model: ContactModel) -> operations::CreateTld {

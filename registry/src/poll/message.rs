@@ -206,11 +206,8 @@ impl fmt::Display for PollMessage {
             }
             PollMessage::DomainAutoPurged { domain } => write!(f, "{} is deleted, and free", domain.name),
             PollMessage::NameServerLost { domain, host } => {
-                write!(
-                    f,
-                    "{} lost its name server {host}: the domain above that host is deleted",
-                    domain.name
-                )
+                let name = &domain.name;
+                write!(f, "{name} lost its name server {host}: the domain above that host is deleted")
             }
             PollMessage::DomainOperated { domain, operation } => {
                 write!(f, "the registry {} {}", operation.past_tense(), domain.name)

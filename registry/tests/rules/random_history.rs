@@ -130,11 +130,8 @@ fn command(number: usize, object: usize, view: &View) -> Command {
         }
         23 | 24 => {
             let part = DomainAddRem { hosts: name_servers(&[hosts[object / 2]]), ..DomainAddRem::default() };
-            let (add, rem) = if object % 4 < 3 {
-                (part, DomainAddRem::default())
-            } else {
-                (DomainAddRem::default(), part)
-            };
+            let none = DomainAddRem::default();
+            let (add, rem) = if object % 4 < 3 { (part, none) } else { (none, part) };
             lifecycle::update(DomainUpdate {
                 name: living.into(),
                 add,
@@ -148,8 +145,8 @@ fn command(number: usize, object: usize, view: &View) -> Command {
             let test = DomainName::parse("test").unwrap();
             let old = tld::by_name(view, &test).unwrap().unwrap();
             let policy = random_verification::policy(old.policy, if object == 7 { 3 } else { 1 });
-            let zone = "test".into();
-            Command::PolicySet(Box::new(PolicySet { tld: zone, revision: old.row, policy, checked_at: None }))
+            let (tld, revision) = ("test".into(), old.row);
+            Command::PolicySet(Box::new(PolicySet { tld, revision, policy, checked_at: None }))
         }
         26 => Command::PolicySet(Box::new(PolicySet {
             tld: "example".into(),
