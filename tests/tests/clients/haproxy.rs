@@ -25,6 +25,7 @@ struct Proxy {
     das: SocketAddr,
     rdap: SocketAddr,
     epp: SocketAddr,
+    panel: SocketAddr,
 }
 
 impl Drop for Proxy {
@@ -38,16 +39,15 @@ impl Drop for Proxy {
 fn start(haproxy: &Path, registry: &TestCluster) -> Proxy {
     let documented = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/haproxy.cfg");
     let mut text = fs::read_to_string(documented).unwrap();
-    let [whois, das, rdap, epp] = [7501, 7502, 7503, 7504].map(|base| registry.at(1, base));
-    for (at, public, own, base) in
-        [(whois, 43, 43, 7043), (das, 44, 44, 7044), (rdap, 443, 7080, 7080), (epp, 700, 700, 7700)]
-    {
-        let end = if public == 443 {
-            " "
-        } else {
-            "
-"
-        };
+    let [whois, das, rdap, epp, panel] = [7501, 7502, 7503, 7504, 7505].map(|base| registry.at(1, base));
+    for (at, public, own, base) in [
+        (whois, 43, 43, 7043),
+        (das, 44, 44, 7044),
+        (rdap, 443, 7080, 7080),
+        (epp, 700, 700, 7700),
+        (panel, 8443, 7070, 7070),
+    ] {
+        let end = if public == 443 { " " } else { "\n" };
         text = text.replace(&format!("bind :{public}{end}"), &format!("bind {at}{end}"));
         let ipv6 = if has_ipv6() { format!("bind ::1:{} ", at.port()) } else { "# ".to_owned() };
         text = text.replace(&format!("bind :::{public} "), &ipv6);
@@ -75,7 +75,7 @@ fn start(haproxy: &Path, registry: &TestCluster) -> Proxy {
         assert!(begun.elapsed() < READY_LIMIT, "HAProxy does not listen");
         sleep(Duration::from_millis(50));
     }
-    Proxy { process, whois, das, rdap, epp }
+    Proxy { process, whois, das, rdap, epp, panel }
 }
 
 fn has_ipv6() -> bool {
@@ -106,7 +106,10 @@ fn proxy_protocol_counts_real_client_and_queries_survive_quorum_loss() {
     registry.configure("[limits.rdap]\n", "[limits.rdap]\nqueries_per_minute = 1\n");
     registry.restart(3, 0);
     let proxy = start(&haproxy, &registry);
-    let greeting = epp_client_greeting(&proxy, &registry);
+    let page =
+        read_over_tls(proxy.panel, &registry, "GET /login HTTP/1.1\r\nhost: localhost\r\n\r\n", "\r\n\r\n");
+    assert!(page.starts_with("HTTP/1.1 200"), "{page}");
+    let greeting = read_over_tls(proxy.epp, &registry, "", "</greeting>");
     assert!(greeting.contains("<greeting>"), "{greeting}");
 
     registry.kill(2);
@@ -144,23 +147,25 @@ fn proxy_protocol_counts_real_client_and_queries_survive_quorum_loss() {
 }
 
 /// Reads the greeting of EPP, whose TLS connection passes through the proxy.
-fn epp_client_greeting(proxy: &Proxy, registry: &TestCluster) -> String {
+/// Sends a text with OpenSSL, and reads the response up to `end`.
+fn read_over_tls(at: SocketAddr, registry: &TestCluster, request: &str, end: &str) -> String {
     let authority = registry.data_dir.join("node-1/ca.crt");
-    let at = proxy.epp.to_string();
+    let at = at.to_string();
     let mut command = Command::new("openssl");
     command.args(["s_client", "-quiet", "-connect", &at, "-CAfile"]).arg(authority);
     let mut client =
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null()).spawn().unwrap();
+    std::io::Write::write_all(client.stdin.as_mut().unwrap(), request.as_bytes()).unwrap();
     let mut stdout = client.stdout.take().unwrap();
-    let mut greeting = Vec::new();
+    let mut response = Vec::new();
     let mut part = [0; 1024];
-    while !String::from_utf8_lossy(&greeting).contains("</greeting>") {
+    while !String::from_utf8_lossy(&response).contains(end) {
         match std::io::Read::read(&mut stdout, &mut part).unwrap() {
             0 => break,
-            read => greeting.extend_from_slice(&part[..read]),
+            read => response.extend_from_slice(&part[..read]),
         }
     }
     let _ = client.kill();
     let _ = client.wait();
-    String::from_utf8_lossy(&greeting).into_owned()
+    String::from_utf8_lossy(&response).into_owned()
 }
