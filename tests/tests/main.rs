@@ -39,6 +39,7 @@ mod otlp_traces;
 mod overload;
 mod panel;
 mod peer_connections;
+mod production_tutorial;
 mod readme_commands;
 mod real_labels;
 mod registrar_access;
