@@ -43,10 +43,10 @@ fn only_output_prints() {
 #[test]
 fn whole_files_are_read_with_a_limit() {
     let reading = ["fs::read(", "read_to_string(", "read_to_end(", "from_pem_file", "pem_file_iter"];
-    // `mail returned` reads the beginning of a message, however long that is
+    // `mail bounce` reads the beginning of a message, however long that is
     let bounded = [
         // a test, which reads the sources
-        "admin-cli/src/printed.rs",
+        "admin-cli/src/tests/printed_commands.rs",
         "admin-cli/src/input/mod.rs",
         "admin-cli/src/commands/mail.rs",
         "cluster/src/bounded_read.rs",
