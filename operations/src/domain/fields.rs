@@ -174,15 +174,7 @@ fn parse_ds(ds: &DsRecord) -> Result<dnssec::Ds, ApiError> {
 
 /// Parses hexadecimal digits, at most 64 bytes.
 pub(crate) fn decode_hex(digits: &str) -> Option<Vec<u8>> {
-    if !digits.is_ascii() || !digits.len().is_multiple_of(2) || digits.len() > 128 {
-        return None;
-    }
-    let pair = |i: usize| {
-        let pair = digits.get(i..i + 2)?;
-        // from_str_radix would also accept a sign
-        pair.bytes().all(|b| b.is_ascii_hexdigit()).then(|| u8::from_str_radix(pair, 16).ok())?
-    };
-    (0..digits.len()).step_by(2).map(pair).collect()
+    dnssec::parse_hex(digits).filter(|bytes| bytes.len() <= 64)
 }
 
 #[cfg(test)]

@@ -14,7 +14,6 @@ use clap::Args;
 use registry::{
     Command, CommandField,
     auth::Permission,
-    crypto::seal,
     domain::{self, DomainAddRem, Period, PeriodUnit, RestoreOp, SecDnsUpdate, TransferOp, info},
     types::{authinfo::AuthProof, status::Status},
 };
@@ -154,12 +153,9 @@ impl RestoreDomain {
     /// Restores with a report that is separate from the reason. It is sealed, because it may contain personal data.
     pub fn prepare_with_report(self, context: &Context, report: &str) -> Result<Prepared, ApiError> {
         let (services, name) = (context.services(), CommandField::Object.parse_name(&self.name)?);
-        let about = seal::SealContext {
-            repository: &services.repository,
-            kind: "restore_report",
-            handle: name.as_str(),
-        };
-        let report = services.keys.seal(&about, random()?, report.as_bytes()).map_err(|_| no_keys())?;
+        let report =
+            domain::seal_report(&services.keys, &services.repository, name.as_str(), random()?, &report)
+                .map_err(|_| no_keys())?;
         let restore = domain::DomainRestore {
             name: self.name,
             op: RestoreOp::Report,

@@ -377,9 +377,8 @@ fn import_label(reserved: ReservedRecord) -> Result<ImportedLabel, ConvertError>
 }
 
 fn ds(ds: &escrow::DsDataRecord) -> Result<Ds, ConvertError> {
-    let byte = |n: usize| ds.digest.get(n..n + 2).and_then(|hex| u8::from_str_radix(hex, 16).ok());
-    let digest: Option<Vec<u8>> = (0..ds.digest.len()).step_by(2).map(byte).collect();
-    let digest = digest.ok_or(ConvertError::Digest { key_tag: ds.key_tag })?;
+    let digest =
+        registry::types::dnssec::parse_hex(&ds.digest).ok_or(ConvertError::Digest { key_tag: ds.key_tag })?;
     Ok(Ds {
         key_tag: ds.key_tag,
         algorithm: ds.algorithm,

@@ -7,7 +7,7 @@
 use crate::{engine::refusal::OffendingElement, types::name::DomainName};
 use ring::digest::{SHA256, digest};
 use serde::{Deserialize, Serialize};
-use std::{fmt, ops::RangeInclusive};
+use std::{fmt, ops::RangeInclusive, str::FromStr};
 
 /// One DS record.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -178,6 +178,42 @@ impl Ds {
     }
 }
 
+/// `12345 13 2 49FD46E6…`, as in a zone file.
+impl fmt::Display for Ds {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} {} {} {}", self.key_tag, self.algorithm, self.digest_type, self.digest_hex())
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("a DS reads \"KEYTAG ALGORITHM DIGESTTYPE DIGEST\", as in a zone file")]
+pub struct ParseDsError;
+
+impl FromStr for Ds {
+    type Err = ParseDsError;
+
+    fn from_str(text: &str) -> Result<Ds, ParseDsError> {
+        let parse = || {
+            let mut words = text.split_whitespace();
+            Some(Ds {
+                key_tag: words.next()?.parse().ok()?,
+                algorithm: words.next()?.parse().ok()?,
+                digest_type: words.next()?.parse().ok()?,
+                // a zone file may break the digest into several words
+                digest: parse_hex(&words.collect::<String>()).filter(|digest| !digest.is_empty())?.into(),
+            })
+        };
+        parse().ok_or(ParseDsError)
+    }
+}
+
+/// The bytes for pairs of hexadecimal digits in either case.
+pub fn parse_hex(digits: &str) -> Option<Vec<u8>> {
+    let digit = |byte: u8| char::from(byte).to_digit(16);
+    let byte = |pair: &[u8]| u8::try_from(digit(pair[0])? * 16 + digit(*pair.get(1)?)?).ok();
+    digits.as_bytes().chunks(2).map(byte).collect()
+}
+
 /// Bytes as upper-case hex.
 pub fn hex(bytes: &[u8]) -> String {
     use fmt::Write;
@@ -223,5 +259,13 @@ mod tests {
         assert_eq!(ds(13, 2, 16), Err(DsError::DigestLength { digest: [0xAB; 16].into(), expected: 32 }));
         let sample = Ds { key_tag: 1, algorithm: 13, digest_type: 2, digest: vec![0x0A, 0xFF].into() };
         assert_eq!(sample.digest_hex(), "0AFF");
+    }
+
+    #[test]
+    fn parses_a_record_as_in_a_zone_file() {
+        assert_eq!("12345 13 2 0a0B 0C".parse::<Ds>().unwrap().to_string(), "12345 13 2 0A0B0C");
+        for bad in ["", "1 2 3", "1 2 3 0", "1 2 3 zz", "1 2 3 +1", "x 2 3 00", "1 2 3 é"] {
+            assert_eq!(bad.parse::<Ds>(), Err(ParseDsError), "{bad}");
+        }
     }
 }

@@ -11,7 +11,7 @@ use registry::{
             ResealedReport, ResealedRequester, ResealedUser,
         },
         password,
-        seal::{Keys, SealContext, SealError},
+        seal::{Keys, SealError},
     },
     disclosure,
     engine::{
@@ -223,8 +223,7 @@ fn scan_reports(
     for (seen, item) in view.range(&RESTORE_REPORT, (start, Bound::Unbounded)).enumerate() {
         let (domain, old) = item?;
         if old.epoch != goal.current {
-            let context = SealContext { repository, kind: "restore_report", handle: domain.as_str() };
-            match keys.reseal(&context, random(), &old) {
+            match registry::domain::reseal_report(keys, repository, &domain, random(), &old) {
                 Ok(sealed) => batch.reports.push(ResealedReport { domain: domain.clone(), old, sealed }),
                 Err(error) => batch.record_failure(&format!("the restore report of {domain}"), error),
             }

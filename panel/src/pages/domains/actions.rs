@@ -17,10 +17,7 @@ use registry::{
     contact::{self, ContactRole},
     domain::{CLIENT_LOCK, Domain, REGISTRY_LOCK},
     host,
-    types::{
-        dnssec::{self, Ds},
-        status::Status,
-    },
+    types::{dnssec::Ds, status::Status},
 };
 use std::net::IpAddr;
 
@@ -166,24 +163,6 @@ struct EditableFields {
 pub(super) const ROLES: [(ContactRole, &str); 3] =
     [(ContactRole::Admin, "admin"), (ContactRole::Tech, "tech"), (ContactRole::Billing, "billing")];
 
-fn format_ds(ds: &Ds) -> String {
-    format!("{} {} {} {}", ds.key_tag, ds.algorithm, ds.digest_type, dnssec::hex(&ds.digest))
-}
-
-fn parse_ds(text: &str) -> Option<Ds> {
-    let mut parts = text.split_whitespace();
-    let (tag, algorithm, kind) = (parts.next()?, parts.next()?, parts.next()?);
-    let digits: String = parts.collect();
-    let byte = |at: usize| u8::from_str_radix(digits.get(at..at + 2)?, 16).ok();
-    let digest: Option<Vec<u8>> = (0..digits.len()).step_by(2).map(byte).collect();
-    Some(Ds {
-        key_tag: tag.parse().ok()?,
-        algorithm: algorithm.parse().ok()?,
-        digest_type: kind.parse().ok()?,
-        digest: digest.filter(|digest| !digest.is_empty())?.into(),
-    })
-}
-
 fn editable_fields(ctx: &RequestContext, domain: &Domain) -> Result<EditableFields, PageError> {
     let hosts = domain.hosts.iter().map(|id| Ok(host::load_linked(&ctx.view, *id)?.name.to_string()));
     let own = domain.attributes.iter().map(|host| {
@@ -196,7 +175,7 @@ fn editable_fields(ctx: &RequestContext, domain: &Domain) -> Result<EditableFiel
         name_servers: hosts.chain(own).collect::<Result<_, PageError>>()?,
         registrant: domain.registrant.map(handle).transpose()?.unwrap_or_default(),
         contacts: contacts.collect::<Result<_, PageError>>()?,
-        ds: domain.ds.iter().map(format_ds).collect(),
+        ds: domain.ds.iter().map(Ds::to_string).collect(),
     })
 }
 
@@ -213,7 +192,7 @@ pub(super) fn parse_name_servers(lines: &[String], are_objects: bool) -> Vec<Str
 
 /// Names the first DS record or glue address in the form that can't be parsed.
 pub(super) fn find_syntax_error(ctx: &RequestContext, are_objects: bool) -> Option<String> {
-    if let Some(line) = ctx.form.lines("ds").into_iter().find(|line| parse_ds(line).is_none()) {
+    if let Some(line) = ctx.form.lines("ds").into_iter().find(|line| line.parse::<Ds>().is_err()) {
         return Some(ctx.t_args("ds-unreadable", &[("text", line.into())]));
     }
     let lines = if are_objects { Vec::new() } else { ctx.form.lines("servers") };
@@ -369,19 +348,4 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
         .back(format!("{to}/{word}"))
         .destructive(action.is_destructive());
     preview::show(&ctx, prepare(&ctx, action, &name, &domain).await?, dialog, Some(form)).await
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn ds_records_round_trip() {
-        let text = "12345 13 2 0a0b0c";
-        let ds = parse_ds("12345 13 2 0A0B 0C").unwrap();
-        assert_eq!(format_ds(&ds).to_lowercase(), text);
-        for bad in ["", "1 2 3", "1 2 3 0", "1 2 3 zz", "x 2 3 00", "1 2 3 é"] {
-            assert!(parse_ds(bad).is_none(), "{bad}");
-        }
-    }
 }

@@ -109,9 +109,7 @@ pub(crate) fn statuses(_: &impl Read, statuses: &Statuses) -> FieldText {
 }
 
 pub(crate) fn ds(_: &impl Read, records: &[Ds]) -> FieldText {
-    let describe =
-        |ds: &Ds| format!("{} {} {} {}", ds.key_tag, ds.algorithm, ds.digest_type, hex(&ds.digest));
-    Ok(list(records.iter().map(describe)))
+    Ok(list(records))
 }
 
 pub(crate) fn keys(_: &impl Read, keys: &[DnsKey]) -> FieldText {
