@@ -81,8 +81,8 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         LinkTarget::Objection(requests) => {
             // one at a time, beginning with those that the registrant has not answered
             let open = requests.iter().filter(|(_, request)| request.decision.is_none());
-            let next = open
-                .min_by_key(|(_, request)| request.objection_period.and_then(|period| period.list_decided));
+            let next =
+                open.min_by_key(|(_, request)| request.objection_period.and_then(|period| period.answered));
             page = match next {
                 Some((number, request)) => page.block(objection_form(&ctx, *number, request)),
                 None => page.block(Alert::new(Severity::Info, ctx.t("objection-late"))),

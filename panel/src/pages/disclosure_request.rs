@@ -284,7 +284,7 @@ pub async fn confirm_or_collect(ctx: RequestContext) -> PageResult {
             Err(refusal) => Err(refusal.into()),
         };
     }
-    let Some(copy) = &request.documents.seal_copy else {
+    let Some(copy) = &request.documents.copy else {
         return Ok(page(&ctx, &request, None, None)?.into());
     };
     let repository = ctx.panel.repository(&ctx.view)?;

@@ -50,14 +50,14 @@ pub use crate::billing::{
 };
 pub(crate) use crate::billing::{
     ledger::{
-        agp_limit::{next_task as next_of_month, run_task as turn_of_month},
+        agp_limit::{next_task as next_agp_task, run_task as run_agp_task},
         manual_entry::exceeds_approval_threshold,
         pending_charges::{
             BillableItem, Charged, PendingCharges, RefundItem, check_payment, post_charges, post_task_charges,
         },
     },
     pricing::{
-        allocation_token::{exceeds_approval_threshold as is_token_above_alone, redeem_token},
+        allocation_token::{exceeds_approval_threshold as token_exceeds_approval_threshold, redeem_token},
         purchase_terms::waived_fees,
         quote::{buyer, renewal_obstacle},
     },

@@ -27,7 +27,7 @@ impl Rule for DisclosureCollect {
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         ensure_system(ctx.by)?;
         let old = find(ctx, self.number)?;
-        if old.documents.seal_copy.is_none() {
+        if old.documents.copy.is_none() {
             return Err(not_found(self.number).into());
         }
         let mut new = old.clone();
@@ -37,7 +37,7 @@ impl Rule for DisclosureCollect {
             new.collected = old.collected.or(Some(ctx.at));
         } else {
             new.attempts_left = old.attempts_left.saturating_sub(1);
-            new.documents.seal_copy = new.documents.seal_copy.filter(|_| new.attempts_left > 0);
+            new.documents.copy = new.documents.copy.filter(|_| new.attempts_left > 0);
         }
         if new != old {
             write(ctx, self.number, Some(&old), Some(&new))?;

@@ -65,7 +65,7 @@ pub struct DisclosureDocuments {
     /// The reason of the decision, for the requester.
     pub reason: Option<Sealed>,
     /// [`DisclosedFields`]
-    pub seal_copy: Option<Sealed>,
+    pub copy: Option<Sealed>,
 }
 
 impl DisclosureDocuments {
@@ -75,7 +75,7 @@ impl DisclosureDocuments {
 
     /// Whether all of them are sealed with this epoch's key.
     pub fn is_sealed_with(&self, epoch: u32) -> bool {
-        let all = [&self.application, &self.objection, &self.reason, &self.seal_copy];
+        let all = [&self.application, &self.objection, &self.reason, &self.copy];
         all.into_iter().flatten().all(|sealed| sealed.epoch == epoch)
     }
 }
@@ -180,12 +180,12 @@ pub fn reseal(
         let context = SealContext { repository, kind: part.kind(), handle: &handle };
         sealed.as_ref().map(|sealed| keys.reseal(&context, random(), sealed)).transpose()
     };
-    let DisclosureDocuments { application, objection, reason, seal_copy: copy } = &request.documents;
+    let DisclosureDocuments { application, objection, reason, copy } = &request.documents;
     Ok(DisclosureDocuments {
         application: again(DocumentKind::Application, application)?,
         objection: again(DocumentKind::Objection, objection)?,
         reason: again(DocumentKind::Reason, reason)?,
-        seal_copy: again(DocumentKind::Data, copy)?,
+        copy: again(DocumentKind::Data, copy)?,
     })
 }
 

@@ -23,7 +23,7 @@ impl DisclosureRequest {
             (None, _) => Some(self.submitted.plus_ms(CONFIRM_MS)),
             (Some(received), None) => self.next_warning(received),
             (Some(_), Some(answer)) => {
-                let copy = self.documents.seal_copy.as_ref().map(|_| answer.at.plus_ms(COLLECT_MS));
+                let copy = self.documents.copy.as_ref().map(|_| answer.at.plus_ms(COLLECT_MS));
                 let notice = answer.notify_at.filter(|_| !answer.is_notified);
                 let papers = (!self.documents.is_empty()).then(|| answer.at.plus_years(RETENTION_YEARS));
                 [copy, notice, papers].into_iter().flatten().min()
@@ -62,8 +62,8 @@ pub(crate) fn run_task(ctx: &mut RuleContext<'_>, number: DisclosureId) -> Resul
             send_email(ctx, number, &mut new, MailNoticeKind::Disclosed { request: number })?;
             "disclosure_tell"
         }
-        Some(answer) if new.documents.seal_copy.is_some() && answer.at.plus_ms(COLLECT_MS) <= ctx.at => {
-            new.documents.seal_copy = None;
+        Some(answer) if new.documents.copy.is_some() && answer.at.plus_ms(COLLECT_MS) <= ctx.at => {
+            new.documents.copy = None;
             "disclosure_close"
         }
         Some(_) => {

@@ -167,7 +167,7 @@ pub struct ObjectionPeriod {
     /// The id of the registrant's contact.
     pub registrant: ContactId,
     pub until: Timestamp,
-    pub list_decided: Option<Timestamp>,
+    pub answered: Option<Timestamp>,
 }
 
 /// A decision that waits for approval.
@@ -221,24 +221,19 @@ impl DisclosureRequest {
 
     /// When the objection period ends, unless the registrant has responded.
     pub fn objection_deadline(&self, at: Timestamp) -> Option<Timestamp> {
-        let hearing =
-            self.objection_period.filter(|hearing| hearing.list_decided.is_none() && at < hearing.until);
-        hearing.map(|hearing| hearing.until)
+        let period = self.objection_period.filter(|period| period.answered.is_none() && at < period.until);
+        period.map(|period| period.until)
     }
 
     /// Until when the copy can be read.
     pub fn collectable_until(&self) -> Option<Timestamp> {
-        self.documents
-            .seal_copy
-            .as_ref()
-            .and(self.decision.as_ref())
-            .map(|answer| answer.at.plus_ms(COLLECT_MS))
+        self.documents.copy.as_ref().and(self.decision.as_ref()).map(|answer| answer.at.plus_ms(COLLECT_MS))
     }
 
     /// The id of the contact whose data was disclosed, or who can object.
     pub fn registrant(&self) -> Option<ContactId> {
         let of_answer = self.decision.as_ref().and_then(|answer| answer.registrant);
-        of_answer.or(self.objection_period.map(|hearing| hearing.registrant))
+        of_answer.or(self.objection_period.map(|period| period.registrant))
     }
 
     /// The fields that may be disclosed.
@@ -256,7 +251,7 @@ fn send_email(
 ) -> Result<(), RuleError> {
     let until = match kind {
         MailNoticeKind::Confirm { .. } => Some(request.submitted.plus_ms(CONFIRM_MS)),
-        MailNoticeKind::Objection { .. } => request.objection_period.map(|hearing| hearing.until),
+        MailNoticeKind::Objection { .. } => request.objection_period.map(|period| period.until),
         _ => None,
     };
     let name = Some(request.name.clone());
@@ -273,8 +268,8 @@ fn send_email(
         registrant.hashes.mail_hashes(),
         letter(MailRecipient::registrant(&registrant), contact),
     )?;
-    if let (Some(hearing), Some(until)) = (&mut request.objection_period, until) {
-        hearing.until = until;
+    if let (Some(period), Some(until)) = (&mut request.objection_period, until) {
+        period.until = until;
     }
     Ok(())
 }

@@ -41,13 +41,13 @@ impl Rule for DisclosureObjection {
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         ensure_system(ctx.by)?;
         let old = find(ctx, self.number)?;
-        let asked = old.objection_period.filter(|hearing| hearing.registrant == self.registrant);
-        let mut hearing = asked.ok_or_else(|| not_found(self.number))?;
+        let asked = old.objection_period.filter(|period| period.registrant == self.registrant);
+        let mut period = asked.ok_or_else(|| not_found(self.number))?;
         if old.decision.is_some() {
             return Err(Refusal::RequestDecided { number: self.number }.into());
         }
-        hearing.list_decided = Some(ctx.at);
-        let mut new = DisclosureRequest { objection_period: Some(hearing), ..old.clone() };
+        period.answered = Some(ctx.at);
+        let mut new = DisclosureRequest { objection_period: Some(period), ..old.clone() };
         new.documents.objection.clone_from(&self.text);
         write(ctx, self.number, Some(&old), Some(&new))?;
         Ok(Reply::Ok)
@@ -89,7 +89,7 @@ pub fn list_objectable(
 ) -> Result<Vec<(DisclosureId, DisclosureRequest)>, StorageError> {
     let is_asked = |request: &DisclosureRequest| {
         request.decision.is_none()
-            && request.objection_period.is_some_and(|hearing| hearing.registrant == registrant)
+            && request.objection_period.is_some_and(|period| period.registrant == registrant)
     };
     Ok(list_for_registrant(db, registrant)?.into_iter().filter(|(_, request)| is_asked(request)).collect())
 }

@@ -131,7 +131,7 @@ pub(super) fn receive(
                 // a third of the time: a day, or 8 hours if it is urgent
                 let until = ctx.at.plus_ms(request.response_time_ms() / 3);
                 request.objection_period =
-                    Some(ObjectionPeriod { registrant: registrant_contact, until, list_decided: None });
+                    Some(ObjectionPeriod { registrant: registrant_contact, until, answered: None });
                 send_email(ctx, number, request, MailNoticeKind::Objection { request: number })?;
             }
             request.terms = Some(terms);
@@ -156,7 +156,7 @@ pub(super) fn grant(
         copy.registrant == id && copy.row == registrant_contact.row && copy.fields == fields
     };
     let copy = copy.filter(fits).ok_or(RuleError::Superseded)?;
-    request.documents.seal_copy = Some(copy.sealed.clone());
+    request.documents.copy = Some(copy.sealed.clone());
     close(ctx, number, request, DisclosureState::Granted, deciders)?;
     let is_silent =
         request.wants_secrecy && request.terms.as_ref().is_some_and(|t| t.tell == NotifyWhen::Later);

@@ -275,7 +275,7 @@ fn next_task(db: &impl Read, object: &TaskTarget) -> Result<Option<ScheduledTask
             contact::by_handle(db, handle)?.and_then(|(_, contact)| contact.next_task())
         }
         TaskTarget::AddGrace(registrar, tld, month) => {
-            billing::next_of_month(db, (*registrar, *tld, *month))?
+            billing::next_agp_task(db, (*registrar, *tld, *month))?
         }
         TaskTarget::Case(handle, tld) => verification::next(db, handle, tld)?,
         TaskTarget::Tld(tld) => verification::next_tld_task(db, tld)?,
@@ -389,9 +389,7 @@ fn run_task(ctx: &mut RuleContext<'_>, object: &TaskTarget) -> Result<&'static s
             None => Err(RuleError::Superseded),
         },
         TaskTarget::Contact(handle) => contact::run_task(ctx, handle),
-        TaskTarget::AddGrace(registrar, tld, month) => {
-            billing::turn_of_month(ctx, (*registrar, *tld, *month))
-        }
+        TaskTarget::AddGrace(registrar, tld, month) => billing::run_agp_task(ctx, (*registrar, *tld, *month)),
         TaskTarget::Case(handle, tld) => verification::run_task(ctx, handle, tld),
         TaskTarget::Tld(tld) => verification::run_tld_task(ctx, tld),
         TaskTarget::Mailbox(address) => mail::run_task(ctx, *address),

@@ -56,6 +56,6 @@ impl UnadoptedHost {
             note: "hosts below this name existed before the TLD".into(),
             class: old.as_ref().and_then(|old| old.class.clone()),
         };
-        Ok(tld::put_mark(ctx, &(tld.id, self.domain.label().to_owned()), old, &new)?)
+        Ok(tld::put_label_entry(ctx, &(tld.id, self.domain.label().to_owned()), old, &new)?)
     }
 }

@@ -9,7 +9,7 @@ use crate::{
         rule::RuleContext,
     },
     host,
-    host::{Host, are_supported, check_room, parse_name, validate_addresses, write},
+    host::{Host, are_supported, ensure_subordinate_limit, parse_name, validate_addresses, write},
     tld,
     types::{name::DomainName, status::Status},
 };
@@ -66,7 +66,7 @@ impl ImportedHost {
                 }
                 _ => {}
             }
-            check_room(ctx, superordinate_name)?;
+            ensure_subordinate_limit(ctx, superordinate_name)?;
             validate_addresses(ctx, &self.addresses)?;
             self.addresses.clone()
         } else {

@@ -53,7 +53,7 @@ impl ImportedLabel {
             class,
         };
         let Some(old) = ctx.get(&LABEL_ENTRY, &key)? else {
-            return Ok(tld::put_mark(ctx, &key, None, &new)?);
+            return Ok(tld::put_label_entry(ctx, &key, None, &new)?);
         };
         if feature_level::current(ctx)? < 3 {
             return Ok(());
@@ -64,7 +64,7 @@ impl ImportedLabel {
             note: if old.note.is_empty() { new.note } else { old.note.clone() },
             class: old.class.clone().or(new.class),
         };
-        Ok(tld::put_mark(ctx, &key, Some(old), &merged)?)
+        Ok(tld::put_label_entry(ctx, &key, Some(old), &merged)?)
     }
 }
 

@@ -213,11 +213,11 @@ pub fn is_mailbox_unpublished(db: &View, email: &str) -> Result<bool, StorageErr
     let Some(host) = email.rsplit('@').next().and_then(|host| DomainName::parse(host).ok()) else {
         return Ok(false);
     };
-    let (name, tld_name) = match tld::locate(db, &host)? {
+    let (name, tld) = match tld::locate(db, &host)? {
         NameLocation::Registrable { name, tld, .. } => (name, tld),
         NameLocation::Below { domain, tld } => (domain, tld),
         NameLocation::Foreign | NameLocation::Tld { .. } => return Ok(false),
     };
     let Some(domain) = domain::by_name(db, &name)? else { return Ok(false) };
-    Ok(domain.delegation().is_none() || is_suspended(db, &name, &domain, &tld_name.policy)?)
+    Ok(domain.delegation().is_none() || is_suspended(db, &name, &domain, &tld.policy)?)
 }

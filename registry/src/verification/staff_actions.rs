@@ -137,11 +137,11 @@ impl Rule for CaseOpen {
         ctx.by.ensure_operator()?;
         ctx.by.ensure_reason()?;
         let (name, domain) = domain::load_sponsored(ctx, &self.name)?;
-        let tld_name = tld::for_domain(ctx, &name)?;
+        let tld = tld::for_domain(ctx, &name)?;
         let invalid = |reason: String| Refusal::CaseInvalid { reason };
-        let level = tld_name.policy.verify.iter().find(|level| *level.level == *self.level);
+        let level = tld.policy.verify.iter().find(|level| *level.level == *self.level);
         let level = level.ok_or_else(|| {
-            let known: Vec<_> = tld_name.policy.verify.iter().map(|level| &*level.level).collect();
+            let known: Vec<_> = tld.policy.verify.iter().map(|level| &*level.level).collect();
             invalid(format!("the zone has no level {:?}; it has: {}", self.level, known.join(", ")))
         })?;
         let no_registrant = || invalid(format!("{name} has no holder"));
@@ -163,7 +163,7 @@ impl Rule for CaseOpen {
                 revision: old.revision + 1,
                 ..old.clone()
             },
-            None => new_case(ctx, &tld_name.policy, CaseReason::Report, level.level.clone(), missing),
+            None => new_case(ctx, &tld.policy, CaseReason::Report, level.level.clone(), missing),
         };
         write(ctx, &key, old.as_ref(), Some(&new))?;
         let outside = matches!(domain.verification, Some(VerificationStatus::Requested { case, outside: true }) if case == new.number);

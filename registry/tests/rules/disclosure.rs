@@ -105,7 +105,7 @@ pub fn random(number: usize, object: usize, view: &View) -> (Actor, Command) {
         2 => by(|r| r.state() == DisclosureState::Unconfirmed),
         4 => by(|r| r.state() == DisclosureState::Proposed),
         5 => by(|r| r.objection_period.is_some() && r.decision.is_none()),
-        6 => by(|r| r.documents.seal_copy.is_some()),
+        6 => by(|r| r.documents.copy.is_some()),
         _ => by(|r| r.state() == DisclosureState::Open),
     }
     .map_or((DisclosureId::NONE, None), |(number, request)| (number, Some(request)));
@@ -353,10 +353,10 @@ fn documents_are_deleted_after_retention() {
     );
     fixture.done(&staff_user("maria"), decision(&fixture, "shop.test", NAME, false));
     let papers = || newest(&fixture, "shop.test").1.documents;
-    assert!(papers().seal_copy.is_some() && papers().reason.is_some());
+    assert!(papers().copy.is_some() && papers().reason.is_some());
     fixture.advance(7 * DAY);
     while fixture.tick(500).1 {}
-    assert!(papers().seal_copy.is_none() && papers().application.is_some());
+    assert!(papers().copy.is_none() && papers().application.is_some());
     fixture.advance(3 * 366 * DAY);
     while fixture.tick(500).1 {}
     assert_eq!(papers(), disclosure::DisclosureDocuments::default());

@@ -4,7 +4,7 @@ use crate::ApiError;
 use registry::{
     DomainName, Timestamp,
     billing::{Currency, Discount, Money, Promotion},
-    tld::{self, BuyerKind, ChangeScope, KEYS, Policy, PolicyKey, PriceChange, PriceComparison},
+    tld::{self, BuyerSegment, ChangeScope, KEYS, Policy, PolicyKey, PriceChange, PriceComparison},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -153,7 +153,7 @@ fn changed_rows(old: &str, new: &str) -> Vec<String> {
 fn prices(view: &View, old: &Policy, new: &Policy, at: Timestamp) -> Result<Vec<PolicyChange>, ApiError> {
     let all = PriceComparison::new(old, new, at).all(view)?;
     let general =
-        |currency| all.iter().find(|(kind, _)| *kind == BuyerKind { currency, ..BuyerKind::default() });
+        |currency| all.iter().find(|(kind, _)| *kind == BuyerSegment { currency, ..BuyerSegment::default() });
     let mut price_changes = Vec::new();
     for (kind, changes) in &all {
         let is_own = kind.registrar.is_some() || kind.group.is_some();
@@ -164,7 +164,7 @@ fn prices(view: &View, old: &Policy, new: &Policy, at: Timestamp) -> Result<Vec<
     Ok(price_changes)
 }
 
-fn price_change(kind: &BuyerKind, change: &PriceChange, old: &Policy, now: Timestamp) -> PolicyChange {
+fn price_change(kind: &BuyerSegment, change: &PriceChange, old: &Policy, now: Timestamp) -> PolicyChange {
     let price = |price: Option<Money>| {
         price.map_or_else(|| "none".to_owned(), |money| money.currency.format_amount(money.units))
     };

@@ -9,7 +9,7 @@ use crate::{
 use registry::{
     Command, DomainName,
     billing::Money,
-    tld::{self, BuyerKind, Policy, PriceChange, PriceComparison},
+    tld::{self, BuyerSegment, Policy, PriceChange, PriceComparison},
 };
 
 /// Keys that the table of prices shows.
@@ -27,7 +27,7 @@ pub fn price_changes(ctx: &RequestContext, command: &Command) -> Result<Option<C
 }
 
 fn price_card(ctx: &RequestContext, old: &Policy, new: &Policy) -> Result<Option<Card>, PageError> {
-    let prices: Vec<(BuyerKind, PriceChange)> = PriceComparison::new(old, new, ctx.state_time())
+    let prices: Vec<(BuyerSegment, PriceChange)> = PriceComparison::new(old, new, ctx.state_time())
         .all(&ctx.view)?
         .into_iter()
         .flat_map(|(kind, changes)| changes.into_iter().map(move |change| (kind.clone(), change)))
@@ -73,7 +73,7 @@ fn lines_only_in(own: &str, other: &str) -> String {
     own.lines().filter(is_new).map(str::trim).collect::<Vec<_>>().join("\n")
 }
 
-fn price_table(ctx: &RequestContext, title: String, prices: &[(BuyerKind, PriceChange)]) -> Table {
+fn price_table(ctx: &RequestContext, title: String, prices: &[(BuyerSegment, PriceChange)]) -> Table {
     let columns = vec![
         Column::key(ctx.t("price-of")),
         Column::new(ctx.t("price-from")),
@@ -87,7 +87,7 @@ fn price_table(ctx: &RequestContext, title: String, prices: &[(BuyerKind, PriceC
             |money| group_digits(&money.currency.format_amount(money.units)),
         )
     };
-    let row = |(kind, change): &(BuyerKind, PriceChange)| {
+    let row = |(kind, change): &(BuyerSegment, PriceChange)| {
         let scope = kind.registrar.as_deref().or(kind.group.as_deref());
         let what = Line::from(change.describe()).and(Inline::Muted(kind.currency.to_string()));
         let from =

@@ -11,7 +11,8 @@ use crate::{
         permissions, required_permission, user_by_name, users_of_tenant,
     },
     billing::{
-        LedgerEntryKind, Money, Purchase, exceeds_approval_threshold, is_token_above_alone, waived_fees,
+        LedgerEntryKind, Money, Purchase, exceeds_approval_threshold, token_exceeds_approval_threshold,
+        waived_fees,
     },
     engine::{event::Event, feature_level, rule::RuleContext},
     verification::{CaseReason, CaseTransition},
@@ -121,7 +122,7 @@ pub fn requires_approval(
             let thresholds = set.seller.approval_threshold.0.iter();
             exceeds_any_threshold(db, thresholds.map(|&(currency, units)| Money { units, currency }))
         }
-        Command::TokenCreate(create) => is_token_above_alone(db, create, at),
+        Command::TokenCreate(create) => token_exceeds_approval_threshold(db, create, at),
         Command::ImportBegin(_)
         | Command::PolicyApply(_)
         | Command::PolicySet(_)

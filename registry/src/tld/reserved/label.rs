@@ -98,11 +98,11 @@ pub fn label_entry(db: &impl Read, tld: &Tld, name: &DomainName) -> Result<Optio
 /// The entry of a label in a TLD.
 pub fn label_entry_by_id(
     db: &impl Read,
-    parent: TldId,
+    tld_id: TldId,
     label: &str,
 ) -> Result<Option<LabelEntry>, StorageError> {
-    let stored = db.get(&LABEL_ENTRY, &(parent, label.to_owned()))?;
-    let Some((number, commit)) = staged_change::pending(db, parent)? else { return Ok(stored) };
+    let stored = db.get(&LABEL_ENTRY, &(tld_id, label.to_owned()))?;
+    let Some((number, commit)) = staged_change::pending(db, tld_id)? else { return Ok(stored) };
     Ok(match staged_change::entry(db, number, label)? {
         Some(listed) => Some(commit.merge(stored.as_ref(), listed)).filter(|entry| !entry.is_empty()),
         None => stored,
@@ -169,10 +169,9 @@ impl Rule for SetPremiumClass {
 
     fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
         let (key, name) = find(ctx, &self.tld, &self.label)?;
-        let parent = crate::tld::for_domain(ctx, &name)?;
+        let tld = crate::tld::for_domain(ctx, &name)?;
         let class = self.class.as_deref().filter(|class| *class != STANDARD);
-        if let Some(class) = class.filter(|class| parent.policy.price.iter().all(|row| *row.class != **class))
-        {
+        if let Some(class) = class.filter(|class| tld.policy.price.iter().all(|row| *row.class != **class)) {
             let reason = format!("must be a class with a price: {class} has none");
             return Err(Refusal::TldInvalid { field: "class".into(), reason }.into());
         }
@@ -231,16 +230,16 @@ fn find(
     label: &str,
 ) -> Result<((TldId, String), DomainName), RuleError> {
     ctx.by.ensure_operator()?;
-    let parent = DomainName::parse(tld).map_err(|error| Refusal::NameSyntax {
+    let tld_name = DomainName::parse(tld).map_err(|error| Refusal::NameSyntax {
         about: CommandField::Object,
         name: tld.into(),
         fault: error,
     })?;
     let tld = ctx
-        .get(&TLD, &parent)?
-        .ok_or_else(|| Refusal::NotFound { about: CommandField::Object, object: parent.to_string() })?;
+        .get(&TLD, &tld_name)?
+        .ok_or_else(|| Refusal::NotFound { about: CommandField::Object, object: tld_name.to_string() })?;
     let bad = || Refusal::LabelSyntax { label: label.into() };
-    let name = DomainName::parse(&format!("{label}.{parent}")).map_err(|_| bad())?;
+    let name = DomainName::parse(&format!("{label}.{tld_name}")).map_err(|_| bad())?;
     if label.contains('.') || !matches!(name::label_form(name.label()), LabelForm::Plain | LabelForm::ALabel)
     {
         return Err(bad().into());

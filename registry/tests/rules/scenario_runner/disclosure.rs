@@ -252,7 +252,7 @@ pub fn compare(fixture: &Fixture, step: &Step, location: &str) {
     if let Some(expected) = step.list("granted") {
         let answer = request.decision.unwrap();
         assert_eq!(answer.fields, claims(Some(expected)), "granted, {location}");
-        let copy = request.documents.seal_copy.unwrap();
+        let copy = request.documents.copy.unwrap();
         let copy: disclosure::DisclosedFields =
             disclosure::open((&keys(), "main"), (&request.code, DocumentKind::Data), &copy).unwrap();
         assert_eq!(copy.into_iter().map(|(field, _)| field).collect::<Claims>(), answer.fields, "{location}");
