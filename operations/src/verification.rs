@@ -80,7 +80,7 @@ impl Query for ShowVerification {
             let proof = found
                 .verification
                 .verified_claim(*claim)
-                .map(|mark| describe_evidence(&view, mark))
+                .map(|verified| describe_evidence(&view, verified))
                 .transpose()?;
             Ok(ClaimView { claim: claim.to_string(), stands: status.as_str().into(), proof })
         });
@@ -301,13 +301,13 @@ fn case_view(item: CaseItem) -> CaseView {
 }
 
 /// Since when, how and by whom a claim was verified.
-fn describe_evidence(db: &impl Read, mark: &VerifiedClaim) -> Result<String, StorageError> {
-    let by = match mark.by {
+fn describe_evidence(db: &impl Read, verified: &VerifiedClaim) -> Result<String, StorageError> {
+    let by = match verified.by {
         Verifier::Registrar(id) => registrar::handle_of(db, id)?,
         Verifier::Registry => "the registry".into(),
         Verifier::Provider => "the service".into(),
     };
-    Ok(format!("{}, {} ({}), by {by}", mark.since, mark.method.as_str(), mark.means))
+    Ok(format!("{}, {} ({}), by {by}", verified.since, verified.method.as_str(), verified.means))
 }
 
 fn parse_claims(words: &[String]) -> Result<Claims, ApiError> {

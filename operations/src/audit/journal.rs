@@ -50,7 +50,7 @@ impl Workflow for FindOutcome {
             SearchStart::Days(days) => state_time.plus_ms(-DAY_MS * i64::from(days)),
             SearchStart::At(instant) => instant.0,
         };
-        let answer = move |view: &View, row: Option<JournalRow>| {
+        let respond = move |view: &View, row: Option<JournalRow>| {
             Ok(OutcomeView {
                 row: row.map(|row| to_view(view, row)).transpose()?,
                 since: DateTime(since),
@@ -60,12 +60,12 @@ impl Workflow for FindOutcome {
         };
         // a remembered outcome needs no search
         if let Some(key) = view.get(&tables::OUTCOME, &svtrid)? {
-            return scan(view, move |view| answer(view, view.get(&tables::JOURNAL, &key)?)).await;
+            return scan(view, move |view| respond(view, view.get(&tables::JOURNAL, &key)?)).await;
         }
         let searches = &context.services().searches;
         let work = move |view: &View, wanted: &dyn Fn() -> bool| match search(view, &svtrid, since, wanted)? {
-            JournalSearch::Found(row) => answer(view, Some(*row)),
-            JournalSearch::Absent => answer(view, None),
+            JournalSearch::Found(row) => respond(view, Some(*row)),
+            JournalSearch::Absent => respond(view, None),
             JournalSearch::Cancelled => {
                 Err(ApiError::new(ApiErrorKind::Unavailable, "given_up", "nobody waits for the answer"))
             }

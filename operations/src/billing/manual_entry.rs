@@ -119,8 +119,8 @@ fn locate_refused_entry(
     error: ApiError,
 ) -> Result<ApiError, StorageError> {
     let now = Timestamp(view.header().state_time);
-    for (number, book) in (1..=billing::MANUAL_ENTRIES_MAX).zip(entries) {
-        if let (Outcome::Refused(refusal), _) = apply::dry_run(view, by, &Command::ManualEntry(book), now)?
+    for (number, entry) in (1..=billing::MANUAL_ENTRIES_MAX).zip(entries) {
+        if let (Outcome::Refused(refusal), _) = apply::dry_run(view, by, &Command::ManualEntry(entry), now)?
             && error.refusal.as_deref() == Some(&refusal)
         {
             return Ok(in_entry(number, error));

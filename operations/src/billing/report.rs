@@ -204,8 +204,8 @@ fn by_domain(
 }
 
 /// The policies of a TLD, newest first, each with the instant from which it applied.
-fn policies(view: &View, zone: TldId) -> Result<Vec<(Timestamp, Policy)>, ApiError> {
-    let Some((name, now)) = tld::by_id(view, zone)? else { return Ok(Vec::new()) };
+fn policies(view: &View, tld: TldId) -> Result<Vec<(Timestamp, Policy)>, ApiError> {
+    let Some((name, now)) = tld::by_id(view, tld)? else { return Ok(Vec::new()) };
     let all = history::versions::<Tld>(view, name.as_str(), Some(now), VERSIONS_MAX)?;
     Ok(all.into_iter().filter_map(|v| Some((v.row.at, v.values?.policy?))).collect())
 }
@@ -214,17 +214,17 @@ fn special_prices(
     view: &View,
     booked: impl Iterator<Item = Result<PostedEntry, storage::StorageError>>,
 ) -> Result<BillingReport, ApiError> {
-    let (mut zones, mut rows) = (BTreeMap::new(), Vec::new());
+    let (mut tlds, mut rows) = (BTreeMap::new(), Vec::new());
     let mut totals = BTreeMap::<Currency, [i64; 2]>::new();
     for item in booked {
         let booked = item?;
         let entry = &booked.entry;
         let PricedBy::List(nth) = entry.priced_by else { continue };
-        if let std::collections::btree_map::Entry::Vacant(place) = zones.entry(entry.tld) {
-            place.insert(policies(view, entry.tld)?);
+        if let std::collections::btree_map::Entry::Vacant(slot) = tlds.entry(entry.tld) {
+            slot.insert(policies(view, entry.tld)?);
         }
         let at = booked.at();
-        let Some((_, policy)) = zones[&entry.tld].iter().find(|(from, _)| *from <= at) else { continue };
+        let Some((_, policy)) = tlds[&entry.tld].iter().find(|(from, _)| *from <= at) else { continue };
         let is_own = policy.price.get(usize::from(nth)).is_some_and(|row| row.whom != PriceScope::Everybody);
         let Some(column) = priced_command(entry.kind).filter(|_| is_own) else { continue };
         let (currency, buyer) = (entry.money.currency, Buyer::default());

@@ -59,9 +59,9 @@ fn item_name(item: &InvoiceItem) -> String {
         1 => ", 1 year".into(),
         years => format!(", {years} years"),
     };
-    let zone = if item.tld.is_empty() { String::new() } else { format!(" in .{}", item.tld) };
+    let tld = if item.tld.is_empty() { String::new() } else { format!(" in .{}", item.tld) };
     let class = if is_standard { String::new() } else { format!(", class {}", item.class) };
-    format!("{}{zone}{years}{class}", item.kind.description())
+    format!("{}{tld}{years}{class}", item.kind.description())
 }
 
 /// Writes one document. Amounts are positive in invoices and in credit notes.

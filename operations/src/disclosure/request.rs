@@ -281,10 +281,10 @@ fn find_request(view: &View, number: DisclosureId) -> Result<DisclosureRequest, 
 }
 
 fn to_view(number: DisclosureId, request: &DisclosureRequest, now: registry::Timestamp) -> DisclosureView {
-    let (proposal, answer) = (request.proposal.as_ref(), request.decision.as_ref());
+    let (proposal, decision) = (request.proposal.as_ref(), request.decision.as_ref());
     let received = request.received.unwrap_or(request.submitted);
     let proposer = proposal.map(|proposal| proposal.by.to_string());
-    let users = answer.map(|answer| answer.deciders.iter().map(ToString::to_string).collect());
+    let users = decision.map(|decision| decision.deciders.iter().map(ToString::to_string).collect());
     DisclosureView {
         number: number.0,
         name: request.name.to_string(),
@@ -306,8 +306,8 @@ fn to_view(number: DisclosureId, request: &DisclosureRequest, now: registry::Tim
         proposed: proposal.map(|proposal| claim_names(proposal.fields)),
         proposal: proposal.map(|proposal| proposal.at.0),
         decided_by: users.unwrap_or_else(|| proposer.into_iter().collect()),
-        answered: answer.map(|answer| DateTime(answer.at)),
-        granted: answer.map(|answer| claim_names(answer.fields)).unwrap_or_default(),
+        answered: decision.map(|decision| DateTime(decision.at)),
+        granted: decision.map(|decision| claim_names(decision.fields)).unwrap_or_default(),
         collected: request.collected.map(DateTime),
     }
 }

@@ -134,8 +134,8 @@ pub(crate) fn parse_name_servers(
     domain: &str,
     servers: Vec<String>,
 ) -> Result<NameServers, ApiError> {
-    let place = DomainName::parse(domain).ok().map(|name| tld::locate(view, &name)).transpose()?;
-    let Some(tld::NameLocation::Registrable { tld, .. }) = place else {
+    let location = DomainName::parse(domain).ok().map(|name| tld::locate(view, &name)).transpose()?;
+    let Some(tld::NameLocation::Registrable { tld, .. }) = location else {
         return Ok(NameServers::Objects(servers));
     };
     if tld.policy.hosts == HostModel::Objects {

@@ -77,8 +77,8 @@ impl<'v> Exporter<'v> {
         for name in &self.tlds {
             let Some(tld) = tld::by_name(self.view, name)? else { continue };
             for row in tld::label_entries(self.view, tld.id, String::new())? {
-                let (label, mark) = row?;
-                let state = match mark.kind {
+                let (label, entry) = row?;
+                let state = match entry.kind {
                     None => "",
                     Some(ReservationType::Reserved) => "reserved",
                     Some(ReservationType::Blocked) => "blocked",
@@ -87,9 +87,9 @@ impl<'v> Exporter<'v> {
                 emit(ObjectRecord::Reserved(ReservedRecord {
                     name: format!("{label}.{name}"),
                     state: state.to_owned(),
-                    note: Some(mark.note).filter(|note| !note.is_empty()),
-                    class: mark.class.map(String::from),
-                    created: Some(time(mark.since)),
+                    note: Some(entry.note).filter(|note| !note.is_empty()),
+                    class: entry.class.map(String::from),
+                    created: Some(time(entry.since)),
                 }))?;
             }
         }

@@ -87,8 +87,8 @@ impl Workflow for SendImportBatch {
         let svtrid = services.svtrids.next();
         match services.backend.submit(command, context.actor().clone(), svtrid).await? {
             Outcome::Done(Reply::ImportBatch { refused: list, next }) => {
-                let place = |n: u16| positions.get(usize::from(n)).copied().unwrap_or_default();
-                refused.extend(list.into_iter().map(|(n, reason)| (place(n), reason.to_string())));
+                let position = |n: u16| positions.get(usize::from(n)).copied().unwrap_or_default();
+                refused.extend(list.into_iter().map(|(n, reason)| (position(n), reason.to_string())));
                 refused.sort();
                 Ok(BatchImported { refused, next })
             }
@@ -115,8 +115,8 @@ pub struct ImportOrigin {
 }
 
 impl From<&RecordMeta> for ImportOrigin {
-    fn from(past: &RecordMeta) -> ImportOrigin {
-        ImportOrigin { roid: past.roid.clone(), created: past.created, updated: past.updated }
+    fn from(meta: &RecordMeta) -> ImportOrigin {
+        ImportOrigin { roid: meta.roid.clone(), created: meta.created, updated: meta.updated }
     }
 }
 

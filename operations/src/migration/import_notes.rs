@@ -35,7 +35,7 @@ pub(crate) fn for_item(
             (registrar.created.is_none(), Assumed, "has no creation date: it gets the time of the import"),
             (registrar.suspended.is_some(), Changed, "is readonly or terminated: it comes suspended"),
         ]),
-        (ImportItem::Label(mark), _) => for_label(view, mark, at)?,
+        (ImportItem::Label(label), _) => for_label(view, label, at)?,
         (ImportItem::Contact(contact), _) => for_provenance(&contact.provenance, at),
         (ImportItem::Host(host), _) => [for_provenance(&host.provenance, at), for_host(view, host)?].concat(),
         (ImportItem::Domain(domain), Some(stored)) => {
@@ -49,12 +49,12 @@ fn applicable<const N: usize>(all: [(bool, ImportEffect, &'static str); N]) -> V
     all.into_iter().filter(|(applies, ..)| *applies).map(|(_, effect, what)| (effect, what)).collect()
 }
 
-fn for_provenance(past: &Provenance, at: Timestamp) -> Vec<Note> {
-    let pending = past.transfer.as_ref().filter(|transfer| transfer.status == TransferStatus::Pending);
+fn for_provenance(provenance: &Provenance, at: Timestamp) -> Vec<Note> {
+    let pending = provenance.transfer.as_ref().filter(|transfer| transfer.status == TransferStatus::Pending);
     applicable([
-        (past.roid.is_none(), Assumed, "has no ROID: it gets a new one"),
-        (past.created.is_none(), Assumed, "has no creation date: it gets the time of the import"),
-        (past.creator.is_none(), Assumed, "has no creator: its registrar counts as that"),
+        (provenance.roid.is_none(), Assumed, "has no ROID: it gets a new one"),
+        (provenance.created.is_none(), Assumed, "has no creation date: it gets the time of the import"),
+        (provenance.creator.is_none(), Assumed, "has no creator: its registrar counts as that"),
         (
             pending.is_some_and(|transfer| transfer.action <= at),
             Changed,
@@ -68,24 +68,24 @@ fn for_provenance(past: &Provenance, at: Timestamp) -> Vec<Note> {
     ])
 }
 
-fn for_label(view: &View, mark: &ImportedLabel, at: Timestamp) -> Result<Vec<Note>, ApiError> {
-    let Ok(name) = DomainName::parse(&mark.name) else { return Ok(Vec::new()) };
+fn for_label(view: &View, label: &ImportedLabel, at: Timestamp) -> Result<Vec<Note>, ApiError> {
+    let Ok(name) = DomainName::parse(&label.name) else { return Ok(Vec::new()) };
     let NameLocation::Registrable { tld, .. } = tld::locate(view, &name)? else { return Ok(Vec::new()) };
     let old = tld::label_entry(view, &tld, &name)?;
-    let class = mark.class.as_deref().filter(|class| *class != registry::billing::STANDARD);
+    let class = label.class.as_deref().filter(|class| *class != registry::billing::STANDARD);
     let merges = feature_level::current(view)? >= 3;
     let conflicts = old.as_ref().is_some_and(|old| {
-        let state = mark.kind.is_some() && mark.kind != old.kind && (old.kind.is_some() || !merges);
+        let state = label.kind.is_some() && label.kind != old.kind && (old.kind.is_some() || !merges);
         state || class.is_some() && class != old.class.as_deref() && (old.class.is_some() || !merges)
     });
     Ok(applicable([
-        (mark.kind.is_none() && class.is_none(), Ignored, "has neither a state nor a premium price class"),
+        (label.kind.is_none() && class.is_none(), Ignored, "has neither a state nor a premium price class"),
         (conflicts, Ignored, "has another state or price class here, which stays"),
         (old.is_some() && !conflicts, Kept, "is listed here already: its date and any note stay"),
-        (mark.note.chars().count() > NOTE_MAX, Changed, "has a note that is too long: its end is cut off"),
-        (mark.since.is_some_and(|since| since > at), Changed, "has a date in the future: it holds from now"),
+        (label.note.chars().count() > NOTE_MAX, Changed, "has a note that is too long: its end is cut off"),
+        (label.since.is_some_and(|since| since > at), Changed, "has a date in the future: it holds from now"),
         (
-            mark.since.is_none() && old.is_none(),
+            label.since.is_none() && old.is_none(),
             Assumed,
             "has no creation date: it gets the time of the import",
         ),

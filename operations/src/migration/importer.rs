@@ -269,22 +269,22 @@ fn origin(origin: &ImportOrigin) -> DomainOrigin {
     }
 }
 
-fn provenance(past: RecordMeta) -> Result<import::Provenance, ConvertError> {
+fn provenance(meta: RecordMeta) -> Result<import::Provenance, ConvertError> {
     let status = |word: &String| {
         let is_rgp = word.ends_with("Period") || word == "pendingRestore";
         let error = if is_rgp { ConvertError::GraceAsStatus } else { ConvertError::Status };
         Status::parse(word).ok_or_else(|| error(word.clone()))
     };
     Ok(import::Provenance {
-        roid: past.roid,
-        sponsor: past.registrar,
-        creator: past.creator,
-        created: past.created.map(timestamp),
-        updater: past.updater,
-        updated: past.updated.map(timestamp),
-        transferred: past.transferred.map(timestamp),
-        transfer: past.transfer.map(transfer).transpose()?,
-        statuses: past.statuses.iter().map(status).collect::<Result<_, _>>()?,
+        roid: meta.roid,
+        sponsor: meta.registrar,
+        creator: meta.creator,
+        created: meta.created.map(timestamp),
+        updater: meta.updater,
+        updated: meta.updated.map(timestamp),
+        transferred: meta.transferred.map(timestamp),
+        transfer: meta.transfer.map(transfer).transpose()?,
+        statuses: meta.statuses.iter().map(status).collect::<Result<_, _>>()?,
     })
 }
 

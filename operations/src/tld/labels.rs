@@ -224,9 +224,9 @@ impl Query for ListLabels {
             let (_, tld) = find_tld(view, &self.name)?;
             let mut marks = Vec::new();
             for item in tld::label_entries(view, tld.id, self.after.unwrap_or_default())?.take(PAGE + 1) {
-                let (label, mark) = item?;
-                let (kind, class) = (mark.kind.map(ReservationKind::from), mark.class.map(Into::into));
-                marks.push(LabelView { label, kind, since: DateTime(mark.since), note: mark.note, class });
+                let (label, entry) = item?;
+                let (kind, class) = (entry.kind.map(ReservationKind::from), entry.class.map(Into::into));
+                marks.push(LabelView { label, kind, since: DateTime(entry.since), note: entry.note, class });
             }
             let more = marks.len() > PAGE;
             marks.truncate(PAGE);

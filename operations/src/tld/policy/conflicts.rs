@@ -13,7 +13,7 @@ use storage::{Read, View};
 pub(crate) fn find(
     view: &View,
     by: &Actor,
-    zone: &DomainName,
+    tld: &DomainName,
     old: Option<&Policy>,
     file: &PolicyFile,
 ) -> Result<Vec<FileDiagnostic>, ApiError> {
@@ -29,7 +29,7 @@ pub(crate) fn find(
     }
     if tld::KEYS.iter().all(|key| file.is_parsed(key.name)) {
         diagnostics
-            .extend(tld::first_obstacle(view, zone, old, new)?.map(|refusal| locate_refusal(file, &refusal)));
+            .extend(tld::first_obstacle(view, tld, old, new)?.map(|refusal| locate_refusal(file, &refusal)));
     }
     Ok(diagnostics)
 }

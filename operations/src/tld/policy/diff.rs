@@ -44,7 +44,7 @@ pub(crate) fn between(
 /// that reads all domains.
 pub(crate) fn with_affected_domains(
     view: &View,
-    zone: &DomainName,
+    tld: &DomainName,
     before: Option<&Policy>,
     new: &Policy,
     at: Timestamp,
@@ -54,7 +54,7 @@ pub(crate) fn with_affected_domains(
     let mut changed = changed_keys(old, new);
     if changed.iter().any(|(key, _)| !matches!(key.affects, ChangeScope::None | ChangeScope::Later)) {
         let isolated: Vec<_> = changed.iter().map(|(key, _)| old.with(key.name, new)).collect();
-        for item in tld::domains(view, zone) {
+        for item in tld::domains(view, tld) {
             let (_, domain) = item?;
             for ((key, change), after) in changed.iter_mut().zip(&isolated) {
                 change.names += u64::from(key.affects.affects(&domain, old, after, at));

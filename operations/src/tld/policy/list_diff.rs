@@ -33,9 +33,9 @@ impl Sample {
         self.count - self.first.len()
     }
 
-    fn warning(&self, remark: &str) -> Option<String> {
+    fn warning(&self, text: &str) -> Option<String> {
         let more = if self.omitted() == 0 { String::new() } else { format!(" and {} more", self.omitted()) };
-        (self.count > 0).then(|| format!("{remark}: {}{more}.", self.first.join(", ")))
+        (self.count > 0).then(|| format!("{text}: {}{more}.", self.first.join(", ")))
     }
 }
 
@@ -111,7 +111,7 @@ impl ListDiff {
     pub fn add(
         &mut self,
         view: &View,
-        zone: &str,
+        tld: &str,
         label: &str,
         [was, is]: [&ListEntry; 2],
     ) -> Result<(), StorageError> {
@@ -119,7 +119,7 @@ impl ListDiff {
         if was.kind.is_some() && is.kind.is_none() {
             self.freed.add(NAMED_MAX, || label.to_owned());
         }
-        if let Ok(name) = DomainName::parse(&format!("{label}.{zone}"))
+        if let Ok(name) = DomainName::parse(&format!("{label}.{tld}"))
             && domain::by_name(view, &name)?.is_some_and(|found| found.class != is.class)
         {
             self.registered.add(NAMED_MAX, || label.to_owned());
@@ -128,18 +128,18 @@ impl ListDiff {
     }
 
     pub fn for_command(view: &View, apply: &PolicyApply) -> Result<ListDiff, StorageError> {
-        let (mut summary, (zone, _)) = (ListDiff::default(), apply.policy.parts());
-        each_change(view, apply, |label, was, is| summary.add(view, zone, label, [was, is]))?;
+        let (mut summary, (tld, _)) = (ListDiff::default(), apply.policy.parts());
+        each_change(view, apply, |label, was, is| summary.add(view, tld, label, [was, is]))?;
         Ok(summary)
     }
 
     /// What is easy to overlook.
     pub fn warnings(&self) -> Vec<String> {
-        let remarks = [
+        let warnings = [
             self.freed.warning("This frees names that are reserved or blocked now"),
             self.registered.warning("Registered names keep their class"),
         ];
-        remarks.into_iter().flatten().collect()
+        warnings.into_iter().flatten().collect()
     }
 
     pub fn changes(self) -> Vec<PolicyChange> {
@@ -156,22 +156,21 @@ fn each_change(
     mut each: impl FnMut(&str, &ListEntry, &ListEntry) -> Result<(), StorageError>,
 ) -> Result<(), StorageError> {
     let (name, _) = apply.policy.parts();
-    let zone =
-        DomainName::parse(name).map_or(Ok(None), |name| tld::by_name(view, &name))?.map(|zone| zone.id);
+    let tld = DomainName::parse(name).map_or(Ok(None), |name| tld::by_name(view, &name))?.map(|tld| tld.id);
     for (label, is) in &apply.labels {
-        let mark = zone.map_or(Ok(None), |zone| tld::label_entry_by_id(view, zone, label))?;
-        each(label, &mark.map(ListEntry::from).unwrap_or_default(), is)?;
+        let old = tld.map_or(Ok(None), |tld| tld::label_entry_by_id(view, tld, label))?;
+        each(label, &old.map(ListEntry::from).unwrap_or_default(), is)?;
     }
     let Some(number) = apply.staged else { return Ok(()) };
     // both are sorted by label
-    let marks = zone.map(|zone| tld::label_entries(view, zone, String::new())).transpose()?;
-    let mut marks = marks.into_iter().flatten().peekable();
+    let stored = tld.map(|tld| tld::label_entries(view, tld, String::new())).transpose()?;
+    let mut stored = stored.into_iter().flatten().peekable();
     for entry in tld::staged_entries(view, number, String::new()) {
         let ((label, is), mut was) = (entry?, ListEntry::default());
-        while let Some(mark) = marks.next_if(|mark| !mark.as_ref().is_ok_and(|(known, _)| *known > label)) {
-            let (known, mark) = mark?;
+        while let Some(old) = stored.next_if(|old| !old.as_ref().is_ok_and(|(known, _)| *known > label)) {
+            let (known, old) = old?;
             if known == label {
-                was = mark.into();
+                was = old.into();
             }
         }
         each(&label, &was, &is)?;

@@ -66,8 +66,8 @@ impl LabelFile<'_> {
             return found;
         };
         let mut add = |row: &TableRow| {
-            let (label, zone) = (label_csv::normalize_label(row.get("label"), self.tld), self.tld);
-            if label.contains('.') || DomainName::parse(&format!("{label}.{zone}")).is_err() {
+            let (label, tld) = (label_csv::normalize_label(row.get("label"), self.tld), self.tld);
+            if label.contains('.') || DomainName::parse(&format!("{label}.{tld}")).is_err() {
                 return Err(LabelRowError::InvalidLabel(label));
             }
             let value = value(&label, row)?;

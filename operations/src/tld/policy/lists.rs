@@ -31,17 +31,16 @@ impl PolicyLists {
             texts.get_key_value(name)
         };
         let (premium, reserved) = (source("premium", &file.premium), source("reserved", &file.reserved));
-        let zone = file.tld.as_deref().unwrap_or_default();
+        let tld = file.tld.as_deref().unwrap_or_default();
         let (diagnostics, notices) = (&mut lists.diagnostics, &mut lists.notices);
         if let Some((name, text)) = premium {
-            let (list, class) =
-                (LabelFile { name, text, tld: zone }, |label: &str, row: &table::TableRow| {
-                    parse_class(file, label, row)
-                });
+            let (list, class) = (LabelFile { name, text, tld }, |label: &str, row: &table::TableRow| {
+                parse_class(file, label, row)
+            });
             lists.premium = Some(list.read(&label_csv::premium(), diagnostics, notices, class));
         }
         if let Some((name, text)) = reserved {
-            let list = LabelFile { name, text, tld: zone };
+            let list = LabelFile { name, text, tld };
             lists.reserved = Some(list.read(&label_csv::reserved(), diagnostics, notices, parse_reservation));
         }
         lists

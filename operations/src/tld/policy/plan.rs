@@ -74,14 +74,14 @@ impl Workflow for ApplyPolicy {
         }
         let command = match draft.upload {
             Some(upload) => {
-                let staged = Some(staging::stage(&context, upload, &draft.marks).await?);
+                let staged = Some(staging::stage(&context, upload, &draft.entries).await?);
                 Command::PolicyApply(Box::new(PolicyApply {
                     policy: draft.policy,
                     labels: Vec::new(),
                     staged,
                 }))
             }
-            None => apply_command(draft.policy, draft.marks),
+            None => apply_command(draft.policy, draft.entries),
         };
         let svtrid = context.write(command).await?.svtrid;
         Ok(PolicyApplied::Done { svtrid: svtrid.to_string(), plan: draft.plan })
@@ -144,7 +144,7 @@ pub(crate) struct PolicyDescription {
 struct PolicyDraft {
     plan: PolicyPlan,
     policy: NewPolicy,
-    marks: LabelChanges,
+    entries: LabelChanges,
     /// Set if the labels have to be staged in batches.
     upload: Option<ListUpload>,
 }
@@ -195,23 +195,24 @@ fn compare(
     let file = &file;
     diagnostics.extend(check_roid_suffix(&name, file, old.as_ref()));
     let listed = old.as_ref().map(|old| tld::lists(view, old.id, None)).transpose()?.unwrap_or_default();
-    let marks = lists.differences(&listed);
+    let entries = lists.differences(&listed);
     diagnostics.extend(lists.unpriced(file, &listed));
     let notices = std::mem::take(&mut lists.notices);
     drop(lists);
-    diagnostics.extend(staging::needs_level(file, &marks, feature_level::current(view)?));
+    diagnostics.extend(staging::needs_level(file, &entries, feature_level::current(view)?));
     let (before, at) = (old.as_ref().map(|old| &old.policy), Timestamp(view.header().state_time));
     diagnostics.extend(conflicts::find(view, by, &name, before, file)?);
     if !diagnostics.is_empty() {
         return Ok(Err(diagnostics));
     }
-    let number = plan_number(&name, old.as_ref().map(|old| old.row), file, &marks);
+    let number = plan_number(&name, old.as_ref().map(|old| old.row), file, &entries);
     let policy = new_policy(view.header().index, &name, old.as_ref(), file);
-    let upload = staging::needs_staging(&marks).then(|| staging::upload(&name, view.header().index, &marks));
+    let upload =
+        staging::needs_staging(&entries).then(|| staging::upload(&name, view.header().index, &entries));
     // of a long change, the first batch stands for all: the rows were checked above
     let command = apply_command(
         policy.clone(),
-        if upload.is_some() { staging::first_batch(&marks) } else { &marks }.to_vec(),
+        if upload.is_some() { staging::first_batch(&entries) } else { &entries }.to_vec(),
     );
     // the rule may find further reasons to refuse, for example in other TLDs
     let mut needs = Vec::new();
@@ -228,7 +229,7 @@ fn compare(
         before.map_or(Ok((0, None)), |old| warnings::price_notices(view, old, &file.policy))?;
     needs.extend(early.map(|early| format!("--reason, because {early}")));
     let (mut labels, unlisted) = (ListDiff::default(), ListEntry::default());
-    for (label, is) in &marks {
+    for (label, is) in &entries {
         labels.add(view, name.as_str(), label, [listed.get(label).unwrap_or(&unlisted), is])?;
     }
     let PolicyDescription { changes, warnings } = describe_policy(view, policy.parts(), labels, at)?;
@@ -244,7 +245,7 @@ fn compare(
         told: notified,
         needs,
     };
-    Ok(Ok(PolicyDraft { plan, policy, marks, upload }))
+    Ok(Ok(PolicyDraft { plan, policy, entries, upload }))
 }
 
 /// Describes what a command would do to a TLD's policy and lists. For other commands this is empty.
@@ -319,11 +320,11 @@ fn new_policy(index: u64, name: &DomainName, old: Option<&Tld>, file: &PolicyFil
 }
 
 /// The command that applies a policy and its lists at once.
-fn apply_command(policy: NewPolicy, marks: LabelChanges) -> Command {
+fn apply_command(policy: NewPolicy, entries: LabelChanges) -> Command {
     match policy {
-        NewPolicy::Create(create) if marks.is_empty() => Command::TldCreate(create),
-        NewPolicy::Set(set) if marks.is_empty() => Command::PolicySet(set),
-        policy => Command::PolicyApply(Box::new(PolicyApply { policy, labels: marks, staged: None })),
+        NewPolicy::Create(create) if entries.is_empty() => Command::TldCreate(create),
+        NewPolicy::Set(set) if entries.is_empty() => Command::PolicySet(set),
+        policy => Command::PolicyApply(Box::new(PolicyApply { policy, labels: entries, staged: None })),
     }
 }
 
@@ -333,9 +334,9 @@ fn plan_number(
     zone: &DomainName,
     row: Option<JournalKey>,
     file: &PolicyFile,
-    marks: &[(String, ListEntry)],
+    entries: &[(String, ListEntry)],
 ) -> String {
-    let digest = digest(&SHA256, &codec::encode(&(zone, row, &file.roid_suffix, &file.policy, marks)));
+    let digest = digest(&SHA256, &codec::encode(&(zone, row, &file.roid_suffix, &file.policy, entries)));
     let digits: Vec<_> = digest.as_ref().iter().take(4).map(|byte| format!("{byte:02x}")).collect();
     format!("{}-{}", digits[..2].concat(), digits[2..].concat())
 }

@@ -39,8 +39,8 @@ pub struct ShowListProgress {
 
 impl Query for ShowListProgress {
     async fn run(self, context: &Context) -> Result<ListProgress, ApiError> {
-        let zone = DomainName::parse(&self.name).map_or(self.name, |name| name.to_string());
-        let Some((_, change)) = tld::list_change(&context.view().await?, &zone)? else {
+        let tld = DomainName::parse(&self.name).map_or(self.name, |name| name.to_string());
+        let Some((_, change)) = tld::list_change(&context.view().await?, &tld)? else {
             return Ok(ListProgress::default());
         };
         let (labels, is_applied) = (change.upload.labels, matches!(change.state, ListState::Committed(_)));
@@ -105,13 +105,13 @@ fn size((label, listed): &(String, ListEntry)) -> usize {
 }
 
 /// Whether the entries are too many or too large for one command.
-pub(crate) fn needs_staging(marks: &LabelChanges) -> bool {
-    marks.len() > LIST_ENTRIES_MAX || marks.iter().map(size).sum::<usize>() > INLINE_BYTES_MAX
+pub(crate) fn needs_staging(labels: &LabelChanges) -> bool {
+    labels.len() > LIST_ENTRIES_MAX || labels.iter().map(size).sum::<usize>() > INLINE_BYTES_MAX
 }
 
 /// The error if the cluster's feature level allows no long change yet.
-pub(crate) fn needs_level(file: &PolicyFile, marks: &LabelChanges, level: u8) -> Option<FileDiagnostic> {
-    if level >= LEVEL || !needs_staging(marks) {
+pub(crate) fn needs_level(file: &PolicyFile, labels: &LabelChanges, level: u8) -> Option<FileDiagnostic> {
+    if level >= LEVEL || !needs_staging(labels) {
         return None;
     }
     let names = Vec::from_iter([&file.premium, &file.reserved].into_iter().flatten().map(String::as_str));
@@ -119,45 +119,45 @@ pub(crate) fn needs_level(file: &PolicyFile, marks: &LabelChanges, level: u8) ->
         "{}: {} names change. At feature level {level}, a plan can change {LIST_ENTRIES_MAX} names and {} MiB; `namingo-admin \
          cluster upgrade` raises the level and lifts this limit",
         names.join(", "),
-        marks.len(),
+        labels.len(),
         INLINE_BYTES_MAX >> 20
     );
     Some(FileDiagnostic::at(file.line(if file.premium.is_some() { "premium" } else { "reserved" }), message))
 }
 
 /// The entries that make the next batch.
-pub(crate) fn first_batch(marks: &[(String, ListEntry)]) -> &[(String, ListEntry)] {
+pub(crate) fn first_batch(labels: &[(String, ListEntry)]) -> &[(String, ListEntry)] {
     let mut bytes = 0;
     let has_room = |entry: &&(String, ListEntry)| {
         let before = bytes;
         bytes += size(entry);
         before < BATCH_BYTES
     };
-    &marks[..marks.iter().take(PART_LABELS_MAX).take_while(has_room).count()]
+    &labels[..labels.iter().take(PART_LABELS_MAX).take_while(has_room).count()]
 }
 
 /// Describes entries that were compared with the TLD's lists at the log index `basis`.
-pub(crate) fn upload(zone: &DomainName, basis: u64, marks: &LabelChanges) -> ListUpload {
+pub(crate) fn upload(tld: &DomainName, basis: u64, labels: &LabelChanges) -> ListUpload {
     let mut hash = Hash::new(&SHA256);
-    marks.chunks(PART_LABELS_MAX).for_each(|part| hash.update(&codec::encode(part)));
+    labels.chunks(PART_LABELS_MAX).for_each(|batch| hash.update(&codec::encode(batch)));
     let mut digest = [0; 32];
     digest.copy_from_slice(hash.finish().as_ref());
-    ListUpload { tld: zone.to_string(), basis, digest, labels: marks.len() as u64 }
+    ListUpload { tld: tld.to_string(), basis, digest, labels: labels.len() as u64 }
 }
 
 /// Stages the entries, and returns the number of the change. Batches that an interrupted request stored are skipped.
 pub(crate) async fn stage(
     context: &Context,
     upload: ListUpload,
-    marks: &LabelChanges,
+    labels: &LabelChanges,
 ) -> Result<u64, ApiError> {
     let (upload, mut offset) = resume(&context.view().await?, upload)?;
     loop {
-        let part = first_batch(marks.get(offset..).unwrap_or_default());
-        let stage = ListStage { upload: upload.clone(), offset: offset as u64, labels: part.to_vec() };
+        let batch = first_batch(labels.get(offset..).unwrap_or_default());
+        let stage = ListStage { upload: upload.clone(), offset: offset as u64, labels: batch.to_vec() };
         context.write(Command::ListStage(Box::new(stage))).await?;
-        offset += part.len();
-        if offset >= marks.len() {
+        offset += batch.len();
+        if offset >= labels.len() {
             break;
         }
     }

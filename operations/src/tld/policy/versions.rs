@@ -39,8 +39,8 @@ impl Query for ExportPolicy {
     async fn run(self, context: &Context) -> Result<PolicyText, ApiError> {
         scan(context.view().await?, move |view| {
             let (name, now) = find_tld(view, &self.name)?;
-            let marks = self.lists.then(|| tld::lists(view, now.id, self.at.map(|at| at.0))).transpose()?;
-            let lists = list_files::write(name.as_str(), &marks.unwrap_or_default())
+            let entries = self.lists.then(|| tld::lists(view, now.id, self.at.map(|at| at.0))).transpose()?;
+            let lists = list_files::write(name.as_str(), &entries.unwrap_or_default())
                 .map_err(|error| ApiError::new(ApiErrorKind::Internal, "internal", error.to_string()))?;
             let (when, zone) = match self.at {
                 Some(at) => {
