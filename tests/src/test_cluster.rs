@@ -162,13 +162,18 @@ impl TestCluster {
         fs::read_to_string(self.data_dir.with_extension("log")).unwrap_or_default()
     }
 
+    /// Waits until a condition holds. Fails with the log after two minutes.
+    pub fn wait_until(&self, what: &str, mut condition: impl FnMut() -> bool) {
+        let until = Instant::now() + Duration::from_secs(120);
+        while !condition() {
+            assert!(Instant::now() < until, "waited in vain for this: {what}\n{}", self.log());
+            sleep(Duration::from_millis(50));
+        }
+    }
+
     /// Waits until the log contains a text. Lines can be late, because a separate thread writes them.
     pub fn wait_logged(&self, text: &str) {
-        let until = Instant::now() + Duration::from_secs(60);
-        while !self.log().contains(text) {
-            assert!(Instant::now() < until, "no line of the log has {text:?}:\n{}", self.log());
-            sleep(Duration::from_millis(20));
-        }
+        self.wait_until(&format!("the log has {text:?}"), || self.log().contains(text));
     }
 
     /// Returns the address of a node's service. `base` is its port on node 1 without an offset.

@@ -29,13 +29,14 @@ fn cells(line: &str) -> Vec<&str> {
 fn every_function_in_the_walkthrough_exists() {
     let mut steps = 0;
     let mut missing = Vec::new();
-    for (at, line) in read("docs/explanation/epp-command.md").lines().enumerate() {
+    let pages = read("docs/explanation/epp-command.md") + &read("docs/explanation/operator-action.md");
+    for line in pages.lines() {
         let cells = cells(line);
         let [_, file, function, _] = cells.as_slice() else { continue };
         let (Some(file), Some(function)) = (spans(file).next(), spans(function).next()) else { continue };
         steps += 1;
         if !read(file).contains(&format!("fn {function}")) {
-            missing.push(format!("docs/explanation/epp-command.md:{}: no {function} in {file}", at + 1));
+            missing.push(format!("no {function} in {file}"));
         }
     }
     assert!(steps > 15, "only {steps} steps are named");

@@ -1,23 +1,20 @@
-//! Checks that the commands in the README's "Five minutes" work as written.
+//! Checks that the commands of the README's tour and of the first tutorial work as written.
 
 use std::{fs, os::unix::fs::symlink, path::Path, process::Command};
 use tests::test_cluster::{TestCluster, program};
 
 /// The ports of a node without `--port-offset`.
-const PORTS: [u16; 3] = [7043, 7044, 7080];
-/// Commands that build, start or stop the registry. Other tests cover them.
-const SKIPPED: [&str; 5] = ["cargo ", "kill ", "data/time", "data/three", "target/debug/namingo-node"];
+const PORTS: [u16; 3] = [7043, 7053, 7080];
 
-/// Returns the commands in that section.
-fn commands(readme: &str) -> Vec<&str> {
-    let tour = readme.split("## Five minutes").nth(1).and_then(|rest| rest.split("\n## ").next()).unwrap();
-    let code = tour.lines().filter_map(|line| line.strip_prefix("    "));
-    code.filter(|line| !SKIPPED.iter().any(|word| line.contains(word)) && !line.contains("bench")).collect()
+/// Returns the commands below a heading.
+fn commands<'p>(page: &'p str, heading: &str) -> Vec<&'p str> {
+    let section = page.split(heading).nth(1).and_then(|rest| rest.split("\n## ").next()).unwrap();
+    section.lines().filter_map(|line| line.strip_prefix("    ")).collect()
 }
 
 #[test]
 fn the_commands_of_the_readme_work() {
-    let registry = TestCluster::start(1, 0);
+    let registry = TestCluster::demo(1);
     let place = tempfile::tempdir().unwrap();
     fs::create_dir_all(place.path().join("data")).unwrap();
     fs::create_dir_all(place.path().join("target")).unwrap();
@@ -26,7 +23,8 @@ fn the_commands_of_the_readme_work() {
     let project = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     symlink(project.join("docs"), place.path().join("docs")).unwrap();
     let readme = fs::read_to_string(project.join("README.md")).unwrap();
-    let commands = commands(&readme);
+    let tutorial = fs::read_to_string(project.join("docs/tutorial/first-tld.md")).unwrap();
+    let commands = [commands(&readme, "## A short tour"), commands(&tutorial, "## Sell a domain")].concat();
     assert!(commands.len() > 8, "{commands:?}");
     let mut plan = String::new();
     for command in commands {
@@ -39,11 +37,14 @@ fn the_commands_of_the_readme_work() {
             println!("SKIPPED: {name} is not installed; run tests/run");
             continue;
         }
-        let ran = Command::new("sh").args(["-c", &shell]).current_dir(place.path()).output().unwrap();
+        let run = || Command::new("sh").args(["-c", &shell]).current_dir(place.path()).output().unwrap();
+        if name == "dig" {
+            // The zone is published a moment after the create.
+            registry.wait_until("the domain is in the zone", || run().status.success());
+        }
+        let ran = run();
         let output = String::from_utf8_lossy(&ran.stdout) + String::from_utf8_lossy(&ran.stderr);
-        // curl ends its connection to DAS by a timeout, as the tour intends.
-        let is_done = ran.status.success() || shell.contains("--max-time");
-        assert!(is_done && !output.is_empty(), "$ {shell}\n{output}");
+        assert!(ran.status.success() && !output.is_empty(), "$ {shell}\n{output}");
         if let Some((_, rest)) = output.split_once("--plan ") {
             plan = rest.split_whitespace().next().unwrap().to_owned();
         }
