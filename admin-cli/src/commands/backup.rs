@@ -9,7 +9,7 @@ use crate::{
     },
     target_node::TargetNode,
 };
-use backup::{BackupLocation, ClusterSelector, RestoredCluster, SelectedCluster};
+use backup::{BackupLocation, BackupManifest, ClusterSelector, RestoredCluster, SelectedCluster};
 use clap::{Args, Subcommand};
 use cluster::{ClusterFile, NodeBundle, command_hint::quote};
 use operations::{BackupStatus, BackupView, CreateBackup, DateTime, ShowBackupStatus};
@@ -131,7 +131,7 @@ impl BackupCommand {
             BackupCommand::Create => create(target).await,
             BackupCommand::List(source) => {
                 let SelectedCluster { catalog, notice } = source.select().await?;
-                let all: Vec<BackupView> = catalog.backups.iter().map(BackupView::from).collect();
+                let all: Vec<BackupView> = catalog.backups.iter().map(to_view).collect();
                 CommandOutput::new(&all, notice + &render_table(&all))
             }
             BackupCommand::Verify(source) => verify(&source).await,
@@ -150,7 +150,7 @@ impl BackupCommand {
                     )));
                 }
                 let pruned = backup::prune(&catalog, before).await?;
-                let gone: Vec<BackupView> = pruned.backups.iter().map(BackupView::from).collect();
+                let gone: Vec<BackupView> = pruned.backups.iter().map(to_view).collect();
                 let (backups, files) = (gone.len(), pruned.log_files);
                 CommandOutput::new(
                     &gone,
@@ -241,7 +241,7 @@ async fn verify(source: &BackupSourceArgs) -> Result<CommandOutput, CliError> {
     let SelectedCluster { catalog, notice } = source.select().await?;
     let found = backup::verify(&catalog).await?;
     let checked = VerifyReport {
-        sound: found.intact.iter().map(BackupView::from).collect(),
+        sound: found.intact.iter().map(to_view).collect(),
         until: found.until.map(DateTime),
         damage: found.damage.iter().map(ToString::to_string).collect(),
     };
@@ -333,4 +333,14 @@ fn render_table(backups: &[BackupView]) -> String {
         })
         .collect();
     columns(["TIME", "ENTRY", "SIZE", "KEYS", "DIGEST"], &rows)
+}
+
+fn to_view(backup: &BackupManifest) -> BackupView {
+    BackupView {
+        index: backup.index,
+        time: DateTime(backup.at()),
+        digest: backup.digest.clone(),
+        octets: backup.bytes(),
+        keys: backup.keys.keys().copied().collect(),
+    }
 }

@@ -13,7 +13,7 @@ use backup::{
 };
 use cluster::{BackupConfig, ClusterFile, NodeBundle};
 use job::{Job, JobProgress, JobSpec};
-use operations::{BackupStatus, BackupView};
+use operations::{BackupStatus, BackupView, DateTime};
 use registry::tld::repository;
 use std::{
     sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError},
@@ -189,7 +189,7 @@ impl BackupService {
         // Read this after the status. Then a client that sees the end of a backup also finds it here.
         let catalog = timeout(LIST_TIMEOUT, self.catalog()).await;
         let catalog = catalog.map_err(|_| BackupServiceError::ListTimeout(location.to_string()))??;
-        Ok(BackupStatus { last: catalog.backups.last().map(BackupView::from), ..status })
+        Ok(BackupStatus { last: catalog.backups.last().map(to_view), ..status })
     }
 
     /// Lists the backups of this cluster.
@@ -232,4 +232,14 @@ fn register_job(jobs: &Jobs, name: &str, spec: JobSpec) -> Job {
         crate::consensus::may_act_externally(&cluster) && repository::load(&cluster.store().view()).is_ok()
     };
     jobs.job_registry.register(name, spec).only_while(is_active)
+}
+
+fn to_view(backup: &BackupManifest) -> BackupView {
+    BackupView {
+        index: backup.index,
+        time: DateTime(backup.at()),
+        digest: backup.digest.clone(),
+        octets: backup.bytes(),
+        keys: backup.keys.keys().copied().collect(),
+    }
 }

@@ -1,7 +1,6 @@
 //! Backups of the cluster.
 
 use crate::{ApiError, ApiErrorKind, Context, DateTime, Query, Workflow};
-use backup::BackupManifest;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -57,18 +56,6 @@ pub struct BackupView {
     pub octets: u64,
     /// The epochs of the sealing keys that it needs.
     pub keys: Vec<u32>,
-}
-
-impl From<&BackupManifest> for BackupView {
-    fn from(backup: &BackupManifest) -> BackupView {
-        BackupView {
-            index: backup.index,
-            time: DateTime(backup.at()),
-            digest: backup.digest.clone(),
-            octets: backup.bytes(),
-            keys: backup.keys.keys().copied().collect(),
-        }
-    }
 }
 
 fn unavailable(error: impl fmt::Display) -> ApiError {

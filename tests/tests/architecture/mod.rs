@@ -57,7 +57,7 @@ const MAY_USE: [(&str, &[&str]); 23] = [
     ("dns", &["net", "registry", "storage"]),
     ("backup", &["cluster", "migrate", "raft", "registry", "storage"]),
     ("panel", &["command-log", "mail", "net", "operations", "registry", "storage", "table"]),
-    ("operations", &["command-log", "backup", "cluster", "escrow", "net", "registry", "storage", "table"]),
+    ("operations", &["cluster", "command-log", "escrow", "net", "registry", "storage", "table"]),
     ("admin", &["cluster", "escrow", "net", "operations", "registry", "storage"]),
     ("table", &[]),
     ("escrow", &["table"]),
