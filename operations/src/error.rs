@@ -36,6 +36,9 @@ pub struct ApiError {
     /// The command whose outcome is unknown.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub svtrid: Option<String>,
+    /// In a request with a list of entries: the one that is wrong, counted from 1.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub entry: Option<usize>,
     /// The refusal itself, for callers in the same process. It is not sent.
     #[serde(skip)]
     pub refusal: Option<Box<Refusal>>,
@@ -43,7 +46,14 @@ pub struct ApiError {
 
 impl ApiError {
     pub fn new(kind: ApiErrorKind, reason: &str, message: impl Into<String>) -> ApiError {
-        ApiError { kind, reason: reason.to_owned(), message: message.into(), svtrid: None, refusal: None }
+        ApiError {
+            kind,
+            reason: reason.to_owned(),
+            message: message.into(),
+            svtrid: None,
+            entry: None,
+            refusal: None,
+        }
     }
 
     pub fn bad_request(reason: &str, message: impl Into<String>) -> ApiError {

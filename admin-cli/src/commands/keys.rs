@@ -57,14 +57,14 @@ pub enum KeysCommand {
 
 /// The exported keys, as JSON.
 #[derive(Serialize)]
-struct ExportReport {
+struct KeyExportReport {
     file: PathBuf,
     epochs: Vec<u32>,
 }
 
 /// The imported keys, as JSON.
 #[derive(Serialize)]
-struct ImportReport {
+struct KeyImportReport {
     added: Vec<u32>,
     present: Vec<u32>,
 }
@@ -112,7 +112,7 @@ fn export(target: &TargetNode, file: PathBuf) -> Result<CommandOutput, CliError>
         "Whoever has this file can read every contact: keep it apart from other backups, and safe.",
     );
     CommandOutput::new(
-        &ExportReport { file, epochs: epochs.into_iter().map(|(epoch, _)| epoch).collect() },
+        &KeyExportReport { file, epochs: epochs.into_iter().map(|(epoch, _)| epoch).collect() },
         text,
     )
 }
@@ -124,7 +124,7 @@ fn import(target: &TargetNode, file: &std::path::Path) -> Result<CommandOutput, 
         [] => format!("node {id} holds all of these keys already"),
         added => format!("node {id} holds the keys of epochs {} now", comma_separated(added)),
     };
-    CommandOutput::new(&ImportReport { added: done.added, present: done.present }, text)
+    CommandOutput::new(&KeyImportReport { added: done.added, present: done.present }, text)
 }
 
 fn hexadecimal(bytes: &[u8]) -> String {

@@ -32,7 +32,7 @@ pub enum UserCommand {
     /// The name appears in the journal and can never be reused. A password and a TOTP secret (for one-time codes) are
     /// generated for the control panel, and shown once.
     #[command(after_long_help = add_help())]
-    Add(Box<AddArgs>),
+    Add(Box<AddUserArgs>),
     /// List the users of the registry, or of a registrar.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin user list\n  \
@@ -82,7 +82,7 @@ pub enum UserCommand {
 }
 
 #[derive(Debug, Args)]
-pub struct AddArgs {
+pub struct AddUserArgs {
     #[command(flatten)]
     request: AddUser,
     /// Generate no password or TOTP secret: the user will only use certificates or Unix users
@@ -218,7 +218,7 @@ fn generate_totp_secret() -> Result<Secret, CliError> {
     Ok(Secret::new(TotpSecret::new(bytes).to_base32()))
 }
 
-impl AddArgs {
+impl AddUserArgs {
     async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         let chosen = (!self.no_panel).then(|| self.source.choose()).transpose()?;
         let request = AddUser {

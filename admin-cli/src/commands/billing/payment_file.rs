@@ -188,11 +188,10 @@ pub async fn post_manual_entries(
     client.call(&PostEntries { entries, reason }).await.map_err(|mut error| {
         // the node counts entries, not lines
         if let CallError::Failed(failure) = &mut error
-            && let Some((number, problem)) =
-                failure.message.strip_prefix("entry ").and_then(|rest| rest.split_once(": "))
-            && let Some(line) =
-                number.parse::<usize>().ok().and_then(|number| lines.get(number.checked_sub(1)?))
+            && let Some(number) = failure.entry
+            && let Some(line) = number.checked_sub(1).and_then(|index| lines.get(index))
         {
+            let problem = failure.message.trim_start_matches(&format!("entry {number}: "));
             failure.message = located(file, Some(*line), &format!("{problem}; nothing was posted"));
         }
         error.into()

@@ -25,7 +25,7 @@ pub enum DomainCommand {
         namingo-admin domain create nic.example --registrar alpha --years 10\n  \
         namingo-admin domain create shop.test --registrar alpha --registrant sh8013 --admin sh8013 \\\n      \
         --tech sh8014 --ns ns1.example.net --ns ns2.example.net")]
-    Create(Box<CreateArgs>),
+    Create(Box<CreateDomainArgs>),
     /// Show everything about a domain: its state, and what happens next.
     #[command(after_long_help = "Example:\n  namingo-admin domain show example.test")]
     Show(ShowDomain),
@@ -125,7 +125,7 @@ pub enum DomainCommand {
 }
 
 #[derive(Debug, Args)]
-pub struct CreateArgs {
+pub struct CreateDomainArgs {
     #[command(flatten)]
     request: CreateDomain,
     /// Administrative contacts
@@ -189,7 +189,7 @@ impl DomainCommand {
     }
 }
 
-impl CreateArgs {
+impl CreateDomainArgs {
     async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
         let mut request = self.request;
         for (role, handles) in [

@@ -27,7 +27,7 @@ pub enum RegistrarCommand {
         namingo-admin registrar create alpha --name \"Alpha Ltd\"\n  \
         namingo-admin registrar create beta --name \"Beta Inc\" --iana-id 9996 --url https://beta.example \\\n      \
         --abuse-email abuse@beta.example --abuse-phone +1.5555551234 --password-stdin < beta.password")]
-    Create(Box<CreateArgs>),
+    Create(Box<CreateRegistrarArgs>),
     /// Change a registrar's data, its certificates and networks, or its number of sessions.
     ///
     /// Everything else stays as it is. An empty text ("") empties a field. A lower limit ends no session.
@@ -36,7 +36,7 @@ pub enum RegistrarCommand {
         namingo-admin registrar update alpha --allow-from 192.0.2.0/24 2001:db8::/48\n  \
         namingo-admin registrar update alpha --add-certificate alpha-2027.crt\n  \
         namingo-admin registrar update alpha --name \"Alpha and Sons Ltd\" --url https://alpha.example --fax \"\"")]
-    Update(Box<UpdateArgs>),
+    Update(Box<UpdateRegistrarArgs>),
     /// List all registrars.
     #[command(after_long_help = "Example:\n  namingo-admin registrar list")]
     List,
@@ -79,7 +79,7 @@ pub enum RegistrarCommand {
 }
 
 #[derive(Debug, Args)]
-pub struct CreateArgs {
+pub struct CreateRegistrarArgs {
     #[command(flatten)]
     request: CreateRegistrar,
     /// The client certificate that it must use to log in: a PEM or DER file, or its SHA-256 fingerprint
@@ -90,7 +90,7 @@ pub struct CreateArgs {
 }
 
 #[derive(Debug, Args)]
-pub struct UpdateArgs {
+pub struct UpdateRegistrarArgs {
     #[command(flatten)]
     request: UpdateRegistrar,
     /// Accept only this client certificate: a PEM or DER file, or its SHA-256 fingerprint; "" for the password alone
@@ -142,7 +142,7 @@ impl RegistrarCommand {
     }
 }
 
-impl UpdateArgs {
+impl UpdateRegistrarArgs {
     fn into_request(self) -> Result<UpdateRegistrar, CliError> {
         // Nodes of 0.2.0 don't know the field `certificate`, so --certificate is sent as "remove all, add one".
         let request = UpdateRegistrar {
@@ -159,7 +159,7 @@ impl UpdateArgs {
     }
 }
 
-impl CreateArgs {
+impl CreateRegistrarArgs {
     async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
         let chosen = self.password.choose()?;
         let request = CreateRegistrar {
