@@ -1,7 +1,8 @@
 //! Who runs an operation, on which state, and how its commands are submitted.
 
 use crate::{
-    ApiError, ApiErrorKind, Prepared, Services, Submitted, error::superseded, operation::with_valid_reason,
+    ApiError, ApiErrorKind, Prepared, Services, SubmittedCommand, error::superseded,
+    operation::with_valid_reason,
 };
 use registry::{
     Actor, Command, Freshness, Outcome, Refusal, Reply, SvTrid, Timestamp,
@@ -110,21 +111,21 @@ impl Context {
     }
 
     /// Executes a command in the user's name. If it needs approval, it is stored, and an error says so.
-    pub async fn submit(&self, prepared: Prepared) -> Result<Submitted, ApiError> {
+    pub async fn submit(&self, prepared: Prepared) -> Result<SubmittedCommand, ApiError> {
         self.submit_or_store(prepared).await?.executed()
     }
 
-    /// Executes a command in the user's name, or stores it for approval: see [`Submitted::approval`].
-    pub(crate) async fn submit_or_store(&self, prepared: Prepared) -> Result<Submitted, ApiError> {
+    /// Executes a command in the user's name, or stores it for approval: see [`SubmittedCommand::approval`].
+    pub(crate) async fn submit_or_store(&self, prepared: Prepared) -> Result<SubmittedCommand, ApiError> {
         self.execute_or_store(&prepared.issuer(&self.actor)?, prepared.command).await
     }
 
     /// Like [`Context::submit`], for one step of a workflow.
-    pub(crate) async fn write(&self, command: Command) -> Result<Submitted, ApiError> {
+    pub(crate) async fn write(&self, command: Command) -> Result<SubmittedCommand, ApiError> {
         self.execute_or_store(&self.actor, command).await?.executed()
     }
 
-    async fn execute_or_store(&self, actor: &Actor, command: Command) -> Result<Submitted, ApiError> {
+    async fn execute_or_store(&self, actor: &Actor, command: Command) -> Result<SubmittedCommand, ApiError> {
         // an author who approves their own command gets the same refusal, but for good
         let can_wait = !matches!(command, Command::ApprovalGrant(_));
         let (svtrid, reply) = match self.execute(actor, command.clone()).await {
@@ -134,7 +135,7 @@ impl Context {
             }
             result => result?,
         };
-        Ok(Submitted { command, svtrid, reply })
+        Ok(SubmittedCommand { command, svtrid, reply })
     }
 
     /// Executes a command, or refuses it if it needs approval.

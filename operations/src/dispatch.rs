@@ -63,7 +63,7 @@ pub(crate) use catalog;
 pub async fn dispatch(context: Context, name: &str, body: &[u8]) -> Result<OperationOutput, ApiError> {
     let Some(route) = ROUTES.iter().find(|route| route.name == name) else {
         let message = format!("there is no operation {ROUTE_PREFIX}{name}");
-        return Err(ApiError::bad_request("no_such_operation", message));
+        return Err(ApiError::bad_request(ApiError::NO_SUCH_OPERATION, message));
     };
     (route.start)(&context.authorize(route.permissions).await?, body).await
 }

@@ -45,6 +45,13 @@ pub struct ApiError {
 }
 
 impl ApiError {
+    /// The values of [`ApiError::reason`] that the HTTP status or another operation depends on.
+    pub const NO_SUCH_OPERATION: &str = "no_such_operation";
+    pub const WRONG_METHOD: &str = "method";
+    pub const BODY_TOO_LARGE: &str = "body_too_large";
+    pub const NOT_FOUND: &str = "not_found";
+    pub const NO_LEADER: &str = "no_leader";
+
     pub fn new(kind: ApiErrorKind, reason: &str, message: impl Into<String>) -> ApiError {
         ApiError {
             kind,
@@ -72,7 +79,7 @@ impl From<Unavailable> for ApiError {
     fn from(reason: Unavailable) -> ApiError {
         let message = reason.to_string();
         match reason {
-            Unavailable::NoLeader => ApiError::new(ApiErrorKind::Unavailable, "no_leader", message),
+            Unavailable::NoLeader => ApiError::new(ApiErrorKind::Unavailable, ApiError::NO_LEADER, message),
             Unavailable::ClockDiffers { .. } => {
                 ApiError::new(ApiErrorKind::Unavailable, "clock_differs", message)
             }

@@ -1,7 +1,8 @@
 //! Hosts: showing and changing them as the operator.
 
 use crate::{
-    ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, Submitted, operation::MutationReply,
+    ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, SubmittedCommand,
+    operation::MutationReply,
 };
 use clap::Args;
 use registry::{
@@ -135,7 +136,7 @@ pub struct HostChanged {
 }
 
 impl MutationReply for HostChanged {
-    async fn build(submitted: Submitted, context: &Context) -> Result<HostChanged, ApiError> {
+    async fn build(submitted: SubmittedCommand, context: &Context) -> Result<HostChanged, ApiError> {
         let new_name =
             if let Command::HostUpdate(update) = &submitted.command { update.new_name.clone() } else { None };
         let name = new_name.unwrap_or_else(|| submitted.command.object());

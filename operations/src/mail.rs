@@ -145,7 +145,7 @@ impl Workflow for ReportBounce {
         };
         let Some(command) = outbox::bounced(&view, &context.services().keys, &item)? else {
             return ignored(
-                "the mail went to no present address of a holder, or below a name that is out of the zone"
+                "the mail went to no present address of a registrant, or below a name that is out of the zone"
                     .into(),
             );
         };

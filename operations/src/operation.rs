@@ -108,20 +108,20 @@ pub(crate) fn with_valid_reason(actor: &Actor, reason: &str) -> Result<Actor, Ap
 
 /// A command that was executed, or stored for approval.
 #[derive(Clone, Debug)]
-pub struct Submitted {
+pub struct SubmittedCommand {
     pub command: Command,
     pub svtrid: SvTrid,
     pub reply: Reply,
 }
 
-impl Submitted {
+impl SubmittedCommand {
     /// The number of the approval that the command waits for.
     pub fn approval(&self) -> Option<u64> {
         if let Reply::ApprovalRequested { number, .. } = self.reply { Some(number) } else { None }
     }
 
     /// Turns a command that waits for approval into an error of the kind [`ApiErrorKind::Waiting`].
-    pub(crate) fn executed(self) -> Result<Submitted, ApiError> {
+    pub(crate) fn executed(self) -> Result<SubmittedCommand, ApiError> {
         let Reply::ApprovalRequested { number, until } = self.reply else { return Ok(self) };
         let message = format!(
             "this needs a second person: it waits as approval {number}, until {until}. To approve it, they run \
@@ -136,7 +136,7 @@ impl Submitted {
 
     /// The error for a reply that belongs to another kind of command, which is a bug.
     pub(crate) fn unexpected(&self) -> ApiError {
-        let Submitted { svtrid, reply, .. } = self;
+        let SubmittedCommand { svtrid, reply, .. } = self;
         let message = format!("{svtrid} was done, with the answer of another command: {reply:?}");
         ApiError::new(ApiErrorKind::Internal, "internal", message)
     }
@@ -147,7 +147,10 @@ pub(crate) trait MutationReply: Sized {
     /// Whether the reply can say that the command waits for approval. Otherwise an error says it.
     const REPORTS_APPROVAL: bool = false;
 
-    fn build(submitted: Submitted, context: &Context) -> impl Future<Output = Result<Self, ApiError>> + Send;
+    fn build(
+        submitted: SubmittedCommand,
+        context: &Context,
+    ) -> impl Future<Output = Result<Self, ApiError>> + Send;
 }
 
 /// The reply to a write without further data.
@@ -158,7 +161,7 @@ pub struct Receipt {
 }
 
 impl MutationReply for Receipt {
-    async fn build(submitted: Submitted, _: &Context) -> Result<Receipt, ApiError> {
+    async fn build(submitted: SubmittedCommand, _: &Context) -> Result<Receipt, ApiError> {
         Ok(submitted.receipt())
     }
 }

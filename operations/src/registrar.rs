@@ -1,7 +1,7 @@
 //! Registrars and their credentials.
 
 use crate::{
-    ApiError, CertificateView, Context, DateTime, Mutation, Prepared, Query, Secret, Submitted,
+    ApiError, CertificateView, Context, DateTime, Mutation, Prepared, Query, Secret, SubmittedCommand,
     certificate::{certificate_view, parse_certificate, parse_fingerprint, parse_networks},
     context::scan,
     operation::MutationReply,
@@ -338,7 +338,7 @@ pub struct PortfolioMoved {
 }
 
 impl MutationReply for PortfolioMoved {
-    async fn build(submitted: Submitted, _: &Context) -> Result<PortfolioMoved, ApiError> {
+    async fn build(submitted: SubmittedCommand, _: &Context) -> Result<PortfolioMoved, ApiError> {
         let Reply::RegistrarMoved { domains, contacts, hosts, more } = submitted.reply else {
             return Err(submitted.unexpected());
         };

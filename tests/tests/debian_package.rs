@@ -118,7 +118,7 @@ fn assert_accepts_bounces(root: &Path) {
                   Message-ID: <4711.0.1.9f86d081884c7d659a2feaa0c55ad015@registry.example>\n\n--b--\n";
     let deliver = format!("echo '{bounce}' | {}", alias.trim_end_matches('"'));
     let (status, said) = as_nobody(root, &deliver);
-    assert!(status != 0 && said.contains("nobody is not linked to a person"), "{said}");
+    assert!(status != 0 && said.contains("nobody is not linked to a user"), "{said}");
     let setup = page.lines().filter_map(|line| line.strip_prefix("    namingo-admin user "));
     for line in setup.filter(|line| line.contains(" bounces ")) {
         let mut admin = Command::new(root.join("usr/bin/namingo-admin"));

@@ -2,7 +2,7 @@
 
 use super::amount::parse_amount;
 use crate::{
-    ApiError, ApiErrorKind, Context, Mutation, Prepared, Submitted, Workflow, context::scan,
+    ApiError, ApiErrorKind, Context, Mutation, Prepared, SubmittedCommand, Workflow, context::scan,
     operation::MutationReply,
 };
 use registry::{
@@ -102,7 +102,7 @@ pub struct EntryPosted {
 impl MutationReply for EntryPosted {
     const REPORTS_APPROVAL: bool = true;
 
-    async fn build(submitted: Submitted, _: &Context) -> Result<EntryPosted, ApiError> {
+    async fn build(submitted: SubmittedCommand, _: &Context) -> Result<EntryPosted, ApiError> {
         Ok(EntryPosted { svtrid: submitted.svtrid.to_string(), waits: submitted.approval() })
     }
 }

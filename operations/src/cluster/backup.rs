@@ -44,7 +44,6 @@ pub struct BackupStatus {
     pub last: Option<BackupView>,
 }
 
-/// A backup.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct BackupView {
     /// The last log entry that it includes.

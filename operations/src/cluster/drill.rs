@@ -76,7 +76,7 @@ impl Query for ShowDrill {
         let none = || {
             ApiError::new(
                 ApiErrorKind::Refused,
-                "not_found",
+                ApiError::NOT_FOUND,
                 "this node has watched no drill since its start",
             )
         };

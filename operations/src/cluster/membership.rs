@@ -73,7 +73,7 @@ impl Workflow for RemoveNode {
         // This waits for a leader, so that the checks below see the cluster as the removal would.
         let view = context.view().await;
         let (id, known) = (self.id, context.services().control.membership().await);
-        let explain = |error: ApiError| match error.reason == "no_leader" {
+        let explain = |error: ApiError| match error.reason == ApiError::NO_LEADER {
             true => no_leader(id, known.voters.len()),
             false => error,
         };
@@ -199,7 +199,7 @@ fn no_leader(id: u64, voters: usize) -> ApiError {
         "nobody leads, so node {id} can't be removed: start voters until {majority} of {voters} run, then repeat the \
          command"
     );
-    ApiError::new(ApiErrorKind::Unavailable, "no_leader", message)
+    ApiError::new(ApiErrorKind::Unavailable, ApiError::NO_LEADER, message)
 }
 
 /// Whether the cluster can do without the node. With `accept`: whether it survives the removal at all.

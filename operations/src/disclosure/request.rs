@@ -1,7 +1,7 @@
 //! The disclosure queue: requests for data that is not public, and the decisions of staff.
 
 use crate::{
-    ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, Submitted, Workflow,
+    ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, SubmittedCommand, Workflow,
     operation::MutationReply,
     password::{no_keys, random},
 };
@@ -251,7 +251,7 @@ pub struct DisclosureDecided {
 }
 
 impl MutationReply for DisclosureDecided {
-    async fn build(submitted: Submitted, _: &Context) -> Result<DisclosureDecided, ApiError> {
+    async fn build(submitted: SubmittedCommand, _: &Context) -> Result<DisclosureDecided, ApiError> {
         let state =
             if let Reply::Disclosure { state, .. } = submitted.reply { state } else { DisclosureState::Open };
         Ok(DisclosureDecided { svtrid: submitted.svtrid.to_string(), state: state.as_str().into() })

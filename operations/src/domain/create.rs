@@ -5,7 +5,7 @@ use super::{
     sponsor::hash_authinfo,
 };
 use crate::{
-    ApiError, ContactLink, Context, DateTime, DsRecord, Mutation, Prepared, Secret, Submitted,
+    ApiError, ContactLink, Context, DateTime, DsRecord, Mutation, Prepared, Secret, SubmittedCommand,
     operation::MutationReply,
 };
 use clap::Args;
@@ -94,7 +94,7 @@ pub struct DomainCreated {
 }
 
 impl MutationReply for DomainCreated {
-    async fn build(submitted: Submitted, _: &Context) -> Result<DomainCreated, ApiError> {
+    async fn build(submitted: SubmittedCommand, _: &Context) -> Result<DomainCreated, ApiError> {
         let Reply::DomainCreated { name, created, expiry, weak_authinfo } = submitted.reply else {
             return Err(submitted.unexpected());
         };

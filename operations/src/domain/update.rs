@@ -6,7 +6,7 @@ use super::{
     show::domain_view,
 };
 use crate::{
-    ApiError, ApiErrorKind, ContactLink, Context, DomainView, DsRecord, Mutation, Prepared, Submitted,
+    ApiError, ApiErrorKind, ContactLink, Context, DomainView, DsRecord, Mutation, Prepared, SubmittedCommand,
     operation::MutationReply,
     password::{no_keys, random},
 };
@@ -247,7 +247,7 @@ pub struct DomainChanged {
 }
 
 impl MutationReply for DomainChanged {
-    async fn build(submitted: Submitted, context: &Context) -> Result<DomainChanged, ApiError> {
+    async fn build(submitted: SubmittedCommand, context: &Context) -> Result<DomainChanged, ApiError> {
         let domain = match domain_view(&context.view().await?, context.actor(), &submitted.command.object()) {
             Err(error) if error.kind == ApiErrorKind::Refused => None,
             found => Some(found?),

@@ -2,7 +2,7 @@
 
 use super::importer::Importer;
 use crate::{
-    ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, Submitted, Workflow,
+    ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, SubmittedCommand, Workflow,
     operation::MutationReply, tld::manage::find_tld,
 };
 use clap::Args;
@@ -47,7 +47,7 @@ pub struct ImportBegun {
 }
 
 impl MutationReply for ImportBegun {
-    async fn build(submitted: Submitted, _: &Context) -> Result<ImportBegun, ApiError> {
+    async fn build(submitted: SubmittedCommand, _: &Context) -> Result<ImportBegun, ApiError> {
         let Reply::ImportBegun { number } = submitted.reply else { return Err(submitted.unexpected()) };
         Ok(ImportBegun { import: number })
     }

@@ -22,5 +22,5 @@ pub fn response_max(operation: &str) -> usize {
 pub fn too_large(operation: &str) -> ApiError {
     let mib = request_max(operation) >> 20;
     let message = format!("the request {operation} is larger than the limit of {mib} MiB; nothing was done");
-    ApiError::bad_request("body_too_large", message)
+    ApiError::bad_request(ApiError::BODY_TOO_LARGE, message)
 }

@@ -68,9 +68,11 @@ fn early_increases(
 /// A rule's refusal, at the key that it is about.
 pub(crate) fn locate_refusal(file: &PolicyFile, refusal: &Refusal) -> FileDiagnostic {
     match refusal {
-        Refusal::TldInvalid { field, reason } if file.has(field) => {
-            file.diagnostic(field, reason.strip_prefix("must ").unwrap_or(&format!("be {reason}")))
+        // this refusal names the expected form; those of the policy's keys are whole clauses
+        Refusal::TldInvalid { field, reason } if field == "roid_suffix" && file.has(field) => {
+            file.diagnostic(field, &format!("be {reason}"))
         }
+        Refusal::TldInvalid { field, reason } if file.has(field) => file.at_key(field, reason),
         Refusal::PriceNotice { .. } => FileDiagnostic::at(file.line("price"), refusal.to_string()),
         refusal => FileDiagnostic::at(file.line("zone"), refusal.to_string()),
     }

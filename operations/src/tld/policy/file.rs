@@ -156,8 +156,12 @@ impl PolicyFile {
 
     /// A diagnostic for a key, with its value.
     pub fn diagnostic(&self, key: &str, must: &str) -> FileDiagnostic {
+        self.at_key(key, &format!("must {must}"))
+    }
+
+    pub(super) fn at_key(&self, key: &str, message: &str) -> FileDiagnostic {
         let value = self.locations.get(key).map_or("", |(_, value)| value);
-        FileDiagnostic::at(self.line(key), format!("{key} = {value}: must {must}"))
+        FileDiagnostic::at(self.line(key), format!("{key} = {value}: {message}"))
     }
 
     pub fn has(&self, key: &str) -> bool {

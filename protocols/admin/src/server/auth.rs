@@ -26,13 +26,13 @@ impl Principal for Caller {
         match self {
             Caller::Owner => Ok(None),
             Caller::Node(id) => Err(forbidden(format!(
-                "this is the certificate of node {id}; people use certificates of their own"
+                "this is the certificate of node {id}; users have certificates of their own"
             ))),
             Caller::UnixUser(unix_user) => {
                 let reason = || {
                     forbidden(format!(
-                        "the Unix user {unix_user} is not linked to a person; an administrator can link it with \
-                     `user unix-user add`"
+                        "the Unix user {unix_user} is not linked to a user of the registry; an administrator can link it with \
+                         `user unix-user add`"
                     ))
                 };
                 auth::user_by_unix_user(view, unix_user, at)?.ok_or_else(reason).map(Some)

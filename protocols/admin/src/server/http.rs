@@ -143,12 +143,12 @@ async fn respond(server: &Server, caller: &Caller, request: Request<Incoming>) -
 
 fn status_code(error: &ApiError) -> StatusCode {
     match (error.kind, error.reason.as_str()) {
-        (ApiErrorKind::BadRequest, "no_such_operation") => StatusCode::NOT_FOUND,
-        (ApiErrorKind::BadRequest, "method") => StatusCode::METHOD_NOT_ALLOWED,
-        (ApiErrorKind::BadRequest, "body_too_large") => StatusCode::PAYLOAD_TOO_LARGE,
+        (ApiErrorKind::BadRequest, ApiError::NO_SUCH_OPERATION) => StatusCode::NOT_FOUND,
+        (ApiErrorKind::BadRequest, ApiError::WRONG_METHOD) => StatusCode::METHOD_NOT_ALLOWED,
+        (ApiErrorKind::BadRequest, ApiError::BODY_TOO_LARGE) => StatusCode::PAYLOAD_TOO_LARGE,
         (ApiErrorKind::BadRequest, _) => StatusCode::BAD_REQUEST,
         (ApiErrorKind::Forbidden, _) => StatusCode::FORBIDDEN,
-        (ApiErrorKind::Refused, "not_found") => StatusCode::NOT_FOUND,
+        (ApiErrorKind::Refused, ApiError::NOT_FOUND) => StatusCode::NOT_FOUND,
         (ApiErrorKind::Refused, _) => StatusCode::CONFLICT,
         (ApiErrorKind::Unavailable, _) => StatusCode::SERVICE_UNAVAILABLE,
         (ApiErrorKind::Unknown, _) => StatusCode::GATEWAY_TIMEOUT,
@@ -169,7 +169,10 @@ async fn handle_request(
         return Ok(ResponseBody::Full(Some(openapi_json().into())));
     }
     if request.method() != Method::POST {
-        return Err(ApiError::bad_request("method", "every operation is a POST with a JSON object"));
+        return Err(ApiError::bad_request(
+            ApiError::WRONG_METHOD,
+            "every operation is a POST with a JSON object",
+        ));
     }
     let is_short =
         request.body().size_hint().upper().is_some_and(|bytes| bytes <= size_limits::BODY_MAX as u64);
