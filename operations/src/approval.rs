@@ -14,7 +14,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use storage::{StorageError, View};
 
-/// How many approvals a list has at most.
+/// How many approvals a list with `all` has at most. Without it, the list has every pending one.
 const LIST_MAX: usize = 200;
 
 /// Lists the commands that wait for approval or, with `all`, also earlier ones, newest first.
@@ -30,8 +30,8 @@ pub struct ListApprovals {
 impl Query for ListApprovals {
     async fn run(self, context: &Context) -> Result<Vec<ApprovalView>, ApiError> {
         let (view, at) = (context.view().await?, context.services().backend.now());
-        let mut approvals = approval::newest(&view, None, LIST_MAX)?;
-        approvals.retain(|(_, pending)| self.all || pending.is_pending(at));
+        let approvals =
+            if self.all { approval::newest(&view, None, LIST_MAX)? } else { approval::pending(&view, at)? };
         let views = approvals.into_iter().map(|(number, pending)| to_view(&view, number, pending, at));
         Ok(views.collect::<Result<_, _>>()?)
     }

@@ -62,7 +62,7 @@ pub struct SetSeller {
     pub company_id: Option<String>,
     /// Tax rates in percent, such as `21.00`, each with the instant from which it applies.
     pub rates: Vec<(DateTime, String)>,
-    /// The approval thresholds: the largest amounts that a user may post without four-eyes approval, such as `50.00
+    /// The approval thresholds: the largest amounts that a user may post in a day without four-eyes approval, such as `50.00
     /// EUR`.
     #[serde(default)]
     pub alone: Vec<String>,

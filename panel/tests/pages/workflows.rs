@@ -213,7 +213,10 @@ async fn suspended_domain_is_not_shown_as_delegated() {
     let preview = harness
         .post("abuse", "/contacts/alpha-owner/case", &[("decision", "hold"), ("reason", "fraud")])
         .await;
-    assert_eq!(confirm(&harness, "abuse", &preview).await.status, 303);
+    assert!(confirm(&harness, "abuse", &preview).await.location.starts_with("/approvals/1"));
+    assert!(is_in().await);
+    let grant = registry::auth::approval::ApprovalGrant { number: 1 };
+    harness.run_ok(&Actor::operator("test"), Command::ApprovalGrant(grant));
     assert!(!is_in().await);
 }
 

@@ -145,7 +145,7 @@ pub(super) fn is_hold(update: &DomainUpdate) -> bool {
 /// Checks that the user who issues a command exists, and that their role allows it.
 ///
 /// # Errors
-/// [`Refusal::UserUnknown`], [`Refusal::NotPermitted`]; a storage fault.
+/// [`Refusal::UserUnknown`], [`Refusal::NotPermitted`].
 pub(crate) fn ensure_permitted(
     db: &impl Read,
     by: &Actor,

@@ -143,7 +143,7 @@ pub enum LoginError {
 /// caller doesn't learn what. Takes about 20 ms of one core, for unknown names too: callers run it on a bounded pool.
 ///
 /// # Errors
-/// This node lacks the key, or a record can't be decrypted; a storage fault.
+/// This node lacks the key, or a record can't be decrypted.
 pub fn authenticate(
     db: &impl Read,
     (keys, repository): (&Keys, &str),

@@ -29,7 +29,7 @@ pub struct ContactInfo {
 /// Finds the contact and how much of it `by` may see.
 ///
 /// # Errors
-/// No such contact; a storage fault.
+/// No such contact.
 pub fn find(db: &View, by: &Actor, handle: &str) -> Result<(ContactId, Contact, Visibility), RuleError> {
     let missing = || Refusal::NotFound { about: CommandField::Object, object: handle.into() };
     let (id, contact) = find_effective(db, handle)?.ok_or_else(missing)?;

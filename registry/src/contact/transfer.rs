@@ -152,7 +152,7 @@ impl Contact {
     /// The last transfer, as EPP's `trnData` reports it.
     ///
     /// # Errors
-    /// The contact was never transferred; a storage fault.
+    /// The contact was never transferred.
     pub fn transfer_info(&self, db: &impl Read) -> Result<TransferInfo, RuleError> {
         let none = || Refusal::NotPendingTransfer { name: self.handle.clone() };
         Ok(self.transfer.ok_or_else(none)?.info(db, ObjectKind::Contact, &self.handle)?)

@@ -138,7 +138,7 @@ pub fn is_pending(view: &View, name: &DomainName) -> Result<bool, StorageError> 
 /// random nonce for its copy.
 ///
 /// # Errors
-/// A storage fault. The inner error: this node lacks a key, or a contact can't be decrypted.
+/// The inner error: this node lacks a key, or a contact can't be decrypted.
 pub fn prepare(
     view: &View,
     keys: &Keys,

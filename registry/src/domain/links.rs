@@ -48,7 +48,7 @@ pub(crate) fn is_used<I: ObjectId>(
 /// no other domain uses the object.
 ///
 /// # Errors
-/// How many domains use it; [`RuleError::Overdue`]; a storage fault.
+/// How many domains use it; [`RuleError::Overdue`].
 pub(crate) fn ensure_unlinked<I: ObjectId>(
     ctx: &RuleContext<'_>,
     index: &LinkIndex<I>,
@@ -74,7 +74,7 @@ pub(crate) fn ensure_unlinked<I: ObjectId>(
 /// assumed to use it, too.
 ///
 /// # Errors
-/// Another registrar's domain uses it; [`RuleError::Overdue`]; a storage fault.
+/// Another registrar's domain uses it; [`RuleError::Overdue`].
 pub(crate) fn ensure_linked_only_by<I: ObjectId>(
     ctx: &RuleContext<'_>,
     index: &LinkIndex<I>,

@@ -13,6 +13,7 @@ use crate::{
     mail::Mail,
     poll::{message::PollMessage, queue},
     registrar::RegistrarPrevious,
+    tld::repository::RepositorySettings,
     tld::{LabelEntry, TldPrevious},
     types::{name::DomainName, time::Timestamp},
     verification::CaseEvent,
@@ -92,6 +93,8 @@ pub enum Event {
     },
     /// The seller as it was before it changed.
     Seller(Box<Seller>),
+    /// The repository's settings as they were before they changed. From feature level 3 on.
+    Settings(Box<RepositorySettings>),
 }
 
 /// Something that staff must know. The order is replicated: append only.

@@ -79,6 +79,7 @@ impl JournalRow {
                 | Event::TokenUsed { .. }
                 | Event::LedgerEntry(_)
                 | Event::Seller(_)
+                | Event::Settings(_)
                 | Event::Mail(_)
                 | Event::StaffAlert(_)
                 | Event::Case(_) => continue,

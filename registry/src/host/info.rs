@@ -25,7 +25,7 @@ pub struct HostInfo {
 }
 
 /// # Errors
-/// No such host; a storage fault.
+/// No such host.
 pub fn info(db: &View, name: &str) -> Result<HostInfo, RuleError> {
     let name = CommandField::Object.parse_name(name)?;
     let missing = || Refusal::NotFound { about: CommandField::Object, object: name.to_string() };

@@ -15,7 +15,7 @@ use storage::{Read, StorageError};
 pub const SUBORDINATES_MAX: u16 = 1000;
 
 /// # Errors
-/// The domain already has the most hosts allowed; a storage fault.
+/// The domain already has the most hosts allowed.
 pub(crate) fn ensure_below_limit(db: &impl Read, domain: &DomainName) -> Result<(), RuleError> {
     if db.get(&HOST_COUNT, domain)?.is_none_or(|hosts| hosts < SUBORDINATES_MAX.into()) {
         return Ok(());

@@ -27,7 +27,7 @@ pub enum DryRunResult {
 /// One result for each item. `resumed`: the open import that would continue.
 ///
 /// # Errors
-/// There is no such import; a storage fault.
+/// There is no such import.
 pub fn dry_run(
     view: &View,
     tlds: Vec<DomainName>,

@@ -172,7 +172,7 @@ fn close(ctx: &mut RuleContext<'_>, number: u64) -> Result<Vec<HostId>, RuleErro
 /// An import by its number.
 ///
 /// # Errors
-/// There is none with this number; a storage fault.
+/// There is none with this number.
 pub fn by_number(db: &impl Read, number: u64) -> Result<Import, RuleError> {
     let missing = || Refusal::NotFound { about: CommandField::Object, object: format!("import {number}") };
     Ok(db.get(&IMPORT, &number)?.ok_or_else(missing)?)

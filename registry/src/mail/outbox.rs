@@ -465,7 +465,7 @@ pub type MailDelivery<'m> = (Addressee, Vec<&'m MailNotice>);
 /// the notices of another one. `Ok(None)`: nobody must get it any more.
 ///
 /// # Errors
-/// This node can't open the data; a storage fault.
+/// This node can't open the data.
 pub fn open<'m>(
     view: &impl Read,
     keys: &Keys,

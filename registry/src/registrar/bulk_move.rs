@@ -55,7 +55,7 @@ impl RegistrarMoveAll {
     /// takes too long for a rule.
     ///
     /// # Errors
-    /// A domain has no renewal price for the new registrar; a storage fault.
+    /// A domain has no renewal price for the new registrar.
     pub fn check_prices(&self, view: &View) -> Result<(), RuleError> {
         match (by_handle(view, &self.from)?, by_handle(view, &self.to)?) {
             (Some((from, _)), Some((to, _))) if self.is_first(view)? && tld::has_prices(view)? => {

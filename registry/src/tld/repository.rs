@@ -2,6 +2,8 @@
 
 use crate::{
     engine::{
+        event::Event,
+        feature_level,
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
         rule::{Rule, RuleContext},
@@ -99,6 +101,10 @@ impl Rule for SettingsSet {
             &old,
             &Repository { settings: self.settings.clone(), ..old.clone() },
         )?;
+        if feature_level::current(ctx)? >= 3 {
+            // so an approval notices that somebody else has changed the settings
+            ctx.emit(Event::Settings(Box::new(old.settings)));
+        }
         Ok(Reply::Ok)
     }
 }

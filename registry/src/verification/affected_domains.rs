@@ -200,7 +200,7 @@ pub(crate) fn next_date(
 /// Checks that the case of a domain's registrant has no overdue task.
 ///
 /// # Errors
-/// [`RuleError::Due`]; a storage fault.
+/// [`RuleError::Due`].
 pub(crate) fn ensure_current(
     ctx: &RuleContext<'_>,
     name: &DomainName,

@@ -76,7 +76,7 @@ pub fn joined_link(
 /// that it can't be used again when the address has to be confirmed once more.
 ///
 /// # Errors
-/// This node has no keys; a storage fault.
+/// This node has no keys.
 pub fn address_link(
     db: &impl Read,
     keys: &Keys,
@@ -166,7 +166,7 @@ pub fn open_joined_link(db: &View, keys: &Keys, text: &str) -> Result<Vec<Opened
 /// Checks a link that was sent to a registrant's e-mail address. This changes nothing: mail filters open links, too.
 ///
 /// # Errors
-/// [`Refusal::LinkInvalid`], whatever is wrong with it; a storage fault.
+/// [`Refusal::LinkInvalid`], whatever is wrong with it.
 pub fn open_link(db: &View, keys: &Keys, text: &str) -> Result<OpenedLink, RuleError> {
     let joined = JoinedLink::parse(text).filter(|joined| is_registrants(joined) && joined.numbers.len() == 1);
     let joined = joined.ok_or(Refusal::LinkInvalid)?;

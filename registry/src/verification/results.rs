@@ -2,7 +2,7 @@
 
 use super::{
     CaseTransition, Claim, Claims, Evidence, VerificationMethod, VerifiedClaim, Verifier,
-    affected_domains::current_affected,
+    affected_domains::{affected, current_affected},
     case::{CaseKey, VerificationCase, cases_of, find, write},
     lifecycle::end,
     state::email_registrant,
@@ -21,6 +21,7 @@ use crate::{
     registrar, tld,
 };
 use serde::{Deserialize, Serialize};
+use storage::{Read, StorageError};
 
 /// How far ahead a verifier's clock may be.
 const AHEAD_MS: i64 = 60_000;
@@ -80,7 +81,7 @@ pub(crate) fn attest(
 /// Removes a contact's verified claims from its cases. A case without an open claim ends.
 ///
 /// # Errors
-/// [`Stop::Due`]; a storage fault.
+/// [`RuleError::Overdue`].
 pub(crate) fn close_verified(
     ctx: &mut RuleContext<'_>,
     id: ContactId,
@@ -105,7 +106,7 @@ pub(crate) fn close_verified(
 /// Values have changed: the provider's pending checks of them are outdated.
 ///
 /// # Errors
-/// [`Stop::Due`]; a storage fault.
+/// [`RuleError::Overdue`].
 pub(crate) fn revise(
     ctx: &mut RuleContext<'_>,
     id: ContactId,
@@ -129,7 +130,7 @@ pub(crate) fn revise(
 /// Requests verification of a new e-mail address that replaces an unverified one. The deadlines stay.
 ///
 /// # Errors
-/// [`Stop::Due`]; a storage fault.
+/// [`RuleError::Overdue`].
 pub(crate) fn resend_request(
     ctx: &mut RuleContext<'_>,
     id: ContactId,
@@ -330,6 +331,19 @@ impl Rule for VerificationReview {
 }
 
 impl VerificationReview {
+    /// How many domains it puts back into the zone, by closing their cases.
+    pub(crate) fn released_count(&self, db: &impl Read) -> Result<u32, StorageError> {
+        let Some((id, _)) = contact::by_handle(db, &self.handle)? else { return Ok(0) };
+        let mut count = 0;
+        for (tld_name, case) in cases_of(db, id)? {
+            if case.wanted.without(self.verified).is_empty() {
+                let domains = affected(db, id, &tld_name, Some(&case))?;
+                count += domains.count - domains.inside;
+            }
+        }
+        Ok(count)
+    }
+
     /// The claims that may be reviewed: the provider has seen only those that its case requires. `None`: it is too late.
     fn reviewable(&self, ctx: &RuleContext<'_>, id: ContactId) -> Result<Option<Claims>, RuleError> {
         let Some(key) = self.case else { return Ok(Some(Claims::ALL)) };

@@ -239,7 +239,7 @@ pub(crate) fn on_registrant_change(
 /// A domain is renewed, by its registrar or automatically. Old verifications expire, if the TLD limits their age.
 ///
 /// # Errors
-/// [`RuleError::Due`]; a storage fault.
+/// [`RuleError::Due`].
 pub(crate) fn on_renew(
     ctx: &mut RuleContext<'_>,
     name: &DomainName,
@@ -279,7 +279,7 @@ pub(crate) fn on_renew(
 /// A domain has a new registrar, which is notified of its registrant's verification state. The case stays.
 ///
 /// # Errors
-/// [`RuleError::Due`]; a storage fault.
+/// [`RuleError::Due`].
 pub(crate) fn on_transfer(
     ctx: &mut RuleContext<'_>,
     name: &DomainName,
@@ -306,7 +306,7 @@ pub(crate) fn on_transfer(
 /// and dates, so a transfer gains no time. The registrant gets a new mail, since earlier links confirm the original.
 ///
 /// # Errors
-/// [`RuleError::Due`]; a storage fault.
+/// [`RuleError::Due`].
 pub(crate) fn on_contact_copy(
     ctx: &mut RuleContext<'_>,
     name: &DomainName,
@@ -342,7 +342,7 @@ pub(crate) fn on_contact_copy(
 /// Checks that what was missing when a name was deleted is there now.
 ///
 /// # Errors
-/// [`Refusal::NotVerified`]; a storage fault.
+/// [`Refusal::NotVerified`].
 pub(crate) fn ensure_verified(
     ctx: &RuleContext<'_>,
     name: &DomainName,

@@ -84,7 +84,7 @@ impl ViewCache {
     /// The registrar that an object refers to.
     ///
     /// # Errors
-    /// A storage fault. A number without a registrar means corruption.
+    /// A number without a registrar means corruption.
     pub(crate) fn registrar(
         &self,
         view: &View,

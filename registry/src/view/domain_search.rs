@@ -81,7 +81,7 @@ pub struct DomainPage {
 /// The domains that match a filter, from the name `from` on: at most `max`, and never more than [`DOMAINS_MAX`].
 ///
 /// # Errors
-/// The filter refers to something that does not exist; a storage fault.
+/// The filter refers to something that does not exist.
 pub fn domains(
     db: &View,
     cache: &ViewCache,

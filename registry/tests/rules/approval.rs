@@ -16,6 +16,7 @@ use registry::{
     Command, DomainName, Refusal,
     auth::{Role, approval::DOMAINS_PER_DAY},
     billing::{ManualEntry, ManualEntryBatch, Money, PurchaseTerms, SellerSet},
+    contact::{ContactData, ContactDelete},
     domain::{self, DomainCreate},
     engine::{scheduler::TICK_MAX, tables::LABEL_ENTRY},
     tld::{
@@ -145,7 +146,7 @@ fn one_user_cannot_delete_a_domain_through_a_verification_case() {
         assert!(!is_deleted_after_a_quarter(&fixture));
 
         approve(&fixture, command);
-        fixture.done(&staff("ada"), decide("reg-1", CaseDecision::Hold));
+        approve(&fixture, decide("reg-1", CaseDecision::Hold));
         assert!(is_deleted_after_a_quarter(&fixture));
     }
 }
@@ -163,17 +164,39 @@ fn adding_to_a_case_needs_approval_and_helping_the_registrant_does_not() {
 }
 
 #[test]
-fn manual_entries_and_waived_fees_count_per_user_and_day() {
+fn waiving_the_fee_avoids_no_approval() {
+    let (fixture, old) = (selling(Fixture::new()), selling(Fixture::at_second_level()));
+    let terms = PurchaseTerms { waives_fee: true, ..PurchaseTerms::default() };
+    let free =
+        create(DomainCreate { sponsor: Some("alpha".into()), ..domain("a.example") }).with_terms(terms);
+    old.done(&staff("ada"), free.clone());
+    approve(&fixture, free);
+}
+
+#[test]
+fn changing_a_registrars_contact_needs_approval() {
+    let fixture = with_staff(Fixture::new().with_contacts());
+    let data = ContactData { email: "new@example.com".into(), ..contact_data() };
+    assert_waits(&fixture, update_contact(&fixture, "reg-1", &data));
+    approve(&fixture, Command::ContactDelete(ContactDelete { handle: "reg-1".into() }));
+}
+
+#[test]
+fn approved_settings_do_not_undo_a_later_change() {
+    let fixture = with_staff(Fixture::new());
+    let numbers = [3, 4].map(|mails_a_day| {
+        let settings = RepositorySettings { mails_a_day, ..RepositorySettings::default() };
+        request_as_ada(&fixture, Command::SettingsSet(Box::new(SettingsSet { settings })))
+    });
+    fixture.done(&staff("bob"), grant(numbers[0]));
+    assert_eq!(fixture.refused(&staff("bob"), grant(numbers[1])).reason(), "approval_invalid");
+}
+
+#[test]
+fn manual_entries_count_per_user_and_day() {
     let fixture = selling(Fixture::new());
-    let waived = |name: &str| {
-        let terms = PurchaseTerms { waives_fee: true, ..PurchaseTerms::default() };
-        create(DomainCreate { sponsor: Some("alpha".into()), ..domain(name) }).with_terms(terms)
-    };
-    fixture.done(&staff("ada"), post("20.00 EUR"));
+    fixture.done(&staff("ada"), post("32.00 EUR"));
     fixture.done(&staff("ada"), post("-10.00 EUR"));
-    // worth 12.00
-    fixture.done(&staff("ada"), waived("a.example"));
-    assert_waits(&fixture, waived("b.example"));
     assert_waits(
         &fixture,
         Command::ManualEntryBatch(ManualEntryBatch { entries: vec![entry("5.00 EUR"); 2] }),
@@ -197,13 +220,15 @@ fn holds_and_suspensions_count_per_user_and_day() {
     }
     let fixture = with_staff(fixture);
     fixture.done(&staff("ada"), hold("n0.test"));
-    assert_waits(&fixture, decide("reg-1", CaseDecision::Hold));
+    approve(&fixture, decide("reg-1", CaseDecision::Hold));
+    assert_waits(&fixture, decide("reg-1", CaseDecision::Withdraw));
+    assert_waits(&fixture, review("reg-1", EMAIL, Claims::NONE));
     for n in 1..DOMAINS_PER_DAY {
         fixture.done(&staff("ada"), hold(&format!("n{n}.test")));
     }
     let release = || statuses("n0.test", &[], &["serverHold"]);
     assert_waits(&fixture, release());
-    fixture.done(&staff("bob"), decide("reg-1", CaseDecision::Hold));
+    fixture.done(&staff("bob"), review("reg-1", EMAIL, Claims::NONE));
     fixture.advance(DAY);
     fixture.done(&staff("ada"), release());
 }
@@ -215,9 +240,9 @@ fn spelling_of_the_tld_does_not_hide_the_domains_of_a_case() {
         fixture.done(&ALPHA, create(thick(&format!("n{n}.test"))));
     }
     let fixture = with_staff(fixture);
-    let Command::CaseDecide(mut suspend) = decide("reg-1", CaseDecision::Hold) else { panic!() };
-    suspend.tld = Some("TEST.".into());
-    assert_waits(&fixture, Command::CaseDecide(suspend));
+    let Command::CaseDecide(mut withdraw) = decide("reg-1", CaseDecision::Withdraw) else { panic!() };
+    withdraw.tld = Some("TEST.".into());
+    assert_waits(&fixture, Command::CaseDecide(withdraw));
 }
 
 #[test]

@@ -247,8 +247,7 @@ fn large_credits_and_waivers_need_approval() {
         create(DomainCreate { sponsor: Some("alpha".into()), ..domain(name) }).with_terms(terms)
     };
     assert_eq!(fixture.refused(&staff("ada"), free("ruby.example")), Refusal::ApprovalRequired);
-    fixture.advance(DAY);
-    fixture.done(&staff("ada"), free("cheap.example"));
+    assert_eq!(fixture.refused(&staff("ada"), free("cheap.example")), Refusal::ApprovalRequired);
     assert_eq!(account(&fixture.view(), RegistrarId(3), euro).unwrap().unwrap().balance, 15_000);
 }
 
@@ -322,11 +321,11 @@ fn a_token_is_compared_with_the_prices_of_its_labels() {
 }
 
 #[test]
-fn fee_waiver_is_worth_the_full_price() {
+fn below_level_3_a_fee_waiver_is_worth_the_full_price() {
     let early = r#"early_access = { from = 2026-01-01T00:00:00Z, hours = 24, USD = ["40.00"] }"#;
     let only_dollars = PRICES.replace(r#""EUR", class"#, r#""USD", class"#);
     for (prices, name) in [(format!("{PRICES}{early}"), "a.example"), (only_dollars, "ruby.example")] {
-        let fixture = Fixture::new();
+        let fixture = Fixture::at_second_level();
         fixture.done(&operator(), sell(&fixture, &prices));
         open(&fixture, "alpha", "USD");
         let [ada, bob] = ["ada", "bob"].map(|name| add(name, Role::Administrator));

@@ -103,7 +103,7 @@ impl fmt::Display for FieldChange {
 /// A page of an object's history, at most `limit` entries; `from` is [`HistoryPage::next`] of the previous page.
 ///
 /// # Errors
-/// No object ever had this name, or `from` is invalid; a storage fault.
+/// No object ever had this name, or `from` is invalid.
 pub fn history(
     view: &View,
     kind: ObjectKind,

@@ -15,7 +15,7 @@ use storage::{Read, Record, StorageError};
 pub struct DailyTotals {
     /// Days since 1970.
     day: i64,
-    /// Manual entries without their signs, and waived fees.
+    /// Manual entries without their signs.
     amounts: BTreeMap<Currency, i64>,
     /// Domains that were taken out of the zone or put back.
     domains: u32,

@@ -27,6 +27,7 @@ fn version(event: &Event) -> Option<Vec<u8>> {
         Event::LabelEntry(was) => Some(encode(was)),
         Event::KeyEpoch(was) => Some(encode(was)),
         Event::Node(was) => Some(encode(was)),
+        Event::Settings(was) => Some(encode(was)),
         Event::Seller(was) => Some(encode(was)),
         Event::Charge(payment) => Some(encode(payment)),
         Event::Refund { charge, payment } => Some(encode(&(charge, payment))),

@@ -60,15 +60,15 @@ impl ApprovalCheck {
         ctx: &mut RuleContext<'_>,
         command: &Command,
     ) -> Result<bool, StorageError> {
-        let waived = waived_fees(command, &ctx.events);
         if feature_level::current(ctx)? < 3 {
+            let waived = waived_fees(command, &ctx.events);
             return waived.map_or(Ok(false), |worth| exceeds_approval_threshold(ctx, worth));
         }
         let manual = ctx.events.iter().filter_map(|event| match event {
             Event::LedgerEntry(entry) if entry.kind == LedgerEntryKind::Manual => Some(entry.money),
             _ => None,
         });
-        let amounts: Vec<Money> = manual.chain(waived).collect();
+        let amounts: Vec<Money> = manual.collect();
         let (sums, domains) = daily_totals::add(ctx, &amounts, self.domains)?;
         Ok(exceeds_any_threshold(ctx, sums)?
             || self.domains > 0 && domains > DOMAINS_PER_DAY
@@ -104,7 +104,8 @@ pub(crate) fn has_colleague_with(
 }
 
 /// Whether a command is critical by itself: it can't be undone, removes a protection, changes a TLD's rules or overrules
-/// a registrar. This includes managing the registry's users: otherwise somebody could create their own approver.
+/// a registrar. This includes managing the registry's users, so that of two who may do that, neither can create
+/// their own approver.
 ///
 /// Other commands can need approval because of their events or the user's daily totals. A dry run shows that.
 pub fn requires_approval(
@@ -138,16 +139,19 @@ pub fn requires_approval(
         | Command::LabelBatch(_)
         | Command::SetPremiumClass(_)
         | Command::SettingsSet(_) => Ok(feature_level::current(db)? >= 3),
+        Command::ContactUpdate(_) | Command::ContactDelete(_) | Command::ContactTransfer(_) => {
+            Ok(by.is_operator() && feature_level::current(db)? >= 3)
+        }
         // it lowers every later renewal, so its worth has no limit
         Command::DomainSetClass(_) => Ok(true),
         // a price group changes what a registrar pays
         Command::RegistrarSetBilling(_) => Ok(by.is_operator()),
         Command::ApprovalRequest(_) => Ok(false),
-        // these take nothing from a registrar; waived fees count towards the approval threshold
         Command::PollAck(_) => Ok(false),
-        Command::CommandWithTerms(purchase) if purchase.terms.waives_fee => {
-            Ok(!matches!(purchase.command, Purchase::Create(_) | Purchase::Renew(_)))
-        }
+        // below level 3, a free create or renewal needs approval only above the approval threshold
+        Command::CommandWithTerms(purchase) if purchase.terms.waives_fee => Ok(feature_level::current(db)?
+            >= 3
+            || !matches!(purchase.command, Purchase::Create(_) | Purchase::Renew(_))),
         Command::CaseDecide(decide) => Ok(decide.domain_count(db)? > DOMAINS_PER_DAY),
         // domains with a registry lock move with the others; a bulk transfer that has begun may go on
         Command::RegistrarMoveAll(all) => all.is_first(db),
@@ -184,12 +188,13 @@ fn suspended_or_released(db: &impl Read, command: &Command) -> Result<u32, Stora
     match command {
         Command::DomainUpdate(update) => Ok(is_hold(update).into()),
         Command::CaseDecide(decide) => decide.domain_count(db),
+        Command::VerificationReview(review) => review.released_count(db),
         _ => Ok(0),
     }
 }
 
-/// Whether the command opens a verification case or adds to one. Unless the registrant responds, a case ends with the
-/// deletion of its domains, and nobody is asked again before that.
+/// Whether the command opens a verification case, adds to one, or sets its deletion date. Unless the registrant responds,
+/// a case ends with the deletion of its domains, and nobody is asked again before that.
 fn leads_to_deletion(command: &Command, events: &[Event]) -> bool {
     let adds_claims = match command {
         Command::CaseOpen(_) => true,
@@ -201,7 +206,9 @@ fn leads_to_deletion(command: &Command, events: &[Event]) -> bool {
         Event::Case(case) if case.step == CaseTransition::Opened => {
             !matches!(case.reason, CaseReason::Create | CaseReason::Renew)
         }
-        Event::Case(case) => adds_claims && case.step == CaseTransition::Changed,
+        Event::Case(case) => {
+            case.step == CaseTransition::Held || adds_claims && case.step == CaseTransition::Changed
+        }
         _ => false,
     })
 }

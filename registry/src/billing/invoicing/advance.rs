@@ -164,7 +164,7 @@ pub(super) fn deductible(
 /// Uses up advances, and returns their lines on the monthly invoice.
 ///
 /// # Errors
-/// [`RuleError::Superseded`]: an advance has changed since; a storage fault.
+/// [`RuleError::Superseded`]: an advance has changed since.
 pub(super) fn deduct(
     ctx: &mut RuleContext<'_>,
     registrar: RegistrarId,

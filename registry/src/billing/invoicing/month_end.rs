@@ -65,7 +65,7 @@ pub struct BlockedInvoice {
 /// The accounts to close for a month, in the order of the registrars. Left out are those that [`blocked_invoices`] names.
 ///
 /// # Errors
-/// The month is not over, or an earlier one is not closed yet; a storage fault.
+/// The month is not over, or an earlier one is not closed yet.
 pub fn prepare_month_end(
     view: &View,
     month: Month,
@@ -119,7 +119,7 @@ pub fn draft_invoices(
 /// Accounts whose invoice is blocked by missing data.
 ///
 /// # Errors
-/// The seller is not configured; a storage fault.
+/// The seller is not configured.
 pub fn blocked_invoices(
     view: &View,
     month: Month,

@@ -196,7 +196,7 @@ pub fn charge_of(db: &impl Read, charge: EventKey) -> Result<Option<PostedEntry>
 /// The entry at a position in the journal.
 ///
 /// # Errors
-/// A storage fault, also if there is no entry.
+/// A storage error, also if there is no entry.
 pub fn load_entry(db: &impl Read, key: EventKey) -> Result<PostedEntry, StorageError> {
     let corrupt = || StorageError::Corrupt {
         table: JOURNAL.meta().name,

@@ -96,7 +96,7 @@ struct PricedDomain<'a> {
 /// What commands would cost for a name.
 ///
 /// # Errors
-/// The requested phase is over or was never planned; a storage fault.
+/// The requested phase is over or was never planned.
 pub fn check_fees(
     view: &View,
     client: &FeeClient<'_>,
@@ -146,7 +146,7 @@ pub fn check_fees(
 /// and for the losing one the credit that completion would bring now. `None`: no money moves, or it is no party.
 ///
 /// # Errors
-/// The name is malformed; a storage fault.
+/// The name is malformed.
 pub fn pending_transfer(
     view: &View,
     registrar: RegistrarId,

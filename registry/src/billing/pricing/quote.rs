@@ -106,7 +106,7 @@ pub fn buyer(db: &impl Read, policy: &Policy, registrar: RegistrarId) -> Result<
 
 impl Order<'_> {
     /// # Errors
-    /// The registrar has no account, or there is no price; a storage fault.
+    /// The registrar has no account, or there is no price.
     pub fn quote(&self, db: &impl Read) -> Result<Quote, RuleError> {
         let policy = &self.tld.policy;
         let (currency, _) = account_in(db, policy, self.registrar)?.ok_or_else(|| no_account(policy))?;
@@ -114,7 +114,7 @@ impl Order<'_> {
     }
 
     /// # Errors
-    /// There is no price; a storage fault.
+    /// There is no price.
     pub fn quote_in(&self, db: &impl Read, currency: Currency) -> Result<Quote, RuleError> {
         let policy = &self.tld.policy;
         let buyer = buyer(db, policy, self.registrar)?;

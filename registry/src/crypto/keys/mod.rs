@@ -128,7 +128,7 @@ pub fn next(db: &impl Read) -> Result<u32, StorageError> {
 /// epoch.
 ///
 /// # Errors
-/// [`RuleError::Superseded`] if the epoch has ended: the accepting node seals again. A storage fault.
+/// [`RuleError::Superseded`] if the epoch has ended: the accepting node seals again.
 pub(crate) fn ensure_epoch_in_use(db: &impl Read, epoch: u32) -> Result<(), RuleError> {
     let now = Timestamp(db.header().state_time);
     match db.get(&KEY_EPOCH, &epoch)? {

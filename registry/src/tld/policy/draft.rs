@@ -51,7 +51,7 @@ pub struct DraftKey {
 }
 
 /// # Errors
-/// There is no such draft; a storage fault.
+/// There is no such draft.
 pub fn draft(db: &impl Read, number: u64) -> Result<PolicyDraft, RuleError> {
     let missing = || Refusal::NotFound { about: CommandField::Object, object: format!("draft {number}") };
     Ok(db.get(&DRAFT, &number)?.ok_or_else(missing)?)

@@ -170,7 +170,7 @@ impl<'p> PriceComparison<'p> {
     /// Everything that changes, by who pays.
     ///
     /// # Errors
-    /// Too much changes at once; a storage fault.
+    /// Too much changes at once.
     pub fn all(&mut self, db: &impl Read) -> Result<Vec<(BuyerSegment, Vec<PriceChange>)>, RuleError> {
         let (segments, level) = (self.segments(db)?.into_iter(), feature_level::current(db)?);
         Ok(segments
@@ -285,7 +285,7 @@ pub fn payers(db: &impl Read, policy: &Policy) -> Result<Vec<(RegistrarId, Curre
 /// The registrars that pay in a TLD, by what changes for them.
 ///
 /// # Errors
-/// Too much changes at once; a storage fault.
+/// Too much changes at once.
 pub fn price_notices(
     db: &impl Read,
     comparison: &mut PriceComparison<'_>,

@@ -31,7 +31,7 @@ impl Policy {
     /// missed automatic renewal would never happen, because later attempts also use the price at the expiry.
     ///
     /// # Errors
-    /// [`Refusal::TldInvalid`]: a price is missing now or later; a storage fault.
+    /// [`Refusal::TldInvalid`]: a price is missing now or later.
     pub(crate) fn ensure_price_coverage(
         &self,
         ctx: &RuleContext<'_>,
@@ -136,7 +136,7 @@ impl Policy {
 
     /// # Errors
     /// [`Refusal::TldInvalid`]: a registrar could pay under `old`, but has no account in any remaining currency; a
-    /// storage fault.
+    /// storage error.
     pub(super) fn ensure_registrars_can_pay(&self, db: &impl Read, old: &Policy) -> Result<(), RuleError> {
         if !self.is_priced() || old.currencies.iter().all(|currency| self.currencies.contains(currency)) {
             return Ok(());
@@ -159,7 +159,7 @@ impl Policy {
     /// same promotion can come back.
     ///
     /// # Errors
-    /// [`Refusal::TldInvalid`]: another promotion had the name of a new one; a storage fault.
+    /// [`Refusal::TldInvalid`]: another promotion had the name of a new one.
     pub(super) fn retire_promotions(
         &self,
         ctx: &mut RuleContext<'_>,

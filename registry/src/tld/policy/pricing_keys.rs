@@ -94,7 +94,7 @@ impl Policy {
 
 impl Policy {
     /// # Errors
-    /// [`Refusal::NotAdmitted`]; a storage fault.
+    /// [`Refusal::NotAdmitted`].
     pub(crate) fn ensure_admitted(&self, db: &impl Read, registrar: RegistrarId) -> Result<(), RuleError> {
         if self.registrars == AdmittedRegistrars::All {
             return Ok(());
