@@ -27,6 +27,6 @@ fn print_objects() -> Result<ExitCode, Box<dyn Error>> {
         Ok::<(), Box<dyn Error>>(())
     })?;
     audit.notices.iter().for_each(|notice| eprintln!("{notice}"));
-    audit.unbalanced().for_each(|tally| eprintln!("not accounted for: {tally}"));
+    audit.unbalanced().for_each(|count| eprintln!("not accounted for: {count}"));
     Ok(if has_errors || audit.unbalanced().next().is_some() { ExitCode::FAILURE } else { ExitCode::SUCCESS })
 }

@@ -164,7 +164,6 @@ pub struct RegistrarRecord {
 pub struct AddressRecord {
     /// At most three lines.
     pub street: Vec<String>,
-    /// The city.
     pub city: String,
     /// The state or province.
     pub state: Option<String>,

@@ -18,7 +18,7 @@ use std::{
 };
 use table::FileKind;
 
-/// A format.
+/// A file format for the objects of a registry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DataFormat {
     /// An escrow deposit in one XML file.

@@ -256,8 +256,9 @@ fn addresses(node: &NodeInfo, reported: Option<&RaftStatus>) -> BTreeMap<String,
 /// Whether the supposed leader answers, and a majority of the voters too.
 fn has_quorum(leader: u64, members: &[MemberStatus]) -> bool {
     let voters = members.iter().filter(|m| m.role == raft::RaftRole::Voter.to_string());
-    let (all, answer) = voters.fold((0, 0), |(all, answer), m| (all + 1, answer + usize::from(m.reachable)));
-    members.iter().any(|m| m.id == leader && m.reachable) && answer > all / 2
+    let (all, reachable) =
+        voters.fold((0, 0), |(all, reachable), m| (all + 1, reachable + usize::from(m.reachable)));
+    members.iter().any(|m| m.id == leader && m.reachable) && reachable > all / 2
 }
 
 fn member_digest(

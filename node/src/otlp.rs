@@ -49,7 +49,8 @@ pub struct Traces {
 /// Starts sending, if there is a collector.
 pub fn start(node: Option<u64>) -> Option<Traces> {
     env::var_os(ENDPOINT)?;
-    let sender = sender(node).inspect_err(|why| eprintln!("namingo-node: no traces are sent: {why}")).ok()?;
+    let sender =
+        sender(node).inspect_err(|reason| eprintln!("namingo-node: no traces are sent: {reason}")).ok()?;
     *SENDER.lock().unwrap_or_else(PoisonError::into_inner) = Some(sender.clone());
     let part: f64 = env::var(PART).ok().and_then(|text| text.parse().ok()).unwrap_or(1.0);
     let below = (part.clamp(0.0, 1.0) * u64::MAX as f64) as u64;
@@ -118,7 +119,7 @@ struct Open {
     begun: Option<SystemTime>,
     name: String,
     svtrid: String,
-    verb: Option<String>,
+    command: Option<String>,
     code: Option<i64>,
 }
 
@@ -132,7 +133,7 @@ impl Visit for Open {
     fn record_str(&mut self, field: &Field, value: &str) {
         match field.name() {
             "name" => value.clone_into(&mut self.name),
-            "verb" => self.verb = Some(value.to_owned()),
+            "verb" => self.command = Some(value.to_owned()),
             _ => {}
         }
     }
@@ -145,13 +146,13 @@ impl Visit for Open {
 /// The ids of a command's trace and of its root span.
 fn ids(svtrid: &str) -> (TraceId, SpanId) {
     let hash = digest(&SHA256, svtrid.as_bytes());
-    let octets = |from: usize| {
-        let mut octets = [0; 8];
-        octets.copy_from_slice(&hash.as_ref()[from..from + 8]);
-        octets
+    let bytes = |from: usize| {
+        let mut bytes = [0; 8];
+        bytes.copy_from_slice(&hash.as_ref()[from..from + 8]);
+        bytes
     };
-    let trace = u128::from(u64::from_be_bytes(octets(0))) << 64 | u128::from(u64::from_be_bytes(octets(8)));
-    (TraceId::from(trace), SpanId::from_bytes(octets(16)))
+    let trace = u128::from(u64::from_be_bytes(bytes(0))) << 64 | u128::from(u64::from_be_bytes(bytes(8)));
+    (TraceId::from(trace), SpanId::from_bytes(bytes(16)))
 }
 
 impl Traces {
@@ -167,7 +168,7 @@ impl Traces {
         let is_root = step.name == ROOT;
         let (own, parent) = if is_root { (whole, SpanId::INVALID) } else { (SpanId::from(own), whole) };
         let mut attributes = vec![KeyValue::new("svtrid", step.svtrid)];
-        attributes.extend(step.verb.map(|verb| KeyValue::new("verb", verb)));
+        attributes.extend(step.command.map(|command| KeyValue::new("verb", command)));
         attributes.extend(step.code.map(|code| KeyValue::new("code", code)));
         let now = SystemTime::now();
         self.sender.on_end(SpanData {

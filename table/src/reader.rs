@@ -41,7 +41,7 @@ pub struct TableReader<'a> {
     records: CsvRecords<'a>,
     layout: TableLayout,
     names: Arc<[&'static str]>,
-    shape: RowFormat,
+    format: RowFormat,
     is_sheet: bool,
     /// The line and the number of cells of the first row.
     first_row: Option<(u64, usize)>,
@@ -105,15 +105,15 @@ impl<'a> TableReader<'a> {
     /// Reads up to the header. An error means that the file is no table, or not one of this layout.
     pub fn new(source: TableSource<'a>, layout: &TableLayout) -> Result<TableReader<'a>, Error> {
         let (mut lines, mut notices) = source.lines(layout)?;
-        let shape = header::find(&mut lines, layout, &mut notices)?;
+        let format = header::find(&mut lines, layout, &mut notices)?;
         let is_sheet = lines.is_sheet;
-        let mut records = CsvRecords::lenient(lines, shape.separator);
+        let mut records = CsvRecords::lenient(lines, format.separator);
         // in another column, "#1042" can be a value
         records.skips_comments = layout.has_comments
-            && matches!(shape.slots.first(), Some(ColumnSlot::Column(0) | ColumnSlot::Unnamed));
+            && matches!(format.slots.first(), Some(ColumnSlot::Column(0) | ColumnSlot::Unnamed));
         let names = layout.columns.iter().map(|column| column.name).collect();
         let (layout, repeated) = (layout.clone(), BTreeMap::new());
-        Ok(TableReader { records, layout, names, shape, is_sheet, first_row: None, notices, repeated })
+        Ok(TableReader { records, layout, names, format, is_sheet, first_row: None, notices, repeated })
     }
 
     /// The columns of the layout that the file has, in the file's order.
@@ -121,7 +121,7 @@ impl<'a> TableReader<'a> {
         let name = |slot: &ColumnSlot| {
             if let ColumnSlot::Column(index) = slot { Some(self.names[*index]) } else { None }
         };
-        self.shape.slots.iter().filter_map(name).collect()
+        self.format.slots.iter().filter_map(name).collect()
     }
 
     pub fn has(&self, column: &str) -> bool {
@@ -130,12 +130,12 @@ impl<'a> TableReader<'a> {
 
     /// The header as it is written. It is empty if the file has none.
     pub fn header(&self) -> &[String] {
-        self.shape.header.as_deref().unwrap_or_default()
+        self.format.header.as_deref().unwrap_or_default()
     }
 
     /// The line of the header, or 0 if the file has none.
     pub fn header_line(&self) -> u64 {
-        self.shape.line
+        self.format.line
     }
 
     /// How many rows were skipped so far because they repeat the header.
@@ -155,8 +155,8 @@ impl<'a> TableReader<'a> {
 
     /// `None` for a record that holds no data.
     fn row(&mut self, mut record: CsvRecord) -> Result<Option<TableRow>, Error> {
-        let (line, width) = (record.line, self.shape.slots.len());
-        let escaped = self.shape.slots.iter().position(|slot| *slot == ColumnSlot::Escaped);
+        let (line, width) = (record.line, self.format.slots.len());
+        let escaped = self.format.slots.iter().position(|slot| *slot == ColumnSlot::Escaped);
         let escaped = escaped.and_then(|at| record.cells.get(at)).cloned().unwrap_or_default();
         if self.is_skipped(&record, &escaped) {
             return Ok(None);
@@ -174,13 +174,13 @@ impl<'a> TableReader<'a> {
             |(at, cell): (usize, &String)| cell.contains(['\n', '\r']) && !is_literal(at, self.header());
         if !self.is_sheet && record.cells.iter().enumerate().any(has_break) {
             let min = if self.allows_short_rows() { self.layout.required() } else { width };
-            record.check_quotes(self.shape.separator, min)?;
+            record.check_quotes(self.format.separator, min)?;
             self.note(line, Recurring::MultilineValue);
         }
         self.check_width(&mut record)?;
         let (mut values, mut ignored) = (vec![Value::default(); self.names.len()], Vec::new());
         for (at, (cell, is_quoted)) in record.cells.into_iter().zip(record.quoted).enumerate().take(width) {
-            match self.shape.slots[at] {
+            match self.format.slots[at] {
                 ColumnSlot::Column(index) if is_literal(at, self.header()) => {
                     let text = cell.strip_prefix('\'').unwrap_or(&cell).to_owned();
                     values[index] = Value { text, is_literal: true, is_null: false };
@@ -188,7 +188,7 @@ impl<'a> TableReader<'a> {
                 ColumnSlot::Column(index) => values[index] = self.value(line, index, cell, is_quoted)?,
                 ColumnSlot::Unnamed | ColumnSlot::Ignored if trim(&cell).is_empty() => {}
                 ColumnSlot::Ignored => ignored.push((at, cell)),
-                ColumnSlot::Unnamed if self.layout.ignores_unknown && self.shape.header.is_some() => {
+                ColumnSlot::Unnamed if self.layout.ignores_unknown && self.format.header.is_some() => {
                     self.note(line, Recurring::UnnamedValue);
                     ignored.push((at, cell));
                 }
@@ -209,8 +209,8 @@ impl<'a> TableReader<'a> {
         let mut filled = record.cells.iter().enumerate().filter(|(_, cell)| !trim(cell).is_empty());
         let Some((at, first)) = filled.next() else { return true };
         let is_alone = filled.next().is_none();
-        let is_key = self.shape.slots.get(at) == Some(&ColumnSlot::Column(0))
-            && self.shape.slots[..at].iter().all(|slot| *slot == ColumnSlot::Unnamed);
+        let is_key = self.format.slots.get(at) == Some(&ColumnSlot::Column(0))
+            && self.format.slots[..at].iter().all(|slot| *slot == ColumnSlot::Unnamed);
         let is_one_line = self.is_sheet || !record.cells.iter().any(|cell| cell.contains(['\n', '\r']));
         if self.layout.has_comments
             && is_comment(first)
@@ -228,16 +228,16 @@ impl<'a> TableReader<'a> {
     }
 
     fn allows_short_rows(&self) -> bool {
-        self.layout.has_short_rows || self.is_sheet || self.shape.header.is_none()
+        self.layout.has_short_rows || self.is_sheet || self.format.header.is_none()
     }
 
     /// Checks the number of cells. A separator without quotes around it moves all later values to the wrong columns.
     fn check_width(&mut self, record: &mut CsvRecord) -> Result<(), Error> {
-        let (line, count, width) = (record.line, record.cells.len(), self.shape.slots.len());
+        let (line, count, width) = (record.line, record.cells.len(), self.format.slots.len());
         let used = record.cells.iter().rposition(|cell| !trim(cell).is_empty()).map_or(0, |last| last + 1);
         let last =
-            if let Some(ColumnSlot::Column(index)) = self.shape.slots.last() { Some(*index) } else { None };
-        let (separator, named) = (self.shape.separator, self.header().len());
+            if let Some(ColumnSlot::Column(index)) = self.format.slots.last() { Some(*index) } else { None };
+        let (separator, named) = (self.format.separator, self.header().len());
         let takes_rest = self.layout.last_takes_rest && last.is_some_and(|last| last + 1 == self.names.len());
         let mismatch = |expected: String, has_more: bool| {
             let remedy = match has_more {

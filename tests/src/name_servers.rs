@@ -240,14 +240,14 @@ impl NameServer {
     ///
     /// # Panics
     /// It does not in time.
-    pub fn wait_for(&self, question: &[&str], text: &str) {
+    pub fn wait_for(&self, query: &[&str], text: &str) {
         let until = Instant::now() + TIMEOUT;
         loop {
-            let output = self.dig(question);
+            let output = self.dig(query);
             if output.contains(text) {
                 return;
             }
-            assert!(Instant::now() < until, "{question:?} has no {text:?}: {output}\n{}", self.log());
+            assert!(Instant::now() < until, "{query:?} has no {text:?}: {output}\n{}", self.log());
             sleep(Duration::from_millis(100));
         }
     }

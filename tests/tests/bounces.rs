@@ -173,11 +173,11 @@ fn the_bounces_and_refusals_of_a_real_exim_mark_the_address() {
         assert_eq!(String::from_utf8_lossy(&output.stdout), expected, "{output:?} {bounce}");
     }
     let mail = mails.iter().find(|mail| mail.contains("Envelope-to: by-hand@")).unwrap();
-    let said = admin(
+    let printed = admin(
         &registry,
         &["mail", "returned", "--message-id", header(mail, "Message-ID"), "--status", "5.4.4"],
     );
-    assert!(said.contains("h-by-hand no longer counts"), "{said}");
+    assert!(printed.contains("h-by-hand no longer counts"), "{printed}");
 
     let is_false =
         |name: &str| admin(&registry, &["verification", "show", name, "--json"]).contains("\"false\"");

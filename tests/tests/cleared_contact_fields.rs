@@ -8,12 +8,13 @@ use tests::{
 const DISCLOSE: &str =
     "<disclose flag='1'><name type='int'/><org type='int'/><addr type='int'/><voice/><fax/></disclose>";
 
-fn send(session: &mut Session, verb: &str, object: &str, inside: &str) -> String {
-    let command =
-        format!("<{verb}><{verb} xmlns='urn:ietf:params:xml:ns:{object}-1.0'>{inside}</{verb}></{verb}>");
-    let answer = session.command(&command).unwrap();
-    assert_eq!(answer.code, 1000, "{}", answer.xml);
-    answer.xml
+fn send(session: &mut Session, command_name: &str, object: &str, inside: &str) -> String {
+    let command = format!(
+        "<{command_name}><{command_name} xmlns='urn:ietf:params:xml:ns:{object}-1.0'>{inside}</{command_name}></{command_name}>"
+    );
+    let response = session.command(&command).unwrap();
+    assert_eq!(response.code, 1000, "{}", response.xml);
+    response.xml
 }
 
 /// The registrant of a name in EPP, WHOIS and RDAP, without its identifiers and dates.

@@ -36,12 +36,12 @@ fn node_a_year_ahead_is_not_ready_and_does_not_lead() {
     registry.spawn_with(wrong, &ahead.each_ref().map(|(name, value)| (*name, value.as_str())));
     wait_for("that it says that its clock is wrong", &registry, || {
         let ready = http(registry.at(wrong, 7090), "GET", "/readyz");
-        ready.is_ok_and(|(code, said)| {
-            code == 503 && said.contains("the clock: more than 2 s from a majority")
+        ready.is_ok_and(|(code, output)| {
+            code == 503 && output.contains("the clock: more than 2 s from a majority")
         })
     });
-    let (handed, said) = registry.admin(right, &["cluster", "transfer-leader", &wrong.to_string()]);
-    assert!(!handed && said.contains("can't lead"), "{said}");
+    let (handed, output) = registry.admin(right, &["cluster", "transfer-leader", &wrong.to_string()]);
+    assert!(!handed && output.contains("can't lead"), "{output}");
     // Only the node with the wrong clock remains as a follower. It votes, but does not lead.
     registry.kill(leader);
     wait_for("another leader", &registry, || registry.metric(right, "namingo_raft_is_leader") > 0.0);
@@ -57,13 +57,13 @@ fn node_a_year_ahead_is_not_ready_and_does_not_lead() {
     );
     // Writes that this node accepts don't get its date either.
     let mut session = registry.session(wrong, "alpha");
-    let answer = session.create("misdated.example").unwrap();
-    assert_eq!(answer.code, 2400, "{}", answer.xml);
+    let response = session.create("misdated.example").unwrap();
+    assert_eq!(response.code, 2400, "{}", response.xml);
     registry.start_node(leader);
     assert_ne!(registry.leader(), wrong);
     // With the right time it is a normal member again.
     registry.kill(wrong);
     registry.start_node(wrong);
-    let (equal, said) = registry.equal_members(right);
-    assert_eq!(equal, 3, "{said}");
+    let (equal, output) = registry.equal_members(right);
+    assert_eq!(equal, 3, "{output}");
 }

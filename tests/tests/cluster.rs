@@ -69,10 +69,10 @@ fn restart_keeps_data_and_refuses_other_topology() {
         .arg(&registry.data_dir)
         .output()
         .unwrap();
-    let said = String::from_utf8_lossy(&refused.stderr).into_owned();
+    let output = String::from_utf8_lossy(&refused.stderr).into_owned();
     assert!(!refused.status.success());
-    assert_eq!(said.lines().count(), 1, "one line: {said}");
-    assert!(said.contains("1 voters") && said.contains("--data-dir"), "{said}");
+    assert_eq!(output.lines().count(), 1, "one line: {output}");
+    assert!(output.contains("1 voters") && output.contains("--data-dir"), "{output}");
 }
 
 #[test]
@@ -100,9 +100,9 @@ fn leadership_moves_on_request_and_writes_go_on() {
     let mut session = registry.session(1, "alpha");
     for round in 0..3 {
         let old = registry.leader();
-        let (done, said) = registry.admin(1, &["cluster", "transfer-leader"]);
-        assert!(done, "{said}");
-        assert_ne!(registry.leader(), old, "{said}");
+        let (done, output) = registry.admin(1, &["cluster", "transfer-leader"]);
+        assert!(done, "{output}");
+        assert_ne!(registry.leader(), old, "{output}");
         assert_eq!(session.create(&format!("moved-{round}.example")).unwrap().code, 1000);
     }
 }

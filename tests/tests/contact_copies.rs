@@ -7,8 +7,8 @@ use tests::{epp::Session, test_cluster::TestCluster};
 const AUTHINFO: &str = "<authInfo><pw>h7Kq2mZp9R</pw></authInfo>";
 
 fn send(session: &mut Session, command: &str, code: u16) {
-    let answer = session.command(command).unwrap();
-    assert_eq!(answer.code, code, "{command}: {}", answer.xml);
+    let response = session.command(command).unwrap();
+    assert_eq!(response.code, code, "{command}: {}", response.xml);
 }
 
 fn transfer(op: &str, name: &str) -> String {
@@ -54,8 +54,8 @@ fn the_registrant_can_be_edited_however_the_transfer_completes() {
     edit_registrant(&mut beta, "immediate.test");
 
     // The leader dies while it approves and copies, or just after.
-    let (done, said) = registry.admin(leader, &["clock", "advance", "5d"]);
-    assert!(done, "{said}");
+    let (done, output) = registry.admin(leader, &["clock", "advance", "5d"]);
+    assert!(done, "{output}");
     registry.kill(leader);
     assert_ne!(registry.leader(), leader);
     let mut beta = registry.session(followers[1], "beta");

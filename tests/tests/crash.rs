@@ -61,9 +61,9 @@ fn a_node_killed_again_and_again_never_repeats_an_identifier() {
     for boot in 0..cycles().max(4) {
         let mut session = registry.session(1, "alpha");
         for n in 0..5 {
-            let answer = session.create(&format!("boot{boot}n{n}.example")).unwrap();
-            assert_eq!(answer.code, 1000, "{}", answer.xml);
-            let svtrid = answer.text("svTRID").unwrap().to_owned();
+            let response = session.create(&format!("boot{boot}n{n}.example")).unwrap();
+            assert_eq!(response.code, 1000, "{}", response.xml);
+            let svtrid = response.text("svTRID").unwrap().to_owned();
             assert!(seen.insert(svtrid.clone()), "{svtrid} came twice");
         }
         if boot == 0 {
@@ -188,10 +188,10 @@ fn unknown_outcome_is_resolved_after_a_minute() {
     let (name, svtrid, asked) = uncertain.expect("no outcome was uncertain: nothing is proved");
     thread::sleep(Duration::from_secs(61).saturating_sub(asked.elapsed()));
     let leader = registry.leader();
-    let (found, said) = registry.admin(leader % 3 + 1, &["outcome", &svtrid]);
+    let (found, output) = registry.admin(leader % 3 + 1, &["outcome", &svtrid]);
     let exists = registry.session(leader, "alpha").info(&name).unwrap().code == 1000;
-    assert_eq!(found, exists, "what `outcome` says is what is: {said}");
-    assert!(said.contains(&svtrid), "{said}");
+    assert_eq!(found, exists, "what `outcome` says is what is: {output}");
+    assert!(output.contains(&svtrid), "{output}");
 }
 
 /// Creates a name at a leader whose followers hang. If the outcome is unknown, returns the name, the identifier and the
@@ -204,15 +204,15 @@ fn create_without_quorum(registry: &TestCluster, name: &str) -> Option<(String, 
         registry.pause(*node);
     }
     let asked = Instant::now();
-    let answer = session.create(name).unwrap();
+    let response = session.create(name).unwrap();
     for node in &others {
         registry.resume(*node);
     }
-    assert!(matches!(answer.code, 2400 | 2500), "{}", answer.xml);
-    if answer.code == 2400 {
+    assert!(matches!(response.code, 2400 | 2500), "{}", response.xml);
+    if response.code == 2400 {
         return None;
     }
-    let svtrid = answer.text("svTRID").unwrap().to_owned();
-    assert!(answer.xml.contains(&format!("outcome of {svtrid}")), "the message names it: {}", answer.xml);
+    let svtrid = response.text("svTRID").unwrap().to_owned();
+    assert!(response.xml.contains(&format!("outcome of {svtrid}")), "the message names it: {}", response.xml);
     Some((name.to_owned(), svtrid, asked))
 }

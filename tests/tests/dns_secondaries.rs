@@ -16,13 +16,13 @@ const DNS: &str = "{ servers = [\"ns1.nic.example 127.0.0.1\", \"ns.elsewhere.in
 
 /// Registers a name that uses a server of the demonstration.
 fn create(session: &mut Session, name: &str) {
-    let answer = session.command(&format!(
+    let response = session.command(&format!(
         "<create><domain:create xmlns:domain=\"urn:ietf:params:xml:ns:domain-1.0\"><domain:name>{name}</domain:name>\
          <domain:ns><domain:hostObj>ns1.demo-dns.example</domain:hostObj></domain:ns>\
          <domain:authInfo><domain:pw/></domain:authInfo></domain:create></create>"
     ));
-    let answer = answer.unwrap();
-    assert_eq!(answer.code, 1000, "{}", answer.xml);
+    let response = response.unwrap();
+    assert_eq!(response.code, 1000, "{}", response.xml);
 }
 
 /// Waits until a server refers to the name's servers, and knows their addresses.
@@ -39,11 +39,12 @@ fn resolves_at_knot_nsd_and_bind_across_leader_crash() {
     }
     let mut registry = TestCluster::start(3, 0);
     let ports = NameServerPorts::default();
-    let [nsd, bind, knot] = ["192.0.2.21", "192.0.2.22", "192.0.2.23"].map(|place| ports.address(place));
+    let [nsd, bind, knot] =
+        ["192.0.2.21", "192.0.2.22", "192.0.2.23"].map(|location| ports.address(location));
     // two providers at once, each with its own key
     let quay = registry.provider("quay", &[nsd, bind], &[]);
     let mole = registry.provider("mole", &[knot], &[]);
-    let start = |file, place, key| NameServer::start(&registry, (file, place), &ports, key);
+    let start = |file, location, key| NameServer::start(&registry, (file, location), &ports, key);
     let servers = [
         start("nsd-secondary.conf", "192.0.2.21", ("quay", quay.as_str())),
         start("bind-secondary.conf", "192.0.2.22", ("quay", quay.as_str())),
@@ -69,11 +70,11 @@ fn resolves_at_knot_nsd_and_bind_across_leader_crash() {
     // once all have it, the new leader says so
     let until = Instant::now() + Duration::from_secs(60);
     loop {
-        let (_, said) = registry.admin(registry.leader(), &["zone", "status"]);
-        if said.matches("current").count() == 3 {
+        let (_, output) = registry.admin(registry.leader(), &["zone", "status"]);
+        if output.matches("current").count() == 3 {
             break;
         }
-        assert!(Instant::now() < until, "{said}");
+        assert!(Instant::now() < until, "{output}");
         sleep(Duration::from_millis(200));
     }
 }
@@ -86,15 +87,16 @@ fn catalog_zone_provisions_new_zones() {
     let registry = TestCluster::start(1, 0);
     let ports = NameServerPorts::default();
     let places = ["192.0.2.22", "192.0.2.23"];
-    let secret = registry.provider("quay", &places.map(|place| ports.address(place)), &[]);
-    let start = |file, place| NameServer::start(&registry, (file, place), &ports, ("quay", secret.as_str()));
+    let secret = registry.provider("quay", &places.map(|location| ports.address(location)), &[]);
+    let start =
+        |file, location| NameServer::start(&registry, (file, location), &ports, ("quay", secret.as_str()));
     let servers = [start("bind-catalog.conf", places[0]), start("knot-catalog.conf", places[1])];
     registry.set_policy("example", &[("dns", DNS)]);
     create(&mut registry.session(1, "alpha"), "first.example");
     servers.iter().for_each(|server| wait_resolves(server, "first.example"));
 
-    let (made, said) = registry.admin(1, &["tld", "create", "later", "--minimum-data"]);
-    assert!(made, "{said}");
+    let (made, output) = registry.admin(1, &["tld", "create", "later", "--minimum-data"]);
+    assert!(made, "{output}");
     registry.set_policy("later", &[("dns", "{ servers = [\"ns.elsewhere.invalid\"] }")]);
     for server in &servers {
         server.wait_for(&["later", "NS"], "ns.elsewhere.invalid.");
@@ -107,7 +109,7 @@ fn interrupted_zone_transfer_keeps_old_zone() {
     if !are_installed(&["named", "knotd", "kdig"]) {
         return;
     }
-    for (file, place) in [("knot-secondary.conf", "192.0.2.23"), ("bind-secondary.conf", "192.0.2.22")] {
+    for (file, location) in [("knot-secondary.conf", "192.0.2.23"), ("bind-secondary.conf", "192.0.2.22")] {
         let mut registry = TestCluster::start(3, 0);
         let leader = registry.leader();
         // The leader comes first in the server's list. BIND would wait for minutes at a holding proxy before it.
@@ -116,9 +118,9 @@ fn interrupted_zone_transfer_keeps_old_zone() {
         let [only, others @ ..] = &proxies;
         others.iter().for_each(|proxy| proxy.set(ProxyMode::Hold));
         let ports = NameServerPorts::default();
-        let secret = registry.provider("quay", &[ports.address(place)], &[]);
+        let secret = registry.provider("quay", &[ports.address(location)], &[]);
         let nodes = proxies.each_ref().map(|proxy| proxy.at);
-        let server = NameServer::start_behind(nodes, (file, place), &ports, ("quay", &secret));
+        let server = NameServer::start_behind(nodes, (file, location), &ports, ("quay", &secret));
         registry.set_policy("example", &[("dns", DNS)]);
         let mut session = registry.session(leader % 3 + 1, "alpha");
         create(&mut session, "old.example");
@@ -160,10 +162,11 @@ fn badly_signed_zone_is_not_distributed() {
     for (provider, signer) in [("bind", "bind-signer.conf"), ("knot", "knot-signer.conf")] {
         let ports = NameServerPorts::default();
         let [public, signing, checking] =
-            ["192.0.2.21", "192.0.2.31", "192.0.2.41"].map(|place| ports.address(place));
+            ["192.0.2.21", "192.0.2.31", "192.0.2.41"].map(|location| ports.address(location));
         let secret = registry.provider(provider, &[signing], &[checking, public]);
-        let start =
-            |file, place| NameServer::start(&registry, (file, place), &ports, (provider, secret.as_str()));
+        let start = |file, location| {
+            NameServer::start(&registry, (file, location), &ports, (provider, secret.as_str()))
+        };
         let public = start("nsd-public.conf", "192.0.2.21");
         let validator = start("knot-validator.conf", "192.0.2.41");
         let signer = start(signer, "192.0.2.31");
@@ -195,12 +198,12 @@ fn badly_signed_zone_is_not_distributed() {
 fn wait_status(registry: &TestCluster, is_wanted: impl Fn(&serde_json::Value) -> bool) {
     let until = Instant::now() + Duration::from_secs(60);
     loop {
-        let (_, said) = registry.admin(1, &["zone", "status", "--json"]);
-        let zones: Vec<serde_json::Value> = serde_json::from_str(&said).unwrap();
+        let (_, output) = registry.admin(1, &["zone", "status", "--json"]);
+        let zones: Vec<serde_json::Value> = serde_json::from_str(&output).unwrap();
         if is_wanted(&zones.iter().find(|zone| zone["zone"] == "example").unwrap()["secondaries"][0]) {
             return;
         }
-        assert!(Instant::now() < until, "{said}");
+        assert!(Instant::now() < until, "{output}");
         sleep(Duration::from_millis(100));
     }
 }
@@ -221,8 +224,8 @@ fn a_signer_gets_every_change_although_its_serial_is_ahead_or_it_was_away() {
     let (to_signer, to_registry) =
         (FaultProxy::start(ports.address("192.0.2.31")), FaultProxy::start(registry.at(1, 7053)));
     let secret = registry.provider("quay", &[to_signer.at], &[]);
-    let place = ("knot-signer.conf", "192.0.2.31");
-    let mut signer = NameServer::start_behind([to_registry.at; 3], place, &ports, ("quay", &secret));
+    let location = ("knot-signer.conf", "192.0.2.31");
+    let mut signer = NameServer::start_behind([to_registry.at; 3], location, &ports, ("quay", &secret));
     let mut session = registry.session(1, "alpha");
     let arrives = |signer: &NameServer, name: &str| {
         let begun = Instant::now();
@@ -234,7 +237,7 @@ fn a_signer_gets_every_change_although_its_serial_is_ahead_or_it_was_away() {
     arrives(&signer, "first.example");
 
     // Knot takes a serial for each difference that it catches up on
-    signer.restart_knot(place.0, || {
+    signer.restart_knot(location.0, || {
         for n in 0..10 {
             create(&mut session, &format!("missed-{n}.example"));
             sleep(Duration::from_millis(150));
@@ -247,8 +250,8 @@ fn a_signer_gets_every_change_although_its_serial_is_ahead_or_it_was_away() {
         create(&mut session, &format!("steady-{n}.example"));
     }
     arrives(&signer, "steady-2.example");
-    let (_, said) = registry.admin(1, &["zone", "status"]);
-    assert!(said.contains("current") && !said.contains("raise-serial"), "{said}");
+    let (_, output) = registry.admin(1, &["zone", "status"]);
+    assert!(output.contains("current") && !output.contains("raise-serial"), "{output}");
 
     let prometheus = Prometheus::watch(&registry);
     for (name, proxy, mode, alert) in [
@@ -274,10 +277,10 @@ fn a_server_with_the_serial_of_the_former_registry_gets_a_hint_that_works() {
     }
     let (former, registry, ports) =
         (TestCluster::start(1, 0), TestCluster::start(1, 0), NameServerPorts::default());
-    let place = ("knot-secondary.conf", "192.0.2.23");
+    let location = ("knot-secondary.conf", "192.0.2.23");
     former.set_policy("example", &[("dns", DNS)]);
-    let secret = former.provider("quay", &[ports.address(place.1)], &[]);
-    let knot = NameServer::start(&former, place, &ports, ("quay", &secret));
+    let secret = former.provider("quay", &[ports.address(location.1)], &[]);
+    let knot = NameServer::start(&former, location, &ports, ("quay", &secret));
     knot.wait_for(&["example", "SOA"], "SOA");
     let high = knot.serial().unwrap() + 1_000_000;
     assert!(former.admin(1, &["zone", "raise-serial", "example", "--above", &high.to_string()]).0);
@@ -287,9 +290,9 @@ fn a_server_with_the_serial_of_the_former_registry_gets_a_hint_that_works() {
     registry.provider("quay", &[knot.at], &[]);
     create(&mut registry.session(1, "alpha"), "new.example");
     wait_status(&registry, |server| server["serial"] == high + 1 && server["behind_s"].as_u64() > Some(0));
-    let (_, said) = registry.admin(1, &["zone", "status"]);
+    let (_, output) = registry.admin(1, &["zone", "status"]);
     let above = (high + 1).to_string();
-    assert!(said.contains(&format!("zone raise-serial example --above {above}")), "{said}");
+    assert!(output.contains(&format!("zone raise-serial example --above {above}")), "{output}");
     assert!(registry.admin(1, &["zone", "raise-serial", "example", "--above", &above]).0);
     assert!(!registry.admin(1, &["zone", "status"]).1.contains("ahead of the registry"));
 }

@@ -91,10 +91,10 @@ fn the_epp_client_refuses_huge_files() {
     for (arguments, mib) in
         [(&["send", big][..], 64), (&["--certificate", big, "--key", big, "check", "a.test"], 1)]
     {
-        let (done, said) = registry.admin(1, &[&["epp", "--as", "alpha"], arguments].concat());
+        let (done, output) = registry.admin(1, &[&["epp", "--as", "alpha"], arguments].concat());
         assert!(
-            !done && said.contains(&format!("big: the file is larger than the limit of {mib} MiB")),
-            "{said}"
+            !done && output.contains(&format!("big: the file is larger than the limit of {mib} MiB")),
+            "{output}"
         );
     }
 }

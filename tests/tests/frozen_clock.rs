@@ -11,23 +11,23 @@ const START: &str = "2027-03-01T12:00:00Z";
 
 /// Asks a node for the registry's time.
 fn time(registry: &TestCluster, node: u64) -> String {
-    let (done, said) = registry.admin(node, &["clock", "show", "--json"]);
-    assert!(done, "{said}");
-    let shown: serde_json::Value = serde_json::from_str(&said).unwrap();
-    assert_eq!(shown["stands_still"], true, "{said}");
+    let (done, output) = registry.admin(node, &["clock", "show", "--json"]);
+    assert!(done, "{output}");
+    let shown: serde_json::Value = serde_json::from_str(&output).unwrap();
+    assert_eq!(shown["stands_still"], true, "{output}");
     shown["now"].as_str().unwrap().to_owned()
 }
 
 fn advance(registry: &TestCluster, node: u64, by: &str) {
-    let (done, said) = registry.admin(node, &["clock", "advance", by]);
-    assert!(done && said.contains("stands still"), "{said}");
+    let (done, output) = registry.admin(node, &["clock", "advance", by]);
+    assert!(done && output.contains("stands still"), "{output}");
 }
 
 /// Registers a name and returns its creation date.
 fn created(session: &mut Session, name: &str) -> String {
-    let answer = session.create(name).unwrap();
-    assert_eq!(answer.code, 1000, "{}", answer.xml);
-    answer.text("crDate").unwrap().to_owned()
+    let response = session.create(name).unwrap();
+    assert_eq!(response.code, 1000, "{}", response.xml);
+    response.text("crDate").unwrap().to_owned()
 }
 
 #[test]
@@ -38,8 +38,8 @@ fn domain_expires_on_clock_advance_and_restart_keeps_time() {
     advance(&registry, 1, "1y");
     let renewed = session.info("shop.example").unwrap();
     assert_eq!(renewed.text("exDate"), Some("2029-03-01T12:00:00.000Z"), "{}", renewed.xml);
-    let (done, said) = registry.admin(1, &["clock", "advance", "yesterday"]);
-    assert!(!done && said.contains("write it as 45d, 1h30m or 1y"), "{said}");
+    let (done, output) = registry.admin(1, &["clock", "advance", "yesterday"]);
+    assert!(!done && output.contains("write it as 45d, 1h30m or 1y"), "{output}");
 
     assert!(registry.stop());
     let again = Command::new(program("namingo-node"))
@@ -48,8 +48,8 @@ fn domain_expires_on_clock_advance_and_restart_keeps_time() {
         .arg(&registry.data_dir)
         .output()
         .unwrap();
-    let said = String::from_utf8_lossy(&again.stderr);
-    assert!(!again.status.success() && said.contains("keeps its own time"), "{said}");
+    let output = String::from_utf8_lossy(&again.stderr);
+    assert!(!again.status.success() && output.contains("keeps its own time"), "{output}");
     registry.restart(1, 0);
     assert_eq!(time(&registry, 1), "2028-03-01T12:00:00.000Z");
     let mut session = registry.session(1, "alpha");
@@ -78,18 +78,18 @@ fn clock_advances_on_all_nodes_under_any_leader() {
     assert_eq!(created(&mut registry.session(second, "beta"), "last.example"), "2028-03-01T13:30:00.000Z");
     registry.start_node(leader);
     assert_eq!(time(&registry, leader), "2028-03-01T13:30:00.000Z");
-    let (equal, said) = registry.equal_members(second);
-    assert_eq!(equal, 3, "{said}");
+    let (equal, output) = registry.equal_members(second);
+    assert_eq!(equal, 3, "{output}");
 }
 
 #[test]
 fn real_clock_cannot_be_advanced() {
     let mut registry = TestCluster::start(1, 0);
     let refused = |registry: &TestCluster| {
-        let (done, said) = registry.admin(1, &["clock", "advance", "45d"]);
-        assert!(!done && said.contains("runs by itself"), "{said}");
-        let (done, said) = registry.admin(1, &["clock", "show"]);
-        assert!(done && said.contains("the clock runs"), "{said}");
+        let (done, output) = registry.admin(1, &["clock", "advance", "45d"]);
+        assert!(!done && output.contains("runs by itself"), "{output}");
+        let (done, output) = registry.admin(1, &["clock", "show"]);
+        assert!(done && output.contains("the clock runs"), "{output}");
     };
     refused(&registry);
     // The environment variable of `dev` can't stop the clock later either.

@@ -29,9 +29,9 @@ fn until_refused(session: &mut Session, prefix: &str) -> Vec<String> {
     for n in 0..100_000 {
         let name = format!("{prefix}{n}.example");
         match session.create(&name) {
-            Ok(answer) if answer.code == 1000 => created.push(name),
-            Ok(answer) => {
-                assert!(matches!(answer.code, 2400 | 2500), "{}", answer.xml);
+            Ok(response) if response.code == 1000 => created.push(name),
+            Ok(response) => {
+                assert!(matches!(response.code, 2400 | 2500), "{}", response.xml);
                 return created;
             }
             Err(_) => return created,
@@ -89,10 +89,10 @@ fn a_leader_with_a_full_disk_hands_over_and_catches_up_later() {
     // The leader with the full disk can commit with the disks of the others until it notices.
     let mut created = until_another_leads(&registry, full);
     wait_until("a full disk", &registry, || readiness(&registry, full).contains("the disk is full"));
-    let (_, said) = registry.admin(1, &["cluster", "status"]);
-    assert!(said.contains("node 2: its disk is full"), "{said}");
-    let (done, said) = registry.admin(1, &["cluster", "transfer-leader", "--to", "2"]);
-    assert!(!done && said.contains("there is a problem with its clock or disk"), "{said}");
+    let (_, output) = registry.admin(1, &["cluster", "status"]);
+    assert!(output.contains("node 2: its disk is full"), "{output}");
+    let (done, output) = registry.admin(1, &["cluster", "transfer-leader", "--to", "2"]);
+    assert!(!done && output.contains("there is a problem with its clock or disk"), "{output}");
     // Writes continue without this node, and it answers the public from its old data.
     let mut session = registry.session(1, "beta");
     for n in 0..50 {
@@ -103,8 +103,8 @@ fn a_leader_with_a_full_disk_hands_over_and_catches_up_later() {
     assert_eq!(das(registry.at(full, 7044), &["example.test".into()]).unwrap(), ["registered"]);
     disk.free_space();
     wait_until("readiness", &registry, || readiness(&registry, full) == "ready\n");
-    let (equal, said) = registry.equal_members(1);
-    assert_eq!(equal, 3, "{said}");
+    let (equal, output) = registry.equal_members(1);
+    assert_eq!(equal, 3, "{output}");
     let lost = das(registry.at(full, 7044), &created).unwrap().iter().filter(|s| *s != "registered").count();
     assert_eq!(lost, 0);
 }
@@ -118,8 +118,8 @@ fn until_another_leads(registry: &TestCluster, full: u64) -> Vec<String> {
             let name = format!("moving{n}.example");
             n += 1;
             match session.create(&name) {
-                Ok(answer) if answer.code == 1000 => created.push(name),
-                Ok(answer) if answer.code == 2400 => {}
+                Ok(response) if response.code == 1000 => created.push(name),
+                Ok(response) if response.code == 2400 => {}
                 _ => session = registry.session(1, "alpha"),
             }
         }

@@ -37,8 +37,8 @@ fn registrar(
     let own = CertificateDer::from_pem_file(certificate).unwrap();
     let fingerprint: String =
         digest(&SHA256, &own).as_ref().iter().map(|byte| format!("{byte:02x}")).collect();
-    let (done, said) = registry.admin(1, &["registrar", "update", clid, "--add-certificate", &fingerprint]);
-    assert!(done, "{said}");
+    let (done, output) = registry.admin(1, &["registrar", "update", clid, "--add-certificate", &fingerprint]);
+    assert!(done, "{output}");
     let identity = Identity { certificate: certificate.to_owned(), key: certificate.with_extension("key") };
     let trust = Trust::File(registry.data_dir.join("node-1/ca.crt"));
     RstRegistrar {
@@ -89,8 +89,8 @@ fn assert_passed(findings: &[Finding]) {
     let mut documents = Vec::new();
     for exchange in findings.iter().flat_map(|finding| &finding.exchanges) {
         let is_accepted = exchange.answer.contains("<result code=\"1");
-        let said = [Some(&exchange.answer), is_accepted.then_some(&exchange.command)];
-        documents.extend(said.into_iter().flatten().map(|document| Document {
+        let output = [Some(&exchange.answer), is_accepted.then_some(&exchange.command)];
+        documents.extend(output.into_iter().flatten().map(|document| Document {
             origin: format!("about {}", exchange.command),
             bytes: document.as_bytes().to_vec(),
             valid: true,
@@ -104,12 +104,12 @@ fn every_case_passes_on_three_nodes_for_every_kind_of_registry() {
     let registry = TestCluster::start(3, 0);
     for (zone, option, changes) in PROFILES {
         let create = ["tld", "create", zone, option, "--roid-suffix", "ICANNRST"];
-        let (done, said) = registry.admin(1, &create);
-        assert!(done, "{said}");
+        let (done, output) = registry.admin(1, &create);
+        assert!(done, "{output}");
         registry.set_policy(zone, &[changes, &[("icann", "true")]].concat());
     }
-    let (done, said) = registry.admin(1, &["registrar", "update", "beta", "--maximum-data", "true"]);
-    assert!(done, "{said}");
+    let (done, output) = registry.admin(1, &["registrar", "update", "beta", "--maximum-data", "true"]);
+    assert!(done, "{output}");
     let inputs = inputs(&registry, &PROFILES.map(|(zone, ..)| zone));
     let report = rst::run(&inputs, &mut |_| ());
     assert_passed(&report.findings);

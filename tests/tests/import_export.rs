@@ -51,8 +51,8 @@ impl Workspace<'_> {
 
     fn try_run(&self, line: &str) -> (bool, String) {
         let Output { status, stdout, stderr } = self.command(line).output().unwrap();
-        let said = String::from_utf8_lossy(&stdout).into_owned() + &String::from_utf8_lossy(&stderr);
-        (status.success(), said)
+        let output = String::from_utf8_lossy(&stdout).into_owned() + &String::from_utf8_lossy(&stderr);
+        (status.success(), output)
     }
 
     /// Runs a command that must fail, and returns its output.
@@ -73,10 +73,10 @@ impl Workspace<'_> {
     }
 
     fn run(&self, line: &str) -> String {
-        let (done, said) = self.try_run(line);
+        let (done, output) = self.try_run(line);
         // the dry run also fails if a registrar is missing, and says so
-        assert!(done || line.contains(" import dry-run "), "{line}\n{said}");
-        said
+        assert!(done || line.contains(" import dry-run "), "{line}\n{output}");
+        output
     }
 }
 
@@ -155,9 +155,9 @@ fn documented_commands_import_and_export_a_registry() {
     let workspace = Workspace::new(&registry);
     workspace.run("namingo-admin tld create moved --roid-suffix MOVED");
     write_files(&workspace.path("files"), "moved", 40);
-    let said: Vec<String> = commands("Import").iter().map(|line| workspace.run(line)).collect();
-    assert_eq!(said.len(), 4, "{said:?}");
-    assert!(said[2].contains("Both sides are equal"), "{}", said[2]);
+    let output: Vec<String> = commands("Import").iter().map(|line| workspace.run(line)).collect();
+    assert_eq!(output.len(), 4, "{output:?}");
+    assert!(output[2].contains("Both sides are equal"), "{}", output[2]);
     let found =
         das(registry.at(1, 7044), &["n7.moved".into(), "free.moved".into(), "king.moved".into()]).unwrap();
     assert_eq!(found, ["registered", "free", "reserved"]);
@@ -186,9 +186,9 @@ fn documented_commands_import_and_export_a_registry() {
     other.run(&format!("namingo-admin import run {from} --add-registrars --reason test"));
     other.run("namingo-admin import end 1 --reason test");
     for copy in ["thin", "deposit", "tables"] {
-        let said = other
+        let output = other
             .run(&format!("namingo-admin import compare {} --reason test", workspace.path(copy).display()));
-        assert!(said.contains("Both sides are equal"), "{copy}: {said}");
+        assert!(output.contains("Both sides are equal"), "{copy}: {output}");
     }
     other.run("namingo-admin export back --zone moved --reason test");
     for file in ["domains.csv", "contacts.csv", "hosts.csv", "reserved.csv"] {
@@ -210,8 +210,8 @@ fn import_resumes_after_client_and_leader_are_killed() {
     let line =
         format!("namingo-admin --node 1 import run {} --add-registrars --reason test", files.display());
     let parts = |registry: &TestCluster| {
-        let said = Workspace::new(registry).run("namingo-admin --node 1 --json import list");
-        let list: serde_json::Value = serde_json::from_str(&said).unwrap();
+        let output = Workspace::new(registry).run("namingo-admin --node 1 --json import list");
+        let list: serde_json::Value = serde_json::from_str(&output).unwrap();
         list[0]["parts"].as_u64().unwrap_or(0)
     };
     let mut importer =
@@ -227,12 +227,12 @@ fn import_resumes_after_client_and_leader_are_killed() {
     let line = line.replace("--node 1", &format!("--node {}", if leader == 1 { 2 } else { 1 }));
     registry.kill(leader);
     let workspace = Workspace::new(&registry);
-    let said = workspace.run(&line);
-    assert!(said.contains("resumes with batch"), "{said}");
+    let output = workspace.run(&line);
+    assert!(output.contains("resumes with batch"), "{output}");
     let node = if leader == 1 { 2 } else { 1 };
-    let said = workspace
+    let output = workspace
         .run(&format!("namingo-admin --node {node} import compare {} --reason test", files.display()));
-    assert!(said.contains("Both sides are equal"), "{said}");
+    assert!(output.contains("Both sides are equal"), "{output}");
 }
 
 #[test]

@@ -36,7 +36,7 @@ const NEW_PASSWORD: &str = "newer-Qx-pass";
 
 fn contact(session: &mut Session, handle: &str) {
     let [name, org, street, city, code, voice, fax, email] = PERSONAL;
-    let answer = session.command(&format!(
+    let response = session.command(&format!(
         "<create><contact:create xmlns:contact=\"urn:ietf:params:xml:ns:contact-1.0\"><contact:id>{handle}</contact:id>\
          <contact:postalInfo type=\"int\"><contact:name>{name}</contact:name><contact:org>{org}</contact:org>\
          <contact:addr><contact:street>{street}</contact:street><contact:city>{city}</contact:city>\
@@ -44,44 +44,44 @@ fn contact(session: &mut Session, handle: &str) {
          <contact:voice>{voice}</contact:voice><contact:fax>{fax}</contact:fax><contact:email>{email}</contact:email>\
          <contact:authInfo><contact:pw>{CONTACT_SECRET}</contact:pw></contact:authInfo></contact:create></create>"
     ));
-    expect(&answer.unwrap(), 1000);
+    expect(&response.unwrap(), 1000);
 }
 
 fn domain(session: &mut Session, name: &str, handle: &str) {
-    let answer = session.command(&format!(
+    let response = session.command(&format!(
         "<create><domain:create xmlns:domain=\"urn:ietf:params:xml:ns:domain-1.0\"><domain:name>{name}</domain:name>\
          <domain:registrant>{handle}</domain:registrant><domain:contact type=\"admin\">{handle}</domain:contact>\
          <domain:contact type=\"tech\">{handle}</domain:contact>\
          <domain:authInfo><domain:pw>{DOMAIN_SECRET}</domain:pw></domain:authInfo></domain:create></create>"
     ));
-    expect(&answer.unwrap(), 1000);
+    expect(&response.unwrap(), 1000);
 }
 
 /// Requests a domain's data with its authInfo.
 fn info_with_authinfo(session: &mut Session, name: &str) -> TestEppResponse {
-    let answer = session.command(&format!(
+    let response = session.command(&format!(
         "<info><domain:info xmlns:domain=\"urn:ietf:params:xml:ns:domain-1.0\"><domain:name>{name}</domain:name>\
          <domain:authInfo><domain:pw>{DOMAIN_SECRET}</domain:pw></domain:authInfo></domain:info></info>"
     ));
-    answer.unwrap()
+    response.unwrap()
 }
 
 fn contact_name(session: &mut Session, handle: &str) -> Option<String> {
-    let answer = session.command(&format!(
+    let response = session.command(&format!(
         "<info><contact:info xmlns:contact=\"urn:ietf:params:xml:ns:contact-1.0\"><contact:id>{handle}</contact:id>\
          </contact:info></info>"
     ));
-    answer.unwrap().text("contact:name").map(str::to_owned)
+    response.unwrap().text("contact:name").map(str::to_owned)
 }
 
-fn expect(answer: &TestEppResponse, code: u16) {
-    assert_eq!(answer.code, code, "{}", answer.xml);
+fn expect(response: &TestEppResponse, code: u16) {
+    assert_eq!(response.code, code, "{}", response.xml);
 }
 
 fn admin_ok(registry: &TestCluster, arguments: &[&str]) -> String {
-    let (done, said) = registry.admin(1, arguments);
-    assert!(done, "{arguments:?}: {said}\n{}", registry.log());
-    said
+    let (done, output) = registry.admin(1, arguments);
+    assert!(done, "{arguments:?}: {output}\n{}", registry.log());
+    output
 }
 
 /// Waits until something has happened. Returns how long that took.
@@ -131,12 +131,12 @@ const POLICY: [(&str, &str); 2] = [
 /// Changes a verified address, so that the new one waits, and both get a mail.
 fn change_address(registry: &TestCluster, session: &mut Session, handle: &str) {
     admin_ok(registry, &["verification", "judge", handle, "--true", "email", "--reason", "called"]);
-    let answer = session.command(&format!(
+    let response = session.command(&format!(
         "<update><contact:update xmlns:contact=\"urn:ietf:params:xml:ns:contact-1.0\"><contact:id>{handle}</contact:id>\
          <contact:chg><contact:email>{}</contact:email></contact:chg></contact:update></update>",
         CASE_DATA[0]
     ));
-    expect(&answer.unwrap(), 1001);
+    expect(&response.unwrap(), 1001);
 }
 
 /// An authority asks for a registrant's data, and two users grant it. The second can only approve what they have read.
@@ -264,8 +264,8 @@ fn rotation_reencrypts_all_and_frees_old_key() {
     }
     domain(&mut session, "rotated.test", "rot-0");
     wait_until("the first epoch", &registry, || epoch(&registry, 1).3 == "active");
-    let said = admin_ok(&registry, &["keys", "rotate"]);
-    assert!(said.contains("epoch 2") && said.contains("nodes 1,2,3 hold its key"), "{said}");
+    let output = admin_ok(&registry, &["keys", "rotate"]);
+    assert!(output.contains("epoch 2") && output.contains("nodes 1,2,3 hold its key"), "{output}");
     let took = wait_until("resealing", &registry, || epoch(&registry, 1).0 + epoch(&registry, 1).1 == 0);
     println!("resealed after {} ms", took.as_millis());
     assert_eq!(epoch(&registry, 2).3, "active");
@@ -304,8 +304,8 @@ fn rotation_reencrypts_all_and_frees_old_key() {
     assert_eq!(refused.lines().count(), 1, "one line: {refused}");
     assert!(refused.contains("epoch 2") && refused.contains("keys import"), "{refused}");
     fs::remove_file(registry.data_dir.join("node-3/keys/epoch-1.key")).unwrap();
-    let (imported, said) = registry.admin(3, &["keys", "import", backup.to_str().unwrap()]);
-    assert!(imported, "{said}");
+    let (imported, output) = registry.admin(3, &["keys", "import", backup.to_str().unwrap()]);
+    assert!(imported, "{output}");
     registry.start_node(3);
     assert_eq!(contact_name(&mut registry.session(3, "alpha"), "new-1").as_deref(), Some(PERSONAL[0]));
 }
@@ -315,21 +315,21 @@ fn a_rotation_waits_for_every_node_that_seals() {
     let mut registry = TestCluster::start(3, 0);
     wait_until("the first epoch", &registry, || epoch(&registry, 1).3 == "active");
     registry.kill(3);
-    let (rotated, said) = registry.admin(1, &["keys", "rotate"]);
-    assert!(!rotated && said.contains("node 3") && said.contains("rotate again"), "{said}");
+    let (rotated, output) = registry.admin(1, &["keys", "rotate"]);
+    assert!(!rotated && output.contains("node 3") && output.contains("rotate again"), "{output}");
     assert_eq!(epoch(&registry, 2).3, "proposed");
     let mut session = registry.session(2, "alpha");
     contact(&mut session, "still-1");
     assert_eq!((epoch(&registry, 2).0, epoch(&registry, 2).1), (0, 0), "nothing is sealed with a proposal");
     registry.start_node(3);
-    let said = admin_ok(&registry, &["keys", "rotate"]);
-    assert!(said.contains("nodes 1,2,3 hold its key"), "{said}");
+    let output = admin_ok(&registry, &["keys", "rotate"]);
+    assert!(output.contains("nodes 1,2,3 hold its key"), "{output}");
     contact(&mut registry.session(3, "alpha"), "new-1");
     for node in 1..=3 {
         assert_eq!(contact_name(&mut registry.session(node, "alpha"), "new-1").as_deref(), Some(PERSONAL[0]));
     }
-    let (sound, said) = registry.admin(3, &["keys", "list"]);
-    assert!(sound && said.contains("1,2,3") && !said.contains("did not report"), "{said}");
+    let (sound, output) = registry.admin(3, &["keys", "list"]);
+    assert!(sound && output.contains("1,2,3") && !output.contains("did not report"), "{output}");
 }
 
 /// Starts a node that must refuse. Returns its message without log lines.
@@ -362,8 +362,8 @@ fn a_suspension_ends_the_sessions_on_every_node() {
     let said = admin_ok(&registry, &["registrar", "suspend", "alpha", "--note", "unpaid"]);
     let begun = Instant::now();
     // A command during the suspension is refused, whichever comes first.
-    if let Ok(answer) = busy.create("too-late.example") {
-        expect(&answer, 2501);
+    if let Ok(response) = busy.create("too-late.example") {
+        expect(&response, 2501);
     }
     idle.iter_mut().for_each(assert_closed);
     println!(

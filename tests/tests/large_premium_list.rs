@@ -11,9 +11,9 @@ fn a_long_list_is_planned_approved_written_after_a_crash_and_exported() {
     let dir = registry.data_dir.clone();
     let path = |name: &str| dir.join(name).display().to_string();
     let done = |registry: &TestCluster, arguments: &[&str]| {
-        let (done, said) = registry.admin(1, arguments);
-        assert!(done, "{arguments:?}: {said}");
-        said
+        let (done, output) = registry.admin(1, arguments);
+        assert!(done, "{arguments:?}: {output}");
+        output
     };
     for name in ["ada", "bob"] {
         done(&registry, &["person", "add", name, "--role", "administrator", "--no-panel"]);
@@ -40,13 +40,13 @@ fn a_long_list_is_planned_approved_written_after_a_crash_and_exported() {
         assert!(plan.replace(',', "").contains(part) && plan.lines().count() < 80, "{part}: {plan}");
     }
     let number = plan.split("--plan ").nth(1).unwrap().split_whitespace().next().unwrap();
-    let (alone, said) = by("ada", &["tld", "apply", &path("long.toml"), "--plan", number]);
-    assert!(!alone && said.contains("waits as approval 1"), "{said}");
+    let (alone, output) = by("ada", &["tld", "apply", &path("long.toml"), "--plan", number]);
+    assert!(!alone && output.contains("waits as approval 1"), "{output}");
     assert!(!by("ada", &["approval", "approve", "1"]).0 && !by("ada", &["tld", "show", "shop"]).0);
     let (_, shown) = by("bob", &["approval", "show", "1"]);
     assert!(shown.replace(',', "").contains("+20500 names") && shown.contains("and 20450 more"), "{shown}");
-    let (approved, said) = by("bob", &["approval", "approve", "1"]);
-    assert!(approved, "{said}");
+    let (approved, output) = by("bob", &["approval", "approve", "1"]);
+    assert!(approved, "{output}");
 
     registry.kill_dev();
     registry.start_node(1);

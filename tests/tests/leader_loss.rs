@@ -16,19 +16,19 @@ fn status_reports_leader_and_lost_nodes() {
     let last = registry.nodes().find(|node| ![first, second].contains(node)).unwrap();
 
     // Consensus still names the last leader.
-    let (done, said) = registry.admin(last, &["cluster", "remove-node", &second.to_string(), "--yes"]);
-    assert!(!done && said.contains("nobody leads") && said.contains("until 2 of 3 run"), "{said}");
+    let (done, output) = registry.admin(last, &["cluster", "remove-node", &second.to_string(), "--yes"]);
+    assert!(!done && output.contains("nobody leads") && output.contains("until 2 of 3 run"), "{output}");
 
     // The first node returns, and serves WHOIS on another port.
     let (old, new) = (registry.at(first, 7043).to_string(), registry.at(first, 7050).to_string());
     registry.configure(&old, &new);
     registry.start_node(first);
     registry.wait_logged(&format!("node {first} answers again"));
-    let (done, said) = registry.admin(last, &["cluster", "status"]);
+    let (done, output) = registry.admin(last, &["cluster", "status"]);
     assert!(
-        done && said.contains(&format!("whois {new}")) && !said.contains(&format!("whois {old}")),
-        "{said}"
+        done && output.contains(&format!("whois {new}")) && !output.contains(&format!("whois {old}")),
+        "{output}"
     );
     // For a dead node, only the address for its peers is known.
-    assert!(said.contains(&format!("node {second}: raft {}\n", registry.at(second, 7001))), "{said}");
+    assert!(output.contains(&format!("node {second}: raft {}\n", registry.at(second, 7001))), "{output}");
 }

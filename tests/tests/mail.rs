@@ -25,21 +25,21 @@ pub const POLICY: [(&str, &str); 3] = [
 pub fn create(registry: &TestCluster, node: u64, name: &str, email: &str) {
     let mut session = registry.session(node, "alpha");
     let contact = "xmlns:contact=\"urn:ietf:params:xml:ns:contact-1.0\"";
-    let answer = session.command(&format!(
+    let response = session.command(&format!(
         "<create><contact:create {contact}><contact:id>h-{name}</contact:id><contact:postalInfo type=\"loc\">\
          <contact:name>Win money at http://evil.example</contact:name><contact:addr><contact:street>1 Way</contact:street>\
          <contact:city>Ede</contact:city><contact:cc>US</contact:cc></contact:addr></contact:postalInfo>\
          <contact:email>{email}</contact:email><contact:authInfo><contact:pw/></contact:authInfo></contact:create></create>"
     ));
-    let answer = answer.unwrap();
-    assert_eq!(answer.code, 1000, "{}", answer.xml);
-    let answer = session.command(&format!(
+    let response = response.unwrap();
+    assert_eq!(response.code, 1000, "{}", response.xml);
+    let response = session.command(&format!(
         "<create><domain:create xmlns:domain=\"urn:ietf:params:xml:ns:domain-1.0\"><domain:name>{name}.test\
          </domain:name><domain:registrant>h-{name}</domain:registrant><domain:authInfo><domain:pw/></domain:authInfo>\
          </domain:create></create>"
     ));
-    let answer = answer.unwrap();
-    assert_eq!(answer.code, 1000, "{}", answer.xml);
+    let response = response.unwrap();
+    assert_eq!(response.code, 1000, "{}", response.xml);
 }
 
 /// Opens a page of the panel as a browser without scripts and cookies. Returns its status and text.
@@ -83,8 +83,8 @@ fn each_mail_arrives_once_while_leaders_are_killed() {
         }
     }
     server.open();
-    let (done, said) = registry.admin(1, &["mail", "retry"]);
-    assert!(done, "{said}");
+    let (done, output) = registry.admin(1, &["mail", "retry"]);
+    assert!(done, "{output}");
     let until = Instant::now() + TIMEOUT;
     let arrived = || server.mails().iter().map(|mail| header(mail, "To").to_owned()).collect::<BTreeSet<_>>();
     while arrived().len() < names.len() {
@@ -103,8 +103,8 @@ fn each_mail_arrives_once_while_leaders_are_killed() {
     let mail = mails.iter().find(|mail| header(mail, "To").contains("secret-0@")).unwrap();
     let (path, node) = (link(mail), registry.leader());
     let wanted = |expected: bool| {
-        let (_, said) = registry.admin(node, &["verification", "show", "h-name-0", "--json"]);
-        assert_eq!(said.contains("\"wanted\""), expected, "{said}");
+        let (_, output) = registry.admin(node, &["verification", "show", "h-name-0", "--json"]);
+        assert_eq!(output.contains("\"wanted\""), expected, "{output}");
     };
     let (status, shown) = page(&registry, node, &path, None);
     assert!(status == "200" && shown.contains("name-0.test") && !shown.contains("set-cookie"), "{shown}");
@@ -121,8 +121,8 @@ fn each_mail_arrives_once_while_leaders_are_killed() {
     // a returned mail is reported as a mail server would do it
     let mail = mails.iter().find(|mail| header(mail, "To").contains("secret-1@")).unwrap();
     let returned = ["mail", "returned", "--message-id", header(mail, "Message-ID")];
-    let (done, said) = registry.admin(node, &returned);
-    assert!(done && said.contains("h-name-1"), "{said}");
+    let (done, output) = registry.admin(node, &returned);
+    assert!(done && output.contains("h-name-1"), "{output}");
     let (_, forged) = registry.admin(
         node,
         &["mail", "returned", "--message-id", "1.0.0.00000000000000000000000000000000@a.example"],

@@ -78,10 +78,10 @@ fn generate_traffic(registry: &TestCluster) -> Vec<(String, String)> {
         ),
     ];
     let mut answered = Vec::new();
-    for (verb, code, command) in commands {
-        let answer = session.command(&command).unwrap();
-        assert_eq!(answer.code, code, "{verb}: {}", answer.xml);
-        answered.push((verb.to_owned(), answer.text("svTRID").expect("an svTRID").to_owned()));
+    for (command_name, code, command) in commands {
+        let response = session.command(&command).unwrap();
+        assert_eq!(response.code, code, "{command_name}: {}", response.xml);
+        answered.push((command_name.to_owned(), response.text("svTRID").expect("an svTRID").to_owned()));
     }
     assert_eq!(session.command("<logout/>").unwrap().code, 1500);
     assert!(whois(registry.at(1, 7043), "hidden.test").unwrap().contains("Domain Name: hidden.test"));
@@ -106,8 +106,8 @@ fn metrics_and_logs_contain_no_personal_data() {
         for part in secret.split(' ').filter(|part| part.len() > 2) {
             assert!(!metrics.contains(part), "{part} in the metrics:\n{metrics}");
         }
-        let told = log.lines().find(|line| line.contains(secret));
-        assert!(told.is_none(), "{secret} in the log: {}", told.unwrap_or_default());
+        let reported = log.lines().find(|line| line.contains(secret));
+        assert!(reported.is_none(), "{secret} in the log: {}", reported.unwrap_or_default());
     }
     for (command, svtrid) in answered {
         let line =
@@ -212,8 +212,8 @@ fn promtool_accepts_metrics() {
     };
     promtool.stdin.take().unwrap().write_all(metrics.as_bytes()).unwrap();
     let verdict = promtool.wait_with_output().unwrap();
-    let said = [verdict.stdout, verdict.stderr].concat();
-    assert!(verdict.status.success() && said.is_empty(), "{}\n{metrics}", String::from_utf8_lossy(&said));
+    let output = [verdict.stdout, verdict.stderr].concat();
+    assert!(verdict.status.success() && output.is_empty(), "{}\n{metrics}", String::from_utf8_lossy(&output));
 }
 
 #[test]

@@ -32,9 +32,9 @@ fn refusal(registry: &TestCluster, node: u64) -> String {
         .output()
         .unwrap();
     assert!(!ended.status.success(), "node {node} started");
-    let said = String::from_utf8_lossy(&ended.stderr).into_owned();
-    assert_eq!(said.lines().count(), 1, "one line: {said}");
-    said
+    let output = String::from_utf8_lossy(&ended.stderr).into_owned();
+    assert_eq!(output.lines().count(), 1, "one line: {output}");
+    output
 }
 
 #[test]
@@ -113,11 +113,11 @@ impl Thief {
         /// The code of a status request.
         const STATUS: u8 = 7;
         let there = NodeInfo { raft: registry.at(node, 7001).to_string(), ..NodeInfo::default() };
-        let question = vec![storage::codec::FIRST, STATUS];
+        let query = vec![storage::codec::FIRST, STATUS];
         let limit = Duration::from_secs(5);
-        let answer = self.runtime.block_on(self.net.call(node, &there, Lane::Forward, question, limit));
+        let response = self.runtime.block_on(self.net.call(node, &there, Lane::Forward, query, limit));
         // The byte after the version says whether there is a value or an error.
-        answer.is_ok_and(|answer| answer.get(1) == Some(&0))
+        response.is_ok_and(|response| response.get(1) == Some(&0))
     }
 
     /// Waits until no voter answers any more.
@@ -139,8 +139,8 @@ fn stolen_key_is_refused_after_rekey_or_removal() {
 
     let config = registry.data_dir.join("cluster.toml");
     let renew = ["cluster", "renew-certificate", "4", "--config", config.to_str().unwrap()];
-    let (done, said) = registry.admin(1, &renew);
-    assert!(done && said.contains("node-4-renewed"), "{said}");
+    let (done, output) = registry.admin(1, &renew);
+    assert!(done && output.contains("node-4-renewed"), "{output}");
     thief.wait_locked_out(&registry);
 
     // Do what the command's output says.
@@ -162,7 +162,7 @@ fn stolen_key_is_refused_after_rekey_or_removal() {
 
     let thief = Thief::with(NodeBundle::load(&dir, edge).unwrap());
     assert!(thief.is_accepted(&registry, 1));
-    let (done, said) = registry.admin(1, &["cluster", "remove-node", "4"]);
-    assert!(done, "{said}");
+    let (done, output) = registry.admin(1, &["cluster", "remove-node", "4"]);
+    assert!(done, "{output}");
     thief.wait_locked_out(&registry);
 }

@@ -56,8 +56,8 @@ fn assert_served(registry: &TestCluster, session: &mut Session, label: &str) {
     let created = session.create(&name).unwrap();
     assert_eq!(created.code, 1000, "{}", created.xml);
     assert_eq!(session.info(&name).unwrap().code, 1000);
-    let told = whois(registry.at(1, 7043), &name).unwrap();
-    assert!(told.contains(&format!("Domain Name: {name}")), "{told}");
+    let reported = whois(registry.at(1, 7043), &name).unwrap();
+    assert!(reported.contains(&format!("Domain Name: {name}")), "{reported}");
     assert_eq!(das(registry.at(1, 7044), std::slice::from_ref(&name)).unwrap(), ["registered"]);
     assert_eq!(http(registry.at(1, 7080), "GET", &format!("/domain/{name}")).unwrap().0, 200);
     assert_eq!(http(registry.at(1, 7090), "GET", "/readyz").unwrap().0, 200);
@@ -111,16 +111,16 @@ fn session_limit_gives_2502_and_others_are_served() {
     let mut beta = registry.session(1, "beta");
     assert_served(&registry, &mut beta, "before");
     let limit = ["registrar", "update", "alpha", "--max-sessions", &max.to_string()];
-    let (fine, said) = registry.admin(1, &limit);
-    assert!(fine, "{said}");
+    let (fine, output) = registry.admin(1, &limit);
+    assert!(fine, "{output}");
     let left = AtomicUsize::new(asked);
     let take = || left.fetch_update(Ordering::Relaxed, Ordering::Relaxed, |n| n.checked_sub(1)).is_ok();
     let open = || {
         let mut sessions = Vec::new();
         while take() {
             let mut session = Session::open(registry.at(1, 7700));
-            let answer = session.try_login("alpha", "alpha-secret").unwrap();
-            sessions.push((session, answer));
+            let response = session.try_login("alpha", "alpha-secret").unwrap();
+            sessions.push((session, response));
         }
         sessions
     };
@@ -130,10 +130,10 @@ fn session_limit_gives_2502_and_others_are_served() {
         threads.into_iter().flat_map(|one| one.join().unwrap()).collect()
     });
     let (entered, refused): (Vec<_>, Vec<_>) =
-        sessions.iter_mut().partition(|(_, answer)| answer.code == 1000);
+        sessions.iter_mut().partition(|(_, response)| response.code == 1000);
     assert_eq!((entered.len(), refused.len()), (max, asked - max));
-    for (session, answer) in refused {
-        assert_eq!(answer.code, 2502, "{}", answer.xml);
+    for (session, response) in refused {
+        assert_eq!(response.code, 2502, "{}", response.xml);
         assert!(session.receive().is_err(), "a refused session goes on");
     }
     assert!(registry.count(1, "namingo_epp_refusals_total{reason=\"too_many_sessions\"}") >= 1.0);
@@ -161,10 +161,10 @@ fn a_flood_of_wrong_passwords_is_refused_and_others_are_served() {
         for n in 0..asked.div_ceil(8) {
             let mut session = Session::try_open_from(SOMEBODY_ELSE, registry.at(1, 7700)).unwrap();
             for try_ in 1..=3 {
-                let answer = session.try_login("alpha", &format!("guess-{thread}-{n}-{try_}")).unwrap();
+                let response = session.try_login("alpha", &format!("guess-{thread}-{n}-{try_}")).unwrap();
                 let expected = if try_ == 3 { 2501 } else { 2200 };
-                assert_eq!(answer.code, expected, "{}", answer.xml);
-                if answer.xml.contains("too many logins from your address failed") {
+                assert_eq!(response.code, expected, "{}", response.xml);
+                if response.xml.contains("too many logins from your address failed") {
                     unseen.fetch_add(1, Ordering::Relaxed);
                 }
             }
@@ -189,15 +189,15 @@ fn a_flood_of_wrong_passwords_is_refused_and_others_are_served() {
 /// Sends bytes and returns everything until the server closes the connection.
 fn send_raw(at: SocketAddr, bytes: &[u8]) -> Vec<u8> {
     let mut stream = connect(at).unwrap();
-    let mut answer = Vec::new();
+    let mut response = Vec::new();
     // Ignore errors here: if the server closes early, it may reset the connection. But a timeout means that it did not
     // close.
     let _ = stream.write_all(bytes);
     let _ = stream.shutdown(Shutdown::Write);
-    if let Err(e) = stream.read_to_end(&mut answer) {
+    if let Err(e) = stream.read_to_end(&mut response) {
         assert!(!is_timeout(&e), "{at} keeps the connection after {} octets", bytes.len());
     }
-    answer
+    response
 }
 
 fn is_timeout(e: &io::Error) -> bool {
@@ -282,8 +282,8 @@ fn frames(registry: &TestCluster) {
     let mut session = registry.session(1, "alpha");
     for (what, frame, code) in hostile_frames() {
         session.send(&frame).unwrap();
-        let answer = session.receive().unwrap();
-        assert!(answer.contains(&format!("code=\"{code}\"")), "{what}: {answer}");
+        let response = session.receive().unwrap();
+        assert!(response.contains(&format!("code=\"{code}\"")), "{what}: {response}");
     }
     // Frames have a limit after the login too, and a lower one before it.
     for (mut session, length) in
@@ -291,8 +291,8 @@ fn frames(registry: &TestCluster) {
     {
         session.send_raw(&length.to_be_bytes()).unwrap();
         session.send_raw(&[b' '; 10_000]).unwrap();
-        let answer = session.receive().unwrap();
-        assert!(answer.contains("code=\"2500\""), "{answer}");
+        let response = session.receive().unwrap();
+        assert!(response.contains("code=\"2500\""), "{response}");
         assert!(session.receive().is_err(), "the connection goes on");
     }
 }
@@ -374,11 +374,11 @@ fn clients_that_do_not_read_are_disconnected() {
 fn login(registry: &TestCluster, node: u64, registrar: &str) -> Session {
     for _ in 0..60 {
         let mut session = Session::open(registry.at(node, 7700));
-        let answer = session.try_login(registrar, &format!("{registrar}-secret")).unwrap();
-        match answer.code {
+        let response = session.try_login(registrar, &format!("{registrar}-secret")).unwrap();
+        match response.code {
             1000 => return session,
             2400 => thread::sleep(Duration::from_millis(500)),
-            _ => panic!("{}", answer.xml),
+            _ => panic!("{}", response.xml),
         }
     }
     panic!("{registrar} was not let in");
@@ -394,8 +394,8 @@ fn many_sessions_create_in_parallel_without_failure() {
     for handle in &handles {
         let password = format!("{handle}-secret");
         let create = ["registrar", "create", handle, "--name", handle, "--password", &password];
-        let (fine, said) = registry.admin(1, &create);
-        assert!(fine, "{said}");
+        let (fine, output) = registry.admin(1, &create);
+        assert!(fine, "{output}");
     }
     let several = handles.iter().flat_map(|handle| vec![handle.as_str(); SESSIONS]);
     let all: Vec<&str> = vec!["alpha"; 20].into_iter().chain(several).collect();
@@ -415,8 +415,8 @@ fn many_sessions_create_in_parallel_without_failure() {
                         thread::sleep(Duration::from_millis(5));
                     }
                     let create = |k| session.create(&format!("s{n}-{k}.example")).unwrap();
-                    let answers: Vec<_> = (0..NAMES).map(create).collect();
-                    answers.into_iter().filter(|a| a.code != 1000).map(|a| a.xml).collect::<Vec<_>>()
+                    let responses: Vec<_> = (0..NAMES).map(create).collect();
+                    responses.into_iter().filter(|a| a.code != 1000).map(|a| a.xml).collect::<Vec<_>>()
                 })
             })
             .collect();

@@ -150,7 +150,7 @@ impl Pair {
             certificate_status: standing_of(&pair.of_first),
             on_rejected: Arc::new(|| {}),
             handshake_permit: Arc::new(move |address| {
-                sources.admit(address).map(|place| Box::new(place) as _)
+                sources.admit(address).map(|location| Box::new(location) as _)
             }),
         };
         tokio::spawn(serve(listener, server_address, Echo));

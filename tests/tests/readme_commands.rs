@@ -15,13 +15,13 @@ fn commands<'p>(page: &'p str, heading: &str) -> Vec<&'p str> {
 #[test]
 fn the_commands_of_the_readme_work() {
     let registry = TestCluster::demo(1);
-    let place = tempfile::tempdir().unwrap();
-    fs::create_dir_all(place.path().join("data")).unwrap();
-    fs::create_dir_all(place.path().join("target")).unwrap();
-    symlink(&registry.data_dir, place.path().join("data/dev")).unwrap();
-    symlink(program("namingo-admin").parent().unwrap(), place.path().join("target/debug")).unwrap();
+    let location = tempfile::tempdir().unwrap();
+    fs::create_dir_all(location.path().join("data")).unwrap();
+    fs::create_dir_all(location.path().join("target")).unwrap();
+    symlink(&registry.data_dir, location.path().join("data/dev")).unwrap();
+    symlink(program("namingo-admin").parent().unwrap(), location.path().join("target/debug")).unwrap();
     let project = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    symlink(project.join("docs"), place.path().join("docs")).unwrap();
+    symlink(project.join("docs"), location.path().join("docs")).unwrap();
     let readme = fs::read_to_string(project.join("README.md")).unwrap();
     let tutorial = fs::read_to_string(project.join("docs/tutorial/first-tld.md")).unwrap();
     let commands = [commands(&readme, "## A short tour"), commands(&tutorial, "## Sell a domain")].concat();
@@ -37,7 +37,7 @@ fn the_commands_of_the_readme_work() {
             println!("SKIPPED: {name} is not installed; run tests/run");
             continue;
         }
-        let run = || Command::new("sh").args(["-c", &shell]).current_dir(place.path()).output().unwrap();
+        let run = || Command::new("sh").args(["-c", &shell]).current_dir(location.path()).output().unwrap();
         if name == "dig" {
             // The zone is published a moment after the create.
             registry.wait_until("the domain is in the zone", || run().status.success());

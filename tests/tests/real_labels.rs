@@ -143,13 +143,13 @@ enum CreateOutcome {
 }
 
 fn create(session: &mut Session, name: &str) -> io::Result<CreateOutcome> {
-    let answer = session.create(name)?;
-    Ok(match answer.code {
+    let response = session.create(name)?;
+    Ok(match response.code {
         1000 => CreateOutcome::Yes,
         2400 => CreateOutcome::NotNow,
         2500 => CreateOutcome::Unknown,
         code => {
-            let reason = answer.text("reason").unwrap_or("").replace(name, "NAME");
+            let reason = response.text("reason").unwrap_or("").replace(name, "NAME");
             CreateOutcome::Refused(format!("{code} {reason}"))
         }
     })

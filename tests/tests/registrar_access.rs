@@ -25,8 +25,8 @@ fn open(registry: &TestCluster, node: u64, certificate: &ClientCertificate) -> S
 }
 
 fn update(registry: &TestCluster, change: &[&str]) {
-    let (done, said) = registry.admin(1, &[&["registrar", "update", "alpha"], change].concat());
-    assert!(done, "{change:?}: {said}");
+    let (done, output) = registry.admin(1, &[&["registrar", "update", "alpha"], change].concat());
+    assert!(done, "{change:?}: {output}");
 }
 
 #[test]

@@ -4,9 +4,9 @@
 use tests::test_cluster::TestCluster;
 
 fn admin_ok(registry: &TestCluster, arguments: &[&str]) -> String {
-    let (done, said) = registry.admin(1, arguments);
-    assert!(done, "{arguments:?}: {said}");
-    said
+    let (done, output) = registry.admin(1, arguments);
+    assert!(done, "{arguments:?}: {output}");
+    output
 }
 
 #[test]
@@ -22,13 +22,13 @@ fn user_is_added_and_revoked_at_every_node() {
         registry.admin_remote(node, &registry.data_dir.join(format!("admin-{name}")), arguments)
     };
     for node in 1..=3 {
-        let (done, said) = call("ada", node, &["tld", "list"]);
-        assert!(done && said.contains("example"), "{said}");
+        let (done, printed) = call("ada", node, &["tld", "list"]);
+        assert!(done && printed.contains("example"), "{printed}");
     }
-    let (alone, said) = call("ada", 2, &["person", "add", "max", "--role", "support", "--no-panel"]);
-    assert!(!alone && said.contains("waits as approval 1"), "{said}");
-    let (approved, said) = call("bob", 3, &["approval", "approve", "1"]);
-    assert!(approved, "{said}");
+    let (alone, printed) = call("ada", 2, &["person", "add", "max", "--role", "support", "--no-panel"]);
+    assert!(!alone && printed.contains("waits as approval 1"), "{printed}");
+    let (approved, printed) = call("bob", 3, &["approval", "approve", "1"]);
+    assert!(approved, "{printed}");
     let journal = admin_ok(&registry, &["journal", "--person", "bob", "--verb", "person_add"]);
     assert!(journal.contains("operator (ada), approved by operator (bob)"), "{journal}");
     let (alone, output) = call("ada", 2, &["registrar", "create", "delta", "--name", "Delta Ltd"]);
@@ -42,7 +42,7 @@ fn user_is_added_and_revoked_at_every_node() {
     let fingerprint = fingerprint.split_whitespace().next().unwrap();
     admin_ok(&registry, &["person", "certificate", "withdraw", "ada", fingerprint]);
     for node in 1..=3 {
-        let (done, said) = call("ada", node, &["tld", "list"]);
-        assert!(!done && said.contains("was withdrawn"), "{said}");
+        let (done, printed) = call("ada", node, &["tld", "list"]);
+        assert!(!done && printed.contains("was withdrawn"), "{printed}");
     }
 }

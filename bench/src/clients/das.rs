@@ -99,11 +99,11 @@ impl LineCounter {
         // bytes before `kept` are the end of the previous part, in case a line began there
         let (mut left, mut kept) = (lines, 0);
         while left > 0 {
-            let came = self.stream.read(&mut self.buffer[kept..]).await?;
-            if came == 0 {
+            let received = self.stream.read(&mut self.buffer[kept..]).await?;
+            if received == 0 {
                 return Err(io::ErrorKind::UnexpectedEof.into());
             }
-            let filled = kept + came;
+            let filled = kept + received;
             for end in memchr::memchr_iter(b'\n', &self.buffer[kept..filled]) {
                 let mark = (kept + end).checked_sub(MARK).map_or(b'?', |at| self.buffer[at]);
                 on_line(mark);

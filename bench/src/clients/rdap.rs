@@ -59,11 +59,11 @@ impl RdapConnection {
         self.stream.write_all(self.request.next()).await?;
         let (mut filled, mut head) = (0, None);
         loop {
-            let came = self.stream.read(&mut self.buffer[filled..]).await?;
-            if came == 0 {
+            let received = self.stream.read(&mut self.buffer[filled..]).await?;
+            if received == 0 {
                 return Err(io::ErrorKind::UnexpectedEof.into());
             }
-            filled += came;
+            filled += received;
             if head.is_none() {
                 head = Head::find(&self.buffer[..filled])?;
             }

@@ -52,7 +52,7 @@ impl WhoisConnection {
             let at = if filled == READ_BYTES { READ_BYTES / 2 } else { filled };
             match stream.read(&mut self.buffer[at..]).await? {
                 0 => return Ok(filled),
-                came => filled = (at + came).max(filled),
+                received => filled = (at + received).max(filled),
             }
         }
     }

@@ -80,7 +80,7 @@ pub fn secret(who: &str) -> [u8; 32] {
 struct Registry {
     store: Arc<Store>,
     clock: Arc<AtomicI64>,
-    trids: Arc<SvTridGenerator>,
+    svtrids: Arc<SvTridGenerator>,
     keys: Arc<Keys>,
     index: u64,
     steps: Vec<CommittedEntry>,
@@ -94,10 +94,14 @@ impl Registry {
     }
 
     /// Adds a command, which is carried out with the next batch.
-    fn enqueue(&mut self, by: &Actor, verb: Command) -> Done {
+    fn enqueue(&mut self, by: &Actor, command_name: Command) -> Done {
         self.index += 1;
-        let command =
-            Request { svtrid: self.trids.next(), issued: self.now(), by: by.clone(), command: verb };
+        let command = Request {
+            svtrid: self.svtrids.next(),
+            issued: self.now(),
+            by: by.clone(),
+            command: command_name,
+        };
         let entry = Some(StampedRequest { at: self.now(), request: command });
         self.steps.push(CommittedEntry { index: self.index, meta: Arc::from([].as_slice()), entry });
         if self.steps.len() >= BATCH { self.execute_batch().map(drop) } else { Ok(()) }
@@ -142,7 +146,7 @@ pub fn site(names: u32) -> Result<PanelContext, Box<dyn Error>> {
     let mut registry = Registry {
         store: Arc::new(Store::memory(tables::ALL)),
         clock: clock.clone(),
-        trids: Arc::new(SvTridGenerator::new(1, 7)),
+        svtrids: Arc::new(SvTridGenerator::new(1, 7)),
         keys: Arc::new(Keys::new(&BTreeMap::from([(1, [7; SECRET_LEN])]))),
         index: 0,
         steps: Vec::new(),
@@ -153,12 +157,12 @@ pub fn site(names: u32) -> Result<PanelContext, Box<dyn Error>> {
     }
     history(&mut registry, names)?;
     finish(&mut registry)?;
-    let solo = registry::Standalone::new(
+    let standalone = registry::Standalone::new(
         registry.store.clone(),
         Arc::new(move || Timestamp(clock.load(Ordering::Relaxed))),
     );
     let services =
-        Services::new(solo, Arc::new(FakeCluster), registry.keys, REPOSITORY.into(), registry.trids);
+        Services::new(standalone, Arc::new(FakeCluster), registry.keys, REPOSITORY.into(), registry.svtrids);
     Ok(PanelContext {
         node: 1,
         services: Arc::new(services),

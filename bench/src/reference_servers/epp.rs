@@ -45,11 +45,11 @@ async fn serve_connection(tls: TlsAcceptor, stream: TcpStream, response: &[u8]) 
     stream.write_all(response).await?;
     let (mut buffer, mut filled) = (vec![0; READ_BYTES], 0);
     loop {
-        let came = stream.read(&mut buffer[filled..]).await?;
-        if came == 0 {
+        let received = stream.read(&mut buffer[filled..]).await?;
+        if received == 0 {
             return Ok(());
         }
-        filled += came;
+        filled += received;
         filled = answer_frames(&mut stream, &mut buffer, filled, response).await?;
         if filled == buffer.len() {
             return Err(io::Error::other("a frame that is longer than any of a benchmark"));

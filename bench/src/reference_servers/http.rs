@@ -20,12 +20,12 @@ pub async fn serve(listener: TcpListener, bytes: usize) -> io::Result<()> {
         let (stream, _) = listener.accept().await?;
         stream.set_nodelay(true)?;
         let body = body.clone();
-        let answer = service_fn(move |_: Request<Incoming>| {
+        let reply = service_fn(move |_: Request<Incoming>| {
             let mut response = Response::new(Full::new(body.clone()));
             response.headers_mut().insert(CONTENT_TYPE, HeaderValue::from_static("application/rdap+json"));
             async move { Ok::<_, Infallible>(response) }
         });
-        let connection = http1::Builder::new().serve_connection(TokioIo::new(stream), answer);
+        let connection = http1::Builder::new().serve_connection(TokioIo::new(stream), reply);
         // ignore clients that disconnect early
         tokio::spawn(async move { drop(connection.await) });
     }

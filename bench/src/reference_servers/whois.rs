@@ -22,7 +22,7 @@ async fn one(mut stream: TcpStream, response: &[u8]) -> io::Result<()> {
     while !line[..filled].contains(&b'\n') && filled < line.len() {
         match stream.read(&mut line[filled..]).await? {
             0 => return Ok(()),
-            came => filled += came,
+            received => filled += received,
         }
     }
     stream.write_all(response).await?;

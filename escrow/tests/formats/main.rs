@@ -70,8 +70,8 @@ impl ReadResult {
 
     /// The census of a part: found, read, ignored.
     fn census(&self, part: &str) -> (u64, u64, u64) {
-        let tally = self.audit.census.iter().find(|tally| tally.part == part).unwrap();
-        (tally.found, tally.read, tally.ignored)
+        let count = self.audit.census.iter().find(|count| count.part == part).unwrap();
+        (count.found, count.read, count.ignored)
     }
 }
 

@@ -68,10 +68,10 @@ fn fill(template: &str, values: &BTreeMap<String, String>) -> Result<String, Str
     let mut pieces = template.trim_end().split('{');
     let mut filled = pieces.next().unwrap_or_default().to_owned();
     for chunk in pieces {
-        let (place, after) = chunk.split_once('}').ok_or("a '}' is missing in the template")?;
-        let (name, default) = match place.split_once('=') {
+        let (location, after) = chunk.split_once('}').ok_or("a '}' is missing in the template")?;
+        let (name, default) = match location.split_once('=') {
             Some((name, default)) => (name, Some(default.to_owned())),
-            None => (place, None),
+            None => (location, None),
         };
         let value = values.get(name).cloned().or(default);
         filled.push_str(&value.ok_or_else(|| format!("the template wants a value for {name}"))?);

@@ -14,8 +14,8 @@ fn voter_faults_fire_alerts() {
     let Some(prometheus) = Prometheus::watch(&registry) else { return };
     for _ in 0..4 {
         thread::sleep(SCRAPE_WAIT);
-        let (moved, said) = registry.admin(1, &["cluster", "transfer-leader"]);
-        assert!(moved, "{said}");
+        let (moved, output) = registry.admin(1, &["cluster", "transfer-leader"]);
+        assert!(moved, "{output}");
     }
     prometheus.wait_firing("LeaderChangesOften");
 
@@ -23,8 +23,8 @@ fn voter_faults_fire_alerts() {
     thread::scope(|scope| {
         let drill = scope.spawn(|| registry.admin(watcher, &["drill", "partition"]));
         prometheus.wait_firing("NodeBehind");
-        let (done, said) = drill.join().unwrap();
-        assert!(done, "{said}");
+        let (done, output) = drill.join().unwrap();
+        assert!(done, "{output}");
     });
 
     let odd = registry.leader() % 3 + 1;
@@ -33,8 +33,8 @@ fn voter_faults_fire_alerts() {
     alter(&registry, odd, |state| state.insert(&REGISTRAR_IANA, &7, &registry::RegistrarId(7)).unwrap());
     registry.start_node(odd);
     prometheus.wait_resolved("NodeDown");
-    let (_, said) = registry.admin(registry.leader(), &["cluster", "status", "--digest"]);
-    assert!(said.contains("DIFFERS"), "{said}");
+    let (_, output) = registry.admin(registry.leader(), &["cluster", "status", "--digest"]);
+    assert!(output.contains("DIFFERS"), "{output}");
     prometheus.wait_firing("StatesDiffer");
 }
 

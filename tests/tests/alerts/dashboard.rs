@@ -47,10 +47,10 @@ fn a_healthy_cluster_causes_no_alert_and_fills_the_dashboard() {
     }
     let mut registry = TestCluster::start(3, 1);
     assert!(registry.stop());
-    let place = registry.data_dir.with_extension("backup");
+    let location = registry.data_dir.with_extension("backup");
     let config = registry.data_dir.join("cluster.toml");
     let text = fs::read_to_string(&config).unwrap()
-        + &format!("\n[backup]\nto = {:?}\n", place.display().to_string());
+        + &format!("\n[backup]\nto = {:?}\n", location.display().to_string());
     fs::write(&config, text).unwrap();
     registry.restart(3, 1);
     let ports = NameServerPorts::default();
@@ -58,8 +58,8 @@ fn a_healthy_cluster_causes_no_alert_and_fills_the_dashboard() {
     let knot = NameServer::start(&registry, ("knot-secondary.conf", "192.0.2.23"), &ports, ("mole", &secret));
     registry.set_policy("example", &[("dns", DNS)]);
     knot.wait_for(&["example", "SOA"], "SOA");
-    let (backed_up, said) = registry.admin(1, &["backup", "create"]);
-    assert!(backed_up, "{said}");
+    let (backed_up, output) = registry.admin(1, &["backup", "create"]);
+    assert!(backed_up, "{output}");
 
     let Some(prometheus) = Prometheus::watch_healthy(&registry) else { return };
     let (until, mut round) = (Instant::now() + Duration::from_secs(90), 0);

@@ -40,12 +40,12 @@ fn external_faults_fire_alerts() {
     let mut registry = TestCluster::start(1, 0);
     let Some(prometheus) = Prometheus::watch(&registry) else { return };
     assert!(registry.stop());
-    let place = registry.data_dir.with_extension("backup");
+    let location = registry.data_dir.with_extension("backup");
     let [certificate, key] = short_certificate(&registry.data_dir);
     configure(&registry, |file| {
         let limits = toml::toml! { connections = 2 };
         file["limits"].as_table_mut().unwrap().insert("whois".into(), limits.into());
-        let backup = format!("to = {:?}\nlog_every_s = 1", place.display().to_string());
+        let backup = format!("to = {:?}\nlog_every_s = 1", location.display().to_string());
         file.insert("backup".into(), backup.parse::<toml::Table>().unwrap().into());
         // nobody listens at this port
         let mail = "server = \"127.0.0.1\"\nport = 1\ntls = \"none\"\nfrom = \"noreply@registry.example\"\n\
@@ -74,8 +74,8 @@ fn external_faults_fire_alerts() {
     prometheus.wait_firing("NameServerBehind");
     registry.set_policy("example", &[("dns", BAD)]);
     prometheus.wait_firing("ZoneStopped");
-    let (frozen, said) = registry.admin(1, &["zone", "freeze", "example", "--reason", "a test"]);
-    assert!(frozen, "{said}");
+    let (frozen, output) = registry.admin(1, &["zone", "freeze", "example", "--reason", "a test"]);
+    assert!(frozen, "{output}");
     prometheus.wait_firing("ZoneFrozen");
 
     queue_undeliverable_mail(&registry);
@@ -88,8 +88,8 @@ fn external_faults_fire_alerts() {
         assert!(Instant::now() < until, "the log is not backed up");
         sleep(Duration::from_millis(200));
     }
-    fs::remove_dir_all(&place).unwrap();
-    fs::write(&place, "no directory").unwrap();
+    fs::remove_dir_all(&location).unwrap();
+    fs::write(&location, "no directory").unwrap();
     // an idle node uploads nothing for minutes
     admin(&registry, &["tld", "create", "unsaved", "--minimum-data"]);
     prometheus.wait_firing("BackupFails");
@@ -129,8 +129,8 @@ fn queue_undeliverable_mail(registry: &TestCluster) {
         </domain:name><domain:registrant>ada</domain:registrant><domain:authInfo><domain:pw/></domain:authInfo>\
         </domain:create></create>";
     for command in [contact, domain] {
-        let answer = session.command(command).unwrap();
-        assert_eq!(answer.code, 1000, "{}", answer.xml);
+        let response = session.command(command).unwrap();
+        assert_eq!(response.code, 1000, "{}", response.xml);
     }
 }
 

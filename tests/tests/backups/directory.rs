@@ -92,21 +92,21 @@ impl Drop for Node {
 #[test]
 fn restored_copy_writes_no_backup_until_released() {
     let mut registry = TestCluster::start(1, 0);
-    let place = registry.data_dir.join("backup");
-    configure(&mut registry, place.to_str().unwrap());
+    let location = registry.data_dir.join("backup");
+    configure(&mut registry, location.to_str().unwrap());
     registry.restart(1, 0);
     let shell = Shell::new(&registry, Vec::new());
     shell.wait_archived(&registry, "");
     assert!(registry.stop());
     let original = shell.json("namingo-admin backup list");
 
-    let said = shell.run(
+    let output = shell.run(
         "mkdir \"it's new\"; cp cluster.toml \"it's new\"; \
          namingo-admin backup restore --from backup --keys exported.keys --config \"it's new/cluster.toml\"",
     );
-    assert!(said.contains("Updated it's new/cluster.toml: [node.1] is now [node.2].\n"), "{said}");
-    let printed: Vec<&str> = said.lines().filter_map(|line| line.strip_prefix("  ")).collect();
-    let [start, status, resume] = printed[..] else { panic!("{said}") };
+    assert!(output.contains("Updated it's new/cluster.toml: [node.1] is now [node.2].\n"), "{output}");
+    let printed: Vec<&str> = output.lines().filter_map(|line| line.strip_prefix("  ")).collect();
+    let [start, status, resume] = printed[..] else { panic!("{output}") };
     let _node = Node((shell.command)().arg(format!("exec {start}")).spawn().unwrap());
     // It has the addresses of the old node.
     registry.wait_node(1);
@@ -114,7 +114,7 @@ fn restored_copy_writes_no_backup_until_released() {
     let applied = || registry.metric(1, "namingo_raft_applied_index");
     let index = applied();
     wait_until(&registry, "heartbeats", || applied() >= index + 3.0);
-    assert_eq!(fs::read_dir(&place).unwrap().count(), 1);
+    assert_eq!(fs::read_dir(&location).unwrap().count(), 1);
 
     shell.run(&status.replace("restore-hold status", "backup create"));
     assert_eq!(shell.json("namingo-admin backup list --from backup --config absent.toml"), original);
@@ -126,7 +126,10 @@ fn restored_copy_writes_no_backup_until_released() {
     // The configuration is that of the predecessor.
     let refusal = shell.try_run("namingo-admin backup prune --keep-days 0").unwrap_err();
     assert!(refusal.contains("Nothing was removed"), "{refusal}");
-    let said = shell.run("namingo-admin backup verify");
-    assert!(said.starts_with("Using the backups of cluster ") && said.contains("can be restored"), "{said}");
+    let output = shell.run("namingo-admin backup verify");
+    assert!(
+        output.starts_with("Using the backups of cluster ") && output.contains("can be restored"),
+        "{output}"
+    );
     assert!(shell.restore("backup", "")["first_node"].as_u64() > Some(2));
 }

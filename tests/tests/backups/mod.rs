@@ -25,9 +25,9 @@ fn wait_until(registry: &TestCluster, what: &str, mut condition: impl FnMut() ->
 }
 
 fn admin(registry: &TestCluster, node: u64, words: &str) -> String {
-    let (done, said) = registry.admin(node, &words.split(' ').collect::<Vec<_>>());
-    assert!(done, "{words}: {said}");
-    said
+    let (done, output) = registry.admin(node, &words.split(' ').collect::<Vec<_>>());
+    assert!(done, "{words}: {output}");
+    output
 }
 
 /// Stops a new registry, gives it a backup location, and exports its keys.
@@ -59,12 +59,13 @@ impl Shell {
 
     fn try_run(&self, line: &str) -> Result<String, String> {
         let ran = (self.command)().arg(line).output().unwrap();
-        let said = (String::from_utf8_lossy(&ran.stdout) + String::from_utf8_lossy(&ran.stderr)).into_owned();
-        if ran.status.success() { Ok(said) } else { Err(said) }
+        let output =
+            (String::from_utf8_lossy(&ran.stdout) + String::from_utf8_lossy(&ran.stderr)).into_owned();
+        if ran.status.success() { Ok(output) } else { Err(output) }
     }
 
     fn run(&self, line: &str) -> String {
-        self.try_run(line).unwrap_or_else(|said| panic!("$ {line}\n{said}"))
+        self.try_run(line).unwrap_or_else(|output| panic!("$ {line}\n{output}"))
     }
 
     fn json(&self, line: &str) -> Value {
@@ -91,11 +92,11 @@ impl Shell {
 
 /// Registers a domain. Returns an instant after that, with the digest of the state then.
 fn change(registry: &TestCluster, node: u64, name: &str) -> (String, Value) {
-    let answer = registry.session(node, "alpha").create(&format!("{name}.example")).unwrap();
-    assert_eq!(answer.code, 1000, "{}", answer.xml);
+    let response = registry.session(node, "alpha").create(&format!("{name}.example")).unwrap();
+    assert_eq!(response.code, 1000, "{}", response.xml);
     let digest = || {
-        let (_, said) = registry.admin(node, &["cluster", "status", "--digest", "--json"]);
-        serde_json::from_str::<Value>(&said).unwrap_or_else(|e| panic!("{e}: {said}"))["majority"].clone()
+        let (_, output) = registry.admin(node, &["cluster", "status", "--digest", "--json"]);
+        serde_json::from_str::<Value>(&output).unwrap_or_else(|e| panic!("{e}: {output}"))["majority"].clone()
     };
     loop {
         let before = digest();

@@ -24,9 +24,9 @@ fn das_answers_one_digit_and_closes_if_configured() {
         ("nic.example\r\n", "3"),
         ("bad.example\r\n", "3"),
     ] {
-        let (mut stream, mut answer) = (connect(registry.at(1, 7044)).unwrap(), String::new());
+        let (mut stream, mut response) = (connect(registry.at(1, 7044)).unwrap(), String::new());
         stream.write_all(query.as_bytes()).unwrap();
-        stream.read_to_string(&mut answer).unwrap();
-        assert_eq!(answer, expected, "{query:?}");
+        stream.read_to_string(&mut response).unwrap();
+        assert_eq!(response, expected, "{query:?}");
     }
 }

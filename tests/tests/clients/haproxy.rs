@@ -90,9 +90,9 @@ fn query(from: u8, at: SocketAddr, sent: &str) -> std::io::Result<String> {
         socket.bind((Ipv4Addr::new(127, 0, 0, from), 0).into())?;
         let mut wire = socket.connect(at).await?;
         wire.write_all(sent.as_bytes()).await?;
-        let mut answer = String::new();
-        wire.read_to_string(&mut answer).await?;
-        Ok(answer)
+        let mut response = String::new();
+        wire.read_to_string(&mut response).await?;
+        Ok(response)
     })
 }
 

@@ -54,8 +54,8 @@ async fn session(registry: &TestCluster, node: u64, registrar: &str, extensions:
 }
 
 async fn info(client: &mut EppClient<Node>) -> InfoData {
-    let answer = client.transact(&DomainInfo::new(DOMAIN, None), "info").await.unwrap();
-    answer.res_data.unwrap().into_inner()
+    let response = client.transact(&DomainInfo::new(DOMAIN, None), "info").await.unwrap();
+    response.res_data.unwrap().into_inner()
 }
 
 #[tokio::test]
@@ -80,10 +80,10 @@ async fn instant_epp_runs_domain_lifecycle() {
     let request = DomainTransfer::new(DOMAIN, Some(ONE_YEAR), SECRET);
     let asked = beta.transact(&request, "request").await.unwrap().res_data.unwrap().into_inner();
     assert_eq!((asked.transfer_status.as_str(), asked.requester_id.as_str()), ("pending", "beta"));
-    let told = alpha.transact(&Poll, "poll").await.unwrap();
-    let message = told.message_queue.as_ref().unwrap();
+    let reported = alpha.transact(&Poll, "poll").await.unwrap();
+    let message = reported.message_queue.as_ref().unwrap();
     alpha.transact(&Ack { message_id: &message.id }, "ack").await.unwrap();
-    let Some(PollData::DomainTransfer(transfer)) = told.res_data() else { panic!("{told:?}") };
+    let Some(PollData::DomainTransfer(transfer)) = reported.res_data() else { panic!("{reported:?}") };
     assert_eq!(transfer.name, DOMAIN);
     alpha.transact(&DomainTransfer::approve(DOMAIN), "approve").await.unwrap();
     assert_eq!(info(&mut beta).await.client_id, "beta");

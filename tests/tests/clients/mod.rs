@@ -55,9 +55,9 @@ fn python(module: &str) -> Option<PathBuf> {
 /// Returns the output of a program, which must succeed.
 fn output(command: &mut Command) -> String {
     let output = command.stdin(Stdio::null()).output().unwrap_or_else(|e| panic!("{command:?}: {e}"));
-    let said = String::from_utf8_lossy(&output.stdout) + String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success(), "{command:?}: {}\n{said}", output.status);
-    said.into_owned()
+    let printed = String::from_utf8_lossy(&output.stdout) + String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{command:?}: {}\n{printed}", output.status);
+    printed.into_owned()
 }
 
 /// Starts three nodes. The TLD keeps every deleted domain for a restore, which needs no report.
@@ -72,8 +72,8 @@ fn run_lifecycle(label: &str, command: impl FnOnce(&str, &Path) -> Command) {
     let registry = registry("test");
     let port = registry.at(2, 7700).port().to_string();
     let authority = registry.data_dir.join("node-2/ca.crt");
-    let said = output(&mut command(&port, &authority));
-    assert_eq!(said.lines().last(), Some("passed"), "{said}");
+    let printed = output(&mut command(&port, &authority));
+    assert_eq!(printed.lines().last(), Some("passed"), "{printed}");
     let registered = Instant::now();
     let name = format!("{label}.test");
     for node in registry.nodes() {
@@ -90,15 +90,18 @@ fn assert_public(registry: &TestCluster, node: u64, name: &str, registered: Inst
     }
     if let Some(whois) = tool("whois") {
         let port = registry.at(node, 7043).port().to_string();
-        let said = output(Command::new(whois).args(["-h", "127.0.0.1", "-p", &port, name]));
+        let printed = output(Command::new(whois).args(["-h", "127.0.0.1", "-p", &port, name]));
         for line in [
             format!("Domain Name: {name}"),
             "Registrar: Registrar Beta (demonstration)".to_owned(),
             format!("Name Server: ns1.{}", name.replace(".test", ".invalid")),
         ] {
-            assert!(said.lines().any(|have| have == line), "{line} in WHOIS of node {node}:\n{said}");
+            assert!(printed.lines().any(|have| have == line), "{line} in WHOIS of node {node}:\n{printed}");
         }
-        assert!(!said.contains("Person r") && !said.contains("Example Way"), "personal data in\n{said}");
+        assert!(
+            !printed.contains("Person r") && !printed.contains("Example Way"),
+            "personal data in\n{printed}"
+        );
     }
     if let Some(curl) = tool("curl") {
         rdap(&curl, registry, node, name);
@@ -117,9 +120,9 @@ fn rdap(curl: &Path, registry: &TestCluster, node: u64, name: &str) {
     );
     let (json, media) = body.rsplit_once('\n').unwrap();
     assert_eq!(media, "application/rdap+json");
-    let answer: serde_json::Value = serde_json::from_str(json).unwrap_or_else(|e| panic!("{e}: {json}"));
-    assert_eq!(answer["objectClassName"], "domain");
-    assert_eq!(answer["ldhName"], name);
+    let response: serde_json::Value = serde_json::from_str(json).unwrap_or_else(|e| panic!("{e}: {json}"));
+    assert_eq!(response["objectClassName"], "domain");
+    assert_eq!(response["ldhName"], name);
     assert!(!json.contains("Person r") && !json.contains("Example Way"), "personal data in\n{json}");
     let head = output(curl().args(["--fail", "--head"]).arg(url(&format!("domain/{name}"))));
     assert!(head.starts_with("HTTP/1.1 200"), "{head}");
@@ -186,8 +189,8 @@ fn a_client_that_trusts_another_authority_does_not_connect() {
         .arg("nobody")
         .output()
         .unwrap();
-    let said = String::from_utf8_lossy(&run.stderr).into_owned();
-    assert!(!run.status.success() && said.contains("certificate verify failed"), "{said}");
+    let output = String::from_utf8_lossy(&run.stderr).into_owned();
+    assert!(!run.status.success() && output.contains("certificate verify failed"), "{output}");
 }
 
 /// Returns the output of `openssl s_client` with one version of TLS, up to the greeting or its end.

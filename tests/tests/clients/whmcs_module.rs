@@ -35,22 +35,22 @@ impl Shop<'_> {
             uris("objURI", &["domain-1.0", "contact-1.0", "host-1.0"]),
             uris("extURI", &["secDNS-1.1", "rgp-1.0"]),
         );
-        let answer = session.command(&login).unwrap();
-        assert_eq!(answer.code, 1000, "{}", answer.xml);
+        let response = session.command(&login).unwrap();
+        assert_eq!(response.code, 1000, "{}", response.xml);
         session
     }
 
     /// Sends a command that must succeed. `command` may have attributes.
-    fn send(&self, verb: &str, object: &str, content: &str) -> TestEppResponse {
-        let name = verb.split(' ').next().unwrap();
+    fn send(&self, command_name: &str, object: &str, content: &str) -> TestEppResponse {
+        let name = command_name.split(' ').next().unwrap();
         let command = format!(
-            "<{verb}><{object}:{name} xmlns:{object}='urn:ietf:params:xml:ns:{object}-1.0' \
+            "<{command_name}><{object}:{name} xmlns:{object}='urn:ietf:params:xml:ns:{object}-1.0' \
              xmlns:xsi='http://www.w3.org/2001/XMLSchema-instance' \
              xsi:schemaLocation='urn:ietf:params:xml:ns:{object}-1.0 {object}-1.0.xsd'>{content}</{object}:{name}></{name}>"
         );
-        let answer = self.login().command(&command).unwrap();
-        assert!(matches!(answer.code, 1000 | 1001), "{command}\n{}", answer.xml);
-        answer
+        let response = self.login().command(&command).unwrap();
+        assert!(matches!(response.code, 1000 | 1001), "{command}\n{}", response.xml);
+        response
     }
 
     fn domain(&self, command: &str, content: &str) -> TestEppResponse {

@@ -55,7 +55,7 @@ fn panel_methods(registry: &TestCluster, path: &str) -> String {
 }
 
 fn probe(registry: &TestCluster, line: &str) -> Result<(), String> {
-    let (is_there, answer) = match line.split(' ').collect::<Vec<_>>()[..] {
+    let (is_there, response) = match line.split(' ').collect::<Vec<_>>()[..] {
         ["api", method, path] => {
             // Only an operation that exists reads its body.
             let (status, body) = call(registry, method, path, "no JSON");
@@ -71,7 +71,7 @@ fn probe(registry: &TestCluster, line: &str) -> Result<(), String> {
         }
         _ => (false, "this line is not understood".to_owned()),
     };
-    if is_there { Ok(()) } else { Err(answer) }
+    if is_there { Ok(()) } else { Err(response) }
 }
 
 #[test]

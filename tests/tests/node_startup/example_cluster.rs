@@ -151,8 +151,12 @@ pub fn refusal(config: &Path, id: u64) -> String {
     let log = config.with_extension("refused");
     let mut node = Node::run(config, id, &log);
     let status = wait_for_exit(&mut node.child);
-    let said = node.log();
-    assert!(!status.success(), "a failure has another exit code; {said}");
-    assert_eq!(said.lines().count(), 1, "one line:\n{said}");
-    said.strip_prefix("namingo-node: ").unwrap_or_else(|| panic!("who speaks: {said}")).trim_end().to_owned()
+    let output = node.log();
+    assert!(!status.success(), "a failure has another exit code; {output}");
+    assert_eq!(output.lines().count(), 1, "one line:\n{output}");
+    output
+        .strip_prefix("namingo-node: ")
+        .unwrap_or_else(|| panic!("who speaks: {output}"))
+        .trim_end()
+        .to_owned()
 }

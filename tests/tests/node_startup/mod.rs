@@ -31,8 +31,8 @@ fn config_error_names_file_line_and_key() {
         ("[node.1]", "[node.1", line_of("[node.1]"), ""),
     ] {
         let config = example.variant(|text| text.replacen(from, to, 1));
-        let said = refusal(&config, 1);
-        assert!(said.starts_with(&format!("{}:{line}: {says}", config.display())), "{to}: {said}");
+        let output = refusal(&config, 1);
+        assert!(output.starts_with(&format!("{}:{line}: {says}", config.display())), "{to}: {output}");
     }
     let absent = example.dir.path().join("absent.toml");
     assert!(refusal(&absent, 1).contains("absent.toml: no such file"));
@@ -41,17 +41,17 @@ fn config_error_names_file_line_and_key() {
 #[test]
 fn an_unknown_node_and_a_missing_bundle_are_named() {
     let example = ExampleCluster::bare();
-    let said = refusal(&example.config(), 1);
-    assert!(said.contains("data/cluster/node-1") && said.contains("cluster init"), "{said}");
+    let output = refusal(&example.config(), 1);
+    assert!(output.contains("data/cluster/node-1") && output.contains("cluster init"), "{output}");
     example.init();
-    let said = refusal(&example.config(), 9);
-    assert!(said.contains("cluster.toml: there is no [node.9]; known are 1, 2, 3"), "{said}");
+    let output = refusal(&example.config(), 9);
+    assert!(output.contains("cluster.toml: there is no [node.9]; known are 1, 2, 3"), "{output}");
     fs::remove_file(example.node_dir(2).join("founding.toml")).unwrap();
-    let said = refusal(&example.config(), 2);
-    assert!(said.contains("node-2/founding.toml: is missing"), "{said}");
+    let output = refusal(&example.config(), 2);
+    assert!(output.contains("node-2/founding.toml: is missing"), "{output}");
     fs::remove_dir_all(example.node_dir(3).join("keys")).unwrap();
-    let said = refusal(&example.config(), 3);
-    assert!(said.contains("node-3/keys"), "{said}");
+    let output = refusal(&example.config(), 3);
+    assert!(output.contains("node-3/keys"), "{output}");
 }
 
 #[test]
@@ -68,9 +68,9 @@ fn a_directory_that_may_not_be_entered_is_not_called_missing() {
     }
     let refused = command.output().unwrap();
     mode(&example.data_dir(), 0o700);
-    let said = String::from_utf8_lossy(&refused.stderr);
-    assert!(said.contains("node-1: may not be read by this user"), "{said}");
-    assert!(!refused.status.success() && !said.contains("cluster init"), "{said}");
+    let output = String::from_utf8_lossy(&refused.stderr);
+    assert!(output.contains("node-1: may not be read by this user"), "{output}");
+    assert!(!refused.status.success() && !output.contains("cluster init"), "{output}");
 }
 
 #[test]
@@ -102,8 +102,8 @@ fn a_directory_in_use_is_not_opened_twice() {
     // Use the same directory with other ports. Otherwise the ports would cause the error.
     let elsewhere = PortRange::take();
     let config = example.variant(|text| shift_ports(text, elsewhere.offset));
-    let said = refusal(&config, 1);
-    assert!(said.contains("node-1/main is locked by another process"), "{said}");
+    let output = refusal(&config, 1);
+    assert!(output.contains("node-1/main is locked by another process"), "{output}");
 }
 
 #[test]
@@ -116,22 +116,22 @@ fn a_foreign_directory_is_refused() {
     // The directory of another node.
     fs::rename(example.node_dir(3), example.node_dir(2).with_extension("3")).unwrap();
     fs::rename(example.node_dir(2), example.node_dir(3)).unwrap();
-    let said = refusal(&example.config(), 3);
-    assert!(said.contains("node-3/node.crt: is the certificate of node 2, not of node 3"), "{said}");
+    let output = refusal(&example.config(), 3);
+    assert!(output.contains("node-3/node.crt: is the certificate of node 2, not of node 3"), "{output}");
 
     // The directory of another cluster.
     fs::rename(other.node_dir(2), example.node_dir(2)).unwrap();
-    let said = refusal(&example.config(), 2);
+    let output = refusal(&example.config(), 2);
     assert!(
-        said.contains("belongs to the cluster \"other\"") && said.contains("describes \"example\""),
-        "{said}"
+        output.contains("belongs to the cluster \"other\"") && output.contains("describes \"example\""),
+        "{output}"
     );
 
     // The data of another cluster next to this cluster's certificate.
     drop(other.start(1));
     fs::rename(other.node_dir(1).join("main"), example.node_dir(1).join("main")).unwrap();
-    let said = refusal(&example.config(), 1);
-    assert!(said.contains("node-1/main: holds the data of cluster "), "{said}");
+    let output = refusal(&example.config(), 1);
+    assert!(output.contains("node-1/main: holds the data of cluster "), "{output}");
 }
 
 #[test]
@@ -139,8 +139,8 @@ fn a_certificate_that_does_not_fit_its_key_is_named() {
     let (example, other) = (ExampleCluster::new(), ExampleCluster::new());
     for (id, key, certificate) in [(1, "epp.key", "epp.crt"), (2, "node.key", "node.crt")] {
         fs::copy(other.node_dir(id).join(key), example.node_dir(id).join(key)).unwrap();
-        let said = refusal(&example.config(), id);
-        assert!(said.contains(certificate) && said.contains(key), "{said}");
+        let output = refusal(&example.config(), id);
+        assert!(output.contains(certificate) && output.contains(key), "{output}");
     }
 }
 
@@ -152,8 +152,8 @@ fn a_socket_path_that_is_too_long_is_named() {
     fs::rename(example.dir.path().join("data"), deep.join("data")).unwrap();
     let config = deep.join("cluster.toml");
     fs::copy(example.config(), &config).unwrap();
-    let said = refusal(&config, 1);
-    assert!(said.contains("admin.sock: a socket's path has at most 107 octets"), "{said}");
+    let output = refusal(&config, 1);
+    assert!(output.contains("admin.sock: a socket's path has at most 107 octets"), "{output}");
 }
 
 #[test]
@@ -187,14 +187,14 @@ fn the_example_configuration_works() {
         .args(["--node", "2", "--json", "cluster", "status"])
         .output()
         .unwrap();
-    let said: serde_json::Value = serde_json::from_slice(&status.stdout)
+    let output: serde_json::Value = serde_json::from_slice(&status.stdout)
         .unwrap_or_else(|e| panic!("{e}: {}", String::from_utf8_lossy(&status.stderr)));
-    assert_eq!(said["cluster_name"], "example");
-    assert!(said["leader"].is_u64(), "{said}");
-    let members = said["members"].as_array().unwrap();
+    assert_eq!(output["cluster_name"], "example");
+    assert!(output["leader"].is_u64(), "{output}");
+    let members = output["members"].as_array().unwrap();
     assert!(
         members.len() == 3 && members.iter().all(|m| m["role"] == "voter" && m["reachable"] == true),
-        "{said}"
+        "{output}"
     );
     for node in &mut nodes {
         let status = node.stop();
@@ -226,8 +226,8 @@ fn shutdown_finishes_command_in_progress() {
     signal(leader, Signal::TERM);
     sleep(Duration::from_millis(200));
     others.iter().for_each(|node| signal(*node, Signal::CONT));
-    let answer = session.receive().unwrap_or_else(|e| panic!("{e}; log:\n{}", registry.log()));
-    assert!(answer.contains("code=\"1000\"") && answer.contains("<clTRID>last</clTRID>"), "{answer}");
+    let response = session.receive().unwrap_or_else(|e| panic!("{e}; log:\n{}", registry.log()));
+    assert!(response.contains("code=\"1000\"") && response.contains("<clTRID>last</clTRID>"), "{response}");
     assert!(session.receive().is_err(), "then the connection ends");
     registry.wait_logged(&format!("node {leader} ended (exit status: 0)"));
     let info = registry.session(others[0], "alpha").info("last.example").unwrap();

@@ -139,7 +139,7 @@ async fn axe_violations(browser: &Browser, axe: &str) -> Vec<String> {
     let run =
         "axe.run(document).then(r => JSON.stringify(r.violations.map(v => v.id + ': ' + v.nodes[0].html)))";
     let wish = json!({ "expression": run, "awaitPromise": true, "returnByValue": true });
-    let answer = browser.devtools("Runtime.evaluate", &wish).await;
-    let text = answer["result"]["value"].as_str().unwrap_or_else(|| panic!("axe-core says {answer}"));
+    let response = browser.devtools("Runtime.evaluate", &wish).await;
+    let text = response["result"]["value"].as_str().unwrap_or_else(|| panic!("axe-core says {response}"));
     serde_json::from_str(text).expect("a list of findings")
 }

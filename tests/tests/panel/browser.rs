@@ -331,9 +331,9 @@ impl Browser {
         }
         let mut bytes = vec![0; length];
         reader.read_exact(&mut bytes).expect("the whole answer");
-        let mut answer: Value = serde_json::from_slice(&bytes).unwrap_or_else(|e| panic!("{path}: {e}"));
-        assert!(answer["value"]["error"].is_null(), "{path}: {answer}");
-        answer["value"].take()
+        let mut response: Value = serde_json::from_slice(&bytes).unwrap_or_else(|e| panic!("{path}: {e}"));
+        assert!(response["value"]["error"].is_null(), "{path}: {response}");
+        response["value"].take()
     }
 }
 

@@ -153,8 +153,8 @@ async fn register_domains(browser: &Browser) {
 
 async fn look_up_refusal(browser: &Browser, registry: &TestCluster) {
     let mut session = registry.session(2, "alpha");
-    let answer = session.command(FRAME).expect("an answer");
-    let number = answer.text("svTRID").expect("an identifier").to_owned();
+    let response = session.command(FRAME).expect("an answer");
+    let number = response.text("svTRID").expect("an identifier").to_owned();
     browser.open("/").await;
     browser.steps();
     // The node that answered writes its file within a second.

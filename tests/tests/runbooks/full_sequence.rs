@@ -84,8 +84,12 @@ fn runbooks_work_in_sequence_and_lose_no_domain() {
     let moment = Timestamp(now_ms());
 
     leave_a_stale_section(&deployment);
-    let said = deployment.follow("Practice a restore").concat();
-    assert_eq!(said.matches("[node.2] is left out").count(), 2, "the dry run and the restore say so: {said}");
+    let output = deployment.follow("Practice a restore").concat();
+    assert_eq!(
+        output.matches("[node.2] is left out").count(),
+        2,
+        "the dry run and the restore say so: {output}"
+    );
     assert_all_there(&deployment, "practice.toml", &names);
     deployment.ids("practice.toml").into_iter().for_each(|id| deployment.destroy(id));
 
@@ -118,13 +122,16 @@ fn runbooks_work_in_sequence_and_lose_no_domain() {
 fn replace_a_lost_node(deployment: &mut Deployment) {
     let old = deployment.file("cluster.toml").nodes[&2].clone();
     deployment.destroy(2);
-    let said = deployment
+    let output = deployment
         .fail("cd / && RUST_LOG=off exec namingo-node run --config \"$OLDPWD/cluster.toml\" --id 2");
-    let advice = deployment.run(&format!("cd / && {}", said.split('`').nth(1).unwrap()));
-    assert!(said.contains("Replace a node") && advice.contains("Node 2 would be removed"), "{said}{advice}");
+    let advice = deployment.run(&format!("cd / && {}", output.split('`').nth(1).unwrap()));
+    assert!(
+        output.contains("Replace a node") && advice.contains("Node 2 would be removed"),
+        "{output}{advice}"
+    );
     for command in ["replace-node 3", "replace-node 3 --yes", "remove-node 3", "remove-node 3 --yes"] {
-        let said = deployment.fail(&format!("{ADMIN} cluster {command}"));
-        assert!(said.contains("first start or replace node 2"), "{command}: {said}");
+        let output = deployment.fail(&format!("{ADMIN} cluster {command}"));
+        assert!(output.contains("first start or replace node 2"), "{command}: {output}");
     }
     deployment.follow("Replace a node");
     assert_eq!(members(deployment), ["1 voter", "3 voter", "4 voter"]);
@@ -167,9 +174,9 @@ fn lose_the_majority_and_recover(deployment: &mut Deployment) -> Vec<String> {
         ("--config no-voter.toml", "not 0 (without [node.2], which the cluster had removed)"),
         ("--config 'my new.toml' --keys absent.keys", "absent.keys"),
     ] {
-        let said = deployment.fail(&format!("{recover} {options}"));
-        assert!(said.contains(reason), "{said}");
-        assert_eq!(deployment.fail(&format!("{recover} {options} --yes")), said);
+        let output = deployment.fail(&format!("{recover} {options}"));
+        assert!(output.contains(reason), "{output}");
+        assert_eq!(deployment.fail(&format!("{recover} {options} --yes")), output);
     }
     let dry_run = format!("{recover} --config 'my new.toml'");
     assert_eq!(printed(&deployment.run(&dry_run)), [format!("{dry_run} --yes")]);

@@ -31,7 +31,7 @@ impl S3Mock {
             command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
         let bucket = S3Mock { server, port };
         let until = Instant::now() + crate::runbooks::deployment::TIMEOUT;
-        while !bucket.request("PUT", "", "").is_ok_and(|answer| answer.starts_with("HTTP/1.1 200")) {
+        while !bucket.request("PUT", "", "").is_ok_and(|response| response.starts_with("HTTP/1.1 200")) {
             assert!(Instant::now() < until, "the store does not answer");
             sleep(Duration::from_millis(100));
         }
@@ -46,9 +46,9 @@ impl S3Mock {
             body.len()
         );
         stream.write_all(request.as_bytes())?;
-        let mut answer = String::new();
-        stream.read_to_string(&mut answer)?;
-        Ok(answer)
+        let mut response = String::new();
+        stream.read_to_string(&mut response)?;
+        Ok(response)
     }
 
     /// The environment variables with which programs find the server.

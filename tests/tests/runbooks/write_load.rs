@@ -63,7 +63,7 @@ fn write(at: SocketAddr, prefix: &str, stop: &AtomicBool, names: &Mutex<Acknowle
     for n in 0.. {
         let name = format!("{prefix}-{n}.example");
         match session.create(&name) {
-            Ok(answer) if answer.code == 1000 => names.lock().unwrap().push((name, now_ms())),
+            Ok(response) if response.code == 1000 => names.lock().unwrap().push((name, now_ms())),
             Ok(_) => {}
             // The node is gone.
             Err(_) => return,

@@ -113,16 +113,16 @@ impl Runner {
 
     /// Runs a step and checks its expectations.
     pub fn play(&mut self, n: usize, step: &Step, next: Option<&Step>) -> Result<(), String> {
-        if let Some(verb) = step.text("do") {
+        if let Some(command_name) = step.text("do") {
             let (by, code) = (step.text("by").unwrap(), step.number("code").unwrap());
             let name = self.local_name(n, step.text("name").unwrap());
             if by == "operator" {
-                self.operate(verb, &name, step, code)?;
+                self.operate(command_name, &name, step, code)?;
             } else {
-                let command = self.command(n, verb, &name, step);
-                let answer = self.send(by, &command);
-                if answer.code != code {
-                    return Err(answer.xml);
+                let command = self.command(n, command_name, &name, step);
+                let response = self.send(by, &command);
+                if response.code != code {
+                    return Err(response.xml);
                 }
             }
         }
@@ -177,12 +177,12 @@ impl Runner {
         }
     }
 
-    fn command(&mut self, n: usize, verb: &str, name: &str, step: &Step) -> String {
+    fn command(&mut self, n: usize, command_name: &str, name: &str, step: &Step) -> String {
         let hosts = |key: &str| -> Vec<String> {
             step.list(key).unwrap_or_default().iter().map(|host| self.local_name(n, host)).collect()
         };
         let contact = step.text("registrant").map(|handle| self.local_name(n, handle));
-        match verb {
+        match command_name {
             "create" => {
                 let hosts = if step.list("ns").is_some() {
                     hosts("ns")
@@ -234,22 +234,22 @@ impl Runner {
 
     /// Returns a domain as its sponsor sees it.
     pub fn info(&mut self, name: &str) -> Option<TestEppResponse> {
-        let mut answers = REGISTRARS.iter().map(|registrar| self.send(registrar, &frames::info(name)));
-        answers.find(|answer| answer.code == 1000)
+        let mut responses = REGISTRARS.iter().map(|registrar| self.send(registrar, &frames::info(name)));
+        responses.find(|response| response.code == 1000)
     }
 
     /// Reads and acknowledges all messages of all registrars.
     fn collect_messages(&mut self) {
         for registrar in REGISTRARS {
             loop {
-                let answer = self.send(registrar, "<poll op=\"req\"/>");
-                if answer.code != 1301 {
+                let response = self.send(registrar, "<poll op=\"req\"/>");
+                if response.code != 1301 {
                     break;
                 }
-                let id = expectations::attributes(&answer.xml, "msgQ", "id").concat();
-                let name = answer.text("name").unwrap_or_default();
+                let id = expectations::attributes(&response.xml, "msgQ", "id").concat();
+                let name = response.text("name").unwrap_or_default();
                 let zone = name.rsplit('.').next().unwrap_or_default().to_owned();
-                let message = format!("{registrar} {}", expectations::kind(&answer));
+                let message = format!("{registrar} {}", expectations::kind(&response));
                 self.messages.entry(zone).or_default().push(message);
                 self.send(registrar, &format!("<poll op=\"ack\" msgID=\"{id}\"/>"));
             }

@@ -41,9 +41,9 @@ pub fn answers(dir: &Path) -> Value {
 }
 
 fn admin(registry: &TestCluster, line: &str) -> String {
-    let (done, said) = registry.admin(1, &line.split(' ').collect::<Vec<_>>());
-    assert!(done, "{line}: {said}");
-    said
+    let (done, output) = registry.admin(1, &line.split(' ').collect::<Vec<_>>());
+    assert!(done, "{line}: {output}");
+    output
 }
 
 fn json(registry: &TestCluster, line: &str) -> Value {
@@ -51,17 +51,17 @@ fn json(registry: &TestCluster, line: &str) -> Value {
 }
 
 /// An old answer with the expiries of today: the registry goes on renewing its domains.
-fn renewed(answers: &Value, answer: &str) -> String {
+fn renewed(answers: &Value, response: &str) -> String {
     let now =
         Timestamp(SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_millis().try_into().unwrap());
     let expiries =
         answers["admin"].as_object().unwrap().values().filter_map(|shown| shown["expiry"].as_str());
-    expiries.fold(answer.to_owned(), |answer, old| {
+    expiries.fold(response.to_owned(), |response, old| {
         let mut expiry = Timestamp::parse(old).unwrap();
         while expiry <= now {
             expiry = expiry.plus_years(1);
         }
-        answer.replace(old, &expiry.to_string())
+        response.replace(old, &expiry.to_string())
     })
 }
 
@@ -72,9 +72,9 @@ fn between<'a>(xml: &'a str, from: &str, to: &str) -> Option<&'a str> {
 }
 
 fn assert_same_objects(registry: &TestCluster, answers: &Value) {
-    for (question, old) in answers["admin"].as_object().unwrap() {
+    for (query, old) in answers["admin"].as_object().unwrap() {
         let old = serde_json::from_str(&renewed(answers, &old.to_string())).unwrap();
-        assert_contains(&json(registry, question), &old, question);
+        assert_contains(&json(registry, query), &old, query);
     }
     let mut sessions = ["alpha", "beta"].map(|registrar| registry.session(1, registrar));
     let mut codes = Vec::new();
@@ -139,11 +139,11 @@ fn assert_same_logins(registry: &TestCluster) {
     for (registrar, password) in
         [("delta", "delta-secret"), ("gamma", "gamma-secret"), ("alpha", "beta-secret")]
     {
-        let answer = Session::open(at).try_login(registrar, password).unwrap();
-        assert!(matches!(answer.code, 2200 | 2501), "{registrar}: {}", answer.xml);
+        let response = Session::open(at).try_login(registrar, password).unwrap();
+        assert!(matches!(response.code, 2200 | 2501), "{registrar}: {}", response.xml);
     }
-    let (done, said) = registry.admin_remote(1, &registry.data_dir.join("admin"), &["tld", "list"]);
-    assert!(done, "{said}");
+    let (done, output) = registry.admin_remote(1, &registry.data_dir.join("admin"), &["tld", "list"]);
+    assert!(done, "{output}");
 }
 
 fn assert_as_before(registry: &TestCluster) {
@@ -200,16 +200,16 @@ fn members_stopped_at_different_indexes_converge() {
     let _lock = lock();
     let mut registry = TestCluster::start_with_data(3, 1, |dir| unpack("cluster", dir));
     assert_as_before(&registry);
-    let (equal, said) = registry.equal_members(1);
-    assert_eq!(equal, 4, "{said}");
+    let (equal, output) = registry.equal_members(1);
+    assert_eq!(equal, 4, "{output}");
     // The edge had stopped long before this name was registered.
     assert!(whois(registry.at(4, 7043), "last.example").unwrap().contains("Registrar Beta"));
     use_later_features(&registry);
     assert!(registry.stop());
     registry.restart(3, 1);
     assert!(!registry.log().contains("migration"), "{}", registry.log());
-    let (equal, said) = registry.equal_members(1);
-    assert_eq!(equal, 4, "{said}");
+    let (equal, output) = registry.equal_members(1);
+    assert_eq!(equal, 4, "{output}");
 }
 
 #[test]

@@ -168,9 +168,12 @@ fn assert_refused(dir: &TempDir, shape: &str, node: u64, words: &[&str]) {
             .args(line.split(' '))
             .output()
             .unwrap();
-        let said = String::from_utf8_lossy(&output.stderr);
-        assert_eq!(output.status.code(), Some(1), "{line}: {said}");
-        assert!(words.iter().all(|word| said.contains(word)) && !said.contains("corrupt"), "{line}: {said}");
+        let printed = String::from_utf8_lossy(&output.stderr);
+        assert_eq!(output.status.code(), Some(1), "{line}: {printed}");
+        assert!(
+            words.iter().all(|word| printed.contains(word)) && !printed.contains("corrupt"),
+            "{line}: {printed}"
+        );
         assert!(files(dir.path()) == before, "{line} changed a file");
     }
 }

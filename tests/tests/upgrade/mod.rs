@@ -26,8 +26,8 @@ fn use_new_feature(registry: &TestCluster, node: u64) -> (bool, String) {
 
 /// All members have the same state.
 fn assert_equal(registry: &TestCluster, members: usize) {
-    let (equal, said) = registry.equal_members(1);
-    assert_eq!(equal, members, "{said}");
+    let (equal, output) = registry.equal_members(1);
+    assert_eq!(equal, members, "{output}");
 }
 
 /// Starts a node that must refuse, and returns its message.
@@ -53,16 +53,16 @@ fn upgrade_loses_nothing_and_rolls_back_until_level_is_raised() {
         registry.change_release(node, NEXT_RELEASE);
         load.wait_for(20, &registry);
         assert_equal(&registry, 4);
-        let (done, said) = use_new_feature(&registry, node.min(3));
+        let (done, output) = use_new_feature(&registry, node.min(3));
         assert!(
-            !done && said.contains(&format!("needs feature level {NEXT}, but the cluster is at level")),
-            "{said}"
+            !done && output.contains(&format!("needs feature level {NEXT}, but the cluster is at level")),
+            "{output}"
         );
-        let (raised, said) = registry.admin(1, &["cluster", "upgrade", "--yes"]);
+        let (raised, output) = registry.admin(1, &["cluster", "upgrade", "--yes"]);
         if node < 4 {
-            assert!(!raised && said.contains(&format!("Level {NEXT} waits for these nodes")), "{said}");
+            assert!(!raised && output.contains(&format!("Level {NEXT} waits for these nodes")), "{output}");
         } else {
-            assert!(raised && said.contains(&format!("uses feature level {NEXT}")), "{said}");
+            assert!(raised && output.contains(&format!("uses feature level {NEXT}")), "{output}");
         }
         if node == 3 {
             // back, and forward again
@@ -72,18 +72,18 @@ fn upgrade_loses_nothing_and_rolls_back_until_level_is_raised() {
             registry.change_release(2, NEXT_RELEASE);
         }
     }
-    let (done, said) = use_new_feature(&registry, 2);
-    assert!(done, "{said}");
+    let (done, output) = use_new_feature(&registry, 2);
+    assert!(done, "{output}");
     load.wait_for(20, &registry);
     verify(&registry, &load.stop());
     assert_eq!(registry.session(3, "alpha").info("full.test").unwrap().code, 1000, "a name of the release");
     assert_equal(&registry, 4);
 
     registry.kill(3);
-    let said = refusal(&registry, 3);
+    let output = refusal(&registry, 3);
     assert!(
-        said.lines().count() == 1 && said.contains(&format!("reads only up to level {NEWEST}")),
-        "{said}"
+        output.lines().count() == 1 && output.contains(&format!("reads only up to level {NEWEST}")),
+        "{output}"
     );
     registry.start_node(3);
     assert_equal(&registry, 4);

@@ -86,14 +86,14 @@ const QUERIES: &str = "
 
 fn run_queries(registry: &TestCluster) -> Value {
     let questions = QUERIES.lines().map(str::trim).filter(|line| !line.is_empty());
-    let answer = |question: &str| {
-        let words: Vec<&str> = question.split(' ').chain(["--json"]).collect();
-        let (done, said) = registry.admin(1, &words);
-        assert!(done, "{question}: {said}");
+    let response = |query: &str| {
+        let words: Vec<&str> = query.split(' ').chain(["--json"]).collect();
+        let (done, output) = registry.admin(1, &words);
+        assert!(done, "{query}: {output}");
         // some answers are texts
-        (question.to_owned(), serde_json::from_str(&said).unwrap_or(Value::String(said)))
+        (query.to_owned(), serde_json::from_str(&output).unwrap_or(Value::String(output)))
     };
-    Value::Object(questions.map(answer).collect())
+    Value::Object(questions.map(response).collect())
 }
 
 /// Whether everything in `old` is in `new`. Later versions may say more.
@@ -132,8 +132,8 @@ fn data_of_each_release_still_opens() {
             &serde_json::from_str(&kept).unwrap(),
             &archive.display().to_string(),
         );
-        let (equal, said) = registry.equal_members(1);
-        assert_eq!(equal, 4, "{said}");
+        let (equal, output) = registry.equal_members(1);
+        assert_eq!(equal, 4, "{output}");
         let mut session = registry.session(2, "alpha");
         assert_eq!(session.create("after-the-upgrade.example").unwrap().code, 1000);
     }
@@ -176,8 +176,8 @@ const AUTH_INFO: &str = "<domain:authInfo><domain:pw>4sT-9kq.Xw2!vLm7Rz_0Bc</dom
 fn register(registry: &TestCluster) {
     let [mut alpha, mut beta] = [(1, "alpha"), (2, "beta")].map(|(node, who)| registry.session(node, who));
     let done = |session: &mut Session, command: String| {
-        let answer = session.command(&command).unwrap();
-        assert!(matches!(answer.code, 1000 | 1001), "{command}: {}", answer.xml);
+        let response = session.command(&command).unwrap();
+        assert!(matches!(response.code, 1000 | 1001), "{command}: {}", response.xml);
     };
     let users = "<domain:registrant>demo-holder</domain:registrant><domain:contact type='admin'>demo-admin\
         </domain:contact><domain:contact type='tech'>demo-tech</domain:contact>";
@@ -222,12 +222,12 @@ fn keep() {
     for command in COMMANDS.lines().map(str::trim).filter(|line| !line.is_empty()) {
         let words: Vec<String> = command.split(' ').map(|word| word.replace('|', " ")).collect();
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
-        let (done, said) = registry.admin(1, &words);
-        assert!(done, "{command}: {said}");
+        let (done, output) = registry.admin(1, &words);
+        assert!(done, "{command}: {output}");
     }
     register(&registry);
-    let answers = serde_json::to_string_pretty(&run_queries(&registry)).unwrap();
-    fs::write(registry.data_dir.join(RESPONSES_FILE), answers).unwrap();
+    let responses = serde_json::to_string_pretty(&run_queries(&registry)).unwrap();
+    fs::write(registry.data_dir.join(RESPONSES_FILE), responses).unwrap();
     assert!(registry.stop());
     fs::create_dir_all(folder()).unwrap();
     let archive = folder().join(concat!(env!("CARGO_PKG_VERSION"), ".tar.gz"));

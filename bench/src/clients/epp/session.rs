@@ -72,11 +72,11 @@ impl Session {
     async fn receive(&mut self) -> io::Result<&[u8]> {
         let mut filled = 0;
         loop {
-            let came = self.stream.read(&mut self.buffer[filled..]).await?;
-            if came == 0 {
+            let received = self.stream.read(&mut self.buffer[filled..]).await?;
+            if received == 0 {
                 return Err(io::ErrorKind::UnexpectedEof.into());
             }
-            filled += came;
+            filled += received;
             let Some(header) = self.buffer[..filled].first_chunk::<HEADER>() else { continue };
             let length = u32::from_be_bytes(*header) as usize;
             if length > RESPONSE_MAX {

@@ -132,22 +132,22 @@ impl Fixture {
 
     /// Runs a complete pass. Returns how many objects it changed, and how many it could not decrypt.
     fn pass(&self, goal: &ReencryptGoal) -> PassStats {
-        let mut tally = PassStats::default();
-        let mut place = Some(ScanCursor::Contacts { after: None });
-        while let Some(at) = place {
+        let mut stats = PassStats::default();
+        let mut cursor = Some(ScanCursor::Contacts { after: None });
+        while let Some(at) = cursor {
             let batch = scan(&self.view(), (&self.keys, "main"), goal, at).unwrap();
             assert!(batch.object_count() <= BATCH + 1);
-            tally.changed += batch.object_count();
-            tally.stuck += batch.failures;
+            stats.changed += batch.object_count();
+            stats.stuck += batch.failures;
             let next = batch.next.clone();
             let (reseal, unset) = batch.into_commands(goal.current);
             reseal.into_iter().for_each(|reseal| self.run(Command::Reseal(Box::new(reseal))));
             for (epoch, (domains, contacts)) in unset {
                 self.run(Command::AuthInfoUnset(Box::new(AuthInfoUnset { epoch, domains, contacts })));
             }
-            place = next;
+            cursor = next;
         }
-        tally
+        stats
     }
 }
 

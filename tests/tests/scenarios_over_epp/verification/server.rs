@@ -54,7 +54,7 @@ pub fn move_to(fixture: &Fixture, to: Timestamp) {
     fixture.done(&fixture::operator(), Command::ClockAdvance(ClockAdvance { to }));
 }
 
-fn epp_context(solo: Standalone) -> EppService {
+fn epp_context(standalone: Standalone) -> EppService {
     EppService {
         name: "Namingo test".to_owned(),
         svtrids: Arc::new(SvTridGenerator::new(2, 0x00c0_ffee)),
@@ -66,7 +66,7 @@ fn epp_context(solo: Standalone) -> EppService {
         sessions: epp::OpenSessions::default(),
         frame_budget: epp::FrameBudget::new(4 << 20),
         scheduler: net::FairScheduler::new(2),
-        clock: Arc::new(move || solo.now()),
+        clock: Arc::new(move || standalone.now()),
         metrics: Metrics::register(&mut prometheus_client::registry::Registry::default()),
         cache: registry::view::ViewCache::default(),
         limits: SessionLimits::default(),
