@@ -6,7 +6,7 @@ use crate::{
 };
 use clap::Args;
 use registry::{
-    Actor, Command, Outcome, Timestamp,
+    Actor, Command, Outcome, Refusal, Timestamp,
     audit::history::{field_text, preview_command},
     auth::approval::{self, Approval},
 };
@@ -182,4 +182,15 @@ fn to_view(view: &View, number: u64, pending: Approval, at: Timestamp) -> Result
         decided_by: decided_by.map(|(name, _)| name),
         decided: pending.decision.map(|decision| DateTime(decision.at)),
     })
+}
+
+/// Whether a command that got this refusal can be stored for approval. Authors who approve their own request get the
+/// same refusal, which is final.
+pub fn can_await_approval(command: &Command, refusal: &Refusal) -> bool {
+    *refusal == Refusal::ApprovalRequired && !matches!(command, Command::ApprovalGrant(_))
+}
+
+/// The command that stores `command` until a colleague approves it.
+pub fn approval_request(command: Command) -> Command {
+    Command::ApprovalRequest(approval::ApprovalRequest { command: Box::new(command) })
 }

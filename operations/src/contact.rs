@@ -1,10 +1,15 @@
 //! Contacts: reading and changing them as the operator.
 
-use crate::{ApiError, Context, DateTime, Mutation, Prepared, Workflow};
+use crate::{
+    ApiError, Context, DateTime, Mutation, Prepared, Workflow,
+    password::{no_keys, random},
+};
 use clap::Args;
 use registry::{
     Command,
     contact::{self, ContactData, ContactReveal, Phone, PostalInfoType, info},
+    tld::repository,
+    types::authinfo::{AuthInfoStrength, NewAuthInfo},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -67,6 +72,23 @@ impl Mutation for UpdateContact {
         let (handle, add, rem) = (self.handle, self.add, self.remove);
         let update = contact::ContactUpdate { handle, add, rem, ..contact::ContactUpdate::default() };
         Ok(Prepared::with_reason(Command::ContactUpdate(Box::new(update)), self.reason))
+    }
+}
+
+/// Creates a contact without an authInfo. Only the panel offers this, to registrars' users.
+#[derive(Clone)]
+pub struct CreateContact {
+    pub handle: String,
+    pub data: ContactData,
+}
+
+impl Mutation for CreateContact {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let (keys, repository) = (&context.services().keys, repository::load(&context.view().await?)?);
+        let data = contact::PreparedContact::new(keys, &repository, &self.handle, random()?, &self.data);
+        let unset = NewAuthInfo { strength: AuthInfoStrength::Empty, stored: None };
+        let create = contact::ContactCreate::new(self.handle, data.map_err(|_| no_keys())?, unset);
+        Ok(Prepared::new(Command::ContactCreate(Box::new(create))))
     }
 }
 

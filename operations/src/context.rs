@@ -1,12 +1,12 @@
 //! Who runs an operation, on which state, and how its commands are submitted.
 
 use crate::{
-    ApiError, ApiErrorKind, Prepared, Services, SubmittedCommand, error::superseded,
-    operation::with_valid_reason,
+    ApiError, ApiErrorKind, Prepared, Services, SubmittedCommand, approval_request, can_await_approval,
+    error::superseded, operation::with_valid_reason,
 };
 use registry::{
     Actor, Command, Freshness, Outcome, Refusal, Reply, SvTrid, Timestamp,
-    auth::{self, Permission, User, approval::ApprovalRequest},
+    auth::{self, Permission, User},
 };
 use std::sync::Arc;
 use storage::View;
@@ -126,12 +126,11 @@ impl Context {
     }
 
     async fn execute_or_store(&self, actor: &Actor, command: Command) -> Result<SubmittedCommand, ApiError> {
-        // an author who approves their own command gets the same refusal, but for good
-        let can_wait = !matches!(command, Command::ApprovalGrant(_));
         let (svtrid, reply) = match self.execute(actor, command.clone()).await {
-            Err(error) if can_wait && matches!(error.refusal.as_deref(), Some(Refusal::ApprovalRequired)) => {
-                let request = ApprovalRequest { command: Box::new(command.clone()) };
-                self.execute(actor, Command::ApprovalRequest(request)).await?
+            Err(error)
+                if error.refusal.as_deref().is_some_and(|refusal| can_await_approval(&command, refusal)) =>
+            {
+                self.execute(actor, approval_request(command.clone())).await?
             }
             result => result?,
         };

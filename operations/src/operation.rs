@@ -89,7 +89,7 @@ impl Prepared {
     }
 }
 
-/// For a command that only one caller builds.
+/// So that a caller who chooses among several requests can pass on the result.
 impl Mutation for Prepared {
     async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
         Ok(self)

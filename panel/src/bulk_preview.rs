@@ -17,10 +17,11 @@ use crate::{
     sealed_field,
 };
 use futures_util::future::join_all;
+use operations::approval_request;
 use registry::{
     Command, Freshness, Outcome, Reply as RegistryReply, SvTrid, Timestamp,
     audit::history::{CommandPreview, FieldChange},
-    auth::{self, approval::ApprovalRequest},
+    auth::approval::exceeds_daily_holds,
     billing::{Currency, LedgerEntry, Money},
 };
 use serde::{Deserialize, Serialize};
@@ -29,8 +30,8 @@ use storage::View;
 
 /// The most domains in one bulk action.
 pub const NAMES_MAX: usize = 500;
-/// Above this many domains, staff always need four-eyes approval, and other users need step-up authentication.
-const APPROVAL_THRESHOLD: usize = 100;
+/// Above this many domains, registrars' users need step-up authentication. Staff always need it.
+const STEP_UP_THRESHOLD: usize = 100;
 /// Commands that are submitted at a time.
 const CONCURRENCY: usize = 32;
 const SEAL_KIND: &str = "panel batch";
@@ -112,7 +113,8 @@ fn preview_page(
         }
     }
     batch.commands = commands;
-    needs_approval |= exceeds_approval_threshold(ctx, view, &batch)?;
+    let (by, at) = (ctx.current_user()?.user.actor(""), ctx.panel.services.backend.now());
+    needs_approval |= exceeds_daily_holds(view, &by, batch.commands.iter().map(|(_, command)| command), at)?;
     let mut page = Page::new("domains", batch.title.clone()).subtitle(ctx.t("plan-lede"));
     page.blocks.extend(alert.map(Block::Alert));
     let last = if needs_approval { "plan-step-colleague" } else { "plan-step-done" };
@@ -126,24 +128,8 @@ fn preview_page(
         return Ok(page.button(Button::new(batch.back, ctx.t("back")).primary()));
     }
     page = page.block(included_card(ctx, &included));
-    let ticket = BulkTicket { batch, planned, at: ctx.panel.services.backend.now(), needs_approval };
+    let ticket = BulkTicket { batch, planned, at, needs_approval };
     Ok(page.block(Block::ConfirmBar(confirm_form(ctx, &ticket, button_label(ctx, &ticket))?)))
-}
-
-fn exceeds_approval_threshold(
-    ctx: &RequestContext,
-    view: &View,
-    batch: &BulkProposal,
-) -> Result<bool, PageError> {
-    match batch.commands.get(APPROVAL_THRESHOLD).filter(|_| ctx.is_staff()) {
-        None | Some((_, Command::ApprovalGrant(_) | Command::ApprovalReject(_))) => Ok(false),
-        Some((_, command)) => Ok(auth::has_approver(
-            view,
-            &ctx.current_user()?.user.actor(""),
-            command,
-            ctx.panel.services.backend.now(),
-        )?),
-    }
 }
 
 fn button_label(ctx: &RequestContext, ticket: &BulkTicket) -> String {
@@ -284,7 +270,7 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
         let page = run_blocking(move || preview_page(&task, &view, ticket.batch, Some(alert))).await?;
         return Ok(PageResponse::InvalidForm(Box::new(page)));
     }
-    let needs_code = ctx.is_staff() || ticket.planned.len() > APPROVAL_THRESHOLD;
+    let needs_code = ctx.is_staff() || ticket.planned.len() > STEP_UP_THRESHOLD;
     if needs_code
         && known.len() < ticket.planned.len()
         && !ctx.current_user()?.session.is_stepped_up(ctx.panel.services.backend.now())
@@ -323,7 +309,7 @@ async fn execute(
                 return Ok(ItemOutcome::Failed(ctx.t("batch-changed")));
             }
             let command = match ticket.needs_approval {
-                true => Command::ApprovalRequest(ApprovalRequest { command: Box::new(command.clone()) }),
+                true => approval_request(command.clone()),
                 false => command.clone(),
             };
             match ctx

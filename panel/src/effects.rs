@@ -34,10 +34,20 @@ pub async fn blocks(
 ) -> Result<Vec<Block>, PageError> {
     // a registrar's command can also post to the account of another registrar
     let entries = if ctx.is_staff() { preview.entries.clone() } else { Vec::new() };
-    let CommandDetails { effects, policy, warnings } =
-        CommandDetails::new(&ctx.operation_context()?, view, command.clone(), entries).await?;
+    let details = CommandDetails::new(&ctx.operation_context()?, view, command.clone(), entries).await?;
+    let mut blocks = detail_blocks(ctx, &details, policy_drafts::price_changes(ctx, command)?);
+    let objects = preview.objects.iter().enumerate();
+    blocks.extend(
+        objects.filter_map(|(at, object)| object_card(ctx, object, at, &details.policy)).map(Block::Card),
+    );
+    Ok(blocks)
+}
+
+/// `prices` is the table of the prices that a policy changes.
+pub fn detail_blocks(ctx: &RequestContext, details: &CommandDetails, prices: Option<Card>) -> Vec<Block> {
+    let CommandDetails { effects, policy, warnings } = details;
     let mut blocks: Vec<Block> =
-        warnings.into_iter().map(|text| Alert::new(Severity::Warn, text).into()).collect();
+        warnings.iter().cloned().map(|text| Alert::new(Severity::Warn, text).into()).collect();
     if !effects.is_empty() {
         let property = |(id, value): (&str, String)| {
             Property::new(ctx.t(id), if value.is_empty() { ctx.t("none") } else { value })
@@ -47,13 +57,11 @@ pub async fn blocks(
             Card::new("particulars", ctx.t("what-changes")).section(Section::Properties(properties)).into(),
         );
     }
-    blocks.extend(policy_drafts::price_changes(ctx, command)?.map(Block::Card));
+    blocks.extend(prices.map(Block::Card));
     if !policy.is_empty() {
-        blocks.push(policy_card(ctx, &policy).into());
+        blocks.push(policy_card(ctx, policy).into());
     }
-    let objects = preview.objects.iter().enumerate();
-    blocks.extend(objects.filter_map(|(at, object)| object_card(ctx, object, at, &policy)).map(Block::Card));
-    Ok(blocks)
+    blocks
 }
 
 /// The changes to one object, without those that `policy` shows.

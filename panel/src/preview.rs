@@ -18,11 +18,11 @@ use crate::{
     response::{PageResponse, PageResult},
     sealed_field,
 };
-use operations::{ApiError, Mutation, Prepared};
+use operations::{ApiError, Mutation, Prepared, approval_request};
 use registry::{
     Actor, Command, Freshness, Outcome, Refusal, Reply as RegistryReply, SvTrid, Timestamp,
     audit::history::{self, CommandPreview, FieldChange},
-    auth::{self, approval::ApprovalRequest, required_permission},
+    auth::{self, required_permission},
     billing::{Decimal, FeeLimit, LedgerEntry, LedgerEntryKind, Money, PurchaseTerms},
     engine::{
         event::{BillableService, Payment},
@@ -194,9 +194,8 @@ pub fn dry_run(
     Ok((preview, true))
 }
 
-/// Whether only an approval is missing. Authors who approve their own request get the same refusal, which is final.
 fn lacks_only_approval(command: &Command, outcome: &Outcome) -> bool {
-    *outcome == Outcome::Refused(Refusal::ApprovalRequired) && !matches!(command, Command::ApprovalGrant(_))
+    matches!(outcome, Outcome::Refused(refusal) if operations::can_await_approval(command, refusal))
 }
 
 /// A fingerprint that stays equal until somebody changes one of the objects, or the price.
@@ -412,7 +411,7 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
     drop(view);
     let by = current.user.actor(reason);
     let command = match ticket.needs_approval {
-        true => Command::ApprovalRequest(ApprovalRequest { command: Box::new(command.clone()) }),
+        true => approval_request(command.clone()),
         false => command.clone(),
     };
     match ctx.panel.services.backend.submit(command, by, ticket.svtrid).await {

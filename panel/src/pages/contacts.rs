@@ -13,19 +13,15 @@ use crate::{
     response::{PageResponse, PageResult},
     server::percent_encode,
 };
-use operations::{DeleteContact, Prepared, ReplaceContactData, RevealContact};
+use operations::{CreateContact, DeleteContact, ReplaceContactData, RevealContact};
 use registry::{
-    Command, ContactId,
+    ContactId,
     audit::history::{ObjectKind, history},
     auth::Permission,
-    contact::{
-        self, Contact, ContactCreate, ContactData, Phone, PostalInfo, PostalInfoType, PreparedContact,
-        UpdatedContactData,
-    },
+    contact::{self, Contact, ContactData, Phone, PostalInfo, PostalInfoType, UpdatedContactData},
     crypto::seal::SealError,
     registrar,
     tld::repository,
-    types::authinfo::{AuthInfoStrength, NewAuthInfo},
     view::{self, lists},
 };
 
@@ -340,15 +336,10 @@ fn seal_error(error: SealError) -> PageError {
 }
 
 pub async fn create(ctx: RequestContext) -> PageResult {
-    let (handle, data) = (ctx.form.get("handle").to_owned(), parse_form(&ctx, None));
-    let unset = NewAuthInfo { strength: AuthInfoStrength::Empty, stored: None };
-    let repository = repository::load(&ctx.view)?;
-    let data =
-        PreparedContact::new(&ctx.panel.services.keys, &repository, &handle, ctx.panel.random_bytes(), &data);
-    let create = ContactCreate::new(handle.clone(), data.map_err(seal_error)?, unset);
-    let title = ctx.t_args("contact-create-title", &[("name", handle.as_str().into())]);
-    let dialog = Dialog::new(title, ctx.t("contact-create-button"), path(&handle)).back("/contacts/new");
-    let create = Prepared::new(Command::ContactCreate(Box::new(create)));
+    let handle = ctx.form.get("handle");
+    let title = ctx.t_args("contact-create-title", &[("name", handle.into())]);
+    let dialog = Dialog::new(title, ctx.t("contact-create-button"), path(handle)).back("/contacts/new");
+    let create = CreateContact { handle: handle.into(), data: parse_form(&ctx, None) };
     preview::propose(&ctx, create, dialog, Some(new_page(&ctx))).await
 }
 

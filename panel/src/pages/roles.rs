@@ -11,11 +11,10 @@ use crate::{
     request::RequestContext,
     response::PageResult,
 };
-use operations::Prepared;
+use operations::SetRole;
 use registry::{
-    Command,
     audit::history::{ObjectKind, history},
-    auth::{self, Permission, Role, RoleChange},
+    auth::{self, Permission, Role},
 };
 
 fn path(name: &str) -> String {
@@ -165,15 +164,11 @@ pub async fn new(ctx: RequestContext) -> PageResult {
 
 async fn propose(ctx: &RequestContext, name: String, is_staff: bool, page: Page) -> PageResult {
     let chosen = Permission::ALL.iter().filter(|permission| ctx.form.has(permission.as_str()));
-    let mut permissions: Vec<Permission> = chosen.copied().collect();
-    permissions.sort_unstable();
-    let unchanged = name.parse::<Role>().ok().filter(|role| role.permissions() == permissions);
-    let permissions = unchanged.is_none().then(|| permissions.iter().map(ToString::to_string).collect());
+    let permissions = chosen.copied().collect();
     let title = ctx.t_args("role-title", &[("name", translate(ctx, &name).into())]);
     let dialog = Dialog::new(title, ctx.t("save"), path(&name));
-    let command = Command::RoleChange(Box::new(RoleChange { name, is_staff, permissions }));
-    preview::propose(ctx, Prepared::with_reason(command, ctx.form.get("reason").into()), dialog, Some(page))
-        .await
+    let request = SetRole { name, is_staff, permissions, reason: ctx.form.get("reason").into() };
+    preview::propose(ctx, request, dialog, Some(page)).await
 }
 
 pub async fn change(ctx: RequestContext) -> PageResult {

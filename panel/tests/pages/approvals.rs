@@ -213,3 +213,18 @@ async fn status_tolerance_is_turned_on_and_off() {
         assert_shows(&harness.get("alpha-owner", "/registrars/alpha").await, &[text]);
     }
 }
+
+#[tokio::test]
+async fn bulk_holds_count_towards_the_daily_limit() {
+    let harness = Harness::new();
+    let names: Vec<String> = (0..101).map(|n| format!("spam-{n}.example")).collect();
+    names
+        .iter()
+        .for_each(|name| harness.run_ok(&Actor::operator("test"), Harness::create_domain(name, "alpha")));
+    let hold = async |names: &[String]| {
+        submit_and_confirm(&harness, "support", "/bulk", &[("names", &names.join(" ")), ("act", "hold")])
+            .await
+    };
+    assert_shows(&hold(&names[..60]).await, &["60 of 60 names are done"]);
+    assert_shows(&hold(&names[60..]).await, &["41 of 41 names wait"]);
+}

@@ -3,13 +3,13 @@
 mod conflicts;
 mod diagnostic;
 pub(crate) mod diff;
+mod drafts;
 mod file;
 mod lints;
 mod list_diff;
 mod list_files;
 mod lists;
 pub(crate) mod plan;
-mod replace;
 mod staging;
 mod versions;
 mod warnings;
@@ -18,7 +18,7 @@ pub use diagnostic::*;
 pub use diff::*;
 pub use file::*;
 
+pub use drafts::*;
 pub use plan::*;
-pub use replace::*;
 pub use staging::*;
 pub use versions::*;

@@ -316,7 +316,7 @@ fn new_policy(index: u64, name: &DomainName, old: Option<&Tld>, file: &PolicyFil
         let roid_suffix = file.roid_suffix.clone().or_else(|| default_roid_suffix(name)).unwrap_or_default();
         return NewPolicy::Create(Box::new(TldCreate { name: zone, roid_suffix, policy }));
     };
-    NewPolicy::Set(super::replace::set_command(name, old, policy, index))
+    NewPolicy::Set(super::drafts::set_command(name, old, policy, index))
 }
 
 /// The command that applies a policy and its lists at once.

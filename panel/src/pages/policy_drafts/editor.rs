@@ -8,9 +8,10 @@ use crate::{
     request::RequestContext,
     response::{PageResponse, PageResult},
 };
+use operations::{Mutation, SaveDraft};
 use registry::{
-    Command, DomainName, Outcome, Reply as RegistryReply,
-    tld::{self, DraftKey, DraftSave, Policy, PolicyDraft, Tld},
+    DomainName, Outcome, Reply as RegistryReply,
+    tld::{self, DraftKey, Policy, PolicyDraft, Tld},
 };
 
 /// Errors that a page lists at a time.
@@ -98,20 +99,15 @@ impl DraftEditor {
         }
         let version = ctx.form.get("version").parse().ok();
         let of = self.draft.as_ref().map(|(number, draft)| (*number, version.unwrap_or(draft.version)));
-        let save = DraftSave {
+        let save = SaveDraft {
             based_on: of,
             tld: self.tld_name.to_string(),
             title: ctx.form.get("title").into(),
             keys,
         };
-        let by = ctx.current_user()?.user.actor("");
-        match ctx
-            .panel
-            .services
-            .backend
-            .submit(Command::DraftSave(Box::new(save)), by, ctx.panel.services.svtrids.next())
-            .await?
-        {
+        let (by, services) = (ctx.current_user()?.user.actor(""), &ctx.panel.services);
+        let command = save.prepare(&ctx.operation_context()?).await?.command;
+        match services.backend.submit(command, by, services.svtrids.next()).await? {
             Outcome::Done(RegistryReply::DraftSaved { number }) => {
                 ctx.latest_view().await;
                 Ok(PageResponse::Redirect(path(number)))

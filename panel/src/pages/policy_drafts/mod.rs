@@ -1,14 +1,14 @@
 //! Drafts of a TLD's policy: prices, promotions, phases and all other keys. A draft is saved, and colleagues can continue
 //! it. Its page is the preview of what would change. From there the draft goes to four-eyes approval.
 
-mod diff;
 mod editor;
 mod policy_form;
+mod price_diff;
 mod price_form;
 mod promotion_and_phase_forms;
 
-pub use diff::price_changes;
 pub use policy_form::{form as policy_form, save as save_policy};
+pub use price_diff::price_changes;
 pub use price_form::{form as price_form, save as save_prices};
 pub use promotion_and_phase_forms::{add_phase, add_promotion, phase_form, promotion_form};
 
@@ -17,6 +17,7 @@ use crate::{
     components::{
         Alert, Block, Button, Card, Cell, Column, Form, Inline, Line, Page, Section, Severity, Shape, Table,
     },
+    effects,
     error::PageError,
     error_text,
     preview::{self, Dialog},
@@ -24,11 +25,11 @@ use crate::{
     response::{PageResponse, PageResult},
 };
 use editor::merge;
-use operations::{Mutation, ReplacePolicy};
+use operations::{DiscardDraft, Mutation, ReplacePolicy};
 use registry::{
     Command, DomainName,
     auth::{Permission, approval},
-    tld::{self, DraftDrop, DraftKey, Policy, PolicyDraft, Tld},
+    tld::{self, DraftKey, Policy, PolicyDraft, Tld},
 };
 
 fn path(number: u64) -> String {
@@ -131,8 +132,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
             return Ok(end(alerts.fold(plain(), Page::block)).into());
         }
     };
-    let differences = diff::cards(&ctx, &tld.policy, &policy)?;
-    let with = |page: Page, blocks: Vec<Card>| blocks.into_iter().fold(page, Page::block);
+    let replace = ReplacePolicy { tld: draft.tld.clone(), policy, reason: draft.title.clone() };
     let state = draft_status(&ctx, &draft, &tld)?;
     match &state {
         DraftStatus::InForce => {
@@ -144,16 +144,18 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         DraftStatus::AwaitsApproval(approval) => {
             let link = Inline::link(format!("/approvals/{approval}"), ctx.t("draft-see-approval"));
             let alert = Alert::new(Severity::Warn, Line::from(ctx.t("draft-waits-text")).and(link));
-            return Ok(with(plain().subtitle(state.to_inline(&ctx)).block(alert), differences).into());
+            let page = plain().subtitle(state.to_inline(&ctx)).block(alert);
+            return Ok(with_differences(&ctx, page, &tld, replace).await?.into());
         }
         DraftStatus::Open => {}
     }
     let conflicts = conflicts_card(&ctx, &tld.policy, &draft);
     if !ctx.has_permission(Permission::RulesDraft) {
-        return Ok(with(plain().subtitle(state.to_inline(&ctx)), differences).into());
+        return Ok(with_differences(&ctx, plain().subtitle(state.to_inline(&ctx)), &tld, replace)
+            .await?
+            .into());
     }
-    let replace = ReplacePolicy { tld: draft.tld.clone(), policy, reason: draft.title.clone() };
-    let prepared = replace.prepare(&ctx.operation_context()?).await;
+    let prepared = replace.clone().prepare(&ctx.operation_context()?).await;
     let dialog =
         Dialog::new(draft.title.clone(), ctx.t("put-in-force"), path(number)).back(tlds::path(&name));
     let page = match preview::build(&ctx, prepared, dialog).await? {
@@ -161,9 +163,22 @@ pub async fn show(ctx: RequestContext) -> PageResult {
             page.blocks.splice(..0, conflicts.map(Block::Card));
             about(Page { menu_key: "drafts", ..page })
         }
-        Err(alert) => with(plain().block(alert), differences),
+        Err(alert) => with_differences(&ctx, plain().block(alert), &tld, replace).await?,
     };
     Ok(end(page).into())
+}
+
+/// Adds what a draft changes to a page that has no preview.
+async fn with_differences(
+    ctx: &RequestContext,
+    mut page: Page,
+    tld: &Tld,
+    replace: ReplacePolicy,
+) -> Result<Page, PageError> {
+    let prices = price_diff::price_card(ctx, &tld.policy, &replace.policy)?;
+    let details = replace.describe(&ctx.operation_context()?).await?;
+    page.blocks.extend(effects::detail_blocks(ctx, &details, prices));
+    Ok(page)
 }
 
 /// The forms that change the draft.
@@ -221,8 +236,7 @@ fn conflicts_card(ctx: &RequestContext, policy: &Policy, draft: &PolicyDraft) ->
 
 pub async fn discard(ctx: RequestContext) -> PageResult {
     let (number, draft) = find(&ctx)?;
-    let command = Command::DraftDrop(DraftDrop { number });
-    match ctx.submit(command, ctx.current_user()?.user.actor("")).await? {
+    match ctx.execute(DiscardDraft { number }).await? {
         Ok(_) => {
             ctx.latest_view().await;
             Ok(PageResponse::Redirect(format!("/zones/{}", draft.tld)))

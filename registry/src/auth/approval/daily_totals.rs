@@ -2,6 +2,7 @@
 //! change can't be split into many small ones.
 
 use crate::{
+    Timestamp,
     audit::usage::day_of,
     billing::{Currency, Money},
     engine::{rule::RuleContext, tables::DAILY_TOTALS},
@@ -22,6 +23,12 @@ pub struct DailyTotals {
 }
 
 impl Record for DailyTotals {}
+
+/// How many domains a user took out of the zone or put back on the day of `at`.
+pub(super) fn domains(db: &impl Read, user: &str, at: Timestamp) -> Result<u32, StorageError> {
+    let today = db.get(&DAILY_TOTALS, &user.to_owned())?.filter(|totals| totals.day == day_of(at));
+    Ok(today.map_or(0, |totals| totals.domains))
+}
 
 /// Adds to the actor's totals. Returns the new total for the currency of each amount, and that of the domains.
 pub(super) fn add(

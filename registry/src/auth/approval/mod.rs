@@ -2,12 +2,14 @@
 //! and with the versions of everything that it would change. A second user approves exactly that, and the same log
 //! entry executes it. If anything has changed since, nothing happens and the author has to ask again.
 
+mod bulk;
 mod daily_totals;
 mod decide;
 mod fingerprint;
 mod request;
 pub(super) mod required;
 
+pub use bulk::exceeds_daily_holds;
 pub use daily_totals::DailyTotals;
 pub use decide::{ApprovalGrant, ApprovalReject};
 pub use request::ApprovalRequest;

@@ -1,4 +1,4 @@
-//! What differs between two policies: prices as a table, everything else line by line.
+//! The prices that differ between two policies, as a table.
 
 use crate::{
     components::{Card, Cell, Column, Inline, Line, Severity, Table},
@@ -12,9 +12,6 @@ use registry::{
     tld::{self, BuyerSegment, Policy, PriceChange, PriceComparison},
 };
 
-/// Keys that the table of prices shows.
-const PRICE_KEY: &str = "price";
-
 /// The prices that a command changes, if it replaces a policy.
 pub fn price_changes(ctx: &RequestContext, command: &Command) -> Result<Option<Card>, PageError> {
     let (name, new) = match command {
@@ -26,7 +23,7 @@ pub fn price_changes(ctx: &RequestContext, command: &Command) -> Result<Option<C
     tld::by_name(&ctx.view, &name)?.map_or(Ok(None), |old| price_card(ctx, &old.policy, new))
 }
 
-fn price_card(ctx: &RequestContext, old: &Policy, new: &Policy) -> Result<Option<Card>, PageError> {
+pub fn price_card(ctx: &RequestContext, old: &Policy, new: &Policy) -> Result<Option<Card>, PageError> {
     let prices: Vec<(BuyerSegment, PriceChange)> = PriceComparison::new(old, new, ctx.state_time())
         .all(&ctx.view)?
         .into_iter()
@@ -35,42 +32,6 @@ fn price_card(ctx: &RequestContext, old: &Policy, new: &Policy) -> Result<Option
     let title = ctx.t("prices-that-change");
     let card = Card::new("new-prices", title.clone()).hint(ctx.t("prices-hint"));
     Ok((!prices.is_empty()).then(|| card.section(price_table(ctx, title, &prices))))
-}
-
-/// The differences of a draft that has no preview.
-pub fn cards(ctx: &RequestContext, old: &Policy, new: &Policy) -> Result<Vec<Card>, PageError> {
-    let mut cards = Vec::from_iter(price_card(ctx, old, new)?);
-    let title = ctx.t("rules-that-change");
-    let columns = ["rule", "before", "after"].map(|id| ctx.t(id));
-    let [rule, before, after] = columns;
-    let mut table =
-        Table::new(title.clone(), vec![Column::key(rule), Column::new(before), Column::new(after)])
-            .diff_style();
-    for ((key, was), (_, is)) in old.pairs().into_iter().zip(new.pairs()) {
-        if was == is || (key == PRICE_KEY && !cards.is_empty()) {
-            continue;
-        }
-        let [removed, added] = [lines_only_in(&was, &is), lines_only_in(&is, &was)];
-        table.push(vec![
-            Cell::from(Inline::Code(key.to_owned())),
-            Inline::Muted(removed).into(),
-            Inline::Strong(added).into(),
-        ]);
-    }
-    if !table.is_empty() {
-        cards.push(Card::new("new-rules", title).section(table));
-    }
-    Ok(cards)
-}
-
-/// The lines of one value that another one does not have.
-fn lines_only_in(own: &str, other: &str) -> String {
-    if !own.contains('\n') && !other.contains('\n') {
-        return own.to_owned();
-    }
-    let is_new =
-        |line: &&str| !matches!(*line, "[" | "]" | "[]") && !other.lines().any(|known| known == *line);
-    own.lines().filter(is_new).map(str::trim).collect::<Vec<_>>().join("\n")
 }
 
 fn price_table(ctx: &RequestContext, title: String, prices: &[(BuyerSegment, PriceChange)]) -> Table {
@@ -121,10 +82,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn formats_percentages_and_changed_lines() {
+    fn formats_percentages() {
         assert_eq!(format_percent(74), "+7.4 %");
         assert_eq!(format_percent(-500), "−50.0 %");
-        assert_eq!(lines_only_in("[\n  a,\n  b,\n]", "[\n  a,\n]"), "b,");
-        assert_eq!(lines_only_in("5", "10"), "5");
     }
 }
