@@ -35,7 +35,7 @@ use target_node::TargetNode;
         namingo-admin --endpoint https://192.0.2.1:7091 --admin-cert-dir admin tld list --json\n\n\
         Limits:\n  \
         A file can have 64 MiB; a policy file, a certificate or a key 1 MiB. A request to a node can have\n  \
-        1 MiB. `tld plan --help` has the limits of lists, and docs/LIMITS.md has all limits.\n\n\
+        1 MiB. `tld plan --help` has the limits of lists; docs/reference/limits.md has all.\n\n\
         Exit status:\n  \
         0  done\n  \
         1  refused, failed, or not found\n  \

@@ -117,6 +117,9 @@ macro_rules! refusals {
             /// Every word that [`Refusal::reason`] can return.
             pub const REASONS: &[&str] = &[$($word),*];
 
+            /// For the reference: each refusal's word, the source text of its code, and its message with placeholders.
+            pub const TEMPLATES: &[(&str, &str, &str)] = &[$(($word, stringify!($code), $sentence)),*];
+
             /// A short stable word for metrics and counters.
             pub fn reason(&self) -> &'static str {
                 match self { $(Refusal::$refusal { .. } => $word,)* }

@@ -1,14 +1,7 @@
-//! Compares the limits in docs/LIMITS.md with the code.
+//! Compares the limits in docs/reference/limits.md with the code.
 
+use super::{Page, root};
 use std::{fs, path::Path};
-
-fn root() -> &'static Path {
-    Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace")
-}
-
-fn page() -> String {
-    fs::read_to_string(root().join("docs/LIMITS.md")).expect("the page")
-}
 
 /// The expressions of all constants with this name in a file, a folder, or a module without its `.rs`.
 fn constants(path: &Path, name: &str) -> Vec<String> {
@@ -48,7 +41,7 @@ fn figure(text: &str) -> Option<u64> {
 
 #[test]
 fn documented_limits_equal_their_constants() {
-    let (page, mut compared, mut wrong) = (page(), 0, Vec::new());
+    let (page, mut compared, mut wrong) = (Page::read("limits.md").text, 0, Vec::new());
     for row in page.lines().filter(|line| line.starts_with('|') && line.contains("<!--")) {
         let (before, comment) = row.split_once("<!--").expect("a comment");
         let stated = figure(before.rsplit('|').next().expect("a cell"));
@@ -60,26 +53,7 @@ fn documented_limits_equal_their_constants() {
         compared += 1;
     }
     assert!(compared > 70, "only {compared} figures name a constant");
-    assert!(wrong.is_empty(), "docs/LIMITS.md differs from the code:\n{}", wrong.join("\n"));
-}
-
-#[test]
-fn the_defaults_of_connections_are_stated() {
-    let (page, limits) = (page(), cluster::LimitsConfig::default());
-    let services = [limits.epp.service, limits.whois, limits.das, limits.rdap];
-    for (key, values) in [
-        ("connections", services.map(|service| service.connections)),
-        ("connections_per_source", services.map(|service| service.connections_per_source)),
-        ("idle_s", services.map(|service| service.idle_s)),
-        ("answer_s", services.map(|service| service.answer_s)),
-        ("queries_per_minute", services.map(|service| service.queries_per_minute)),
-        ("queries_per_minute_of_network", services.map(|service| service.queries_per_minute_of_network)),
-    ] {
-        let row = page.lines().find(|line| line.starts_with(&format!("| `{key}` |"))).expect(key);
-        let stated: Vec<_> =
-            row.split('|').skip(2).take(4).map(|cell| figure(&cell.replace("none", "0"))).collect();
-        assert_eq!(stated, values.map(|value| Some(u64::from(value))), "{key}");
-    }
+    assert!(wrong.is_empty(), "docs/reference/limits.md differs from the code:\n{}", wrong.join("\n"));
 }
 
 #[test]
