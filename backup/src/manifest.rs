@@ -13,7 +13,6 @@ const FORMAT: &str = "namingo backup 1";
 pub(crate) const STATES: &str = "state";
 const FILE: &str = "backup.json";
 
-/// A backup.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BackupManifest {
     format: String,

@@ -13,7 +13,7 @@ use registry::{
     engine::{
         event::{Event, EventKey},
         journal::{JournalKey, JournalRow},
-        record::{RecordChange, Recorded},
+        record::{RecordChange, RecordWithHistory},
         tables::{
             CONTACT, CONTACT_HANDLE, DOMAIN, HOST, HOST_NAME, JOURNAL, KEY_EPOCH, POLL, REGISTRAR,
             REGISTRAR_HANDLE, TLD,
@@ -143,7 +143,7 @@ impl Converter {
 }
 
 /// Makes `row` the newest one in an object's history. `previous` has its old values; `None`: it was created.
-fn link<K: Key, R: Recorded + Clone>(
+fn link<K: Key, R: RecordWithHistory + Clone>(
     tx: &mut Tx,
     table: &Table<K, R>,
     key: &K,

@@ -9,7 +9,7 @@ use crate::{
         event,
         event::Event,
         outcome::Outcome,
-        record::{Fields, Previous, RecordChange},
+        record::{FieldTexts, PreviousValues, RecordChange},
         request::Request,
         tables::{JOURNAL, OUTCOME, OUTCOME_UNTIL},
     },
@@ -95,9 +95,12 @@ impl JournalRow {
 }
 
 /// The old values of the fields that changed.
-fn previous_fields(db: &impl Read, change: &RecordChange<impl Previous>) -> Result<Fields, StorageError> {
+fn previous_fields(
+    db: &impl Read,
+    change: &RecordChange<impl PreviousValues>,
+) -> Result<FieldTexts, StorageError> {
     let (RecordChange::Updated { was, .. } | RecordChange::Deleted { was, .. }) = change else {
-        return Ok(Fields::new());
+        return Ok(FieldTexts::new());
     };
     let mut fields = was.fields(db)?;
     fields.extend(was.secrets().into_iter().map(|field| (field, Some("secret".to_owned()))));

@@ -35,15 +35,15 @@ pub enum RecordChange<W> {
 }
 
 /// Field names with their values as text; `None`: empty.
-pub type Fields = Vec<(&'static str, Option<String>)>;
+pub type FieldTexts = Vec<(&'static str, Option<String>)>;
 
 /// Old values of a record's fields.
-pub trait Previous: Clone + Default + PartialEq + fmt::Debug + Serialize + DeserializeOwned {
+pub trait PreviousValues: Clone + Default + PartialEq + fmt::Debug + Serialize + DeserializeOwned {
     /// Undoes a change: sets `state` to what it was before.
     fn undo(&self, state: &mut Self);
 
     /// The values as text for display, without secrets and personal data.
-    fn fields(&self, db: &impl Read) -> Result<Fields, StorageError>;
+    fn fields(&self, db: &impl Read) -> Result<FieldTexts, StorageError>;
 
     /// The old name, if the change includes it. Most objects can't be renamed.
     fn name(&self) -> Option<String>;
@@ -53,8 +53,8 @@ pub trait Previous: Clone + Default + PartialEq + fmt::Debug + Serialize + Deser
 }
 
 /// A record with a history.
-pub trait Recorded: Record {
-    type Previous: Previous;
+pub trait RecordWithHistory: Record {
+    type Previous: PreviousValues;
     type Name: Clone + fmt::Display;
     const KIND: ObjectKind;
 
@@ -99,13 +99,13 @@ macro_rules! record {
             $($(#[$secret_doc])* pub $secret: bool,)*
         }
 
-        impl crate::engine::record::Previous for $was {
+        impl crate::engine::record::PreviousValues for $was {
             fn undo(&self, state: &mut $was) {
                 $(if self.$field.is_some() { state.$field.clone_from(&self.$field); })*
             }
 
-            fn fields(&self, db: &impl storage::Read) -> Result<crate::engine::record::Fields, storage::StorageError> {
-                let mut fields = crate::engine::record::Fields::new();
+            fn fields(&self, db: &impl storage::Read) -> Result<crate::engine::record::FieldTexts, storage::StorageError> {
+                let mut fields = crate::engine::record::FieldTexts::new();
                 $($(if let Some(value) = &self.$field {
                     crate::engine::record::field!(fields, $show(db, value)?, $($label)?);
                 })?)*
@@ -123,7 +123,7 @@ macro_rules! record {
             }
         }
 
-        impl crate::engine::record::Recorded for $record {
+        impl crate::engine::record::RecordWithHistory for $record {
             type Previous = $was;
             type Name = $name;
             const KIND: crate::audit::history::ObjectKind = crate::audit::history::ObjectKind::$record;
@@ -178,7 +178,7 @@ pub(crate) use field;
 
 impl RuleContext<'_> {
     /// Replaces `old` by `new` and reports the change. `old` is `None` for a create, `new` for a delete. Returns `new`.
-    pub(crate) fn save<'r, K: Key, R: Recorded>(
+    pub(crate) fn save<'r, K: Key, R: RecordWithHistory>(
         &mut self,
         table: &Table<K, R>,
         key: &K,

@@ -87,3 +87,19 @@ ids! {
     /// The number of a disclosure request: the log index at which it was submitted.
     DisclosureId,
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_id_is_encoded_like_its_number() {
+        for number in [0, 1, 250, 251, 1 << 40, u64::MAX] {
+            let (id, mut key) = (HostId(number), Vec::new());
+            id.encode(&mut key);
+            assert_eq!(key, number.to_be_bytes());
+            assert_eq!(storage::codec::encode_record(&id), storage::codec::encode_record(&number));
+            assert_eq!(format!("{id} {id:?}"), format!("{number} {number}"));
+        }
+    }
+}

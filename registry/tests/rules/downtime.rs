@@ -3,7 +3,7 @@
 use crate::{
     determinism::{Node, assert_consistent},
     fixture::*,
-    random_history::{event, log_of},
+    history_generator::{event, log_of},
     refusals::lifecycle,
 };
 use proptest::{collection::vec, prelude::*};

@@ -2,7 +2,7 @@
 
 use crate::{
     fixture::*,
-    random_history::{event, log_of},
+    history_generator::{event, log_of},
     refusals::{Case, lifecycle},
 };
 use proptest::{collection::vec, prelude::*};

@@ -3,7 +3,7 @@
 use crate::{
     engine::{
         journal::{JournalKey, JournalRow},
-        record::{Previous, RecordChange, Recorded},
+        record::{PreviousValues, RecordChange, RecordWithHistory},
         tables::{ENDED, JOURNAL},
     },
     types::{dnssec::hex, time::Timestamp},
@@ -11,7 +11,7 @@ use crate::{
 use storage::{Read, StorageError, View, codec};
 
 /// The changes of an object, newest first.
-pub(super) struct ChangeChain<'v, R: Recorded> {
+pub(super) struct ChangeChain<'v, R: RecordWithHistory> {
     view: &'v View,
     /// The name that the history was requested for.
     requested_name: String,
@@ -23,10 +23,10 @@ pub(super) struct ChangeChain<'v, R: Recorded> {
 }
 
 /// A row that changed the object, and the object's values after it.
-type Position<R> = (JournalKey, Option<<R as Recorded>::Previous>);
+type Position<R> = (JournalKey, Option<<R as RecordWithHistory>::Previous>);
 
 /// The change that one row made.
-pub(super) struct ChainLink<R: Recorded> {
+pub(super) struct ChainLink<R: RecordWithHistory> {
     pub(super) key: JournalKey,
     pub(super) row: JournalRow,
     pub(super) before: Option<R::Previous>,
@@ -34,7 +34,7 @@ pub(super) struct ChainLink<R: Recorded> {
     pub(super) secrets: Vec<&'static str>,
 }
 
-impl<'v, R: Recorded> ChangeChain<'v, R> {
+impl<'v, R: RecordWithHistory> ChangeChain<'v, R> {
     /// Starts at an object's present state. `None`: starts at the end of the last object that had the name.
     pub(super) fn begin(
         view: &'v View,
@@ -114,7 +114,7 @@ impl<'v, R: Recorded> ChangeChain<'v, R> {
     }
 }
 
-impl<R: Recorded> Iterator for ChangeChain<'_, R> {
+impl<R: RecordWithHistory> Iterator for ChangeChain<'_, R> {
     type Item = Result<ChainLink<R>, StorageError>;
 
     fn next(&mut self) -> Option<Self::Item> {
@@ -125,7 +125,7 @@ impl<R: Recorded> Iterator for ChangeChain<'_, R> {
 
 /// The values that an object had at an instant, if it existed then. `now` is its record. This reads one journal row for
 /// each change since then.
-pub fn values_at<R: Recorded>(
+pub fn values_at<R: RecordWithHistory>(
     view: &View,
     name: &str,
     now: Option<R>,
@@ -141,7 +141,7 @@ pub fn values_at<R: Recorded>(
 }
 
 /// A version of an object, with the row that began it.
-pub struct ObjectVersion<R: Recorded> {
+pub struct ObjectVersion<R: RecordWithHistory> {
     pub key: JournalKey,
     pub row: JournalRow,
     /// Its values; `None`: the object was gone.
@@ -149,7 +149,7 @@ pub struct ObjectVersion<R: Recorded> {
 }
 
 /// The newest versions of an object, newest first. `now` is its record.
-pub fn versions<R: Recorded>(
+pub fn versions<R: RecordWithHistory>(
     view: &View,
     name: &str,
     now: Option<R>,
@@ -162,7 +162,7 @@ pub fn versions<R: Recorded>(
 }
 
 /// The values that an object had before each of its changes, newest first, back to its creation. `now` is its record.
-pub(crate) fn earlier_values<'v, R: Recorded + 'v>(
+pub(crate) fn earlier_values<'v, R: RecordWithHistory + 'v>(
     view: &'v View,
     name: &str,
     now: R,

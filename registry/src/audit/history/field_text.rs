@@ -9,7 +9,7 @@ use crate::{
     domain::{DomainStage, HostAttribute, Transfer, TransferStatus},
     engine::{
         actor::Actor,
-        record::Fields,
+        record::FieldTexts,
         tables::{CONTACT, FORMER_NAME, HOST},
     },
     registrar,
@@ -167,7 +167,10 @@ pub(crate) fn suspension(_: &impl Read, suspended: &Option<Suspension>) -> Field
     }))
 }
 
-pub(crate) fn registrant(_: &impl Read, registrant: &RegistrantVerification) -> Result<Fields, StorageError> {
+pub(crate) fn registrant(
+    _: &impl Read,
+    registrant: &RegistrantVerification,
+) -> Result<FieldTexts, StorageError> {
     let marks = Claim::ALL.into_iter().filter_map(|claim| {
         let mark = registrant.verified_claim(claim)?;
         Some(format!("{claim} since {} by {} ({})", mark.since, mark.method.as_str(), mark.means))
@@ -194,11 +197,11 @@ pub(crate) fn verification_status(_: &impl Read, status: &Option<VerificationSta
     }))
 }
 
-pub(crate) fn billing(_: &impl Read, b: &BillingProfile) -> Result<Fields, StorageError> {
+pub(crate) fn billing(_: &impl Read, b: &BillingProfile) -> Result<FieldTexts, StorageError> {
     Ok(vec![("VAT number", b.vat_id.clone()), ("price group", b.group.clone())])
 }
 
-pub(crate) fn profile(_: &impl Read, p: &RegistrarProfile) -> Result<Fields, StorageError> {
+pub(crate) fn profile(_: &impl Read, p: &RegistrarProfile) -> Result<FieldTexts, StorageError> {
     Ok(vec![
         ("name", Some(p.name.clone())),
         ("IANA id", p.iana_id.map(|id| id.to_string())),
@@ -219,11 +222,11 @@ fn address(a: &PostalAddress) -> Option<String> {
     list(parts.chain([&a.country]))
 }
 
-pub(crate) fn policy(_: &impl Read, policy: &Policy) -> Result<Fields, StorageError> {
+pub(crate) fn policy(_: &impl Read, policy: &Policy) -> Result<FieldTexts, StorageError> {
     Ok(policy.pairs().into_iter().map(|(key, value)| (key, Some(value))).collect())
 }
 
-pub(crate) fn label_entry(previous: &LabelEntry) -> Fields {
+pub(crate) fn label_entry(previous: &LabelEntry) -> FieldTexts {
     vec![
         ("mark", previous.kind.map(|kind| kind.to_string())),
         ("since", Some(previous.since.to_string())),
@@ -235,10 +238,10 @@ pub(crate) fn label_entry(previous: &LabelEntry) -> Fields {
     .collect()
 }
 
-pub(crate) fn key_epoch(previous: &KeyEpoch) -> Fields {
+pub(crate) fn key_epoch(previous: &KeyEpoch) -> FieldTexts {
     vec![("key", Some(previous.fingerprint.to_string())), ("stage", Some(previous.stage.to_string()))]
 }
 
-pub(crate) fn node(previous: &Node) -> Fields {
+pub(crate) fn node(previous: &Node) -> FieldTexts {
     vec![("role", Some(previous.role.to_string()))]
 }

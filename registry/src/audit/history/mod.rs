@@ -15,7 +15,7 @@ use crate::{
     auth, contact, domain,
     engine::{
         journal::JournalKey,
-        record::{Fields, Previous, Recorded},
+        record::{FieldTexts, PreviousValues, RecordWithHistory},
         refusal::{CommandField, Refusal, RuleError},
     },
     host, registrar, tld,
@@ -124,7 +124,7 @@ pub fn history(
     }
 }
 
-fn page<R: Recorded>(
+fn page<R: RecordWithHistory>(
     (view, name, from, limit): (&View, &str, Option<&str>, usize),
     now: Option<R>,
 ) -> Result<HistoryPage, RuleError> {
@@ -143,7 +143,10 @@ fn page<R: Recorded>(
     Ok(HistoryPage { entries, next: chain.cursor() })
 }
 
-fn entry<R: Recorded>(view: &View, link: ChainLink<R>) -> Result<HistoryEntry, storage::StorageError> {
+fn entry<R: RecordWithHistory>(
+    view: &View,
+    link: ChainLink<R>,
+) -> Result<HistoryEntry, storage::StorageError> {
     let ChainLink { key, row, before, after, secrets } = link;
     let change_kind = match (&before, &after) {
         (None, _) => ChangeKind::Created,
@@ -151,7 +154,7 @@ fn entry<R: Recorded>(view: &View, link: ChainLink<R>) -> Result<HistoryEntry, s
         _ => ChangeKind::Changed,
     };
     let fields = |values: &Option<R::Previous>| {
-        values.as_ref().map_or(Ok(Fields::new()), |values| values.fields(view))
+        values.as_ref().map_or(Ok(FieldTexts::new()), |values| values.fields(view))
     };
     let mut changes = changes(fields(&before)?, fields(&after)?);
     changes.extend(secrets.into_iter().map(|field| FieldChange { field, before: None, after: None }));
@@ -171,7 +174,7 @@ fn entry<R: Recorded>(view: &View, link: ChainLink<R>) -> Result<HistoryEntry, s
 }
 
 /// The fields that differ, in their usual order.
-fn changes(before: Fields, after: Fields) -> Vec<FieldChange> {
+fn changes(before: FieldTexts, after: FieldTexts) -> Vec<FieldChange> {
     let new = after.into_iter().map(|(field, after)| FieldChange { field, before: None, after });
     let mut changes: Vec<FieldChange> = new.collect();
     for (field, before) in before {

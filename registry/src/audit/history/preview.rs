@@ -12,7 +12,7 @@ use crate::{
         event::{Event, Payment},
         journal::JournalKey,
         outcome::Outcome,
-        record::{Fields, Previous, RecordChange, Recorded},
+        record::{FieldTexts, PreviousValues, RecordChange, RecordWithHistory},
     },
     host, registrar, tld,
     types::time::Timestamp,
@@ -103,7 +103,7 @@ fn diff_event(after: &Tx, event: &Event) -> Result<Option<ObjectDiff>, StorageEr
     }))
 }
 
-fn diff_record<R: Recorded>(
+fn diff_record<R: RecordWithHistory>(
     db: &Tx,
     name: &R::Name,
     change: &RecordChange<R::Previous>,
@@ -121,8 +121,9 @@ fn diff_record<R: Recorded>(
             (ChangeKind::Deleted, Some((**previous).clone()), Vec::new(), Some(*before))
         }
     };
-    let fields =
-        |values: &Option<R::Previous>| values.as_ref().map_or(Ok(Fields::new()), |values| values.fields(db));
+    let fields = |values: &Option<R::Previous>| {
+        values.as_ref().map_or(Ok(FieldTexts::new()), |values| values.fields(db))
+    };
     let now = now.filter(|_| change_kind != ChangeKind::Deleted);
     let mut changes = changes(fields(&previous)?, fields(&now)?);
     changes.extend(secrets.into_iter().map(|field| FieldChange { field, before: None, after: None }));

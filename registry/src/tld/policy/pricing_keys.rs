@@ -2,7 +2,7 @@
 
 use super::{
     PolicyValue,
-    spanned_value::{Fields, PolicyReader, RawValue, SpannedValue},
+    spanned_value::{PolicyReader, RawValue, SpannedValue, TableFields},
 };
 use crate::{
     RegistrarId,
@@ -187,7 +187,7 @@ fn rows<T>(
     key: &str,
     value: &SpannedValue,
     reader: &mut PolicyReader,
-    row: impl Fn(&mut Fields<'_>, &mut PolicyReader) -> Option<T>,
+    row: impl Fn(&mut TableFields<'_>, &mut PolicyReader) -> Option<T>,
 ) -> Option<Vec<T>> {
     let list = reader.list(key, value)?;
     if list.len() > ROWS_MAX {
@@ -211,7 +211,7 @@ fn every<T>(values: impl Iterator<Item = Option<T>>) -> Option<Vec<T>> {
 
 /// The value of an optional field, if it is there and valid.
 fn optional<T>(
-    fields: &mut Fields<'_>,
+    fields: &mut TableFields<'_>,
     key: &str,
     reader: &mut PolicyReader,
     read: impl Fn(&mut PolicyReader, &str, &SpannedValue) -> Option<T>,
@@ -219,7 +219,7 @@ fn optional<T>(
     fields.take(key).and_then(|value| read(reader, key, value))
 }
 
-fn price_row(fields: &mut Fields<'_>, reader: &mut PolicyReader) -> Option<PriceRow> {
+fn price_row(fields: &mut TableFields<'_>, reader: &mut PolicyReader) -> Option<PriceRow> {
     let of = fields.require("currency", reader).and_then(|value| currency("currency", value, reader));
     let class = optional(fields, "class", reader, PolicyReader::text).unwrap_or_else(|| STANDARD.into());
     let (own, group) = (
@@ -266,7 +266,7 @@ fn price(key: &str, value: &SpannedValue, of: Currency, reader: &mut PolicyReade
     }
 }
 
-fn promotion(fields: &mut Fields<'_>, reader: &mut PolicyReader) -> Option<Promotion> {
+fn promotion(fields: &mut TableFields<'_>, reader: &mut PolicyReader) -> Option<Promotion> {
     let name = fields.require("name", reader).and_then(|value| reader.text("name", value));
     let from = fields.require("from", reader).and_then(|value| reader.instant("from", value));
     let until = fields.require("until", reader).and_then(|value| reader.instant("until", value));
@@ -289,7 +289,7 @@ fn promotion(fields: &mut Fields<'_>, reader: &mut PolicyReader) -> Option<Promo
             None
         }
     };
-    let number = |fields: &mut Fields<'_>, reader: &mut PolicyReader, key| {
+    let number = |fields: &mut TableFields<'_>, reader: &mut PolicyReader, key| {
         fields.take(key).and_then(|n| reader.number(key, n, u32::MAX))
     };
     let years = fields.take("years").and_then(|value| reader.number("years", value, 99));
@@ -331,7 +331,7 @@ fn services(value: &SpannedValue, reader: &mut PolicyReader) -> Option<Vec<Billa
     words.iter().map(|word| service(word)).collect()
 }
 
-fn phase(fields: &mut Fields<'_>, reader: &mut PolicyReader) -> Option<LaunchPhase> {
+fn phase(fields: &mut TableFields<'_>, reader: &mut PolicyReader) -> Option<LaunchPhase> {
     let phase = fields.require("phase", reader).and_then(|value| reader.text("phase", value));
     let from = fields.require("from", reader).and_then(|value| reader.instant("from", value));
     let until = fields.require("until", reader).and_then(|value| reader.instant("until", value));

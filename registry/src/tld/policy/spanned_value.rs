@@ -75,20 +75,23 @@ impl PolicyReader {
         list.iter().map(|item| self.text(key, item)).collect()
     }
 
-    pub(super) fn table<'w>(&mut self, key: &str, of: &'w SpannedValue) -> Option<Fields<'w>> {
+    pub(super) fn table<'w>(&mut self, key: &str, of: &'w SpannedValue) -> Option<TableFields<'w>> {
         let table = if let RawValue::Table(table) = &of.value { Some(table) } else { None };
         let table = self.expect(table, of, key, "a table in braces")?;
-        Some(Fields { at: of.at, left: table.iter().map(|(key, value)| (key.as_str(), value)).collect() })
+        Some(TableFields {
+            at: of.at,
+            left: table.iter().map(|(key, value)| (key.as_str(), value)).collect(),
+        })
     }
 }
 
 /// The fields of a table. Fields that are left over are errors.
-pub(super) struct Fields<'w> {
+pub(super) struct TableFields<'w> {
     pub at: usize,
     pub left: Vec<(&'w str, &'w SpannedValue)>,
 }
 
-impl<'w> Fields<'w> {
+impl<'w> TableFields<'w> {
     pub fn take(&mut self, key: &str) -> Option<&'w SpannedValue> {
         let at = self.left.iter().position(|(known, _)| *known == key)?;
         Some(self.left.remove(at).1)
