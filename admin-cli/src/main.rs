@@ -136,9 +136,9 @@ enum Command {
     #[command(subcommand)]
     Rst(crate::commands::rst::RstCommand),
     /// Write the manual pages of all commands.
-    Manual(crate::commands::manual::ManualArgs),
+    Manual(crate::commands::man_pages::ManualArgs),
     /// Print a script that completes commands in your shell.
-    Completion(crate::commands::manual::CompletionArgs),
+    Completion(crate::commands::man_pages::CompletionArgs),
 }
 
 /// The definition of all commands, with the final help texts.

@@ -15,12 +15,12 @@
 mod bootstrap;
 mod catalog;
 mod checksum;
+mod cluster_marker;
 mod create;
 mod error;
 mod location;
 mod log_archive;
 mod manifest;
-mod marker;
 mod prune;
 mod read_state;
 mod recover_from_disk;
@@ -31,6 +31,7 @@ mod verify;
 
 pub use bootstrap::RestoredCluster;
 pub use catalog::BackupCatalog;
+pub use cluster_marker::ClusterMarker;
 pub use create::{BackupSource, create};
 pub use error::BackupError;
 pub use location::{
@@ -38,7 +39,6 @@ pub use location::{
 };
 pub use log_archive::LogArchiver;
 pub use manifest::{BackupManifest, BackupOwner};
-pub use marker::ClusterMarker;
 pub use prune::{PruneReport, prune};
 pub use recover_from_disk::{RecoveryLoss, UncertainCommand, recover};
 pub use restore::{restore, restore_dry_run};

@@ -8,7 +8,6 @@
 //! error names the file, the line, and what would be right. What a reader ignores, assumes or changes is in the
 //! [`SourceReport`], together with a census that checks the readers.
 
-mod census;
 mod cocca;
 mod compare;
 mod deposit;
@@ -18,6 +17,7 @@ mod folder;
 mod keywords;
 mod object;
 mod plain_csv;
+mod raw_counts;
 mod record_error;
 mod source;
 mod time;

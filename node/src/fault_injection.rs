@@ -6,7 +6,7 @@ use cluster::ClusterFile;
 use job::Speedup;
 use raft::{
     NodeInfo,
-    net::{Lane, Network, PeerCallError, PeerService},
+    net::{Network, PeerCallError, PeerService, TrafficClass},
     transport::TlsNetwork,
 };
 use registry::Timestamp;
@@ -112,7 +112,7 @@ impl Network for FaultyNet {
         &self,
         to: u64,
         node: &NodeInfo,
-        lane: Lane,
+        lane: TrafficClass,
         request: Vec<u8>,
         limit: Duration,
     ) -> Result<Vec<u8>, PeerCallError> {

@@ -7,7 +7,7 @@
 use crate::{
     bootstrap::ROUND_INTERVAL,
     membership::{Members, MembershipError},
-    net::{Lane, Network, PeerCallError, RemoteError},
+    net::{Network, PeerCallError, RemoteError, TrafficClass},
     types::{NodeInfo, TypeConfig},
     wire::PeerRequest,
 };
@@ -50,8 +50,8 @@ impl<C: TypeConfig, N: Network> Members<C, N> {
             // on a lane of its own, because a call to an address where nobody is can take long
             let elsewhere = listed.get(&id).filter(|at| **at != member.raft);
             let elsewhere = elsewhere.map(|at| NodeInfo { raft: at.clone(), ..member.clone() });
-            asked.extend(elsewhere.map(|there| (Lane::Snapshot, id, there)));
-            asked.push((Lane::Forward, id, member));
+            asked.extend(elsewhere.map(|there| (TrafficClass::Snapshot, id, there)));
+            asked.push((TrafficClass::Forward, id, member));
         }
         let request = &PeerRequest::Moved { raft: raft.to_owned() };
         join_all(asked.iter().map(|(lane, id, member)| async move {

@@ -1,7 +1,7 @@
 //! Configuration of a node's consensus.
 
 use crate::{
-    backpressure::WriteLimits, clock::ClockTolerance, release::NodeRelease, snapshot::DiskWorkMode,
+    backpressure::WriteLimits, clock::ClockTolerance, node_version::NodeRelease, snapshot::DiskWorkMode,
     startup_checks::StartError, state_machine::ApplyCallback,
 };
 use openraft::{Config, SnapshotPolicy};

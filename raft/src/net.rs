@@ -7,7 +7,7 @@ use std::{fmt, future::Future, time::Duration};
 
 /// Requests of different urgency use separate connections.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Lane {
+pub enum TrafficClass {
     /// Votes, appends, heartbeats.
     Raft,
     /// Forwarded commands and status requests.
@@ -50,7 +50,7 @@ pub trait Network: Clone + Send + Sync + 'static {
         &self,
         to: u64,
         node: &NodeInfo,
-        lane: Lane,
+        lane: TrafficClass,
         request: Vec<u8>,
         limit: Duration,
     ) -> impl Future<Output = Result<Vec<u8>, PeerCallError>> + Send;

@@ -3,8 +3,8 @@
 use crate::{
     apply_progress::ApplyProgress,
     leader_state::LeaderState,
-    net::{Lane, Network, PeerCallError},
-    release::NodeRelease,
+    net::{Network, PeerCallError, TrafficClass},
+    node_version::NodeRelease,
     snapshot_sender::SnapshotSender,
     state_machine::StateMachine,
     types::{NodeInfo, TypeConfig},
@@ -143,12 +143,12 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
         request: &PeerRequest<C>,
         limit: Duration,
     ) -> Result<T, PeerCallError> {
-        self.call_on(Lane::Forward, to, node, request, limit).await
+        self.call_on(TrafficClass::Forward, to, node, request, limit).await
     }
 
     pub(crate) async fn call_on<T: DeserializeOwned>(
         &self,
-        lane: Lane,
+        lane: TrafficClass,
         to: u64,
         node: &NodeInfo,
         request: &PeerRequest<C>,

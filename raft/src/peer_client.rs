@@ -3,7 +3,7 @@
 use crate::{
     batching::batch_requests,
     leader_state::LeaderState,
-    net::{Lane, Network, PeerCallError},
+    net::{Network, PeerCallError, TrafficClass},
     snapshot::{DiskWorkMode, OutgoingSnapshot},
     snapshot_sender::SnapshotSender,
     state_machine::{Snapshot, SnapshotHandle},
@@ -83,7 +83,7 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
         limit: Duration,
     ) -> Result<T, RPCError<C>> {
         let node = self.leader_state.locate(self.id, &self.node);
-        let called = self.net.call(self.id, &node, Lane::Raft, wire::encode(request), limit).await;
+        let called = self.net.call(self.id, &node, TrafficClass::Raft, wire::encode(request), limit).await;
         let bytes = called.map_err(|e| match e {
             PeerCallError::Unreachable(_) | PeerCallError::Refused(_) => {
                 RPCError::Unreachable(Unreachable::new(&e))

@@ -9,7 +9,7 @@
 //! the others too. If the read comes from a voter, its request already contains its vote.
 
 use crate::{
-    net::{Lane, Network},
+    net::{Network, TrafficClass},
     node::Node,
     types::{Leader, NodeInfo, TypeConfig, Vote},
     wire::{PeerRequest, ReadIndex},
@@ -45,12 +45,16 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
     /// because it asks other nodes, and answering them can involve asking again.
     pub(crate) async fn read_index_for_peer(self: &Arc<Self>, requester: Option<(u64, Leader)>) -> ReadIndex {
         let node = self.clone();
-        C::spawn(async move { node.own_read_index(requester, Lane::Forward).await }).await.ok()?
+        C::spawn(async move { node.own_read_index(requester, TrafficClass::Forward).await }).await.ok()?
     }
 
     /// An index that covers everything acknowledged before this call. `None` unless this node leads and a majority
     /// confirms it within half a second. The voters are asked over `lane`.
-    pub(crate) async fn own_read_index(&self, requester: Option<(u64, Leader)>, lane: Lane) -> ReadIndex {
+    pub(crate) async fn own_read_index(
+        &self,
+        requester: Option<(u64, Leader)>,
+        lane: TrafficClass,
+    ) -> ReadIndex {
         let (leader, index) = self.acknowledged()?;
         if requester.is_some() {
             self.leader_state.want(index);
@@ -80,7 +84,7 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
     }
 
     /// Whether a majority follows `leader`. `followers` already reported it.
-    async fn is_confirmed(&self, leader: Leader, mut followers: BTreeSet<u64>, lane: Lane) -> bool {
+    async fn is_confirmed(&self, leader: Leader, mut followers: BTreeSet<u64>, lane: TrafficClass) -> bool {
         // the newest membership in this log, or also the previous one while a change is being written: a majority of it
         // must accept every change
         let (configs, mut others) = self.quorum(&followers);
@@ -137,7 +141,7 @@ impl<C: TypeConfig, N: Network> Node<C, N> {
     }
 
     /// The voter's id, if it follows `leader`.
-    async fn confirm_with(&self, leader: Leader, id: u64, node: NodeInfo, lane: Lane) -> Option<u64> {
+    async fn confirm_with(&self, leader: Leader, id: u64, node: NodeInfo, lane: TrafficClass) -> Option<u64> {
         let follows: Option<Leader> =
             self.call_on(lane, id, &node, &PeerRequest::Follows, TIMEOUT).await.ok()?;
         (follows == Some(leader)).then_some(id)

@@ -3,7 +3,7 @@
 //! index.
 
 use crate::{
-    net::{Lane, Network},
+    net::{Network, TrafficClass},
     node::Node,
     types::TypeConfig,
     wire::{PeerRequest, ReadIndex},
@@ -117,10 +117,10 @@ async fn fill_batch<C: TypeConfig>(
 async fn request_read_index<C: TypeConfig, N: Network>(node: &Arc<Node<C, N>>) -> ReadIndex {
     let (id, leader) = node.leader()?;
     if id == node.id {
-        return node.own_read_index(None, Lane::Read).await;
+        return node.own_read_index(None, TrafficClass::Read).await;
     }
     let request = PeerRequest::ReadIndex { follows: node.voted_for() };
-    match node.call_on(Lane::Read, id, &leader, &request, REQUEST_TIMEOUT).await {
+    match node.call_on(TrafficClass::Read, id, &leader, &request, REQUEST_TIMEOUT).await {
         Ok(index) => index,
         Err(error) => {
             tracing::debug!(leader = id, %error, "no read index");

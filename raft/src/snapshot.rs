@@ -7,7 +7,7 @@
 
 use crate::{
     leader_state::LeaderState,
-    net::{Lane, Network, PeerCallError, RemoteError},
+    net::{Network, PeerCallError, RemoteError, TrafficClass},
     node::Node,
     snapshot_sender::SnapshotSender,
     state_machine::{Snapshot, SnapshotHandle},
@@ -175,7 +175,8 @@ impl<C: TypeConfig, N: Network> OutgoingSnapshot<'_, C, N> {
         limit: Duration,
     ) -> Result<T, StreamingError<C>> {
         let node = self.leader_state.locate(self.id, self.node);
-        let called = self.net.call(self.id, &node, Lane::Snapshot, wire::encode(request), limit).await;
+        let called =
+            self.net.call(self.id, &node, TrafficClass::Snapshot, wire::encode(request), limit).await;
         let bytes = called.map_err(|e| match e {
             PeerCallError::Unreachable(_) | PeerCallError::Refused(_) => {
                 StreamingError::Unreachable(Unreachable::new(&e))

@@ -1,6 +1,6 @@
 //! Checks before consensus starts: log and state must belong to this node and to each other.
 
-use crate::{log, release::NodeRelease, state_machine};
+use crate::{log, node_version::NodeRelease, state_machine};
 use registry::engine::feature_level;
 use std::sync::Arc;
 use storage::{Log, LogMetaKey, Read, StorageError, Store, codec};

@@ -5,7 +5,7 @@
 
 use crate::{
     apply_progress::ApplyProgress,
-    release::NodeRelease,
+    node_version::NodeRelease,
     types::{AppliedOutcome, Leader, LogId, Membership, Meta, NodeInfo, Payload, RaftEntry, TypeConfig},
 };
 use futures_util::{Stream, StreamExt};

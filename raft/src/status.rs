@@ -5,7 +5,7 @@ use crate::{
     leader_state::LAG_MAX,
     net::Network,
     node::Node,
-    release::NodeRelease,
+    node_version::NodeRelease,
     types::{LogId, NodeInfo, TypeConfig},
 };
 use openraft::{async_runtime::WatchReceiver, type_config::TypeConfigExt};

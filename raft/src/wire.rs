@@ -6,7 +6,7 @@
 
 use crate::{
     net::RemoteError,
-    release::NodeRelease,
+    node_version::NodeRelease,
     state_machine::replication_meta,
     types::{Leader, Meta, NodeInfo, RaftRole, TypeConfig, Vote},
 };

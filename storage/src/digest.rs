@@ -27,7 +27,7 @@ pub(crate) fn hash_row(table: u8, key: &[u8], value: &[u8]) -> u128 {
 /// # Errors
 /// Any error while reading.
 pub fn compute_digest(view: &View) -> Result<u128, StorageError> {
-    let source: ReadSource<'_> = crate::read::Sealed::source(view);
+    let source: ReadSource<'_> = crate::read::RawRead::source(view);
     let mut sum = 0u128;
     for &meta in source.catalog().metas() {
         if meta.kind == TableKind::Replicated {

@@ -6,7 +6,7 @@ use crate::{
     disk::{Disk, DiskSpace, is_full},
     flush::FlushState,
     lock::lock,
-    read::{Direction, MergedRows, Sealed},
+    read::{Direction, MergedRows, RawRead},
     snapshot_stream::{Frame, StreamHeader, StreamReader, refused, rows},
     state_file::{self, FileLimits, NEW_FILE, STATE_FILE, StateFile},
     table::{TableCatalog, TableMeta},

@@ -6,7 +6,7 @@ use crate::{
     header::StateHeader,
     key_filter::Fingerprints,
     memtable::Memtable,
-    read::{ReadSource, Sealed},
+    read::{RawRead, ReadSource},
     state_file::StateFile,
     table::TableMeta,
 };
@@ -57,7 +57,7 @@ impl View {
     }
 }
 
-impl Sealed for View {
+impl RawRead for View {
     fn source(&self) -> ReadSource<'_> {
         let layers = &self.layers;
         ReadSource { header: &layers.header, draft: None, active: &layers.active, layers, in_storage: None }

@@ -4,7 +4,7 @@
 use cluster::{NodeBundle, pki::tls};
 use raft::{
     NodeInfo,
-    net::{Lane, Network},
+    net::{Network, TrafficClass},
     transport::{PeerCertificateStatus, TlsNetwork},
 };
 use std::{
@@ -115,7 +115,8 @@ impl Thief {
         let there = NodeInfo { raft: registry.at(node, 7001).to_string(), ..NodeInfo::default() };
         let query = vec![storage::codec::FIRST, STATUS];
         let limit = Duration::from_secs(5);
-        let response = self.runtime.block_on(self.net.call(node, &there, Lane::Forward, query, limit));
+        let response =
+            self.runtime.block_on(self.net.call(node, &there, TrafficClass::Forward, query, limit));
         // The byte after the version says whether there is a value or an error.
         response.is_ok_and(|response| response.get(1) == Some(&0))
     }

@@ -4,7 +4,7 @@
 use cluster::{ClusterFile, NodeBundle, PeerIdentity, init, pki::tls};
 use raft::{
     NodeInfo,
-    net::{Lane, Network, PeerCallError, PeerService},
+    net::{Network, PeerCallError, PeerService, TrafficClass},
     transport::{CertificateStatusFn, PeerAcceptor, PeerCertificateStatus, TlsNetwork, serve},
 };
 use std::{
@@ -182,7 +182,7 @@ impl Pair {
 
     async fn call(&self, net: &TlsNetwork) -> Result<Vec<u8>, PeerCallError> {
         let there = NodeInfo { raft: self.proxy.at.to_string(), ..NodeInfo::default() };
-        net.call(2, &there, Lane::Forward, b"hello".to_vec(), TIMEOUT).await
+        net.call(2, &there, TrafficClass::Forward, b"hello".to_vec(), TIMEOUT).await
     }
 }
 

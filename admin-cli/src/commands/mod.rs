@@ -16,7 +16,7 @@ pub(crate) mod jobs;
 pub(crate) mod journal;
 pub(crate) mod keys;
 pub(crate) mod mail;
-pub(crate) mod manual;
+pub(crate) mod man_pages;
 pub(crate) mod migration;
 pub(crate) mod registrar;
 pub(crate) mod restore_hold;

@@ -10,10 +10,10 @@ mod objects;
 
 use crate::{
     ObjectRecord, RecordError, RecordKind,
-    census::{self, LineCensus},
     diagnostics::{Diagnostics, sanitize},
     error::{FileLocation, SourceError, display_name},
     folder,
+    raw_counts::{self, LineCensus},
     source::ParsedRecord,
 };
 use columns::CoccaTable;
@@ -132,7 +132,7 @@ impl CoccaExport {
                 Err(error) if error.is_fatal => return Err(SourceError::at(&location, &error.message).into()),
                 Ok(row) if log.is_enabled() => {
                     let known = columns.iter().map(|column| row.exact(column));
-                    span = census::line_span(known.chain(row.ignored().map(|(_, value)| value)));
+                    span = raw_counts::line_span(known.chain(row.ignored().map(|(_, value)| value)));
                     // the reader has its own notice for columns without a name
                     let names = row.ignored().filter_map(|(at, _)| header.get(at));
                     for name in names.filter(|name| !name.is_empty()) {

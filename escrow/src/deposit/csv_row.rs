@@ -3,11 +3,11 @@
 use super::csv_definition::{CsvDefinition, CsvFile};
 use crate::{
     RecordError, RecordTime,
-    census::{self, LineCensus},
     diagnostics::{Diagnostics, ObjectDiagnostics, sanitize},
     error::{FileLocation, SourceError},
     folder::file_name,
     keywords,
+    raw_counts::{self, LineCensus},
 };
 use std::cell::Cell;
 
@@ -59,7 +59,7 @@ pub(super) fn rows<'t, E: From<SourceError>>(
             if cells.iter().all(|cell| cell.trim().is_empty()) {
                 continue;
             }
-            let span = census::line_span(cells.iter().map(String::as_str));
+            let span = raw_counts::line_span(cells.iter().map(String::as_str));
             let end = |end: &mut u32, cell: &String| {
                 *end += cell.len() as u32;
                 Some(*end)

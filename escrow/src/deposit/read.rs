@@ -9,9 +9,9 @@ use super::{
 };
 use crate::{
     RecordError, RecordKind, RecordTime,
-    census::{self, element_key},
     diagnostics::{Diagnostics, ObjectDiagnostics, sanitize},
     error::{FileLocation, SourceError},
+    raw_counts::{self, element_key},
     source::{ParsedRecord, SourceSummary},
 };
 use std::{
@@ -72,7 +72,7 @@ impl Deposit {
         visit: &mut dyn FnMut(ParsedRecord) -> Result<(), E>,
     ) -> Result<SourceSummary, E> {
         if log.is_enabled() {
-            census::count_elements(&self.path)?.iter().for_each(|(part, count)| log.found(part, *count));
+            raw_counts::count_elements(&self.path)?.iter().for_each(|(part, count)| log.found(part, *count));
         }
         let mut elements = XmlReader::open(&self.path)?;
         let mut summary = SourceSummary::default();

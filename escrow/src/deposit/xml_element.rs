@@ -2,8 +2,8 @@
 
 use crate::{
     RecordError,
-    census::element_key,
     diagnostics::{Diagnostics, ObjectDiagnostics, sanitize},
+    raw_counts::element_key,
 };
 use std::{cell::Cell, collections::BTreeSet};
 

@@ -2,9 +2,9 @@
 
 use super::{URN, xml_element::Element, xml_encoding};
 use crate::{
-    census::element_key,
     diagnostics::Diagnostics,
     error::{FileLocation, SourceError, display_name},
+    raw_counts::element_key,
     value_syntax::{BUFFER_BYTES, CountingReader, ReadCounter},
 };
 use quick_xml::{

@@ -8,9 +8,9 @@ use super::{
 };
 use crate::{
     RecordError, RecordKind,
-    census::{self, LineCensus},
     diagnostics::{Diagnostics, sanitize},
     error::{FileLocation, SourceError},
+    raw_counts::{self, LineCensus},
     source::ParsedRecord,
 };
 use std::cell::LazyCell;
@@ -65,7 +65,7 @@ pub(super) fn objects<E: From<SourceError>>(
             Ok(row) => {
                 if log.is_enabled() && table.sheet.is_none() {
                     let known = columns.iter().map(|column| row.exact(column));
-                    span = census::line_span(known.chain(row.ignored().map(|(_, value)| value)));
+                    span = raw_counts::line_span(known.chain(row.ignored().map(|(_, value)| value)));
                 }
                 let names = row.ignored().filter_map(|(at, _)| header.get(at));
                 for name in names.filter(|name| log.is_enabled() && !name.is_empty()) {

@@ -4,7 +4,7 @@
 //! don't depend on each other and are submitted together. What must come after one of them waits for the next step.
 
 use super::{
-    Seeder, minimal, names,
+    Seeder, fake_names, minimal,
     setup::{self, REGISTRARS},
 };
 use crate::{clock, jobs::JobError, random::random};
@@ -128,7 +128,7 @@ impl History<'_> {
         let growth = ((clock::HISTORY_DAYS - days_ago) / 100) as usize;
         for _ in 0..if is_weekend { 1 + self.below(3) } else { 3 + growth + self.below(5) } {
             self.labels += 1;
-            let (label, registrar) = (names::label(self.labels), MARKET[self.below(MARKET.len())]);
+            let (label, registrar) = (fake_names::label(self.labels), MARKET[self.below(MARKET.len())]);
             if self.below(8) == 0 {
                 self.register_in_town(&label, registrar, orders)?;
                 continue;
@@ -139,7 +139,11 @@ impl History<'_> {
         }
         if (1..RISKY_DAYS).contains(&days_ago) && days_ago % 4 == 1 {
             self.labels += 1;
-            self.register_in_town(&names::risky_label(days_ago as usize), days_ago as usize % 3, orders)?;
+            self.register_in_town(
+                &fake_names::risky_label(days_ago as usize),
+                days_ago as usize % 3,
+                orders,
+            )?;
         }
         Ok(())
     }
@@ -151,7 +155,8 @@ impl History<'_> {
         orders: &mut Vec<Order>,
     ) -> Result<(), JobError> {
         let handle = format!("C{:05}", self.labels);
-        let data = minimal::contact_data(&names::registrant(self.labels), &format!("owner@{label}.example"));
+        let data =
+            minimal::contact_data(&fake_names::registrant(self.labels), &format!("owner@{label}.example"));
         orders.push((registrar, minimal::contact(self.seeder, &handle, &data, None)?));
         let hosts = setup::name_servers(REGISTRARS[registrar].0);
         self.next_step

@@ -4,10 +4,10 @@
 //! TLDs and registrars (`setup`), and then something waiting in each of the staff's `queues`. `example.test` is registered
 //! last, so all nodes know by it that the data is complete.
 
+mod fake_names;
 mod history;
 mod minimal;
-mod names;
-mod queues;
+mod pending_work;
 mod setup;
 
 pub use minimal::{REGISTRARS, USERS};
@@ -80,7 +80,7 @@ async fn fill(jobs: &Jobs, command_log: Option<&CommandLog>, progress: &JobProgr
     result?;
     minimal::create_base(&seeder).await?;
     if has_history {
-        queues::fill(&seeder).await?;
+        pending_work::fill(&seeder).await?;
     }
     minimal::create_domain(&seeder).await
 }

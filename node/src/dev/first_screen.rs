@@ -1,6 +1,6 @@
 //! What `dev` prints: where to click, and three commands to try.
 
-use super::{DevOptions, shell};
+use super::{DevOptions, shell_quoting};
 use crate::demo::{MAIN_REGISTRAR, MAIN_USER, REGISTRARS, USERS, ZONE_TRANSFER_KEY};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use cluster::{ClusterFile, command_hint::quote, paths};
@@ -17,12 +17,12 @@ use std::{
 pub fn text(file: &ClusterFile, options: &DevOptions, login_key: &str) -> String {
     let has_history = paths::registrar_password(&options.data_dir, MAIN_REGISTRAR).exists();
     let mut lines = vec![format!("Namingo runs with its data in {}.", options.data_dir.display())];
-    let admin = shell::admin_command().unwrap_or_else(|| {
+    let admin = shell_quoting::admin_command().unwrap_or_else(|| {
         lines.push(format!(
             "The commands below need {}: install it beside this program",
-            shell::ADMIN_PROGRAM
+            shell_quoting::ADMIN_PROGRAM
         ));
-        shell::ADMIN_PROGRAM.to_owned()
+        shell_quoting::ADMIN_PROGRAM.to_owned()
     });
     let admin = format!("{admin} --data-dir {}", quote(&options.data_dir));
     if let Some(clock) = options.clock {

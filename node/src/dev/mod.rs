@@ -10,7 +10,7 @@ macro_rules! say {
 
 mod directory;
 mod first_screen;
-mod shell;
+mod shell_quoting;
 mod supervisor;
 
 pub use first_screen::logins_help;

@@ -2,7 +2,7 @@
 
 use super::{
     fields::{contact_links, fee_terms, parse_ds_records, parse_name_servers},
-    sponsor::hash_authinfo,
+    registrar_actions::hash_authinfo,
 };
 use crate::{
     ApiError, ContactLink, Context, DateTime, DsRecord, Mutation, Prepared, Secret, SubmittedCommand,

@@ -4,14 +4,14 @@ mod create;
 pub(crate) mod fields;
 mod lifecycle;
 mod list;
+mod registrar_actions;
 mod show;
-mod sponsor;
 mod update;
 
 pub use create::*;
 pub use fields::*;
 pub use lifecycle::*;
 pub use list::*;
+pub use registrar_actions::*;
 pub use show::*;
-pub use sponsor::*;
 pub use update::*;

@@ -3,11 +3,11 @@
 use registry::{Refusal, RuleError};
 
 use crate::{
+    command_subject::CommandSubject,
     error::{CommandError, EppError},
     read_command::{ReadCommand, ReadContext},
     response::ResponseBody,
     result_code::ResultCode,
-    subject::CommandSubject,
     xml::{Ns, XmlWriter},
     yielding::map_yielding,
 };

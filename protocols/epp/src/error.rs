@@ -4,9 +4,9 @@ use registry::{Outcome, Refusal, Reply, RuleError, Unavailable, crypto::seal::Se
 use tracing::error;
 
 use crate::{
+    command_subject::CommandSubject,
     response::XmlFragment,
     result_code::ResultCode,
-    subject::CommandSubject,
     xml::{ErrorValue, Ns, SyntaxError},
 };
 

@@ -13,13 +13,13 @@ use registry::{
 use storage::{Read as _, View};
 
 use crate::{
+    command_subject::CommandSubject,
     contact_copies,
     error::{CommandError, EppError},
     response::ResponseBody,
     result_code::ResultCode,
     service::EppService,
     session::{LoggedInClient, Session},
-    subject::CommandSubject,
 };
 
 /// A parsed command that only reads.

@@ -1,4 +1,4 @@
-//! Result codes (RFC 5730 section 3). The registry knows the code of each refusal, and `subject` finds the element at
+//! Result codes (RFC 5730 section 3). The registry knows the code of each refusal, and `command_subject` finds the element at
 //! fault.
 
 use crate::xml::ParseStage;

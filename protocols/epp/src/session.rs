@@ -170,12 +170,12 @@ impl<B: Backend> Session<B> {
         sent: &[u8],
     ) -> (Vec<u8>, bool) {
         let request::ParsedFrame { cltrid, request } = read;
-        let (verb, object, result) = match request {
+        let (name, object, result) = match request {
             Ok(EppRequest::Hello) => {
                 self.command_metrics.count("hello", ResultCode::Ok.number(), started.elapsed());
                 return (self.greeting().await, false);
             }
-            Ok(EppRequest::EppCommand(command)) => {
+            Ok(EppRequest::Command(command)) => {
                 let object = if self.service.command_log.is_some() {
                     command.body.object_name().to_owned()
                 } else {
@@ -186,9 +186,9 @@ impl<B: Backend> Session<B> {
             Err(syntax) => ("invalid", String::new(), Err(EppError::from(syntax))),
         };
         let response = Response { result, cltrid, svtrid };
-        span.record_result(verb, response.code().number());
-        self.record(verb, &response, started);
-        self.log_command((verb, object), &response, started, sent);
+        span.record_result(name, response.code().number());
+        self.record(name, &response, started);
+        self.log_command((name, object), &response, started, sent);
         (response.to_xml(), response.ends_session())
     }
 
@@ -203,7 +203,7 @@ impl<B: Backend> Session<B> {
     /// Stores the command for the control panel, so that its registrar can see the result.
     fn log_command(
         &self,
-        (verb, object): (&str, String),
+        (name, object): (&str, String),
         response: &Response,
         started: Instant,
         sent: &[u8],
@@ -212,14 +212,14 @@ impl<B: Backend> Session<B> {
             return;
         };
         let error = response.result.as_ref().err();
-        let text = |_: &EppError| command_log::mask_frame(&String::from_utf8_lossy(sent), verb);
+        let text = |_: &EppError| command_log::mask_frame(&String::from_utf8_lossy(sent), name);
         log.append(command_log::CommandRecord {
             at: (self.service.clock)().0,
             node: response.svtrid.node,
             svtrid: response.svtrid.to_string(),
             cltrid: response.cltrid.clone().unwrap_or_default(),
             registrar: client.id.0,
-            verb: verb.to_owned(),
+            verb: name.to_owned(),
             object,
             code: response.code().number(),
             refusal: error.and_then(|error| error.refusal).unwrap_or_default().to_owned(),
@@ -233,10 +233,10 @@ impl<B: Backend> Session<B> {
         });
     }
 
-    fn record(&mut self, verb: &'static str, response: &Response, started: Instant) {
+    fn record(&mut self, name: &'static str, response: &Response, started: Instant) {
         let code = response.code().number();
         let took = started.elapsed();
-        self.command_metrics.count(verb, code, took);
+        self.command_metrics.count(name, code, took);
         let refusal = response.result.as_ref().err().and_then(|error| error.refusal);
         if let Some(word) = refusal {
             self.service.metrics.record_refusal(word);
@@ -246,7 +246,7 @@ impl<B: Backend> Session<B> {
         let (svtrid, peer, ms) = (response.svtrid, self.peer.address, took.as_millis());
         macro_rules! log_at {
             ($level:ident) => {
-                $level!(%svtrid, client, %peer, verb, code, refusal, cltrid, ms, "answered")
+                $level!(%svtrid, client, %peer, verb = name, code, refusal, cltrid, ms, "answered")
             };
         }
         // Reads are by far the most frequent commands and change nothing, so they appear only in the debug log. Wrong
@@ -255,8 +255,8 @@ impl<B: Backend> Session<B> {
         let guesses = [Refusal::AuthInfoWrong, Refusal::AuthInfoThrottled].map(|refusal| refusal.reason());
         let guessed = refusal.is_some_and(|refusal| guesses.contains(&refusal));
         let is_anonymous =
-            self.client.is_none() && (verb != "login" || std::mem::take(&mut self.is_known_flood));
-        if is_anonymous || (is_read(verb) && !guessed) { log_at!(debug) } else { log_at!(info) }
+            self.client.is_none() && (name != "login" || std::mem::take(&mut self.is_known_flood));
+        if is_anonymous || (is_read(name) && !guessed) { log_at!(debug) } else { log_at!(info) }
     }
 
     /// Returns the greeting. It uses this node's own data, so it never waits for a leader.
@@ -331,9 +331,9 @@ impl<B: Backend> Session<B> {
     }
 }
 
-/// Whether a command only reads. `verb` is its name in logs and metrics.
-fn is_read(verb: &str) -> bool {
-    verb == "poll:req" || verb.ends_with(":check") || verb.ends_with(":info")
+/// Whether a command only reads. `name` is its name in logs and metrics.
+fn is_read(name: &str) -> bool {
+    name == "poll:req" || name.ends_with(":check") || name.ends_with(":info")
 }
 
 /// Completes when the session must end because its registrar has lost access.

@@ -8,13 +8,13 @@ use registry::{
 };
 
 use crate::{
+    command_subject::CommandSubject,
     error::{CommandError, EppError, from_outcome, from_rule_error, unavailable},
     ext::fee,
     read_command::{ReadContext, ReadFn},
     response::ResponseBody,
     service::EppService,
     session::{LoggedInClient, Session},
-    subject::CommandSubject,
 };
 
 /// A parsed command that changes something.

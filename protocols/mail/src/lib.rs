@@ -8,10 +8,10 @@
 
 pub mod bounce;
 mod bounce_classification;
-mod cursor;
-mod draft;
+mod compose;
 mod error;
 mod message;
+mod next_mail;
 pub mod provider;
 mod provider_client;
 mod queue;

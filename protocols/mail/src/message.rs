@@ -18,7 +18,7 @@ pub struct EncodedMail {
 /// Prints no address.
 impl std::fmt::Debug for EncodedMail {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "Mail({} octets)", self.bytes.len())
+        write!(f, "Mail({} bytes)", self.bytes.len())
     }
 }
 

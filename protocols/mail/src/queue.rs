@@ -3,8 +3,8 @@
 
 use crate::{
     DeliveryError, EncodedMail, MailError, MailSettings, SmtpConnection,
-    cursor::Cursor,
-    draft::{self, DraftOutcome, MailDraft},
+    compose::{self, DraftOutcome, MailDraft},
+    next_mail::Cursor,
     provider_client::ProviderClient,
 };
 use job::{Job, JobRegistry, JobSpec};
@@ -275,7 +275,7 @@ impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
 
     async fn draft_mail(&self, next: &DueMail) -> Result<DraftOutcome, MailError> {
         let (keys, settings, next) = (self.queue.keys.clone(), self.queue.settings.clone(), next.clone());
-        self.read(move |view| match draft::prepare(view, &keys, &settings, &next) {
+        self.read(move |view| match compose::prepare(view, &keys, &settings, &next) {
             Err(error @ RuleError::Storage(_)) => Err(error),
             // This concerns one mail, which must not hold up the others.
             Err(stop) => Ok(DraftOutcome::Unreadable(format!("{stop:?}"))),

@@ -6,7 +6,7 @@ use super::{
     revocation, socket,
 };
 use crate::{
-    net::{Lane, Network, PeerCallError},
+    net::{Network, PeerCallError, TrafficClass},
     types::NodeInfo,
 };
 use rustls::{
@@ -50,20 +50,25 @@ pub struct TlsNetwork {
 }
 
 type Slot = tokio::sync::Mutex<Option<Connection>>;
-type Slots = BTreeMap<(u64, Lane), Arc<Slot>>;
+type Slots = BTreeMap<(u64, TrafficClass), Arc<Slot>>;
 
 impl TlsNetwork {
     pub fn new(tls: PeerTlsFn, certificate_status: CertificateStatusFn) -> TlsNetwork {
         TlsNetwork { tls, certificate_status, slots: Arc::default() }
     }
 
-    fn slot(&self, to: u64, lane: Lane) -> Arc<Slot> {
+    fn slot(&self, to: u64, lane: TrafficClass) -> Arc<Slot> {
         let mut slots = self.slots.lock().unwrap_or_else(PoisonError::into_inner);
         slots.entry((to, lane)).or_default().clone()
     }
 
     /// Returns the open connection, or makes a new one.
-    async fn connection(&self, to: u64, address: &str, lane: Lane) -> Result<Connection, PeerCallError> {
+    async fn connection(
+        &self,
+        to: u64,
+        address: &str,
+        lane: TrafficClass,
+    ) -> Result<Connection, PeerCallError> {
         let slot = self.slot(to, lane);
         let mut slot = slot.lock().await;
         if let Some(open) = slot.as_ref().filter(|c| c.is_open() && c.address == address) {
@@ -83,7 +88,7 @@ impl TlsNetwork {
     }
 
     /// Closes a connection, so that the next call makes a new one.
-    async fn replace(&self, to: u64, lane: Lane, connection: &Connection) {
+    async fn replace(&self, to: u64, lane: TrafficClass, connection: &Connection) {
         let slot = self.slot(to, lane);
         let mut slot = slot.lock().await;
         if slot.as_ref().is_some_and(|kept| Arc::ptr_eq(&kept.pending, &connection.pending)) {
@@ -120,7 +125,7 @@ impl Network for TlsNetwork {
         &self,
         to: u64,
         node: &NodeInfo,
-        lane: Lane,
+        lane: TrafficClass,
         request: Vec<u8>,
         limit: Duration,
     ) -> Result<Vec<u8>, PeerCallError> {

@@ -8,7 +8,7 @@ use super::{
 use openraft::{async_runtime::AsyncRuntime, type_config::TypeConfigExt};
 use raft::{
     NodeInfo,
-    net::{Lane, Network, PeerCallError, PeerService},
+    net::{Network, PeerCallError, PeerService, TrafficClass},
 };
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
 use tokio::sync::oneshot;
@@ -85,13 +85,13 @@ enum Delivery {
 }
 
 impl SimNet {
-    fn plan_delivery(&self, to: u64, lane: Lane, request: &[u8]) -> Delivery {
+    fn plan_delivery(&self, to: u64, lane: TrafficClass, request: &[u8]) -> Delivery {
         let bytes = request.len();
         let mut inner = self.world.lock();
         let Inner { rng, network, .. } = &mut *inner;
         let fate = if network.cut.contains(&(self.from, to)) {
             if rng.permille(500) { Delivery::Refused } else { Delivery::Lost }
-        } else if (lane == Lane::Snapshot && network.is_snapshot_withheld(self.from, request))
+        } else if (lane == TrafficClass::Snapshot && network.is_snapshot_withheld(self.from, request))
             || rng.permille(network.lost_permille)
         {
             Delivery::Lost
@@ -101,7 +101,7 @@ impl SimNet {
             let repeated = rng.permille(network.repeated_permille);
             Delivery::Arrives { after_ms, again_after_ms: repeated.then_some(later) }
         };
-        network.snapshot_calls += u64::from(lane == Lane::Snapshot);
+        network.snapshot_calls += u64::from(lane == TrafficClass::Snapshot);
         let from = self.from;
         match &fate {
             Delivery::Arrives { after_ms, .. } => {
@@ -175,7 +175,7 @@ impl Network for SimNet {
         &self,
         to: u64,
         _: &NodeInfo,
-        lane: Lane,
+        lane: TrafficClass,
         request: Vec<u8>,
         limit: Duration,
     ) -> Result<Vec<u8>, PeerCallError> {

@@ -11,7 +11,7 @@ use raft::{
     ClockTolerance, Cluster, DiskWorkMode, LiveConfig, NodeInfo, NodeRelease, RaftConfig, RaftRole,
     StartError, TimingProfile, WriteLimits,
     bootstrap::InitialMember,
-    net::{Lane, Network, PeerCallError, PeerService},
+    net::{Network, PeerCallError, PeerService, TrafficClass},
 };
 use registry::{
     Actor, Backend, Command, Outcome, Reply, SvTrid, SvTridGenerator, Timestamp,
@@ -76,7 +76,7 @@ impl Network for MemNet {
         &self,
         to: u64,
         _: &NodeInfo,
-        _: Lane,
+        _: TrafficClass,
         request: Vec<u8>,
         limit: Duration,
     ) -> Result<Vec<u8>, PeerCallError> {
@@ -352,7 +352,7 @@ impl Harness {
     /// Sends bytes as node `from` and ignores the response.
     pub async fn send(&self, from: u64, to: u64, request: Vec<u8>) {
         let net = MemNet { from, shared: self.shared.clone() };
-        drop(net.call(to, &NodeInfo::default(), Lane::Raft, request, Duration::from_secs(5)).await);
+        drop(net.call(to, &NodeInfo::default(), TrafficClass::Raft, request, Duration::from_secs(5)).await);
     }
 
     /// Sends a request as node `from`. Returns whether it was answered without an error.
@@ -360,7 +360,8 @@ impl Harness {
         let net = MemNet { from, shared: self.shared.clone() };
         let limit = Duration::from_secs(5);
         let request = codec::encode_record(request);
-        let response = net.call(to, &NodeInfo::default(), Lane::Forward, request, limit).await.unwrap();
+        let response =
+            net.call(to, &NodeInfo::default(), TrafficClass::Forward, request, limit).await.unwrap();
         // the second byte, after the version, is 0 for a value and 1 for an error
         response[1] == 0
     }

@@ -11,7 +11,7 @@ mod frame;
 mod recover;
 mod segment;
 mod state;
-mod writer;
+mod writer_thread;
 
 use crate::{
     StorageError, StoreOptions,
@@ -30,7 +30,7 @@ use std::{
     time::Duration,
 };
 
-pub use writer::LogWriter;
+pub use writer_thread::LogWriter;
 
 /// Called once, on the writer's thread, when a write is durable or has failed. It must not write to the log or flush
 /// it. If one callback panics, the log fails, and the rest of its batch is not called.

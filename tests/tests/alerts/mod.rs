@@ -6,7 +6,7 @@ mod consensus;
 mod corruption;
 mod dashboard;
 mod disks;
-mod external;
+mod external_services;
 mod jobs;
 pub mod prometheus;
 
@@ -18,7 +18,7 @@ const TESTS: [&str; 5] = [
     include_str!("disks.rs"),
     include_str!("jobs.rs"),
     include_str!("consensus.rs"),
-    include_str!("external.rs"),
+    include_str!("external_services.rs"),
 ];
 
 /// The values of a key in the rules.

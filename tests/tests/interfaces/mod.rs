@@ -11,7 +11,7 @@ mod example_values;
 mod json_fields;
 mod metrics;
 mod old_names;
-mod reasons;
+mod refusal_reasons;
 mod routes;
 
 use std::{
@@ -29,7 +29,7 @@ const FILES: [&str; 9] = [
     config::CLUSTER,
     config::POLICY,
     metrics::FILE,
-    reasons::FILE,
+    refusal_reasons::FILE,
     routes::FILE,
     cli_session::JSON,
     cli_session::SCRIPT,
@@ -123,7 +123,7 @@ fn record() {
     write(commands::FILE, commands::record());
     write(api::FILE, api::record());
     write(routes::FILE, routes::record());
-    write(reasons::FILE, reasons::record());
+    write(refusal_reasons::FILE, refusal_reasons::record());
     write(metrics::FILE, metrics::record());
     write(cli_session::JSON, cli_session::record(&release));
     let lacking = [config::missing_keys(&release), cli_session::unused_commands(&release)].concat();

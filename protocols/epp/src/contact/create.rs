@@ -9,13 +9,13 @@ use registry::{
 use super::{disclose, handle, phone, postal};
 use crate::{
     authinfo,
+    command_subject::CommandSubject,
     error::EppError,
     ext::{Extensions, verify},
     response::ResponseBody,
     result_code::ResultCode,
     service::EppService,
     session::LoggedInClient,
-    subject::CommandSubject,
     write_command::WriteCommand,
     xml::{
         Element, ErrorValue, Ns, SyntaxError, XmlWriter,

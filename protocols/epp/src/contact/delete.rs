@@ -4,8 +4,8 @@ use registry::{Command, contact::ContactDelete};
 
 use super::handle;
 use crate::{
+    command_subject::CommandSubject,
     response::ResponseBody,
-    subject::CommandSubject,
     write_command::WriteCommand,
     xml::{Element, Ns, SyntaxError},
 };

@@ -12,11 +12,11 @@ use registry::{
 use super::auth_id;
 use crate::{
     authinfo::AuthInfoElement,
+    command_subject::CommandSubject,
     error::CommandError,
     ext::verify,
     read_command::{ReadCommand, ReadContext},
     response::ResponseBody,
-    subject::CommandSubject,
     xml::{Element, Ns, SyntaxError, XmlWriter},
 };
 

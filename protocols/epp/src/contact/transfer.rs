@@ -12,12 +12,12 @@ use registry::{
 use super::auth_id;
 use crate::{
     authinfo::AuthInfoElement,
+    command_subject::CommandSubject,
     error::CommandError,
     read_command::{ReadCommand, ReadContext},
     request::CommandBody,
     response::ResponseBody,
     result_code::ResultCode,
-    subject::CommandSubject,
     write_command::WriteCommand,
     xml::{Element, Ns, SyntaxError, XmlWriter},
 };

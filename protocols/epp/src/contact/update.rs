@@ -17,13 +17,13 @@ use super::{
 };
 use crate::{
     authinfo::{self, AuthInfoElement},
+    command_subject::CommandSubject,
     error::CommandError,
     ext::{Extensions, verify},
     read_command::ReadContext,
     response::ResponseBody,
     result_code::ResultCode,
     status,
-    subject::CommandSubject,
     write_command::WriteCommand,
     xml::{Element, Ns, SyntaxError, XmlWriter, simple_types::line},
 };

@@ -12,13 +12,13 @@ use registry::{
 use super::label;
 use crate::{
     check::{self, ObjectMapping},
+    command_subject::CommandSubject,
     dispatch::unknown_extension,
     error::{CommandError, EppError},
     ext::{Extensions, fee},
     read_command::{ReadCommand, ReadContext},
     response::ResponseBody,
     result_code::ResultCode,
-    subject::CommandSubject,
     xml::{Element, Ns, SyntaxError},
     yielding::map_yielding,
 };

@@ -11,12 +11,12 @@ use registry::{
 
 use crate::{
     authinfo::{self, AuthInfoElement},
+    command_subject::CommandSubject,
     error::CommandError,
     ext::{rgp, secdns, verify},
     host::write_address,
     read_command::{ReadCommand, ReadContext},
     response::ResponseBody,
-    subject::CommandSubject,
     xml::{
         Element, Ns, SyntaxError, XmlWriter,
         simple_types::{check_length, collapse, enumeration},

@@ -10,13 +10,13 @@ use registry::{
 use super::{label, period};
 use crate::{
     authinfo::{self, AuthInfoElement},
+    command_subject::CommandSubject,
     error::CommandError,
     ext::fee,
     read_command::{ReadCommand, ReadContext},
     request::CommandBody,
     response::ResponseBody,
     result_code::ResultCode,
-    subject::CommandSubject,
     write_command::WriteCommand,
     xml::{Element, Ns, SyntaxError, XmlWriter},
 };

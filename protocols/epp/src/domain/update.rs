@@ -10,13 +10,13 @@ use registry::{
 use super::{Servers, contact, label, require_roles, restore, servers};
 use crate::{
     authinfo::{self, AuthInfoElement},
+    command_subject::CommandSubject,
     error::CommandError,
     ext::{Extensions, rgp, secdns},
     response::ResponseBody,
     service::EppService,
     session::LoggedInClient,
     status,
-    subject::CommandSubject,
     write_command::WriteCommand,
     xml::{Element, Ns, SyntaxError, simple_types::token},
 };

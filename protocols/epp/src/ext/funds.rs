@@ -8,11 +8,11 @@ use registry::{
 };
 
 use crate::{
+    command_subject::CommandSubject,
     error::EppError,
     read_command::ReadCommand,
     response::ResponseBody,
     result_code::ResultCode,
-    subject::CommandSubject,
     xml::{Element, Ns, SyntaxError, XmlWriter},
 };
 

@@ -4,11 +4,11 @@ use registry::{Command, Reply, Timestamp, host::HostCreate};
 
 use super::{ADDR, address, addresses};
 use crate::{
+    command_subject::CommandSubject,
     domain::label,
     response::ResponseBody,
     service::EppService,
     session::LoggedInClient,
-    subject::CommandSubject,
     write_command::WriteCommand,
     xml::{Element, Ns, SyntaxError, XmlWriter},
 };

@@ -3,9 +3,9 @@
 use registry::{Command, host::HostDelete};
 
 use crate::{
+    command_subject::CommandSubject,
     domain::label,
     response::ResponseBody,
-    subject::CommandSubject,
     write_command::WriteCommand,
     xml::{Element, Ns, SyntaxError},
 };

@@ -4,10 +4,10 @@ use registry::host::info::{self, HostInfo};
 
 use super::write_address;
 use crate::{
+    command_subject::CommandSubject,
     domain::label,
     read_command::ReadCommand,
     response::ResponseBody,
-    subject::CommandSubject,
     xml::{Element, Ns, SyntaxError, XmlWriter},
 };
 

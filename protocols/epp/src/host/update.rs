@@ -7,13 +7,13 @@ use registry::{
 
 use super::{ADDR, RawAddress, address, addresses};
 use crate::{
+    command_subject::CommandSubject,
     domain::label,
     error::EppError,
     response::ResponseBody,
     service::EppService,
     session::LoggedInClient,
     status,
-    subject::CommandSubject,
     write_command::WriteCommand,
     xml::{Element, Ns, SyntaxError},
 };

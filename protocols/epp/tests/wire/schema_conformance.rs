@@ -36,7 +36,7 @@ fn accepts(frame: &[u8]) -> Option<bool> {
         Err(syntax) if syntax.reason == "'pubKey' is not base64" => None,
         Err(_) => Some(false),
         Ok(EppRequest::Hello) => Some(true),
-        Ok(EppRequest::EppCommand(command)) => match &command.body {
+        Ok(EppRequest::Command(command)) => match &command.body {
             CommandBody::Foreign(_) => None,
             // The schema allows only version 1.0. The parser accepts others, which then get result 2100.
             CommandBody::Login(login) if login.version != "1.0" => None,
@@ -73,7 +73,7 @@ fn golden_frames_parse_as_their_commands() {
         let read = parse(&frame);
         match read.request {
             Ok(EppRequest::Hello) => assert_eq!(name, "hello"),
-            Ok(EppRequest::EppCommand(command)) => {
+            Ok(EppRequest::Command(command)) => {
                 assert_eq!(command.body.name(), expect(&name));
                 assert!(command.extension.unknown.is_none(), "{name}");
                 assert_eq!(read.cltrid.as_deref(), Some("ABC-12345"), "{name}");

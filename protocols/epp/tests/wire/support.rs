@@ -270,9 +270,9 @@ pub fn object(command: &str, object: &str, inside: &str) -> String {
     object_with(command, object, inside, "")
 }
 
-pub fn object_with(verb: &str, object: &str, inside: &str, extension: &str) -> String {
+pub fn object_with(name: &str, object: &str, inside: &str, extension: &str) -> String {
     let uri = format!("urn:ietf:params:xml:ns:{object}-1.0");
-    command(&format!("<{verb}><{verb} xmlns=\"{uri}\">{inside}</{verb}></{verb}>{extension}"))
+    command(&format!("<{name}><{name} xmlns=\"{uri}\">{inside}</{name}></{name}>{extension}"))
 }
 
 pub fn contact_create(handle: &str) -> String {

@@ -1,6 +1,6 @@
 //! What waits for staff: an approval, a draft of a policy, and requests for registrants' data.
 
-use super::{Seeder, names, setup};
+use super::{Seeder, fake_names, setup};
 use crate::{jobs::JobError, random::random};
 use registry::{
     Actor, Command, Reply, Staff,
@@ -38,7 +38,7 @@ pub async fn fill(seeder: &Seeder<'_>) -> Result<(), JobError> {
     for (name, email, reason, domain) in REQUESTS {
         let (name, email, reason) = (name.into(), email.into(), reason.into());
         let application = DisclosureApplication { name, email, reason, language: "en".into() };
-        request_disclosure(seeder, format!("{}.town", names::risky_label(domain)), &application).await?;
+        request_disclosure(seeder, format!("{}.town", fake_names::risky_label(domain)), &application).await?;
     }
     Ok(())
 }

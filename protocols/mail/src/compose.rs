@@ -99,7 +99,7 @@ pub(crate) fn prepare(
 /// Whether a mail to a registrar comes too late. A registry may run for years before it gets a mail server.
 fn is_stale(view: &View, mail: &registry::mail::Mail, written: Timestamp) -> bool {
     let is_old = written.plus_ms(outbox::GIVE_UP_MS) < Timestamp(view.header().state_time);
-    is_old && mail.notices.iter().all(|letter| matches!(letter.to, MailRecipient::Registrar { .. }))
+    is_old && mail.notices.iter().all(|notice| matches!(notice.to, MailRecipient::Registrar { .. }))
 }
 
 /// The address, the content, and the request for the verification provider.
@@ -126,26 +126,26 @@ fn registrant_mail(
             MailLanguage::from_country(profile.address.as_ref().map_or("", |address| &address.country))
         }
     };
-    let mut letters = Vec::new();
-    for letter in addressed {
-        if is_current(view, letter)? {
-            letters.push(letter);
+    let mut notices = Vec::new();
+    for notice in addressed {
+        if is_current(view, notice)? {
+            notices.push(notice);
         }
     }
-    if letters.is_empty() {
+    if notices.is_empty() {
         return Ok(Ok(None));
     }
-    let link = match link(view, keys, &letters, reader.address())? {
+    let link = match link(view, keys, &notices, reader.address())? {
         Ok(link) => link.map(|link| format!("{}{link}", settings.pages)),
         Err(reason) => return Ok(Err(reason)),
     };
-    let question = match (&settings.provider, letters.as_slice(), &reader) {
-        (Some(service), [letter], Addressee::Registrant(data)) if letter.kind.asks_for_verification() => {
-            service.build_request(view, (letter.contact, data), language.tag())?
+    let question = match (&settings.provider, notices.as_slice(), &reader) {
+        (Some(service), [notice], Addressee::Registrant(data)) if notice.kind.asks_for_verification() => {
+            service.build_request(view, (notice.contact, data), language.tag())?
         }
         _ => None,
     };
-    let (parts, registrar) = (sections(view, &letters, language)?, common_registrar(view, &letters)?);
+    let (parts, registrar) = (sections(view, &notices, language)?, common_registrar(view, &notices)?);
     Ok(Ok(Some((reader.address().to_owned(), Text { language, sections: parts, link, registrar }, question))))
 }
 
@@ -192,8 +192,8 @@ fn staff_mail(alert: &StaffAlert, now: Timestamp) -> Text {
 }
 
 /// Whether a notice is still true. Nobody is asked for what was answered meanwhile.
-fn is_current(view: &View, letter: &MailNotice) -> Result<bool, StorageError> {
-    Ok(!letter.kind.asks_for_verification() || !unverified_claims(view, letter.contact)?.is_empty())
+fn is_current(view: &View, notice: &MailNotice) -> Result<bool, StorageError> {
+    Ok(!notice.kind.asks_for_verification() || !unverified_claims(view, notice.contact)?.is_empty())
 }
 
 /// What a registrant still has to prove, in all TLDs.
@@ -203,14 +203,14 @@ fn unverified_claims(view: &View, contact: ContactId) -> Result<Claims, StorageE
 }
 
 /// The name of the template for a notice.
-fn template_name(letter: &MailNotice) -> &'static str {
-    match letter.kind {
+fn template_name(notice: &MailNotice) -> &'static str {
+    match notice.kind {
         MailNoticeKind::VerificationRequest => "ask",
         MailNoticeKind::Reminder { out: false } => "reminder",
         MailNoticeKind::Reminder { out: true } => "last-reminder",
         MailNoticeKind::Suspended => "held",
         MailNoticeKind::NewAddress => "new-address",
-        MailNoticeKind::OldAddress if letter.until.is_some() => "old-address",
+        MailNoticeKind::OldAddress if notice.until.is_some() => "old-address",
         MailNoticeKind::OldAddress => "old-address-gone",
         MailNoticeKind::Objection { .. } => "objection",
         MailNoticeKind::Disclosed { .. } => "disclosed",
@@ -219,28 +219,28 @@ fn template_name(letter: &MailNotice) -> &'static str {
         MailNoticeKind::Unverified
         | MailNoticeKind::Transfer
         | MailNoticeKind::Balance
-        | MailNoticeKind::Prices => letter.kind.as_str(),
+        | MailNoticeKind::Prices => notice.kind.as_str(),
     }
 }
 
 /// Equal notices are merged, with the number of domains and the earliest date.
 fn sections(
     view: &View,
-    letters: &[&MailNotice],
+    notices: &[&MailNotice],
     language: MailLanguage,
 ) -> Result<Vec<TemplateSection>, StorageError> {
     let mut parts: Vec<TemplateSection> = Vec::new();
-    for first in letters {
+    for first in notices {
         let text = template_name(first);
         if parts.iter().any(|part| part.template == text) {
             continue;
         }
-        let same = || letters.iter().filter(|letter| template_name(letter) == text);
-        let names: u64 = same().map(|letter| u64::from(letter.names.max(1))).sum();
-        let until = same().filter_map(|letter| letter.until).min();
+        let same = || notices.iter().filter(|notice| template_name(notice) == text);
+        let names: u64 = same().map(|notice| u64::from(notice.names.max(1))).sum();
+        let until = same().filter_map(|notice| notice.until).min();
         let mut claims = Claims::NONE;
-        for letter in same() {
-            claims = claims.union(unverified_claims(view, letter.contact)?);
+        for notice in same() {
+            claims = claims.union(unverified_claims(view, notice.contact)?);
         }
         let claims = claims.iter().map(|claim| language.t(&format!("claim-{claim}"))).collect();
         let args: Vec<TemplateArg> = vec![
@@ -259,9 +259,9 @@ fn day(at: Timestamp, language: MailLanguage) -> String {
 }
 
 /// The registrar, if all notices are about domains of one.
-fn common_registrar(view: &View, letters: &[&MailNotice]) -> Result<Option<String>, StorageError> {
-    let first = letters.first().and_then(|letter| letter.registrar);
-    let Some(id) = first.filter(|id| letters.iter().all(|letter| letter.registrar == Some(*id))) else {
+fn common_registrar(view: &View, notices: &[&MailNotice]) -> Result<Option<String>, StorageError> {
+    let first = notices.first().and_then(|notice| notice.registrar);
+    let Some(id) = first.filter(|id| notices.iter().all(|notice| notice.registrar == Some(*id))) else {
         return Ok(None);
     };
     Ok(registrar::by_id(view, id)?.map(|registrar| registrar.profile.name))
@@ -271,20 +271,20 @@ fn common_registrar(view: &View, letters: &[&MailNotice]) -> Result<Option<Strin
 fn link(
     view: &View,
     keys: &Keys,
-    letters: &[&MailNotice],
+    notices: &[&MailNotice],
     address: &str,
 ) -> Result<Result<Option<String>, SealError>, StorageError> {
-    let pages = letters.iter().filter_map(|letter| Some((purpose(letter)?, *letter)));
+    let pages = notices.iter().filter_map(|notice| Some((purpose(notice)?, *notice)));
     let Some(((purpose, path, _), _)) = pages.clone().min_by_key(|((purpose, ..), _)| rank(*purpose)) else {
         return Ok(Ok(None));
     };
     let same = pages.filter(|((other, ..), _)| *other == purpose);
-    let (mut numbers, letters): (Vec<_>, Vec<_>) =
-        same.map(|((.., number), letter)| (number, letter)).unzip();
+    let (mut numbers, notices): (Vec<_>, Vec<_>) =
+        same.map(|((.., number), notice)| (number, notice)).unzip();
     numbers.sort_unstable();
     numbers.dedup();
     let link = match purpose {
-        LinkPurpose::Address => verification::address_link(view, keys, &letters, address)?,
+        LinkPurpose::Address => verification::address_link(view, keys, &notices, address)?,
         _ => verification::joined_link(keys, purpose, &numbers, address),
     };
     Ok(link.map(|link| Some(format!("{path}{link}"))))
@@ -301,14 +301,14 @@ fn rank(purpose: LinkPurpose) -> u8 {
 }
 
 /// What the page linked by a notice does, where it is, and the number of its object.
-fn purpose(letter: &MailNotice) -> Option<(LinkPurpose, &'static str, u64)> {
-    Some(match letter.kind {
+fn purpose(notice: &MailNotice) -> Option<(LinkPurpose, &'static str, u64)> {
+    Some(match notice.kind {
         MailNoticeKind::VerificationRequest
         | MailNoticeKind::Reminder { .. }
         | MailNoticeKind::Suspended
-        | MailNoticeKind::NewAddress => (LinkPurpose::Address, "verify/", letter.contact.0),
-        MailNoticeKind::OldAddress if letter.until.is_some() => {
-            (LinkPurpose::Stop, "verify/", letter.contact.0)
+        | MailNoticeKind::NewAddress => (LinkPurpose::Address, "verify/", notice.contact.0),
+        MailNoticeKind::OldAddress if notice.until.is_some() => {
+            (LinkPurpose::Stop, "verify/", notice.contact.0)
         }
         MailNoticeKind::OldAddress
         | MailNoticeKind::Unverified
@@ -316,7 +316,7 @@ fn purpose(letter: &MailNotice) -> Option<(LinkPurpose, &'static str, u64)> {
         | MailNoticeKind::Balance
         | MailNoticeKind::Prices => return None,
         MailNoticeKind::Objection { request } => (LinkPurpose::Objection, "holder/", request.0),
-        MailNoticeKind::Disclosed { .. } => (LinkPurpose::Log, "holder/", letter.contact.0),
+        MailNoticeKind::Disclosed { .. } => (LinkPurpose::Log, "holder/", notice.contact.0),
         MailNoticeKind::Confirm { request } | MailNoticeKind::Decision { request } => {
             (LinkPurpose::Request, "disclosure/r/", request.0)
         }

@@ -5,7 +5,7 @@ use std::{fs, path::Path};
 use tempfile::TempDir;
 use tests::test_cluster::TestCluster;
 
-const FILES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/sources/cocca");
+const FILES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/foreign_registries/cocca");
 
 #[test]
 fn imports_a_cocca_export() {
