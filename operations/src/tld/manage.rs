@@ -194,7 +194,7 @@ fn to_view(view: &View, name: &DomainName, tld: Tld) -> Result<TldView, ApiError
     })
 }
 
-/// Deletes a TLD that has no domains, no ledger entries and no published zone.
+/// Deletes a TLD that has no domains and no ledger entries.
 #[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct DeleteTld {

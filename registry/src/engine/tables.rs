@@ -130,6 +130,8 @@ pub const ZONE: Table<DomainName, PublishedZone> = Table::new(40, "zone");
 pub const ZONE_NODE: Table<(TldId, String), ZoneNode> = Table::new(41, "zone_node");
 /// (zone, number) → the changes from one serial to the next.
 pub const ZONE_DIFFERENCE: Table<(TldId, u64), ZoneDiff> = Table::new(42, "zone_difference");
+/// 0 → the least serial of the catalog zone, so that the serial also rises when a zone is removed.
+pub const CATALOG_BASE: Table<u8, u64> = Table::new(44, "catalog_base");
 /// Providers that receive the zones, by name.
 pub const PROVIDER: Table<String, DnsProvider> = Table::new(43, "provider");
 /// (registrar, day since 1970) → counts for charts.
@@ -261,6 +263,7 @@ pub const ALL: &[TableMeta] = &[
     ZONE.meta(),
     ZONE_NODE.meta(),
     ZONE_DIFFERENCE.meta(),
+    CATALOG_BASE.meta(),
     PROVIDER.meta(),
     USAGE.meta(),
     USAGE_CURSOR.meta(),

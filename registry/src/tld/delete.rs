@@ -12,11 +12,12 @@ use crate::{
             ZONE,
         },
     },
+    zone,
 };
 use serde::{Deserialize, Serialize};
 use storage::{Read, StorageError};
 
-/// Deletes a TLD with its reserved, blocked and premium names.
+/// Deletes a TLD with its zone and its reserved, blocked and premium names.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TldDelete {
     pub name: String,
@@ -54,6 +55,7 @@ impl Rule for TldDelete {
         if let Some(limit) = ctx.get(&SUSPENSION_LIMIT, &name)? {
             ctx.remove(&SUSPENSION_LIMIT, &name, &limit)?;
         }
+        zone::remove(ctx, &name)?;
         ctx.save(&TLD, &name, &name, Some(&old), None)?;
         Ok(Reply::Ok)
     }
@@ -67,7 +69,7 @@ fn first_use(db: &impl Read, name: &DomainName, tld: &Tld) -> Result<Option<Stri
     let has_revenue = account.is_some_and(|key| (key.0, key.1) == (first_account.0, first_account.1));
     let uses = [
         (tld.import.is_some(), "an import into it is open"),
-        (db.has(&ZONE, name)?, "its zone is published"),
+        (db.get(&ZONE, name)?.is_some_and(|zone| zone.delegations > 0), "its published zone has delegations"),
         (has_revenue, "the ledger has entries for it"),
         (list_change(db, name.as_str())?.is_some(), "a change of its lists is under way"),
     ];

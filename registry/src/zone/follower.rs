@@ -73,6 +73,7 @@ impl ZoneFollower {
         }
         let tlds: BTreeMap<DomainName, PublishedZone> = view.range(&ZONE, ..).collect::<Result<_, _>>()?;
         let policies = view.cached(TLD.meta(), TldCache::load)?;
+        self.zones.retain(|name, _| policies.get(name).is_some());
         self.add_new_zones(&tlds, &policies, view.header().index);
         let reads_on = self.read_journal(view)?;
         let mut step = FollowerStep { more: reads_on, ..FollowerStep::default() };

@@ -15,6 +15,7 @@ mod follower;
 mod provider;
 mod publish;
 mod read;
+mod remove;
 pub mod serial;
 
 pub use checks::ZoneCheckFailure;
@@ -28,6 +29,7 @@ pub use publish::{BATCH_MAX, ZonePublish};
 pub use read::{
     NamedRecords, ZoneTransferKind, all, by_name, catalog, differences, missing_prerequisite, nodes, records,
 };
+pub(crate) use remove::remove;
 
 use crate::{
     TldId,

@@ -3,7 +3,7 @@
 use super::{PublishedZone, ZoneCheckFailure, ZoneDiff, ZoneNode, ZoneRecords, checks, draft::ZoneDraft};
 use crate::{
     ObjectId, TldId,
-    engine::tables::{ZONE, ZONE_DIFFERENCE, ZONE_NODE},
+    engine::tables::{CATALOG_BASE, ZONE, ZONE_DIFFERENCE, ZONE_NODE},
     tld,
     types::{name::DomainName, time::Timestamp},
 };
@@ -105,8 +105,8 @@ pub fn differences<'d>(
     rows.map(|row| row.map(|(_, difference)| difference))
 }
 
-/// The zones in service with their numbers, and a serial for the list. The serial rises whenever a zone is added. Zones
-/// are never removed.
+/// The zones in service with their numbers, and a serial for the list. The serial rises whenever a zone is added or
+/// removed.
 pub fn catalog(db: &impl Read) -> Result<(u32, Vec<(TldId, DomainName)>), StorageError> {
     let mut members = Vec::new();
     let mut last = Timestamp(0);
@@ -117,7 +117,9 @@ pub fn catalog(db: &impl Read) -> Result<(u32, Vec<(TldId, DomainName)>), Storag
             members.push((zone.id, name));
         }
     }
-    let serial =
-        super::serial::next(None, last).wrapping_add(u32::try_from(members.len()).unwrap_or_default());
+    let floor = db.get(&CATALOG_BASE, &0)?.and_then(|base| u32::try_from(base).ok()).unwrap_or_default();
+    let serial = super::serial::next(None, last)
+        .max(floor)
+        .wrapping_add(u32::try_from(members.len()).unwrap_or_default());
     Ok((serial, members))
 }

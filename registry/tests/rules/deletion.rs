@@ -11,9 +11,13 @@ use registry::{
     Command, Refusal,
     audit::history::{ChangeKind, ObjectKind, history},
     auth::Role,
-    engine::{feature_level, tables::LABEL_ENTRY},
+    engine::{
+        feature_level,
+        tables::{LABEL_ENTRY, ZONE_DIFFERENCE, ZONE_NODE},
+    },
     registrar::{self as registrars, RegistrarDelete},
     tld::{AdmittedRegistrars, DataModel, Policy, ReservationType, TldDelete},
+    zone,
 };
 use storage::Read;
 
@@ -62,8 +66,29 @@ fn tld_in_use_is_not_deleted() {
     fixture.done(&operator(), delete_tld("co.example"));
     fixture.done(&operator(), delete_tld("example"));
 
-    let (published, _) = zone_publication::start(0);
-    assert_in_use(&published, delete_tld("example"), "its zone is published");
+    let (published, _) = zone_publication::start(1);
+    published.done(&ALPHA, delete("n0.example"));
+    assert_in_use(&published, delete_tld("example"), "its published zone has delegations");
+}
+
+#[test]
+fn empty_zone_is_removed_with_its_tld_and_the_catalog_serial_rises() {
+    let (fixture, mut follower) = zone_publication::start(1);
+    fixture.done(&ALPHA, delete("n0.example"));
+    zone_publication::publish(&fixture, &mut follower);
+    let (before, _) = zone::catalog(&fixture.view()).unwrap();
+    fixture.done(&operator(), delete_tld("example"));
+    zone_publication::publish(&fixture, &mut follower);
+    let view = fixture.view();
+    assert_eq!((view.range(&ZONE_NODE, ..).count(), view.range(&ZONE_DIFFERENCE, ..).count()), (0, 0));
+    let (removed, members) = zone::catalog(&view).unwrap();
+    assert!(removed > before && members.is_empty());
+
+    let again = zone_publication::served(new_tld("example", DataModel::Minimum, &[], "NEW"));
+    fixture.done(&operator(), create_tld(again));
+    zone_publication::publish(&fixture, &mut follower);
+    let (added, members) = zone::catalog(&fixture.view()).unwrap();
+    assert!(added > removed && members.len() == 1);
 }
 
 #[test]

@@ -37,7 +37,7 @@ pub enum TldCommand {
         namingo-admin tld create example --minimum-data\n  \
         namingo-admin tld create test --require admin,tech --roid-suffix TEST")]
     Create(CreateTldArgs),
-    /// Delete a TLD that has no domains, no ledger entries and no published zone.
+    /// Delete a TLD that has no domains and no ledger entries.
     ///
     /// Its reserved, blocked and premium names are deleted with it. Its history stays.
     #[command(after_long_help = "Example:\n  namingo-admin tld delete exmaple --reason typo")]
