@@ -96,111 +96,111 @@ macro_rules! policy {
 }
 
 policy! {
-    /// true: the limits of the contract with ICANN are checked, too
+    /// true: also enforces the limits of ICANN's registry agreement
     icann: bool = false, None;
-    /// "minimum": no registrant and no contacts; "maximum": both; "registrar": as each registrar does
+    /// "minimum": domains have no registrant and no contacts; "maximum": they have both; "registrar": set per registrar
     data: DataModel = DataModel::Minimum, Later;
-    /// types of contacts that every name needs: "admin", "billing", "tech"
+    /// the types of contacts that every domain needs: "admin", "billing", "tech"
     contacts: BTreeSet<ContactRole> = BTreeSet::new(), Later;
-    /// "renew": a year more, by itself; "hold": out of the zone until it is renewed
+    /// "renew": an expired domain is renewed for a year; "hold": it leaves the DNS until it is renewed
     at_expiry: AtExpiry = AtExpiry::Renew, NextExpiry;
-    /// the least and the most years of a new registration
+    /// the shortest and the longest period of a new registration, in years
     create_years: (u8, u8) = (1, 10), Later;
-    /// the most years that an expiry may lie ahead
+    /// how many years ahead an expiry date may lie
     max_years: u8 = 10, Later;
-    /// how long a delete frees a new name at once and refunds it
+    /// days after a create in which a delete refunds it and frees the name at once
     add_grace_days: u16 = 5, Later;
-    /// how long a delete refunds the renewal at the expiry
+    /// days after an automatic renewal in which a delete refunds it
     auto_renew_grace_days: u16 = 45, Later;
-    /// how long a delete refunds a renewal
+    /// days after a renewal in which a delete refunds it
     renew_grace_days: u16 = 5, Later;
-    /// how long a delete refunds a transfer
+    /// days after a transfer in which a delete refunds it
     transfer_grace_days: u16 = 5, Later;
-    /// how long a registrar can answer a request for a transfer; 0: done at once
+    /// days that the losing registrar has to answer a transfer request; 0: transfers complete at once
     transfer_pending_days: u16 = 5, Later;
-    /// what happens to a transfer without an answer: "approve" or "reject"
+    /// what happens to a transfer request without an answer: "approve" or "reject"
     transfer_unanswered: UnansweredTransfer = UnansweredTransfer::Approve, Later;
-    /// the years that a transfer adds, if the request names none
+    /// the years that a transfer adds if the request names no period
     transfer_years: u8 = 1, Later;
-    /// the most years that a request for a transfer may name
+    /// the longest period that a transfer request may name, in years
     transfer_years_max: u8 = 1, Later;
-    /// how long an authInfo lasts after it was set; 0: until it is removed
+    /// days for which a new authInfo (transfer code) is valid; 0: it doesn't expire
     authinfo_days: u16 = 14, Later;
-    /// how long a new name can't be transferred
+    /// days in which a new domain can't be transferred
     lock_after_create_days: u16 = 0, Locks;
-    /// how long a transferred name can't be transferred again
+    /// days in which a transferred domain can't be transferred again
     lock_after_transfer_days: u16 = 0, Locks;
-    /// with "hold": how long an expired name can be renewed
+    /// with at_expiry = "hold": days in which an expired domain can be renewed
     expired_hold_days: u16 = 0, Later;
-    /// how long a deleted name can be restored
+    /// days in which a deleted domain can be restored
     redemption_days: u16 = 30, Later;
-    /// how long the report on a restore may take; 0: none is needed
+    /// days that a registrar has to send the restore report; 0: none is needed
     restore_report_days: u16 = 7, Later;
-    /// how long a name that can't be restored any more waits until it is free
+    /// days from the end of redemption until the name is free
     pending_delete_days: u16 = 5, Later;
-    /// "objects": name servers are host objects; "attributes": they are part of each name
+    /// "objects": name servers are host objects; "attributes": they are part of each domain
     hosts: HostModel = HostModel::Objects, None;
-    /// "ds": registrars send DS records; "key": keys, of which the registry makes them
+    /// "ds": registrars send DS records; "key": they send keys, and the registry computes the DS records
     dnssec: DnssecInterface = DnssecInterface::Ds, None;
-    /// who can create names and take them over: "all", or a list of clIDs
+    /// who may create domains and request transfers: "all", or a list of clIDs
     registrars: AdmittedRegistrars = AdmittedRegistrars::All, Later;
-    /// of the new names deleted in a month and paid back, so many cost a registrar nothing
+    /// refunded deletes in the add grace period, per registrar and month; further ones are charged again
     agp_free: u32 = 50, Later;
-    /// or this share of those that stay, whichever is more
+    /// the same allowance in percent of the registrar's new domains that stay; the higher one applies
     agp_percent: u32 = 10, Later;
-    /// what it sells in; a registrar pays in the first one in which it has an account
+    /// the currencies of the prices; a registrar pays in the first one in which it has an account
     currencies: Vec<Currency> = Vec::new(), Later;
-    /// days before a price gets dearer: of creates and restores, of renewals and transfers
+    /// days of notice before a price rises: create for creates and restores, renew for renewals and transfers
     notice_days: NoticeDays = NoticeDays { create: 30, renew: 180 }, None;
-    /// above these sums a command must name its fee
+    /// a command that costs more than this must state its fee with EPP's fee extension
     fee_over: Amounts = Amounts::default(), Later;
-    /// true: answers with fees tell balance and credit limit
+    /// true: responses with fees also show the balance and the credit limit
     fee_balance: bool = true, None;
-    /// prices without tax; the own one goes before the group's, that before the general one
+    /// prices without tax; a registrar's own price wins over its group's, and that over the general one
     price: Vec<PriceRow> = Vec::new(), Later;
-    /// lower prices for a while
+    /// temporary discounts; if several apply, the lowest price wins
     promotion: Vec<Promotion> = Vec::new(), Later;
-    /// sunrise, landrush and the like; outside of them the zone is open
+    /// launch phases such as sunrise and landrush; outside them the TLD is open to everybody
     phases: Vec<LaunchPhase> = Vec::new(), Later;
-    /// a fee for being early, step by step
+    /// a fee on top of a create, which falls in steps
     early_access: Option<EarlyAccess> = None, Later;
-    /// the zone's name servers, its contact, how long records live; without servers it is not published
+    /// the zone's name servers, SOA mailbox and TTLs; without servers it is not published
     dns: DnsPolicy = DnsPolicy::default(), None;
-    /// how much of the zone may vanish in an hour, in percent; then publication waits for the operator
+    /// the percentage of delegations that may vanish in an hour before publication waits for the operator
     dns_shrink_max: Percent = Percent(1), None;
-    /// what registrants must prove, by points of risk; []: nobody is asked
+    /// the levels of registrant verification, by risk points; []: nobody is verified
     verify: Vec<VerificationLevel> = Vec::new(), Later;
-    /// the points that facts add
+    /// risk factors, and the points that each adds
     risk: Vec<RiskRule> = Vec::new(), Later;
-    /// countries that are not "abroad"
+    /// the countries that the risk factor "abroad" doesn't count
     home: Countries = Countries::default(), Later;
-    /// when a registrant is asked, apart from false data: "create", "registrant", "transfer", "renew", "change"
+    /// the events that start a verification: "create", "registrant", "transfer", "renew", "change"
     verify_on: BTreeSet<VerifyOn> = BTreeSet::from([VerifyOn::Create, VerifyOn::Registrant, VerifyOn::Change]), Later;
-    /// who writes to the registrant from the start: "registry" or "registrar"
+    /// who emails the registrant first: "registry" or "registrar"
     verify_by: VerifyBy = VerifyBy::Registry, Later;
-    /// how long a registrant can answer before its names leave the zone
+    /// days that a registrant has to verify before its domains are suspended (leave the DNS)
     verify_days: u16 = 25, Later;
-    /// how long they stay registered after that
+    /// days that suspended domains stay registered before they are deleted
     verify_hold_days: u16 = 30, Later;
-    /// reminders, so many days before each of the two dates
+    /// reminders are sent this many days before the suspension, and before the deletion
     verify_remind_days: Vec<u16> = vec![15, 5], Later;
-    /// how long names stay in the zone after data were found false
+    /// days that domains stay in the DNS after their registrant's data was found false
     verify_failed_days: u16 = 3, Later;
-    /// how long a proof lasts until a renewal asks again; 0: for ever
+    /// years after which a renewal requires a new verification; 0: never
     verify_years: u8 = 0, Later;
-    /// days on which names leave the zone, 1 for Monday; []: any day, at any hour
+    /// the days on which domains may be suspended, 1 for Monday; []: any day, at any hour
     verify_weekdays: Weekdays = Weekdays::default(), Later;
-    /// the hour on those days, in UTC
+    /// the hour of suspensions on those days, in UTC
     verify_hour: Hour = Hour(0), Later;
-    /// how many names leave the zone in a day at most; more wait for a user
+    /// the most domains that are suspended automatically in a day; further cases wait, and staff are alerted
     verify_brake: u32 = 100, Later;
     /// true: new registrants and admin contacts need a telephone number
     needs_phone: bool = false, Later;
-    /// what everybody sees of registrants that are legal persons: "name", "address", "email", "phone"
+    /// what WHOIS and RDAP show of registrants that are legal persons: "name", "address", "email", "phone"
     publish: BTreeSet<Claim> = BTreeSet::new(), None;
-    /// how much off a price a token may give that one user makes alone, in percent
+    /// an allocation token with a higher discount, in percent, needs four-eyes approval
     token_alone: Percent = Percent(50), None;
-    /// who can get data that is not public, on which ground, and how many users decide; []: nobody
+    /// who can request data that is not public, on which legal basis, and how many users decide; []: nobody
     disclosure: Vec<LegalBasis> = Vec::new(), None;
     /// the strength that a new authInfo needs, 128 with icann; "legacy": 128, and a create with less is refused
     authinfo_bits: MinStrength = MinStrength::LEGACY, Later, "storage::Since::<3>";
