@@ -2,7 +2,7 @@
 
 use crate::error::{FatalError, NodeResult};
 use registry::Timestamp;
-use std::{env, process, str::FromStr};
+use std::{env, fs, process, str::FromStr};
 
 /// Whether the node belongs to a `dev` registry. Such a node fills an empty repository with demonstration data and ends
 /// with the process that started it.
@@ -24,6 +24,8 @@ pub struct DevSettings {
     pub login_key: Option<u128>,
 }
 
+/// The name of every cluster that `dev` makes.
+pub const CLUSTER_NAME: &str = "dev";
 /// The TLD of the history that verifies its registrants. They don't exist, so it needs no mail server.
 pub const VERIFYING_TLD: &str = "town";
 
@@ -61,7 +63,6 @@ impl DevMode {
         DevMode::ChildOf { parent, settings }
     }
 
-    /// Only `dev` can set them, so production nodes have the defaults.
     fn settings(self) -> DevSettings {
         match self {
             DevMode::Off => DevSettings::default(),
@@ -82,12 +83,14 @@ impl DevMode {
         self.settings().login_key.map(|key| format!("{key:032x}"))
     }
 
-    /// Asks the kernel to end this process together with its parent.
-    ///
-    /// # Errors
-    /// The kernel refuses, or the parent has already ended.
+    /// Asks the kernel to end this process together with its parent. Fails unless that is a running `dev`, so that
+    /// stray variables give no production node demonstration users, login links or a clock in the past.
     pub fn exit_with_parent(self) -> NodeResult {
         let DevMode::ChildOf { parent, .. } = self else { return Ok(()) };
+        let arguments = fs::read(format!("/proc/{parent}/cmdline")).unwrap_or_default();
+        if arguments.split(|byte| *byte == 0).nth(1) != Some(b"dev") {
+            return Err(FatalError::with_context(PARENT_VAR, "only the dev command sets this; unset it"));
+        }
         rustix::process::set_parent_process_death_signal(Some(rustix::process::Signal::KILL))
             .map_err(|e| FatalError::with_context("this process can't be tied to its parent", e))?;
         match rustix::process::getppid() {

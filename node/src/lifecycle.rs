@@ -156,7 +156,7 @@ async fn serve(
     let jobs = build_jobs(file, bundle, &cluster, ring, &node_metrics)?;
     jobs.start(&mut tasks, (file, bundle, demo), command_log.clone(), mail_settings.clone());
     if demo != DevMode::Off {
-        tasks.spawn(demo::seed(jobs.clone(), command_log.clone()));
+        tasks.spawn(demo::seed(jobs.clone(), command_log.clone(), file.data_dir()));
     }
     let backups = BackupService::start(&mut tasks, file, bundle, &jobs);
     let (drills, mut restarts) = DrillRunner::prepare(file, bundle, &jobs, injector, &backups)?;

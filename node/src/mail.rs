@@ -2,7 +2,7 @@
 
 use crate::{
     consensus::may_act_externally,
-    dev_mode::{DevMode, VERIFYING_TLD},
+    dev_mode::VERIFYING_TLD,
     error::FatalError,
     jobs::{JobError, Jobs},
 };
@@ -71,8 +71,8 @@ pub fn settings(file: &ClusterFile) -> Result<Option<MailSettings>, FatalError> 
 
 impl Jobs {
     /// Runs until the task is dropped. Works only on the leader.
-    pub async fn send_mail(self, settings: Option<MailSettings>, demo: DevMode) {
-        let Some(settings) = settings else { return self.report_missing_server(demo).await };
+    pub async fn send_mail(self, settings: Option<MailSettings>, is_dev: bool) {
+        let Some(settings) = settings else { return self.report_missing_server(is_dev).await };
         let (backend, keys, svtrids) =
             (self.cluster.clone(), self.key_ring.keys().clone(), self.svtrids.clone());
         Box::pin(
@@ -83,13 +83,13 @@ impl Jobs {
     }
 
     /// Without a mail server, the job fails as long as a TLD verifies its registrants.
-    async fn report_missing_server(self, demo: DevMode) {
+    async fn report_missing_server(self, is_dev: bool) {
         let mut job = self.outgoing_job("mail", WITHOUT_SERVER);
         loop {
             job.wait().await;
             let check = async {
                 let tlds = tld::all(&self.cluster.store().view())?;
-                let is_exempt = |name: &str| demo != DevMode::Off && name == VERIFYING_TLD;
+                let is_exempt = |name: &str| is_dev && name == VERIFYING_TLD;
                 match tlds
                     .iter()
                     .find(|(name, tld)| !tld.policy.verify.is_empty() && !is_exempt(name.as_str()))

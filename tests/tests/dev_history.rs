@@ -5,8 +5,7 @@ use serde_json::Value;
 use std::{
     collections::BTreeSet,
     process::Command,
-    thread::sleep,
-    time::{Duration, Instant, SystemTime, UNIX_EPOCH},
+    time::{SystemTime, UNIX_EPOCH},
 };
 use tests::{
     name_servers::are_installed,
@@ -35,14 +34,6 @@ fn age_ms(cluster: &TestCluster, name: &str) -> i64 {
     SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_millis() as i64 - created.0
 }
 
-fn wait_until(cluster: &TestCluster, what: &str, is_reached: impl Fn() -> bool) {
-    let until = Instant::now() + Duration::from_secs(60);
-    while !is_reached() {
-        assert!(Instant::now() < until, "no {what}:\n{}", cluster.log());
-        sleep(Duration::from_millis(100));
-    }
-}
-
 fn assert_history_then_present(cluster: &TestCluster) {
     assert!(age_ms(cluster, "northwind.demo") > 365 * DAY_MS);
     assert_eq!(cluster.session(1, "alpha").create("today.example").unwrap().code, 1000);
@@ -58,18 +49,25 @@ fn new_registry_has_a_year_of_history_and_a_short_first_screen() {
     let cluster = TestCluster::demo(1);
     assert_history_then_present(&cluster);
     json(&cluster, "billing reconcile");
-    wait_until(&cluster, "published zone", || {
+    for command in ["domain_renew", "domain_transfer", "domain_delete", "payment"] {
+        let rows = &json(&cluster, &format!("journal --verb {command} --rows 20"))["rows"];
+        assert_eq!(rows.as_array().unwrap().len(), 20, "{command}");
+    }
+    let (_, policy) = cluster.admin(1, &["tld", "export", "town"]);
+    assert!(policy.contains("transfer_contacts = \"copy\""), "the defaults of a new TLD:\n{policy}");
+    cluster.wait_until("published zone", || {
         let zones = json(&cluster, "zone status");
         zones.as_array().unwrap().iter().any(|zone| zone["delegations"].as_u64() > Some(1500))
     });
     let list = format!("backup list --config {}", cluster.data_dir.join("cluster.toml").display());
-    wait_until(&cluster, "backup", || {
+    cluster.wait_until("backup", || {
         let (succeeded, output) = cluster.admin(1, &list.split(' ').chain(["--json"]).collect::<Vec<_>>());
         succeeded && output.contains("digest")
     });
     let screen = cluster.log();
     assert!(screen.lines().count() <= 15 && screen.matches("/login/link?").count() == 2, "{screen}");
     assert!(!screen.contains("WARN") && !screen.contains("INFO"), "{screen}");
+    assert!(!screen.contains("incomplete"), "{screen}");
 }
 
 #[test]
@@ -83,7 +81,7 @@ fn printed_commands_register_a_domain_and_find_it_in_the_zone() {
     let commands: Vec<_> = commands.take_while(|line| !line.is_empty()).collect();
     assert_eq!(commands.len(), 3, "{screen}");
     for command in commands {
-        wait_until(&cluster, command, || {
+        cluster.wait_until(command, || {
             let output = Command::new("/bin/sh").args(["-c", command]).output().unwrap();
             let text = String::from_utf8_lossy(&output.stdout).to_lowercase();
             output.status.success() && text.contains("tour.demo") && !text.contains("no match")
@@ -106,5 +104,23 @@ fn existing_directory_gets_no_history() {
     cluster.restart_as_demo();
     let tlds = values(&json(&cluster, "tld list"), "name");
     assert_eq!(Vec::from_iter(tlds), ["example", "test"]);
+    cluster.wait_logged("Ctrl-C");
     assert!(!cluster.log().contains("northwind"), "{}", cluster.log());
+}
+
+#[test]
+fn interrupted_history_is_reported() {
+    let mut cluster = TestCluster::start(1, 0);
+    cluster.stop();
+    std::fs::write(cluster.data_dir.join("history-incomplete"), "").unwrap();
+    cluster.restart_as_demo();
+    cluster.wait_logged("Its history is incomplete");
+}
+
+#[test]
+fn variables_of_dev_are_refused_from_another_parent() {
+    let mut cluster = TestCluster::start(1, 0);
+    cluster.stop();
+    cluster.spawn_with(1, &[("NAMINGO_DEV_PARENT", &std::process::id().to_string())]);
+    cluster.wait_logged("only the dev command sets this");
 }

@@ -20,7 +20,7 @@ use registry::{
     types::authinfo::{AuthProof, NewAuthInfo},
 };
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     time::{Duration, Instant},
 };
 
@@ -47,6 +47,8 @@ struct History<'s> {
     domains: Vec<String>,
     /// The state of the generator that chooses among them.
     random: u64,
+    /// The domains that have a command in this step already.
+    busy: BTreeSet<String>,
     next_step: Vec<Order>,
     /// Domains that have got an authInfo, each with the gaining registrar and the proof.
     transfers: Vec<(String, usize, AuthProof)>,
@@ -68,6 +70,7 @@ pub async fn play(
         labels: 0,
         domains: Vec::new(),
         random: 1,
+        busy: BTreeSet::new(),
         next_step: Vec::new(),
         transfers: Vec::new(),
         payments: Vec::new(),
@@ -95,10 +98,15 @@ impl History<'_> {
         while let Reply::Ticked { more: true, .. } = seeder.execute(tick.clone(), Actor::System).await? {}
         self.bill(now).await?;
         let mut orders = std::mem::take(&mut self.next_step);
+        self.busy = self.transfers.iter().map(|(name, ..)| name.clone()).collect();
         self.request_transfers(&mut orders);
         for day in days_ago..days_ago + days {
             self.register(now.plus_ms((days_ago - day) * DAY_MS), day, &mut orders)?;
             self.manage(known, day, &mut orders)?;
+        }
+        let must_succeed = orders.len();
+        if days_ago < DAILY_DAYS {
+            orders.push(self.mistake(known, days_ago));
         }
         let results = join_all(orders.iter().map(|(registrar, command)| {
             let (actor, svtrid) = (self.actors[*registrar].clone(), seeder.jobs.svtrids.next());
@@ -109,8 +117,14 @@ impl History<'_> {
             }
         }))
         .await;
-        for (order, result) in orders.iter().zip(results) {
-            self.record(order, result?, (now, days_ago))?;
+        for (index, (order, result)) in orders.iter().zip(results).enumerate() {
+            match result? {
+                (Outcome::Refused(refusal), ..) if index < must_succeed => {
+                    let subject = format!("{} {}", order.1.name(), order.1.object());
+                    return Err(JobError::Refused(Box::new(refusal)).context(subject));
+                }
+                result => self.record(order, result, (now, days_ago))?,
+            }
         }
         Ok(())
     }
@@ -191,9 +205,7 @@ impl History<'_> {
             let update = DomainUpdate { name, authinfo: Some(authinfo), ..DomainUpdate::default() };
             orders.push((sponsor, Command::DomainUpdate(Box::new(update))));
         }
-        if days_ago < DAILY_DAYS {
-            orders.push(self.mistake(known, days_ago));
-        }
+
         Ok(())
     }
 
@@ -221,7 +233,9 @@ impl History<'_> {
             let Some(domain) = domain::by_name(&self.seeder.view(), &name)? else { continue };
             let sponsor = self.actors.iter().position(|actor| actor.registrar() == Some(domain.sponsor));
             let is_idle = !domain.stage.is_deleted() && domain.pending_transfer().is_none();
-            if let Some(sponsor) = sponsor.filter(|sponsor| is_idle && is_wanted(*sponsor)) {
+            if let Some(sponsor) = sponsor.filter(|sponsor| is_idle && is_wanted(*sponsor))
+                && self.busy.insert(name.to_string())
+            {
                 return Ok(Some((name.to_string(), sponsor, domain)));
             }
         }

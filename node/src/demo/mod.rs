@@ -25,8 +25,15 @@ use registry::{
     domain,
     tld::repository::{self, Repository},
 };
-use std::time::Duration;
-use storage::View;
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    time::Duration,
+};
+use storage::{StorageError, View};
+
+/// This file is in the data directory from its creation until the history is complete.
+pub const INCOMPLETE_MARKER: &str = "history-incomplete";
 
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 const SPEC: JobSpec = JobSpec {
@@ -37,7 +44,7 @@ const SPEC: JobSpec = JobSpec {
 };
 
 /// Creates the data. Works only on the leader, and ends when the data is complete.
-pub async fn seed(jobs: Jobs, command_log: Option<CommandLog>) {
+pub async fn seed(jobs: Jobs, command_log: Option<CommandLog>, data_dir: PathBuf) {
     let cluster = jobs.cluster.clone();
     // A command that is under way when the clock skips a day expires, so the bootstrap must be over.
     let can_seed = move || {
@@ -53,7 +60,7 @@ pub async fn seed(jobs: Jobs, command_log: Option<CommandLog>) {
             () = wait_until_seeded(&jobs) => return clock::return_to_present(),
             _ = job.wait() => {}
         }
-        job.run(fill(&jobs, command_log.as_ref(), &progress)).await;
+        job.run(fill(&jobs, command_log.as_ref(), &data_dir, &progress)).await;
     }
 }
 
@@ -69,7 +76,12 @@ pub async fn wait_until_seeded(jobs: &Jobs) {
 }
 
 /// After an interruption, the history stays as far as it came, and the minimal data is completed.
-async fn fill(jobs: &Jobs, command_log: Option<&CommandLog>, progress: &JobProgress) -> Result<(), JobError> {
+async fn fill(
+    jobs: &Jobs,
+    command_log: Option<&CommandLog>,
+    data_dir: &Path,
+    progress: &JobProgress,
+) -> Result<(), JobError> {
     let view = jobs.cluster.view(Freshness::Linearizable).await?;
     let repository = repository::load(&view).map_err(|_| JobError::NoRepository)?;
     let has_history = clock::is_in_past() && registry::tld::all(&view)?.is_empty();
@@ -81,6 +93,7 @@ async fn fill(jobs: &Jobs, command_log: Option<&CommandLog>, progress: &JobProgr
     minimal::create_base(&seeder).await?;
     if has_history {
         pending_work::fill(&seeder).await?;
+        fs::remove_file(data_dir.join(INCOMPLETE_MARKER)).map_err(StorageError::Io)?;
     }
     minimal::create_domain(&seeder).await
 }

@@ -5,9 +5,10 @@ use crate::{jobs::JobError, random::random};
 use registry::{
     Actor, Command, Timestamp,
     billing::{AccountSet, Currency, Money, RecordPayment, Seller, SellerSet, VatAt},
+    engine::feature_level,
     host::HostCreate,
     registrar::{self, PostalAddress},
-    tld::{Amounts, ReservationType, ReserveLabel, SetPremiumClass, TldCreate},
+    tld::{Amounts, Policy, ReservationType, ReserveLabel, SetPremiumClass, TldCreate},
     zone::{self, ProviderSet},
 };
 
@@ -50,8 +51,10 @@ pub fn name_servers(registrar: &str) -> Vec<String> {
 /// Returns the registrars as actors, in the order of [`REGISTRARS`].
 pub async fn create(seeder: &Seeder<'_>) -> Result<Vec<Actor>, JobError> {
     let mut commands = vec![Command::SellerSet(Box::new(SellerSet { seller: seller() }))];
+    let defaults = Policy::for_new_tld(feature_level::current(&seeder.view())?);
     for (name, file) in POLICIES {
-        let policy = operations::read_policy(file).policy;
+        let written = operations::read_policy(file).policy;
+        let policy = Policy::LEVEL_3_KEYS.iter().fold(written, |policy, key| policy.with(key, &defaults));
         let create = TldCreate { name: name.into(), roid_suffix: name.to_uppercase(), policy };
         commands.push(Command::TldCreate(Box::new(create)));
         commands.extend(RESERVED.map(|(label, kind, note)| {

@@ -3,7 +3,8 @@
 use super::DevOptions;
 use crate::{
     data_dir,
-    demo::{MAIN_REGISTRAR, REGISTRARS},
+    demo::{INCOMPLETE_MARKER, MAIN_REGISTRAR, REGISTRARS},
+    dev_mode::CLUSTER_NAME,
     error::FatalError,
 };
 use cluster::{
@@ -37,6 +38,10 @@ pub fn prepare(options: &DevOptions) -> Result<(ClusterFile, bool), FatalError> 
             .map_err(|e| FatalError::with_context(options.data_dir.display(), e))?;
         cluster::init(&wanted)?;
         write_passwords(&options.data_dir, (!options.is_minimal).then_some(MAIN_REGISTRAR))?;
+        if !options.is_minimal {
+            let marker = options.data_dir.join(INCOMPLETE_MARKER);
+            fs::write(&marker, "").map_err(|e| FatalError::with_context(marker.display(), e))?;
+        }
         // Last, because a directory without this file counts as incomplete.
         wanted.write().map_err(|e| FatalError::with_context(wanted.path.display(), e))?;
         return Ok((wanted, true));
@@ -148,7 +153,7 @@ fn cluster_file(options: &DevOptions) -> Result<ClusterFile, FatalError> {
     }
     Ok(ClusterFile {
         path: options.data_dir.join("cluster.toml"),
-        name: "dev".into(),
+        name: CLUSTER_NAME.into(),
         data_dir: ".".into(),
         profile: ElectionProfile::Region,
         log_keep_mib: DEFAULT_LOG_KEEP_MIB,

@@ -1,7 +1,7 @@
 //! What `dev` prints: where to click, and three commands to try.
 
 use super::{DevOptions, shell_quoting};
-use crate::demo::{MAIN_REGISTRAR, MAIN_USER, REGISTRARS, USERS, ZONE_TRANSFER_KEY};
+use crate::demo::{INCOMPLETE_MARKER, MAIN_REGISTRAR, MAIN_USER, REGISTRARS, USERS, ZONE_TRANSFER_KEY};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use cluster::{ClusterFile, command_hint::quote, paths};
 use registry::auth::TotpSecret;
@@ -15,8 +15,13 @@ use std::{
 
 /// The text for the terminal. `login_key` opens the login links.
 pub fn text(file: &ClusterFile, options: &DevOptions, login_key: &str) -> String {
-    let has_history = paths::registrar_password(&options.data_dir, MAIN_REGISTRAR).exists();
+    let is_incomplete = options.data_dir.join(INCOMPLETE_MARKER).exists();
+    let has_history = !is_incomplete && paths::registrar_password(&options.data_dir, MAIN_REGISTRAR).exists();
     let mut lines = vec![format!("Namingo runs with its data in {}.", options.data_dir.display())];
+    if is_incomplete {
+        let dir = quote(&options.data_dir);
+        lines.push(format!("Its history is incomplete. To get all of it, delete {dir} and start again."));
+    }
     let admin = shell_quoting::admin_command().unwrap_or_else(|| {
         lines.push(format!(
             "The commands below need {}: install it beside this program",
@@ -31,7 +36,7 @@ pub fn text(file: &ClusterFile, options: &DevOptions, login_key: &str) -> String
     let Some(at) = file.nodes.values().next().map(|node| &node.addresses) else { return lines.join("\n") };
     if let Some(panel) = at.panel {
         let registrar = if has_history { MAIN_REGISTRAR } else { REGISTRARS[0].0 };
-        lines.push("\nOpen the control panel, and accept its self-signed certificate:".into());
+        lines.push("\nOpen the control panel, and accept its test certificate. A browser has one of these logins at a time:".into());
         for (role, user) in [("staff", USERS[0].0), ("registrar", registrar)] {
             lines.push(format!("  as {role:<10} https://{panel}{}", panel::login_link(user, login_key)));
         }
@@ -57,8 +62,8 @@ pub fn text(file: &ClusterFile, options: &DevOptions, login_key: &str) -> String
     lines.join("\n")
 }
 
-/// Prints `text` as soon as the node with this status port is ready.
-pub fn print_when_ready(status: SocketAddr, text: String) {
+/// Prints the result of `text` as soon as the node with this status port is ready.
+pub fn print_when_ready(status: SocketAddr, text: impl FnOnce() -> String + Send + 'static) {
     let is_ready = move || -> io::Result<bool> {
         let (mut stream, mut response) = (TcpStream::connect(status)?, String::new());
         stream.set_read_timeout(Some(Duration::from_secs(1)))?;
@@ -70,7 +75,7 @@ pub fn print_when_ready(status: SocketAddr, text: String) {
         while !is_ready().unwrap_or(false) {
             thread::sleep(Duration::from_millis(100));
         }
-        say!("{text}");
+        say!("{}", text());
     });
 }
 

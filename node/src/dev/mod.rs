@@ -43,14 +43,18 @@ pub fn run(options: &DevOptions) -> NodeResult {
     let history = is_new && !options.is_minimal;
     let settings = DevSettings { clock: options.clock, history, login_key: Some(random_u128()) };
     let mode = DevMode::InProcess(settings);
-    let screen = first_screen::text(&file, options, &mode.login_key().unwrap_or_default());
-    match file.nodes.values().next().and_then(|node| node.addresses.metrics).filter(|_| history) {
-        Some(status) => {
-            say!("Creating a registry with a year of history. This takes a few seconds.");
-            first_screen::print_when_ready(status, screen);
-        }
+    let screen = {
+        let (file, options) = (file.clone(), options.clone());
+        move || first_screen::text(&file, &options, &mode.login_key().unwrap_or_default())
+    };
+    if history {
+        say!("Creating a registry with a year of history. This takes a few seconds.");
+    }
+    // With the full log, the screen comes first, so that it isn't buried.
+    match file.nodes.values().next().and_then(|node| node.addresses.metrics).filter(|_| !options.is_minimal) {
+        Some(status) => first_screen::print_when_ready(status, screen),
         None => {
-            say!("{screen}");
+            say!("{}", screen());
         }
     }
     if options.voters == 1 && options.edges == 0 {

@@ -84,6 +84,9 @@ fn is_running(id: u64, child: &mut Child, file: &ClusterFile, program: &Path) ->
                 program.display(),
                 file.path.display()
             );
+            if id == 1 {
+                say!("the login links work again after the next start of dev");
+            }
             false
         }
         Err(error) => {

@@ -23,7 +23,7 @@ pub use peer_events::Elections;
 
 use crate::{
     consensus::{RaftNode, may_act_externally},
-    dev_mode::DevMode,
+    dev_mode::{CLUSTER_NAME, DevMode},
     keys::KeyRing,
     metrics::NodeMetrics,
     status_http::Readiness,
@@ -88,7 +88,7 @@ impl Jobs {
         tasks.spawn(self.clone().close_months());
         tasks.spawn(self.clone().copy_contacts());
         tasks.spawn(self.clone().count_usage(command_log));
-        tasks.spawn(self.clone().send_mail(mail, demo));
+        tasks.spawn(self.clone().send_mail(mail, file.name == CLUSTER_NAME));
     }
 
     /// Registers a job that only the leader does.
