@@ -253,7 +253,7 @@ impl Display for Effect {
                     hex(source)
                 )
             }
-            Effect::RetireKey { epoch, at } => write!(f, "retire the sealing key {epoch} on {at}"),
+            Effect::RetireKey { epoch, at } => write!(f, "retire the encryption key {epoch} on {at}"),
             Effect::RemoveNode { id, role } => write!(f, "remove node {id} ({role})"),
         }
     }
