@@ -112,7 +112,7 @@ fn ensure_bootstrap_address(file: &ClusterFile, bundle: &NodeBundle) -> Result<(
         Some(listed) if listed != configured => Err(FatalError::with_context(
             format!("{}: node.{}.raft", file.path.display(), bundle.node),
             format!(
-                "{configured} is not where the other founders look for this node: its bundle says {listed}. It can \
+                "{configured} is not where the other initial members look for this node: its bundle says {listed}. It can \
                  move once it is a member"
             ),
         )),

@@ -90,7 +90,7 @@ impl NodeMetrics {
         );
         registry.register(
             "namingo_domains",
-            "Registered domains of a zone, counted now and then",
+            "Registered domains of a TLD, counted now and then",
             self.domains.clone(),
         );
         registry.register_with_unit(
@@ -112,7 +112,7 @@ impl NodeMetrics {
         );
         registry.register(
             "namingo_invoices_waiting",
-            "Accounts whose invoice day has come, but whose invoice waits for a person; known to who leads",
+            "Accounts whose invoice day has come, but whose invoice needs attention; only the leader reports it",
             self.invoices_waiting.clone(),
         );
     }

@@ -124,7 +124,7 @@ impl SubmittedCommand {
     pub(crate) fn executed(self) -> Result<SubmittedCommand, ApiError> {
         let Reply::ApprovalRequested { number, until } = self.reply else { return Ok(self) };
         let message = format!(
-            "this needs a second person: it waits as approval {number}, until {until}. To approve it, they run \
+            "this needs a second user: it waits as approval {number}, until {until}. To approve it, they run \
              `namingo-admin approval approve {number}`"
         );
         Err(ApiError::new(ApiErrorKind::Waiting, "waits_for_approval", message))

@@ -200,7 +200,7 @@ impl Display for Effect {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
             Effect::Post { registrar, money, kind } => {
-                write!(f, "book {money} for {registrar} ({})", kind.as_str())
+                write!(f, "post {money} for {registrar} ({})", kind.as_str())
             }
             Effect::WaiveFee => f.write_str("charge nothing"),
             Effect::SetSeller(seller) => write_seller(f, seller),
@@ -272,7 +272,7 @@ fn write_seller(f: &mut Formatter<'_>, seller: &Seller) -> fmt::Result {
         payment_days,
         currency,
     } = seller;
-    writeln!(f, "let one person book up to {} alone", format_amounts(&approval_threshold.0))?;
+    writeln!(f, "let one user post up to {} alone", format_amounts(&approval_threshold.0))?;
     writeln!(f, "issue invoices as {name}, {}", format_address(address))?;
     let [vat_id, company_id] = [vat_id, company_id].map(|id| id.as_deref().unwrap_or("none"));
     writeln!(f, "state the VAT number {vat_id} and the company number {company_id}")?;

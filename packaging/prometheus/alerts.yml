@@ -212,7 +212,7 @@ groups:
         expr: max by (job) (namingo_invoices_waiting) > 0
         labels: { severity: ticket }
         annotations:
-          summary: "{{ $value }} invoices wait for a person. `billing reconcile` with their month says what they lack."
+          summary: "{{ $value }} invoices need attention. `billing reconcile` with their month says what they lack."
           docs: Prices and invoices
 
       # --- certificates and backups

@@ -36,7 +36,7 @@ fn a_long_list_is_planned_approved_written_after_a_crash_and_exported() {
         registry.admin_remote(1, &dir.join(format!("admin-{name}")), arguments)
     };
     let (_, plan) = by("ada", &["tld", "plan", &path("long.toml")]);
-    for part in ["+20500 names", "and 20450 more; --json shows the first 20000", "Needed: a second person"] {
+    for part in ["+20500 names", "and 20450 more; --json shows the first 20000", "Needed: a second user"] {
         assert!(plan.replace(',', "").contains(part) && plan.lines().count() < 80, "{part}: {plan}");
     }
     let number = plan.split("--plan ").nth(1).unwrap().split_whitespace().next().unwrap();

@@ -110,7 +110,7 @@ fn each_mail_arrives_once_while_leaders_are_killed() {
     assert!(status == "200" && shown.contains("name-0.test") && !shown.contains("set-cookie"), "{shown}");
     wanted(true);
     let (_, domain) = registry.admin(node, &["domain", "show", "name-0.test"]);
-    assert!(domain.contains("it leaves the zone, unless its holder is verified"), "{domain}");
+    assert!(domain.contains("it leaves the zone, unless its registrant is verified"), "{domain}");
     let (status, shown) = page(&registry, node, &path, Some("answer=confirm"));
     assert_eq!(status, "200", "{shown}");
     wanted(false);

@@ -2,6 +2,7 @@
 
 use crate::{
     commands::cluster::recover,
+    output,
     output::{
         Progress,
         columns::columns,
@@ -239,6 +240,13 @@ async fn create(target: &TargetNode) -> Result<CommandOutput, CliError> {
 
 async fn verify(source: &BackupSourceArgs) -> Result<CommandOutput, CliError> {
     let SelectedCluster { catalog, notice } = source.select().await?;
+    if output::is_interactive() {
+        let mib = catalog.backups.iter().map(BackupManifest::bytes).sum::<u64>().div_ceil(1 << 20);
+        output::note(&format!(
+            "reading {} backups of {mib} MiB together, then the archived log",
+            catalog.backups.len()
+        ));
+    }
     let found = backup::verify(&catalog).await?;
     let checked = VerifyReport {
         sound: found.intact.iter().map(to_view).collect(),

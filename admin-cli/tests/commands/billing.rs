@@ -53,7 +53,7 @@ async fn only_an_identical_payment_counts_as_a_duplicate() {
     for (line, is_same) in [("ALPHA,-5.00", true), ("alpha,5.00", false), ("beta,-5.00", false)] {
         fs::write(node.data_dir().join("paid.csv"), format!("{line},EUR,bank-1")).unwrap();
         let output = run_on(&node, &["money", "pay", "--file", "paid.csv"]).await;
-        let is_explained = output.err.contains("paid.csv:1: bank-1 is booked as -5.00 EUR from alpha");
+        let is_explained = output.err.contains("paid.csv:1: bank-1 is posted as -5.00 EUR from alpha");
         assert_eq!((output.status == 0, is_explained), (is_same, !is_same), "{}", output.err);
     }
 }

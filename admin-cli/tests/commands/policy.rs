@@ -87,7 +87,7 @@ async fn errors_name_file_and_line() {
     fs::write(node.data_dir().join("new.toml"), "zone = \"new-names\"\nicann = true\nredemption_days = 40\n")
         .unwrap();
     let output = run_on(&node, &["tld", "plan", "new.toml"]).await;
-    let expected = "new.toml:1: roid_suffix is missing: the new zone new-names has no last label of 1 to 8 letters and \
+    let expected = "new.toml:1: roid_suffix is missing: the new TLD new-names has no last label of 1 to 8 letters and \
                     digits\nnew.toml:3: redemption_days = 40: must be 30 under the contract with ICANN\n\
                     2 errors; nothing was changed.\n";
     assert_eq!((output.status, output.out.as_str()), (1, expected));

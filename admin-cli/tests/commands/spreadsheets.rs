@@ -116,7 +116,7 @@ async fn a_file_of_payments_with_any_error_posts_nothing() {
         ("alpha,1.00,EUR,1.23457E+19", 2, "the reference 1.23457E+19 has lost digits"),
         ("nobody,1.00,EUR,r", 1, "nobody does not exist"),
         ("alpha,1.00,USD,r", 1, "an account of alpha in USD does not exist"),
-        ("alpha,6.00,EUR,old", 1, "old is booked as 5.00 EUR from alpha"),
+        ("alpha,6.00,EUR,old", 1, "old is posted as 5.00 EUR from alpha"),
     ] {
         let output = with_file(&node, PAY, format!("alpha,1.00,EUR,good\n\n{row}\n")).await;
         assert_ends(&output, status, &[&format!("f:3: {cause}"), "Nothing was posted."]);

@@ -29,7 +29,7 @@ pub enum JobError {
     LostLeadership,
     #[error("the repository could not be set up yet")]
     Bootstrap,
-    #[error("the repository is not founded yet")]
+    #[error("the repository is not bootstrapped yet")]
     NoRepository,
     #[error("an account could not be closed for {month}: {result:?}")]
     MonthEnd { month: String, result: Box<Result<Outcome, Unavailable>> },

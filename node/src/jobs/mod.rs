@@ -176,7 +176,7 @@ impl Jobs {
         match outcome {
             Ok(Outcome::Done(_) | Outcome::Refused(Refusal::RepositoryExists)) => true,
             other => {
-                tracing::warn!(?other, "the repository could not be founded yet");
+                tracing::warn!(?other, "the repository could not be bootstrapped yet");
                 false
             }
         }

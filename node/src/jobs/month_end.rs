@@ -33,10 +33,7 @@ impl Jobs {
         let found = tokio::task::spawn_blocking(move || due_closings(&view)).await?;
         let (closings, waiting) = found?;
         if self.metrics.set_invoices_waiting(waiting) < waiting {
-            tracing::warn!(
-                waiting,
-                "invoices wait for a person; `billing reconcile` with their month says why"
-            );
+            tracing::warn!(waiting, "invoices need attention; `billing reconcile` with their month says why");
         }
         for closing in closings {
             let month = closing.month;

@@ -102,6 +102,6 @@ fn ensure_same_payment(view: &View, pay: &billing::RecordPayment) -> Result<(), 
     }
     let (money, handle) = (known.money, registrar::handle_of(view, known.registrar)?);
     let reason =
-        format!("{reference} is booked as {money} from {handle}; another payment needs another reference");
+        format!("{reference} is posted as {money} from {handle}; another payment needs another reference");
     Err(ApiError::bad_request("reference_taken", reason))
 }

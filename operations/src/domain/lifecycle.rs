@@ -102,9 +102,9 @@ pub(crate) fn lifecycle_view(
         verification: case.map(|case| {
             let wanted: Vec<_> = case.wanted.iter().map(|claim| claim.to_string()).collect();
             let start = if case.suspends(domain) {
-                "serverHold until its holder proves"
+                "serverHold until its registrant proves"
             } else {
-                "its holder must prove"
+                "its registrant must prove"
             };
             format!("{start}: {}", wanted.join(", "))
         }),
@@ -121,7 +121,7 @@ fn case_deadline(case: &VerificationCase, domain: &Domain) -> Option<NextDeadlin
     } else {
         "it leaves the zone"
     };
-    let what = format!("{what}, unless its holder is verified");
+    let what = format!("{what}, unless its registrant is verified");
     (case.review.is_none() && !case.is_throttled)
         .then_some(NextDeadline { at: DateTime(case.deadline()), what })
 }

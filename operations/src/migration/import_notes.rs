@@ -63,7 +63,7 @@ fn for_provenance(provenance: &Provenance, at: Timestamp) -> Vec<Note> {
         (
             pending.is_some_and(|transfer| transfer.action > at),
             Kept,
-            "has a pending transfer: it ends as the zone's policy says, free of charge",
+            "has a pending transfer: it ends as the TLD's policy says, free of charge",
         ),
     ])
 }
@@ -99,7 +99,7 @@ fn for_host(view: &View, host: &ImportedHost) -> Result<Vec<Note>, ApiError> {
         (
             is_external && !host.addresses.is_empty(),
             Ignored,
-            "lies outside of the zones served here: its addresses are left out, since nobody needs them",
+            "is outside the TLDs of this registry: its addresses are left out, since nobody needs them",
         ),
         (
             host::by_name(view, &name)?.is_some(),
@@ -124,11 +124,11 @@ fn for_domain(
     });
     let has_name_servers = domain.name_servers != registry::domain::NameServers::default();
     let mut notes = applicable([
-        (lacks_contacts, Kept, "has fewer contacts than the zone wants: its next update must add them"),
+        (lacks_contacts, Kept, "has fewer contacts than the TLD requires: its next update must add them"),
         (
             domain.expiry > at.plus_years(policy.max_years),
             Kept,
-            "expires later than the zone allows: the date stays",
+            "expires later than the TLD allows: the date stays",
         ),
         (
             label_form(name.label()) == LabelForm::ALabel,
@@ -201,17 +201,16 @@ fn for_passed_deadlines(stored: &Domain, policy: &Policy, at: Timestamp) -> Opti
     let purge_after_delete =
         |deleted: Timestamp| deleted.plus_days(policy.redemption_days).plus_days(policy.pending_delete_days);
     let is_protected = stored.statuses.has(Status::ServerDeleteProhibited);
-    let held = (Changed, "has expired: it is held and then deleted, as the zone's policy says");
+    let held = (Changed, "has expired: it is held and then deleted, as the TLD's policy says");
     let (ended, purge, what) = match stored.stage {
         DomainStage::Active if stored.expiry > at => return None,
         DomainStage::Active if policy.at_expiry == AtExpiry::Renew => {
-            let what =
-                "has expired: the zone renews it at once, and charges its registrar if there are prices";
+            let what = "has expired: the TLD's policy renews it at once, and charges its registrar if there are prices";
             return Some((Renewed, what));
         }
         DomainStage::Active | DomainStage::OnHold { .. } if is_protected => return Some(held),
         DomainStage::OnHold { until } if until > stored.expiry.plus_days(policy.expired_hold_days) => {
-            return Some((Assumed, "expired longer ago than the zone holds a name: its hold begins again"));
+            return Some((Assumed, "expired longer ago than the TLD holds a domain: its hold begins again"));
         }
         DomainStage::OnHold { until } if until > at => return Some(held),
         DomainStage::Active => {

@@ -108,7 +108,7 @@ fn overdue_invoice_fires_alert() {
     admin(&registry, &["money", "book", "alpha", "-10.00 EUR", "--reason", "fee"]);
     admin(&registry, &["clock", "advance", "14d"]);
     prometheus.wait_firing("InvoicesWait");
-    registry.wait_logged("invoices wait for a person");
+    registry.wait_logged("invoices need attention");
 }
 
 fn admin(registry: &TestCluster, arguments: &[&str]) {

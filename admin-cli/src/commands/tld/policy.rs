@@ -16,7 +16,6 @@ use operations::{
     ApplyPolicy, DiffPolicy, ExportPolicy, FileDiagnostic, ListPolicyVersions, PlanPolicy, PolicyApplied,
     PolicyChange, PolicyPlan, PolicyPlanned, PolicyVersion, read_policy,
 };
-use registry::tld::DataModel;
 use std::{
     collections::BTreeMap,
     fmt::Write,
@@ -133,18 +132,12 @@ impl PlanArgs {
     pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
         let file = read_policy_file(&self.file)?;
         let plan = PlanPolicy { lists: read_lists(&self.file, &file)?, file };
-        let contacts = contacts_notice(&plan.file);
         let planned = ListProgressWatcher::new(client, &plan.file).during(client.call(&plan)).await?;
         match &planned {
             PolicyPlanned::Mistakes(errors) => render_errors(&planned, &self.file, errors),
             PolicyPlanned::Plan(plan) => {
-                let is_decided_now = plan.is_new || plan.changes.iter().any(|change| change.key == "data");
-                let contacts = if is_decided_now { contacts } else { "" };
                 let next = render_next_step(plan, &self.file);
-                CommandOutput::new(
-                    &planned,
-                    format!("{} Nothing is changed yet.\n{contacts}{next}", title(plan)),
-                )
+                CommandOutput::new(&planned, format!("{} Nothing is changed yet.\n{next}", title(plan)))
             }
         }
     }
@@ -221,19 +214,6 @@ fn render_errors(
     Ok(CommandOutput::new(reply, format!("{text}{count}; nothing was changed."))?.with_success(false))
 }
 
-/// Says whether domains have contacts. A policy file and `tld create` have opposite defaults.
-fn contacts_notice(file: &str) -> &'static str {
-    match read_policy(file).policy.data {
-        DataModel::Minimum => {
-            "Contacts: NOT ALLOWED. Domains have no registrant and no contacts. To allow them, write data = \"maximum\".\n"
-        }
-        DataModel::Maximum => "Contacts: allowed. Every domain needs a registrant.\n",
-        DataModel::Registrar => {
-            "Contacts: allowed for registrars with `registrar update --maximum-data true`.\n"
-        }
-    }
-}
-
 fn title(plan: &PolicyPlan) -> String {
     if plan.is_new {
         return format!(".{} does not exist yet; this would create it.", plan.zone);
@@ -246,7 +226,8 @@ fn render_next_step(plan: &PolicyPlan, file: &Path) -> String {
     if plan.changes.is_empty() && !plan.is_new {
         return "\nThe file says what holds already: there is nothing to apply.\n".to_owned();
     }
-    let mut about = render_warnings(&plan.thoughts);
+    let mut about: String = plan.contacts.iter().map(|notice| format!("Contacts: {notice}\n")).collect();
+    about += &render_warnings(&plan.thoughts);
     if plan.told > 0 {
         let noun = if plan.told == 1 { "registrar" } else { "registrars" };
         let _ = writeln!(about, "Notified: {} {noun}, by message and mail, when it is applied.", plan.told);

@@ -107,7 +107,7 @@ impl PolicyFile {
     /// Finds errors that involve several keys. Values that could not be read are left out.
     fn check(&mut self) {
         if !self.has("zone") {
-            let message = "zone is missing: say which zone this policy is for, as in zone = \"example\"";
+            let message = "zone is missing: say which TLD this policy is for, as in zone = \"example\"";
             self.diagnostics.push(FileDiagnostic::at(1, message.to_owned()));
         }
         self.diagnostics.extend(self.locate(&self.policy.errors()));

@@ -23,7 +23,7 @@ const KINDS: [(&str, ReservationType); 4] = [
 /// Why a row of a list is invalid.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum LabelRowError {
-    #[error("{0:?} is not a label of the zone")]
+    #[error("{0:?} is not a label of the TLD")]
     InvalidLabel(String),
     #[error("{0} is there twice")]
     Duplicate(String),

@@ -13,7 +13,7 @@ use crate::{
 use registry::{
     Actor, Command, DomainName, Outcome, Refusal, Timestamp,
     engine::{apply, feature_level, journal::JournalKey},
-    tld::{self, ListEntry, ListUpload, NewPolicy, Policy, PolicyApply, Tld, TldCreate},
+    tld::{self, DataModel, ListEntry, ListUpload, NewPolicy, Policy, PolicyApply, Tld, TldCreate},
 };
 use ring::digest::{SHA256, digest};
 use schemars::JsonSchema;
@@ -131,6 +131,9 @@ pub struct PolicyPlan {
     /// What it takes to apply the plan: a second user, a reason.
     #[serde(default)]
     pub needs: Vec<String>,
+    /// Whether domains may have contacts, as a sentence. Only for a new TLD, or if the plan changes that.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub contacts: Option<String>,
 }
 
 /// What the author of a policy and its approver both read.
@@ -185,7 +188,7 @@ fn compare(
     let name = match DomainName::parse(zone) {
         Ok(name) => name,
         Err(error) => {
-            diagnostics.push(file.diagnostic("zone", &format!("be a zone's name: {error}")));
+            diagnostics.push(file.diagnostic("zone", &format!("be the name of a TLD: {error}")));
             return Ok(Err(diagnostics));
         }
     };
@@ -217,7 +220,7 @@ fn compare(
     // the rule may find further reasons to refuse, for example in other TLDs
     let mut needs = Vec::new();
     match apply::dry_run(view, by, &command, at)?.0 {
-        Outcome::Refused(Refusal::ApprovalRequired) => needs.push("a second person".to_owned()),
+        Outcome::Refused(Refusal::ApprovalRequired) => needs.push("a second user".to_owned()),
         Outcome::Refused(refusal @ Refusal::TldOverlaps { .. }) => {
             let hint = adoption_hint(view, name.as_str())?;
             return Ok(Err(vec![FileDiagnostic::at(file.line("zone"), format!("{refusal}{hint}"))]));
@@ -234,6 +237,8 @@ fn compare(
     }
     let PolicyDescription { changes, warnings } = describe_policy(view, policy.parts(), labels, at)?;
     let warnings = [notices, warnings].concat();
+    let data = file.policy.data;
+    let contacts = before.is_none_or(|old| old.data != data).then(|| contacts_notice(data).to_owned());
     let plan = PolicyPlan {
         zone: name.to_string(),
         number,
@@ -243,9 +248,21 @@ fn compare(
         changes,
         thoughts: warnings,
         told: notified,
+        contacts,
         needs,
     };
     Ok(Ok(PolicyDraft { plan, policy, entries, upload }))
+}
+
+/// A policy file and `tld create` have opposite defaults for contacts, so a plan spells them out.
+fn contacts_notice(data: DataModel) -> &'static str {
+    match data {
+        DataModel::Minimum => {
+            "NOT ALLOWED. Domains have no registrant and no contacts. To allow them, write data = \"maximum\"."
+        }
+        DataModel::Maximum => "allowed. Every domain needs a registrant.",
+        DataModel::Registrar => "allowed for registrars with `registrar update --maximum-data true`.",
+    }
 }
 
 /// Describes what a command would do to a TLD's policy and lists. For other commands this is empty.
@@ -294,7 +311,7 @@ fn check_roid_suffix(name: &DomainName, file: &PolicyFile, old: Option<&Tld>) ->
         }
         (None, None) if default_roid_suffix(name).is_none() => {
             let message = format!(
-                "roid_suffix is missing: the new zone {name} has no last label of 1 to 8 letters and digits"
+                "roid_suffix is missing: the new TLD {name} has no last label of 1 to 8 letters and digits"
             );
             Some(FileDiagnostic::at(file.line("zone"), message))
         }

@@ -160,6 +160,6 @@ pub(crate) fn policy_at(view: &View, zone: &str, at: DateTime) -> Result<Policy,
     let (name, now) = find_tld(view, zone)?;
     let then = history::values_at(view, name.as_str(), Some(now), at.0)?;
     then.and_then(|was| was.policy).ok_or_else(|| {
-        ApiError::new(ApiErrorKind::Refused, ApiError::NOT_FOUND, format!("there was no zone {name} on {at}"))
+        ApiError::new(ApiErrorKind::Refused, ApiError::NOT_FOUND, format!("there was no TLD {name} on {at}"))
     })
 }

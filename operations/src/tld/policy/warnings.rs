@@ -93,7 +93,7 @@ pub(crate) fn open_periods(policy: &Policy, now: Timestamp) -> Vec<String> {
             let [from, until] = [covered, begins].map(|at| at.to_string().replace(".000", ""));
             let since = if covered <= now { "now" } else { &from };
             warnings.push(format!(
-                "The zone is open from {since} until {name} begins: registrars can take any free name at its list price. \
+                "The TLD is open from {since} until {name} begins: registrars can take any free name at its list price. \
                  To close it, add to phases: {{ phase = \"{SUNRISE}\", from = {from}, until = {until} }}"
             ));
         }
@@ -106,9 +106,8 @@ pub(crate) fn open_periods(policy: &Policy, now: Timestamp) -> Vec<String> {
 pub(crate) fn unknown_phases(policy: &Policy, now: Timestamp) -> Vec<String> {
     let known = [SUNRISE, "landrush", "claims", "open"];
     let names = policy.phases.iter().filter(|phase| phase.until > now).map(|phase| &*phase.phase);
-    let warning = |name| {
-        format!("Registrars can register during the phase {name:?}: only {SUNRISE:?} closes the zone.")
-    };
+    let warning =
+        |name| format!("Registrars can register during the phase {name:?}: only {SUNRISE:?} closes the TLD.");
     names.filter(|name| !known.contains(name)).map(warning).collect()
 }
 
@@ -169,7 +168,7 @@ pub(crate) fn price_notices(
 
 /// Warns of a policy that verifies registrants, on a node that can't write to them.
 pub(super) fn missing_mail(context: &Context, policy: &Policy) -> Option<String> {
-    let warning = "This node sends no mail. Unless the leader does, no holder is asked, and names leave the zone: see \
+    let warning = "This node sends no mail. Unless the leader does, no registrant is asked, and domains leave the zone: see \
                        [mail] in cluster.toml.";
     (!policy.verify.is_empty() && context.services().control.mail_server().is_none()).then(|| warning.into())
 }

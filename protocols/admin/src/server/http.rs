@@ -171,7 +171,7 @@ async fn handle_request(
     if request.method() != Method::POST {
         return Err(ApiError::bad_request(
             ApiError::WRONG_METHOD,
-            "every operation is a POST with a JSON object",
+            "every operation is a POST with a JSON object; GET /v1/openapi.json describes them",
         ));
     }
     let is_short =

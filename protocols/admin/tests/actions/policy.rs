@@ -219,11 +219,11 @@ async fn reports_all_errors_with_their_lines() {
         ]
     );
     assert_eq!(diagnostics_of(&node, "zone = \"example\"\ncontacts = [\n").await.len(), 1);
-    let missing = "1: zone is missing: say which zone this policy is for, as in zone = \"example\"";
+    let missing = "1: zone is missing: say which TLD this policy is for, as in zone = \"example\"";
     let years = "1: create_years is left out, and so [1, 10]: must end with max_years or less";
     assert_eq!(diagnostics_of(&node, "max_years = 5").await, [missing, years]);
     let new = diagnostics_of(&node, "\nzone = \"swift-names\"").await;
-    assert!(new[0].starts_with("2: roid_suffix is missing: the new zone swift-names"), "{new:?}");
+    assert!(new[0].starts_with("2: roid_suffix is missing: the new TLD swift-names"), "{new:?}");
     let suffix = diagnostics_of(&node, "zone = \"swift\"\nroid_suffix = \"A-B\"").await;
     assert_eq!(suffix, ["2: roid_suffix = \"A-B\": must be 1 to 8 letters, digits and underscores"]);
     let nested = diagnostics_of(&node, "zone = \"a.b.example\"\nroid_suffix = \"A\"").await;
@@ -315,8 +315,8 @@ async fn a_plan_warns_of_open_times_in_a_launch_and_says_how_to_close_them() {
         ]"#;
     let warnings = plan(&node, file).await.thoughts;
     let [before, between] = &warnings[..] else { panic!("{warnings:?}") };
-    assert!(before.starts_with("The zone is open from now until sunrise begins"), "{before}");
-    assert!(between.starts_with("The zone is open from 2027-03-01T00:00:00Z until landrush"), "{between}");
+    assert!(before.starts_with("The TLD is open from now until sunrise begins"), "{before}");
+    assert!(between.starts_with("The TLD is open from 2027-03-01T00:00:00Z until landrush"), "{between}");
     let rows = [before, between].map(|warning| warning.split_once("phases: ").unwrap().1).join(", ");
     let file = file.replace('[', &format!("[{rows},"));
     let closed = plan(&node, &file).await;
