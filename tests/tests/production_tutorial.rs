@@ -182,8 +182,7 @@ fn the_tutorial_leads_from_empty_machines_to_a_referral() {
     let page = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/tutorial/production-cluster.md");
     let (mut machines, mut output, mut is_referred) = (Machines::new(), String::new(), false);
     for (on, commands) in blocks(&fs::read_to_string(page).unwrap()) {
-        let last_line = output.lines().last().unwrap_or_default();
-        let plan = last_line.split("--plan ").nth(1).and_then(|rest| rest.split_whitespace().next());
+        let plan = output.split("--plan ").nth(1).and_then(|rest| rest.split_whitespace().next());
         let commands = commands.replace("NUMBER", plan.unwrap_or("NUMBER"));
         output = on.iter().map(|machine| machines.run(*machine, &commands)).collect();
         if commands.contains("systemctl enable") {

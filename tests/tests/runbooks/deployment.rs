@@ -51,6 +51,19 @@ pub fn commands(heading: &str) -> Vec<String> {
     found
 }
 
+/// Adapts a command for the Debian package to the example cluster.
+fn localize(command: &str) -> String {
+    let changes = [
+        ("/var/lib/namingo/node-", "data/cluster/node-"),
+        ("/var/lib/namingo/", "data/"),
+        ("s3://example-registry/main", "data/backup"),
+        ("s|192.0.2.|127.0.1.|", "s|127.0.0.1|127.0.0.2|"),
+    ];
+    let local = changes.iter().fold(command.to_owned(), |text, (from, to)| text.replace(from, to));
+    assert!(!local.contains("s3://"), "{local}");
+    format!("export NAMINGO_DATA_DIR=data/cluster\n{local}")
+}
+
 /// Changes the ports in a text to those of this test.
 fn shift_ports(text: &str, offset: u16) -> String {
     let mut parts = text.split("127.0.0.1:");
@@ -116,7 +129,7 @@ impl Deployment {
     /// Runs the commands below a heading and returns their output. Starts the nodes that they say to start.
     pub fn follow(&mut self, heading: &str) -> Vec<String> {
         let run = |command: &String| {
-            let output = self.run(command);
+            let output = self.run(&localize(command));
             self.start_printed(&output);
             output
         };
