@@ -132,28 +132,30 @@ mod tests {
     async fn attempts_count_per_registrar_and_object() {
         let throttle = AuthInfoThrottle::default();
         for nth in 1..=ATTEMPTS_MAX {
-            assert!(!throttle.is_exhausted(3, &domain("a.example")));
-            assert_eq!(throttle.record(3, &domain("a.example")), nth);
+            assert!(!throttle.is_exhausted(RegistrarId(3), &domain("a.example")));
+            assert_eq!(throttle.record(RegistrarId(3), &domain("a.example")), nth);
         }
-        assert!(throttle.is_exhausted(3, &domain("A.example.")), "the same name");
-        for (registrar, object) in [(4, domain("a.example")), (3, domain("b.example"))] {
+        assert!(throttle.is_exhausted(RegistrarId(3), &domain("A.example.")), "the same name");
+        for (registrar, object) in
+            [(RegistrarId(4), domain("a.example")), (RegistrarId(3), domain("b.example"))]
+        {
             assert!(!throttle.is_exhausted(registrar, &object));
         }
         advance(WINDOW).await;
-        assert!(!throttle.is_exhausted(3, &domain("a.example")));
-        assert_eq!(throttle.record(3, &domain("a.example")), 1);
+        assert!(!throttle.is_exhausted(RegistrarId(3), &domain("a.example")));
+        assert_eq!(throttle.record(RegistrarId(3), &domain("a.example")), 1);
     }
 
     #[tokio::test(start_paused = true)]
     async fn tracked_objects_are_bounded_per_registrar() {
         let throttle = AuthInfoThrottle::default();
-        throttle.record(4, &domain("0.example"));
+        throttle.record(RegistrarId(4), &domain("0.example"));
         for n in 0..=OBJECTS_MAX {
             advance(Duration::from_millis(1)).await;
-            throttle.record(3, &domain(&format!("{n}.example")));
+            throttle.record(RegistrarId(3), &domain(&format!("{n}.example")));
         }
         let all = throttle.lock();
-        assert_eq!((all[&3].len(), all[&4].len()), (OBJECTS_MAX, 1));
-        assert!(!all[&3].contains_key(&key(&domain("0.example"))));
+        assert_eq!((all[&RegistrarId(3)].len(), all[&RegistrarId(4)].len()), (OBJECTS_MAX, 1));
+        assert!(!all[&RegistrarId(3)].contains_key(&key(&domain("0.example"))));
     }
 }

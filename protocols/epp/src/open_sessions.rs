@@ -132,11 +132,14 @@ mod tests {
     async fn ends_only_revoked_sessions_and_frees_their_slots() {
         let sessions = OpenSessions::default();
         let client_info = |certificate| ClientInfo { address: [192, 0, 2, 1].into(), certificate };
-        let enter = |registrar, byte| sessions.register(registrar, client_info(Some([byte; 32])), 2);
+        let enter =
+            |registrar, byte| sessions.register(RegistrarId(registrar), client_info(Some([byte; 32])), 2);
         let [old, new, other] =
             [(3, 1), (3, 2), (4, 1)].map(|(registrar, byte)| enter(registrar, byte).unwrap());
         assert!(enter(3, 1).is_none());
-        sessions.end(3, |client_info| (client_info.certificate == Some([1; 32])).then_some("withdrawn"));
+        sessions.end(RegistrarId(3), |client_info| {
+            (client_info.certificate == Some([1; 32])).then_some("withdrawn")
+        });
         old.ended().await;
         for stays in [&new, &other] {
             assert!(tokio::time::timeout(Duration::from_millis(1), stays.ended()).await.is_err());
