@@ -31,7 +31,11 @@ fn fields(request: &Value) -> String {
     };
     let row = |(name, field): (&String, &Value)| {
         let is_required = request["required"].as_array().is_some_and(|all| all.iter().any(|it| it == name));
-        let default = if is_required { "required".into() } else { code(&field["default"]) };
+        let default = match &field["default"] {
+            _ if is_required => "required".into(),
+            Value::Null => "none".into(),
+            value => code(value),
+        };
         [code(name), type_name(field), default, field["description"].as_str().unwrap_or_default().to_owned()]
     };
     table(["field", "type", "default", "meaning"], fields.iter().map(row))

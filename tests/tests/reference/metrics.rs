@@ -47,8 +47,7 @@ fn a_node_exposes_the_documented_names_types_and_labels() {
         exposition.lines().filter_map(|line| line.strip_prefix("# TYPE ")?.split_once(' ')).collect();
     assert!(types.len() > 40, "{exposition}");
     for (name, kind) in types.into_iter().filter(|(name, _)| name.starts_with("namingo_")) {
-        let name = if kind == "counter" { format!("{name}_total") } else { name.to_owned() };
-        let cells = page.row(&name).unwrap_or_else(|| panic!("{name} is not documented"));
+        let cells = page.row(name).unwrap_or_else(|| panic!("{name} is not documented"));
         assert_eq!(cells[0], kind, "{name}");
         let start = format!("{name}{}{{", if kind == "histogram" { "_count" } else { "" });
         let sample = exposition.lines().find_map(|line| line.strip_prefix(&start)).unwrap_or_default();
