@@ -173,7 +173,7 @@ pub fn render(ctx: &RequestContext, page: &Page) -> String {
     let tlds = || tld::all(&ctx.view).unwrap_or_default();
     let tagline = match &ctx.current_user {
         Some(_) if !ctx.is_staff() => ctx.t("portal"),
-        _ => tlds().iter().take(4).map(|(name, _)| format!(".{name}")).collect::<Vec<_>>().join(" "),
+        _ => tlds().iter().take(3).map(|(name, _)| format!(".{name}")).collect::<Vec<_>>().join(" "),
     };
     let badge = ctx.current_user.as_ref().map(|current| UserBadge {
         name: current.user.name.clone(),

@@ -69,6 +69,11 @@ async fn overruling_a_registrar_needs_approval() {
 #[tokio::test]
 async fn sole_administrator_deletes_a_mistyped_registrar_and_tld() {
     let (harness, user_name) = (Harness::new(), "administrator");
+    let can_approve = |role: &Role| role.permissions().contains(&auth::Permission::RulesDraft);
+    for role in Role::ALL.into_iter().filter(can_approve).filter(|role| *role != Role::Administrator) {
+        let colleague = auth::UserRemove { name: crate::support::user_with_role(role, None) };
+        harness.run_ok(&Actor::operator("test"), Command::UserRemove(colleague));
+    }
     let fields = [("name", "Kelp"), ("handle", "kelp2"), ("password", "Kq7.tR2_xW5+zD8")];
     submit_and_confirm(&harness, user_name, "/registrars/new", &fields).await;
     let policy = registry::tld::Policy::default();

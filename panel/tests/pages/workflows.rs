@@ -269,7 +269,8 @@ async fn hold_filter_matches_client_and_server_hold() {
 async fn author_and_approver_see_the_warnings_about_a_policy() {
     const WARNING: &str = "Announce its end a year before";
     let harness = Harness::new();
-    let fields = [("at_expiry", "\"hold\""), ("title", "No automatic renewal")];
+    let fields =
+        [("at_expiry", "\"hold\""), ("auto_renew_grace_days", "0"), ("title", "No automatic renewal")];
     let saved = harness.post("administrator", "/zones/example/rules", &fields).await;
     assert_eq!(saved.status, 303, "{}", saved.text);
     let draft = harness.get("administrator", &saved.location).await;

@@ -67,7 +67,7 @@ fn english(id: &str) -> &'static str {
 
 async fn take_pictures(browser: &Browser, pictures: &[(&str, &str)]) {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/images");
-    let size = json!({ "width": 1280, "height": 860, "deviceScaleFactor": 1, "mobile": false });
+    let size = json!({ "width": 1280, "height": 1010, "deviceScaleFactor": 1, "mobile": false });
     browser.devtools("Emulation.setDeviceMetricsOverride", &size).await;
     for (path, name) in pictures {
         browser.open(path).await;
