@@ -50,7 +50,7 @@ fn document() -> Value {
     let response = |(_, name, description): (_, &str, _)| {
         (name.to_owned(), json!({ "description": description, "content": error }))
     };
-    let certificate = "A user's client certificate, from `namingo-admin user certificate issue`. On the Unix socket, \
+    let certificate = "A user's client certificate, from `user certificate issue`. On the Unix socket, \
         the caller's Unix account takes its place.";
     let mut document = json!({
         "openapi": "3.1.0",

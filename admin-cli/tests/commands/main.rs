@@ -154,7 +154,7 @@ async fn creates_domains_and_finds_outcomes() {
         assert!(out.contains(expected), "{out}");
     }
     let out = run_ok(&node, &["outcome", &registered]).await;
-    assert!(out.contains("outcome      done\ncommand      domain_create nic.example\n"), "{out}");
+    assert!(out.contains("outcome   done\ncommand   domain_create nic.example\n"), "{out}");
     let output = run_on(&node, &["outcome", "9-0000000000000001-1"]).await;
     assert_eq!(output.status, 1);
     assert!(
@@ -195,8 +195,8 @@ async fn shows_the_cluster_status() {
     let first = "cluster example (00112233445566778899aabbccddeeff): node 1 leads in term 3";
     assert!(lines[0].starts_with(first), "{out}");
     assert!(lines[2].starts_with("NODE  ROLE   VERSION  REACHABLE  STATE TIME"), "{out}");
-    assert!(lines[3].starts_with("1*    voter  -        yes      1970-01-01T00:00:00.000Z  -"), "{out}");
-    assert!(lines[4].starts_with("2     voter  -        no       -"), "{out}");
+    assert!(lines[3].starts_with("1*    voter  -        yes        1970-01-01T00:00:00.000Z  -"), "{out}");
+    assert!(lines[4].starts_with("2     voter  -        no         -"), "{out}");
     assert!(out.contains("node 2: raft 127.0.0.2:7001"), "{out}");
     assert_eq!(run_ok(&node, &["cluster", "transfer-leader", "--to", "2"]).await, "node 2 leads\n");
     assert_eq!(run_ok(&node, &["cluster", "transfer-leader", "2"]).await, "node 2 leads\n");
@@ -319,7 +319,7 @@ async fn local_errors_are_reported_without_a_node() {
 async fn help_is_complete() {
     let dir = tempfile::tempdir().unwrap();
     let output = run(dir.path(), "", &["--help"]).await;
-    for expected in ["Exit status:", "cluster", "--data-dir <DIR>", "Print the answer as JSON"] {
+    for expected in ["Exit status:", "cluster", "--data-dir <DIR>", "Print the response as JSON"] {
         assert!(output.out.contains(expected), "{}", output.out);
     }
     let output = run(dir.path(), "", &["registrar", "create", "--help"]).await;
