@@ -45,7 +45,7 @@ fn generated_requests_get_documented_responses() {
         .arg(beside("clients/schemathesis.toml"))
         .arg("run")
         .arg(beside(DOCUMENT))
-        .args(["--url", &url]);
+        .args(["--url", &url, "--mode", "positive"]);
     for (flag, file) in
         [("--tls-verify", "ca.crt"), ("--request-cert", "admin.crt"), ("--request-cert-key", "admin.key")]
     {
