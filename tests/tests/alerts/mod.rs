@@ -35,10 +35,11 @@ fn every_alert_is_tested_and_names_a_runbook() {
     let rules = prometheus::read("prometheus/alerts.yml");
     let (alerts, helps) = (values(&rules, "alert:"), values(&rules, "docs:"));
     assert!(alerts.len() > 20 && alerts.len() == helps.len(), "{alerts:?} {helps:?}");
-    let untried: Vec<&&str> = alerts
-        .iter()
-        .filter(|alert| !TESTS.iter().any(|test| test.contains(&format!("fires(\"{alert}\")"))))
-        .collect();
+    let is_caused = |alert: &str| {
+        let calls = ["wait_firing", "assert_fires"].map(|function| format!("{function}(\"{alert}\")"));
+        TESTS.iter().any(|test| calls.iter().any(|call| test.contains(call)))
+    };
+    let untried: Vec<&&str> = alerts.iter().filter(|alert| !is_caused(alert)).collect();
     assert!(untried.is_empty(), "no test causes {untried:?}");
     let page = prometheus::read("../docs/how-to/runbooks.md");
     let headings: BTreeSet<&str> = page
