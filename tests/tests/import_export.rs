@@ -164,7 +164,7 @@ fn documented_commands_import_and_export_a_registry() {
 
     for line in commands("Export") {
         // the page's TLD is an example; a deposit of ours has ours
-        workspace.run(&line.replace("--zone test", "--zone moved"));
+        workspace.run(&line.replace("--tld test", "--tld moved"));
     }
     if let Some(schema) = shared("xsd/driver-rde.xsd") {
         let mut check = Command::new("xmllint");

@@ -49,7 +49,7 @@ fn intended_changes_pass_and_every_difference_fails() {
     }
     let options = "files --mend --contact-prefix old-";
     let text = fixture.text(0, &format!("import run {options} --add-registrars --reason test"));
-    assert_has(&text, &["import compare files --contact-prefix old- --mend"]);
+    assert_has(&text, &["import compare files --contact-prefix old- --repair"]);
     let compare = format!("import compare {options} --reason test");
     let report = fixture.json(0, &compare);
     assert_eq!(noted(&report, "renewed", ""), ["expired.moved"]);
