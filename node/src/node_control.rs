@@ -152,7 +152,7 @@ impl NodeControl for NodeController {
         loop {
             match self.cluster.remove(id).await.map_err(|e| e.to_string()) {
                 Err(reason) if attempts < REMOVE_ATTEMPTS => {
-                    tracing::debug!(node = id, reason, "not removed yet")
+                    tracing::debug!(node = id, reason, "not removed yet");
                 }
                 result => return Ok(result?),
             }

@@ -197,7 +197,7 @@ impl<'t> ObjectRows<'_, 't> {
             match domain.attributes.iter_mut().find(|server| server.name.eq_ignore_ascii_case(&name)) {
                 Some(server) => server.addresses.extend(address),
                 None => {
-                    domain.attributes.push(HostAttrRecord { name, addresses: address.into_iter().collect() })
+                    domain.attributes.push(HostAttrRecord { name, addresses: address.into_iter().collect() });
                 }
             }
             Ok(())

@@ -53,7 +53,7 @@ impl Jobs {
                     event.log(own);
                     if let PeerEvent::LeaderElected { leader, term } = event {
                         self.elections.send_modify(|all| {
-                            record_election(all, ElectionRecord { at: clock::now(), leader, term })
+                            record_election(all, ElectionRecord { at: clock::now(), leader, term });
                         });
                     }
                 }
@@ -109,7 +109,7 @@ impl PeerEvent {
                 tracing::warn!(before, term, "nobody leads: the voters elect a leader");
             }
             PeerEvent::Unreachable(node) => {
-                tracing::warn!(node, "node {node} is silent: it has not answered for 2 s")
+                tracing::warn!(node, "node {node} is silent: it has not answered for 2 s");
             }
             PeerEvent::Reachable(node) => tracing::info!(node, "node {node} answers again"),
         }

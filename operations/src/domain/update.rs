@@ -154,7 +154,7 @@ impl RestoreDomain {
     pub fn prepare_with_report(self, context: &Context, report: &str) -> Result<Prepared, ApiError> {
         let (services, name) = (context.services(), CommandField::Object.parse_name(&self.name)?);
         let report =
-            domain::seal_report(&services.keys, &services.repository, name.as_str(), random()?, &report)
+            domain::seal_report(&services.keys, &services.repository, name.as_str(), random()?, report)
                 .map_err(|_| no_keys())?;
         let restore = domain::DomainRestore {
             name: self.name,

@@ -76,7 +76,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     let mut page = Page::new("", ctx.t("log-page")).wide();
     match open_link(&ctx).await? {
         LinkTarget::Log(registrants) => {
-            page = page.subtitle(ctx.t("log-lede")).block(disclosures_card(&ctx, &registrants)?)
+            page = page.subtitle(ctx.t("log-lede")).block(disclosures_card(&ctx, &registrants)?);
         }
         LinkTarget::Objection(requests) => {
             // one at a time, beginning with those that the registrant has not answered

@@ -46,7 +46,7 @@ impl TsigKeys {
                         provider,
                         %reason,
                         "the key of a provider can't be used"
-                    )
+                    );
                 }
             }
         }

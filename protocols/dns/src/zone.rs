@@ -96,7 +96,7 @@ impl ServedZone {
         match (since, self) {
             (ZoneTransferKind::Current, _) => return Ok(()),
             (ZoneTransferKind::Differences(from), ServedZone::Zone(_, zone)) => {
-                self.differences(view, zone, from, out)?
+                self.differences(view, zone, from, out)?;
             }
             (_, ServedZone::Zone(name, zone)) => {
                 records::apex(name, zone).iter().try_for_each(&mut *out)?;

@@ -43,7 +43,7 @@ pub async fn serve<B: Backend>(
     let connection = move |stream, peer: Peer, shutdown| {
         let (shared, rate_limit) = (Arc::clone(&shared), rates.for_client(peer.address.ip()));
         async move {
-            connection::serve_connection(stream, &shared.0, &shared.1, &rate_limit, timeouts, shutdown).await
+            connection::serve_connection(stream, &shared.0, &shared.1, &rate_limit, timeouts, shutdown).await;
         }
     };
     listener.serve(PlainTcp, shutdown, connection).await;

@@ -101,7 +101,7 @@ impl Rule for DisclosureSubmit {
         let number = DisclosureId(ctx.row.0);
         match who {
             RequesterKind::Anyone => {
-                send_email(ctx, number, &mut request, MailNoticeKind::Confirm { request: number })?
+                send_email(ctx, number, &mut request, MailNoticeKind::Confirm { request: number })?;
             }
             _ => receive(ctx, number, &mut request, self.copy.as_ref())?,
         }

@@ -62,7 +62,7 @@ impl ImportedHost {
             match (domain::by_name(ctx, superordinate_name)?, &self.superordinate) {
                 (None, _) if !resolver.is_dry_run => return Err(missing().into()),
                 (Some(here), Some(origin)) => {
-                    resolver.ensure_same_domain(superordinate_name, &here, origin)?
+                    resolver.ensure_same_domain(superordinate_name, &here, origin)?;
                 }
                 _ => {}
             }

@@ -182,7 +182,7 @@ impl Rule for RegistrantResponse {
             LinkResponse::Confirm if is_pending => new.end_email_change(ctx, true),
             LinkResponse::Deny if is_pending => new.end_email_change(ctx, false),
             LinkResponse::Stop if is_current && old.pending_email.is_some() => {
-                new.end_email_change(ctx, false)
+                new.end_email_change(ctx, false);
             }
             LinkResponse::Confirm if is_current && old.refuted_claims().has(Claim::Email) => {
                 return Err(Refusal::LinkInvalid.into());

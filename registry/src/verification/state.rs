@@ -152,7 +152,7 @@ pub(super) fn notify(
         };
         match event {
             RegistrantEvent::Wanted | RegistrantEvent::Held => {
-                ctx.emit(Event::Notice { to: *to, message: news })
+                ctx.emit(Event::Notice { to: *to, message: news });
             }
             _ => ctx.notify(*to, news),
         }

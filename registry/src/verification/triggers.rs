@@ -221,7 +221,7 @@ pub(crate) fn on_registrant_change(
         if !inherited.is_empty() {
             let mut marked = contact.clone();
             inherited.iter().for_each(|claim| {
-                marked.verification.set(claim, before.verification.verified_claim(claim).cloned())
+                marked.verification.set(claim, before.verification.verified_claim(claim).cloned());
             });
             // its reference is sealed for the other handle
             marked.verification.drop_references(inherited);

@@ -39,7 +39,7 @@ pub(super) fn recover(dir: &LogDirectory) -> Result<Recovered, StorageError> {
     for slot in dir.segment_files()? {
         match first_frame(&slot)? {
             Some((number, begin)) => {
-                started.push(StartedSegment { segment: Segment::new(slot, number), begin })
+                started.push(StartedSegment { segment: Segment::new(slot, number), begin });
             }
             None => others.push(slot),
         }

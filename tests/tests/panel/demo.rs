@@ -30,8 +30,10 @@ const EMPTY_STATES: [&str; 19] = [
     "problem-fault",
     "problem-missing",
 ];
+/// The path of a page, and the name of its picture.
+type Screenshot = (&'static str, &'static str);
 /// Each role with its number of menu entries, and the pages that the manual shows.
-const ROLES: [(&str, usize, &[(&str, &str)]); 2] = [
+const ROLES: [(&str, usize, &[Screenshot]); 2] = [
     ("as staff", 18, &[("/", "overview"), ("/domains", "domains"), ("/approvals", "approval")]),
     ("as registrar", 15, &[("/account", "account")]),
 ];

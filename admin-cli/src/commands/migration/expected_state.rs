@@ -30,14 +30,14 @@ impl ExpectedState<'_> {
                 notes.push(note(Changed, "is terminated in the files, and suspended here"));
             }
             (ObjectRecord::Reserved(source), ObjectRecord::Reserved(stored)) => {
-                self.reserved(source, stored, notes)
+                self.reserved(source, stored, notes);
             }
             (ObjectRecord::Contact(source), ObjectRecord::Contact(stored)) => {
                 self.transfer(&mut source.past, &stored.past, notes);
             }
             (ObjectRecord::Host(source), ObjectRecord::Host(stored)) => self.host(source, stored, notes),
             (ObjectRecord::Domain(source), ObjectRecord::Domain(stored)) => {
-                self.domain(source, stored, notes)
+                self.domain(source, stored, notes);
             }
             _ => {}
         }

@@ -68,7 +68,7 @@ impl ExportArgs {
         receive(&client, &request, |piece| {
             match piece {
                 ExportItem::Head(head) => {
-                    out = Some(RecordWriter::create(&self.folder, form, &deposit_header(&head))?)
+                    out = Some(RecordWriter::create(&self.folder, form, &deposit_header(&head))?);
                 }
                 ExportItem::Object(object) => out.as_mut().map_or(Ok(()), |out| out.add(&object))?,
             }

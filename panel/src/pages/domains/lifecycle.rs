@@ -124,7 +124,7 @@ pub fn upcoming_events(
     }
     match &domain.stage {
         DomainStage::Active if policy.at_expiry == AtExpiry::Renew => {
-            all.push(quiet("renewed", domain.expiry))
+            all.push(quiet("renewed", domain.expiry));
         }
         DomainStage::Active => all.push(task("expired", Severity::Warn, Shape::Half, domain.expiry)),
         DomainStage::OnHold { until } => all.push(task("deleted", Severity::Error, Shape::Square, *until)),

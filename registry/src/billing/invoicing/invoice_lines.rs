@@ -82,7 +82,7 @@ fn for_each_price(
         }
         match (entry.reverses(), entry.charge_at(posted.key)) {
             (Some(original), _) if load_entry(db, original)?.entry.month == month => {
-                _ = reversed.insert(original)
+                _ = reversed.insert(original);
             }
             (Some(original), _) => visit(&origin(db, original)?, -units)?,
             (None, None) => visit(&posted, -units)?,

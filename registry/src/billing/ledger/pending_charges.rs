@@ -390,7 +390,7 @@ impl PendingCharges {
                         money.units;
                 }
                 ChargeMode::Charge | ChargeMode::Agreed | ChargeMode::Refund => {
-                    post(ctx, accounts, line.entry.clone())?
+                    post(ctx, accounts, line.entry.clone())?;
                 }
             }
             if (line.mode, kind) == (ChargeMode::Charge, LedgerEntryKind::Create) && line.grace_days > 0 {

@@ -218,7 +218,7 @@ impl LifecycleRunner<'_> {
                     Event::Charge(payment) => charges.push(paid(&payment)),
                     Event::Refund { payment, .. } => refunds.push(paid(&payment)),
                     Event::Notice { to, message: news } => {
-                        polls.push(format!("{} {}", handle(to), element(&news)))
+                        polls.push(format!("{} {}", handle(to), element(&news)));
                     }
                     Event::Mail(mail) => {
                         mails.push(self.words(&mail));
