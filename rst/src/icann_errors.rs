@@ -27,7 +27,7 @@ mod tests {
     #[test]
     fn errors_are_known() {
         let mut named = 0;
-        for folder in ["src", "src/case"] {
+        for folder in ["src", "src/cases"] {
             for entry in fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join(folder)).unwrap() {
                 let path = entry.unwrap().path();
                 let Ok(text) = fs::read_to_string(&path) else { continue };

@@ -1,4 +1,4 @@
-//! `namingo-admin person …`
+//! `namingo-admin user …`
 
 use crate::{
     commands::{cluster::membership, registrar},
