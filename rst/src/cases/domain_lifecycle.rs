@@ -70,7 +70,7 @@ pub fn reject(harness: &mut Harness<'_>) -> TestResult {
 }
 
 /// The second registrar requests a transfer of the first one's domain, and the first one answers with `answer`.
-fn request_transfer(harness: &mut Harness<'_>, answer: &str) -> TestResult {
+fn request_transfer(harness: &mut Harness<'_>, decision: &str) -> TestResult {
     let (losing, gaining) = (TestRegistrar::One, TestRegistrar::Two);
     let domain = harness.register(losing)?;
     let name = elements("name", [&*domain]);
@@ -111,9 +111,9 @@ fn request_transfer(harness: &mut Harness<'_>, answer: &str) -> TestResult {
             )
         })
     });
-    harness.row(answer, |harness| {
-        harness.accepted(losing, "EPP_UNEXPECTED_COMMAND_FAILURE", &op(answer, "domain", &name))?;
-        if answer == "approve" {
+    harness.row(decision, |harness| {
+        harness.accepted(losing, "EPP_UNEXPECTED_COMMAND_FAILURE", &op(decision, "domain", &name))?;
+        if decision == "approve" {
             return eventually(|| is_transferred(harness, gaining, &domain, &expiry));
         }
         let info = harness.info(losing, "domain", &domain)?.root;
@@ -123,7 +123,7 @@ fn request_transfer(harness: &mut Harness<'_>, answer: &str) -> TestResult {
         statuses.retain(|status| *status == "pendingTransfer");
         expect_values("EPP_TRANSFER_INFO_RESPONSE_MISSING_OR_INVALID_STATUS_CODE", "status", &statuses, &[])
     });
-    if answer == "approve" && harness.offers(SECURE_AUTHINFO) {
+    if decision == "approve" && harness.offers(SECURE_AUTHINFO) {
         harness.row("the old authInfo no longer works", |harness| {
             let info = object("info", "domain", &(name.clone() + &authinfo(&secret)));
             let error = "EPP_TRANSFER_INFO_RESPONSE_AUTHINFO_NOT_RESET";
@@ -193,12 +193,12 @@ pub fn delete(harness: &mut Harness<'_>) -> TestResult {
                 &object("info", "domain", &name),
             );
         }
-        let answer = harness.send(TestRegistrar::One, &object("info", "domain", &name))?;
-        if answer.code == 2303 {
+        let response = harness.send(TestRegistrar::One, &object("info", "domain", &name))?;
+        if response.code == 2303 {
             return Ok(());
         }
         has(
-            &answer.root,
+            &response.root,
             "status",
             "pendingDelete",
             "EPP_DOMAIN_DELETE_INFO_RESPONSE_OBJECT_NOT_PENDING_DELETE",
