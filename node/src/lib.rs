@@ -3,6 +3,7 @@
 //!
 //! Not here: rules of the registry, wire formats, consensus. See `docs/explanation/architecture.md`.
 
+mod admin_listeners;
 mod backups;
 mod clock;
 mod command_search;
@@ -20,6 +21,7 @@ mod keys;
 mod lifecycle;
 mod logging;
 mod mail;
+mod mail_metrics;
 mod membership;
 mod metrics;
 mod node_control;
@@ -31,9 +33,11 @@ mod quarantine;
 mod random;
 mod reload;
 mod runtimes;
+mod self_restart;
 mod servers;
 mod shutdown;
 mod status_http;
+mod zone_metrics;
 
 use clap::{Args, Parser, Subcommand};
 use cluster::{command_hint, environment};
@@ -150,7 +154,7 @@ pub fn main() -> ExitCode {
     logging::start(node, &logging::filter(is_quiet));
     install_panic_hook();
     rustls::crypto::ring::default_provider().install_default().ok();
-    process::wait_for_downtime();
+    self_restart::wait_for_downtime();
     let result = match cli.command {
         Command::Dev(args) => dev::run(&dev::DevOptions {
             is_minimal: args.is_minimal(),

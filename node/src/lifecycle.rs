@@ -3,28 +3,31 @@
 //! Only `main` and `dev` use this module.
 
 use crate::{
+    admin_listeners::serve_admin,
     backups::BackupService,
     consensus::{self, RaftNode},
     data_dir::{MemoryLimits, NodeData},
     demo,
     dev_mode::DevMode,
-    dns_notify::ZoneCollector,
     drills::DrillRunner,
     error::{FatalError, NodeResult},
     fault_injection::FaultInjector,
     jobs::Jobs,
     keys::KeyRing,
     mail,
+    mail_metrics::MailCollector,
     membership::{bootstrap_or_join, catch_up, step_down},
     metrics::NodeMetrics,
-    node_control::{self, NodeController},
+    node_control::NodeController,
     peer_requests, process, quarantine,
     random::random_u64,
     reload,
     runtimes::Runtimes,
+    self_restart,
     servers::{self, Servers},
     shutdown,
     status_http::StatusServer,
+    zone_metrics::ZoneCollector,
 };
 use cluster::{ClusterFile, NodeBundle, NodeSection, command_hint, paths::COMMAND_LOG};
 use command_log::CommandLog;
@@ -48,9 +51,10 @@ pub fn run(config: &Path, id: u64, socket_dir: Option<&Path>, demo: DevMode) -> 
     threads.shutdown();
     match result? {
         AfterStop::Exit => Ok(()),
-        AfterStop::Restart => {
-            Err(FatalError::with_context("this node can't start again", process::restart(Duration::ZERO)))
-        }
+        AfterStop::Restart => Err(FatalError::with_context(
+            "this node can't start again",
+            self_restart::restart(Duration::ZERO),
+        )),
     }
 }
 
@@ -165,7 +169,7 @@ async fn serve(
     let endpoint = (section.addresses.admin.listen_address(), service_metrics.clone());
     let watch = Arc::new(dns::SecondaryMonitor::default());
     let services = build_services(bundle, &jobs, (backups, drills), &watch, (&mail_settings, &command_log));
-    tasks.spawn(node_control::serve(bundle, socket_dir, endpoint, services.clone(), shutdown.clone()).await?);
+    tasks.spawn(serve_admin(bundle, socket_dir, endpoint, services.clone(), shutdown.clone()).await?);
     register_collectors(&mut registry, &jobs, &watch, mail_settings.is_some());
     if let Some(address) = section.addresses.metrics {
         let (readiness, metrics) = (jobs.readiness.clone(), service_metrics.clone());
@@ -277,7 +281,7 @@ fn register_collectors(
 ) {
     let store = jobs.cluster.store();
     registry.register_collector(Box::new(ZoneCollector { store: store.clone(), watch: watch.clone() }));
-    registry.register_collector(Box::new(mail::MailCollector::new(store.clone(), has_mail_server)));
+    registry.register_collector(Box::new(MailCollector::new(store.clone(), has_mail_server)));
     registry.register_collector(Box::new(jobs.job_registry.clone()));
 }
 

@@ -1,23 +1,19 @@
-//! Gives the operations access to consensus and the node's jobs. Also opens the sockets of the admin API:
-//! `DIR/node-N/admin.sock` and mutual TLS.
+//! Gives the operations access to consensus and the node's jobs.
 
 use crate::{
-    backups::BackupService, command_search, consensus::RaftNode, drills::DrillRunner, error::FatalError,
-    jobs::Elections, keys::KeyRing, metrics::NodeMetrics,
+    backups::BackupService, command_search, consensus::RaftNode, drills::DrillRunner, jobs::Elections,
+    keys::KeyRing, metrics::NodeMetrics,
 };
-use admin::{Server, TlsSocket, UnixSocket};
 use async_trait::async_trait;
-use cluster::{BootstrapManifest, NodeBundle, paths};
+use cluster::BootstrapManifest;
 use command_log::{CommandLog, CommandMatches, CommandQuery};
-use futures_util::future::OptionFuture;
-use net::Shutdown;
 use operations::{
     BackupStatus, ClusterMembership, ClusterStatus, ControlError, DateTime, DigestReport, DrillKind,
-    DrillReport, ElectionRecord, MemberDigest, MemberStatus, NodeControl, NodeKeys, SecondaryView, Services,
+    DrillReport, ElectionRecord, MemberDigest, MemberStatus, NodeControl, NodeKeys, SecondaryView,
 };
 use raft::{DigestReply, NodeInfo, RaftStatus};
 use registry::{DomainName, SvTridGenerator, Unavailable, crypto::keys::KeyFingerprint};
-use std::{collections::BTreeMap, future::Future, net::SocketAddr, path::Path, sync::Arc, time::Duration};
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use storage::View;
 
 /// How long a member may take to report its status.
@@ -283,31 +279,4 @@ fn member_digest(
 
 fn to_hex(digest: u128) -> String {
     format!("{digest:032x}")
-}
-
-/// Binds the sockets. The returned future serves them until the shutdown is requested.
-///
-/// # Errors
-/// A port is in use, or a socket path is too long.
-pub async fn serve(
-    bundle: &NodeBundle,
-    socket_dir: Option<&Path>,
-    (address, metrics): (SocketAddr, net::Metrics),
-    services: Arc<Services>,
-    shutdown: Shutdown,
-) -> Result<impl Future<Output = ()> + use<>, FatalError> {
-    let unix = UnixSocket::bind(&bundle.dir.join(paths::ADMIN_SOCKET))?;
-    let shared =
-        socket_dir.map(|dir| UnixSocket::bind(&paths::shared_socket(dir, bundle.node))).transpose()?;
-    let tls = TlsSocket::bind(address, cluster::pki::tls::server_config(bundle)?).await?;
-    let server = Server::new(services, metrics);
-    Ok(async move {
-        let ending = shutdown.clone();
-        let others = shared.map(|socket| server.serve_unix(socket, shutdown.clone()));
-        tokio::join!(
-            server.serve_unix(unix, shutdown),
-            OptionFuture::from(others),
-            server.serve_tls(tls, ending)
-        );
-    })
 }

@@ -1,33 +1,10 @@
 //! Settings of the process: the limit on open files, because every connection is one, and small memory pages.
 
-use crate::fault_injection::FAULT_DURATION_MAX;
 use cluster::LimitsConfig;
 use rustix::{
     process::{Resource, Rlimit, getrlimit, setrlimit},
     thread::disable_transparent_huge_pages,
 };
-use std::{env, io, os::unix::process::CommandExt, process::Command, thread, time::Duration};
-
-/// Tells the next process how long to wait, in ms. Set by [`restart`].
-const DOWNTIME_VAR: &str = "NAMINGO_DOWN_MS";
-
-/// Ends this process abruptly, like a kill, and starts the same program in its place. A supervisor does not notice.
-/// Returns only if that fails.
-pub fn restart(down: Duration) -> io::Error {
-    match env::current_exe() {
-        Ok(program) => Command::new(program)
-            .args(env::args_os().skip(1))
-            .env(DOWNTIME_VAR, down.as_millis().to_string())
-            .exec(),
-        Err(e) => e,
-    }
-}
-
-/// Waits for the time that the previous process has set.
-pub fn wait_for_downtime() {
-    let ms = env::var(DOWNTIME_VAR).ok().and_then(|ms| ms.parse().ok()).unwrap_or(0);
-    thread::sleep(Duration::from_millis(ms).min(FAULT_DURATION_MAX));
-}
 
 /// Open files for peers, operators, metrics, and the files of log and state.
 const RESERVED_FILES: u64 = 1000;

@@ -1,7 +1,7 @@
 //! Requests that inject faults in other nodes, and their responses.
 
 use super::{DrillError, DrillRunner};
-use crate::{fault_injection::FAULT_DURATION_MAX, process};
+use crate::{fault_injection::FAULT_DURATION_MAX, self_restart};
 use raft::RaftRole;
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
@@ -88,7 +88,7 @@ impl DrillRunner {
             DrillRequest::Die { down_ms } => {
                 tokio::spawn(async move {
                     sleep(KILL_DELAY).await;
-                    let error = process::restart(ms(down_ms));
+                    let error = self_restart::restart(ms(down_ms));
                     tracing::error!(%error, "this node could not be killed for the drill; it goes on");
                 });
             }

@@ -1,0 +1,79 @@
+//! Metrics of the mail queue.
+
+use prometheus_client::{
+    collector::Collector,
+    encoding::{DescriptorEncoder, EncodeMetric},
+    metrics::{MetricType, gauge::ConstGauge},
+    registry::Unit,
+};
+use registry::{Timestamp, mail::outbox};
+use std::{
+    fmt,
+    sync::{Arc, Mutex, PoisonError},
+};
+use storage::{Read, Store};
+
+/// Reads the state of the mails whenever somebody asks for the metrics.
+pub struct MailCollector {
+    store: Arc<Store>,
+    has_server: bool,
+    backlog: Mutex<outbox::MailBacklog>,
+}
+
+impl MailCollector {
+    pub fn new(store: Arc<Store>, has_server: bool) -> MailCollector {
+        MailCollector { store, has_server, backlog: Mutex::default() }
+    }
+}
+
+impl fmt::Debug for MailCollector {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("MailCollector")
+    }
+}
+
+impl Collector for MailCollector {
+    fn encode(&self, mut encoder: DescriptorEncoder<'_>) -> Result<(), fmt::Error> {
+        let view = self.store.view();
+        let now = Timestamp(view.header().state_time);
+        let mut backlog = self.backlog.lock().unwrap_or_else(PoisonError::into_inner);
+        let Ok(queue) = backlog.catch_up(&view).and_then(|_| backlog.queue(&view, now)) else {
+            return Ok(());
+        };
+        let since = |at: Option<Timestamp>| at.map_or(0, |at| (now.0 - at.0).max(0) / 1000);
+        let number = |count: usize| i64::try_from(count).unwrap_or(i64::MAX);
+        let seconds = Some(&Unit::Seconds);
+        let gauges = [
+            (
+                "namingo_mail_enabled",
+                "Whether this node has a mail server (1) or not (0)",
+                None,
+                self.has_server.into(),
+            ),
+            (
+                "namingo_mail_waiting",
+                "Mails that nobody has tried to send yet; 1000 means that many or more",
+                None,
+                number(queue.new),
+            ),
+            ("namingo_mail_oldest", "Age of the oldest of them", seconds, since(queue.oldest)),
+            (
+                "namingo_mail_refused",
+                "Mails that the server refused and that are tried again; 1000 means that many or more",
+                None,
+                number(queue.waiting.len()),
+            ),
+            (
+                "namingo_mail_server_closed",
+                "For how long the mail server has taken nothing",
+                seconds,
+                since(queue.server_error.map(|(at, _)| at)),
+            ),
+        ];
+        for (name, help, unit, value) in gauges {
+            let gauge = ConstGauge::new(value);
+            gauge.encode(encoder.encode_descriptor(name, help, unit, MetricType::Gauge)?)?;
+        }
+        Ok(())
+    }
+}
