@@ -164,6 +164,7 @@ pub struct RegistrarRecord {
 pub struct AddressRecord {
     /// At most three lines.
     pub street: Vec<String>,
+    /// The city or town of the address.
     pub city: String,
     /// The state or province.
     pub state: Option<String>,

@@ -40,7 +40,7 @@ fn every_operation_and_request_field_has_a_description() {
         let bare = fields.filter(|(_, field)| !field["description"].is_string());
         missing.extend(bare.map(|(name, _)| format!("{reference}.{name}")));
     }
-    assert!(seen.contains("#/components/schemas/DomainFilter"), "nested types were not checked");
+    assert!(seen.contains("#/components/schemas/DomainCriteria"), "nested types were not checked");
     assert!(missing.is_empty(), "these need a doc comment: {missing:#?}");
 }
 

@@ -3,7 +3,7 @@
 //! never by clID, so nobody can lock out a registrar.
 //!
 //! Not here: the limit for a single connection (`login`), and how many passwords of a source are checked at a time
-//! (`passwords`).
+//! (`password_pool`).
 
 use std::{
     collections::{BTreeMap, VecDeque},

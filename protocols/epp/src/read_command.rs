@@ -1,4 +1,4 @@
-//! Commands that only read. The file of each command creates a [`Read`] with a function that looks at a view.
+//! Commands that only read. The file of each command creates a [`ReadCommand`], which reads from a view.
 
 use std::{fmt, future::ready};
 

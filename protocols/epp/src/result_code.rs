@@ -1,5 +1,4 @@
-//! Result codes (RFC 5730 section 3). The registry knows the code of each refusal, and `command_subject` finds the element at
-//! fault.
+//! Result codes (RFC 5730 section 3). The registry knows the code of each refusal.
 
 use crate::xml::ParseStage;
 
