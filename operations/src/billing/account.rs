@@ -1,4 +1,4 @@
-//! Registrars' accounts, their limits, and their data for invoices.
+//! Lists and opens registrars' accounts, and sets their credit limits.
 
 use super::amount::{parse_amount, parse_currency};
 use crate::{ApiError, Context, Mutation, Prepared, Query, context::scan};
@@ -88,31 +88,6 @@ impl Mutation for SetAccount {
         let (limit, warn) = (self.limit.map(units).transpose()?, self.warn.map(edit).transpose()?);
         let set = billing::AccountSet { registrar: self.registrar, currency, limit, warn };
         Ok(Prepared::new(Command::AccountSet(set)))
-    }
-}
-
-/// Sets a registrar's price group and VAT number. An empty text clears a field.
-#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-pub struct SetBillingProfile {
-    /// The registrar, by clID
-    pub registrar: String,
-    /// Its VAT number, with the country prefix; "" removes it
-    #[serde(default)]
-    #[arg(long, value_name = "NUMBER")]
-    pub vat_id: Option<String>,
-    /// Its price group; "" removes it
-    #[serde(default)]
-    #[arg(long, value_name = "NAME")]
-    pub group: Option<String>,
-}
-
-impl Mutation for SetBillingProfile {
-    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
-        let edit = |text: Option<String>| text.map(|text| Some(text).filter(|text| !text.is_empty()));
-        let (vat_id, group) = (edit(self.vat_id), edit(self.group));
-        let set = registrar::RegistrarSetBilling { handle: self.registrar, vat_id, group };
-        Ok(Prepared::new(Command::RegistrarSetBilling(set)))
     }
 }
 

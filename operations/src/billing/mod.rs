@@ -2,6 +2,7 @@
 
 mod account;
 mod amount;
+mod billing_profile;
 mod invoice;
 mod manual_entry;
 mod payment;
@@ -14,6 +15,7 @@ mod token;
 mod ubl;
 
 pub use account::*;
+pub use billing_profile::*;
 pub use invoice::*;
 pub use manual_entry::*;
 pub use payment::*;

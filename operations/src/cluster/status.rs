@@ -1,7 +1,6 @@
-//! The cluster's state, and its leader.
+//! The cluster's state: its leader, and each member's progress.
 
-use crate::{ApiError, ApiErrorKind, Context, DateTime, Query, Workflow};
-use registry::{Command, engine::feature_level};
+use crate::{ApiError, Context, DateTime, Query};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -68,103 +67,4 @@ pub struct MemberStatus {
     pub version: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reads: Option<u8>,
-}
-
-/// Compares the digests of all members' states. Members that differ from the majority quarantine themselves.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-pub struct CompareDigests {
-    /// Whether each member also hashes all its rows again, which takes seconds for each million.
-    #[serde(default)]
-    pub recompute: bool,
-}
-
-impl Query for CompareDigests {
-    async fn run(self, context: &Context) -> Result<DigestReport, ApiError> {
-        Ok(context.services().control.digest(self.recompute).await?)
-    }
-}
-
-/// The members' digests after the same log entry.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct DigestReport {
-    pub index: u64,
-    /// The digest of more than half of the voters, in hexadecimal.
-    pub majority: Option<String>,
-    pub members: Vec<MemberDigest>,
-}
-
-/// One member's digest.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct MemberDigest {
-    pub id: u64,
-    /// Absent if the member did not answer, or if it got the entry as part of a snapshot.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub digest: Option<String>,
-    /// Whether its state is known to differ from the majority's.
-    pub differs: bool,
-    /// Why there is no digest, or the result of hashing again.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub remark: Option<String>,
-}
-
-/// Raises the cluster's feature level, if every member can read it. It never falls.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-pub struct RaiseFeatureLevel {
-    /// The new feature level.
-    pub to: u8,
-}
-
-impl Workflow for RaiseFeatureLevel {
-    async fn execute(self, context: &Context) -> Result<FeatureLevelRaised, ApiError> {
-        let members = context.services().control.cluster_status().await.members;
-        let blockers: Vec<String> =
-            members.iter().filter_map(|member| upgrade_blocker(member, self.to)).collect();
-        if !blockers.is_empty() {
-            let reason = format!("the feature level stays as it is: {}", blockers.join("; "));
-            return Err(ApiError::new(ApiErrorKind::Refused, "level_unreadable", reason));
-        }
-        context.write(Command::LevelRaise(feature_level::LevelRaise { to: self.to })).await?;
-        Ok(FeatureLevelRaised { level: self.to })
-    }
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct FeatureLevelRaised {
-    pub level: u8,
-}
-
-/// Hands leadership to another voter.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-pub struct TransferLeader {
-    /// The ID of the new leader. The default is the most up-to-date voter.
-    #[serde(default)]
-    pub to: Option<u64>,
-}
-
-impl Workflow for TransferLeader {
-    async fn execute(self, context: &Context) -> Result<NewLeader, ApiError> {
-        let transfer = context.services().control.transfer_leader(self.to).await;
-        transfer
-            .map(|leader| NewLeader { leader })
-            .map_err(|error| ApiError::new(ApiErrorKind::Refused, "not_transferred", error.to_string()))
-    }
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct NewLeader {
-    pub leader: u64,
-}
-
-/// Why the cluster can't use this feature level because of one member.
-fn upgrade_blocker(member: &MemberStatus, level: u8) -> Option<String> {
-    match (member.reads, &member.version) {
-        (Some(reads), _) if reads >= level => None,
-        (Some(reads), Some(version)) => {
-            Some(format!("node {} runs version {version}, which reads only up to level {reads}", member.id))
-        }
-        _ => Some(format!("node {} does not answer", member.id)),
-    }
 }
