@@ -4,7 +4,7 @@ use super::{
     CaseTransition, RegistrantEvent, VerificationCase, VerificationStatus,
     affected_domains::{AffectedDomains, current_affected, next_batch},
     case::{CaseKey, find, write},
-    state::{email_registrant, notify},
+    notifications::{email_registrant, notify},
 };
 use crate::{
     ContactId, contact,

@@ -9,6 +9,7 @@ mod case_list;
 mod claim;
 mod evidence;
 mod lifecycle;
+mod notifications;
 mod open_link;
 pub mod provider;
 mod registrant;

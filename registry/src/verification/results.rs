@@ -5,7 +5,7 @@ use super::{
     affected_domains::{affected, current_affected},
     case::{CaseKey, VerificationCase, cases_of, find, write},
     lifecycle::end,
-    state::email_registrant,
+    notifications::email_registrant,
     triggers::{RecheckReason, recheck_all},
 };
 use crate::{

@@ -5,7 +5,7 @@ use super::{
     affected_domains::{affected, current_affected},
     case::{CaseKey, VerificationCase, cases_of, find, write},
     lifecycle::{end, suspend},
-    state::{email_registrant, notify},
+    notifications::{email_registrant, notify},
     triggers::new_case,
 };
 use crate::{

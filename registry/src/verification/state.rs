@@ -1,18 +1,11 @@
-//! A registrant's verification status as registrars see it, and the messages about it.
+//! A registrant's verification status as registrars see it.
 
-use super::{
-    Claim, Claims, RegistrantKind, VerificationCase,
-    affected_domains::{AffectedDomains, affected},
-    case::{CaseKey, cases_of},
-};
+use super::{Claim, Claims, RegistrantKind, VerificationCase, affected_domains::affected, case::cases_of};
 use crate::{
     ContactId,
     contact::Contact,
-    engine::{event::Event, refusal::RuleError, rule::RuleContext, tables::TLD},
-    mail,
-    mail::{MailNotice, MailNoticeKind, MailRecipient},
-    poll::message::PollMessage,
-    tld::{TldCache, VerifyBy},
+    engine::tables::TLD,
+    tld::TldCache,
     types::{name::DomainName, time::Timestamp},
 };
 use serde::{Deserialize, Serialize};
@@ -105,7 +98,7 @@ pub fn state(db: &impl Read, id: ContactId, contact: &Contact) -> Result<Registr
     Ok(state_with(contact, all.iter().map(|(tld_name, case, names)| (tld_name, case, *names))))
 }
 
-fn state_with<'c>(
+pub(super) fn state_with<'c>(
     contact: &Contact,
     cases: impl Iterator<Item = (&'c DomainName, &'c VerificationCase, u32)> + Clone,
 ) -> RegistrantState {
@@ -129,70 +122,4 @@ fn state_with<'c>(
         claims: Claim::ALL.into_iter().map(|claim| (claim, stands(claim))).collect(),
         cases: cases.map(of_case).collect(),
     }
-}
-
-/// Notifies the sponsors of the affected domains, one message each. The actor gets none, except about what is required
-/// and what left the zone: a client without the extension can't see that in the response.
-pub(super) fn notify(
-    ctx: &mut RuleContext<'_>,
-    key: &CaseKey,
-    contact: &Contact,
-    case: Option<&VerificationCase>,
-    names: &AffectedDomains,
-    event: RegistrantEvent,
-) -> Result<(), StorageError> {
-    for (to, (first, count)) in &names.sponsors {
-        let state = state_with(contact, case.into_iter().map(|case| (&key.tld, case, *count)));
-        let news = PollMessage::Registrant {
-            event,
-            tld: key.tld.clone(),
-            name: Some(first.clone()),
-            wanted: case.map_or(Claims::NONE, |case| case.wanted),
-            state: Box::new(state),
-        };
-        match event {
-            RegistrantEvent::Wanted | RegistrantEvent::Held => {
-                ctx.emit(Event::Notice { to: *to, message: news });
-            }
-            _ => ctx.notify(*to, news),
-        }
-        if matches!(event, RegistrantEvent::Held | RegistrantEvent::Failed) {
-            mail::to_registrar(ctx, *to, MailNoticeKind::Unverified)?;
-        }
-    }
-    Ok(())
-}
-
-/// Emails the registrant, unless its address was found false. Where registrars verify, the registry writes only at the
-/// last reminder and when names leave the zone.
-pub(super) fn email_registrant(
-    ctx: &mut RuleContext<'_>,
-    key: &CaseKey,
-    contact: &Contact,
-    case: &VerificationCase,
-    names: &AffectedDomains,
-    kind: MailNoticeKind,
-) -> Result<(), RuleError> {
-    let is_last = case.next == case.deadline();
-    let is_ours = case.periods.by == VerifyBy::Registry;
-    let is_due = match kind {
-        MailNoticeKind::VerificationRequest => is_ours,
-        MailNoticeKind::Reminder { .. } => is_ours || is_last,
-        _ => true,
-    };
-    if !is_due || contact.refuted_claims().has(Claim::Email) {
-        return Ok(());
-    }
-    let sponsor = names.sponsors.iter().find(|(_, (first, _))| Some(first) == names.first.as_ref());
-    let letter = MailNotice {
-        to: MailRecipient::registrant(contact),
-        contact: key.contact,
-        kind,
-        name: names.first.clone(),
-        names: names.count,
-        registrar: sponsor.map(|(id, _)| *id),
-        until: Some(case.deadline()),
-    };
-    mail::send_or_queue(ctx, contact.hashes.mail_hashes(), letter)?;
-    Ok(())
 }

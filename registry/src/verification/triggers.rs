@@ -4,8 +4,8 @@ use super::{
     CaseReason, CaseTransition, Claim, Claims, RegistrantEvent, VerificationCase, VerificationStatus,
     affected_domains::{AffectedDomains, SCANNED_MAX, current_affected, verifying_tlds},
     case::{CaseKey, Periods, find, write},
+    notifications::{email_registrant, notify},
     results::close_verified,
-    state::{email_registrant, notify},
 };
 use crate::{
     ContactId, ObjectId, RegistrarId, contact,

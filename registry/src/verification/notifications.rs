@@ -1,0 +1,81 @@
+//! Poll messages to registrars and emails to the registrant about a verification case.
+
+use super::{
+    Claim, Claims, RegistrantEvent, VerificationCase, affected_domains::AffectedDomains, case::CaseKey,
+    state::state_with,
+};
+use crate::{
+    contact::Contact,
+    engine::{event::Event, refusal::RuleError, rule::RuleContext},
+    mail,
+    mail::{MailNotice, MailNoticeKind, MailRecipient},
+    poll::message::PollMessage,
+    tld::VerifyBy,
+};
+use storage::StorageError;
+
+/// Notifies the sponsors of the affected domains, one message each. The actor gets none, except about what is required
+/// and what left the zone: a client without the extension can't see that in the response.
+pub(super) fn notify(
+    ctx: &mut RuleContext<'_>,
+    key: &CaseKey,
+    contact: &Contact,
+    case: Option<&VerificationCase>,
+    names: &AffectedDomains,
+    event: RegistrantEvent,
+) -> Result<(), StorageError> {
+    for (to, (first, count)) in &names.sponsors {
+        let state = state_with(contact, case.into_iter().map(|case| (&key.tld, case, *count)));
+        let message = PollMessage::Registrant {
+            event,
+            tld: key.tld.clone(),
+            name: Some(first.clone()),
+            wanted: case.map_or(Claims::NONE, |case| case.wanted),
+            state: Box::new(state),
+        };
+        match event {
+            RegistrantEvent::Wanted | RegistrantEvent::Held => {
+                ctx.emit(Event::Notice { to: *to, message });
+            }
+            _ => ctx.notify(*to, message),
+        }
+        if matches!(event, RegistrantEvent::Held | RegistrantEvent::Failed) {
+            mail::to_registrar(ctx, *to, MailNoticeKind::Unverified)?;
+        }
+    }
+    Ok(())
+}
+
+/// Emails the registrant, unless its address was found false. Where registrars verify, the registry writes only at the
+/// last reminder and when names leave the zone.
+pub(super) fn email_registrant(
+    ctx: &mut RuleContext<'_>,
+    key: &CaseKey,
+    contact: &Contact,
+    case: &VerificationCase,
+    names: &AffectedDomains,
+    kind: MailNoticeKind,
+) -> Result<(), RuleError> {
+    let is_last = case.next == case.deadline();
+    let registry_verifies = case.periods.by == VerifyBy::Registry;
+    let is_due = match kind {
+        MailNoticeKind::VerificationRequest => registry_verifies,
+        MailNoticeKind::Reminder { .. } => registry_verifies || is_last,
+        _ => true,
+    };
+    if !is_due || contact.refuted_claims().has(Claim::Email) {
+        return Ok(());
+    }
+    let sponsor = names.sponsors.iter().find(|(_, (first, _))| Some(first) == names.first.as_ref());
+    let notice = MailNotice {
+        to: MailRecipient::registrant(contact),
+        contact: key.contact,
+        kind,
+        name: names.first.clone(),
+        names: names.count,
+        registrar: sponsor.map(|(id, _)| *id),
+        until: Some(case.deadline()),
+    };
+    mail::send_or_queue(ctx, contact.hashes.mail_hashes(), notice)?;
+    Ok(())
+}
