@@ -11,7 +11,7 @@ mod target_node;
 #[cfg(test)]
 mod tests;
 
-use crate::output::result::{CliError, CommandOutput};
+use crate::output::output_and_error::{CliError, CommandOutput};
 use clap::{Arg, ArgAction, CommandFactory, FromArgMatches, Parser, Subcommand};
 use operations::command_hint;
 use std::process::ExitCode;
@@ -68,7 +68,7 @@ enum Command {
     RestoreHold(crate::commands::restore_hold::RestoreHoldCommand),
     /// The background jobs of the nodes.
     #[command(subcommand)]
-    Jobs(commands::jobs::JobsCommand),
+    Jobs(commands::background_jobs::JobsCommand),
     /// Mail to registrants: see the queue, send a test, report bounces.
     #[command(subcommand)]
     Mail(crate::commands::mail::MailCommand),
@@ -81,14 +81,14 @@ enum Command {
     Tld(crate::commands::tld::TldCommand),
     /// DNS publishing: the status of each zone, name server providers, and changes that a check stopped.
     #[command(subcommand)]
-    Zone(crate::commands::zone::ZoneCommand),
+    Zone(crate::commands::zone_publishing::ZoneCommand),
     /// Accounts, payments, manual entries, statements and invoices.
     #[command(subcommand)]
     #[command(alias = "money")]
     Billing(crate::commands::billing::BillingCommand),
     /// Allocation tokens, which unlock reserved names or give a discount.
     #[command(subcommand)]
-    Token(crate::commands::token::TokenCommand),
+    Token(crate::commands::allocation_token::TokenCommand),
     /// Registrars and their passwords.
     #[command(subcommand)]
     Registrar(crate::commands::registrar::RegistrarCommand),
@@ -101,7 +101,7 @@ enum Command {
     Approval(crate::commands::approval::ApprovalCommand),
     /// The encryption (sealing) keys of personal data: back them up, replace them, retire old ones.
     #[command(subcommand)]
-    Keys(crate::commands::keys::KeysCommand),
+    Keys(crate::commands::encryption_keys::KeysCommand),
     /// Domains: find, show, register, change, delete, restore or move them.
     #[command(subcommand)]
     Domain(crate::commands::domain::DomainCommand),
@@ -121,24 +121,24 @@ enum Command {
     Disclosure(crate::commands::disclosure::DisclosureCommand),
     /// Show who changed an object, when, why, and its earlier values. Works for deleted objects, too.
     #[command(subcommand)]
-    History(crate::commands::history::HistoryCommand),
+    History(crate::commands::object_history::HistoryCommand),
     /// Import the domains of another registry from an escrow deposit or CSV files.
     #[command(subcommand)]
     Import(crate::commands::migration::ImportCommand),
     Export(crate::commands::migration::ExportArgs),
     /// Find the outcome of a command whose response was lost.
-    Outcome(crate::commands::journal::OutcomeArgs),
+    Outcome(crate::commands::journal_and_outcome::OutcomeArgs),
     /// Show the latest commands and who ran them, or search for commands.
-    Journal(crate::commands::journal::JournalArgs),
+    Journal(crate::commands::journal_and_outcome::JournalArgs),
     /// Speak EPP with a server, as a registrar does.
     Epp(Box<crate::commands::epp::EppArgs>),
     /// Run ICANN's registry tests against an EPP server.
     #[command(subcommand)]
-    Rst(crate::commands::rst::RstCommand),
+    Rst(crate::commands::icann_rst::RstCommand),
     /// Write the manual pages of all commands.
-    Manual(crate::commands::man_pages::ManualArgs),
+    Manual(crate::commands::man_pages_and_completion::ManualArgs),
     /// Print a script that completes commands in your shell.
-    Completion(crate::commands::man_pages::CompletionArgs),
+    Completion(crate::commands::man_pages_and_completion::CompletionArgs),
 }
 
 /// The definition of all commands, with the final help texts.

@@ -1,6 +1,6 @@
 //! The global options that choose the node which gets a request.
 
-use crate::output::result::CliError;
+use crate::output::output_and_error::CliError;
 use admin::Client;
 use clap::Args;
 use cluster::{ClusterFile, TlsCredentials, command_hint, environment, paths};

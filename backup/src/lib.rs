@@ -12,12 +12,12 @@
 //! [`create`] and [`LogArchiver`] write backups, [`verify`] and [`prune`] maintain them. [`restore`] and [`recover`]
 //! bootstrap a new cluster on a state. The node decides when to make backups.
 
-mod bootstrap;
-mod catalog;
+mod bootstrap_new_cluster;
 mod checksum;
-mod cluster_marker;
 mod create;
 mod error;
+mod list_backups;
+mod live_or_copy_marker;
 mod location;
 mod log_archive;
 mod manifest;
@@ -26,14 +26,14 @@ mod read_state;
 mod recover_from_disk;
 mod restore;
 mod select_cluster;
-mod test_restore;
+mod trial_restore;
 mod verify;
 
-pub use bootstrap::RestoredCluster;
-pub use catalog::BackupCatalog;
-pub use cluster_marker::ClusterMarker;
+pub use bootstrap_new_cluster::RestoredCluster;
 pub use create::{BackupSource, create};
 pub use error::BackupError;
+pub use list_backups::BackupCatalog;
+pub use live_or_copy_marker::ClusterMarker;
 pub use location::{
     BackupLocation, CredentialEnvironment, CredentialSource, CredentialsFileError, S3ConfigError, S3Settings,
 };
@@ -43,5 +43,5 @@ pub use prune::{PruneReport, prune};
 pub use recover_from_disk::{RecoveryLoss, UncertainCommand, recover};
 pub use restore::{restore, restore_dry_run};
 pub use select_cluster::{ClusterSelector, SelectedCluster, select};
-pub use test_restore::test_restore;
+pub use trial_restore::test_restore;
 pub use verify::{BackupVerification, verify};

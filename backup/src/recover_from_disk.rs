@@ -4,7 +4,7 @@
 //! are kept, and each of these commands is listed. Commands that only the other nodes had are lost, and can't be
 //! listed.
 
-use crate::{BackupError, RestoredCluster, bootstrap::RestoreTarget, restore::replay};
+use crate::{BackupError, RestoredCluster, bootstrap_new_cluster::RestoreTarget, restore::replay};
 use cluster::{NodeBundle, SealingKeys, load_keys, paths};
 use migrate::{CheckedDataDir, OverlayDisk};
 use raft::RecoveredLog;
@@ -165,12 +165,12 @@ pub fn recover(
     }
     let highest = raft::highest_member(old.store.view().header())?;
     let highest = highest.max(old.bundle.manifest.node.keys().copied().max().unwrap_or(0));
-    let founded = target.bootstrap(&keys, highest, &format!("recovered from {}", dir.display()))?;
+    let bootstrapped = target.bootstrap(&keys, highest, &format!("recovered from {}", dir.display()))?;
     if !is_dry_run {
-        let reason = format!("its data went on in cluster {}\n", founded.cluster.cluster_id);
+        let reason = format!("its data went on in cluster {}\n", bootstrapped.cluster.cluster_id);
         fs::write(&marker, reason).map_err(unwritable)?;
     }
-    Ok((loss, founded))
+    Ok((loss, bootstrapped))
 }
 
 /// Streams a state from one store to another.

@@ -2,7 +2,7 @@
 
 use crate::{
     BackupCatalog, BackupError, BackupManifest, RestoredCluster,
-    bootstrap::{RestoreTarget, ensure_keys_present},
+    bootstrap_new_cluster::{RestoreTarget, ensure_keys_present},
     log_archive::ArchiveReader,
     read_state,
 };

@@ -18,7 +18,7 @@ use registry::{
     },
     crypto::keys::{KeyActivate, KeyFingerprint, KeyPropose},
     engine::tables,
-    tld::repository::RepositoryCreate,
+    tld::repository_settings::RepositoryCreate,
 };
 use std::{
     fs,
@@ -198,7 +198,7 @@ async fn damaged_or_missing_file_is_named_and_stops_the_restore() {
                 Some(bytes) => fs::write(file, bytes).unwrap(),
                 None => fs::remove_file(file).unwrap(),
             }
-            let said = match BackupCatalog::load(harness.location()).await {
+            let message = match BackupCatalog::load(harness.location()).await {
                 Ok(there) => {
                     let found = verify(&there).await.unwrap().damage;
                     found.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n")
@@ -208,8 +208,8 @@ async fn damaged_or_missing_file_is_named_and_stops_the_restore() {
             // without its manifest, a backup doesn't exist; without its last file, the log is only shorter; without
             // its first file, a gap is reported before the next one
             let is_named = damage != "lost" || name.starts_with("part");
-            assert_eq!(said.contains(name), is_named, "{name} was {damage}: {said}");
-            assert_eq!(said.contains("are missing before it"), damage == "lost" && n == 0, "{said}");
+            assert_eq!(message.contains(name), is_named, "{name} was {damage}: {message}");
+            assert_eq!(message.contains("are missing before it"), damage == "lost" && n == 0, "{message}");
         }
         fs::write(file, sound).unwrap();
     }
@@ -247,8 +247,8 @@ async fn restore_needs_the_right_keys() {
     let keys = harness.path("other-keys");
     cluster::export_keys(&paths::node_dir(&harness.path("other"), 1), &keys).unwrap();
     let refused = restore(&harness.catalog().await, None, &keys, &harness.config("refused")).await;
-    let said = refused.unwrap_err().to_string();
-    assert!(said.contains("sealing key of epoch 1") && said.contains("keys export"), "{said}");
+    let message = refused.unwrap_err().to_string();
+    assert!(message.contains("sealing key of epoch 1") && message.contains("keys export"), "{message}");
     assert!(!harness.path("refused").exists());
 }
 

@@ -6,10 +6,10 @@ use crate::{
     dev_cluster::{DevCluster, DevClusterArgs},
     dns_client,
     endpoints::{DNS, EPP, TargetNodes},
-    latency::{Percentiles, Samples},
-    load_commands::BenchResult,
+    latency_percentiles::{Percentiles, Samples},
+    load_subcommands::BenchResult,
     name_generator::created,
-    name_servers::{KINDS, NameServer, NameServerKind, ZoneSource, free_addresses},
+    secondary_name_servers::{KINDS, NameServer, NameServerKind, ZoneSource, free_addresses},
     tld_setup,
 };
 use serde::Serialize;

@@ -1,6 +1,6 @@
 //! Where a registry listens: the ports of `namingo-node dev`, or given addresses.
 
-use crate::http;
+use crate::http_client;
 use std::{error::Error, net::SocketAddr};
 
 /// The first node's ports without an offset.
@@ -85,7 +85,7 @@ impl Endpoints {
     /// No node leads, or a node doesn't answer.
     pub async fn leader(&self) -> Result<u16, Box<dyn Error>> {
         for node in 1..=self.nodes {
-            let asked = http::get(self.node(node, METRICS)?, "/metrics").await;
+            let asked = http_client::get(self.node(node, METRICS)?, "/metrics").await;
             let (_, metrics) = asked.map_err(|e| {
                 format!("node {node} can't be asked who leads: {e}; are --port-offset and --nodes right?")
             })?;
@@ -103,7 +103,7 @@ impl Endpoints {
     pub async fn term(&self) -> Result<u64, Box<dyn Error>> {
         let mut highest = 0;
         for node in 1..=self.nodes {
-            let (_, metrics) = http::get(self.node(node, METRICS)?, "/metrics").await?;
+            let (_, metrics) = http_client::get(self.node(node, METRICS)?, "/metrics").await?;
             let term = metrics.lines().find_map(|line| line.strip_prefix("namingo_raft_term "));
             let term = term.and_then(|term| term.parse().ok()).ok_or("a node does not tell its term")?;
             highest = highest.max(term);
@@ -115,7 +115,7 @@ impl Endpoints {
     pub async fn is_ready(&self) -> bool {
         for node in 1..=self.nodes {
             let Ok(address) = self.node(node, METRICS) else { return false };
-            if !http::get(address, "/readyz").await.is_ok_and(|(status, _)| status == 200) {
+            if !http_client::get(address, "/readyz").await.is_ok_and(|(status, _)| status == 200) {
                 return false;
             }
         }

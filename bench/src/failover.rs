@@ -2,11 +2,11 @@
 
 use crate::{
     clients::epp::{Accounts, Epp, EppWorkload},
+    create_registrars::{self, admin},
     dev_cluster::{DevCluster, DevClusterArgs},
     endpoints::EPP,
     load::{Connection, Responses, Target},
-    load_commands::BenchResult,
-    registrars::{self, admin},
+    load_subcommands::BenchResult,
 };
 use serde::Serialize;
 use std::{
@@ -82,7 +82,7 @@ impl Settings {
     pub async fn run(self) -> BenchResult {
         let (folder, _temporary) = self.home.folder()?;
         let dev = DevCluster::start(&folder, NODES, self.home.port_offset).await?;
-        let accounts = registrars::ensure(&self.accounts, &folder)?;
+        let accounts = create_registrars::ensure(&self.accounts, &folder)?;
         let epp =
             Arc::new(Epp::new(dev.endpoints.addresses(EPP).await?, accounts, false, &EppWorkload::Create)?);
         let gap = Rc::new(Gap::new());

@@ -7,7 +7,7 @@ use crate::{
     dev_cluster::{DevCluster, DevClusterArgs},
     endpoints::{DAS, TargetNodes},
     load::LoadPlan,
-    load_commands::BenchResult,
+    load_subcommands::BenchResult,
     name_generator::Population,
     process_stats::Processes,
     report::{self, ReportRow, ReportTable},

@@ -5,21 +5,20 @@
 mod child_process;
 mod clients;
 mod compare;
+mod create_registrars;
 mod dev_cluster;
-mod disk_usage;
 mod dns_client;
 mod dns_propagation;
 mod endpoints;
-mod etcd;
+mod etcd_cluster;
 mod failover;
-mod http;
+mod http_client;
 mod import;
-mod latency;
+mod latency_percentiles;
 mod load;
-mod load_commands;
-mod log;
+mod load_subcommands;
+mod log_fsync;
 mod name_generator;
-mod name_servers;
 mod noisy_neighbour;
 mod panel;
 mod pricing_overhead;
@@ -27,16 +26,17 @@ mod process_stats;
 mod reads_under_writes;
 mod reference_servers;
 mod regions;
-mod registrars;
 mod report;
-mod seed;
+mod restart_time;
+mod secondary_name_servers;
+mod seed_domains;
 mod snapshot_catch_up;
-mod startup;
+mod table_sizes;
 mod tld_setup;
 mod zone_transfer;
 
 use clap::{Parser, Subcommand};
-use load_commands::BenchResult;
+use load_subcommands::BenchResult;
 use std::process::ExitCode;
 use tokio::{
     runtime,
@@ -58,31 +58,31 @@ struct Arguments {
 enum Benchmark {
     /// Log puts with fsync, alone and during a flush, for several log stores
     #[command(after_help = "Example:\n  bench log --base-rows 100000")]
-    Log(log::Settings),
+    Log(log_fsync::Settings),
     /// EPP over many sessions
     #[command(after_help = "Example:\n  bench epp check --nodes 3 --at follower")]
-    Epp(load_commands::EppLoad),
+    Epp(load_subcommands::EppLoad),
     /// WHOIS, with a new connection for each query
     #[command(after_help = "Example:\n  bench whois --names 100000")]
-    Whois(load_commands::PublicLoad),
+    Whois(load_subcommands::PublicLoad),
     /// RDAP over open connections
     #[command(after_help = "Example:\n  bench rdap --names 100000")]
-    Rdap(load_commands::PublicLoad),
+    Rdap(load_subcommands::PublicLoad),
     /// DAS over open connections
     #[command(after_help = "Example:\n  bench das --pipeline 32")]
-    Das(load_commands::DasLoad),
+    Das(load_subcommands::DasLoad),
     /// Puts into three members of etcd, which it starts
     #[command(after_help = "Example:\n  bench etcd")]
-    Etcd(etcd::Settings),
+    Etcd(etcd_cluster::Settings),
     /// A server with fixed responses
     #[command(after_help = "Example:\n  bench reference whois")]
     Reference(reference_servers::Settings),
     /// Registers the names that the other commands query
     #[command(after_help = "Example:\n  bench seed --names 100000 --thick")]
-    Seed(seed::Settings),
+    Seed(seed_domains::Settings),
     /// Creates more registrars than `namingo-node dev` has
     #[command(after_help = "Example:\n  bench registrars --count 32")]
-    Registrars(registrars::Settings),
+    Registrars(create_registrars::Settings),
     /// Compares the registry with a reference; starts both
     #[command(after_help = "Example:\n  bench pair whois --names 1000000 --seconds 3")]
     Pair(compare::Settings),
@@ -94,7 +94,7 @@ enum Benchmark {
     Crowd(noisy_neighbour::Settings),
     /// How long a start takes, and how much disk space a name needs
     #[command(after_help = "Example:\n  bench start --names 1000000")]
-    Start(startup::Settings),
+    Start(restart_time::Settings),
     /// A follower that returns by snapshot during creates
     #[command(after_help = "Example:\n  bench catch-up --names 1000000 --seconds 240")]
     CatchUp(snapshot_catch_up::Settings),
@@ -123,7 +123,7 @@ enum Benchmark {
 
 fn main() -> ExitCode {
     let done = match Arguments::parse().what {
-        Benchmark::Log(settings) => log::run(&settings),
+        Benchmark::Log(settings) => log_fsync::run(&settings),
         Benchmark::Epp(load) => on_one_thread(load.run()),
         Benchmark::Whois(load) => on_one_thread(load.whois()),
         Benchmark::Rdap(load) => on_one_thread(load.rdap()),

@@ -14,11 +14,11 @@ use crate::{
     dev_cluster::{DevCluster, DevClusterArgs},
     endpoints::{DAS, EPP, RDAP, TargetNodes, WHOIS},
     load::LoadPlan,
-    load_commands::BenchResult,
+    load_subcommands::BenchResult,
     name_generator::Population,
     process_stats::Processes,
     report::{self, ReportRow, ReportTable},
-    seed::{Seeds, seed},
+    seed_domains::{Seeds, seed},
 };
 use std::{error::Error, sync::Arc};
 

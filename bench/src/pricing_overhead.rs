@@ -7,12 +7,12 @@
 
 use crate::{
     clients::epp::{self, Accounts, Epp, EppWorkload, Frame, Session},
+    create_registrars::{self, admin},
     dev_cluster::{DevCluster, DevClusterArgs},
     endpoints::EPP,
-    load_commands::BenchResult,
+    load_subcommands::BenchResult,
     name_generator::label,
     process_stats,
-    registrars::{self, admin},
     report::grouped,
     tld_setup,
 };
@@ -138,7 +138,7 @@ impl Side {
     async fn start(settings: &Settings, with: Feature, port_offset: u16) -> Result<Side, Box<dyn Error>> {
         let (folder, temporary) = DevClusterArgs { data_dir: None, port_offset }.folder()?;
         let dev = DevCluster::start(&folder, settings.nodes, port_offset).await?;
-        let accounts = registrars::ensure(&settings.accounts, &folder)?;
+        let accounts = create_registrars::ensure(&settings.accounts, &folder)?;
         let zone = format!("{TLD:?}");
         let price = format!(
             r#"[{{ currency = "EUR", create = "{PRICE}", renew = "9.50", transfer = "9.50", restore = "60.00" }}]"#

@@ -10,15 +10,15 @@ use crate::{
         whois::Whois,
     },
     compare::Candidate,
+    create_registrars,
     dev_cluster::{DevCluster, DevClusterArgs},
     endpoints::{DAS, EPP, RDAP, TargetNodes, WHOIS},
     load::{self, LoadPlan},
-    load_commands::BenchResult,
+    load_subcommands::BenchResult,
     name_generator::Population,
     process_stats::Processes,
-    registrars,
     report::{self, ReportRow, ReportTable},
-    seed::{Seeds, seed},
+    seed_domains::{Seeds, seed},
 };
 use std::{error::Error, sync::Arc};
 
@@ -67,7 +67,7 @@ impl Settings {
     pub async fn run(self) -> BenchResult {
         let (folder, _temporary) = self.home.folder()?;
         let dev = DevCluster::start(&folder, self.nodes, self.home.port_offset).await?;
-        let accounts = registrars::ensure(&self.accounts, &dev.data_dir)?;
+        let accounts = create_registrars::ensure(&self.accounts, &dev.data_dir)?;
         let seeds = Seeds { names: self.population.names, thick: self.thick, own: false };
         seed(&dev.endpoints, seeds, accounts.clone()).await?;
         let writers =

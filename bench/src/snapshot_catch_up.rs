@@ -7,15 +7,15 @@
 use crate::{
     child_process::signal,
     clients::epp::{Accounts, Epp, EppWorkload},
+    create_registrars,
     dev_cluster::{DevCluster, DevClusterArgs},
     endpoints::{EPP, Endpoints, METRICS, TargetNodes},
-    http,
+    http_client,
     load::{self, LoadPlan, Recorder},
-    load_commands::BenchResult,
+    load_subcommands::BenchResult,
     process_stats::{self, Processes},
-    registrars,
     report::grouped,
-    seed::{Seeds, seed},
+    seed_domains::{Seeds, seed},
 };
 use rustix::process::Signal;
 use serde::Serialize;
@@ -102,7 +102,7 @@ impl Settings {
         let (folder, _temporary) = self.home.folder()?;
         let start = || DevCluster::start(&folder, NODES, self.home.port_offset);
         let dev = start().await?;
-        let accounts = registrars::ensure(&self.accounts, &folder)?;
+        let accounts = create_registrars::ensure(&self.accounts, &folder)?;
         seed(&dev.endpoints, self.seeds, accounts.clone()).await?;
         dev.stop()?;
         let file = folder.join("cluster.toml");
@@ -182,7 +182,7 @@ impl Node {
     }
 
     async fn metric(&self, name: &str) -> Result<u64, Box<dyn Error>> {
-        let (_, metrics) = http::get(self.metrics, "/metrics").await?;
+        let (_, metrics) = http_client::get(self.metrics, "/metrics").await?;
         let value = metrics.lines().find_map(|line| line.strip_prefix(name)?.trim().parse().ok());
         Ok(value.ok_or_else(|| format!("a node does not tell its {name}"))?)
     }

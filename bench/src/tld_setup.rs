@@ -1,6 +1,6 @@
 //! Changes TLDs as an operator does, with `namingo-admin`: their policies, and their DNS providers.
 
-use crate::registrars::admin;
+use crate::create_registrars::admin;
 use serde_json::Value;
 use std::{error::Error, net::SocketAddr, path::Path};
 

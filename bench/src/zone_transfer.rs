@@ -4,17 +4,17 @@
 use crate::{
     clients::epp::{self, Account, Accounts, Epp, EppWorkload},
     compare::Candidate,
+    create_registrars::{self, admin},
     dev_cluster::{DevCluster, DevClusterArgs},
     dns_client::{self, ZoneTransferStats},
     endpoints::{DNS, EPP, TargetNodes},
-    latency::Samples,
+    latency_percentiles::Samples,
     load::LoadPlan,
-    load_commands::BenchResult,
+    load_subcommands::BenchResult,
     name_generator::Population,
     process_stats::{self, Processes},
-    registrars::{self, admin},
     report::{self, ReportRow, ReportTable, grouped},
-    seed::{Seeds, seed},
+    seed_domains::{Seeds, seed},
     tld_setup::{self, PROVIDER},
 };
 use domain::tsig::Key;
@@ -92,7 +92,7 @@ impl Settings {
         let (folder, _temporary) = self.home.folder()?;
         let start = || DevCluster::start(&folder, self.nodes, self.home.port_offset);
         let dev = start().await?;
-        let accounts = registrars::ensure(&self.accounts, &folder)?;
+        let accounts = create_registrars::ensure(&self.accounts, &folder)?;
         seed(&dev.endpoints, Seeds { names: self.names, thick: true, own: false }, accounts.clone()).await?;
         tld_setup::publish(&folder, epp::tld(true))?;
         let secret = tld_setup::add_provider(&folder, &[])?;

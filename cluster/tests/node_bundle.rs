@@ -62,33 +62,33 @@ fn mode(path: &Path) -> u32 {
 
 #[test]
 fn every_node_reads_back_its_bundle() {
-    let made = Fixture::new();
-    let bundles: Vec<NodeBundle> = (1..=3).map(|id| made.load(id).unwrap()).collect();
+    let fixture = Fixture::new();
+    let bundles: Vec<NodeBundle> = (1..=3).map(|id| fixture.load(id).unwrap()).collect();
     for (bundle, id) in bundles.iter().zip(1..) {
         assert_eq!(bundle.manifest, bundles[0].manifest);
         assert_eq!(bundle.credentials.subject().identity, PeerIdentity::Node(id));
         assert_eq!(bundle.credentials.subject().cluster_id, bundle.cluster_id());
     }
-    let founding = &bundles[0].manifest;
-    assert_eq!(founding.cluster_id.len(), 32);
-    assert_eq!(founding.cluster_name, "example");
-    assert_eq!(founding.repository, made.file.repository);
-    assert_eq!(founding.voters().collect::<Vec<_>>(), [1]);
-    for (id, node) in &made.file.nodes {
-        assert_eq!(founding.node[id].role, node.role);
-        assert_eq!(founding.node[id].addresses, node.addresses);
+    let manifest = &bundles[0].manifest;
+    assert_eq!(manifest.cluster_id.len(), 32);
+    assert_eq!(manifest.cluster_name, "example");
+    assert_eq!(manifest.repository, fixture.file.repository);
+    assert_eq!(manifest.voters().collect::<Vec<_>>(), [1]);
+    for (id, node) in &fixture.file.nodes {
+        assert_eq!(manifest.node[id].role, node.role);
+        assert_eq!(manifest.node[id].addresses, node.addresses);
     }
     assert_eq!(bundles[0].keys.by_epoch().keys().collect::<Vec<_>>(), [&1]);
     assert_eq!(bundles[0].keys, bundles[1].keys);
     assert!(bundles[2].keys.is_empty());
-    assert!(!made.node(3).join(paths::KEYS).exists());
-    assert!(made.node(1).join(paths::EPP_KEY).exists() && !made.node(3).join(paths::EPP_KEY).exists());
+    assert!(!fixture.node(3).join(paths::KEYS).exists());
+    assert!(fixture.node(1).join(paths::EPP_KEY).exists() && !fixture.node(3).join(paths::EPP_KEY).exists());
 }
 
 #[test]
 fn the_administrator_has_a_certificate_of_its_own() {
-    let made = Fixture::new();
-    let dir = paths::admin_dir(&made.file.data_dir());
+    let fixture = Fixture::new();
+    let dir = paths::admin_dir(&fixture.file.data_dir());
     let credentials = TlsCredentials::load(
         &dir.join(paths::ADMIN_CERTIFICATE),
         &dir.join(paths::ADMIN_KEY),
@@ -100,13 +100,13 @@ fn the_administrator_has_a_certificate_of_its_own() {
 
 #[test]
 fn only_the_owner_can_read_secrets() {
-    let made = Fixture::new();
-    let data = made.file.data_dir();
+    let fixture = Fixture::new();
+    let data = fixture.file.data_dir();
     let (ca, admin) = (paths::ca_dir(&data), paths::admin_dir(&data));
-    for dir in [&data, &ca, &admin, &made.node(1), &made.node(1).join(paths::KEYS)] {
+    for dir in [&data, &ca, &admin, &fixture.node(1), &fixture.node(1).join(paths::KEYS)] {
         assert_eq!(mode(dir), 0o700, "{}", dir.display());
     }
-    let node = made.node(1);
+    let node = fixture.node(1);
     for key in [
         ca.join(paths::CA_KEY),
         admin.join(paths::ADMIN_KEY),
@@ -116,7 +116,7 @@ fn only_the_owner_can_read_secrets() {
     ] {
         assert_eq!(mode(&key), 0o600, "{}", key.display());
     }
-    let bundle = made.load(1).unwrap();
+    let bundle = fixture.load(1).unwrap();
     let debug = format!("{bundle:?}");
     let secret = bundle.keys.by_epoch()[&1];
     assert!(debug.contains("SealingKeys(epochs [1])"), "{debug}");
@@ -125,11 +125,11 @@ fn only_the_owner_can_read_secrets() {
 
 #[test]
 fn nothing_is_overwritten_and_nothing_is_left_behind() {
-    let made = Fixture::new();
-    let before = fs::read(made.node(2).join(paths::NODE_KEY)).unwrap();
-    let data = made.file.data_dir();
+    let fixture = Fixture::new();
+    let before = fs::read(fixture.node(2).join(paths::NODE_KEY)).unwrap();
+    let data = fixture.file.data_dir();
     for left in ["ca", "admin", "node-1"] {
-        let error = init(&made.file).unwrap_err().to_string();
+        let error = init(&fixture.file).unwrap_err().to_string();
         let expected = format!(
             "{} exists already and is never overwritten; name another data_dir, or move it away",
             data.join(left).display()
@@ -137,8 +137,8 @@ fn nothing_is_overwritten_and_nothing_is_left_behind() {
         assert_eq!(error, expected);
         fs::remove_dir_all(data.join(left)).unwrap();
     }
-    assert!(init(&made.file).unwrap_err().to_string().contains("node-2 exists already"));
-    assert_eq!(fs::read(made.node(2).join(paths::NODE_KEY)).unwrap(), before);
+    assert!(init(&fixture.file).unwrap_err().to_string().contains("node-2 exists already"));
+    assert_eq!(fs::read(fixture.node(2).join(paths::NODE_KEY)).unwrap(), before);
     let mut left: Vec<_> = fs::read_dir(&data).unwrap().map(|e| e.unwrap().file_name()).collect();
     left.sort();
     assert_eq!(left, ["node-2", "node-3"]);
@@ -149,13 +149,13 @@ fn the_output_says_what_to_do_next() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("cluster.toml");
     let file = ClusterFile::parse(&path, TEXT).unwrap();
-    let made = init(&file).unwrap();
-    assert_eq!(made.nodes, [1, 2, 3]);
-    assert_eq!(made.written.len(), 5);
-    assert!(made.written.iter().all(|dir| dir.is_dir()));
-    let output = made.to_string();
+    let fixture = init(&file).unwrap();
+    assert_eq!(fixture.nodes, [1, 2, 3]);
+    assert_eq!(fixture.written.len(), 5);
+    assert!(fixture.written.iter().all(|dir| dir.is_dir()));
+    let output = fixture.to_string();
     let start = format!("namingo-node run --config {} --id 2", path.display());
-    for expected in [made.cluster_id.as_str(), "node-3/", start.as_str()] {
+    for expected in [fixture.cluster_id.as_str(), "node-3/", start.as_str()] {
         assert!(output.contains(expected), "{output}");
     }
 }
@@ -236,9 +236,9 @@ fn a_damaged_bundle_is_refused_with_the_file_and_the_remedy() {
         ),
     ];
     for (id, damage, message) in cases {
-        let made = Fixture::new();
-        damage(&made);
-        assert_eq!(made.load(*id).unwrap_err(), *message);
+        let fixture = Fixture::new();
+        damage(&fixture);
+        assert_eq!(fixture.load(*id).unwrap_err(), *message);
     }
 }
 

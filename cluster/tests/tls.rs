@@ -83,25 +83,25 @@ async fn handshake(
 async fn nodes_of_one_cluster_know_each_other() {
     let cluster = Cluster::new();
     let (one, two) = (cluster.bundle(1), cluster.bundle(2));
-    let towards = tls::client_config(&two, 1).unwrap();
-    assert_eq!(handshake(&one, towards.config, towards.name).await.unwrap(), PeerIdentity::Node(2));
-    let towards = tls::client_config(&one, 2).unwrap();
-    assert_eq!(handshake(&two, towards.config, towards.name).await.unwrap(), PeerIdentity::Node(1));
+    let peer_tls = tls::client_config(&two, 1).unwrap();
+    assert_eq!(handshake(&one, peer_tls.config, peer_tls.name).await.unwrap(), PeerIdentity::Node(2));
+    let peer_tls = tls::client_config(&one, 2).unwrap();
+    assert_eq!(handshake(&two, peer_tls.config, peer_tls.name).await.unwrap(), PeerIdentity::Node(1));
 }
 
 #[tokio::test]
 async fn a_node_at_the_address_of_another_is_refused() {
     let cluster = Cluster::new();
-    let towards = tls::client_config(&cluster.bundle(2), 3).unwrap();
-    let error = handshake(&cluster.bundle(1), towards.config, towards.name).await.unwrap_err();
+    let peer_tls = tls::client_config(&cluster.bundle(2), 3).unwrap();
+    let error = handshake(&cluster.bundle(1), peer_tls.config, peer_tls.name).await.unwrap_err();
     assert!(error.to_string().contains("not valid for name"), "{error}");
 }
 
 #[tokio::test]
 async fn a_node_of_another_cluster_is_refused_by_both_sides() {
     let (ours, theirs) = (Cluster::new(), Cluster::new());
-    let towards = tls::client_config(&theirs.bundle(2), 1).unwrap();
-    assert!(handshake(&ours.bundle(1), towards.config, towards.name).await.is_err());
+    let peer_tls = tls::client_config(&theirs.bundle(2), 1).unwrap();
+    assert!(handshake(&ours.bundle(1), peer_tls.config, peer_tls.name).await.is_err());
 
     // A client that trusts our authority but has a certificate from another one.
     let trusting = tls::client_config(&ours.bundle(2), 1).unwrap();

@@ -9,29 +9,29 @@
 //! [`SourceReport`], together with a census that checks the readers.
 
 mod cocca;
-mod compare;
+mod compare_objects;
+mod count_lines_and_elements;
 mod deposit;
-mod diagnostics;
 mod error;
-mod folder;
-mod keywords;
-mod object;
+mod limits_and_list_syntax;
+mod list_input_files;
+mod normalize_keywords;
+mod object_records;
 mod plain_csv;
-mod raw_counts;
+mod read_any_format;
+mod read_notices_and_counts;
 mod record_error;
-mod source;
-mod time;
-mod value_syntax;
-mod writer;
+mod timestamp;
+mod write_any_format;
 
-pub use diagnostics::{CensusCount, NoticeKind, SourceNotice, SourceReport};
 pub use error::{FileLocation, SourceError};
-pub use object::{
+pub use object_records::{
     AddressRecord, ContactRecord, DiscloseRecord, DomainRecord, DsDataRecord, HostAttrRecord, HostRecord,
     KeyDataRecord, ObjectRecord, PhoneRecord, PostalRecord, RecordKind, RecordMeta, RegistrarRecord,
     ReservedRecord, RgpRecord, TransferRecord,
 };
+pub use read_any_format::{DataFormat, ParsedRecord, RecordSource, SourceSummary};
+pub use read_notices_and_counts::{CensusCount, NoticeKind, SourceNotice, SourceReport};
 pub use record_error::RecordError;
-pub use source::{DataFormat, ParsedRecord, RecordSource, SourceSummary};
-pub use time::RecordTime;
-pub use writer::{DepositHeader, RecordWriter};
+pub use timestamp::RecordTime;
+pub use write_any_format::{DepositHeader, RecordWriter};

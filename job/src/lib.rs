@@ -16,10 +16,10 @@
 //! ```
 
 mod job_registry;
+mod job_runner;
 mod metrics;
-mod run;
 mod status;
 
 pub use job_registry::{JobRegistry, ParseSpeedupError, Speedup};
-pub use run::{Job, JobProgress, JobSpec, RunStart};
+pub use job_runner::{Job, JobProgress, JobSpec, RunStart};
 pub use status::{JobStatus, LastError};

@@ -3,15 +3,14 @@
 //!
 //! Data of every feature level opens as it is; see `storage::codec`. Only [`legacy`] knows the older format.
 
+mod copy_on_write_disk;
 mod error;
 pub mod legacy;
-mod overlay_disk;
-mod raft_records;
+mod stored_raft_records;
 
+pub use copy_on_write_disk::OverlayDisk;
 pub use error::Error;
-pub use overlay_disk::OverlayDisk;
 
-use raft_records::Payload;
 use registry::{
     Command,
     engine::{feature_level, tables},
@@ -22,6 +21,7 @@ use std::{
     sync::Arc,
 };
 use storage::{DirDisk, Log, Read, StorageError, Store, StoreOptions};
+use stored_raft_records::Payload;
 
 /// This file names the version that last opened the directory, so that an older one can say which is needed.
 pub const VERSION_FILE: &str = "version";
@@ -103,9 +103,10 @@ fn inspect(dir: &Path, node: u64) -> Result<PendingWork, Error> {
         return Ok(PendingWork::Migrate(Box::new(legacy::LegacyData::read(store, &log, node)?)));
     }
     ensure_known(feature_level::current(&store.view())?)?;
-    for entry in
-        raft_records::entries::<registry::StampedRequest, String>(&log, store.view().header().index + 1)?
-    {
+    for entry in stored_raft_records::entries::<registry::StampedRequest, String>(
+        &log,
+        store.view().header().index + 1,
+    )? {
         if let Payload::Normal(entry) = entry?.payload
             && let Command::LevelRaise(raise) = entry.request.command
         {

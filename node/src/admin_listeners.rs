@@ -1,6 +1,6 @@
 //! Opens the sockets of the admin API: `DIR/node-N/admin.sock`, the shared one, and mutual TLS.
 
-use crate::error::FatalError;
+use crate::fatal_error::FatalError;
 use admin::{Server, TlsSocket, UnixSocket};
 use cluster::{NodeBundle, paths};
 use futures_util::future::OptionFuture;

@@ -1,6 +1,6 @@
 //! A node's files: `DIR/node-N/REPOSITORY/` has the log and the state. It is locked while the node runs.
 
-use crate::{error::FatalError, metrics::NodeMetrics};
+use crate::{fatal_error::FatalError, metrics::NodeMetrics};
 use cluster::{ClusterFile, NodeBundle};
 use migrate::CheckedDataDir;
 use raft::Flusher;
@@ -73,8 +73,8 @@ impl NodeData {
             ..LogOptions::default()
         };
         let log = Arc::new(Log::open_with(disk.clone(), log_options)?);
-        let thread = |e: std::io::Error| FatalError::with_context("a thread could not be started", e);
-        let writer = log.spawn_writer().map_err(thread)?;
+        let spawn_error = |e: std::io::Error| FatalError::with_context("a thread could not be started", e);
+        let writer = log.spawn_writer().map_err(spawn_error)?;
         let error_sender = errors.clone();
         let on_fault: ErrorCallback = Arc::new(move |fault| drop(error_sender.send(fault.to_string())));
         let fingerprints = FingerprintOptions { tables: tables::FINGERPRINTED, bytes_max: memory.das_bytes };
@@ -95,7 +95,7 @@ impl NodeData {
             Arc::new(move |reason| drop(errors.send(reason))),
             Arc::new(move |rows, took| flush_metrics.observe_flush(rows, took)),
         )
-        .map_err(thread)?;
+        .map_err(spawn_error)?;
         Ok(NodeData { log, store, writer, flusher })
     }
 

@@ -1,6 +1,6 @@
 //! Tells a node whether it belongs to a `dev` registry. `dev` passes this on to the nodes that it starts.
 
-use crate::error::{FatalError, NodeResult};
+use crate::fatal_error::{FatalError, NodeResult};
 use registry::Timestamp;
 use std::{env, fs, process, str::FromStr};
 

@@ -1,6 +1,6 @@
 //! The job that sends DNS NOTIFY to the providers' name servers and checks their serials.
 
-use crate::consensus::{RaftNode, may_act_externally};
+use crate::raft_startup::{RaftNode, may_act_externally};
 use dns::Notifier;
 use job::{JobRegistry, JobSpec};
 use net::Shutdown;

@@ -1,12 +1,12 @@
 //! Faults that a drill causes in this node. Each ends automatically, because the node that asked for it may be gone by
 //! then.
 
-use crate::error::FatalError;
+use crate::fatal_error::FatalError;
 use cluster::ClusterFile;
 use job::Speedup;
 use raft::{
     NodeInfo,
-    net::{Network, PeerCallError, PeerService, TrafficClass},
+    network_trait::{Network, PeerCallError, PeerService, TrafficClass},
     transport::TlsNetwork,
 };
 use registry::Timestamp;
@@ -96,7 +96,11 @@ impl FaultInjector {
     pub fn wall(&self) -> Timestamp {
         let until = self.0.clock_until.load(Ordering::Acquire);
         let is_ahead = until != 0 && self.now_ms() < until;
-        crate::clock::now().plus_ms(if is_ahead { self.0.clock_ahead_ms.load(Ordering::Relaxed) } else { 0 })
+        crate::registry_clock::now().plus_ms(if is_ahead {
+            self.0.clock_ahead_ms.load(Ordering::Relaxed)
+        } else {
+            0
+        })
     }
 }
 
@@ -156,8 +160,8 @@ mod tests {
         assert!(faults.partition_remaining().is_none());
         let hour = Duration::from_secs(3600);
         faults.shift_clock(hour, hour);
-        assert!(faults.wall().0 - crate::clock::now().0 > 3_000_000);
+        assert!(faults.wall().0 - crate::registry_clock::now().0 > 3_000_000);
         faults.shift_clock(hour, Duration::ZERO);
-        assert!(faults.wall().0 - crate::clock::now().0 < 3_000_000);
+        assert!(faults.wall().0 - crate::registry_clock::now().0 < 3_000_000);
     }
 }

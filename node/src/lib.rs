@@ -5,43 +5,43 @@
 
 mod admin_listeners;
 mod backups;
-mod clock;
-mod command_search;
-mod consensus;
+mod certificate_reload;
+mod command_log_search;
 mod data_dir;
 mod demo;
 mod dev;
 mod dev_mode;
 mod dns_notify;
 mod drills;
-mod error;
+mod fatal_error;
 mod fault_injection;
+mod health_and_metrics_http;
 mod jobs;
+mod join_and_step_down;
 mod keys;
-mod lifecycle;
 mod logging;
-mod mail;
 mod mail_metrics;
-mod membership;
+mod mail_settings_and_job;
 mod metrics;
 mod node_control;
+mod open_files_and_huge_pages;
 #[cfg(feature = "otlp")]
 mod otlp;
-mod peer_requests;
-mod process;
-mod quarantine;
+mod peer_request_dispatch;
+mod public_servers;
+mod quarantine_on_divergence;
+mod raft_startup;
 mod random;
-mod reload;
-mod runtimes;
+mod registry_clock;
 mod self_restart;
-mod servers;
-mod shutdown;
-mod status_http;
+mod start_and_stop;
+mod stop_signal;
+mod tokio_runtimes;
 mod zone_metrics;
 
 use clap::{Args, Parser, Subcommand};
 use cluster::{command_hint, environment};
-use error::FatalError;
+use fatal_error::FatalError;
 use registry::Timestamp;
 use std::{path::PathBuf, process::ExitCode};
 
@@ -109,11 +109,11 @@ impl RunArgs {
         id.ok_or_else(|| FatalError::new("say with --id which node this is"))
     }
 
-    fn run(self) -> error::NodeResult {
+    fn run(self) -> fatal_error::NodeResult {
         let id = self.id()?;
         let config = self.config.unwrap_or_else(environment::config);
         let socket_dir = self.socket_dir.or_else(|| environment::path(environment::SOCKET_DIR));
-        lifecycle::run(&config, id, socket_dir.as_deref(), dev_mode::DevMode::from_environment())
+        start_and_stop::run(&config, id, socket_dir.as_deref(), dev_mode::DevMode::from_environment())
     }
 }
 
@@ -182,12 +182,12 @@ pub fn main() -> ExitCode {
 /// Makes a panic end the process, because a node that silently lost a thread of consensus or storage is worse than one
 /// that restarts. There are two exceptions. After a panic inside a command, `registry::engine::apply` reports an internal error
 /// for that command only. After a panic on a serving thread, only that connection ends, or the job, which
-/// `shutdown::wait_for_stop` notices.
+/// `stop_signal::wait_for_stop` notices.
 fn install_panic_hook() {
     let report = std::panic::take_hook();
     std::panic::set_hook(Box::new(move |info| {
         report(info);
-        let serves = std::thread::current().name() == Some(runtimes::SERVE_THREAD);
+        let serves = std::thread::current().name() == Some(tokio_runtimes::SERVE_THREAD);
         if !serves && !registry::engine::apply::is_inside_rule() {
             logging::flush();
             std::process::abort();

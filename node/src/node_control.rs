@@ -1,8 +1,8 @@
 //! Gives the operations access to consensus and the node's jobs.
 
 use crate::{
-    backups::BackupService, command_search, consensus::RaftNode, drills::DrillRunner, jobs::Elections,
-    keys::KeyRing, metrics::NodeMetrics,
+    backups::BackupService, command_log_search, drills::DrillRunner, jobs::Elections, keys::KeyRing,
+    metrics::NodeMetrics, raft_startup::RaftNode,
 };
 use async_trait::async_trait;
 use cluster::BootstrapManifest;
@@ -107,9 +107,9 @@ impl NodeControl for NodeController {
     async fn digest(&self, recompute: bool) -> Result<DigestReport, Unavailable> {
         let found = self.cluster.compare_digests(self.svtrids.next(), recompute).await?;
         self.metrics.set_differing_nodes(found.differing().len());
-        let withdrawn = found.to_withdraw();
+        let quarantined = found.to_quarantine();
         let members =
-            found.members.iter().map(|(id, reply)| member_digest(*id, reply, withdrawn.contains(id)));
+            found.members.iter().map(|(id, reply)| member_digest(*id, reply, quarantined.contains(id)));
         Ok(DigestReport {
             index: found.index,
             majority: found.majority.map(to_hex),
@@ -158,23 +158,23 @@ impl NodeControl for NodeController {
     }
 
     async fn jobs(&self) -> (Vec<operations::JobView>, Vec<u64>) {
-        crate::jobs::status::cluster_jobs(&self.cluster, &self.job_registry).await
+        crate::jobs::cluster_job_status::cluster_jobs(&self.cluster, &self.job_registry).await
     }
 
     async fn command_log(&self, query: CommandQuery) -> (CommandMatches, Vec<u64>) {
-        command_search::search_cluster(&self.cluster, self.command_log.clone(), query).await
+        command_log_search::search_cluster(&self.cluster, self.command_log.clone(), query).await
     }
 
     fn secondaries(&self) -> Vec<SecondaryView> {
-        let view = |seen: dns::SecondaryStatus| SecondaryView {
-            zone: seen.zone.to_string(),
-            provider: seen.provider,
-            address: seen.at.to_string(),
-            behind_signer: seen.behind_signer,
-            signed: seen.is_signed,
-            serial: seen.serial,
-            behind_s: seen.behind.map(|behind| behind.as_secs()),
-            error: seen.error,
+        let view = |secondary: dns::SecondaryStatus| SecondaryView {
+            zone: secondary.zone.to_string(),
+            provider: secondary.provider,
+            address: secondary.at.to_string(),
+            behind_signer: secondary.behind_signer,
+            signed: secondary.is_signed,
+            serial: secondary.serial,
+            behind_s: secondary.behind.map(|behind| behind.as_secs()),
+            error: secondary.error,
         };
         self.watch.statuses().into_iter().map(view).collect()
     }
@@ -259,7 +259,7 @@ fn has_quorum(leader: u64, members: &[MemberStatus]) -> bool {
 
 fn member_digest(
     id: u64,
-    reply: &Result<DigestReply, raft::net::PeerCallError>,
+    reply: &Result<DigestReply, raft::network_trait::PeerCallError>,
     differs: bool,
 ) -> MemberDigest {
     let (digest, remark) = match reply {

@@ -2,13 +2,13 @@
 
 use crate::{
     ApiError, Context, DateTime, Mutation, Prepared, Workflow,
-    password::{no_keys, random},
+    password_hasher::{no_keys, random},
 };
 use clap::Args;
 use registry::{
     Command,
     contact::{self, ContactData, ContactReveal, Phone, PostalInfoType, info},
-    tld::repository,
+    tld::repository_settings,
     types::authinfo::{AuthInfoStrength, NewAuthInfo},
 };
 use schemars::JsonSchema;
@@ -84,7 +84,8 @@ pub struct CreateContact {
 
 impl Mutation for CreateContact {
     async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
-        let (keys, repository) = (&context.services().keys, repository::load(&context.view().await?)?);
+        let (keys, repository) =
+            (&context.services().keys, repository_settings::load(&context.view().await?)?);
         let data = contact::PreparedContact::new(keys, &repository, &self.handle, random()?, &self.data);
         let unset = NewAuthInfo { strength: AuthInfoStrength::Empty, stored: None };
         let create = contact::ContactCreate::new(self.handle, data.map_err(|_| no_keys())?, unset);

@@ -1,8 +1,8 @@
 //! Who runs an operation, on which state, and how its commands are submitted.
 
 use crate::{
-    ApiError, ApiErrorKind, Prepared, Services, SubmittedCommand, approval_request, can_await_approval,
-    error::superseded, operation::with_valid_reason,
+    ApiError, ApiErrorKind, Prepared, Services, SubmittedCommand, api_error::superseded, approval_request,
+    can_await_approval, operation_traits::with_valid_reason,
 };
 use registry::{
     Actor, Command, Freshness, Outcome, Refusal, Reply, SvTrid, Timestamp,

@@ -2,7 +2,7 @@
 
 use crate::{
     ApiError, ApiErrorKind, BoxFuture, Chunks, Context, Mutation, Operation, Prepared, Query, Stream,
-    Workflow, catalog::ROUTES, operation::MutationReply,
+    Workflow, catalog::ROUTES, operation_traits::MutationReply,
 };
 use registry::auth::Permission;
 use serde::Serialize;

@@ -2,7 +2,7 @@
 
 use crate::{
     ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, SubmittedCommand,
-    operation::MutationReply,
+    operation_traits::MutationReply,
 };
 use clap::Args;
 use registry::{

@@ -2,9 +2,11 @@
 
 use crate::{
     ApiError, CertificateView, Context, DateTime, Mutation, Prepared, Query, Secret, SubmittedCommand,
-    certificate::{certificate_view, parse_certificate, parse_fingerprint, parse_networks},
     context::scan,
-    operation::MutationReply,
+    operation_traits::MutationReply,
+    parse_certificates_and_networks::{
+        certificate_view, parse_certificate, parse_fingerprint, parse_networks,
+    },
 };
 use clap::Args;
 use registry::{

@@ -2,8 +2,8 @@
 
 use crate::{
     ApiError, CertificateView, Context, DateTime, Mutation, Prepared, Query, Secret,
-    certificate::{certificate_view, parse_certificate, parse_fingerprint},
-    password::{no_keys, random},
+    parse_certificates_and_networks::{certificate_view, parse_certificate, parse_fingerprint},
+    password_hasher::{no_keys, random},
 };
 use clap::Args;
 use registry::{

@@ -8,13 +8,13 @@ use crate::{
         Alert, Block, Button, Card, Cell, Column, Field, Form, Inline, Line, Page, Severity, Stat, Table,
     },
     csv_export::CsvRow,
-    error::PageError,
-    error_text,
+    encrypted_form_field,
     i18n::{format_count, group_digits},
+    page_error::PageError,
+    page_response::{PageResponse, PageResult, csv},
     preview::{self, dry_run, find_outcomes, fingerprint},
-    request::RequestContext,
-    response::{PageResponse, PageResult, csv},
-    sealed_field,
+    refusal_messages,
+    request_context::RequestContext,
 };
 use futures_util::future::join_all;
 use operations::approval_request;
@@ -102,7 +102,7 @@ fn preview_page(
         let (effects, requires_approval) = preview::dry_run_with_fee(ctx, view, &mut command, &batch.reason)?;
         match &effects.outcome {
             Outcome::Refused(refusal) => {
-                skipped.push(Skipped { name, reason: error_text::refusal_message(ctx.texts, refusal) });
+                skipped.push(Skipped { name, reason: refusal_messages::refusal_message(ctx.texts, refusal) });
             }
             _ => {
                 needs_approval |= requires_approval;
@@ -137,7 +137,8 @@ fn button_label(ctx: &RequestContext, ticket: &BulkTicket) -> String {
 }
 
 fn open_ticket(ctx: &RequestContext, text: &str) -> Result<BulkTicket, PageError> {
-    sealed_field::open(ctx, (SEAL_KIND, &ctx.current_user()?.user.name), text).ok_or(PageError::NotFound)
+    encrypted_form_field::open(ctx, (SEAL_KIND, &ctx.current_user()?.user.name), text)
+        .ok_or(PageError::NotFound)
 }
 
 /// Shows the confirmation button again, after a failure or step-up authentication.
@@ -151,7 +152,7 @@ pub fn confirm_page(ctx: &RequestContext, text: &str, alert: Alert) -> Result<Pa
 }
 
 fn confirm_form(ctx: &RequestContext, ticket: &BulkTicket, button: String) -> Result<Form, PageError> {
-    let sealed = sealed_field::seal(ctx, (SEAL_KIND, &ctx.current_user()?.user.name), ticket)?;
+    let sealed = encrypted_form_field::seal(ctx, (SEAL_KIND, &ctx.current_user()?.user.name), ticket)?;
     Ok(Form {
         action: "/apply-all".into(),
         fields: vec![Field::hidden("ticket", sealed)],
@@ -259,7 +260,7 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
     let view = match ctx.panel.services.backend.view(Freshness::Linearizable).await {
         Ok(view) => view,
         Err(error) => {
-            let alert = Alert::new(Severity::Warn, error_text::unavailable_message(ctx.texts, &error));
+            let alert = Alert::new(Severity::Warn, refusal_messages::unavailable_message(ctx.texts, &error));
             return Ok(PageResponse::InvalidForm(Box::new(confirm_page(&ctx, text, alert)?)));
         }
     };
@@ -280,11 +281,11 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
     let mut outcomes = Vec::with_capacity(ticket.planned.len());
     let all: Vec<_> = ticket.batch.commands.iter().zip(&ticket.planned).collect();
     for chunk in all.chunks(CONCURRENCY) {
-        let chunk = chunk.iter().map(|((_, command), (id, version))| {
-            execute(&ctx, &view, &ticket, command, (*id, version), known.get(id).cloned())
+        let chunk = chunk.iter().map(|((_, command), (id, expected))| {
+            execute(&ctx, &view, &ticket, command, (*id, expected), known.get(id).cloned())
         });
-        for end in join_all(chunk).await {
-            outcomes.push(end?);
+        for item in join_all(chunk).await {
+            outcomes.push(item?);
         }
     }
     // the next pages must show the changes
@@ -321,7 +322,9 @@ async fn execute(
             {
                 Ok(outcome) => outcome,
                 Err(error) => {
-                    return Ok(ItemOutcome::Unknown(error_text::unavailable_message(ctx.texts, &error)));
+                    return Ok(ItemOutcome::Unknown(refusal_messages::unavailable_message(
+                        ctx.texts, &error,
+                    )));
                 }
             }
         }
@@ -329,14 +332,16 @@ async fn execute(
     Ok(match outcome {
         Outcome::Done(RegistryReply::ApprovalRequested { .. }) => ItemOutcome::AwaitsApproval,
         Outcome::Done(_) => ItemOutcome::Done,
-        Outcome::Refused(refusal) => ItemOutcome::Failed(error_text::refusal_message(ctx.texts, &refusal)),
+        Outcome::Refused(refusal) => {
+            ItemOutcome::Failed(refusal_messages::refusal_message(ctx.texts, &refusal))
+        }
         Outcome::Internal => ItemOutcome::Failed(ctx.t("outcome-internal")),
         Outcome::Expired | Outcome::Superseded => ItemOutcome::Failed(ctx.t("outcome-late")),
     })
 }
 
 fn result_page(ctx: &RequestContext, ticket: &BulkTicket, outcomes: &[ItemOutcome]) -> PageResult {
-    let words = |end: &ItemOutcome| match end {
+    let words = |item: &ItemOutcome| match item {
         ItemOutcome::Done => (ctx.t("done"), String::new()),
         ItemOutcome::AwaitsApproval => (ctx.t("waits"), String::new()),
         ItemOutcome::Failed(error) => (ctx.t("not-done"), error.clone()),
@@ -345,16 +350,17 @@ fn result_page(ctx: &RequestContext, ticket: &BulkTicket, outcomes: &[ItemOutcom
     let all = || ticket.batch.commands.iter().zip(outcomes);
     if ctx.form.get("as") == "csv" {
         let head: CsvRow = ["name", "outcome", "reason"].map(Into::into).into();
-        let rows = all().map(|((name, _), end)| {
-            let (outcome, error) = words(end);
+        let rows = all().map(|((name, _), item)| {
+            let (outcome, error) = words(item);
             vec![name.clone().into(), outcome.into(), error.into()]
         });
         return Ok(PageResponse::Csv { name: "names".into(), text: csv([head].into_iter().chain(rows)) });
     }
-    let number = |wanted: fn(&ItemOutcome) -> bool| outcomes.iter().filter(|end| wanted(end)).count() as u64;
+    let number =
+        |predicate: fn(&ItemOutcome) -> bool| outcomes.iter().filter(|item| predicate(item)).count() as u64;
     let (done, unknown) = (
-        number(|end| matches!(end, ItemOutcome::Done | ItemOutcome::AwaitsApproval)),
-        number(|end| matches!(end, ItemOutcome::Unknown(_))),
+        number(|item| matches!(item, ItemOutcome::Done | ItemOutcome::AwaitsApproval)),
+        number(|item| matches!(item, ItemOutcome::Unknown(_))),
     );
     let id = if ticket.needs_approval { "batch-waits" } else { "batch-done" };
     let text = ctx.t_args(id, &[("n", done.into()), ("all", (outcomes.len() as u64).into())]);
@@ -366,10 +372,10 @@ fn result_page(ctx: &RequestContext, ticket: &BulkTicket, outcomes: &[ItemOutcom
         Column::new(ctx.t("outcome")),
         Column::new(ctx.t("why")).secondary(),
     ];
-    let row = |((name, _), end): (&(String, Command), &ItemOutcome)| {
-        let (outcome, error) = words(end);
+    let row = |((name, _), item): (&(String, Command), &ItemOutcome)| {
+        let (outcome, error) = words(item);
         let state =
-            if matches!(end, ItemOutcome::Done) { Inline::ok(outcome) } else { Inline::warning(outcome) };
+            if matches!(item, ItemOutcome::Done) { Inline::ok(outcome) } else { Inline::warning(outcome) };
         let path = registry::view::to_ascii(name).map_or_else(|_| name.clone(), |name| name.into_owned());
         vec![
             Cell::from(Inline::object_link(format!("/domains/{path}"), name.as_str())).sub(error.as_str()),

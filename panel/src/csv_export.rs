@@ -1,13 +1,13 @@
 //! Streams whole lists as CSV. All rows come from one view, so the file is consistent however long the download takes.
 
 use crate::{
-    error::PageError,
-    error_text,
-    request::RequestContext,
-    response::{PageResponse, PageResult, csv},
+    page_error::PageError,
+    page_response::{PageResponse, PageResult, csv},
+    refusal_messages,
+    request_context::RequestContext,
 };
 use axum::body::{Body, Bytes};
-use registry::{Command, audit::export::ListExport};
+use registry::{Command, audit::record_list_export::ListExport};
 use std::{borrow::Cow, convert::Infallible, sync::Arc};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
 
@@ -104,7 +104,7 @@ fn spawn_stream(
         if let Err(problem) = read {
             // the status is sent already, so the error goes into the file
             let message = match &problem {
-                PageError::Refused(refusal) => error_text::refusal_message(ctx.texts, refusal),
+                PageError::Refused(refusal) => refusal_messages::refusal_message(ctx.texts, refusal),
                 _ => ctx.t("export-broken"),
             };
             tracing::warn!(?problem, "an export broke off");

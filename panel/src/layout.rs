@@ -3,8 +3,8 @@
 use crate::{
     components::{Alert, Icon, Inline, Line, Page, Severity, Shape},
     i18n::{Texts, format_count},
-    pages::{roles, verification},
-    request::RequestContext,
+    pages::{roles, verification_cases},
+    request_context::RequestContext,
     routes,
 };
 use askama::Template;
@@ -134,7 +134,7 @@ fn menu(ctx: &RequestContext, page: &Page) -> Vec<MenuGroup> {
         _ => None,
     };
     let item = |(key, icon, href): &MenuEntry| {
-        let is_used = *key != "verification" || verification::is_enabled(ctx);
+        let is_used = *key != "verification" || verification_cases::is_enabled(ctx);
         (is_used && routes::can_open(ctx, href)).then(|| MenuItem {
             href,
             icon,

@@ -10,13 +10,12 @@ use crate::{
     components::{
         Alert, Block, Button, Card, Cell, Column, Field, Form, Inline, Page, Section, Severity, Stat, Table,
     },
-    effects,
-    error::PageError,
-    error_text,
+    effect_cards, encrypted_form_field,
     i18n::group_digits,
-    request::RequestContext,
-    response::{PageResponse, PageResult},
-    sealed_field,
+    page_error::PageError,
+    page_response::{PageResponse, PageResult},
+    refusal_messages,
+    request_context::RequestContext,
 };
 use operations::{ApiError, Mutation, Prepared, approval_request};
 use registry::{
@@ -107,7 +106,7 @@ const SEAL_KIND: &str = "panel plan";
 
 fn open_ticket(ctx: &RequestContext, text: &str) -> Result<Ticket, PageError> {
     let owner = &ctx.current_user()?.user.name;
-    sealed_field::open(ctx, (SEAL_KIND, owner), text).ok_or(PageError::NotFound)
+    encrypted_form_field::open(ctx, (SEAL_KIND, owner), text).ok_or(PageError::NotFound)
 }
 
 /// Prepares a request and shows what it would do. If it is invalid or would be refused, `form` is shown again with the
@@ -215,14 +214,14 @@ async fn preview_page(
     preview: &CommandPreview,
 ) -> Result<Page, PageError> {
     let (dialog, needs_approval) = (&ticket.dialog, ticket.needs_approval);
-    let sealed = sealed_field::seal(ctx, (SEAL_KIND, &ctx.current_user()?.user.name), ticket)?;
+    let sealed = encrypted_form_field::seal(ctx, (SEAL_KIND, &ctx.current_user()?.user.name), ticket)?;
     let last = if needs_approval { "plan-step-colleague" } else { "plan-step-done" };
     let steps = ["plan-step-form", "plan-step-read", last].map(|id| ctx.t(id)).into();
     let mut page = Page::new("", dialog.title.clone())
         .subtitle(ctx.t("plan-lede"))
         .block(Block::Steps { label: ctx.t("plan-steps"), steps, current: 1 })
         .block(Block::Stats(summary_stats(ctx, preview, needs_approval)));
-    page.blocks.extend(effects::blocks(ctx, view, &ticket.command, preview).await?);
+    page.blocks.extend(effect_cards::blocks(ctx, view, &ticket.command, preview).await?);
     let form = Form {
         action: "/apply".into(),
         fields: vec![Field::hidden("ticket", sealed)],
@@ -382,7 +381,7 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
         Ok(view) => view,
         Err(error) => {
             let (preview, _) = dry_run(&ctx, &ctx.view, command, reason)?;
-            let warning = error_text::unavailable_message(ctx.texts, &error);
+            let warning = refusal_messages::unavailable_message(ctx.texts, &error);
             return retry_response(&ctx, ctx.view.clone(), &ticket, &preview, warning).await;
         }
     };
@@ -417,7 +416,7 @@ pub async fn apply(ctx: RequestContext) -> PageResult {
     match ctx.panel.services.backend.submit(command, by, ticket.svtrid).await {
         Ok(outcome) => outcome_response(&ctx, &ticket, outcome).await,
         Err(error) => {
-            let warning = error_text::unavailable_message(ctx.texts, &error);
+            let warning = refusal_messages::unavailable_message(ctx.texts, &error);
             retry_response(&ctx, ctx.view.clone(), &ticket, &preview, warning).await
         }
     }
@@ -476,7 +475,7 @@ async fn outcome_response(ctx: &RequestContext, ticket: &Ticket, outcome: Outcom
         other => other,
     };
     let to = match outcome {
-        Outcome::Refused(refusal) => return failed(error_text::refusal_message(ctx.texts, &refusal)),
+        Outcome::Refused(refusal) => return failed(refusal_messages::refusal_message(ctx.texts, &refusal)),
         Outcome::Internal => return failed(ctx.t("outcome-internal")),
         Outcome::Expired | Outcome::Superseded => return failed(ctx.t("outcome-late")),
         Outcome::Done(RegistryReply::ApprovalRequested { number, .. }) => format!("/approvals/{number}"),
@@ -510,10 +509,10 @@ fn is_accepted(ctx: &RequestContext, command: &Command) -> bool {
 
 /// The alert above a form that was refused.
 pub fn refusal_alert(ctx: &RequestContext, refusal: &Refusal) -> Alert {
-    let advice = error_text::advice(ctx.texts, refusal.reason());
+    let advice = refusal_messages::advice(ctx.texts, refusal.reason());
     Alert::new(
         Severity::Error,
-        crate::components::Line::from(error_text::refusal_message(ctx.texts, refusal)).and(advice),
+        crate::components::Line::from(refusal_messages::refusal_message(ctx.texts, refusal)).and(advice),
     )
 }
 

@@ -2,15 +2,15 @@
 
 use crate::{
     asset,
-    auth::csrf,
-    context::PanelContext,
-    error::PageError,
+    auth::csrf_and_security_headers,
     i18n::Texts,
     layout,
-    request::{CurrentUser, Params, RequestContext},
-    response::{PageResponse, PageResult},
+    page_error::PageError,
+    page_response::{PageResponse, PageResult},
+    request_context::{CurrentUser, Params, RequestContext},
     routes::{self, Method, Route, RouteAccess},
-    verification_callback,
+    shared_context::PanelContext,
+    verification_provider_webhook,
 };
 use axum::{
     Extension, Router,
@@ -24,7 +24,7 @@ use hyper::service::Service as _;
 use hyper_util::service::TowerToHyperService;
 use net::{
     Listener, Metrics, Service, Shutdown, Tls,
-    http::{ConnectionMetrics, HttpLimits, serve_connection},
+    http_connection::{ConnectionMetrics, HttpLimits, serve_connection},
 };
 use registry::{Command, Freshness, Unavailable, auth, view};
 use std::{convert::Infallible, net::IpAddr, sync::Arc, time::Duration};
@@ -85,7 +85,7 @@ pub fn app(panel: Arc<PanelContext>) -> Router {
     let callback_panel = panel.clone();
     let callback = move |peer: Option<Extension<PeerAddress>>, headers: HeaderMap, body: Bytes| {
         let peer = peer.map_or(IpAddr::from([127, 0, 0, 1]), |Extension(peer)| peer.0);
-        verification_callback::handle(callback_panel.clone(), peer, headers, body)
+        verification_provider_webhook::handle(callback_panel.clone(), peer, headers, body)
     };
     router = router.route("/service/answer", post(callback));
     let fallback = move |request: Request| handle(panel.clone(), None, Params::default(), request);
@@ -97,7 +97,7 @@ async fn serve_asset(Path((version, name)): Path<(String, String)>) -> Response<
         return text_response(StatusCode::NOT_FOUND, "there is no such file");
     };
     let mut response = Response::new(Body::from(bytes));
-    csrf::add_security_headers(response.headers_mut(), true);
+    csrf_and_security_headers::add_security_headers(response.headers_mut(), true);
     response.headers_mut().insert(header::CONTENT_TYPE, HeaderValue::from_static(media_type));
     response
 }
@@ -111,7 +111,7 @@ async fn handle(
     let (parts, body) = request.into_parts();
     // browsers send no token by themselves, so no other site can use one
     let is_api = route.is_some_and(|route| route.access == RouteAccess::Token);
-    let is_trusted = is_api || csrf::is_same_origin(&parts.method, &parts.headers);
+    let is_trusted = is_api || csrf_and_security_headers::is_same_origin(&parts.method, &parts.headers);
     let form = match parts.method == axum::http::Method::POST && is_trusted {
         true if is_api => read_raw_body(body).await,
         true => read_form(&parts, body).await,
@@ -244,7 +244,7 @@ fn respond(ctx: &RequestContext, answer: PageResult) -> Response<Body> {
             response
         }
     };
-    csrf::add_security_headers(response.headers_mut(), false);
+    csrf_and_security_headers::add_security_headers(response.headers_mut(), false);
     response
 }
 
@@ -291,7 +291,7 @@ fn redirect(to: &str) -> Response<Body> {
 pub fn text_response(status: StatusCode, text: &str) -> Response<Body> {
     let mut response = Response::new(Body::from(format!("{text}\n")));
     *response.status_mut() = status;
-    csrf::add_security_headers(response.headers_mut(), false);
+    csrf_and_security_headers::add_security_headers(response.headers_mut(), false);
     response
         .headers_mut()
         .insert(header::CONTENT_TYPE, HeaderValue::from_static("text/plain; charset=utf-8"));

@@ -5,12 +5,12 @@
 //! contradict an earlier one. For learners see `join`.
 
 use crate::{
-    clock::{SKEW_MAX_MS, ahead_ms},
-    net::{Network, PeerCallError},
-    node::Node,
+    clock_trust::{SKEW_MAX_MS, ahead_ms},
+    network_trait::{Network, PeerCallError},
+    openraft_type_config::{NodeInfo, RaftRole, TypeConfig},
+    peer_messages::{Hello, PeerRequest},
+    shared_node_state::Node,
     startup_checks::StartError,
-    types::{NodeInfo, RaftRole, TypeConfig},
-    wire::{Hello, PeerRequest},
 };
 use futures_util::future::join_all;
 use openraft::{async_runtime::WatchReceiver, type_config::TypeConfigExt};
@@ -106,13 +106,13 @@ impl Bootstrap {
     pub(crate) fn hello<C: TypeConfig, N: Network>(&self, node: &Node<C, N>, requester: u64) -> Hello {
         let (index, members) = node.membership();
         // the log's first entry is the bootstrap itself
-        let founded = self.lock().members.clone().or_else(|| (index == Some(0)).then(|| members.clone()));
+        let initial = self.lock().members.clone().or_else(|| (index == Some(0)).then(|| members.clone()));
         let gone = !members.contains_key(&requester) && node.is_removed(requester);
         let term = node.raft.metrics().borrow_watched().current_term;
         Hello {
             incarnation: node.incarnation,
             wall: node.now(),
-            initial_members: founded,
+            initial_members: initial,
             members,
             index: index.unwrap_or(0),
             term,

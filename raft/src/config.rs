@@ -1,11 +1,11 @@
 //! Configuration of a node's consensus.
 
 use crate::{
-    backpressure::WriteLimits, clock::ClockTolerance, node_version::NodeRelease, snapshot::DiskWorkMode,
-    startup_checks::StartError, state_machine::ApplyCallback,
+    backpressure::WriteLimits, clock_trust::ClockTolerance, node_version::NodeRelease,
+    snapshot_transfer::DiskWorkMode, startup_checks::StartError, state_machine::ApplyCallback,
 };
 use openraft::{Config, SnapshotPolicy};
-use registry::engine::backend::Clock;
+use registry::engine::backend_trait::Clock;
 use std::sync::Arc;
 
 /// Timing of heartbeats and elections, in milliseconds.

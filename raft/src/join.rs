@@ -10,10 +10,10 @@
 use crate::{
     bootstrap::{InitialMember, ROUND_INTERVAL},
     membership::Members,
-    net::{Network, PeerCallError},
+    network_trait::{Network, PeerCallError},
+    openraft_type_config::{NodeInfo, RaftRole, TypeConfig},
+    peer_messages::{Hello, JoinRequest, JoinResponse, PeerRequest},
     startup_checks::StartError,
-    types::{NodeInfo, RaftRole, TypeConfig},
-    wire::{Hello, JoinRequest, JoinResponse, PeerRequest},
 };
 use openraft::{ChangeMembers, async_runtime::WatchReceiver, type_config::TypeConfigExt};
 use registry::{
@@ -335,9 +335,9 @@ mod tests {
     fn a_new_node_listens_to_voters_that_more_than_half_confirm() {
         let honest = || hello(7, &[(1, RaftRole::Voter, 1), (2, RaftRole::Voter, 2), (4, RaftRole::Edge, 4)]);
         // it was removed, or it cooperates with the edge
-        let liar =
+        let forged =
             hello(u64::MAX, &[(3, RaftRole::Voter, 3), (4, RaftRole::Voter, 4), (1, RaftRole::Voter, 66)]);
-        let (voters, term) = agreed_voters(3, &[honest(), liar, honest()]).unwrap();
+        let (voters, term) = agreed_voters(3, &[honest(), forged, honest()]).unwrap();
         let listened: Vec<_> = voters.iter().map(|(id, voter)| (*id, voter.raft.clone())).collect();
         assert_eq!((listened, term), (vec![(1, at(1)), (2, at(2))], 7));
     }

@@ -6,12 +6,12 @@
 
 use crate::{
     bootstrap::Bootstrap,
-    net::{Network, PeerCallError, RemoteError},
-    node::Node,
+    network_trait::{Network, PeerCallError, RemoteError},
+    openraft_type_config::{NodeInfo, RaftRole, TypeConfig},
+    peer_messages::{Hello, PeerRequest},
+    shared_node_state::Node,
     startup_checks::StartError,
-    types::{NodeInfo, RaftRole, TypeConfig},
-    validate::InvalidMessage,
-    wire::{Hello, PeerRequest},
+    validate_peer_messages::InvalidMessage,
 };
 use futures_util::future::join_all;
 use openraft::{ChangeMembers, async_runtime::WatchReceiver, type_config::TypeConfigExt};

@@ -1,15 +1,15 @@
 //! Implements openraft's network interface with [`Network`].
 
 use crate::{
-    batching::batch_requests,
-    leader_state::LeaderState,
-    net::{Network, PeerCallError, TrafficClass},
-    snapshot::{DiskWorkMode, OutgoingSnapshot},
-    snapshot_sender::SnapshotSender,
+    leader_peer_tracking::LeaderState,
+    network_trait::{Network, PeerCallError, TrafficClass},
+    openraft_type_config::{NodeInfo, TypeConfig, Vote},
+    outgoing_snapshot_tracker::SnapshotSender,
+    peer_messages::{self, PeerRequest},
+    request_batching::batch_requests,
+    snapshot_transfer::{DiskWorkMode, OutgoingSnapshot},
     state_machine::{Snapshot, SnapshotHandle},
-    types::{NodeInfo, TypeConfig, Vote},
-    validate::{self, InvalidMessage, SentAppend},
-    wire::{self, PeerRequest},
+    validate_peer_messages::{self, InvalidMessage, SentAppend},
 };
 use futures_util::{Stream, future::BoxFuture, stream::BoxStream};
 use openraft::{
@@ -83,22 +83,25 @@ impl<C: TypeConfig, N: Network> PeerClient<C, N> {
         limit: Duration,
     ) -> Result<T, RPCError<C>> {
         let node = self.leader_state.locate(self.id, &self.node);
-        let called = self.net.call(self.id, &node, TrafficClass::Raft, wire::encode(request), limit).await;
+        let called =
+            self.net.call(self.id, &node, TrafficClass::Raft, peer_messages::encode(request), limit).await;
         let bytes = called.map_err(|e| match e {
             PeerCallError::Unreachable(_) | PeerCallError::Refused(_) => {
                 RPCError::Unreachable(Unreachable::new(&e))
             }
             PeerCallError::Lost(_) => RPCError::Network(NetworkError::new(&e)),
         })?;
-        let response = wire::decode_response(&bytes).map_err(|e| RPCError::Network(NetworkError::new(&e)))?;
+        let response =
+            peer_messages::decode_response(&bytes).map_err(|e| RPCError::Network(NetworkError::new(&e)))?;
         response.map_err(|reason| RPCError::Unreachable(Unreachable::from_string(reason)))
     }
 
     /// Treats a peer with an implausible answer as unreachable. Logs it once, unless the vote that it `reported` shows
     /// that the response is only late.
     fn reject_response(&self, reason: InvalidMessage, reported: Option<&Vote>) -> RPCError<C> {
-        let is_late =
-            reported.is_some_and(|vote| validate::is_late(reason, vote, self.leader_state.campaign_term()));
+        let is_late = reported.is_some_and(|vote| {
+            validate_peer_messages::is_late(reason, vote, self.leader_state.campaign_term())
+        });
         if !is_late && !self.is_logged.swap(true, Ordering::Relaxed) {
             tracing::warn!(peer = self.id, %reason, "rejected an answer from this peer");
         }
@@ -150,7 +153,7 @@ impl<C: TypeConfig, N: Network> RaftNetworkV2<C> for PeerClient<C, N> {
     async fn vote(&mut self, rpc: VoteRequest<C>, option: RPCOption) -> Result<VoteResponse<C>, RPCError<C>> {
         self.leader_state.campaign(rpc.vote.leader_id.term);
         let response = self.call(&PeerRequest::Vote(rpc.clone()), option.soft_ttl()).await?;
-        validate::validate_vote_response(self.node.role, &rpc, &response, false)
+        validate_peer_messages::validate_vote_response(self.node.role, &rpc, &response, false)
             .map_err(|reason| self.reject_response(reason, Some(&response.vote)))?;
         Ok(response)
     }
@@ -161,7 +164,7 @@ impl<C: TypeConfig, N: Network> RaftNetworkV2<C> for PeerClient<C, N> {
         option: RPCOption,
     ) -> Result<VoteResponse<C>, RPCError<C>> {
         let response = self.call(&PeerRequest::PreVote(rpc.clone()), option.soft_ttl()).await?;
-        validate::validate_vote_response(self.node.role, &rpc, &response, true)
+        validate_peer_messages::validate_vote_response(self.node.role, &rpc, &response, true)
             .map_err(|reason| self.reject_response(reason, Some(&response.vote)))?;
         Ok(response)
     }

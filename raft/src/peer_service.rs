@@ -1,11 +1,11 @@
 //! Answers the requests of peers.
 
 use crate::{
-    cluster::{Cluster, Inner},
-    eligibility::LeaderTransferError,
-    net::{Network, PeerService, RemoteError},
-    types::TypeConfig,
-    wire::{self, PeerRequest},
+    cluster_handle::{Cluster, Inner},
+    leader_eligibility::LeaderTransferError,
+    network_trait::{Network, PeerService, RemoteError},
+    openraft_type_config::TypeConfig,
+    peer_messages::{self, PeerRequest},
 };
 use openraft::type_config::TypeConfigExt;
 use serde::Serialize;
@@ -13,7 +13,7 @@ use std::{fmt::Display, sync::Arc};
 
 impl<C: TypeConfig, N: Network> PeerService for Cluster<C, N> {
     async fn handle(&self, from: u64, request: Vec<u8>) -> Vec<u8> {
-        match wire::decode(&request) {
+        match peer_messages::decode(&request) {
             // once consensus has stopped, each request would add an error to the log
             Ok(_) if self.inner.node.progress.is_stopping() => {
                 encode_error(format_args!("node {} is stopping", self.inner.node.id))
@@ -90,12 +90,12 @@ impl<C: TypeConfig, N: Network> Inner<C, N> {
 }
 
 fn encode_value<T: Serialize>(value: &T) -> Vec<u8> {
-    wire::encode(&Ok::<&T, RemoteError>(value))
+    peer_messages::encode(&Ok::<&T, RemoteError>(value))
 }
 
 /// A value or an error. To consensus, a node that answers with an error is unreachable.
 fn encode_result<T: Serialize, E: Display>(outcome: Result<T, E>) -> Vec<u8> {
-    wire::encode(&outcome.map_err(RemoteError::new))
+    peer_messages::encode(&outcome.map_err(RemoteError::new))
 }
 
 /// The result of a request that was accepted. Its error reaches the caller as it is, not as a refusal.
@@ -104,5 +104,5 @@ fn encode_as_value<T: Serialize, E: Display>(result: Result<T, E>) -> Vec<u8> {
 }
 
 fn encode_error(reason: impl Display) -> Vec<u8> {
-    wire::encode(&Err::<(), _>(RemoteError::new(reason)))
+    peer_messages::encode(&Err::<(), _>(RemoteError::new(reason)))
 }

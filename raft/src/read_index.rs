@@ -9,10 +9,10 @@
 //! the others too. If the read comes from a voter, its request already contains its vote.
 
 use crate::{
-    net::{Network, TrafficClass},
-    node::Node,
-    types::{Leader, NodeInfo, TypeConfig, Vote},
-    wire::{PeerRequest, ReadIndex},
+    network_trait::{Network, TrafficClass},
+    openraft_type_config::{Leader, NodeInfo, TypeConfig, Vote},
+    peer_messages::{PeerRequest, ReadIndex},
+    shared_node_state::Node,
 };
 use futures_util::{
     StreamExt,

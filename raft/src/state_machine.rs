@@ -4,9 +4,11 @@
 //! A snapshot is a handle on the flushed state; `snapshot.rs` transfers it.
 
 use crate::{
-    apply_progress::ApplyProgress,
     node_version::NodeRelease,
-    types::{AppliedOutcome, Leader, LogId, Membership, Meta, NodeInfo, Payload, RaftEntry, TypeConfig},
+    openraft_type_config::{
+        AppliedOutcome, Leader, LogId, Membership, Meta, NodeInfo, Payload, RaftEntry, TypeConfig,
+    },
+    wait_for_apply::ApplyProgress,
 };
 use futures_util::{Stream, StreamExt};
 use openraft::{
@@ -19,7 +21,7 @@ use registry::{
     engine::{
         apply::{CommittedEntry, apply_batch},
         feature_level, journal, scheduler,
-        trace::TraceSpans,
+        trace_spans::TraceSpans,
     },
 };
 use std::{io, marker::PhantomData, sync::Arc, time::Duration};

@@ -2,7 +2,7 @@
 //! is replaced by a node with a new id. Removed nodes get no answers.
 
 use crate::support::{Harness, Node, forged_messages::PeerRequest};
-use raft::{RaftRole, StartError, net::PeerCallError};
+use raft::{RaftRole, StartError, network_trait::PeerCallError};
 use registry::{
     Backend, Freshness, Outcome,
     cluster::node::NodeRole,

@@ -4,10 +4,10 @@
 #![allow(clippy::unwrap_used, reason = "a test may end at any line")]
 #![recursion_limit = "256"]
 
-mod app_requests;
 mod backpressure;
-mod cluster;
 mod malicious_peers;
 mod node_replacement;
+mod non_consensus_requests;
 mod openraft_suite;
 mod support;
+mod three_node_cluster;

@@ -1,13 +1,13 @@
 //! What every test case uses: the sessions of both registrars, and the report with the frames behind each verdict.
 
 use crate::{
+    csv_test_data::{Cells, Rng, TestDataTable, Variables},
+    detect_tld_settings::TldUnderTest,
     icann_errors::is_warning,
-    inputs::RstInputs,
+    input_parameters::RstInputs,
     report::{Exchange, Failure, Finding, RstReport, TestResult, Verdict},
-    test_data::{Cells, Rng, Sheet, Variables},
-    tld_settings::TldUnderTest,
 };
-use epp_client::{EppResponse, Server, Session, XmlElement, frame};
+use epp_client::{EppResponse, Server, Session, XmlElement, command_xml};
 use std::{fmt, io, mem};
 
 /// The two registrars that the tests act as.
@@ -190,18 +190,18 @@ impl<'a> Harness<'a> {
     /// Runs `give` for the rows of a sheet in order. `skip` returns a reason if a row does not apply to this server.
     pub fn rows(
         &mut self,
-        sheet: &Sheet,
+        test_table: &TestDataTable,
         variables: Variables<'_>,
         skip: impl Fn(&Cells) -> Option<String>,
         mut give: impl FnMut(&mut Self, &Cells) -> TestResult,
     ) {
         let mut above = Cells::default();
-        for row in 0..sheet.len() {
-            let cells = sheet.values(row, &above, &mut self.rng, variables);
+        for row in 0..test_table.len() {
+            let cells = test_table.values(row, &above, &mut self.rng, variables);
             match skip(&cells) {
-                Some(reason) => self.skip(&sheet.label(row), &reason),
+                Some(reason) => self.skip(&test_table.label(row), &reason),
                 None => {
-                    self.row(&sheet.label(row), |harness| give(harness, &cells));
+                    self.row(&test_table.label(row), |harness| give(harness, &cells));
                 }
             }
             above = cells;
@@ -274,7 +274,7 @@ impl<'a> Harness<'a> {
     ) -> Result<EppResponse, Failure> {
         let login = &self.inputs.registrars[client as usize].login;
         let (server, session) = &mut self.pools[client as usize].sessions[at];
-        let command = frame::command(content, "RST-12345");
+        let command = command_xml::command(content, "RST-12345");
         let mut send = || -> io::Result<EppResponse> {
             if session.is_none() {
                 let mut new = Session::open(server)?;

@@ -7,14 +7,16 @@
 //! Not here: the test suites that are not about EPP (DNS, RDAP, IDN, escrow).
 
 mod cases;
+mod csv_test_data;
+mod detect_tld_settings;
 mod harness;
 mod icann_errors;
-mod inputs;
+mod input_parameters;
 mod report;
-mod test_data;
-mod tld_settings;
 
 pub use cases::{all, run};
 pub use icann_errors::explain;
-pub use inputs::{CONTACT_ELEMENTS, RstDataModel, RstDnssecInterface, RstHostModel, RstInputs, RstRegistrar};
+pub use input_parameters::{
+    CONTACT_ELEMENTS, RstDataModel, RstDnssecInterface, RstHostModel, RstInputs, RstRegistrar,
+};
 pub use report::{Exchange, Finding, RstReport, Verdict};

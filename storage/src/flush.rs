@@ -4,10 +4,10 @@
 use crate::{
     StateHeader, StorageError, Store,
     key_filter::{ChangeRecorder, FingerprintChange, Fingerprints, Loading},
-    lock::lock,
+    lock_ignoring_poison::lock,
     memtable::Memtable,
+    read_view::{FrozenMemtable, Layers},
     state_file::{self, StateFile},
-    view::{FrozenMemtable, Layers},
 };
 use std::{
     panic::{AssertUnwindSafe, catch_unwind},

@@ -5,7 +5,7 @@
 //! stopping.
 
 use crate::{
-    lock::lock,
+    lock_ignoring_poison::lock,
     store::{MonotonicClock, SleepFn},
 };
 use std::{

@@ -1,7 +1,7 @@
 //! Rows in memory, in one persistent ordered map per table. Clones are cheap, so each batch works on a clone, and
 //! dropping the clone undoes the batch.
 
-use crate::table::{TableCatalog, TableKind};
+use crate::table_definition::{TableCatalog, TableKind};
 use std::{sync::Arc, time::Duration};
 
 /// `None` is a tombstone: it hides the row of a lower layer.

@@ -3,8 +3,8 @@
 
 use crate::{
     StateHeader, StorageError, Store, TableKind,
-    lock::lock,
-    snapshot_stream::{FORMAT, StreamHeader, StreamWriter},
+    lock_ignoring_poison::lock,
+    snapshot_stream_format::{FORMAT, StreamHeader, StreamWriter},
     state_file::StateFile,
     store::MonotonicClock,
 };

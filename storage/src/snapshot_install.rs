@@ -2,15 +2,16 @@
 //! one. A crash leaves either the old or the new state. Existing views keep reading the old file.
 
 use crate::{
-    SnapshotError, StateHeader, StorageError, Store, TableKind, digest,
+    SnapshotError, StateHeader, StorageError, Store, TableKind,
     disk::{Disk, DiskSpace, is_full},
     flush::FlushState,
-    lock::lock,
-    read::{Direction, MergedRows, RawRead},
-    snapshot_stream::{Frame, StreamHeader, StreamReader, refused, rows},
+    lock_ignoring_poison::lock,
+    read_trait::{Direction, MergedRows, RawRead},
+    read_view::Layers,
+    snapshot_stream_format::{Frame, StreamHeader, StreamReader, refused, rows},
+    state_digest,
     state_file::{self, FileLimits, NEW_FILE, STATE_FILE, StateFile},
-    table::{TableCatalog, TableMeta},
-    view::Layers,
+    table_definition::{TableCatalog, TableMeta},
 };
 use redb::{Database, Durability, WriteTransaction};
 use std::{
@@ -303,7 +304,7 @@ impl<'a> StateFileBuilder<'a> {
         &mut self,
         w: &WriteTransaction,
         meta: TableMeta,
-        block_rows: crate::snapshot_stream::BlockRows<'_>,
+        block_rows: crate::snapshot_stream_format::BlockRows<'_>,
     ) -> Result<(), SnapshotError> {
         let mut table = w.open_table(state_file::definition(&meta)).map_err(StorageError::from)?;
         for row in block_rows {
@@ -313,7 +314,7 @@ impl<'a> StateFileBuilder<'a> {
             }
             table.insert(key, value).map_err(StorageError::from)?;
             self.rows += 1;
-            self.digest = self.digest.wrapping_add(digest::hash_row(meta.id, key, value));
+            self.digest = self.digest.wrapping_add(state_digest::hash_row(meta.id, key, value));
             match &mut self.previous {
                 Some((id, k)) => {
                     *id = meta.id;

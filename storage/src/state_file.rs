@@ -5,7 +5,7 @@ use crate::{
     StateHeader, StorageError, codec,
     disk::{Disk, DiskSpace, RedbBackend},
     flush_throttle::FlushThrottle,
-    table::{TableCatalog, TableKind, TableMeta},
+    table_definition::{TableCatalog, TableKind, TableMeta},
 };
 use redb::{
     Database, ReadOnlyTable, ReadTransaction, ReadableDatabase, ReadableTableMetadata, TableDefinition,

@@ -2,11 +2,11 @@
 
 #![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
 
-mod draft;
 mod fault_injection;
 mod key_filter;
 mod log;
-mod model;
-mod snapshot;
-mod store;
+mod snapshot_export_and_install;
+mod store_against_model;
+mod store_edge_cases;
 mod support;
+mod uncommitted_writes;

@@ -5,30 +5,30 @@
 //!
 //! [`TableReader`] finds the dialect and the header from a [`TableLayout`]. [`CsvRecords`] reads a given dialect and guesses nothing.
 
-mod amount;
-mod encoding;
+mod amount_parser;
+mod csv_writer;
+mod detect_encoding;
+mod detect_file_type;
+mod detect_header;
 mod error;
-mod file_kind;
-mod header;
-mod layout;
-mod lines;
+mod expected_columns;
+mod input_source;
+mod line_reader;
+mod parse_dates;
 mod reader;
-mod records;
-mod source;
-mod time;
-mod workbook;
-mod writer;
+mod split_csv_cells;
+mod xlsx_to_csv;
 
-pub use amount::{ParseAmountError, parse_amount};
+pub use amount_parser::{ParseAmountError, parse_amount};
+pub use csv_writer::{CsvCell, CsvWriter, line};
+pub use detect_file_type::{FileKind, file_kind};
 pub use error::{Error, NoticeEffect, TableNotice};
-pub use file_kind::{FileKind, file_kind};
-pub use layout::{ColumnSpec, TableLayout, same_word};
+pub use expected_columns::{ColumnSpec, TableLayout, same_word};
+pub use input_source::{TableSource, decode, to_text};
+pub use parse_dates::{ParseTimeError, parse_time};
 pub use reader::{TableReader, TableRow};
-pub use records::{CsvRecord, CsvRecords};
-pub use source::{TableSource, decode, to_text};
-pub use time::{ParseTimeError, parse_time};
-pub use workbook::sheet_names;
-pub use writer::{CsvCell, CsvWriter, line};
+pub use split_csv_cells::{CsvRecord, CsvRecords};
+pub use xlsx_to_csv::sheet_names;
 
 /// The size of the longest row.
 pub const ROW_BYTES_MAX: usize = 1 << 20;

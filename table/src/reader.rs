@@ -2,9 +2,9 @@
 
 use crate::{
     CsvRecord, CsvRecords, Error, NoticeEffect, TableLayout, TableNotice, TableSource,
-    header::{self, ColumnSlot, RowFormat},
-    layout::{FORMULA_ERRORS, is_comment, is_null},
-    records::trim,
+    detect_header::{self, ColumnSlot, RowFormat},
+    expected_columns::{FORMULA_ERRORS, is_comment, is_null},
+    split_csv_cells::trim,
 };
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -105,7 +105,7 @@ impl<'a> TableReader<'a> {
     /// Reads up to the header. An error means that the file is no table, or not one of this layout.
     pub fn new(source: TableSource<'a>, layout: &TableLayout) -> Result<TableReader<'a>, Error> {
         let (mut lines, mut notices) = source.lines(layout)?;
-        let format = header::find(&mut lines, layout, &mut notices)?;
+        let format = detect_header::find(&mut lines, layout, &mut notices)?;
         let is_sheet = lines.is_sheet;
         let mut records = CsvRecords::lenient(lines, format.separator);
         // in another column, "#1042" can be a value

@@ -2,10 +2,10 @@
 
 #![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
 
-mod dialects;
-mod properties;
-mod values;
-mod workbooks;
+mod amounts_and_dates;
+mod csv_dialects;
+mod csv_property_tests;
+mod xlsx_workbooks;
 
 use table::{ColumnSpec, TableLayout, TableReader, TableSource};
 

@@ -1,13 +1,13 @@
 //! Shared by the tests: nodes as processes, an EPP client, scenarios.
 
-pub mod epp;
+pub mod epp_session;
+pub mod epp_transcript;
 pub mod fault_proxy;
+pub mod full_disk_tmpfs;
+mod job_overdue_alert;
 pub mod mail_server;
 pub mod name_servers;
-mod overdue_alert;
-pub mod scenario;
-pub mod small_disk;
+mod set_tld_policy;
 pub mod test_cluster;
-mod tld_policy;
 #[allow(clippy::unwrap_used, reason = "only tests use it")]
 pub mod write_load;

@@ -3,7 +3,7 @@
 //!
 //! Each registry has its own range of ports, reserved by a lock file, so that tests can run in parallel.
 
-use crate::epp;
+use crate::epp_session;
 use rustix::net;
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -370,8 +370,8 @@ impl TestCluster {
     }
 
     /// Opens an EPP session at a node and logs in.
-    pub fn session(&self, node: u64, registrar: &str) -> epp::Session {
-        let mut session = epp::Session::open(self.at(node, 7700));
+    pub fn session(&self, node: u64, registrar: &str) -> epp_session::Session {
+        let mut session = epp_session::Session::open(self.at(node, 7700));
         session.login(registrar, &format!("{registrar}-secret"));
         session
     }
@@ -402,8 +402,8 @@ impl TestCluster {
     /// Lets all members compute their digests again. Returns how many agree with the majority, and the command's
     /// output. The number is 0 if the command failed.
     pub fn equal_members(&self, node: u64) -> (usize, String) {
-        let asked = ["cluster", "status", "--digest", "--recompute", "--json"];
-        let (done, output) = self.admin(node, &asked);
+        let arguments = ["cluster", "status", "--digest", "--recompute", "--json"];
+        let (done, output) = self.admin(node, &arguments);
         let report: serde_json::Value = serde_json::from_str(&output).unwrap_or_default();
         let majority = &report["majority"];
         let is_equal = |member: &&serde_json::Value| {
@@ -533,8 +533,8 @@ pub fn das(at: SocketAddr, names: &[String]) -> std::io::Result<Vec<String>> {
         for name in chunk {
             let mut line = String::new();
             responses.read_line(&mut line)?;
-            let (asked, status) = line.trim_end().split_once(' ').unwrap_or_default();
-            if asked != name {
+            let (arguments, status) = line.trim_end().split_once(' ').unwrap_or_default();
+            if arguments != name {
                 return Err(std::io::Error::other(format!("asked for {name}, answered was {line:?}")));
             }
             statuses.push(status.to_owned());

@@ -1,7 +1,7 @@
 //! Registrars that create names at all voters, whatever happens to the nodes.
 
 use crate::{
-    epp::Session,
+    epp_session::Session,
     test_cluster::{TestCluster, das},
 };
 use std::{

@@ -1,7 +1,7 @@
 //! Tests on a real node that a value which an update empties is absent afterwards in EPP, WHOIS and RDAP.
 
 use tests::{
-    epp::Session,
+    epp_session::Session,
     test_cluster::{TestCluster, http, whois},
 };
 

@@ -1,12 +1,12 @@
 //! Names resolve: name servers of other authors take the zones from a registry of several nodes.
 
-use crate::alerts::prometheus::Prometheus;
+use crate::alerts::prometheus_harness::Prometheus;
 use std::{
     thread::sleep,
     time::{Duration, Instant},
 };
 use tests::{
-    epp::Session,
+    epp_session::Session,
     fault_proxy::{FaultProxy, ProxyMode},
     name_servers::{NameServer, NameServerPorts, are_installed},
     test_cluster::TestCluster,

@@ -8,7 +8,7 @@ use std::{
     env, fs,
     path::{Path, PathBuf},
 };
-use tests::scenario::{Document, FOLDER, run_scenario, schema_validation};
+use tests::epp_transcript::{Document, FOLDER, run_scenario, schema_validation};
 
 macro_rules! folders {
     ($($folder:ident)*) => {

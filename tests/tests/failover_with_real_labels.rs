@@ -15,7 +15,7 @@ use std::{
     time::{Duration, Instant},
 };
 use tests::{
-    epp::Session,
+    epp_session::Session,
     test_cluster::{TestCluster, das, shared},
 };
 

@@ -3,7 +3,7 @@
 
 use std::process::Command;
 use tests::{
-    epp::Session,
+    epp_session::Session,
     test_cluster::{TestCluster, program, whois},
 };
 

@@ -6,8 +6,8 @@ use std::{
     time::{Duration, Instant},
 };
 use tests::{
-    epp::Session,
-    small_disk::SmallDisk,
+    epp_session::Session,
+    full_disk_tmpfs::SmallDisk,
     test_cluster::{TestCluster, das, http, whois},
 };
 

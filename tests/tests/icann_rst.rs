@@ -7,7 +7,7 @@ use rst::{Finding, RstDataModel, RstInputs, RstRegistrar, Verdict};
 use rustls::pki_types::{CertificateDer, pem::PemObject};
 use std::{collections::BTreeSet, path::Path};
 use tests::{
-    scenario::{Document, schema_validation},
+    epp_transcript::{Document, schema_validation},
     test_cluster::TestCluster,
 };
 

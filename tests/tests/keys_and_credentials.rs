@@ -11,7 +11,7 @@ use std::{
     time::{Duration, Instant, SystemTime, UNIX_EPOCH},
 };
 use tests::{
-    epp::{Session, TestEppResponse},
+    epp_session::{Session, TestEppResponse},
     test_cluster::{TestCluster, das, http, program, whois},
 };
 

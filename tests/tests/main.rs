@@ -6,18 +6,17 @@ mod alerts;
 mod architecture;
 mod background_jobs;
 mod backups;
-mod bounces;
 mod cleared_contact_fields;
 mod clients;
 mod clock_skew;
-mod cluster;
-mod contact_copies;
-mod crash;
+mod cluster_replication;
+mod contact_copies_after_transfer;
+mod crash_recovery;
 mod debian_package;
 mod dev_command_hints;
 mod dev_history;
 mod dns_secondaries;
-mod docs;
+mod docs_match_code;
 mod epp_transcripts;
 mod failover_with_real_labels;
 mod foreign_registries;
@@ -32,8 +31,9 @@ mod keys_and_credentials;
 mod large_premium_list;
 mod leader_loss;
 mod mail;
+mod mail_bounces;
 mod mail_faults;
-mod metrics;
+mod metrics_and_logs;
 mod node_replacement;
 mod node_startup;
 mod otlp_traces;
@@ -47,14 +47,14 @@ mod registrar_access;
 mod runbooks;
 mod scenarios_over_epp;
 mod upgrade;
-mod users;
+mod user_certificates;
 
 // Shared with the tests of the rules.
 #[allow(dead_code, reason = "the tests of the rules use the rest")]
 #[path = "../../registry/tests/rules/fixture.rs"]
 mod fixture;
-#[path = "../../registry/tests/rules/scenario_file.rs"]
-mod scenario_file;
+#[path = "../../registry/tests/rules/scenario_parser.rs"]
+mod scenario_parser;
 #[allow(dead_code, reason = "the tests of the rules use the rest")]
 #[path = "../../registry/tests/rules/scenario_runner/mod.rs"]
 mod scenario_runner;

@@ -4,7 +4,7 @@
 use cluster::{NodeBundle, pki::tls};
 use raft::{
     NodeInfo,
-    net::{Network, TrafficClass},
+    network_trait::{Network, TrafficClass},
     transport::{PeerCertificateStatus, TlsNetwork},
 };
 use std::{

@@ -14,7 +14,7 @@ use std::{
     time::{Duration, Instant},
 };
 use tests::{
-    epp::Session,
+    epp_session::Session,
     test_cluster::{PortRange, http},
 };
 

@@ -20,7 +20,7 @@ use std::{
     time::Duration,
 };
 use tests::{
-    epp::Session,
+    epp_session::Session,
     test_cluster::{TestCluster, connect, connect_from, das, http, whois},
 };
 

@@ -4,7 +4,7 @@
 use cluster::{ClusterFile, NodeBundle, PeerIdentity, init, pki::tls};
 use raft::{
     NodeInfo,
-    net::{Network, PeerCallError, PeerService, TrafficClass},
+    network_trait::{Network, PeerCallError, PeerService, TrafficClass},
     transport::{CertificateStatusFn, PeerAcceptor, PeerCertificateStatus, TlsNetwork, serve},
 };
 use std::{

@@ -2,7 +2,7 @@
 
 use rcgen::{CertificateParams, KeyPair};
 use std::{fs, net::Ipv4Addr};
-use tests::{epp::Session, test_cluster::TestCluster};
+use tests::{epp_session::Session, test_cluster::TestCluster};
 
 /// A self-signed certificate with its key (DER), and the file for the operator.
 struct ClientCertificate {

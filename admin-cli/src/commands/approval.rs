@@ -4,7 +4,7 @@ use crate::{
     commands::tld::policy,
     output::{
         columns::{KeyValues, columns},
-        result::{CliError, CommandOutput},
+        output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };

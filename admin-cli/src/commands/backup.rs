@@ -6,7 +6,7 @@ use crate::{
     output::{
         Progress,
         columns::columns,
-        result::{CliError, CommandOutput},
+        output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };
@@ -151,10 +151,10 @@ impl BackupCommand {
                     )));
                 }
                 let pruned = backup::prune(&catalog, before).await?;
-                let gone: Vec<BackupView> = pruned.backups.iter().map(to_view).collect();
-                let (backups, files) = (gone.len(), pruned.log_files);
+                let removed: Vec<BackupView> = pruned.backups.iter().map(to_view).collect();
+                let (backups, files) = (removed.len(), pruned.log_files);
                 CommandOutput::new(
-                    &gone,
+                    &removed,
                     format!("{notice}removed {backups} backups and {files} files of the archived log"),
                 )
             }

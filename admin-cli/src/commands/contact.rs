@@ -1,10 +1,10 @@
 //! `namingo-admin contact …`
 
 use crate::{
-    commands::domain::actions::lock_statuses,
+    commands::domain::hold_lock_and_fee_args::lock_statuses,
     output::{
         columns::KeyValues,
-        result::{CliError, CommandOutput},
+        output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };

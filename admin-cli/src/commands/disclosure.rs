@@ -4,8 +4,8 @@ use crate::{
     input::password::generate,
     output::{
         columns::{KeyValues, columns, or_dash},
-        result::{CliError, CommandOutput},
-        secrets::{GeneratedSecrets, Submission},
+        generated_secrets::{GeneratedSecrets, Submission},
+        output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };

@@ -3,11 +3,11 @@
 use crate::{
     output::{
         columns::{KeyValues, columns},
-        result::{CliError, CommandOutput},
+        output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };
-use ::mail::bounce::BounceReport;
+use ::mail::bounce_parser::BounceReport;
 use admin::CallError;
 use clap::Subcommand;
 use operations::{
@@ -120,7 +120,8 @@ fn read_bounce() -> Result<BounceReport, CliError> {
     let mut bytes = Vec::new();
     let read = stdin().lock().take(REPORT_MAX).read_to_end(&mut bytes);
     read.map_err(|e| CliError::Failed(format!("standard input: {e}")))?;
-    ::mail::bounce::parse(&bytes).map_err(|reason| CliError::Usage(format!("standard input: {reason}")))
+    ::mail::bounce_parser::parse(&bytes)
+        .map_err(|reason| CliError::Usage(format!("standard input: {reason}")))
 }
 
 fn render_queue(queue: &MailQueueView) -> String {

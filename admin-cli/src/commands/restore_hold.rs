@@ -1,7 +1,7 @@
 //! `namingo-admin restore-hold …`
 
 use crate::{
-    output::result::{CliError, CommandOutput},
+    output::output_and_error::{CliError, CommandOutput},
     target_node::TargetNode,
 };
 use clap::Subcommand;

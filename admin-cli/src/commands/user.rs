@@ -1,15 +1,15 @@
 //! `namingo-admin user …`
 
 use crate::{
-    commands::{cluster::membership, registrar},
+    commands::{cluster::add_remove_renew_node, registrar},
     input::{
-        arguments,
+        argument_parsers,
         password::{NewPassword, PasswordArgs},
     },
     output::{
         columns::{KeyValues, columns, or_dash},
-        result::{CliError, CommandOutput},
-        secrets::{GeneratedSecrets, Submission},
+        generated_secrets::{GeneratedSecrets, Submission},
+        output_and_error::{CliError, CommandOutput},
     },
     target_node::{TargetNode, cluster_file},
 };
@@ -70,7 +70,7 @@ pub enum UserCommand {
     #[command(alias = "code")]
     Totp {
         /// The secret from `user add`; other users of this machine can see it in the list of processes
-        #[arg(value_parser = arguments::totp_secret)]
+        #[arg(value_parser = argument_parsers::totp_secret)]
         secret: Arc<TotpSecret>,
     },
     /// Manage the certificates that let a user use this program from other machines.
@@ -239,13 +239,15 @@ impl CertificateCommand {
     async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
         match self {
             CertificateCommand::Issue { name, config } => {
-                let issue = PendingUserCertificate::prepare(&config, &name).map_err(membership::failed)?;
+                let issue =
+                    PendingUserCertificate::prepare(&config, &name).map_err(add_remove_renew_node::failed)?;
                 let add_certificate = Some(issue.certificate().to_owned());
                 let change = UpdateUser { name, add_certificate, ..UpdateUser::default() };
                 let here = (issue.data_dir(), issue.nodes());
-                let submitted =
-                    Submission::from_result(membership::call_any_node(target, here, &change).await)?;
-                let directory = issue.complete().map_err(membership::failed)?;
+                let submitted = Submission::from_result(
+                    add_remove_renew_node::call_any_node(target, here, &change).await,
+                )?;
+                let directory = issue.complete().map_err(add_remove_renew_node::failed)?;
                 let secrets = GeneratedSecrets { directory: Some(&directory), ..GeneratedSecrets::default() };
                 submitted.render(&format!("{} has a new certificate", change.name), secrets)
             }

@@ -1,11 +1,11 @@
 //! Reads files, tables and passwords. Whole files are read only here, and every file has a size limit.
 
-pub(crate) mod arguments;
-pub(crate) mod name_file;
+pub(crate) mod argument_parsers;
+pub(crate) mod label_file;
 pub(crate) mod password;
 pub(crate) mod table_file;
 
-use crate::output::result::CliError;
+use crate::output::output_and_error::CliError;
 use std::{
     fs::File,
     io::{self, BufRead, Read},

@@ -1,6 +1,6 @@
 //! Reads a table that a command names, and reports on it as `FILE:LINE: message`.
 
-use crate::{input, output, output::result::CliError};
+use crate::{input, output, output::output_and_error::CliError};
 use std::{fmt::Display, path::Path};
 use table::{Error, TableLayout, TableNotice, TableReader, TableRow, TableSource};
 

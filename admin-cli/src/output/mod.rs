@@ -2,10 +2,10 @@
 //! in the form of Rust's string literals: `\n`, `\u{1b}`.
 
 pub(crate) mod columns;
-pub(crate) mod result;
-pub(crate) mod secrets;
+pub(crate) mod generated_secrets;
+pub(crate) mod output_and_error;
 
-use registry::types::text::is_unprintable;
+use registry::types::unsafe_chars::is_unprintable;
 use serde_json::Value;
 use std::{
     collections::BTreeSet,

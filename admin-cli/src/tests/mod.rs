@@ -1,5 +1,5 @@
 //! Tests of the command line's definition. `tests/commands` runs the program.
 
 mod aliases;
-mod help;
+mod help_is_complete;
 mod printed_commands;

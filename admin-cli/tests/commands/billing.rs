@@ -1,7 +1,7 @@
 //! The seller, payments and the end of a month.
 
 use crate::{
-    runner::{run_ok, run_on},
+    run_cli::{run_ok, run_on},
     support::Node,
 };
 use std::fs;

@@ -1,7 +1,7 @@
 //! Tests the operator's commands for domains.
 
 use crate::{
-    runner::{run_ok, run_on, transcript},
+    run_cli::{run_ok, run_on, transcript},
     support::Node,
 };
 use operations::{ApplyPolicy, PlanPolicy, PolicyPlanned, ShowStatement};

@@ -4,17 +4,17 @@
 
 mod billing;
 mod domain;
-mod environment;
-mod escaping;
-mod input_files;
+mod environment_variables;
+mod file_limits_and_certificates;
+mod output_escaping;
 mod policy;
 mod policy_list_limits;
-mod prices;
-mod runner;
-mod spreadsheets;
+mod price_changes;
+mod run_cli;
+mod spreadsheet_input;
 #[path = "../../../protocols/admin/tests/support/mod.rs"]
 mod support;
-mod zone;
+mod zone_publishing;
 
 use admin::TlsSocket;
 use cluster::{ClusterFile, NodeBundle, TlsCredentials, paths};
@@ -22,10 +22,10 @@ use rcgen::{CertificateParams, KeyPair, date_time_ymd};
 use registry::{
     Actor, Command, SvTrid,
     auth::Role,
-    crypto::{keys, password},
+    crypto::{keys, password_hash},
     registrar,
 };
-use runner::{run, run_ok, run_on, svtrid};
+use run_cli::{run, run_ok, run_on, svtrid};
 use std::{
     fs,
     path::{Path, PathBuf},
@@ -100,7 +100,7 @@ async fn creates_registrars_and_sets_passwords() {
     let node = Node::start().await;
     let opens = |password: &str| {
         let stored = registrar::by_handle(&node.backend.store().view(), "alpha").unwrap().unwrap().1.password;
-        password::verify(&KEYS, "main", "alpha", &stored, password).unwrap()
+        password_hash::verify(&KEYS, "main", "alpha", &stored, password).unwrap()
     };
     let out =
         run_ok(&node, &["registrar", "create", "alpha", "--name", "Alpha Ltd", "--iana-id", "9995"]).await;

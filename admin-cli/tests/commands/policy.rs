@@ -1,7 +1,7 @@
 //! Tests the commands for policy files.
 
 use crate::{
-    runner::{run_ok, run_on, transcript},
+    run_cli::{run_ok, run_on, transcript},
     support::Node,
 };
 use std::fs;

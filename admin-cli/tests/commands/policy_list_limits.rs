@@ -1,7 +1,7 @@
 //! Tests the limits of a policy's lists, and that long output is cut.
 
 use crate::{
-    runner::{run_ok, run_on},
+    run_cli::{run_ok, run_on},
     support::Node,
 };
 use admin::CallError;
@@ -46,8 +46,8 @@ async fn the_refusal_names_the_exceeded_limit() {
     assert_eq!(run_on(&node, PLAN).await.out, expected);
 
     let huge = json!({"name": "shop", "kind": "blocked", "labels": ["a"], "note": "x".repeat(4 << 20)});
-    let answer = node.client.call(&serde_json::from_value::<ReserveLabels>(huge).unwrap()).await;
-    let Err(CallError::Failed(failure)) = answer else { panic!("{answer:?}") };
+    let reply = node.client.call(&serde_json::from_value::<ReserveLabels>(huge).unwrap()).await;
+    let Err(CallError::Failed(failure)) = reply else { panic!("{reply:?}") };
     assert!(failure.message.contains("larger than the limit of 1 MiB"), "{failure}");
 }
 

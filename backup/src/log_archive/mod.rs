@@ -2,7 +2,7 @@
 //! leaders never write the same one. Files of two leaders may overlap; then their entries are equal, because only
 //! committed entries are archived.
 
-mod file;
+mod file_format;
 mod reader;
 mod writer;
 
@@ -60,7 +60,7 @@ pub(crate) async fn files_before(location: &BackupLocation, wanted: u64) -> Resu
     let begun = &names[..names.partition_point(|name| name.first <= wanted)];
     let mut needed = begun.last().map_or(0, |name| name.first);
     for name in begun.iter().rev().take(OVERLAP) {
-        match file::read(location, *name).await {
+        match file_format::read(location, *name).await {
             Ok(entries) if name.first + entries.len() as u64 > wanted => needed = name.first,
             Ok(_) | Err(BackupError::Damaged { .. }) => {}
             Err(other) => return Err(other),
@@ -75,7 +75,7 @@ pub(crate) async fn last_time(
     near: u64,
 ) -> Result<Option<Timestamp>, BackupError> {
     for name in names_from(location, near).await?.iter().rev().take(OVERLAP) {
-        let entries = match file::read(location, *name).await {
+        let entries = match file_format::read(location, *name).await {
             Err(BackupError::Damaged { .. }) => continue,
             read => read?,
         };

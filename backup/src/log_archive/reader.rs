@@ -1,6 +1,6 @@
 //! Reads the archived log, starting at any entry.
 
-use super::{LogFileName, OVERLAP, file, names_from};
+use super::{LogFileName, OVERLAP, file_format, names_from};
 use crate::{BackupError, BackupLocation};
 use futures_util::future::join_all;
 use raft::LoggedEntry;
@@ -72,11 +72,11 @@ impl<'a> ArchiveReader<'a> {
         }
         let name = self.names[at];
         if name.first < self.next {
-            return file::read(self.location, name).await;
+            return file_format::read(self.location, name).await;
         }
         let mut reads = Vec::new();
         for name in self.names[at..].iter().take(READ_AHEAD) {
-            reads.push(file::read(self.location, *name));
+            reads.push(file_format::read(self.location, *name));
         }
         let mut files = join_all(reads).await;
         self.ahead = (at + 1..).zip(files.split_off(1)).collect();

@@ -1,6 +1,6 @@
 //! Archives the log as it grows.
 
-use super::{LogFileName, file, names_from};
+use super::{LogFileName, file_format, names_from};
 use crate::{BackupError, BackupLocation};
 use raft::LoggedEntry;
 use registry::Command;
@@ -32,7 +32,7 @@ impl LogArchiver {
         let Some(last) = names.last() else { return Ok(None) };
         let mut next = last.first;
         for name in &names[names.partition_point(|name| name.first < last.first)..] {
-            next = next.max(name.first + file::read(location, *name).await?.len() as u64);
+            next = next.max(name.first + file_format::read(location, *name).await?.len() as u64);
         }
         Ok(Some(LogArchiver::begin(location, node, next)))
     }
@@ -68,11 +68,11 @@ impl LogArchiver {
         );
         while let Some(last) = entries.last() {
             let name = LogFileName { first: self.next, node: self.node };
-            let count = if self.location.create(&name.file(), file::encode(entries)).await? {
+            let count = if self.location.create(&name.file(), file_format::encode(entries)).await? {
                 entries.len()
             } else {
                 // An upload that seemed to fail has arrived after all, perhaps with fewer entries.
-                file::read(&self.location, name).await?.len()
+                file_format::read(&self.location, name).await?.len()
             };
             if count == 0 {
                 return Err(BackupError::damaged(

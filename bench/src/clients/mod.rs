@@ -4,8 +4,8 @@
 pub mod das;
 pub mod epp;
 pub mod etcd;
+mod insecure_tls;
 pub mod rdap;
-mod tls;
 pub mod whois;
 
 use crate::name_generator::{LABEL_LEN, Labels, NameSampler, Population};

@@ -1,20 +1,20 @@
 //! Compares the product with a reference in one run. Both take turns in short slices, so that disturbances on the
 //! machine affect both. The median slice of each counts.
 
-mod create;
-mod query;
-mod reference;
+mod creates_against_etcd;
+mod queries_against_reference;
+mod reference_server_process;
 
 use crate::{
     clients::epp::Accounts,
+    create_registrars,
     dev_cluster::{DevCluster, DevClusterArgs},
     load::{self, LoadPlan, Measurement, Target},
-    load_commands::BenchResult,
+    load_subcommands::BenchResult,
     name_generator::Population,
     process_stats::Processes,
-    registrars,
     report::{self, ReportRow, ReportTable, grouped},
-    seed::{Seeds, seed},
+    seed_domains::{Seeds, seed},
 };
 use std::{error::Error, pin::Pin, sync::Arc};
 
@@ -78,13 +78,13 @@ impl Settings {
     pub async fn run(self) -> BenchResult {
         let (folder, _temporary) = self.home.folder()?;
         let dev = DevCluster::start(&folder, self.nodes(), self.home.port_offset).await?;
-        let accounts = registrars::ensure(&self.accounts, &dev.data_dir)?;
+        let accounts = create_registrars::ensure(&self.accounts, &dev.data_dir)?;
         let seeds = Seeds { names: self.population.names, thick: self.thick, own: false };
         seed(&dev.endpoints, seeds, accounts.clone()).await?;
         let term = dev.endpoints.term().await?;
         let mut tables = match self.what {
-            Comparison::EppCreate => create::compare(&self, &dev, accounts).await?,
-            _ => query::compare(&self, &dev, accounts).await?,
+            Comparison::EppCreate => creates_against_etcd::compare(&self, &dev, accounts).await?,
+            _ => queries_against_reference::compare(&self, &dev, accounts).await?,
         };
         let elections = dev.endpoints.term().await? - term;
         let memory = dev.processes().peak_memory() >> 20;

@@ -3,10 +3,10 @@
 //!
 //! `clients` defines the operations, and `report` prints the results.
 
+mod latency_recorder;
 mod pacing;
-mod recorder;
 
-pub use recorder::{Recorder, ResponseKind, Responses, Window};
+pub use latency_recorder::{Recorder, ResponseKind, Responses, Window};
 
 use crate::process_stats::Processes;
 use pacing::Pacer;

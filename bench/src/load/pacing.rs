@@ -2,7 +2,7 @@
 //! rate, even if no connection is free. Otherwise the generator would wait together with a stalled server and hide the
 //! stall.
 
-use super::recorder::Window;
+use super::latency_recorder::Window;
 use std::{
     sync::{
         Arc,

@@ -4,8 +4,8 @@
 mod sample_data;
 
 use crate::{
-    latency::{Percentiles, Samples},
-    load_commands::BenchResult,
+    latency_percentiles::{Percentiles, Samples},
+    load_subcommands::BenchResult,
 };
 use axum::body::{Body, to_bytes};
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};

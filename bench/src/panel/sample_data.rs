@@ -6,16 +6,16 @@ use operations::{ClusterStatus, MemberStatus, NodeControl, Services};
 use panel::{PanelContext, PanelMemory};
 use registry::{
     Actor, Command, Outcome, Request, StampedRequest, SvTridGenerator, Timestamp,
-    audit::usage::{self, Usage, UsageCount},
+    audit::daily_usage_counts::{self, Usage, UsageCount},
     auth::{self, Role, SessionBegin, UserAdd},
     billing::{
         AccountSet, Currency, ExchangeRates, Money, RecordPayment, Seller, SellerSet, VatAt,
         prepare_month_end,
     },
-    cluster::drill::{Drill, DrillRecord},
+    cluster::drill_results::{Drill, DrillRecord},
     contact::{ContactCreate, ContactData, PostalInfo, PostalInfoType, PreparedContact},
     crypto::{
-        password,
+        password_hash,
         seal::{Keys, SECRET_LEN},
     },
     domain::{
@@ -30,7 +30,7 @@ use registry::{
     registrar::{PostalAddress, RegistrarCreate, RegistrarProfile, SESSIONS_DEFAULT},
     tld::{
         Amounts, Policy, ReservationType, ReserveLabel, TldCreate,
-        repository::{self, Repository, RepositoryCreate},
+        repository_settings::{self, Repository, RepositoryCreate},
     },
     types::{
         authinfo::{AuthInfoStrength, NewAuthInfo},
@@ -227,7 +227,8 @@ fn address(city: &str) -> PostalAddress {
 }
 
 fn accredit(registry: &mut Registry, handle: &str, name: String) -> Done {
-    let sealed = password::seal(&registry.keys, REPOSITORY, handle, ([1; 16], [2; 12]), "bench-secret-1")?;
+    let sealed =
+        password_hash::seal(&registry.keys, REPOSITORY, handle, ([1; 16], [2; 12]), "bench-secret-1")?;
     let profile = RegistrarProfile {
         name,
         address: Some(address("Bergen")),
@@ -334,7 +335,7 @@ fn history(registry: &mut Registry, names: u32) -> Done {
 /// EPP commands of a day, as the nodes report them.
 fn commands(registry: &mut Registry, day: i64, weight: i64) -> Done {
     registry.execute_batch()?;
-    let today = usage::day_of(registry.now());
+    let today = daily_usage_counts::day_of(registry.now());
     let mut days = BTreeMap::new();
     for (endpoints, (handle, _)) in handles().enumerate() {
         let Some((id, _)) = registry::registrar::by_handle(&registry.store.view(), &handle)? else {
@@ -364,7 +365,7 @@ fn finish(registry: &mut Registry) -> Done {
         registry.enqueue(&operator(), Command::HostCreate(Box::new(host)))?;
     }
     registry.execute_batch()?;
-    let repository = repository::load(&registry.store.view()).map_err(|stop| format!("{stop:?}"))?;
+    let repository = repository_settings::load(&registry.store.view()).map_err(|stop| format!("{stop:?}"))?;
     for n in 0..5000 {
         let command = sample_contact(&registry.keys, &repository, n)?;
         registry.enqueue(&operator(), command)?;
@@ -415,7 +416,7 @@ fn finish(registry: &mut Registry) -> Done {
         let begin = SessionBegin { user: name.into(), token: auth::token(&secret(name)), code: 1 };
         registry.execute_or_fail(&found.actor(""), Command::SessionBegin(begin))?;
     }
-    while let Some(count) = usage::count(&registry.store.view())? {
+    while let Some(count) = daily_usage_counts::count(&registry.store.view())? {
         registry.execute_or_fail(&operator(), Command::UsageCount(Box::new(count)))?;
     }
     Ok(())

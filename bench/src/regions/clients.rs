@@ -6,8 +6,8 @@ use super::{
 };
 use crate::{
     clients::epp::{self, Accounts, Epp, EppWorkload},
-    http,
-    latency::{Percentiles, Samples},
+    http_client,
+    latency_percentiles::{Percentiles, Samples},
     load::{Connection, Responses, Target},
     name_generator,
 };
@@ -164,7 +164,7 @@ pub fn time_to_leader(
         let started = Instant::now();
         while started.elapsed() < limit {
             for node in nodes {
-                let (_, metrics) = http::get(node, "/metrics").await?;
+                let (_, metrics) = http_client::get(node, "/metrics").await?;
                 if metrics.contains("\nnamingo_raft_is_leader 1\n") {
                     return Ok(started.elapsed());
                 }

@@ -3,8 +3,8 @@
 use super::simulated_wan::SimulatedWan;
 use crate::{
     child_process::{self, ChildProcess},
-    http,
-    registrars::admin,
+    create_registrars::admin,
+    http_client,
 };
 use std::{
     error::Error,
@@ -101,7 +101,8 @@ impl Cluster {
             loop {
                 self.nodes[node].ensure_running()?;
                 let (region, address) = (self.placements[node].region, self.metrics(wan, node));
-                let asked = wan.client(region, move || async move { http::get(address, "/readyz").await });
+                let asked =
+                    wan.client(region, move || async move { http_client::get(address, "/readyz").await });
                 if asked.result().is_ok_and(|(status, _)| status == 200) {
                     break;
                 }

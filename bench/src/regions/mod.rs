@@ -5,7 +5,7 @@ mod clients;
 mod cluster;
 mod simulated_wan;
 
-use crate::{clients::epp, latency::Percentiles, load_commands::BenchResult};
+use crate::{clients::epp, latency_percentiles::Percentiles, load_subcommands::BenchResult};
 use clients::{Queries, Watch};
 use cluster::{Cluster, NodePlacement};
 use serde::Serialize;

@@ -12,7 +12,10 @@ use crate::{
         staging_dir::{PUBLIC, StagingDir, create_private_dir, sync_dir, write_new},
     },
     command_hint, paths,
-    pki::{authority::CertificateAuthority, key_export::read_keys, sealing_keys::ensure_private},
+    pki::{
+        certificate_authority::CertificateAuthority, sealing_key_export::read_keys,
+        sealing_keys::ensure_private,
+    },
 };
 use std::{
     collections::BTreeMap,

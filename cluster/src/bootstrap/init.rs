@@ -9,8 +9,8 @@ use crate::{
     bootstrap::staging_dir::{PRIVATE, PUBLIC, StagingDir, create_private_dir, sync_dir, write_new},
     command_hint, paths,
     pki::{
-        authority::{CertificateAuthority, CertificatePurpose},
-        pem::PemPair,
+        certificate_authority::{CertificateAuthority, CertificatePurpose},
+        pem_pair::PemPair,
         sealing_keys::SECRET_LEN,
     },
 };

@@ -1,10 +1,10 @@
 //! Creates and loads the bundles of nodes: for a new cluster, an added or replaced node, and after a restore.
 
 pub(crate) mod add_node;
-pub(crate) mod bundle;
+pub(crate) mod bootstrap_manifest;
 pub(crate) mod init;
 pub(crate) mod join_manifest;
-pub(crate) mod manifest;
-pub(crate) mod rebootstrap;
+pub(crate) mod new_cluster_from_old_data;
+pub(crate) mod node_bundle;
 pub(crate) mod replace_node;
 pub(crate) mod staging_dir;

@@ -10,7 +10,7 @@ use crate::{
         add_node::{find_local_keys, load_authority},
         staging_dir::{PUBLIC, StagingDir, sync_dir, write_new},
     },
-    config::file::edit::{FileDraft, renumbered},
+    config::file::edit_node_sections::{FileDraft, renumbered},
     load_keys, paths,
 };
 use std::{collections::BTreeMap, fs, path::Path};

@@ -92,11 +92,11 @@ pub(crate) fn chown_like(path: &Path, like: &Path) -> Result<(), InitError> {
         return Ok(());
     }
     let failed = |e| InitError::io(path, e);
-    let own = fs::symlink_metadata(path).map_err(failed)?;
-    if own.uid() == 0 {
+    let metadata = fs::symlink_metadata(path).map_err(failed)?;
+    if metadata.uid() == 0 {
         lchown(path, Some(owner.uid()), Some(owner.gid())).map_err(failed)?;
     }
-    if own.is_dir() {
+    if metadata.is_dir() {
         for entry in fs::read_dir(path).map_err(failed)? {
             chown_like(&entry.map_err(failed)?.path(), like)?;
         }

@@ -1,12 +1,12 @@
 //! What `cluster.toml` configures: a type for each section, and the file's parser and writer.
 
-pub(crate) mod access;
-pub(crate) mod address;
 pub(crate) mod backup;
 pub(crate) mod file;
 pub(crate) mod limits;
-pub(crate) mod mail;
-pub(crate) mod role;
+pub(crate) mod mail_and_verification_service;
+pub(crate) mod network_access;
+pub(crate) mod node_address;
+pub(crate) mod role_and_election_profile;
 
 /// A word that is not one of those that its key allows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]

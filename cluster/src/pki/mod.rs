@@ -1,12 +1,12 @@
 //! The certificate authority of a cluster, its certificates, mutual TLS, and the sealing keys.
 
-pub(crate) mod authority;
-pub(crate) mod client_certificate;
-pub(crate) mod credentials;
-pub(crate) mod identity;
-pub(crate) mod key_export;
-pub(crate) mod pem;
-pub(crate) mod renew_certificate;
+pub(crate) mod certificate_authority;
+pub(crate) mod certificate_identity;
+pub(crate) mod issue_user_certificate;
+pub(crate) mod parse_client_certificate;
+pub(crate) mod pem_pair;
+pub(crate) mod renew_node_certificate;
+pub(crate) mod sealing_key_export;
 pub(crate) mod sealing_keys;
 pub mod tls;
-pub(crate) mod user_certificate;
+pub(crate) mod tls_credentials;

@@ -2,10 +2,10 @@
 
 use super::{
     CoccaExport, Visitor,
-    columns::ROLES,
-    objects::{contact, list, normalize_name},
+    column_names::ROLES,
+    rows_to_objects::{contact, list, normalize_name},
 };
-use crate::{ObjectRecord, ParsedRecord, RecordKind, SourceError, diagnostics::Diagnostics};
+use crate::{ObjectRecord, ParsedRecord, RecordKind, SourceError, read_notices_and_counts::Diagnostics};
 use std::{
     collections::HashMap,
     hash::{BuildHasher, RandomState},

@@ -2,12 +2,12 @@
 
 use super::{
     CoccaExport, Visitor,
-    columns::CoccaTable,
-    objects::{list, name_servers, normalize_name, required},
+    column_names::CoccaTable,
+    rows_to_objects::{list, name_servers, normalize_name, required},
 };
 use crate::{
     FileLocation, HostRecord, ObjectRecord, ParsedRecord, RecordError, RecordKind, RecordMeta, SourceError,
-    diagnostics::Diagnostics,
+    read_notices_and_counts::Diagnostics,
 };
 use std::{
     collections::{BTreeMap, HashMap},

@@ -3,20 +3,20 @@
 //! `Clients.csv` has the registrars. A row of `Domains.csv` has a domain with its name servers and its contacts' details,
 //! so contacts and hosts are collected from those rows.
 
-mod columns;
+mod column_names;
 mod contacts;
 mod hosts;
-mod objects;
+mod rows_to_objects;
 
 use crate::{
     ObjectRecord, RecordError, RecordKind,
-    diagnostics::{Diagnostics, sanitize},
+    count_lines_and_elements::{self, LineCensus},
     error::{FileLocation, SourceError, display_name},
-    folder,
-    raw_counts::{self, LineCensus},
-    source::ParsedRecord,
+    list_input_files,
+    read_any_format::ParsedRecord,
+    read_notices_and_counts::{Diagnostics, sanitize},
 };
-use columns::CoccaTable;
+use column_names::CoccaTable;
 use std::path::{Path, PathBuf};
 use table::{ColumnSpec, TableLayout, TableReader, TableRow};
 
@@ -32,8 +32,9 @@ impl CoccaExport {
     /// `None` if these files of a folder are no export of CoCCA. The header of `Domains.csv` tells.
     pub fn find(entries: &[PathBuf]) -> Option<CoccaExport> {
         let file = |table: CoccaTable| {
-            let is_it = |path: &&PathBuf| folder::file_name(path).eq_ignore_ascii_case(table.file_name());
-            Some((table, entries.iter().filter(|path| path.is_file()).find(is_it)?.clone()))
+            let has_table_name =
+                |path: &&PathBuf| list_input_files::file_name(path).eq_ignore_ascii_case(table.file_name());
+            Some((table, entries.iter().filter(|path| path.is_file()).find(has_table_name)?.clone()))
         };
         let export = CoccaExport { files: CoccaTable::ALL.into_iter().filter_map(file).collect() };
         let markers = ["registrar_id", "registrant_contact_id", "NameServer_1"].map(ColumnSpec::optional);
@@ -50,7 +51,7 @@ impl CoccaExport {
     }
 
     fn path(&self, table: CoccaTable) -> Option<&Path> {
-        self.files.iter().find(|(own, _)| *own == table).map(|(_, path)| path.as_path())
+        self.files.iter().find(|(listed, _)| *listed == table).map(|(_, path)| path.as_path())
     }
 
     pub fn read<E: From<SourceError>>(
@@ -74,7 +75,8 @@ impl CoccaExport {
     fn registrars<E: From<SourceError>>(&self, log: &Diagnostics, visit: Visitor<'_, E>) -> Result<(), E> {
         self.rows(CoccaTable::Clients, log, &mut |location, row| {
             let object = row.and_then(|row| {
-                objects::registrar(&row, &location, log).map_err(|error| error.in_object(row.value("Login")))
+                rows_to_objects::registrar(&row, &location, log)
+                    .map_err(|error| error.in_object(row.value("Login")))
             });
             let object = object.map(|registrar| ObjectRecord::Registrar(Box::new(registrar)));
             visit(ParsedRecord { location, kind: RecordKind::Registrar, object })
@@ -88,7 +90,8 @@ impl CoccaExport {
         }
         self.rows(CoccaTable::Domains, log, &mut |location, row| {
             let object = row.and_then(|row| {
-                objects::domain(&row, &location, log).map_err(|error| error.in_object(row.value("name")))
+                rows_to_objects::domain(&row, &location, log)
+                    .map_err(|error| error.in_object(row.value("name")))
             });
             visit(ParsedRecord {
                 location,
@@ -118,7 +121,7 @@ impl CoccaExport {
         visit: RowVisitor<'_, E>,
     ) -> Result<(), E> {
         let Some(path) = self.path(table) else { return Ok(()) };
-        let (file, part) = (display_name(path), folder::file_name(path));
+        let (file, part) = (display_name(path), list_input_files::file_name(path));
         let mut reader = open(path, &table.layout())?;
         let mut lines = if log.is_enabled() { LineCensus::from_file(path)? } else { LineCensus::default() };
         lines.take(reader.header_line(), 1);
@@ -132,7 +135,9 @@ impl CoccaExport {
                 Err(error) if error.is_fatal => return Err(SourceError::at(&location, &error.message).into()),
                 Ok(row) if log.is_enabled() => {
                     let known = columns.iter().map(|column| row.exact(column));
-                    span = raw_counts::line_span(known.chain(row.ignored().map(|(_, value)| value)));
+                    span = count_lines_and_elements::line_span(
+                        known.chain(row.ignored().map(|(_, value)| value)),
+                    );
                     // the reader has its own notice for columns without a name
                     let names = row.ignored().filter_map(|(at, _)| header.get(at));
                     for name in names.filter(|name| !name.is_empty()) {

@@ -2,9 +2,9 @@
 
 use super::xml_element::Element;
 use crate::{
-    diagnostics::sanitize,
     error::{self, FileLocation, SourceError},
-    folder::file_name,
+    list_input_files::file_name,
+    read_notices_and_counts::sanitize,
 };
 use ring::digest::{Context, SHA256};
 use std::{
@@ -71,7 +71,7 @@ impl CsvDefinition {
     }
 
     pub fn has(&self, field: &str) -> bool {
-        self.fields.iter().any(|own| own == field)
+        self.fields.iter().any(|defined| defined == field)
     }
 
     /// Checks that the files are there, and have their checksums.

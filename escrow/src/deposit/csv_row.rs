@@ -3,11 +3,11 @@
 use super::csv_definition::{CsvDefinition, CsvFile};
 use crate::{
     RecordError, RecordTime,
-    diagnostics::{Diagnostics, ObjectDiagnostics, sanitize},
+    count_lines_and_elements::{self, LineCensus},
     error::{FileLocation, SourceError},
-    folder::file_name,
-    keywords,
-    raw_counts::{self, LineCensus},
+    list_input_files::file_name,
+    normalize_keywords,
+    read_notices_and_counts::{Diagnostics, ObjectDiagnostics, sanitize},
 };
 use std::cell::Cell;
 
@@ -59,7 +59,7 @@ pub(super) fn rows<'t, E: From<SourceError>>(
             if cells.iter().all(|cell| cell.trim().is_empty()) {
                 continue;
             }
-            let span = raw_counts::line_span(cells.iter().map(String::as_str));
+            let span = count_lines_and_elements::line_span(cells.iter().map(String::as_str));
             let end = |end: &mut u32, cell: &String| {
                 *end += cell.len() as u32;
                 Some(*end)
@@ -105,9 +105,9 @@ impl Row<'_> {
 
     /// Free text, whose spaces count. `None`: it is empty, or the file does not have the field.
     pub fn line(&self, field: &str) -> Option<String> {
-        let is_it =
+        let is_same_field =
             |(index, name): &(usize, &String)| *name == field && !self.cell(*index).trim_ascii().is_empty();
-        let (index, _) = self.table.fields.iter().enumerate().find(is_it)?;
+        let (index, _) = self.table.fields.iter().enumerate().find(is_same_field)?;
         self.read.set(self.read.get() | 1 << index);
         Some(self.cell(index).to_owned())
     }
@@ -134,7 +134,9 @@ impl Row<'_> {
     }
 
     pub fn flag(&self, field: &str) -> Result<Option<bool>, RecordError> {
-        self.get(field).map(|text| keywords::boolean(&text).map_err(|error| error.context(field))).transpose()
+        self.get(field)
+            .map(|text| normalize_keywords::boolean(&text).map_err(|error| error.context(field)))
+            .transpose()
     }
 
     /// Leaves out the cells that were not read so far, with a notice.

@@ -7,7 +7,8 @@ use super::{
 };
 use crate::{
     AddressRecord, ContactRecord, DepositHeader, DomainRecord, HostRecord, ObjectRecord, PhoneRecord,
-    RecordKind, RecordMeta, RecordTime, RegistrarRecord, TransferRecord, error::SourceError, writer::create,
+    RecordKind, RecordMeta, RecordTime, RegistrarRecord, TransferRecord, error::SourceError,
+    write_any_format::create,
 };
 use csv::Writer;
 use std::{
@@ -251,9 +252,9 @@ impl CsvDepositWriter {
     /// Every row needs a status (RFC 9022 section 5.1.2.1.3), so grace periods stand beside `pendingDelete` or the first one.
     fn domain_statuses(&mut self, domain: &DomainRecord) -> Result<(), SourceError> {
         let statuses = domain.past.all_statuses();
-        let beside = statuses.iter().position(|(word, _)| *word == "pendingDelete").unwrap_or(0);
+        let status_index = statuses.iter().position(|(word, _)| *word == "pendingDelete").unwrap_or(0);
         for (index, (word, text)) in statuses.into_iter().enumerate() {
-            let periods = if index == beside { domain.rgp.as_slice() } else { &[] };
+            let periods = if index == status_index { domain.rgp.as_slice() } else { &[] };
             if periods.is_empty() {
                 self.row("domainStatuses", &[&domain.name, word, text, ""])?;
             }

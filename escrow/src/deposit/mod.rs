@@ -2,14 +2,14 @@
 //! in one file. In the CSV model, the XML file describes CSV files beside it.
 
 mod csv_definition;
-mod csv_join;
-mod csv_objects;
+mod csv_join_child_rows;
 mod csv_row;
 mod csv_writer;
+mod parse_csv_objects;
+mod parse_xml_objects;
 mod read;
+mod xml_charset_decoding;
 mod xml_element;
-mod xml_encoding;
-mod xml_objects;
 mod xml_reader;
 mod xml_writer;
 

@@ -2,17 +2,17 @@
 
 use super::{
     csv_definition::{CsvDefinition, tables},
-    csv_join::CsvJoin,
+    csv_join_child_rows::CsvJoin,
+    parse_xml_objects::object,
     xml_element::Element,
-    xml_objects::object,
     xml_reader::{XmlEvent, XmlReader},
 };
 use crate::{
     RecordError, RecordKind, RecordTime,
-    diagnostics::{Diagnostics, ObjectDiagnostics, sanitize},
+    count_lines_and_elements::{self, element_key},
     error::{FileLocation, SourceError},
-    raw_counts::{self, element_key},
-    source::{ParsedRecord, SourceSummary},
+    read_any_format::{ParsedRecord, SourceSummary},
+    read_notices_and_counts::{Diagnostics, ObjectDiagnostics, sanitize},
 };
 use std::{
     collections::BTreeMap,
@@ -72,7 +72,9 @@ impl Deposit {
         visit: &mut dyn FnMut(ParsedRecord) -> Result<(), E>,
     ) -> Result<SourceSummary, E> {
         if log.is_enabled() {
-            raw_counts::count_elements(&self.path)?.iter().for_each(|(part, count)| log.found(part, *count));
+            count_lines_and_elements::count_elements(&self.path)?
+                .iter()
+                .for_each(|(part, count)| log.found(part, *count));
         }
         let mut elements = XmlReader::open(&self.path)?;
         let mut summary = SourceSummary::default();

@@ -2,8 +2,8 @@
 
 use crate::{
     RecordError,
-    diagnostics::{Diagnostics, ObjectDiagnostics, sanitize},
-    raw_counts::element_key,
+    count_lines_and_elements::element_key,
+    read_notices_and_counts::{Diagnostics, ObjectDiagnostics, sanitize},
 };
 use std::{cell::Cell, collections::BTreeSet};
 

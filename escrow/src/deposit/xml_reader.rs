@@ -1,11 +1,11 @@
 //! Elements of an XML file, one object at a time.
 
-use super::{URN, xml_element::Element, xml_encoding};
+use super::{URN, xml_charset_decoding, xml_element::Element};
 use crate::{
-    diagnostics::Diagnostics,
+    count_lines_and_elements::element_key,
     error::{FileLocation, SourceError, display_name},
-    raw_counts::element_key,
-    value_syntax::{BUFFER_BYTES, CountingReader, ReadCounter},
+    limits_and_list_syntax::{BUFFER_BYTES, CountingReader, ReadCounter},
+    read_notices_and_counts::Diagnostics,
 };
 use quick_xml::{
     NsReader, XmlVersion,
@@ -53,7 +53,7 @@ pub(super) enum XmlEvent {
 impl XmlReader {
     pub fn open(path: &Path) -> Result<XmlReader, SourceError> {
         let (file, wrong_encoding) =
-            File::open(path).and_then(xml_encoding::utf8).map_err(SourceError::io(path))?;
+            File::open(path).and_then(xml_charset_decoding::utf8).map_err(SourceError::io(path))?;
         let count = ReadCounter::default();
         let counted = CountingReader::new(BufReader::with_capacity(BUFFER_BYTES, file), count.clone());
         let mut reader = NsReader::from_reader(counted);

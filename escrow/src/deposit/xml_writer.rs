@@ -4,7 +4,7 @@ use super::{DISCLOSED, URN};
 use crate::{
     AddressRecord, ContactRecord, DepositHeader, DomainRecord, HostRecord, ObjectRecord, PhoneRecord,
     RecordKind, RecordMeta, RecordTime, RegistrarRecord, ReservedRecord, TransferRecord, error::SourceError,
-    writer::create,
+    write_any_format::create,
 };
 use std::{
     borrow::Cow,

@@ -1,10 +1,10 @@
 //! Which columns each file has, and what they mean.
 
-use super::cells::Cells;
+use super::cells_by_column::Cells;
 use crate::{
     ContactRecord, DiscloseRecord, DomainRecord, DsDataRecord, HostAttrRecord, HostRecord, KeyDataRecord,
     ObjectRecord, PostalRecord, RecordError, RecordKind, RegistrarRecord, ReservedRecord, RgpRecord,
-    diagnostics::sanitize, keywords,
+    normalize_keywords, read_notices_and_counts::sanitize,
 };
 
 /// Each column, and whether a file must have it.
@@ -125,7 +125,10 @@ pub(super) fn object(kind: RecordKind, row: &Cells<'_>) -> Result<ObjectRecord, 
             id: row.required("id")?,
             name: row.text("name").ok_or_else(|| RecordError::EmptyColumn("name".into()))?,
             iana_id: row.number("iana_id")?,
-            status: row.get("status").map(|text| keywords::registrar_status(&text, row.at)).transpose()?,
+            status: row
+                .get("status")
+                .map(|text| normalize_keywords::registrar_status(&text, row.at))
+                .transpose()?,
             address: row.address(""),
             phone: row.get("phone"),
             fax: row.get("fax"),
@@ -180,7 +183,8 @@ fn contact(row: &Cells<'_>) -> Result<ContactRecord, RecordError> {
         let name = row.text(&format!("{prefix}name")).unwrap_or_default();
         Some(PostalRecord { is_local, name, org, address: address.unwrap_or_default() })
     };
-    let items = |column| row.words(column).iter().map(|item| keywords::disclosed(item)).collect::<Vec<_>>();
+    let items =
+        |column| row.words(column).iter().map(|item| normalize_keywords::disclosed(item)).collect::<Vec<_>>();
     let (show, hide) = (items("show"), items("hide"));
     let disclose = match (show.is_empty(), hide.is_empty()) {
         (true, true) => None,
@@ -196,7 +200,7 @@ fn contact(row: &Cells<'_>) -> Result<ContactRecord, RecordError> {
         fax: row.phone("fax", "fax_extension")?,
         email: row.get("email").unwrap_or_default(),
         disclose,
-        kind: row.get("kind").map(|kind| keywords::contact_kind(&kind)),
+        kind: row.get("kind").map(|kind| normalize_keywords::contact_kind(&kind)),
         authinfo: row.get("auth_info"),
     })
 }
@@ -231,13 +235,14 @@ fn domain(row: &Cells<'_>) -> Result<DomainRecord, RecordError> {
 fn rgp(row: &Cells<'_>) -> Result<Vec<RgpRecord>, RecordError> {
     let (text, mut periods) = (row.get("rgp").unwrap_or_default(), Vec::new());
     for item in text.split(['|', ';', '\n']).map(str::trim) {
-        if keywords::items(item).all(keywords::is_rgp_status) {
-            let bare = |word| RgpRecord { status: keywords::rgp_status(word), until: None, years: None };
-            periods.extend(keywords::items(item).map(bare));
+        if normalize_keywords::items(item).all(normalize_keywords::is_rgp_status) {
+            let bare =
+                |word| RgpRecord { status: normalize_keywords::rgp_status(word), until: None, years: None };
+            periods.extend(normalize_keywords::items(item).map(bare));
             continue;
         }
         let (status, rest) = match item.split_once([' ', ',']) {
-            Some(both) if !keywords::is_rgp_status(item) => both,
+            Some(both) if !normalize_keywords::is_rgp_status(item) => both,
             _ => (item, ""),
         };
         let invalid = |error: RecordError| {

@@ -1,14 +1,14 @@
 //! Plain tables: one for each kind of object, with a row for each object and column names that say what they hold.
 //! `docs/reference/import-files.md` lists the columns. A table is a CSV file in any dialect that `table` reads, or a sheet of a workbook.
 
-mod cells;
+mod cells_by_column;
 mod columns;
-mod dates;
-mod discovery;
+mod day_month_order;
+mod find_table_files;
 mod read;
 mod write;
 
-pub(crate) use discovery::TableSet;
+pub(crate) use find_table_files::TableSet;
 pub(crate) use write::{PlainCsvWriter, row};
 
 use crate::RecordKind;

@@ -1,17 +1,17 @@
 //! Reads the objects of one table.
 
 use super::{
-    cells::Cells,
+    cells_by_column::Cells,
     columns::{columns, object},
-    dates::DateOrder,
-    discovery::TableFile,
+    day_month_order::DateOrder,
+    find_table_files::TableFile,
 };
 use crate::{
     RecordError, RecordKind,
-    diagnostics::{Diagnostics, sanitize},
+    count_lines_and_elements::{self, LineCensus},
     error::{FileLocation, SourceError},
-    raw_counts::{self, LineCensus},
-    source::ParsedRecord,
+    read_any_format::ParsedRecord,
+    read_notices_and_counts::{Diagnostics, sanitize},
 };
 use std::cell::LazyCell;
 use table::{ColumnSpec, TableLayout, TableReader};
@@ -65,7 +65,9 @@ pub(super) fn objects<E: From<SourceError>>(
             Ok(row) => {
                 if log.is_enabled() && table.sheet.is_none() {
                     let known = columns.iter().map(|column| row.exact(column));
-                    span = raw_counts::line_span(known.chain(row.ignored().map(|(_, value)| value)));
+                    span = count_lines_and_elements::line_span(
+                        known.chain(row.ignored().map(|(_, value)| value)),
+                    );
                 }
                 let names = row.ignored().filter_map(|(at, _)| header.get(at));
                 for name in names.filter(|name| log.is_enabled() && !name.is_empty()) {

@@ -3,7 +3,8 @@
 use super::{columns::columns, file_name};
 use crate::{
     AddressRecord, ContactRecord, DomainRecord, DsDataRecord, HostAttrRecord, KeyDataRecord, ObjectRecord,
-    PhoneRecord, RecordKind, RecordMeta, RecordTime, RegistrarRecord, error::SourceError, writer::create,
+    PhoneRecord, RecordKind, RecordMeta, RecordTime, RegistrarRecord, error::SourceError,
+    write_any_format::create,
 };
 use std::{
     collections::BTreeMap,

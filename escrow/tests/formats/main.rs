@@ -2,7 +2,7 @@
 
 #![allow(clippy::unwrap_used, reason = "a test may end at any line")]
 
-mod cocca;
+mod cocca_bad_rows;
 mod csv_deposits;
 mod plain_csv;
 mod round_trip;

@@ -9,17 +9,17 @@
 //! positions stay, and the new log begins where the state ends. So Raft elects a node that has everything, and that
 //! node sends its state to those that stopped earlier.
 
-mod commands;
-mod convert;
-mod journal;
-mod refusal;
+mod command_formats;
+mod convert_journal;
+mod convert_objects;
+mod load_old_data;
+mod refusal_formats;
 mod replay;
 pub mod reseal_contacts;
-mod rows;
-mod source;
 pub(crate) mod swap_files;
+mod table_formats;
 
-pub(crate) use source::{LegacyData, is_legacy};
+pub(crate) use load_old_data::{LegacyData, is_legacy};
 pub use swap_files::OLD_FILES;
 
 use crate::{CACHE_BYTES, Error};
@@ -46,9 +46,9 @@ fn write_staging(staging: &Path, source: LegacyData, progress: &mut dyn FnMut(&s
     let options = StoreOptions { cache_bytes: CACHE_BYTES, space: space.clone(), ..StoreOptions::default() };
     let store = Store::open(disk.clone(), tables::ALL, options)?;
     progress("created an empty state");
-    convert::objects(&source.state(), &store)?;
+    convert_objects::objects(&source.state(), &store)?;
     progress("converted the objects");
-    journal::convert(&source.state(), &store)?;
+    convert_journal::convert(&source.state(), &store)?;
     progress("converted the journal and the poll queues");
     source.write_header(&store)?;
     progress("completed the state");

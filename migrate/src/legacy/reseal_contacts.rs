@@ -11,7 +11,7 @@ use registry::{
         seal::{Keys, NONCE_BYTES, SealContext},
     },
     engine::tables::CONTACT,
-    tld::repository,
+    tld::repository_settings,
 };
 use storage::{Read, View, codec};
 
@@ -37,7 +37,7 @@ pub fn oldest_waiting(view: &View, keys: &Keys) -> Result<Option<ContactId>, Rul
         if !lacks_hashes(&contact) {
             break;
         }
-        if old_data(keys, &repository::load(view)?.name, &contact).is_some() {
+        if old_data(keys, &repository_settings::load(view)?.name, &contact).is_some() {
             return Ok(Some(id));
         }
     }
@@ -55,7 +55,7 @@ pub fn next_command(
     (oldest, newest): (ContactId, ContactId),
     mut random: impl FnMut() -> [u8; NONCE_BYTES],
 ) -> Result<Reseal, RuleError> {
-    let repository = repository::load(view)?;
+    let repository = repository_settings::load(view)?;
     let epoch = keys.current().map_err(|_| RuleError::Superseded)?;
     let mut contacts = Vec::new();
     for item in view.range_rev(&CONTACT, oldest..=newest.max(oldest)) {

@@ -105,10 +105,10 @@ impl BackupService {
                     .backups
                     .last()
                     .map(|newest| newest.index + 1);
-                let wanted = self.first_retained_index(
+                let start = self.first_retained_index(
                     store.applied().saturating_sub(LOOKBACK_ENTRIES).min(needed.unwrap_or(u64::MAX)),
                 );
-                let first = self.cluster.read_entries(wanted, 0)?.first().map_or(wanted, |(first, _)| *first);
+                let first = self.cluster.read_entries(start, 0)?.first().map_or(start, |(first, _)| *first);
                 self.state().gaps += u64::from(needed.is_some_and(|needed| needed < first));
                 Ok(LogArchiver::begin(location, node, first))
             }

@@ -4,17 +4,17 @@
 //! Every node can make a backup on request. Only the leader makes them automatically, and not while the cluster is a
 //! restored copy on hold. It lists the existing backups at the location, so a new leader can continue at once.
 
+mod full_backup_and_prune;
 mod log_archive;
-mod schedule;
 
-use crate::{consensus::RaftNode, jobs::Jobs, metrics::NodeMetrics};
+use crate::{jobs::Jobs, metrics::NodeMetrics, raft_startup::RaftNode};
 use backup::{
     BackupCatalog, BackupError, BackupLocation, BackupManifest, BackupOwner, BackupSource, ClusterMarker,
 };
 use cluster::{BackupConfig, ClusterFile, NodeBundle};
 use job::{Job, JobProgress, JobSpec};
 use operations::{BackupStatus, BackupView, DateTime};
-use registry::tld::repository;
+use registry::tld::repository_settings;
 use std::{
     sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError},
     time::Duration,
@@ -229,7 +229,8 @@ impl BackupService {
 fn register_job(jobs: &Jobs, name: &str, spec: JobSpec) -> Job {
     let cluster = jobs.cluster.clone();
     let is_active = move || {
-        crate::consensus::may_act_externally(&cluster) && repository::load(&cluster.store().view()).is_ok()
+        crate::raft_startup::may_act_externally(&cluster)
+            && repository_settings::load(&cluster.store().view()).is_ok()
     };
     jobs.job_registry.register(name, spec).only_while(is_active)
 }

@@ -5,17 +5,17 @@
 //! last, so all nodes know by it that the data is complete.
 
 mod fake_names;
-mod history;
-mod minimal;
+mod minimal_data;
 mod pending_work;
-mod setup;
+mod tlds_and_registrars;
+mod year_of_history;
 
-pub use minimal::{REGISTRARS, USERS};
-pub use setup::{MAIN_REGISTRAR, MAIN_USER, ZONE_TRANSFER_KEY};
+pub use minimal_data::{REGISTRARS, USERS};
+pub use tlds_and_registrars::{MAIN_REGISTRAR, MAIN_USER, ZONE_TRANSFER_KEY};
 
 use crate::{
-    clock,
     jobs::{JobError, Jobs},
+    registry_clock,
 };
 use command_log::CommandLog;
 use job::{JobProgress, JobSpec};
@@ -23,7 +23,7 @@ use registry::{
     Actor, Backend, Command, DomainName, Freshness, Outcome, Reply,
     crypto::{keys, seal::Keys},
     domain,
-    tld::repository::{self, Repository},
+    tld::repository_settings::{self, Repository},
 };
 use std::{
     fs,
@@ -49,15 +49,15 @@ pub async fn seed(jobs: Jobs, command_log: Option<CommandLog>, data_dir: PathBuf
     // A command that is under way when the clock skips a day expires, so the bootstrap must be over.
     let can_seed = move || {
         let view = cluster.store().view();
-        let has_key = !clock::is_in_past() || matches!(keys::current(&view), Ok(Some(_)));
-        cluster.is_leader() && has_key && repository::load(&view).is_ok()
+        let has_key = !registry_clock::is_in_past() || matches!(keys::current(&view), Ok(Some(_)));
+        cluster.is_leader() && has_key && repository_settings::load(&view).is_ok()
     };
     let mut job = jobs.job_registry.register("demo-data", SPEC).only_while(can_seed);
     let progress = job.progress();
     loop {
         tokio::select! {
             biased;
-            () = wait_until_seeded(&jobs) => return clock::return_to_present(),
+            () = wait_until_seeded(&jobs) => return registry_clock::return_to_present(),
             _ = job.wait() => {}
         }
         job.run(fill(&jobs, command_log.as_ref(), &data_dir, &progress)).await;
@@ -67,7 +67,7 @@ pub async fn seed(jobs: Jobs, command_log: Option<CommandLog>, data_dir: PathBuf
 /// Waits until this node can read the data.
 pub async fn wait_until_seeded(jobs: &Jobs) {
     let has_domain = |view: View| {
-        DomainName::parse(minimal::DOMAIN)
+        DomainName::parse(minimal_data::DOMAIN)
             .is_ok_and(|name| matches!(domain::by_name(&view, &name), Ok(Some(_))))
     };
     while !jobs.cluster.view(Freshness::Local).await.is_ok_and(has_domain) {
@@ -83,19 +83,20 @@ async fn fill(
     progress: &JobProgress,
 ) -> Result<(), JobError> {
     let view = jobs.cluster.view(Freshness::Linearizable).await?;
-    let repository = repository::load(&view).map_err(|_| JobError::NoRepository)?;
-    let has_history = clock::is_in_past() && registry::tld::all(&view)?.is_empty();
+    let repository = repository_settings::load(&view).map_err(|_| JobError::NoRepository)?;
+    let has_history = registry_clock::is_in_past() && registry::tld::all(&view)?.is_empty();
     drop(view);
     let seeder = Seeder { jobs, repository };
-    let result = if has_history { history::play(&seeder, command_log, progress).await } else { Ok(()) };
-    clock::return_to_present();
+    let result =
+        if has_history { year_of_history::play(&seeder, command_log, progress).await } else { Ok(()) };
+    registry_clock::return_to_present();
     result?;
-    minimal::create_base(&seeder).await?;
+    minimal_data::create_base(&seeder).await?;
     if has_history {
         pending_work::fill(&seeder).await?;
         fs::remove_file(data_dir.join(INCOMPLETE_MARKER)).map_err(StorageError::Io)?;
     }
-    minimal::create_domain(&seeder).await
+    minimal_data::create_domain(&seeder).await
 }
 
 /// What the parts of the demonstration need to build and submit their commands.

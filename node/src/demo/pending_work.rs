@@ -1,6 +1,6 @@
 //! What waits for staff: an approval, a draft of a policy, and requests for registrants' data.
 
-use super::{Seeder, fake_names, setup};
+use super::{Seeder, fake_names, tlds_and_registrars};
 use crate::{jobs::JobError, random::random};
 use registry::{
     Actor, Command, Reply, Staff,
@@ -23,7 +23,8 @@ const REQUESTS: [(&str, &str, &str, usize); 2] = [
 pub async fn fill(seeder: &Seeder<'_>) -> Result<(), JobError> {
     let colleague =
         |reason: &str| Actor::Operator { who: Staff::User("colleague".into()), reason: reason.into() };
-    let credit = ManualEntry { registrar: "tulip".into(), money: setup::euros(15_000), corrects: None };
+    let credit =
+        ManualEntry { registrar: "tulip".into(), money: tlds_and_registrars::euros(15_000), corrects: None };
     let request = ApprovalRequest { command: Box::new(Command::ManualEntry(credit)) };
     seeder
         .execute(Command::ApprovalRequest(request), colleague("Our share of their spring campaign"))

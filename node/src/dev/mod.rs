@@ -8,18 +8,19 @@ macro_rules! say {
     };
 }
 
-mod directory;
-mod first_screen;
-mod shell_quoting;
-mod supervisor;
+mod child_processes;
+mod find_admin_program;
+mod prepare_data_dir;
+mod startup_banner;
 
-pub use first_screen::logins_help;
+pub use startup_banner::logins_help;
 
 use crate::{
     dev_mode::{DevMode, DevSettings},
-    error::NodeResult,
-    lifecycle, logging,
+    fatal_error::NodeResult,
+    logging,
     random::random_u128,
+    start_and_stop,
 };
 use registry::Timestamp;
 use std::{io::Write, path::PathBuf};
@@ -39,27 +40,27 @@ pub struct DevOptions {
 
 /// Prepares the directory and runs the registry until it is interrupted.
 pub fn run(options: &DevOptions) -> NodeResult {
-    let (file, is_new) = directory::prepare(options)?;
+    let (file, is_new) = prepare_data_dir::prepare(options)?;
     let history = is_new && !options.is_minimal;
     let settings = DevSettings { clock: options.clock, history, login_key: Some(random_u128()) };
     let mode = DevMode::InProcess(settings);
     let screen = {
         let (file, options) = (file.clone(), options.clone());
-        move || first_screen::text(&file, &options, &mode.login_key().unwrap_or_default())
+        move || startup_banner::text(&file, &options, &mode.login_key().unwrap_or_default())
     };
     if history {
         say!("Creating a registry with a year of history. This takes a few seconds.");
     }
     // With the full log, the screen comes first, so that it isn't buried.
     match file.nodes.values().next().and_then(|node| node.addresses.metrics).filter(|_| !options.is_minimal) {
-        Some(status) => first_screen::print_when_ready(status, screen),
+        Some(status) => startup_banner::print_when_ready(status, screen),
         None => {
             say!("{}", screen());
         }
     }
     if options.voters == 1 && options.edges == 0 {
-        return lifecycle::run(&file.path, 1, None, mode);
+        return start_and_stop::run(&file.path, 1, None, mode);
     }
     let log_filter = logging::filter(!options.is_minimal);
-    supervisor::supervise(&file, &supervisor::current_program()?, settings, &log_filter)
+    child_processes::supervise(&file, &child_processes::current_program()?, settings, &log_filter)
 }

@@ -1,6 +1,6 @@
 //! Why a drill doesn't start, or doesn't pass.
 
-use crate::{backups::BackupServiceError, error::FatalError};
+use crate::{backups::BackupServiceError, fatal_error::FatalError};
 use std::{io, path::PathBuf, time::Duration};
 
 #[derive(Debug, thiserror::Error)]

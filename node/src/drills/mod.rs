@@ -4,25 +4,25 @@
 //! has the faults themselves. Every fault ends automatically. All nodes keep the result.
 
 mod error;
-mod messages;
+mod fault_requests;
 mod scenarios;
 mod write_probe;
 
 use crate::{
     backups::BackupService,
-    consensus::RaftNode,
-    error::{FatalError, NodeResult},
+    fatal_error::{FatalError, NodeResult},
     fault_injection::FaultInjector,
+    health_and_metrics_http::Readiness,
     jobs::Jobs,
+    raft_startup::RaftNode,
     random::random_u64,
-    status_http::Readiness,
 };
 use cluster::{ClusterFile, NodeBundle};
 pub use error::DrillError;
-pub use messages::DRILL_REQUEST;
-use messages::DrillRequest;
+pub use fault_requests::DRILL_REQUEST;
+use fault_requests::DrillRequest;
 use operations::{DateTime, DrillKind, DrillReport, Milestone};
-use registry::{Actor, Backend, Command, SvTridGenerator, cluster::drill::DrillRecord};
+use registry::{Actor, Backend, Command, SvTridGenerator, cluster::drill_results::DrillRecord};
 use std::{
     fs, io,
     path::PathBuf,

@@ -1,6 +1,6 @@
 //! The steps of each drill.
 
-use super::{DrillError, DrillRunner, messages::DrillRequest, write_probe::WriteProbe};
+use super::{DrillError, DrillRunner, fault_requests::DrillRequest, write_probe::WriteProbe};
 use backup::{BackupCatalog, BackupManifest};
 use operations::{DrillKind, Milestone};
 use std::time::{Duration, Instant};
@@ -74,11 +74,11 @@ impl DrillRunner {
     }
 
     /// Causes a fault in the leader and waits for another one.
-    async fn disrupt_leader(&self, order: DrillRequest, probe: &WriteProbe) -> Result<(), DrillError> {
+    async fn disrupt_leader(&self, fault: DrillRequest, probe: &WriteProbe) -> Result<(), DrillError> {
         let victim = self.ensure_remote_leader().await?;
         let before = self.send_request(victim, DrillRequest::Tell).await?;
         let term = self.cluster.status().term;
-        self.send_request(victim, order).await?;
+        self.send_request(victim, fault).await?;
         self.record_milestone(FAULT, probe);
         let ends = Instant::now() + Duration::from_millis(FAULT_MS);
         let leader = || self.cluster.status().leader;
@@ -88,7 +88,7 @@ impl DrillRunner {
         let elected = probe.now_ms();
         self.wait_until(WRITTEN, probe, || probe.last_write() >= Some(elected)).await?;
         sleep(ends.saturating_duration_since(Instant::now())).await;
-        let restarts = matches!(order, DrillRequest::Die { .. });
+        let restarts = matches!(fault, DrillRequest::Die { .. });
         self.wait_until_ready(victim, restarts.then_some(before.boot)).await?;
         self.record_milestone(RECOVERED, probe);
         Ok(())
@@ -129,13 +129,13 @@ impl DrillRunner {
     /// Checks that there is enough free disk space. A full disk would stop the node, and the drill itself would have
     /// caused it.
     fn ensure_free_space(&self, catalog: &BackupCatalog) -> Result<(), DrillError> {
-        let wanted =
+        let needed =
             FREE_SPACE_FACTOR.saturating_mul(catalog.backups.last().map_or(0, BackupManifest::bytes));
         let disk = rustix::fs::statvfs(self.folder.parent().unwrap_or(&self.folder));
         let disk = disk.map_err(|cause| DrillError::Io { path: self.folder.clone(), cause: cause.into() })?;
         let free = disk.f_bavail.saturating_mul(disk.f_frsize);
-        match free < wanted {
-            true => Err(DrillError::DiskSpace { free_mib: free >> 20, needed_mib: wanted >> 20 }),
+        match free < needed {
+            true => Err(DrillError::DiskSpace { free_mib: free >> 20, needed_mib: needed >> 20 }),
             false => Ok(()),
         }
     }

@@ -4,7 +4,7 @@ use super::{JobError, Jobs};
 use crate::random::{random, random_u64};
 use futures_util::future::join_all;
 use job::{JobProgress, JobSpec};
-use registry::{Actor, Command, DomainName, Outcome, domain::contact_copies};
+use registry::{Actor, Command, DomainName, Outcome, domain::copy_contacts_after_transfer};
 use std::time::Duration;
 
 /// EPP sessions wait for the copies, so the pauses are short.
@@ -28,7 +28,7 @@ impl Jobs {
     async fn copy_queued(&self, progress: &JobProgress) -> Result<(), JobError> {
         let (mut after, mut result) = (None, Ok(()));
         while self.cluster.is_leader() {
-            let names = contact_copies::queued(&self.cluster.store().view(), after, BATCH)?;
+            let names = copy_contacts_after_transfer::queued(&self.cluster.store().view(), after, BATCH)?;
             after = names.last().cloned();
             if after.is_none() {
                 break;
@@ -45,8 +45,12 @@ impl Jobs {
 
     async fn copy_for(&self, name: &DomainName) -> Result<(), JobError> {
         let fresh = |_: &str| (new_handle(), random());
-        let prepared =
-            contact_copies::prepare(&self.cluster.store().view(), self.key_ring.keys(), name.clone(), fresh);
+        let prepared = copy_contacts_after_transfer::prepare(
+            &self.cluster.store().view(),
+            self.key_ring.keys(),
+            name.clone(),
+            fresh,
+        );
         let command = prepared??;
         match self.submit(Command::ContactsCopy(command), Actor::System).await {
             // a superseded command is prepared again in the next pass

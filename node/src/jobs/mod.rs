@@ -5,28 +5,28 @@
 mod contact_copy;
 mod das_index;
 
-mod digest_check;
+pub mod cluster_job_status;
+mod compare_state_digests;
 mod domain_count;
 mod error;
-mod liveness;
+mod log_leader_and_peer_changes;
 mod log_purge;
 mod month_end;
-mod peer_events;
-mod post_upgrade;
+mod readiness_check;
 mod reencrypt;
-pub mod status;
-mod usage;
+mod reseal_migrated_contacts;
+mod usage_statistics;
 mod zone_publish;
 
 pub use error::JobError;
-pub use peer_events::Elections;
+pub use log_leader_and_peer_changes::Elections;
 
 use crate::{
-    consensus::{RaftNode, may_act_externally},
     dev_mode::{CLUSTER_NAME, DevMode},
+    health_and_metrics_http::Readiness,
     keys::KeyRing,
     metrics::NodeMetrics,
-    status_http::Readiness,
+    raft_startup::{RaftNode, may_act_externally},
 };
 use cluster::{BootstrapManifest, ClusterFile, NodeBundle, OPERATOR, RepositoryConfig};
 use futures_util::FutureExt;
@@ -36,7 +36,7 @@ use registry::{
     auth::{Role, UserAdd, UserUpdate},
     engine::{feature_level, feature_level::LevelRaise, scheduler},
     registrar::AcceptedCertificate,
-    tld::repository::RepositoryCreate,
+    tld::repository_settings::RepositoryCreate,
 };
 use std::{
     sync::Arc,
@@ -72,7 +72,7 @@ impl Jobs {
         command_log: Option<command_log::CommandLog>,
         mail: Option<mail::MailSettings>,
     ) {
-        let operator = post_upgrade::operator_certificate(bundle);
+        let operator = reseal_migrated_contacts::operator_certificate(bundle);
         tasks.spawn(self.clone().run_scheduler(bundle.manifest.clone(), operator, demo.clock().is_some()));
         tasks.spawn(self.clone().announce_address(file.clone()));
         tasks.spawn(self.clone().check_readiness());
@@ -155,7 +155,7 @@ impl Jobs {
     /// Bootstraps the repository at the newest feature level. Returns `true` once it exists.
     async fn bootstrap_repository(&self, policy: &RepositoryConfig, frozen_clock: bool) -> bool {
         let Ok(view) = self.cluster.view(Freshness::Linearizable).await else { return false };
-        if registry::tld::repository::load(&view).is_ok() {
+        if registry::tld::repository_settings::load(&view).is_ok() {
             return true;
         }
         drop(view);

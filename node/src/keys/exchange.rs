@@ -6,7 +6,7 @@
 //! A node accepts a key only if the replicated state has its fingerprint. No node can request a key.
 
 use super::{KeyRing, KeyRingError, Secret};
-use crate::consensus::RaftNode;
+use crate::raft_startup::RaftNode;
 use cluster::SealingKeys;
 use futures_util::future::join_all;
 use raft::RaftRole;
@@ -72,9 +72,9 @@ impl KeyRing {
             KeyRequest::Take { epoch, secret } => {
                 let secret =
                     Secret::new(secret.as_slice().try_into().map_err(|_| KeyRingError::MalformedSecret)?);
-                let (epoch, ring) = (*epoch, self.clone());
+                let (epoch, key_ring) = (*epoch, self.clone());
                 tracing::info!(epoch, from, "a sealing key is offered");
-                let taken = tokio::task::spawn_blocking(move || ring.accept_key(epoch, &secret)).await;
+                let taken = tokio::task::spawn_blocking(move || key_ring.accept_key(epoch, &secret)).await;
                 taken??
             }
         };

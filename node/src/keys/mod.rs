@@ -9,7 +9,7 @@ mod exchange;
 
 pub use error::KeyRingError;
 
-use crate::{error::FatalError, random::random};
+use crate::{fatal_error::FatalError, random::random};
 use cluster::{NodeBundle, SealingKeys};
 use job::{JobRegistry, JobSpec};
 use registry::{
@@ -71,7 +71,7 @@ impl KeyRing {
     /// A missing key is only logged here. The state may be old, and the key may no longer be necessary.
     /// [`KeyRing::ensure_complete`] decides this after the node has caught up.
     pub fn open(bundle: &NodeBundle, holds_keys: bool, store: Arc<Store>) -> Arc<KeyRing> {
-        let ring = KeyRing {
+        let key_ring = KeyRing {
             keys: Arc::new(Keys::new(bundle.keys.by_epoch())),
             bundle: bundle.clone(),
             holds_keys,
@@ -79,10 +79,10 @@ impl KeyRing {
             key_fingerprints: Mutex::new(fingerprints(&bundle.keys)),
             caught_up: AtomicBool::new(false),
         };
-        if let Err(mismatch) = ring.sync_with_state() {
-            tracing::warn!("as far as this node's own state goes, {}", ring.describe_mismatch(&mismatch));
+        if let Err(mismatch) = key_ring.sync_with_state() {
+            tracing::warn!("as far as this node's own state goes, {}", key_ring.describe_mismatch(&mismatch));
         }
-        Arc::new(ring)
+        Arc::new(key_ring)
     }
 
     /// The keys for encrypting and decrypting.
@@ -165,10 +165,11 @@ impl KeyRing {
         loop {
             job.wait().await;
             let work = async {
-                let ring = self.clone();
-                let adjusted =
-                    tokio::task::spawn_blocking(move || ring.sync_with_state().or_else(|_| ring.reload()))
-                        .await;
+                let key_ring = self.clone();
+                let adjusted = tokio::task::spawn_blocking(move || {
+                    key_ring.sync_with_state().or_else(|_| key_ring.reload())
+                })
+                .await;
                 match adjusted? {
                     Err(mismatch) if self.caught_up.load(Ordering::Acquire) => {
                         Err(KeyRingError::Mismatch(self.describe_mismatch(&mismatch)))

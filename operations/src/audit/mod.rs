@@ -1,7 +1,7 @@
 //! Operations that read the journal.
 
-mod history;
-pub(crate) mod journal;
+mod object_history;
+pub(crate) mod search_journal_and_outcome;
 
-pub use history::*;
-pub use journal::*;
+pub use object_history::*;
+pub use search_journal_and_outcome::*;

@@ -1,25 +1,25 @@
 //! Operations on the cluster and its nodes.
 
-mod backup;
-mod clock;
+mod add_and_remove_nodes;
+mod background_job_status;
 mod compare_digests;
-mod drill;
-mod jobs;
-mod keys;
-mod membership;
+mod create_backup_and_status;
+mod end_restore_hold;
+mod fault_drills;
 mod raise_feature_level;
-mod restore_hold;
+mod sealing_key_rotation;
+mod show_advance_accept_clock;
 mod status;
 mod transfer_leader;
 
-pub use backup::*;
-pub use clock::*;
+pub use add_and_remove_nodes::*;
+pub use background_job_status::*;
 pub use compare_digests::*;
-pub use drill::*;
-pub use jobs::*;
-pub use keys::*;
-pub use membership::*;
+pub use create_backup_and_status::*;
+pub use end_restore_hold::*;
+pub use fault_drills::*;
 pub use raise_feature_level::*;
-pub use restore_hold::*;
+pub use sealing_key_rotation::*;
+pub use show_advance_accept_clock::*;
 pub use status::*;
 pub use transfer_leader::*;

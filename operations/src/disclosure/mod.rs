@@ -1,7 +1,7 @@
 //! Operations on requests for data that is not public.
 
-mod request;
-mod requester;
+mod decide_requests;
+mod requester_accounts;
 
-pub use request::*;
-pub use requester::*;
+pub use decide_requests::*;
+pub use requester_accounts::*;

@@ -1,12 +1,12 @@
 //! Registers a domain for a registrar.
 
 use super::{
-    fields::{contact_links, fee_terms, parse_ds_records, parse_name_servers},
-    registrar_actions::hash_authinfo,
+    panel_only_actions::hash_authinfo,
+    parse_contacts_ns_ds::{contact_links, fee_terms, parse_ds_records, parse_name_servers},
 };
 use crate::{
     ApiError, ContactLink, Context, DateTime, DsRecord, Mutation, Prepared, Secret, SubmittedCommand,
-    operation::MutationReply,
+    operation_traits::MutationReply,
 };
 use clap::Args;
 use registry::{

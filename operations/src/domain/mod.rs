@@ -1,17 +1,17 @@
 //! Operations on domains.
 
 mod create;
-pub(crate) mod fields;
-mod lifecycle;
+mod lifecycle_view;
 mod list;
-mod registrar_actions;
+mod panel_only_actions;
+pub(crate) mod parse_contacts_ns_ds;
 mod show;
-mod update;
+mod staff_actions;
 
 pub use create::*;
-pub use fields::*;
-pub use lifecycle::*;
+pub use lifecycle_view::*;
 pub use list::*;
-pub use registrar_actions::*;
+pub use panel_only_actions::*;
+pub use parse_contacts_ns_ds::*;
 pub use show::*;
-pub use update::*;
+pub use staff_actions::*;

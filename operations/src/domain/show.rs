@@ -1,13 +1,13 @@
 //! Shows a domain to staff.
 
-use super::lifecycle::lifecycle_view;
+use super::lifecycle_view::lifecycle_view;
 use crate::{ApiError, ContactLink, Context, DateTime, DsRecord, LifecycleView, Query, ReservationKind};
 use clap::Args;
 use registry::{
     Actor, DomainName, Refusal,
     domain::{HostAttribute, info},
     tld,
-    types::dnssec,
+    types::ds_and_dnskey,
     view::ViewCache,
 };
 use schemars::JsonSchema;
@@ -59,7 +59,7 @@ pub(crate) fn domain_view(view: &View, by: &Actor, name: &str) -> Result<DomainV
     let tld::NameLocation::Registrable { tld, .. } = tld::locate(view, &info.name)? else {
         return Err(Refusal::NotServed { name: info.name.to_string() }.into());
     };
-    let mark = tld::label_entry(view, &tld, &info.name)?;
+    let label_entry = tld::label_entry(view, &tld, &info.name)?;
     let lifecycle = lifecycle_view(view, by, &info.name, &info.domain, &tld.policy)?;
     let domain = info.domain;
     let names = |names: Vec<DomainName>| -> Vec<String> { names.iter().map(ToString::to_string).collect() };
@@ -71,7 +71,7 @@ pub(crate) fn domain_view(view: &View, by: &Actor, name: &str) -> Result<DomainV
         name: info.name.to_string(),
         roid: info.roid,
         statuses: info.statuses.into_iter().map(str::to_owned).collect(),
-        mark: mark.and_then(|mark| mark.kind).map(Into::into),
+        mark: label_entry.and_then(|label_entry| label_entry.kind).map(Into::into),
         sponsor: info.sponsor,
         created: DateTime(domain.created),
         creator: info.creator,
@@ -92,7 +92,7 @@ pub(crate) fn domain_view(view: &View, by: &Actor, name: &str) -> Result<DomainV
     })
 }
 
-fn ds_view(ds: &dnssec::Ds) -> DsRecord {
+fn ds_view(ds: &ds_and_dnskey::Ds) -> DsRecord {
     DsRecord {
         key_tag: ds.key_tag,
         algorithm: ds.algorithm,

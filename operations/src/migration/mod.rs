@@ -1,13 +1,13 @@
 //! Imports and exports whole registries. `importer` converts the objects of a file for the registry, with personal data
 //! sealed; `exporter` does the reverse.
 
-pub(crate) mod dry_run;
-mod export;
-mod exporter;
-mod import;
-mod import_notes;
-mod importer;
+mod convert_for_export;
+mod convert_for_import;
+mod export_stream;
+mod import_batches;
+pub(crate) mod import_dry_run;
+mod import_warnings;
 
-pub use dry_run::*;
-pub use export::*;
-pub use import::*;
+pub use export_stream::*;
+pub use import_batches::*;
+pub use import_dry_run::*;

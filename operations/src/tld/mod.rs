@@ -1,10 +1,10 @@
 //! Operations on TLDs, their policies and their labels.
 
-pub mod label_csv;
-mod labels;
-pub(crate) mod manage;
+pub(crate) mod create_show_delete;
+pub mod label_list_columns;
 pub(crate) mod policy;
+mod reserve_and_block_labels;
 
-pub use labels::*;
-pub use manage::*;
+pub use create_show_delete::*;
 pub use policy::*;
+pub use reserve_and_block_labels::*;

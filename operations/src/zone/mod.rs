@@ -1,7 +1,7 @@
 //! Operations on DNS zones.
 
-mod provider;
-mod publication;
+mod dns_providers;
+mod status_freeze_export;
 
-pub use provider::*;
-pub use publication::*;
+pub use dns_providers::*;
+pub use status_freeze_export::*;

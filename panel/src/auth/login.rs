@@ -3,11 +3,11 @@
 use crate::{
     bulk_preview,
     components::{Alert, Block, Button, Field, FieldKind, Form, Page, Severity},
-    error::PageError,
+    encrypted_form_field,
+    page_error::PageError,
+    page_response::{PageResponse, PageResult},
     preview,
-    request::{CurrentUser, RequestContext},
-    response::{PageResponse, PageResult},
-    sealed_field,
+    request_context::{CurrentUser, RequestContext},
 };
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use registry::{
@@ -76,7 +76,7 @@ fn code_page(ctx: &RequestContext, first: &PasswordStep, error_id: Option<&str>)
         action: "/login".into(),
         fields: vec![
             code.hint(ctx.t("code-hint")).error_if_named("code", &error),
-            Field::hidden("first", sealed_field::seal(ctx, SEAL_PURPOSE, first)?),
+            Field::hidden("first", encrypted_form_field::seal(ctx, SEAL_PURPOSE, first)?),
             Field::hidden("to", local_path(ctx.form.get("to"))),
         ],
         button: ctx.t("log-in"),
@@ -101,7 +101,7 @@ pub async fn login(ctx: RequestContext) -> PageResult {
         };
         return Ok(code_page(&ctx, &first, None)?.into());
     }
-    let first: Option<PasswordStep> = sealed_field::open(&ctx, SEAL_PURPOSE, ctx.form.get("first"));
+    let first: Option<PasswordStep> = encrypted_form_field::open(&ctx, SEAL_PURPOSE, ctx.form.get("first"));
     let Some(first) = first.filter(|first| now.0 - first.at.0 < CODE_TIMEOUT_MS) else {
         return Ok(PageResponse::InvalidForm(Box::new(password_page(
             &ctx,

@@ -7,11 +7,11 @@ use crate::{
         Stat, Tab, Table,
     },
     csv_export::{self, CsvRow},
-    error::PageError,
     i18n::{format_count, group_digits},
+    page_error::PageError,
+    page_response::{PageResponse, PageResult},
     preview::{self, Dialog, with_reason},
-    request::RequestContext,
-    response::{PageResponse, PageResult},
+    request_context::RequestContext,
 };
 use operations::{PostPayment, SetAccount};
 use registry::{
@@ -25,7 +25,7 @@ use registry::{
     registrar::{self, Registrar},
     tld,
     types::time::Month,
-    view::{self, lists},
+    view::{self, paged_lists},
 };
 use std::collections::BTreeMap;
 
@@ -81,17 +81,17 @@ fn load_statement(
     let from = start_cursor(ctx)?;
     let mut entries = Vec::new();
     let mut month = None;
-    for booked in billing::entries(&ctx.view, id, currency, from) {
-        let booked = booked?;
-        if booked.entry.registrar != id {
+    for posted in billing::entries(&ctx.view, id, currency, from) {
+        let posted = posted?;
+        if posted.entry.registrar != id {
             return Err(PageError::NotFound);
         }
-        let own = Month::of(booked.at());
+        let own = Month::of(posted.at());
         if *month.get_or_insert(own) != own || entries.len() == ENTRIES_MAX {
             let is_complete = entries.len() < ENTRIES_MAX;
-            return Ok(month.map(|month| Statement { month, entries, older: Some(booked.key), is_complete }));
+            return Ok(month.map(|month| Statement { month, entries, older: Some(posted.key), is_complete }));
         }
-        entries.push(booked);
+        entries.push(posted);
     }
     Ok(month.map(|month| Statement { month, entries, older: None, is_complete: true }))
 }
@@ -122,13 +122,13 @@ pub(super) fn format_signed(currency: Currency, units: i64) -> String {
 }
 
 fn statement_page(ctx: &RequestContext, owner: &AccountOwner) -> PageResult {
-    let accounts = lists::accounts(&ctx.view, owner.id)?;
+    let accounts = paged_lists::accounts(&ctx.view, owner.id)?;
     let all_invoices = match ctx.is_staff() {
         true => format!("/invoices?registrar={}", owner.registrar.handle),
         false => "/invoices".to_owned(),
     };
-    let wanted = ctx.query.get("in");
-    let chosen = accounts.iter().find(|(currency, _)| currency.as_str() == wanted).or(accounts.first());
+    let requested = ctx.query.get("in");
+    let chosen = accounts.iter().find(|(currency, _)| currency.as_str() == requested).or(accounts.first());
     let mut page = Page::new(if ctx.is_staff() { "registrars" } else { "account" }, ctx.t("menu-account"));
     if ctx.is_staff() {
         page = page
@@ -307,8 +307,8 @@ fn summary_table(ctx: &RequestContext, currency: Currency, found: &Statement, ca
         known.0 += 1;
         known.1 += entry.money.units;
     }
-    let first = found.entries.last().map_or(0, |booked| booked.entry.balance - booked.entry.money.units);
-    let last = found.entries.first().map_or(0, |booked| booked.entry.balance);
+    let first = found.entries.last().map_or(0, |posted| posted.entry.balance - posted.entry.money.units);
+    let last = found.entries.first().map_or(0, |posted| posted.entry.balance);
     let line = |name: String, number: String, units: String| {
         vec![Cell::from(name), Inline::Muted(number).into(), units.into()]
     };
@@ -344,17 +344,17 @@ fn export(ctx: &RequestContext, owner: &AccountOwner, currency: Currency) -> Pag
     ];
     let (id, from, tlds) = (owner.id, start_cursor(ctx)?, tld_names(ctx)?);
     let newest = billing::entries(&ctx.view, id, currency, from).next().transpose()?;
-    if newest.as_ref().is_some_and(|booked| booked.entry.registrar != id) {
+    if newest.as_ref().is_some_and(|posted| posted.entry.registrar != id) {
         return Err(PageError::NotFound);
     }
-    let month = Month::of(newest.map_or(ctx.state_time(), |booked| booked.at()));
+    let month = Month::of(newest.map_or(ctx.state_time(), |posted| posted.at()));
     let name = format!("account-{}-{currency}-{month}", owner.registrar.handle);
     csv_export::stream_unaudited(ctx.clone(), &name, &HEAD, move |ctx, rows| {
         let mut invoices = InvoiceFinder::default();
-        for booked in billing::entries(&ctx.view, id, currency, from) {
-            let booked = booked?;
-            let invoice = invoices.find(&ctx.view, &booked)?;
-            if Month::of(booked.at()) != month || !rows.add(csv_row(ctx, &tlds, &booked, invoice)) {
+        for posted in billing::entries(&ctx.view, id, currency, from) {
+            let posted = posted?;
+            let invoice = invoices.find(&ctx.view, &posted)?;
+            if Month::of(posted.at()) != month || !rows.add(csv_row(ctx, &tlds, &posted, invoice)) {
                 break;
             }
         }
@@ -365,16 +365,16 @@ fn export(ctx: &RequestContext, owner: &AccountOwner, currency: Currency) -> Pag
 fn csv_row(
     ctx: &RequestContext,
     tlds: &BTreeMap<TldId, DomainName>,
-    booked: &PostedEntry,
+    posted: &PostedEntry,
     invoice: Option<InvoiceNumber>,
 ) -> CsvRow {
-    let entry = &booked.entry;
+    let entry = &posted.entry;
     let currency = entry.money.currency;
     let (from, until) = entry.period.map(|(from, until)| (from.date(), until.date())).unwrap_or_default();
     let cells = [
-        booked.at().to_string(),
+        posted.at().to_string(),
         entry_label(ctx, entry),
-        booked.row.object.to_string(),
+        posted.row.object.to_string(),
         tlds.get(&entry.tld).map(ToString::to_string).unwrap_or_default(),
         entry.years.to_string(),
         from,
@@ -383,11 +383,11 @@ fn csv_row(
         currency.format_amount(entry.balance),
         currency.to_string(),
         entry.reference.to_string(),
-        booked.row.svtrid.to_string(),
-        booked.key.to_string(),
+        posted.row.svtrid.to_string(),
+        posted.key.to_string(),
         entry.priced_by.to_string(),
         currency.format_amount(entry.list_price),
-        entry.charge_at(booked.key).map(|key| key.to_string()).unwrap_or_default(),
+        entry.charge_at(posted.key).map(|key| key.to_string()).unwrap_or_default(),
         invoice.map(|number| number.to_string()).unwrap_or_default(),
     ];
     cells.map(Into::into).to_vec()

@@ -7,11 +7,11 @@ use crate::{
         Block, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property, Section, Severity,
         Shape, Table,
     },
-    effects,
-    error::PageError,
+    effect_cards,
+    page_error::PageError,
+    page_response::PageResult,
     preview::{self, Dialog},
-    request::RequestContext,
-    response::PageResult,
+    request_context::RequestContext,
 };
 use operations::{GrantApproval, Mutation, Prepared, RejectApproval};
 use registry::{
@@ -130,7 +130,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     if let Outcome::Refused(refusal) = &preview.outcome {
         page = page.block(preview::refusal_alert(&ctx, refusal));
     }
-    page.blocks.extend(effects::blocks(&ctx, ctx.view.clone(), command, &preview).await?);
+    page.blocks.extend(effect_cards::blocks(&ctx, ctx.view.clone(), command, &preview).await?);
     let mut forms = Vec::new();
     let together = pending_in_batch(&ctx, &approval)?.len() as u64;
     for word in ["grant", "refuse"] {

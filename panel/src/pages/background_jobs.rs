@@ -2,7 +2,7 @@
 
 use crate::{
     components::{Card, Cell, Column, Inline, Line, Severity, Shape, Table},
-    request::RequestContext,
+    request_context::RequestContext,
 };
 use operations::{DateTime, JobView};
 

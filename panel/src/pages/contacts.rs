@@ -1,16 +1,16 @@
 //! Contacts: the list, the public part of each contact, and personal data for users who may see it.
 
-use super::{domains::history_table, registrar_link, verification};
+use super::{domains::history_table, registrar_link, verification_cases};
 use crate::{
     components::{
         Alert, Block, Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property,
         Search, Section, Severity, Table,
     },
     csv_export,
-    error::PageError,
+    page_error::PageError,
+    page_response::{PageResponse, PageResult},
     preview::{self, Dialog},
-    request::RequestContext,
-    response::{PageResponse, PageResult},
+    request_context::RequestContext,
     server::percent_encode,
 };
 use operations::{CreateContact, DeleteContact, ReplaceContactData, RevealContact};
@@ -21,8 +21,8 @@ use registry::{
     contact::{self, Contact, ContactData, Phone, PostalInfo, PostalInfoType, UpdatedContactData},
     crypto::seal::SealError,
     registrar,
-    tld::repository,
-    view::{self, lists},
+    tld::repository_settings,
+    view::{self, paged_lists},
 };
 
 const ROWS: usize = 50;
@@ -46,7 +46,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
     if ctx.query.get("as") == "csv" {
         return export(ctx, text).await;
     }
-    let found = lists::contacts(&ctx.view, ctx.registrar(), &text, from.as_deref(), ROWS)?;
+    let found = paged_lists::contacts(&ctx.view, ctx.registrar(), &text, from.as_deref(), ROWS)?;
     let search = Search {
         action: "/contacts".into(),
         swap: "handles",
@@ -96,7 +96,8 @@ async fn export(ctx: RequestContext, text: String) -> PageResult {
     csv_export::stream(ctx, "contacts", &filter, head, move |ctx, rows| {
         let mut from = None;
         loop {
-            let found = lists::contacts(&ctx.view, ctx.registrar(), &text, from.as_deref(), EXPORT_STEP)?;
+            let found =
+                paged_lists::contacts(&ctx.view, ctx.registrar(), &text, from.as_deref(), EXPORT_STEP)?;
             for contact in found.items {
                 let sponsor = registrar::handle_of(&ctx.view, contact.sponsor)?;
                 let postal = contact.public.preferred();
@@ -226,7 +227,7 @@ async fn page(
     }
     let history_page =
         Card::new("history", ctx.t("history")).section(history_table(ctx, &history_page.entries));
-    let verified = verification::contact_cards(ctx, id, contact)?.into_iter().map(Block::Card);
+    let verified = verification_cases::contact_cards(ctx, id, contact)?.into_iter().map(Block::Card);
     let mut right = vec![Card::new("used", ctx.t("used-by")).section(used).into()];
     if data.is_none() && ctx.is_staff() && ctx.has_permission(Permission::ContactReveal) {
         right.insert(0, reveal_form(ctx, &contact.handle).into());
@@ -363,7 +364,7 @@ pub async fn update(ctx: RequestContext) -> PageResult {
     let contact = find_sponsored(&ctx)?;
     let old = unseal(&ctx, &contact)?;
     let data = parse_form(&ctx, Some(old.clone()));
-    let repository = repository::load(&ctx.view)?;
+    let repository = repository_settings::load(&ctx.view)?;
     let random = || ctx.panel.random_bytes();
     let new =
         UpdatedContactData::new(&ctx.panel.services.keys, &repository, &contact, (&old, data), true, random);

@@ -2,7 +2,7 @@
 //! only for a reason, which the journal records.
 
 use super::{
-    disclosure_request::{
+    disclosure_request_form::{
         checked_claims, claim_checkboxes, claim_label, claim_labels, decision_reason, legal_basis_label,
         seal_error, sealing_context,
     },
@@ -13,10 +13,10 @@ use crate::{
         Alert, Block, Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property,
         Section, Severity, Shape, Table,
     },
-    error::PageError,
+    page_error::PageError,
+    page_response::{PageResponse, PageResult},
     preview::{self, Dialog},
-    request::RequestContext,
-    response::{PageResponse, PageResult},
+    request_context::RequestContext,
 };
 use operations::{ApproveDisclosure, ProposeDisclosure, ShowDisclosure};
 use registry::{

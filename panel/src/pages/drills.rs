@@ -6,16 +6,16 @@ use crate::{
         Alert, Block, Button, Card, Cell, Chart, Column, Field, FieldKind, Form, Inline, Line, Page,
         Property, Section, Severity, Shape, Table, chart::Series,
     },
-    error::PageError,
     i18n::format_count,
-    request::RequestContext,
-    response::{PageResponse, PageResult},
+    page_error::PageError,
+    page_response::{PageResponse, PageResult},
+    request_context::RequestContext,
 };
 use operations::DrillKind;
 use registry::{
     Timestamp,
     auth::Permission,
-    cluster::{drill, drill::Drill},
+    cluster::{drill_results, drill_results::Drill},
 };
 
 const KINDS: [DrillKind; 6] = [
@@ -127,7 +127,7 @@ fn verdict(ctx: &RequestContext, report: &Drill) -> Inline {
 
 /// The last drill, and those before it. While a drill runs, the observing node knows more than the others.
 pub fn result_cards(ctx: &RequestContext) -> Result<Vec<Card>, PageError> {
-    let mut all = drill::newest(&ctx.view, EARLIER_MAX + 1)?;
+    let mut all = drill_results::newest(&ctx.view, EARLIER_MAX + 1)?;
     let own = ctx
         .panel
         .services

@@ -4,9 +4,9 @@
 
 use crate::{
     components::{Alert, Block, Field, Form, Inline, Line, Page, Severity},
-    error::PageError,
-    request::RequestContext,
-    response::PageResult,
+    page_error::PageError,
+    page_response::PageResult,
+    request_context::RequestContext,
 };
 use mail::template::MailLanguage;
 use registry::{
@@ -208,19 +208,19 @@ async fn start_provider_check(ctx: &RequestContext, one: &OpenedLink) -> PageRes
 
 /// Adds what a registrant still has to prove, and who can help.
 fn with_open_claims(ctx: &RequestContext, opened: &[OpenedLink], page: Page) -> Result<Page, PageError> {
-    let mut wanted = Claims::NONE;
+    let mut missing = Claims::NONE;
     let mut until = None;
     for one in opened {
         for (_, case) in verification::cases_of(&ctx.view, one.number)? {
-            wanted = wanted.union(case.wanted);
+            missing = missing.union(case.wanted);
             let deadline = Some(case.deadline());
             until = until.map_or(deadline, |until| Some(until).min(deadline));
         }
     }
-    let Some(until) = until.filter(|_| !wanted.is_empty()) else {
+    let Some(until) = until.filter(|_| !missing.is_empty()) else {
         return Ok(page.subtitle(ctx.t("link-nothing-else")).subtitle(related_links(ctx, opened)?));
     };
-    let claims: Vec<_> = wanted.iter().map(|claim| ctx.t(&format!("claim-{claim}"))).collect();
+    let claims: Vec<_> = missing.iter().map(|claim| ctx.t(&format!("claim-{claim}"))).collect();
     let args = [("claims", claims.join(", ").into()), ("date", ctx.texts.date(until).into())];
     let mut page = page.subtitle(ctx.t_args("link-rest", &args)).subtitle(ctx.t("link-registrar"));
     for one in opened.iter().filter(|_| ctx.panel.provider.is_some()) {

@@ -5,9 +5,9 @@ use crate::{
     components::{
         Alert, Block, Card, Cell, Column, Inline, Line, Page, Property, Search, Section, Severity, Tab, Table,
     },
-    error_text,
-    request::RequestContext,
-    response::{PageResponse, PageResult, csv},
+    page_response::{PageResponse, PageResult, csv},
+    refusal_messages,
+    request_context::RequestContext,
     server::percent_encode,
 };
 use command_log::{CommandQuery, CommandRecord};
@@ -138,14 +138,14 @@ fn detail_card(ctx: &RequestContext, record: &CommandRecord) -> Card {
     let reason = match record.reason.is_empty() {
         true => ctx.t("epp-syntax"),
         false => {
-            let mut letters = record.reason.chars();
-            let first: String = letters.next().map(|c| c.to_uppercase().collect()).unwrap_or_default();
-            format!("{first}{}.", letters.as_str().trim_end_matches('.'))
+            let mut characters = record.reason.chars();
+            let first: String = characters.next().map(|c| c.to_uppercase().collect()).unwrap_or_default();
+            format!("{first}{}.", characters.as_str().trim_end_matches('.'))
         }
     };
     let mut card = Card::new("why", ctx.t_args("epp-why-title", &args)).section(Section::Lead(reason.into()));
     let id = if record.refusal.is_empty() { "syntax" } else { record.refusal.as_str() };
-    let advice = error_text::advice(ctx.texts, id).unwrap_or_else(|| ctx.t("advice-usual"));
+    let advice = refusal_messages::advice(ctx.texts, id).unwrap_or_else(|| ctx.t("advice-usual"));
     card = card
         .section(Section::Instructions { title: ctx.t("what-to-do"), steps: vec![advice.into()] })
         .section(record_properties(ctx, record));

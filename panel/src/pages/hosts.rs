@@ -7,10 +7,10 @@ use crate::{
         Section, Table,
     },
     csv_export,
-    error::PageError,
+    page_error::PageError,
+    page_response::PageResult,
     preview::{self, Dialog},
-    request::RequestContext,
-    response::PageResult,
+    request_context::RequestContext,
     server::percent_encode,
 };
 use operations::{CreateHost, DeleteHost, Mutation, UpdateHost};
@@ -19,7 +19,7 @@ use registry::{
     audit::history::{ObjectKind, history},
     host::{Host, info},
     registrar,
-    view::{self, lists},
+    view::{self, paged_lists},
 };
 use std::net::IpAddr;
 
@@ -46,7 +46,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         return export(ctx, text).await;
     }
     let from = ctx.query.non_empty("from").and_then(|name| DomainName::parse(&name).ok());
-    let found = lists::hosts(&ctx.view, ctx.registrar(), &text, from.as_ref(), ROWS)?;
+    let found = paged_lists::hosts(&ctx.view, ctx.registrar(), &text, from.as_ref(), ROWS)?;
     let search = Search {
         action: "/hosts".into(),
         swap: "servers",
@@ -94,7 +94,7 @@ async fn export(ctx: RequestContext, text: String) -> PageResult {
     csv_export::stream(ctx, "hosts", &filter, head, move |ctx, rows| {
         let mut from = None;
         loop {
-            let found = lists::hosts(&ctx.view, ctx.registrar(), &text, from.as_ref(), EXPORT_STEP)?;
+            let found = paged_lists::hosts(&ctx.view, ctx.registrar(), &text, from.as_ref(), EXPORT_STEP)?;
             for host in found.items {
                 let sponsor = registrar::handle_of(&ctx.view, host.sponsor)?;
                 let addresses = host.addresses.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ");

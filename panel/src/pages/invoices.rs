@@ -5,10 +5,10 @@ use crate::{
     components::{
         Alert, Block, Button, Card, Cell, Column, Inline, Line, Page, Property, Section, Severity, Tab, Table,
     },
-    error::PageError,
     i18n::format_count,
-    request::RequestContext,
-    response::{PageResponse, PageResult, csv},
+    page_error::PageError,
+    page_response::{PageResponse, PageResult, csv},
+    request_context::RequestContext,
     server::percent_encode,
 };
 use operations::format_rate;

@@ -4,17 +4,17 @@ use super::domains::actor_label;
 use crate::{
     components::{Block, Button, Card, Cell, Column, Inline, Line, Page, Search, Severity, Shape, Table},
     csv_export,
-    error::PageError,
-    error_text, preview,
-    request::RequestContext,
-    response::PageResult,
+    page_error::PageError,
+    page_response::PageResult,
+    preview, refusal_messages,
+    request_context::RequestContext,
     server::percent_encode,
 };
 use registry::{
     Outcome,
     audit::history::field_text,
     engine::journal::{JournalKey, JournalRow},
-    view::lists,
+    view::paged_lists,
 };
 
 const ROWS: usize = 50;
@@ -46,12 +46,12 @@ async fn export(
     csv_export::stream(ctx, "journal", &text, head, move |ctx, rows| {
         let mut before = None;
         loop {
-            let found = lists::journal(&ctx.view, ctx.registrar(), before, EXPORT_STEP, &filter)?;
+            let found = paged_lists::journal(&ctx.view, ctx.registrar(), before, EXPORT_STEP, &filter)?;
             for ((index, step), row) in found.items {
                 let (by, reason) = field_text::actor(&ctx.view, &row.by)?;
                 let outcome = match &row.outcome {
                     Outcome::Done(_) => ctx.t("done"),
-                    Outcome::Refused(refusal) => error_text::refusal_message(ctx.texts, refusal),
+                    Outcome::Refused(refusal) => refusal_messages::refusal_message(ctx.texts, refusal),
                     Outcome::Internal | Outcome::Expired | Outcome::Superseded => ctx.t("failed"),
                 };
                 let (entry, at, svtrid) =
@@ -88,7 +88,8 @@ pub async fn list(ctx: RequestContext) -> PageResult {
         return export(ctx, text, filter).await;
     }
     let (view, registrar) = (ctx.view.clone(), ctx.registrar());
-    let found = tokio::task::spawn_blocking(move || lists::journal(&view, registrar, before, ROWS, filter));
+    let found =
+        tokio::task::spawn_blocking(move || paged_lists::journal(&view, registrar, before, ROWS, filter));
     let found = found.await.map_err(|refusal| PageError::Internal(refusal.to_string()))??;
     let columns = vec![
         Column::new(ctx.t("time")).narrow(),
@@ -107,7 +108,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
             Outcome::Refused(refusal) => Inline::Status(
                 Severity::Warn,
                 Shape::Triangle,
-                error_text::refusal_message(ctx.texts, refusal),
+                refusal_messages::refusal_message(ctx.texts, refusal),
             ),
             Outcome::Internal | Outcome::Expired | Outcome::Superseded => Inline::warning(ctx.t("failed")),
         };

@@ -3,12 +3,12 @@
 pub mod account_statement;
 pub mod approvals;
 mod background_jobs;
-pub mod cluster;
+pub mod cluster_status;
 pub mod contacts;
-pub mod disclosure_api;
-pub mod disclosure_log;
+pub mod disclosure_json_api;
+pub mod disclosure_log_for_registrants;
 pub mod disclosure_queue;
-pub mod disclosure_request;
+pub mod disclosure_request_form;
 pub mod domains;
 pub mod drills;
 pub mod email_confirmation;
@@ -21,9 +21,9 @@ pub mod overview;
 pub mod policy_drafts;
 pub mod poll_messages;
 pub mod prices;
-pub mod published_policy;
-pub mod registrar_access;
-pub mod registrar_profile;
+pub mod public_data_policy;
+pub mod registrar_edit_forms;
+pub mod registrar_epp_access;
 pub mod registrars;
 pub mod requester_accounts;
 pub mod reserved_names;
@@ -32,9 +32,9 @@ pub mod search;
 pub mod tlds;
 pub mod transfers;
 pub mod users;
-pub mod verification;
+pub mod verification_cases;
 
-use crate::{components::Inline, request::RequestContext};
+use crate::{components::Inline, request_context::RequestContext};
 
 /// A registrar by its clID, with a link for those who may open its page.
 fn registrar_link(ctx: &RequestContext, handle: &str) -> Inline {

@@ -6,10 +6,10 @@ use crate::{
         Alert, Block, Button, Card, Cell, Column, Field, Form, Inline, Page, Property, Section, Severity,
         Table,
     },
-    error::PageError,
+    page_error::PageError,
+    page_response::{PageResponse, PageResult},
     preview::{self, Dialog},
-    request::{CurrentUser, RequestContext},
-    response::{PageResponse, PageResult},
+    request_context::{CurrentUser, RequestContext},
 };
 use registry::{
     Command, Outcome,

@@ -1,24 +1,24 @@
 //! The home page: what needs attention, then statistics and charts.
 
-use super::{cluster, domains};
+use super::{cluster_status, domains};
 use crate::{
     components::{
         Alert, Block, Button, Card, Cell, Chart, Column, Inline, Line, Page, Section, Severity, Shape, Stat,
         Table, TodoItem, chart::Series,
     },
-    error::PageError,
-    expiry_counts::{self, WeeklyCounts},
     i18n::format_count,
-    request::RequestContext,
-    response::PageResult,
+    page_error::PageError,
+    page_response::PageResult,
+    request_context::RequestContext,
+    weekly_expiry_counts::{self, WeeklyCounts},
 };
 use registry::{
     RegistrarId, Timestamp,
-    audit::{usage, usage::Usage},
+    audit::{daily_usage_counts, daily_usage_counts::Usage},
     auth::Permission,
     billing::{Currency, LedgerAccount},
     registrar,
-    view::{DomainFilter, lists},
+    view::{DomainFilter, paged_lists},
 };
 
 const DAY_MS: i64 = 86_400_000;
@@ -53,7 +53,7 @@ fn transfer_tasks(ctx: &RequestContext) -> Result<Vec<(Timestamp, TodoItem)>, Pa
         return Ok(Vec::new());
     }
     let own = ctx.registrar();
-    let all = lists::transfers(&ctx.view, own);
+    let all = paged_lists::transfers(&ctx.view, own);
     let to_answer = all
         .filter(|item| !item.as_ref().is_ok_and(|(_, domain)| own.is_some_and(|own| domain.sponsor != own)));
     let to_answer = to_answer.take(LISTED_MAX).collect::<Result<Vec<_>, _>>()?;
@@ -89,8 +89,9 @@ async fn staff_overview(ctx: &RequestContext) -> PageResult {
         }
     }
     let now = ctx.texts.date_time(ctx.panel.services.backend.now());
-    let mut page =
-        Page::new("overview", ctx.t("menu-overview")).subtitle(now).subtitle(cluster::summary(ctx, &health));
+    let mut page = Page::new("overview", ctx.t("menu-overview"))
+        .subtitle(now)
+        .subtitle(cluster_status::summary(ctx, &health));
     let mut stats = Vec::new();
     let weeks = weekly_expiries(ctx).await?;
     if ctx.has_permission(Permission::DomainRead) {
@@ -106,7 +107,11 @@ async fn staff_overview(ctx: &RequestContext) -> PageResult {
 }
 
 async fn weekly_expiries(ctx: &RequestContext) -> Result<Option<WeeklyCounts>, PageError> {
-    if ctx.has_permission(Permission::DomainRead) { expiry_counts::by_week(ctx).await } else { Ok(None) }
+    if ctx.has_permission(Permission::DomainRead) {
+        weekly_expiry_counts::by_week(ctx).await
+    } else {
+        Ok(None)
+    }
 }
 
 fn expiring_soon(ctx: &RequestContext, weeks: &WeeklyCounts) -> Stat {
@@ -142,10 +147,10 @@ fn with_charts(ctx: &RequestContext, page: Page) -> Result<Page, PageError> {
     if !ctx.has_permission(Permission::DomainRead) {
         return Ok(page);
     }
-    let today = usage::day_of(ctx.state_time());
-    let days = usage::days(&ctx.view, ctx.registrar(), today, DAYS)?;
+    let today = daily_usage_counts::day_of(ctx.state_time());
+    let days = daily_usage_counts::days(&ctx.view, ctx.registrar(), today, DAYS)?;
     let names: Vec<String> =
-        (today - DAYS + 1..=today).map(|day| ctx.texts.date(usage::day_start(day))).collect();
+        (today - DAYS + 1..=today).map(|day| ctx.texts.date(daily_usage_counts::day_start(day))).collect();
     let short: Vec<String> =
         names.iter().map(|name| name.rsplit_once(' ').map_or("", |(day, _)| day).to_owned()).collect();
     let chart = |id: &'static str, columns: &[SeriesSpec]| {
@@ -220,8 +225,8 @@ async fn registrar_overview(ctx: &RequestContext) -> PageResult {
     }
     let mut stats = Vec::new();
     if ctx.has_permission(Permission::DomainRead) {
-        let mine = DomainFilter { registrar: Some(own.handle.clone()), ..DomainFilter::default() };
-        stats.push(labelled_stat(ctx, "names", domains::count_label(ctx, &mine)?));
+        let own_domains = DomainFilter { registrar: Some(own.handle.clone()), ..DomainFilter::default() };
+        stats.push(labelled_stat(ctx, "names", domains::count_label(ctx, &own_domains)?));
     }
     let weeks = weekly_expiries(ctx).await?;
     stats.extend(weeks.map(|weeks| expiring_soon(ctx, &weeks)));
@@ -241,5 +246,5 @@ fn funds_stats(ctx: &RequestContext, registrar: RegistrarId) -> Result<Vec<Stat>
         let amount = super::account_statement::format_amount(currency, account.available());
         Stat { unit: currency.to_string(), ..Stat::new(ctx.t("funds"), amount, ctx.t("funds-text")) }
     };
-    Ok(lists::accounts(&ctx.view, registrar)?.into_iter().take(2).map(stat).collect())
+    Ok(paged_lists::accounts(&ctx.view, registrar)?.into_iter().take(2).map(stat).collect())
 }

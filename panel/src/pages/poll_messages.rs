@@ -2,11 +2,11 @@
 
 use crate::{
     components::{Alert, Button, Card, Field, Form, Inline, Line, Page, Section, Severity},
-    error::PageError,
-    error_text,
     i18n::format_count,
-    request::RequestContext,
-    response::{PageResponse, PageResult},
+    page_error::PageError,
+    page_response::{PageResponse, PageResult},
+    refusal_messages,
+    request_context::RequestContext,
 };
 use registry::{
     Command,
@@ -62,7 +62,7 @@ pub async fn acknowledge(ctx: RequestContext) -> PageResult {
             Ok(PageResponse::Redirect("/messages".into()))
         }
         Err(refusal) => {
-            let alert = Alert::new(Severity::Warn, error_text::refusal_message(ctx.texts, &refusal));
+            let alert = Alert::new(Severity::Warn, refusal_messages::refusal_message(ctx.texts, &refusal));
             let page = Page::new("messages", ctx.t("menu-messages")).block(alert);
             Ok(PageResponse::InvalidForm(Box::new(page.button(Button::new("/messages", ctx.t("back"))))))
         }

@@ -3,12 +3,12 @@
 use super::domains::unicode;
 use crate::{
     components::{Alert, Card, Cell, Column, Inline, Line, Page, Severity, Table},
-    effects::format_amounts,
-    error::PageError,
+    effect_cards::format_amounts,
     i18n::group_digits,
+    page_error::PageError,
+    page_response::PageResult,
     preview,
-    request::RequestContext,
-    response::PageResult,
+    request_context::RequestContext,
 };
 use registry::{
     DomainName,

@@ -6,11 +6,11 @@ use crate::{
         Alert, Block, Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Property,
         Section, Severity, Shape, Stat, Table,
     },
-    error::PageError,
     i18n::format_count,
+    page_error::PageError,
+    page_response::{PageResponse, PageResult},
     preview::{self, Dialog, with_reason},
-    request::RequestContext,
-    response::{PageResponse, PageResult},
+    request_context::RequestContext,
 };
 use operations::{
     CreateRegistrar, DateTime, DeleteRegistrar, Mutation, ResumeRegistrar, RevokeRegistrarAttestations,
@@ -77,7 +77,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     if ctx.is_staff() {
         page = page.breadcrumb("/registrars", ctx.t("menu-registrars"));
     }
-    if let Some(to) = super::registrar_profile::edit_path(&ctx, &registrar) {
+    if let Some(to) = super::registrar_edit_forms::edit_path(&ctx, &registrar) {
         page = page.button(Button::new(to, ctx.t("change")).icon("gear"));
     }
     if crate::routes::can_open(&ctx, "/registrars/{handle}/account") {
@@ -118,7 +118,7 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         let table = Table::new(ctx.t("menu-people"), columns).headless().with_rows(rows);
         right.push(Card::new("people", ctx.t("menu-people")).section(table).into());
     }
-    if super::verification::is_enabled(&ctx) {
+    if super::verification_cases::is_enabled(&ctx) {
         right.push(attestation_card(&ctx, &registrar).into());
     }
     right.push(tolerance_card(&ctx, &registrar).into());
@@ -156,7 +156,7 @@ pub(super) fn access_card(ctx: &RequestContext, registrar: &Registrar) -> Card {
     let now = ctx.state_time();
     let columns = vec![Column::key(ctx.t("certificate")), Column::new(ctx.t("expires"))];
     let row = |certificate: &AcceptedCertificate| {
-        let fingerprint = registry::types::dnssec::hex(&certificate.fingerprint);
+        let fingerprint = registry::types::ds_and_dnskey::hex(&certificate.fingerprint);
         let short = fingerprint.get(..16).unwrap_or_default().to_owned();
         let ends: Line = match certificate.until {
             None => Inline::Muted(ctx.t("not-known")).into(),

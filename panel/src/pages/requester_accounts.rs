@@ -5,17 +5,17 @@ use crate::{
         Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Section, Severity, Shape,
         Table,
     },
-    error::PageError,
+    page_error::PageError,
+    page_response::{PageResponse, PageResult},
     preview::{self, Dialog},
-    request::RequestContext,
-    response::{PageResponse, PageResult},
+    request_context::RequestContext,
 };
 use operations::{CloseRequesterAccount, OpenRequesterAccount, Secret, SetRequesterToken};
 use registry::{
     auth::Permission,
     disclosure::{self, RequesterAccount},
     tld::RequesterKind,
-    types::dnssec::hex,
+    types::ds_and_dnskey::hex,
 };
 
 const LIST_PATH: &str = "/requesters";

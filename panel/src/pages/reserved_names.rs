@@ -2,10 +2,10 @@
 
 use crate::{
     components::{Block, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Section, Table},
-    error::PageError,
+    page_error::PageError,
+    page_response::PageResult,
     preview::{self, Dialog},
-    request::RequestContext,
-    response::PageResult,
+    request_context::RequestContext,
 };
 use operations::{Mutation, ReleaseLabels, ReservationKind, ReserveLabels};
 use registry::{

@@ -6,10 +6,10 @@ use crate::{
         Alert, Block, Button, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Section,
         Severity, Table,
     },
-    error::PageError,
+    page_error::PageError,
+    page_response::PageResult,
     preview::{self, Dialog},
-    request::RequestContext,
-    response::PageResult,
+    request_context::RequestContext,
 };
 use operations::SetRole;
 use registry::{

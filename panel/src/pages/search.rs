@@ -4,9 +4,9 @@
 use super::{approvals, domains, invoices};
 use crate::{
     components::{Alert, Card, Inline, Line, Page, Section, Severity},
-    error::PageError,
-    request::RequestContext,
-    response::{PageResponse, PageResult},
+    page_error::PageError,
+    page_response::{PageResponse, PageResult},
+    request_context::RequestContext,
     server::percent_encode,
 };
 use command_log::CommandQuery;
@@ -16,7 +16,7 @@ use registry::{
     billing,
     billing::InvoiceNumber,
     contact, host, registrar, tld, view,
-    view::{DomainFilter, lists},
+    view::{DomainFilter, paged_lists},
 };
 use std::net::IpAddr;
 
@@ -167,13 +167,13 @@ fn find_by_prefix(ctx: &RequestContext, text: &str) -> Result<(Vec<Line>, Option
                     .map(|item| (domains::path(item.name.as_str()), domains::unicode(&item.name), "domain")),
             );
         }
-        let hosts = lists::hosts(&ctx.view, own, text, None, HITS_MAX)?;
+        let hosts = paged_lists::hosts(&ctx.view, own, text, None, HITS_MAX)?;
         found.extend(
             hosts.items.iter().map(|host| (format!("/hosts/{}", host.name), host.name.to_string(), "host")),
         );
     }
     if ctx.has_permission(Permission::ContactRead) && !text.is_empty() {
-        let contacts = lists::contacts(&ctx.view, own, text, None, HITS_MAX)?;
+        let contacts = paged_lists::contacts(&ctx.view, own, text, None, HITS_MAX)?;
         let contacts = contacts.items.into_iter();
         found.extend(contacts.map(|one| (format!("/contacts/{}", one.handle), one.handle, "contact")));
     }

@@ -10,10 +10,10 @@ use crate::{
         Block, Button, Card, Cell, Column, Inline, Line, Page, Section, Severity, Shape, Stat, Table,
         TodoItem,
     },
-    error::PageError,
+    page_error::PageError,
+    page_response::PageResult,
     preview::{self, Dialog},
-    request::RequestContext,
-    response::PageResult,
+    request_context::RequestContext,
 };
 use operations::DeleteTld;
 use registry::{

@@ -3,10 +3,10 @@
 use super::{domains, registrar_link};
 use crate::{
     components::{Block, Card, Cell, Column, Field, Form, Inline, Line, Page, Section, Table},
-    error::PageError,
+    page_error::PageError,
+    page_response::{PageResponse, PageResult},
     preview::{self, Dialog},
-    request::RequestContext,
-    response::{PageResponse, PageResult},
+    request_context::RequestContext,
 };
 use operations::RequestTransfer;
 use registry::{
@@ -15,7 +15,7 @@ use registry::{
     domain::{Domain, find_effective},
     registrar,
     types::authinfo::{self, AuthProof},
-    view::{self, lists},
+    view::{self, paged_lists},
 };
 
 const ROWS: usize = 100;
@@ -25,7 +25,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
 }
 
 fn page(ctx: &RequestContext, refusal: Option<&Refusal>) -> Result<Page, PageError> {
-    let all = lists::transfers(&ctx.view, ctx.registrar()).take(ROWS).collect::<Result<Vec<_>, _>>()?;
+    let all = paged_lists::transfers(&ctx.view, ctx.registrar()).take(ROWS).collect::<Result<Vec<_>, _>>()?;
     let columns = vec![
         Column::key(ctx.t("name")),
         Column::new(ctx.t("from")).secondary(),

@@ -6,10 +6,10 @@ use crate::{
         Block, Button, Card, Cell, Column, Field, Form, Inline, Page, Property, Section, Severity, Shape,
         Table,
     },
-    error::PageError,
+    page_error::PageError,
+    page_response::PageResult,
     preview::{self, Dialog, with_reason},
-    request::RequestContext,
-    response::PageResult,
+    request_context::RequestContext,
 };
 use operations::{AddUser, RemoveUser, Secret, SetUserCredentials, UpdateUser};
 use registry::{
@@ -113,8 +113,8 @@ pub async fn show(ctx: RequestContext) -> PageResult {
 /// A generated password and TOTP secret, which the current user passes on.
 pub fn credential_fields(ctx: &RequestContext) -> Vec<Field> {
     let bytes: [u8; 32] = ctx.panel.random_bytes();
-    let letter = |byte: &u8| char::from(ALPHABET[usize::from(*byte) % ALPHABET.len()]);
-    let password: String = bytes[..PASSWORD_LEN].iter().map(letter).collect();
+    let character = |byte: &u8| char::from(ALPHABET[usize::from(*byte) % ALPHABET.len()]);
+    let password: String = bytes[..PASSWORD_LEN].iter().map(character).collect();
     let codes = TotpSecret::new(ctx.panel.random_bytes()).to_base32();
     let input = |name: &str, default: String| ctx.form.non_empty(name).unwrap_or(default);
     vec![

@@ -1,8 +1,8 @@
 //! What needs four-eyes approval, and what the approver sees.
 
 use crate::{
-    support::{Harness, TestResponse, add_user},
-    workflows::confirm,
+    bulk_drafts_and_exports::confirm,
+    harness::{Harness, TestResponse, add_user},
 };
 use registry::{
     Actor, Command, DomainName, auth,
@@ -71,7 +71,7 @@ async fn sole_administrator_deletes_a_mistyped_registrar_and_tld() {
     let (harness, user_name) = (Harness::new(), "administrator");
     let can_approve = |role: &Role| role.permissions().contains(&auth::Permission::RulesDraft);
     for role in Role::ALL.into_iter().filter(can_approve).filter(|role| *role != Role::Administrator) {
-        let colleague = auth::UserRemove { name: crate::support::user_with_role(role, None) };
+        let colleague = auth::UserRemove { name: crate::harness::user_with_role(role, None) };
         harness.run_ok(&Actor::operator("test"), Command::UserRemove(colleague));
     }
     let fields = [("name", "Kelp"), ("handle", "kelp2"), ("password", "Kq7.tR2_xW5+zD8")];

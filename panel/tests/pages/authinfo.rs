@@ -1,6 +1,6 @@
 //! Authinfo that the panel generates, or that a user types.
 
-use crate::{support::Harness, workflows::confirm};
+use crate::{bulk_drafts_and_exports::confirm, harness::Harness};
 use registry::{
     Actor, Command, DomainName, domain, tld,
     tld::{Policy, PolicySet},

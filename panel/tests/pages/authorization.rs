@@ -1,14 +1,14 @@
 //! Every page with every role and two registrars: nobody sees or changes what is not theirs, and no page has a link or a
 //! button that would be refused.
 
-use crate::support::{Harness, TestResponse, employers, user_with_role};
+use crate::harness::{Harness, TestResponse, employers, user_with_role};
 use panel::routes::{self, Method, Route, RouteAccess};
 use registry::auth::Role;
 use std::collections::BTreeSet;
 
 /// The route's path with its parameters filled in, for an object of `registrar`.
 fn path(route: &Route, registrar: &str) -> String {
-    let places = [
+    let parameters = [
         ("{zone}", "test".to_owned()),
         (
             "{handle}",
@@ -31,7 +31,7 @@ fn path(route: &Route, registrar: &str) -> String {
         ("{id}", "999999".into()),
         ("{link}", "r1-1-00".into()),
     ];
-    places.iter().fold(route.path.to_owned(), |path, (place, value)| path.replace(place, value))
+    parameters.iter().fold(route.path.to_owned(), |path, (parameter, value)| path.replace(parameter, value))
 }
 
 fn is_allowed(route: &Route, role: Role) -> bool {
@@ -48,7 +48,7 @@ fn is_allowed(route: &Route, role: Role) -> bool {
 
 /// Whether a page is about an object of one registrar.
 fn is_owned(route: &Route) -> bool {
-    ["{name}", "{handle}", "{act}"].iter().any(|place| route.path.contains(place))
+    ["{name}", "{handle}", "{act}"].iter().any(|parameter| route.path.contains(parameter))
 }
 
 /// Every path that a page leads to, and every one to which it sends a form.
@@ -57,10 +57,10 @@ fn targets(page: &TestResponse) -> BTreeSet<(&'static str, String)> {
     for (method, mark) in [("GET", "href=\""), ("POST", "action=\"")] {
         for piece in page.text.split(mark).skip(1) {
             let target = piece.split('"').next().unwrap_or_default().replace("&#38;", "&");
-            let asks = method == "POST"
+            let uses_get = method == "POST"
                 && piece.split('>').next().is_some_and(|tag| !tag.contains("method=\"post\""));
             if target.starts_with('/') && !target.starts_with("/static/") {
-                all.insert((if asks { "GET" } else { method }, target));
+                all.insert((if uses_get { "GET" } else { method }, target));
             }
         }
     }
@@ -96,10 +96,10 @@ async fn every_page_checks_permission_and_tenant() {
                     );
                     let Some(own) = employer else { continue };
                     let other = if own == "alpha" { "beta" } else { "alpha" };
-                    let said = page.text.replace(&path, "");
+                    let body = page.text.replace(&path, "");
                     assert!(
-                        !said.contains(&format!("of {other}")) && !said.contains(&format!("{other}-")),
-                        "{user_name} {path}: {said}"
+                        !body.contains(&format!("of {other}")) && !body.contains(&format!("{other}-")),
+                        "{user_name} {path}: {body}"
                     );
                 }
             }
@@ -113,9 +113,9 @@ async fn no_page_links_to_a_forbidden_action() {
     for role in Role::ALL {
         let employer = employers(role)[0];
         let user_name = user_with_role(role, employer);
-        let (mut seen, mut open) = (BTreeSet::new(), vec!["/".to_owned()]);
+        let (mut visited, mut open) = (BTreeSet::new(), vec!["/".to_owned()]);
         while let Some(path) = open.pop() {
-            if !seen.insert(path.clone()) || seen.len() > 400 {
+            if !visited.insert(path.clone()) || visited.len() > 400 {
                 continue;
             }
             let page = harness.get(&user_name, &path).await;
@@ -136,7 +136,7 @@ async fn no_page_links_to_a_forbidden_action() {
                 }
             }
         }
-        assert!(seen.len() > 3, "{user_name} saw {seen:?}");
+        assert!(visited.len() > 3, "{user_name} saw {visited:?}");
     }
 }
 

@@ -1,6 +1,6 @@
 //! Accounts, statements and invoices: they add up, and each belongs to one registrar.
 
-use crate::support::{Harness, hidden_field};
+use crate::harness::{Harness, hidden_field};
 use registry::{
     Actor, Command,
     billing::{Currency, Money, Price, PriceRow, PriceScope, RecordPayment, Seller, SellerSet, VatAt},

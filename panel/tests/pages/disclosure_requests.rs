@@ -1,6 +1,6 @@
 //! A disclosure request, from the form to the response: two users decide, and only what they granted is shown.
 
-use crate::support::{Harness, REPOSITORY, TestResponse, hidden_field};
+use crate::harness::{Harness, REPOSITORY, TestResponse, hidden_field};
 use registry::{
     Actor, Command, DisclosureId, DomainName, auth,
     crypto::seal::{Keys, SECRET_LEN},
@@ -73,10 +73,10 @@ fn newest(harness: &Harness) -> (DisclosureId, DisclosureRequest) {
 /// The link that a mail has.
 fn link(harness: &Harness) -> String {
     let (number, request) = newest(harness);
-    let (keys, petition) = (keys(), request.documents.application.as_ref().unwrap());
+    let (keys, application) = (keys(), request.documents.application.as_ref().unwrap());
     let of = (&request.code, disclosure::DocumentKind::Application);
-    let petition: DisclosureApplication = disclosure::open((&keys, REPOSITORY), of, petition).unwrap();
-    format!("/disclosure/r/{}", disclosure::link(&keys, number, &petition).unwrap())
+    let application: DisclosureApplication = disclosure::open((&keys, REPOSITORY), of, application).unwrap();
+    format!("/disclosure/r/{}", disclosure::link(&keys, number, &application).unwrap())
 }
 
 /// The code on the page that took the request.
@@ -103,8 +103,8 @@ async fn request_goes_from_form_to_disclosure() {
 
     // a mail filter opens the link: nothing happens
     let index = harness.index();
-    let seen = harness.get("", &link).await;
-    assert!(seen.status == 200 && seen.text.contains("value=\"confirm\""), "{}", seen.text);
+    let visited = harness.get("", &link).await;
+    assert!(visited.status == 200 && visited.text.contains("value=\"confirm\""), "{}", visited.text);
     assert_eq!(harness.index(), index);
     assert!(harness.get("desk", "/disclosure").await.text.contains("Nobody waits for data"));
     assert_eq!(harness.post("", &link, &[("say", "confirm")]).await.status, 303);
@@ -119,9 +119,9 @@ async fn request_goes_from_form_to_disclosure() {
         "{}",
         read.text
     );
-    let look = format!("{page}/look");
-    assert_eq!(harness.post("desk", &look, &[("reason", "")]).await.status, 422);
-    let open = harness.post("desk", &look, &[("reason", "to decide")]).await;
+    let reveal = format!("{page}/look");
+    assert_eq!(harness.post("desk", &reveal, &[("reason", "")]).await.status, 422);
+    let open = harness.post("desk", &reveal, &[("reason", "to decide")]).await;
     assert!(
         [JUSTIFICATION, "Rita Rights", NAME].iter().all(|text| open.text.contains(text)),
         "{}",
@@ -181,11 +181,11 @@ async fn registrant_can_object_before_the_decision() {
         "{}",
         form.text
     );
-    let said = [("request", &*number.to_string()), ("text", "I sell no shoes")];
-    let thanks = harness.post("", &page, &said).await;
+    let body = [("request", &*number.to_string()), ("text", "I sell no shoes")];
+    let thanks = harness.post("", &page, &body).await;
     assert!(thanks.text.contains("Thank you"), "{}", thanks.text);
-    let look = harness.post("desk", &format!("{path}/look"), &[("reason", "to decide")]).await;
-    assert!(look.text.contains("I sell no shoes"), "{}", look.text);
+    let reveal = harness.post("desk", &format!("{path}/look"), &[("reason", "to decide")]).await;
+    assert!(reveal.text.contains("I sell no shoes"), "{}", reveal.text);
     assert_eq!(harness.post("desk", &format!("{path}/propose"), &[("reason", "a")]).await.status, 200);
 }
 

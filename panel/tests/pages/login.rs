@@ -1,6 +1,6 @@
 //! Login, logout and step-up authentication.
 
-use crate::support::{Harness, REPOSITORY, TestResponse, hidden_field};
+use crate::harness::{Harness, REPOSITORY, TestResponse, hidden_field};
 use futures_util::future::join_all;
 use registry::{
     Actor, Command, Timestamp, auth,
@@ -68,11 +68,11 @@ async fn step_up_returns_to_the_protected_page() {
         harness.post("", "/login", &[("first", &hidden_field(&first, "first")), ("code", &code)]).await;
     let old = cookie(&entered);
     harness.advance(6 * 60_000);
-    let asks = post(&old, "/cluster/drill", "kind=restore".into()).await;
-    assert!(asks.text.contains("action=\"/prove\""), "{}", asks.text);
-    let to = hidden_field(&asks, "to").replace('/', "%2F").replace('?', "%3F").replace('=', "%3D");
+    let uses_get = post(&old, "/cluster/drill", "kind=restore".into()).await;
+    assert!(uses_get.text.contains("action=\"/prove\""), "{}", uses_get.text);
+    let to = hidden_field(&uses_get, "to").replace('/', "%2F").replace('?', "%3F").replace('=', "%3D");
     let wrong = post(&old, "/prove", format!("code=000000&to={to}")).await;
-    assert_eq!((wrong.status, hidden_field(&wrong, "to")), (422, hidden_field(&asks, "to")));
+    assert_eq!((wrong.status, hidden_field(&wrong, "to")), (422, hidden_field(&uses_get, "to")));
     let back =
         post(&old, "/prove", format!("code={}&to={to}", secret.code(wall_clock().plus_ms(30_000)))).await;
     assert_eq!((back.status, &*back.location), (303, "/cluster/drill?kind=restore"), "{}", back.text);
@@ -134,10 +134,12 @@ async fn staff_need_step_up_for_bulk_actions() {
     let preview = harness
         .post("abuse", "/bulk", &[("names", "alpha-name.test"), ("act", "hold"), ("reason", "spam")])
         .await;
-    let asks = harness.post("abuse", "/apply-all", &[("ticket", &hidden_field(&preview, "ticket"))]).await;
+    let uses_get =
+        harness.post("abuse", "/apply-all", &[("ticket", &hidden_field(&preview, "ticket"))]).await;
     let code = TotpSecret::new([9; 20]).code(wall_clock());
-    let back =
-        harness.post("abuse", "/prove", &[("batch", &hidden_field(&asks, "batch")), ("code", &code)]).await;
+    let back = harness
+        .post("abuse", "/prove", &[("batch", &hidden_field(&uses_get, "batch")), ("code", &code)])
+        .await;
     let headers = [
         ("sec-fetch-site", "same-origin"),
         ("cookie", back.headers["set-cookie"].split(';').next().unwrap()),

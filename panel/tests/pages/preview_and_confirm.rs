@@ -1,6 +1,6 @@
 //! A change is previewed, confirmed, and executed once.
 
-use crate::support::{Harness, hidden_field};
+use crate::harness::{Harness, hidden_field};
 use registry::{DomainName, domain};
 
 fn expiry(harness: &Harness, name: &str) -> String {

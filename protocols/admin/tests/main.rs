@@ -3,10 +3,10 @@
 #![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
 
 mod actions;
-mod api;
-mod catalog;
-mod membership;
-mod migration;
+mod add_and_remove_nodes;
+mod basic_operations_and_transport;
+mod catalog_permissions;
+mod export_import_round_trip;
 mod openapi;
-mod permissions;
+mod permissions_and_approval;
 mod support;

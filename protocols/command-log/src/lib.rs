@@ -2,15 +2,15 @@
 //! refused. They are stored in separate files for 90 days or up to 2 GiB. Nothing of this goes through the cluster's
 //! log.
 //!
-//! They contain no secrets and no personal data, since [`mask`] removes both. Who may read them is decided elsewhere.
+//! They contain no secrets and no personal data, since [`mask_personal_data`] removes both. Who may read them is decided elsewhere.
 
-mod mask;
+mod mask_personal_data;
+mod rotating_writer;
 mod search;
-mod writer;
 
-pub use mask::mask_frame;
+pub use mask_personal_data::mask_frame;
+pub use rotating_writer::{CommandLog, DailyCount, RetentionLimits};
 pub use search::{CommandMatches, CommandQuery};
-pub use writer::{CommandLog, DailyCount, RetentionLimits};
 
 use serde::{Deserialize, Serialize};
 

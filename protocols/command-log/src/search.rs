@@ -1,6 +1,6 @@
 //! Searches commands, newest first.
 
-use crate::{CommandRecord, writer::list_files};
+use crate::{CommandRecord, rotating_writer::list_files};
 use serde::{Deserialize, Serialize};
 use std::{fs, io, path::Path};
 

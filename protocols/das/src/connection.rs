@@ -16,9 +16,9 @@ use tracing::{debug, error, warn};
 
 use crate::{
     DasFormat,
-    context::{DasContext, StatusCounts},
     line_buffer::LineBuffer,
-    response,
+    response_line,
+    shared_state::{DasContext, StatusCounts},
 };
 
 /// Free space in the buffer before each read. It keeps a connection's memory at a few times this size.
@@ -103,10 +103,10 @@ impl<W: AsyncRead + AsyncWrite + Unpin, B: Backend> Connection<'_, W, B> {
             self.failed(cause)
         })?;
         let started = Instant::now();
-        let answered = self.compose(&view, lines);
+        let result = self.compose(&view, lines);
         self.context.record_duration(started.elapsed());
         drop(view);
-        answered.map_err(|error| {
+        result.map_err(|error| {
             error!(service = "das", %error, "a query failed because the state is damaged");
             self.failed(error)
         })?;
@@ -137,7 +137,7 @@ impl<W: AsyncRead + AsyncWrite + Unpin, B: Backend> Connection<'_, W, B> {
             Lines::Last => buffer.finish(out, lookup),
         }?;
         if let (DasFormat::SingleDigit, Some(status)) = (context.format, last) {
-            *out = response::digit(status).into();
+            *out = response_line::digit(status).into();
         }
         context.record_statuses(&counts);
         Ok(())

@@ -10,9 +10,9 @@
 //! connections), reasons for a status.
 
 mod connection;
-mod context;
 mod line_buffer;
-mod response;
+mod response_line;
+mod shared_state;
 
 use std::sync::Arc;
 
@@ -36,7 +36,7 @@ pub async fn serve<B: Backend>(
     metrics: Metrics,
     shutdown: Shutdown,
 ) {
-    let context = Arc::new(context::DasContext::new(backend, format, metrics));
+    let context = Arc::new(shared_state::DasContext::new(backend, format, metrics));
     let (timeouts, rates) = (listener.timeouts(), listener.rate_limiter());
     let connection = move |stream, peer: Peer, shutdown| {
         let (context, rate_limit) = (Arc::clone(&context), rates.for_client(peer.address.ip()));

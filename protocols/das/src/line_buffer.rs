@@ -5,7 +5,7 @@ use bytes::{Buf, BytesMut};
 use memchr::{memchr, memchr_iter};
 use registry::view::DasStatus;
 
-use crate::response::{self, LINE_MAX};
+use crate::response_line::{self, LINE_MAX};
 
 /// Most lines that are answered with one view and one write.
 pub(crate) const BATCH_MAX: usize = 256;
@@ -69,8 +69,8 @@ impl LineBuffer {
             rest = &rest[end + 1..];
             lines += 1;
         }
-        let answered = self.bytes.len() - rest.len();
-        self.bytes.advance(answered);
+        let consumed = self.bytes.len() - rest.len();
+        self.bytes.advance(consumed);
         if lines < BATCH_MAX && self.is_too_long() { self.answer_overlong_line(out, status) } else { Ok(()) }
     }
 
@@ -115,7 +115,7 @@ fn answer_line<E>(
     status: &mut impl FnMut(Option<&[u8]>) -> Result<DasStatus, E>,
 ) -> Result<(), E> {
     let line = line.strip_suffix(b"\r").unwrap_or(line).trim_ascii();
-    response::write(out, line, status)
+    response_line::write(out, line, status)
 }
 
 #[cfg(test)]

@@ -86,9 +86,9 @@ async fn query(client: &mut TcpStream, line: &str) -> String {
 
 #[tokio::test]
 async fn a_name_is_registered_until_its_purge_is_due() {
-    let server = server_with(seed::lifecycle::repository()).await;
-    let queries: String = seed::lifecycle::NAMES.iter().map(|name| format!("{name}\n")).collect();
-    let expected: String = seed::lifecycle::NAMES
+    let server = server_with(seed::lifecycle_domains::repository()).await;
+    let queries: String = seed::lifecycle_domains::NAMES.iter().map(|name| format!("{name}\n")).collect();
+    let expected: String = seed::lifecycle_domains::NAMES
         .iter()
         .map(|name| format!("{name} {}\n", if *name == "gone.example" { "free" } else { "registered" }))
         .collect();

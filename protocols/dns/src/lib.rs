@@ -5,18 +5,18 @@
 //! decides what a zone contains.
 
 mod notify;
-mod query;
-mod records;
-mod response;
+mod record_conversion;
+mod request_handler;
+mod response_builder;
 mod tcp;
 mod tsig_keys;
 mod udp;
-mod zone;
+mod zone_and_catalog_records;
 pub mod zone_file;
 mod zone_transfer;
 
 pub use notify::{Notifier, SecondaryMonitor, SecondaryStatus};
-pub use zone::catalog_name;
+pub use zone_and_catalog_records::catalog_name;
 
 use net::{Listener, Metrics, PlainTcp, ResponseMetrics, Service, Shutdown};
 use registry::{Backend, crypto::seal::Keys};
@@ -44,7 +44,7 @@ impl DnsContext {
         DnsContext {
             keys: TsigKeys::new(keys, repository),
             repository: repository.to_owned(),
-            responses: metrics.responses(Service::Dns, query::METRIC_LABELS),
+            responses: metrics.responses(Service::Dns, request_handler::METRIC_LABELS),
             full_transfers: Semaphore::new(FULL_TRANSFERS),
             incremental_transfers: Semaphore::new(INCREMENTAL_TRANSFERS),
         }

@@ -1,15 +1,17 @@
 //! Watches the providers' servers. The leader notifies each server of a new serial until the server has it (RFC 1996).
 //! Every node checks which version the servers have.
 
-mod messages;
-mod probe;
-mod secondary;
-mod socket;
+mod freshness_probe;
+mod notify_and_query_messages;
+mod secondary_state;
+mod udp_sockets;
 
-use crate::{DnsContext, records::DnsRecord, tsig_keys::key_name, zone::ServedZone};
+use crate::{
+    DnsContext, record_conversion::DnsRecord, tsig_keys::key_name, zone_and_catalog_records::ServedZone,
+};
 use domain::base::Message;
-use messages::{Request, Response};
-use probe::Probes;
+use freshness_probe::Probes;
+use notify_and_query_messages::{Request, Response};
 use registry::{
     Backend, DomainName, Freshness,
     cluster::restore_hold,
@@ -17,8 +19,7 @@ use registry::{
     zone,
 };
 use ring::rand::{SecureRandom, SystemRandom};
-use secondary::{SecondaryState, Target};
-use socket::Sockets;
+use secondary_state::{SecondaryState, Target};
 use std::{
     collections::{BTreeMap, HashMap},
     io,
@@ -29,6 +30,7 @@ use std::{
 use storage::{RevisionCache, StorageError, View};
 use tokio::time::timeout;
 use tracing::debug;
+use udp_sockets::Sockets;
 
 /// How often to check which messages are due.
 const TICK: Duration = Duration::from_millis(20);
@@ -206,7 +208,7 @@ impl Notifier {
             let ring = context.keys.ring(view)?;
             let key = key_name(&target.provider).and_then(|name| ring.get(&name).cloned());
             let id = random_id();
-            if let Some(message) = messages::build(id, &served.soa(), &request, key) {
+            if let Some(message) = notify_and_query_messages::build(id, &served.soa(), &request, key) {
                 messages.push((message, target.at));
                 self.pending
                     .insert(id, PendingRequest { target, request, expected, sent: (now, served.serial()) });
@@ -228,8 +230,10 @@ impl Notifier {
             if self.pending.get(&id).is_some_and(|pending| pending.target.at == from)
                 && let Some(pending) = self.pending.remove(&id)
             {
-                self.monitor
-                    .receive(&pending, messages::parse(&message, &pending.request, &pending.expected));
+                self.monitor.receive(
+                    &pending,
+                    notify_and_query_messages::parse(&message, &pending.request, &pending.expected),
+                );
             }
         }
         for (_, pending) in self.pending.extract_if(|_, pending| pending.sent.0.elapsed() >= RESPONSE_TIMEOUT)

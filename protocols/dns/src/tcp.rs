@@ -2,7 +2,7 @@
 
 use crate::{
     DnsContext,
-    query::{self, Reply, Transport},
+    request_handler::{self, Reply, Transport},
     zone_transfer,
 };
 use net::{ClientTimeouts, Shutdown, WriteTimeout};
@@ -36,9 +36,9 @@ pub(crate) async fn serve_connection<W, B>(
         };
         let Ok(Ok(request)) = request else { return };
         let started = Instant::now();
-        let answered = respond(&mut stream, request, backend, context).await;
+        let result = respond(&mut stream, request, backend, context).await;
         context.responses.record_duration(started.elapsed());
-        if let Err(cause) = answered {
+        if let Err(cause) = result {
             return debug!(service = "dns", %cause, "a response was not sent completely");
         }
     }
@@ -61,7 +61,7 @@ async fn respond<B: Backend>(
     context: &Arc<DnsContext>,
 ) -> io::Result<()> {
     let view = backend.view(Freshness::Local).await.map_err(io::Error::other)?;
-    let reply = query::handle(&view, context, request, Transport::Tcp);
+    let reply = request_handler::handle(&view, context, request, Transport::Tcp);
     drop(view);
     match reply {
         Ok(Reply::Nothing) => Err(io::Error::other("the message is not a request")),

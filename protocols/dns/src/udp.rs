@@ -2,7 +2,7 @@
 
 use crate::{
     DnsContext,
-    query::{self, Reply, Transport},
+    request_handler::{self, Reply, Transport},
 };
 use net::Shutdown;
 use registry::{Backend, Freshness};
@@ -42,7 +42,7 @@ pub(crate) async fn serve<B: Backend>(
         };
         let Ok(view) = backend.view(Freshness::Local).await else { continue };
         let started = Instant::now();
-        let reply = query::handle(&view, context, bytes[..length].to_vec(), Transport::Udp);
+        let reply = request_handler::handle(&view, context, bytes[..length].to_vec(), Transport::Udp);
         context.responses.record_duration(started.elapsed());
         drop(view);
         match reply {

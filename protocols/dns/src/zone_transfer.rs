@@ -1,6 +1,9 @@
 //! Sends a zone or its differences. A separate thread reads one view, a few messages ahead of the client.
 
-use crate::{DnsContext, query::Transfer, response::TransferMessages, zone::ServedZone};
+use crate::{
+    DnsContext, request_handler::Transfer, response_builder::TransferMessages,
+    zone_and_catalog_records::ServedZone,
+};
 use domain::base::message_builder::PushError;
 use registry::{Backend, Freshness};
 use std::{io, sync::Arc, time::Duration};

@@ -3,14 +3,14 @@
 
 #![allow(clippy::unwrap_used, reason = "a test may end at any line")]
 
-mod registrar;
-mod secondary;
+mod random_commands;
+mod transfer_client;
 
-use registrar::Registrar;
+use random_commands::Registrar;
 use registry::{DomainName, zone};
-use secondary::{Lines, Secondary};
 use std::{collections::BTreeSet, process::Command, sync::Arc, time::Duration};
 use tokio::time::timeout;
+use transfer_client::{Lines, Secondary};
 
 /// How many random commands are sent. `NAMINGO_ZONE_COMMANDS` sets another number.
 fn commands() -> usize {
@@ -198,9 +198,9 @@ async fn notify_leaves_from_the_address_of_the_primary() {
     registrar.add_secondary(secondary.local_addr().unwrap());
     registrar.publish();
     let metrics = net::Metrics::register(&mut prometheus_client::registry::Registry::default());
-    let (site, primary) =
+    let (context, primary) =
         (Arc::new(dns::DnsContext::new(registrar.keys(), "main", &metrics)), [127, 0, 0, 7].into());
-    let mut notifier = dns::Notifier::bind(Arc::default(), site, primary).await.unwrap();
+    let mut notifier = dns::Notifier::bind(Arc::default(), context, primary).await.unwrap();
     notifier.step(&registrar.nodes[0], true).await.unwrap();
     let mut message = [0; 512];
     let (_, from) =

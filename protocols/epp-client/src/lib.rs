@@ -3,16 +3,16 @@
 //!
 //! It shares no code with this project's server, so that each can reveal mistakes in the other.
 
-mod deadline;
-pub mod frame;
+pub mod command_xml;
+mod deadline_stream;
 mod response;
-mod server;
+mod server_address;
 mod session;
 mod tls;
-mod xml;
+mod xml_tree;
 
 pub use response::EppResponse;
-pub use server::Server;
+pub use server_address::Server;
 pub use session::{Login, Session};
 pub use tls::{Identity, TlsSetupError, Trust, tls};
-pub use xml::{XmlElement, XmlParseError};
+pub use xml_tree::{XmlElement, XmlParseError};

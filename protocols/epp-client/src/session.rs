@@ -2,8 +2,8 @@
 
 use crate::{
     EppResponse, Server, XmlElement,
-    deadline::DeadlineStream,
-    frame::{self, elements, escape},
+    command_xml::{self, elements, escape},
+    deadline_stream::DeadlineStream,
 };
 use rustls::{ClientConnection, StreamOwned, pki_types::ServerName};
 use std::{
@@ -69,13 +69,13 @@ impl Session {
         let tcp = DeadlineStream::new(tcp, FRAME_TIMEOUT);
         let name = ServerName::try_from(server.name.clone()).map_err(io::Error::other)?;
         let tls = ClientConnection::new(server.tls.clone(), name).map_err(io::Error::other)?;
-        let (greeting, menu) = (String::new(), XmlElement::default());
+        let (greeting, parsed) = (String::new(), XmlElement::default());
         let mut session =
-            Session { stream: StreamOwned::new(tls, tcp), greeting, parsed_greeting: menu, sent: 0 };
+            Session { stream: StreamOwned::new(tls, tcp), greeting, parsed_greeting: parsed, sent: 0 };
         session.greeting = session.receive()?;
-        let menu = XmlElement::parse(&session.greeting);
+        let parsed = XmlElement::parse(&session.greeting);
         session.parsed_greeting =
-            menu.map_err(|e| io::Error::other(format!("the greeting is no XML: {e}")))?;
+            parsed.map_err(|e| io::Error::other(format!("the greeting is no XML: {e}")))?;
         Ok(session)
     }
 
@@ -144,7 +144,7 @@ impl Session {
     /// The connection failed. It may be unknown whether the command was executed.
     pub fn command(&mut self, content: &str) -> io::Result<EppResponse> {
         self.sent += 1;
-        let frame = frame::command(content, &format!("command-{}", self.sent));
+        let frame = command_xml::command(content, &format!("command-{}", self.sent));
         EppResponse::parse(self.exchange(&frame)?)
     }
 

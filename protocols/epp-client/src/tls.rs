@@ -71,11 +71,11 @@ pub fn tls(
         PrivateKeyDer::try_from(file.clone()).map_err(|_| TlsSetupError::Pem { path: key.clone(), cause })
     })?;
     // TLS sends the client's own certificate first
-    let has_key = |own: &CertificateDer<'static>| {
-        CertifiedKey::from_der(vec![own.clone()], secret.clone_key(), &default_provider()).is_ok()
+    let has_key = |leaf: &CertificateDer<'static>| {
+        CertifiedKey::from_der(vec![leaf.clone()], secret.clone_key(), &default_provider()).is_ok()
     };
-    if let Some(own) = chain.iter().position(has_key) {
-        chain[..=own].rotate_right(1);
+    if let Some(leaf) = chain.iter().position(has_key) {
+        chain[..=leaf].rotate_right(1);
     }
     config
         .with_client_auth_cert(chain, secret)

@@ -4,7 +4,7 @@ use registry::{Outcome, Refusal, Reply, RuleError, Unavailable, crypto::seal::Se
 use tracing::error;
 
 use crate::{
-    command_subject::CommandSubject,
+    error_value_element::CommandSubject,
     response::XmlFragment,
     result_code::ResultCode,
     xml::{ErrorValue, Ns, SyntaxError},

@@ -13,7 +13,7 @@ use tokio::{
     time::{error::Elapsed, timeout},
 };
 
-use crate::quota::{Quota, QuotaMember};
+use crate::per_client_semaphore::{Quota, QuotaMember};
 
 /// Bytes of the length field.
 const HEADER_BYTES: usize = 4;

@@ -13,13 +13,13 @@ use registry::{
 use storage::{Read as _, View};
 
 use crate::{
-    command_subject::CommandSubject,
-    contact_copies,
     error::{CommandError, EppError},
+    error_value_element::CommandSubject,
     response::ResponseBody,
     result_code::ResultCode,
-    service::EppService,
     session::{LoggedInClient, Session},
+    shared_state::EppService,
+    wait_for_contact_copies,
 };
 
 /// A parsed command that only reads.
@@ -30,7 +30,7 @@ pub struct ReadCommand {
     run: ReadFn<ResponseBody>,
 }
 
-/// Reads from a view. Long work pauses now and then ([`crate::yielding`]).
+/// Reads from a view. Long work pauses now and then ([`crate::cooperative_yield`]).
 pub(crate) type ReadFn<T> = Box<dyn for<'a> FnOnce(&'a ReadContext<'a>) -> ReadFuture<'a, T> + Send>;
 pub(crate) type ReadFuture<'a, T> = BoxFuture<'a, Result<T, CommandError>>;
 
@@ -130,7 +130,7 @@ impl<B: Backend> Session<B> {
     ) -> Result<ResponseBody, EppError> {
         let ReadCommand { name, subject, run } = command;
         let mut view = self.view().await?;
-        if name == "domain:info" && contact_copies::are_pending(&view, subject.name()) {
+        if name == "domain:info" && wait_for_contact_copies::are_pending(&view, subject.name()) {
             drop(view);
             self.wait_for_copies(subject.name()).await;
             view = self.view().await?;

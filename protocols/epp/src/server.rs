@@ -5,7 +5,7 @@ use std::sync::Arc;
 use net::{Listener, Shutdown, Tls};
 use registry::{Backend, Refusal};
 
-use crate::{request, result_code::ResultCode, service::EppService, session};
+use crate::{request_parser, result_code::ResultCode, session, shared_state::EppService};
 
 /// Serves EPP over TLS (RFC 5734) until `shutdown` is requested and the sessions have finished.
 pub async fn serve<B: Backend>(
@@ -17,7 +17,7 @@ pub async fn serve<B: Backend>(
 ) {
     // The counters for alarms must exist before the first event.
     let codes = [ResultCode::Ok, ResultCode::Failed].map(ResultCode::number);
-    service.metrics.init_epp_counters(request::METRIC_NAMES, &codes, Refusal::REASONS);
+    service.metrics.init_epp_counters(request_parser::METRIC_NAMES, &codes, Refusal::REASONS);
     let (watching, watched) = (Arc::clone(&service), backend.clone());
     let handler = move |stream, peer, shutdown| {
         session::serve(stream, peer, shutdown, backend.clone(), Arc::clone(&service))

@@ -8,7 +8,7 @@ use std::{sync::Arc, time::Instant};
 
 use net::{CloseReason, CommandMetrics, ConnectionDeadline, Interrupted, Peer, Service, Shutdown};
 use registry::{
-    Actor, Backend, Freshness, Refusal, RegistrarId, SvTrid, Unavailable, engine::trace::TraceSpan,
+    Actor, Backend, Freshness, Refusal, RegistrarId, SvTrid, Unavailable, engine::trace_spans::TraceSpan,
     registrar::ClientInfo,
 };
 use tokio::io::{AsyncRead, AsyncWrite};
@@ -18,11 +18,11 @@ use crate::{
     error::{EppError, from_rule_error, unavailable},
     frame::{FrameError, FrameStream},
     greeting::{self, ServiceMenu},
-    open_sessions::SessionGuard,
-    request::{self, EppRequest},
+    request_parser::{self, EppRequest},
     response::Response,
     result_code::ResultCode,
-    service::EppService,
+    session_limits_and_revocation::SessionGuard,
+    shared_state::EppService,
     xml::Ns,
 };
 
@@ -148,7 +148,7 @@ impl<B: Backend> Session<B> {
         let started = Instant::now();
         let svtrid = self.service.svtrids.next();
         let span = TraceSpan::root(svtrid);
-        let read = request::parse(frame);
+        let read = request_parser::parse(frame);
         // nothing is stored before the login
         let is_logged = self.client.is_some()
             && self.service.command_log.is_some()
@@ -164,12 +164,12 @@ impl<B: Backend> Session<B> {
     /// Returns the response to a frame, and whether the connection ends after it.
     async fn respond(
         &mut self,
-        read: request::ParsedFrame,
+        read: request_parser::ParsedFrame,
         (svtrid, span): (SvTrid, &TraceSpan),
         started: Instant,
         sent: &[u8],
     ) -> (Vec<u8>, bool) {
-        let request::ParsedFrame { cltrid, request } = read;
+        let request_parser::ParsedFrame { cltrid, request } = read;
         let (name, object, result) = match request {
             Ok(EppRequest::Hello) => {
                 self.command_metrics.count("hello", ResultCode::Ok.number(), started.elapsed());

@@ -4,17 +4,17 @@ use std::{fmt, future::ready};
 
 use registry::{
     Backend, Command, Freshness, Reply, SvTrid, billing::PurchaseTerms, engine::feature_level,
-    tld::repository::Repository,
+    tld::repository_settings::Repository,
 };
 
 use crate::{
-    command_subject::CommandSubject,
     error::{CommandError, EppError, from_outcome, from_rule_error, unavailable},
+    error_value_element::CommandSubject,
     ext::fee,
     read_command::{ReadContext, ReadFn},
     response::ResponseBody,
-    service::EppService,
     session::{LoggedInClient, Session},
+    shared_state::EppService,
 };
 
 /// A parsed command that changes something.

@@ -6,7 +6,7 @@
 
 use registry::mail::outbox::is_no_mailbox;
 
-use crate::bounce::BounceIgnored;
+use crate::bounce_parser::BounceIgnored;
 
 /// Wording that says what is missing, with the status code for that.
 const MISSING: [(&str, &[&str]); 3] = [

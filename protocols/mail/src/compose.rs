@@ -3,8 +3,8 @@
 
 use crate::{
     ComposeError, EncodedMail, MailHeaders, MailSender, MailSettings, compose,
-    provider::ProviderRequest,
     template::{MailContent as Text, MailLanguage, TemplateArg, TemplateSection},
+    verification_provider::ProviderRequest,
 };
 use registry::{
     ContactId, DomainName, RuleError, Timestamp,
@@ -74,7 +74,7 @@ pub(crate) fn prepare(
     settings: &MailSettings,
     next: &DueMail,
 ) -> Result<DraftOutcome, RuleError> {
-    let (to, text, question) = match &next.item {
+    let (to, text, provider_request) = match &next.item {
         OutboxItem::Mail(mail) if is_stale(view, mail, next.at) => return Ok(DraftOutcome::Outdated),
         OutboxItem::Mail(mail) => match registrant_mail(view, keys, settings, mail)? {
             Ok(Some(written)) => written,
@@ -87,13 +87,7 @@ pub(crate) fn prepare(
         },
     };
     let message_id = format!("{}@{}", outbox::message_id(next.key, &next.item), settings.domain());
-    Ok(DraftOutcome::Ready(Box::new(MailDraft {
-        to,
-        message_id,
-        at: next.at,
-        text,
-        provider_request: question,
-    })))
+    Ok(DraftOutcome::Ready(Box::new(MailDraft { to, message_id, at: next.at, text, provider_request })))
 }
 
 /// Whether a mail to a registrar comes too late. A registry may run for years before it gets a mail server.
@@ -139,14 +133,18 @@ fn registrant_mail(
         Ok(link) => link.map(|link| format!("{}{link}", settings.pages)),
         Err(reason) => return Ok(Err(reason)),
     };
-    let question = match (&settings.provider, notices.as_slice(), &reader) {
+    let provider_request = match (&settings.provider, notices.as_slice(), &reader) {
         (Some(service), [notice], Addressee::Registrant(data)) if notice.kind.asks_for_verification() => {
             service.build_request(view, (notice.contact, data), language.tag())?
         }
         _ => None,
     };
     let (parts, registrar) = (sections(view, &notices, language)?, common_registrar(view, &notices)?);
-    Ok(Ok(Some((reader.address().to_owned(), Text { language, sections: parts, link, registrar }, question))))
+    Ok(Ok(Some((
+        reader.address().to_owned(),
+        Text { language, sections: parts, link, registrar },
+        provider_request,
+    ))))
 }
 
 /// `now` is when the mail is sent, which may be long after the alert.

@@ -1,6 +1,6 @@
 //! The errors of sending mail. Their messages contain no recipient's address, no link and no registrant's data.
 
-use crate::{DeliveryError, provider::ProviderError, smtp::SmtpCommandError};
+use crate::{DeliveryError, smtp::SmtpCommandError, verification_provider::ProviderError};
 use registry::{RuleError, Unavailable};
 use std::{io, path::PathBuf};
 use storage::StorageError;

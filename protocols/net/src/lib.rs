@@ -4,33 +4,33 @@
 //! Not here: EPP, WHOIS, RDAP and DAS themselves (see the crates next to this one), mutual TLS between the nodes of a
 //! cluster (`raft`), and configuration files (`node`).
 
-mod access_list;
-mod client_cert;
-mod deadline;
+mod client_cert_fingerprint;
+mod connection_deadline;
+mod connections_per_source;
 mod fair_queue;
 mod fair_scheduler;
 mod histogram;
-pub mod http;
+pub mod http_connection;
 mod line_reader;
 mod listener;
 pub mod metrics;
+mod network_access_list;
 mod proxy_protocol;
 mod rate_limit;
 mod shutdown;
-mod source_limit;
 pub mod tls;
 mod write_timeout;
 
-pub use access_list::AccessList;
-pub use client_cert::Fingerprint;
-pub use deadline::{ConnectionDeadline, Interrupted};
+pub use client_cert_fingerprint::Fingerprint;
+pub use connection_deadline::{ConnectionDeadline, Interrupted};
+pub use connections_per_source::{SourceLimiter, SourcePermit, neighbourhood_of, source_block};
 pub use fair_scheduler::{FairScheduler, SchedulerHandle};
 pub use line_reader::{LineError, LineReader};
 pub use listener::{
     BindError, ClientTimeouts, Listener, ListenerLimits, Peer, PlainTcp, Tls, TlsInfo, Transport,
 };
 pub use metrics::{CloseReason, CommandMetrics, Metrics, ResponseMetrics, Service};
+pub use network_access_list::AccessList;
 pub use rate_limit::{QueryRates, RateLimit, RateLimiter};
 pub use shutdown::{Shutdown, ShutdownTrigger, shutdown};
-pub use source_limit::{SourceLimiter, SourcePermit, neighbourhood_of, source_block};
 pub use write_timeout::WriteTimeout;

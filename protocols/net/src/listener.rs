@@ -28,13 +28,13 @@ use tokio_rustls::{TlsAcceptor, server::TlsStream};
 use tracing::{debug, error, info, warn};
 
 use crate::{
-    access_list::AccessList,
-    client_cert::Fingerprint,
+    client_cert_fingerprint::Fingerprint,
+    connections_per_source::{SourceLimiter, SourcePermit},
     metrics::{CloseReason, Metrics, Service},
+    network_access_list::AccessList,
     proxy_protocol,
     rate_limit::{QueryRates, RateLimiter},
     shutdown::Shutdown,
-    source_limit::{SourceLimiter, SourcePermit},
 };
 
 /// TCP keepalive: idle time before the first probe, time between probes, and how many may go unanswered.

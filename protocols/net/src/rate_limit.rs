@@ -5,8 +5,8 @@
 //! may send the queries of a whole minute at once.
 
 use crate::{
-    access_list::AccessList,
-    source_limit::{network_of, source_block},
+    connections_per_source::{network_of, source_block},
+    network_access_list::AccessList,
 };
 use governor::{
     DefaultKeyedRateLimiter, Quota,

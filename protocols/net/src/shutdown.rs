@@ -35,7 +35,7 @@ impl Shutdown {
     /// Completes once the shutdown is requested, or at once if it already was. Safe to cancel.
     pub async fn requested(&mut self) {
         // An error means that the trigger was dropped, which also requests the shutdown.
-        let _ = self.seen.wait_for(|asked| *asked).await;
+        let _ = self.seen.wait_for(|is_requested| *is_requested).await;
     }
 
     /// Whether the shutdown was requested since this value was created or last saw a request. Takes no lock.

@@ -23,7 +23,7 @@ use rustls::{
     version::{TLS12, TLS13},
 };
 
-use crate::client_cert::{AnyClientCert, Fingerprint};
+use crate::client_cert_fingerprint::{AnyClientCert, Fingerprint};
 
 /// A server's certificate chain (its own certificate first) and private key.
 pub struct ServerIdentity {

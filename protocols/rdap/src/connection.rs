@@ -5,12 +5,12 @@ use std::{convert::Infallible, sync::Arc, time::Duration};
 use hyper::service::service_fn;
 use net::{
     ClientTimeouts, RateLimit, Service, Shutdown,
-    http::{ConnectionMetrics, HttpLimits},
+    http_connection::{ConnectionMetrics, HttpLimits},
 };
 use registry::Backend;
 use tokio::io::{AsyncRead, AsyncWrite};
 
-use crate::{RdapService, http};
+use crate::{RdapService, http_handler};
 
 /// Size of a request head in bytes. A larger one is answered with 431.
 const HEAD_MAX: usize = 16 * 1024;
@@ -42,7 +42,9 @@ pub(crate) async fn serve_connection<W, B>(
     let metrics = ConnectionMetrics { service: Service::Rdap, metrics: shared.1.metrics.clone() };
     let service = service_fn(move |request| {
         let (shared, rate_limit) = (Arc::clone(&shared), rate_limit.clone());
-        async move { Ok::<_, Infallible>(http::respond(&request, &shared.0, &shared.1, &rate_limit).await) }
+        async move {
+            Ok::<_, Infallible>(http_handler::respond(&request, &shared.0, &shared.1, &rate_limit).await)
+        }
     });
-    net::http::serve_connection(stream, service, limits, &metrics, shutdown).await;
+    net::http_connection::serve_connection(stream, service, limits, &metrics, shutdown).await;
 }

@@ -7,18 +7,18 @@
 //! names of other registries.
 
 mod connection;
-mod http;
+mod http_handler;
 mod object;
-mod request;
+mod request_path;
 mod response;
-mod service;
+mod settings_and_caches;
 
 use std::sync::Arc;
 
 use net::{Listener, Peer, Shutdown, Transport};
 use registry::Backend;
 
-pub use service::{RdapConfigError, RdapService};
+pub use settings_and_caches::{RdapConfigError, RdapService};
 
 /// Answers queries until `shutdown` is requested. Uses TLS, or plain TCP behind a proxy that handles TLS.
 pub async fn serve<T: Transport, B: Backend>(

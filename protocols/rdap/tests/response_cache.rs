@@ -79,12 +79,12 @@ async fn a_cached_answer_matches_the_state() {
 /// Grace periods, deadlines and purges take effect without a write.
 #[tokio::test]
 async fn a_cached_answer_expires_when_time_changes_the_name() {
-    let backend = seed::lifecycle::repository();
+    let backend = seed::lifecycle_domains::repository();
     let watched =
         Fixture { server: server_with(backend.clone()).await, ids: SvTridGenerator::new(2, 2), backend };
-    let begin = Timestamp::parse(seed::lifecycle::NOW).unwrap();
+    let begin = Timestamp::parse(seed::lifecycle_domains::NOW).unwrap();
     for day in 1..=DAYS {
         watched.write(Command::Heartbeat, begin.plus_ms(day * 86_400_000));
-        watched.responses(&seed::lifecycle::NAMES).await;
+        watched.responses(&seed::lifecycle_domains::NAMES).await;
     }
 }

@@ -44,9 +44,9 @@ async fn domain_follows_the_data_model_of_its_tld() {
 /// Checks the statuses and events of a name in each stage of its life.
 #[tokio::test]
 async fn each_lifecycle_stage_has_its_statuses() {
-    let server = server_with(seed::lifecycle::repository()).await;
+    let server = server_with(seed::lifecycle_domains::repository()).await;
     let mut stages = Vec::new();
-    for name in seed::lifecycle::NAMES {
+    for name in seed::lifecycle_domains::NAMES {
         let response = server.get(&format!("/domain/{name}")).await;
         if response.status == 404 {
             stages.push(format!("\"{name}\":404"));

@@ -12,7 +12,7 @@ use tracing::{debug, error, warn};
 
 use crate::{
     WhoisContext,
-    query::Query,
+    query_parser::Query,
     response::{self, WhoisResponse},
     text_format,
 };

@@ -6,7 +6,7 @@
 //! searches by address, names of other registries.
 
 mod connection;
-mod query;
+mod query_parser;
 mod response;
 mod text_format;
 

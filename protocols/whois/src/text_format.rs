@@ -53,8 +53,9 @@ impl TextWriter {
         let _ = write!(self.out, "{value}");
         if self.out[begin..].bytes().any(may_be_control) {
             let line = self.out.split_off(begin);
-            self.out
-                .extend(line.chars().map(|c| if registry::types::text::is_unprintable(c) { ' ' } else { c }));
+            self.out.extend(
+                line.chars().map(|c| if registry::types::unsafe_chars::is_unprintable(c) { ' ' } else { c }),
+            );
         }
         self.out.push_str("\r\n");
     }

@@ -119,9 +119,9 @@ async fn domain_follows_the_data_model_of_its_tld() {
 
 #[tokio::test]
 async fn each_lifecycle_stage_has_its_statuses() {
-    let server = server_with(seed::lifecycle::repository()).await;
+    let server = server_with(seed::lifecycle_domains::repository()).await;
     let mut text = String::new();
-    for name in seed::lifecycle::NAMES {
+    for name in seed::lifecycle_domains::NAMES {
         let response = server.query(format!("{name}\r\n").as_bytes()).await;
         let tells = |line: &&str| {
             ["Domain Name", "Registrar:", "Registry Expiry", "Domain Status", "No match"]

@@ -1,13 +1,13 @@
 //! Calls peers. Keeps one connection for each peer and lane.
 
 use super::{
-    CertificateStatusFn, PeerCertificateStatus,
+    CertificateStatusFn, PeerCertificateStatus, certificate_recheck,
     frame::{self, Frame},
-    revocation, socket,
+    socket_options,
 };
 use crate::{
-    net::{Network, PeerCallError, TrafficClass},
-    types::NodeInfo,
+    network_trait::{Network, PeerCallError, TrafficClass},
+    openraft_type_config::NodeInfo,
 };
 use rustls::{
     ClientConfig,
@@ -81,7 +81,9 @@ impl TlsNetwork {
             .unwrap_or_else(|_| Err(io::Error::new(io::ErrorKind::TimedOut, "no connection in time")))
             .map_err(unreachable)?;
         let certificate_status = self.certificate_status.clone();
-        let lost = async move { revocation::wait_until_revoked(&certificate_status, to, &certificate).await };
+        let lost = async move {
+            certificate_recheck::wait_until_revoked(&certificate_status, to, &certificate).await
+        };
         let connection = Connection::run(stream, address, lost);
         *slot = Some(connection.clone());
         Ok(connection)
@@ -106,7 +108,7 @@ impl TlsNetwork {
     ) -> io::Result<(TlsStream<TcpStream>, CertificateDer<'static>)> {
         let (config, name) = (self.tls)(to)?;
         let tcp = TcpStream::connect(address).await?;
-        socket::prepare(&tcp)?;
+        socket_options::prepare(&tcp)?;
         let stream = TlsConnector::from(config).connect(name, tcp).await?;
         let certificate = stream.get_ref().1.peer_certificates().and_then(|chain| chain.first());
         match certificate.map(|certificate| certificate.clone().into_owned()) {

@@ -4,12 +4,12 @@
 //! Connections are kept open, so that an election needs no handshakes. If the network silently drops a connection,
 //! missing acknowledgements reveal it, and it is replaced.
 
+mod certificate_recheck;
 mod client;
 mod frame;
-mod revocation;
 mod server;
-mod socket;
+mod socket_options;
 
+pub use certificate_recheck::{CertificateStatusFn, PeerCertificateStatus};
 pub use client::TlsNetwork;
-pub use revocation::{CertificateStatusFn, PeerCertificateStatus};
 pub use server::{HandshakePermitFn, NodeIdFn, PeerAcceptor, RejectedPeerCallback, serve};

@@ -1,11 +1,11 @@
 //! Verifies who a peer is, then answers its requests, many at a time on each connection.
 
 use super::{
-    CertificateStatusFn, PeerCertificateStatus,
+    CertificateStatusFn, PeerCertificateStatus, certificate_recheck,
     frame::{self, Frame},
-    revocation, socket,
+    socket_options,
 };
-use crate::net::PeerService;
+use crate::network_trait::PeerService;
 use rustls::{ServerConfig, pki_types::CertificateDer};
 use std::{
     any::Any,
@@ -80,7 +80,7 @@ pub async fn serve<S: PeerService>(listener: TcpListener, acceptor: PeerAcceptor
                     drop((handshake, permit));
                     match admitted {
                         Ok((id, certificate, stream)) => {
-                            let lost = revocation::wait_until_revoked(
+                            let lost = certificate_recheck::wait_until_revoked(
                                 &acceptor.certificate_status,
                                 id,
                                 &certificate,
@@ -191,7 +191,7 @@ impl PeerAcceptor {
         &self,
         tcp: TcpStream,
     ) -> io::Result<(u64, CertificateDer<'static>, TlsStream<TcpStream>)> {
-        socket::prepare(&tcp)?;
+        socket_options::prepare(&tcp)?;
         let address: SocketAddr = tcp.peer_addr()?;
         let handshake = TlsAcceptor::from(self.tls.clone()).accept(tcp);
         let stream = timeout(HANDSHAKE_TIMEOUT, handshake).await??;

@@ -1,11 +1,11 @@
 //! Causes faults. The seed decides which and when.
 
 use super::{
-    client,
-    net::NetworkFaults,
+    client_workload,
+    deterministic_runtime::Sim,
     rng::Rng,
-    runtime::Sim,
-    world::{Inner, NODES, VOTERS, World},
+    shared_run_state::{Inner, NODES, VOTERS, World},
+    simulated_network::NetworkFaults,
 };
 use openraft::type_config::TypeConfigExt;
 use raft::ClockState;
@@ -13,7 +13,7 @@ use registry::{
     Actor, Command, Outcome, Reply,
     crypto::seal::{Keys, NONCE_BYTES, SECRET_LEN, SealContext},
     registrar::{RegistrarCreate, RegistrarProfile},
-    tld::{Policy, TldCreate, repository::RepositoryCreate},
+    tld::{Policy, TldCreate, repository_settings::RepositoryCreate},
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -69,15 +69,17 @@ impl World {
             documentation_addresses: true,
             still_clock: false,
         };
-        client::submit(self, 1, operator(), Command::RepositoryCreate(found)).await.ok_or("not founded")?;
+        client_workload::submit(self, 1, operator(), Command::RepositoryCreate(found))
+            .await
+            .ok_or("not founded")?;
         let tld =
             TldCreate { name: "example".into(), roid_suffix: "EXAMPLE".into(), policy: Policy::default() };
-        match client::submit(self, 2, operator(), Command::TldCreate(Box::new(tld))).await {
+        match client_workload::submit(self, 2, operator(), Command::TldCreate(Box::new(tld))).await {
             Some(Outcome::Done(Reply::TldCreated { id })) => self.lock().history.tld = id,
             other => return Err(format!("no zone: {other:?}")),
         }
         for handle in ["alpha", "beta"] {
-            match client::submit(self, 3, operator(), registrar(handle)).await {
+            match client_workload::submit(self, 3, operator(), registrar(handle)).await {
                 Some(Outcome::Done(Reply::RegistrarCreated { id })) => {
                     self.lock().history.registrars.push(id);
                 }
@@ -239,7 +241,7 @@ impl World {
         Sim::sleep(ms(2500)).await;
         self.accept_clocks();
         let operator = Actor::operator("simulation");
-        let marked = client::submit(self, 1, operator, Command::Checkpoint).await;
+        let marked = client_workload::submit(self, 1, operator, Command::Checkpoint).await;
         let Some(Outcome::Done(Reply::Checkpoint { index, .. })) = marked else {
             self.stop_at_violation()?;
             return Err(format!("after everything was mended no command gets through: {marked:?}"));

@@ -2,8 +2,8 @@
 //! state at the same index; state time never goes backwards.
 
 use super::{
-    runtime::Sim,
-    world::{VOTERS, World},
+    deterministic_runtime::Sim,
+    shared_run_state::{VOTERS, World},
 };
 use openraft::{EntryPayload, RaftTypeConfig};
 use registry::{

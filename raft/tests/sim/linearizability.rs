@@ -4,7 +4,7 @@
 //! order (strict serializability). In theory another order might also explain the history, but the product promises
 //! this one.
 
-use super::client::{History, Object, ObservedRead, SentCommand};
+use super::client_workload::{History, Object, ObservedRead, SentCommand};
 use registry::{Command, Outcome, Refusal, SvTrid, engine::tables};
 use std::collections::BTreeMap;
 use storage::{Read, View};

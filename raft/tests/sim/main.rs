@@ -7,27 +7,28 @@
 
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
-mod client;
+mod client_workload;
+mod clock_scenarios;
+mod deterministic_runtime;
+mod deterministic_watch_channel;
+mod event_trace;
 mod fault_injection;
-mod fifo_watch;
 #[path = "../forged_messages/mod.rs"]
 mod forged_messages;
 mod injected_bugs;
 mod invariants;
-mod ledger;
+mod ledger_consistency;
 mod linearizability;
-mod machine;
-mod net;
 mod rng;
-mod runtime;
-mod scenarios;
-mod trace;
-mod upgrade;
-mod world;
+mod rolling_upgrade;
+mod shared_run_state;
+mod simulated_machine;
+mod simulated_network;
 
+use deterministic_runtime::Seeded;
 use injected_bugs::Mutant;
 use openraft::{async_runtime::AsyncRuntime, type_config::TypeConfigExt};
-use runtime::Seeded;
+use shared_run_state::{NODES, World};
 use std::{
     cell::RefCell,
     fmt,
@@ -38,7 +39,6 @@ use std::{
     time::Duration,
 };
 use storage::Read;
-use world::{NODES, World};
 
 /// How long faults occur after the bootstrap.
 const FAULT_PHASE: Duration = Duration::from_secs(12);
@@ -85,7 +85,7 @@ struct Report {
 }
 
 impl Report {
-    fn of(inner: &world::Inner) -> Report {
+    fn of(inner: &shared_run_state::Inner) -> Report {
         let history = &inner.history;
         Report {
             hash: inner.trace.hash(),
@@ -166,7 +166,7 @@ async fn under_load(
     let stop = Arc::new(AtomicBool::new(false));
     let clients: Vec<_> = (0..CLIENTS * NODES.len() as u64)
         .map(|n| (n, NODES[usize::try_from(n).unwrap() % NODES.len()]))
-        .map(|(n, node)| Seeded::spawn(client::run(world.clone(), node, n, stop.clone())))
+        .map(|(n, node)| Seeded::spawn(client_workload::run(world.clone(), node, n, stop.clone())))
         .collect();
     let tormented = faults(world).await;
     stop.store(true, Ordering::Relaxed);
@@ -183,7 +183,7 @@ async fn under_load(
 /// All nodes must be equal, also to a replay of the log, and must match the clients' history.
 fn compare(world: &Arc<World>) -> Result<(), String> {
     let mut inner = world.lock();
-    let world::Inner { rng, invariants, history, machines, .. } = &mut *inner;
+    let shared_run_state::Inner { rng, invariants, history, machines, .. } = &mut *inner;
     let replayed = invariants.replay(|| rng.between(1, 40))?;
     let expected = replayed.view().header().clone();
     for (id, machine) in machines {
@@ -233,7 +233,7 @@ fn power_lost_on_all_nodes_again_and_again_loses_nothing() {
         under_load(world, async |world| {
             for _ in 0..cycles {
                 let pause = world.lock().rng.between(200, 3_000);
-                runtime::Sim::sleep(Duration::from_millis(pause)).await;
+                deterministic_runtime::Sim::sleep(Duration::from_millis(pause)).await;
                 NODES.iter().for_each(|id| world.crash(*id));
                 NODES.iter().for_each(|id| world.boot(*id));
                 world.stop_at_violation()?;

@@ -11,13 +11,13 @@ use raft::{
     ClockTolerance, Cluster, DiskWorkMode, LiveConfig, NodeInfo, NodeRelease, RaftConfig, RaftRole,
     StartError, TimingProfile, WriteLimits,
     bootstrap::InitialMember,
-    net::{Network, PeerCallError, PeerService, TrafficClass},
+    network_trait::{Network, PeerCallError, PeerService, TrafficClass},
 };
 use registry::{
     Actor, Backend, Command, Outcome, Reply, SvTrid, SvTridGenerator, Timestamp,
     cluster::node::{NodeAllocate, NodeRemove, NodeRole},
-    engine::{backend::Clock, tables},
-    tld::repository::RepositoryCreate,
+    engine::{backend_trait::Clock, tables},
+    tld::repository_settings::RepositoryCreate,
 };
 use serde::{Deserialize, Serialize};
 use std::{

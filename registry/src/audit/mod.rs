@@ -1,6 +1,6 @@
 //! Who did what: journal search, object history, records of exports, and usage counts.
 
-pub mod export;
+pub mod daily_usage_counts;
 pub mod history;
-pub mod search;
-pub mod usage;
+pub mod journal_search;
+pub mod record_list_export;

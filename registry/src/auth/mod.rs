@@ -7,36 +7,36 @@
 //! Four-eyes approval is in [`crate::auth::approval`]. The servers count failed logins.
 
 pub mod approval;
-mod authorize;
-mod credentials;
-mod permission;
-mod roles;
-mod session;
+mod custom_roles;
+mod panel_session;
+mod password_and_totp_login;
+mod permissions_and_builtin_roles;
+mod required_permissions;
 mod user_add;
 mod user_remove;
-mod user_secrets;
+mod user_set_password_and_totp;
 mod user_update;
 
-pub(crate) use approval::required::has_colleague_with;
-pub use approval::required::{has_approver, requires_approval};
-pub(crate) use authorize::ensure_permitted;
-pub use authorize::required_permission;
-pub use credentials::{
-    Credentials, TOTP_SECRET_LEN, TotpSecret, authenticate, reseal, seal_password, seal_totp_secret,
-    validate_password, verify_totp,
-};
-pub use permission::{Permission, Role, Tenant};
-pub use roles::{
+pub(crate) use approval::when_required::has_colleague_with;
+pub use approval::when_required::{has_approver, requires_approval};
+pub use custom_roles::{
     ROLES_MAX, RoleChange, RoleSet, RoleSetPrevious, changed_role, permissions, role_by_name, role_name,
     roles,
 };
-pub use session::{
+pub use panel_session::{
     PanelSession, SESSIONS_MAX, STEP_UP_MS, SessionBegin, SessionEnd, SessionStepUp, SessionToken,
     SessionTouch, last_code, session, sessions, token,
 };
+pub use password_and_totp_login::{
+    Credentials, TOTP_SECRET_LEN, TotpSecret, authenticate, reseal, seal_password, seal_totp_secret,
+    validate_password, verify_totp,
+};
+pub use permissions_and_builtin_roles::{Permission, Role, Tenant};
+pub(crate) use required_permissions::ensure_permitted;
+pub use required_permissions::required_permission;
 pub use user_add::UserAdd;
 pub use user_remove::UserRemove;
-pub use user_secrets::UserSecrets;
+pub use user_set_password_and_totp::UserSecrets;
 pub use user_update::UserUpdate;
 
 use crate::{
@@ -45,13 +45,13 @@ use crate::{
     crypto::seal::Sealed,
     engine::{
         actor::{Actor, Staff},
-        record::record,
+        record_with_history::record,
         refusal::{Refusal, RuleError},
-        rule::RuleContext,
+        rule_and_context::RuleContext,
         tables::{USER, USER_BY_TENANT, USER_CREDENTIAL},
     },
     registrar::AcceptedCertificate,
-    types::{dnssec::hex, time::Timestamp},
+    types::{ds_and_dnskey::hex, time::Timestamp},
 };
 use storage::{Read, StorageError};
 

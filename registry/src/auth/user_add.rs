@@ -1,8 +1,8 @@
 //! Adds a user.
 
 use super::{
-    Role, USERS_MAX, User, invalid, roles::ensure_role_exists, tenant_range, user_update::validate_language,
-    write,
+    Role, USERS_MAX, User, custom_roles::ensure_role_exists, invalid, tenant_range,
+    user_update::validate_language, write,
 };
 use crate::{
     RegistrarId,
@@ -11,7 +11,7 @@ use crate::{
         actor::Actor,
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
-        rule::{Rule, RuleContext},
+        rule_and_context::{Rule, RuleContext},
         tables::{USER, USER_BY_TENANT},
     },
     registrar,

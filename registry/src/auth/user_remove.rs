@@ -1,10 +1,10 @@
 //! Removes a user: the name stays reserved, and all credentials are deleted.
 
-use super::{load_managed, session, write};
+use super::{load_managed, panel_session, write};
 use crate::engine::{
     outcome::Reply,
     refusal::RuleError,
-    rule::{Rule, RuleContext},
+    rule_and_context::{Rule, RuleContext},
 };
 use serde::{Deserialize, Serialize};
 
@@ -26,7 +26,7 @@ impl Rule for UserRemove {
         new.unix_users.clear();
         (new.password, new.totp_secret) = (None, None);
         write(ctx, Some(&old), &mut new)?;
-        session::end_all(ctx, &self.name)?;
+        panel_session::end_all(ctx, &self.name)?;
         Ok(Reply::Ok)
     }
 }

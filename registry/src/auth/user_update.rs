@@ -1,14 +1,14 @@
 //! Updates a user: role, end of access, language, and credentials for the operator's API.
 
 use super::{
-    CERTIFICATES_MAX, Role, UNIX_USERS_MAX, User, certificate_key, invalid, load_managed,
-    roles::ensure_role_exists, unix_user_key, write,
+    CERTIFICATES_MAX, Role, UNIX_USERS_MAX, User, certificate_key, custom_roles::ensure_role_exists, invalid,
+    load_managed, unix_user_key, write,
 };
 use crate::{
     engine::{
         outcome::Reply,
         refusal::{Refusal, RuleError},
-        rule::{Rule, RuleContext},
+        rule_and_context::{Rule, RuleContext},
         tables::USER_CREDENTIAL,
     },
     registrar::{AcceptedCertificate, Edit},

@@ -1,6 +1,6 @@
 //! Billing: what services cost, the ledger in which every charge, refund and payment is posted, and invoices.
 //!
-//! Rules charge and refund through [`crate::engine::rule::RuleContext`]. The pending charges are posted once the rule has found no other
+//! Rules charge and refund through [`crate::engine::rule_and_context::RuleContext`]. The pending charges are posted once the rule has found no other
 //! reason to refuse. [`Order::quote`] finds prices, both for commands and for checks. An [`LedgerEntry`] is one movement in
 //! the ledger.
 //!
@@ -13,53 +13,57 @@ pub mod pricing;
 
 pub use crate::billing::{
     invoicing::{
-        advance::{AdvanceKey, AdvancePayment},
+        advance_invoice::{AdvanceKey, AdvancePayment},
+        entries_to_invoice_lines::InvoiceFinder,
         invoice::{
             BilledTo, Invoice, InvoiceItem, InvoiceItems, InvoiceNumber, TaxTreatment, by_number as invoice,
             newest as invoices,
         },
-        invoice_lines::InvoiceFinder,
-        missing_data::MissingInvoiceData,
-        month_end::{
+        missing_invoice_data::MissingInvoiceData,
+        monthly_accounting_report::{
+            AccountMonth, IntraEuSale, MonthReport, month_report, posted_since, rows_of,
+        },
+        monthly_invoice_run::{
             BlockedInvoice, ExchangeRates, MonthClose, blocked_invoices, draft_invoices, next_to_close,
             overdue_invoices, prepare_month_end,
         },
-        month_report::{AccountMonth, IntraEuSale, MonthReport, month_report, posted_since, rows_of},
-        seller::{Seller, SellerSet, VatAt},
+        seller_settings::{Seller, SellerSet, VatAt},
     },
     ledger::{
         account::{AccountKey, AccountOwner, BalanceAlert, LedgerAccount, account},
-        agp_limit::{AgpCounts, AgpRefund},
+        add_grace_refund_limit::{AgpCounts, AgpRefund},
+        charges_of_command::{FeeData, FeeLine},
         entry::{LedgerEntry, LedgerEntryKind, PostedEntry, charge_of, entries, load_entry},
         manual_entry::{MANUAL_ENTRIES_MAX, ManualEntry, ManualEntryBatch},
         open_account::AccountSet,
         payment::RecordPayment,
-        pending_charges::{FeeData, FeeLine},
-        reconciliation::Reconciliation,
+        reconcile_with_journal::Reconciliation,
     },
     pricing::{
         allocation_token::{
             AllocationToken, TokenCreate, TokenHash, TokenRemove, TokenTerms, TokenUse, has_tokens,
         },
+        fee_limit_and_token::{CommandWithTerms, FeeLimit, Purchase, PurchaseTerms},
         price_list::{
             Buyer, Price, PricePart, PriceRow, PriceScope, PricedCommand, PricingContext, STANDARD,
         },
-        promotion::{Discount, EarlyAccess, LaunchPhase, OPEN, Promotion, SUNRISE, phase_at},
-        purchase_terms::{CommandWithTerms, FeeLimit, Purchase, PurchaseTerms},
+        promotions_and_launch_phases::{
+            Discount, EarlyAccess, LaunchPhase, OPEN, Promotion, SUNRISE, phase_at,
+        },
         quote::{Order, PricedBy, Quote, account_in},
     },
 };
 pub(crate) use crate::billing::{
     ledger::{
-        agp_limit::{next_task as next_agp_task, run_task as run_agp_task},
-        manual_entry::exceeds_approval_threshold,
-        pending_charges::{
+        add_grace_refund_limit::{next_task as next_agp_task, run_task as run_agp_task},
+        charges_of_command::{
             BillableItem, Charged, PendingCharges, RefundItem, check_payment, post_charges, post_task_charges,
         },
+        manual_entry::exceeds_approval_threshold,
     },
     pricing::{
         allocation_token::{exceeds_approval_threshold as token_exceeds_approval_threshold, redeem_token},
-        purchase_terms::waived_fees,
+        fee_limit_and_token::waived_fees,
         quote::{buyer, renewal_obstacle},
     },
 };

@@ -1,6 +1,6 @@
 //! Replicated state about the cluster itself: nodes, drills, the test clock and the hold after a restore.
 
-pub mod drill;
+pub mod drill_results;
 pub mod node;
 pub mod restore_hold;
 pub mod test_clock;

@@ -9,7 +9,7 @@ use crate::{
         actor::Actor,
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
-        rule::{Rule, RuleContext},
+        rule_and_context::{Rule, RuleContext},
         scheduler::{ScheduledTask, TaskKind},
     },
     poll::message::{PollMessage, TransferEndCause},

@@ -2,7 +2,7 @@
 
 use super::{
     ClaimHashes, Contact, ContactData, PendingEmailChange, PreparedContact, find, load_sponsored,
-    notify_operation, open, prepare, write,
+    notify_operation, open, seal_and_hash, write,
 };
 use crate::{
     ContactId,
@@ -12,15 +12,15 @@ use crate::{
         journal::JournalKey,
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
-        rule::{Rule, RuleContext},
+        rule_and_context::{Rule, RuleContext},
         tables::DOMAIN_CONTACT,
     },
     mail,
     mail::{MailNotice, MailNoticeKind, MailRecipient},
     poll::message::{OperatorAction, TransferEndCause},
     tld,
-    tld::{repository, repository::Repository},
-    types::{authinfo::NewAuthInfo, status::Status, time::Timestamp, transfer::TransferStatus},
+    tld::{repository_settings, repository_settings::Repository},
+    types::{authinfo::NewAuthInfo, epp_status::Status, time::Timestamp, transfer::TransferStatus},
     verification,
     verification::{Claim, Claims, Evidence, RecheckReason},
 };
@@ -108,7 +108,7 @@ impl UpdatedContactData {
             email != EmailChange::Same && contact.verification.verified_claim(Claim::Email).is_some();
         let kept = is_kept.then(|| prepare(&ContactData { email: old.email.clone(), ..new.clone() }));
         let is_false = |old: &&super::RefutedValue| {
-            prepare::hash_claim(keys, old.epoch, old.claim, &new).is_ok_and(|value| value == old.value)
+            seal_and_hash::hash_claim(keys, old.epoch, old.claim, &new).is_ok_and(|value| value == old.value)
         };
         let refuted = contact.refuted.iter().filter(is_false).map(|old| old.claim).collect();
         let kept = kept.transpose()?.map(Box::new);
@@ -178,9 +178,13 @@ impl Rule for ContactUpdate {
         write(ctx, id, Some(&old), Some(&mut new))?;
         self.follow_up(ctx, id, &old, &new)?;
         notify_operation(ctx, &new, OperatorAction::Update);
-        let waits =
+        let needs_confirmation =
             matches!(&self.data, Some(data) if matches!(data.email, EmailChange::New | EmailChange::Pending));
-        Ok(if waits && new.pending_email.is_some() { Reply::ContactUpdatePending } else { Reply::Ok })
+        Ok(if needs_confirmation && new.pending_email.is_some() {
+            Reply::ContactUpdatePending
+        } else {
+            Reply::Ok
+        })
     }
 }
 
@@ -222,7 +226,7 @@ impl ContactUpdate {
         data: &UpdatedContactData,
         new: &mut Contact,
     ) -> Result<(), RuleError> {
-        let hours = repository::load(ctx)?.settings.email_change_hours;
+        let hours = repository_settings::load(ctx)?.settings.email_change_hours;
         let is_attested = self.proofs.iter().any(|proof| proof.claims.has(Claim::Email));
         let lost = match data.with_current_email.as_deref().filter(|_| hours > 0 && !is_attested) {
             Some(kept) => {

@@ -2,7 +2,7 @@
 //! The accepting node derives this before sealing. It contains no personal data.
 
 use super::{ContactData, Phone, PostalInfo, PostalInfoType, RiskSignals};
-use crate::types::country;
+use crate::types::country_codes;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -133,7 +133,7 @@ pub fn diagnose<'a>(data: &'a ContactData) -> Vec<ContactDiagnostic<'a>> {
         postal(ContactDataError::NameEmpty, |p| p.name.trim().is_empty().then_some(("name", &*p.name))),
         postal(ContactDataError::CityEmpty, |p| p.city.trim().is_empty().then_some(("city", &*p.city))),
         postal(ContactDataError::Country, |p| {
-            (!country::is_country(&p.country)).then_some(("cc", &*p.country))
+            (!country_codes::is_country(&p.country)).then_some(("cc", &*p.country))
         }),
         phone(ContactDataError::VoiceSyntax, "voice", data.voice.as_ref()),
         phone(ContactDataError::FaxSyntax, "fax", data.fax.as_ref()),
@@ -180,7 +180,7 @@ pub fn is_email(text: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::contact::disclose::tests::jane;
+    use crate::contact::public_fields::tests::jane;
 
     #[test]
     fn validates_e164_numbers() {

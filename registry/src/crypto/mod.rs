@@ -1,5 +1,5 @@
 //! Sealing (authenticated encryption) of personal data and secrets, password hashes, and key rotation.
 
 pub mod keys;
-pub mod password;
+pub mod password_hash;
 pub mod seal;

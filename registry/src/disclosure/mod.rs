@@ -3,41 +3,41 @@
 //!
 //! A TLD's policy says who can get what on which legal basis, and how many users decide ([`crate::tld::LegalBasis`]).
 //! A missed deadline neither discloses nor refuses: staff must still decide. Everything that requesters, staff and
-//! registrants write is sealed ([`documents`]). Rules see only fields, dates and the legal basis.
+//! registrants write is sealed ([`sealed_documents`]). Rules see only fields, dates and the legal basis.
 
-mod account;
-mod collect;
-mod decide;
-mod documents;
-mod lifecycle;
-mod registrant;
-mod reveal;
-mod stats;
-mod submit;
-mod triage;
+mod automatic_decision;
+mod collect_disclosed_data;
+mod record_data_access;
+mod registrant_log_and_objection;
+mod reminders_and_retention;
+mod requester_account;
+mod sealed_documents;
+mod staff_decision;
+mod submit_request;
+mod yearly_statistics;
 
-pub use account::{
+pub use automatic_decision::{RegistrantContact, Triage, automatic_disclosure, evaluate, find_registrant};
+pub use collect_disclosed_data::DisclosureCollect;
+pub use record_data_access::DisclosureReveal;
+pub use registrant_log_and_objection::{DisclosureObjection, list_disclosed, list_objectable};
+pub(crate) use reminders_and_retention::run_task;
+pub use requester_account::{
     RequesterAccount, RequesterClose, RequesterOpen, RequesterToken, find_account, list_accounts,
 };
-pub use collect::DisclosureCollect;
-pub use decide::{DisclosureApprove, DisclosurePropose};
-pub use documents::{
+pub use sealed_documents::{
     CollectionCode, DisclosedData, DisclosedFields, DisclosureApplication, DisclosureDocuments, DocumentKind,
     REASON_MAX, address_hash, by_link, extract, link, open, open_account, reseal, reseal_account, seal,
     seal_account, seal_copy,
 };
-pub(crate) use lifecycle::run_task;
-pub use registrant::{DisclosureObjection, list_disclosed, list_objectable};
-pub use reveal::DisclosureReveal;
-pub use stats::{DisclosureStats, MIN_PUBLISHED_COUNT, yearly_stats};
-pub use submit::{DisclosureConfirm, DisclosureSubmit};
-pub use triage::{RegistrantContact, Triage, automatic_disclosure, evaluate, find_registrant};
+pub use staff_decision::{DisclosureApprove, DisclosurePropose};
+pub use submit_request::{DisclosureConfirm, DisclosureSubmit};
+pub use yearly_statistics::{DisclosureStats, MIN_PUBLISHED_COUNT, yearly_stats};
 
 use crate::{
     ContactId, DisclosureId,
     engine::{
         refusal::{CommandField, Refusal, RuleError},
-        rule::RuleContext,
+        rule_and_context::RuleContext,
         scheduler,
         scheduler::{ScheduledTask, TaskTarget},
         tables::{CONTACT, DISCLOSURE, DISCLOSURE_BY_REGISTRANT, DISCLOSURE_BY_REQUESTER, DISCLOSURE_OPEN},
@@ -45,7 +45,7 @@ use crate::{
     mail,
     mail::{MailNotice, MailNoticeKind, MailRecipient},
     tld::{LegalBasis, RequesterKind},
-    types::{name::DomainName, time::Timestamp},
+    types::{domain_name::DomainName, time::Timestamp},
     verification::Claims,
 };
 use serde::{Deserialize, Serialize};
@@ -66,7 +66,7 @@ const COLLECT_MS: i64 = 7 * 24 * HOUR_MS;
 const RETENTION_YEARS: u8 = 3;
 /// After this many wrong codes, the disclosed data is deleted.
 pub const MAX_CODE_ATTEMPTS: u8 = 5;
-/// How many open requests an account can have. [`crate::tld::repository::RepositorySettings`] limits those of other requesters.
+/// How many open requests an account can have. [`crate::tld::repository_settings::RepositorySettings`] limits those of other requesters.
 pub const MAX_OPEN_PER_ACCOUNT: u16 = 500;
 
 /// Who sent a request. The order is replicated: append only.
@@ -82,7 +82,7 @@ impl Requester {
     /// The key in [`DISCLOSURE_BY_REQUESTER`].
     fn key(&self) -> String {
         match self {
-            Requester::Individual(hash) => crate::types::dnssec::hex(hash),
+            Requester::Individual(hash) => crate::types::ds_and_dnskey::hex(hash),
             Requester::Account(name) => format!("account {name}"),
         }
     }
@@ -255,9 +255,9 @@ fn send_email(
         _ => None,
     };
     let name = Some(request.name.clone());
-    let letter = |to, contact| MailNotice { to, contact, kind, name, names: 1, registrar: None, until };
+    let notice = |to, contact| MailNotice { to, contact, kind, name, names: 1, registrar: None, until };
     if !matches!(kind, MailNoticeKind::Objection { .. } | MailNoticeKind::Disclosed { .. }) {
-        mail::to_requester(ctx, letter(MailRecipient::Requester { request: number }, ContactId::NONE));
+        mail::to_requester(ctx, notice(MailRecipient::Requester { request: number }, ContactId::NONE));
         return Ok(());
     }
     // a contact may be gone when a long secrecy period ends
@@ -266,7 +266,7 @@ fn send_email(
     let until = mail::send_or_queue(
         ctx,
         registrant.hashes.mail_hashes(),
-        letter(MailRecipient::registrant(&registrant), contact),
+        notice(MailRecipient::registrant(&registrant), contact),
     )?;
     if let (Some(period), Some(until)) = (&mut request.objection_period, until) {
         period.until = until;

@@ -8,7 +8,7 @@ use crate::{
     engine::{
         event::BillableService,
         refusal::RuleError,
-        rule::RuleContext,
+        rule_and_context::RuleContext,
         scheduler::{ScheduledTask, TaskKind},
         tables::RESTORE_REPORT,
     },
@@ -16,7 +16,7 @@ use crate::{
     poll::message::{PollMessage, TransferEndCause},
     tld,
     tld::{AtExpiry, Policy, Tld},
-    types::{name::DomainName, status::Status, svtrid::SvTrid, time::Timestamp},
+    types::{domain_name::DomainName, epp_status::Status, svtrid::SvTrid, time::Timestamp},
     verification,
     verification::VerificationStatus,
 };

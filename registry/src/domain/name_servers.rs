@@ -3,14 +3,14 @@
 
 use super::{
     Domain,
-    contacts::{absent, missing, present, remove},
+    contact_list_changes::{absent, missing, present, remove},
 };
 use crate::{
     HostId,
     engine::refusal::{CommandField, Refusal, RuleError},
     host,
     tld::{HOSTS_MAX, HostModel, Policy},
-    types::name::DomainName,
+    types::domain_name::DomainName,
 };
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;

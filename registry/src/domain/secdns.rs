@@ -3,14 +3,14 @@
 
 use super::{
     Domain,
-    contacts::{absent, present, remove},
+    contact_list_changes::{absent, present, remove},
 };
 use crate::{
     engine::refusal::{CommandField, Refusal, RuleError},
     tld::{DS_MAX, DnssecInterface},
     types::{
-        dnssec::{DnsKey, Ds, DsError},
-        name::DomainName,
+        domain_name::DomainName,
+        ds_and_dnskey::{DnsKey, Ds, DsError},
     },
 };
 use serde::{Deserialize, Serialize};

@@ -15,7 +15,7 @@ use crate::{
         event::Event,
         journal,
         journal::{JournalSubject, JournalWriter},
-        rule::{Rule, RuleContext},
+        rule_and_context::{Rule, RuleContext},
         scheduler,
         scheduler::{OverdueResult, TaskKind, TaskTarget},
     },

@@ -1,7 +1,7 @@
 //! All commands that change the registry's state, one line each.
 
 use crate::{
-    audit::{export::ListExport, usage::UsageCount},
+    audit::{daily_usage_counts::UsageCount, record_list_export::ListExport},
     auth::{
         RoleChange, SessionBegin, SessionEnd, SessionStepUp, SessionTouch, UserAdd, UserRemove, UserSecrets,
         UserUpdate,
@@ -12,7 +12,7 @@ use crate::{
         TokenCreate, TokenRemove,
     },
     cluster::{
-        drill::DrillRecord,
+        drill_results::DrillRecord,
         node::{NodeAllocate, NodeCertify, NodeRemove},
         restore_hold::RestoreHold,
         test_clock::ClockAdvance,
@@ -25,9 +25,9 @@ use crate::{
     },
     domain::{
         DomainCreate, DomainDelete, DomainMove, DomainRenew, DomainRestore, DomainSetClass, DomainTransfer,
-        DomainUpdate, contact_copies::ContactsCopy,
+        DomainUpdate, copy_contacts_after_transfer::ContactsCopy,
     },
-    engine::{feature_level::LevelRaise, rule::Rule},
+    engine::{feature_level::LevelRaise, rule_and_context::Rule},
     host::{HostCreate, HostDelete, HostUpdate},
     import::{ExportBegin, ImportBatch, ImportBegin, ImportEnd},
     mail::outbox::{MailAdvance, MailDone, MailQueueAction},
@@ -39,11 +39,11 @@ use crate::{
     tld::{
         DraftDrop, DraftSave, LabelBatch, ListStage, PolicyApply, PolicySet, ReserveLabel, SetPremiumClass,
         TldCreate, TldDelete, UnreserveLabel,
-        repository::{RepositoryCreate, SettingsSet},
+        repository_settings::{RepositoryCreate, SettingsSet},
     },
     verification::{
         CaseDecide, CaseOpen, MailBounced, RegistrantResponse, RevokeAttestations, VerificationReview,
-        provider::ProviderResult,
+        provider_result::ProviderResult,
     },
     zone::{ProviderRemove, ProviderSet, ZoneDecide, ZonePublish},
 };

@@ -8,14 +8,14 @@ use crate::{
     contact::ContactPrevious,
     crypto::keys::KeyEpoch,
     domain::DomainPrevious,
-    engine::{journal::JournalKey, record::RecordChange},
+    engine::{journal::JournalKey, record_with_history::RecordChange},
     host::HostPrevious,
     mail::Mail,
     poll::{message::PollMessage, queue},
     registrar::RegistrarPrevious,
-    tld::repository::RepositorySettings,
+    tld::repository_settings::RepositorySettings,
     tld::{LabelEntry, TldPrevious},
-    types::{name::DomainName, time::Timestamp},
+    types::{domain_name::DomainName, time::Timestamp},
     verification::CaseEvent,
 };
 use serde::{Deserialize, Serialize};

@@ -10,8 +10,8 @@ use crate::engine::{
     command::Command,
     outcome::Reply,
     refusal::{Refusal, RuleError},
-    request::Request,
-    rule::{Rule, RuleContext},
+    request_envelope::Request,
+    rule_and_context::{Rule, RuleContext},
     tables::LEVEL,
 };
 use serde::{Deserialize, Serialize, Serializer};
@@ -62,7 +62,7 @@ pub fn refusal_for(db: &impl Read, request: &Request) -> Result<Option<Refusal>,
 }
 
 /// Writes a command, and marks the record around it with the level of the command.
-pub(crate) fn write_verb<S: Serializer>(command: &Command, to: S) -> Result<S::Ok, S::Error> {
+pub(crate) fn serialize_with_level<S: Serializer>(command: &Command, to: S) -> Result<S::Ok, S::Error> {
     codec::require_level(required_level(command));
     command.serialize(to)
 }

@@ -2,16 +2,16 @@
 
 pub mod actor;
 pub mod apply;
-pub mod backend;
+pub mod backend_trait;
 pub mod command;
 pub mod event;
 pub mod feature_level;
 pub mod journal;
 pub mod outcome;
-pub mod record;
+pub mod record_with_history;
 pub mod refusal;
-pub mod request;
-pub mod rule;
+pub mod request_envelope;
+pub mod rule_and_context;
 pub mod scheduler;
 pub mod tables;
-pub mod trace;
+pub mod trace_spans;

@@ -9,8 +9,8 @@ use crate::{
     tld::ReservationType,
     types::{
         authinfo::MinStrength,
-        dnssec::DsError,
-        name::{DomainName, NameError},
+        domain_name::{DomainName, NameError},
+        ds_and_dnskey::DsError,
         time::Timestamp,
     },
     verification::Claims,

@@ -4,7 +4,7 @@
 
 use crate::{
     ContactId, DisclosureId, HostId, RegistrarId, TldId,
-    audit::usage::{DayKey, Usage, UsageCursor},
+    audit::daily_usage_counts::{DayKey, Usage, UsageCursor},
     auth::{
         PanelSession, RoleSet, SessionToken, User,
         approval::{Approval, DailyTotals},
@@ -13,7 +13,7 @@ use crate::{
     billing::{
         AccountKey, AdvanceKey, AdvancePayment, AgpCounts, AgpRefund, Currency, LedgerAccount, Promotion,
     },
-    cluster::{drill::Drill, node::Node},
+    cluster::{drill_results::Drill, node::Node},
     contact::{Contact, ValueHash},
     crypto::{keys::KeyEpoch, seal::Sealed},
     disclosure,
@@ -34,10 +34,10 @@ use crate::{
     registrar::{BulkMove, Registrar},
     tld::{
         LabelEntry, LabelHistoryKey, ListChange, ListEntry, ListPart, PolicyDraft, Tld,
-        repository::Repository,
+        repository_settings::Repository,
     },
-    types::{name::DomainName, svtrid::SvTrid, time::Month},
-    verification::{AttestationRevocation, SuspensionLimit, VerificationCase, stats::CountKey},
+    types::{domain_name::DomainName, svtrid::SvTrid, time::Month},
+    verification::{AttestationRevocation, SuspensionLimit, VerificationCase, yearly_statistics::CountKey},
     zone::{DnsProvider, PublishedZone, ZoneDiff, ZoneNode},
 };
 use storage::{Index, Table, TableMeta};

@@ -8,7 +8,7 @@ use crate::{
         tables::DOMAIN_HOST,
     },
     registrar,
-    types::{name::DomainName, roid},
+    types::{domain_name::DomainName, roid},
 };
 use serde::{Deserialize, Serialize};
 use storage::{Read, StorageError, View};

@@ -4,10 +4,10 @@
 use crate::{
     engine::{
         refusal::{Refusal, RuleError},
-        rule::RuleContext,
+        rule_and_context::RuleContext,
         tables::HOST_COUNT,
     },
-    types::name::DomainName,
+    types::domain_name::DomainName,
 };
 use storage::{Read, StorageError};
 

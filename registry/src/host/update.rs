@@ -12,7 +12,7 @@ use crate::{
     engine::{
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
-        rule::{Rule, RuleContext},
+        rule_and_context::{Rule, RuleContext},
         tables::DOMAIN_HOST,
     },
     poll::message::{OperatorAction, PollMessage},

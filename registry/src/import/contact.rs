@@ -1,16 +1,16 @@
 //! Contacts from another registry. Their data is sealed before it gets here.
 
-use super::{Provenance, provenance::Resolver};
+use super::{Provenance, created_and_updated_by::Resolver};
 use crate::{
     ContactId,
     contact::{Contact, PreparedContact, are_supported, by_handle, is_handle, write},
     engine::{
         feature_level,
         refusal::{Refusal, RuleError},
-        rule::RuleContext,
+        rule_and_context::RuleContext,
     },
     tld,
-    types::{authinfo::NewAuthInfo, status::Status},
+    types::{authinfo::NewAuthInfo, epp_status::Status},
     verification::RegistrantVerification,
 };
 use serde::{Deserialize, Serialize};

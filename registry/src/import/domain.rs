@@ -3,7 +3,7 @@
 use super::{
     DomainOrigin, Provenance,
     batch::invalid,
-    provenance::{ASSUMED_ID, ResolvedProvenance, Resolver},
+    created_and_updated_by::{ASSUMED_ID, ResolvedProvenance, Resolver},
     reserved_name::priced_class,
 };
 use crate::{
@@ -15,17 +15,17 @@ use crate::{
         event::{BillableService, EventKey},
         feature_level,
         refusal::{CommandField, Refusal, RuleError},
-        rule::RuleContext,
+        rule_and_context::RuleContext,
         tables::{CONTACT_HANDLE, DOMAIN},
     },
     host, tld,
     tld::{AtExpiry, CONTACTS_MAX, DnssecInterface, HOSTS_MAX, HostModel, NameLocation, Tld, YEARS_MAX},
     types::{
         authinfo::NewAuthInfo,
-        dnssec::Ds,
-        name,
-        name::{DomainName, LabelForm},
-        status::Status,
+        domain_name,
+        domain_name::{DomainName, LabelForm},
+        ds_and_dnskey::Ds,
+        epp_status::Status,
         time::Timestamp,
         transfer::TransferStatus,
     },
@@ -342,7 +342,7 @@ fn parse_registrable(
         }
     };
     resolver.ensure_covers(&tld_name)?;
-    match name::label_form(name.label()) {
+    match domain_name::label_form(name.label()) {
         LabelForm::Plain | LabelForm::ALabel => Ok((name, tld)),
         LabelForm::ReservedLdh => Err(Refusal::ReservedHyphens { name: name.to_string() }.into()),
         LabelForm::FakeALabel => Err(Refusal::FakeALabel { name: name.to_string() }.into()),

@@ -1,14 +1,14 @@
 //! A dry run of an import. It applies the same rules, but assumes that referenced objects exist, because an earlier batch
 //! may import them.
 
-use super::{Import, ImportCounts, ImportItem, provenance::Resolver};
+use super::{Import, ImportCounts, ImportItem, created_and_updated_by::Resolver};
 use crate::{
     Actor, DomainName, Refusal, RuleError, Timestamp, contact, domain,
     domain::Domain,
     engine::{
         apply::{Attempt, attempt},
         journal::JournalWriter,
-        rule::RuleContext,
+        rule_and_context::RuleContext,
     },
     host, registrar,
 };

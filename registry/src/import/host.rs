@@ -1,17 +1,17 @@
 //! Hosts from another registry.
 
-use super::{DomainOrigin, Provenance, provenance::Resolver};
+use super::{DomainOrigin, Provenance, created_and_updated_by::Resolver};
 use crate::{
     HostId, domain,
     engine::{
         feature_level,
         refusal::{CommandField, Refusal, RuleError},
-        rule::RuleContext,
+        rule_and_context::RuleContext,
     },
     host,
     host::{Host, are_supported, ensure_subordinate_limit, parse_name, validate_addresses, write},
     tld,
-    types::{name::DomainName, status::Status},
+    types::{domain_name::DomainName, epp_status::Status},
 };
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
@@ -61,8 +61,8 @@ impl ImportedHost {
             let missing = || Refusal::SuperordinateMissing { domain: superordinate_name.to_string() };
             match (domain::by_name(ctx, superordinate_name)?, &self.superordinate) {
                 (None, _) if !resolver.is_dry_run => return Err(missing().into()),
-                (Some(here), Some(origin)) => {
-                    resolver.ensure_same_domain(superordinate_name, &here, origin)?;
+                (Some(existing), Some(origin)) => {
+                    resolver.ensure_same_domain(superordinate_name, &existing, origin)?;
                 }
                 _ => {}
             }

@@ -9,25 +9,25 @@
 //!
 //! Objects are stored unchanged. The TLD's policy rejects an object only if the registry could not represent it.
 
-mod adopt_hosts;
+mod adopt_external_hosts;
 mod batch;
 mod contact;
+mod created_and_updated_by;
 mod domain;
 mod dry_run;
-mod export;
 mod host;
-mod provenance;
+mod record_export;
 mod registrar;
 mod reserved_name;
 
-pub use adopt_hosts::{ADOPTED_MAX, UnadoptedHost, unadopted_hosts};
+pub use adopt_external_hosts::{ADOPTED_MAX, UnadoptedHost, unadopted_hosts};
 pub use batch::{BATCH_MAX, ImportBatch, ImportItem};
 pub use contact::ImportedContact;
+pub use created_and_updated_by::{DomainOrigin, ImportedTransfer, Provenance};
 pub use domain::{ImportedDomain, ImportedRgpStatus};
 pub use dry_run::{DryRunResult, dry_run};
-pub use export::ExportBegin;
 pub use host::ImportedHost;
-pub use provenance::{DomainOrigin, ImportedTransfer, Provenance};
+pub use record_export::ExportBegin;
 pub use registrar::ImportedRegistrar;
 pub use reserved_name::ImportedLabel;
 
@@ -36,12 +36,12 @@ use crate::{
     engine::{
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
-        rule::{Rule, RuleContext},
+        rule_and_context::{Rule, RuleContext},
         tables::{IMPORT, TLD},
     },
     tld,
     tld::{Tld, TldCreate},
-    types::{name::DomainName, time::Timestamp},
+    types::{domain_name::DomainName, time::Timestamp},
 };
 use serde::{Deserialize, Serialize};
 use storage::{Read, Record, StorageError};

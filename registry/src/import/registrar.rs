@@ -7,7 +7,7 @@ use crate::{
     crypto::seal::Sealed,
     engine::{
         refusal::{Refusal, RuleError},
-        rule::RuleContext,
+        rule_and_context::RuleContext,
     },
     registrar,
     registrar::{

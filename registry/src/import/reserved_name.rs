@@ -1,17 +1,17 @@
 //! Names that another registry reserved, blocked or priced as premium.
 
-use super::{batch::invalid, provenance::Resolver};
+use super::{batch::invalid, created_and_updated_by::Resolver};
 use crate::{
     billing::STANDARD,
     engine::{
         feature_level,
         refusal::{CommandField, Refusal, RuleError},
-        rule::RuleContext,
+        rule_and_context::RuleContext,
         tables::LABEL_ENTRY,
     },
     tld,
     tld::{LabelEntry, NOTE_MAX, NameLocation, ReservationType, Tld},
-    types::{name::DomainName, time::Timestamp},
+    types::{domain_name::DomainName, time::Timestamp},
 };
 use serde::{Deserialize, Serialize};
 use storage::Read;

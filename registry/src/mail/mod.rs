@@ -4,18 +4,18 @@
 //! One address gets a limited number of mails in a day, whoever named it. Further notices wait and come as one mail.
 
 pub mod outbox;
-mod quota;
+mod recipient_quota;
 
-pub use quota::RecipientQuota;
-pub(crate) use quota::{next_task, run_task, send_or_queue};
+pub use recipient_quota::RecipientQuota;
+pub(crate) use recipient_quota::{next_task, run_task, send_or_queue};
 
 use crate::{
     ContactId, DisclosureId, RegistrarId,
     contact::{Contact, ValueHash},
     crypto::seal::Sealed,
-    engine::{event::Event, rule::RuleContext},
+    engine::{event::Event, rule_and_context::RuleContext},
     registrar,
-    types::{name::DomainName, time::Timestamp},
+    types::{domain_name::DomainName, time::Timestamp},
     verification::Claim,
 };
 use serde::{Deserialize, Serialize};

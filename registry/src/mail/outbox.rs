@@ -5,7 +5,7 @@
 //! cursor stays where it is.
 
 use crate::{
-    audit::usage::day_of,
+    audit::daily_usage_counts::day_of,
     contact,
     contact::ContactData,
     crypto::seal::{Keys, SealError},
@@ -17,14 +17,14 @@ use crate::{
         journal::{JournalKey, JournalRow},
         outcome::Reply,
         refusal::RuleError,
-        rule::{Rule, RuleContext},
+        rule_and_context::{Rule, RuleContext},
         tables::{CONTACT, JOURNAL, OUTBOX, OUTBOX_CURSOR},
     },
     mail::{Mail, MailNotice, MailRecipient},
     registrar,
     registrar::RegistrarProfile,
-    tld::repository,
-    types::{dnssec::hex, time::Timestamp},
+    tld::repository_settings,
+    types::{ds_and_dnskey::hex, time::Timestamp},
     verification::{MailBounced, is_mailbox_unpublished},
 };
 use ring::digest::{SHA256, digest};
@@ -511,7 +511,7 @@ fn open_addressee(
     notice: &MailNotice,
     follows: bool,
 ) -> Result<Result<Option<Addressee>, SealError>, RuleError> {
-    let repository = repository::load(view)?.name;
+    let repository = repository_settings::load(view)?.name;
     let open = |handle: &str, sealed| {
         contact::open(keys, &repository, handle, sealed)
             .map(|data| Some(Addressee::Registrant(Box::new(data))))

@@ -6,7 +6,7 @@ use crate::{
     domain::{DomainState, TransferInfo, TransferStatus},
     host,
     tld::PriceChange,
-    types::{name::DomainName, svtrid::SvTrid, time::Timestamp},
+    types::{domain_name::DomainName, svtrid::SvTrid, time::Timestamp},
     verification::{Claims, RegistrantEvent, RegistrantState},
 };
 use serde::{Deserialize, Serialize};

@@ -7,7 +7,7 @@ use crate::{
         event::{Event, EventKey},
         outcome::Reply,
         refusal::{Refusal, RuleError},
-        rule::{Rule, RuleContext},
+        rule_and_context::{Rule, RuleContext},
         tables::{JOURNAL, POLL, POLL_QUEUE},
     },
     poll::message::PollMessage,

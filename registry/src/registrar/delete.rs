@@ -5,7 +5,7 @@ use crate::{
     Refusal, RegistrarId, Reply, RuleError, auth,
     billing::{AccountOwner, Currency},
     engine::{
-        rule::{Rule, RuleContext},
+        rule_and_context::{Rule, RuleContext},
         scheduler,
         tables::{
             ACCOUNT, BULK_MOVE, CONTACT, DOMAIN, HOST, POLL, POLL_QUEUE, REGISTRAR, REGISTRAR_HANDLE,

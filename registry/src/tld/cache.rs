@@ -4,8 +4,8 @@ use super::{NameLocation, Policy, Tld, all};
 use crate::{
     billing::Currency,
     types::{
-        name,
-        name::{DomainName, NameRef},
+        domain_name,
+        domain_name::{DomainName, NameRef},
     },
 };
 use std::{collections::BTreeMap, sync::Arc};
@@ -100,7 +100,7 @@ impl TldCache {
         if cached.is_parent && self.all.contains_key(text) {
             return None;
         }
-        let name = name::with_label(text, label)?;
+        let name = domain_name::with_label(text, label)?;
         Some(RegistrableRef { name, label, tld: &cached.tld })
     }
 }

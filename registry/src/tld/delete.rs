@@ -5,7 +5,7 @@ use crate::{
     CommandField, DomainName, Refusal, Reply, RuleError,
     billing::{AccountOwner, Currency},
     engine::{
-        rule::{Rule, RuleContext},
+        rule_and_context::{Rule, RuleContext},
         scheduler,
         tables::{
             ACCOUNT, CASE, DISCLOSURE, DOMAIN, DRAFT, HOST_NAME, LABEL_ENTRY, SUSPENSION_LIMIT, TLD, TOKEN,

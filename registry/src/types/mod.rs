@@ -1,13 +1,13 @@
 //! Value types that all objects share: names, times, statuses, identifiers, DS records, authInfo and transfers.
 
 pub mod authinfo;
-pub mod country;
-pub mod dnssec;
-pub mod id;
-pub mod name;
+pub mod country_codes;
+pub mod domain_name;
+pub mod ds_and_dnskey;
+pub mod epp_status;
+pub mod object_ids;
 pub mod roid;
-pub mod status;
 pub mod svtrid;
-pub mod text;
 pub mod time;
 pub mod transfer;
+pub mod unsafe_chars;

@@ -7,7 +7,7 @@ use crate::{
     domain::Domain,
     engine::refusal::RuleError,
     host::Host,
-    tld::{Tld, repository},
+    tld::{Tld, repository_settings},
 };
 use storage::Read;
 
@@ -18,12 +18,12 @@ pub fn domain(domain: &Domain, tld: &Tld) -> String {
 
 /// `H12-NAMINGO`: the suffix is the repository's.
 pub fn host(db: &impl Read, id: HostId, host: &Host) -> Result<String, RuleError> {
-    Ok(of_host(id, host, &repository::load(db)?.roid_suffix))
+    Ok(of_host(id, host, &repository_settings::load(db)?.roid_suffix))
 }
 
 /// `C12-NAMINGO`: the suffix is the repository's.
 pub fn contact(db: &impl Read, id: ContactId, contact: &Contact) -> Result<String, RuleError> {
-    Ok(of_contact(id, contact, &repository::load(db)?.roid_suffix))
+    Ok(of_contact(id, contact, &repository_settings::load(db)?.roid_suffix))
 }
 
 /// A host's ROID, with the repository's suffix.

@@ -4,11 +4,11 @@
 use crate::{
     RegistrarId,
     audit::history::ObjectKind,
-    engine::{actor::Actor, refusal::Refusal, rule::RuleContext},
+    engine::{actor::Actor, refusal::Refusal, rule_and_context::RuleContext},
     poll::message::{PollMessage, TransferEndCause},
     registrar,
     types::{
-        status::{Status, Statuses},
+        epp_status::{Status, Statuses},
         time::Timestamp,
     },
 };

@@ -11,12 +11,12 @@ use crate::{
     domain::{Domain, DomainStage},
     engine::{
         refusal::RuleError,
-        rule::RuleContext,
+        rule_and_context::RuleContext,
         scheduler::TaskTarget,
         tables::{CASE, DOMAIN_CONTACT, TLD},
     },
     tld::{Policy, Tld, TldCache},
-    types::{name::DomainName, time::Timestamp},
+    types::{domain_name::DomainName, time::Timestamp},
 };
 use std::{collections::BTreeMap, ops::Bound, sync::Arc};
 use storage::{Read, StorageError, Tx, View};

@@ -9,13 +9,13 @@ use crate::{
     engine::{
         event::Event,
         refusal::RuleError,
-        rule::RuleContext,
+        rule_and_context::RuleContext,
         scheduler,
         scheduler::{ScheduledTask, TaskKind, TaskTarget},
         tables::CASE,
     },
     tld::{Policy, VerifyBy},
-    types::{name::DomainName, time::Timestamp},
+    types::{domain_name::DomainName, time::Timestamp},
 };
 use serde::{Deserialize, Serialize};
 use storage::{Read, Record, StorageError};
@@ -191,11 +191,11 @@ impl VerificationCase {
 
     /// Whether it keeps a name of its registrant out of the zone.
     pub fn suspends(&self, domain: &Domain) -> bool {
-        let waits = matches!(
+        let awaits_first_verification = matches!(
             domain.verification,
             Some(VerificationStatus::Requested { case, outside: true }) if case == self.number
         );
-        waits || self.is_suspended() && self.affects(domain)
+        awaits_first_verification || self.is_suspended() && self.affects(domain)
     }
 
     /// Its next scheduled task.

@@ -2,11 +2,11 @@
 
 use super::{
     Claim, Claims, RegistrantEvent, VerificationCase, affected_domains::AffectedDomains, case::CaseKey,
-    state::state_with,
+    status_for_registrars::state_with,
 };
 use crate::{
     contact::Contact,
-    engine::{event::Event, refusal::RuleError, rule::RuleContext},
+    engine::{event::Event, refusal::RuleError, rule_and_context::RuleContext},
     mail,
     mail::{MailNotice, MailNoticeKind, MailRecipient},
     poll::message::PollMessage,

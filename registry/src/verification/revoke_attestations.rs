@@ -11,7 +11,7 @@ use crate::{
     engine::{
         outcome::Reply,
         refusal::RuleError,
-        rule::{Rule, RuleContext},
+        rule_and_context::{Rule, RuleContext},
         scheduler,
         scheduler::{ScheduledTask, TaskKind, TaskTarget},
         tables::{CONTACT, REVOCATION, TLD},

@@ -4,8 +4,8 @@ use super::{
     CaseReason, CaseTransition, Claims, RegistrantEvent, VerificationStatus,
     affected_domains::{affected, current_affected},
     case::{CaseKey, VerificationCase, cases_of, find, write},
-    lifecycle::{end, suspend},
     notifications::{email_registrant, notify},
+    remind_suspend_delete::{end, suspend},
     triggers::new_case,
 };
 use crate::{
@@ -14,7 +14,7 @@ use crate::{
         feature_level,
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
-        rule::{Rule, RuleContext},
+        rule_and_context::{Rule, RuleContext},
     },
     mail::MailNoticeKind,
     tld,

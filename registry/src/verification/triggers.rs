@@ -3,9 +3,9 @@
 use super::{
     CaseReason, CaseTransition, Claim, Claims, RegistrantEvent, VerificationCase, VerificationStatus,
     affected_domains::{AffectedDomains, SCANNED_MAX, current_affected, verifying_tlds},
+    apply_results::close_verified,
     case::{CaseKey, Periods, find, write},
     notifications::{email_registrant, notify},
-    results::close_verified,
 };
 use crate::{
     ContactId, ObjectId, RegistrarId, contact,
@@ -14,7 +14,7 @@ use crate::{
     domain::Domain,
     engine::{
         refusal::{CommandField, Refusal, RuleError},
-        rule::RuleContext,
+        rule_and_context::RuleContext,
         scheduler,
         scheduler::{TaskKind, TaskTarget},
         tables::DOMAIN_CONTACT,
@@ -22,7 +22,7 @@ use crate::{
     mail::MailNoticeKind,
     registrar,
     tld::{PendingState, Policy, RiskFactor, RiskRule, Tld, VerificationLevel, VerifyOn},
-    types::{name::DomainName, time::Timestamp},
+    types::{domain_name::DomainName, time::Timestamp},
 };
 use storage::{Read, StorageError};
 
@@ -181,12 +181,12 @@ pub(crate) fn request_verification(
     names.sponsors.retain(|sponsor, _| *sponsor == domain.sponsor);
     names.sponsors.entry(domain.sponsor).and_modify(|(first, _)| first.clone_from(name));
     names.first = Some(name.clone());
-    let (event, letter) = match new.is_suspended() {
+    let (event, mail_kind) = match new.is_suspended() {
         true => (RegistrantEvent::Held, MailNoticeKind::Suspended),
         false => (RegistrantEvent::Wanted, MailNoticeKind::VerificationRequest),
     };
     notify(ctx, &key, &contact, Some(&new), &names, event)?;
-    email_registrant(ctx, &key, &contact, &new, &names, letter)
+    email_registrant(ctx, &key, &contact, &new, &names, mail_kind)
 }
 
 /// A domain gets another registrant. It inherits verified claims with equal values: it may be the same individual with

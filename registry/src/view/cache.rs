@@ -1,14 +1,14 @@
 //! Decoded rows that many responses need and that rarely change: TLDs, the repository, registrars, and for each
 //! registrar its access rules and its message queue.
 
-use super::registrar::{self, PublicRegistrar};
+use super::public_registrar::{self, PublicRegistrar};
 use crate::{
     DomainName, RegistrarId, RuleError, Timestamp,
     audit::history,
     engine::tables::{POLL_QUEUE, REGISTRAR, REPOSITORY, TLD},
     poll::queue,
     registrar::{AccessRules, access},
-    tld::{Policy, Tld, TldCache, repository, repository::Repository},
+    tld::{Policy, Tld, TldCache, repository_settings, repository_settings::Repository},
 };
 use std::sync::Arc;
 use storage::{RevisionCache, StorageError, View};
@@ -60,9 +60,9 @@ impl ViewCache {
     }
 
     /// # Errors
-    /// As [`repository::load`].
+    /// As [`repository_settings::load`].
     pub fn repository(&self, view: &View) -> Result<Arc<Repository>, RuleError> {
-        self.repository.get(view, 0, || repository::load(view))
+        self.repository.get(view, 0, || repository_settings::load(view))
     }
 
     /// The policies that a TLD has had, at most the newest 200.
@@ -90,7 +90,7 @@ impl ViewCache {
         view: &View,
         id: RegistrarId,
     ) -> Result<Arc<PublicRegistrar>, StorageError> {
-        self.registrars.get(view, id.0, || registrar::by_id(view, id))
+        self.registrars.get(view, id.0, || public_registrar::by_id(view, id))
     }
 
     /// The access rules of a registrar's sessions.

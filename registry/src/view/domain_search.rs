@@ -3,7 +3,7 @@
 //! A page begins at a name, not at a row number, so every page costs the same. One request examines a limited part of
 //! the state. So it may end before the page is full, and says where to continue.
 
-use super::{ViewCache, domain::statuses};
+use super::{ViewCache, public_domain::statuses};
 use crate::{
     ContactId, DomainName, HostId, ObjectId, Refusal, RegistrarId, RuleError, Timestamp, contact,
     domain::{Domain, find_effective},
@@ -14,7 +14,7 @@ use crate::{
     },
     host, registrar, tld,
     tld::{HostModel, NameLocation},
-    types::status::Status,
+    types::epp_status::Status,
 };
 use std::ops::Range;
 use storage::{Index, Read, StorageError, View};

@@ -2,7 +2,7 @@
 
 use crate::{
     DomainName,
-    types::name::{LABEL_MAX, NAME_MAX, NameError},
+    types::domain_name::{LABEL_MAX, NAME_MAX, NameError},
 };
 use std::borrow::Cow;
 

@@ -4,27 +4,27 @@
 //! Everything here can be read without keys, so edge nodes can answer queries.
 
 mod cache;
-mod das;
-mod domain;
+mod das_availability;
 mod domain_search;
-mod expiries;
-mod host;
+mod expiry_counts;
 mod idn;
-pub mod lists;
-mod lookup;
-mod registrar;
+pub mod paged_lists;
+mod public_domain;
+mod public_host;
+mod public_registrar;
+mod row_lookups;
 
 pub use cache::{PollHead, ViewCache};
-pub use das::{DasLookup, DasStatus, das};
-pub use domain::{HostObject, NameServerView, PublicDomain, PublicDomainContact, domain};
+pub use das_availability::{DasLookup, DasStatus, das};
 pub use domain_search::{
     DOMAINS_MAX, DomainFilter, DomainItem, DomainPage, count_domains, count_up_to, domains,
 };
-pub use expiries::expiries_by_week;
-pub use host::{PublicHost, host};
+pub use expiry_counts::expiries_by_week;
 pub use idn::{parse_name, to_ascii, to_unicode};
-pub use lookup::{
+pub use public_domain::{HostObject, NameServerView, PublicDomain, PublicDomainContact, domain};
+pub use public_host::{PublicHost, host};
+pub use public_registrar::{PublicRegistrar, registrars};
+pub use row_lookups::{
     contact_by_id, domains_of_contact, domains_of_host, journal_outcomes, journal_row, log_index, seller,
     state_time, zone_state,
 };
-pub use registrar::{PublicRegistrar, registrars};

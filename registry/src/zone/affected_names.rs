@@ -5,11 +5,11 @@ use crate::{
     domain::HostAttribute,
     engine::{
         event::Event,
-        record::RecordChange,
+        record_with_history::RecordChange,
         tables::{DOMAIN, DOMAIN_CONTACT, DOMAIN_HOST},
     },
     host, tld,
-    types::name::DomainName,
+    types::domain_name::DomainName,
 };
 use storage::{Read, StorageError};
 

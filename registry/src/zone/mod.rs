@@ -1,32 +1,32 @@
 //! The zones that name servers receive: which names are delegated, with which glue, under which serial.
 //!
-//! Only [`content`] decides which records a name has in a zone, based on the registry's tables. The published version
+//! Only [`records_of_name`] decides which records a name has in a zone, based on the registry's tables. The published version
 //! has its own tables, so that every node serves the same bytes for the same serial. The leader's [`ZoneFollower`] reads
-//! the journal, and [`ZonePublish`] updates the published version in batches. [`checks`] checks each batch first.
+//! the journal, and [`ZonePublish`] updates the published version in batches. [`publication_checks`] checks each batch first.
 //!
 //! [`DnsProvider`]s receive the zones. The DNS protocol itself is not here.
 
 mod affected_names;
-mod checks;
-mod content;
-mod decide;
-mod draft;
-mod follower;
-mod provider;
+mod dns_provider;
+mod freeze_and_approve;
+mod journal_follower;
+mod next_version;
+mod publication_checks;
 mod publish;
-mod read;
+mod read_published;
+mod records_of_name;
 mod remove;
-pub mod serial;
+pub mod soa_serial;
 
-pub use checks::ZoneCheckFailure;
-pub use decide::{ZoneDecide, ZoneDecision};
-pub use follower::{FollowerStep, ZoneFollower};
-pub use provider::{
+pub use dns_provider::{
     DnsProvider, ProviderRemove, ProviderSet, Secondary, TSIG_SECRET_LEN, open_secret, providers,
     reseal_secret, seal_secret,
 };
+pub use freeze_and_approve::{ZoneDecide, ZoneDecision};
+pub use journal_follower::{FollowerStep, ZoneFollower};
+pub use publication_checks::ZoneCheckFailure;
 pub use publish::{BATCH_MAX, ZonePublish};
-pub use read::{
+pub use read_published::{
     NamedRecords, ZoneTransferKind, all, by_name, catalog, differences, missing_prerequisite, nodes, records,
 };
 pub(crate) use remove::remove;
@@ -35,7 +35,7 @@ use crate::{
     TldId,
     engine::journal::JournalKey,
     tld::DnsPolicy,
-    types::{dnssec::Ds, name::DomainName, time::Timestamp},
+    types::{domain_name::DomainName, ds_and_dnskey::Ds, time::Timestamp},
 };
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;

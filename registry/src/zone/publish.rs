@@ -1,9 +1,9 @@
 //! Publishes a zone: applies the registry's changes to it, under a new serial.
 
 use super::{
-    PublicationHold, PublishedZone, RecordsChange, ZoneDiff, ZoneNode, checks,
-    draft::{NodeChange, ZoneDraft},
-    serial, sort_key,
+    PublicationHold, PublishedZone, RecordsChange, ZoneDiff, ZoneNode,
+    next_version::{NodeChange, ZoneDraft},
+    publication_checks, soa_serial, sort_key,
 };
 use crate::{
     TldId,
@@ -12,11 +12,11 @@ use crate::{
         journal::JournalKey,
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
-        rule::{Rule, RuleContext},
+        rule_and_context::{Rule, RuleContext},
         tables::{ZONE, ZONE_DIFFERENCE, ZONE_NODE},
     },
     tld,
-    types::name::DomainName,
+    types::domain_name::DomainName,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -60,7 +60,9 @@ impl Rule for ZonePublish {
         draft.visit_apex(&was.dns, &tld.policy.dns)?;
         self.names.iter().try_for_each(|name| draft.visit(name))?;
         let delegations = draft.delegations(was.delegations);
-        if let Some(failure) = checks::check_version(&mut draft, &was, &tld.policy, delegations, ctx.at)? {
+        if let Some(failure) =
+            publication_checks::check_version(&mut draft, &was, &tld.policy, delegations, ctx.at)?
+        {
             let held = Some(PublicationHold { at: ctx.at, failure });
             write(ctx, &self.zone, old.as_ref(), &PublishedZone { held, ..was.clone() })?;
             return Ok(Reply::Ok);
@@ -69,7 +71,7 @@ impl Rule for ZonePublish {
         let mut new = PublishedZone {
             dns: tld.policy.dns,
             delegations,
-            peak: checks::peak(&was, ctx.at),
+            peak: publication_checks::peak(&was, ctx.at),
             ..was.clone()
         };
         new.move_cursor(self.upto, ctx);
@@ -79,7 +81,7 @@ impl Rule for ZonePublish {
         }
         let opens = was.serial.is_none() && self.upto.is_some();
         if opens {
-            new.serial = Some(serial::next(None, ctx.at));
+            new.serial = Some(soa_serial::next(None, ctx.at));
             (new.at, new.opened) = (ctx.at, ctx.at);
         }
         if opens || (was.serial.is_some() && !is_incremental) {
@@ -109,7 +111,7 @@ impl PublishedZone {
         changes: Vec<RecordsChange>,
         is_incremental: bool,
     ) -> Result<(), StorageError> {
-        let (from, to) = (self.serial.unwrap_or_default(), serial::next(self.serial, ctx.at));
+        let (from, to) = (self.serial.unwrap_or_default(), soa_serial::next(self.serial, ctx.at));
         (self.serial, self.at) = (Some(to), ctx.at);
         if is_incremental {
             self.diff_names += changes.len() as u64;

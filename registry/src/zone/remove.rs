@@ -4,7 +4,7 @@ use super::catalog;
 use crate::{
     DomainName,
     engine::{
-        rule::RuleContext,
+        rule_and_context::RuleContext,
         tables::{CATALOG_BASE, ZONE, ZONE_DIFFERENCE, ZONE_NODE},
     },
 };

@@ -5,9 +5,9 @@ mod notation;
 
 use crate::{
     fixture::*,
-    policy_toml,
-    scenario_file::{self, Step, sorted},
-    users::{add, grant, request},
+    policy_from_toml,
+    scenario_parser::{self, Step, sorted},
+    users_and_sessions::{add, grant, request},
 };
 use notation::{describe_entry, fee_data, fees, issued_as, parse_fee_query, terms};
 use registry::{
@@ -55,8 +55,8 @@ fn handle(registrar: RegistrarId) -> &'static str {
 /// A policy from the keys of a file. Instants may be offsets from the start.
 pub fn policy(keys: &Table, start: Timestamp) -> Policy {
     let usual = Policy { authinfo_days: 0, ..Policy::default() };
-    let offset = |text: &str| text.starts_with('+').then(|| scenario_file::after(start, text));
-    policy_toml::policy(usual, keys, &offset)
+    let offset = |text: &str| text.starts_with('+').then(|| scenario_parser::after(start, text));
+    policy_from_toml::policy(usual, keys, &offset)
 }
 
 fn money(text: &str) -> Money {
@@ -233,14 +233,14 @@ impl Runner<'_> {
         } else {
             tick(&self.fixture);
         }
-        let mut bill = None;
+        let mut fee_details = None;
         match step.text("do") {
             Some("check") => self.check(step, &location),
             Some("invoice") => self.invoice(step, &location),
             Some(_) => {
                 let (code, found) = self.execute(step);
                 assert_eq!(Some(code), step.number("code"), "code, {location}");
-                bill = found;
+                fee_details = found;
             }
             None => {}
         }
@@ -248,7 +248,11 @@ impl Runner<'_> {
             tick(&self.fixture);
         }
         if let Some(expected) = step.list("answer") {
-            assert_eq!(bill.map(|bill| fee_data(&bill)), Some(expected), "answer, {location}");
+            assert_eq!(
+                fee_details.map(|fee_details| fee_data(&fee_details)),
+                Some(expected),
+                "answer, {location}"
+            );
         }
         self.compare(step, &location);
     }
@@ -292,13 +296,13 @@ impl Runner<'_> {
         };
         match self.fixture.run(&by, self.command(step).with_terms(terms(step))) {
             Outcome::Done(reply) => {
-                let (reply, bill) = reply.split_fees();
+                let (reply, fee_details) = reply.split_fees();
                 let is_pending = match reply {
                     Reply::DomainDeleted { pending } => pending,
                     Reply::DomainTransferred(info) => info.status == TransferStatus::Pending,
                     _ => false,
                 };
-                (if is_pending { 1001 } else { 1000 }, bill)
+                (if is_pending { 1001 } else { 1000 }, fee_details)
             }
             Outcome::Refused(Refusal::ApprovalRequired) if step.text("do") == Some("book") => {
                 self.fixture.done(&by, request(self.command(step)));
@@ -340,7 +344,7 @@ impl Runner<'_> {
                     _ => TransferOp::Cancel,
                 },
                 period: period.filter(|_| step.number("years").is_some()),
-                proof: crate::refusals::lifecycle::valid_proof(),
+                proof: crate::refusals::domain_lifecycle::valid_proof(),
             }),
             "lock" => {
                 let add = DomainAddRem {
@@ -396,18 +400,18 @@ impl Runner<'_> {
     fn check(&self, step: &Step, location: &str) {
         let (view, by) = (self.fixture.view(), actor(step.text("by").unwrap()));
         let (text, token) = (step.text("name").unwrap(), step.text("token").map(TokenHash::new));
-        let asks = step
+        let queries = step
             .list("ask")
-            .map(|asks| asks.iter().map(|ask| parse_fee_query(ask, step.text("phase"))).collect());
-        let asks: Option<Vec<FeeQuery>> = asks;
-        let free = availability_with(&view, &ViewCache::default(), &by, text, token, asks.is_some());
+            .map(|queries| queries.iter().map(|ask| parse_fee_query(ask, step.text("phase"))).collect());
+        let queries: Option<Vec<FeeQuery>> = queries;
+        let free = availability_with(&view, &ViewCache::default(), &by, text, token, queries.is_some());
         if step.has("avail") {
             assert_eq!(free.unwrap().is_none(), step.is("avail"), "avail, {location}");
         }
-        let Some(asks) = asks else { return };
+        let Some(queries) = queries else { return };
         let asker = FeeClient { registrar: by.registrar().unwrap(), currency: step.text("currency"), token };
-        let told = match check_fees(&view, &asker, text, &asks) {
-            Ok(told) => told,
+        let reported = match check_fees(&view, &asker, text, &queries) {
+            Ok(reported) => reported,
             Err(RuleError::Refused(no)) => {
                 return assert_eq!(Some(no.code()), step.number("code"), "code, {location}");
             }
@@ -415,10 +419,10 @@ impl Runner<'_> {
         };
         assert_eq!(step.number("code"), Some(1000), "code, {location}");
         if let Some(class) = step.text("class") {
-            assert_eq!(told.class.as_deref(), Some(class), "class, {location}");
+            assert_eq!(reported.class.as_deref(), Some(class), "class, {location}");
         }
         if let Some(expected) = step.list("fees") {
-            assert_eq!(fees(&told, &step.list("ask").unwrap()), expected, "fees, {location}");
+            assert_eq!(fees(&reported, &step.list("ask").unwrap()), expected, "fees, {location}");
         }
     }
 
@@ -495,7 +499,7 @@ fn run_scenario(scenario: &Value, profiles: &Value) {
     let fixture = Fixture::new();
     fixture.set(start);
     let zone = text("profile").to_owned();
-    let mut play = Runner {
+    let mut scenario_run = Runner {
         fixture,
         id: text("id"),
         zone,
@@ -504,14 +508,15 @@ fn run_scenario(scenario: &Value, profiles: &Value) {
         books: Reconciliation::default(),
         row: None,
     };
-    play.prepare(scenario, keys(scenario, profiles));
-    play.unseen = (play.fixture.view().header().index + 1, 0);
+    scenario_run.prepare(scenario, keys(scenario, profiles));
+    scenario_run.unseen = (scenario_run.fixture.view().header().index + 1, 0);
     let mut at = start;
     for step in scenario["steps"].as_array().unwrap() {
         let keys = step.as_table().unwrap().clone();
-        at = keys.get("at").and_then(Value::as_str).map_or(at, |offset| scenario_file::after(start, offset));
-        play.row = keys.get("set").cloned();
-        play.step(&Step::new(at, keys));
+        at =
+            keys.get("at").and_then(Value::as_str).map_or(at, |offset| scenario_parser::after(start, offset));
+        scenario_run.row = keys.get("set").cloned();
+        scenario_run.step(&Step::new(at, keys));
     }
 }
 
@@ -544,7 +549,7 @@ fn accounts_lead_to_their_entries() {
     let all: Vec<_> = registry::billing::entries(&view, RegistrarId(3), euro.currency, None)
         .map(|entry| entry.unwrap())
         .collect();
-    let references: Vec<_> = all.iter().map(|booked| &*booked.entry.reference).collect();
+    let references: Vec<_> = all.iter().map(|posted_entry| &*posted_entry.entry.reference).collect();
     assert_eq!(references, ["bank-3", "bank-2", "bank-1"]);
     let from: Option<EventKey> = all[0].entry.previous;
     assert_eq!(registry::billing::entries(&view, RegistrarId(3), euro.currency, from).count(), 2);

@@ -6,7 +6,7 @@
 
 #![allow(clippy::disallowed_methods, reason = "a test may use the environment and files")]
 
-use crate::fixture::history_recorder::{KEEP, fnv1a};
+use crate::fixture::compatibility_recorder::{KEEP, fnv1a};
 use registry::{
     Outcome, StampedRequest,
     engine::{
@@ -278,10 +278,10 @@ fn keep() {
     }
     let mut covered = BTreeSet::new();
     loop {
-        let news = |one: &Candidate| one.shows.difference(&covered).count();
-        all.retain(|one| news(one) > 0);
+        let poll_message = |one: &Candidate| one.shows.difference(&covered).count();
+        all.retain(|one| poll_message(one) > 0);
         // the most new coverage for the space
-        let worth = |n: &usize| news(&all[*n]) * 1_000_000 / (all[*n].bytes + 500);
+        let worth = |n: &usize| poll_message(&all[*n]) * 1_000_000 / (all[*n].bytes + 500);
         let Some(best) = (0..all.len()).max_by_key(worth) else { break };
         let Candidate { history, shows, .. } = all.swap_remove(best);
         covered.extend(shows);

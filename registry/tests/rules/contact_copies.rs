@@ -1,11 +1,14 @@
 //! The gaining registrar gets copies of a domain's contacts.
 
-use crate::{fixture::*, refusals::lifecycle};
+use crate::{fixture::*, refusals::domain_lifecycle};
 use registry::{
     Actor, Command, DomainName, Outcome, Refusal, contact,
     contact::{Contact, ContactData, ContactRole, ContactUpdate},
     domain,
-    domain::{Domain, DomainAddRem, DomainCreate, DomainMove, DomainUpdate, TransferOp, contact_copies},
+    domain::{
+        Domain, DomainAddRem, DomainCreate, DomainMove, DomainUpdate, TransferOp,
+        copy_contacts_after_transfer,
+    },
     engine::feature_level,
     tld,
     tld::{Policy, TldCreate, TransferContacts},
@@ -33,12 +36,15 @@ fn requested(transfer_contacts: TransferContacts) -> Fixture {
     let mut new = DomainCreate { authinfo: strong(), ..thick("a.test") };
     new.contacts.push((ContactRole::Billing, "reg-1".into()));
     fixture.done(&ALPHA, create(new));
-    fixture.done(&BETA, lifecycle::transfer("a.test", TransferOp::Request, lifecycle::valid_proof(), None));
+    fixture.done(
+        &BETA,
+        domain_lifecycle::transfer("a.test", TransferOp::Request, domain_lifecycle::valid_proof(), None),
+    );
     fixture
 }
 
 fn answer(fixture: &Fixture, op: TransferOp) {
-    fixture.done(&ALPHA, lifecycle::transfer("a.test", op, AuthProof::Missing, None));
+    fixture.done(&ALPHA, domain_lifecycle::transfer("a.test", op, AuthProof::Missing, None));
 }
 
 fn stored(fixture: &Fixture) -> Domain {
@@ -117,7 +123,7 @@ fn an_outdated_command_changes_nothing_and_is_prepared_again() {
         add: tech("tec-1-copy"),
         ..Default::default()
     };
-    fixture.done(&BETA, lifecycle::update(swap));
+    fixture.done(&BETA, domain_lifecycle::update(swap));
     assert_eq!(fixture.run(&Actor::System, command), Outcome::Superseded, "the domain has other contacts");
     fixture.copy_contacts();
     assert_eq!(handles(&fixture), ["reg-1-copy", "adm-1-copy", "reg-1-copy", "tec-1-copy"]);
@@ -126,7 +132,7 @@ fn an_outdated_command_changes_nothing_and_is_prepared_again() {
 #[test]
 fn readers_know_of_copies_as_soon_as_an_automatic_approval_is_due() {
     let fixture = requested(TransferContacts::Copy);
-    let is_pending = || contact_copies::is_pending(&fixture.view(), &name()).unwrap();
+    let is_pending = || copy_contacts_after_transfer::is_pending(&fixture.view(), &name()).unwrap();
     assert!(!is_pending());
     fixture.advance(5 * DAY);
     fixture.heartbeat();
@@ -166,10 +172,12 @@ fn repeating_a_link_is_no_new_use_of_a_contact() {
     };
     let base = || DomainUpdate { name: "a.test".into(), ..DomainUpdate::default() };
     let registrant =
-        |handle: &str| lifecycle::update(DomainUpdate { registrant: Some(handle.into()), ..base() });
+        |handle: &str| domain_lifecycle::update(DomainUpdate { registrant: Some(handle.into()), ..base() });
     let admin = || link(ContactRole::Admin, "adm-1");
-    let repeats =
-        [registrant("REG-1"), lifecycle::update(DomainUpdate { rem: admin(), add: admin(), ..base() })];
+    let repeats = [
+        registrant("REG-1"),
+        domain_lifecycle::update(DomainUpdate { rem: admin(), add: admin(), ..base() }),
+    ];
     for command in repeats.clone() {
         assert_eq!(fixture.refused(&BETA, command).reason(), "not_sponsor");
     }
@@ -177,7 +185,8 @@ fn repeating_a_link_is_no_new_use_of_a_contact() {
     for command in repeats {
         fixture.done(&BETA, command);
     }
-    let other_role = lifecycle::update(DomainUpdate { add: link(ContactRole::Tech, "adm-1"), ..base() });
+    let other_role =
+        domain_lifecycle::update(DomainUpdate { add: link(ContactRole::Tech, "adm-1"), ..base() });
     for command in [registrant("adm-1"), other_role] {
         assert_eq!(fixture.refused(&BETA, command).reason(), "not_sponsor");
     }

@@ -1,6 +1,6 @@
 //! Tests transfers of contacts, and who may see them.
 
-use crate::{fixture::*, refusals::lifecycle};
+use crate::{fixture::*, refusals::domain_lifecycle};
 use registry::{
     Actor, Command, Outcome, Refusal, Reply, Timestamp, contact,
     contact::{ContactCreate, ContactDelete, ContactTransfer, ContactUpdate, info, transfer},
@@ -142,7 +142,7 @@ fn update_runs_only_overdue_tasks_that_affect_it() {
     );
     let others = Refusal::LinkedByOthers { object: "reg-1".into() };
     assert_eq!(fixture.refused(&ALPHA, update_contact(&fixture, "reg-1", &contact_data())), others);
-    fixture.done(&BETA, lifecycle::delete("n5.test"));
+    fixture.done(&BETA, domain_lifecycle::delete("n5.test"));
     fixture.advance(35 * DAY);
     fixture.done(&ALPHA, update_contact(&fixture, "reg-1", &contact_data()));
 }

@@ -1,6 +1,6 @@
 //! Tests lists of domains: every filter, alone and combined. The pages together must equal one long list.
 
-use crate::{fixture::*, refusals::lifecycle};
+use crate::{fixture::*, refusals::domain_lifecycle};
 use registry::{
     Refusal, RegistrarId,
     domain::{DomainCreate, TransferOp},
@@ -22,7 +22,7 @@ fn populated() -> Fixture {
     fixture.done(&BETA, create(domain("my-bank.example")));
     fixture.done(&BETA, create(DomainCreate { name_servers: hosts(), ..domain("old.example") }));
     fixture.advance(10 * DAY);
-    fixture.done(&BETA, lifecycle::delete("old.example"));
+    fixture.done(&BETA, domain_lifecycle::delete("old.example"));
     fixture
 }
 
@@ -165,10 +165,13 @@ fn a_pending_transfer_is_listed_although_its_name_expires_first() {
     fixture.done(&ALPHA, create(DomainCreate { authinfo: strong(), ..domain("a.example") }));
     fixture.advance(363 * DAY);
     let readers = [None, ALPHA.registrar(), BETA.registrar(), Some(RegistrarId(99))];
-    let listed = || readers.map(|reader| view::lists::transfers(&fixture.view(), reader).count());
-    fixture
-        .done(&BETA, lifecycle::transfer("a.example", TransferOp::Request, lifecycle::valid_proof(), None));
+    let listed = || readers.map(|reader| view::paged_lists::transfers(&fixture.view(), reader).count());
+    fixture.done(
+        &BETA,
+        domain_lifecycle::transfer("a.example", TransferOp::Request, domain_lifecycle::valid_proof(), None),
+    );
     assert_eq!(listed(), [1, 1, 1, 0]);
-    fixture.done(&ALPHA, lifecycle::transfer("a.example", TransferOp::Approve, AuthProof::Missing, None));
+    fixture
+        .done(&ALPHA, domain_lifecycle::transfer("a.example", TransferOp::Approve, AuthProof::Missing, None));
     assert_eq!(listed(), [0; 4]);
 }

@@ -3,19 +3,19 @@
 
 use crate::{
     billing_scenarios::seller, compatibility, disclosure, fixture::*, import, key_rotation::*, node_ids::*,
-    refusals::registrants, users::*, zone_publication,
+    refusals::registrant_verification, users_and_sessions::*, zone_publication,
 };
 use registry::{
     Actor, Command, CommandField, ContactId, DisclosureId, DomainName, Outcome, Refusal, RegistrarId, Reply,
     Staff, Timestamp, TldId,
-    audit::{export::ListExport, history::ObjectKind},
+    audit::{history::ObjectKind, record_list_export::ListExport},
     auth::{Role, RoleChange, SessionEnd, SessionStepUp, SessionTouch, approval::ApprovalReject},
     billing::{
         AccountSet, FeeData, InvoiceItems, ManualEntry, ManualEntryBatch, Money, MonthClose, PurchaseTerms,
         RecordPayment, SellerSet, TokenCreate, TokenHash, TokenRemove, TokenTerms,
     },
     cluster::{
-        drill::{Drill, DrillRecord},
+        drill_results::{Drill, DrillRecord},
         node::{NodeRole, NodeState},
         restore_hold::RestoreHold,
         test_clock::ClockAdvance,
@@ -29,7 +29,7 @@ use registry::{
     domain::{
         DeletedBy, DomainDelete, DomainMove, DomainRenew, DomainRestore, DomainSetClass, DomainStage as Life,
         DomainState, DomainTransfer, NameServers, PeriodUnit, RestoreOp, TransferInfo, TransferOp,
-        TransferStatus, contact_copies::ContactsCopy,
+        TransferStatus, copy_contacts_after_transfer::ContactsCopy,
     },
     engine::event::BillableService,
     host::{Host, HostDelete, info::HostInfo},
@@ -43,11 +43,11 @@ use registry::{
     tld::{
         DataModel, DnssecInterface, DraftDrop, DraftSave, HostModel, NewPolicy, NotifyWhen, Policy,
         PolicyApply, PolicySet, RequesterKind, ReservationType, SetPremiumClass,
-        repository::{RepositorySettings, SettingsSet},
+        repository_settings::{RepositorySettings, SettingsSet},
     },
     types::{
         authinfo::{AuthInfoStrength, AuthProof},
-        status::{Status, Statuses},
+        epp_status::{Status, Statuses},
         time::Month,
     },
     verification::{
@@ -79,7 +79,7 @@ macro_rules! pinned {
 }
 
 mod billing;
-mod data;
+mod object_fields;
 mod transfer;
 
 const T: Timestamp = Timestamp(0);
@@ -228,15 +228,15 @@ pinned! { commands Command {
     LevelRaise = raise(2),
     SettingsSet = Command::SettingsSet(Box::new(SettingsSet { settings: RepositorySettings::default() })),
     RegistrantResponse = Command::RegistrantResponse(RegistrantResponse { handle: String::new(), address: ValueHash::default(), answer: LinkResponse::Confirm }),
-    VerificationReview = registrants::review("reg-1", Claims::NONE, Claims::NONE),
+    VerificationReview = registrant_verification::review("reg-1", Claims::NONE, Claims::NONE),
     MailBounced = Command::MailBounced(MailBounced { handle: String::new(), address: ValueHash::default() }),
-    CaseDecide = registrants::decide("reg-1", verification::CaseDecision::Hold),
+    CaseDecide = registrant_verification::decide("reg-1", verification::CaseDecision::Hold),
     CaseOpen = Command::CaseOpen(CaseOpen { name: String::new(), level: String::new() }),
     ManualEntryBatch = Command::ManualEntryBatch(ManualEntryBatch { entries: Vec::new() }),
     MailDone = Command::MailDone(MailDone { mail: (0, 0, 0), result: DeliveryResult::Sent, tries: None, provider_responded: None }),
     MailAdvance = Command::MailAdvance(MailAdvance { from: (0, 0, 0), to: (0, 0, 0), server_error: None }),
     MailQueueAction = Command::MailQueueAction(MailQueueAction::Retry),
-    ProviderResult = Command::ProviderResult(Box::new(registry::verification::provider::ProviderResult { reference: 0, review: provider_review() })),
+    ProviderResult = Command::ProviderResult(Box::new(registry::verification::provider_result::ProviderResult { reference: 0, review: provider_review() })),
     ImportBegin = Command::ImportBegin(ImportBegin { tlds: Vec::new(), source: [0; 32], new_tld: None }),
     ImportBatch = Command::ImportBatch(Box::new(ImportBatch { import: 1, batch: 0, items: Vec::new(), epoch: None })),
     ImportEnd = Command::ImportEnd(ImportEnd { import: 1 }),
@@ -260,9 +260,9 @@ pinned! { commands Command {
     DomainSetClass = Command::DomainSetClass(DomainSetClass { name: String::new(), class: String::new() }),
     ContactsCopy = Command::ContactsCopy(ContactsCopy { name: state().name, copies: Vec::new() }),
     ListStage = Command::ListStage(Box::default()),
-    LabelBatch = crate::approval::label_batch(&["a"], None),
-    TldDelete = crate::deletion::delete_tld("test"),
-    RegistrarDelete = crate::deletion::delete_registrar("alpha"),
+    LabelBatch = crate::four_eyes_approval::label_batch(&["a"], None),
+    TldDelete = crate::tld_and_registrar_deletion::delete_tld("test"),
+    RegistrarDelete = crate::tld_and_registrar_deletion::delete_registrar("alpha"),
 } }
 
 pinned! { requesters RequesterKind {
@@ -377,7 +377,7 @@ pinned! { reasons CaseReason {
     Report = CaseReason::Report,
 } }
 
-pinned! { letters MailNoticeKind {
+pinned! { mail_notices MailNoticeKind {
     VerificationRequest = MailNoticeKind::VerificationRequest,
     Reminder = MailNoticeKind::Reminder { out: false },
     Suspended = MailNoticeKind::Suspended,
@@ -467,7 +467,7 @@ pinned! { staff Staff {
     Owner = Staff::Owner("root at node 1".into()),
 } }
 
-pinned! { news PollMessage {
+pinned! { poll_message PollMessage {
     DomainAutoRenewed = PollMessage::DomainAutoRenewed { name: String::new(), expiry: T, refund_until: None },
     TransferRequested = PollMessage::TransferRequested { transfer: transfer(), unanswered: TransferStatus::ServerApproved },
     TransferEnded = PollMessage::TransferEnded { transfer: transfer(), cause: TransferEndCause::Registrar },
@@ -514,7 +514,7 @@ pinned! { beginnings DeletedBy {
     Scheduler = DeletedBy::Scheduler,
 } }
 
-pinned! { proofs AuthProof {
+pinned! { evidence_items AuthProof {
     Missing = AuthProof::Missing,
     Wrong = AuthProof::Wrong,
     Matches = AuthProof::Matches(strong().stored.unwrap()),

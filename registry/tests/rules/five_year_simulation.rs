@@ -4,7 +4,7 @@
 //! The leader looks for overdue tasks every second, like in production. The others apply the same entries later, in
 //! batches. Elections and lost messages are tested in the simulated cluster of `raft`.
 
-use crate::{determinism::assert_consistent, fixture::*, refusals::lifecycle};
+use crate::{determinism::assert_consistent, fixture::*, refusals::domain_lifecycle};
 use registry::{
     Actor, Command, DomainName, Outcome, RegistrarId, Reply, Request, StampedRequest, Timestamp, domain,
     domain::{Domain, DomainAddRem, DomainCreate, DomainStage, DomainUpdate, RestoreOp, TransferOp},
@@ -174,8 +174,8 @@ impl Simulation {
         let (by, command) = match domain::find_effective(&self.view(), &name).unwrap() {
             None => (other, self.create(name.as_str())),
             Some(domain) => {
-                let asks = (20..35).contains(&what) || what == 99;
-                let by = if asks { other } else { Actor::Registrar(domain.sponsor) };
+                let queries = (20..35).contains(&what) || what == 99;
+                let by = if queries { other } else { Actor::Registrar(domain.sponsor) };
                 (by, sponsor_command(what, name.as_str(), &domain))
             }
         };
@@ -210,32 +210,36 @@ fn sponsor_command(what: usize, name: &str, domain: &Domain) -> Command {
     let ns = format!("ns.{name}");
     let host = || DomainAddRem { hosts: name_servers(&["ns1.farm.invalid"]), ..DomainAddRem::default() };
     match what {
-        0..20 => lifecycle::renew(name, &domain.expiry.date(), 1),
+        0..20 => domain_lifecycle::renew(name, &domain.expiry.date(), 1),
         20..35 => {
             let proof = domain.authinfo.map_or(AuthProof::Missing, AuthProof::Matches);
-            lifecycle::transfer(name, TransferOp::Request, proof, None)
+            domain_lifecycle::transfer(name, TransferOp::Request, proof, None)
         }
-        35..42 => lifecycle::transfer(name, TransferOp::Approve, AuthProof::Missing, None),
-        42..45 => lifecycle::transfer(name, TransferOp::Reject, AuthProof::Missing, None),
-        45..55 => lifecycle::statuses(name, &["clientHold"], &[]),
-        55..60 => lifecycle::statuses(name, &[], &["clientHold"]),
-        60..65 => {
-            lifecycle::update(DomainUpdate { name: name.into(), add: host(), ..DomainUpdate::default() })
-        }
-        65..70 => {
-            lifecycle::update(DomainUpdate { name: name.into(), rem: host(), ..DomainUpdate::default() })
-        }
+        35..42 => domain_lifecycle::transfer(name, TransferOp::Approve, AuthProof::Missing, None),
+        42..45 => domain_lifecycle::transfer(name, TransferOp::Reject, AuthProof::Missing, None),
+        45..55 => domain_lifecycle::statuses(name, &["clientHold"], &[]),
+        55..60 => domain_lifecycle::statuses(name, &[], &["clientHold"]),
+        60..65 => domain_lifecycle::update(DomainUpdate {
+            name: name.into(),
+            add: host(),
+            ..DomainUpdate::default()
+        }),
+        65..70 => domain_lifecycle::update(DomainUpdate {
+            name: name.into(),
+            rem: host(),
+            ..DomainUpdate::default()
+        }),
         70..75 => create_host(&ns, &["208.77.190.196"]),
         75..78 => Command::HostDelete(HostDelete { name: ns }),
-        78..85 if matches!(domain.stage, DomainStage::Active) => lifecycle::delete(name),
-        78..95 => lifecycle::restore(
+        78..85 if matches!(domain.stage, DomainStage::Active) => domain_lifecycle::delete(name),
+        78..95 => domain_lifecycle::restore(
             name,
             if what.is_multiple_of(2) { RestoreOp::Request } else { RestoreOp::Report },
         ),
         // a transfer unsets the authInfo
         _ => {
             let authinfo = Some(strong());
-            lifecycle::update(DomainUpdate { name: name.into(), authinfo, ..DomainUpdate::default() })
+            domain_lifecycle::update(DomainUpdate { name: name.into(), authinfo, ..DomainUpdate::default() })
         }
     }
 }

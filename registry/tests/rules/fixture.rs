@@ -3,10 +3,10 @@
 //! that tests can refer to them.
 
 #[allow(clippy::disallowed_methods, reason = "a test may use the environment and files")]
-#[path = "history_recorder.rs"]
-pub mod history_recorder;
+#[path = "compatibility_recorder.rs"]
+pub mod compatibility_recorder;
 
-use history_recorder::Recorder;
+use compatibility_recorder::Recorder;
 use registry::{
     Actor, Command, DomainName, Outcome, Refusal, RegistrarId, Reply, Request, RuleError, StampedRequest,
     Standalone, SvTrid, Timestamp, contact,
@@ -27,11 +27,11 @@ use registry::{
     tld::{
         DataModel, DnssecInterface, HostModel, Policy, PolicySet, ReservationType, ReserveLabel, TldCreate,
         UnreserveLabel,
-        repository::{Repository, RepositoryCreate, RepositorySettings},
+        repository_settings::{Repository, RepositoryCreate, RepositorySettings},
     },
     types::{
         authinfo::NewAuthInfo,
-        dnssec::{DnsKey, Ds},
+        ds_and_dnskey::{DnsKey, Ds},
     },
     verification::RegistrantKind,
 };
@@ -228,7 +228,7 @@ impl Fixture {
 
 /// The leader's command for the first domain that waits for copies. The copy of `ada` is `ada-copy`, or has a number.
 pub fn next_copy(view: &View) -> Option<Command> {
-    let name = registry::domain::contact_copies::queued(view, None, 1).unwrap().pop()?;
+    let name = registry::domain::copy_contacts_after_transfer::queued(view, None, 1).unwrap().pop()?;
     let mut count = 0;
     let fresh = |original: &str| {
         count += 1;
@@ -237,7 +237,7 @@ pub fn next_copy(view: &View) -> Option<Command> {
         (if is_free { handle } else { format!("copy-{}-{count}", view.header().index) }, [6; 12])
     };
     Some(Command::ContactsCopy(
-        registry::domain::contact_copies::prepare(view, &keys(), name, fresh).unwrap().unwrap(),
+        registry::domain::copy_contacts_after_transfer::prepare(view, &keys(), name, fresh).unwrap().unwrap(),
     ))
 }
 

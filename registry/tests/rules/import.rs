@@ -1,9 +1,9 @@
 //! Imports from another registry: objects keep their data, nobody is charged or notified, and nothing is imported twice.
 
 use crate::{
+    charges_and_refunds::{PRICES, sell},
     determinism::assert_consistent,
     fixture::*,
-    purchases::{PRICES, sell},
     refusals::Case,
 };
 use registry::{
@@ -24,7 +24,7 @@ use registry::{
     registrar::RegistrarProfile,
     tld,
     tld::{Policy, ReservationType},
-    types::{authinfo::AuthProof, roid, status::Status},
+    types::{authinfo::AuthProof, epp_status::Status, roid},
     view::{DasStatus, das},
     zone::ZoneFollower,
 };
@@ -80,8 +80,8 @@ pub fn imported_domain(name: &str) -> ImportedDomain {
     }
 }
 
-fn domain_of(arrival: ImportedDomain) -> ImportItem {
-    ImportItem::Domain(Box::new(arrival))
+fn domain_of(imported: ImportedDomain) -> ImportItem {
+    ImportItem::Domain(Box::new(imported))
 }
 
 pub fn imported_host(name: &str, addresses: &[&str]) -> ImportItem {
@@ -414,10 +414,10 @@ fn zone_is_not_published_during_an_import() {
     let (fixture, _) = crate::zone_publication::start(1);
     fixture.done(&operator(), begin(&["example"]));
     fixture.done(&operator(), batch(0, vec![domain_of(imported_domain("a.example"))]));
-    let mut follower = ZoneFollower::default();
-    assert!(follower.step(&fixture.view()).unwrap().publish.is_empty());
+    let mut zone_follower = ZoneFollower::default();
+    assert!(zone_follower.step(&fixture.view()).unwrap().publish.is_empty());
     fixture.done(&operator(), end(1));
-    let _ = follower.step(&fixture.view()).unwrap();
+    let _ = zone_follower.step(&fixture.view()).unwrap();
 }
 
 #[test]

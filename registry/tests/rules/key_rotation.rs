@@ -10,7 +10,7 @@ use registry::{
             AuthInfoUnset, EpochStage, KeyActivate, KeyFingerprint, KeyPropose, KeyRetire, KeyRetired,
             Reseal, ResealedContact, ResealedPassword, ResealedProvider,
         },
-        password as passwords,
+        password_hash as passwords,
         seal::{Keys, NONCE_BYTES, SECRET_LEN, SealContext},
     },
     domain::DomainCreate,

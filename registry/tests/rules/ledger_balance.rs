@@ -7,7 +7,7 @@
 use crate::{
     billing_scenarios::{policy, seller},
     fixture::*,
-    refusals::lifecycle,
+    refusals::domain_lifecycle,
 };
 use registry::{
     Actor, Command, DomainName, Outcome, RegistrarId, StampedRequest,
@@ -91,16 +91,16 @@ fn next(fixture: &Fixture, rng: &mut Rng, nth: usize) -> (Actor, Command) {
         }
         6..9 => {
             let from = known.map_or(START, |domain| domain.expiry).date();
-            (sponsor, lifecycle::renew(&name, &from, 1 + u16::try_from(rng.below(2)).unwrap()))
+            (sponsor, domain_lifecycle::renew(&name, &from, 1 + u16::try_from(rng.below(2)).unwrap()))
         }
-        9..12 => (sponsor, lifecycle::delete(&name)),
-        12 | 13 => (sponsor, lifecycle::restore(&name, RestoreOp::Report)),
+        9..12 => (sponsor, domain_lifecycle::delete(&name)),
+        12 | 13 => (sponsor, domain_lifecycle::restore(&name, RestoreOp::Report)),
         14 | 15 => {
             let proof = known.and_then(|domain| domain.authinfo).map_or(AuthProof::Wrong, AuthProof::Matches);
-            (other, lifecycle::transfer(&name, TransferOp::Request, proof, None))
+            (other, domain_lifecycle::transfer(&name, TransferOp::Request, proof, None))
         }
-        16 => (sponsor, lifecycle::transfer(&name, TransferOp::Approve, AuthProof::Missing, None)),
-        17 => (other, lifecycle::transfer(&name, TransferOp::Cancel, AuthProof::Missing, None)),
+        16 => (sponsor, domain_lifecycle::transfer(&name, TransferOp::Approve, AuthProof::Missing, None)),
+        17 => (other, domain_lifecycle::transfer(&name, TransferOp::Cancel, AuthProof::Missing, None)),
         18 | 19 => {
             let pay =
                 RecordPayment { registrar: handle, money: euro(10_000), reference: format!("bank-{nth}") };
@@ -152,7 +152,7 @@ fn next(fixture: &Fixture, rng: &mut Rng, nth: usize) -> (Actor, Command) {
                 );
             }
             let proof = known.and_then(|domain| domain.authinfo).map_or(AuthProof::Wrong, AuthProof::Matches);
-            (other, lifecycle::transfer(&name, TransferOp::Request, proof, None).with_terms(terms))
+            (other, domain_lifecycle::transfer(&name, TransferOp::Request, proof, None).with_terms(terms))
         }
         33..37 => (operator().with_reason("case 8"), correction(fixture, rng)),
         _ => {
@@ -169,8 +169,8 @@ fn correction(fixture: &Fixture, rng: &mut Rng) -> Command {
     let mut all = entries(&view, RegistrarId(4), euro(0).currency, None).map(Result::unwrap);
     let found = match age {
         // these fees are too rare to be met by chance
-        7 => all.take(200).find(|booked| {
-            matches!(booked.entry.kind, LedgerEntryKind::EarlyAccess | LedgerEntryKind::AddGrace)
+        7 => all.take(200).find(|posted_entry| {
+            matches!(posted_entry.entry.kind, LedgerEntryKind::EarlyAccess | LedgerEntryKind::AddGrace)
         }),
         _ => all.nth(age),
     };
@@ -188,7 +188,11 @@ fn assert_corrected(fixture: &Fixture) {
     let all: Vec<_> =
         entries(&fixture.view(), RegistrarId(4), euro(0).currency, None).map(Result::unwrap).collect();
     assert!(all.iter().any(|fee| all.iter().any(|refund| refund.entry.charge == Some(fee.key))));
-    assert!(all.iter().any(|booked| booked.entry.reverses().is_some() && booked.entry.charge.is_some()));
+    assert!(
+        all.iter().any(
+            |posted_entry| posted_entry.entry.reverses().is_some() && posted_entry.entry.charge.is_some()
+        )
+    );
 }
 
 /// One of four tokens; it can be there already.
@@ -248,8 +252,8 @@ impl History {
             self.run(&Actor::System, Command::MonthClose(Box::new(closing)));
         }
         assert_ne!(next_to_close(&self.fixture.view()).unwrap(), Some(month), "the sums were refused");
-        let books = month_report(&self.fixture.view(), month).unwrap();
-        assert!(books.mismatches.is_empty(), "{month}: {:?}", books.mismatches);
+        let reconciliation = month_report(&self.fixture.view(), month).unwrap();
+        assert!(reconciliation.mismatches.is_empty(), "{month}: {:?}", reconciliation.mismatches);
     }
 }
 

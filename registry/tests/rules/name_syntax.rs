@@ -7,7 +7,7 @@ use registry::{
     domain::check,
     tld,
     tld::{DataModel, NameLocation},
-    types::name::{LABEL_MAX, LabelForm, NAME_MAX, NameError, label_form},
+    types::domain_name::{LABEL_MAX, LabelForm, NAME_MAX, NameError, label_form},
     view::{DasStatus, ViewCache, das},
 };
 use std::collections::BTreeMap;

@@ -1,6 +1,6 @@
 //! Tests what the operator does with registrars' objects, and the messages that registrars get.
 
-use crate::{fixture::*, refusals::lifecycle};
+use crate::{fixture::*, refusals::domain_lifecycle};
 use registry::{
     Actor, Command, CommandField, DomainName, Outcome, Refusal, RegistrarId, Reply, contact,
     contact::{ContactDelete, ContactReveal, ContactUpdate},
@@ -62,7 +62,7 @@ fn sponsor_is_notified_of_every_operator_action() {
     for command in commands {
         fixture.done(&by, command);
     }
-    let said = [
+    let message_text = [
         "created a.example",
         "created the host ns1.a.example",
         "changed the host ns2.a.example",
@@ -74,7 +74,7 @@ fn sponsor_is_notified_of_every_operator_action() {
     ];
     assert_eq!(
         messages(&fixture, &ALPHA),
-        said.map(|what| format!("the registry {what}; reason: case 1207"))
+        message_text.map(|what| format!("the registry {what}; reason: case 1207"))
     );
     // a registrar gets no messages about its own commands
     fixture.done(&ALPHA, create_contact(contact("sh8013")));
@@ -92,7 +92,10 @@ fn the_number_of_a_dispute_is_read_from_the_reason() {
         ("URS suspended it", None),
         ("case 1207", None),
     ] {
-        fixture.done(&operator_with_reason(reason), lifecycle::statuses("a.example", &["serverHold"], &[]));
+        fixture.done(
+            &operator_with_reason(reason),
+            domain_lifecycle::statuses("a.example", &["serverHold"], &[]),
+        );
         let (id, message, _) = queue::first(&fixture.view(), RegistrarId(3)).unwrap().unwrap();
         assert_eq!(message.dispute_case(), case, "{reason}");
         fixture.done(&ALPHA, ack(id));
@@ -140,7 +143,10 @@ fn bulk_transfer_runs_in_resumable_batches() {
         fixture.done(&ALPHA, create(domain(&format!("n{n}.example"))));
     }
     fixture.done(&BETA, create(domain("beta.example")));
-    fixture.done(&GAMMA, lifecycle::transfer("a.test", TransferOp::Request, lifecycle::valid_proof(), None));
+    fixture.done(
+        &GAMMA,
+        domain_lifecycle::transfer("a.test", TransferOp::Request, domain_lifecycle::valid_proof(), None),
+    );
     messages(&fixture, &ALPHA);
 
     // another operator can continue a move; the first command only records it
@@ -190,13 +196,17 @@ fn redirected_bulk_transfer_reports_both_parts() {
         move_everything(&fixture, "alpha", "gamma").1,
         Reply::RegistrarMoved { domains: 50, contacts: 0, hosts: 0, more: false }
     );
-    let told = |to: &str, domains: u8| {
+    let reported = |to: &str, domains: u8| {
         format!(
             "the registry gave all that alpha had to {to}: domains: {domains}, contacts: 0, hosts: 0; reason: "
         )
     };
-    let said = messages(&fixture, &ALPHA);
-    assert!(said[0].starts_with(&told("beta", 100)) && said[1].starts_with(&told("gamma", 50)), "{said:?}");
+    let message_text = messages(&fixture, &ALPHA);
+    assert!(
+        message_text[0].starts_with(&reported("beta", 100))
+            && message_text[1].starts_with(&reported("gamma", 50)),
+        "{message_text:?}"
+    );
     assert!(matches!(fixture.run(&operator(), move_all("alpha", "alpha")), Outcome::Refused(_)));
     assert_eq!(fixture.refused(&ALPHA, move_all("alpha", "beta")), Refusal::NotOperator);
 }

@@ -1,11 +1,11 @@
 //! Tests price classes: which years a promotion discounts, and how a registered name gets into a cheaper class.
 
 use crate::{
+    charges_and_refunds::{PRICES, open, sell},
     fixture::*,
     operator_actions::operator_with_reason,
-    price_changes::{class, texts, with},
-    purchases::{PRICES, open, sell},
-    users::{add, grant, request, staff},
+    price_notice_and_approval::{class, texts, with},
+    users_and_sessions::{add, grant, request, staff},
 };
 use registry::{
     Command, Refusal, RegistrarId,
@@ -73,8 +73,8 @@ fn moving_a_domain_to_a_cheaper_class_needs_approval() {
     assert_eq!(fee(&fixture, fees::FeeCommand::Renew, 1), 50_000);
     fixture.done(&staff("bob"), grant(1));
     assert_eq!(fee(&fixture, fees::FeeCommand::Renew, 1), 950);
-    let said = "the registry moved ruby.example to the price class standard; reason: agreed";
-    assert_eq!(texts(&fixture, &ALPHA).last().unwrap(), said);
+    let message_text = "the registry moved ruby.example to the price class standard; reason: agreed";
+    assert_eq!(texts(&fixture, &ALPHA).last().unwrap(), message_text);
 }
 
 #[test]

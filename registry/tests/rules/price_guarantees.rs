@@ -2,10 +2,10 @@
 
 use crate::{
     billing_scenarios::policy,
+    charges_and_refunds::{PRICES, open, sell},
     fixture::*,
     operator_actions::operator_with_reason,
-    price_changes::{class, texts, with},
-    purchases::{PRICES, open, sell},
+    price_notice_and_approval::{class, texts, with},
 };
 use registry::{
     Command, Refusal,
@@ -160,9 +160,9 @@ fn lower_fee_threshold_needs_a_reason_and_is_notified() {
     assert!(refusal.to_string().contains("must come with a reason"), "{refusal}");
     fixture.done(&operator_with_reason("board"), sell(&fixture, &over(50)));
     fixture.done(&operator(), sell(&fixture, &over(90)));
-    let said =
+    let message_text =
         "from now on, a command in example that costs more than 50.00 EUR must state its fee; reason: board";
-    assert_eq!(texts(&fixture, &ALPHA), [said]);
+    assert_eq!(texts(&fixture, &ALPHA), [message_text]);
     assert_eq!(texts(&fixture, &BETA), [""; 0]);
 }
 

@@ -31,14 +31,14 @@ fn lists(fixture: &Fixture, at: Option<Timestamp>) -> LabelLists {
     tld::lists(&fixture.view(), example(fixture).id, at).unwrap()
 }
 
-/// The commands that store `marks` in parts of 7.
-fn parts(fixture: &Fixture, marks: &Labels) -> Vec<Command> {
-    let (basis, labels) = (fixture.view().header().index, marks.len() as u64);
+/// The commands that store `label_changes` in parts of 7.
+fn parts(fixture: &Fixture, label_changes: &Labels) -> Vec<Command> {
+    let (basis, labels) = (fixture.view().header().index, label_changes.len() as u64);
     let upload = ListUpload { tld: "example".into(), basis, digest: [1; 32], labels };
     let part = |(part, offset): (&[(String, ListEntry)], u64)| {
         Command::ListStage(Box::new(ListStage { upload: upload.clone(), offset, labels: part.to_vec() }))
     };
-    marks.chunks(7).zip((0..).step_by(7)).map(part).collect()
+    label_changes.chunks(7).zip((0..).step_by(7)).map(part).collect()
 }
 
 fn run_all(fixture: &Fixture, commands: &[Command]) {
@@ -47,11 +47,11 @@ fn run_all(fixture: &Fixture, commands: &[Command]) {
     }
 }
 
-fn apply(fixture: &Fixture, marks: Labels, staged: Option<u64>) -> Command {
+fn apply(fixture: &Fixture, label_changes: Labels, staged: Option<u64>) -> Command {
     let Command::PolicySet(set) = set_policy(fixture, "example", example(fixture).policy) else {
         unreachable!()
     };
-    Command::PolicyApply(Box::new(PolicyApply { policy: NewPolicy::Set(set), labels: marks, staged }))
+    Command::PolicyApply(Box::new(PolicyApply { policy: NewPolicy::Set(set), labels: label_changes, staged }))
 }
 
 fn commit(fixture: &Fixture) -> Command {
@@ -183,7 +183,7 @@ fn only_a_complete_and_current_change_is_committed() {
 #[test]
 fn bad_parts_are_refused() {
     let fixture = populated();
-    let first = |marks: &Labels| parts(&fixture, marks).remove(0);
+    let first = |label_changes: &Labels| parts(&fixture, label_changes).remove(0);
     assert_eq!(fixture.refused(&Actor::Registrar(RegistrarId(3)), first(&labels())), Refusal::NotOperator);
     let unsorted = labels().into_iter().rev().collect();
     assert!(fixture.refused(&operator(), first(&unsorted)).to_string().contains("name-29 is out of order"));

@@ -2,7 +2,8 @@
 
 use crate::fixture::*;
 use registry::{
-    Command, Refusal, Timestamp, cluster::test_clock::ClockAdvance, domain, tld::repository::RepositoryCreate,
+    Command, Refusal, Timestamp, cluster::test_clock::ClockAdvance, domain,
+    tld::repository_settings::RepositoryCreate,
 };
 use storage::Read;
 

@@ -2,7 +2,7 @@
 
 use crate::{
     fixture::*,
-    refusals::lifecycle::{delete, statuses, transfer, update, valid_proof},
+    refusals::domain_lifecycle::{delete, statuses, transfer, update, valid_proof},
 };
 use registry::{
     Actor, Command, DomainName, Outcome, Refusal,

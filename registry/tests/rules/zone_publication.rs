@@ -2,8 +2,8 @@
 
 use crate::{
     fixture::*,
-    history_generator::{event, log_of},
-    refusals::{Case, lifecycle},
+    random_command_generator::{event, log_of},
+    refusals::{Case, domain_lifecycle},
 };
 use proptest::{collection::vec, prelude::*};
 use registry::{
@@ -54,9 +54,9 @@ pub fn decide(zone: &str, decision: ZoneDecision) -> Command {
 }
 
 /// Publishes until there is nothing left to publish.
-pub fn publish(fixture: &Fixture, follower: &mut ZoneFollower) {
+pub fn publish(fixture: &Fixture, zone_follower: &mut ZoneFollower) {
     loop {
-        let step = follower.step(&fixture.view()).unwrap();
+        let step = zone_follower.step(&fixture.view()).unwrap();
         let ends = step.publish.is_empty() && !step.more;
         for publish in step.publish {
             fixture.done(&Actor::System, Command::ZonePublish(Box::new(publish)));
@@ -179,9 +179,9 @@ pub fn start(names: usize) -> (Fixture, ZoneFollower) {
     }
     let policy = Policy { dns: dns("example"), ..Policy::default() };
     fixture.done(&operator(), set_policy(&fixture, "example", policy));
-    let mut follower = ZoneFollower::default();
-    publish(&fixture, &mut follower);
-    (fixture, follower)
+    let mut zone_follower = ZoneFollower::default();
+    publish(&fixture, &mut zone_follower);
+    (fixture, zone_follower)
 }
 
 fn serial(fixture: &Fixture) -> u32 {
@@ -194,20 +194,20 @@ fn check_failure(fixture: &Fixture) -> Option<ZoneCheckFailure> {
 
 #[test]
 fn a_serial_rises_with_each_change_and_with_nothing_else() {
-    let (fixture, mut follower) = start(3);
+    let (fixture, mut zone_follower) = start(3);
     let first = serial(&fixture);
     assert_eq!(i64::from(first), START.0 / 1000);
     fixture.done(&ALPHA, create(domain("quiet.example")));
-    fixture.done(&ALPHA, lifecycle::renew("n1.example", &START.plus_years(1).date(), 1));
-    publish(&fixture, &mut follower);
+    fixture.done(&ALPHA, domain_lifecycle::renew("n1.example", &START.plus_years(1).date(), 1));
+    publish(&fixture, &mut zone_follower);
     assert_eq!(serial(&fixture), first);
-    fixture.done(&ALPHA, lifecycle::statuses("n1.example", &["clientHold"], &[]));
-    publish(&fixture, &mut follower);
+    fixture.done(&ALPHA, domain_lifecycle::statuses("n1.example", &["clientHold"], &[]));
+    publish(&fixture, &mut zone_follower);
     assert_eq!(serial(&fixture), first + 1);
     assert!(!published(&fixture.view(), &name("example")).contains_key(&name("n1.example")));
     fixture.advance(60 * SECOND);
-    fixture.done(&ALPHA, lifecycle::statuses("n1.example", &[], &["clientHold"]));
-    publish(&fixture, &mut follower);
+    fixture.done(&ALPHA, domain_lifecycle::statuses("n1.example", &[], &["clientHold"]));
+    publish(&fixture, &mut zone_follower);
     assert_eq!(serial(&fixture), first + 60);
     // a secondary has a higher serial from before a restore
     fixture.done(&operator(), decide("example", ZoneDecision::RaiseSerial(first + 500)));
@@ -216,7 +216,7 @@ fn a_serial_rises_with_each_change_and_with_nothing_else() {
 
 #[test]
 fn host_rename_updates_its_delegations() {
-    let (fixture, mut follower) = start(0);
+    let (fixture, mut zone_follower) = start(0);
     fixture.done(&ALPHA, create(domain("a.example")));
     fixture.done(&ALPHA, create_host("ns1.a.example", &["208.77.190.196"]));
     let name_servers = name_servers(&["ns1.a.example"]);
@@ -224,7 +224,7 @@ fn host_rename_updates_its_delegations() {
         let domain = DomainCreate { name_servers: name_servers.clone(), ..domain(&format!("u{n}.example")) };
         fixture.done(&ALPHA, create(domain));
     }
-    publish(&fixture, &mut follower);
+    publish(&fixture, &mut zone_follower);
     let rename = HostUpdate {
         name: "ns1.a.example".into(),
         new_name: Some("ns2.a.example".into()),
@@ -233,13 +233,13 @@ fn host_rename_updates_its_delegations() {
     };
     fixture.done(&ALPHA, Command::HostUpdate(Box::new(rename)));
     // halfway through the rename, both names have their glue
-    let step = follower.step(&fixture.view()).unwrap();
+    let step = zone_follower.step(&fixture.view()).unwrap();
     fixture.done(&Actor::System, Command::ZonePublish(Box::new(step.publish[0].clone())));
     let glue = |host: &str| {
         published(&fixture.view(), &name("example")).get(&name(host)).map(|node| node.addresses.len())
     };
     assert_eq!((glue("ns1.a.example"), glue("ns2.a.example")), (Some(1), Some(2)));
-    publish(&fixture, &mut follower);
+    publish(&fixture, &mut zone_follower);
     assert_eq!((glue("ns1.a.example"), glue("ns2.a.example")), (None, Some(2)));
     assert_eq!(published(&fixture.view(), &name("example")), expected(&fixture.view(), &name("example")));
 }
@@ -257,22 +257,22 @@ fn glue_of_host_attributes_is_published() {
     };
     let own = |address: &str| host_attribute("ns1.a.shop", &[address]);
     let neighbour = NameServers::Attributes(vec![("ns1.a.shop".into(), Vec::new())]);
-    let mut follower = ZoneFollower::default();
+    let mut zone_follower = ZoneFollower::default();
     let mut agrees = || {
-        publish(&fixture, &mut follower);
+        publish(&fixture, &mut zone_follower);
         assert_eq!(published(&fixture.view(), &name("shop")), expected(&fixture.view(), &name("shop")));
     };
     fixture.done(&alpha, create(DomainCreate { name_servers: own("208.77.190.196"), ..domain("a.shop") }));
     fixture.done(&alpha, create(DomainCreate { name_servers: neighbour, ..domain("b.shop") }));
     agrees();
-    fixture.done(&alpha, lifecycle::statuses("a.shop", &["clientHold"], &[]));
+    fixture.done(&alpha, domain_lifecycle::statuses("a.shop", &["clientHold"], &[]));
     agrees();
     // the domain is out of the zone, but its server stays, because another domain uses it
     let part = |address| DomainAddRem { hosts: own(address), ..DomainAddRem::default() };
     let (rem, add) = (part("208.77.190.196"), part("208.77.190.197"));
     fixture.done(
         &alpha,
-        lifecycle::update(DomainUpdate { name: "a.shop".into(), add, rem, ..DomainUpdate::default() }),
+        domain_lifecycle::update(DomainUpdate { name: "a.shop".into(), add, rem, ..DomainUpdate::default() }),
     );
     agrees();
     assert_eq!(published(&fixture.view(), &name("shop"))[&name("ns1.a.shop")].addresses.len(), 1);
@@ -280,12 +280,12 @@ fn glue_of_host_attributes_is_published() {
 
 #[test]
 fn a_zone_that_shrinks_too_fast_stays_as_it_was() {
-    let (fixture, mut follower) = start(30);
+    let (fixture, mut zone_follower) = start(30);
     let (before, serial_before) = (published(&fixture.view(), &name("example")), serial(&fixture));
     for n in 0..11 {
-        fixture.done(&ALPHA, lifecycle::delete(&format!("n{n}.example")));
+        fixture.done(&ALPHA, domain_lifecycle::delete(&format!("n{n}.example")));
     }
-    publish(&fixture, &mut follower);
+    publish(&fixture, &mut zone_follower);
     assert_eq!(check_failure(&fixture), Some(ZoneCheckFailure::Shrinks { from: 30, to: 19, percent: 1 }));
     assert_eq!(
         (published(&fixture.view(), &name("example")), serial(&fixture)),
@@ -293,7 +293,7 @@ fn a_zone_that_shrinks_too_fast_stays_as_it_was() {
     );
     // the change still can't be published, and the next attempt stops for the same reason
     fixture.done(&operator(), decide("example", ZoneDecision::Discard));
-    publish(&fixture, &mut follower);
+    publish(&fixture, &mut zone_follower);
     assert!(check_failure(&fixture).is_some());
     fixture.done(&operator(), decide("example", ZoneDecision::Approve));
     publish(&fixture, &mut ZoneFollower::default());
@@ -303,9 +303,9 @@ fn a_zone_that_shrinks_too_fast_stays_as_it_was() {
     );
     // the next losses are counted from here
     for n in 11..22 {
-        fixture.done(&ALPHA, lifecycle::delete(&format!("n{n}.example")));
+        fixture.done(&ALPHA, domain_lifecycle::delete(&format!("n{n}.example")));
     }
-    publish(&fixture, &mut follower);
+    publish(&fixture, &mut zone_follower);
     assert_eq!(check_failure(&fixture), Some(ZoneCheckFailure::Shrinks { from: 19, to: 8, percent: 1 }));
     // ten names may always be removed
     fixture.done(
@@ -313,13 +313,13 @@ fn a_zone_that_shrinks_too_fast_stays_as_it_was() {
         create(DomainCreate { name_servers: name_servers(&["ns.x.invalid"]), ..domain("new.example") }),
     );
     fixture.done(&operator(), decide("example", ZoneDecision::Discard));
-    publish(&fixture, &mut follower);
+    publish(&fixture, &mut zone_follower);
     assert_eq!(check_failure(&fixture), None);
 }
 
 #[test]
 fn a_zone_never_loses_its_own_servers() {
-    let (fixture, mut follower) = start(2);
+    let (fixture, mut zone_follower) = start(2);
     let set = |servers: &[&str]| {
         let servers =
             servers.iter().map(|text| ZoneNameServer::try_from((*text).to_owned()).unwrap()).collect();
@@ -333,26 +333,26 @@ fn a_zone_never_loses_its_own_servers() {
     for (servers, expected) in cases {
         let before = serial(&fixture);
         set(servers);
-        publish(&fixture, &mut follower);
+        publish(&fixture, &mut zone_follower);
         assert_eq!((check_failure(&fixture), serial(&fixture)), (Some(expected), before));
         let refused = fixture.refused(&operator(), decide("example", ZoneDecision::Approve));
         assert!(refused.to_string().contains("can't be approved"), "{refused}");
         set(&["ns.x.invalid", "a.nic.example 208.77.188.1"]);
         fixture.done(&operator(), decide("example", ZoneDecision::Discard));
-        publish(&fixture, &mut follower);
+        publish(&fixture, &mut zone_follower);
         assert_eq!(check_failure(&fixture), None);
     }
     fixture.done(&ALPHA, create(domain("nic.example")));
     fixture.done(&ALPHA, create_host("b.nic.example", &["208.77.188.3"]));
     set(&["ns.x.invalid", "b.nic.example 208.77.188.2"]);
-    publish(&fixture, &mut follower);
+    publish(&fixture, &mut zone_follower);
     assert_eq!(
         check_failure(&fixture),
         Some(ZoneCheckFailure::Contradiction { server: name("b.nic.example") })
     );
     set(&["ns.x.invalid", "b.nic.example"]);
     fixture.done(&operator(), decide("example", ZoneDecision::Discard));
-    publish(&fixture, &mut follower);
+    publish(&fixture, &mut zone_follower);
     let glue = &published(&fixture.view(), &name("example"))[&name("b.nic.example")].addresses;
     assert_eq!(*glue, ["208.77.188.3".parse::<IpAddr>().unwrap()]);
 }
@@ -366,9 +366,9 @@ fn tamper<K: Key, V: Record>(fixture: &Fixture, table: &Table<K, V>, key: &K, ol
 }
 
 /// The zone stays as it was because of `expected`, and nobody can approve that.
-fn is_stopped(fixture: &Fixture, follower: &mut ZoneFollower, expected: ZoneCheckFailure) {
+fn is_stopped(fixture: &Fixture, zone_follower: &mut ZoneFollower, expected: ZoneCheckFailure) {
     let before = (serial(fixture), published(&fixture.view(), &name("example")));
-    publish(fixture, follower);
+    publish(fixture, zone_follower);
     assert_eq!(check_failure(fixture), Some(expected));
     assert_eq!((serial(fixture), published(&fixture.view(), &name("example"))), before);
     let refused = fixture.refused(&operator(), decide("example", ZoneDecision::Approve));
@@ -377,14 +377,14 @@ fn is_stopped(fixture: &Fixture, follower: &mut ZoneFollower, expected: ZoneChec
 
 #[test]
 fn a_defect_of_the_registry_does_not_reach_the_zone() {
-    let (fixture, mut follower) = start(2);
+    let (fixture, mut zone_follower) = start(2);
     let server = name("ns1.a.example");
     fixture.done(&ALPHA, create(domain("a.example")));
     fixture.done(&ALPHA, create_host(server.as_str(), &["208.77.190.196"]));
     let add = DomainAddRem { hosts: name_servers(&[server.as_str()]), ..DomainAddRem::default() };
     fixture.done(
         &ALPHA,
-        lifecycle::update(DomainUpdate { name: "a.example".into(), add, ..DomainUpdate::default() }),
+        domain_lifecycle::update(DomainUpdate { name: "a.example".into(), add, ..DomainUpdate::default() }),
     );
 
     // a delegation whose own server lost its address
@@ -393,10 +393,10 @@ fn a_defect_of_the_registry_does_not_reach_the_zone() {
     bare.addresses.clear();
     tamper(&fixture, &HOST, &id, &host, &bare);
     let no_glue = ZoneCheckFailure::NoGlue { name: name("a.example"), server: server.clone() };
-    is_stopped(&fixture, &mut follower, no_glue);
+    is_stopped(&fixture, &mut zone_follower, no_glue);
     tamper(&fixture, &HOST, &id, &bare, &host);
     fixture.done(&operator(), decide("example", ZoneDecision::Discard));
-    publish(&fixture, &mut follower);
+    publish(&fixture, &mut zone_follower);
     assert_eq!(
         (check_failure(&fixture), published(&fixture.view(), &name("example"))[&server].addresses.len()),
         (None, 1)
@@ -411,22 +411,22 @@ fn a_defect_of_the_registry_does_not_reach_the_zone() {
     tamper(&fixture, &ZONE_NODE, &key, &node, &stray);
     let name_servers = name_servers(&[server.as_str()]);
     fixture.done(&ALPHA, create(DomainCreate { name_servers, ..domain("b.example") }));
-    is_stopped(&fixture, &mut follower, ZoneCheckFailure::NoNameServers { name: server.clone() });
+    is_stopped(&fixture, &mut zone_follower, ZoneCheckFailure::NoNameServers { name: server.clone() });
     tamper(&fixture, &ZONE_NODE, &key, &stray, &node);
     fixture.done(&operator(), decide("example", ZoneDecision::Discard));
-    publish(&fixture, &mut follower);
+    publish(&fixture, &mut zone_follower);
     assert_eq!(check_failure(&fixture), None);
     assert_eq!(published(&fixture.view(), &name("example")), expected(&fixture.view(), &name("example")));
 }
 
 #[test]
 fn a_frozen_zone_waits_and_misses_nothing() {
-    let (fixture, mut follower) = start(2);
+    let (fixture, mut zone_follower) = start(2);
     let before = serial(&fixture);
     fixture.done(&operator(), decide("example", ZoneDecision::Freeze));
     let name_servers = name_servers(&["ns.x.invalid"]);
     fixture.done(&ALPHA, create(DomainCreate { name_servers, ..domain("late.example") }));
-    publish(&fixture, &mut follower);
+    publish(&fixture, &mut zone_follower);
     assert_eq!(serial(&fixture), before);
     fixture.done(&operator(), decide("example", ZoneDecision::Unfreeze));
     // a new leader
@@ -436,22 +436,22 @@ fn a_frozen_zone_waits_and_misses_nothing() {
 
 #[test]
 fn restore_hold_stops_publication() {
-    let (fixture, mut follower) = start(2);
+    let (fixture, mut zone_follower) = start(2);
     let before = serial(&fixture);
     fixture.done(&operator(), Command::RestoreHold(RestoreHold { is_on: true }));
     let name_servers = name_servers(&["ns.x.invalid"]);
     fixture.done(&ALPHA, create(DomainCreate { name_servers, ..domain("late.example") }));
-    publish(&fixture, &mut follower);
+    publish(&fixture, &mut zone_follower);
     publish(&fixture, &mut ZoneFollower::default());
     assert_eq!(serial(&fixture), before);
     fixture.done(&operator(), Command::RestoreHold(RestoreHold { is_on: false }));
-    publish(&fixture, &mut follower);
+    publish(&fixture, &mut zone_follower);
     assert!(published(&fixture.view(), &name("example")).contains_key(&name("late.example")));
 }
 
 #[test]
 fn secondary_too_far_behind_gets_a_full_transfer() {
-    let (fixture, mut follower) = start(1);
+    let (fixture, mut zone_follower) = start(1);
     let first = serial(&fixture);
     let since = |serial| {
         let zone = zone::by_name(&fixture.view(), &name("example")).unwrap().unwrap();
@@ -460,8 +460,8 @@ fn secondary_too_far_behind_gets_a_full_transfer() {
     for n in 0..5 {
         let (add, rem): (&[&str], &[&str]) =
             if n % 2 == 0 { (&["clientHold"], &[]) } else { (&[], &["clientHold"]) };
-        fixture.done(&ALPHA, lifecycle::statuses("n0.example", add, rem));
-        publish(&fixture, &mut follower);
+        fixture.done(&ALPHA, domain_lifecycle::statuses("n0.example", add, rem));
+        publish(&fixture, &mut zone_follower);
     }
     let seen: Vec<_> = (0..7).map(|n| since(first + n)).collect();
     let kept = |n| ZoneTransferKind::Differences(n);
@@ -476,7 +476,7 @@ fn secondary_too_far_behind_gets_a_full_transfer() {
         ..Policy::default()
     };
     fixture.done(&operator(), set_policy(&fixture, "example", policy));
-    publish(&fixture, &mut follower);
+    publish(&fixture, &mut zone_follower);
     assert_eq!(since(first + 5), ZoneTransferKind::Full);
 }
 

@@ -2,10 +2,10 @@
 
 use crate::{
     harness::{Harness, TestRegistrar},
-    inputs::RstHostModel,
+    input_parameters::RstHostModel,
     report::{Failure, TestResult},
 };
-use epp_client::frame::{elements, object};
+use epp_client::command_xml::{elements, object};
 
 /// Result codes that are allowed for malformed names instead of `avail="0"`.
 const SYNTAX: [u16; 3] = [2001, 2004, 2005];

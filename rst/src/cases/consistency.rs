@@ -2,13 +2,13 @@
 //! statuses, which three cases share.
 
 use crate::{
+    csv_test_data::TestDataTable,
+    detect_tld_settings::servers,
     harness::{Harness, TestRegistrar, expect_values},
-    inputs::RstHostModel,
+    input_parameters::RstHostModel,
     report::{Failure, TestResult},
-    test_data::Sheet,
-    tld_settings::servers,
 };
-use epp_client::frame::{elements, object};
+use epp_client::command_xml::{elements, object};
 use std::collections::BTreeSet;
 
 /// Statuses that the server sets itself.
@@ -18,7 +18,7 @@ const COMPUTED: [&str; 3] = ["ok", "linked", "inactive"];
 /// set.
 pub fn statuses(
     harness: &mut Harness<'_>,
-    sheet: &Sheet,
+    test_table: &TestDataTable,
     client: TestRegistrar,
     (kind, name): (&str, &str),
     error: &str,
@@ -26,7 +26,7 @@ pub fn statuses(
     let key = elements(if kind == "contact" { "id" } else { "name" }, [name]);
     let mut set: BTreeSet<String> = BTreeSet::new();
     harness.rows(
-        sheet,
+        test_table,
         &[],
         |_| None,
         |harness, cells| {

@@ -2,14 +2,14 @@
 
 use crate::{
     cases::consistency::statuses,
+    csv_test_data::{Cells, TestDataTable},
     harness::{Expected, Harness, TestRegistrar, expect_values},
-    inputs::CONTACT_ELEMENTS,
+    input_parameters::CONTACT_ELEMENTS,
     report::{Failure, TestResult},
-    test_data::{Cells, Sheet},
 };
 use epp_client::{
     EppResponse,
-    frame::{elements, object},
+    command_xml::{elements, object},
 };
 
 /// Columns that belong in `<postalInfo>`: the name of column and element, and the name in ICANN's errors.
@@ -134,9 +134,9 @@ impl Harness<'_> {
 
 pub fn create(harness: &mut Harness<'_>) -> TestResult {
     let Some(client) = harness.contact_case() else { return Ok(()) };
-    let sheet = Sheet::parse(include_str!("../../data/epp-07-data.csv"));
+    let test_table = TestDataTable::parse(include_str!("../../data/epp-07-data.csv"));
     let skip = harness.skip_unsupported();
-    harness.rows(&sheet, &[], skip, |harness, cells| {
+    harness.rows(&test_table, &[], skip, |harness, cells| {
         let authinfo = harness.authinfo();
         let content = [
             elements("id", [cells.get("id")]),
@@ -181,7 +181,7 @@ pub fn update(harness: &mut Harness<'_>) -> TestResult {
     ];
     for (text, part) in sheets {
         let skip = harness.skip_unsupported();
-        harness.rows(&Sheet::parse(text), &[], skip, |harness, cells| {
+        harness.rows(&TestDataTable::parse(text), &[], skip, |harness, cells| {
             let update = format!("{id}<chg>{}</chg>", part(harness, cells));
             if harness.run_row_command(client, cells, &object("update", "contact", &update))?.is_some() {
                 let info = harness.info(client, "contact", &contact)?;
@@ -190,9 +190,9 @@ pub fn update(harness: &mut Harness<'_>) -> TestResult {
             Ok(())
         });
     }
-    let sheet = Sheet::parse(include_str!("../../data/epp-09-status-data.csv"));
+    let test_table = TestDataTable::parse(include_str!("../../data/epp-09-status-data.csv"));
     let error = "EPP_CONTACT_UPDATE_INFO_RESPONSE_MISSING_OR_INCORRECT_STATUS";
-    statuses(harness, &sheet, client, ("contact", &contact), error);
+    statuses(harness, &test_table, client, ("contact", &contact), error);
     Ok(())
 }
 

@@ -1,13 +1,13 @@
 //! epp-14: both registrars create domains in every form of ICANN's sheet.
 
 use crate::{
+    csv_test_data::{Cells, TestDataTable},
+    detect_tld_settings::{NAME_SERVERS, SECURE_AUTHINFO, TestDomain, contacts, secdns, servers},
     harness::{BOTH, Harness, TestRegistrar, expect_values},
-    inputs::{RstDnssecInterface, RstHostModel},
+    input_parameters::{RstDnssecInterface, RstHostModel},
     report::{Failure, TestResult},
-    test_data::{Cells, Sheet},
-    tld_settings::{NAME_SERVERS, SECURE_AUTHINFO, TestDomain, contacts, secdns, servers},
 };
-use epp_client::{XmlElement, frame::elements};
+use epp_client::{XmlElement, command_xml::elements};
 use std::{collections::BTreeSet, sync::LazyLock};
 
 const PROPERTIES: &str = "EPP_DOMAIN_CREATE_INFO_RESPONSE_MISSING_OBJECT_PROPERTIES";
@@ -49,7 +49,7 @@ pub fn other_interface(interface: RstDnssecInterface, cells: &Cells) -> Option<S
 }
 
 pub fn create(harness: &mut Harness<'_>) -> TestResult {
-    let sheet = Sheet::parse(include_str!("../../data/epp-14-data.csv"));
+    let test_table = TestDataTable::parse(include_str!("../../data/epp-14-data.csv"));
     let zone = harness.tld.name.clone();
     for client in BOTH {
         let (hosts, interface) = (harness.settings().hosts, harness.settings().dnssec);
@@ -65,7 +65,7 @@ pub fn create(harness: &mut Harness<'_>) -> TestResult {
             }
             other_interface(interface, cells)
         };
-        harness.rows(&sheet, &[("$TLD", &zone), ("$PREFIX", "rst-epp-14-")], skip, |harness, cells| {
+        harness.rows(&test_table, &[("$TLD", &zone), ("$PREFIX", "rst-epp-14-")], skip, |harness, cells| {
             let (domain, registrant) = domain_for_row(harness, client, cells);
             let secdns = secdns("create", &dnssec(interface, cells));
             if harness.run_row_command(client, cells, &(domain.create() + &secdns))?.is_some() {
@@ -87,11 +87,11 @@ fn domain_for_row(
 ) -> (TestDomain, Option<String>) {
     let base = harness.domain(client, cells.get("name"));
     let forms = harness.settings();
-    let own = forms.contacts[client as usize].clone();
-    let registrant = own.as_ref().map(|own| match cells.get("errorCode") {
+    let contact_id = forms.contacts[client as usize].clone();
+    let registrant = contact_id.as_ref().map(|contact_id| match cells.get("errorCode") {
         "EPP_DOMAIN_CREATE_SERVER_ACCEPTS_NON_EXISTENT_REGISTRANT"
         | "EPP_DOMAIN_CREATE_SERVER_ACCEPTS_MISSING_REGISTRANT" => cells.get("registrant").to_owned(),
-        _ => own.clone(),
+        _ => contact_id.clone(),
     });
     let names: Vec<_> = ["ns1", "ns2"].into_iter().filter(|ns| !cells.get(ns).is_empty()).collect();
     let addresses = |ns: &str| {
@@ -100,11 +100,12 @@ fn domain_for_row(
         all.into_iter().filter(|(_, address)| !address.is_empty()).collect()
     };
     let all: Vec<_> = names.iter().map(|ns| (cells.get(ns), addresses(ns))).collect();
-    let linked = registrant.as_ref().zip(own.as_ref());
+    let linked = registrant.as_ref().zip(contact_id.as_ref());
     let domain = TestDomain {
         period: format!("<period unit=\"{}\">{}</period>", cells.get("periodUnit"), cells.get("period")),
         servers: format!("<ns>{}</ns>", servers(forms.hosts, &all)),
-        contacts: linked.map_or_else(String::new, |(r, own)| contacts(r, &forms.contact_types, own)),
+        contacts: linked
+            .map_or_else(String::new, |(r, contact_id)| contacts(r, &forms.contact_types, contact_id)),
         ..base
     };
     (domain, registrant)
@@ -193,7 +194,8 @@ pub fn is_later(from: &str, to: &str, years: u32) -> bool {
 fn additional_requirements(harness: &mut Harness<'_>, client: TestRegistrar) -> TestResult {
     let name = harness.name();
     let right = harness.domain(client, &name);
-    let (hosts, own) = (harness.settings().hosts, harness.settings().contacts[client as usize].clone());
+    let (hosts, contact_id) =
+        (harness.settings().hosts, harness.settings().contacts[client as usize].clone());
     let all = NAME_SERVERS.map(|name| (name, Vec::new()));
     let (other, error) = match hosts {
         RstHostModel::Objects => {
@@ -215,7 +217,7 @@ fn additional_requirements(harness: &mut Harness<'_>, client: TestRegistrar) -> 
             harness.refused(client, error, &TestDomain { servers, ..right.clone() }.create())
         });
     }
-    if own.is_some() {
+    if contact_id.is_some() {
         harness.row("no registrant", |harness| {
             let error = "EPP_DOMAIN_CREATE_SERVER_ACCEPTS_NO_REGISTRANT_FOR_THICK_REGISTRY";
             harness.refused(client, error, &TestDomain { contacts: String::new(), ..right.clone() }.create())

@@ -5,20 +5,20 @@ use crate::{
         consistency::statuses,
         domain_create::{dnssec, expect_dnssec, other_interface},
     },
+    csv_test_data::{Cells, TestDataTable},
+    detect_tld_settings::{NAME_SERVERS, NameServer, secdns, servers},
     harness::{Expected, Harness, TestRegistrar, expect_values},
-    inputs::RstHostModel,
+    input_parameters::RstHostModel,
     report::TestResult,
-    test_data::{Cells, Sheet},
-    tld_settings::{NAME_SERVERS, NameServer, secdns, servers},
 };
-use epp_client::frame::{elements, object};
+use epp_client::command_xml::{elements, object};
 
 pub fn update(harness: &mut Harness<'_>) -> TestResult {
     let client = harness.thick().unwrap_or(TestRegistrar::One);
     let domain = harness.register(client)?;
-    let sheet = Sheet::parse(include_str!("../../data/epp-16-status-data.csv"));
+    let test_table = TestDataTable::parse(include_str!("../../data/epp-16-status-data.csv"));
     let error = "EPP_DOMAIN_UPDATE_INFO_RESPONSE_UNEXPECTED_STATUS_CODE";
-    statuses(harness, &sheet, client, ("domain", &domain), error);
+    statuses(harness, &test_table, client, ("domain", &domain), error);
     name_servers(harness, client, &domain);
     other_form(harness, client, &domain);
     data(harness, client, &domain);
@@ -49,9 +49,9 @@ fn name_servers(harness: &mut Harness<'_>, client: TestRegistrar, domain: &str) 
     let skip = |cells: &Cells| {
         (cells.get("hostModel") == other).then(|| format!("this registry has no host {other}"))
     };
-    let sheet = Sheet::parse(include_str!("../../data/epp-16-ns-data.csv"));
+    let test_table = TestDataTable::parse(include_str!("../../data/epp-16-ns-data.csv"));
     let mut set: Vec<String> = NAME_SERVERS.map(str::to_owned).into();
-    harness.rows(&sheet, &[("$DOMAIN", domain)], skip, |harness, cells| {
+    harness.rows(&test_table, &[("$DOMAIN", domain)], skip, |harness, cells| {
         let (action, host) = (cells.get("action"), cells.get("hostname"));
         if cells.get("createIfNeeded") == "true" {
             harness.host(client, host)?;
@@ -98,9 +98,9 @@ fn other_form(harness: &mut Harness<'_>, client: TestRegistrar, domain: &str) {
 
 fn data(harness: &mut Harness<'_>, client: TestRegistrar, domain: &str) {
     let interface = harness.settings().dnssec;
-    let sheet = Sheet::parse(include_str!("../../data/epp-16-dnssec-data.csv"));
+    let test_table = TestDataTable::parse(include_str!("../../data/epp-16-dnssec-data.csv"));
     harness.rows(
-        &sheet,
+        &test_table,
         &[],
         |cells| other_interface(interface, cells),
         |harness, cells| {

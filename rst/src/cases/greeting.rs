@@ -4,7 +4,7 @@ use crate::{
     harness::{Harness, expect_values},
     report::{Failure, TestResult},
 };
-use epp_client::{Session, XmlElement, frame::namespace};
+use epp_client::{Session, XmlElement, command_xml::namespace};
 use jiff::Timestamp;
 use std::collections::BTreeSet;
 

@@ -1,13 +1,13 @@
 //! epp-23 and epp-25 to epp-27: renames hosts, and creates them below domains of the other registrar.
 
 use crate::{
+    csv_test_data::TestDataTable,
+    detect_tld_settings::{TestDomain, servers},
     harness::{Expected, Harness, TestRegistrar, expect_values},
-    inputs::RstHostModel,
+    input_parameters::RstHostModel,
     report::TestResult,
-    test_data::Sheet,
-    tld_settings::{TestDomain, servers},
 };
-use epp_client::frame::{elements, object};
+use epp_client::command_xml::{elements, object};
 
 fn to_name(from: &str, to: &str) -> String {
     let content = format!("{}<chg>{}</chg>", elements("name", [from]), elements("name", [to]));
@@ -22,9 +22,9 @@ pub fn rename(harness: &mut Harness<'_>) -> TestResult {
     let reserved = reserved.first().cloned().unwrap_or_default();
     let mut host = format!("ns0.epp-23.rst.{}.icann", harness.rng.letters(18));
     harness.host(TestRegistrar::One, &host)?;
-    let sheet = Sheet::parse(include_str!("../../data/epp-23-data.csv"));
+    let test_table = TestDataTable::parse(include_str!("../../data/epp-23-data.csv"));
     harness.rows(
-        &sheet,
+        &test_table,
         &[("$TLD", &zone), ("$RESERVEDNAME", &reserved)],
         |_| None,
         |harness, cells| {

@@ -3,12 +3,12 @@
 
 use crate::{
     cases::{consistency::statuses, contacts::expect_deleted},
+    csv_test_data::TestDataTable,
     harness::{Expected, Harness, TestRegistrar, expect_values},
-    inputs::RstHostModel,
+    input_parameters::RstHostModel,
     report::{Failure, TestResult},
-    test_data::Sheet,
 };
-use epp_client::frame::{elements, object};
+use epp_client::command_xml::{elements, object};
 use std::net::IpAddr;
 
 const PROPERTIES: &str = "EPP_HOST_CREATE_INFO_RESPONSE_MISSING_OBJECT_PROPERTIES";
@@ -66,9 +66,9 @@ pub fn create(harness: &mut Harness<'_>) -> TestResult {
         return Ok(());
     }
     let zone = harness.tld.name.clone();
-    let sheet = Sheet::parse(include_str!("../../data/epp-11-data.csv"));
+    let test_table = TestDataTable::parse(include_str!("../../data/epp-11-data.csv"));
     harness.rows(
-        &sheet,
+        &test_table,
         &[("$TLD", &zone)],
         |_| None,
         |harness, cells| {
@@ -123,11 +123,11 @@ pub fn update(harness: &mut Harness<'_>) -> TestResult {
     }
     let host = harness.internal_host(TestRegistrar::One)?;
     let error = "EPP_HOST_UPDATE_INFO_RESPONSE_MISSING_OBJECT_PROPERTIES";
-    let sheet = Sheet::parse(include_str!("../../data/epp-13-status-data.csv"));
-    statuses(harness, &sheet, TestRegistrar::One, ("host", &host), error);
-    let sheet = Sheet::parse(include_str!("../../data/epp-13-addr-data.csv"));
+    let test_table = TestDataTable::parse(include_str!("../../data/epp-13-status-data.csv"));
+    statuses(harness, &test_table, TestRegistrar::One, ("host", &host), error);
+    let test_table = TestDataTable::parse(include_str!("../../data/epp-13-addr-data.csv"));
     harness.rows(
-        &sheet,
+        &test_table,
         &[],
         |_| None,
         |harness, cells| {

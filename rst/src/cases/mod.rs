@@ -1,11 +1,11 @@
 //! The cases in ICANN's order. Later ones depend on earlier ones.
 
 mod check_commands;
-mod connection;
+mod connection_and_tls;
 mod consistency;
 mod contacts;
 mod domain_create;
-mod domain_lifecycle;
+mod domain_renew_transfer_delete;
 mod domain_update;
 mod greeting;
 mod host_rename_and_glue;
@@ -13,10 +13,10 @@ mod hosts;
 mod login;
 
 use crate::{
+    detect_tld_settings::TldUnderTest,
     harness::Harness,
-    inputs::RstInputs,
+    input_parameters::RstInputs,
     report::{Finding, RstReport, TestResult},
-    tld_settings::TldUnderTest,
 };
 use std::{collections::BTreeMap, sync::LazyLock};
 
@@ -24,7 +24,7 @@ type Case = (&'static str, fn(&mut Harness<'_>) -> TestResult);
 
 /// Cases about the whole service. The others run for every TLD.
 const SERVICE: [Case; 3] =
-    [("epp-01", connection::connection), ("epp-02", greeting::greeting), ("epp-03", login::login)];
+    [("epp-01", connection_and_tls::connection), ("epp-02", greeting::greeting), ("epp-03", login::login)];
 
 const PER_TLD: [Case; 23] = [
     ("epp-04", check_commands::domains),
@@ -41,10 +41,10 @@ const PER_TLD: [Case; 23] = [
     ("epp-15", consistency::integrity),
     ("epp-16", domain_update::update),
     ("epp-17", consistency::consistency),
-    ("epp-18", domain_lifecycle::renew),
-    ("epp-19", domain_lifecycle::transfer),
-    ("epp-20", domain_lifecycle::reject),
-    ("epp-21", domain_lifecycle::delete),
+    ("epp-18", domain_renew_transfer_delete::renew),
+    ("epp-19", domain_renew_transfer_delete::transfer),
+    ("epp-20", domain_renew_transfer_delete::reject),
+    ("epp-21", domain_renew_transfer_delete::delete),
     ("epp-23", host_rename_and_glue::rename),
     ("epp-24", hosts::delete),
     ("epp-25", host_rename_and_glue::subordinate_of_other_registrar),
@@ -68,7 +68,7 @@ pub fn all() -> impl Iterator<Item = (&'static str, &'static str)> {
 pub fn run(inputs: &RstInputs, on_finding: &mut dyn FnMut(&Finding)) -> RstReport {
     let mut harness = Harness::new(inputs, on_finding);
     let is_wanted = |id: &str| inputs.cases.is_empty() || inputs.cases.iter().any(|case| case == id);
-    harness.case("epp-01", connection::connect_all);
+    harness.case("epp-01", connection_and_tls::connect_all);
     if harness.addresses() == 0 {
         return harness.finish();
     }

@@ -1,15 +1,15 @@
 //! Disk access: named files in one directory, real or simulated. Nothing else in this crate opens a file.
 
-mod dir;
+mod real_directory;
 mod redb_backend;
+mod retry_when_full;
 mod sim;
-mod space;
 
-pub use dir::DirDisk;
+pub use real_directory::DirDisk;
 pub(crate) use redb_backend::RedbBackend;
+pub use retry_when_full::DiskSpace;
+pub(crate) use retry_when_full::is_full;
 pub use sim::SimDisk;
-pub use space::DiskSpace;
-pub(crate) use space::is_full;
 
 use std::{fmt::Debug, io, sync::Arc};
 

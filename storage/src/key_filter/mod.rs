@@ -6,14 +6,15 @@
 //! Therefore only a `View` offers `KeyFilter`. Rules run on a `Tx`, which uses fingerprints only to skip rows that
 //! can't exist.
 
+mod background_load;
 mod fingerprint_set;
-mod load;
 
-pub use load::FingerprintLoad;
-pub(crate) use load::Loading;
+pub use background_load::FingerprintLoad;
+pub(crate) use background_load::Loading;
 
 use crate::{
-    Key, StorageError, Table, View, key::KeyLike, memtable::RowMap, state_file::StateFile, table::TableMeta,
+    Key, StorageError, Table, View, key_encoding::KeyLike, memtable::RowMap, state_file::StateFile,
+    table_definition::TableMeta,
 };
 use fingerprint_set::FingerprintSet;
 use std::{

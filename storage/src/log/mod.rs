@@ -5,23 +5,22 @@
 //! write. Readers see a write at once; its callback (`WriteCallback`) runs after the sync. After a failed write, every
 //! later operation fails until the process restarts. A full disk is not a failure: the writer waits for space.
 
-mod directory;
-mod file;
-mod frame;
-mod recover;
+mod frame_format;
+mod in_memory_state;
+mod recover_on_open;
 mod segment;
-mod state;
+mod segment_directory;
+mod write_ahead_file;
 mod writer_thread;
 
 use crate::{
     StorageError, StoreOptions,
     disk::{Disk, DiskSpace},
-    lock::lock,
+    lock_ignoring_poison::lock,
     store::MonotonicClock,
 };
-use file::LogFile;
+use in_memory_state::{LogState, WriteJob};
 use serde::{Deserialize, Serialize};
-use state::{LogState, WriteJob};
 use std::{
     io,
     ops::Range,
@@ -29,6 +28,7 @@ use std::{
     sync::{Arc, Condvar, Mutex},
     time::Duration,
 };
+use write_ahead_file::LogFile;
 
 pub use writer_thread::LogWriter;
 
@@ -81,13 +81,13 @@ impl Default for LogOptions {
 
 /// Entries that were located; some still have to be read from files.
 struct LocatedEntries {
-    old: Option<file::EntryReader>,
+    old: Option<write_ahead_file::EntryReader>,
     recent: Vec<Arc<[u8]>>,
 }
 
 impl LocatedEntries {
     fn entries(self) -> io::Result<Vec<Arc<[u8]>>> {
-        let mut entries = self.old.map_or_else(|| Ok(Vec::new()), file::EntryReader::entries)?;
+        let mut entries = self.old.map_or_else(|| Ok(Vec::new()), write_ahead_file::EntryReader::entries)?;
         entries.extend(self.recent);
         Ok(entries)
     }
@@ -251,7 +251,7 @@ impl Log {
             (s.fail(&error.to_string()), error.to_string())
         };
         for done in batch.into_iter().chain(queued).filter_map(WriteJob::into_callback) {
-            done(Err(state::failed(&reason)));
+            done(Err(in_memory_state::failed(&reason)));
         }
     }
 

@@ -1,10 +1,10 @@
 //! Segments are the files of the log. This module also tracks where each entry is in them.
 
 use super::{
-    directory::SegmentFile,
-    frame::{self, Frame, FrameLocation, Op, SegmentSummary},
+    frame_format::{self, Frame, FrameLocation, Op, SegmentSummary},
+    segment_directory::SegmentFile,
 };
-use crate::{StorageError, lock::lock};
+use crate::{StorageError, lock_ignoring_poison::lock};
 use std::{
     ops::Range,
     sync::{Arc, Mutex},
@@ -132,7 +132,7 @@ impl Segment {
         found: &mut Vec<Arc<[u8]>>,
     ) -> Result<(), StorageError> {
         for (at, index) in positions.offsets.iter().zip(positions.low..) {
-            let entry = frame::read_entry(&self.file, u64::from(*at), index)?;
+            let entry = frame_format::read_entry(&self.file, u64::from(*at), index)?;
             found.push(entry.ok_or_else(|| self.damaged(u64::from(*at)))?);
         }
         Ok(())
@@ -156,7 +156,7 @@ impl Iterator for Frames<'_> {
 
     fn next(&mut self) -> Option<Self::Item> {
         let location = FrameLocation { segment: self.segment.number, offset: self.offset };
-        let frame = frame::read(&self.segment.file, location).transpose()?;
+        let frame = frame_format::read(&self.segment.file, location).transpose()?;
         if let Ok(frame) = &frame {
             self.offset = frame.end;
         }

@@ -1,7 +1,7 @@
 //! The writer's thread for production. A simulation calls `write_step` itself.
 
 use super::Log;
-use crate::{StorageError, lock::lock};
+use crate::{StorageError, lock_ignoring_poison::lock};
 use std::{
     io,
     panic::{AssertUnwindSafe, catch_unwind},

@@ -1,6 +1,6 @@
 //! The log: order, bounds, acknowledgements, crashes, failures.
 
-mod model;
+mod log_against_model;
 mod segments;
 
 use std::{

@@ -1,6 +1,6 @@
 //! Faults among three voters: of leadership, clocks, states, and whole nodes.
 
-use crate::alerts::{corruption::alter, prometheus::Prometheus};
+use crate::alerts::{corruption::alter, prometheus_harness::Prometheus};
 use registry::engine::tables::REGISTRAR_IANA;
 use std::{thread, time::Duration};
 use tests::test_cluster::{TestCluster, faketime};

@@ -1,6 +1,6 @@
 //! Damage to a node's state, and a defect that it causes.
 
-use crate::alerts::prometheus::Prometheus;
+use crate::alerts::prometheus_harness::Prometheus;
 use registry::{
     DomainName, Timestamp,
     domain::Domain,

@@ -1,6 +1,6 @@
 //! A healthy cluster: no alert fires, and every panel of the dashboard shows something.
 
-use crate::alerts::prometheus::{Prometheus, read};
+use crate::alerts::prometheus_harness::{Prometheus, read};
 use std::{
     fs,
     thread::sleep,

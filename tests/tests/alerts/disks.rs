@@ -1,8 +1,8 @@
 //! Disks that are full or slow, and a log that nobody reads.
 
-use crate::alerts::prometheus::Prometheus;
+use crate::alerts::prometheus_harness::Prometheus;
 use std::{fs, process::Command, thread};
-use tests::{small_disk::SmallDisk, test_cluster::TestCluster};
+use tests::{full_disk_tmpfs::SmallDisk, test_cluster::TestCluster};
 
 /// Replaces the functions of the C library that make writes durable by slower ones.
 const SLOW: &str = r#"

@@ -1,6 +1,6 @@
 //! Faults between the registry and the rest of the world: clients, name servers, certificates, backups.
 
-use crate::alerts::prometheus::Prometheus;
+use crate::alerts::prometheus_harness::Prometheus;
 use rcgen::{CertificateParams, KeyPair};
 use std::{
     fs,

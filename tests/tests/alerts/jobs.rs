@@ -26,7 +26,8 @@ impl Case<'_> {
             "exp_samples": samples.collect::<Vec<_>>(),
         });
         let test = json!({ "interval": "1m", "input_series": series.collect::<Vec<_>>(), "promql_expr_test": [check] });
-        fs::write(dir.path().join("alerts.yml"), super::prometheus::read("prometheus/alerts.yml")).unwrap();
+        fs::write(dir.path().join("alerts.yml"), super::prometheus_harness::read("prometheus/alerts.yml"))
+            .unwrap();
         let file = json!({ "rule_files": ["alerts.yml"], "tests": [test] });
         fs::write(dir.path().join("test.yml"), file.to_string()).unwrap();
         match Command::new("promtool").args(["test", "rules", "test.yml"]).current_dir(&dir).output() {

@@ -8,7 +8,7 @@ mod dashboard;
 mod disks;
 mod external_services;
 mod jobs;
-pub mod prometheus;
+pub mod prometheus_harness;
 
 use std::collections::BTreeSet;
 
@@ -32,7 +32,7 @@ fn values<'a>(rules: &'a str, key: &str) -> Vec<&'a str> {
 
 #[test]
 fn every_alert_is_tested_and_names_a_runbook() {
-    let rules = prometheus::read("prometheus/alerts.yml");
+    let rules = prometheus_harness::read("prometheus/alerts.yml");
     let (alerts, helps) = (values(&rules, "alert:"), values(&rules, "docs:"));
     assert!(alerts.len() > 20 && alerts.len() == helps.len(), "{alerts:?} {helps:?}");
     let is_caused = |alert: &str| {
@@ -41,7 +41,7 @@ fn every_alert_is_tested_and_names_a_runbook() {
     };
     let untried: Vec<&&str> = alerts.iter().filter(|alert| !is_caused(alert)).collect();
     assert!(untried.is_empty(), "no test causes {untried:?}");
-    let page = prometheus::read("../docs/how-to/runbooks.md");
+    let page = prometheus_harness::read("../docs/how-to/runbooks.md");
     let headings: BTreeSet<&str> = page
         .lines()
         .filter(|line| line.starts_with('#'))

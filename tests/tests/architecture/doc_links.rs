@@ -2,7 +2,7 @@
 
 use crate::architecture::{
     assert_none,
-    source_files::{files, is_word, root},
+    source_scanner::{files, is_word, root},
 };
 use std::fs;
 

@@ -2,15 +2,15 @@
 //!
 //! Most checks ignore comments. This folder is not searched, because it has to name what it forbids.
 
-mod cli_io;
+mod cli_prints_and_reads_in_one_place;
 mod doc_links;
 mod module_cycles;
-mod mutation_script;
-mod source_files;
-mod test_files;
+mod mutation_script_is_current;
+mod no_orphaned_test_files;
+mod source_scanner;
 mod typed_errors;
 
-use source_files::{files, functions, lines_with, root, rust};
+use source_scanner::{files, functions, lines_with, root, rust};
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -27,8 +27,8 @@ const FUNCTION_LINES: usize = 90;
 const LENGTH_EXCEPTIONS: [(&str, &str); 4] = [
     ("cluster/tests/config.rs: each_error_names_file_line_and_key", "a table of errors, one after the other"),
     ("panel/src/routes.rs: routes", "a line for each page and button"),
-    ("registry/src/auth/authorize.rs: required_permission", "a line for each command"),
-    ("registry/src/auth/permission.rs: permissions", "a list for each role"),
+    ("registry/src/auth/required_permissions.rs: required_permission", "a line for each command"),
+    ("registry/src/auth/permissions_and_builtin_roles.rs: permissions", "a list for each role"),
 ];
 
 /// External crates that only these crates may use.
@@ -182,7 +182,7 @@ fn registry_has_no_clock_randomness_hash_map_or_runtime() {
         let clocks = code.lines().enumerate().filter(|(_, line)| line.contains("::now("));
         found.extend(clocks.map(|(at, _)| format!("{}:{}: a clock", source.path, at + 1)));
         // Only the interface to consensus may wait.
-        if source.path != "registry/src/engine/backend.rs" {
+        if source.path != "registry/src/engine/backend_trait.rs" {
             for word in ["async", "await", "Future", "Mutex"] {
                 found.extend(
                     lines_with(&code, word).iter().map(|line| format!("{}:{line}: {word}", source.path)),

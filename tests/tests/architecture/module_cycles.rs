@@ -2,7 +2,7 @@
 //!
 //! This finds only names of modules. It does not see a method whose `impl` block is in another module.
 
-use crate::architecture::source_files::{SourceFile, is_word, rust};
+use crate::architecture::source_scanner::{SourceFile, is_word, rust};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// The crates to check, by their source folder.

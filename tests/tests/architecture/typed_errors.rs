@@ -1,6 +1,6 @@
 //! Errors in product code are types, not texts.
 
-use super::{assert_none, source_files::rust};
+use super::{assert_none, source_scanner::rust};
 
 /// Code that is only for tests and measurements.
 const NOT_PRODUCT: [&str; 4] = ["admin-cli/src/tests", "bench", "fuzz", "tests"];

@@ -1,7 +1,7 @@
 //! Backups of real nodes.
 
 mod alerts;
-mod directory;
+mod local_directory;
 mod s3;
 
 use serde_json::Value;

@@ -1,6 +1,6 @@
 //! Plays the conversation in `docs/how-to/connect-epp-client.md`.
 
-use tests::{epp::Session, test_cluster::TestCluster};
+use tests::{epp_session::Session, test_cluster::TestCluster};
 
 #[test]
 fn server_responds_as_the_registrar_guide_shows() {

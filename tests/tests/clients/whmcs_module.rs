@@ -7,7 +7,7 @@ use std::{
     time::{Duration, Instant},
 };
 use tests::{
-    epp::{Session, TestEppResponse},
+    epp_session::{Session, TestEppResponse},
     test_cluster::{TestCluster, http, whois},
 };
 

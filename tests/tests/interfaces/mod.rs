@@ -3,16 +3,16 @@
 //!
 //! The checks ask the programs, so they depend neither on help texts nor on names in the code.
 
-mod api;
-mod cli_session;
-mod commands;
-mod config;
-mod example_values;
-mod json_fields;
-mod metrics;
-mod old_names;
-mod refusal_reasons;
-mod routes;
+mod example_value_generator;
+mod list_json_fields;
+mod released_api_fields;
+mod released_cli_flags;
+mod released_cli_session;
+mod released_config_keys;
+mod released_metrics;
+mod released_refusal_reasons;
+mod released_routes;
+mod superseded_api_fields;
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -24,15 +24,15 @@ type Lines = BTreeSet<String>;
 
 /// The files that a release may have. Each has a test.
 const FILES: [&str; 9] = [
-    api::FILE,
-    commands::FILE,
-    config::CLUSTER,
-    config::POLICY,
-    metrics::FILE,
-    refusal_reasons::FILE,
-    routes::FILE,
-    cli_session::JSON,
-    cli_session::SCRIPT,
+    released_api_fields::FILE,
+    released_cli_flags::FILE,
+    released_config_keys::CLUSTER,
+    released_config_keys::POLICY,
+    released_metrics::FILE,
+    released_refusal_reasons::FILE,
+    released_routes::FILE,
+    released_cli_session::JSON,
+    released_cli_session::SCRIPT,
 ];
 /// The first release had no policy files.
 const FIRST: &str = "19076b0";
@@ -55,7 +55,7 @@ fn releases() -> Vec<String> {
 
 /// The lines of a release's file, without comments.
 fn read(release: &str, file: &str) -> Vec<String> {
-    if (release, file) == (FIRST, config::POLICY) {
+    if (release, file) == (FIRST, released_config_keys::POLICY) {
         return Vec::new();
     }
     let path = root().join(release).join(file);
@@ -98,7 +98,8 @@ fn every_release_has_the_files_that_are_checked_and_no_other() {
     let all = releases();
     assert_eq!(all[..2], [FIRST, "0.2.0"]);
     for release in all {
-        let expected = FILES.into_iter().filter(|file| (&*release, *file) != (FIRST, config::POLICY));
+        let expected =
+            FILES.into_iter().filter(|file| (&*release, *file) != (FIRST, released_config_keys::POLICY));
         assert_eq!(names_in(&root().join(&release)), expected.map(str::to_owned).collect(), "{release}");
     }
 }
@@ -111,7 +112,7 @@ fn record() {
     let release = std::env::var("NAMINGO_RELEASE").unwrap_or_else(|_| env!("CARGO_PKG_VERSION").to_owned());
     let (last, dir) = (root().join(releases().last().unwrap()), root().join(&release));
     fs::create_dir_all(&dir).unwrap();
-    for file in [config::CLUSTER, config::POLICY, cli_session::SCRIPT] {
+    for file in [released_config_keys::CLUSTER, released_config_keys::POLICY, released_cli_session::SCRIPT] {
         if !dir.join(file).exists() {
             fs::copy(last.join(file), dir.join(file)).unwrap();
         }
@@ -120,13 +121,15 @@ fn record() {
         assert!(!lines.is_empty(), "nothing was found for {file}");
         fs::write(dir.join(file), lines.into_iter().map(|line| line + "\n").collect::<String>()).unwrap();
     };
-    write(commands::FILE, commands::record());
-    write(api::FILE, api::record());
-    write(routes::FILE, routes::record());
-    write(refusal_reasons::FILE, refusal_reasons::record());
-    write(metrics::FILE, metrics::record());
-    write(cli_session::JSON, cli_session::record(&release));
-    let lacking = [config::missing_keys(&release), cli_session::unused_commands(&release)].concat();
+    write(released_cli_flags::FILE, released_cli_flags::record());
+    write(released_api_fields::FILE, released_api_fields::record());
+    write(released_routes::FILE, released_routes::record());
+    write(released_refusal_reasons::FILE, released_refusal_reasons::record());
+    write(released_metrics::FILE, released_metrics::record());
+    write(released_cli_session::JSON, released_cli_session::record(&release));
+    let lacking =
+        [released_config_keys::missing_keys(&release), released_cli_session::unused_commands(&release)]
+            .concat();
     assert!(
         lacking.is_empty(),
         "add these to {}, and run the last line of tests/keep again:\n  {}",

@@ -1,7 +1,7 @@
 //! Saves a picture of every page in `target/pictures`, on a large light screen and on a small dark one. Checks them with
 //! axe-core: contrast, names, order, landmarks.
 
-use crate::panel::{billing, browser::Browser};
+use crate::panel::{billing, browser_driver::Browser};
 
 use serde_json::json;
 use std::{env, fs, path::Path};
@@ -96,8 +96,8 @@ async fn every_page_passes_axe() {
 
     let has_all = env::var_os("NAMINGO_PICTURES").is_some();
     let mut findings = Vec::new();
-    for (who, pages) in PAGES {
-        browser.log_in(who).await;
+    for (user_name, pages) in PAGES {
+        browser.log_in(user_name).await;
         for (size, width, is_phone) in SIZES {
             let metrics =
                 json!({ "width": width, "height": 900, "deviceScaleFactor": 1, "mobile": is_phone });
@@ -106,13 +106,16 @@ async fn every_page_passes_axe() {
                 if is_phone != (scheme == "dark") && !has_all {
                     continue;
                 }
-                let wish = json!({ "features": [{ "name": "prefers-color-scheme", "value": scheme }] });
-                browser.devtools("Emulation.setEmulatedMedia", &wish).await;
+                let options = json!({ "features": [{ "name": "prefers-color-scheme", "value": scheme }] });
+                browser.devtools("Emulation.setEmulatedMedia", &options).await;
                 for page in pages {
                     browser.open(page).await;
                     let name = page.replace(|c: char| !c.is_ascii_alphanumeric(), "-");
-                    save_screenshot(&browser, &pictures.join(format!("{who}{name}-{size}-{scheme}.png")))
-                        .await;
+                    save_screenshot(
+                        &browser,
+                        &pictures.join(format!("{user_name}{name}-{size}-{scheme}.png")),
+                    )
+                    .await;
                     if let Ok(axe) = &axe {
                         let found = axe_violations(&browser, axe).await;
                         findings.extend(found.into_iter().map(|f| format!("{page} {size} {scheme}: {f}")));
@@ -138,8 +141,8 @@ async fn axe_violations(browser: &Browser, axe: &str) -> Vec<String> {
     browser.devtools("Runtime.evaluate", &json!({ "expression": axe })).await;
     let run =
         "axe.run(document).then(r => JSON.stringify(r.violations.map(v => v.id + ': ' + v.nodes[0].html)))";
-    let wish = json!({ "expression": run, "awaitPromise": true, "returnByValue": true });
-    let response = browser.devtools("Runtime.evaluate", &wish).await;
+    let options = json!({ "expression": run, "awaitPromise": true, "returnByValue": true });
+    let response = browser.devtools("Runtime.evaluate", &options).await;
     let text = response["result"]["value"].as_str().unwrap_or_else(|| panic!("axe-core says {response}"));
     serde_json::from_str(text).expect("a list of findings")
 }

@@ -1,6 +1,6 @@
 //! Typical billing tasks, in a registry that has sold domains for a month.
 
-use crate::panel::browser::Browser;
+use crate::panel::browser_driver::Browser;
 use tests::test_cluster::TestCluster;
 
 const PRICES: [(&str, &str); 2] = [

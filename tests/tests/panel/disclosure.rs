@@ -1,6 +1,6 @@
 //! A disclosure request, from the form to the response: with emails, two approvers, and no scripts.
 
-use crate::panel::browser::Browser;
+use crate::panel::browser_driver::Browser;
 use std::time::{Duration, Instant};
 use tests::{
     mail_server::{LINK_BASE, MailServer, header},

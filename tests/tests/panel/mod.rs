@@ -5,8 +5,8 @@
 
 mod accessibility;
 mod billing;
-mod browser;
-mod demo;
+mod browser_driver;
+mod common_tasks_in_browser;
+mod demo_has_no_empty_page;
 mod disclosure;
-mod failover;
-mod user_tasks;
+mod form_during_failover;

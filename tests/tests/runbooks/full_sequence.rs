@@ -2,7 +2,7 @@
 
 use super::{
     ADMIN,
-    deployment::{Deployment, TIMEOUT},
+    cluster_harness::{Deployment, TIMEOUT},
     members, printed,
     write_load::{WriteLoad, now_ms},
 };

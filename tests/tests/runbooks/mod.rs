@@ -1,11 +1,11 @@
 //! Tests the emergencies in `docs/how-to` with exactly the commands on those pages.
 
-mod deployment;
+mod cluster_harness;
 mod full_sequence;
 pub mod s3_mock;
 mod write_load;
 
-use deployment::Deployment;
+use cluster_harness::Deployment;
 use std::fs;
 
 const ADMIN: &str = "namingo-admin --data-dir data/cluster";

@@ -30,7 +30,7 @@ impl S3Mock {
         let server =
             command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
         let bucket = S3Mock { server, port };
-        let until = Instant::now() + crate::runbooks::deployment::TIMEOUT;
+        let until = Instant::now() + crate::runbooks::cluster_harness::TIMEOUT;
         while !bucket.request("PUT", "", "").is_ok_and(|response| response.starts_with("HTTP/1.1 200")) {
             assert!(Instant::now() < until, "the store does not answer");
             sleep(Duration::from_millis(100));

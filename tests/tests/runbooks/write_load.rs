@@ -1,6 +1,6 @@
 //! A registrar that creates names continuously and records when each was acknowledged.
 
-use crate::runbooks::deployment::Deployment;
+use crate::runbooks::cluster_harness::Deployment;
 use std::{
     net::SocketAddr,
     sync::{
@@ -10,7 +10,7 @@ use std::{
     thread::{self, JoinHandle, sleep},
     time::{Duration, Instant, SystemTime, UNIX_EPOCH},
 };
-use tests::epp::Session;
+use tests::epp_session::Session;
 
 type Acknowledged = Vec<(String, i64)>;
 
@@ -43,7 +43,7 @@ impl WriteLoad {
     /// Waits until `more` names were acknowledged.
     pub fn wait_for(&self, more: usize) {
         let (from, until) =
-            (self.names.lock().unwrap().len(), Instant::now() + crate::runbooks::deployment::TIMEOUT);
+            (self.names.lock().unwrap().len(), Instant::now() + crate::runbooks::cluster_harness::TIMEOUT);
         while self.names.lock().unwrap().len() < from + more {
             assert!(Instant::now() < until, "nobody can write");
             sleep(Duration::from_millis(5));

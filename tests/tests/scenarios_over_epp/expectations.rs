@@ -1,8 +1,8 @@
 //! Compares a scenario's expectations with what registrars and the public see.
 
-use crate::scenarios_over_epp::{frames, runner::Runner, scenario_file::Step};
+use crate::scenarios_over_epp::{frames, runner::Runner, scenario_parser::Step};
 use registry::Timestamp;
-use tests::{epp::TestEppResponse, test_cluster::das};
+use tests::{epp_session::TestEppResponse, test_cluster::das};
 
 /// Expectations about billing and the zone file, which registrars can't see.
 const UNSEEN: [&str; 3] = ["charges", "refunds", "zone"];

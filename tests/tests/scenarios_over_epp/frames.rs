@@ -1,6 +1,6 @@
 //! Builds the EPP commands of the scenarios.
 
-use crate::scenarios_over_epp::scenario_file::Step;
+use crate::scenarios_over_epp::scenario_parser::Step;
 
 const DOMAIN: &str = "urn:ietf:params:xml:ns:domain-1.0";
 const CONTACT: &str = "urn:ietf:params:xml:ns:contact-1.0";

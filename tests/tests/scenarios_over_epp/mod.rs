@@ -9,7 +9,7 @@ mod verification;
 
 use crate::{
     fixture,
-    scenario_file::{self, Step},
+    scenario_parser::{self, Step},
     scenario_runner,
 };
 use runner::Runner;
@@ -17,7 +17,7 @@ use std::collections::BTreeMap;
 
 #[test]
 fn lifecycle_scenarios_pass_over_epp() {
-    let scenarios = scenario_file::all();
+    let scenarios = scenario_parser::all();
     let mut steps: Vec<(usize, &Step, Option<&Step>)> = Vec::new();
     for (n, scenario) in scenarios.iter().enumerate() {
         let next = scenario.steps.iter().skip(1).map(Some).chain([None]);

@@ -2,7 +2,7 @@
 
 use crate::scenarios_over_epp::{
     expectations, frames,
-    scenario_file::{Scenario, Step},
+    scenario_parser::{Scenario, Step},
 };
 use admin::{CallError, Client};
 use cluster::paths::admin_socket;
@@ -13,7 +13,7 @@ use operations::{
 use registry::Timestamp;
 use std::collections::BTreeMap;
 use tests::{
-    epp::{Session, TestEppResponse},
+    epp_session::{Session, TestEppResponse},
     test_cluster::TestCluster,
 };
 use tokio::runtime::{Builder, Runtime};

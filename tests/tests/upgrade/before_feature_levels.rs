@@ -12,7 +12,7 @@ use std::{
     time::{SystemTime, UNIX_EPOCH},
 };
 use tests::{
-    epp::Session,
+    epp_session::Session,
     test_cluster::{PortRange, THIS_RELEASE, TestCluster, program, whois},
 };
 

@@ -10,7 +10,7 @@ use std::{
     path::{Path, PathBuf},
     process::Command,
 };
-use tests::{epp::Session, test_cluster::TestCluster};
+use tests::{epp_session::Session, test_cluster::TestCluster};
 
 /// The registry's clock is frozen, so nothing falls due before the comparison.
 const START: &str = "2027-01-10T12:00:00Z";

@@ -1,13 +1,13 @@
 //! `namingo-admin billing …`: accounts, payments, manual entries, statements and invoices.
 
-pub(crate) mod month_end;
-pub(crate) mod payment_file;
-pub(crate) mod seller;
+pub(crate) mod month_end_and_reports;
+pub(crate) mod payment_and_entry_files;
+pub(crate) mod seller_details;
 
 use crate::{
     output::{
         columns::{columns, or_dash},
-        result::{CliError, CommandOutput},
+        output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };
@@ -17,7 +17,7 @@ use operations::{
     DateTime, EntryView, InvoiceView, ListAccounts, ListInvoices, PostEntry, PostPayment, SetAccount,
     SetBillingProfile, ShowInvoice, ShowReport, ShowStatement,
 };
-use seller::SellerArgs;
+use seller_details::SellerArgs;
 use std::path::PathBuf;
 
 #[derive(Debug, Subcommand)]
@@ -89,7 +89,7 @@ pub enum BillingCommand {
         namingo-admin billing close 2027-03 --dry-run\n  \
         namingo-admin billing close 2027-03\n  \
         namingo-admin billing close 2027-03 --rate USD=0.9217")]
-    Close(month_end::CloseArgs),
+    Close(month_end_and_reports::CloseArgs),
     /// List invoices, the newest first.
     #[command(
         after_long_help = "Examples:\n  namingo-admin billing invoices\n  namingo-admin billing invoices --credit-notes"
@@ -105,7 +105,7 @@ pub enum BillingCommand {
         namingo-admin billing reconcile\n  \
         namingo-admin billing reconcile 2027-03")]
     #[command(alias = "check")]
-    Reconcile(month_end::ReconcileArgs),
+    Reconcile(month_end_and_reports::ReconcileArgs),
     /// A month's promotions, tokens, early access fees, premium names or own prices, as CSV.
     #[command(
         after_long_help = "Example:\n  namingo-admin billing report promotions 2027-03 > promotions.csv"
@@ -175,7 +175,7 @@ impl BillingCommand {
                 CommandOutput::data(&found, found.xml.clone())
             }
             BillingCommand::Reconcile(check) => check.run(&client).await,
-            BillingCommand::Report(request) => month_end::report(&client, &request).await,
+            BillingCommand::Report(request) => month_end_and_reports::report(&client, &request).await,
         }
     }
 }
@@ -240,8 +240,12 @@ impl AdjustArgs {
                 client.call(&PostEntry { registrar, amount, of: self.of, reason }).await?
             }
             _ => {
-                payment_file::post_manual_entries(client, &self.file.unwrap_or_else(|| "-".into()), reason)
-                    .await?
+                payment_and_entry_files::post_manual_entries(
+                    client,
+                    &self.file.unwrap_or_else(|| "-".into()),
+                    reason,
+                )
+                .await?
             }
         };
         match posted.waits {
@@ -262,7 +266,7 @@ impl PayArgs {
             let receipt = client.call(&PostPayment { registrar, amount, reference }).await?;
             return CommandOutput::new(&receipt, format!("posted (svTRID {})", receipt.svtrid));
         }
-        payment_file::post_payments(client, &self.file.unwrap_or_else(|| "-".into())).await
+        payment_and_entry_files::post_payments(client, &self.file.unwrap_or_else(|| "-".into())).await
     }
 }
 

@@ -1,6 +1,6 @@
 //! `namingo-admin cluster …`
 
-pub(crate) mod membership;
+pub(crate) mod add_remove_renew_node;
 pub(crate) mod recover;
 pub(crate) mod replace_node;
 pub(crate) mod upgrade;
@@ -8,7 +8,7 @@ pub(crate) mod upgrade;
 use crate::{
     output::{
         columns::{columns, or_dash},
-        result::{CliError, CommandOutput},
+        output_and_error::{CliError, CommandOutput},
     },
     target_node::{TargetNode, cluster_file},
 };
@@ -73,7 +73,7 @@ pub enum ClusterCommand {
         --raft 192.0.2.4:7001 --admin 192.0.2.4:7091 --epp 0.0.0.0:700\n  \
         namingo-admin --endpoint https://192.0.2.1:7091 cluster add-node --role edge \\\n    \
         --raft 198.51.100.7:7001 --admin 198.51.100.7:7091 --whois 0.0.0.0:43")]
-    AddNode(Box<membership::AddNodeArgs>),
+    AddNode(Box<add_remove_renew_node::AddNodeArgs>),
     /// Remove a node for ever, for example one that lost its disk.
     ///
     /// Its number is never used again, and its certificate is refused. If the node runs, it stops by itself.
@@ -99,7 +99,7 @@ pub enum ClusterCommand {
     #[command(after_long_help = "Examples:\n  \
         namingo-admin cluster renew-certificate 4 --config cluster.toml\n  \
         namingo-admin --endpoint https://192.0.2.1:7091 cluster renew-certificate 4")]
-    RenewCertificate(membership::RenewCertificateArgs),
+    RenewCertificate(add_remove_renew_node::RenewCertificateArgs),
     /// Enable the features of a new version, once every node runs it.
     ///
     /// Raises the cluster's feature level, which never falls. Until then, each node can go back to the version before.
@@ -133,15 +133,15 @@ impl ClusterCommand {
             ClusterCommand::Init { config } => init(&config),
             ClusterCommand::Status { digest: true, recompute } => {
                 let report = target.client()?.call(&CompareDigests { recompute }).await?;
-                let sound = !is_undecided(&report) && report.members.iter().all(|m| !m.differs);
-                Ok(CommandOutput::new(&report, render_digests(&report))?.with_success(sound))
+                let consistent = !is_undecided(&report) && report.members.iter().all(|m| !m.differs);
+                Ok(CommandOutput::new(&report, render_digests(&report))?.with_success(consistent))
             }
             ClusterCommand::Status { .. } => {
                 let status = target.client()?.call(&ShowClusterStatus {}).await?;
                 CommandOutput::new(&status, render_status(&status))
             }
             ClusterCommand::AddNode(add) => add.run(target).await,
-            ClusterCommand::RemoveNode(request) => membership::remove(target, &request).await,
+            ClusterCommand::RemoveNode(request) => add_remove_renew_node::remove(target, &request).await,
             ClusterCommand::ReplaceNode(replace) => replace.run(target).await,
             ClusterCommand::RenewCertificate(renew) => renew.run(target).await,
             ClusterCommand::Recover(recover) => recover.run().await,
@@ -289,8 +289,9 @@ mod tests {
 
     #[test]
     fn only_the_majority_digest_counts_as_equal() {
-        let sound = report(Some("aa"), &[(1, Some("aa"), false), (2, Some("bb"), true), (3, None, false)]);
-        assert_eq!(verdicts(&sound), ["equal", "DIFFERS, quarantined", "not known"]);
+        let consistent =
+            report(Some("aa"), &[(1, Some("aa"), false), (2, Some("bb"), true), (3, None, false)]);
+        assert_eq!(verdicts(&consistent), ["equal", "DIFFERS, quarantined", "not known"]);
         let torn = report(None, &[(1, Some("aa"), false), (2, Some("bb"), false), (3, None, false)]);
         assert!(is_undecided(&torn) && render_digests(&torn).contains("no node is quarantined"));
         assert_eq!(verdicts(&torn), ["UNDECIDED", "UNDECIDED", "not known"]);

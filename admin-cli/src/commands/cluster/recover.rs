@@ -4,7 +4,7 @@ use crate::{
     commands::backup::render_bootstrap,
     output::{
         columns::{columns, or_dash},
-        result::{CliError, CommandOutput},
+        output_and_error::{CliError, CommandOutput},
     },
 };
 use backup::{RecoveryLoss, RestoredCluster, UncertainCommand};

@@ -4,8 +4,8 @@
 //! completes a replacement that was interrupted or waited for an approval.
 
 use crate::{
-    commands::cluster::membership::{api_role, failed},
-    output::result::{CliError, CommandOutput},
+    commands::cluster::add_remove_renew_node::{api_role, failed},
+    output::output_and_error::{CliError, CommandOutput},
     target_node::{TargetNode, cluster_file},
 };
 use admin::{CallError, Client};

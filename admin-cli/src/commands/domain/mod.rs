@@ -1,18 +1,18 @@
 //! `namingo-admin domain …`
 
-pub(crate) mod actions;
-pub(crate) mod list;
+pub(crate) mod hold_lock_and_fee_args;
+pub(crate) mod list_search_count;
 
 use crate::{
     output::{
         columns::KeyValues,
-        result::{CliError, CommandOutput},
+        output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };
-use actions::{ChargeArgs, DomainArgs, hold_statuses, lock_statuses, render_change};
 use admin::Client;
 use clap::{ArgGroup, Args, Subcommand};
+use hold_lock_and_fee_args::{ChargeArgs, DomainArgs, hold_statuses, lock_statuses, render_change};
 use operations::{
     ContactLink, ContactType, CreateDomain, DecideTransfer, DeleteDomain, DeletePreview, DomainView,
     MoveDomain, RefundView, RenewDomain, RestoreDomain, SetPriceClass, ShowDomain, UpdateDomain,
@@ -33,15 +33,15 @@ pub enum DomainCommand {
     #[command(after_long_help = "Examples:\n  \
         namingo-admin domain list --registrar alpha --expires-before 2027-04-01\n  \
         namingo-admin domain list --tld example --status serverHold")]
-    List(list::ListArgs),
+    List(list_search_count::ListArgs),
     /// Find domains by a part of their names.
     #[command(after_long_help = "Examples:\n  \
         namingo-admin domain search bank --tld example\n  \
         namingo-admin domain search 'shop*'")]
-    Search(list::SearchArgs),
+    Search(list_search_count::SearchArgs),
     /// Count domains: all, or those that match the filters.
     #[command(after_long_help = "Example:\n  namingo-admin domain count --registrar alpha")]
-    Count(list::CountArgs),
+    Count(list_search_count::CountArgs),
     /// Take a domain out of the zone. It stays registered.
     #[command(after_long_help = "Example:\n  \
         namingo-admin domain hold bad.example --reason \"phishing, case 1207\"")]

@@ -5,7 +5,7 @@ mod html_report;
 use crate::{
     output::{
         columns::columns,
-        result::{CliError, CommandOutput},
+        output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };

@@ -1,22 +1,22 @@
 //! `namingo-admin epp …`: a small EPP client for any server.
 
-mod command;
-pub mod endpoint;
-mod response;
+mod print_response;
+pub mod server_options;
+mod subcommands_to_frames;
 
 use crate::{
     input, output,
-    output::result::{CliError, CommandOutput},
+    output::output_and_error::{CliError, CommandOutput},
     target_node::TargetNode,
 };
 use clap::{Args, Parser};
-use command::EppSubcommand;
-use endpoint::{EppServerArgs, identity};
-use epp_client::{Session, frame};
+use epp_client::{Session, command_xml};
+use server_options::{EppServerArgs, identity};
 use std::{
     io::{self, IsTerminal},
     path::PathBuf,
 };
+use subcommands_to_frames::EppSubcommand;
 
 /// Speak EPP with a server, as a registrar does.
 ///
@@ -88,9 +88,10 @@ impl EppArgs {
         for frame in command.frames(session)? {
             let document = session.exchange(&frame).map_err(|e| connection_error(&e))?;
             if self.xml {
-                text += &format!("{}\n\n{}\n\n", frame::indented(&frame), frame::indented(&document));
+                text +=
+                    &format!("{}\n\n{}\n\n", command_xml::indented(&frame), command_xml::indented(&document));
             }
-            let reply = response::EppReply::parse(&document)?;
+            let reply = print_response::EppReply::parse(&document)?;
             complete &= reply.code < 2000;
             if !self.xml {
                 text += &reply.to_string();

@@ -4,8 +4,8 @@
 //! A host needs its superordinate domain, and that domain may use the host as a name server. So domains with
 //! subordinate hosts are imported without name servers, and get them at the end.
 
-use super::source::{ImportSource, SourceItem};
-use crate::output::result::CliError;
+use super::read_source_files::{ImportSource, SourceItem};
+use crate::output::output_and_error::CliError;
 use escrow::{ObjectRecord, RecordKind};
 use std::sync::Arc;
 use tokio::sync::mpsc;

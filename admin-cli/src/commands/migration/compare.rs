@@ -3,18 +3,18 @@
 use super::{
     SourceArgs,
     batches::{Batches, ImportPhase},
-    expected_state::ExpectedState,
+    change_notes::{NoteGroup, Notes, ReadSummary, note},
+    check_references::provenance_of,
+    contact_prefix_and_purged_hosts::{PURGED_WITH_DOMAIN, Rewrite},
+    expected_after_import::ExpectedState,
     export::{ExportItem, receive},
-    findings::{ImportFinding, ImportFindings},
-    notes::{NoteGroup, Notes, ReadSummary, note},
-    references::provenance_of,
-    rewrite::{PURGED_WITH_DOMAIN, Rewrite},
-    source::{ImportSource, SourceItem, find, lookup},
-    spool::Spool,
+    read_source_files::{ImportSource, SourceItem, find, lookup},
+    refusal_lists::{ImportFinding, ImportFindings},
+    temp_file_store::Spool,
 };
 use crate::output::{
     Progress,
-    result::{CliError, CommandOutput},
+    output_and_error::{CliError, CommandOutput},
 };
 use admin::Client;
 use clap::Args;
@@ -102,8 +102,9 @@ impl CompareArgs {
         let export = ExportRegistry { zones, contacts: !self.files.without_contacts, reason: self.reason };
         let now = comparison.load(client, export).await?;
         comparison.find_purged(client).await?;
-        let begun = import.as_ref().map(|import| RecordTime(import.begun.0.0));
-        let expected = ExpectedState { index: &input.index, now, watermark: input.source.watermark(), begun };
+        let started = import.as_ref().map(|import| RecordTime(import.begun.0.0));
+        let expected =
+            ExpectedState { index: &input.index, now, watermark: input.source.watermark(), started };
         let total: u64 = input.index.counts.values().sum();
         let (mut progress, mut compared) = (Progress::default(), 0_u64);
         input.read(&RecordKind::ALL, |item| {

@@ -2,14 +2,14 @@
 
 use super::{
     SourceArgs,
-    findings::ImportFinding,
-    notes::{NoteGroup, ReadSummary},
-    plan::ImportPlan,
-    source::ImportSource,
+    change_notes::{NoteGroup, ReadSummary},
+    import_plan::ImportPlan,
+    read_source_files::ImportSource,
+    refusal_lists::ImportFinding,
 };
 use crate::output::{
     columns::columns,
-    result::{CliError, CommandOutput},
+    output_and_error::{CliError, CommandOutput},
 };
 use admin::Client;
 use cluster::command_hint::quote;

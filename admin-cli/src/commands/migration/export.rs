@@ -3,7 +3,7 @@
 use crate::{
     output::{
         columns::columns,
-        result::{CliError, CommandOutput},
+        output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode as Node,
 };

@@ -4,29 +4,29 @@
 //! `import` executes it, and `compare` checks the result.
 
 mod batches;
+mod change_notes;
+mod check_references;
 mod compare;
+mod contact_prefix_and_purged_hosts;
 mod dry_run;
-mod expected_state;
+mod expected_after_import;
 mod export;
-mod findings;
-mod import;
-mod normalize;
-mod notes;
-mod plan;
-mod references;
-mod repair;
-mod rewrite;
-mod source;
+mod import_plan;
+mod normalize_records;
+mod read_source_files;
+mod refusal_lists;
+mod repair_contacts;
+mod send_import;
 mod source_index;
-mod spool;
+mod temp_file_store;
 
 pub use export::ExportArgs;
 
 use crate::{
-    input::arguments,
+    input::argument_parsers,
     output::{
         columns::{columns, or_dash},
-        result::{CliError, CommandOutput},
+        output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };
@@ -52,7 +52,7 @@ pub enum ImportCommand {
     /// Until `import finish`, nobody can register domains in the TLDs, and their zones are not published.
     #[command(after_long_help = "Example:\n  \
         namingo-admin import run deposit.xml --add-registrars --reason \"we move here\"")]
-    Run(import::ImportArgs),
+    Run(send_import::ImportArgs),
     /// Compare the files with the registry, object by object, and list intended changes apart from mismatches.
     #[command(after_long_help = "Example:\n  \
         namingo-admin import compare deposit.xml --reason \"proof of the move\"")]
@@ -74,10 +74,10 @@ pub struct SourceArgs {
     #[arg(long = "tld", alias = "zone", value_name = "TLD")]
     zone: Vec<String>,
     /// Assign the objects of registrar OLD to registrar NEW
-    #[arg(long, value_name = "OLD=NEW", value_parser = arguments::registrar_mapping)]
+    #[arg(long, value_name = "OLD=NEW", value_parser = argument_parsers::registrar_mapping)]
     registrar: Vec<(String, String)>,
     /// Put this before the handle of each contact whose handle belongs to another contact here
-    #[arg(long, value_name = "PREFIX", value_parser = arguments::contact_prefix, conflicts_with = "without_contacts")]
+    #[arg(long, value_name = "PREFIX", value_parser = argument_parsers::contact_prefix, conflicts_with = "without_contacts")]
     contact_prefix: Option<String>,
     /// Leave out contacts, for TLDs that keep none
     #[arg(long)]

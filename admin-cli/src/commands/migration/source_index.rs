@@ -3,11 +3,11 @@
 use super::{
     SourceArgs,
     batches::BATCH_BYTES,
-    findings::ImportFinding,
-    normalize::loses_hold,
-    notes::{Notes, ReadSummary, note},
+    change_notes::{Notes, ReadSummary, note},
+    normalize_records::loses_hold,
+    refusal_lists::ImportFinding,
 };
-use crate::output::result::CliError;
+use crate::output::output_and_error::CliError;
 use escrow::{FileLocation, ObjectRecord, ParsedRecord, RecordKind, RecordMeta, RecordSource};
 use operations::{ImportEffect::Ignored, ImportTld};
 use std::{

@@ -3,11 +3,11 @@
 pub(crate) mod move_all;
 
 use crate::{
-    input::{arguments, password::PasswordArgs},
+    input::{argument_parsers, password::PasswordArgs},
     output::{
         columns::{KeyValues, columns, or_dash},
-        result::{CliError, CommandOutput},
-        secrets::Submission,
+        generated_secrets::Submission,
+        output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };
@@ -83,7 +83,7 @@ pub struct CreateRegistrarArgs {
     #[command(flatten)]
     request: CreateRegistrar,
     /// The client certificate that it must use to log in: a PEM or DER file, or its SHA-256 fingerprint
-    #[arg(long, value_name = "FILE|FINGERPRINT", value_parser = arguments::certificate)]
+    #[arg(long, value_name = "FILE|FINGERPRINT", value_parser = argument_parsers::certificate)]
     certificate: Option<String>,
     #[command(flatten)]
     password: PasswordArgs,
@@ -94,11 +94,11 @@ pub struct UpdateRegistrarArgs {
     #[command(flatten)]
     request: UpdateRegistrar,
     /// Accept only this client certificate: a PEM or DER file, or its SHA-256 fingerprint; "" for the password alone
-    #[arg(long, value_name = "FILE|FINGERPRINT", value_parser = arguments::sole_certificate)]
+    #[arg(long, value_name = "FILE|FINGERPRINT", value_parser = argument_parsers::sole_certificate)]
     #[arg(conflicts_with_all = ["add_certificate", "withdraw_certificate", "no_certificate"])]
     certificate: Option<String>,
     /// Accept one more client certificate, at most two: a PEM or DER file, or its SHA-256 fingerprint
-    #[arg(long, value_name = "FILE|FINGERPRINT", value_parser = arguments::certificate, conflicts_with = "no_certificate")]
+    #[arg(long, value_name = "FILE|FINGERPRINT", value_parser = argument_parsers::certificate, conflicts_with = "no_certificate")]
     add_certificate: Option<String>,
 }
 

@@ -1,14 +1,14 @@
 //! `namingo-admin tld …`
 
-pub(crate) mod list_progress;
+pub(crate) mod label_list_progress;
 pub(crate) mod policy;
 
 use crate::{
-    input::name_file,
+    input::label_file,
     output::{
         Progress,
         columns::{KeyValues, columns},
-        result::{CliError, CommandOutput},
+        output_and_error::{CliError, CommandOutput},
     },
     target_node::TargetNode,
 };
@@ -312,7 +312,7 @@ impl LabelArgs {
     fn labels(&self) -> Result<Vec<String>, CliError> {
         let mut labels = self.labels.clone();
         if let Some(file) = &self.file {
-            labels.extend(name_file::read_labels(file, &self.tld)?);
+            labels.extend(label_file::read_labels(file, &self.tld)?);
         }
         Ok(labels)
     }
@@ -331,10 +331,10 @@ async fn send_in_batches<O: operations::Operation<Reply = LabelsChanged>>(
             progress.show(&format!("{} of {} labels", n * BATCH_SIZE, labels.len()));
         }
         match client.call(&part(some.to_vec())).await {
-            Ok(marked) => {
-                sum.done += marked.done;
-                sum.registered.extend(marked.registered);
-                sum.rejected.extend(marked.rejected);
+            Ok(changed) => {
+                sum.done += changed.done;
+                sum.registered.extend(changed.registered);
+                sum.rejected.extend(changed.rejected);
             }
             // each batch is an approval of its own
             Err(CallError::Failed(failure)) if failure.kind == ApiErrorKind::Waiting => {
@@ -352,16 +352,17 @@ async fn send_in_batches<O: operations::Operation<Reply = LabelsChanged>>(
     waiting.map_or(Ok(sum), |failure| Err(CallError::Failed(failure).into()))
 }
 
-fn render_result(marked: &LabelsChanged, what: &str, tld: &str) -> Result<CommandOutput, CliError> {
-    let mut text = match marked.done {
+fn render_result(changed: &LabelsChanged, what: &str, tld: &str) -> Result<CommandOutput, CliError> {
+    let mut text = match changed.done {
         1 => format!("1 name is {what} in {tld}\n"),
         n => format!("{n} names are {what} in {tld}\n"),
     };
-    let registered = marked.registered.iter().map(|label| format!("registered, and stays so: {label}.{tld}"));
-    let rejected = marked.rejected.iter().map(|r| format!("refused: {}: {}", r.label, r.failure));
+    let registered =
+        changed.registered.iter().map(|label| format!("registered, and stays so: {label}.{tld}"));
+    let rejected = changed.rejected.iter().map(|r| format!("refused: {}: {}", r.label, r.failure));
     write_truncated(&mut text, registered, "registered");
     write_truncated(&mut text, rejected, "refused");
-    Ok(CommandOutput::new(marked, text)?.with_success(marked.rejected.is_empty()))
+    Ok(CommandOutput::new(changed, text)?.with_success(changed.rejected.is_empty()))
 }
 
 /// Prints the first lines, and how many more there are.

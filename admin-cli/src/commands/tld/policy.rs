@@ -1,12 +1,12 @@
 //! `namingo-admin tld export`, `tld plan` and `tld apply`: a TLD's policy as a file.
 
 use crate::{
-    commands::tld::list_progress::ListProgressWatcher,
+    commands::tld::label_list_progress::ListProgressWatcher,
     input,
     input::table_file,
     output::{
         columns::columns,
-        result::{CliError, CommandOutput},
+        output_and_error::{CliError, CommandOutput},
     },
 };
 use admin::{CallError, Client};
@@ -109,8 +109,8 @@ fn read_lists(file: &Path, policy: &str) -> Result<BTreeMap<String, String>, Cli
     let policy = read_policy(policy);
     let mut texts = BTreeMap::new();
     for (name, layout) in [
-        (policy.premium, operations::label_csv::premium()),
-        (policy.reserved, operations::label_csv::reserved()),
+        (policy.premium, operations::label_list_columns::premium()),
+        (policy.reserved, operations::label_list_columns::reserved()),
     ] {
         let Some(name) = name.filter(|name| file.with_file_name(name).exists()) else { continue };
         let path = file.with_file_name(&name);

@@ -1,14 +1,14 @@
 //! EPP: check, info and create over many sessions of logged-in registrars.
 
-mod expensive;
+mod expensive_commands;
 mod frames;
 mod session;
 
-pub use expensive::{ExpensiveCommand, RepeatedCommand, create_fixtures};
+pub use expensive_commands::{ExpensiveCommand, RepeatedCommand, create_fixtures};
 pub use frames::{Frame, create_own};
 pub use session::{Account, Session};
 
-use super::tls::Connector;
+use super::insecure_tls::Connector;
 use crate::{
     load::{Connection, ResponseKind, Responses, Target},
     name_generator::{self, Label, Labels, NameSampler, Population},

@@ -1,6 +1,6 @@
 //! A logged-in EPP session.
 
-use super::{super::tls::Connector, frames};
+use super::{super::insecure_tls::Connector, frames};
 use std::{io, net::SocketAddr};
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},

@@ -3,13 +3,13 @@
 //! Parses the text into a [`ClusterFile`], validates it, writes it with comments, and compares two versions. Every
 //! error names file, line and key.
 
-mod access;
-mod backup;
-mod diff;
-pub(crate) mod edit;
+mod access_section;
+mod backup_section;
+mod changed_keys;
+pub(crate) mod edit_node_sections;
 mod error;
-mod limits;
-mod mail;
+mod limits_section;
+mod mail_and_service_sections;
 mod parse;
 mod validate;
 mod write;

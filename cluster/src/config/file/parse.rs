@@ -3,7 +3,7 @@
 
 use super::{
     ClusterFile, ConfigError, DEFAULT_DAS_MEMORY_MIB, DEFAULT_LOG_KEEP_MIB, DEFAULT_STATE_CACHE_MIB,
-    NodeSection, TermsOfUse, access, backup, limits, mail,
+    NodeSection, TermsOfUse, access_section, backup_section, limits_section, mail_and_service_sections,
 };
 use crate::{ElectionProfile, NodeAddress, NodeAddresses, ParseChoiceError, RepositoryConfig};
 use std::{
@@ -122,11 +122,11 @@ fn read_file(path: &Path, root: &Section<'_>) -> Result<ClusterFile, ConfigError
             text: repository.optional_text("terms")?.map(str::to_owned),
             url: repository.optional_text("terms_url")?.map(str::to_owned),
         },
-        access: access::read(root)?,
-        limits: limits::read(root)?,
-        backup: backup::read(root)?,
-        mail: mail::read(root)?,
-        service: mail::read_service(root)?,
+        access: access_section::read(root)?,
+        limits: limits_section::read(root)?,
+        backup: backup_section::read(root)?,
+        mail: mail_and_service_sections::read(root)?,
+        service: mail_and_service_sections::read_service(root)?,
         nodes: nodes(root)?,
     })
 }

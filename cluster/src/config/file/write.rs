@@ -1,6 +1,8 @@
 //! Writes a `cluster.toml` with explanatory comments. Parsing the text gives the same value again.
 
-use super::{ClusterFile, NodeSection, access, backup, limits, mail};
+use super::{
+    ClusterFile, NodeSection, access_section, backup_section, limits_section, mail_and_service_sections,
+};
 use std::fmt::{self, Display, Formatter, Write};
 
 impl Display for ClusterFile {
@@ -47,16 +49,16 @@ impl Display for ClusterFile {
         if let Some(url) = &self.terms.url {
             key(f, "terms_url", &quoted(url), "the page with the full terms")?;
         }
-        access::write(f, &self.access)?;
-        limits::write(f, &self.limits)?;
+        access_section::write(f, &self.access)?;
+        limits_section::write(f, &self.limits)?;
         if let Some(config) = &self.backup {
-            backup::write(f, config)?;
+            backup_section::write(f, config)?;
         }
         if let Some(config) = &self.mail {
-            mail::write(f, config)?;
+            mail_and_service_sections::write(f, config)?;
         }
         if let Some(config) = &self.service {
-            mail::write_service(f, config)?;
+            mail_and_service_sections::write_service(f, config)?;
         }
         self.nodes.iter().try_for_each(|(id, node)| SectionText(*id, node).fmt(f))
     }

@@ -5,15 +5,15 @@
 //! checks are here that a concurrent command can make fail. Everyday conflicts get their refusal. A rare one, such as a
 //! host that is created together with the TLD above it, stops the migration before it writes anything.
 
-mod keys;
-mod objects;
-mod registrars;
-mod tlds;
+mod domain_host_contact_rules;
+mod key_epoch_rules;
+mod registrar_rules;
+mod tld_rules;
 
 use super::{
-    commands::{self, Command, Entry},
-    refusal::Refusal,
-    rows::{Actor, Changes, JOURNAL, JournalRow, NODE, Node, Outcome, REPOSITORY, Reply},
+    command_formats::{self, Command, Entry},
+    refusal_formats::Refusal,
+    table_formats::{Actor, Changes, JOURNAL, JournalRow, NODE, Node, Outcome, REPOSITORY, Reply},
 };
 use crate::Error;
 use registry::{
@@ -104,7 +104,7 @@ impl Replay {
             Err(RuleError::Refused(refusal)) => Outcome::Refused(refusal),
             Err(RuleError::Superseded) => return Ok(()),
             Err(RuleError::Conflict) => {
-                return Err(commands::undecidable(index, "it conflicts with another one"));
+                return Err(command_formats::undecidable(index, "it conflicts with another one"));
             }
             Err(RuleError::Storage(error)) => return Err(error.into()),
         };

@@ -10,7 +10,7 @@ mod scan;
 mod tests;
 
 use super::{JobError, Jobs};
-use crate::{consensus::RaftNode, keys::FIRST_EPOCH};
+use crate::{keys::FIRST_EPOCH, raft_startup::RaftNode};
 use job::{JobProgress, JobSpec};
 use registry::{
     Actor, Command, Outcome,
@@ -19,7 +19,7 @@ use registry::{
         keys::{AuthInfoUnset, KeyActivate, KeyPropose, KeyRetired},
         seal::Keys,
     },
-    tld::repository,
+    tld::repository_settings,
 };
 use scan::{Batch, ReencryptGoal, ScanCursor, scan};
 use std::{sync::Arc, time::Duration};
@@ -36,7 +36,7 @@ const RECHECK_INTERVAL: Duration = Duration::from_secs(5);
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct PassStats {
     changed: usize,
-    stuck: usize,
+    failures: usize,
 }
 
 impl Jobs {
@@ -73,7 +73,7 @@ impl Jobs {
     ) -> Result<bool, JobError> {
         self.register_first_epoch().await?;
         let view = self.cluster.store().view();
-        let begun = view.header().state_time;
+        let started = view.header().state_time;
         let goal = ReencryptGoal::from_view(&view)?;
         drop(view);
         let Some(goal) = goal.filter(|goal| reached.as_ref() != Some(goal)) else { return Ok(false) };
@@ -82,14 +82,14 @@ impl Jobs {
             tracing::info!(epoch = goal.current, objects = stats.changed, "sealed anew or unset");
             return Ok(false);
         }
-        if stats.stuck > 0 {
-            return Err(JobError::Undecryptable(stats.stuck));
+        if stats.failures > 0 {
+            return Err(JobError::Undecryptable(stats.failures));
         }
         for epoch in &goal.expired {
             self.execute(Command::KeyRetired(KeyRetired { epoch: *epoch })).await?;
             tracing::info!(epoch, "nothing is left of this key epoch: it is retired, its key may be removed");
         }
-        if begun >= goal.stable_from {
+        if started >= goal.stable_from {
             *reached = Some(goal);
             return Ok(false);
         }
@@ -100,7 +100,7 @@ impl Jobs {
     async fn register_first_epoch(&self) -> Result<(), JobError> {
         let is_wanted = {
             let view = self.cluster.store().view();
-            repository::load(&view).is_ok() && matches!(keys::current(&view), Ok(None))
+            repository_settings::load(&view).is_ok() && matches!(keys::current(&view), Ok(None))
         };
         let Some(fingerprint) =
             self.key_ring.key_fingerprints().get(&FIRST_EPOCH).copied().filter(|_| is_wanted)
@@ -122,7 +122,7 @@ impl Jobs {
             let batch = scan_blocking(&self.cluster, self.key_ring.keys().clone(), goal.clone(), at).await?;
             cursor = batch.next.clone();
             stats.changed += batch.object_count();
-            stats.stuck += batch.failures;
+            stats.failures += batch.failures;
             self.send(goal, batch).await?;
             progress.report();
             sleep(BATCH_PAUSE).await;
@@ -162,7 +162,7 @@ async fn scan_blocking(
     let store = cluster.store().clone();
     let batch = tokio::task::spawn_blocking(move || {
         let view = store.view();
-        let repository = repository::load(&view).map_err(|_| JobError::NoRepository)?.name;
+        let repository = repository_settings::load(&view).map_err(|_| JobError::NoRepository)?.name;
         scan(&view, (&keys, &repository), &goal, cursor).map_err(JobError::Storage)
     });
     batch.await?

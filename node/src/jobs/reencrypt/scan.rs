@@ -10,7 +10,7 @@ use registry::{
             EpochStage, Reseal, ResealedContact, ResealedDisclosure, ResealedPassword, ResealedProvider,
             ResealedReport, ResealedRequester, ResealedUser,
         },
-        password,
+        password_hash,
         seal::{Keys, SealError},
     },
     disclosure,
@@ -128,7 +128,7 @@ pub(super) fn scan(
     match cursor {
         ScanCursor::Contacts { after } => {
             let start = after.map_or(Bound::Unbounded, Bound::Excluded);
-            for (seen, item) in view.range(&CONTACT, (start, Bound::Unbounded)).enumerate() {
+            for (scanned, item) in view.range(&CONTACT, (start, Bound::Unbounded)).enumerate() {
                 let (id, contact) = item?;
                 if !contact.is_sealed_with(goal.current) {
                     match contact::reseal(keys, repository, &contact, random) {
@@ -139,7 +139,7 @@ pub(super) fn scan(
                 if let Some(epoch) = goal.expired_epoch(contact.authinfo.as_ref()) {
                     batch.unset.entry(epoch).or_default().1.push(id);
                 }
-                if batch.object_count() >= BATCH || seen + 1 >= SCAN_ROWS_MAX {
+                if batch.object_count() >= BATCH || scanned + 1 >= SCAN_ROWS_MAX {
                     batch.next = Some(ScanCursor::Contacts { after: Some(id) });
                     return Ok(batch);
                 }
@@ -168,7 +168,7 @@ fn scan_passwords(
             continue;
         }
         let handle = registrar::fold_handle(&found.handle);
-        match password::reseal(keys, repository, &handle, random(), &found.password) {
+        match password_hash::reseal(keys, repository, &handle, random(), &found.password) {
             Ok(sealed) => {
                 batch.passwords.push(ResealedPassword { registrar: id, old: found.password, sealed });
             }
@@ -220,7 +220,7 @@ fn scan_reports(
     batch: &mut Batch,
 ) -> Result<(), StorageError> {
     let start = after.map_or(Bound::Unbounded, Bound::Excluded);
-    for (seen, item) in view.range(&RESTORE_REPORT, (start, Bound::Unbounded)).enumerate() {
+    for (scanned, item) in view.range(&RESTORE_REPORT, (start, Bound::Unbounded)).enumerate() {
         let (domain, old) = item?;
         if old.epoch != goal.current {
             match registry::domain::reseal_report(keys, repository, &domain, random(), &old) {
@@ -228,7 +228,7 @@ fn scan_reports(
                 Err(error) => batch.record_failure(&format!("the restore report of {domain}"), error),
             }
         }
-        if batch.object_count() >= BATCH || seen + 1 >= SCAN_ROWS_MAX {
+        if batch.object_count() >= BATCH || scanned + 1 >= SCAN_ROWS_MAX {
             batch.next = Some(ScanCursor::Reports { after: Some(domain) });
             return Ok(());
         }
@@ -254,7 +254,7 @@ fn scan_requests(
         }
     }
     let start = after.map_or(Bound::Unbounded, Bound::Excluded);
-    for (seen, item) in view.range(&DISCLOSURE, (start, Bound::Unbounded)).enumerate() {
+    for (scanned, item) in view.range(&DISCLOSURE, (start, Bound::Unbounded)).enumerate() {
         let (number, request) = item?;
         if !request.documents.is_sealed_with(goal.current) {
             match disclosure::reseal((keys, repository), &request, random) {
@@ -264,7 +264,7 @@ fn scan_requests(
                 Err(error) => batch.record_failure(&format!("the papers of request {number}"), error),
             }
         }
-        if batch.object_count() >= BATCH || seen + 1 >= SCAN_ROWS_MAX {
+        if batch.object_count() >= BATCH || scanned + 1 >= SCAN_ROWS_MAX {
             batch.next = Some(ScanCursor::Requests { after: Some(number) });
             return Ok(());
         }
@@ -280,12 +280,12 @@ fn scan_domains(
     batch: &mut Batch,
 ) -> Result<(), StorageError> {
     let start = after.map_or(Bound::Unbounded, Bound::Excluded);
-    for (seen, item) in view.range(&DOMAIN, (start, Bound::Unbounded)).enumerate() {
+    for (scanned, item) in view.range(&DOMAIN, (start, Bound::Unbounded)).enumerate() {
         let (name, domain) = item?;
         if let Some(epoch) = goal.expired_epoch(domain.authinfo.as_ref()) {
             batch.unset.entry(epoch).or_default().0.push(name.clone());
         }
-        if batch.object_count() >= BATCH || seen + 1 >= SCAN_ROWS_MAX {
+        if batch.object_count() >= BATCH || scanned + 1 >= SCAN_ROWS_MAX {
             batch.next = Some(ScanCursor::Domains { after: Some(name) });
             break;
         }

@@ -12,14 +12,14 @@ use registry::{
     contact::{ContactCreate, ContactData, PostalInfo, PostalInfoType, PreparedContact},
     crypto::{
         keys::{AuthInfoUnset, KeyActivate, KeyFingerprint, KeyPropose, KeyRetire, KeyRetired},
-        password,
+        password_hash,
         seal::{Keys, SECRET_LEN},
     },
     domain::{DomainCreate, NameServers, SecDns},
     engine::tables::{CONTACT, DOMAIN},
     registrar,
     registrar::{RegistrarCreate, RegistrarProfile},
-    tld::{DataModel, Policy, TldCreate, repository, repository::RepositoryCreate},
+    tld::{DataModel, Policy, TldCreate, repository_settings, repository_settings::RepositoryCreate},
     types::authinfo::NewAuthInfo,
     verification::RegistrantKind,
 };
@@ -63,7 +63,7 @@ impl Fixture {
         }
         fixture.activate(1);
         let password =
-            password::seal(&fixture.keys, "main", "alpha", ([1; 16], random()), "alpha-secret").unwrap();
+            password_hash::seal(&fixture.keys, "main", "alpha", ([1; 16], random()), "alpha-secret").unwrap();
         let profile = RegistrarProfile { name: "Alpha".into(), ..RegistrarProfile::default() };
         let (handle, certificate, allow_from, sessions_max) = ("Alpha".into(), None, Vec::new(), 100);
         let create = RegistrarCreate { handle, profile, password, certificate, allow_from, sessions_max };
@@ -106,7 +106,7 @@ impl Fixture {
 
     fn contact(&self, handle: &str) {
         let data = contact_data();
-        let repository = repository::load(&self.view()).unwrap();
+        let repository = repository_settings::load(&self.view()).unwrap();
         let data = PreparedContact::new(&self.keys, &repository, handle, random(), &data).unwrap();
         let mut create = ContactCreate::new(handle.into(), data, self.authinfo());
         create.sponsor = Some("alpha".into());
@@ -138,7 +138,7 @@ impl Fixture {
             let batch = scan(&self.view(), (&self.keys, "main"), goal, at).unwrap();
             assert!(batch.object_count() <= BATCH + 1);
             stats.changed += batch.object_count();
-            stats.stuck += batch.failures;
+            stats.failures += batch.failures;
             let next = batch.next.clone();
             let (reseal, unset) = batch.into_commands(goal.current);
             reseal.into_iter().for_each(|reseal| self.run(Command::Reseal(Box::new(reseal))));
@@ -182,7 +182,7 @@ fn reencrypts_everything_in_batches_after_rotation() {
     fixture.keys.seal_with(2).unwrap();
     let goal = ReencryptGoal::from_view(&fixture.view()).unwrap().unwrap();
     assert_eq!((goal.current, goal.expired.len()), (2, 0));
-    assert_eq!(fixture.pass(&goal), PassStats { changed: BATCH + 22, stuck: 0 });
+    assert_eq!(fixture.pass(&goal), PassStats { changed: BATCH + 22, failures: 0 });
     assert_eq!(fixture.pass(&goal), PassStats::default());
     let only_new = Keys::new(&BTreeMap::from([(2, [2; SECRET_LEN])]));
     let view = fixture.view();
@@ -191,7 +191,7 @@ fn reencrypts_everything_in_batches_after_rotation() {
         assert_eq!(contact::open(&only_new, "main", &found.handle, &found.sealed).unwrap(), contact_data());
     }
     let (_, alpha) = registrar::by_handle(&view, "alpha").unwrap().unwrap();
-    assert!(password::verify(&only_new, "main", "alpha", &alpha.password, "alpha-secret").unwrap());
+    assert!(password_hash::verify(&only_new, "main", "alpha", &alpha.password, "alpha-secret").unwrap());
     let code = TotpSecret::new([5; TOTP_SECRET_LEN]).code(Timestamp(START));
     let proof =
         Credentials { name: "ada", password: "ada-long-secret", code: &code, entered: Timestamp(START) };
@@ -216,7 +216,7 @@ fn removes_only_authinfo_of_expired_epoch() {
     assert_eq!(goal.expired, [1]);
     // One contact and the secrets of a registrar and a user are encrypted again. The contact's authInfo and that of
     // the domains are removed.
-    assert_eq!(fixture.pass(&goal), PassStats { changed: 1 + 1 + 1 + 1 + BATCH + 5, stuck: 0 });
+    assert_eq!(fixture.pass(&goal), PassStats { changed: 1 + 1 + 1 + 1 + BATCH + 5, failures: 0 });
     assert_eq!(fixture.pass(&goal), PassStats::default());
     let left: Vec<_> = fixture
         .view()

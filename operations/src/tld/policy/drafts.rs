@@ -1,6 +1,8 @@
 //! Drafts of a TLD's policy, and putting one in force. Only the panel offers them.
 
-use crate::{ApiError, CommandDetails, Context, Mutation, Prepared, context::scan, tld::manage::find_tld};
+use crate::{
+    ApiError, CommandDetails, Context, Mutation, Prepared, context::scan, tld::create_show_delete::find_tld,
+};
 use registry::{
     Command, DomainName,
     tld::{self, DraftDrop, DraftKey, DraftSave, Policy, PolicySet, Tld},

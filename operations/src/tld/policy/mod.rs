@@ -1,24 +1,24 @@
 //! A TLD's policy as a file: reading, checking, comparing and applying it.
 
-mod conflicts;
-mod diagnostic;
+mod change_warnings;
 pub(crate) mod diff;
 mod drafts;
-mod file;
+mod export_and_versions;
+mod file_diagnostic;
+mod label_list_csv;
+mod label_list_diff;
 mod lints;
-mod list_diff;
-mod list_files;
-mod lists;
-pub(crate) mod plan;
-mod staging;
-mod versions;
-mod warnings;
+mod parse_and_write_toml;
+pub(crate) mod plan_and_apply;
+mod premium_and_reserved_lists;
+mod stage_long_lists;
+mod state_conflicts;
 
-pub use diagnostic::*;
 pub use diff::*;
-pub use file::*;
+pub use file_diagnostic::*;
+pub use parse_and_write_toml::*;
 
 pub use drafts::*;
-pub use plan::*;
-pub use staging::*;
-pub use versions::*;
+pub use export_and_versions::*;
+pub use plan_and_apply::*;
+pub use stage_long_lists::*;

@@ -3,10 +3,10 @@
 use super::{path, show, unicode};
 use crate::{
     components::{Button, Field, FieldKind, Form, Page},
-    error::PageError,
+    page_error::PageError,
+    page_response::{PageResponse, PageResult},
     preview::{self, Dialog},
-    request::RequestContext,
-    response::{PageResponse, PageResult},
+    request_context::RequestContext,
 };
 use operations::{
     ApiError, CancelTransfer, ContactLink, DecideTransfer, DeleteDomain, DsRecord, Mutation, Prepared,
@@ -17,7 +17,7 @@ use registry::{
     contact::{self, ContactRole},
     domain::{CLIENT_LOCK, Domain, REGISTRY_LOCK},
     host,
-    types::{dnssec::Ds, status::Status},
+    types::{ds_and_dnskey::Ds, epp_status::Status},
 };
 use std::net::IpAddr;
 
@@ -261,8 +261,8 @@ fn form_fields(ctx: &RequestContext, action: DomainAction, domain: &Domain) -> R
         }
         DomainAction::SetAuthInfo => {
             let bytes: [u8; 32] = ctx.panel.random_bytes();
-            let letter = |byte: &u8| char::from(ALPHABET[usize::from(*byte) % ALPHABET.len()]);
-            let code: String = bytes[..AUTHINFO_LEN].iter().map(letter).collect();
+            let character = |byte: &u8| char::from(ALPHABET[usize::from(*byte) % ALPHABET.len()]);
+            let code: String = bytes[..AUTHINFO_LEN].iter().map(character).collect();
             vec![Field::new("code", ctx.t("transfer-code"), input("code", code)).hint(ctx.t("new-code-hint"))]
         }
         DomainAction::Update => {

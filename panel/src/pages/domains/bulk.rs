@@ -4,10 +4,10 @@ use super::actions::{self, ACTIONS, DomainAction};
 use crate::{
     bulk_preview::{self, BulkProposal},
     components::{Button, Field, FieldKind, Form, Page},
-    error::PageError,
+    page_error::PageError,
+    page_response::{PageResponse, PageResult},
     preview,
-    request::RequestContext,
-    response::{PageResponse, PageResult},
+    request_context::RequestContext,
 };
 use registry::{Command, DomainName, auth::Permission, domain};
 
@@ -82,7 +82,7 @@ pub async fn submit(ctx: RequestContext) -> PageResult {
     let Some((action, word)) = allowed_actions(&ctx).find(|(_, word)| *word == ctx.form.get("act")) else {
         return refused(ctx.t("many-what").into());
     };
-    let words = crate::name_list::parse(&ctx, ctx.form.get("names"));
+    let words = crate::pasted_domain_names::parse(&ctx, ctx.form.get("names"));
     let names = match words.and_then(|words| bulk_preview::normalize_names(&ctx, words)) {
         Ok(names) => names,
         Err(message) => return refused(message),

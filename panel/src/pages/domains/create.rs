@@ -10,12 +10,12 @@ use crate::{
         Alert, Block, Card, Cell, Column, Field, FieldKind, Form, Inline, Line, Page, Row, Section, Severity,
         Shape, Table,
     },
-    error::PageError,
-    error_text,
     i18n::group_digits,
+    page_error::PageError,
+    page_response::{PageResponse, PageResult},
     preview::{self, Dialog},
-    request::RequestContext,
-    response::{PageResponse, PageResult},
+    refusal_messages,
+    request_context::RequestContext,
 };
 use operations::{ContactLink, CreateDomain, Mutation};
 use registry::{
@@ -29,7 +29,7 @@ use registry::{
 const FORM: &str = "register";
 
 pub async fn new(ctx: RequestContext) -> PageResult {
-    let names = match crate::name_list::parse(&ctx, ctx.query.get("names")) {
+    let names = match crate::pasted_domain_names::parse(&ctx, ctx.query.get("names")) {
         Ok(words) => expand_names(&ctx, words.into_iter().chain(ctx.query.non_empty("name")).collect())?,
         Err(message) => Err(message),
     };
@@ -70,7 +70,7 @@ struct Availability {
 fn check_availability(ctx: &RequestContext, name: &str) -> Result<Availability, PageError> {
     let by = ctx.current_user()?.user.actor("");
     let not = |status| Availability { is_available: false, status, first_year: None, is_standard: true };
-    let quiet = |id: &str| Inline::Status(Severity::Idle, Shape::Ring, ctx.t(id));
+    let idle = |id: &str| Inline::Status(Severity::Idle, Shape::Ring, ctx.t(id));
     match check::availability(&ctx.view, &ctx.panel.cache, &by, name) {
         Ok(None) => {}
         Ok(Some(Refusal::Exists { .. })) => {
@@ -79,32 +79,32 @@ fn check_availability(ctx: &RequestContext, name: &str) -> Result<Availability, 
                 .map(|name| registry::domain::find_effective(&ctx.view, &name))
                 .transpose()?;
             let is_own = own.flatten().is_some_and(|domain| Some(domain.sponsor) == ctx.registrar());
-            return Ok(not(quiet(if is_own { "taken-by-you" } else { "taken" }).into()));
+            return Ok(not(idle(if is_own { "taken-by-you" } else { "taken" }).into()));
         }
         Ok(Some(refusal)) | Err(RuleError::Refused(refusal)) => {
             let state = Inline::Status(Severity::Idle, Shape::Square, ctx.t("not-available"));
             return Ok(not(
-                Line::from(state).and(Inline::Muted(error_text::refusal_message(ctx.texts, &refusal)))
+                Line::from(state).and(Inline::Muted(refusal_messages::refusal_message(ctx.texts, &refusal)))
             ));
         }
         Err(stop) => return Err(stop.into()),
     }
-    let asker =
+    let buyer =
         price::FeeClient { registrar: ctx.registrar().unwrap_or_default(), currency: None, token: None };
     let one = |command| price::FeeQuery { command, period: None, phase: None };
     let asked = [one(price::FeeCommand::Create), one(price::FeeCommand::Renew)];
-    let prices = price::check_fees(&ctx.view, &asker, name, &asked)?;
+    let prices = price::check_fees(&ctx.view, &buyer, name, &asked)?;
     let sum = |at: usize, currency: Currency| {
         let lines = &prices.fees.get(at)?.lines;
         (!lines.is_empty()).then(|| Money { units: lines.iter().map(|line| line.units).sum(), currency })
     };
     let [first_year, renewal] = [0, 1].map(|at| prices.currency.and_then(|currency| sum(at, currency)));
-    let later = renewal.map(|money| {
+    let renewal_note = renewal.map(|money| {
         Inline::Muted(ctx.t_args("renewal-costs", &[("amount", group_digits(&money.to_string()).into())]))
     });
     let is_standard = prices.class.as_deref().is_none_or(|class| class == STANDARD);
     let class = prices.class.filter(|_| !is_standard).map(|class| Inline::Tag(Severity::Neutral, class));
-    let status = Line::from(Inline::ok(ctx.t("available"))).and(class).and(later);
+    let status = Line::from(Inline::ok(ctx.t("available"))).and(class).and(renewal_note);
     Ok(Availability { is_available: true, status, first_year, is_standard })
 }
 
@@ -214,8 +214,8 @@ fn details_form(ctx: &RequestContext) -> Result<Card, PageError> {
 
 /// The request for one of the names. TLDs without contacts get none, so that one form serves all of them.
 fn create_request(ctx: &RequestContext, stored: &str) -> Result<CreateDomain, PageError> {
-    let place = view::parse_name(stored).ok().map(|name| tld::locate(&ctx.view, &name)).transpose()?;
-    let found = match place {
+    let location = view::parse_name(stored).ok().map(|name| tld::locate(&ctx.view, &name)).transpose()?;
+    let found = match location {
         Some(tld::NameLocation::Registrable { tld, .. }) => Some(tld),
         _ => None,
     };

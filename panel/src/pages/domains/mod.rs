@@ -2,16 +2,16 @@
 
 mod actions;
 mod bulk;
-mod charges;
+mod charges_card;
 mod create;
-mod filter;
-mod lifecycle;
+mod filter_parser;
+mod lifecycle_timeline;
 mod show;
 
 pub use actions::{form, submit};
 pub use bulk::{form as bulk_form, submit as bulk_submit};
 pub use create::{new, register};
-pub use filter::parse as parse_filter;
+pub use filter_parser::parse as parse_filter;
 pub use show::{actor_label, history, history_table, show};
 
 use crate::{
@@ -20,17 +20,17 @@ use crate::{
         Table,
     },
     csv_export,
-    error::PageError,
-    error_text,
     i18n::format_count,
-    request::RequestContext,
-    response::PageResult,
+    page_error::PageError,
+    page_response::PageResult,
+    refusal_messages,
+    request_context::RequestContext,
     routes::can_open,
     server::percent_encode,
 };
 use registry::{
     RuleError,
-    audit::usage,
+    audit::daily_usage_counts,
     registrar, tld, view,
     view::{DomainFilter, DomainItem, DomainPage, domains},
 };
@@ -148,7 +148,7 @@ pub async fn list(ctx: RequestContext) -> PageResult {
             }
         }
         Err(refusal) => {
-            let alert = Alert::new(Severity::Warn, error_text::refusal_message(ctx.texts, &refusal));
+            let alert = Alert::new(Severity::Warn, refusal_messages::refusal_message(ctx.texts, &refusal));
             card = card.section(alert.line);
         }
     }
@@ -253,7 +253,7 @@ pub fn count_label(ctx: &RequestContext, filter: &DomainFilter) -> Result<String
         },
         (Some(_), Some(_)) => None,
     };
-    let sum = of.map_or(Ok(None), |of| usage::domain_count(&ctx.view, of))?;
+    let sum = of.map_or(Ok(None), |of| daily_usage_counts::domain_count(&ctx.view, of))?;
     if let Some(many) = sum.filter(|sum| *sum > EXACT_COUNT_MAX as u64) {
         return Ok(format_count(many));
     }

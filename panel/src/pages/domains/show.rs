@@ -1,12 +1,12 @@
 //! The page of one domain: life cycle, details, public view, next events and history.
 
-use super::{super::verification, actions, charges, lifecycle, path, status, unicode};
+use super::{super::verification_cases, actions, charges_card, lifecycle_timeline, path, status, unicode};
 use crate::{
     components::{Block, Card, Cell, Column, Inline, Line, Page, Property, Section, Severity, Shape, Table},
-    error::PageError,
+    page_error::PageError,
+    page_response::PageResult,
     preview,
-    request::RequestContext,
-    response::PageResult,
+    request_context::RequestContext,
     server::percent_encode,
 };
 use registry::{
@@ -69,14 +69,11 @@ pub async fn show(ctx: RequestContext) -> PageResult {
     page.buttons = actions::buttons(&ctx, &name, &domain).await;
     let lifecycle_card = Card::new("life", ctx.t("life-cycle"))
         .hint(ctx.t_args("life-hint", &[("zone", tld_name.into())]))
-        .section(Section::Lifecycle(lifecycle::stages(&ctx, &domain, &tld.policy)));
+        .section(Section::Lifecycle(lifecycle_timeline::stages(&ctx, &domain, &tld.policy)));
     let case = registry::verification::case_affecting(&ctx.view, &name, &domain, &tld.policy)?;
-    let next = Card::new("next", ctx.t("next-title")).section(Section::Todo(lifecycle::upcoming_events(
-        &ctx,
-        &domain,
-        &tld.policy,
-        case.as_ref(),
-    )));
+    let next = Card::new("next", ctx.t("next-title")).section(Section::Todo(
+        lifecycle_timeline::upcoming_events(&ctx, &domain, &tld.policy, case.as_ref()),
+    ));
     let (entries, more) = visible_history(&ctx, &name, &domain, None, ENTRIES)?;
     let latest = &entries[..entries.len().min(LATEST)];
     let mut history_card = Card::new("history", ctx.t("history")).hint(ctx.t("history-hint"));
@@ -88,8 +85,8 @@ pub async fn show(ctx: RequestContext) -> PageResult {
         vec![details_card(&ctx, &info).into(), history_card.section(history_table(&ctx, latest)).into()];
     let mut right =
         vec![public_services_card(&ctx, &name, &domain, &tld, &public.statuses)?.into(), next.into()];
-    right.extend(verification::domain_card(&ctx, &name, &domain, &tld.policy)?.map(Block::Card));
-    right.extend(charges::card(&ctx, (&name, &domain), &entries)?.map(Block::Card));
+    right.extend(verification_cases::domain_card(&ctx, &name, &domain, &tld.policy)?.map(Block::Card));
+    right.extend(charges_card::card(&ctx, (&name, &domain), &entries)?.map(Block::Card));
     Ok(page.block(lifecycle_card).block(Block::Columns("aside", left, right)).into())
 }
 

@@ -1,7 +1,7 @@
 //! Drafts of a TLD's policy: prices, promotions, phases and all other keys. A draft is saved, and colleagues can continue
 //! it. Its page is the preview of what would change. From there the draft goes to four-eyes approval.
 
-mod editor;
+mod merge_and_save;
 mod policy_form;
 mod price_diff;
 mod price_form;
@@ -17,14 +17,14 @@ use crate::{
     components::{
         Alert, Block, Button, Card, Cell, Column, Form, Inline, Line, Page, Section, Severity, Shape, Table,
     },
-    effects,
-    error::PageError,
-    error_text,
+    effect_cards,
+    page_error::PageError,
+    page_response::{PageResponse, PageResult},
     preview::{self, Dialog},
-    request::RequestContext,
-    response::{PageResponse, PageResult},
+    refusal_messages,
+    request_context::RequestContext,
 };
-use editor::merge;
+use merge_and_save::merge;
 use operations::{DiscardDraft, Mutation, ReplacePolicy};
 use registry::{
     Command, DomainName,
@@ -177,7 +177,7 @@ async fn with_differences(
 ) -> Result<Page, PageError> {
     let prices = price_diff::price_card(ctx, &tld.policy, &replace.policy)?;
     let details = replace.describe(&ctx.operation_context()?).await?;
-    page.blocks.extend(effects::detail_blocks(ctx, &details, prices));
+    page.blocks.extend(effect_cards::detail_blocks(ctx, &details, prices));
     Ok(page)
 }
 
@@ -242,7 +242,7 @@ pub async fn discard(ctx: RequestContext) -> PageResult {
             Ok(PageResponse::Redirect(format!("/zones/{}", draft.tld)))
         }
         Err(refusal) => {
-            let alert = Alert::new(Severity::Error, error_text::refusal_message(ctx.texts, &refusal));
+            let alert = Alert::new(Severity::Error, refusal_messages::refusal_message(ctx.texts, &refusal));
             Ok(PageResponse::InvalidForm(Box::new(Page::new("drafts", draft.title).block(alert))))
         }
     }

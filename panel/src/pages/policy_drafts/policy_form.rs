@@ -1,11 +1,11 @@
 //! The form with every key of a TLD's policy.
 
-use super::editor::{DraftEditor, with_overrides};
+use super::merge_and_save::{DraftEditor, with_overrides};
 use crate::{
     components::{Alert, Button, Field, FieldKind, Form, Page, Severity},
+    page_response::{PageResponse, PageResult},
     preview,
-    request::RequestContext,
-    response::{PageResponse, PageResult},
+    request_context::RequestContext,
 };
 use registry::tld::KEYS;
 

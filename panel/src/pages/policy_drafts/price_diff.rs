@@ -2,9 +2,9 @@
 
 use crate::{
     components::{Card, Cell, Column, Inline, Line, Severity, Table},
-    error::PageError,
     i18n::group_digits,
-    request::RequestContext,
+    page_error::PageError,
+    request_context::RequestContext,
 };
 use registry::{
     Command, DomainName,

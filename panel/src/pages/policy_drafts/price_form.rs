@@ -1,11 +1,11 @@
 //! The form for new prices. It adds a row with its own start date to the TLD's price list.
 
-use super::editor::DraftEditor;
+use super::merge_and_save::DraftEditor;
 use crate::{
     components::{Button, Field, FieldKind, Form, Line, Page},
+    page_response::{PageResponse, PageResult},
     preview,
-    request::RequestContext,
-    response::{PageResponse, PageResult},
+    request_context::RequestContext,
 };
 use registry::{
     Timestamp,

@@ -1,11 +1,11 @@
 //! Forms for promotions and launch phases. A new one can begin as a copy of an earlier one.
 
-use super::editor::DraftEditor;
+use super::merge_and_save::DraftEditor;
 use crate::{
     components::{Button, Field, FieldKind, Form, Page},
+    page_response::{PageResponse, PageResult},
     preview,
-    request::RequestContext,
-    response::{PageResponse, PageResult},
+    request_context::RequestContext,
 };
 use registry::{
     Timestamp,

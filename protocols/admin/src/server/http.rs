@@ -1,7 +1,7 @@
 //! The HTTP/1.1 interface: `POST /v1/NAME` with a JSON object, answered by JSON. It limits body, time and header.
 //! `GET /v1/openapi.json` describes all operations.
 
-use super::{Server, auth::Caller};
+use super::{Server, authenticate_caller::Caller};
 use crate::size_limits;
 use bytes::Bytes;
 use http_body_util::{BodyExt, LengthLimitError, Limited};
@@ -11,7 +11,7 @@ use hyper::{
     header::{ALLOW, CONNECTION, CONTENT_TYPE, HeaderValue},
     service::service_fn,
 };
-use net::{Shutdown, http::HttpLimits};
+use net::{Shutdown, http_connection::HttpLimits};
 use operations::{
     ApiError, ApiErrorKind, Chunks, Context, OperationOutput, ROUTE_PREFIX, dispatch, openapi_json,
 };
@@ -103,7 +103,8 @@ pub(super) async fn serve_connection(
         let (server, caller) = (shared.clone(), caller.clone());
         async move { Ok::<_, Infallible>(respond(&server, &caller, request).await) }
     });
-    net::http::serve_connection(stream, service, LIMITS, &server.inner.connections, shutdown).await;
+    net::http_connection::serve_connection(stream, service, LIMITS, &server.inner.connections, shutdown)
+        .await;
 }
 
 async fn respond(server: &Server, caller: &Caller, request: Request<Incoming>) -> Response<ResponseBody> {

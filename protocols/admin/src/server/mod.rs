@@ -1,13 +1,13 @@
-//! Serves the admin API. [`listener`] accepts connections, [`auth`] identifies the caller, and [`http`] passes requests to
+//! Serves the admin API. [`unix_and_tls_listeners`] accepts connections, [`authenticate_caller`] identifies the caller, and [`http`] passes requests to
 //! [`operations::dispatch`].
 
-mod auth;
+mod authenticate_caller;
 mod http;
-mod listener;
+mod unix_and_tls_listeners;
 
-pub use listener::{SocketError, TlsSocket, UnixSocket};
+pub use unix_and_tls_listeners::{SocketError, TlsSocket, UnixSocket};
 
-use net::{Service, Shutdown, http::ConnectionMetrics};
+use net::{Service, Shutdown, http_connection::ConnectionMetrics};
 use operations::Services;
 use std::sync::Arc;
 use tokio::sync::Semaphore;
@@ -33,11 +33,11 @@ impl Server {
 
     /// Serves the Unix socket until shutdown is requested.
     pub async fn serve_unix(&self, socket: UnixSocket, shutdown: Shutdown) {
-        listener::serve(self.clone(), socket, shutdown).await;
+        unix_and_tls_listeners::serve(self.clone(), socket, shutdown).await;
     }
 
     /// Serves callers with a certificate of the cluster, until shutdown is requested.
     pub async fn serve_tls(&self, socket: TlsSocket, shutdown: Shutdown) {
-        listener::serve(self.clone(), socket, shutdown).await;
+        unix_and_tls_listeners::serve(self.clone(), socket, shutdown).await;
     }
 }

@@ -1,7 +1,7 @@
 //! Tests the operator's API on existing TLDs and domains.
 
 mod billing;
-mod domain;
-mod lifecycle;
-mod objects;
-mod policy;
+mod domain_lifecycle;
+mod domain_staff_actions;
+mod domains_hosts_contacts;
+mod policy_plan_and_apply;

@@ -23,7 +23,7 @@ use registry::{
     },
     engine::feature_level::{self, LevelRaise},
     registrar::AcceptedCertificate,
-    tld::repository::{self, RepositoryCreate},
+    tld::repository_settings::{self, RepositoryCreate},
     types::authinfo::{AuthInfoStrength, NewAuthInfo},
     verification::RegistrantKind,
     zone,
@@ -285,7 +285,7 @@ impl Node {
         let email = "ada@example.com".into();
         let (voice, kind) = (Some(voice), RegistrantKind::default());
         let data = ContactData { postal: vec![postal], voice, fax: None, email, disclose: None, kind };
-        let repository = repository::load(&self.backend.store().view()).unwrap();
+        let repository = repository_settings::load(&self.backend.store().view()).unwrap();
         let data = PreparedContact::new(&KEYS, &repository, handle, [3; NONCE_BYTES], &data).unwrap();
         let none = NewAuthInfo { strength: AuthInfoStrength::Empty, stored: None };
         let mut create = ContactCreate::new(handle.into(), data, none);

@@ -3,19 +3,19 @@
 use registry::{
     Command, Reply, Timestamp,
     contact::{ContactCreate, ContactData, Phone, PreparedContact},
-    tld::repository::Repository,
+    tld::repository_settings::Repository,
 };
 
 use super::{disclose, handle, phone, postal};
 use crate::{
-    authinfo,
-    command_subject::CommandSubject,
+    authinfo_element,
     error::EppError,
-    ext::{Extensions, verify},
+    error_value_element::CommandSubject,
+    ext::{Extensions, registrant_verification},
     response::ResponseBody,
     result_code::ResultCode,
-    service::EppService,
     session::LoggedInClient,
+    shared_state::EppService,
     write_command::WriteCommand,
     xml::{
         Element, ErrorValue, Ns, SyntaxError, XmlWriter,
@@ -28,7 +28,7 @@ pub fn parse(
     element: &Element<'_>,
     extensions: &mut Extensions<'_, '_>,
 ) -> Result<WriteCommand, SyntaxError> {
-    let extension = extensions.opt(Ns::Verify, "holder", verify::parse)?.unwrap_or_default();
+    let extension = extensions.opt(Ns::Verify, "holder", registrant_verification::parse)?.unwrap_or_default();
     element.seq(|s| {
         let handle = s.one("id", handle)?;
         let postal = s.many("postalInfo", 1..=2, postal)?;
@@ -36,7 +36,7 @@ pub fn parse(
         // The schema allows an empty number. For a fax it means that there is none.
         let fax = s.opt("fax", phone)?.filter(|fax| !fax.number.is_empty());
         let email = s.one("email", email)?;
-        let authinfo = s.one("authInfo", authinfo::parse)?;
+        let authinfo = s.one("authInfo", authinfo_element::parse)?;
         let disclose = s.opt("disclose", disclose)?;
         let data =
             ContactData { postal, voice, fax, email, disclose, kind: extension.kind.unwrap_or_default() };
@@ -79,7 +79,7 @@ pub(super) fn check_extensions(data: &ContactData) -> Result<(), EppError> {
 
 fn response(reply: Reply) -> ResponseBody {
     match reply {
-        Reply::ContactCreated { handle, created, weak_authinfo } => authinfo::note_dropped(
+        Reply::ContactCreated { handle, created, weak_authinfo } => authinfo_element::note_dropped(
             ResponseBody::with_data(move |w| render(w, &handle, created)),
             weak_authinfo,
         ),

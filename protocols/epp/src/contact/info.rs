@@ -11,10 +11,10 @@ use registry::{
 
 use super::auth_id;
 use crate::{
-    authinfo::AuthInfoElement,
-    command_subject::CommandSubject,
+    authinfo_element::AuthInfoElement,
     error::CommandError,
-    ext::verify,
+    error_value_element::CommandSubject,
+    ext::registrant_verification,
     read_command::{ReadCommand, ReadContext},
     response::ResponseBody,
     xml::{Element, Ns, SyntaxError, XmlWriter},
@@ -40,10 +40,11 @@ fn execute(
     let found = info::info(ctx.view, id, found, visibility)?;
     let (handle, sealed) = (&found.contact.handle, &found.contact.sealed);
     let data = contact::open(&ctx.service.keys, &ctx.client.repository, handle, sealed)?;
-    let state = verify::contact_state(ctx.view, ctx.client, handle).map_err(RuleError::from)?;
+    let state =
+        registrant_verification::contact_state(ctx.view, ctx.client, handle).map_err(RuleError::from)?;
     let response = ResponseBody::with_data(move |w| render(w, &found, &data));
     Ok(match state {
-        Some(state) => verify::extend(state, None, response),
+        Some(state) => registrant_verification::extend(state, None, response),
         None => response,
     })
 }

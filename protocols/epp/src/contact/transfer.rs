@@ -11,11 +11,11 @@ use registry::{
 
 use super::auth_id;
 use crate::{
-    authinfo::AuthInfoElement,
-    command_subject::CommandSubject,
+    authinfo_element::AuthInfoElement,
     error::CommandError,
+    error_value_element::CommandSubject,
     read_command::{ReadCommand, ReadContext},
-    request::CommandBody,
+    request_parser::CommandBody,
     response::ResponseBody,
     result_code::ResultCode,
     write_command::WriteCommand,

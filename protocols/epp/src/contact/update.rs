@@ -16,14 +16,14 @@ use super::{
     disclose, handle, kind, non_empty, phone, postal_address,
 };
 use crate::{
-    authinfo::{self, AuthInfoElement},
-    command_subject::CommandSubject,
+    authinfo_element::{self, AuthInfoElement},
     error::CommandError,
-    ext::{Extensions, verify},
+    error_value_element::CommandSubject,
+    ext::{Extensions, registrant_verification},
     read_command::ReadContext,
     response::ResponseBody,
     result_code::ResultCode,
-    status,
+    status_element,
     write_command::WriteCommand,
     xml::{Element, Ns, SyntaxError, XmlWriter, simple_types::line},
 };
@@ -72,7 +72,7 @@ pub fn parse(
     extensions: &mut Extensions<'_, '_>,
     cltrid: Option<&str>,
 ) -> Result<WriteCommand, SyntaxError> {
-    let extension = extensions.opt(Ns::Verify, "holder", verify::parse)?.unwrap_or_default();
+    let extension = extensions.opt(Ns::Verify, "holder", registrant_verification::parse)?.unwrap_or_default();
     let cltrid = cltrid.map(Into::into);
     element.seq(|s| {
         let handle = s.one("id", handle)?;
@@ -92,14 +92,14 @@ pub fn parse(
         };
         Ok(WriteCommand::compared("contact:update", subject, build, |reply| {
             // Pending until the new e-mail address is confirmed.
-            let waits = matches!(reply, Reply::ContactUpdatePending);
-            ResponseBody::default().with_code(if waits { ResultCode::OkPending } else { ResultCode::Ok })
+            let is_pending = matches!(reply, Reply::ContactUpdatePending);
+            ResponseBody::default().with_code(if is_pending { ResultCode::OkPending } else { ResultCode::Ok })
         }))
     })
 }
 
 fn add_or_remove(element: &Element<'_>) -> Result<Vec<String>, SyntaxError> {
-    element.seq(|s| s.many("status", 1..=7, |e| status::parse(e, &STATUSES).map(str::to_owned)))
+    element.seq(|s| s.many("status", 1..=7, |e| status_element::parse(e, &STATUSES).map(str::to_owned)))
 }
 
 fn change(element: &Element<'_>) -> Result<Change, SyntaxError> {
@@ -109,7 +109,7 @@ fn change(element: &Element<'_>) -> Result<Change, SyntaxError> {
             voice: s.opt("voice", phone)?,
             fax: s.opt("fax", phone)?,
             email: s.opt("email", email)?,
-            authinfo: s.opt("authInfo", authinfo::parse)?,
+            authinfo: s.opt("authInfo", authinfo_element::parse)?,
             disclose: s.opt("disclose", disclose)?,
             registrant_kind: None,
         })

@@ -11,16 +11,16 @@ use registry::{
 
 use super::label;
 use crate::{
-    check::{self, ObjectMapping},
-    command_subject::CommandSubject,
+    check_command::{self, ObjectMapping},
+    cooperative_yield::map_yielding,
     dispatch::unknown_extension,
     error::{CommandError, EppError},
+    error_value_element::CommandSubject,
     ext::{Extensions, fee},
     read_command::{ReadCommand, ReadContext},
     response::ResponseBody,
     result_code::ResultCode,
     xml::{Element, Ns, SyntaxError},
-    yielding::map_yielding,
 };
 
 const MAPPING: ObjectMapping =
@@ -40,7 +40,7 @@ pub fn parse(element: &Element<'_>, extensions: &mut Extensions<'_, '_>) -> Resu
     let token = extensions.opt(Ns::AllocationToken, "allocationToken", fee::allocation_token)?;
     let token = token.as_deref().map(TokenHash::new);
     if fees.is_none() && token.is_none() {
-        return Ok(check::command(MAPPING, names, |ctx, name| {
+        return Ok(check_command::command(MAPPING, names, |ctx, name| {
             availability(ctx.view, &ctx.service.cache, &ctx.actor(), name)
         }));
     }
@@ -55,8 +55,10 @@ async fn execute(
     token: Option<TokenHash>,
 ) -> Result<ResponseBody, CommandError> {
     let Some(fee::FeeCheck { currency, queries: asks, custom_names, subphase }) = fees else {
-        return check::execute(ctx, MAPPING, names, move |ctx, name| available(ctx, name, token, false))
-            .await;
+        return check_command::execute(ctx, MAPPING, names, move |ctx, name| {
+            available(ctx, name, token, false)
+        })
+        .await;
     };
     match subphase {
         Some((false, _)) => {
@@ -70,9 +72,10 @@ async fn execute(
         let reason = format!("at most {max} prices can be asked for in one command: names times commands");
         return Err(EppError::new(ResultCode::ParameterPolicy, reason).into());
     }
-    let response =
-        check::execute(ctx, MAPPING, names.clone(), move |ctx, name| available(ctx, name, token, true))
-            .await?;
+    let response = check_command::execute(ctx, MAPPING, names.clone(), move |ctx, name| {
+        available(ctx, name, token, true)
+    })
+    .await?;
     let asker = FeeClient { registrar: ctx.client.id, currency: currency.as_deref(), token };
     let price = |name: String| {
         let prices = check_fees(ctx.view, &asker, &name, &asks)?;

@@ -10,10 +10,11 @@ use registry::{
 };
 
 use crate::{
-    authinfo::{self, AuthInfoElement},
-    command_subject::CommandSubject,
+    authinfo_element::{self, AuthInfoElement},
+    cooperative_yield::map_yielding,
     error::CommandError,
-    ext::{rgp, secdns, verify},
+    error_value_element::CommandSubject,
+    ext::{registrant_verification, rgp, secdns},
     host::write_address,
     read_command::{ReadCommand, ReadContext},
     response::ResponseBody,
@@ -21,14 +22,13 @@ use crate::{
         Element, Ns, SyntaxError, XmlWriter,
         simple_types::{check_length, collapse, enumeration},
     },
-    yielding::map_yielding,
 };
 
 /// Parses `infoType`.
 pub fn parse(element: &Element<'_>) -> Result<ReadCommand, SyntaxError> {
     element.seq(|s| {
         let (name, hosts) = s.one("name", name)?;
-        let authinfo = s.opt("authInfo", authinfo::parse)?;
+        let authinfo = s.opt("authInfo", authinfo_element::parse)?;
         let subject = CommandSubject::new(Ns::Domain, &*name);
         Ok(ReadCommand::yielding("domain:info", subject, move |ctx| {
             Box::pin(execute(ctx, name, hosts, authinfo))
@@ -72,12 +72,12 @@ async fn execute(
         found.subordinates.sort_unstable();
     }
     let state = match &found.registrant {
-        Some(handle) => verify::registrant_state(ctx.view, ctx.client, handle)?,
+        Some(handle) => registrant_verification::registrant_state(ctx.view, ctx.client, handle)?,
         None => None,
     };
     let answer = response(found, ctx);
     Ok(match state {
-        Some(state) => verify::extend(state, None, answer),
+        Some(state) => registrant_verification::extend(state, None, answer),
         None => answer,
     })
 }

@@ -9,12 +9,12 @@ use registry::{
 
 use super::{label, period};
 use crate::{
-    authinfo::{self, AuthInfoElement},
-    command_subject::CommandSubject,
+    authinfo_element::{self, AuthInfoElement},
     error::CommandError,
+    error_value_element::CommandSubject,
     ext::fee,
     read_command::{ReadCommand, ReadContext},
-    request::CommandBody,
+    request_parser::CommandBody,
     response::ResponseBody,
     result_code::ResultCode,
     write_command::WriteCommand,
@@ -36,7 +36,7 @@ pub fn parse(element: &Element<'_>, op: Option<TransferOp>) -> Result<CommandBod
     element.seq(|s| {
         let name = s.one("name", label)?;
         let period = s.opt("period", period)?;
-        let authinfo = s.opt("authInfo", authinfo::parse)?;
+        let authinfo = s.opt("authInfo", authinfo_element::parse)?;
         let subject = CommandSubject::new(Ns::Domain, &*name);
         let command = move |op, name, proof| {
             registry::Command::DomainTransfer(DomainTransfer { name, op, period, proof })

@@ -4,19 +4,19 @@ use registry::{
     Command, CommandField,
     contact::ContactRole,
     domain::{self, DomainUpdate, SecDnsUpdate},
-    tld::repository::Repository,
+    tld::repository_settings::Repository,
 };
 
 use super::{Servers, contact, label, require_roles, restore, servers};
 use crate::{
-    authinfo::{self, AuthInfoElement},
-    command_subject::CommandSubject,
+    authinfo_element::{self, AuthInfoElement},
     error::CommandError,
+    error_value_element::CommandSubject,
     ext::{Extensions, rgp, secdns},
     response::ResponseBody,
-    service::EppService,
     session::LoggedInClient,
-    status,
+    shared_state::EppService,
+    status_element,
     write_command::WriteCommand,
     xml::{Element, Ns, SyntaxError, simple_types::token},
 };
@@ -97,7 +97,7 @@ fn add_or_remove(element: &Element<'_>) -> Result<AddRem, SyntaxError> {
         Ok(AddRem {
             servers: s.opt("ns", servers)?.unwrap_or_default(),
             contacts: s.many("contact", 0..=usize::MAX, contact)?,
-            statuses: s.many("status", 0..=11, |e| status::parse(e, &STATUSES))?,
+            statuses: s.many("status", 0..=11, |e| status_element::parse(e, &STATUSES))?,
         })
     })
 }
@@ -105,7 +105,7 @@ fn add_or_remove(element: &Element<'_>) -> Result<AddRem, SyntaxError> {
 fn change(element: &Element<'_>) -> Result<Change, SyntaxError> {
     element.seq(|s| {
         let registrant = s.opt("registrant", token(0, 16))?;
-        Ok(Change { registrant, authinfo: s.opt("authInfo", authinfo::parse_change)? })
+        Ok(Change { registrant, authinfo: s.opt("authInfo", authinfo_element::parse_change)? })
     })
 }
 

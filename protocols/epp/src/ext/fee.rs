@@ -92,7 +92,7 @@ pub fn check(element: &Element<'_>) -> Result<FeeCheck, SyntaxError> {
         let subphase = commands.iter().find_map(|((query, _), subphase)| {
             subphase.clone().map(|subphase| (query.phase.is_some(), subphase))
         });
-        let (queries, custom_names) = commands.into_iter().map(|(question, _)| question).unzip();
+        let (queries, custom_names) = commands.into_iter().map(|(named, _)| named).unzip();
         Ok(FeeCheck { currency, queries, custom_names, subphase })
     })
 }
@@ -195,8 +195,10 @@ fn write_name(
     prices: &DomainFees,
     queries: &[NamedQuery],
 ) {
-    let other_currency =
-        prices.currency.filter(|own| Some(*own) != currency).map(|own| format!("priced in {own}"));
+    let other_currency = prices
+        .currency
+        .filter(|priced_in| Some(*priced_in) != currency)
+        .map(|priced_in| format!("priced in {priced_in}"));
     let reason = prices.reason.clone().or(other_currency);
     let attributes: &[_] = if reason.is_none() && prices.is_complete() { &[] } else { &[("avail", "0")] };
     w.element("fee:cd", attributes, |w| {

@@ -8,7 +8,7 @@ use crate::{
     error::EppError,
     response::XmlFragment,
     result_code::ResultCode,
-    secret::SecretText,
+    secret_string::SecretText,
     xml::{
         Element, ErrorValue, Ns, SyntaxError, XmlWriter,
         simple_types::{check_length, collapse, token},

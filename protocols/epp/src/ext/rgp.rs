@@ -57,9 +57,9 @@ fn text(element: &Element<'_>) -> Result<(), SyntaxError> {
 
 /// Returns all text in an element, with that of its children at the end.
 fn inner_text(element: &Element<'_>) -> String {
-    let own = collapse(&element.text);
-    let own = if own.is_empty() { String::new() } else { format!(" {own}") };
-    element.children.iter().map(inner_text).fold(own, |all, inner| all + &inner)
+    let direct_text = collapse(&element.text);
+    let direct_text = if direct_text.is_empty() { String::new() } else { format!(" {direct_text}") };
+    element.children.iter().map(inner_text).fold(direct_text, |all, inner| all + &inner)
 }
 
 /// Adds `infData` or `upData` to a response, if there is a status. A status's text says when it ends, if that is given.

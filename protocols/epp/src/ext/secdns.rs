@@ -3,7 +3,7 @@
 use base64::{Engine, engine::general_purpose::STANDARD};
 use registry::{
     domain::{SecDns, SecDnsUpdate},
-    types::dnssec::{DnsKey, Ds},
+    types::ds_and_dnskey::{DnsKey, Ds},
 };
 
 use crate::{

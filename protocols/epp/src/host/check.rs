@@ -3,7 +3,7 @@
 use registry::host::check::availability;
 
 use crate::{
-    check::{self, ObjectMapping},
+    check_command::{self, ObjectMapping},
     domain::label,
     read_command::ReadCommand,
     xml::{Element, Ns, SyntaxError},
@@ -13,5 +13,5 @@ use crate::{
 pub fn parse(element: &Element<'_>) -> Result<ReadCommand, SyntaxError> {
     let names = element.seq(|s| s.many("name", 1..=usize::MAX, label))?;
     let mapping = ObjectMapping { command: "host:check", ns: Ns::Host, prefix: "host", name: "name" };
-    Ok(check::command(mapping, names, |ctx, name| availability(ctx.view, &ctx.actor(), name)))
+    Ok(check_command::command(mapping, names, |ctx, name| availability(ctx.view, &ctx.actor(), name)))
 }

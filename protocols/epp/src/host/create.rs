@@ -4,11 +4,11 @@ use registry::{Command, Reply, Timestamp, host::HostCreate};
 
 use super::{ADDR, address, addresses};
 use crate::{
-    command_subject::CommandSubject,
     domain::label,
+    error_value_element::CommandSubject,
     response::ResponseBody,
-    service::EppService,
     session::LoggedInClient,
+    shared_state::EppService,
     write_command::WriteCommand,
     xml::{Element, Ns, SyntaxError, XmlWriter},
 };

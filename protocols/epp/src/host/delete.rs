@@ -3,8 +3,8 @@
 use registry::{Command, host::HostDelete};
 
 use crate::{
-    command_subject::CommandSubject,
     domain::label,
+    error_value_element::CommandSubject,
     response::ResponseBody,
     write_command::WriteCommand,
     xml::{Element, Ns, SyntaxError},

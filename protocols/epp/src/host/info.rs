@@ -4,8 +4,8 @@ use registry::host::info::{self, HostInfo};
 
 use super::write_address;
 use crate::{
-    command_subject::CommandSubject,
     domain::label,
+    error_value_element::CommandSubject,
     read_command::ReadCommand,
     response::ResponseBody,
     xml::{Element, Ns, SyntaxError, XmlWriter},

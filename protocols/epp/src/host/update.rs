@@ -7,13 +7,13 @@ use registry::{
 
 use super::{ADDR, RawAddress, address, addresses};
 use crate::{
-    command_subject::CommandSubject,
     domain::label,
     error::EppError,
+    error_value_element::CommandSubject,
     response::ResponseBody,
-    service::EppService,
     session::LoggedInClient,
-    status,
+    shared_state::EppService,
+    status_element,
     write_command::WriteCommand,
     xml::{Element, Ns, SyntaxError},
 };
@@ -58,7 +58,7 @@ pub fn parse(element: &Element<'_>) -> Result<WriteCommand, SyntaxError> {
 fn add_or_remove(element: &Element<'_>) -> Result<AddRem, SyntaxError> {
     element.seq(|s| {
         let addresses = s.many("addr", 0..=usize::MAX, address)?;
-        Ok(AddRem { addresses, statuses: s.many("status", 0..=7, |e| status::parse(e, &STATUSES))? })
+        Ok(AddRem { addresses, statuses: s.many("status", 0..=7, |e| status_element::parse(e, &STATUSES))? })
     })
 }
 

@@ -2,8 +2,8 @@
 
 use super::{
     Ns,
-    error::{SyntaxError, clip},
-    lexical::is_ncname,
+    syntax_error::{SyntaxError, clip},
+    well_formed::is_ncname,
 };
 
 const XMLNS: &str = "http://www.w3.org/2000/xmlns/";

@@ -10,12 +10,12 @@ use quick_xml::{Reader, events::Event};
 
 use super::{
     Attr, Element, Ns,
-    error::{SyntaxError, clip},
-    lexical::{
+    namespaces::{NamespaceScope, declared_prefix},
+    syntax_error::{SyntaxError, clip},
+    well_formed::{
         RawAttribute, attributes, check_chars, is_ncname, is_space, is_space_byte, qualified, reference,
         split_before,
     },
-    namespaces::{NamespaceScope, declared_prefix},
 };
 
 /// Limits for a document besides its length.

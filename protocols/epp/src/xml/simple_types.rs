@@ -8,8 +8,8 @@ use base64::{Engine, engine::general_purpose::STANDARD};
 
 use super::{
     Element,
-    error::{SyntaxError, clip},
-    lexical::{is_space, is_space_byte},
+    syntax_error::{SyntaxError, clip},
+    well_formed::{is_space, is_space_byte},
 };
 
 /// Collapses white space (for `token`, numbers, dates): none at the ends, and one space between words.

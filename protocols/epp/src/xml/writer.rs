@@ -2,7 +2,7 @@
 
 use std::fmt::{Display, Write};
 
-use super::lexical::{all_bytes, is_char};
+use super::well_formed::{all_bytes, is_char};
 
 #[derive(Debug)]
 pub struct XmlWriter {

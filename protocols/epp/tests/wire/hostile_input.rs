@@ -9,14 +9,14 @@ use std::{
 
 use epp::{
     error::EppError,
-    request::parse,
+    request_parser::parse,
     response::Response,
     xml::{ParseStage, XmlLimits, parse_document},
 };
 use registry::{Refusal, SvTrid};
 
 use crate::{
-    mutation::{SeededRng, seeded_rng},
+    random_xml_mutator::{SeededRng, seeded_rng},
     schema_conformance::{env_number, golden},
 };
 

@@ -2,15 +2,15 @@
 
 #![allow(clippy::unwrap_used, reason = "a failed unwrap fails the test")]
 
-mod access;
+mod address_and_certificate_access;
 mod fair_scheduling;
 mod hostile_input;
 mod login_sec;
 mod malformed_xml;
-mod mutation;
 mod object_commands;
+mod random_xml_mutator;
 mod registrar_suspension;
 mod schema_conformance;
 mod session;
-mod support;
+mod test_server_and_client;
 mod xmllint;

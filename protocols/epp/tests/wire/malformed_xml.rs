@@ -2,7 +2,7 @@
 //! is found if possible.
 
 use epp::{
-    request::parse,
+    request_parser::parse,
     xml::{ParseStage, XmlLimits, parse_document},
 };
 

@@ -6,7 +6,7 @@ use registry::{
     tld::{Policy, TldCreate},
 };
 
-use crate::support::{
+use crate::test_server_and_client::{
     DAY, OBJECTS, POLL, TestServer, command, contact_create, ds, login_with, name, object, object_with,
     thick, thin,
 };
@@ -250,7 +250,7 @@ async fn poll_messages_stay_until_acknowledged() {
 
 #[tokio::test]
 async fn a_domain_is_renewed_deleted_and_restored() {
-    use crate::support::{OBJECTS, login_with};
+    use crate::test_server_and_client::{OBJECTS, login_with};
     const RGP: &str = "urn:ietf:params:xml:ns:rgp-1.0";
     let server = TestServer::new();
     let mut client = server.connect().await;

@@ -7,12 +7,12 @@
 use std::{fmt::Write, fs, path::Path};
 
 use epp::{
-    request::{CommandBody, EppRequest, parse},
+    request_parser::{CommandBody, EppRequest, parse},
     xml::{Ns, XmlLimits, parse_document},
 };
 
 use crate::{
-    mutation::{Node, scramble, seeded_rng},
+    random_xml_mutator::{Node, scramble, seeded_rng},
     xmllint,
 };
 

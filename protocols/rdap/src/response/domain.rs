@@ -5,14 +5,15 @@ use std::sync::Arc;
 use base64::{Engine, engine::general_purpose::STANDARD};
 use registry::{
     DomainName, RuleError, Timestamp,
-    types::dnssec::{DnsKey, Ds},
+    types::ds_and_dnskey::{DnsKey, Ds},
     view::{self, PublicDomain, PublicDomainContact, to_unicode},
 };
 use storage::{Read, View};
 
 use super::{
-    RdapResponse, ResponseContext, Template, contact, events, redaction, status,
-    template::{encode_onto, extend},
+    RdapResponse, ResponseContext, Template, contact, events,
+    json_template::{encode_onto, extend},
+    redaction, status_mapping,
 };
 use crate::object::{DomainBegin, DomainEnd, DsData, JSON, KeyData, Link, Redaction, SecureDns};
 
@@ -136,7 +137,7 @@ fn write_start(out: &mut Vec<u8>, domain: &PublicDomain) {
         handle: &domain.roid,
         ldh_name: domain.name.as_str(),
         unicode_name: to_unicode(&domain.name),
-        status: status::from_epp(&domain.statuses),
+        status: status_mapping::from_epp(&domain.statuses),
     };
     extend(out, &begin);
     out.extend_from_slice(b",\"entities\":[");

@@ -3,7 +3,7 @@
 use hyper::StatusCode;
 
 use super::{RdapResponse, ResponseContext};
-use crate::{object::ErrorObject, request::RequestError};
+use crate::{object::ErrorObject, request_path::RequestError};
 
 /// Why there is no object.
 #[derive(Debug)]

@@ -1,15 +1,15 @@
 //! Answers a query from one view of the state.
 
 mod cache;
+mod conformance_and_notices;
 mod contact;
 mod domain;
-mod entity;
 mod error;
+mod json_template;
 mod name_server;
-mod notice;
 mod redaction;
-mod status;
-mod template;
+mod registrar_entity;
+mod status_mapping;
 
 use std::borrow::Cow;
 
@@ -20,16 +20,16 @@ use serde::Serialize;
 use storage::{Read, View};
 
 pub(crate) use cache::ResponseCache;
+pub(crate) use conformance_and_notices::{Preambles, Terms};
 pub(crate) use error::RdapError;
-pub(crate) use notice::{Preambles, Terms};
-pub(crate) use template::Template;
+pub(crate) use json_template::Template;
 
-use template::{escaped, extend};
+use json_template::{escaped, extend};
 
 use crate::{
     RdapService,
     object::{Event, EventDate, JSON, Link},
-    request::Query,
+    request_path::Query,
 };
 
 /// Typical size of a domain's response in bytes.

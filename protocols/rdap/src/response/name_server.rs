@@ -7,7 +7,7 @@ use registry::{
     view::{NameServerView, PublicHost, to_unicode},
 };
 
-use super::{RdapResponse, ResponseContext, events, status};
+use super::{RdapResponse, ResponseContext, events, status_mapping};
 use crate::object::{IpAddresses, NameServer};
 
 impl ResponseContext<'_> {
@@ -15,7 +15,7 @@ impl ResponseContext<'_> {
         let link = self.topmost_self("nameserver", host.name.as_str());
         let mut object = plain(&host.name, &host.addresses);
         object.handle = Some(&host.roid);
-        object.status = status::from_epp(&host.statuses);
+        object.status = status_mapping::from_epp(&host.statuses);
         object.links.push(link);
         object.entities.push(self.inner_registrar(&host.registrar));
         let dated = [("registration", Some(host.created)), ("last changed", host.updated)];
@@ -28,7 +28,7 @@ impl ResponseContext<'_> {
         let mut result = plain(&server.name, &server.addresses);
         if let Some(object) = &server.object {
             result.handle = Some(&object.roid);
-            result.status = status::from_epp(&object.statuses);
+            result.status = status_mapping::from_epp(&object.statuses);
             result.links.push(self.inner_self("nameserver", server.name.as_str()));
         }
         result

@@ -11,7 +11,7 @@ use registry::{
 };
 use storage::{Read, View};
 
-use crate::{WhoisContext, query::Query, text_format::TextWriter};
+use crate::{WhoisContext, query_parser::Query, text_format::TextWriter};
 
 /// The labels of responses in the metrics.
 pub(crate) const METRIC_LABELS: &[&str] =

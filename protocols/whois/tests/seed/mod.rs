@@ -6,7 +6,7 @@
 
 #![allow(dead_code, reason = "each test file uses its part")]
 
-pub mod lifecycle;
+pub mod lifecycle_domains;
 
 use std::{
     collections::BTreeMap,
@@ -27,12 +27,12 @@ use registry::{
     host::HostCreate,
     registrar::{PostalAddress, RegistrarCreate, RegistrarProfile},
     tld::{
-        DataModel, DnssecInterface, HostModel, Policy, ReservationType, ReserveLabel, TldCreate, repository,
-        repository::RepositoryCreate,
+        DataModel, DnssecInterface, HostModel, Policy, ReservationType, ReserveLabel, TldCreate,
+        repository_settings, repository_settings::RepositoryCreate,
     },
     types::{
         authinfo::{NewAuthInfo, SALT_LEN},
-        dnssec::{DnsKey, Ds},
+        ds_and_dnskey::{DnsKey, Ds},
     },
     verification::RegistrantKind,
 };
@@ -176,7 +176,7 @@ impl Seed {
     }
 
     fn contact(&self, handle: &str, data: &ContactData) {
-        let repository = repository::load(&self.backend.store().view()).unwrap();
+        let repository = repository_settings::load(&self.backend.store().view()).unwrap();
         let data = PreparedContact::new(&self.keys, &repository, handle, [2; NONCE_BYTES], data).unwrap();
         let mut create = ContactCreate::new(handle.into(), data, self.authinfo());
         create.sponsor = Some("alpha".into());

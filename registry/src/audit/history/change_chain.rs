@@ -3,10 +3,10 @@
 use crate::{
     engine::{
         journal::{JournalKey, JournalRow},
-        record::{PreviousValues, RecordChange, RecordWithHistory},
+        record_with_history::{PreviousValues, RecordChange, RecordWithHistory},
         tables::{ENDED, JOURNAL},
     },
-    types::{dnssec::hex, time::Timestamp},
+    types::{ds_and_dnskey::hex, time::Timestamp},
 };
 use storage::{Read, StorageError, View, codec};
 

@@ -9,15 +9,15 @@ use crate::{
     domain::{DomainStage, HostAttribute, Transfer, TransferStatus},
     engine::{
         actor::Actor,
-        record::FieldTexts,
+        record_with_history::FieldTexts,
         tables::{CONTACT, FORMER_NAME, HOST},
     },
     registrar,
     registrar::{AcceptedCertificate, BillingProfile, PostalAddress, RegistrarProfile, Suspension},
     tld::{LabelEntry, Policy},
     types::{
-        dnssec::{DnsKey, Ds, hex},
-        status::{Status, Statuses},
+        ds_and_dnskey::{DnsKey, Ds, hex},
+        epp_status::{Status, Statuses},
     },
     verification::{Claim, RegistrantKind, RegistrantVerification, VerificationStatus},
 };
@@ -171,16 +171,21 @@ pub(crate) fn registrant(
     _: &impl Read,
     registrant: &RegistrantVerification,
 ) -> Result<FieldTexts, StorageError> {
-    let marks = Claim::ALL.into_iter().filter_map(|claim| {
-        let mark = registrant.verified_claim(claim)?;
-        Some(format!("{claim} since {} by {} ({})", mark.since, mark.method.as_str(), mark.means))
+    let verified_claims = Claim::ALL.into_iter().filter_map(|claim| {
+        let verified_claim = registrant.verified_claim(claim)?;
+        Some(format!(
+            "{claim} since {} by {} ({})",
+            verified_claim.since,
+            verified_claim.method.as_str(),
+            verified_claim.means
+        ))
     });
     Ok(vec![
         (
             "kind of holder",
             Some(registrant.kind.to_string()).filter(|_| registrant.kind != RegistrantKind::Unstated),
         ),
-        ("verified", list(marks)),
+        ("verified", list(verified_claims)),
         ("last lapse", registrant.lapsed.map(|at| at.to_string())),
     ])
 }

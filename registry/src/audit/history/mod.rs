@@ -4,18 +4,18 @@
 //! Overdue tasks that have not run yet are not part of it. Refused commands are only in [`crate::engine::journal`].
 
 mod change_chain;
+mod command_preview;
 pub mod field_text;
-mod preview;
 
 pub(crate) use change_chain::earlier_values;
 pub use change_chain::{ObjectVersion, values_at, versions};
-pub use preview::{CommandPreview, ObjectDiff, preview_command};
+pub use command_preview::{CommandPreview, ObjectDiff, preview_command};
 
 use crate::{
     auth, contact, domain,
     engine::{
         journal::JournalKey,
-        record::{FieldTexts, PreviousValues, RecordWithHistory},
+        record_with_history::{FieldTexts, PreviousValues, RecordWithHistory},
         refusal::{CommandField, Refusal, RuleError},
     },
     host, registrar, tld,

@@ -2,19 +2,19 @@
 //! and with the versions of everything that it would change. A second user approves exactly that, and the same log
 //! entry executes it. If anything has changed since, nothing happens and the author has to ask again.
 
-mod bulk;
-mod daily_totals;
-mod decide;
-mod fingerprint;
+mod bulk_check;
+mod change_fingerprint;
+mod grant_and_reject;
 mod request;
-pub(super) mod required;
+mod unapproved_daily_totals;
+pub(super) mod when_required;
 
-pub use bulk::exceeds_daily_holds;
-pub use daily_totals::DailyTotals;
-pub use decide::{ApprovalGrant, ApprovalReject};
+pub use bulk_check::exceeds_daily_holds;
+pub use grant_and_reject::{ApprovalGrant, ApprovalReject};
 pub use request::ApprovalRequest;
-pub(crate) use required::ApprovalCheck;
-pub use required::DOMAINS_PER_DAY;
+pub use unapproved_daily_totals::DailyTotals;
+pub(crate) use when_required::ApprovalCheck;
+pub use when_required::DOMAINS_PER_DAY;
 
 use crate::{
     engine::{

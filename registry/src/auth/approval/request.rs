@@ -1,7 +1,8 @@
 //! Requests four-eyes approval for a command.
 
 use super::{
-    Approval, DAY_MS, LIFETIME_MS, PENDING_MAX, PENDING_PER_REGISTRAR_MAX, fingerprint::fingerprint, pending,
+    Approval, DAY_MS, LIFETIME_MS, PENDING_MAX, PENDING_PER_REGISTRAR_MAX, change_fingerprint::fingerprint,
+    pending,
 };
 use crate::{
     billing,
@@ -9,7 +10,7 @@ use crate::{
         command::Command,
         outcome::Reply,
         refusal::{Refusal, RuleError},
-        rule::{Rule, RuleContext},
+        rule_and_context::{Rule, RuleContext},
         tables::APPROVAL,
     },
 };

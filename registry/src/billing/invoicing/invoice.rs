@@ -1,6 +1,6 @@
 //! Invoices and credit notes as issued: they never change.
 
-use super::vat_id::is_in_eu;
+use super::vat_number_syntax::is_in_eu;
 use crate::{
     RegistrarId,
     billing::{Currency, LedgerEntryKind, Money, STANDARD, Seller},
@@ -132,7 +132,7 @@ impl Invoice {
 
     /// The tax in the seller's currency, if the invoice is in another one.
     pub fn tax_in_seller_currency(&self) -> Option<Money> {
-        let currency = self.seller.currency.filter(|own| *own != self.currency)?;
+        let currency = self.seller.currency.filter(|tax_currency| *tax_currency != self.currency)?;
         let scale = |currency: Currency| 10_i128.pow(currency.decimals().into());
         let exact = i128::from(self.tax_amount()) * i128::from(self.rate?) * scale(currency);
         let unit = 1_000_000 * scale(self.currency);

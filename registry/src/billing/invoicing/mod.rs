@@ -1,10 +1,10 @@
 //! Invoices, credit notes and VAT.
 
-pub(crate) mod advance;
+pub(crate) mod advance_invoice;
+pub(crate) mod entries_to_invoice_lines;
 pub(crate) mod invoice;
-pub(crate) mod invoice_lines;
-pub(crate) mod missing_data;
-pub(crate) mod month_end;
-pub(crate) mod month_report;
-pub(crate) mod seller;
-pub(crate) mod vat_id;
+pub(crate) mod missing_invoice_data;
+pub(crate) mod monthly_accounting_report;
+pub(crate) mod monthly_invoice_run;
+pub(crate) mod seller_settings;
+pub(crate) mod vat_number_syntax;

@@ -6,7 +6,7 @@ use crate::{
     billing::{Currency, Money},
     engine::{
         event::{Event, EventKey},
-        rule::RuleContext,
+        rule_and_context::RuleContext,
         tables::ACCOUNT,
     },
     mail,
@@ -177,13 +177,13 @@ impl AccountChanges {
             {
                 new.warned = warning;
                 let money = |units| Money { units, currency };
-                let news = PollMessage::BalanceLow {
+                let poll_message = PollMessage::BalanceLow {
                     available: money(new.available()),
                     limit: money(new.limit),
                     warn: money(new.warn.unwrap_or_default()),
                     is_empty: warning == BalanceAlert::Empty,
                 };
-                ctx.emit(Event::Notice { to, message: news });
+                ctx.emit(Event::Notice { to, message: poll_message });
                 mail::to_registrar(ctx, to, MailNoticeKind::Balance)?;
             }
             let key = owner.key(currency);

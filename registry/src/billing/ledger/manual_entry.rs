@@ -2,10 +2,10 @@
 
 use super::{
     account::AccountChanges,
+    charges_of_command::{add_refunded, entry, post},
     entry::{charge_of, find_entry},
     payment::{account_owner, invalid, validate_amount},
-    pending_charges::{add_refunded, entry, post},
-    reconciliation::key,
+    reconcile_with_journal::key,
 };
 use crate::{
     RegistrarId,
@@ -17,7 +17,7 @@ use crate::{
         feature_level,
         outcome::Reply,
         refusal::{Refusal, RuleError},
-        rule::{Rule, RuleContext},
+        rule_and_context::{Rule, RuleContext},
         tables::{REFUNDED, SELLER},
     },
 };
@@ -161,8 +161,8 @@ impl ManualEntry {
         ctx.insert(&REFUNDED, &key(original.key), &units)?;
         let Some(charge) = original.entry.charge else { return Ok(()) };
         let found = charge_of(ctx, charge)?.ok_or(RuleError::Superseded)?;
-        let back = ctx.get(&REFUNDED, &key(charge))?.ok_or(RuleError::Superseded)?;
-        ctx.replace(&REFUNDED, &key(charge), &back, &(back - units))?;
+        let refunded = ctx.get(&REFUNDED, &key(charge))?.ok_or(RuleError::Superseded)?;
+        ctx.replace(&REFUNDED, &key(charge), &refunded, &(refunded - units))?;
         domain::reduce_refundable(ctx, &found.row.object, charge, opposite.units)
     }
 
@@ -173,8 +173,8 @@ impl ManualEntry {
         charge: EventKey,
         found: &PostedEntry,
     ) -> Result<(), RuleError> {
-        let back = ctx.get(&REFUNDED, &key(charge))?.unwrap_or_default();
-        let left = -found.entry.money.units - i64::try_from(back).unwrap_or(i64::MAX);
+        let refunded = ctx.get(&REFUNDED, &key(charge))?.unwrap_or_default();
+        let left = -found.entry.money.units - i64::try_from(refunded).unwrap_or(i64::MAX);
         if self.money.units < 0 || self.money.units > left {
             let left = Money { units: left, ..self.money };
             return Err(Refusal::RefundTooLarge { left }.into());

@@ -1,10 +1,10 @@
 //! Accounts, and the entries that move money between them.
 
 pub(crate) mod account;
-pub(crate) mod agp_limit;
+pub(crate) mod add_grace_refund_limit;
+pub(crate) mod charges_of_command;
 pub(crate) mod entry;
 pub(crate) mod manual_entry;
 pub(crate) mod open_account;
 pub(crate) mod payment;
-pub(crate) mod pending_charges;
-pub(crate) mod reconciliation;
+pub(crate) mod reconcile_with_journal;

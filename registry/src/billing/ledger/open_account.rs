@@ -10,7 +10,7 @@ use crate::{
     engine::{
         outcome::Reply,
         refusal::RuleError,
-        rule::{Rule, RuleContext},
+        rule_and_context::{Rule, RuleContext},
     },
     registrar::Edit,
     tld,

@@ -2,18 +2,18 @@
 
 use super::{
     account::AccountChanges,
-    pending_charges::{entry, post},
+    charges_of_command::{entry, post},
 };
 use crate::{
     RegistrarId,
     billing::{
-        AccountOwner, BalanceAlert, Currency, LedgerEntry, LedgerEntryKind, Money, invoicing::advance,
+        AccountOwner, BalanceAlert, Currency, LedgerEntry, LedgerEntryKind, Money, invoicing::advance_invoice,
     },
     engine::{
         event::EventKey,
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
-        rule::{Rule, RuleContext},
+        rule_and_context::{Rule, RuleContext},
         tables::{ACCOUNT, PAYMENT},
     },
     registrar,
@@ -88,7 +88,7 @@ impl Rule for RecordPayment {
             ..entry(registrar, LedgerEntryKind::Payment, self.money)
         };
         post(ctx, &mut accounts, paid)?;
-        advance::invoice_payment(ctx, &mut accounts, registrar, self.money)?;
+        advance_invoice::invoice_payment(ctx, &mut accounts, registrar, self.money)?;
         accounts.write(ctx)?;
         Ok(Reply::Ok)
     }

@@ -16,12 +16,12 @@ use crate::{
         feature_level,
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
-        rule::{Rule, RuleContext},
+        rule_and_context::{Rule, RuleContext},
         tables::TOKEN,
     },
     registrar, tld,
     tld::{Policy, Tld},
-    types::{name::DomainName, time::Timestamp},
+    types::{domain_name::DomainName, time::Timestamp},
 };
 use ring::digest::{SHA256, digest};
 use serde::{Deserialize, Serialize};
@@ -130,9 +130,11 @@ impl TokenUse<'_> {
     /// Whether all that the token offers is a price in a currency in which the registrar doesn't pay.
     fn is_in_other_currency(&self, db: &impl Read, token: &AllocationToken) -> Result<bool, StorageError> {
         let Some(Discount::Price(prices)) = &token.terms.discount else { return Ok(false) };
-        let Some((own, _)) = account_in(db, &self.tld.policy, self.registrar)? else { return Ok(false) };
+        let Some((account_currency, _)) = account_in(db, &self.tld.policy, self.registrar)? else {
+            return Ok(false);
+        };
         Ok(!self.is_reserved
-            && prices.iter().all(|(currency, _)| *currency != own)
+            && prices.iter().all(|(currency, _)| *currency != account_currency)
             && feature_level::current(db)? >= 2)
     }
 }

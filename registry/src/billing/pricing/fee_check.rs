@@ -124,7 +124,7 @@ pub fn check_fees(
         let (currency, reason) = (policy.currencies.first().copied(), Some(no_account(policy).to_string()));
         return Ok(DomainFees { currency, reason, ..DomainFees::default() });
     };
-    if client.currency.is_some_and(|wanted| wanted != currency.as_str()) {
+    if client.currency.is_some_and(|requested| requested != currency.as_str()) {
         let reason = Some(format!("priced in {currency}"));
         return Ok(DomainFees { currency: Some(currency), reason, ..DomainFees::default() });
     }
@@ -172,10 +172,10 @@ pub fn pending_transfer(
     let renewal = domain
         .open_graces(Timestamp(view.header().state_time))
         .find(|grace| grace.service == BillableService::AutoRenew);
-    Ok(match renewal.and_then(|grace| grace.refundable).filter(|back| back.units > 0) {
-        Some(back) => Some(bill(
-            back.currency,
-            vec![line(LedgerEntryKind::AutoRenew, Money { units: -back.units, ..back }, 0)],
+    Ok(match renewal.and_then(|grace| grace.refundable).filter(|refundable| refundable.units > 0) {
+        Some(refundable) => Some(bill(
+            refundable.currency,
+            vec![line(LedgerEntryKind::AutoRenew, Money { units: -refundable.units, ..refundable }, 0)],
         )),
         None => account_in(view, &tld.policy, registrar)?.map(|(currency, _)| bill(currency, Vec::new())),
     })
@@ -184,22 +184,22 @@ pub fn pending_transfer(
 /// The instant and the phase whose prices are requested.
 fn resolve_phase(
     policy: &Policy,
-    wanted: Option<&str>,
+    requested: Option<&str>,
     now: Timestamp,
 ) -> Result<(Timestamp, Option<String>), Refusal> {
-    let Some(wanted) = wanted else {
+    let Some(requested) = requested else {
         return Ok((now, phase_at(&policy.phases, now).map(|phase| phase.phase.to_string())));
     };
-    if wanted == OPEN {
+    if requested == OPEN {
         let mut opens = now;
         while let Some(phase) = phase_at(&policy.phases, opens).filter(|phase| *phase.phase != *OPEN) {
             opens = phase.until;
         }
-        return Ok((opens, Some(wanted.into())));
+        return Ok((opens, Some(requested.into())));
     }
-    let known = policy.phases.iter().find(|phase| *phase.phase == *wanted && now < phase.until);
-    let phase = known.ok_or_else(|| Refusal::PhaseUnknown { phase: wanted.into() })?;
-    Ok((now.max(phase.from), Some(wanted.into())))
+    let known = policy.phases.iter().find(|phase| *phase.phase == *requested && now < phase.until);
+    let phase = known.ok_or_else(|| Refusal::PhaseUnknown { phase: requested.into() })?;
+    Ok((now.max(phase.from), Some(requested.into())))
 }
 
 impl PricedDomain<'_> {
@@ -246,7 +246,7 @@ impl PricedDomain<'_> {
                     && self
                         .label_entry
                         .is_some_and(|label_entry| label_entry.kind == Some(ReservationType::Token));
-                let wanted = TokenUse {
+                let requested = TokenUse {
                     tld: self.tld,
                     label: self.label,
                     class: self.class,
@@ -255,7 +255,7 @@ impl PricedDomain<'_> {
                     registrar: self.client.registrar,
                     at: self.at,
                 };
-                match wanted.validate(view, token) {
+                match requested.validate(view, token) {
                     Ok(token) => Some(token),
                     // a token for the create says nothing about a later transfer
                     Err(RuleError::Refused(_))
@@ -355,11 +355,13 @@ impl PricedDomain<'_> {
 
     /// What the sponsor would get back now. Other registrars don't learn what it paid.
     fn delete(&self) -> CommandFee {
-        let own = self.domain.filter(|domain| domain.sponsor == self.client.registrar);
-        let graces = own.into_iter().flat_map(|domain| domain.open_graces(self.at).rev());
+        let sponsored = self.domain.filter(|domain| domain.sponsor == self.client.registrar);
+        let graces = sponsored.into_iter().flat_map(|domain| domain.open_graces(self.at).rev());
         let lines = graces.filter_map(|grace| {
-            let back = grace.refundable.filter(|back| back.units > 0 && back.currency == self.currency)?;
-            Some(line(grace.service.into(), Money { units: -back.units, ..back }, 0))
+            let refundable = grace
+                .refundable
+                .filter(|refundable| refundable.units > 0 && refundable.currency == self.currency)?;
+            Some(line(grace.service.into(), Money { units: -refundable.units, ..refundable }, 0))
         });
         CommandFee { lines: lines.collect(), is_standard: true, ..CommandFee::default() }
     }

@@ -6,19 +6,19 @@
 //! Who takes part in consensus now is up to membership, in the replication layer. Certificates and addresses are not
 //! here either.
 
-mod allocate;
-mod certify;
+mod allocate_id;
+mod pin_certificate;
 mod remove;
 
-pub use allocate::NodeAllocate;
-pub use certify::NodeCertify;
+pub use allocate_id::NodeAllocate;
+pub use pin_certificate::NodeCertify;
 pub use remove::NodeRemove;
 
 use crate::engine::{
     event::Event,
     outcome::Reply,
     refusal::{Refusal, RuleError},
-    rule::RuleContext,
+    rule_and_context::RuleContext,
     tables::NODE,
 };
 use serde::{Deserialize, Serialize};

@@ -4,7 +4,7 @@ use super::{Node, NodeRole, NodeState, update};
 use crate::engine::{
     outcome::Reply,
     refusal::RuleError,
-    rule::{Rule, RuleContext},
+    rule_and_context::{Rule, RuleContext},
 };
 use serde::{Deserialize, Serialize};
 

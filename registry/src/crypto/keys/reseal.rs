@@ -12,11 +12,11 @@ use crate::{
         journal::JournalKey,
         outcome::Reply,
         refusal::RuleError,
-        rule::{Rule, RuleContext},
+        rule_and_context::{Rule, RuleContext},
         tables::{CONTACT, DISCLOSURE, PROVIDER, REGISTRAR, REQUESTER, RESTORE_REPORT, USER},
     },
     registrar::Registrar,
-    types::name::DomainName,
+    types::domain_name::DomainName,
     zone::DnsProvider,
 };
 use serde::{Deserialize, Serialize};

@@ -9,10 +9,10 @@ use crate::{
     engine::{
         outcome::Reply,
         refusal::RuleError,
-        rule::{Rule, RuleContext},
+        rule_and_context::{Rule, RuleContext},
         tables::{CONTACT, DOMAIN},
     },
-    types::{authinfo::AuthInfo, name::DomainName, time::Timestamp},
+    types::{authinfo::AuthInfo, domain_name::DomainName, time::Timestamp},
 };
 use serde::{Deserialize, Serialize};
 use storage::Read;

@@ -5,7 +5,7 @@ use crate::engine::{
     event::Event,
     outcome::Reply,
     refusal::RuleError,
-    rule::{Rule, RuleContext},
+    rule_and_context::{Rule, RuleContext},
     tables::KEY_EPOCH,
 };
 use serde::{Deserialize, Serialize};

@@ -1,22 +1,22 @@
 //! The policy of a TLD. Each key is one line in the table below: its name in policy files, its type, its default, and
 //! which names a new value affects.
 
-pub(crate) mod apply;
-pub(crate) mod change;
-pub(crate) mod data_model;
-pub(crate) mod defaults;
-pub(crate) mod disclosure_keys;
-pub(crate) mod dns_keys;
+pub(crate) mod apply_with_name_lists;
+pub(crate) mod data_model_changes;
+pub(crate) mod disclosure_settings;
+pub(crate) mod dns_settings;
 pub(crate) mod draft;
-pub(crate) mod fee_threshold;
-pub(crate) mod icann_contract;
+pub(crate) mod fee_threshold_notices;
+pub(crate) mod icann_price_rules;
+pub(crate) mod level_3_defaults;
 pub(crate) mod price_changes;
-pub(crate) mod price_coverage;
+pub(crate) mod price_list_gaps;
 pub(crate) mod price_validation;
-pub(crate) mod pricing_keys;
-pub(crate) mod spanned_value;
+pub(crate) mod pricing_settings;
+pub(crate) mod set_policy;
 pub(crate) mod validation;
-pub(crate) mod verification_keys;
+pub(crate) mod value_with_file_position;
+pub(crate) mod verification_settings;
 
 use crate::{
     billing::{Currency, EarlyAccess, LaunchPhase, PriceRow, Promotion},
@@ -25,12 +25,12 @@ use crate::{
     types::{authinfo::MinStrength, time::Timestamp},
     verification::Claim,
 };
-use disclosure_keys::LegalBasis;
-use dns_keys::{DnsPolicy, Percent};
-use pricing_keys::{AdmittedRegistrars, Amounts, NoticeDays};
+use disclosure_settings::LegalBasis;
+use dns_settings::{DnsPolicy, Percent};
+use pricing_settings::{AdmittedRegistrars, Amounts, NoticeDays};
 use serde::{Deserialize, Deserializer, Serialize};
 use std::{collections::BTreeSet, fmt::Display};
-use verification_keys::{Countries, Hour, RiskRule, VerificationLevel, VerifyBy, VerifyOn, Weekdays};
+use verification_settings::{Countries, Hour, RiskRule, VerificationLevel, VerifyBy, VerifyOn, Weekdays};
 
 /// The longest period, in days. With a whole year, one expiry could fall into the period of the previous one.
 const DAYS_MAX: u16 = 364;

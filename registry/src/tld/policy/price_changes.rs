@@ -10,7 +10,7 @@ use crate::{
         event::Event,
         feature_level,
         refusal::{Refusal, RuleError},
-        rule::RuleContext,
+        rule_and_context::RuleContext,
         tables::ACCOUNT,
     },
     mail,
@@ -18,7 +18,7 @@ use crate::{
     poll::message::PollMessage,
     registrar,
     tld::{NoticeDays, Policy},
-    types::{name::DomainName, time::Timestamp},
+    types::{domain_name::DomainName, time::Timestamp},
 };
 use serde::{Deserialize, Serialize};
 use std::{
@@ -247,9 +247,9 @@ impl<'p> PriceComparison<'p> {
 /// the shortest that is withdrawn: otherwise a price cut would hide it, and it could come back more expensive.
 fn most_important(changes: Vec<PriceChange>, level: u8) -> Vec<PriceChange> {
     let first = changes.iter().position(PriceChange::is_rise).unwrap_or_default();
-    let withdrawn = changes.iter().position(|change| change.is.is_none()).filter(|_| level >= 2);
+    let first_removed = changes.iter().position(|change| change.is.is_none()).filter(|_| level >= 2);
     let changes = changes.into_iter().enumerate();
-    changes.filter(|(n, _)| *n == first || Some(*n) == withdrawn).map(|(_, change)| change).collect()
+    changes.filter(|(n, _)| *n == first || Some(*n) == first_removed).map(|(_, change)| change).collect()
 }
 
 /// The first price that rises before its notice period is over, as a refusal. A TLD without prices can introduce them at

@@ -1,6 +1,6 @@
 //! Reserved, blocked and premium names.
 
-pub(crate) mod label;
-pub(crate) mod label_batch;
-pub(crate) mod lists;
-pub(crate) mod staged_change;
+pub(crate) mod list_versions;
+pub(crate) mod reserve_label;
+pub(crate) mod reserve_many_labels;
+pub(crate) mod staged_list_upload;

@@ -1,7 +1,7 @@
 //! Authorization information (RFC 5731 `authInfo`, RFC 9154): stored as a salted HMAC or not at all, and never
 //! returned.
 
-mod estimate;
+mod entropy_estimate;
 mod strength;
 
 pub use strength::{AuthInfoStrength, MinStrength};

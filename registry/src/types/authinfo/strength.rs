@@ -1,6 +1,6 @@
 //! The strength of a code, and the strength that a TLD requires.
 
-use super::estimate;
+use super::entropy_estimate;
 use serde::{Deserialize, Deserializer, Serialize, de::Error};
 use std::fmt;
 
@@ -25,10 +25,10 @@ pub enum AuthInfoStrength {
 impl AuthInfoStrength {
     /// Rates a code for a cluster at this feature level.
     pub(super) fn rate(code: &str, level: u8) -> AuthInfoStrength {
-        let passes_legacy = estimate::passes_legacy(code);
+        let passes_legacy = entropy_estimate::passes_legacy(code);
         match level {
             _ if code.is_empty() => AuthInfoStrength::Empty,
-            3.. => AuthInfoStrength::Estimated { bits: estimate::bits(code).max(1), passes_legacy },
+            3.. => AuthInfoStrength::Estimated { bits: entropy_estimate::bits(code).max(1), passes_legacy },
             _ if passes_legacy => AuthInfoStrength::Rfc9154,
             _ => AuthInfoStrength::Weak,
         }
@@ -67,7 +67,7 @@ impl MinStrength {
 /// Says which codes pass.
 impl fmt::Display for MinStrength {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.0.map(estimate::lengths_for) {
+        match self.0.map(entropy_estimate::lengths_for) {
             None => f.write_str("use at least 22 random characters, with upper case, lower case and digits"),
             Some((both_cases, one_case)) => write!(
                 f,

@@ -1,7 +1,7 @@
 //! Converts between the registry's values and the notation of the billing scenarios.
 
 use super::handle;
-use crate::{fixture::*, scenario_file::Step};
+use crate::{fixture::*, scenario_parser::Step};
 use registry::billing::{
     Decimal, FeeData, FeeLimit, Invoice, LedgerEntry, Money, PurchaseTerms, TokenHash,
     pricing::fee_check::{DomainFees, FeeCommand, FeeQuery},
@@ -39,14 +39,14 @@ pub fn parse_fee_query(text: &str, phase: Option<&str>) -> FeeQuery {
 }
 
 /// The price of each command, with all its fees added up.
-pub fn fees(told: &DomainFees, asks: &[String]) -> Vec<String> {
-    let Some(currency) = told.currency.filter(|_| told.reason.is_none()) else { return Vec::new() };
+pub fn fees(reported: &DomainFees, queries: &[String]) -> Vec<String> {
+    let Some(currency) = reported.currency.filter(|_| reported.reason.is_none()) else { return Vec::new() };
     let price = |(ask, answer): (&String, &registry::billing::pricing::fee_check::CommandFee)| {
         let sum = answer.lines.iter().map(|line| line.units).sum();
         let is_told = answer.reason.is_none() && !answer.lines.is_empty();
         format!("{ask} {}", if is_told { currency.format_amount(sum) } else { "none".into() })
     };
-    asks.iter().zip(&told.fees).map(price).collect()
+    queries.iter().zip(&reported.fees).map(price).collect()
 }
 
 /// `alpha create 3 -31.00 EUR`.
@@ -63,18 +63,18 @@ pub fn describe_entry(entry: &LedgerEntry) -> String {
 }
 
 /// The fee data of a reply, in the scenarios' notation.
-pub fn fee_data(bill: &FeeData) -> Vec<String> {
+pub fn fee_data(fee_details: &FeeData) -> Vec<String> {
     let line = |line: &registry::billing::FeeLine| {
         let word = if line.units < 0 { "credit" } else { "fee" };
         let grace = if line.grace_days > 0 { format!(" P{}D", line.grace_days) } else { String::new() };
         let delayed = if line.is_delayed { " delayed" } else { "" };
-        format!("{word} {}{grace}{delayed}", bill.currency.format_amount(line.units))
+        format!("{word} {}{grace}{delayed}", fee_details.currency.format_amount(line.units))
     };
-    let account = bill.account.iter().flat_map(|(balance, limit)| {
+    let account = fee_details.account.iter().flat_map(|(balance, limit)| {
         [
-            format!("balance {}", bill.currency.format_amount(*balance)),
-            format!("limit {}", bill.currency.format_amount(*limit)),
+            format!("balance {}", fee_details.currency.format_amount(*balance)),
+            format!("limit {}", fee_details.currency.format_amount(*limit)),
         ]
     });
-    bill.lines.iter().map(line).chain(account).collect()
+    fee_details.lines.iter().map(line).chain(account).collect()
 }

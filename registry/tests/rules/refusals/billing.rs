@@ -200,8 +200,9 @@ fn launch(fixture: &Fixture) -> Vec<Case> {
 #[test]
 fn operator_can_waive_a_fee_and_the_price_is_recorded() {
     let fixture = priced();
-    let gift = PurchaseTerms { waives_fee: true, ..PurchaseTerms::default() };
-    let free = create(DomainCreate { sponsor: Some("alpha".into()), ..domain("a.example") }).with_terms(gift);
+    let waiver = PurchaseTerms { waives_fee: true, ..PurchaseTerms::default() };
+    let free =
+        create(DomainCreate { sponsor: Some("alpha".into()), ..domain("a.example") }).with_terms(waiver);
     fixture.done(&operator(), free);
     let entry = registry::billing::entries(&fixture.view(), RegistrarId(3), euro("1.00").currency, None)
         .next()

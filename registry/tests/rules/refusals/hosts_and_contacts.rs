@@ -9,8 +9,8 @@ use registry::{
     domain::DomainCreate,
     host,
     host::HostCreate,
-    tld::{DataModel, repository},
-    types::name::NameError,
+    tld::{DataModel, repository_settings},
+    types::domain_name::NameError,
 };
 
 #[test]
@@ -55,7 +55,7 @@ pub fn objects() -> Vec<Case> {
         (refusal_of(host::info::info(&view, "ns1.a.test")), missing("ns1.a.test")),
         (refusal_of(contact::info::find(&view, &ALPHA, "nobody")), missing("nobody")),
         (refusal_of(contact::info::info(&view, stranger.0, stranger.1, stranger.2)), not_yours("reg-1")),
-        (refusal_of(repository::load(&Fixture::empty().view())), missing("the repository")),
+        (refusal_of(repository_settings::load(&Fixture::empty().view())), missing("the repository")),
         (fixture.refused(&ALPHA, other(domain("a.example"), "beta")), Refusal::NotOperator),
         (fixture.refused(&operator(), create(domain("a.example"))), Refusal::SponsorRequired),
         (fixture.refused(&operator(), other(domain("a.example"), "nobody")), missing("nobody")),

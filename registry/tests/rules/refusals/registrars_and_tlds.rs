@@ -13,7 +13,7 @@ use registry::{
     },
     tld,
     tld::{DataModel, ReservationType, ReserveLabel, UnreserveLabel},
-    types::name::NameError,
+    types::domain_name::NameError,
 };
 
 #[test]
@@ -293,11 +293,11 @@ pub fn tlds() -> Vec<Case> {
 fn reservation_reports_a_registered_name_and_keeps_its_time() {
     let fixture = Fixture::new();
     fixture.done(&ALPHA, create(domain("taken.example")));
-    let told = |label: &str, kind| fixture.done(&operator(), reserve_label(label, kind));
-    assert_eq!(told("taken", ReservationType::Blocked), Reply::LabelReserved { registered: true });
-    assert_eq!(told("free", ReservationType::Reserved), Reply::LabelReserved { registered: false });
+    let reported = |label: &str, kind| fixture.done(&operator(), reserve_label(label, kind));
+    assert_eq!(reported("taken", ReservationType::Blocked), Reply::LabelReserved { registered: true });
+    assert_eq!(reported("free", ReservationType::Reserved), Reply::LabelReserved { registered: false });
     fixture.advance(SECOND);
-    told("free", ReservationType::Reserved);
+    reported("free", ReservationType::Reserved);
     let view = fixture.view();
     let name = registry::DomainName::parse("free.example").expect("a name");
     let zone = tld::by_name(&view, &name.suffixes().nth(1).expect("a zone")).expect("sound").expect("there");

@@ -2,7 +2,7 @@
 
 use crate::{
     fixture::*,
-    scenario_file::{Step, sorted},
+    scenario_parser::{Step, sorted},
 };
 use registry::{
     Actor, Command, DisclosureId, DomainName, Outcome, Reply, Staff, Timestamp,
@@ -223,9 +223,9 @@ pub fn execute(fixture: &Fixture, accounts: &Accounts, step: &Step) -> Option<u1
 }
 
 /// A notice to a requester in the scenarios' notation. `None`: it goes to a registrant.
-pub fn words(view: &View, letter: &MailNotice) -> Option<String> {
+pub fn words(view: &View, mail_notice: &MailNotice) -> Option<String> {
     let of = |number| disclosure::by_number(view, number).unwrap().unwrap();
-    match letter.kind {
+    match mail_notice.kind {
         MailNoticeKind::Confirm { request } => Some(format!("{} confirm", requester_name(&of(request)))),
         MailNoticeKind::Decision { request } => {
             Some(format!("{} {}", requester_name(&of(request)), of(request).state().as_str()))

@@ -4,7 +4,7 @@
 use super::disclosure;
 use crate::{
     fixture::*,
-    scenario_file::{Scenario, Step, sorted},
+    scenario_parser::{Scenario, Step, sorted},
 };
 use registry::{
     Actor, Command, CommandField, DomainName, Outcome, RegistrarId, Reply, RuleError, Timestamp, contact,
@@ -217,8 +217,8 @@ impl LifecycleRunner<'_> {
                 match event {
                     Event::Charge(payment) => charges.push(paid(&payment)),
                     Event::Refund { payment, .. } => refunds.push(paid(&payment)),
-                    Event::Notice { to, message: news } => {
-                        polls.push(format!("{} {}", handle(to), element(&news)));
+                    Event::Notice { to, message: poll_message } => {
+                        polls.push(format!("{} {}", handle(to), element(&poll_message)));
                     }
                     Event::Mail(mail) => {
                         mails.push(self.words(&mail));
@@ -250,13 +250,17 @@ impl LifecycleRunner<'_> {
     /// A mail in the scenarios' notation: whom each notice is about, and what it says.
     fn words(&self, mail: &Mail) -> String {
         let view = self.fixture.view();
-        let letter = |letter: &MailNotice| {
-            if let Some(words) = disclosure::words(&view, letter) {
+        let mail_notice = |mail_notice: &MailNotice| {
+            if let Some(words) = disclosure::words(&view, mail_notice) {
                 return words;
             }
-            format!("{} {}", contact::handle_of(&view, letter.contact).unwrap(), letter.kind.as_str())
+            format!(
+                "{} {}",
+                contact::handle_of(&view, mail_notice.contact).unwrap(),
+                mail_notice.kind.as_str()
+            )
         };
-        mail.notices.iter().map(letter).collect::<Vec<_>>().join("+")
+        mail.notices.iter().map(mail_notice).collect::<Vec<_>>().join("+")
     }
 
     pub fn compare_domain(&self, step: &Step, location: &str) {
@@ -328,8 +332,8 @@ fn paid(payment: &Payment) -> String {
 }
 
 /// The element of a message and its operation, in the scenarios' notation.
-fn element(news: &PollMessage) -> String {
-    let operation = match news {
+fn element(poll_message: &PollMessage) -> String {
+    let operation = match poll_message {
         PollMessage::DomainAutoRenewed { .. } => return "renData".into(),
         PollMessage::TransferRequested { transfer, .. } | PollMessage::TransferEnded { transfer, .. } => {
             return format!("trnData:{}", transfer.status.word());

@@ -7,7 +7,7 @@ use super::{
 };
 use crate::{
     fixture::*,
-    scenario_file::{self, Scenario, Step, sorted},
+    scenario_parser::{self, Scenario, Step, sorted},
 };
 use registry::{
     Actor, Command, ContactId, RuleError, Timestamp, contact,
@@ -16,8 +16,8 @@ use registry::{
     registrar::RegistrarUpdate,
     tld,
     tld::{
-        repository,
-        repository::{Repository, RepositorySettings, SettingsSet},
+        repository_settings,
+        repository_settings::{Repository, RepositorySettings, SettingsSet},
     },
     verification::{
         CaseDecide, CaseDecision, Claim, Claims, Evidence, LinkPurpose, LinkResponse, MailBounced,
@@ -47,7 +47,7 @@ pub struct VerificationRunner<'s> {
 
 /// The scenarios of verification and disclosure.
 pub fn scenarios() -> Vec<Scenario> {
-    scenario_file::of_file(FILE)
+    scenario_parser::of_file(FILE)
 }
 
 /// Applies the repository's settings, and returns the accounts of requesters.
@@ -102,10 +102,10 @@ fn change(data: &mut ContactData, claim: Claim, n: usize) {
 impl<'s> VerificationRunner<'s> {
     /// Prepares a scenario in a registry that has its registrars.
     pub fn begin(fixture: Fixture, scenario: &'s Scenario) -> VerificationRunner<'s> {
-        let play = lifecycle::begin(fixture, scenario);
-        let accounts = configure(&play.fixture, &scenario.registry);
+        let scenario_run = lifecycle::begin(fixture, scenario);
+        let accounts = configure(&scenario_run.fixture, &scenario.registry);
         VerificationRunner {
-            lifecycle: play,
+            lifecycle: scenario_run,
             accounts,
             emails: BTreeMap::new(),
             links: BTreeMap::new(),
@@ -114,7 +114,7 @@ impl<'s> VerificationRunner<'s> {
     }
 
     fn repository(&self) -> Repository {
-        repository::load(&self.lifecycle.fixture.view()).unwrap()
+        repository_settings::load(&self.lifecycle.fixture.view()).unwrap()
     }
 
     fn contact(&self, handle: &str) -> (ContactId, Contact) {
@@ -243,8 +243,9 @@ impl<'s> VerificationRunner<'s> {
         let data = self.new_data(step, handle);
         let prepared =
             contact::PreparedContact::new(&keys(), &self.repository(), handle, [3; 12], &data).unwrap();
-        let proofs = proofs(step, self.lifecycle.fixture.now());
-        let create = ContactCreate { proofs, ..ContactCreate::new(handle.into(), prepared, unset()) };
+        let evidence_items = proofs(step, self.lifecycle.fixture.now());
+        let create =
+            ContactCreate { proofs: evidence_items, ..ContactCreate::new(handle.into(), prepared, unset()) };
         Command::ContactCreate(Box::new(create))
     }
 
@@ -272,9 +273,14 @@ impl<'s> VerificationRunner<'s> {
             UpdatedContactData::new(&keys(), &self.repository(), &known_contact, (&old, new), email, draw)
                 .unwrap()
         });
-        let proofs = proofs(step, self.lifecycle.fixture.now());
+        let evidence_items = proofs(step, self.lifecycle.fixture.now());
         let handle = handle.into();
-        Command::ContactUpdate(Box::new(ContactUpdate { handle, data, proofs, ..ContactUpdate::default() }))
+        Command::ContactUpdate(Box::new(ContactUpdate {
+            handle,
+            data,
+            proofs: evidence_items,
+            ..ContactUpdate::default()
+        }))
     }
 
     /// Opens a link and presses a button.
@@ -309,26 +315,29 @@ impl<'s> VerificationRunner<'s> {
     fn read_mails(&mut self) {
         let view = self.lifecycle.fixture.view();
         for mail in &self.lifecycle.mails[self.read..] {
-            let Some((Addressee::Registrant(data), letters)) =
+            let Some((Addressee::Registrant(data), mail_notices)) =
                 outbox::open(&view, &keys(), mail).unwrap().unwrap()
             else {
                 continue;
             };
-            for letter in letters {
-                let link = if letter.kind == MailNoticeKind::OldAddress {
+            for mail_notice in mail_notices {
+                let link = if mail_notice.kind == MailNoticeKind::OldAddress {
                     (
                         LinkPurpose::Stop,
-                        SignedLink::sign(&keys(), LinkPurpose::Stop, letter.contact.0, &data.email)
+                        SignedLink::sign(&keys(), LinkPurpose::Stop, mail_notice.contact.0, &data.email)
                             .unwrap()
                             .to_string(),
                     )
                 } else {
                     (
                         LinkPurpose::Address,
-                        address_link(&view, &keys(), &[letter], &data.email).unwrap().unwrap(),
+                        address_link(&view, &keys(), &[mail_notice], &data.email).unwrap().unwrap(),
                     )
                 };
-                self.links.entry(contact::handle_of(&view, letter.contact).unwrap()).or_default().push(link);
+                self.links
+                    .entry(contact::handle_of(&view, mail_notice.contact).unwrap())
+                    .or_default()
+                    .push(link);
             }
         }
         self.read = self.lifecycle.mails.len();

@@ -1,10 +1,10 @@
 //! A disk in memory that loses unsynced data in a crash. Without a directory sync, new and renamed files are lost too.
 
-mod content;
+mod file_content;
 
 use super::{Disk, DiskFile, already_open, validate_name};
-use crate::lock::lock;
-use content::FileContent;
+use crate::lock_ignoring_poison::lock;
+use file_content::FileContent;
 use std::{
     collections::BTreeMap,
     io,

@@ -1,6 +1,6 @@
 //! Tests of what survives a crash.
 
-use super::{content::SECTOR, *};
+use super::{file_content::SECTOR, *};
 
 fn content(disk: &SimDisk, name: &str) -> Vec<u8> {
     let f = disk.open(name).unwrap();

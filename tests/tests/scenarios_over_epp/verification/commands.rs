@@ -3,10 +3,10 @@
 use super::{AUTHINFO, VERIFY, server::Server};
 use crate::scenarios_over_epp::{
     frames,
-    scenario_file::Step,
+    scenario_parser::Step,
     scenario_runner::verification::{VerificationRunner, proofs},
 };
-use epp_client::frame::{elements, object};
+use epp_client::command_xml::{elements, object};
 use registry::{
     contact::{ContactData, PostalInfo},
     verification::{Claim, Claims, Evidence, RegistrantKind},

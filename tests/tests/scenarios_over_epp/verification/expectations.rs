@@ -4,7 +4,7 @@ use super::{AUTHINFO, server::Server};
 use crate::scenarios_over_epp::{
     frames,
     runner::REGISTRARS,
-    scenario_file::{Step, sorted},
+    scenario_parser::{Step, sorted},
     scenario_runner::verification::VerificationRunner,
 };
 use epp_client::{EppResponse, XmlElement};

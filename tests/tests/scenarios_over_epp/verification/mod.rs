@@ -12,11 +12,11 @@ mod server;
 
 use crate::scenarios_over_epp::{
     runner::REGISTRARS,
-    scenario_file::{self, Scenario},
+    scenario_parser::{self, Scenario},
     scenario_runner::verification::{self, VerificationRunner},
 };
 use server::Server;
-use tests::scenario::{Document, schema_validation};
+use tests::epp_transcript::{Document, schema_validation};
 
 const VERIFY: &str = "urn:namingo:params:xml:ns:verify-0.1";
 /// The authInfo of every name.
@@ -49,6 +49,6 @@ fn play(scenario: &Scenario) -> Vec<Document> {
 fn verification_scenarios_pass_over_epp() {
     let scenarios = verification::scenarios();
     let mut documents = Vec::new();
-    scenario_file::run_each(&scenarios, |scenario| documents.extend(play(scenario)));
+    scenario_parser::run_each(&scenarios, |scenario| documents.extend(play(scenario)));
     schema_validation::assert_as_expected(&documents);
 }

@@ -3,7 +3,7 @@
 use super::server::{CLTRID, Server};
 use crate::scenarios_over_epp::{
     runner::REGISTRARS,
-    scenario_file::{Step, sorted},
+    scenario_parser::{Step, sorted},
 };
 use epp_client::XmlElement;
 

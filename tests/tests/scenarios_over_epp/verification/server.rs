@@ -8,16 +8,16 @@ use crate::scenarios_over_epp::{
 use epp::{EppService, SessionLimits, frame::FrameStream, session};
 use epp_client::{
     EppResponse, XmlElement,
-    frame::{self, elements},
+    command_xml::{self, elements},
 };
 use net::{Metrics, Peer, ShutdownTrigger, TlsInfo};
 use registry::{
     Command, Standalone, SvTridGenerator, Timestamp, cluster::test_clock::ClockAdvance,
-    tld::repository::RepositoryCreate,
+    tld::repository_settings::RepositoryCreate,
 };
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use storage::Read;
-use tests::scenario::{Document, fixture::ScenarioRegistry};
+use tests::epp_transcript::{Document, registry_fixture::ScenarioRegistry};
 use tokio::{
     io::{DuplexStream, duplex},
     runtime::{Builder, Runtime},
@@ -127,7 +127,7 @@ impl Server {
     }
 
     pub fn send(&mut self, registrar: &str, command: &str) -> EppResponse {
-        let bytes = frame::command(command, CLTRID).into_bytes();
+        let bytes = command_xml::command(command, CLTRID).into_bytes();
         self.keep(&bytes);
         let (wire, _) = self.sessions.get_mut(registrar).unwrap();
         self.runtime.block_on(wire.send(bytes)).unwrap();

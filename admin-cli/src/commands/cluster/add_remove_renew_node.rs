@@ -1,0 +1,183 @@
+//! `namingo-admin cluster add-node`, `remove-node` and `renew-certificate`: adding and removing nodes, and replacing
+//! their certificates.
+
+use crate::{
+    output::output_and_error::{CliError, CommandOutput},
+    target_node::{TargetNode, cluster_file},
+};
+use admin::CallError;
+use clap::Args;
+use cluster::{CertificateRenewal, NodeAddress, NodeAddresses, PendingNode, ProvisionError};
+use operations::{AllocateNode, CertifyNode, NewNodeRole, NodeAllocated, Operation, RemoveNode};
+use serde::Serialize;
+use std::{
+    net::SocketAddr,
+    path::{Path, PathBuf},
+};
+
+#[derive(Debug, Args)]
+pub struct AddNodeArgs {
+    /// The cluster's file; the new node's section is added at its end
+    /// [env: NAMINGO_CONFIG] [default: cluster.toml, or else /etc/namingo/cluster.toml]
+    #[arg(long, value_name = "FILE", default_value_os_t = cluster_file(), hide_default_value = true)]
+    config: PathBuf,
+    /// What the node is for: voter, standby or edge
+    #[arg(long, value_name = "ROLE")]
+    role: cluster::ConfiguredRole,
+    /// Where its peers reach it
+    #[arg(long, value_name = "ADDR")]
+    raft: NodeAddress,
+    /// Where administrators reach it
+    #[arg(long, value_name = "ADDR")]
+    admin: NodeAddress,
+    /// Plain HTTP: metrics, health, readiness
+    #[arg(long, value_name = "ADDR")]
+    metrics: Option<SocketAddr>,
+    #[arg(long, value_name = "ADDR", help = "EPP over TLS; not for an edge")]
+    epp: Option<SocketAddr>,
+    /// WHOIS, usually port 43
+    #[arg(long, value_name = "ADDR")]
+    whois: Option<SocketAddr>,
+    /// The domain availability service (DAS)
+    #[arg(long, value_name = "ADDR")]
+    das: Option<SocketAddr>,
+    /// RDAP over plain HTTP, behind a proxy that handles TLS
+    #[arg(long, value_name = "ADDR")]
+    rdap: Option<SocketAddr>,
+    /// The address for zone transfers to name servers
+    #[arg(long, value_name = "ADDRESS:PORT")]
+    dns: Option<SocketAddr>,
+    #[arg(long, value_name = "ADDR", help = "The control panel over HTTPS; not for an edge")]
+    panel: Option<SocketAddr>,
+    /// The public base URL of RDAP
+    #[arg(long, value_name = "URL")]
+    rdap_url: Option<String>,
+    /// The encryption keys, as `keys export` wrote them [default: those of a node whose directory is here]
+    #[arg(long, value_name = "FILE")]
+    keys: Option<PathBuf>,
+}
+
+#[derive(Debug, Args)]
+pub struct RenewCertificateArgs {
+    /// The node
+    #[arg(value_name = "N")]
+    id: u64,
+    /// The cluster's file [env: NAMINGO_CONFIG] [default: cluster.toml, or else /etc/namingo/cluster.toml]
+    #[arg(long, value_name = "FILE", default_value_os_t = cluster_file(), hide_default_value = true)]
+    config: PathBuf,
+}
+
+/// The files that `renew-certificate` created, as JSON.
+#[derive(Serialize)]
+struct RenewReport<'a> {
+    id: u64,
+    written: &'a Path,
+}
+
+/// The files that `add-node` created, as JSON.
+#[derive(Serialize)]
+struct AddNodeReport<'a> {
+    id: u64,
+    written: &'a Path,
+    config: &'a Path,
+}
+
+impl AddNodeArgs {
+    pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
+        let addresses = NodeAddresses {
+            raft: self.raft,
+            admin: self.admin,
+            metrics: self.metrics,
+            epp: self.epp,
+            whois: self.whois,
+            das: self.das,
+            rdap: self.rdap,
+            dns: self.dns,
+            panel: self.panel,
+            rdap_url: self.rdap_url,
+        };
+        let prepared = PendingNode::prepare(&self.config, self.role, addresses, self.keys.as_deref());
+        let pending = prepared.map_err(failed)?;
+        let allocate = AllocateNode {
+            role: api_role(self.role),
+            cluster_id: pending.cluster_id().to_owned(),
+            at_least: pending.highest_node_id(),
+        };
+        let here = (pending.data_dir(), pending.nodes());
+        let NodeAllocated { id, contacts } = call_any_node(target, here, &allocate).await?;
+        let created = pending.complete(id, contacts).map_err(failed)?;
+        CommandOutput::new(
+            &AddNodeReport { id, written: &created.written, config: &created.config },
+            created.to_string(),
+        )
+    }
+}
+
+impl RenewCertificateArgs {
+    pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
+        let renewal = CertificateRenewal::prepare(&self.config, self.id).map_err(failed)?;
+        let certify = CertifyNode {
+            id: self.id,
+            cluster_id: renewal.cluster_id().to_owned(),
+            certificate: renewal.fingerprint().to_owned(),
+        };
+        call_any_node(target, (renewal.data_dir(), renewal.nodes()), &certify).await?;
+        let created = renewal.complete().map_err(failed)?;
+        CommandOutput::new(&RenewReport { id: created.id, written: &created.written }, created.to_string())
+    }
+}
+
+pub fn api_role(role: cluster::ConfiguredRole) -> NewNodeRole {
+    match role {
+        cluster::ConfiguredRole::Voter => NewNodeRole::Voter,
+        cluster::ConfiguredRole::Standby => NewNodeRole::Standby,
+        cluster::ConfiguredRole::Edge => NewNodeRole::Edge,
+    }
+}
+
+#[allow(clippy::needless_pass_by_value, reason = "the form that map_err wants")]
+pub fn failed(e: ProvisionError) -> CliError {
+    CliError::Failed(e.to_string())
+}
+
+/// Calls the endpoint from the command line, otherwise the nodes of the file that run here, one after the other.
+/// Trying the next one is safe: a node that could not be reached has done nothing.
+pub async fn call_any_node<O: Operation>(
+    target: &TargetNode,
+    (here, nodes): (PathBuf, impl Iterator<Item = u64>),
+    operation: &O,
+) -> Result<O::Reply, CliError> {
+    let clients = target.clients_at(&here, nodes)?;
+    let mut unreachable = None;
+    for client in clients {
+        match client.call(operation).await {
+            Err(e @ CallError::Unreachable { .. }) => unreachable = Some(e),
+            result => return Ok(result?),
+        }
+    }
+    Err(unreachable.map_or_else(
+        || {
+            CliError::Usage(format!(
+                "no node of the cluster runs in {}; name one with --endpoint",
+                here.display()
+            ))
+        },
+        CliError::Call,
+    ))
+}
+
+pub async fn remove(target: &TargetNode, request: &RemoveNode) -> Result<CommandOutput, CliError> {
+    let RemoveNode { id, dry_run, .. } = *request;
+    let removed = target.client()?.call(request).await?;
+    let voters = removed.voters.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
+    let text = match dry_run {
+        true => {
+            format!("node {id} can be removed; nodes that would vote: {voters}. Nothing was changed.")
+        }
+        false => format!(
+            "node {id} is removed for ever; nodes that vote now: {voters}\n\
+                 Delete [node.{id}] from the configuration file, or give it to a new node with `cluster replace-node`."
+        ),
+    };
+    CommandOutput::new(&removed, text)
+}

@@ -1,0 +1,101 @@
+//! Options for choosing an EPP server and its login.
+
+use crate::{
+    input::password,
+    output::output_and_error::CliError,
+    target_node::{TargetNode, cluster_file},
+};
+use clap::Args;
+use cluster::{ClusterFile, paths};
+use epp_client::{Identity, Login, Server, Trust, tls};
+use rustls::ClientConfig;
+use std::{
+    path::{Path, PathBuf},
+    sync::Arc,
+};
+
+#[derive(Debug, Args)]
+#[command(next_help_heading = "The EPP server")]
+pub struct EppServerArgs {
+    /// The server; port 700 unless given [default: the one of --node in the cluster's file]
+    #[arg(long, value_name = "HOST[:PORT]")]
+    pub host: Vec<String>,
+    /// A PEM file with the authorities that may sign the server's certificate [default: those of this machine]
+    #[arg(long, value_name = "FILE")]
+    pub ca: Option<PathBuf>,
+    /// The cluster's file, which has the nodes' EPP addresses [env: NAMINGO_CONFIG] [default: DATA_DIR/cluster.toml, or
+    /// else cluster.toml or /etc/namingo/cluster.toml if it has this data directory]
+    #[arg(long, value_name = "FILE", conflicts_with = "host")]
+    config: Option<PathBuf>,
+}
+
+/// The servers to connect to, and the authorities to trust.
+#[derive(Debug)]
+pub struct EppEndpoint {
+    pub hosts: Vec<String>,
+    pub trust: Trust,
+    data_dir: Option<PathBuf>,
+}
+
+impl EppServerArgs {
+    pub fn resolve(&self, target: &TargetNode) -> Result<EppEndpoint, CliError> {
+        let ca_file = self.ca.clone().map(Trust::File);
+        if !self.host.is_empty() {
+            let trust = ca_file.unwrap_or(Trust::System);
+            return Ok(EppEndpoint { hosts: self.host.clone(), trust, data_dir: None });
+        }
+        let unknown = |reason: String| CliError::Usage(format!("{reason}; or name the server with --host"));
+        let load = |path: &Path| ClusterFile::load(path).map_err(|e| unknown(e.to_string()));
+        let (file, data_dir) = if let Some(config) = &self.config {
+            let file = load(config)?;
+            let data_dir = file.data_dir();
+            (file, data_dir)
+        } else {
+            let data_dir = target.directory()?.0.parent().unwrap_or(Path::new(".")).to_owned();
+            (load(&find_config(&data_dir))?, data_dir)
+        };
+        let (id, path) = (target.node(&data_dir), &file.path);
+        let node_dir = paths::node_dir(&data_dir, id);
+        let address = file.nodes.get(&id).and_then(|node| node.addresses.epp);
+        let address = address.ok_or_else(|| unknown(format!("{}: node {id} has no EPP", path.display())))?;
+        let trust = ca_file.unwrap_or_else(|| Trust::File(node_dir.join(paths::CA_CERTIFICATE)));
+        Ok(EppEndpoint { hosts: vec![address.to_string()], trust, data_dir: Some(data_dir) })
+    }
+}
+
+/// The file that describes the cluster in a data directory. `dev` keeps it inside.
+fn find_config(data_dir: &Path) -> PathBuf {
+    let (inside, default) = (data_dir.join("cluster.toml"), cluster_file());
+    let described = ClusterFile::load(&default).ok().and_then(|file| file.data_dir().canonicalize().ok());
+    let is_same = described.is_some_and(|dir| data_dir.canonicalize().is_ok_and(|own| own == dir));
+    if is_same && !inside.exists() { default } else { inside }
+}
+
+impl EppEndpoint {
+    pub fn tls(&self, identity: Option<&Identity>) -> Result<Arc<ClientConfig>, CliError> {
+        tls(&self.trust, identity, rustls::ALL_VERSIONS).map_err(|error| CliError::Usage(error.to_string()))
+    }
+
+    /// All addresses of the hosts.
+    pub fn servers(&self, tls: &Arc<ClientConfig>) -> Result<Vec<Server>, CliError> {
+        let found = self.hosts.iter().map(|host| Server::resolve(host, tls));
+        let found: Vec<Vec<Server>> =
+            found.collect::<Result<_, _>>().map_err(|e| CliError::Failed(e.to_string()))?;
+        Ok(found.concat())
+    }
+
+    /// The password comes from a file, from the one that `dev` left, or from a prompt.
+    pub fn login(&self, registrar: &str, file: Option<&Path>) -> Result<Login, CliError> {
+        let dev_file = self.data_dir.as_ref().map(|dir| paths::registrar_password(dir, registrar));
+        let dev_file = dev_file.filter(|path| path.is_file());
+        let password = password::read_existing(registrar, file.or(dev_file.as_deref()))?;
+        Ok(Login { registrar: registrar.to_owned(), password: password.expose().to_owned(), extension: None })
+    }
+}
+
+/// A certificate and its key are always given together.
+pub fn identity(certificate: Option<&PathBuf>, key: Option<&PathBuf>) -> Option<Identity> {
+    certificate
+        .zip(key)
+        .map(|(certificate, key)| Identity { certificate: certificate.clone(), key: key.clone() })
+}

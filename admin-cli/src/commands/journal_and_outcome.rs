@@ -1,0 +1,121 @@
+//! `namingo-admin outcome` and `namingo-admin journal`
+
+use crate::{
+    output::{
+        columns::{KeyValues, columns},
+        output_and_error::{CliError, CommandOutput},
+    },
+    target_node::TargetNode,
+};
+use clap::Args;
+use operations::{
+    FindOutcome, JournalCursor, JournalRowView, JournalView, OutcomeView, PositionedJournalRow, SearchJournal,
+};
+
+/// Find the outcome of a command whose response was lost.
+///
+/// A command that is not found may still be on its way for 60 seconds after it was issued; after that the answer "not
+/// found" is final. Exit status 1 means "not found". The journal is searched as far back as --since says; a node
+/// searches for one operator at a time.
+#[derive(Debug, Args)]
+#[command(after_long_help = "Examples:\n  \
+    namingo-admin outcome 1-00c0ffee00c0ffee-42\n  \
+    namingo-admin outcome 1-00c0ffee00c0ffee-42 --since 2026-11-24")]
+pub struct OutcomeArgs {
+    #[command(flatten)]
+    request: FindOutcome,
+}
+
+/// Show who did what: the last commands, or those that match, newest first.
+///
+/// Refused commands are there, too. If a second user approved a command, both are named.
+#[derive(Debug, Args)]
+#[command(after_long_help = "Examples:\n  \
+    namingo-admin journal\n  \
+    namingo-admin journal --user ada --since 2026-11-01 --until 2026-12-01\n  \
+    namingo-admin journal --command policy_set --object example --json\n  \
+    namingo-admin journal --rows 100 --before 51234")]
+pub struct JournalArgs {
+    #[command(flatten)]
+    request: SearchJournal,
+}
+
+impl OutcomeArgs {
+    pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
+        let view = target.client()?.call(&self.request).await?;
+        let found = view.row.is_some();
+        Ok(CommandOutput::new(&view, render_lookup(&self.request.svtrid, &view))?.with_success(found))
+    }
+}
+
+fn render_lookup(svtrid: &str, view: &OutcomeView) -> String {
+    let Some(row) = &view.row else {
+        return format!(
+            "{svtrid} is not a write, or was not executed up to {}.\nA write that was issued before {} (60 s earlier) \
+             never will be; otherwise ask again in a minute.\nThe journal was searched for writes issued since {}; for \
+             an older one use --since.",
+            view.state_time, view.settled_before, view.since
+        );
+    };
+    KeyValues::default()
+        .with("outcome", &render_outcome(row))
+        .with("command", &format!("{} {}", row.verb, row.object))
+        .with("by", &author(row))
+        .with("issued", &row.issued)
+        .with("executed", &row.at)
+        .with("svTRID", &row.svtrid)
+        .with_each("before", row.changes.iter().map(|change| format!("{}: {}", change.field, change.old)))
+        .text()
+}
+
+/// Who did it, who approved it, and why.
+fn author(row: &JournalRowView) -> String {
+    let approver = row.approver.iter().map(|approver| format!(", approved by {approver}"));
+    let reason = Some(&row.reason).filter(|reason| !reason.is_empty()).map(|reason| format!(": {reason}"));
+    [row.by.clone()].into_iter().chain(approver).chain(reason).collect()
+}
+
+fn render_outcome(row: &JournalRowView) -> String {
+    match &row.message {
+        Some(message) => format!("{}: {message}", row.outcome),
+        None => row.outcome.clone(),
+    }
+}
+
+impl JournalArgs {
+    pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
+        let (client, wanted) = (target.client()?, usize::from(self.request.rows));
+        let mut query = self.request;
+        let mut view = client.call(&query).await?;
+        // a page may end early if many rows had to be searched
+        while view.rows.len() < wanted
+            && let Some(next) = view.next.take()
+        {
+            query.rows = u16::try_from(wanted - view.rows.len()).unwrap_or(query.rows);
+            query.before = Some(JournalCursor::Text(next));
+            let page = client.call(&query).await?;
+            view.rows.extend(page.rows);
+            view.next = page.next;
+        }
+        let mut text = columns(["INDEX", "AT", "BY", "COMMAND", "OUTCOME", "SVTRID"], &table_rows(&view));
+        if let Some(next) = &view.next {
+            text.push_str(&format!("\nEarlier ones: --before {next}\n"));
+        }
+        CommandOutput::new(&view, text)
+    }
+}
+
+fn table_rows(view: &JournalView) -> Vec<[String; 6]> {
+    let row = |placed: &PositionedJournalRow| {
+        let row = &placed.row;
+        [
+            placed.index.to_string(),
+            row.at.to_string(),
+            author(row),
+            format!("{} {}", row.verb, row.object),
+            row.outcome.clone(),
+            row.svtrid.clone(),
+        ]
+    };
+    view.rows.iter().map(row).collect()
+}

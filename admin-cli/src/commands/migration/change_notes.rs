@@ -1,0 +1,163 @@
+//! What an import ignores, assumes or changes, counted by text.
+
+use super::refusal_lists::ListFile;
+use crate::output::output_and_error::CliError;
+use escrow::{FileLocation, RecordKind, SourceReport};
+use operations::ImportEffect;
+use serde::Serialize;
+use std::{borrow::Cow, collections::BTreeMap, fmt::Write, path::Path};
+
+/// How many names of one note the text shows, and how many the JSON has.
+const PRINTED_MAX: usize = 5;
+const KEPT_MAX: usize = 1000;
+
+pub type Note = (ImportEffect, Cow<'static, str>);
+
+pub fn note(effect: ImportEffect, what: &'static str) -> Note {
+    (effect, what.into())
+}
+
+/// The objects that one note is about.
+#[derive(Serialize)]
+pub struct NoteGroup {
+    effect: ImportEffect,
+    kind: RecordKind,
+    pub what: String,
+    pub count: u64,
+    /// The first ones.
+    names: Vec<String>,
+}
+
+pub struct Notes {
+    groups: BTreeMap<(ImportEffect, RecordKind, Cow<'static, str>), NoteGroup>,
+    file: ListFile,
+}
+
+impl Notes {
+    /// `path`: the file that gets a line for each note on each object.
+    pub fn new(path: Option<&Path>) -> Result<Notes, CliError> {
+        Ok(Notes { groups: BTreeMap::new(), file: ListFile::create(path)? })
+    }
+
+    pub fn add(
+        &mut self,
+        location: &FileLocation,
+        kind: RecordKind,
+        name: &str,
+        notes: Vec<Note>,
+    ) -> Result<(), CliError> {
+        for (effect, what) in notes {
+            self.file.line(format_args!("{location}: {kind} {name}: {what}"))?;
+            let group = self.groups.entry((effect, kind, what)).or_insert_with_key(|(.., what)| NoteGroup {
+                effect,
+                kind,
+                what: what.to_string(),
+                count: 0,
+                names: Vec::new(),
+            });
+            group.count += 1;
+            if group.names.len() < KEPT_MAX {
+                group.names.push(name.to_owned());
+            }
+        }
+        Ok(())
+    }
+
+    pub fn finish(&mut self) -> Result<(), CliError> {
+        self.file.finish()
+    }
+
+    pub fn groups(&self) -> Vec<&NoteGroup> {
+        self.groups.values().collect()
+    }
+
+    /// Whether a note has this effect or a more severe one.
+    pub fn has_at_least(&self, effect: ImportEffect) -> bool {
+        self.groups.keys().next().is_some_and(|(most_severe, ..)| *most_severe <= effect)
+    }
+
+    pub fn text(&self) -> String {
+        let (mut out, mut last) = (String::new(), None);
+        for NoteGroup { effect, kind, what, count, names } in self.groups.values() {
+            if last.replace(*effect) != Some(*effect) {
+                let _ = writeln!(out, "\n{}:", heading(*effect));
+            }
+            let first = names[..names.len().min(PRINTED_MAX)].join(", ");
+            let more = if names.len() > PRINTED_MAX { ", …" } else { "" };
+            let _ = match count {
+                1 => writeln!(out, "  the {kind} {first}: {what}"),
+                _ => writeln!(out, "  {count} {} ({first}{more}): {what}", kind.plural()),
+            };
+        }
+        if self.groups.values().any(|group| group.names.len() > PRINTED_MAX) {
+            out += "\n--notes FILE writes the names of all these objects.\n";
+        }
+        out
+    }
+}
+
+fn heading(effect: ImportEffect) -> &'static str {
+    match effect {
+        ImportEffect::Purged => "Purged at once",
+        ImportEffect::Deleted => "Deleted at once",
+        ImportEffect::Renewed => "Renewed at once",
+        ImportEffect::Changed => "Changed",
+        ImportEffect::Ignored => "Ignored",
+        ImportEffect::Assumed => "Assumed",
+        ImportEffect::Kept => "Kept as it is",
+    }
+}
+
+/// What the reader reports about the files as a whole.
+#[derive(Debug, Default, Serialize)]
+pub struct ReadSummary {
+    /// What it ignored, assumed or changed without losing data.
+    pub notices: Vec<String>,
+    /// Data that it did not read, and rows or elements that it can't account for.
+    pub unread: Vec<String>,
+    census: Vec<ReadCount>,
+}
+
+/// The rows of a file, or the elements with one name.
+#[derive(Debug, Serialize)]
+struct ReadCount {
+    part: String,
+    found: u64,
+    read: u64,
+    ignored: u64,
+}
+
+impl ReadSummary {
+    pub fn from_audit(audit: &SourceReport) -> ReadSummary {
+        let losses = audit.losses().map(ToString::to_string);
+        let count = |it: &escrow::CensusCount| ReadCount {
+            part: it.part.clone(),
+            found: it.found,
+            read: it.read,
+            ignored: it.ignored,
+        };
+        ReadSummary {
+            notices: audit.notices.iter().filter(|it| !it.is_loss).map(ToString::to_string).collect(),
+            unread: losses.chain(audit.unbalanced().map(ToString::to_string)).collect(),
+            census: audit.census.iter().map(count).collect(),
+        }
+    }
+
+    pub fn text(&self) -> String {
+        let mut out = String::new();
+        for (title, lines) in [("About the files", &self.notices), ("Data that is not read", &self.unread)] {
+            if !lines.is_empty() {
+                let _ = writeln!(out, "\n{title}:\n  {}", lines.join("\n  "));
+            }
+        }
+        out
+    }
+
+    pub fn census_text(&self) -> String {
+        let sum = |number: fn(&ReadCount) -> u64| self.census.iter().map(number).sum::<u64>();
+        let (found, read, ignored) = (sum(|it| it.found), sum(|it| it.read), sum(|it| it.ignored));
+        format!(
+            "The files have {found} rows and elements: {read} were read, {ignored} were ignored with a notice.\n"
+        )
+    }
+}

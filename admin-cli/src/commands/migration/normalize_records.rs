@@ -1,0 +1,139 @@
+//! Changes an object as the options say, and removes what this registry can't store. Each change leaves a note.
+
+use super::{
+    SourceArgs,
+    change_notes::{Note, note},
+    repair_contacts::repair,
+};
+use escrow::{DomainRecord, ObjectRecord, RecordMeta, RegistrarRecord};
+use operations::ImportEffect::{Changed, Ignored};
+
+impl SourceArgs {
+    /// Returns false if the object is left out.
+    pub(super) fn normalize(&self, object: &mut ObjectRecord, notes: &mut Vec<Note>) -> bool {
+        match object {
+            ObjectRecord::Registrar(registrar) if self.new_registrar(&registrar.id).is_some() => {
+                notes.push(note(Ignored, "is replaced by another registrar (--registrar)"));
+                return false;
+            }
+            ObjectRecord::Contact(_) if self.without_contacts => {
+                notes.push(note(Ignored, "is left out (--without-contacts)"));
+                return false;
+            }
+            ObjectRecord::Registrar(registrar) => normalize_registrar(registrar, notes),
+            ObjectRecord::Reserved(reserved) => normalize_name(&mut reserved.name),
+            ObjectRecord::Contact(contact) => {
+                self.normalize_provenance(&mut contact.past, false, notes);
+                if self.repair {
+                    notes.extend(repair(contact));
+                }
+            }
+            ObjectRecord::Host(host) => {
+                normalize_name(&mut host.name);
+                if host.past.transferred.take().is_some() | host.past.transfer.take().is_some() {
+                    notes.push(note(Ignored, "has data of a transfer, which only its domain keeps here"));
+                }
+                self.normalize_provenance(&mut host.past, false, notes);
+                if remove_duplicates(&mut host.addresses, |address| address.to_ascii_lowercase()) {
+                    notes.push(note(Ignored, "has an address twice"));
+                }
+            }
+            ObjectRecord::Domain(domain) => self.normalize_domain(domain, notes),
+        }
+        true
+    }
+
+    fn normalize_domain(&self, domain: &mut DomainRecord, notes: &mut Vec<Note>) {
+        normalize_name(&mut domain.name);
+        domain.hosts.iter_mut().for_each(normalize_name);
+        domain.attributes.iter_mut().for_each(|server| normalize_name(&mut server.name));
+        self.normalize_provenance(&mut domain.past, true, notes);
+        if self.without_contacts && (domain.registrant.is_some() || !domain.contacts.is_empty()) {
+            domain.registrant = None;
+            domain.contacts.clear();
+            notes.push(note(Ignored, "loses its registrant and its contacts (--without-contacts)"));
+        }
+        let has_duplicates = remove_duplicates(&mut domain.hosts, Clone::clone)
+            | remove_duplicates(&mut domain.contacts, |(role, id)| (role.clone(), id.to_ascii_lowercase()))
+            | remove_duplicates(&mut domain.ds, Clone::clone)
+            | remove_duplicates(&mut domain.keys, Clone::clone);
+        if has_duplicates {
+            notes.push(note(Ignored, "has a name server, a contact or a DNSSEC record twice"));
+        }
+        if loses_hold(&domain.past) {
+            notes.push(note(Changed, "has serverHold only as a computed status, which is not imported"));
+        }
+    }
+
+    fn normalize_provenance(&self, provenance: &mut RecordMeta, is_domain: bool, notes: &mut Vec<Note>) {
+        let transfer = provenance.transfer.iter_mut().flat_map(|it| [&mut it.gaining, &mut it.acting]);
+        let all = [Some(&mut provenance.registrar), provenance.creator.as_mut(), provenance.updater.as_mut()];
+        let mut is_renamed = false;
+        for id in all.into_iter().flatten().chain(transfer) {
+            if let Some(new) = self.new_registrar(id) {
+                new.clone_into(id);
+                is_renamed = true;
+            }
+        }
+        if is_renamed {
+            notes.push(note(Changed, "names another registrar than in the files (--registrar)"));
+        }
+        let has_request = provenance.transfer.as_ref().is_some_and(|transfer| transfer.status == "pending");
+        for status in &provenance.computed {
+            let what = match status.as_str() {
+                "pendingCreate" => "is pendingCreate: it is imported as created",
+                "pendingRenew" => "is pendingRenew: the request is dropped",
+                "pendingUpdate" => "is pendingUpdate: the request is dropped",
+                "pendingTransfer" if !has_request => {
+                    "is pendingTransfer without a request: no transfer is pending here"
+                }
+                "pendingDelete" if !is_domain => "is pendingDelete: it is not deleted here",
+                _ => continue,
+            };
+            notes.push(note(Ignored, what));
+        }
+    }
+
+    fn new_registrar(&self, id: &str) -> Option<&String> {
+        self.registrar.iter().rev().find(|(old, _)| old.eq_ignore_ascii_case(id)).map(|(_, new)| new)
+    }
+}
+
+fn normalize_registrar(registrar: &mut RegistrarRecord, notes: &mut Vec<Note>) {
+    if registrar.address.take_if(|address| address.street.is_empty()).is_some() {
+        notes.push(note(Ignored, "has an address without a street: the address is left out"));
+    }
+    if registrar.whois_server.take_if(|server| server.contains("://")).is_some() {
+        notes.push(note(Ignored, "has a URL as its WHOIS server: it is left out"));
+    }
+}
+
+/// Whether a domain's only hold is a computed one.
+pub(super) fn loses_hold(provenance: &RecordMeta) -> bool {
+    let has = |list: &[String], word: &str| list.iter().any(|status| status == word);
+    let stays_out = has(&provenance.statuses, "serverHold")
+        || has(&provenance.statuses, "clientHold")
+        || has(&provenance.computed, "pendingDelete");
+    has(&provenance.computed, "serverHold") && !stays_out
+}
+
+/// Returns whether there were any. Longer lists than any object can have stay as they are, and are refused later.
+fn remove_duplicates<T, K: PartialEq>(list: &mut Vec<T>, key: impl Fn(&T) -> K) -> bool {
+    let (before, mut seen) = (list.len(), Vec::new());
+    if !(2..=100).contains(&before) {
+        return false;
+    }
+    list.retain(|item| {
+        let key = key(item);
+        let is_new = !seen.contains(&key);
+        seen.push(key);
+        is_new
+    });
+    list.len() < before
+}
+
+/// Names in lower case, without the dot of the root.
+fn normalize_name(name: &mut String) {
+    name.truncate(name.trim_end_matches('.').len());
+    name.make_ascii_lowercase();
+}

@@ -1,0 +1,161 @@
+//! The objects of the files, as the dry run, the import and the comparison all see them.
+
+use super::{
+    SourceArgs,
+    change_notes::{Note, Notes, note},
+    refusal_lists::ImportFindings,
+    source_index::SourceIndex,
+};
+use crate::output::output_and_error::CliError;
+use admin::Client;
+use escrow::{
+    DataFormat, DomainRecord, FileLocation, HostAttrRecord, ObjectRecord, ParsedRecord, RecordKind,
+    RecordSource,
+};
+use operations::{
+    DryRunImport, FindExisting, ImportDryRun, ImportEffect::Assumed, ImportView, ListImportTlds, ListImports,
+    ListRegistrars,
+};
+use ring::digest::{Context, SHA256};
+use std::{collections::HashSet, sync::Arc};
+
+/// How many names one request looks up.
+const LOOKUPS_MAX: usize = 2000;
+
+pub struct ImportSource {
+    pub files: SourceArgs,
+    pub source: RecordSource,
+    pub index: SourceIndex,
+}
+
+/// An object, and what was done to it since it was read.
+pub struct SourceItem {
+    pub location: FileLocation,
+    /// [`ObjectRecord::name`], as in the files.
+    pub name: String,
+    pub object: ObjectRecord,
+    pub notes: Vec<Note>,
+}
+
+impl ImportSource {
+    /// Reads the files once. The notes are about the objects that are left out.
+    pub async fn open(client: &Client, files: &SourceArgs) -> Result<(Arc<ImportSource>, Notes), CliError> {
+        let mut source = RecordSource::open(&files.path)?;
+        if source.format() == DataFormat::CsvDeposit {
+            // such a deposit may name registrars by their IANA IDs
+            let all = client.call(&ListRegistrars {}).await?;
+            source.set_registrars(all.into_iter().filter_map(|it| Some((it.iana_id?, it.handle))).collect());
+        }
+        let mut notes = Notes::new(files.notes.as_deref())?;
+        let index = SourceIndex::build(client.call(&ListImportTlds {}).await?, files, &source, &mut notes)?;
+        Ok((Arc::new(ImportSource { files: files.clone(), source, index }), notes))
+    }
+
+    /// Begins a list of refusals or differences with [`SourceIndex::lost`].
+    pub fn lost(&self) -> Result<ImportFindings, CliError> {
+        let mut lines = ImportFindings::new(self.files.list.as_deref())?;
+        self.index.lost.iter().try_for_each(|line| lines.add(line.clone()))?;
+        Ok(lines)
+    }
+
+    /// Gives `each` every usable object of some kinds, once.
+    pub fn read(
+        &self,
+        kinds: &[RecordKind],
+        mut each: impl FnMut(SourceItem) -> Result<(), CliError>,
+    ) -> Result<(), CliError> {
+        let (index, mut seen) = (&self.index, HashSet::new());
+        self.source.read::<CliError>(kinds, |ParsedRecord { location, kind, object }| {
+            let (Ok(mut object), mut notes) = (object, Vec::new()) else { return Ok(()) };
+            if !self.files.normalize(&mut object, &mut notes) || !index.is_selected(&self.files, &object) {
+                return Ok(());
+            }
+            let key = (kind, object.name());
+            if index.unusable.contains(&key) || index.repeated.contains(&key) && !seen.insert(key.clone()) {
+                return Ok(());
+            }
+            if let ObjectRecord::Domain(domain) = &mut object {
+                self.use_attributes(domain, &mut notes);
+            }
+            each(SourceItem { location, name: key.1, object, notes })
+        })?;
+        Ok(())
+    }
+
+    /// In a TLD with host attributes, a bare name is one too. A subordinate one needs the host's addresses.
+    fn use_attributes(&self, domain: &mut DomainRecord, notes: &mut Vec<Note>) {
+        if !self.index.tld_policy(&domain.name).is_some_and(|zone| zone.has_host_attributes) {
+            return;
+        }
+        domain
+            .attributes
+            .extend(domain.hosts.drain(..).map(|name| HostAttrRecord { name, addresses: Vec::new() }));
+        let (suffix, mut has_glue) = (format!(".{}", domain.name), false);
+        for server in domain.attributes.iter_mut().filter(|server| server.addresses.is_empty()) {
+            let is_below = server.name == domain.name || server.name.ends_with(&suffix);
+            if let Some(addresses) = self.index.glue.get(&server.name).filter(|_| is_below) {
+                server.addresses.clone_from(addresses);
+                has_glue = true;
+            }
+        }
+        if has_glue {
+            notes
+                .push(note(Assumed, "is in a TLD with host attributes: they get the addresses of its hosts"));
+        }
+    }
+
+    /// Asks the node what would become of some objects.
+    pub async fn dry_run(
+        &self,
+        client: &Client,
+        import: Option<u64>,
+        objects: Vec<ObjectRecord>,
+    ) -> Result<ImportDryRun, CliError> {
+        if objects.is_empty() {
+            return Ok(ImportDryRun::default());
+        }
+        let (zones, watermark) = (self.index.target_tlds(), self.source.watermark());
+        Ok(client.call(&DryRunImport { zones, objects, import, watermark }).await?)
+    }
+
+    /// SHA-256 of the files and of the options that change what is imported. An import only resumes with the same.
+    pub fn digest(&self, add_registrars: bool) -> Result<String, CliError> {
+        let mut context = Context::new(&SHA256);
+        context.update(&self.source.digest()?);
+        let SourceArgs { zone, registrar, without_contacts, repair, contact_prefix, .. } = &self.files;
+        let options =
+            format!("{zone:?} {registrar:?} {without_contacts} {repair} {add_registrars} {contact_prefix:?}");
+        context.update(options.as_bytes());
+        Ok(context.finish().as_ref().iter().map(|byte| format!("{byte:02X}")).collect())
+    }
+
+    /// The open import of the same files, with one of these values of `--add-registrars`.
+    pub async fn find_interrupted(
+        &self,
+        client: &Client,
+        flags: &[bool],
+    ) -> Result<Option<ImportView>, CliError> {
+        let mut open = client.call(&ListImports {}).await?;
+        open.retain(|import| import.ended.is_none());
+        if open.is_empty() {
+            return Ok(None);
+        }
+        let digests = flags.iter().map(|flag| self.digest(*flag)).collect::<Result<Vec<_>, _>>()?;
+        Ok(open.into_iter().find(|import| digests.contains(&import.source)))
+    }
+}
+
+/// A request for those of some names that exist here.
+pub fn lookup(kind: RecordKind, names: impl IntoIterator<Item = String>) -> FindExisting {
+    FindExisting { kind, names: names.into_iter().collect(), registrar: None, before_import: None }
+}
+
+/// Sends a lookup in as many requests as it needs. No object has a name of more than 255 bytes.
+pub async fn find(client: &Client, mut lookup: FindExisting) -> Result<HashSet<String>, CliError> {
+    let (mut all, mut found) = (std::mem::take(&mut lookup.names), HashSet::new());
+    all.retain(|name| name.len() <= 255);
+    for names in all.chunks(LOOKUPS_MAX) {
+        found.extend(client.call(&FindExisting { names: names.to_vec(), ..lookup.clone() }).await?);
+    }
+    Ok(found)
+}

@@ -1,0 +1,120 @@
+//! Lists of refused or differing objects: the first ones on the screen, and all of them in a file.
+
+use crate::output::{one_line, output_and_error::CliError};
+use escrow::{FileLocation, RecordKind};
+use serde::Serialize;
+use std::{
+    collections::{BTreeMap, HashSet},
+    fmt::{self, Write as _},
+    fs::File,
+    io::{BufWriter, Write},
+    path::Path,
+};
+
+/// How many lines are printed. The file has all.
+const PRINTED_MAX: usize = 20;
+/// How many are kept in memory for the JSON output.
+const KEPT_MAX: usize = 10_000;
+
+/// An object that is refused or differs, and why.
+#[derive(Clone, Debug, Serialize)]
+pub struct ImportFinding {
+    pub place: String,
+    pub kind: RecordKind,
+    pub name: String,
+    pub what: String,
+}
+
+impl ImportFinding {
+    pub fn new(
+        location: &FileLocation,
+        kind: RecordKind,
+        name: &str,
+        what: impl Into<String>,
+    ) -> ImportFinding {
+        ImportFinding { place: location.to_string(), kind, name: name.to_owned(), what: what.into() }
+    }
+}
+
+/// A file that an option asked for, if it did.
+#[derive(Default)]
+pub struct ListFile(Option<BufWriter<File>>);
+
+impl ListFile {
+    pub fn create(path: Option<&Path>) -> Result<ListFile, CliError> {
+        let create = |path: &Path| {
+            File::create(path).map_err(|cause| CliError::Failed(format!("{}: {cause}", path.display())))
+        };
+        Ok(ListFile(path.map(create).transpose()?.map(BufWriter::new)))
+    }
+
+    pub fn line(&mut self, line: fmt::Arguments<'_>) -> Result<(), CliError> {
+        self.write(|file| writeln!(file, "{}", one_line(&line.to_string())))
+    }
+
+    pub fn finish(&mut self) -> Result<(), CliError> {
+        self.write(Write::flush)
+    }
+
+    fn write(
+        &mut self,
+        write: impl FnOnce(&mut BufWriter<File>) -> std::io::Result<()>,
+    ) -> Result<(), CliError> {
+        let written = self.0.as_mut().map_or(Ok(()), write);
+        written.map_err(|cause| CliError::Failed(format!("the list can't be written: {cause}")))
+    }
+}
+
+/// Counts objects, keeps the first lines, and writes all to a file if there is one.
+#[derive(Default)]
+pub struct ImportFindings {
+    /// How many objects the lines are about.
+    pub count: u64,
+    pub by_kind: BTreeMap<RecordKind, u64>,
+    objects: HashSet<(RecordKind, String)>,
+    pub first: Vec<ImportFinding>,
+    file: ListFile,
+}
+
+impl ImportFindings {
+    pub fn new(path: Option<&Path>) -> Result<ImportFindings, CliError> {
+        Ok(ImportFindings { file: ListFile::create(path)?, ..ImportFindings::default() })
+    }
+
+    pub fn add(&mut self, line: ImportFinding) -> Result<(), CliError> {
+        self.file.line(format_args!("{}: {} {}: {}", line.place, line.kind, line.name, line.what))?;
+        // what has no name can't be read, and each line is about another one
+        if line.name.is_empty() || self.objects.insert((line.kind, line.name.clone())) {
+            self.count += 1;
+            *self.by_kind.entry(line.kind).or_default() += 1;
+        }
+        if self.first.len() < KEPT_MAX {
+            self.first.push(line);
+        }
+        Ok(())
+    }
+
+    /// Whether a line is about this object.
+    pub fn has(&self, kind: RecordKind, name: &str) -> bool {
+        !self.objects.is_empty() && self.objects.contains(&(kind, name.to_owned()))
+    }
+
+    pub fn finish(&mut self) -> Result<(), CliError> {
+        self.file.finish()
+    }
+
+    pub fn text(&self, title: &str) -> String {
+        let mut out = String::new();
+        if self.count == 0 {
+            return out;
+        }
+        let _ = writeln!(out, "\n{title}: {}", self.count);
+        for line in self.first.iter().take(PRINTED_MAX) {
+            let _ = writeln!(out, "  {}: {} {}: {}", line.place, line.kind, line.name, line.what);
+        }
+        if self.first.len() > PRINTED_MAX {
+            out += "  … and more; --list FILE writes them all\n";
+        }
+        out
+    }
+}

@@ -1,0 +1,259 @@
+//! The import itself: sends what the [`ImportPlan`] accepts.
+
+use super::{
+    SourceArgs,
+    batches::{Batches, ImportPhase},
+    change_notes::{NoteGroup, ReadSummary},
+    check_references::dependencies,
+    import_plan::ImportPlan,
+    read_source_files::{ImportSource, SourceItem},
+    refusal_lists::ImportFinding,
+};
+use crate::{
+    output,
+    output::{
+        Progress,
+        output_and_error::{CliError, CommandOutput},
+    },
+};
+use admin::{CallError, Client};
+use clap::Args;
+use cluster::command_hint::quote;
+use escrow::{FileLocation, ObjectRecord, RecordKind};
+use operations::{ApiErrorKind as FailureKind, BatchImported, BeginImport, ImportOrigin, SendImportBatch};
+use serde::Serialize;
+use std::{
+    collections::{BTreeMap, HashMap},
+    time::{Duration, Instant},
+};
+use tokio::time::sleep;
+
+/// How often a batch is sent again while the cluster has no leader, and the pause before that.
+const MAX_ATTEMPTS: u32 = 60;
+const RETRY_DELAY: Duration = Duration::from_secs(2);
+
+#[derive(Debug, Args)]
+pub struct ImportArgs {
+    #[command(flatten)]
+    files: SourceArgs,
+    /// Create any missing registrars. They can log in once you give them a password
+    #[arg(long)]
+    add_registrars: bool,
+    /// If some objects are refused or some data can't be read, import the rest
+    #[arg(long, alias = "without-refused")]
+    skip_refused: bool,
+    /// The reason, kept in the journal
+    #[arg(long, value_name = "TEXT")]
+    reason: String,
+}
+
+#[derive(Serialize)]
+struct ImportReport<'r> {
+    import: u64,
+    brought: u64,
+    /// Objects that were here already.
+    existing: usize,
+    signed: u64,
+    refused: u64,
+    /// From the first batch to the last.
+    seconds: f64,
+    first_refused: &'r [ImportFinding],
+    notes: Vec<&'r NoteGroup>,
+    #[serde(flatten)]
+    reading: &'r ReadSummary,
+}
+
+impl ImportArgs {
+    pub async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
+        let (input, notes) = ImportSource::open(client, &self.files).await?;
+        let resumed = input.find_interrupted(client, &[self.add_registrars]).await?;
+        let mut plan =
+            ImportPlan::build(client, input.clone(), notes, resumed.as_ref().map(|it| it.import)).await?;
+        self.ensure_allowed(&plan)?;
+        let (import, next) = match resumed {
+            Some(open) => {
+                output::note(&format!("import {} resumes with batch {}", open.import, open.parts));
+                (open.import, open.parts)
+            }
+            None => {
+                let (zones, source) = (input.index.target_tlds(), input.digest(self.add_registrars)?);
+                (client.call(&BeginImport { zones, source, reason: self.reason.clone() }).await?.import, 0)
+            }
+        };
+        let started = Instant::now();
+        let imported = self.send_all(client, &mut plan, import, next).await?;
+        let seconds = started.elapsed().as_secs_f64();
+        plan.refused.finish()?;
+        let text = format!(
+            "import {import}: {imported} objects were imported in {seconds:.1} s, {} were refused\n{}{}\n\
+             Next: namingo-admin import compare {} --reason \"proof of the move\"\n\
+             Then: namingo-admin import finish {import} --reason \"all names are here\"\n",
+            plan.refused.count,
+            plan.refused.text("Refused"),
+            plan.notes_text(),
+            self.files.arguments().into_iter().map(quote).collect::<Vec<_>>().join(" "),
+        );
+        let report = ImportReport {
+            import,
+            brought: imported,
+            existing: plan.existing.len(),
+            signed: input.index.signed,
+            refused: plan.refused.count,
+            seconds,
+            first_refused: &plan.refused.first,
+            notes: plan.notes.groups(),
+            reading: &input.index.reading,
+        };
+        let is_complete = report.refused == 0 && report.reading.unread.is_empty();
+        CommandOutput::new(&report, operations::command_hint::complete(&text))
+            .map(|output| output.with_success(is_complete))
+    }
+
+    /// Stops before anything is written, unless the options allow what the plan leaves out.
+    fn ensure_allowed(&self, plan: &ImportPlan) -> Result<(), CliError> {
+        let index = &plan.input.index;
+        let is_added =
+            |id: &String| self.add_registrars && index.has(RecordKind::Registrar, &id.to_ascii_lowercase());
+        let reason = if let Some(id) = plan.missing.keys().find(|id| !is_added(id)) {
+            format!("the registrar {id} does not exist here; `import dry-run` says how to add it")
+        } else if index.target_tlds().is_empty() {
+            format!(
+                "nothing was done: the files have no domains in a TLD of this registry\n{}",
+                plan.refused.text("Refused")
+            )
+        } else if self.skip_refused || plan.refused.count == 0 && index.reading.unread.is_empty() {
+            return Ok(());
+        } else {
+            let what = match plan.refused.count {
+                0 => "some data can't be read".to_owned(),
+                count => format!("{count} objects would be refused"),
+            };
+            let lists = plan.refused.text("Refused") + &index.reading.text();
+            format!(
+                "nothing was done: {what}. Fix the files, or import the rest with --skip-refused\n{lists}"
+            )
+        };
+        Err(CliError::Failed(reason))
+    }
+
+    /// Sends the batches from number `next` on, and returns how many objects were imported. A batch keeps its number
+    /// even if the plan leaves nothing of it.
+    async fn send_all(
+        &self,
+        client: &Client,
+        plan: &mut ImportPlan,
+        import: u64,
+        next: u32,
+    ) -> Result<u64, CliError> {
+        let (input, mut origins) = (plan.input.clone(), HashMap::new());
+        let (mut part, mut imported, mut progress) = (0, 0, Progress::default());
+        let (mut position, total) = (0, input.index.counts.values().sum::<u64>());
+        for phase in ImportPhase::OBJECTS.into_iter().chain([ImportPhase::NameServers]) {
+            let mut batches = Batches::spawn(&input, phase);
+            while let Some(items) = batches.next().await? {
+                for item in items.iter().filter(|_| phase == ImportPhase::Parents) {
+                    if let ObjectRecord::Domain(domain) = &item.object {
+                        origins.insert(item.name.clone(), ImportOrigin::from(&domain.past));
+                    }
+                }
+                part += 1;
+                position += if phase == ImportPhase::NameServers { 0 } else { items.len() };
+                if part <= next {
+                    continue;
+                }
+                let mut request = SendImportBatch {
+                    import,
+                    part: part - 1,
+                    objects: Vec::new(),
+                    name_servers: Vec::new(),
+                    origins: BTreeMap::new(),
+                    watermark: input.source.watermark(),
+                };
+                let sent = fill_request(&mut request, self.accepted(plan, phase, items)?, phase);
+                let origin = |name: &String| {
+                    Some((name.clone(), origins.get(input.index.superordinate(name)?)?.clone()))
+                };
+                request.origins = sent.iter().filter_map(|(_, _, name)| origin(name)).collect();
+                let reply = send_with_retries(client, &request).await?;
+                imported += request.objects.len().saturating_sub(reply.refused.len()) as u64;
+                // only what has changed here since the plan was made
+                for (n, reason) in reply.refused {
+                    let Some((location, kind, name)) = sent.get(n) else { continue };
+                    plan.refused.add(ImportFinding::new(location, *kind, name, reason))?;
+                }
+                progress.show(&format!("{position} of {total} objects; {imported} imported in this run"));
+            }
+        }
+        Ok(imported)
+    }
+
+    /// The items of a batch that are to be sent.
+    fn accepted(
+        &self,
+        plan: &mut ImportPlan,
+        phase: ImportPhase,
+        items: Vec<SourceItem>,
+    ) -> Result<Vec<SourceItem>, CliError> {
+        let (input, mut accepted) = (plan.input.clone(), Vec::new());
+        for mut item in items {
+            let kind = item.object.kind();
+            let is_skipped = match (phase, kind) {
+                (ImportPhase::NameServers, _) => plan.rewrite.purged.contains(&item.name),
+                (_, RecordKind::Registrar) if !self.add_registrars => true,
+                (_, RecordKind::Host) if plan.rewrite.is_purged(&input.index, &item.name) => true,
+                _ => plan.existing.contains(&(kind, item.name.clone())),
+            };
+            if is_skipped || plan.refused.has(kind, &item.name) {
+                continue;
+            }
+            // an earlier batch may have met an object that was created after the plan was made
+            if let Some(reason) = plan.unmet_dependency(&dependencies(&input.index, &item.object)) {
+                plan.refused.add(ImportFinding::new(&item.location, kind, &item.name, reason))?;
+                continue;
+            }
+            plan.rewrite.apply(&input.index, &mut item.object, &mut item.notes);
+            accepted.push(item);
+        }
+        Ok(accepted)
+    }
+}
+
+/// Puts items into a request. Returns the location, kind and name of each, in order.
+fn fill_request(
+    request: &mut SendImportBatch,
+    items: Vec<SourceItem>,
+    phase: ImportPhase,
+) -> Vec<(FileLocation, RecordKind, String)> {
+    let mut sent = Vec::new();
+    for SourceItem { location, name, object, .. } in items {
+        sent.push((location, object.kind(), name));
+        match (phase, object) {
+            (ImportPhase::NameServers, ObjectRecord::Domain(domain)) => {
+                request.name_servers.push((domain.name, domain.hosts));
+            }
+            (ImportPhase::Parents, ObjectRecord::Domain(mut domain)) => {
+                domain.hosts.clear();
+                request.objects.push(ObjectRecord::Domain(domain));
+            }
+            (_, object) => request.objects.push(object),
+        }
+    }
+    sent
+}
+
+/// Sends a batch until its outcome is known. The registry applies none twice.
+async fn send_with_retries(client: &Client, part: &SendImportBatch) -> Result<BatchImported, CliError> {
+    for _ in 1..MAX_ATTEMPTS {
+        match client.call(part).await {
+            Ok(reply) => return Ok(reply),
+            Err(CallError::Failed(failure))
+                if !matches!(failure.kind, FailureKind::Unavailable | FailureKind::Unknown) =>
+            {
+                return Err(CallError::Failed(failure).into());
+            }
+            Err(error @ CallError::InvalidResponse(_)) => return Err(error.into()),
+            Err(_) => sleep(RETRY_DELAY).await,
+        }
+    }
+    Ok(client.call(part).await?)
+}

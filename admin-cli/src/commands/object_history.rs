@@ -1,0 +1,106 @@
+//! `namingo-admin history …`
+
+use crate::{
+    output::output_and_error::{CliError, CommandOutput},
+    target_node::TargetNode,
+};
+use clap::{Args, Subcommand};
+use operations::{
+    FieldChangeView, HistoryAction, HistoryEntryView, HistoryObjectKind, HistoryView, ShowHistory,
+};
+use std::fmt::Write;
+
+/// Indentation of lines below the one with the time.
+const INDENT: &str = "    ";
+
+#[derive(Debug, Subcommand)]
+pub enum HistoryCommand {
+    /// A domain.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin history domain shop.example\n  \
+        namingo-admin history domain shop.example --changes 100 --json")]
+    Domain(ObjectArgs),
+    /// A host.
+    #[command(after_long_help = "Example:\n  namingo-admin history host ns1.shop.example")]
+    Host(ObjectArgs),
+    /// A contact, by its handle. Personal data is not shown: only that it changed.
+    #[command(after_long_help = "Example:\n  namingo-admin history contact sh8013")]
+    Contact(ObjectArgs),
+    /// A registrar, by its clID.
+    #[command(after_long_help = "Example:\n  namingo-admin history registrar alpha")]
+    Registrar(ObjectArgs),
+    /// A TLD, and its policy.
+    #[command(after_long_help = "Example:\n  namingo-admin history tld example")]
+    Tld(ObjectArgs),
+    /// A user's permissions and credentials.
+    #[command(after_long_help = "Example:\n  namingo-admin history user ada")]
+    #[command(alias = "person")]
+    User(ObjectArgs),
+}
+
+#[derive(Debug, Args)]
+pub struct ObjectArgs {
+    /// The name, handle or clID; deleted objects work, too
+    name: String,
+    /// How many changes at most, the newest first
+    #[arg(long, alias = "limit", value_name = "N", default_value_t = 20, value_parser = clap::value_parser!(u16).range(1..=10_000))]
+    changes: u16,
+}
+
+impl HistoryCommand {
+    pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
+        let (kind, args) = match self {
+            HistoryCommand::Domain(args) => (HistoryObjectKind::Domain, args),
+            HistoryCommand::Host(args) => (HistoryObjectKind::Host, args),
+            HistoryCommand::Contact(args) => (HistoryObjectKind::Contact, args),
+            HistoryCommand::Registrar(args) => (HistoryObjectKind::Registrar, args),
+            HistoryCommand::Tld(args) => (HistoryObjectKind::Tld, args),
+            HistoryCommand::User(args) => (HistoryObjectKind::Person, args),
+        };
+        let (client, max) = (target.client()?, usize::from(args.changes));
+        let mut all = HistoryView::default();
+        loop {
+            let page = ShowHistory { kind, name: args.name.clone(), from: all.next.take() };
+            let page = client.call(&page).await?;
+            all.entries.extend(page.entries);
+            all.next = page.next;
+            if all.next.is_none() || all.entries.len() >= max {
+                break;
+            }
+        }
+        let is_truncated = all.next.is_some() || all.entries.len() > max;
+        all.entries.truncate(max);
+        let mut text: String = all.entries.iter().map(|entry| render_entry(entry, &args.name)).collect();
+        if is_truncated {
+            let _ = writeln!(text, "There are earlier changes: use --changes {}", max.saturating_mul(5));
+        }
+        CommandOutput::new(&all.entries, text)
+    }
+}
+
+/// When, what, by whom and why, followed by one line for each field.
+fn render_entry(entry: &HistoryEntryView, name: &str) -> String {
+    let with = if entry.object.eq_ignore_ascii_case(name) { "" } else { &format!(" {}", entry.object) };
+    let reason = if entry.reason.is_empty() { "" } else { &format!(": {}", entry.reason) };
+    let at = entry.due.unwrap_or(entry.at);
+    let approver = entry.approver.iter().map(|approver| format!(", approved by {approver}"));
+    let approver: String = approver.collect();
+    let mut text = format!("{at}  {}{with} by {}{approver}{reason}\n", entry.verb, entry.by);
+    if entry.what == HistoryAction::Deleted {
+        let _ = writeln!(text, "{INDENT}gone; it was:");
+    }
+    for change in &entry.changes {
+        let _ = writeln!(text, "{INDENT}{}: {}", change.field, render_values(change, entry.what));
+    }
+    text
+}
+
+fn render_values(change: &FieldChangeView, what: HistoryAction) -> String {
+    let or_none = |value: &Option<String>| value.clone().unwrap_or_else(|| "none".to_owned());
+    match (what, &change.before, &change.after) {
+        (_, None, None) => "changed".to_owned(),
+        (HistoryAction::Created, _, after) => or_none(after),
+        (HistoryAction::Deleted, before, _) => or_none(before),
+        (HistoryAction::Changed, before, after) => format!("{} -> {}", or_none(before), or_none(after)),
+    }
+}

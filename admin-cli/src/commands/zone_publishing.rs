@@ -1,0 +1,305 @@
+//! `namingo-admin zone …`
+
+use crate::{
+    output,
+    output::{
+        columns::{KeyValues, columns, or_dash},
+        output_and_error::{CliError, CommandOutput},
+    },
+    target_node::TargetNode,
+};
+use admin::Client;
+use clap::{Args, Subcommand};
+use cluster::command_hint;
+use operations::{
+    AddProvider, DecideZone, ExportZone, ListProviders, ListZones, ProviderAdded, ProviderServer,
+    PublicationDecision, RemoveProvider, SecondaryView, UpdateProvider, ZoneState, ZoneView,
+};
+use registry::zone::soa_serial::is_later;
+use std::fmt::Write as _;
+
+#[derive(Debug, Subcommand)]
+pub enum ZoneCommand {
+    /// Show whether each zone is published, what blocks it, and the serials at the providers' servers.
+    ///
+    /// The node you ask says which serial it has seen at each server.
+    #[command(after_long_help = "Example:\n  namingo-admin zone status")]
+    Status,
+    /// Write the published zone as a zone file.
+    ///
+    /// The file has a fixed order: the same serial gives the same file at every node.
+    #[command(after_long_help = "Example:\n  namingo-admin zone export example > example.zone")]
+    Export(ExportZone),
+    /// Confirm that the changes which a check stopped are correct, and publish them.
+    ///
+    /// This approves all changes in the registry until now.
+    #[command(after_long_help = "Example:\n  \
+        namingo-admin zone approve example --reason \"the registrant gave up 3000 domains\"")]
+    Approve(DecisionArgs),
+    /// Drop the changes that a check stopped. The zone is checked again after you correct the registry.
+    #[command(after_long_help = "Example:\n  \
+        namingo-admin zone discard example --reason \"the names were restored\"")]
+    Discard(DecisionArgs),
+    /// Stop publishing changes of a zone. Name servers keep the last version.
+    #[command(
+        after_long_help = "Example:\n  namingo-admin zone freeze example --reason \"change of provider\""
+    )]
+    Freeze(DecisionArgs),
+    /// Resume publishing changes of a frozen zone.
+    #[command(after_long_help = "Example:\n  namingo-admin zone unfreeze example")]
+    #[command(alias = "thaw")]
+    Unfreeze(DecisionArgs),
+    /// Raise a zone's serial after a restore, so that it exceeds the serials at the name servers.
+    #[command(after_long_help = "Example:\n  namingo-admin zone raise-serial example --above 1800000417")]
+    RaiseSerial {
+        #[command(flatten)]
+        decide: DecisionArgs,
+        /// The highest serial that any server has
+        #[arg(long, value_name = "SERIAL")]
+        above: u32,
+    },
+    /// The providers of name servers, each with its key and its servers.
+    #[command(subcommand)]
+    Provider(ProviderCommand),
+}
+
+#[derive(Debug, Args)]
+pub struct DecisionArgs {
+    /// The zone
+    zone: String,
+    /// The reason, kept in the journal
+    #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
+    reason: String,
+}
+
+#[derive(Debug, Subcommand)]
+pub enum ProviderCommand {
+    /// Add a provider. Its key is shown once.
+    ///
+    /// To replace a key, add a provider of another name with the same servers, give them the new key, and remove the
+    /// old one.
+    #[command(after_long_help = "Examples:\n  \
+        namingo-admin zone provider add quay --server 192.0.2.1:53 --server 192.0.2.2:53\n  \
+        namingo-admin zone provider add signer --server 192.0.2.9:53 --behind-signer 192.0.2.1:53")]
+    Add(ProviderArgs),
+    /// List all providers with their servers.
+    #[command(after_long_help = "Example:\n  namingo-admin zone provider list")]
+    List,
+    /// Replace all servers of a provider.
+    #[command(after_long_help = "Example:\n  namingo-admin zone provider update quay --server 192.0.2.3:53")]
+    #[command(alias = "change")]
+    Update(ProviderArgs),
+    /// Remove a provider. Its key is refused from then on.
+    #[command(after_long_help = "Example:\n  namingo-admin zone provider remove quay")]
+    Remove(RemoveProvider),
+}
+
+#[derive(Debug, Args)]
+pub struct ProviderArgs {
+    /// The name of the provider and of its key: 1 to 32 lower-case letters, digits and hyphens
+    name: String,
+    /// A server that takes the zones from here, with its port
+    #[arg(long, value_name = "ADDRESS:PORT")]
+    server: Vec<String>,
+    /// A server behind a signer. It is also notified, so that it updates sooner
+    #[arg(long, value_name = "ADDRESS:PORT")]
+    behind_signer: Vec<String>,
+}
+
+impl ZoneCommand {
+    pub async fn run(self, target: &TargetNode) -> Result<CommandOutput, CliError> {
+        let client = target.client()?;
+        match self {
+            ZoneCommand::Status => status(&client).await,
+            ZoneCommand::Export(request) => {
+                client.stream(&request, output::data).await?;
+                Ok(CommandOutput::empty())
+            }
+            ZoneCommand::Approve(decide) => {
+                decide.run(&client, PublicationDecision::Approve, "is published as it is").await
+            }
+            ZoneCommand::Discard(decide) => {
+                decide.run(&client, PublicationDecision::Discard, "is checked again").await
+            }
+            ZoneCommand::Freeze(decide) => {
+                decide.run(&client, PublicationDecision::Freeze, "stays as it is").await
+            }
+            ZoneCommand::Unfreeze(decide) => {
+                decide.run(&client, PublicationDecision::Thaw, "follows the registry again").await
+            }
+            ZoneCommand::RaiseSerial { decide, above } => {
+                decide.run(&client, PublicationDecision::After(above), "has a higher serial").await
+            }
+            ZoneCommand::Provider(provider) => provider.run(&client).await,
+        }
+    }
+}
+
+impl DecisionArgs {
+    async fn run(
+        self,
+        client: &Client,
+        decision: PublicationDecision,
+        what: &str,
+    ) -> Result<CommandOutput, CliError> {
+        let decide = DecideZone { zone: self.zone, decision, reason: self.reason };
+        let receipt = client.call(&decide).await?;
+        CommandOutput::new(&receipt, format!("the zone {} {what} (svTRID {})", decide.zone, receipt.svtrid))
+    }
+}
+
+async fn status(client: &Client) -> Result<CommandOutput, CliError> {
+    let zones = client.call(&ListZones {}).await?;
+    let row = |zone: &ZoneView| {
+        [
+            zone.zone.clone(),
+            zone.state.to_string(),
+            or_dash(zone.serial),
+            zone.delegations.to_string(),
+            or_dash(zone.published),
+        ]
+    };
+    let rows: Vec<_> = zones.iter().map(row).collect();
+    let mut text = columns(["ZONE", "STATE", "SERIAL", "DELEGATIONS", "PUBLISHED"], &rows);
+    let server = |zone: &ZoneView| {
+        let name = zone.zone.clone();
+        let behind = move |s: u64| format!("{s} s behind");
+        let each = zone.secondaries.iter().map(move |server| {
+            let lag = server.behind_s.map_or_else(|| "current".to_owned(), behind);
+            let lag =
+                if serial_ahead(zone, server).is_some() { "ahead of the registry".to_owned() } else { lag };
+            let provider = server.provider.clone();
+            [
+                name.clone(),
+                provider,
+                server.address.clone(),
+                or_dash(server.serial),
+                lag,
+                or_dash(server.error.as_ref()),
+            ]
+        });
+        each.collect::<Vec<_>>()
+    };
+    let servers: Vec<_> = zones.iter().flat_map(server).collect();
+    if !servers.is_empty() {
+        text.push('\n');
+        text.push_str(&columns(["ZONE", "PROVIDER", "SERVER", "SERIAL", "", "LAST ERROR"], &servers));
+    }
+    for zone in &zones {
+        write_advice(&mut text, zone);
+        if let Some(serial) = zone.secondaries.iter().filter_map(|server| serial_ahead(zone, server)).max() {
+            let name = &zone.zone;
+            let _ = write!(
+                text,
+                "\nA server of {name} has a higher serial than the registry, for example after a migration or a restore.\n  \
+                 Unless it is a signer, it ignores the zone until you run: namingo-admin zone raise-serial {name} --above {serial}\n"
+            );
+        }
+    }
+    CommandOutput::new(&zones, text)
+}
+
+/// The serial of a server that is above the registry's (RFC 1982). That is normal for a signer that has the newest
+/// version, and for servers behind it.
+fn serial_ahead(zone: &ZoneView, server: &SecondaryView) -> Option<u32> {
+    let (has, ours) = server.serial.zip(zone.serial)?;
+    let is_normal = server.behind_signer || (server.signed && server.behind_s.is_none());
+    (!is_normal && is_later(has, ours)).then_some(has)
+}
+
+/// Explains what stops a zone, and what to do.
+fn write_advice(text: &mut String, zone: &ZoneView) {
+    let (name, check_failure) = (&zone.zone, zone.concern.as_deref().unwrap_or_default());
+    let advice = match zone.state {
+        ZoneState::Published => return,
+        ZoneState::Frozen => {
+            format!("`namingo-admin zone unfreeze {name}` lets it follow the registry again.")
+        }
+        ZoneState::Held if zone.approvable => format!(
+            "{check_failure}. The last good zone stays in service.\n  If this is right: namingo-admin zone approve {name}\n  \
+             If not, correct it in the registry, then: namingo-admin zone discard {name}"
+        ),
+        ZoneState::Held => format!(
+            "{check_failure}. The last good zone stays in service.\n  Correct it, then: namingo-admin zone discard {name}"
+        ),
+        ZoneState::Unpublished if check_failure.is_empty() => {
+            "it is put together for the first time.".to_owned()
+        }
+        ZoneState::Unpublished => {
+            format!("{check_failure}: `namingo-admin tld export {name}` shows the key.")
+        }
+    };
+    let _ = write!(text, "\n{name} is {}: {}\n", zone.state, command_hint::complete(&advice));
+}
+
+impl ProviderArgs {
+    fn servers(&self) -> Vec<ProviderServer> {
+        let server = |behind_signer: bool| {
+            move |address: &String| ProviderServer { address: address.clone(), behind_signer }
+        };
+        self.server.iter().map(server(false)).chain(self.behind_signer.iter().map(server(true))).collect()
+    }
+}
+
+impl ProviderCommand {
+    async fn run(self, client: &Client) -> Result<CommandOutput, CliError> {
+        match self {
+            ProviderCommand::Add(provider) => {
+                let add = AddProvider { servers: provider.servers(), name: provider.name };
+                render_new_provider(&client.call(&add).await?)
+            }
+            ProviderCommand::List => list(client).await,
+            ProviderCommand::Update(provider) => {
+                let change = UpdateProvider { servers: provider.servers(), name: provider.name };
+                let receipt = client.call(&change).await?;
+                CommandOutput::new(
+                    &receipt,
+                    format!("{} has these servers now (svTRID {})", change.name, receipt.svtrid),
+                )
+            }
+            ProviderCommand::Remove(request) => CommandOutput::receipt(
+                &client.call(&request).await?,
+                &format!("{} gets no zones any more", request.name),
+            ),
+        }
+    }
+}
+
+fn render_new_provider(added: &ProviderAdded) -> Result<CommandOutput, CliError> {
+    let text = KeyValues::default()
+        .with("key", &added.key)
+        .with("algorithm", &added.algorithm)
+        .with("secret", added.secret.expose())
+        .with("catalog zone", &added.catalog)
+        .text();
+    let head = format!("{} can take the zones with this key, which is not shown again:", added.key);
+    CommandOutput::new(
+        added,
+        format!("{head}\n{text}docs/how-to/dns.md has the configuration for its servers."),
+    )
+}
+
+async fn list(client: &Client) -> Result<CommandOutput, CliError> {
+    let providers = client.call(&ListProviders {}).await?;
+    let mut rows = Vec::new();
+    for provider in &providers {
+        for server in &provider.servers {
+            let how = if server.behind_signer { "behind a signer" } else { "from here" };
+            rows.push([
+                provider.name.clone(),
+                server.address.clone(),
+                how.to_owned(),
+                provider.created.to_string(),
+            ]);
+        }
+        if provider.servers.is_empty() {
+            rows.push([
+                provider.name.clone(),
+                or_dash(None::<u8>),
+                or_dash(None::<u8>),
+                provider.created.to_string(),
+            ]);
+        }
+    }
+    CommandOutput::new(&providers, columns(["PROVIDER", "SERVER", "TAKES ZONES", "SINCE"], &rows))
+}

@@ -1,0 +1,236 @@
+//! Files of payments, entries and names, and the lists of a policy, as users and spreadsheets save them.
+
+use crate::{
+    run_cli::{RunOutput, run_ok, run_on},
+    support::Node,
+};
+use std::fs;
+
+const POLICY: &str = r#"zone = "shop"
+currencies = ["EUR"]
+price = [
+  { currency = "EUR", create = "12.00", renew = "12.00", transfer = "12.00", restore = "60.00" },
+  { currency = "EUR", class = "gold", create = "95.00", renew = "95.00", transfer = "95.00", restore = "60.00" },
+]
+"#;
+const PAY: &[&str] = &["money", "pay", "--file", "f"];
+const BOOK: &[&str] = &["money", "book", "--reason", "x", "--file", "f"];
+
+async fn with_file(node: &Node, command: &[&str], content: impl AsRef<[u8]>) -> RunOutput {
+    fs::write(node.data_dir().join("f"), content).unwrap();
+    run_on(node, command).await
+}
+
+async fn plan(node: &Node, list: &str, content: impl AsRef<[u8]>) -> RunOutput {
+    fs::write(node.data_dir().join("shop.toml"), format!("{list} = \"f\"\n{POLICY}")).unwrap();
+    with_file(node, &["tld", "plan", "shop.toml"], content).await
+}
+
+async fn with_account() -> Node {
+    let node = Node::start().await;
+    run_ok(&node, &["registrar", "create", "alpha", "--name", "Alpha"]).await;
+    run_ok(&node, &["money", "account", "alpha", "EUR"]).await;
+    node
+}
+
+/// `AMOUNT REFERENCE` for each entry of the statement, the oldest first.
+async fn entries(node: &Node) -> Vec<String> {
+    let text = run_ok(node, &["money", "statement", "alpha", "EUR"]).await;
+    let rows =
+        table::CsvRecords::new(table::TableSource::text(&text), ',').unwrap().skip(1).map(Result::unwrap);
+    let mut all = Vec::from_iter(rows.map(|row| format!("{} {}", row.cells[9], row.cells[14])));
+    all.reverse();
+    all
+}
+
+#[track_caller]
+fn assert_ends(output: &RunOutput, status: i32, parts: &[&str]) {
+    let text = format!("{}{}", output.out, output.err);
+    assert_eq!(output.status, status, "{text}");
+    parts.iter().for_each(|part| assert!(text.contains(part), "{part:?} is not in:\n{text}"));
+}
+
+/// The rows of the lists in a plan.
+#[track_caller]
+fn added(output: &RunOutput) -> Vec<&str> {
+    assert_ends(output, 0, &[]);
+    let rows = output.out.lines().filter_map(|line| line.strip_prefix("  + "));
+    rows.filter(|row| !row.starts_with(['{', '"'])).collect()
+}
+
+fn utf16(text: &str) -> Vec<u8> {
+    format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect()
+}
+
+#[tokio::test]
+async fn payments_are_posted_as_spreadsheets_save_them() {
+    let node = with_account().await;
+    let files: [(&[u8], &[&str]); 8] = [
+        (b"\xef\xbb\xbfregistrar;amount;currency;reference\r\nalpha;1250,50;EUR;semi\r\n", &["1250.50 semi"]),
+        (b"alpha,250,EUR,short-1\nalpha,12.3,EUR,short-2\n", &["250.00 short-1", "12.30 short-2"]),
+        (b"alpha,250.00,eur,case-1\nalpha,+250.00,EUR,case-2\n", &["250.00 case-1", "250.00 case-2"]),
+        (b"reference,registrar,currency,amount\n\"#1\",alpha,EUR,1.00\n", &["1.00 #1"]),
+        (b"\"alpha\",\"1.00\",\"EUR\",\"quoted\",\"\",\"\"\n", &["1.00 quoted"]),
+        (b"alpha,-1.00,EUR,-2+3\n", &["-1.00 '-2+3"]),
+        (b"alpha;-\x801.250,50;EUR;M\xe4rz\nTotal;-1.250,50;;", &["-1250.50 März"]),
+        (include_bytes!("../../../table/tests/data/payments.xlsx"), &["1250.50 4711", "0.30 two, lines"]),
+    ];
+    for (content, booked) in files {
+        assert_ends(
+            &with_file(&node, PAY, content).await,
+            0,
+            &[&format!("{} payments are posted", booked.len())],
+        );
+    }
+    assert_eq!(entries(&node).await, files.map(|(_, booked)| booked).concat());
+    let again = with_file(&node, PAY, files[7].0).await;
+    assert_ends(
+        &again,
+        0,
+        &["2 were there already", "f:3: ignored the column \"Value date\"", "ignored \"Notes\""],
+    );
+}
+
+#[tokio::test]
+async fn references_that_look_the_same_are_posted_once() {
+    let node = with_account().await;
+    let (plain, odd) = ("alpha,5,EUR,März 7\n", "alpha,5,EUR,Ma\u{308}rz\u{a0}7\n");
+    assert_ends(&with_file(&node, PAY, [plain, odd].concat()).await, 2, &["is in line 1, too"]);
+    assert_ends(&with_file(&node, PAY, odd).await, 0, &["1 payments are posted"]);
+    for row in [plain, odd] {
+        assert_ends(&with_file(&node, PAY, row).await, 0, &["1 were there already"]);
+    }
+    assert_ends(&with_file(&node, PAY, "").await, 0, &["f: the file has no rows"]);
+    assert_eq!(entries(&node).await, ["5.00 März 7"]);
+}
+
+#[tokio::test]
+async fn a_file_of_payments_with_any_error_posts_nothing() {
+    let node = with_account().await;
+    run_ok(&node, &["money", "pay", "alpha", "5.00 EUR", "--reference", "old"]).await;
+    for (row, status, cause) in [
+        ("alpha,1.250,EUR,r", 2, "\"1.250\" is ambiguous"),
+        ("alpha,12,50,EUR", 2, "\"50\" is not a currency: put quotes"),
+        ("alpha,$5,EUR,r", 2, "\"$5\" is not an amount"),
+        ("alpha,1.00,EUR,good", 2, "the reference \"good\" is in line 1, too"),
+        ("alpha,1.00,EUR,1.23457E+19", 2, "the reference 1.23457E+19 has lost digits"),
+        ("nobody,1.00,EUR,r", 1, "nobody does not exist"),
+        ("alpha,1.00,USD,r", 1, "an account of alpha in USD does not exist"),
+        ("alpha,6.00,EUR,old", 1, "old is posted as 5.00 EUR from alpha"),
+    ] {
+        let output = with_file(&node, PAY, format!("alpha,1.00,EUR,good\n\n{row}\n")).await;
+        assert_ends(&output, status, &[&format!("f:3: {cause}"), "Nothing was posted."]);
+    }
+    for (content, cause) in [
+        (
+            "registrar,amount,currency,date\nalpha,1.00,EUR,2027-03-01\n",
+            "f:1: the header lacks the column \"reference\"",
+        ),
+        (
+            "reference,registrar,currency,amount\n#old,alpha,EUR,5\n",
+            "f:2: the # can begin a comment or a value",
+        ),
+        (
+            "registrar,amount,currency,reference,Debit/Credit\nalpha,1,EUR,r,D\n",
+            "f:1: the column \"Debit/Credit\" can",
+        ),
+        ("<?xml version=\"1.0\"?>\n<Document>\n</Document>\n", "f: this is XML, and CSV is needed"),
+    ] {
+        let output = with_file(&node, PAY, content).await;
+        assert_ends(&output, 2, &[cause]);
+        assert_eq!(output.err.lines().count(), 2, "{}", output.err);
+    }
+    assert_ends(
+        &with_file(&node, PAY, "alpha,x,EUR,r\n".repeat(80)).await,
+        2,
+        &["f:50: ", "and 30 more errors"],
+    );
+    assert_eq!(entries(&node).await, ["5.00 old"]);
+}
+
+#[tokio::test]
+async fn entries_are_posted_together_or_their_line_is_named() {
+    let node = with_account().await;
+    let output =
+        with_file(&node, BOOK, "registrar,amount,currency\n\n# March\nalpha,5.00,EUR\nnobody,1.00,EUR\n")
+            .await;
+    assert_ends(&output, 1, &["f:5: nobody does not exist"]);
+    let output = with_file(&node, BOOK, "registrar,amount,currency,reference\nalpha,5.00,EUR,r\n").await;
+    assert_ends(&output, 2, &["belongs to payments"]);
+    let output = with_file(&node, BOOK, "registrar,amount,currency,refunds\nalpha,2.00,EUR,1042.0.3\n").await;
+    assert_ends(&output, 2, &["column 4 seems to have the entry to refund"]);
+    assert_ends(
+        &with_file(&node, BOOK, utf16("Amount\tCurrency\tRegistrar\r\n7,5\teur\talpha\r\n")).await,
+        0,
+        &[],
+    );
+    assert_eq!(entries(&node).await, ["7.50 "]);
+}
+
+#[tokio::test]
+async fn names_are_reserved_as_they_are_typed() {
+    let node = Node::start().await;
+    run_ok(&node, &["tld", "create", "example", "--minimum-data"]).await;
+    let reserve = &["tld", "reserve", "example", "--file", "f"];
+    for (content, notice) in [
+        (Vec::from("\u{feff}first\r\nsecond\r\n"), ""),
+        ("third.example\nFOURTH.EXAMPLE.\nthird\n".into(), ""),
+        (utf16("Domain\nbücher.example\nfifth.example\n"), "f:1: skipped the header"),
+        ("name\nsixth\n".into(), "f:1: \"name\" is taken as a name"),
+        (include_bytes!("../../../table/tests/data/premium.xlsx").into(), "ignored the column"),
+    ] {
+        let output = with_file(&node, reserve, content).await;
+        // the workbook has a name of another TLD
+        let (status, count) =
+            if notice.starts_with("ignored") { (1, "refused: cars.shop") } else { (0, "2 names are") };
+        assert_ends(&output, status, &[count, notice]);
+    }
+    assert_ends(&with_file(&node, reserve, "seventh\na,b\n").await, 2, &["f:2: the row has 2 cells"]);
+    let shown = run_ok(&node, &["tld", "show", "example", "--names"]).await;
+    let labels = Vec::from_iter(shown.lines().filter_map(|line| Some(line.split_once(".example ")?.0)));
+    assert_eq!(
+        labels,
+        ["365", "fifth", "first", "fourth", "name", "second", "sixth", "third", "xn--bcher-kva"]
+    );
+}
+
+#[tokio::test]
+async fn the_lists_of_a_policy_are_read_as_they_are_typed() {
+    let node = Node::start().await;
+    let output = plan(&node, "premium", "cars.shop,gold\nwine.,gold\nshoes,Gold\nbikes,gold,\n").await;
+    assert_eq!(
+        added(&output),
+        ["bikes", "cars", "shoes", "wine"].map(|label| format!("{label}: class gold"))
+    );
+    for content in [Vec::from("label;class\r\ncars;gold\r\n"), utf16("cars\tgold")] {
+        assert_eq!(added(&plan(&node, "premium", content).await), ["cars: class gold"]);
+    }
+    let output = plan(&node, "premium", include_bytes!("../../../table/tests/data/premium.xlsx")).await;
+    assert_eq!(added(&output), ["365: class gold", "cars: class gold"]);
+
+    let output = plan(&node, "reserved", "nic,Operator,ours,,\nwww,reserved,ours\n").await;
+    assert_eq!(added(&output), ["nic: reserved, \"ours\"", "www: reserved, \"ours\""]);
+    let output =
+        plan(&node, "reserved", "label,kind,note,checked by\nnic,operator,for the registry,Ann\n").await;
+    assert_eq!(added(&output), ["nic: reserved, \"for the registry\""]);
+    assert_ends(&output, 0, &["Warning: f, line 1: ignored the column \"checked by\"."]);
+    let output =
+        plan(&node, "reserved", "nic,operator,\"Big Joe\nwww,blocked,court\nmail,blocked,the 5\"\n").await;
+    assert_ends(&output, 1, &["f:1: the quote in this line is not closed until line 3"]);
+    assert_ends(&plan(&node, "reserved", b"%PDF-1.7").await, 2, &["f: this is a PDF document"]);
+}
+
+#[tokio::test]
+async fn exported_notes_are_no_formulas_and_come_back_unchanged() {
+    let node = Node::start().await;
+    run_ok(&node, &["tld", "create", "shop", "--minimum-data"]).await;
+    for (label, note) in [("a", "=1+1"), ("b", "'=1+1"), ("c", "@SUM(1) ")] {
+        run_ok(&node, &["tld", "reserve", "shop", label, "--note", note]).await;
+    }
+    run_ok(&node, &["tld", "export", "shop", "--to", "."]).await;
+    assert_eq!(
+        fs::read_to_string(node.data_dir().join("shop-reserved.csv")).unwrap(),
+        "label,kind,note,escaped\na,operator,'=1+1,note\nb,operator,'=1+1,\nc,operator,\"'@SUM(1) \",note\n"
+    );
+    assert_ends(&run_on(&node, &["tld", "plan", "shop.toml"]).await, 0, &["there is nothing to apply"]);
+}

@@ -1,0 +1,131 @@
+//! Three members of etcd on this machine. They show what a durable, replicated write costs without checks, indexes and
+//! a journal.
+
+use crate::{
+    child_process::ChildProcess,
+    clients::etcd::Etcd,
+    http_client,
+    load::{self, LoadPlan},
+    load_subcommands::BenchResult,
+    process_stats::Processes,
+    report::{self, ReportRow, ReportTable},
+};
+use std::{
+    error::Error,
+    net::{SocketAddr, TcpListener},
+    path::PathBuf,
+    process::Command,
+    sync::Arc,
+    time::{Duration, Instant},
+};
+use tempfile::TempDir;
+use tokio::time::sleep;
+
+const MEMBERS: usize = 3;
+const READY_TIMEOUT: Duration = Duration::from_secs(60);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
+
+/// Size of a value in bytes: about that of a domain command in the log.
+pub const VALUE_BYTES: usize = 500;
+
+#[derive(Debug, clap::Args)]
+pub struct Settings {
+    #[command(flatten)]
+    plan: LoadPlan,
+    /// Size of a value in bytes
+    #[arg(long, default_value_t = VALUE_BYTES)]
+    value_bytes: usize,
+    /// Where to create the members' temporary directory; its disk is measured
+    #[arg(long)]
+    dir: Option<PathBuf>,
+    /// Print JSON instead of a table
+    #[arg(long)]
+    json: bool,
+}
+
+impl Settings {
+    /// Starts the members, measures puts, and stops the members.
+    ///
+    /// # Errors
+    /// etcd is not installed or doesn't start.
+    pub async fn run(self) -> BenchResult {
+        let members = Members::start(self.dir).await?;
+        let target = Arc::new(Etcd::new(members.clients.clone(), self.value_bytes));
+        let measured = load::run(target, &self.plan, &members.processes()).await?;
+        let title = format!(
+            "etcd, {MEMBERS} members, puts of {} bytes by {} clients, {} s",
+            self.value_bytes, self.plan.connections, self.plan.seconds
+        );
+        Ok(report::print(
+            &[ReportTable::plain(title, vec![ReportRow::new("etcd put", &measured)])],
+            self.json,
+        )?)
+    }
+}
+
+/// Running members. They stop when this is dropped.
+pub struct Members {
+    programs: Vec<ChildProcess>,
+    /// The addresses for clients.
+    pub clients: Vec<SocketAddr>,
+    _dir: TempDir,
+}
+
+impl Members {
+    /// Starts the members in a temporary directory (in `dir`, if set) and waits until they serve.
+    ///
+    /// # Errors
+    /// etcd is not installed or doesn't start.
+    pub async fn start(dir: Option<PathBuf>) -> Result<Members, Box<dyn Error>> {
+        let installed = Command::new("etcd").arg("--version").output();
+        installed.map_err(|e| format!("etcd can't be run ({e}): apt-get install etcd-server"))?;
+        let mut builder = tempfile::Builder::new();
+        builder.prefix("namingo-bench-etcd");
+        let dir = dir.map_or_else(|| builder.tempdir(), |parent| builder.tempdir_in(parent))?;
+        let (peers, clients) = (free_addresses()?, free_addresses()?);
+        let cluster: Vec<String> =
+            peers.iter().enumerate().map(|(n, peer)| format!("m{n}=http://{peer}")).collect();
+        let mut programs = Vec::new();
+        for (n, (peer, client)) in peers.iter().zip(&clients).enumerate() {
+            let mut command = Command::new("etcd");
+            command
+                .args(["--name", &format!("m{n}"), "--logger", "zap", "--log-level", "error"])
+                .args(["--initial-cluster", &cluster.join(","), "--initial-cluster-state", "new"])
+                .args(["--listen-peer-urls", &format!("http://{peer}")])
+                .args(["--initial-advertise-peer-urls", &format!("http://{peer}")])
+                .args(["--listen-client-urls", &format!("http://{client}")])
+                .args(["--advertise-client-urls", &format!("http://{client}")])
+                .arg("--data-dir")
+                .arg(dir.path().join(format!("m{n}")));
+            programs.push(ChildProcess::start(&mut command, &dir.path().join(format!("m{n}.log")))?);
+        }
+        let mut members = Members { programs, clients, _dir: dir };
+        members.ready().await?;
+        Ok(members)
+    }
+
+    async fn ready(&mut self) -> Result<(), Box<dyn Error>> {
+        let started = Instant::now();
+        for client in &self.clients {
+            let healthy = r#""health":"true""#;
+            while !http_client::get(*client, "/health").await.is_ok_and(|(_, body)| body.contains(healthy)) {
+                self.programs.iter_mut().try_for_each(ChildProcess::ensure_running)?;
+                if started.elapsed() > READY_TIMEOUT {
+                    return Err(format!("etcd at {client} is not healthy").into());
+                }
+                sleep(POLL_INTERVAL).await;
+            }
+        }
+        Ok(())
+    }
+
+    pub fn processes(&self) -> Processes {
+        Processes::of(self.programs.iter().map(ChildProcess::id))
+    }
+}
+
+/// An address with a currently unused port for each member.
+fn free_addresses() -> std::io::Result<Vec<SocketAddr>> {
+    let listeners = (0..MEMBERS).map(|_| TcpListener::bind("127.0.0.1:0")).collect::<Result<Vec<_>, _>>()?;
+    listeners.iter().map(TcpListener::local_addr).collect()
+}

@@ -1,0 +1,181 @@
+//! Creates a new cluster with the data of an old one. It has other machines, node numbers that were never used, and its
+//! own certificate authority. So members of the old cluster can't talk to it.
+//!
+//! The first voter gets the data and bootstraps the cluster alone. The others join when they start. The caller provides
+//! the data.
+
+use crate::{
+    BootstrapManifest, ClusterFile, ConfigError, ConfiguredRole, InitError, InitializedCluster, JoinManifest,
+    NodeAddress, NodeSpec, ProvisionError, SealingKeys,
+    bootstrap::{
+        init::{hex, random_bytes, write_cluster_files},
+        staging_dir::{StagingDir, create_private_dir, sync_dir},
+    },
+    config::file::edit_node_sections::{FileDraft, renumbered, without_sections},
+    paths,
+};
+use std::{
+    collections::BTreeMap,
+    fs,
+    path::{Path, PathBuf},
+};
+
+/// The name of the data directory while the cluster is being created.
+const DATA: &str = "data";
+
+/// A new cluster that only lacks its data and its node numbers.
+pub struct Rebootstrap {
+    file: ClusterFile,
+    text: String,
+    staging: StagingDir,
+    skipped: Vec<u64>,
+    is_dry_run: bool,
+}
+
+impl Rebootstrap {
+    /// Reads the file of the new cluster. Its nodes may have any numbers.
+    ///
+    /// # Errors
+    /// The file has an error, or its `data_dir` already has a cluster.
+    pub fn prepare(config: &Path) -> Result<Rebootstrap, ProvisionError> {
+        let file = ClusterFile::load(config)?;
+        let text = crate::bounded_read::read_text(config).map_err(|e| InitError::io(config, e))?;
+        let data_dir = file.data_dir();
+        ensure_absent(&data_dir, ["ca".to_owned(), "admin".to_owned()].iter())?;
+        let staging = StagingDir::open(&data_dir, &hex(&random_bytes::<8>()?))?;
+        create_private_dir(&staging.dir().join(DATA))?;
+        Ok(Rebootstrap { file, text, staging, skipped: Vec::new(), is_dry_run: false })
+    }
+
+    /// Makes [`Rebootstrap::complete`] stop before it moves anything into place.
+    pub fn dry_run(&mut self) {
+        self.is_dry_run = true;
+    }
+
+    /// Leaves out the sections of nodes that the old cluster had `removed`, and checks the number of voters. Call this
+    /// before [`Rebootstrap::first_voter`].
+    ///
+    /// A file that was written for the new cluster may use the number of a removed voter by chance. So voters stay if
+    /// the file is valid with them, unless it is a valid cluster of several voters without them, too.
+    ///
+    /// # Errors
+    /// The number of voters is wrong either way.
+    pub fn skip_removed(&mut self, removed: &[u64]) -> Result<(), ProvisionError> {
+        let voters: Vec<u64> =
+            self.nodes().filter(|(_, role)| *role == ConfiguredRole::Voter).map(|(id, _)| id).collect();
+        let left = voters.iter().filter(|id| !removed.contains(id)).count();
+        let keeps_voters = self.file.validate_bootstrap().is_ok() && ![3, 5].contains(&left);
+        if !keeps_voters && ![1, 3, 5].contains(&left) {
+            let gone: Vec<String> = removed.iter().map(|id| format!("[node.{id}]")).collect();
+            let gone = match gone.is_empty() {
+                true => String::new(),
+                false => format!(" (without {}, which the cluster had removed)", gone.join(", ")),
+            };
+            let reason = format!(
+                "a new cluster needs 1, 3 or 5 voters, not {left}{gone}; add or delete a [node.N] section"
+            );
+            return Err(ConfigError::new(&self.file.path, None, "node", reason).into());
+        }
+        self.skipped = removed.iter().copied().filter(|id| !(keeps_voters && voters.contains(id))).collect();
+        self.text = without_sections(&self.text, &self.skipped);
+        self.file.nodes.retain(|id, _| !self.skipped.contains(id));
+        Ok(())
+    }
+
+    /// Returns an empty directory for the data of the first node.
+    pub fn data(&self) -> PathBuf {
+        self.staging.dir().join(DATA)
+    }
+
+    /// The nodes with their numbers in the file.
+    pub fn nodes(&self) -> impl Iterator<Item = (u64, ConfiguredRole)> {
+        self.file.nodes.iter().map(|(id, node)| (*id, node.role))
+    }
+
+    /// The node that gets the data: its number in the file, and its address for peers.
+    pub fn first_voter(&self) -> (u64, NodeAddress) {
+        let voter = self.file.nodes.iter().find(|(_, node)| node.role == ConfiguredRole::Voter);
+        let (id, node) = voter.expect("a file that founds a cluster has a voter");
+        (*id, node.addresses.raft.clone())
+    }
+
+    /// Creates certificates and bundles for every node, changes the node numbers in the file, and moves everything into
+    /// place. `numbers` has the old and the new number of each node.
+    ///
+    /// # Errors
+    /// A directory exists, or the files can't be written.
+    pub fn complete(
+        self,
+        numbers: &BTreeMap<u64, u64>,
+        keys: &SealingKeys,
+    ) -> Result<InitializedCluster, ProvisionError> {
+        let text = renumbered(&self.text, numbers);
+        let file = ClusterFile::parse(&self.file.path, &text)?;
+        if !file.nodes.keys().eq(numbers.values()) {
+            let reason = "each node needs a section of its own that begins with the line [node.N]";
+            return Err(ConfigError::new(&file.path, None, "node", reason).into());
+        }
+        let (first, address) = self.first_voter();
+        let first = numbers[&first];
+        let names: Vec<String> = ["ca".to_owned(), "admin".to_owned()]
+            .into_iter()
+            .chain(file.nodes.keys().map(|id| format!("node-{id}")))
+            .collect();
+        ensure_absent(&file.data_dir(), names.iter())?;
+        let (manifest, joining) = manifests(&file, first, address)?;
+        write_cluster_files(self.staging.dir(), &manifest, &joining, keys)?;
+        let node = paths::node_dir(self.staging.dir(), first);
+        let path = node.join(&file.repository.name);
+        fs::rename(self.data(), &path).map_err(|e| InitError::io(&path, e))?;
+        sync_dir(&node)?;
+        let draft = FileDraft::write(&file.path, &text)?;
+        let mut written = Vec::new();
+        if !self.is_dry_run {
+            draft.commit()?;
+            written = self.staging.commit(&names)?;
+        }
+        Ok(InitializedCluster {
+            cluster_id: manifest.cluster_id,
+            written,
+            skipped: self.skipped,
+            config: file.path.clone(),
+            data_dir: file.data_dir(),
+            nodes: file.nodes.keys().copied().collect(),
+        })
+    }
+}
+
+/// Decides which node bootstraps the cluster and which ones join it.
+fn manifests(
+    file: &ClusterFile,
+    first: u64,
+    address: NodeAddress,
+) -> Result<(BootstrapManifest, BTreeMap<u64, JoinManifest>), InitError> {
+    let all = file
+        .nodes
+        .iter()
+        .map(|(id, node)| (*id, NodeSpec { role: node.role, addresses: node.addresses.clone() }));
+    let (bootstrap_nodes, others): (BTreeMap<u64, NodeSpec>, BTreeMap<u64, NodeSpec>) =
+        all.partition(|(id, _)| *id == first);
+    let manifest = BootstrapManifest {
+        cluster_id: hex(&random_bytes::<16>()?),
+        cluster_name: file.name.clone(),
+        operator: None,
+        repository: file.repository.clone(),
+        node: bootstrap_nodes,
+    };
+    let contact = BTreeMap::from([(first, address)]);
+    let joining = others.into_iter().map(|(id, node)| (id, JoinManifest { node, contact: contact.clone() }));
+    Ok((manifest, joining.collect()))
+}
+
+/// # Errors
+/// One of the names already exists in the data directory.
+fn ensure_absent<'a>(data_dir: &Path, names: impl Iterator<Item = &'a String>) -> Result<(), InitError> {
+    for path in names.map(|name| data_dir.join(name)) {
+        if path.symlink_metadata().is_ok() {
+            return Err(InitError::Exists(path));
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,339 @@
+//! Thirteen months of registrars' commands, so that the first domains have expired and were renewed.
+//!
+//! The clock moves in steps of a day, or of several days where no chart shows single days. The commands of one step
+//! don't depend on each other and are submitted together. What must come after one of them waits for the next step.
+
+use super::{
+    Seeder, fake_names, minimal_data,
+    tlds_and_registrars::{self, REGISTRARS},
+};
+use crate::{jobs::JobError, random::random, registry_clock};
+use command_log::{CommandLog, CommandRecord};
+use futures_util::future::join_all;
+use job::JobProgress;
+use registry::{
+    Actor, Backend, Command, DomainName, Outcome, Reply, Timestamp,
+    audit::daily_usage_counts::{self, DayKey, Usage, UsageCount},
+    billing::{self, ExchangeRates, RecordPayment},
+    domain::{self, Domain, DomainDelete, DomainRenew, DomainTransfer, DomainUpdate, TransferOp},
+    engine::{feature_level, scheduler},
+    types::authinfo::{AuthProof, NewAuthInfo},
+};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::{Duration, Instant},
+};
+
+const DAY_MS: i64 = 86_400_000;
+/// The last days have a step each.
+const DAILY_DAYS: i64 = 90;
+const EARLIER_STEP_DAYS: i64 = 5;
+/// The commands of the last days are in the command log.
+const LOGGED_DAYS: i64 = 7;
+/// Risky domains of the last days are still waiting for their registrants, or suspended.
+const RISKY_DAYS: i64 = 45;
+/// Indexes into [`REGISTRARS`], each as often as its share of the market.
+const MARKET: [usize; 13] = [0, 1, 0, 2, 1, 0, 3, 0, 1, 2, 0, 4, 3];
+
+/// A command of the registrar with this index.
+type Order = (usize, Command);
+
+struct History<'s> {
+    seeder: &'s Seeder<'s>,
+    actors: Vec<Actor>,
+    /// How many labels are used.
+    labels: usize,
+    /// The domains in `demo` that were ordered before this step.
+    domains: Vec<String>,
+    /// The state of the generator that chooses among them.
+    random: u64,
+    /// The domains that have a command in this step already.
+    busy: BTreeSet<String>,
+    next_step: Vec<Order>,
+    /// Domains that have got an authInfo, each with the gaining registrar and the proof.
+    transfers: Vec<(String, usize, AuthProof)>,
+    /// Each with the time at which it arrives.
+    payments: Vec<(Timestamp, RecordPayment)>,
+    usage: BTreeMap<DayKey, Usage>,
+    records: Vec<CommandRecord>,
+}
+
+/// Plays the history up to the present.
+pub async fn play(
+    seeder: &Seeder<'_>,
+    log: Option<&CommandLog>,
+    progress: &JobProgress,
+) -> Result<(), JobError> {
+    let mut history = History {
+        seeder,
+        actors: tlds_and_registrars::create(seeder).await?,
+        labels: 0,
+        domains: Vec::new(),
+        random: 1,
+        busy: BTreeSet::new(),
+        next_step: Vec::new(),
+        transfers: Vec::new(),
+        payments: Vec::new(),
+        usage: BTreeMap::new(),
+        records: Vec::new(),
+    };
+    let (present, mut days_ago) = (registry_clock::now(), registry_clock::HISTORY_DAYS);
+    while days_ago > 0 {
+        let days = if days_ago > DAILY_DAYS { EARLIER_STEP_DAYS } else { 1 };
+        days_ago -= days;
+        registry_clock::advance_past(present.plus_ms(-days_ago * DAY_MS));
+        history.step(days_ago, days).await?;
+        progress.report();
+    }
+    registry_clock::return_to_present();
+    history.finish(log).await
+}
+
+impl History<'_> {
+    async fn step(&mut self, days_ago: i64, days: i64) -> Result<(), JobError> {
+        let (seeder, known) = (self.seeder, self.domains.len());
+        let now = seeder.jobs.cluster.now();
+        // The first tick also brings state time, which the billing goes by, to this day.
+        let tick = Command::Tick { limit: scheduler::TICK_MAX };
+        while let Reply::Ticked { more: true, .. } = seeder.execute(tick.clone(), Actor::System).await? {}
+        self.bill(now).await?;
+        let mut orders = std::mem::take(&mut self.next_step);
+        self.busy = self.transfers.iter().map(|(name, ..)| name.clone()).collect();
+        self.request_transfers(&mut orders);
+        for day in days_ago..days_ago + days {
+            self.register(now.plus_ms((days_ago - day) * DAY_MS), day, &mut orders)?;
+            self.manage(known, day, &mut orders)?;
+        }
+        let must_succeed = orders.len();
+        if days_ago < DAILY_DAYS {
+            orders.push(self.mistake(known, days_ago));
+        }
+        let results = join_all(orders.iter().map(|(registrar, command)| {
+            let (actor, svtrid) = (self.actors[*registrar].clone(), seeder.jobs.svtrids.next());
+            async move {
+                let started = Instant::now();
+                let outcome = seeder.jobs.cluster.submit(command.clone(), actor, svtrid).await?;
+                Ok::<_, JobError>((outcome, svtrid.to_string(), started.elapsed()))
+            }
+        }))
+        .await;
+        for (index, (order, result)) in orders.iter().zip(results).enumerate() {
+            match result? {
+                (Outcome::Refused(refusal), ..) if index < must_succeed => {
+                    let subject = format!("{} {}", order.1.name(), order.1.object());
+                    return Err(JobError::Refused(Box::new(refusal)).context(subject));
+                }
+                result => self.record(order, result, (now, days_ago))?,
+            }
+        }
+        Ok(())
+    }
+
+    fn below(&mut self, limit: usize) -> usize {
+        self.random =
+            self.random.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+        (self.random >> 33) as usize % limit
+    }
+
+    /// New domains of one day: more as time goes on, and fewer on weekends.
+    fn register(&mut self, at: Timestamp, days_ago: i64, orders: &mut Vec<Order>) -> Result<(), JobError> {
+        // 1 January 1970 was a Thursday
+        let is_weekend = (daily_usage_counts::day_of(at) + 3) % 7 > 4;
+        let growth = ((registry_clock::HISTORY_DAYS - days_ago) / 100) as usize;
+        for _ in 0..if is_weekend { 1 + self.below(3) } else { 3 + growth + self.below(5) } {
+            self.labels += 1;
+            let (label, registrar) = (fake_names::label(self.labels), MARKET[self.below(MARKET.len())]);
+            if self.below(8) == 0 {
+                self.register_in_town(&label, registrar, orders)?;
+                continue;
+            }
+            let (name, hosts) =
+                (format!("{label}.demo"), tlds_and_registrars::name_servers(REGISTRARS[registrar].0));
+            orders.push((registrar, minimal_data::domain(name.clone(), hosts, None, None)));
+            self.domains.push(name);
+        }
+        if (1..RISKY_DAYS).contains(&days_ago) && days_ago % 4 == 1 {
+            self.labels += 1;
+            self.register_in_town(
+                &fake_names::risky_label(days_ago as usize),
+                days_ago as usize % 3,
+                orders,
+            )?;
+        }
+        Ok(())
+    }
+
+    fn register_in_town(
+        &mut self,
+        label: &str,
+        registrar: usize,
+        orders: &mut Vec<Order>,
+    ) -> Result<(), JobError> {
+        let handle = format!("C{:05}", self.labels);
+        let data = minimal_data::contact_data(
+            &fake_names::registrant(self.labels),
+            &format!("owner@{label}.example"),
+        );
+        orders.push((registrar, minimal_data::contact(self.seeder, &handle, &data, None)?));
+        let hosts = tlds_and_registrars::name_servers(REGISTRARS[registrar].0);
+        self.next_step
+            .push((registrar, minimal_data::domain(format!("{label}.town"), hosts, Some(&handle), None)));
+        Ok(())
+    }
+
+    /// What registrars do on one day with the first `known` domains.
+    fn manage(&mut self, known: usize, days_ago: i64, orders: &mut Vec<Order>) -> Result<(), JobError> {
+        if days_ago % 2 == 0
+            && let Some((name, sponsor, domain)) = self.choose(known, |_| true)?
+        {
+            let renew = DomainRenew { name, from: domain.expiry.date(), period: None };
+            orders.push((sponsor, Command::DomainRenew(renew)));
+        }
+        if days_ago % 3 == 0
+            && let Some((name, sponsor, _)) = self.choose(known, |_| true)?
+        {
+            orders.push((sponsor, Command::DomainDelete(DomainDelete { name, cltrid: None })));
+        }
+        // The main registrar loses and gains in turn, so that its portal shows both directions.
+        let is_losing = days_ago % 2 == 0;
+        if (days_ago < LOGGED_DAYS || days_ago % 5 == 0)
+            && let Some((name, sponsor, _)) = self.choose(known, |sponsor| (sponsor == 0) == is_losing)?
+        {
+            let level = feature_level::current(&self.seeder.view())?;
+            let secret = format!("Aa-{:032x}", crate::random::random_u128());
+            let authinfo = NewAuthInfo::new(self.seeder.keys(), level, random(), &secret)?;
+            let gaining = if is_losing { 1 + self.below(REGISTRARS.len() - 1) } else { 0 };
+            let proof = authinfo.stored.map_or(AuthProof::Missing, AuthProof::Matches);
+            self.transfers.push((name.clone(), gaining, proof));
+            let update = DomainUpdate { name, authinfo: Some(authinfo), ..DomainUpdate::default() };
+            orders.push((sponsor, Command::DomainUpdate(Box::new(update))));
+        }
+
+        Ok(())
+    }
+
+    /// A command that the registry refuses: the name is taken or reserved, or the authInfo is wrong.
+    fn mistake(&mut self, known: usize, days_ago: i64) -> Order {
+        let index = self.below(known);
+        let name = self.domains[index].clone();
+        let command = match days_ago % 3 {
+            0 => minimal_data::domain(name, Vec::new(), None, None),
+            1 => minimal_data::domain("police.demo".into(), Vec::new(), None, None),
+            _ => transfer_request(name, AuthProof::Wrong),
+        };
+        (days_ago as usize % 2, command)
+    }
+
+    /// A registered domain that is not being deleted or transferred, with the index of its sponsor.
+    fn choose(
+        &mut self,
+        known: usize,
+        is_wanted: impl Fn(usize) -> bool,
+    ) -> Result<Option<(String, usize, Domain)>, JobError> {
+        for _ in 0..known.min(30) {
+            let index = self.below(known);
+            let Ok(name) = DomainName::parse(&self.domains[index]) else { continue };
+            let Some(domain) = domain::by_name(&self.seeder.view(), &name)? else { continue };
+            let sponsor = self.actors.iter().position(|actor| actor.registrar() == Some(domain.sponsor));
+            let is_idle = !domain.stage.is_deleted() && domain.pending_transfer().is_none();
+            if let Some(sponsor) = sponsor.filter(|sponsor| is_idle && is_wanted(*sponsor))
+                && self.busy.insert(name.to_string())
+            {
+                return Ok(Some((name.to_string(), sponsor, domain)));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Nobody answers them, so they complete after the TLD's five days, and the last ones are still pending.
+    fn request_transfers(&mut self, orders: &mut Vec<Order>) {
+        let requests = self.transfers.drain(..);
+        orders.extend(requests.map(|(name, gaining, proof)| (gaining, transfer_request(name, proof))));
+    }
+
+    /// Closes the months that are over, and records the payments of earlier invoices.
+    async fn bill(&mut self, now: Timestamp) -> Result<(), JobError> {
+        let seeder = self.seeder;
+        let arrived: Vec<_> = self.payments.extract_if(.., |(at, _)| *at <= now).collect();
+        seeder
+            .execute_all(arrived.into_iter().map(|(_, payment)| Command::RecordPayment(payment)).collect())
+            .await?;
+        let Some(month) = billing::next_to_close(&seeder.view())? else { return Ok(()) };
+        let closings = billing::prepare_month_end(&seeder.view(), month, &ExchangeRates::new())?;
+        for closing in closings {
+            let reply = seeder.execute(Command::MonthClose(Box::new(closing)), Actor::System).await?;
+            let Reply::Invoiced { numbers } = reply else { continue };
+            for number in numbers {
+                let invoice = billing::invoice(&seeder.view(), number)?;
+                let Some(invoice) = invoice.filter(|invoice| invoice.payable > 0) else { continue };
+                let (registrar, money) = (invoice.buyer.handle, tlds_and_registrars::euros(invoice.payable));
+                let at = now.plus_ms((4 + self.below(10) as i64) * DAY_MS);
+                self.payments
+                    .push((at, RecordPayment { registrar, money, reference: format!("Invoice {number}") }));
+            }
+        }
+        Ok(())
+    }
+
+    /// Counts a command as an EPP server would, and keeps the recent ones for the command log.
+    fn record(
+        &mut self,
+        (registrar, command): &Order,
+        (outcome, svtrid, elapsed): (Outcome, String, Duration),
+        (now, days_ago): (Timestamp, i64),
+    ) -> Result<(), JobError> {
+        let (code, refusal, reason) = match outcome {
+            Outcome::Done(_) => {
+                let is_pending = matches!(command, Command::DomainTransfer(_) | Command::DomainDelete(_));
+                (1000 + u16::from(is_pending), String::new(), String::new())
+            }
+            Outcome::Refused(refusal) => (refusal.code(), refusal.reason().into(), refusal.to_string()),
+            other => return Err(JobError::from(other).context(command.object())),
+        };
+        let Some(registrar) = self.actors[*registrar].registrar() else { return Ok(()) };
+        let day = self.usage.entry((registrar.0, daily_usage_counts::day_of(now))).or_default();
+        day.commands += 1;
+        day.refused += u64::from(!refusal.is_empty());
+        if days_ago < LOGGED_DAYS {
+            self.records.push(CommandRecord {
+                at: now.0,
+                node: self.seeder.jobs.cluster.id(),
+                svtrid,
+                registrar: registrar.0,
+                verb: command.name().replace('_', ":"),
+                object: command.object(),
+                code,
+                refusal,
+                reason,
+                ms: elapsed.as_millis() as u64,
+                ..CommandRecord::default()
+            });
+        }
+        Ok(())
+    }
+
+    /// Fills the charts and the command log.
+    async fn finish(self, log: Option<&CommandLog>) -> Result<(), JobError> {
+        let History { seeder, usage, records, .. } = self;
+        let count = |count| seeder.execute(Command::UsageCount(Box::new(count)), Actor::System);
+        count(UsageCount::of_days(None, usage)).await?;
+        loop {
+            let Some(counted) = daily_usage_counts::count(&seeder.view())? else { break };
+            count(counted).await?;
+        }
+        let Some(log) = log else { return Ok(()) };
+        let mut uncounted = records.len() as u64;
+        records.into_iter().for_each(|record| log.append(record));
+        // The log counts its records for the job `usage`, but these are in the charts already.
+        let until = Instant::now() + Duration::from_secs(2);
+        while uncounted > 0 && Instant::now() < until {
+            tokio::time::sleep(Duration::from_millis(10)).await;
+            uncounted = uncounted.saturating_sub(log.take_counts().iter().map(|day| day.commands).sum());
+        }
+        Ok(())
+    }
+}
+
+fn transfer_request(name: String, proof: AuthProof) -> Command {
+    Command::DomainTransfer(DomainTransfer { name, op: TransferOp::Request, period: None, proof })
+}

@@ -1,0 +1,94 @@
+//! What `dev` prints: where to click, and three commands to try.
+
+use super::{DevOptions, find_admin_program};
+use crate::demo::{INCOMPLETE_MARKER, MAIN_REGISTRAR, MAIN_USER, REGISTRARS, USERS, ZONE_TRANSFER_KEY};
+use base64::{Engine, engine::general_purpose::STANDARD};
+use cluster::{ClusterFile, command_hint::quote, paths};
+use registry::auth::TotpSecret;
+use std::{
+    fmt::Write as _,
+    io::{self, Read, Write},
+    net::{SocketAddr, TcpStream},
+    thread,
+    time::Duration,
+};
+
+/// The text for the terminal. `login_key` opens the login links.
+pub fn text(file: &ClusterFile, options: &DevOptions, login_key: &str) -> String {
+    let is_incomplete = options.data_dir.join(INCOMPLETE_MARKER).exists();
+    let has_history = !is_incomplete && paths::registrar_password(&options.data_dir, MAIN_REGISTRAR).exists();
+    let mut lines = vec![format!("Namingo runs with its data in {}.", options.data_dir.display())];
+    if is_incomplete {
+        let dir = quote(&options.data_dir);
+        lines.push(format!("Its history is incomplete. To get all of it, delete {dir} and start again."));
+    }
+    let admin = find_admin_program::admin_command().unwrap_or_else(|| {
+        lines.push(format!(
+            "The commands below need {}: install it beside this program",
+            find_admin_program::ADMIN_PROGRAM
+        ));
+        find_admin_program::ADMIN_PROGRAM.to_owned()
+    });
+    let admin = format!("{admin} --data-dir {}", quote(&options.data_dir));
+    if let Some(clock) = options.clock {
+        lines.push(format!("The clock is frozen at {clock}; it is moved by: {admin} clock advance 45d"));
+    }
+    let Some(at) = file.nodes.values().next().map(|node| &node.addresses) else { return lines.join("\n") };
+    if let Some(panel) = at.panel {
+        let registrar = if has_history { MAIN_REGISTRAR } else { REGISTRARS[0].0 };
+        lines.push("\nOpen the control panel, and accept its test certificate. A browser has one of these logins at a time:".into());
+        for (role, user) in [("staff", USERS[0].0), ("registrar", registrar)] {
+            lines.push(format!("  as {role:<10} https://{panel}{}", panel::login_link(user, login_key)));
+        }
+    }
+    lines.push("\nTry in another terminal:".into());
+    let (domain, create) = match has_history {
+        true => {
+            ("tour.demo", format!("--as {MAIN_REGISTRAR} create tour.demo --ns ns1.{MAIN_REGISTRAR}.demo"))
+        }
+        false => ("tour.example", "--as alpha create tour.example".to_owned()),
+    };
+    lines.push(format!("  {admin} epp {create}"));
+    lines.extend(at.whois.map(|whois| format!("  whois -h {} -p {} {domain}", whois.ip(), whois.port())));
+    match at.dns.filter(|_| has_history) {
+        Some(dns) => {
+            let (name, secret) = ZONE_TRANSFER_KEY;
+            let key = format!("hmac-sha256:{name}:{}", STANDARD.encode(secret));
+            lines.push(format!("  dig @{} -p {} -y {key} demo AXFR | grep ^tour", dns.ip(), dns.port()));
+        }
+        None => lines.extend(at.rdap.map(|rdap| format!("  curl http://{rdap}/domain/{domain}"))),
+    }
+    lines.push("\n`dev --help` lists ports and logins. Ctrl-C stops the registry.".into());
+    lines.join("\n")
+}
+
+/// Prints the result of `text` as soon as the node with this status port is ready.
+pub fn print_when_ready(status: SocketAddr, text: impl FnOnce() -> String + Send + 'static) {
+    let is_ready = move || -> io::Result<bool> {
+        let (mut stream, mut response) = (TcpStream::connect(status)?, String::new());
+        stream.set_read_timeout(Some(Duration::from_secs(1)))?;
+        stream.write_all(b"GET /readyz HTTP/1.0\r\n\r\n")?;
+        stream.read_to_string(&mut response)?;
+        Ok(response.split(' ').nth(1) == Some("200"))
+    };
+    thread::spawn(move || {
+        while !is_ready().unwrap_or(false) {
+            thread::sleep(Duration::from_millis(100));
+        }
+        say!("{}", text());
+    });
+}
+
+/// The end of `dev --help`.
+pub fn logins_help() -> String {
+    let registrars = REGISTRARS.map(|(handle, _)| handle).join(", ");
+    let mut help = format!(
+        "TLDs: test (needs a registrant, admin and tech) and example (no contacts). The history is in demo and town.\n\
+         Registrars: {registrars}. The largest one of the history is {MAIN_REGISTRAR}.\n\
+         Every registrar and user has the password NAME-secret. These commands print the users' one-time codes:\n"
+    );
+    for (name, secret) in USERS.into_iter().chain([MAIN_USER]) {
+        let _ = writeln!(help, "  {name}: namingo-admin user totp {}", TotpSecret::new(*secret).to_base32());
+    }
+    help
+}

@@ -1,0 +1,41 @@
+//! Checks whether the cluster works, as seen from this node. A leader with a majority commits something every second.
+//! So if this node stops applying entries, something is wrong.
+
+use super::Jobs;
+use job::JobSpec;
+use std::{
+    convert::Infallible,
+    time::{Duration, Instant},
+};
+
+const SPEC: JobSpec = JobSpec { every: Duration::from_millis(200), ..JobSpec::DEFAULT };
+/// Longest time without a new entry. Entries come every second, and an election takes less than this.
+const STALL_TIMEOUT: Duration = Duration::from_secs(4);
+
+impl Jobs {
+    /// Runs until the task is dropped.
+    pub async fn check_readiness(self) {
+        let Jobs { cluster, readiness, job_registry, .. } = &self;
+        let mut job = job_registry.register("readiness", SPEC);
+        let (mut last_progress, mut is_bootstrapped) = ((cluster.store().applied(), None), false);
+        loop {
+            let work = async {
+                let applied = cluster.store().applied();
+                // a new cluster has a leader a moment before it has a repository, without which nobody can log in
+                is_bootstrapped = is_bootstrapped
+                    || registry::tld::repository_settings::load(&cluster.store().view()).is_ok();
+                if is_bootstrapped && applied != last_progress.0 {
+                    last_progress = (applied, Some(Instant::now()));
+                }
+                readiness.set_quorum(last_progress.1.is_some_and(|at: Instant| at.elapsed() < STALL_TIMEOUT));
+                readiness.set_disk_full(cluster.disk_is_full());
+                readiness.set_clock(cluster.clock_state());
+                Ok::<(), Infallible>(())
+            };
+            if job.run(work).await.is_none() {
+                readiness.set_quorum(false);
+            }
+            job.wait().await;
+        }
+    }
+}

@@ -1,0 +1,316 @@
+//! Starts the public services of a node with their addresses and limits.
+
+use crate::{
+    certificate_reload::{Reloader, ServerCertificate},
+    dns_notify,
+    fatal_error::FatalError,
+    jobs::Jobs,
+    metrics::NodeMetrics,
+    raft_startup::RaftNode,
+};
+use cluster::{ClusterFile, NodeAddresses, ServiceLimits};
+use command_log::CommandLog;
+use net::{
+    BindError, ClientTimeouts, Listener, ListenerLimits, Metrics, PlainTcp, QueryRates, Service, Shutdown,
+    tls::ServerIdentity,
+};
+use operations::Services;
+use registry::{Backend, view::ViewCache};
+use std::{sync::Arc, thread::available_parallelism, time::Duration};
+use tokio::{
+    net::{TcpListener, UdpSocket},
+    signal::unix::Signal,
+    task::JoinSet,
+};
+
+/// Time from accept to the end of the TLS handshake.
+const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
+/// When the node stops: time for connections to finish their current command.
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Low limits, because only a few name servers ask for zones.
+const DNS_LIMITS: ServiceLimits = ServiceLimits {
+    connections: 200,
+    connections_per_source: 100,
+    idle_s: 30,
+    answer_s: 30,
+    queries_per_minute: 0,
+    queries_per_minute_of_network: 0,
+};
+
+const DEFAULT_TERMS: &str = "The data in this registry is provided for information only. It may not be used to send unsolicited \
+    messages, nor for automated processes that query this service in bulk.";
+
+/// What the services share.
+pub struct ServerDependencies {
+    pub services: Arc<Services>,
+    pub metrics: Metrics,
+    pub node_metrics: NodeMetrics,
+    /// The signals that reload the certificate, if they are handled.
+    pub hangups: Option<Signal>,
+    /// The state of the providers' name servers.
+    pub watch: Arc<dns::SecondaryMonitor>,
+    pub command_log: Option<CommandLog>,
+    /// The external provider that verifies registrants.
+    pub verification_provider: Option<mail::VerificationProvider>,
+    /// Opens the control panel's login links. Only `dev` has one.
+    pub login_key: Option<String>,
+}
+
+pub struct Servers(JoinSet<()>);
+
+impl Servers {
+    /// Starts every service that has an address in the node's section.
+    ///
+    /// # Errors
+    /// A port is in use, or a certificate can't be used.
+    pub async fn open(
+        file: &ClusterFile,
+        node: u64,
+        Jobs { cluster, job_registry: frame, .. }: &Jobs,
+        deps: ServerDependencies,
+        shutdown: &Shutdown,
+    ) -> Result<Servers, FatalError> {
+        let addresses = &file.nodes[&node].addresses;
+        let mut open = JoinSet::new();
+        let access = Arc::new(access(&file.access));
+        let bind = async |service, address| {
+            let (own, metrics) = (service_limits(&file.limits, service), deps.metrics.clone());
+            let listener = Listener::bind(address, service, listener_limits(own), metrics).await?;
+            Ok::<_, BindError>(listener.with_access(Arc::clone(&access), query_limits(own)))
+        };
+        if let Some(address) = addresses.whois {
+            let context = Arc::new(whois::WhoisContext::new(whois_terms(file), deps.metrics.clone()));
+            open.spawn(whois::serve(
+                bind(Service::Whois, address).await?,
+                cluster.clone(),
+                context,
+                shutdown.clone(),
+            ));
+        }
+        if let Some(address) = addresses.das {
+            let (listener, metrics) = (bind(Service::Das, address).await?, deps.metrics.clone());
+            let format =
+                if file.das_single_digit { das::DasFormat::SingleDigit } else { das::DasFormat::Lines };
+            open.spawn(das::serve(listener, cluster.clone(), format, metrics, shutdown.clone()));
+        }
+        if let Some(address) = addresses.rdap {
+            let base = addresses.rdap_url.clone().unwrap_or_else(|| format!("http://{address}/"));
+            let context =
+                rdap::RdapService::new(base, terms_url(file, addresses), terms(file), deps.metrics.clone());
+            let context = Arc::new(context.map_err(|e| FatalError::with_context(file.path.display(), e))?);
+            let listener = bind(Service::Rdap, address).await?;
+            open.spawn(rdap::serve(listener, PlainTcp, cluster.clone(), context, shutdown.clone()));
+        }
+        let mut certificate = None;
+        if let Some((address, files)) = addresses.epp.zip(file.epp_identity(node)) {
+            let context = Arc::new(epp_context(file, cluster, &deps));
+            let ServerCertificate { tls, .. } =
+                certificate.insert(ServerCertificate::load(files, deps.node_metrics.clone())?);
+            let listener = bind(Service::Epp, address).await?;
+            open.spawn(epp::serve(listener, tls.clone(), shutdown.clone(), cluster.clone(), context));
+        }
+        if let Some(address) = addresses.dns {
+            let listener = bind(Service::Dns, address).await?;
+            let datagrams =
+                UdpSocket::bind(address).await.map_err(|e| FatalError::bind("dns", address, &e))?;
+            let context = Arc::new(dns::DnsContext::new(
+                deps.services.keys.clone(),
+                &file.repository.name,
+                &deps.metrics,
+            ));
+            let notifier = dns::Notifier::bind(deps.watch.clone(), context.clone(), address.ip()).await;
+            let notifier = notifier.map_err(|e| FatalError::bind("dns", address, &e))?;
+            open.spawn(dns_notify::notify(notifier, cluster.clone(), frame.clone(), shutdown.clone()));
+            open.spawn(dns::serve((listener, datagrams), cluster.clone(), context, shutdown.clone()));
+        }
+        if let Some((address, certificate)) = addresses.panel.zip(certificate.as_ref()) {
+            let (listener, metrics) = (bind(Service::Panel, address).await?, deps.metrics.clone());
+            let context = panel::PanelContext {
+                node,
+                services: deps.services.clone(),
+                cache: ViewCache::default(),
+                memory: deps
+                    .login_key
+                    .as_deref()
+                    .map(panel::PanelMemory::with_login_links)
+                    .unwrap_or_default(),
+                provider: deps.verification_provider,
+            };
+            open.spawn(panel::serve(listener, certificate.web.clone(), shutdown.clone(), context, metrics));
+        }
+        if let Some(hangups) = deps.hangups {
+            let reload = Reloader { file: file.clone(), node, certificate };
+            open.spawn(reload.run(hangups, shutdown.clone()));
+        }
+        Ok(Servers(open))
+    }
+
+    /// Completes when a service has ended, which must not happen before the shutdown. The node would report ready
+    /// although nobody listens.
+    pub async fn wait_for_failure(&mut self) -> FatalError {
+        match self.0.join_next().await {
+            Some(Err(error)) => FatalError::with_context("a service of this node panicked; it stops", error),
+            Some(Ok(())) => FatalError::new("a service of this node ended by itself; it stops"),
+            None => std::future::pending().await,
+        }
+    }
+
+    /// Waits until every service has finished. The shutdown must have been requested before.
+    pub async fn join(mut self) {
+        while self.0.join_next().await.is_some() {}
+    }
+}
+
+/// Checks ports and certificates for [`Servers::open`], so that mistakes are found at once and not only after the node
+/// has caught up.
+///
+/// # Errors
+/// A port is in use, or a certificate can't be used.
+pub async fn preflight(file: &ClusterFile, node: u64) -> Result<(), FatalError> {
+    if let Some((chain, key)) = file.epp_identity(node) {
+        ServerIdentity::load(&chain, &key)?.server_config()?;
+    }
+    // The peers' port is already open.
+    let addresses = file.nodes[&node].addresses.named().filter(|(service, _)| *service != "raft");
+    for (service, address) in addresses {
+        // Closed again at once. Clients that come too early are refused by the system and try another node.
+        let address = address.listen_address();
+        drop(TcpListener::bind(address).await.map_err(|e| FatalError::bind(service, address, &e))?);
+    }
+    Ok(())
+}
+
+fn epp_context(file: &ClusterFile, cluster: &RaftNode, deps: &ServerDependencies) -> epp::EppService {
+    let cores = available_parallelism().map_or(1, usize::from);
+    let (limits, cluster) = (file.limits.epp, cluster.clone());
+    epp::EppService {
+        name: server_id(&file.name, cluster.id()),
+        svtrids: deps.services.svtrids.clone(),
+        keys: deps.services.keys.clone(),
+        passwords: epp::PasswordPool::new(cores.div_ceil(2)),
+        login_throttle: epp::EppLoginThrottle::default(),
+        failed_logins: epp::FailedLogins::default(),
+        authinfo_throttle: epp::AuthInfoThrottle::default(),
+        sessions: epp::OpenSessions::default(),
+        frame_budget: epp::FrameBudget::new((limits.frames_mib as usize) << 20),
+        scheduler: net::FairScheduler::new(cores),
+        clock: Arc::new(move || cluster.now()),
+        metrics: deps.metrics.clone(),
+        command_log: deps.command_log.clone(),
+        cache: ViewCache::default(),
+        limits: epp::SessionLimits {
+            login: seconds(limits.login_s),
+            idle: seconds(limits.service.idle_s),
+            transfer: seconds(limits.service.answer_s),
+            ..epp::SessionLimits::default()
+        },
+    }
+}
+
+fn access(own: &cluster::AccessConfig) -> net::AccessList {
+    let cluster::AccessConfig { proxies, refused, unlimited } = own.clone();
+    net::AccessList { proxies, refused, unlimited }
+}
+
+/// Returns the limits of a public service from the file. Other services have theirs elsewhere.
+fn service_limits(all: &cluster::LimitsConfig, service: Service) -> ServiceLimits {
+    match service {
+        Service::Whois => all.whois,
+        Service::Das => all.das,
+        Service::Rdap => all.rdap,
+        Service::Dns => DNS_LIMITS,
+        Service::Epp | Service::Admin | Service::Status | Service::Peers | Service::Panel => all.epp.service,
+    }
+}
+
+fn query_limits(own: ServiceLimits) -> QueryRates {
+    QueryRates { per_source: own.queries_per_minute, per_network: own.queries_per_minute_of_network }
+}
+
+fn listener_limits(own: ServiceLimits) -> ListenerLimits {
+    ListenerLimits {
+        connections: own.connections as usize,
+        connections_per_source: own.connections_per_source as usize,
+        handshake: HANDSHAKE_TIMEOUT,
+        drain: DRAIN_TIMEOUT,
+        timeout: ClientTimeouts { idle: seconds(own.idle_s), write: seconds(own.answer_s) },
+    }
+}
+
+fn seconds(number: u32) -> Duration {
+    Duration::from_secs(number.into())
+}
+
+/// Returns the operator's terms, or default ones.
+fn terms(file: &ClusterFile) -> &str {
+    file.terms.text.as_deref().unwrap_or(DEFAULT_TERMS)
+}
+
+/// Returns the terms for WHOIS responses, with a separate line for the link to the full terms.
+fn whois_terms(file: &ClusterFile) -> String {
+    let page = file.terms.url.as_ref().map(|url| format!("\nTerms of use: {url}"));
+    format!("{}{}", terms(file).trim_end(), page.unwrap_or_default())
+}
+
+/// Returns the address of the terms of service: the operator's page, or the help of this RDAP server.
+fn terms_url(file: &ClusterFile, addresses: &NodeAddresses) -> String {
+    let help = || {
+        let base = addresses.rdap_url.clone();
+        base.or_else(|| addresses.rdap.map(|a| format!("http://{a}/")))
+            .map_or_else(String::new, |b| format!("{b}help"))
+    };
+    file.terms.url.clone().unwrap_or_else(help)
+}
+
+/// Returns the `svID` of the greeting: at most 64 characters, however long the cluster's name is.
+fn server_id(cluster: &str, node: u64) -> String {
+    let name: String = cluster.chars().take(38).collect();
+    format!("{name} node {node}")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn prefers_configured_terms() {
+        let node = "[node.1]\nrole = \"voter\"\nraft = \"127.0.0.1:1\"\nadmin = \"127.0.0.1:2\"\n\
+            rdap = \"127.0.0.1:3\"\n";
+        let file = |more: &str| {
+            let head = "[cluster]\nname = \"a\"\ndata_dir = \".\"\n[repository]\nname = \"main\"\n\
+                roid_suffix = \"X\"\n";
+            ClusterFile::parse("cluster.toml".as_ref(), &format!("{head}{more}{node}")).unwrap()
+        };
+        let url = |file: &ClusterFile| terms_url(file, &file.nodes[&1].addresses);
+        let plain = file("");
+        assert_eq!((terms(&plain), &*whois_terms(&plain)), (DEFAULT_TERMS, DEFAULT_TERMS));
+        assert_eq!(url(&plain), "http://127.0.0.1:3/help");
+        let own = file(
+            "terms = \"\"\"\nOurs.\nAll ours.\n\"\"\"\nterms_url = \"https://registry.example/terms\"\n",
+        );
+        assert_eq!(whois_terms(&own), "Ours.\nAll ours.\nTerms of use: https://registry.example/terms");
+        assert_eq!((terms(&own), &*url(&own)), ("Ours.\nAll ours.\n", "https://registry.example/terms"));
+    }
+
+    #[tokio::test]
+    async fn reports_service_exit_and_runs_without_services() {
+        let wait_for_end = async |open: &mut Servers| {
+            tokio::time::timeout(Duration::from_millis(50), open.wait_for_failure()).await
+        };
+        let mut open = Servers(JoinSet::new());
+        assert!(wait_for_end(&mut open).await.is_err());
+        open.0.spawn(std::future::pending());
+        assert!(wait_for_end(&mut open).await.is_err());
+        open.0.spawn(async { panic!("as a test") });
+        assert!(wait_for_end(&mut open).await.unwrap().to_string().contains("panicked"));
+        open.0.spawn(async {});
+        assert!(wait_for_end(&mut open).await.unwrap().to_string().contains("by itself"));
+    }
+
+    #[test]
+    fn server_id_fits_schema() {
+        assert_eq!(server_id("dev", 1), "dev node 1");
+        assert!(server_id(&"n".repeat(64), u64::MAX).chars().count() <= 64);
+    }
+}

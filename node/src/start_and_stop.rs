@@ -1,0 +1,307 @@
+//! Runs a node: opens files, starts consensus, servers and jobs, and later stops them in reverse order.
+//!
+//! Only `main` and `dev` use this module.
+
+use crate::{
+    admin_listeners::serve_admin,
+    backups::BackupService,
+    certificate_reload,
+    data_dir::{MemoryLimits, NodeData},
+    demo,
+    dev_mode::DevMode,
+    drills::DrillRunner,
+    fatal_error::{FatalError, NodeResult},
+    fault_injection::FaultInjector,
+    health_and_metrics_http::StatusServer,
+    jobs::Jobs,
+    join_and_step_down::{bootstrap_or_join, catch_up, step_down},
+    keys::KeyRing,
+    mail_metrics::MailCollector,
+    mail_settings_and_job,
+    metrics::NodeMetrics,
+    node_control::NodeController,
+    open_files_and_huge_pages, peer_request_dispatch,
+    public_servers::{self, Servers},
+    quarantine_on_divergence,
+    raft_startup::{self, RaftNode},
+    random::random_u64,
+    self_restart, stop_signal,
+    tokio_runtimes::Runtimes,
+    zone_metrics::ZoneCollector,
+};
+use cluster::{ClusterFile, NodeBundle, NodeSection, command_hint, paths::COMMAND_LOG};
+use command_log::CommandLog;
+use operations::Services;
+use prometheus_client::registry::Registry;
+use registry::SvTridGenerator;
+use std::{path::Path, sync::Arc, time::Duration};
+use tokio::{runtime, sync::mpsc, task::JoinSet};
+
+/// Runs a node until it is asked to stop.
+///
+/// # Errors
+/// Why it could not start, or why it stopped.
+pub fn run(config: &Path, id: u64, socket_dir: Option<&Path>, demo: DevMode) -> NodeResult {
+    demo.exit_with_parent()?;
+    let file = ClusterFile::load(config)?;
+    hint_options(&file, id).install();
+    let bundle = load_bundle(&file, id)?;
+    let threads = Runtimes::start()?;
+    let result = threads.serve.block_on(serve(&file, &bundle, socket_dir, demo, threads.consensus.handle()));
+    threads.shutdown();
+    match result? {
+        AfterStop::Exit => Ok(()),
+        AfterStop::Restart => Err(FatalError::with_context(
+            "this node can't start again",
+            self_restart::restart(Duration::ZERO),
+        )),
+    }
+}
+
+/// The options for the commands that this node prints. Its log is read in any directory, so paths are absolute.
+fn hint_options(file: &ClusterFile, id: u64) -> command_hint::ConnectionOptions {
+    let absolute = |path: &Path| std::path::absolute(path).ok();
+    let (config, data_dir) = (absolute(&file.path), absolute(&file.data_dir()));
+    command_hint::ConnectionOptions {
+        config,
+        data_dir,
+        node: Some(id),
+        ..command_hint::ConnectionOptions::default()
+    }
+}
+
+/// Publishes the node's addresses and when its certificates expire.
+fn publish_node_info(cluster: &RaftNode, section: &NodeSection, bundle: &NodeBundle, metrics: &NodeMetrics) {
+    cluster.set_service_addresses(
+        section.addresses.named().map(|(service, at)| (service.to_owned(), at.to_string())).collect(),
+    );
+    for (name, certificate) in
+        [("node", bundle.credentials.certificate()), ("authority", bundle.credentials.authority())]
+    {
+        metrics.set_certificate_expiry(name, cluster::expiry_of(certificate));
+    }
+}
+
+/// What to do after a graceful stop.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum AfterStop {
+    Exit,
+    Restart,
+}
+
+/// Loads the node's bundle and checks that the node may start with it.
+fn load_bundle(file: &ClusterFile, id: u64) -> Result<NodeBundle, FatalError> {
+    if !file.nodes.contains_key(&id) {
+        let known: Vec<String> = file.nodes.keys().map(u64::to_string).collect();
+        let reason = format!("there is no [node.{id}]; known are {}", known.join(", "));
+        return Err(FatalError::with_context(file.path.display(), reason));
+    }
+    let bundle = NodeBundle::load(&file.node_dir(id), id)?;
+    quarantine_on_divergence::ensure_not_quarantined(&bundle.dir, id)?;
+    if bundle.manifest.cluster_name != file.name {
+        let owner =
+            format!("{}: belongs to the cluster \"{}\"", bundle.dir.display(), bundle.manifest.cluster_name);
+        return Err(FatalError::with_context(
+            owner,
+            format!("{} describes \"{}\"", file.path.display(), file.name),
+        ));
+    }
+    Ok(bundle)
+}
+
+/// Checks that an initial member listens where the others expect it. Until there is a cluster, they know no other address.
+fn ensure_bootstrap_address(file: &ClusterFile, bundle: &NodeBundle) -> Result<(), FatalError> {
+    let configured = &file.nodes[&bundle.node].addresses.raft;
+    match bundle.manifest.node.get(&bundle.node).map(|listed| &listed.addresses.raft) {
+        Some(listed) if listed != configured => Err(FatalError::with_context(
+            format!("{}: node.{}.raft", file.path.display(), bundle.node),
+            format!(
+                "{configured} is not where the other initial members look for this node: its bundle says {listed}. It can \
+                 move once it is a member"
+            ),
+        )),
+        _ => Ok(()),
+    }
+}
+
+async fn serve(
+    file: &ClusterFile,
+    bundle: &NodeBundle,
+    socket_dir: Option<&Path>,
+    demo: DevMode,
+    raft_threads: &runtime::Handle,
+) -> Result<AfterStop, FatalError> {
+    let section = &file.nodes[&bundle.node];
+    open_files_and_huge_pages::prepare(&file.limits);
+    let hangups = certificate_reload::listen_for_sighup(demo)?;
+    let mut registry = Registry::default();
+    let node_metrics = NodeMetrics::register(&mut registry);
+    let service_metrics = net::Metrics::register(&mut registry);
+    let (error_sender, mut errors) = mpsc::unbounded_channel();
+
+    // Bind the ports for peers and operators first, so that a second process for the same node ends here.
+    let peer_listener = raft_startup::listen(section.addresses.raft.listen_address()).await?;
+    public_servers::preflight(file, bundle.node).await?;
+    let mail_settings = mail_settings_and_job::settings(file)?;
+    let data = NodeData::open(bundle, MemoryLimits::from_config(file), &node_metrics, error_sender)?;
+    if !data.is_initialized()? {
+        ensure_bootstrap_address(file, bundle)?;
+    }
+    let ring = KeyRing::open(bundle, section.role.holds_keys(), data.store.clone());
+    let injector = FaultInjector::default();
+    let cluster =
+        raft_startup::start(file, bundle, demo, &data, &injector, (&node_metrics, raft_threads)).await?;
+    publish_node_info(&cluster, section, bundle, &node_metrics);
+    let mut tasks = JoinSet::new();
+    tasks.spawn(cluster.serve_reads());
+    let for_peers = (&service_metrics, raft_threads);
+    raft_startup::serve_peers(&mut tasks, peer_listener, bundle, &cluster, &injector, for_peers)?;
+    let command_log = open_command_log(bundle, section.addresses.epp.is_some());
+    let jobs = build_jobs(file, bundle, &cluster, ring, &node_metrics)?;
+    jobs.start(&mut tasks, (file, bundle, demo), command_log.clone(), mail_settings.clone());
+    if demo != DevMode::Off {
+        tasks.spawn(demo::seed(jobs.clone(), command_log.clone(), file.data_dir()));
+    }
+    let backups = BackupService::start(&mut tasks, file, bundle, &jobs);
+    let (drills, mut restarts) = DrillRunner::prepare(file, bundle, &jobs, injector, &backups)?;
+    peer_request_dispatch::register_handler(&jobs, &drills, command_log.clone());
+    let (trigger, shutdown) = net::shutdown();
+    let endpoint = (section.addresses.admin.listen_address(), service_metrics.clone());
+    let watch = Arc::new(dns::SecondaryMonitor::default());
+    let services = build_services(bundle, &jobs, (backups, drills), &watch, (&mail_settings, &command_log));
+    tasks.spawn(serve_admin(bundle, socket_dir, endpoint, services.clone(), shutdown.clone()).await?);
+    register_collectors(&mut registry, &jobs, &watch, mail_settings.is_some());
+    if let Some(address) = section.addresses.metrics {
+        let (readiness, metrics) = (jobs.readiness.clone(), service_metrics.clone());
+        let page = StatusServer { registry, readiness, metrics, dir: bundle.dir.join(&file.repository.name) };
+        tasks.spawn(page.open(address, cluster.clone()).await?);
+    }
+
+    let mut open = None;
+    let serving = async {
+        become_ready(&jobs, bundle, section, demo).await?;
+        let parts = public_servers::ServerDependencies {
+            services,
+            metrics: service_metrics,
+            node_metrics,
+            hangups,
+            watch,
+            command_log,
+            verification_provider: mail_settings.and_then(|settings| settings.provider),
+            login_key: demo.login_key(),
+        };
+        let servers = open.insert(Servers::open(file, bundle.node, &jobs, parts, &shutdown).await?);
+        jobs.readiness.set_serving(true);
+        tracing::info!(node = bundle.node, "ready");
+        Err(servers.wait_for_failure().await)
+    };
+    let result = tokio::select! {
+        biased;
+        result = stop_signal::wait_for_stop(&cluster, &mut errors, &bundle.dir, &mut tasks) => result.map(|()| AfterStop::Exit),
+        Some(()) = restarts.recv() => Ok(AfterStop::Restart),
+        result = serving => result,
+    };
+    tracing::info!(node = bundle.node, "stopping");
+    jobs.readiness.set_serving(false);
+    cluster.begin_shutdown();
+    trigger.request();
+    if let Some(servers) = open {
+        servers.join().await;
+    }
+    step_down(&cluster).await;
+    tasks.shutdown().await;
+    let closed = close(&cluster, data).await;
+    result.and_then(|then| closed.map(|()| then))
+}
+
+/// Joins the cluster, and waits until this node has all that it needs to serve clients.
+async fn become_ready(jobs: &Jobs, bundle: &NodeBundle, section: &NodeSection, demo: DevMode) -> NodeResult {
+    bootstrap_or_join(&jobs.cluster, bundle, &section.addresses.raft).await?;
+    catch_up(&jobs.cluster, section.role).await;
+    jobs.key_ring.ensure_complete().await?;
+    jobs.reseal_migrated().await?;
+    if demo != DevMode::Off {
+        demo::wait_until_seeded(jobs).await;
+    }
+    Ok(())
+}
+
+/// The background jobs, before they start.
+fn build_jobs(
+    file: &ClusterFile,
+    bundle: &NodeBundle,
+    cluster: &RaftNode,
+    key_ring: Arc<KeyRing>,
+    metrics: &NodeMetrics,
+) -> Result<Jobs, FatalError> {
+    Ok(Jobs {
+        job_registry: job::JobRegistry::new(crate::fault_injection::job_speedup(file)?),
+        elections: crate::jobs::Elections::default(),
+        cluster: cluster.clone(),
+        svtrids: Arc::new(SvTridGenerator::new(bundle.node, random_u64())),
+        key_ring,
+        readiness: Arc::default(),
+        metrics: metrics.clone(),
+    })
+}
+
+/// What the administration API and the control panel work with.
+fn build_services(
+    bundle: &NodeBundle,
+    jobs: &Jobs,
+    (backups, drills): (Arc<BackupService>, Arc<DrillRunner>),
+    watch: &Arc<dns::SecondaryMonitor>,
+    (mail, command_log): (&Option<::mail::MailSettings>, &Option<CommandLog>),
+) -> Arc<Services> {
+    let Jobs { job_registry, cluster, elections, svtrids, key_ring, metrics, .. } = jobs.clone();
+    let (keys, repository) = (key_ring.keys().clone(), bundle.manifest.repository.name.clone());
+    let control = Arc::new(NodeController {
+        cluster: cluster.clone(),
+        bootstrap: Arc::new(bundle.manifest.clone()),
+        svtrids: svtrids.clone(),
+        key_ring,
+        backups,
+        drills,
+        mail: mail.clone(),
+        watch: watch.clone(),
+        metrics,
+        job_registry,
+        elections,
+        command_log: command_log.clone(),
+    });
+    Arc::new(Services::new(cluster, control, keys, repository, svtrids))
+}
+
+/// Adds the metrics that are read from the state.
+fn register_collectors(
+    registry: &mut Registry,
+    jobs: &Jobs,
+    watch: &Arc<dns::SecondaryMonitor>,
+    has_mail_server: bool,
+) {
+    let store = jobs.cluster.store();
+    registry.register_collector(Box::new(ZoneCollector { store: store.clone(), watch: watch.clone() }));
+    registry.register_collector(Box::new(MailCollector::new(store.clone(), has_mail_server)));
+    registry.register_collector(Box::new(jobs.job_registry.clone()));
+}
+
+/// Opens the command log, if this node serves EPP.
+fn open_command_log(bundle: &NodeBundle, serves_epp: bool) -> Option<CommandLog> {
+    let dir = bundle.dir.join(COMMAND_LOG);
+    let opened = serves_epp.then(|| CommandLog::open(&dir, command_log::RetentionLimits::default()))?;
+    opened
+        .inspect_err(
+            |reason| tracing::warn!(%reason, dir = %dir.display(), "no commands are kept for the panel"),
+        )
+        .ok()
+}
+
+async fn close(cluster: &RaftNode, data: NodeData) -> NodeResult {
+    if cluster.disk_is_full() {
+        // Consensus may be waiting for this write and would not notice that it must stop.
+        cluster.store().space().give_up();
+    }
+    cluster.stop().await;
+    let closed = tokio::task::spawn_blocking(move || data.close()).await;
+    closed.unwrap_or_else(|e| Err(FatalError::with_context("closing the files", e)))
+}

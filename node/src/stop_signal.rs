@@ -1,0 +1,51 @@
+//! Waits for a reason to stop: a signal or a failure.
+
+use crate::{
+    fatal_error::{FatalError, NodeResult},
+    quarantine_on_divergence,
+    raft_startup::RaftNode,
+};
+use std::{future::pending, path::Path};
+use tokio::{
+    signal::unix::{SignalKind, signal},
+    sync::mpsc,
+    task::JoinSet,
+};
+
+/// Waits for SIGTERM or SIGINT (`Ok`) or for a failure (`Err`). A failure is an error of consensus or storage, a panic
+/// in a task, a state that differs from the cluster's, or the removal of this node. `dir` is the node's directory.
+///
+/// # Errors
+/// The failure, or that signals can't be handled.
+pub async fn wait_for_stop(
+    cluster: &RaftNode,
+    errors: &mut mpsc::UnboundedReceiver<String>,
+    dir: &Path,
+    tasks: &mut JoinSet<()>,
+) -> NodeResult {
+    let listen =
+        |kind| signal(kind).map_err(|e| FatalError::with_context("signals can't be listened for", e));
+    let (mut term, mut int) = (listen(SignalKind::terminate())?, listen(SignalKind::interrupt())?);
+    tokio::select! {
+        biased;
+        _ = term.recv() => Ok(()),
+        _ = int.recv() => Ok(()),
+        Some(reason) = errors.recv() => Err(FatalError::with_context("storage failed; this node stops", reason)),
+        reason = cluster.quarantined() => Err(quarantine_on_divergence::record(dir, &reason)),
+        reason = cluster.removed() => Err(FatalError::new(reason)),
+        reason = cluster.failed() => Err(FatalError::with_context("consensus failed; this node stops", reason)),
+        failure = wait_for_panic(tasks) => Err(failure),
+    }
+}
+
+/// Completes when a task has panicked, because the node must not continue without it.
+async fn wait_for_panic(tasks: &mut JoinSet<()>) -> FatalError {
+    while let Some(ended) = tasks.join_next().await {
+        if let Err(error) = ended
+            && error.is_panic()
+        {
+            return FatalError::with_context("a part of this node panicked; it stops", error);
+        }
+    }
+    pending().await
+}

@@ -1,0 +1,119 @@
+//! Lists the ledger entries of an account.
+
+use super::{
+    parse_amount::parse_currency, post_manual_entry::parse_entry_key, registrar_accounts::registrar_id,
+};
+use crate::{ApiError, Context, DateTime, Query, context::scan};
+use clap::Args;
+use registry::{
+    audit::history::field_text,
+    billing::{self, InvoiceFinder, entries},
+};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use storage::View;
+
+/// How many entries a page has.
+const PAGE: usize = 500;
+
+/// Lists the entries of an account, newest first.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ShowStatement {
+    /// The registrar, by clID
+    pub registrar: String,
+    /// The currency of the account
+    pub currency: String,
+    /// The value of `next` in the previous page.
+    #[serde(default)]
+    #[arg(skip)]
+    pub from: Option<String>,
+}
+
+impl Query for ShowStatement {
+    async fn run(self, context: &Context) -> Result<StatementPage, ApiError> {
+        scan(context.view().await?, move |view| {
+            let (registrar, currency) =
+                (registrar_id(view, &self.registrar)?, parse_currency(&self.currency)?);
+            let from = self.from.as_deref().map(parse_entry_key).transpose()?;
+            let mut page = StatementPage { entries: Vec::new(), next: None };
+            let mut invoices = InvoiceFinder::default();
+            for booked in entries(view, registrar, currency, from).take(PAGE) {
+                let booked = booked?;
+                if booked.entry.registrar != registrar || booked.entry.money.currency != currency {
+                    return Err(ApiError::bad_request("entry", "the page begins in another account"));
+                }
+                page.next = booked.entry.previous.map(|key| key.to_string());
+                page.entries.push(entry_view(view, &mut invoices, booked)?);
+            }
+            Ok(page)
+        })
+        .await
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct StatementPage {
+    pub entries: Vec<EntryView>,
+    pub next: Option<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct EntryView {
+    pub entry: String,
+    pub at: DateTime,
+    pub kind: String,
+    /// The domain, or the command's other object.
+    pub object: String,
+    pub years: u8,
+    /// The period that was bought.
+    pub from: Option<DateTime>,
+    pub until: Option<DateTime>,
+    pub amount: String,
+    /// The currency of the amounts, such as `EUR`. Nodes of 0.2.0 leave it out.
+    #[serde(default)]
+    pub currency: String,
+    pub balance: String,
+    pub list_price: String,
+    /// `price 3` (a row of the price list at that time, counted from 1), `promotion spring`, `token` or `gift`.
+    pub price_rule: String,
+    /// The charge itself, or the charge that this entry refunds.
+    pub charge: Option<String>,
+    pub reference: String,
+    /// The invoice or credit note that it is on.
+    #[serde(default)]
+    pub invoice: Option<String>,
+    pub reason: String,
+    pub svtrid: String,
+}
+
+fn entry_view(
+    view: &View,
+    invoices: &mut InvoiceFinder,
+    booked: billing::PostedEntry,
+) -> Result<EntryView, ApiError> {
+    let (_, reason) = field_text::actor(view, &booked.row.by)?;
+    let at = DateTime(booked.at());
+    let invoice = invoices.find(view, &booked)?;
+    let billing::PostedEntry { key, entry, row } = booked;
+    let currency = entry.money.currency;
+    Ok(EntryView {
+        currency: currency.as_str().to_owned(),
+        entry: key.to_string(),
+        at,
+        kind: entry.kind.as_str().into(),
+        object: row.object.into(),
+        years: entry.years,
+        from: entry.period.map(|(from, _)| DateTime(from)),
+        until: entry.period.map(|(_, until)| DateTime(until)),
+        amount: currency.format_amount(entry.money.units),
+        balance: currency.format_amount(entry.balance),
+        list_price: currency.format_amount(entry.list_price),
+        price_rule: entry.priced_by.to_string(),
+        charge: entry.charge_at(key).map(|key| key.to_string()),
+        reference: entry.reference.into(),
+        invoice: invoice.map(|number| number.to_string()),
+        reason,
+        svtrid: row.svtrid.to_string(),
+    })
+}

@@ -1,0 +1,135 @@
+//! Posts manual entries to the ledger.
+
+use super::parse_amount::parse_amount;
+use crate::{
+    ApiError, ApiErrorKind, Context, Mutation, Prepared, SubmittedCommand, Workflow, context::scan,
+    operation_traits::MutationReply,
+};
+use registry::{
+    Actor, Command, Outcome, Timestamp, billing,
+    engine::{apply, event::EventKey},
+};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use storage::{Read, StorageError, View};
+
+/// Posts a manual entry.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct PostEntry {
+    /// The clID of the registrar.
+    pub registrar: String,
+    /// The amount, such as `50.00 EUR`. A negative one debits the registrar.
+    pub amount: String,
+    /// The charge to refund in part, or the manual entry to reverse: `charge` or `entry` in a statement.
+    #[serde(default)]
+    pub of: Option<String>,
+    /// Why this is done. The journal keeps it, and statements show it.
+    pub reason: String,
+}
+
+impl Mutation for PostEntry {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let of = self.of.as_deref().map(parse_entry_key).transpose()?;
+        let entry = billing::ManualEntry {
+            registrar: self.registrar,
+            money: parse_amount(&self.amount)?,
+            corrects: of,
+        };
+        Ok(Prepared::with_optional_reason(Command::ManualEntry(entry), self.reason))
+    }
+}
+
+/// Posts many manual entries at once, or none of them. Their total decides whether they need approval.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct PostEntries {
+    /// The entries to post.
+    pub entries: Vec<NewEntry>,
+    /// Why this is done. The journal keeps it, and statements show it.
+    pub reason: String,
+}
+
+impl Workflow for PostEntries {
+    async fn execute(self, context: &Context) -> Result<EntryPosted, ApiError> {
+        let read = |entry: NewEntry| {
+            let of = entry.of.as_deref().map(parse_entry_key).transpose()?;
+            Ok::<_, ApiError>(billing::ManualEntry {
+                registrar: entry.registrar,
+                money: parse_amount(&entry.amount)?,
+                corrects: of,
+            })
+        };
+        let numbered =
+            (1..).zip(self.entries).map(|(n, entry)| read(entry).map_err(|refusal| in_entry(n, refusal)));
+        let entries: Vec<_> = numbered.collect::<Result<_, _>>()?;
+        let batch = Command::ManualEntryBatch(billing::ManualEntryBatch { entries: entries.clone() });
+        let prepared = Prepared::with_optional_reason(batch, self.reason);
+        let by = prepared.issuer(context.actor())?;
+        match context.submit_or_store(prepared).await {
+            Ok(submitted) => EntryPosted::build(submitted, context).await,
+            Err(refusal) if refusal.kind == ApiErrorKind::Refused => {
+                scan(context.view().await?, move |view| {
+                    Err(locate_refused_entry(view, &by, entries, refusal)?)
+                })
+                .await
+            }
+            Err(other) => Err(other),
+        }
+    }
+}
+
+/// A manual entry in a registrar's account.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct NewEntry {
+    /// The clID of the registrar.
+    pub registrar: String,
+    /// The amount, such as `50.00 EUR`. A negative one debits the registrar.
+    pub amount: String,
+    /// The charge to refund in part, or the manual entry to reverse: `charge` or `entry` in a statement.
+    #[serde(default)]
+    pub of: Option<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct EntryPosted {
+    pub svtrid: String,
+    /// The number of the approval that the entry waits for.
+    pub waits: Option<u64>,
+}
+
+impl MutationReply for EntryPosted {
+    const REPORTS_APPROVAL: bool = true;
+
+    async fn build(submitted: SubmittedCommand, _: &Context) -> Result<EntryPosted, ApiError> {
+        Ok(EntryPosted { svtrid: submitted.svtrid.to_string(), waits: submitted.approval() })
+    }
+}
+
+fn in_entry(number: usize, error: ApiError) -> ApiError {
+    ApiError { message: format!("entry {number}: {}", error.message), entry: Some(number), ..error }
+}
+
+/// Names the first entry that would be refused in the same way by itself, if there is one.
+fn locate_refused_entry(
+    view: &View,
+    by: &Actor,
+    entries: Vec<billing::ManualEntry>,
+    error: ApiError,
+) -> Result<ApiError, StorageError> {
+    let now = Timestamp(view.header().state_time);
+    for (number, entry) in (1..=billing::MANUAL_ENTRIES_MAX).zip(entries) {
+        if let (Outcome::Refused(refusal), _) = apply::dry_run(view, by, &Command::ManualEntry(entry), now)?
+            && error.refusal.as_deref() == Some(&refusal)
+        {
+            return Ok(in_entry(number, error));
+        }
+    }
+    Ok(error)
+}
+
+pub(super) fn parse_entry_key(text: &str) -> Result<EventKey, ApiError> {
+    EventKey::parse(text)
+        .ok_or_else(|| ApiError::bad_request("entry", format!("{text:?} is not a statement entry")))
+}

@@ -1,0 +1,109 @@
+//! Posts the payments of registrars.
+
+use super::{normalize_bank_reference, parse_amount::parse_amount, registrar_accounts::registrar_id};
+use crate::{ApiError, ApiErrorKind, Context, Mutation, Prepared, Query, Receipt, Workflow, context::scan};
+use registry::{
+    Actor, Command, Outcome, Refusal, Timestamp, billing,
+    engine::{apply, tables::PAYMENT},
+    registrar,
+};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use storage::{Read, View};
+
+/// Posts a payment. Each bank reference is posted only once.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct PostPayment {
+    /// The clID of the registrar.
+    pub registrar: String,
+    /// The amount, such as `250.00 EUR`. It is negative for a payment that the bank reversed.
+    pub amount: String,
+    /// The bank's reference for the payment.
+    pub reference: String,
+}
+
+impl Mutation for PostPayment {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        Ok(Prepared::new(Command::RecordPayment(payment_command(&context.view().await?, self)?)))
+    }
+}
+
+impl Workflow for PostPayment {
+    async fn execute(self, context: &Context) -> Result<Receipt, ApiError> {
+        let result = context.submit(self.clone().prepare(context).await?).await;
+        if result
+            .as_ref()
+            .is_err_and(|error| matches!(error.refusal.as_deref(), Some(Refusal::Exists { .. })))
+        {
+            let view = context.view().await?;
+            ensure_same_payment(&view, &payment_command(&view, self)?)?;
+        }
+        Ok(result?.receipt())
+    }
+}
+
+/// Checks payments without posting them. The reply has, for each payment, why it would be refused, or null. A payment
+/// that is posted already is not refused.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct CheckPayments {
+    /// The payments to check.
+    pub payments: Vec<PostPayment>,
+}
+
+impl CheckPayments {
+    /// How many payments one request can have.
+    pub const PAYMENTS_MAX: usize = 1000;
+}
+
+impl Query for CheckPayments {
+    async fn run(self, context: &Context) -> Result<Vec<Option<String>>, ApiError> {
+        let (max, by) = (CheckPayments::PAYMENTS_MAX, context.actor().clone());
+        if self.payments.len() > max {
+            return Err(ApiError::bad_request(
+                "too_many_payments",
+                format!("at most {max} payments at a time"),
+            ));
+        }
+        scan(context.view().await?, move |view| {
+            let refusal = |payment| match check_payment(view, &by, payment) {
+                Err(error) if error.kind == ApiErrorKind::Internal => Err(error),
+                checked => Ok(checked.err().map(|error| error.to_string())),
+            };
+            self.payments.into_iter().map(refusal).collect()
+        })
+        .await
+    }
+}
+
+fn payment_command(view: &View, payment: PostPayment) -> Result<billing::RecordPayment, ApiError> {
+    let money = parse_amount(&payment.amount)?;
+    let reference = normalize_bank_reference::resolve(view, money.currency, &payment.reference)?;
+    Ok(billing::RecordPayment { registrar: payment.registrar, money, reference })
+}
+
+fn check_payment(view: &View, by: &Actor, payment: PostPayment) -> Result<(), ApiError> {
+    let (payment, now) = (payment_command(view, payment)?, Timestamp(view.header().state_time));
+    match apply::dry_run(view, by, &Command::RecordPayment(payment.clone()), now)?.0 {
+        Outcome::Refused(Refusal::Exists { .. }) => ensure_same_payment(view, &payment),
+        Outcome::Refused(refusal) => Err(refusal.into()),
+        _ => Ok(()),
+    }
+}
+
+/// Checks that the payment that has this reference is the same one. Callers take `exists` to mean that nothing is missing.
+fn ensure_same_payment(view: &View, payment: &billing::RecordPayment) -> Result<(), ApiError> {
+    let reference = payment.reference.trim();
+    let Some(key) = view.get(&PAYMENT, &(payment.money.currency, reference.to_owned()))? else {
+        return Ok(());
+    };
+    let known = billing::load_entry(view, key)?.entry;
+    if (known.registrar, known.money) == (registrar_id(view, &payment.registrar)?, payment.money) {
+        return Ok(());
+    }
+    let (money, handle) = (known.money, registrar::handle_of(view, known.registrar)?);
+    let reason =
+        format!("{reference} is posted as {money} from {handle}; another payment needs another reference");
+    Err(ApiError::bad_request("reference_taken", reason))
+}

@@ -1,0 +1,69 @@
+//! Compares accounts, ledger entries and invoices with each other.
+
+use super::close_month_and_invoices::parse_month;
+use crate::{ApiError, Context, Query, context::scan};
+use registry::billing::{self, Reconciliation};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// Compares accounts, entries and invoices of a month.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ReconcileMonth {
+    /// The month, such as `2027-03`.
+    pub month: String,
+}
+
+impl Query for ReconcileMonth {
+    async fn run(self, context: &Context) -> Result<MonthReconciled, ApiError> {
+        let month = parse_month(&self.month)?;
+        scan(context.view().await?, move |view| {
+            let books = billing::month_report(view, month)?;
+            let account = |account: billing::AccountMonth| AccountMonthView {
+                name: account.name,
+                opening: account.opening.to_string(),
+                moved: account.moved.to_string(),
+                closing: account.closing.to_string(),
+            };
+            let sale = |sale: billing::IntraEuSale| [sale.registrar, sale.vat_id, sale.net.to_string()];
+            Ok(MonthReconciled {
+                accounts: books.accounts.into_iter().map(account).collect(),
+                union_sales: books.intra_eu_sales.into_iter().map(sale).collect(),
+                wrong: books.mismatches,
+                look: books.warnings,
+            })
+        })
+        .await
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct MonthReconciled {
+    pub accounts: Vec<AccountMonthView>,
+    /// Sales with reversed charge, for the sales list: registrar, VAT number, net sum.
+    pub union_sales: Vec<[String; 3]>,
+    /// Contradictions. Normally there are none.
+    pub wrong: Vec<String>,
+    /// What a user should look at.
+    pub look: Vec<String>,
+}
+
+/// An account in a month.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct AccountMonthView {
+    pub name: String,
+    pub opening: String,
+    pub moved: String,
+    pub closing: String,
+}
+
+/// Recalculates the ledger from the journal and returns every mismatch. Normally there is none.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ReconcileLedger {}
+
+impl Query for ReconcileLedger {
+    async fn run(self, context: &Context) -> Result<Vec<String>, ApiError> {
+        scan(context.view().await?, |view| Ok(Reconciliation::default().advance(view)?)).await
+    }
+}

@@ -1,0 +1,97 @@
+//! Lists and opens registrars' accounts, and sets their credit limits.
+
+use super::parse_amount::{parse_amount, parse_currency};
+use crate::{ApiError, Context, Mutation, Prepared, Query, context::scan};
+use clap::Args;
+use registry::{
+    Command, CommandField, Refusal, RegistrarId,
+    billing::{self, Money},
+    engine::tables::ACCOUNT,
+    registrar,
+};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use storage::{Read, View};
+
+/// Lists all accounts, or those of one registrar.
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ListAccounts {
+    /// Only this registrar's
+    #[serde(default)]
+    pub registrar: Option<String>,
+}
+
+impl Query for ListAccounts {
+    async fn run(self, context: &Context) -> Result<Vec<AccountView>, ApiError> {
+        scan(context.view().await?, move |view| {
+            let selected = self.registrar.as_deref().map(|handle| registrar_id(view, handle)).transpose()?;
+            let mut all = Vec::new();
+            for item in view.range(&ACCOUNT, ..) {
+                let ((kind, id, currency), account) = item?;
+                let id = RegistrarId(id);
+                if kind != 0 || selected.is_some_and(|selected| selected != id) {
+                    continue;
+                }
+                let format_units = |units| Money { units, currency }.to_string();
+                all.push(AccountView {
+                    registrar: registrar::handle_of(view, id)?,
+                    balance: format_units(account.balance),
+                    held: format_units(account.held),
+                    limit: format_units(account.limit),
+                    available: format_units(account.available()),
+                    warn: account.warn.map(format_units),
+                    entries: account.entries,
+                });
+            }
+            Ok(all)
+        })
+        .await
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct AccountView {
+    pub registrar: String,
+    pub balance: String,
+    pub held: String,
+    pub limit: String,
+    pub available: String,
+    /// The registrar is warned when no more than this is available.
+    pub warn: Option<String>,
+    pub entries: u64,
+}
+
+/// Opens an account, or changes its limits.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct SetAccount {
+    /// The registrar, by clID
+    pub registrar: String,
+    /// The currency, as EUR
+    pub currency: String,
+    /// How far below zero purchases may take the balance
+    #[serde(default)]
+    #[arg(long, value_name = "AMOUNT")]
+    pub limit: Option<String>,
+    /// Warn the registrar when its available credit falls to this amount; "" removes it
+    #[serde(default)]
+    #[arg(long, value_name = "AMOUNT")]
+    pub warn: Option<String>,
+}
+
+impl Mutation for SetAccount {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let currency = parse_currency(&self.currency)?;
+        let units = |text: String| parse_amount(&format!("{text} {currency}")).map(|money| money.units);
+        let edit = |text: String| (!text.is_empty()).then(|| units(text)).transpose();
+        let (limit, warn) = (self.limit.map(units).transpose()?, self.warn.map(edit).transpose()?);
+        let set = billing::AccountSet { registrar: self.registrar, currency, limit, warn };
+        Ok(Prepared::new(Command::AccountSet(set)))
+    }
+}
+
+pub(crate) fn registrar_id(view: &View, handle: &str) -> Result<RegistrarId, ApiError> {
+    let missing = || Refusal::NotFound { about: CommandField::Object, object: handle.into() };
+    Ok(registrar::by_handle(view, handle)?.ok_or_else(missing)?.0)
+}

@@ -1,0 +1,143 @@
+//! The registry's own details for invoices, and its approval thresholds.
+
+use super::parse_amount::{parse_amount, parse_currency};
+use crate::{ApiError, Context, DateTime, Mutation, Prepared, Query};
+use registry::{
+    Command,
+    billing::{self, Currency, Decimal, Money, VatAt},
+    engine::tables::SELLER,
+    registrar::PostalAddress,
+    tld::Amounts,
+};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use storage::Read;
+
+/// Shows the seller's details for invoices. The reply is null until they are set.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ShowSeller {}
+
+impl Query for ShowSeller {
+    async fn run(self, context: &Context) -> Result<Option<SetSeller>, ApiError> {
+        let rate = |(from, rate): (_, u16)| (DateTime(from), format!("{}.{:02}", rate / 100, rate % 100));
+        let alone = |(currency, units)| Money { units, currency }.to_string();
+        Ok(context.view().await?.get(&SELLER, &0)?.map(|seller| SetSeller {
+            name: seller.name,
+            street: seller.address.street,
+            postal_code: seller.address.postal_code,
+            city: seller.address.city,
+            country: seller.address.country,
+            vat_id: seller.vat_id,
+            company_id: seller.company_id,
+            rates: seller.rates.into_iter().map(rate).collect(),
+            alone: seller.approval_threshold.0.into_iter().map(alone).collect(),
+            invoice_day: seller.invoice_day,
+            vat_at_payment: seller.vat_at == VatAt::Payment,
+            payment_days: seller.payment_days,
+            currency: seller.currency.map(|currency| currency.to_string()),
+        }))
+    }
+}
+
+/// Sets all of the seller's details for invoices.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct SetSeller {
+    /// The seller's legal name.
+    pub name: String,
+    /// One to three lines.
+    pub street: Vec<String>,
+    /// The postal code.
+    pub postal_code: Option<String>,
+    /// The city
+    pub city: String,
+    /// The country's two-letter code (ISO 3166-1).
+    pub country: String,
+    /// The seller's VAT number, with the country prefix.
+    #[serde(default)]
+    pub vat_id: Option<String>,
+    /// Its number in the company register.
+    #[serde(default)]
+    pub company_id: Option<String>,
+    /// Tax rates in percent, such as `21.00`, each with the instant from which it applies.
+    pub rates: Vec<(DateTime, String)>,
+    /// The approval thresholds: the largest amounts that a user may post in a day without four-eyes approval, such as `50.00
+    /// EUR`.
+    #[serde(default)]
+    pub alone: Vec<String>,
+    /// The day on which months are closed automatically, 1 to 28. 0 means never.
+    #[serde(default = "default_invoice_day")]
+    pub invoice_day: u8,
+    /// Whether tax is due when money comes in, not with the monthly invoice.
+    #[serde(default)]
+    pub vat_at_payment: bool,
+    /// How many days a registrar has to pay what its balance did not cover.
+    #[serde(default = "default_payment_days")]
+    pub payment_days: u8,
+    /// The currency in which the seller declares its tax. Invoices in other currencies also state the tax in this one.
+    #[serde(default)]
+    pub currency: Option<String>,
+}
+
+impl Default for SetSeller {
+    fn default() -> SetSeller {
+        SetSeller {
+            name: String::new(),
+            street: Vec::new(),
+            postal_code: None,
+            city: String::new(),
+            country: String::new(),
+            vat_id: None,
+            company_id: None,
+            rates: Vec::new(),
+            alone: Vec::new(),
+            invoice_day: default_invoice_day(),
+            vat_at_payment: false,
+            payment_days: default_payment_days(),
+            currency: None,
+        }
+    }
+}
+
+impl Mutation for SetSeller {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let rate = |(from, percent): (DateTime, String)| {
+            let hundredths = Decimal::parse(&percent).and_then(|n| n.units_of(Currency::parse("EUR")?));
+            let rate = hundredths.and_then(|n| u16::try_from(n).ok());
+            let form = || {
+                ApiError::bad_request("rates", format!("{percent:?} is not a rate; write it as 21 or 8.1"))
+            };
+            Ok::<_, ApiError>((from.0, rate.ok_or_else(form)?))
+        };
+        let alone =
+            self.alone.iter().map(|text| parse_amount(text).map(|money| (money.currency, money.units)));
+        let seller = billing::Seller {
+            name: self.name,
+            address: PostalAddress {
+                street: self.street,
+                city: self.city,
+                state: None,
+                postal_code: self.postal_code,
+                country: self.country,
+            },
+            vat_id: self.vat_id,
+            company_id: self.company_id,
+            rates: self.rates.into_iter().map(rate).collect::<Result<_, _>>()?,
+            approval_threshold: Amounts(alone.collect::<Result<_, _>>()?),
+            invoice_day: self.invoice_day,
+            vat_at: if self.vat_at_payment { VatAt::Payment } else { VatAt::Invoice },
+            payment_days: self.payment_days,
+            currency: self.currency.as_deref().map(parse_currency).transpose()?,
+        };
+        Ok(Prepared::new(Command::SellerSet(Box::new(billing::SellerSet { seller }))))
+    }
+}
+
+fn default_invoice_day() -> u8 {
+    2
+}
+
+fn default_payment_days() -> u8 {
+    14
+}

@@ -1,0 +1,362 @@
+//! What a command does beyond the fields of the objects that it changes. Its author and its approver read this, in the
+//! panel and in the CLI.
+//!
+//! [`Effect`] has two renderers: `Display` for the API, and the panel's translated one. Both take each effect apart
+//! without `..`, so the compiler reports a detail that one of them doesn't show.
+
+use crate::{
+    ApiError, Context, PolicyChange,
+    context::scan,
+    tld::policy::{diff::format_amounts, plan_and_apply},
+};
+use registry::{
+    Command, Timestamp,
+    auth::Permission,
+    billing::{Discount, LedgerEntry, LedgerEntryKind, Money, STANDARD, Seller, TokenTerms, VatAt},
+    disclosure,
+    registrar::{self, PostalAddress},
+    tld::{RequesterKind, ReservationType, repository_settings::RepositorySettings},
+    types::ds_and_dnskey::hex,
+    verification::{CaseDecision, Claims},
+};
+use std::fmt::{self, Display, Formatter};
+use storage::View;
+
+/// Everything about a command that the differences of its objects don't show.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct CommandDetails {
+    pub effects: Vec<Effect>,
+    /// What changes in a TLD's policy and lists.
+    pub policy: Vec<PolicyChange>,
+    /// Consequences of the policy change that are easy to miss.
+    pub warnings: Vec<String>,
+}
+
+/// One thing that a command does.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Effect {
+    /// A ledger entry. `money` is the change of the registrar's balance.
+    Post {
+        registrar: String,
+        money: Money,
+        kind: LedgerEntryKind,
+    },
+    WaiveFee,
+    SetSeller(Box<Seller>),
+    /// An allocation token. Without `registrars`, all can use it.
+    CreateToken {
+        tld: String,
+        terms: TokenTerms,
+        registrars: Vec<String>,
+        uses: u32,
+    },
+    /// An account for disclosure requests is opened, or gets a new token.
+    AdmitRequester {
+        organisation: String,
+        kind: RequesterKind,
+    },
+    /// The contact of a new requester's account. Only users who may approve the account see it.
+    RequesterContact {
+        name: String,
+        email: String,
+    },
+    MoveAllObjects {
+        from: String,
+        to: String,
+    },
+    RevokeAttestations {
+        since: Timestamp,
+    },
+    OpenCase {
+        level: String,
+    },
+    ReviewClaims {
+        verified: Claims,
+        failed: Claims,
+        insufficient: Claims,
+    },
+    /// `tld`: `None` for the cases in all TLDs.
+    DecideCase {
+        decision: CaseDecision,
+        tld: Option<String>,
+    },
+    Reserve {
+        name: String,
+        kind: ReservationType,
+        note: String,
+    },
+    Unreserve {
+        name: String,
+        kind: ReservationType,
+    },
+    /// `class`: `None` for the standard class.
+    SetPremiumClass {
+        name: String,
+        class: Option<String>,
+    },
+    SetSettings(RepositorySettings),
+    /// `source` is the digest of the data.
+    BeginImport {
+        tlds: Vec<String>,
+        source: [u8; 32],
+    },
+    RetireKey {
+        epoch: u32,
+        at: Timestamp,
+    },
+    RemoveNode {
+        id: u64,
+        role: String,
+    },
+}
+
+impl CommandDetails {
+    /// Describes a command on `view`. `entries` are the ledger entries of its dry run.
+    ///
+    /// A change of a policy may scan all domains of the TLD, so this runs on a blocking thread.
+    pub async fn new(
+        context: &Context,
+        view: View,
+        command: Command,
+        entries: Vec<LedgerEntry>,
+    ) -> Result<CommandDetails, ApiError> {
+        let context = context.clone();
+        scan(view, move |view| {
+            let mut effects = effects(&context, view, &command)?;
+            for LedgerEntry { registrar, money, kind, .. } in entries {
+                effects.push(Effect::Post { registrar: registrar::handle_of(view, registrar)?, money, kind });
+            }
+            let description = plan_and_apply::describe(&context, view, &command)?;
+            Ok(CommandDetails { effects, policy: description.changes, warnings: description.warnings })
+        })
+        .await
+    }
+}
+
+fn effects(context: &Context, view: &View, command: &Command) -> Result<Vec<Effect>, ApiError> {
+    let effect = match command.clone() {
+        Command::CommandWithTerms(order) if order.terms.waives_fee => Effect::WaiveFee,
+        Command::SellerSet(set) => Effect::SetSeller(Box::new(set.seller)),
+        Command::TokenCreate(token) => Effect::CreateToken {
+            tld: token.tld,
+            terms: token.terms,
+            registrars: token.registrars,
+            uses: token.uses,
+        },
+        Command::RequesterOpen(open) => {
+            let contact = requester_contact(context, view, &open);
+            let admit = Effect::AdmitRequester { organisation: open.organisation, kind: open.kind };
+            return Ok([admit].into_iter().chain(contact).collect());
+        }
+        Command::RequesterToken(token) => match disclosure::find_account(view, &token.name)? {
+            Some(account) => {
+                Effect::AdmitRequester { organisation: account.organisation, kind: account.kind }
+            }
+            None => return Ok(Vec::new()),
+        },
+        Command::RegistrarMoveAll(all) => Effect::MoveAllObjects { from: all.from, to: all.to },
+        Command::RevokeAttestations(revoke) => Effect::RevokeAttestations { since: revoke.since },
+        Command::CaseOpen(open) => Effect::OpenCase { level: open.level },
+        Command::VerificationReview(review) => Effect::ReviewClaims {
+            verified: review.verified,
+            failed: review.failed,
+            insufficient: review.insufficient,
+        },
+        Command::CaseDecide(decide) => Effect::DecideCase { decision: decide.decision, tld: decide.tld },
+        Command::ReserveLabel(it) => {
+            Effect::Reserve { name: format!("{}.{}", it.label, it.tld), kind: it.kind, note: it.note }
+        }
+        Command::UnreserveLabel(it) => {
+            Effect::Unreserve { name: format!("{}.{}", it.label, it.tld), kind: it.kind }
+        }
+        Command::LabelBatch(batch) => {
+            let each = batch.labels.iter().map(|label| effects(context, view, &batch.command_for(label)));
+            return Ok(each.collect::<Result<Vec<_>, _>>()?.concat());
+        }
+        Command::SetPremiumClass(it) => {
+            Effect::SetPremiumClass { name: format!("{}.{}", it.label, it.tld), class: it.class }
+        }
+        Command::SettingsSet(set) => Effect::SetSettings(set.settings),
+        Command::ImportBegin(begin) => Effect::BeginImport { tlds: begin.tlds, source: begin.source },
+        Command::KeyRetire(retire) => Effect::RetireKey { epoch: retire.epoch, at: retire.at },
+        Command::NodeRemove(remove) => Effect::RemoveNode { id: remove.id, role: remove.role.to_string() },
+        _ => return Ok(Vec::new()),
+    };
+    Ok(vec![effect])
+}
+
+/// `None`: the user may not read it, or this node has no keys.
+fn requester_contact(context: &Context, view: &View, open: &disclosure::RequesterOpen) -> Option<Effect> {
+    if context.ensure_permission(view, Permission::DisclosureApprove).is_err() {
+        return None;
+    }
+    let services = context.services();
+    let owner = disclosure::open_account((&services.keys, &services.repository), &open.name, &open.owner);
+    owner.ok().map(|owner| Effect::RequesterContact { name: owner.name, email: owner.email })
+}
+
+/// Completes "The command would …". An effect with many details has several lines.
+impl Display for Effect {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        match self {
+            Effect::Post { registrar, money, kind } => {
+                write!(f, "post {money} for {registrar} ({})", kind.as_str())
+            }
+            Effect::WaiveFee => f.write_str("charge nothing"),
+            Effect::SetSeller(seller) => write_seller(f, seller),
+            Effect::CreateToken { tld, terms, registrars, uses } => {
+                write_token(f, terms, *uses)?;
+                let registrars =
+                    if registrars.is_empty() { "all registrars" } else { &registrars.join(", ") };
+                write!(f, "\naccept it in .{tld} from {registrars}")
+            }
+            Effect::AdmitRequester { organisation, kind } => {
+                write!(f, "let {organisation} ask for data as {kind}")
+            }
+            Effect::RequesterContact { name, email } => write!(f, "record {name}, {email}, as responsible"),
+            Effect::MoveAllObjects { from, to } => write!(f, "move all objects of {from} to {to}"),
+            Effect::RevokeAttestations { since } => write!(f, "void its proofs since {since}"),
+            Effect::OpenCase { level } => write!(f, "ask the registrant for the proofs of the level {level}"),
+            Effect::ReviewClaims { verified, failed, insufficient } => {
+                let all = [("verified", verified), ("failed", failed), ("insufficient", insufficient)];
+                let verdicts = all.into_iter().filter(|(_, claims)| !claims.is_empty());
+                let lines =
+                    verdicts.map(|(verdict, claims)| format!("mark as {verdict}: {}", join(claims.iter())));
+                f.write_str(&lines.collect::<Vec<_>>().join("\n"))
+            }
+            Effect::DecideCase { decision, tld } => {
+                match decision {
+                    CaseDecision::Extend { days } => write!(f, "extend the case by {days} days")?,
+                    CaseDecision::Hold => f.write_str("take the registrant's domains out of the zone now")?,
+                    CaseDecision::Withdraw => f.write_str("withdraw the case")?,
+                }
+                match tld {
+                    Some(tld) => write!(f, ", in .{tld}"),
+                    None => f.write_str(", in all TLDs"),
+                }
+            }
+            Effect::Reserve { name, kind, note } if note.is_empty() => write!(f, "list {name} as {kind}"),
+            Effect::Reserve { name, kind, note } => write!(f, "list {name} as {kind}: {note}"),
+            Effect::Unreserve { name, kind } => write!(f, "no longer list {name} as {kind}"),
+            Effect::SetPremiumClass { name, class } => {
+                write!(f, "sell {name} in the class {}", class.as_deref().unwrap_or(STANDARD))
+            }
+            Effect::SetSettings(settings) => {
+                let lines = settings_pairs(settings).map(|(key, value)| format!("set {key} to {value}"));
+                f.write_str(&lines.join("\n"))
+            }
+            Effect::BeginImport { tlds, source } => {
+                write!(
+                    f,
+                    "begin an import into {}, of the data with the digest {}",
+                    tlds.join(", "),
+                    hex(source)
+                )
+            }
+            Effect::RetireKey { epoch, at } => write!(f, "retire the encryption key {epoch} on {at}"),
+            Effect::RemoveNode { id, role } => write!(f, "remove node {id} ({role})"),
+        }
+    }
+}
+
+fn write_seller(f: &mut Formatter<'_>, seller: &Seller) -> fmt::Result {
+    let Seller {
+        name,
+        address,
+        vat_id,
+        company_id,
+        rates,
+        approval_threshold,
+        invoice_day,
+        vat_at,
+        payment_days,
+        currency,
+    } = seller;
+    writeln!(f, "let one user post up to {} alone", format_amounts(&approval_threshold.0))?;
+    writeln!(f, "issue invoices as {name}, {}", format_address(address))?;
+    let [vat_id, company_id] = [vat_id, company_id].map(|id| id.as_deref().unwrap_or("none"));
+    writeln!(f, "state the VAT number {vat_id} and the company number {company_id}")?;
+    let rates =
+        join(rates.iter().map(|(from, rate)| format!("{} since {}", format_rate(*rate), from.date())));
+    let due = match vat_at {
+        VatAt::Invoice => "the invoice",
+        VatAt::Payment => "each payment",
+    };
+    writeln!(f, "charge VAT with {due}: {}", if rates.is_empty() { "none" } else { &rates })?;
+    if let Some(currency) = currency {
+        writeln!(f, "state VAT in {currency}")?;
+    }
+    write!(f, "invoice on day {invoice_day} of the month, payable within {payment_days} days")
+}
+
+fn write_token(f: &mut Formatter<'_>, terms: &TokenTerms, uses: u32) -> fmt::Result {
+    let TokenTerms { labels, classes, from, until, is_for_transfer, discount } = terms;
+    let price = match discount {
+        None => "the usual price".into(),
+        Some(Discount::Percent(percent)) => format!("{percent} % off"),
+        Some(Discount::Price(prices)) => format_amounts(prices),
+    };
+    let classes = format!("class {}", classes.join(", "));
+    let names = if labels.is_empty() { classes } else { labels.join(", ") };
+    writeln!(f, "make a token for {names} at {price}; uses: {uses}")?;
+    write!(f, "accept it for {}", if *is_for_transfer { "transfers" } else { "creates" })?;
+    from.map_or(Ok(()), |from| write!(f, " from {from}"))?;
+    until.map_or(Ok(()), |until| write!(f, " until {until}"))
+}
+
+/// The repository's settings by their names in the API.
+pub fn settings_pairs(settings: &RepositorySettings) -> [(&'static str, String); 5] {
+    let RepositorySettings { email_change_hours, mails_a_day, quiet_days, open_requests, mail_domains } =
+        settings;
+    [
+        ("email_change_hours", email_change_hours.to_string()),
+        ("mails_a_day", mails_a_day.to_string()),
+        ("quiet_days", quiet_days.to_string()),
+        ("open_requests", open_requests.to_string()),
+        ("mail_domains", format!("[{}]", mail_domains.join(", "))),
+    ]
+}
+
+/// `1 Quay, 6711, Ede, NL`
+pub fn format_address(address: &PostalAddress) -> String {
+    let PostalAddress { street, city, state, postal_code, country } = address;
+    join(street.iter().chain(postal_code).chain([city]).chain(state).chain([country]))
+}
+
+/// `21 %`, `9.5 %`. Rates are in hundredths of a percent.
+pub fn format_rate(rate: u16) -> String {
+    let text = format!("{}.{:02}", rate / 100, rate % 100);
+    format!("{} %", text.trim_end_matches('0').trim_end_matches('.'))
+}
+
+fn join(items: impl Iterator<Item = impl Display>) -> String {
+    items.map(|item| item.to_string()).collect::<Vec<_>>().join(", ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn formats_rates_without_trailing_zeros() {
+        assert_eq!([2100, 950, 1025, 0].map(format_rate), ["21 %", "9.5 %", "10.25 %", "0 %"]);
+    }
+
+    #[test]
+    fn a_token_names_its_limits() {
+        let terms = TokenTerms {
+            labels: vec!["salt".into()],
+            until: Timestamp::parse("2027-01-01"),
+            discount: Some(Discount::Percent(85)),
+            ..TokenTerms::default()
+        };
+        let token =
+            Effect::CreateToken { tld: "test".into(), terms, registrars: vec!["alpha".into()], uses: 3 };
+        let lines = [
+            "make a token for salt at 85 % off; uses: 3",
+            "accept it for creates until 2027-01-01T00:00:00.000Z",
+            "accept it in .test from alpha",
+        ];
+        assert_eq!(token.to_string(), lines.join("\n"));
+    }
+}

@@ -1,0 +1,201 @@
+//! The contacts, name servers and DS records in a request, and their conversion for the registry's commands.
+
+use crate::{ApiError, ParseFieldError};
+use registry::{
+    DomainName,
+    billing::PurchaseTerms,
+    contact::{self, ContactRole},
+    domain::{NameServers, SecDns},
+    tld::{self, HostModel},
+    types::ds_and_dnskey,
+};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use std::{fmt, str::FromStr};
+use storage::View;
+
+/// The role of a contact other than the registrant.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum ContactType {
+    Admin,
+    Billing,
+    Tech,
+}
+
+impl From<contact::ContactRole> for ContactType {
+    fn from(role: contact::ContactRole) -> ContactType {
+        match role {
+            contact::ContactRole::Admin => ContactType::Admin,
+            contact::ContactRole::Billing => ContactType::Billing,
+            contact::ContactRole::Tech => ContactType::Tech,
+        }
+    }
+}
+
+impl From<ContactType> for contact::ContactRole {
+    fn from(role: ContactType) -> contact::ContactRole {
+        match role {
+            ContactType::Admin => contact::ContactRole::Admin,
+            ContactType::Billing => contact::ContactRole::Billing,
+            ContactType::Tech => contact::ContactRole::Tech,
+        }
+    }
+}
+
+impl fmt::Display for ContactType {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        contact::ContactRole::from(*self).fmt(f)
+    }
+}
+
+impl FromStr for ContactType {
+    type Err = ParseFieldError;
+
+    fn from_str(s: &str) -> Result<ContactType, Self::Err> {
+        match s {
+            "admin" => Ok(ContactType::Admin),
+            "billing" => Ok(ContactType::Billing),
+            "tech" => Ok(ContactType::Tech),
+            _ => Err(ParseFieldError::ContactType),
+        }
+    }
+}
+
+/// A contact of a domain.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ContactLink {
+    /// What the contact is for.
+    pub role: ContactType,
+    /// The contact's ID.
+    pub handle: String,
+}
+
+/// `tech=sh8013`.
+impl FromStr for ContactLink {
+    type Err = ParseFieldError;
+
+    fn from_str(s: &str) -> Result<ContactLink, Self::Err> {
+        let (role, handle) = s.split_once('=').ok_or(ParseFieldError::ContactLink)?;
+        Ok(ContactLink { role: role.parse()?, handle: handle.to_owned() })
+    }
+}
+
+/// A DS record.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct DsRecord {
+    /// The key tag of the DNSKEY.
+    pub key_tag: u16,
+    /// The number of the key's algorithm, such as 13.
+    pub algorithm: u8,
+    /// The number of the digest algorithm, such as 2 for SHA-256.
+    pub digest_type: u8,
+    /// The digest in hexadecimal.
+    pub digest: String,
+}
+
+/// `12345 13 2 49FD46E6…`, as in a zone file.
+impl fmt::Display for DsRecord {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} {} {} {}", self.key_tag, self.algorithm, self.digest_type, self.digest)
+    }
+}
+
+impl FromStr for DsRecord {
+    type Err = ParseFieldError;
+
+    fn from_str(s: &str) -> Result<DsRecord, Self::Err> {
+        const FORM: ParseFieldError = ParseFieldError::DsRecord;
+        let mut words = s.split_whitespace();
+        let mut word = || words.next().ok_or(FORM);
+        let key_tag = word()?.parse().map_err(|_| FORM)?;
+        let algorithm = word()?.parse().map_err(|_| FORM)?;
+        let digest_type = word()?.parse().map_err(|_| FORM)?;
+        // A zone file may break the digest into several words.
+        let digest: String = words.collect();
+        if digest.is_empty() {
+            return Err(FORM);
+        }
+        Ok(DsRecord { key_tag, algorithm, digest_type, digest })
+    }
+}
+
+/// The terms of a purchase that the operator makes for a registrar.
+pub(crate) fn fee_terms(waive_fee: bool) -> PurchaseTerms {
+    PurchaseTerms { waives_fee: waive_fee, ..PurchaseTerms::default() }
+}
+
+/// Converts name servers to the form that the domain's TLD accepts. Host attributes may have addresses after the name,
+/// separated by commas.
+pub(crate) fn parse_name_servers(
+    view: &View,
+    domain: &str,
+    servers: Vec<String>,
+) -> Result<NameServers, ApiError> {
+    let location = DomainName::parse(domain).ok().map(|name| tld::locate(view, &name)).transpose()?;
+    let Some(tld::NameLocation::Registrable { tld, .. }) = location else {
+        return Ok(NameServers::Objects(servers));
+    };
+    if tld.policy.hosts == HostModel::Objects {
+        return Ok(NameServers::Objects(servers));
+    }
+    let attribute = |text: &String| {
+        let mut parts = text.split(',');
+        let name = parts.next().unwrap_or_default().to_owned();
+        let bad = || ApiError::bad_request("address", format!("{text:?} is not NAME,ADDRESS,ADDRESS"));
+        let addresses = parts.map(|part| part.parse().map_err(|_| bad())).collect::<Result<_, _>>()?;
+        Ok((name, addresses))
+    };
+    Ok(NameServers::Attributes(servers.iter().map(attribute).collect::<Result<_, ApiError>>()?))
+}
+
+/// Converts contacts to roles and handles.
+pub(crate) fn contact_links(contacts: Vec<ContactLink>) -> Vec<(ContactRole, String)> {
+    contacts.into_iter().map(|link| (link.role.into(), link.handle)).collect()
+}
+
+pub(crate) fn parse_ds_records(ds: &[DsRecord]) -> Result<SecDns, ApiError> {
+    Ok(SecDns { ds: ds.iter().map(parse_ds).collect::<Result<_, _>>()?, ..SecDns::default() })
+}
+
+fn parse_ds(ds: &DsRecord) -> Result<ds_and_dnskey::Ds, ApiError> {
+    let digest = decode_hex(&ds.digest).ok_or_else(|| {
+        ApiError::bad_request("ds_digest", format!("the digest of DS {} is not hexadecimal", ds.key_tag))
+    })?;
+    Ok(ds_and_dnskey::Ds {
+        key_tag: ds.key_tag,
+        algorithm: ds.algorithm,
+        digest_type: ds.digest_type,
+        digest: digest.into(),
+    })
+}
+
+/// Parses hexadecimal digits, at most 64 bytes.
+pub(crate) fn decode_hex(digits: &str) -> Option<Vec<u8>> {
+    ds_and_dnskey::parse_hex(digits).filter(|bytes| bytes.len() <= 64)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn parses_a_ds_record_as_in_a_zone_file() {
+        let ds: DsRecord = "12345 13 2 49FD46E6 C4B45C55".parse().unwrap();
+        assert_eq!(ds.to_string(), "12345 13 2 49FD46E6C4B45C55");
+        for bad in ["", "12345 13 2", "66000 13 2 49", "a 13 2 49", "1 300 2 49"] {
+            assert!(bad.parse::<DsRecord>().is_err(), "{bad}");
+        }
+    }
+
+    #[test]
+    fn decodes_only_hexadecimal_digits() {
+        assert_eq!(decode_hex("00fFa1"), Some(vec![0, 255, 161]));
+        assert_eq!(decode_hex(""), Some(vec![]));
+        for bad in ["0", "0g", "+1", "é0", &"0".repeat(130)] {
+            assert_eq!(decode_hex(bad), None, "{bad}");
+        }
+    }
+}

@@ -1,0 +1,394 @@
+//! Converts the registry's objects to those of an export file.
+
+use crate::ApiError;
+use base64::{Engine, prelude::BASE64_STANDARD};
+use escrow::{
+    AddressRecord, ContactRecord, DomainRecord, DsDataRecord, HostAttrRecord, HostRecord, KeyDataRecord,
+    ObjectRecord, PhoneRecord, PostalRecord, RecordMeta, RecordTime, RegistrarRecord, ReservedRecord,
+    RgpRecord, TransferRecord,
+};
+use registry::{
+    ContactId, DomainName, ObjectId, RegistrarId, Timestamp,
+    billing::STANDARD,
+    contact::{self, ContactData, DiscloseItem, PostalInfoType},
+    crypto::seal::Keys,
+    domain::{self, DomainStage, TransferInfo},
+    engine::tables::{CONTACT, DOMAIN, DOMAIN_CONTACT, DOMAIN_HOST, HOST},
+    host, registrar,
+    tld::{self, DnssecInterface, ReservationType, Tld},
+    types::{epp_status::Statuses, roid},
+    verification::{self, RegistrantKind},
+};
+use std::collections::BTreeMap;
+use storage::{Index, Read, View};
+
+type Emit<'g> = &'g mut dyn FnMut(ObjectRecord) -> Result<(), ApiError>;
+
+/// The TLD of a domain that an export includes.
+fn tld_of(
+    view: &View,
+    name: &DomainName,
+) -> Result<Option<(DomainName, std::sync::Arc<tld::Tld>)>, ApiError> {
+    Ok(match tld::locate(view, name)? {
+        tld::NameLocation::Registrable { tld_name: zone, tld, .. } => Some((zone, tld)),
+        _ => None,
+    })
+}
+
+/// Reads everything that belongs to some TLDs from one view.
+pub(crate) struct Exporter<'v> {
+    view: &'v View,
+    tlds: Vec<DomainName>,
+    /// Whether these are all TLDs.
+    is_complete: bool,
+    /// The keys and the repository's name, if contacts are exported too.
+    keys: Option<(&'v Keys, String)>,
+    /// Registrars by id.
+    registrars: BTreeMap<RegistrarId, String>,
+    at: Timestamp,
+}
+
+impl<'v> Exporter<'v> {
+    pub fn new(
+        view: &'v View,
+        tlds: Vec<DomainName>,
+        keys: Option<(&'v Keys, String)>,
+    ) -> Result<Exporter<'v>, ApiError> {
+        let registrars =
+            registrar::all(view)?.into_iter().map(|(id, registrar)| (id, registrar.handle)).collect();
+        let is_complete = tld::all(view)?.iter().all(|(name, _)| tlds.contains(name));
+        Ok(Exporter { view, tlds, is_complete, keys, registrars, at: Timestamp(view.header().state_time) })
+    }
+
+    /// Emits the objects in an order in which a registry can import them.
+    pub fn all(&self, emit: Emit<'_>) -> Result<(), ApiError> {
+        for (_, found) in registrar::all(self.view)? {
+            emit(ObjectRecord::Registrar(Box::new(export_registrar(found))))?;
+        }
+        self.labels(emit)?;
+        if self.keys.is_some() {
+            self.contacts(emit)?;
+        }
+        self.hosts(emit)?;
+        self.domains(emit)
+    }
+
+    fn labels(&self, emit: Emit<'_>) -> Result<(), ApiError> {
+        for name in &self.tlds {
+            let Some(tld) = tld::by_name(self.view, name)? else { continue };
+            for row in tld::label_entries(self.view, tld.id, String::new())? {
+                let (label, entry) = row?;
+                let state = match entry.kind {
+                    None => "",
+                    Some(ReservationType::Reserved) => "reserved",
+                    Some(ReservationType::Blocked) => "blocked",
+                    Some(ReservationType::Token) => "token",
+                };
+                emit(ObjectRecord::Reserved(ReservedRecord {
+                    name: format!("{label}.{name}"),
+                    state: state.to_owned(),
+                    note: Some(entry.note).filter(|note| !note.is_empty()),
+                    class: entry.class.map(String::from),
+                    created: Some(time(entry.since)),
+                }))?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Whether an object is exported, and whether it is linked. It is exported if a domain of these TLDs uses it, or none.
+    fn is_exported<I: ObjectId>(
+        &self,
+        links: &Index<(I, DomainName)>,
+        id: I,
+    ) -> Result<(bool, bool), ApiError> {
+        let mut is_linked = false;
+        for link in self.view.keys(links, id.name_keys()) {
+            is_linked = true;
+            let (_, domain) = link?;
+            if self.is_complete || domain.parent().is_some_and(|zone| self.tlds.contains(&zone)) {
+                return Ok((true, true));
+            }
+        }
+        Ok((!is_linked, is_linked))
+    }
+
+    fn contacts(&self, emit: Emit<'_>) -> Result<(), ApiError> {
+        let Some((keys, repository)) = &self.keys else { return Ok(()) };
+        for row in self.view.range(&CONTACT, ..) {
+            let (id, found) = row?;
+            let (is_exported, is_linked) = self.is_exported(&DOMAIN_CONTACT, id)?;
+            if !is_exported {
+                continue;
+            }
+            // the registry's responses already show the effect of an overdue task
+            let found = match found.next_task().is_some_and(|next| next.at <= self.at) {
+                true => {
+                    contact::find_effective(self.view, &found.handle)?.map_or(found, |(_, settled)| settled)
+                }
+                false => found,
+            };
+            let data = contact::open(keys, repository, &found.handle, &found.sealed)?;
+            let words = found.status_names(is_linked);
+            let transfer = found.transfer.is_some().then(|| found.transfer_info(self.view)).transpose();
+            let meta = RecordMeta {
+                roid: Some(roid::contact(self.view, id, &found)?),
+                registrar: self.registrar(found.sponsor),
+                creator: Some(self.registrar(found.creator)),
+                created: Some(time(found.created)),
+                updater: found.updater.map(|id| self.registrar(id)),
+                updated: found.updated.map(time),
+                transferred: found.transferred.map(time),
+                transfer: transfer?.map(export_transfer),
+                ..statuses(found.statuses, &words)
+            };
+            emit(ObjectRecord::Contact(Box::new(export_contact(found.handle, meta, data))))?;
+        }
+        Ok(())
+    }
+
+    fn hosts(&self, emit: Emit<'_>) -> Result<(), ApiError> {
+        for row in self.view.range(&HOST, ..) {
+            let (id, found) = row?;
+            let (is_exported, is_linked) = self.is_exported(&DOMAIN_HOST, id)?;
+            let is_subordinate = match &found.superordinate {
+                Some(above) => above.parent().is_some_and(|zone| self.tlds.contains(&zone)),
+                None => false,
+            };
+            // a host of another TLD is exported only as a name server of these
+            let is_needed = is_exported && (is_linked || found.superordinate.is_none());
+            if !is_subordinate && !is_needed {
+                continue;
+            }
+            // a subordinate host belongs to its domain's sponsor, and is transferred with it
+            let Some((_, found)) = host::info::find_effective(self.view, &found.name)? else { continue };
+            let words = found.statuses.words(false, is_linked);
+            let meta = RecordMeta {
+                roid: Some(roid::host(self.view, id, &found)?),
+                registrar: self.registrar(found.sponsor),
+                creator: Some(self.registrar(found.creator)),
+                created: Some(time(found.created)),
+                updater: found.updater.map(|id| self.registrar(id)),
+                updated: found.updated.map(time),
+                ..statuses(found.statuses, &words)
+            };
+            let addresses = found.addresses.iter().map(ToString::to_string).collect();
+            emit(ObjectRecord::Host(Box::new(HostRecord {
+                name: found.name.to_string(),
+                past: meta,
+                addresses,
+            })))?;
+        }
+        Ok(())
+    }
+
+    fn domains(&self, emit: Emit<'_>) -> Result<(), ApiError> {
+        for row in self.view.range(&DOMAIN, ..) {
+            let (name, found) = row?;
+            let Some((zone, tld)) = tld_of(self.view, &name)? else { continue };
+            if !self.tlds.contains(&zone) {
+                continue;
+            }
+            let found =
+                if found.is_due(self.at) { domain::find_effective(self.view, &name)? } else { Some(found) };
+            if let Some(found) = found {
+                emit(ObjectRecord::Domain(Box::new(self.domain(&name, &tld, &found)?)))?;
+            }
+        }
+        Ok(())
+    }
+
+    fn domain(&self, name: &DomainName, tld: &Tld, found: &domain::Domain) -> Result<DomainRecord, ApiError> {
+        let is_out = verification::is_suspended(self.view, name, found, &tld.policy)?;
+        let words = found.status_names(&tld.policy, self.at, is_out);
+        let transfer =
+            found.transfer.is_some().then(|| found.transfer_info(self.view, name, &tld.policy, self.at));
+        let meta = RecordMeta {
+            roid: Some(roid::domain(found, tld)),
+            registrar: self.registrar(found.sponsor),
+            creator: Some(self.registrar(found.creator)),
+            created: Some(time(found.created)),
+            updater: found.updater.map(|id| self.registrar(id)),
+            updated: found.updated.map(time),
+            transferred: found.transferred.map(time),
+            transfer: transfer.transpose()?.map(export_transfer),
+            ..statuses(found.statuses, &words)
+        };
+        let has_contacts = self.keys.is_some();
+        let handle = |id: ContactId| contact::handle_of(self.view, id).map_err(ApiError::from);
+        let contacts = found.contacts.iter().filter(|_| has_contacts);
+        let is_keyed = tld.policy.dnssec == DnssecInterface::Key;
+        Ok(DomainRecord {
+            name: name.to_string(),
+            past: meta,
+            expiry: Some(time(found.expiry)),
+            registrant: found.registrant.filter(|_| has_contacts).map(handle).transpose()?,
+            contacts: contacts
+                .map(|(role, id)| Ok((role.to_string(), handle(*id)?)))
+                .collect::<Result<_, ApiError>>()?,
+            hosts: found
+                .hosts
+                .iter()
+                .map(|id| Ok(host::load_linked(self.view, *id)?.name.to_string()))
+                .collect::<Result<_, ApiError>>()?,
+            attributes: found
+                .attributes
+                .iter()
+                .map(|server| HostAttrRecord {
+                    name: server.name.to_string(),
+                    addresses: server.addresses.iter().map(ToString::to_string).collect(),
+                })
+                .collect(),
+            ds: found.ds.iter().filter(|_| !is_keyed).map(export_ds).collect(),
+            keys: found.keys.iter().filter(|_| is_keyed).map(export_key).collect(),
+            rgp: self.rgp(found),
+            // without a class, an import would take that of the premium list
+            class: Some(found.class.as_deref().unwrap_or(STANDARD).to_owned()),
+            authinfo: None,
+        })
+    }
+
+    fn rgp(&self, found: &domain::Domain) -> Vec<RgpRecord> {
+        let grace = |grace: &domain::GracePeriod| RgpRecord {
+            status: grace.status_name().to_owned(),
+            until: Some(time(grace.until)),
+            years: Some(grace.years),
+        };
+        let stage = match found.stage {
+            DomainStage::Active | DomainStage::OnHold { .. } => None,
+            DomainStage::Redemption { until, .. } => Some(("redemptionPeriod", until)),
+            DomainStage::PendingRestore { until, .. } => Some(("pendingRestore", until)),
+            DomainStage::PendingDelete { until, .. } => Some(("pendingDelete", until)),
+        };
+        let stage = stage.map(|(status, until)| RgpRecord {
+            status: status.to_owned(),
+            until: Some(time(until)),
+            years: None,
+        });
+        found.open_graces(self.at).map(grace).chain(stage).collect()
+    }
+
+    fn registrar(&self, id: RegistrarId) -> String {
+        self.registrars.get(&id).cloned().unwrap_or_default()
+    }
+}
+
+fn time(at: Timestamp) -> RecordTime {
+    RecordTime(at.0)
+}
+
+/// The statuses that somebody set, and the computed ones.
+fn statuses(set: Statuses, all: &[&'static str]) -> RecordMeta {
+    let explicit: Vec<String> = set.iter().map(|status| status.as_str().to_owned()).collect();
+    let computed = all.iter().filter(|word| !explicit.iter().any(|known| known == *word));
+    RecordMeta {
+        computed: computed.map(|word| (*word).to_owned()).collect(),
+        statuses: explicit,
+        ..RecordMeta::default()
+    }
+}
+
+fn export_transfer(info: TransferInfo) -> TransferRecord {
+    TransferRecord {
+        status: info.status.word().to_owned(),
+        acting: info.acting().to_owned(),
+        gaining: info.gaining,
+        requested: time(info.requested),
+        action: time(info.action),
+        expiry: info.expiry.map(time),
+    }
+}
+
+fn export_ds(ds: &registry::types::ds_and_dnskey::Ds) -> DsDataRecord {
+    DsDataRecord {
+        key_tag: ds.key_tag,
+        algorithm: ds.algorithm,
+        digest_type: ds.digest_type,
+        digest: ds.digest_hex(),
+    }
+}
+
+fn export_key(key: &registry::types::ds_and_dnskey::DnsKey) -> KeyDataRecord {
+    let registry::types::ds_and_dnskey::DnsKey { flags, protocol, algorithm, key } = key;
+    KeyDataRecord {
+        flags: *flags,
+        protocol: *protocol,
+        algorithm: *algorithm,
+        key: BASE64_STANDARD.encode(key),
+    }
+}
+
+fn export_registrar(found: registrar::Registrar) -> RegistrarRecord {
+    let profile = found.profile;
+    RegistrarRecord {
+        id: found.handle,
+        name: profile.name,
+        iana_id: profile.iana_id,
+        status: Some(if found.suspended.is_some() { "readonly" } else { "ok" }.to_owned()),
+        address: profile.address.map(|address| AddressRecord {
+            street: address.street,
+            city: address.city,
+            state: address.state,
+            postal_code: address.postal_code,
+            country: address.country,
+        }),
+        phone: profile.phone,
+        fax: profile.fax,
+        email: profile.email,
+        url: profile.url,
+        whois_server: profile.whois_server,
+        rdap_url: profile.rdap_url,
+        abuse_email: profile.abuse_email,
+        abuse_phone: profile.abuse_phone,
+        created: Some(time(found.created)),
+        updated: found.updated.map(time),
+    }
+}
+
+fn export_contact(id: String, meta: RecordMeta, data: ContactData) -> ContactRecord {
+    let postal = |postal: contact::PostalInfo| PostalRecord {
+        is_local: postal.kind == PostalInfoType::Loc,
+        name: postal.name,
+        org: postal.org,
+        address: AddressRecord {
+            street: postal.street,
+            city: postal.city,
+            state: postal.state,
+            postal_code: postal.postal_code,
+            country: postal.country,
+        },
+    };
+    let phone = |phone: contact::Phone| PhoneRecord { number: phone.number, extension: phone.extension };
+    let disclose = |preference: contact::Disclose| escrow::DiscloseRecord {
+        show: preference.show,
+        items: preference.items.into_iter().map(|item| item_name(item).to_owned()).collect(),
+    };
+    ContactRecord {
+        id,
+        past: meta,
+        postal: data.postal.into_iter().map(postal).collect(),
+        voice: data.voice.map(phone),
+        fax: data.fax.map(phone),
+        email: data.email,
+        disclose: data.disclose.map(disclose),
+        kind: Some(data.kind)
+            .filter(|kind| *kind != RegistrantKind::Unstated)
+            .map(|kind| kind.as_str().to_owned()),
+        authinfo: None,
+    }
+}
+
+fn item_name(item: DiscloseItem) -> &'static str {
+    use PostalInfoType::{Int, Loc};
+    match item {
+        DiscloseItem::Name(Int) => "name_int",
+        DiscloseItem::Name(Loc) => "name_loc",
+        DiscloseItem::Org(Int) => "org_int",
+        DiscloseItem::Org(Loc) => "org_loc",
+        DiscloseItem::Address(Int) => "addr_int",
+        DiscloseItem::Address(Loc) => "addr_loc",
+        DiscloseItem::Voice => "voice",
+        DiscloseItem::Fax => "fax",
+        DiscloseItem::Email => "email",
+    }
+}

@@ -1,0 +1,200 @@
+//! Imports the objects of another registry, batch by batch.
+
+use super::convert_for_import::Importer;
+use crate::{
+    ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, SubmittedCommand, Workflow,
+    operation_traits::MutationReply, tld::create_show_delete::find_tld,
+};
+use clap::Args;
+use escrow::{ObjectRecord, RecordMeta, RecordTime};
+use registry::{
+    Command, DomainName, Freshness, Outcome, Reply, engine::tables::TLD, import, types::ds_and_dnskey::hex,
+};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use storage::{Read, View};
+
+/// How many imports a list has.
+const LIST_MAX: usize = 100;
+
+/// Begins an import from another registry.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct BeginImport {
+    /// The TLDs that are imported.
+    pub zones: Vec<String>,
+    /// SHA-256 of the files, as hex.
+    pub source: String,
+    /// Why this is done. The journal keeps it.
+    pub reason: String,
+}
+
+impl Mutation for BeginImport {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let byte =
+            |n: usize| self.source.get(2 * n..2 * n + 2).and_then(|hex| u8::from_str_radix(hex, 16).ok());
+        let bytes: Option<Vec<u8>> = (0..32).map(byte).collect();
+        let source = bytes.and_then(|bytes| bytes.try_into().ok());
+        let bad = || ApiError::bad_request("source", "a SHA-256 has 64 hexadecimal digits");
+        let begin = import::ImportBegin { tlds: self.zones, source: source.ok_or_else(bad)?, new_tld: None };
+        Ok(Prepared::with_reason(Command::ImportBegin(begin), self.reason))
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct ImportBegun {
+    pub import: u64,
+}
+
+impl MutationReply for ImportBegun {
+    async fn build(submitted: SubmittedCommand, _: &Context) -> Result<ImportBegun, ApiError> {
+        let Reply::ImportBegun { number } = submitted.reply else { return Err(submitted.unexpected()) };
+        Ok(ImportBegun { import: number })
+    }
+}
+
+/// Imports one batch of objects.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct SendImportBatch {
+    /// The number of the import, from `import/begin`.
+    pub import: u64,
+    /// The number of the batch. The first is 0.
+    pub part: u32,
+    /// The objects from the old registry.
+    pub objects: Vec<ObjectRecord>,
+    /// The name servers of domains that were imported before.
+    pub name_servers: Vec<(String, Vec<String>)>,
+    /// Which domain is meant: by the name of a host below it, or by its own name in `name_servers`.
+    pub origins: BTreeMap<String, ImportOrigin>,
+    /// When the old registry was in this state.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub watermark: Option<RecordTime>,
+}
+
+impl Workflow for SendImportBatch {
+    /// The command goes straight to the leader: trying it here first would take as long as carrying it out, and it
+    /// can't be refused as a whole.
+    async fn execute(self, context: &Context) -> Result<BatchImported, ApiError> {
+        let SendImportBatch { import, part, .. } = self;
+        let services = context.services();
+        let importer =
+            Importer::new(&services.keys, &services.backend.view(Freshness::Local).await?, self.watermark)?;
+        let sealed = tokio::task::spawn_blocking(move || importer.convert_batch(self)).await;
+        let (items, positions, mut refused) = sealed.map_err(|_| internal_error())?;
+        let epoch = items.iter().find_map(import::ImportItem::epoch);
+        let command =
+            Command::ImportBatch(Box::new(import::ImportBatch { import, batch: part, items, epoch }));
+        let svtrid = services.svtrids.next();
+        match services.backend.submit(command, context.actor().clone(), svtrid).await? {
+            Outcome::Done(Reply::ImportBatch { refused: list, next }) => {
+                let position = |n: u16| positions.get(usize::from(n)).copied().unwrap_or_default();
+                refused.extend(list.into_iter().map(|(n, reason)| (position(n), reason.to_string())));
+                refused.sort();
+                Ok(BatchImported { refused, next })
+            }
+            Outcome::Refused(reason) => Err(reason.into()),
+            Outcome::Superseded | Outcome::Expired => Err(ApiError::new(
+                ApiErrorKind::Unavailable,
+                "expired",
+                "the part came too late; nothing was done, try again",
+            )),
+            Outcome::Done(_) | Outcome::Internal => Err(internal_error()),
+        }
+    }
+}
+
+/// What the files say of a domain, to distinguish it from another one with the same name.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct ImportOrigin {
+    /// Its ROID in the old registry.
+    pub roid: Option<String>,
+    /// When it was created.
+    pub created: Option<RecordTime>,
+    /// When it was last changed.
+    pub updated: Option<RecordTime>,
+}
+
+impl From<&RecordMeta> for ImportOrigin {
+    fn from(meta: &RecordMeta) -> ImportOrigin {
+        ImportOrigin { roid: meta.roid.clone(), created: meta.created, updated: meta.updated }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct BatchImported {
+    /// What could not be imported, by its position in the batch: first the objects, then the name servers.
+    pub refused: Vec<(usize, String)>,
+    /// The number of the next batch.
+    pub next: u32,
+}
+
+/// Finishes an import.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct FinishImport {
+    /// The number of the import
+    pub import: u64,
+    /// The reason, kept in the journal
+    #[arg(long, value_name = "TEXT")]
+    pub reason: String,
+}
+
+impl Mutation for FinishImport {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let end = Command::ImportEnd(import::ImportEnd { import: self.import });
+        Ok(Prepared::with_reason(end, self.reason))
+    }
+}
+
+/// Lists all imports.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct ListImports {}
+
+impl Query for ListImports {
+    async fn run(self, context: &Context) -> Result<Vec<ImportView>, ApiError> {
+        let to_view = |(number, found): (u64, import::Import)| ImportView {
+            import: number,
+            zones: found.tlds.iter().map(ToString::to_string).collect(),
+            source: hex(&found.source),
+            begun: DateTime(found.begun),
+            ended: found.ended.map(DateTime),
+            parts: found.batches,
+            registrars: found.counts.registrars,
+            reserved: found.counts.labels,
+            contacts: found.counts.contacts,
+            hosts: found.counts.hosts,
+            domains: found.counts.domains,
+            refused: found.counts.refused,
+        };
+        Ok(import::all(&context.view().await?, LIST_MAX)?.into_iter().map(to_view).collect())
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct ImportView {
+    pub import: u64,
+    pub zones: Vec<String>,
+    pub source: String,
+    pub begun: DateTime,
+    pub ended: Option<DateTime>,
+    /// How many batches were imported.
+    pub parts: u32,
+    pub registrars: u64,
+    pub reserved: u64,
+    pub contacts: u64,
+    pub hosts: u64,
+    pub domains: u64,
+    pub refused: u64,
+}
+
+/// The TLDs with these names; all if there are none.
+pub(crate) fn find_tlds(view: &View, names: &[String]) -> Result<Vec<DomainName>, ApiError> {
+    if names.is_empty() {
+        let all = view.range(&TLD, ..).map(|row| row.map(|(name, _)| name));
+        return Ok(all.collect::<Result<_, _>>()?);
+    }
+    names.iter().map(|name| find_tld(view, name).map(|(name, _)| name)).collect()
+}
+
+fn internal_error() -> ApiError {
+    ApiError::new(ApiErrorKind::Internal, "internal", "the import hit an internal error; see the node's log")
+}

@@ -1,0 +1,236 @@
+//! What the registry would assume, change or do at once when it imports an object. The texts have no values in them, so
+//! that a client can count objects by text.
+
+use crate::{
+    ApiError,
+    ImportEffect::{self, Assumed, Changed, Deleted, Ignored, Kept, Purged, Renewed},
+};
+use registry::{
+    DomainName, Timestamp,
+    domain::{Domain, DomainStage},
+    engine::feature_level,
+    host,
+    import::{ImportItem, ImportedDomain, ImportedHost, ImportedLabel, ImportedRgpStatus, Provenance},
+    tld::{self, AtExpiry, NOTE_MAX, NameLocation, Policy},
+    types::{
+        domain_name::{LabelForm, label_form},
+        ds_and_dnskey::Ds,
+        epp_status::Status,
+        transfer::TransferStatus,
+    },
+};
+use storage::View;
+
+type Note = (ImportEffect, &'static str);
+
+/// `stored`: the record that a domain would get.
+pub(crate) fn for_item(
+    view: &View,
+    item: &ImportItem,
+    stored: Option<&Domain>,
+    at: Timestamp,
+) -> Result<Vec<Note>, ApiError> {
+    Ok(match (item, stored) {
+        (ImportItem::Registrar(registrar), _) => applicable([
+            (registrar.created.is_none(), Assumed, "has no creation date: it gets the time of the import"),
+            (registrar.suspended.is_some(), Changed, "is readonly or terminated: it comes suspended"),
+        ]),
+        (ImportItem::Label(label), _) => for_label(view, label, at)?,
+        (ImportItem::Contact(contact), _) => for_provenance(&contact.provenance, at),
+        (ImportItem::Host(host), _) => [for_provenance(&host.provenance, at), for_host(view, host)?].concat(),
+        (ImportItem::Domain(domain), Some(stored)) => {
+            [for_provenance(&domain.provenance, at), for_domain(view, domain, stored, at)?].concat()
+        }
+        _ => Vec::new(),
+    })
+}
+
+fn applicable<const N: usize>(all: [(bool, ImportEffect, &'static str); N]) -> Vec<Note> {
+    all.into_iter().filter(|(applies, ..)| *applies).map(|(_, effect, what)| (effect, what)).collect()
+}
+
+fn for_provenance(provenance: &Provenance, at: Timestamp) -> Vec<Note> {
+    let pending = provenance.transfer.as_ref().filter(|transfer| transfer.status == TransferStatus::Pending);
+    applicable([
+        (provenance.roid.is_none(), Assumed, "has no ROID: it gets a new one"),
+        (provenance.created.is_none(), Assumed, "has no creation date: it gets the time of the import"),
+        (provenance.creator.is_none(), Assumed, "has no creator: its registrar counts as that"),
+        (
+            pending.is_some_and(|transfer| transfer.action <= at),
+            Changed,
+            "has a pending transfer whose deadline has passed: it ends at once, as if nobody had answered",
+        ),
+        (
+            pending.is_some_and(|transfer| transfer.action > at),
+            Kept,
+            "has a pending transfer: it ends as the TLD's policy says, free of charge",
+        ),
+    ])
+}
+
+fn for_label(view: &View, label: &ImportedLabel, at: Timestamp) -> Result<Vec<Note>, ApiError> {
+    let Ok(name) = DomainName::parse(&label.name) else { return Ok(Vec::new()) };
+    let NameLocation::Registrable { tld, .. } = tld::locate(view, &name)? else { return Ok(Vec::new()) };
+    let old = tld::label_entry(view, &tld, &name)?;
+    let class = label.class.as_deref().filter(|class| *class != registry::billing::STANDARD);
+    let merges = feature_level::current(view)? >= 3;
+    let conflicts = old.as_ref().is_some_and(|old| {
+        let state = label.kind.is_some() && label.kind != old.kind && (old.kind.is_some() || !merges);
+        state || class.is_some() && class != old.class.as_deref() && (old.class.is_some() || !merges)
+    });
+    Ok(applicable([
+        (label.kind.is_none() && class.is_none(), Ignored, "has neither a state nor a premium price class"),
+        (conflicts, Ignored, "has another state or price class here, which stays"),
+        (old.is_some() && !conflicts, Kept, "is listed here already: its date and any note stay"),
+        (label.note.chars().count() > NOTE_MAX, Changed, "has a note that is too long: its end is cut off"),
+        (label.since.is_some_and(|since| since > at), Changed, "has a date in the future: it holds from now"),
+        (
+            label.since.is_none() && old.is_none(),
+            Assumed,
+            "has no creation date: it gets the time of the import",
+        ),
+    ]))
+}
+
+fn for_host(view: &View, host: &ImportedHost) -> Result<Vec<Note>, ApiError> {
+    let Ok(name) = DomainName::parse(&host.name) else { return Ok(Vec::new()) };
+    let is_external = tld::locate(view, &name)?.superordinate_domain().is_none();
+    Ok(applicable([
+        (
+            is_external && !host.addresses.is_empty(),
+            Ignored,
+            "is outside the TLDs of this registry: its addresses are left out, since nobody needs them",
+        ),
+        (
+            host::by_name(view, &name)?.is_some(),
+            Changed,
+            "was an external host here: it is linked to its domain, and takes its addresses and all else from the files",
+        ),
+    ]))
+}
+
+fn for_domain(
+    view: &View,
+    domain: &ImportedDomain,
+    stored: &Domain,
+    at: Timestamp,
+) -> Result<Vec<Note>, ApiError> {
+    let Ok(name) = DomainName::parse(&domain.name) else { return Ok(Vec::new()) };
+    let NameLocation::Registrable { tld, .. } = tld::locate(view, &name)? else { return Ok(Vec::new()) };
+    let policy = &tld.policy;
+    let lacks_contacts = policy.required_contacts(view, stored.sponsor)?.is_some_and(|roles| {
+        domain.registrant.is_none()
+            || !roles.iter().all(|role| domain.contacts.iter().any(|(is, _)| is == role))
+    });
+    let has_name_servers = domain.name_servers != registry::domain::NameServers::default();
+    let mut notes = applicable([
+        (lacks_contacts, Kept, "has fewer contacts than the TLD requires: its next update must add them"),
+        (
+            domain.expiry > at.plus_years(policy.max_years),
+            Kept,
+            "expires later than the TLD allows: the date stays",
+        ),
+        (
+            label_form(name.label()) == LabelForm::ALabel,
+            Kept,
+            "is an internationalized name: it stays, but nobody can register another one yet",
+        ),
+        (
+            domain.secdns.ds.iter().any(Ds::is_deprecated),
+            Kept,
+            "has DS records of an outdated kind: they stay until its registrar changes them",
+        ),
+        (!has_name_servers && !stored.stage.is_deleted(), Kept, "has no name servers"),
+        (
+            domain.class.is_none() && stored.class.is_some(),
+            Assumed,
+            "has no price class: it gets that of the premium list",
+        ),
+        (
+            stored.authinfo.is_some() && policy.authinfo_days > 0,
+            Assumed,
+            "has an authInfo: it expires after the policy's authinfo_days, counted from the import",
+        ),
+    ]);
+    notes.extend(for_periods(domain, stored, at));
+    notes.extend(for_passed_deadlines(stored, policy, at));
+    Ok(notes)
+}
+
+fn for_periods(domain: &ImportedDomain, stored: &Domain, at: Timestamp) -> Vec<Note> {
+    let (mut stages, mut graces) = (Vec::new(), Vec::new());
+    for period in &domain.rgp {
+        match *period {
+            ImportedRgpStatus::Grace { until, years, .. } => graces.push((until, years)),
+            ImportedRgpStatus::Redemption { until }
+            | ImportedRgpStatus::PendingRestore { until }
+            | ImportedRgpStatus::PendingDelete { until } => stages.push(until),
+        }
+    }
+    let is_unknown = domain.is_deleted && stages.is_empty();
+    let is_redeemable = matches!(stored.stage, DomainStage::Redemption { .. });
+    applicable([
+        (
+            is_unknown && is_redeemable,
+            Assumed,
+            "is pendingDelete without a stage: it gets a whole redemption period",
+        ),
+        (is_unknown && !is_redeemable, Assumed, "is pendingDelete without a stage: it can't be restored"),
+        (
+            stages.first() == Some(&None),
+            Assumed,
+            "is deleted, and its stage has no end after the time of the files: the stage begins again",
+        ),
+        (stages.len() > 1, Ignored, "has several stages of deletion: only the first counts"),
+        (
+            graces.iter().any(|(until, years)| until.is_none() || years.is_none()),
+            Assumed,
+            "has a grace period without its end or its years: they follow from its dates and the policy",
+        ),
+        (stored.open_graces(at).count() < graces.len(), Ignored, "has a grace period that is over"),
+        (
+            stored.open_graces(at).next().is_some(),
+            Kept,
+            "is in a grace period: a delete takes the years back, but refunds no money",
+        ),
+    ])
+}
+
+/// What the deadlines that have passed do to a domain.
+fn for_passed_deadlines(stored: &Domain, policy: &Policy, at: Timestamp) -> Option<Note> {
+    let purge_after_delete =
+        |deleted: Timestamp| deleted.plus_days(policy.redemption_days).plus_days(policy.pending_delete_days);
+    let is_protected = stored.statuses.has(Status::ServerDeleteProhibited);
+    let held = (Changed, "has expired: it is held and then deleted, as the TLD's policy says");
+    let (ended, purge, what) = match stored.stage {
+        DomainStage::Active if stored.expiry > at => return None,
+        DomainStage::Active if policy.at_expiry == AtExpiry::Renew => {
+            let what = "has expired: the TLD's policy renews it at once, and charges its registrar if there are prices";
+            return Some((Renewed, what));
+        }
+        DomainStage::Active | DomainStage::OnHold { .. } if is_protected => return Some(held),
+        DomainStage::OnHold { until } if until > stored.expiry.plus_days(policy.expired_hold_days) => {
+            return Some((Assumed, "expired longer ago than the TLD holds a domain: its hold begins again"));
+        }
+        DomainStage::OnHold { until } if until > at => return Some(held),
+        DomainStage::Active => {
+            (stored.expiry, purge_after_delete(stored.expiry), "has expired: it is deleted at once")
+        }
+        DomainStage::OnHold { until } => {
+            (until, purge_after_delete(until), "has expired: it is deleted at once")
+        }
+        DomainStage::PendingRestore { until, .. } => {
+            (until, purge_after_delete(until), "has no restore report in time: it is deleted again at once")
+        }
+        DomainStage::Redemption { until, .. } => (
+            until,
+            until.plus_days(policy.pending_delete_days),
+            "has a redemption period that is over: it can't be restored",
+        ),
+        DomainStage::PendingDelete { until, .. } => (until, until, ""),
+    };
+    if purge <= at {
+        return Some((Purged, "has passed its last deadline: it is purged at once, and the name is free"));
+    }
+    (ended <= at).then_some((Deleted, what))
+}

@@ -1,0 +1,99 @@
+//! Parses and formats the certificates and networks that operators enter.
+
+use crate::{ApiError, DateTime, domain::parse_contacts_ns_ds::decode_hex};
+use cluster::ClientCertificate;
+use ipnet::IpNet;
+use registry::{Timestamp, registrar::AcceptedCertificate};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use std::net::IpAddr;
+
+/// The beginning of a certificate in PEM.
+const PEM: &str = "-----BEGIN";
+
+/// A client certificate that a registrar or a user may log in with.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct CertificateView {
+    /// SHA-256, in hexadecimal digits.
+    pub fingerprint: String,
+    /// When the certificate ends, unless only its fingerprint is known.
+    pub expires: Option<DateTime>,
+}
+
+/// Parses a certificate in PEM, or a fingerprint, which says nothing else about the certificate.
+pub(crate) fn parse_certificate(text: &str) -> Result<AcceptedCertificate, ApiError> {
+    if !text.contains(PEM) {
+        return parse_fingerprint(text).map(|fingerprint| AcceptedCertificate { fingerprint, until: None });
+    }
+    let found = ClientCertificate::find(text.as_bytes());
+    found
+        .map(|found| pin_certificate(&found))
+        .map_err(|e| ApiError::bad_request("certificate", e.to_string()))
+}
+
+/// What the registry stores of a certificate.
+pub fn pin_certificate(certificate: &ClientCertificate) -> AcceptedCertificate {
+    let until = Some(Timestamp(certificate.not_after_s.saturating_mul(1000)));
+    AcceptedCertificate { fingerprint: net::Fingerprint::of(&certificate.der).0, until }
+}
+
+/// The form of a certificate in responses.
+pub(crate) fn certificate_view(c: &AcceptedCertificate) -> CertificateView {
+    let fingerprint = net::Fingerprint(c.fingerprint).to_string();
+    CertificateView { fingerprint, expires: c.until.map(DateTime) }
+}
+
+/// Parses a SHA-256 fingerprint as `openssl x509 -fingerprint -sha256` prints it, with or without colons.
+pub(crate) fn parse_fingerprint(text: &str) -> Result<[u8; 32], ApiError> {
+    let bad = || {
+        ApiError::bad_request(
+            "fingerprint",
+            "a fingerprint is 64 hexadecimal digits, as `openssl x509 -fingerprint -sha256` prints them",
+        )
+    };
+    decode_hex(&text.replace(':', "")).and_then(|bytes| bytes.try_into().ok()).ok_or_else(bad)
+}
+
+/// Parses networks such as `192.0.2.0/24`, or single addresses.
+pub(crate) fn parse_networks(texts: &[String]) -> Result<Vec<IpNet>, ApiError> {
+    let bad = |text: &String| {
+        let reason =
+            format!("{text:?} is neither an address nor a network such as 192.0.2.0/24 or 2001:db8::/48");
+        ApiError::bad_request("network", reason)
+    };
+    let read = |text: &String| {
+        let address = || text.parse::<IpAddr>().map(IpNet::from);
+        text.parse::<IpNet>().or_else(|_| address()).map_err(|_| bad(text))
+    };
+    texts.iter().map(read).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn parses_fingerprints_with_and_without_colons() {
+        let plain = "00ff".repeat(16);
+        let colons =
+            plain.as_bytes().chunks(2).map(|pair| std::str::from_utf8(pair).unwrap()).collect::<Vec<_>>();
+        assert_eq!(parse_fingerprint(&plain).unwrap()[..2], [0, 255]);
+        assert_eq!(
+            parse_fingerprint(&colons.join(":")).unwrap(),
+            parse_fingerprint(&plain.to_uppercase()).unwrap()
+        );
+        for bad in ["", "00", &plain[1..], &format!("{plain}00"), &plain.replace('f', "g")] {
+            assert!(parse_fingerprint(bad).is_err(), "{bad}");
+        }
+    }
+
+    #[test]
+    fn parses_an_address_as_a_network() {
+        let read = |text: &str| parse_networks(&[text.to_owned()]).map(|all| all[0].to_string());
+        assert_eq!(read("192.0.2.1").unwrap(), "192.0.2.1/32");
+        assert_eq!(read("2001:db8::/48").unwrap(), "2001:db8::/48");
+        for bad in ["", "192.0.2", "192.0.2.0/33", "alpha.example", "192.0.2.0/24 "] {
+            assert!(read(bad).is_err(), "{bad}");
+        }
+    }
+}

@@ -1,0 +1,85 @@
+//! The settings for verification, mail and disclosure that hold in all TLDs.
+
+use crate::{ApiError, Context, Query, Workflow};
+use clap::Args;
+use registry::{
+    Command,
+    tld::repository_settings::{self, RepositorySettings},
+};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// Shows the settings for verification and disclosure that apply to all TLDs.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ShowSettings {}
+
+impl Query for ShowSettings {
+    async fn run(self, context: &Context) -> Result<SettingsView, ApiError> {
+        Ok(settings_view(&repository_settings::load(&context.view().await?)?.settings))
+    }
+}
+
+/// Changes the settings for verification and disclosure that apply to all TLDs. Absent fields stay as they are.
+#[derive(Args, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct UpdateSettings {
+    /// How many hours a new e-mail address waits for its confirmation; 0: it counts at once
+    #[arg(long, value_name = "HOURS")]
+    pub email_change_hours: Option<u16>,
+    /// How many mails one address gets in a day
+    #[arg(long, value_name = "N")]
+    pub mails_a_day: Option<u8>,
+    /// How many days a disclosure is hidden from the registrant, if an authority asks for secrecy
+    #[arg(long = "secrecy-days", alias = "quiet-days", value_name = "DAYS")]
+    pub quiet_days: Option<u16>,
+    /// How many open disclosure requests one requester can have
+    #[arg(long, value_name = "N")]
+    pub open_requests: Option<u16>,
+    /// Domains of throwaway mailboxes; they replace the present list
+    #[arg(long, value_name = "DOMAIN", num_args = 1..)]
+    pub mail_domains: Option<Vec<String>>,
+}
+
+impl Workflow for UpdateSettings {
+    async fn execute(self, context: &Context) -> Result<SettingsView, ApiError> {
+        let old = repository_settings::load(&context.view().await?)?.settings;
+        let domains =
+            self.mail_domains.map(|all| all.iter().map(|one| one.to_ascii_lowercase().into()).collect());
+        let settings = RepositorySettings {
+            email_change_hours: self.email_change_hours.unwrap_or(old.email_change_hours),
+            mails_a_day: self.mails_a_day.unwrap_or(old.mails_a_day),
+            quiet_days: self.quiet_days.unwrap_or(old.quiet_days),
+            open_requests: self.open_requests.unwrap_or(old.open_requests),
+            mail_domains: domains.unwrap_or(old.mail_domains),
+        };
+        let set = repository_settings::SettingsSet { settings: settings.clone() };
+        context.write(Command::SettingsSet(Box::new(set))).await?;
+        Ok(settings_view(&settings))
+    }
+}
+
+/// The settings that hold for the registrants of all TLDs.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct SettingsView {
+    /// How long a new e-mail address waits for its confirmation. 0: it counts at once.
+    pub email_change_hours: u16,
+    /// How many mails one address gets in a day.
+    pub mails_a_day: u8,
+    /// How long a registrant may not learn of a disclosure, if an authority asked for silence.
+    pub quiet_days: u16,
+    /// How many requests for disclosure one user without an account can have under way.
+    pub open_requests: u16,
+    /// Domains of throwaway mailboxes.
+    pub mail_domains: Vec<String>,
+}
+
+fn settings_view(settings: &RepositorySettings) -> SettingsView {
+    SettingsView {
+        email_change_hours: settings.email_change_hours,
+        mails_a_day: settings.mails_a_day,
+        quiet_days: settings.quiet_days,
+        open_requests: settings.open_requests,
+        mail_domains: settings.mail_domains.iter().map(ToString::to_string).collect(),
+    }
+}

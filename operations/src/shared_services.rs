@@ -1,0 +1,88 @@
+//! What all operations of a node share.
+
+use crate::{NodeControl, audit::search_journal_and_outcome::SearchLimiter, password_hasher::PasswordHasher};
+use registry::{
+    Actor, Backend, Command, Freshness, Outcome, SvTrid, SvTridGenerator, Timestamp, Unavailable,
+    crypto::seal::Keys,
+};
+use std::{future::Future, pin::Pin, sync::Arc};
+use storage::View;
+
+pub type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
+
+/// [`Backend`] without type parameters, so that operations and pages are compiled only once.
+pub trait DynBackend: Send + Sync {
+    fn now(&self) -> Timestamp;
+
+    fn view(&self, freshness: Freshness) -> BoxFuture<'_, Result<View, Unavailable>>;
+
+    fn submit(
+        &self,
+        command: Command,
+        by: Actor,
+        svtrid: SvTrid,
+    ) -> BoxFuture<'_, Result<Outcome, Unavailable>>;
+
+    /// Submits a command, unless a dry run shows that it would be refused. See [`registry::execute`].
+    fn execute(
+        &self,
+        command: Command,
+        by: Actor,
+        svtrid: SvTrid,
+    ) -> BoxFuture<'_, Result<Outcome, Unavailable>>;
+}
+
+impl<B: Backend> DynBackend for B {
+    fn now(&self) -> Timestamp {
+        Backend::now(self)
+    }
+
+    fn view(&self, freshness: Freshness) -> BoxFuture<'_, Result<View, Unavailable>> {
+        Box::pin(Backend::view(self, freshness))
+    }
+
+    fn submit(
+        &self,
+        command: Command,
+        by: Actor,
+        svtrid: SvTrid,
+    ) -> BoxFuture<'_, Result<Outcome, Unavailable>> {
+        Box::pin(Backend::submit(self, command, by, svtrid))
+    }
+
+    fn execute(
+        &self,
+        command: Command,
+        by: Actor,
+        svtrid: SvTrid,
+    ) -> BoxFuture<'_, Result<Outcome, Unavailable>> {
+        Box::pin(registry::execute(self, command, by, svtrid))
+    }
+}
+
+/// A node has one of these. The admin API and the panel share it, and so its limits.
+pub struct Services {
+    pub backend: Box<dyn DynBackend>,
+    pub control: Arc<dyn NodeControl>,
+    /// Empty on an edge, which therefore can't set passwords.
+    pub keys: Arc<Keys>,
+    /// The repository's name. Sealed records are bound to it.
+    pub repository: String,
+    pub svtrids: Arc<SvTridGenerator>,
+    pub(crate) hasher: PasswordHasher,
+    pub(crate) searches: SearchLimiter,
+}
+
+impl Services {
+    pub fn new(
+        backend: impl Backend,
+        control: Arc<dyn NodeControl>,
+        keys: Arc<Keys>,
+        repository: String,
+        svtrids: Arc<SvTridGenerator>,
+    ) -> Services {
+        let hasher = PasswordHasher::new(keys.clone(), repository.clone());
+        let searches = SearchLimiter::default();
+        Services { backend: Box::new(backend), control, keys, repository, svtrids, hasher, searches }
+    }
+}

@@ -1,0 +1,214 @@
+//! Creates, lists and shows TLDs.
+
+use crate::{
+    ApiError, ContactType, Context, DateTime, Mutation, ParseFieldError, Prepared, Query, Receipt, Workflow,
+    context::scan, migration::import_dry_run::adoption_hint,
+};
+use clap::Args;
+use registry::{
+    Command, CommandField, DomainName, Refusal,
+    tld::{self, Tld},
+};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use std::{fmt, str::FromStr};
+use storage::View;
+
+/// Whether domains of a TLD have contacts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum ContactModel {
+    Minimum,
+    Maximum,
+    /// Each registrar chooses.
+    Registrar,
+}
+
+impl From<tld::DataModel> for ContactModel {
+    fn from(model: tld::DataModel) -> ContactModel {
+        match model {
+            tld::DataModel::Minimum => ContactModel::Minimum,
+            tld::DataModel::Maximum => ContactModel::Maximum,
+            tld::DataModel::Registrar => ContactModel::Registrar,
+        }
+    }
+}
+
+impl From<ContactModel> for tld::DataModel {
+    fn from(model: ContactModel) -> tld::DataModel {
+        match model {
+            ContactModel::Minimum => tld::DataModel::Minimum,
+            ContactModel::Maximum => tld::DataModel::Maximum,
+            ContactModel::Registrar => tld::DataModel::Registrar,
+        }
+    }
+}
+
+impl fmt::Display for ContactModel {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            ContactModel::Minimum => "minimum",
+            ContactModel::Maximum => "maximum",
+            ContactModel::Registrar => "registrar",
+        })
+    }
+}
+
+impl FromStr for ContactModel {
+    type Err = ParseFieldError;
+
+    fn from_str(s: &str) -> Result<ContactModel, Self::Err> {
+        match s {
+            "minimum" => Ok(ContactModel::Minimum),
+            "maximum" => Ok(ContactModel::Maximum),
+            "registrar" => Ok(ContactModel::Registrar),
+            _ => Err(ParseFieldError::ContactModel),
+        }
+    }
+}
+
+/// Creates a TLD with the default policy.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct CreateTld {
+    /// The TLD.
+    pub name: String,
+    /// Whether its domains have contacts.
+    pub model: ContactModel,
+    /// Contact types that every domain needs besides the registrant.
+    #[serde(default)]
+    pub contacts_required: Vec<ContactType>,
+    /// The suffix of its domains' ROIDs.
+    pub roid_suffix: String,
+    /// Create it although hosts lie below it, and open an import that adopts them.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub adopt_hosts: bool,
+}
+
+impl Mutation for CreateTld {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let level = registry::engine::feature_level::current(&context.view().await?)?;
+        let policy = tld::Policy {
+            data: self.model.into(),
+            contacts: self.contacts_required.into_iter().map(Into::into).collect(),
+            ..tld::Policy::for_new_tld(level)
+        };
+        let create = tld::TldCreate { name: self.name, roid_suffix: self.roid_suffix, policy };
+        if !self.adopt_hosts {
+            return Ok(Prepared::new(Command::TldCreate(Box::new(create))));
+        }
+        let (tlds, new_tld) = (vec![create.name.clone()], Some(Box::new(create)));
+        let begin = registry::import::ImportBegin { tlds, source: [0; 32], new_tld };
+        Ok(Prepared::with_reason(Command::ImportBegin(begin), "a new TLD adopts the hosts below it".into()))
+    }
+}
+
+impl Workflow for CreateTld {
+    async fn execute(self, context: &Context) -> Result<Receipt, ApiError> {
+        let name = self.name.clone();
+        match context.submit(self.prepare(context).await?).await {
+            Err(mut error) if matches!(error.refusal.as_deref(), Some(Refusal::TldOverlaps { .. })) => {
+                error.message += &scan(context.view().await?, move |view| adoption_hint(view, &name)).await?;
+                Err(error)
+            }
+            result => Ok(result?.receipt()),
+        }
+    }
+}
+
+/// Lists all TLDs.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ListTlds {}
+
+impl Query for ListTlds {
+    async fn run(self, context: &Context) -> Result<Vec<TldView>, ApiError> {
+        scan(context.view().await?, |view| {
+            tld::all(view)?.into_iter().map(|(name, tld)| to_view(view, &name, tld)).collect()
+        })
+        .await
+    }
+}
+
+/// Shows a TLD.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ShowTld {
+    /// The TLD
+    #[arg(value_name = "TLD")]
+    pub name: String,
+}
+
+impl Query for ShowTld {
+    async fn run(self, context: &Context) -> Result<TldView, ApiError> {
+        scan(context.view().await?, move |view| {
+            let (name, tld) = find_tld(view, &self.name)?;
+            to_view(view, &name, tld)
+        })
+        .await
+    }
+}
+
+/// A TLD and its policy.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct TldView {
+    pub name: String,
+    pub model: ContactModel,
+    pub contacts_required: Vec<ContactType>,
+    pub roid_suffix: String,
+    pub created: DateTime,
+    /// How many labels are reserved.
+    pub reserved: u64,
+    /// How many labels are blocked.
+    pub blocked: u64,
+}
+
+pub(crate) fn find_tld(view: &View, text: &str) -> Result<(DomainName, Tld), ApiError> {
+    let name = DomainName::parse(text).map_err(|error| Refusal::NameSyntax {
+        about: CommandField::Object,
+        name: text.into(),
+        fault: error,
+    })?;
+    let tld = tld::by_name(view, &name)?
+        .ok_or_else(|| Refusal::NotFound { about: CommandField::Object, object: name.to_string() })?;
+    Ok((name, tld))
+}
+
+fn to_view(view: &View, name: &DomainName, tld: Tld) -> Result<TldView, ApiError> {
+    let (mut reserved, mut blocked) = (0, 0);
+    for item in tld::label_entries(view, tld.id, String::new())? {
+        match item?.1.kind {
+            Some(tld::ReservationType::Reserved | tld::ReservationType::Token) => reserved += 1,
+            Some(tld::ReservationType::Blocked) => blocked += 1,
+            None => {}
+        }
+    }
+    Ok(TldView {
+        name: name.to_string(),
+        model: tld.policy.data.into(),
+        contacts_required: tld.policy.contacts.into_iter().map(Into::into).collect(),
+        roid_suffix: tld.roid_suffix,
+        created: DateTime(tld.created),
+        reserved,
+        blocked,
+    })
+}
+
+/// Deletes a TLD that has no domains and no ledger entries.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct DeleteTld {
+    /// The TLD
+    #[arg(value_name = "TLD")]
+    pub name: String,
+    /// Kept in the journal
+    #[arg(long)]
+    pub reason: String,
+}
+
+impl Mutation for DeleteTld {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let delete = tld::TldDelete { name: self.name };
+        Ok(Prepared::with_reason(Command::TldDelete(delete), self.reason))
+    }
+}

@@ -1,0 +1,361 @@
+//! Changes a TLD's policy by a file: shows what it would change, then does exactly that, or nothing.
+
+use super::{
+    change_warnings, diff,
+    label_list_diff::ListDiff,
+    premium_and_reserved_lists::{LabelChanges, PolicyLists},
+    stage_long_lists, state_conflicts,
+};
+use crate::{
+    ApiError, ApiErrorKind, Context, DateTime, FileDiagnostic, PolicyChange, PolicyFile, Query, Workflow,
+    context::scan, migration::import_dry_run::adoption_hint, read_policy,
+};
+use registry::{
+    Actor, Command, DomainName, Outcome, Refusal, Timestamp,
+    engine::{apply, feature_level, journal::JournalKey},
+    tld::{self, DataModel, ListEntry, ListUpload, NewPolicy, Policy, PolicyApply, Tld, TldCreate},
+};
+use ring::digest::{SHA256, digest};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use storage::{Read, View, codec};
+
+/// Previews what a policy file would change. Nothing is changed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct PlanPolicy {
+    /// The text of the policy file, in TOML.
+    pub file: String,
+    /// The text of each CSV list that the file refers to, by its file name.
+    #[serde(default)]
+    pub lists: BTreeMap<String, String>,
+}
+
+impl Query for PlanPolicy {
+    async fn run(self, context: &Context) -> Result<PolicyPlanned, ApiError> {
+        // some changes need a reason, and the plan says so
+        Ok(match build_draft(&context.with_reason("a plan")?, self.file, self.lists).await? {
+            Ok(draft) => PolicyPlanned::Plan(draft.plan),
+            Err(diagnostics) => PolicyPlanned::Mistakes(diagnostics),
+        })
+    }
+}
+
+/// Applies a policy file exactly as `tld/plan` showed it, or not at all.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ApplyPolicy {
+    /// The text of the policy file, in TOML.
+    pub file: String,
+    /// The text of each CSV list that the file refers to, by its file name.
+    #[serde(default)]
+    pub lists: BTreeMap<String, String>,
+    /// The value of `number` in the reply of `tld/plan`.
+    pub plan: String,
+    /// Why this is done. The journal keeps it.
+    #[serde(default)]
+    pub reason: String,
+}
+
+impl Workflow for ApplyPolicy {
+    async fn execute(self, context: &Context) -> Result<PolicyApplied, ApiError> {
+        let context = context.with_reason(&self.reason)?;
+        let draft = match build_draft(&context, self.file, self.lists).await? {
+            Ok(draft) => draft,
+            Err(diagnostics) => return Ok(PolicyApplied::Mistakes(diagnostics)),
+        };
+        if draft.plan.number != self.plan {
+            return Ok(PolicyApplied::Moved(draft.plan));
+        }
+        if draft.plan.changes.is_empty() && !draft.plan.is_new {
+            let message = "the file says what holds already; there is nothing to apply";
+            return Err(ApiError::new(ApiErrorKind::Refused, "nothing_to_do", message));
+        }
+        let command = match draft.upload {
+            Some(upload) => {
+                let staged = Some(stage_long_lists::stage(&context, upload, &draft.entries).await?);
+                Command::PolicyApply(Box::new(PolicyApply {
+                    policy: draft.policy,
+                    labels: Vec::new(),
+                    staged,
+                }))
+            }
+            None => apply_command(draft.policy, draft.entries),
+        };
+        let svtrid = context.write(command).await?.svtrid;
+        Ok(PolicyApplied::Done { svtrid: svtrid.to_string(), plan: draft.plan })
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum PolicyPlanned {
+    /// The errors in the files; of each file the first 1,000.
+    Mistakes(Vec<FileDiagnostic>),
+    Plan(PolicyPlan),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum PolicyApplied {
+    /// Nothing was changed, because the file has these errors.
+    Mistakes(Vec<FileDiagnostic>),
+    /// Nothing was changed, because the file or the TLD has changed since the plan was made. This is the new plan.
+    Moved(PolicyPlan),
+    Done {
+        svtrid: String,
+        plan: PolicyPlan,
+    },
+}
+
+/// The changes that a policy file would make.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct PolicyPlan {
+    pub zone: String,
+    /// `7f3c-22e1`: identifies the present policy and the new one.
+    pub number: String,
+    /// Whether the TLD doesn't exist yet and would be created.
+    pub is_new: bool,
+    /// The log index and the time at which the TLD was read.
+    pub index: u64,
+    pub at: DateTime,
+    /// In the order of the keys. Empty if the file matches the present policy.
+    pub changes: Vec<PolicyChange>,
+    /// Warnings: consequences that are easy to miss.
+    #[serde(default)]
+    pub thoughts: Vec<String>,
+    /// How many registrars get a message about their prices.
+    #[serde(default)]
+    pub told: u64,
+    /// What it takes to apply the plan: a second user, a reason.
+    #[serde(default)]
+    pub needs: Vec<String>,
+    /// Whether domains may have contacts, as a sentence. Only for a new TLD, or if the plan changes that.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub contacts: Option<String>,
+}
+
+/// What the author of a policy and its approver both read.
+#[derive(Default)]
+pub(crate) struct PolicyDescription {
+    pub changes: Vec<PolicyChange>,
+    pub warnings: Vec<String>,
+}
+
+/// A file without errors, ready to be applied.
+struct PolicyDraft {
+    plan: PolicyPlan,
+    policy: NewPolicy,
+    entries: LabelChanges,
+    /// Set if the labels have to be staged in batches.
+    upload: Option<ListUpload>,
+}
+
+/// Reads a file and compares it with the TLD's present policy.
+async fn build_draft(
+    context: &Context,
+    text: String,
+    lists: BTreeMap<String, String>,
+) -> Result<Result<PolicyDraft, Vec<FileDiagnostic>>, ApiError> {
+    let by = context.actor().clone();
+    let mut draft = scan(context.view().await?, move |view| {
+        let too_large = stage_long_lists::too_large(&text, &lists);
+        if !too_large.is_empty() {
+            return Ok(Err(too_large));
+        }
+        let file = read_policy(&text);
+        let read = PolicyLists::read(&file, &lists);
+        drop(lists);
+        Ok(compare(view, &by, file, read)?.map_err(stage_long_lists::limit_diagnostics))
+    })
+    .await?;
+    if let Ok(draft) = &mut draft {
+        draft.plan.thoughts.extend(change_warnings::missing_mail(context, draft.policy.parts().1));
+    }
+    Ok(draft)
+}
+
+fn compare(
+    view: &View,
+    by: &Actor,
+    mut file: PolicyFile,
+    mut lists: PolicyLists,
+) -> Result<Result<PolicyDraft, Vec<FileDiagnostic>>, ApiError> {
+    let mut diagnostics = file.diagnostics.clone();
+    diagnostics.append(&mut lists.diagnostics);
+    let Some(zone) = &file.tld else { return Ok(Err(diagnostics)) };
+    let name = match DomainName::parse(zone) {
+        Ok(name) => name,
+        Err(error) => {
+            diagnostics.push(file.diagnostic("zone", &format!("be the name of a TLD: {error}")));
+            return Ok(Err(diagnostics));
+        }
+    };
+    let old = tld::by_name(view, &name)?;
+    let defaults = Policy::for_new_tld(feature_level::current(view)?);
+    file.fill_in(old.as_ref().map_or(&defaults, |old| &old.policy));
+    let file = &file;
+    diagnostics.extend(check_roid_suffix(&name, file, old.as_ref()));
+    let listed = old.as_ref().map(|old| tld::lists(view, old.id, None)).transpose()?.unwrap_or_default();
+    let entries = lists.differences(&listed);
+    diagnostics.extend(lists.unpriced(file, &listed));
+    let notices = std::mem::take(&mut lists.notices);
+    drop(lists);
+    diagnostics.extend(stage_long_lists::needs_level(file, &entries, feature_level::current(view)?));
+    let (before, at) = (old.as_ref().map(|old| &old.policy), Timestamp(view.header().state_time));
+    diagnostics.extend(state_conflicts::find(view, by, &name, before, file)?);
+    if !diagnostics.is_empty() {
+        return Ok(Err(diagnostics));
+    }
+    let number = plan_number(&name, old.as_ref().map(|old| old.row), file, &entries);
+    let policy = new_policy(view.header().index, &name, old.as_ref(), file);
+    let upload = stage_long_lists::needs_staging(&entries)
+        .then(|| stage_long_lists::upload(&name, view.header().index, &entries));
+    // of a long change, the first batch stands for all: the rows were checked above
+    let command = apply_command(
+        policy.clone(),
+        if upload.is_some() { stage_long_lists::first_batch(&entries) } else { &entries }.to_vec(),
+    );
+    // the rule may find further reasons to refuse, for example in other TLDs
+    let mut needs = Vec::new();
+    match apply::dry_run(view, by, &command, at)?.0 {
+        Outcome::Refused(Refusal::ApprovalRequired) => needs.push("a second user".to_owned()),
+        Outcome::Refused(refusal @ Refusal::TldOverlaps { .. }) => {
+            let hint = adoption_hint(view, name.as_str())?;
+            return Ok(Err(vec![FileDiagnostic::at(file.line("zone"), format!("{refusal}{hint}"))]));
+        }
+        Outcome::Refused(refusal) => return Ok(Err(vec![state_conflicts::locate_refusal(file, &refusal)])),
+        _ => {}
+    }
+    let (notified, early) =
+        before.map_or(Ok((0, None)), |old| change_warnings::price_notices(view, old, &file.policy))?;
+    needs.extend(early.map(|early| format!("--reason, because {early}")));
+    let (mut labels, unlisted) = (ListDiff::default(), ListEntry::default());
+    for (label, is) in &entries {
+        labels.add(view, name.as_str(), label, [listed.get(label).unwrap_or(&unlisted), is])?;
+    }
+    let PolicyDescription { changes, warnings } = describe_policy(view, policy.parts(), labels, at)?;
+    let warnings = [notices, warnings].concat();
+    let data = file.policy.data;
+    let contacts = before.is_none_or(|old| old.data != data).then(|| contacts_notice(data).to_owned());
+    let plan = PolicyPlan {
+        zone: name.to_string(),
+        number,
+        is_new: old.is_none(),
+        index: view.header().index,
+        at: DateTime(at),
+        changes,
+        thoughts: warnings,
+        told: notified,
+        contacts,
+        needs,
+    };
+    Ok(Ok(PolicyDraft { plan, policy, entries, upload }))
+}
+
+/// A policy file and `tld create` have opposite defaults for contacts, so a plan spells them out.
+fn contacts_notice(data: DataModel) -> &'static str {
+    match data {
+        DataModel::Minimum => {
+            "NOT ALLOWED. Domains have no registrant and no contacts. To allow them, write data = \"maximum\"."
+        }
+        DataModel::Maximum => "allowed. Every domain needs a registrant.",
+        DataModel::Registrar => "allowed for registrars with `registrar update --maximum-data true`.",
+    }
+}
+
+/// Describes what a command would do to a TLD's policy and lists. For other commands this is empty.
+pub(crate) fn describe(
+    context: &Context,
+    view: &View,
+    command: &Command,
+) -> Result<PolicyDescription, ApiError> {
+    let (policy, labels) = match command {
+        Command::TldCreate(create) => ((&*create.name, &create.policy), ListDiff::default()),
+        Command::PolicySet(set) => ((&*set.tld, &set.policy), ListDiff::default()),
+        Command::PolicyApply(apply) => (apply.policy.parts(), ListDiff::for_command(view, apply)?),
+        _ => return Ok(PolicyDescription::default()),
+    };
+    let mut description = describe_policy(view, policy, labels, context.services().backend.now())?;
+    description.warnings.extend(change_warnings::missing_mail(context, policy.1));
+    Ok(description)
+}
+
+fn describe_policy(
+    view: &View,
+    (zone, new): (&str, &Policy),
+    labels: ListDiff,
+    at: Timestamp,
+) -> Result<PolicyDescription, ApiError> {
+    let Ok(zone) = DomainName::parse(zone) else { return Ok(PolicyDescription::default()) };
+    let before = tld::by_name(view, &zone)?.map(|old| old.policy);
+    let old = before.as_ref();
+    let warnings = [
+        labels.warnings(),
+        old.map(|old| change_warnings::general(old, new)).unwrap_or_default(),
+        old.map(|old| change_warnings::hidden_price_increases(view, old, new, at))
+            .transpose()?
+            .unwrap_or_default(),
+        change_warnings::open_periods(new, at),
+        change_warnings::unknown_phases(new, at),
+        change_warnings::publication(view, &zone, old, new)?,
+    ];
+    let changes = [diff::with_affected_domains(view, &zone, old, new, at)?, labels.changes()];
+    Ok(PolicyDescription { changes: changes.concat(), warnings: warnings.concat() })
+}
+
+/// Checks the ROID suffix. That of an existing TLD can't change, and a new TLD needs one.
+fn check_roid_suffix(name: &DomainName, file: &PolicyFile, old: Option<&Tld>) -> Option<FileDiagnostic> {
+    match (old, &file.roid_suffix) {
+        (Some(old), Some(new)) if old.roid_suffix != *new => {
+            Some(file.diagnostic("roid_suffix", &format!("stay \"{}\": it never changes", old.roid_suffix)))
+        }
+        (None, None) if default_roid_suffix(name).is_none() => {
+            let message = format!(
+                "roid_suffix is missing: the new TLD {name} has no last label of 1 to 8 letters and digits"
+            );
+            Some(FileDiagnostic::at(file.line("zone"), message))
+        }
+        _ => None,
+    }
+}
+
+/// The default suffix of a new TLD: its last label.
+fn default_roid_suffix(name: &DomainName) -> Option<String> {
+    let last = name.as_str().rsplit('.').next()?.to_ascii_uppercase();
+    let is_valid = (1..=8).contains(&last.len()) && last.bytes().all(|b| b.is_ascii_alphanumeric());
+    is_valid.then_some(last)
+}
+
+/// The policy of the file. At `index`, nothing in the TLD prevented it.
+fn new_policy(index: u64, name: &DomainName, old: Option<&Tld>, file: &PolicyFile) -> NewPolicy {
+    let (zone, policy) = (name.to_string(), file.policy.clone());
+    let Some(old) = old else {
+        let roid_suffix = file.roid_suffix.clone().or_else(|| default_roid_suffix(name)).unwrap_or_default();
+        return NewPolicy::Create(Box::new(TldCreate { name: zone, roid_suffix, policy }));
+    };
+    NewPolicy::Set(super::drafts::set_command(name, old, policy, index))
+}
+
+/// The command that applies a policy and its lists at once.
+fn apply_command(policy: NewPolicy, entries: LabelChanges) -> Command {
+    match policy {
+        NewPolicy::Create(create) if entries.is_empty() => Command::TldCreate(create),
+        NewPolicy::Set(set) if entries.is_empty() => Command::PolicySet(set),
+        policy => Command::PolicyApply(Box::new(PolicyApply { policy, labels: entries, staged: None })),
+    }
+}
+
+/// A short number that identifies this exact plan: the present policy and the new one. Only somebody who has seen the
+/// plan can know it.
+fn plan_number(
+    zone: &DomainName,
+    row: Option<JournalKey>,
+    file: &PolicyFile,
+    entries: &[(String, ListEntry)],
+) -> String {
+    let digest = digest(&SHA256, &codec::encode(&(zone, row, &file.roid_suffix, &file.policy, entries)));
+    let digits: Vec<_> = digest.as_ref().iter().take(4).map(|byte| format!("{byte:02x}")).collect();
+    format!("{}-{}", digits[..2].concat(), digits[2..].concat())
+}

@@ -1,0 +1,260 @@
+//! The labels of a TLD that are reserved or blocked.
+
+use super::create_show_delete::find_tld;
+use crate::{ApiError, ApiErrorKind, Context, DateTime, Mutation, Prepared, Query, Workflow, context::scan};
+use futures_util::{StreamExt, stream};
+use registry::{
+    Command, Refusal, Reply,
+    tld::{self, LabelBatch},
+};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use std::{collections::BTreeSet, fmt};
+
+/// How many labels are processed at the same time: enough to fill the log's batches, but few compared to the commands
+/// of registrars.
+const CONCURRENCY: usize = 16;
+/// How many labels a page has.
+const PAGE: usize = 1000;
+
+/// Who can register a listed label: only the operator, nobody, or somebody with a token for it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum ReservationKind {
+    Reserved,
+    Blocked,
+    Token,
+}
+
+impl From<tld::ReservationType> for ReservationKind {
+    fn from(kind: tld::ReservationType) -> ReservationKind {
+        match kind {
+            tld::ReservationType::Reserved => ReservationKind::Reserved,
+            tld::ReservationType::Blocked => ReservationKind::Blocked,
+            tld::ReservationType::Token => ReservationKind::Token,
+        }
+    }
+}
+
+impl From<ReservationKind> for tld::ReservationType {
+    fn from(kind: ReservationKind) -> tld::ReservationType {
+        match kind {
+            ReservationKind::Reserved => tld::ReservationType::Reserved,
+            ReservationKind::Blocked => tld::ReservationType::Blocked,
+            ReservationKind::Token => tld::ReservationType::Token,
+        }
+    }
+}
+
+impl fmt::Display for ReservationKind {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            ReservationKind::Reserved => "reserved",
+            ReservationKind::Blocked => "blocked",
+            ReservationKind::Token => "reserved for a token",
+        })
+    }
+}
+
+/// Reserves or blocks labels. One that is already reserved or blocked gets the new note. Registered domains stay
+/// registered.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ReserveLabels {
+    /// The TLD.
+    pub name: String,
+    /// Who can still register the labels.
+    pub kind: ReservationKind,
+    /// The labels, without the TLD; at most 1000.
+    pub labels: Vec<String>,
+    /// A note for staff.
+    #[serde(default)]
+    pub note: String,
+}
+
+impl ReserveLabels {
+    /// How many labels one request can have. Send longer lists in parts.
+    pub const LABELS_MAX: usize = LabelBatch::LABELS_MAX;
+
+    fn into_batch(self) -> LabelBatch {
+        LabelBatch { tld: self.name, labels: self.labels, kind: self.kind.into(), note: Some(self.note) }
+    }
+}
+
+impl Mutation for ReserveLabels {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        Ok(prepare_batch(self.into_batch()))
+    }
+}
+
+impl Workflow for ReserveLabels {
+    async fn execute(self, context: &Context) -> Result<LabelsChanged, ApiError> {
+        write_batch(context, self.into_batch()).await
+    }
+}
+
+/// Removes reservations or blocks.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ReleaseLabels {
+    /// The TLD.
+    pub name: String,
+    /// The kind of reservation to remove.
+    pub kind: ReservationKind,
+    /// The labels, without the TLD; at most 1000.
+    pub labels: Vec<String>,
+}
+
+impl ReleaseLabels {
+    fn into_batch(self) -> LabelBatch {
+        LabelBatch { tld: self.name, labels: self.labels, kind: self.kind.into(), note: None }
+    }
+}
+
+impl Mutation for ReleaseLabels {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        Ok(prepare_batch(self.into_batch()))
+    }
+}
+
+impl Workflow for ReleaseLabels {
+    async fn execute(self, context: &Context) -> Result<LabelsChanged, ApiError> {
+        write_batch(context, self.into_batch()).await
+    }
+}
+
+/// One label has a command of its own, which every feature level knows.
+fn prepare_batch(batch: LabelBatch) -> Prepared {
+    Prepared::new(match batch.labels.as_slice() {
+        [label] => batch.command_for(label),
+        _ => Command::LabelBatch(Box::new(batch)),
+    })
+}
+
+/// Sends one command per label, several at a time. A refused label doesn't stop the others; an unavailable cluster
+/// does. The labels that need approval wait for it together.
+async fn write_batch(context: &Context, mut batch: LabelBatch) -> Result<LabelsChanged, ApiError> {
+    batch.tld = canonical_tld(context, &batch.tld).await?;
+    let max = ReserveLabels::LABELS_MAX;
+    if batch.labels.len() > max {
+        return Err(ApiError::bad_request("too_many_labels", format!("at most {max} labels at a time")));
+    }
+    let work: Vec<_> = std::mem::take(&mut batch.labels)
+        .into_iter()
+        .map(|label| {
+            let (context, command) = (context.clone(), batch.command_for(&label));
+            async move { (label, context.execute(context.actor(), command).await) }
+        })
+        .collect();
+    let mut results = stream::iter(work).buffered(CONCURRENCY);
+    let (mut changed, mut unapproved) = (LabelsChanged::default(), BTreeSet::new());
+    while let Some((label, result)) = results.next().await {
+        match result {
+            Ok((_, reply)) => {
+                changed.done += 1;
+                if reply == (Reply::LabelReserved { registered: true }) {
+                    changed.registered.push(label);
+                }
+            }
+            Err(error) if matches!(error.refusal.as_deref(), Some(Refusal::ApprovalRequired)) => {
+                unapproved.insert(label.to_ascii_lowercase());
+            }
+            Err(error) if error.kind == ApiErrorKind::Refused => {
+                changed.rejected.push(RejectedLabel { label, failure: error });
+            }
+            Err(error) => {
+                let message =
+                    format!("at label {label:?}, after {} were done: {}", changed.done, error.message);
+                return Err(ApiError { message, ..error });
+            }
+        }
+    }
+    if !unapproved.is_empty() {
+        let count = unapproved.len() as u64;
+        batch.labels = unapproved.into_iter().collect();
+        context
+            .submit(prepare_batch(batch))
+            .await
+            .map_err(|error| with_rejected(error, &changed.rejected))?;
+        // the approver has left meanwhile
+        changed.done += count;
+    }
+    Ok(changed)
+}
+
+/// Names the labels that are not part of an approval.
+fn with_rejected(error: ApiError, rejected: &[RejectedLabel]) -> ApiError {
+    let Some(RejectedLabel { label, failure }) = rejected.first() else { return error };
+    let count = rejected.len();
+    let message =
+        format!("{}. Refused labels: {count}; the first is {label:?}: {}", error.message, failure.message);
+    ApiError { message, ..error }
+}
+
+/// How many labels were changed, and which were rejected.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct LabelsChanged {
+    pub done: u64,
+    /// The changed labels whose names are registered.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub registered: Vec<String>,
+    pub rejected: Vec<RejectedLabel>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct RejectedLabel {
+    pub label: String,
+    pub failure: ApiError,
+}
+
+/// Lists the reserved, blocked and premium labels of a TLD in order, page by page.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ListLabels {
+    /// The TLD.
+    pub name: String,
+    /// The last label of the previous page.
+    #[serde(default)]
+    pub after: Option<String>,
+}
+
+impl Query for ListLabels {
+    async fn run(self, context: &Context) -> Result<LabelPage, ApiError> {
+        scan(context.view().await?, move |view| {
+            let (_, tld) = find_tld(view, &self.name)?;
+            let mut labels = Vec::new();
+            for item in tld::label_entries(view, tld.id, self.after.unwrap_or_default())?.take(PAGE + 1) {
+                let (label, entry) = item?;
+                let (kind, class) = (entry.kind.map(ReservationKind::from), entry.class.map(Into::into));
+                labels.push(LabelView { label, kind, since: DateTime(entry.since), note: entry.note, class });
+            }
+            let more = labels.len() > PAGE;
+            labels.truncate(PAGE);
+            Ok(LabelPage { marks: labels, more })
+        })
+        .await
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct LabelPage {
+    pub marks: Vec<LabelView>,
+    pub more: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct LabelView {
+    pub label: String,
+    /// `None`: the name is free, and only its price differs.
+    pub kind: Option<ReservationKind>,
+    pub since: DateTime,
+    pub note: String,
+    /// Its price class, unless it is `standard`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub class: Option<String>,
+}
+
+/// Checks the TLD's name once, so that the error is not repeated for each label.
+async fn canonical_tld(context: &Context, text: &str) -> Result<String, ApiError> {
+    find_tld(&context.view().await?, text).map(|(name, _)| name.to_string())
+}

@@ -1,0 +1,199 @@
+//! Published zones: their state, the operator's decisions, and zone files.
+
+use crate::{
+    ApiError, ApiErrorKind, Chunks, Context, DateTime, Mutation, Prepared, Query, Stream, context::scan,
+    tld::create_show_delete::find_tld,
+};
+use bytes::Bytes;
+use clap::Args;
+use registry::{
+    Command, DomainName,
+    zone::{self, PublicationHold, PublishedZone},
+};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use std::{fmt, io};
+use storage::{StorageError, View};
+use tokio::sync::mpsc;
+
+/// How many chunks of a zone file can wait for the client.
+const BUFFERED_CHUNKS: usize = 4;
+
+/// Shows whether each zone is published, and which serials the providers' servers have.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ListZones {}
+
+impl Query for ListZones {
+    async fn run(self, context: &Context) -> Result<Vec<ZoneView>, ApiError> {
+        let secondaries = context.services().control.secondaries();
+        scan(context.view().await?, move |view| {
+            let zones = zone::all(view)?.into_iter();
+            Ok(zones
+                .map(|(name, zone)| to_view(view, &name, zone, &secondaries))
+                .collect::<Result<_, _>>()?)
+        })
+        .await
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct ZoneView {
+    pub zone: String,
+    pub state: ZoneState,
+    /// The serial of the zone in service.
+    pub serial: Option<u32>,
+    /// When this serial was published.
+    pub published: Option<DateTime>,
+    pub delegations: u64,
+    /// Why the zone is not being published.
+    pub concern: Option<String>,
+    /// Whether an operator may approve this.
+    pub approvable: bool,
+    pub secondaries: Vec<SecondaryView>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum ZoneState {
+    /// The zone follows the registry.
+    Published,
+    /// The zone stays as it is until somebody unfreezes it.
+    Frozen,
+    /// A check stopped a change. The last good version stays in service.
+    Held,
+    /// The zone was never in service.
+    Unpublished,
+}
+
+impl fmt::Display for ZoneState {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            ZoneState::Published => "published",
+            ZoneState::Frozen => "frozen",
+            ZoneState::Held => "held",
+            ZoneState::Unpublished => "unpublished",
+        })
+    }
+}
+
+/// A provider's server, as the answering node sees it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct SecondaryView {
+    #[serde(skip)]
+    pub zone: String,
+    pub provider: String,
+    pub address: String,
+    pub behind_signer: bool,
+    /// Whether it serves a signed zone, whose serials are the signer's.
+    #[serde(default)]
+    pub signed: bool,
+    /// The serial in its last response.
+    pub serial: Option<u32>,
+    /// For how many seconds it has not had the newest version; `None`: it has it.
+    pub behind_s: Option<u64>,
+    pub error: Option<String>,
+}
+
+/// Freezes or unfreezes a zone, approves or discards the changes that a check stopped, or raises its serial.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct DecideZone {
+    /// The name of the zone.
+    pub zone: String,
+    /// What to do.
+    pub decision: PublicationDecision,
+    /// Why this is done. The journal keeps it.
+    #[serde(default)]
+    pub reason: String,
+}
+
+impl Mutation for DecideZone {
+    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+        let decision = match self.decision {
+            PublicationDecision::Freeze => zone::ZoneDecision::Freeze,
+            PublicationDecision::Thaw => zone::ZoneDecision::Unfreeze,
+            PublicationDecision::Approve => zone::ZoneDecision::Approve,
+            PublicationDecision::Discard => zone::ZoneDecision::Discard,
+            PublicationDecision::After(serial) => zone::ZoneDecision::RaiseSerial(serial),
+        };
+        let decide = zone::ZoneDecide { zone: self.zone, decision };
+        Ok(Prepared::with_optional_reason(Command::ZoneDecide(decide), self.reason))
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum PublicationDecision {
+    Freeze,
+    Thaw,
+    Approve,
+    Discard,
+    /// The next serial must be higher than this one.
+    After(u32),
+}
+
+/// Exports the published zone as a zone file. The reply is text of any length.
+#[derive(Args, Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ExportZone {
+    /// The name of the zone
+    pub zone: String,
+}
+
+impl Stream for ExportZone {
+    /// Sends the file while it is being written, from one view of the state.
+    async fn stream(self, context: &Context) -> Result<Chunks, ApiError> {
+        let view = context.view().await?;
+        let (name, _) = find_tld(&view, &self.zone)?;
+        if zone::by_name(&view, &name)?.is_none() {
+            let reason = format!("the zone {name} is not published; `namingo-admin zone status` says why");
+            return Err(ApiError::new(ApiErrorKind::Refused, "zone_state", reason));
+        }
+        let (chunks, text) = mpsc::channel(BUFFERED_CHUNKS);
+        let control = context.services().control.clone();
+        tokio::task::spawn_blocking(move || {
+            let mut emit = |chunk: String| chunks.blocking_send(Ok(Bytes::from(chunk))).is_ok();
+            if let Err(error) = control.zone_file(&view, &name, &mut emit) {
+                // break the connection, so that half a file doesn't look complete
+                let _ = chunks.blocking_send(Err(io::Error::other(error.to_string())));
+            }
+        });
+        Ok(text)
+    }
+}
+
+fn to_view(
+    view: &View,
+    name: &DomainName,
+    zone: Option<PublishedZone>,
+    secondaries: &[SecondaryView],
+) -> Result<ZoneView, StorageError> {
+    let text = name.to_string();
+    let secondaries = secondaries.iter().filter(|secondary| secondary.zone == text).cloned().collect();
+    let stopped_by = zone
+        .as_ref()
+        .and_then(|zone| zone.held.as_ref())
+        .map(|PublicationHold { failure: concern, .. }| concern.clone());
+    let is_open = zone.as_ref().is_some_and(|zone| zone.serial.is_some());
+    let concern = if is_open || stopped_by.is_some() {
+        stopped_by.clone()
+    } else {
+        zone::missing_prerequisite(view, name)?
+    };
+    Ok(ZoneView {
+        state: match &zone {
+            Some(zone) if zone.held.is_some() => ZoneState::Held,
+            Some(zone) if zone.frozen => ZoneState::Frozen,
+            Some(zone) if zone.serial.is_some() => ZoneState::Published,
+            _ => ZoneState::Unpublished,
+        },
+        zone: text,
+        serial: zone.as_ref().and_then(|zone| zone.serial),
+        published: zone.as_ref().filter(|_| is_open).map(|zone| DateTime(zone.at)),
+        delegations: zone.map_or(0, |zone| zone.delegations),
+        approvable: stopped_by.is_some_and(|concern| concern.is_approvable()),
+        concern: concern.map(|concern| concern.to_string()),
+        secondaries,
+    })
+}

@@ -1,0 +1,243 @@
+//! Shows what a command would do. Its author and its approver see the same blocks, and the CLI shows the same details.
+
+use crate::{
+    components::{Alert, Block, Card, Cell, Column, Inline, Line, Property, Section, Severity, Table},
+    i18n::{format_count, group_digits},
+    page_error::PageError,
+    pages::{account_statement, policy_drafts, requester_accounts, verification_cases},
+    preview,
+    request_context::RequestContext,
+};
+use operations::{CommandDetails, Effect, PolicyChange, format_address, format_rate, settings_pairs};
+use registry::{
+    Command,
+    audit::history::{ChangeKind, CommandPreview, ObjectDiff},
+    billing::{Currency, Discount, Money, Seller, TokenTerms, VatAt},
+    tld::ReservationType,
+    types::ds_and_dnskey::hex,
+    verification::CaseDecision,
+};
+use storage::View;
+
+/// How many removed, changed and added names of a list are shown, each.
+const LISTED_MAX: usize = 500;
+
+/// The id of each label, with its value.
+type Rows = Vec<(&'static str, String)>;
+
+/// The warnings, effects and changed objects of a command. `preview` is its dry run on `view`.
+pub async fn blocks(
+    ctx: &RequestContext,
+    view: View,
+    command: &Command,
+    preview: &CommandPreview,
+) -> Result<Vec<Block>, PageError> {
+    // a registrar's command can also post to the account of another registrar
+    let entries = if ctx.is_staff() { preview.entries.clone() } else { Vec::new() };
+    let details = CommandDetails::new(&ctx.operation_context()?, view, command.clone(), entries).await?;
+    let mut blocks = detail_blocks(ctx, &details, policy_drafts::price_changes(ctx, command)?);
+    let objects = preview.objects.iter().enumerate();
+    blocks.extend(
+        objects.filter_map(|(at, object)| object_card(ctx, object, at, &details.policy)).map(Block::Card),
+    );
+    Ok(blocks)
+}
+
+/// `prices` is the table of the prices that a policy changes.
+pub fn detail_blocks(ctx: &RequestContext, details: &CommandDetails, prices: Option<Card>) -> Vec<Block> {
+    let CommandDetails { effects, policy, warnings } = details;
+    let mut blocks: Vec<Block> =
+        warnings.iter().cloned().map(|text| Alert::new(Severity::Warn, text).into()).collect();
+    if !effects.is_empty() {
+        let property = |(id, value): (&str, String)| {
+            Property::new(ctx.t(id), if value.is_empty() { ctx.t("none") } else { value })
+        };
+        let properties = effects.iter().flat_map(|effect| effect_rows(ctx, effect)).map(property).collect();
+        blocks.push(
+            Card::new("particulars", ctx.t("what-changes")).section(Section::Properties(properties)).into(),
+        );
+    }
+    blocks.extend(prices.map(Block::Card));
+    if !policy.is_empty() {
+        blocks.push(policy_card(ctx, policy).into());
+    }
+    blocks
+}
+
+/// The changes to one object, without those that `policy` shows.
+fn object_card(
+    ctx: &RequestContext,
+    object: &ObjectDiff,
+    at: usize,
+    policy: &[PolicyChange],
+) -> Option<Card> {
+    let mut changes = object.changes.clone();
+    changes.retain(|change| policy.iter().all(|shown| shown.key != change.field));
+    if changes.is_empty() && !policy.is_empty() {
+        return None;
+    }
+    let title = match object.change_kind {
+        ChangeKind::Created => "plan-created",
+        ChangeKind::Changed => "plan-changed",
+        ChangeKind::Deleted => "plan-deleted",
+    };
+    let title = ctx.t_args(title, &[("name", object.name.as_str().into())]);
+    let table = preview::diff_table(ctx, title.clone(), &changes).diff_style();
+    Some(Card::new(format!("change-{at}"), title).section(table))
+}
+
+/// The keys, prices and lists that change, and from when.
+fn policy_card(ctx: &RequestContext, changes: &[PolicyChange]) -> Card {
+    let title = ctx.t("rules-that-change");
+    let mut columns = vec![Column::key(ctx.t("rule"))];
+    columns.extend(["before", "after", "rule-applies"].map(|id| Column::new(ctx.t(id))));
+    let (mut table, mut not_shown) = (Table::new(title.clone(), columns), 0);
+    for PolicyChange { key, old, new, rows, omitted, effect, .. } in changes {
+        let with_sign = |sign| rows.iter().filter(move |row| row.starts_with(sign)).take(LISTED_MAX);
+        let shown: Vec<String> = ['-', '~', '+'].into_iter().flat_map(with_sign).cloned().collect();
+        not_shown += (rows.len() - shown.len()) as u64 + omitted.values().sum::<u64>();
+        let shown = (!shown.is_empty()).then_some(Inline::Codes(shown));
+        table.push(vec![
+            Cell::from(Inline::Code(key.clone())),
+            Inline::Muted(old.clone()).into(),
+            Line::from(Inline::Strong(new.clone())).and(shown).into(),
+            effect.as_str().into(),
+        ]);
+    }
+    let card = Card::new("new-rules", title).section(table);
+    match not_shown {
+        0 => card,
+        n => card.section(Section::Properties(vec![Property::new(ctx.t("listed-omitted"), format_count(n))])),
+    }
+}
+
+fn effect_rows(ctx: &RequestContext, effect: &Effect) -> Rows {
+    match effect.clone() {
+        Effect::Post { registrar, money, kind } => {
+            let (amount, kind) = (group_digits(&money.to_string()), account_statement::kind_label(ctx, kind));
+            vec![("approval-balance", format!("{registrar}: {amount} ({kind})"))]
+        }
+        Effect::WaiveFee => vec![("plan-charged", ctx.t("free-of-charge"))],
+        Effect::SetSeller(seller) => seller_rows(ctx, *seller),
+        Effect::CreateToken { tld, terms, registrars, uses } => {
+            let mut rows = vec![("zone", tld), ("token-uses", uses.to_string())];
+            rows.push(("registrars", or_all(ctx, registrars.join(", "))));
+            [rows, token_rows(ctx, terms)].concat()
+        }
+        Effect::AdmitRequester { organisation, kind } => {
+            vec![("kind", requester_accounts::kind_label(ctx, kind)), ("organisation", organisation)]
+        }
+        Effect::RequesterContact { name, email } => vec![("requester-person", name), ("email", email)],
+        Effect::MoveAllObjects { from, to } => vec![("from", from), ("to", to)],
+        Effect::RevokeAttestations { since } => vec![("distrust-since", ctx.texts.date(since))],
+        Effect::OpenCase { level } => vec![("case-level", level)],
+        Effect::ReviewClaims { verified, failed, insufficient } => {
+            let all = [
+                ("claims-verified", verified),
+                ("claims-failed", failed),
+                ("claims-insufficient", insufficient),
+            ];
+            let verdicts = all.into_iter().filter(|(_, claims)| !claims.is_empty());
+            verdicts.map(|(id, claims)| (id, verification_cases::claim_labels(ctx, claims))).collect()
+        }
+        Effect::DecideCase { decision, tld } => {
+            let decision = match decision {
+                CaseDecision::Extend { days } => {
+                    ("case-extend", ctx.t_args("days", &[("n", i64::from(days).into())]))
+                }
+                CaseDecision::Hold => ("what", ctx.t("case-hold")),
+                CaseDecision::Withdraw => ("what", ctx.t("case-withdraw")),
+            };
+            vec![decision, ("zone", or_all(ctx, tld.unwrap_or_default()))]
+        }
+        Effect::Reserve { name, kind, note } => {
+            vec![("name", name), ("after", reservation_label(ctx, kind)), ("note", note)]
+        }
+        Effect::Unreserve { name, kind } => {
+            vec![("name", name), ("before", reservation_label(ctx, kind)), ("after", String::new())]
+        }
+        Effect::SetPremiumClass { name, class } => {
+            vec![("name", name), ("price-class", class.unwrap_or_else(|| ctx.t("price-standard")))]
+        }
+        Effect::SetSettings(settings) => {
+            settings_pairs(&settings).map(|(key, value)| ("rule", format!("{key} = {value}"))).into()
+        }
+        Effect::BeginImport { tlds, source } => {
+            vec![("menu-zones", tlds.join(", ")), ("import-source", hex(&source))]
+        }
+        Effect::RetireKey { epoch, at } => {
+            vec![("key-epoch", epoch.to_string()), ("time", ctx.texts.date_time(at))]
+        }
+        Effect::RemoveNode { id, role } => vec![("node", id.to_string()), ("role", role)],
+    }
+}
+
+fn reservation_label(ctx: &RequestContext, kind: ReservationType) -> String {
+    ctx.t(match kind {
+        ReservationType::Reserved => "mark-reserved",
+        ReservationType::Blocked => "mark-blocked",
+        ReservationType::Token => "mark-token",
+    })
+}
+
+fn or_all(ctx: &RequestContext, some: String) -> String {
+    if some.is_empty() { ctx.t("list-all") } else { some }
+}
+
+/// `1,200.00 EUR, 9.50 USD`
+pub fn format_amounts(all: &[(Currency, i64)]) -> String {
+    let amounts = all.iter().map(|&(currency, units)| group_digits(&Money { units, currency }.to_string()));
+    amounts.collect::<Vec<_>>().join(", ")
+}
+
+fn seller_rows(ctx: &RequestContext, seller: Seller) -> Rows {
+    let Seller {
+        name,
+        address,
+        vat_id,
+        company_id,
+        rates,
+        approval_threshold,
+        invoice_day,
+        vat_at,
+        payment_days,
+        currency,
+    } = seller;
+    let rates = rates.into_iter().map(|(from, rate)| {
+        format!("{} {}", format_rate(rate), ctx.t_args("since", &[("date", ctx.texts.date(from).into())]))
+    });
+    let due = match vat_at {
+        VatAt::Invoice => "seller-tax-invoice",
+        VatAt::Payment => "seller-tax-payment",
+    };
+    vec![
+        ("seller-alone", format_amounts(&approval_threshold.0)),
+        ("name", name),
+        ("address", format_address(&address)),
+        ("vat-number", vat_id.unwrap_or_default()),
+        ("seller-company", company_id.unwrap_or_default()),
+        ("invoice-tax", rates.collect::<Vec<_>>().join(", ")),
+        ("seller-tax-due", ctx.t(due)),
+        ("currency", currency.map(|currency| currency.to_string()).unwrap_or_default()),
+        ("seller-invoice-day", invoice_day.to_string()),
+        ("seller-payment-days", payment_days.to_string()),
+    ]
+}
+
+fn token_rows(ctx: &RequestContext, terms: TokenTerms) -> Rows {
+    let TokenTerms { labels, classes, from, until, is_for_transfer, discount } = terms;
+    let discount = match discount {
+        None => ("token-discount", String::new()),
+        Some(Discount::Percent(percent)) => ("token-discount", format!("{percent} %")),
+        Some(Discount::Price(prices)) => ("first-year", format_amounts(&prices)),
+    };
+    let mut rows = vec![
+        ("what", ctx.t(if is_for_transfer { "price-transfer" } else { "price-create" })),
+        discount,
+        ("names", or_all(ctx, labels.join(", "))),
+        ("token-classes", classes.join(", ")),
+    ];
+    rows.extend(from.map(|at| ("from", ctx.texts.date_time(at))));
+    rows.extend(until.map(|at| ("until-when", ctx.texts.date_time(at))));
+    rows
+}

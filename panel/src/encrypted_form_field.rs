@@ -1,0 +1,32 @@
+//! Hidden form fields whose value is sealed (authenticated encryption). Every node can open them.
+
+use crate::{page_error::PageError, request_context::RequestContext};
+use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
+use registry::crypto::seal::{SealContext, Sealed};
+use serde::{Serialize, de::DeserializeOwned};
+use storage::codec;
+
+/// Seals a value. `kind` is its purpose, and only the user `owner` can send it back.
+///
+/// # Errors
+/// This node has no keys.
+pub fn seal<T: Serialize>(
+    ctx: &RequestContext,
+    (kind, owner): (&str, &str),
+    value: &T,
+) -> Result<String, PageError> {
+    let repository = ctx.panel.repository(&ctx.view)?;
+    let context = SealContext { repository: &repository, kind, handle: owner };
+    let sealed =
+        ctx.panel.services.keys.seal(&context, ctx.panel.random_bytes(), &codec::encode_record(value));
+    let sealed = sealed.map_err(|error| PageError::Internal(error.to_string()))?;
+    Ok(URL_SAFE_NO_PAD.encode(codec::encode_record(&sealed)))
+}
+
+/// Opens a value from [`seal`]. `None`: it was altered, or belongs to another user.
+pub fn open<T: DeserializeOwned>(ctx: &RequestContext, (kind, owner): (&str, &str), text: &str) -> Option<T> {
+    let repository = ctx.panel.repository(&ctx.view).ok()?;
+    let sealed: Sealed = codec::decode_record(&URL_SAFE_NO_PAD.decode(text).ok()?).ok()?;
+    let context = SealContext { repository: &repository, kind, handle: owner };
+    codec::decode_record(&ctx.panel.services.keys.open(&context, &sealed).ok()?).ok()
+}

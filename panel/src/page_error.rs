@@ -1,0 +1,125 @@
+//! Errors of page handlers. Each has an error page that says what to do.
+
+use crate::{
+    components::{Alert, Button, Page, Severity},
+    refusal_messages,
+    request_context::RequestContext,
+};
+use operations::{ApiError, ApiErrorKind};
+use registry::{Refusal, RuleError, Unavailable};
+use storage::StorageError;
+
+#[derive(Debug)]
+pub enum PageError {
+    /// Nobody is logged in.
+    Unauthenticated,
+    /// The page doesn't exist, or belongs to another registrar.
+    NotFound,
+    /// A mailed link is forged or has expired. The page doesn't say which.
+    InvalidLink,
+    /// The user's role doesn't allow it.
+    Forbidden,
+    /// The request came from another site.
+    CrossSite,
+    /// Too many requests at a time.
+    Busy,
+    /// The source has reached a rate limit, which ends in so many seconds.
+    RateLimited(u64),
+    /// The request has an invalid value, which this sentence names.
+    Invalid(String),
+    Refused(Refusal),
+    Unavailable(Unavailable),
+    Internal(String),
+}
+
+impl From<Refusal> for PageError {
+    fn from(refusal: Refusal) -> PageError {
+        match refusal {
+            Refusal::NotFound { .. } | Refusal::NotServed { .. } | Refusal::UserUnknown { .. } => {
+                PageError::NotFound
+            }
+            other => PageError::Refused(other),
+        }
+    }
+}
+
+impl From<RuleError> for PageError {
+    fn from(error: RuleError) -> PageError {
+        match error {
+            RuleError::Refused(refusal) => refusal.into(),
+            RuleError::Superseded | RuleError::Overdue(_) => PageError::Busy,
+            RuleError::Storage(source) => source.into(),
+        }
+    }
+}
+
+impl From<StorageError> for PageError {
+    fn from(source: StorageError) -> PageError {
+        PageError::Internal(source.to_string())
+    }
+}
+
+impl From<Unavailable> for PageError {
+    fn from(error: Unavailable) -> PageError {
+        PageError::Unavailable(error)
+    }
+}
+
+impl From<ApiError> for PageError {
+    fn from(error: ApiError) -> PageError {
+        match (error.refusal, error.kind) {
+            (Some(refusal), _) => (*refusal).into(),
+            (None, ApiErrorKind::BadRequest | ApiErrorKind::Refused) => {
+                PageError::Invalid(refusal_messages::to_sentence(&error.message))
+            }
+            (None, ApiErrorKind::Forbidden) => PageError::Forbidden,
+            (None, ApiErrorKind::Unavailable) => PageError::Busy,
+            (None, ApiErrorKind::Unknown | ApiErrorKind::Internal | ApiErrorKind::Waiting) => {
+                PageError::Internal(error.message)
+            }
+        }
+    }
+}
+
+impl PageError {
+    pub fn status(&self) -> u16 {
+        match self {
+            PageError::Unauthenticated => 401,
+            PageError::Forbidden | PageError::CrossSite => 403,
+            PageError::NotFound | PageError::InvalidLink => 404,
+            PageError::Invalid(_) | PageError::Refused(_) => 422,
+            PageError::Busy | PageError::RateLimited(_) => 429,
+            PageError::Internal(_) => 500,
+            PageError::Unavailable(_) => 503,
+        }
+    }
+
+    pub fn page(&self, ctx: &RequestContext) -> Page {
+        let id = match self {
+            PageError::Unauthenticated => "problem-log-in",
+            PageError::NotFound => "problem-missing",
+            PageError::InvalidLink => "problem-dead",
+            PageError::Forbidden => "problem-forbidden",
+            PageError::CrossSite => "problem-foreign",
+            PageError::Busy => "problem-busy",
+            PageError::RateLimited(_) => "problem-too-many",
+            PageError::Invalid(_) | PageError::Refused(_) => "problem-refused",
+            PageError::Unavailable(_) => "problem-unavailable",
+            PageError::Internal(error) => {
+                tracing::error!(%error, page = %ctx.url, "a page of the panel met a fault");
+                "problem-fault"
+            }
+        };
+        let text = match self {
+            PageError::Invalid(message) => message.clone(),
+            PageError::Refused(refusal) => refusal_messages::refusal_message(ctx.texts, refusal),
+            PageError::Unavailable(error) => refusal_messages::unavailable_message(ctx.texts, error),
+            PageError::RateLimited(wait_s) => {
+                ctx.t_args("problem-too-many-text", &[("n", wait_s.div_ceil(60).into())])
+            }
+            _ => ctx.t(&format!("{id}-text")),
+        };
+        let page = Page::new("", ctx.t(id)).block(Alert::new(Severity::Error, text));
+        if ctx.is_public { page } else { page.button(Button::new("/", ctx.t("to-overview"))) }
+    }
+}

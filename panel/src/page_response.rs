@@ -1,0 +1,82 @@
+//! What a handler returns.
+
+use crate::{
+    components::{Alert, Line, Page, Severity},
+    page_error::PageError,
+};
+use axum::body::Body;
+
+/// The response of a page handler.
+pub enum PageResponse {
+    Page(Box<Page>),
+    /// A form with an error, sent with status 422.
+    InvalidForm(Box<Page>),
+    Redirect(String),
+    /// A redirect that sets the session cookie. An empty value removes the cookie.
+    RedirectWithCookie {
+        to: String,
+        cookie: String,
+    },
+    /// A page that sets the session cookie.
+    PageWithCookie {
+        page: Box<Page>,
+        cookie: String,
+    },
+    /// A response for API clients.
+    Json {
+        status: u16,
+        text: String,
+    },
+    /// A CSV download.
+    Csv {
+        name: String,
+        text: String,
+    },
+    /// A CSV download that is streamed.
+    CsvStream {
+        name: String,
+        body: Body,
+    },
+    /// A document that the browser saves as a file.
+    Xml {
+        name: String,
+        text: String,
+    },
+}
+
+impl PageResponse {
+    /// Shows a form again, below an alert that says what is wrong.
+    pub fn form_error(page: Page, message: impl Into<Line>) -> PageResponse {
+        PageResponse::InvalidForm(Box::new(page.alert(Alert::new(Severity::Error, message))))
+    }
+}
+
+pub type PageResult = Result<PageResponse, PageError>;
+
+impl From<Page> for PageResponse {
+    fn from(page: Page) -> PageResponse {
+        PageResponse::Page(Box::new(page))
+    }
+}
+
+/// Comma-separated values (RFC 4180). Text that a spreadsheet would treat as a formula gets an apostrophe.
+pub fn csv<'t>(rows: impl IntoIterator<Item = Vec<std::borrow::Cow<'t, str>>>) -> String {
+    let mut out = String::new();
+    for row in rows {
+        let cells: Vec<_> = row.iter().map(|cell| table::CsvCell::number_or_text(cell).to_csv()).collect();
+        out.push_str(&cells.join(","));
+        out.push_str("\r\n");
+    }
+    out
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn csv_quotes_cells_and_escapes_formulas() {
+        let rows = [vec!["a,b".into(), "c\"d".into()], vec!["=1+1".into(), "-5.00".into()]];
+        assert_eq!(csv(rows), "\"a,b\",\"c\"\"d\"\r\n'=1+1,-5.00\r\n");
+    }
+}

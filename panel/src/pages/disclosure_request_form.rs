@@ -1,0 +1,389 @@
+//! Disclosure requests: the public form, and the page with a request's status. Requesters reach that page through a
+//! mailed link. To see the disclosed data, they also need the code that the form showed.
+
+use super::domains::unicode;
+use crate::{
+    components::{Alert, Card, Field, FieldKind, Form, Inline, Line, Page, Property, Section, Severity},
+    page_error::PageError,
+    page_response::{PageResponse, PageResult},
+    preview,
+    request_context::RequestContext,
+    server::percent_encode,
+};
+use registry::{
+    Actor, Command, DisclosureId, DomainName, Freshness, Refusal, RegistrarId, Reply as RegistryReply,
+    disclosure::{
+        self, CollectionCode, DisclosedFields, DisclosureApplication, DisclosureCollect, DisclosureConfirm,
+        DisclosureRequest, DisclosureState, DisclosureSubmit, DocumentKind as Paper, Requester,
+    },
+    registrar,
+    tld::{self, NameLocation, RequesterKind, Tld},
+    verification::{Claim, Claims},
+    view,
+};
+use std::{collections::BTreeSet, sync::Arc};
+
+/// The keys and the repository's name, with which documents are sealed.
+pub fn sealing_context<'a>(
+    ctx: &'a RequestContext,
+    repository: &'a str,
+) -> (&'a registry::crypto::seal::Keys, &'a str) {
+    (&ctx.panel.services.keys, repository)
+}
+
+pub fn seal_error(error: registry::crypto::seal::SealError) -> PageError {
+    PageError::Internal(error.to_string())
+}
+
+/// The claims whose checkboxes are checked.
+pub fn checked_claims(ctx: &RequestContext) -> Claims {
+    Claim::ALL.into_iter().filter(|claim| ctx.form.has(checkbox_name(*claim))).collect()
+}
+
+fn checkbox_name(claim: Claim) -> &'static str {
+    match claim {
+        Claim::Name => "wants-name",
+        Claim::Address => "wants-address",
+        Claim::Email => "wants-email",
+        Claim::Phone => "wants-phone",
+    }
+}
+
+/// A checkbox for each claim.
+pub fn claim_checkboxes(ctx: &RequestContext, claims: Claims) -> impl Iterator<Item = Field> {
+    claims.iter().map(|claim| {
+        let value = if ctx.form.has(checkbox_name(claim)) { "yes" } else { "" };
+        let label = ctx.t_args("ask-field", &[("field", claim_label(ctx, claim).into())]);
+        Field::new(checkbox_name(claim), label, value).kind(FieldKind::Checkbox)
+    })
+}
+
+pub fn claim_label(ctx: &RequestContext, claim: Claim) -> String {
+    ctx.t(&format!("data-{}", claim.as_str()))
+}
+
+pub fn claim_labels(ctx: &RequestContext, claims: Claims) -> String {
+    if claims.is_empty() {
+        return ctx.t("nothing");
+    }
+    claims.iter().map(|claim| claim_label(ctx, claim)).collect::<Vec<_>>().join(", ")
+}
+
+/// The label of a legal basis. Operators may define their own, which have no translation.
+pub fn legal_basis_label(ctx: &RequestContext, word: &str) -> String {
+    ctx.texts.find(&format!("ground-{word}"), &[]).unwrap_or_else(|| word.to_owned())
+}
+
+/// The legal bases that anyone can use, in any TLD.
+fn public_legal_bases(ctx: &RequestContext) -> Result<Vec<(String, String)>, PageError> {
+    let tlds = tld::all(&ctx.view)?;
+    let rows = tlds
+        .iter()
+        .flat_map(|(_, tld)| &tld.policy.disclosure)
+        .filter(|row| row.who == RequesterKind::Anyone);
+    let words: BTreeSet<&str> = rows.map(|row| &*row.ground).collect();
+    Ok(words.into_iter().map(|word| (word.to_owned(), legal_basis_label(ctx, word))).collect())
+}
+
+pub async fn new(ctx: RequestContext) -> PageResult {
+    Ok(form_page(&ctx, None)?.into())
+}
+
+fn form_page(ctx: &RequestContext, invalid: Option<(&str, String)>) -> Result<Page, PageError> {
+    let page = Page::new("", ctx.t("ask-title")).wide().subtitle(ctx.t("ask-lede"));
+    let legal_bases = public_legal_bases(ctx)?;
+    if legal_bases.is_empty() {
+        return Ok(page.block(Alert::new(Severity::Info, ctx.t("ask-nowhere"))));
+    }
+    let (name, error) = invalid.unwrap_or_default();
+    let name_of = ctx.form.non_empty("domain").unwrap_or_else(|| ctx.query.get("domain").to_owned());
+    let text = |id: &'static str, label: &str, value: &str| Field::new(id, ctx.t(label), value).required();
+    let mut fields = vec![
+        text("domain", "domain-name", &name_of),
+        Field::new("ground", ctx.t("ask-ground"), ctx.form.get("ground"))
+            .kind(FieldKind::Select(legal_bases)),
+    ];
+    fields.extend(claim_checkboxes(ctx, Claim::ALL.into_iter().collect()));
+    fields.extend([
+        text("why", "ask-why", ctx.form.get("why")).kind(FieldKind::TextArea(6)).hint(ctx.t("ask-why-hint")),
+        text("name", "ask-name", ctx.form.get("name")).autocomplete("name").hint(ctx.t("ask-name-hint")),
+        text("email", "email", ctx.form.get("email"))
+            .kind(FieldKind::Input("email"))
+            .autocomplete("email")
+            .hint(ctx.t("ask-email-hint")),
+        Field::new("urgent", ctx.t("ask-urgent"), ctx.form.get("urgent")).kind(FieldKind::Checkbox),
+    ]);
+    let form = Form {
+        action: "/disclosure/new".into(),
+        fields: fields.into_iter().map(|field| field.error_if_named(name, &error)).collect(),
+        button: ctx.t("ask-button"),
+        hint: ctx.t("ask-hint"),
+        ..Form::default()
+    };
+    let mut page = page;
+    if name == "fields" {
+        page = page.block(Alert::new(Severity::Error, error));
+    }
+    Ok(page.block(preview::form_card(form)))
+}
+
+/// The domain that the input refers to: requesters also type `www.` and the like.
+fn resolve_domain(ctx: &RequestContext, text: &str) -> Result<Option<(DomainName, Arc<Tld>)>, PageError> {
+    let text = text.trim().trim_start_matches("https://").trim_start_matches("http://");
+    let text = text.split('/').next().unwrap_or_default();
+    let Some(name) = view::to_ascii(text).ok().and_then(|name| DomainName::parse(&name).ok()) else {
+        return Ok(None);
+    };
+    Ok(match tld::locate(&ctx.view, &name)? {
+        NameLocation::Registrable { tld, name, .. } | NameLocation::Below { domain: name, tld } => {
+            Some((name, tld))
+        }
+        NameLocation::Foreign | NameLocation::Tld { .. } => None,
+    })
+}
+
+/// Creates a request. Nobody works on it before its e-mail address is confirmed.
+pub async fn create(ctx: RequestContext) -> PageResult {
+    let invalid = |field: &str, id: &str| -> PageResult {
+        Ok(PageResponse::InvalidForm(Box::new(form_page(&ctx, Some((field, ctx.t(id))))?)))
+    };
+    let application = DisclosureApplication {
+        name: ctx.form.get("name").into(),
+        email: ctx.form.get("email").into(),
+        reason: ctx.form.get("why").into(),
+        language: ctx.texts.tag().into(),
+    };
+    let Some((name, tld)) = resolve_domain(&ctx, ctx.form.get("domain"))? else {
+        return invalid("domain", "ask-not-here");
+    };
+    if tld.policy.disclosure.is_empty() {
+        return Ok(registrar_referral(&ctx, &name)?.into());
+    }
+    match application.invalid_field() {
+        Some("name") => return invalid("name", "ask-name-wrong"),
+        Some("email") => return invalid("email", "ask-email-wrong"),
+        Some(_) => return invalid("why", "ask-why-wrong"),
+        None => {}
+    }
+    let requested = checked_claims(&ctx);
+    if requested.is_empty() {
+        return invalid("fields", "ask-fields-none");
+    }
+    // each request costs a mail: one source can't send many
+    if !ctx.panel.memory.disclosure_throttle.admit(ctx.peer) {
+        return Err(PageError::RateLimited(ctx.panel.memory.disclosure_throttle.retry_after_s(ctx.peer)));
+    }
+    let repository = ctx.panel.repository(&ctx.view)?;
+    let keys = sealing_context(&ctx, &repository);
+    let text = CollectionCode::format(ctx.panel.random_bytes());
+    let code = CollectionCode::hash(&text);
+    let command = DisclosureSubmit {
+        requester: Requester::Individual(
+            disclosure::address_hash(keys, &application.email).map_err(seal_error)?,
+        ),
+        name: name.to_string(),
+        legal_basis: ctx.form.get("ground").into(),
+        fields: requested,
+        is_urgent: ctx.form.has("urgent"),
+        wants_secrecy: false,
+        code,
+        application: disclosure::seal(
+            keys,
+            (&code, Paper::Application),
+            ctx.panel.random_bytes(),
+            &application,
+        )
+        .map_err(seal_error)?,
+        copy: None,
+    };
+    match submit(&ctx, Command::DisclosureSubmit(Box::new(command))).await? {
+        Ok(_) => {}
+        Err(refusal) => {
+            let mut page = form_page(&ctx, None)?;
+            page.blocks.insert(0, preview::refusal_alert(&ctx, &refusal).into());
+            return Ok(PageResponse::InvalidForm(Box::new(page)));
+        }
+    }
+    let code = Card::new("code", ctx.t("ask-code")).section(Section::Lead(Inline::Code(text).into()));
+    let sent = ctx.t_args("ask-sent", &[("address", application.email.into())]);
+    Ok(Page::new("", ctx.t("ask-sent-title"))
+        .wide()
+        .subtitle(sent)
+        .block(code.section(Line::from(ctx.t("ask-code-text"))))
+        .into())
+}
+
+/// Submits a command on behalf of a requester or registrant.
+pub async fn submit(
+    ctx: &RequestContext,
+    command: Command,
+) -> Result<Result<RegistryReply, Refusal>, PageError> {
+    ctx.submit(command, Actor::System).await
+}
+
+/// In TLDs that disclose nothing, the registrar has the data.
+fn registrar_referral(ctx: &RequestContext, name: &DomainName) -> Result<Page, PageError> {
+    let page = Page::new("", unicode(name)).wide();
+    let Some(domain) = registry::domain::find_effective(&ctx.view, name)? else {
+        return Ok(page.block(Alert::new(Severity::Info, ctx.t("ask-free"))));
+    };
+    let properties = registrar_properties(ctx, domain.sponsor)?;
+    Ok(page
+        .subtitle(ctx.t("ask-registrar"))
+        .block(Card::new("registrar", ctx.t("registrar")).section(Section::Properties(properties))))
+}
+
+fn registrar_properties(ctx: &RequestContext, sponsor: RegistrarId) -> Result<Vec<Property>, PageError> {
+    let Some(registrar) = registrar::by_id(&ctx.view, sponsor)? else { return Ok(Vec::new()) };
+    let profile = registrar.profile;
+    let optional = |id: &str, value: Option<String>| value.map(|value| Property::new(ctx.t(id), value));
+    let mut properties = vec![Property::new(ctx.t("registrar"), profile.name)];
+    properties.extend(optional("website", profile.url));
+    properties.extend(optional("email", profile.abuse_email.or(profile.email)));
+    properties.extend(optional("phone", profile.abuse_phone.or(profile.phone)));
+    Ok(properties)
+}
+
+/// The request that the link of the path opens, in the newest state.
+async fn find(
+    ctx: &RequestContext,
+) -> Result<(DisclosureId, DisclosureRequest, DisclosureApplication), PageError> {
+    if ctx.panel.memory.link_throttle.is_blocked(ctx.peer) {
+        return Err(PageError::RateLimited(ctx.panel.memory.link_throttle.retry_after_s(ctx.peer)));
+    }
+    let view = ctx.panel.services.backend.view(Freshness::Linearizable).await?;
+    let repository = ctx.panel.repository(&view)?;
+    if let Some(found) = disclosure::by_link(sealing_context(ctx, &repository), &view, ctx.path.get("link"))?
+    {
+        return Ok(found);
+    }
+    ctx.panel.memory.link_throttle.record_failure(ctx.peer);
+    Err(PageError::InvalidLink)
+}
+
+/// The path of a request's page. The context of a public page doesn't keep it.
+fn request_path(ctx: &RequestContext) -> String {
+    format!("/disclosure/r/{}", percent_encode(ctx.path.get("link")))
+}
+
+/// Changes nothing, because mail filters open links too.
+pub async fn status(ctx: RequestContext) -> PageResult {
+    let (_, request, _) = find(&ctx).await?;
+    Ok(page(&ctx, &request, None, None)?.into())
+}
+
+/// Confirms a request, or collects its disclosed data.
+pub async fn confirm_or_collect(ctx: RequestContext) -> PageResult {
+    let (number, request, _) = find(&ctx).await?;
+    if ctx.form.get("say") == "confirm" {
+        return match submit(&ctx, Command::DisclosureConfirm(DisclosureConfirm { number })).await? {
+            Ok(_) => {
+                ctx.latest_view().await;
+                Ok(PageResponse::Redirect(request_path(&ctx)))
+            }
+            Err(refusal) => Err(refusal.into()),
+        };
+    }
+    let Some(copy) = &request.documents.copy else {
+        return Ok(page(&ctx, &request, None, None)?.into());
+    };
+    let repository = ctx.panel.repository(&ctx.view)?;
+    let data: DisclosedFields =
+        disclosure::open(sealing_context(&ctx, &repository), (&request.code, Paper::Data), copy)
+            .map_err(seal_error)?;
+    let code = CollectionCode::hash(ctx.form.get("code"));
+    match submit(&ctx, Command::DisclosureCollect(DisclosureCollect { number, code })).await? {
+        Ok(RegistryReply::CodeChecked { is_right: true, .. }) => {
+            Ok(page(&ctx, &request, Some(&data), None)?.into())
+        }
+        Ok(RegistryReply::CodeChecked { left: 0, .. }) | Err(Refusal::NotFound { .. }) => {
+            let alert = Alert::new(Severity::Error, ctx.t("copy-closed"));
+            Ok(PageResponse::InvalidForm(Box::new(Page::new("", unicode(&request.name)).wide().block(alert))))
+        }
+        Ok(RegistryReply::CodeChecked { left, .. }) => {
+            let invalid = ctx.t_args("copy-code-wrong", &[("n", i64::from(left).into())]);
+            Ok(PageResponse::InvalidForm(Box::new(page(&ctx, &request, None, Some(&invalid))?)))
+        }
+        Ok(_) => Err(PageError::Busy),
+        Err(refusal) => Err(refusal.into()),
+    }
+}
+
+/// A request as its requester sees it. `data`: what was disclosed, once the code was right.
+fn page(
+    ctx: &RequestContext,
+    request: &DisclosureRequest,
+    data: Option<&DisclosedFields>,
+    invalid: Option<&str>,
+) -> Result<Page, PageError> {
+    let state = request.state();
+    let until = |at: Option<registry::Timestamp>| at.map(|at| ctx.texts.date_time(at)).unwrap_or_default();
+    let subtitle = match state {
+        DisclosureState::Unconfirmed => ctx.t("request-unconfirmed"),
+        DisclosureState::Open | DisclosureState::Proposed => {
+            ctx.t_args("request-open", &[("time", until(request.due()).into())])
+        }
+        other => ctx.t(&format!("request-{}-text", other.as_str().replace('_', "-"))),
+    };
+    let mut properties = vec![
+        Property::new(ctx.t("domain-name"), unicode(&request.name)),
+        Property::new(ctx.t("ask-ground"), legal_basis_label(ctx, &request.legal_basis)),
+        Property::new(ctx.t("request-fields"), claim_labels(ctx, request.fields)),
+    ];
+    if let Some(answer) = request.decision.as_ref().filter(|_| state == DisclosureState::Granted) {
+        properties.push(Property::new(ctx.t("request-given"), claim_labels(ctx, answer.fields)));
+    }
+    if let Some(reason) = decision_reason(ctx, request)? {
+        properties.push(Property::new(ctx.t("reason"), reason));
+    }
+    let mut page = Page::new("", ctx.t("request-title"))
+        .wide()
+        .subtitle(subtitle)
+        .block(Card::new("request", ctx.t("details")).section(Section::Properties(properties)));
+    if state == DisclosureState::Unconfirmed {
+        let form = Form {
+            action: request_path(ctx),
+            fields: vec![Field::hidden("say", "confirm")],
+            button: ctx.t("request-confirm"),
+            hint: ctx.t("request-confirm-hint"),
+            ..Form::default()
+        };
+        page = page.block(preview::form_card(form));
+    }
+    if let Some(data) = data {
+        let lines = |(claim, lines): &(Claim, Vec<String>)| {
+            Property::new(
+                claim_label(ctx, *claim),
+                if lines.is_empty() { ctx.t("none") } else { lines.join("; ") },
+            )
+        };
+        let card = Card::new("data", ctx.t("request-data")).hint(ctx.t("request-data-hint"));
+        return Ok(page.block(card.section(Section::Properties(data.iter().map(lines).collect()))));
+    }
+    if let Some(until) = request.collectable_until() {
+        let code = Field::new("code", ctx.t("request-code"), "").required();
+        let hint = ctx.t_args("request-code-hint", &[("time", ctx.texts.date_time(until).into())]);
+        let form = Form {
+            action: request_path(ctx),
+            fields: vec![code.hint(hint).error_if_named("code", invalid.unwrap_or_default())],
+            button: ctx.t("request-read"),
+            ..Form::default()
+        };
+        page = page.block(preview::form_card(form));
+    } else if state == DisclosureState::Granted {
+        page = page.block(Alert::new(Severity::Info, ctx.t("copy-gone")));
+    }
+    Ok(page)
+}
+
+/// The reason that staff gave for their decision.
+pub fn decision_reason(
+    ctx: &RequestContext,
+    request: &DisclosureRequest,
+) -> Result<Option<String>, PageError> {
+    let repository = ctx.panel.repository(&ctx.view)?;
+    let sealed = request.documents.reason.as_ref().filter(|_| request.decision.is_some());
+    let open =
+        |sealed| disclosure::open(sealing_context(ctx, &repository), (&request.code, Paper::Reason), sealed);
+    sealed.map(open).transpose().map_err(seal_error)
+}

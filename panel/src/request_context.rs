@@ -1,0 +1,178 @@
+//! The context of one request: its user, its parameters, and this node's state.
+
+use crate::{components::Line, i18n::Texts, page_error::PageError, shared_context::PanelContext};
+use operations::Mutation;
+use registry::{
+    Actor, Command, Freshness, Outcome, Refusal, RegistrarId, Reply, Timestamp,
+    auth::{PanelSession, Permission, SessionToken, Tenant, User},
+    billing::{Currency, Decimal},
+    view,
+};
+use std::{net::IpAddr, str::FromStr, sync::Arc};
+use storage::View;
+
+/// Form fields, query parameters or path parameters, as they were sent.
+#[derive(Clone, Debug, Default)]
+pub struct Params(pub Vec<(String, String)>);
+
+impl Params {
+    /// A field without the spaces around it; empty if it was not sent.
+    pub fn get(&self, name: &str) -> &str {
+        self.0.iter().find(|(key, _)| key == name).map(|(_, value)| value.trim()).unwrap_or_default()
+    }
+
+    /// The field exactly as it was typed, for passwords.
+    pub fn raw(&self, name: &str) -> &str {
+        self.0.iter().find(|(key, _)| key == name).map(|(_, value)| value.as_str()).unwrap_or_default()
+    }
+
+    /// Every value of a field that was sent several times.
+    pub fn all(&self, name: &str) -> impl Iterator<Item = &str> {
+        self.0.iter().filter(move |(key, _)| key == name).map(|(_, value)| value.trim())
+    }
+
+    /// `None`: it was not sent, or is empty.
+    pub fn non_empty(&self, name: &str) -> Option<String> {
+        Some(self.get(name)).filter(|value| !value.is_empty()).map(str::to_owned)
+    }
+
+    pub fn has(&self, name: &str) -> bool {
+        self.0.iter().any(|(key, _)| key == name)
+    }
+
+    /// The words of a field, separated by spaces, commas, semicolons or new lines.
+    pub fn words(&self, name: &str) -> Vec<String> {
+        let is_separator = |c: char| c.is_whitespace() || c == ',' || c == ';';
+        self.get(name).split(is_separator).filter(|word| !word.is_empty()).map(str::to_owned).collect()
+    }
+
+    /// An amount in the smallest units of a currency. Commas may only separate thousands, so `9,50` is never read as 950.
+    pub fn amount(&self, name: &str, currency: Currency) -> Option<i64> {
+        let text = self.get(name);
+        let units = Decimal::parse(&text.replace(',', ""))?.units_of(currency)?;
+        let is_grouped = text.split_once('.').is_some_and(|(whole, fraction)| {
+            !fraction.contains(',') && whole.split(',').skip(1).all(|group| group.len() == 3)
+        });
+        (is_grouped || !text.contains(',')).then_some(units)
+    }
+
+    /// The lines of a field, without empty ones.
+    pub fn lines(&self, name: &str) -> Vec<String> {
+        self.get(name).lines().map(str::trim).filter(|line| !line.is_empty()).map(str::to_owned).collect()
+    }
+}
+
+/// The logged-in user.
+#[derive(Clone, Debug)]
+pub struct CurrentUser {
+    pub user: User,
+    /// What the user's role allows.
+    pub permissions: Vec<Permission>,
+    pub session: PanelSession,
+    pub token: SessionToken,
+}
+
+/// Everything that a page handler needs for one request.
+#[derive(Clone)]
+pub struct RequestContext {
+    pub panel: Arc<PanelContext>,
+    pub texts: Texts,
+    /// The state of this node.
+    pub view: View,
+    pub current_user: Option<CurrentUser>,
+    /// The path with its query. Login redirects back to it.
+    pub url: String,
+    pub path: Params,
+    pub query: Params,
+    pub form: Params,
+    pub peer: IpAddr,
+    /// The page is public, so no session was looked up.
+    pub is_public: bool,
+    /// The bearer token of an API client.
+    pub bearer: Option<String>,
+}
+
+impl RequestContext {
+    /// The time of this node's state.
+    pub fn state_time(&self) -> Timestamp {
+        view::state_time(&self.view)
+    }
+
+    /// # Errors
+    /// Nobody is logged in, which only routes without a login allow.
+    pub fn current_user(&self) -> Result<&CurrentUser, PageError> {
+        self.current_user.as_ref().ok_or(PageError::Unauthenticated)
+    }
+
+    /// The context in which the user's operations are prepared. It reads this request's view.
+    pub fn operation_context(&self) -> Result<operations::Context, PageError> {
+        let user = &self.current_user()?.user;
+        Ok(operations::Context::for_session(self.panel.services.clone(), user, self.view.clone()))
+    }
+
+    /// Whether the user has a permission. Routes, menus and buttons all use this check.
+    pub fn has_permission(&self, permission: Permission) -> bool {
+        self.current_user.as_ref().is_some_and(|current| current.permissions.contains(&permission))
+    }
+
+    /// Whose objects the user may see.
+    ///
+    /// # Errors
+    /// As [`RequestContext::current_user`].
+    pub fn tenant(&self) -> Result<Tenant, PageError> {
+        Ok(self.current_user()?.user.tenant())
+    }
+
+    /// The registrar that the user works for.
+    pub fn registrar(&self) -> Option<RegistrarId> {
+        self.current_user.as_ref().and_then(|current| current.user.registrar)
+    }
+
+    pub fn is_staff(&self) -> bool {
+        self.current_user.is_some() && self.registrar().is_none()
+    }
+
+    /// A whole number of the form. `None`: the field is empty.
+    ///
+    /// # Errors
+    /// A message that names the field. `label` is the id of the field's label.
+    pub fn number<N: FromStr>(&self, name: &str, label: &str) -> Result<Option<N>, Line> {
+        let number = self.form.non_empty(name).map(|text| text.parse()).transpose();
+        number.map_err(|_| self.t_args("number-unreadable", &[("field", self.t(label).into())]).into())
+    }
+
+    /// The newest state; without a leader, this node's own state.
+    pub async fn latest_view(&self) -> View {
+        match self.panel.services.backend.view(Freshness::Linearizable).await {
+            Ok(view) => view,
+            Err(error) => {
+                tracing::debug!(%error, "the panel reads this node's own state");
+                self.view.clone()
+            }
+        }
+    }
+
+    /// Executes a command without a preview.
+    pub async fn submit(&self, command: Command, by: Actor) -> Result<Result<Reply, Refusal>, PageError> {
+        let services = &self.panel.services;
+        match services.backend.submit(command, by, services.svtrids.next()).await? {
+            Outcome::Done(reply) => Ok(Ok(reply)),
+            Outcome::Refused(refusal) => Ok(Err(refusal)),
+            Outcome::Internal | Outcome::Expired | Outcome::Superseded => Err(PageError::Busy),
+        }
+    }
+
+    /// Prepares a request and executes it in the user's name, without a preview.
+    pub async fn execute(&self, request: impl Mutation) -> Result<Result<Reply, Refusal>, PageError> {
+        let prepared = request.prepare(&self.operation_context()?).await?;
+        self.submit(prepared.command, self.current_user()?.user.actor(&prepared.reason)).await
+    }
+
+    pub fn t(&self, id: &str) -> String {
+        self.texts.t(id)
+    }
+
+    pub fn t_args(&self, id: &str, args: &[crate::i18n::Arg<'_>]) -> String {
+        self.texts.t_args(id, args)
+    }
+}

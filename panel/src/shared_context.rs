@@ -1,0 +1,67 @@
+//! What the panel needs from its node.
+
+use crate::{
+    auth::{invalid_link_throttle::LinkThrottle, login_throttle::LoginThrottle},
+    csv_export::ExportSlots,
+    page_error::PageError,
+    weekly_expiry_counts::ExpiryCache,
+};
+use mail::VerificationProvider;
+use operations::Services;
+use registry::view::ViewCache;
+use ring::rand::{RandomlyConstructable, SystemRandom};
+use std::sync::Arc;
+use storage::View;
+
+/// What all requests to a node's panel share.
+pub struct PanelContext {
+    /// The node's id.
+    pub node: u64,
+    /// Shared with the admin API. A node without sealing keys has no panel.
+    pub services: Arc<Services>,
+    pub cache: ViewCache,
+    /// The external provider that verifies registrants.
+    pub provider: Option<VerificationProvider>,
+    pub memory: PanelMemory,
+}
+
+/// What this node's panel keeps in memory between requests.
+#[derive(Default)]
+pub struct PanelMemory {
+    pub(crate) login_throttle: LoginThrottle,
+    /// Invalid mailed links.
+    pub(crate) link_throttle: LinkThrottle,
+    /// Disclosure requests from the public form, by the hour.
+    pub(crate) disclosure_throttle: LinkThrottle<3600>,
+    pub(crate) exports: ExportSlots,
+    pub(crate) expiries: ExpiryCache,
+    /// The SHA-256 of the key in login links. `None`: there are no such links.
+    pub(crate) login_key_hash: Option<[u8; 32]>,
+}
+
+impl PanelMemory {
+    /// For the demonstration only: whoever knows `key` can log in as any user from this machine, with a
+    /// [`login_link`](crate::login_link).
+    pub fn with_login_links(key: &str) -> PanelMemory {
+        PanelMemory { login_key_hash: Some(registry::auth::token(key.as_bytes())), ..PanelMemory::default() }
+    }
+}
+
+impl PanelContext {
+    pub fn random_bytes<const N: usize>(&self) -> [u8; N]
+    where
+        [u8; N]: RandomlyConstructable,
+    {
+        ring::rand::generate(&SystemRandom::new())
+            .expect("the operating system's random generator does not fail once it works")
+            .expose()
+    }
+
+    /// The name of the repository. Sealed records are bound to it.
+    ///
+    /// # Errors
+    /// The repository is not bootstrapped yet.
+    pub fn repository(&self, view: &View) -> Result<String, PageError> {
+        Ok(self.cache.repository(view)?.name.clone())
+    }
+}

@@ -1,0 +1,525 @@
+//! The panel over a registry in memory: three TLDs, one of which verifies registrants, the registrars alpha and beta
+//! with a domain, a host and a contact each, and a logged-in user of every role.
+
+use async_trait::async_trait;
+use axum::{Router, body::to_bytes, http::Request};
+use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
+use hyper::service::Service;
+use hyper_util::service::TowerToHyperService;
+use operations::{
+    BackupStatus, BackupView, ClusterStatus, ControlError, DateTime, DrillKind, DrillReport, ElectionRecord,
+    MemberStatus, Milestone, NodeControl, Services,
+};
+use panel::{PanelContext, PanelMemory};
+use registry::{
+    Actor, Backend, Command, Freshness, Outcome, Standalone, SvTrid, SvTridGenerator, Timestamp, Unavailable,
+    auth::{self, Role, SessionBegin, UserAdd},
+    billing::{
+        AccountSet, Currency, ExchangeRates, ManualEntry, Money, Seller, SellerSet, VatAt, prepare_month_end,
+    },
+    contact::{ContactCreate, ContactData, ContactRole, PostalInfo, PostalInfoType, PreparedContact},
+    crypto::{
+        password_hash,
+        seal::{Keys, SECRET_LEN},
+    },
+    domain::{DomainCreate, NameServers, SecDns},
+    engine::feature_level::{self, LevelRaise},
+    host::HostCreate,
+    registrar::{PostalAddress, RegistrarCreate, RegistrarProfile, SESSIONS_DEFAULT},
+    tld::{
+        self, Amounts, DataModel, PendingState, Policy, PolicySet, TldCreate, VerificationLevel,
+        repository_settings::{self, RepositoryCreate},
+    },
+    types::{
+        authinfo::{AuthInfoStrength, NewAuthInfo},
+        time::Month,
+    },
+    verification::{Claim, RegistrantKind},
+    view::ViewCache,
+};
+use std::{
+    collections::BTreeMap,
+    net::IpAddr,
+    sync::{
+        Arc, Mutex, OnceLock,
+        atomic::{AtomicI64, Ordering},
+    },
+};
+use storage::View;
+
+pub const START: Timestamp = Timestamp(1_767_225_600_000);
+pub const REPOSITORY: &str = "main";
+/// The secret of the verification provider.
+pub const PROVIDER_SECRET: &str = "secret of the service";
+/// The sealing key.
+pub const KEY: [u8; SECRET_LEN] = [7; SECRET_LEN];
+/// Every registrar has an invoice of the month before.
+const MONTH_MS: i64 = 32 * 86_400_000;
+
+pub struct Harness {
+    pub backend: Standalone,
+    app: TowerToHyperService<Router>,
+    trids: Arc<SvTridGenerator>,
+    pub keys: Arc<Keys>,
+    /// The address from which requests come.
+    pub peer: IpAddr,
+    clock: Arc<AtomicI64>,
+    stale: Arc<OnceLock<View>>,
+}
+
+/// The state of a node that can fall behind.
+#[derive(Clone)]
+struct Replica {
+    backend: Standalone,
+    stale: Arc<OnceLock<View>>,
+}
+
+impl Backend for Replica {
+    fn now(&self) -> Timestamp {
+        Backend::now(&self.backend)
+    }
+
+    async fn view(&self, freshness: Freshness) -> Result<View, Unavailable> {
+        match (freshness, self.stale.get()) {
+            (Freshness::Local, Some(view)) => Ok(view.clone()),
+            _ => Backend::view(&self.backend, freshness).await,
+        }
+    }
+
+    async fn submit(&self, command: Command, by: Actor, svtrid: SvTrid) -> Result<Outcome, Unavailable> {
+        Backend::submit(&self.backend, command, by, svtrid).await
+    }
+}
+
+#[derive(Debug)]
+pub struct TestResponse {
+    pub status: u16,
+    pub location: String,
+    pub headers: BTreeMap<String, String>,
+    pub text: String,
+}
+
+/// A cluster of one node that keeps no commands. Its drills are over at once.
+#[derive(Default)]
+struct SingleNode {
+    last: Mutex<Option<DrillReport>>,
+}
+
+#[async_trait]
+impl NodeControl for SingleNode {
+    async fn cluster_status(&self) -> ClusterStatus {
+        let member = MemberStatus { id: 1, role: "voter".into(), reachable: true, ..MemberStatus::default() };
+        ClusterStatus {
+            cluster_id: String::new(),
+            cluster_name: "test".into(),
+            node: 1,
+            leader: Some(1),
+            term: 2,
+            level: feature_level::NEWEST,
+            members: vec![member],
+        }
+    }
+
+    fn elections(&self) -> Vec<ElectionRecord> {
+        vec![
+            ElectionRecord { at: START, leader: 1, term: 2 },
+            ElectionRecord { at: START.plus_ms(-5 * 3_600_000), leader: 3, term: 1 },
+        ]
+    }
+
+    async fn backup_status(&self) -> Result<BackupStatus, ControlError> {
+        let last = BackupView {
+            index: 7,
+            time: DateTime(START),
+            digest: String::new(),
+            octets: 5 << 20,
+            keys: vec![1],
+        };
+        Ok(BackupStatus { last: Some(last), ..BackupStatus::default() })
+    }
+
+    async fn jobs(&self) -> (Vec<operations::JobView>, Vec<u64>) {
+        let job = operations::JobView {
+            node: 1,
+            name: "mail".into(),
+            overdue: true,
+            last_success: Some(DateTime(START.plus_ms(-3_600_000))),
+            last_error: Some("<mx.example> is silent".into()),
+            last_error_at: Some(DateTime(START)),
+            ..Default::default()
+        };
+        (vec![job], vec![2])
+    }
+
+    fn allows_drills(&self) -> bool {
+        true
+    }
+
+    async fn start_drill(&self, kind: DrillKind) -> Result<DrillReport, ControlError> {
+        let moments = vec![Milestone { what: "the fault begins".into(), at_ms: Some(1012) }];
+        let report = DrillReport {
+            kind,
+            began: Some(DateTime(START)),
+            passed: true,
+            moments,
+            pace: vec![7, 0, 9],
+            ..DrillReport::default()
+        };
+        *self.last.lock().unwrap() = Some(report.clone());
+        Ok(report)
+    }
+
+    fn last_drill(&self) -> Option<DrillReport> {
+        self.last.lock().unwrap().clone()
+    }
+}
+
+impl Harness {
+    pub fn new() -> Harness {
+        Harness::with_memory(PanelMemory::default())
+    }
+
+    pub fn with_memory(memory: PanelMemory) -> Harness {
+        let clock = Arc::new(AtomicI64::new(START.0 - MONTH_MS));
+        let read = clock.clone();
+        let backend = Standalone::memory(Arc::new(move || Timestamp(read.load(Ordering::Relaxed))));
+        let keys = Arc::new(Keys::new(&BTreeMap::from([(1, KEY)])));
+        let trids = Arc::new(SvTridGenerator::new(1, 7));
+        let stale = Arc::new(OnceLock::new());
+        let replica = Replica { backend: backend.clone(), stale: stale.clone() };
+        let services = Services::new(
+            replica,
+            Arc::new(SingleNode::default()),
+            keys.clone(),
+            REPOSITORY.into(),
+            trids.clone(),
+        );
+        let context = PanelContext {
+            node: 1,
+            services: Arc::new(services),
+            cache: ViewCache::default(),
+            memory,
+            provider: Some(provider()),
+        };
+        let app = TowerToHyperService::new(panel::app(Arc::new(context)));
+        let harness = Harness { backend, app, trids, keys, peer: [127, 0, 0, 1].into(), clock, stale };
+        harness.bootstrap();
+        harness
+    }
+
+    /// From now on the node's own view stays as it is.
+    pub fn fall_behind(&self) {
+        self.stale.get_or_init(|| self.backend.store().view());
+    }
+
+    /// Advances the clock, and lets the registry notice it.
+    pub fn advance(&self, ms: i64) {
+        self.clock.fetch_add(ms, Ordering::Relaxed);
+        self.run(&Actor::System, Command::Heartbeat);
+    }
+
+    pub fn run(&self, by: &Actor, command: Command) -> Outcome {
+        self.backend.run(command, by.clone(), self.trids.next()).unwrap()
+    }
+
+    pub fn run_ok(&self, by: &Actor, command: Command) {
+        let what = format!("{} {}", command.name(), command.object());
+        let outcome = self.run(by, command);
+        assert!(matches!(outcome, Outcome::Done(_)), "{what}: {outcome:?}");
+    }
+
+    fn bootstrap(&self) {
+        let operator = Actor::operator("test");
+        let repository = RepositoryCreate {
+            name: REPOSITORY.into(),
+            roid_suffix: "TEST".into(),
+            documentation_addresses: true,
+            still_clock: false,
+        };
+        self.run_ok(&operator, Command::LevelRaise(LevelRaise { to: feature_level::NEWEST }));
+        self.run_ok(&operator, Command::RepositoryCreate(repository));
+        let level = VerificationLevel {
+            level: "low".into(),
+            from: 0,
+            want: [Claim::Email].into(),
+            names: PendingState::In,
+        };
+        let zones =
+            [("test", DataModel::Maximum), ("example", DataModel::Minimum), ("secure", DataModel::Maximum)];
+        for (name, data) in zones {
+            let verify = if name == "secure" { vec![level.clone()] } else { Vec::new() };
+            let policy = Policy { data, verify, ..Policy::default() };
+            let create = TldCreate { name: name.into(), roid_suffix: name.to_uppercase(), policy };
+            self.run_ok(&operator, Command::TldCreate(Box::new(create)));
+        }
+        let seller = Seller {
+            name: "Registry of .test".into(),
+            address: address("Amsterdam"),
+            vat_id: Some("NL001234567B01".into()),
+            company_id: None,
+            rates: vec![(Timestamp(0), 2100)],
+            approval_threshold: Amounts::default(),
+            invoice_day: 2,
+            vat_at: VatAt::Invoice,
+            payment_days: 14,
+            currency: None,
+        };
+        self.run_ok(&operator, Command::SellerSet(Box::new(SellerSet { seller })));
+        for handle in ["alpha", "beta"] {
+            self.add_registrar(handle);
+        }
+        self.advance(MONTH_MS);
+        let month = Month::of(Timestamp(START.0 - MONTH_MS));
+        for closing in prepare_month_end(&self.backend.store().view(), month, &ExchangeRates::new()).unwrap()
+        {
+            self.run_ok(&operator, Command::MonthClose(Box::new(closing)));
+        }
+        for handle in ["alpha", "beta"] {
+            self.add_objects(handle);
+        }
+        for (number, role) in (10..).zip(Role::ALL) {
+            for registrar in employers(role) {
+                let name = user_with_role(role, registrar);
+                self.run_ok(&operator, add_user(&name, role, registrar));
+                let user = auth::user_by_name(&self.backend.store().view(), &name).unwrap().unwrap();
+                let begin =
+                    SessionBegin { user: name.clone(), token: auth::token(&secret(&name)), code: number };
+                self.run_ok(&user.actor(""), Command::SessionBegin(begin));
+            }
+        }
+    }
+
+    /// With an account that has one entry.
+    fn add_registrar(&self, handle: &str) {
+        let operator = Actor::operator("test");
+        let sealed =
+            password_hash::seal(&self.keys, REPOSITORY, handle, ([1; 16], [2; 12]), "alpha-secret").unwrap();
+        let profile = RegistrarProfile {
+            name: format!("Names of {handle}"),
+            address: Some(address(&format!("Seat of {handle}"))),
+            ..RegistrarProfile::default()
+        };
+        let create = RegistrarCreate {
+            handle: handle.into(),
+            profile,
+            password: sealed,
+            certificate: None,
+            allow_from: Vec::new(),
+            sessions_max: SESSIONS_DEFAULT,
+        };
+        self.run_ok(&operator, Command::RegistrarCreate(Box::new(create)));
+        let currency = Currency::parse("EUR").unwrap();
+        let open = AccountSet { registrar: handle.into(), currency, limit: Some(1_000_000), warn: None };
+        self.run_ok(&operator, Command::AccountSet(open));
+        let money = Money { units: -123_450, currency };
+        self.run_ok(
+            &operator.with_reason("agreed"),
+            Command::ManualEntry(ManualEntry { registrar: handle.into(), money, corrects: None }),
+        );
+    }
+
+    /// A domain in each TLD, a host and a contact, all named after the registrar.
+    fn add_objects(&self, handle: &str) {
+        let operator = Actor::operator("test");
+        let sponsor = || Some(handle.to_owned());
+        let data = contact_data(handle);
+        let contact = format!("{handle}-owner");
+        let repository = repository_settings::load(&self.backend.store().view()).unwrap();
+        let data = PreparedContact::new(&self.keys, &repository, &contact, [3; 12], &data).unwrap();
+        let mut create = ContactCreate::new(contact.clone(), data, empty_authinfo());
+        create.sponsor = sponsor();
+        self.run_ok(&operator, Command::ContactCreate(Box::new(create)));
+        self.run_ok(&operator, domain(&format!("{handle}-name.test"), handle, Some(contact.clone())));
+        self.run_ok(&operator, domain(&format!("{handle}-asked.secure"), handle, Some(contact)));
+        self.run_ok(&operator, Harness::create_domain(&format!("{handle}-dns.example"), handle));
+        let host = HostCreate {
+            name: format!("ns1.{handle}-dns.example"),
+            addresses: vec![[192, 0, 2, 7].into()],
+            sponsor: sponsor(),
+        };
+        self.run_ok(&operator, Command::HostCreate(Box::new(host)));
+    }
+
+    /// From now on each new registrant in `test` has to prove these claims; alpha's contact gets a domain there.
+    pub fn require_verification(&self, want: &[Claim]) {
+        let operator = Actor::operator("test");
+        let zone = registry::DomainName::parse("test").unwrap();
+        let old = tld::by_name(&self.backend.store().view(), &zone).unwrap().unwrap();
+        let want = want.iter().copied().collect();
+        let level = VerificationLevel { level: "high".into(), from: 0, want, names: PendingState::In };
+        let policy = Policy { verify: vec![level], ..old.policy };
+        let set = PolicySet { tld: "test".into(), revision: old.row, policy, checked_at: None };
+        self.run_ok(&operator, Command::PolicySet(Box::new(set)));
+        let create = DomainCreate {
+            name: "alpha-asked.test".into(),
+            period: None,
+            name_servers: NameServers::default(),
+            contacts: vec![(ContactRole::Admin, "alpha-owner".into())],
+            registrant: Some("alpha-owner".into()),
+            authinfo: empty_authinfo(),
+            secdns: SecDns::default(),
+            sponsor: Some("alpha".into()),
+        };
+        self.run_ok(&operator, Command::DomainCreate(Box::new(create)));
+    }
+
+    /// Registers a name without contacts for a registrar.
+    pub fn create_domain(name: &str, sponsor: &str) -> Command {
+        domain(name, sponsor, None)
+    }
+
+    pub async fn get(&self, user_name: &str, path: &str) -> TestResponse {
+        self.request(user_name, "GET", path, String::new(), &[("sec-fetch-site", "same-origin")]).await
+    }
+
+    pub async fn post(&self, user_name: &str, path: &str, fields: &[(&str, &str)]) -> TestResponse {
+        let fields = fields.iter().map(|(name, value)| format!("{name}={}", percent_encode(value)));
+        let body = fields.collect::<Vec<_>>().join("&");
+        self.request(user_name, "POST", path, body, &[("sec-fetch-site", "same-origin")]).await
+    }
+
+    /// `user_name` is empty if nobody is logged in.
+    pub async fn request(
+        &self,
+        user_name: &str,
+        method: &str,
+        path: &str,
+        body: String,
+        headers: &[(&str, &str)],
+    ) -> TestResponse {
+        let mut request = Request::builder().method(method).uri(path).header("host", "panel.test");
+        if !user_name.is_empty() {
+            request =
+                request.header("cookie", format!("__Host-s={}", URL_SAFE_NO_PAD.encode(secret(user_name))));
+        }
+        if method == "POST" {
+            request = request.header("content-type", "application/x-www-form-urlencoded");
+        }
+        for (name, value) in headers {
+            request = request.header(*name, *value);
+        }
+        let request = request.extension(panel::server::PeerAddress(self.peer));
+        let response = self.app.call(request.body(body).unwrap()).await.unwrap();
+        let (parts, body) = response.into_parts();
+        let text = String::from_utf8(to_bytes(body, usize::MAX).await.unwrap().to_vec()).unwrap();
+        let headers = parts
+            .headers
+            .iter()
+            .map(|(name, value)| (name.as_str().to_owned(), value.to_str().unwrap_or_default().to_owned()));
+        let headers: BTreeMap<_, _> = headers.collect();
+        let to = headers.get("location").cloned().unwrap_or_default();
+        TestResponse { status: parts.status.as_u16(), location: to, headers, text }
+    }
+
+    /// The last log index, which every change advances.
+    pub fn index(&self) -> u64 {
+        use storage::Read;
+        self.backend.store().view().header().index
+    }
+
+    pub fn now(&self) -> Timestamp {
+        Backend::now(&self.backend)
+    }
+}
+
+pub fn provider() -> mail::VerificationProvider {
+    let secret =
+        std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("service-{}", std::process::id()));
+    std::fs::write(&secret, PROVIDER_SECRET).unwrap();
+    mail::VerificationProvider {
+        url: "http://127.0.0.1:9/".into(),
+        secret,
+        callback_url: "https://panel.test/service/answer".into(),
+    }
+}
+
+fn domain(name: &str, sponsor: &str, owner: Option<String>) -> Command {
+    Command::DomainCreate(Box::new(DomainCreate {
+        name: name.into(),
+        period: None,
+        name_servers: NameServers::default(),
+        contacts: owner.iter().map(|owner| (ContactRole::Admin, owner.clone())).collect(),
+        registrant: owner,
+        authinfo: empty_authinfo(),
+        secdns: SecDns::default(),
+        sponsor: Some(sponsor.into()),
+    }))
+}
+
+/// For whom a role works.
+pub fn employers(role: Role) -> Vec<Option<&'static str>> {
+    if role.is_staff() { vec![None] } else { vec![Some("alpha"), Some("beta")] }
+}
+
+pub fn user_with_role(role: Role, registrar: Option<&str>) -> String {
+    registrar.map_or_else(|| role.as_str().to_owned(), |registrar| format!("{registrar}-{}", role.as_str()))
+}
+
+fn secret(name: &str) -> [u8; 32] {
+    auth::token(name.as_bytes())
+}
+
+pub fn add_user(name: &str, role: Role, registrar: Option<&str>) -> Command {
+    Command::UserAdd(Box::new(UserAdd {
+        name: name.into(),
+        role,
+        registrar: registrar.map(str::to_owned),
+        until: None,
+        certificate: None,
+        language: "en".into(),
+        password: None,
+        totp_secret: None,
+    }))
+}
+
+pub fn empty_authinfo() -> NewAuthInfo {
+    NewAuthInfo { strength: AuthInfoStrength::Empty, stored: None }
+}
+
+fn address(city: &str) -> PostalAddress {
+    PostalAddress {
+        street: vec!["1 Quay".into()],
+        city: city.into(),
+        state: None,
+        postal_code: Some("1011 AB".into()),
+        country: "NL".into(),
+    }
+}
+
+fn contact_data(mark: &str) -> ContactData {
+    ContactData {
+        postal: vec![PostalInfo {
+            kind: PostalInfoType::Int,
+            name: format!("Person of {mark}"),
+            org: None,
+            street: vec![format!("1 {mark} Street")],
+            city: format!("City of {mark}"),
+            state: None,
+            postal_code: None,
+            country: "NL".into(),
+        }],
+        voice: None,
+        fax: None,
+        email: format!("person@{mark}.test"),
+        disclose: None,
+        kind: RegistrantKind::default(),
+    }
+}
+
+fn percent_encode(text: &str) -> String {
+    text.bytes()
+        .map(
+            |byte| {
+                if byte.is_ascii_alphanumeric() { char::from(byte).into() } else { format!("%{byte:02X}") }
+            },
+        )
+        .collect()
+}
+
+/// The value of a hidden field.
+pub fn hidden_field(page: &TestResponse, name: &str) -> String {
+    let begin = format!("name=\"{name}\" value=\"");
+    let at =
+        page.text.find(&begin).unwrap_or_else(|| panic!("no field {name} in {}", page.text)) + begin.len();
+    page.text[at..].split('"').next().unwrap_or_default().to_owned()
+}

@@ -1,0 +1,599 @@
+//! Tests the operator's API on a registry without consensus, over a Unix socket and over mutual TLS.
+
+use crate::support::{Certificates, KEYS, Node, secret_of};
+use admin::{CallError, Client, SocketError, TlsSocket, UnixSocket};
+use operations::{
+    ApiErrorKind, ContactModel, ContactType, ReservationKind, ReserveLabels, Secret, ShowClusterStatus,
+};
+use registry::{
+    Actor, Command, SvTrid,
+    auth::Role,
+    crypto::{keys, password_hash},
+    registrar,
+};
+use std::{fs, os::unix::fs::PermissionsExt, path::Path, time::Duration};
+use tokio::{
+    io::{AsyncReadExt, AsyncWriteExt},
+    net::{TcpSocket, UnixStream},
+    time::timeout,
+};
+
+fn api_error<T: std::fmt::Debug>(result: Result<T, CallError>) -> operations::ApiError {
+    let Err(CallError::Failed(error)) = result else { panic!("expected an API error, got {result:?}") };
+    error
+}
+
+fn tld(name: &str, model: ContactModel) -> operations::CreateTld {
+    operations::CreateTld {
+        name: name.into(),
+        model,
+        contacts_required: vec![],
+        roid_suffix: "TEST".into(),
+        adopt_hosts: false,
+    }
+}
+
+fn alpha(password: &str) -> operations::CreateRegistrar {
+    operations::CreateRegistrar {
+        handle: "alpha".into(),
+        name: "Alpha Registrar".into(),
+        iana_id: Some(9995),
+        url: Some("https://alpha.example".into()),
+        whois_server: Some("whois.alpha.example".into()),
+        rdap_url: Some("https://rdap.alpha.example/".into()),
+        abuse_email: Some("abuse@alpha.example".into()),
+        abuse_phone: Some("+31.201234567".into()),
+        address: None,
+        phone: Some("+31.207654321".into()),
+        fax: None,
+        email: None,
+        certificate: Some("AB:".repeat(31) + "AB"),
+        allow_from: vec!["192.0.2.7".into()],
+        sessions_max: None,
+        password: Secret::new(password.into()),
+    }
+}
+
+#[tokio::test]
+async fn creates_and_shows_tlds_and_reserves_labels() {
+    let node = Node::start().await;
+    let client = &node.client;
+    let written = client.call(&tld("example", ContactModel::Minimum)).await.unwrap();
+    assert!(written.svtrid.starts_with("1-"), "{written:?}");
+    let thick = operations::CreateTld {
+        contacts_required: vec![ContactType::Tech, ContactType::Admin],
+        ..tld("test", ContactModel::Maximum)
+    };
+    client.call(&thick).await.unwrap();
+    assert_eq!(api_error(client.call(&thick).await).reason, "exists");
+
+    let mark = |labels: &[&str], kind| ReserveLabels {
+        name: "example".into(),
+        kind,
+        labels: labels.iter().map(|l| (*l).to_owned()).collect(),
+        note: "brand".into(),
+    };
+    let marked =
+        client.call(&mark(&["one", "TWO", "no_label", "three"], ReservationKind::Reserved)).await.unwrap();
+    assert_eq!(marked.done, 3);
+    assert_eq!(marked.rejected.len(), 1);
+    assert_eq!(
+        (marked.rejected[0].label.as_str(), marked.rejected[0].failure.reason.as_str()),
+        ("no_label", "label_syntax")
+    );
+    let other = client.call(&mark(&["three"], ReservationKind::Blocked)).await.unwrap();
+    assert_eq!((other.done, other.rejected[0].failure.reason.as_str()), (0, "marked"));
+    let unmark = |labels: &[&str], kind| operations::ReleaseLabels {
+        name: "example".into(),
+        kind,
+        labels: labels.iter().map(|l| (*l).to_owned()).collect(),
+    };
+    client.call(&unmark(&["three"], ReservationKind::Reserved)).await.unwrap();
+    client.call(&mark(&["three"], ReservationKind::Blocked)).await.unwrap();
+
+    let shown = client.call(&operations::ShowTld { name: "EXAMPLE".into() }).await.unwrap();
+    assert_eq!((shown.reserved, shown.blocked, shown.model), (2, 1, ContactModel::Minimum));
+    let page = client.call(&operations::ListLabels { name: "example".into(), after: None }).await.unwrap();
+    let labels: Vec<_> =
+        page.marks.iter().map(|m| (m.label.as_str(), m.kind.unwrap(), m.note.as_str())).collect();
+    assert_eq!(
+        labels,
+        [
+            ("one", ReservationKind::Reserved, "brand"),
+            ("three", ReservationKind::Blocked, "brand"),
+            ("two", ReservationKind::Reserved, "brand")
+        ]
+    );
+    assert!(!page.more);
+    let rest = operations::ListLabels { name: "example".into(), after: Some("three".into()) };
+    assert_eq!(client.call(&rest).await.unwrap().marks.len(), 1);
+
+    let unmarked = client.call(&unmark(&["two", "three"], ReservationKind::Reserved)).await.unwrap();
+    assert_eq!((unmarked.done, unmarked.rejected[0].failure.reason.as_str()), (1, "not_marked"));
+    let nowhere = ReserveLabels { name: "nowhere".into(), ..mark(&["a", "b"], ReservationKind::Reserved) };
+    assert_eq!(api_error(client.call(&nowhere).await).reason, "not_found");
+
+    let all = client.call(&operations::ListTlds {}).await.unwrap();
+    let names: Vec<_> = all.iter().map(|tld| tld.name.as_str()).collect();
+    assert_eq!(names, ["example", "test"]);
+    assert_eq!(all[1].contacts_required, [ContactType::Admin, ContactType::Tech]);
+    assert_eq!(
+        api_error(client.call(&operations::ShowTld { name: "nowhere".into() }).await).reason,
+        "not_found"
+    );
+
+    let many = mark(&["x"; ReserveLabels::LABELS_MAX + 1], ReservationKind::Reserved);
+    assert_eq!(api_error(client.call(&many).await).reason, "too_many_labels");
+}
+
+#[tokio::test]
+async fn lists_labels_in_pages() {
+    let node = Node::start().await;
+    node.client.call(&tld("example", ContactModel::Minimum)).await.unwrap();
+    for first in [0, 1000] {
+        let labels = (first..first + 1000).map(|i| format!("l{i:04}")).collect();
+        let mark = ReserveLabels {
+            name: "example".into(),
+            kind: ReservationKind::Reserved,
+            labels,
+            note: String::new(),
+        };
+        assert_eq!(node.client.call(&mark).await.unwrap().done, 1000);
+    }
+    let first =
+        node.client.call(&operations::ListLabels { name: "example".into(), after: None }).await.unwrap();
+    assert!(first.more && first.marks.len() == 1000 && first.marks[999].label == "l0999");
+    let next = operations::ListLabels { name: "example".into(), after: Some("l0999".into()) };
+    let second = node.client.call(&next).await.unwrap();
+    assert!(!second.more && second.marks.len() == 1000 && second.marks[0].label == "l1000");
+}
+
+#[tokio::test]
+async fn registrars_log_in_with_the_credentials_set() {
+    let node = Node::start().await;
+    let client = &node.client;
+    client.call(&alpha("alpha-secret")).await.unwrap();
+    let shown = client.call(&operations::ShowRegistrar { handle: "ALPHA".into() }).await.unwrap();
+    assert_eq!(shown.handle, "alpha");
+    assert_eq!(shown.iana_id, Some(9995));
+    let certificate = operations::CertificateView { fingerprint: "ab".repeat(32), expires: None };
+    assert_eq!(shown.certificates, [certificate]);
+    assert_eq!(shown.allow_from, ["192.0.2.7/32"]);
+    assert!(!serde_json::to_string(&shown).unwrap().contains("password"));
+
+    let opens = |password: &str| {
+        let stored = registrar::by_handle(&node.backend.store().view(), "alpha").unwrap().unwrap().1.password;
+        password_hash::verify(&KEYS, "main", "alpha", &stored, password).unwrap()
+    };
+    assert!(opens("alpha-secret"));
+    let change = |handle: &str, password: &str| operations::SetRegistrarPassword {
+        handle: handle.into(),
+        password: Secret::new(password.into()),
+    };
+    client.call(&change("Alpha", "other-secret")).await.unwrap();
+    assert!(opens("other-secret") && !opens("alpha-secret"));
+
+    assert_eq!(api_error(client.call(&change("nobody", "other-secret")).await).reason, "not_found");
+    assert_eq!(api_error(client.call(&change("alpha", "short")).await).reason, "password_unusable");
+    assert_eq!(api_error(client.call(&alpha("alpha-secret")).await).reason, "exists");
+    let bad = operations::CreateRegistrar {
+        handle: "beta".into(),
+        url: Some("alpha".into()),
+        ..alpha("beta-secret")
+    };
+    let failed = api_error(client.call(&bad).await);
+    assert_eq!((failed.kind, failed.reason.as_str()), (ApiErrorKind::Refused, "registrar_invalid"));
+    assert!(failed.message.contains("url"), "{failed}");
+    let bad = operations::CreateRegistrar { certificate: Some("AB".into()), ..bad };
+    assert_eq!(api_error(client.call(&bad).await).reason, "fingerprint");
+    assert_eq!(client.call(&operations::ListRegistrars {}).await.unwrap(), [shown_after(&node).await]);
+}
+
+#[tokio::test]
+async fn updates_a_registrar_field_by_field() {
+    let node = Node::start().await;
+    let client = &node.client;
+    client.call(&alpha("alpha-secret")).await.unwrap();
+    let before = shown_after(&node).await;
+    assert_eq!(before.sessions_max, 100);
+    node.advance_ms(1000);
+    let update = operations::UpdateRegistrar {
+        handle: "Alpha".into(),
+        url: Some("https://new.alpha.example".into()),
+        email: Some("office@alpha.example".into()),
+        sessions_max: Some(7),
+        ..operations::UpdateRegistrar::default()
+    };
+    client.call(&update).await.unwrap();
+    let after = shown_after(&node).await;
+    let expected = operations::RegistrarView {
+        url: Some("https://new.alpha.example".into()),
+        email: Some("office@alpha.example".into()),
+        sessions_max: 7,
+        updated: after.updated,
+        ..before
+    };
+    assert_eq!(after, expected);
+    let emptied = operations::UpdateRegistrar {
+        handle: "alpha".into(),
+        iana_id: Some(0),
+        phone: Some(String::new()),
+        no_certificate: true,
+        allow_from_anywhere: true,
+        ..operations::UpdateRegistrar::default()
+    };
+    client.call(&emptied).await.unwrap();
+    let after = shown_after(&node).await;
+    assert_eq!((after.iana_id, after.phone), (None, None));
+    assert!(after.certificates.is_empty() && after.allow_from.is_empty());
+    let refused = |update: operations::UpdateRegistrar| async move { api_error(client.call(&update).await) };
+    let bad = operations::UpdateRegistrar { sessions_max: Some(0), ..update.clone() };
+    assert!(refused(bad).await.message.contains("sessions_max"));
+    let bad = operations::UpdateRegistrar { add_certificate: Some("AB".into()), ..update.clone() };
+    assert_eq!(refused(bad).await.reason, "fingerprint");
+    let bad = operations::UpdateRegistrar { disallow_from: vec!["alpha".into()], ..update.clone() };
+    assert_eq!(refused(bad).await.reason, "network");
+    assert_eq!(
+        refused(operations::UpdateRegistrar { handle: "nobody".into(), ..update }).await.reason,
+        "not_found"
+    );
+}
+
+async fn shown_after(node: &Node) -> operations::RegistrarView {
+    node.client.call(&operations::ShowRegistrar { handle: "alpha".into() }).await.unwrap()
+}
+
+#[tokio::test]
+async fn operator_registers_reserved_but_not_blocked_domains() {
+    let node = Node::start().await;
+    let client = &node.client;
+    client.call(&tld("example", ContactModel::Minimum)).await.unwrap();
+    client.call(&alpha("alpha-secret")).await.unwrap();
+    for (label, kind) in [("kept", ReservationKind::Reserved), ("never", ReservationKind::Blocked)] {
+        let mark =
+            ReserveLabels { name: "example".into(), kind, labels: vec![label.into()], note: String::new() };
+        client.call(&mark).await.unwrap();
+    }
+    let create = |name: &str| operations::CreateDomain {
+        name: name.into(),
+        sponsor: "alpha".into(),
+        years: Some(2),
+        registrant: None,
+        contacts: vec![],
+        name_servers: vec![],
+        ds: vec![
+            "12345 13 2 49FD46E6C4B45C55D4AC49FD46E6C4B45C55D4AC49FD46E6C4B45C55D4ACD4AC".parse().unwrap(),
+        ],
+        authinfo: Some(Secret::new("aB3$k9Lq7xWz2Rt5Vn8Ye".into())),
+        free: false,
+        reason: String::new(),
+    };
+    let created = client.call(&create("Kept.Example")).await.unwrap();
+    assert_eq!(created.name, "kept.example");
+    assert_eq!(created.expiry.0, created.created.0.plus_years(2));
+    assert_eq!(api_error(client.call(&create("never.example")).await).reason, "blocked");
+    assert_eq!(api_error(client.call(&create("kept.example")).await).reason, "exists");
+    let unsponsored = operations::CreateDomain { sponsor: "nobody".into(), ..create("free.example") };
+    assert_eq!(api_error(client.call(&unsponsored).await).reason, "not_found");
+
+    let shown = client.call(&operations::ShowDomain { name: "KEPT.example".into() }).await.unwrap();
+    assert_eq!(shown.sponsor, "alpha");
+    let mark = ReserveLabels {
+        name: "example".into(),
+        kind: ReservationKind::Reserved,
+        labels: vec!["KEPT".into(), "free".into()],
+        note: "kept".into(),
+    };
+    assert_eq!(client.call(&mark).await.unwrap().registered, ["KEPT"]);
+    assert_eq!(shown.mark, Some(ReservationKind::Reserved));
+    assert_eq!(shown.statuses, ["inactive"]);
+    assert_eq!(shown.ds, create("").ds);
+    assert!(shown.authinfo_set);
+    assert!(!serde_json::to_string(&shown).unwrap().contains("aB3$"));
+    assert_eq!(
+        api_error(client.call(&operations::ShowDomain { name: "free.example".into() }).await).reason,
+        "not_found"
+    );
+}
+
+#[tokio::test]
+async fn finds_or_rules_out_an_outcome() {
+    let node = Node::start().await;
+    let client = &node.client;
+    let written = client.call(&tld("example", ContactModel::Minimum)).await.unwrap();
+    let ask_since = |svtrid: &str, since| operations::FindOutcome { svtrid: svtrid.into(), since };
+    let ask = |svtrid: &str| ask_since(svtrid, operations::SearchStart::default());
+    let found = client.call(&ask(&written.svtrid)).await.unwrap().row.unwrap();
+    assert_eq!((found.verb.as_str(), found.object.as_str()), ("tld_create", "example"));
+    assert_eq!((found.outcome.as_str(), found.by.as_str()), ("done", "operator (owner of node 1)"));
+
+    // The state machine itself refuses this, like a command that lost a race.
+    let twice = registry::tld::TldCreate {
+        name: "example".into(),
+        roid_suffix: "TEST".into(),
+        policy: registry::tld::Policy::default(),
+    };
+    let lost = "7-00000000000000aa-1".parse().unwrap();
+    node.backend.run(Command::TldCreate(Box::new(twice)), Actor::operator("socket"), lost).unwrap();
+    let refused = client.call(&ask(&lost.to_string())).await.unwrap().row.unwrap();
+    assert_eq!(refused.outcome, "exists");
+    assert!(refused.message.unwrap().contains("example exists already"));
+
+    // No longer remembered, but found by a search through the journal.
+    node.advance_ms(600_000);
+    for _ in 0..3 {
+        client.call(&ask(&written.svtrid)).await.unwrap();
+    }
+    assert!(registry::engine::journal::remembered(&node.backend.store().view(), &lost).unwrap().is_none());
+    assert_eq!(client.call(&ask(&lost.to_string())).await.unwrap().row.unwrap().outcome, "exists");
+
+    // The answer says how far back the search went. Rows from before that are not found.
+    let looked = async |since| client.call(&ask_since("7-00000000000000aa-1", since)).await;
+    let recent = looked(operations::SearchStart::At(operations::DateTime(node.now()))).await.unwrap();
+    assert_eq!((recent.row, recent.since.0), (None, node.now()));
+    assert!(looked(operations::SearchStart::Days(1)).await.unwrap().row.is_some());
+    node.advance_ms(8 * 86_400_000);
+    let week = looked(operations::SearchStart::default()).await.unwrap();
+    assert_eq!((week.row, week.since.0), (None, node.now().plus_ms(-7 * 86_400_000)));
+    assert!(looked(operations::SearchStart::Days(9)).await.unwrap().row.is_some());
+
+    let never = client.call(&ask("9-0000000000000001-1")).await.unwrap();
+    assert_eq!(never.row, None);
+    assert_eq!(never.settled_before.0.plus_ms(60_000), never.state_time.0);
+    assert_eq!(never.state_time.0, node.now());
+    assert_eq!(api_error(client.call(&ask("nonsense")).await).reason, "svtrid");
+
+    let tail = client.call(&operations::SearchJournal { rows: 2, ..Default::default() }).await.unwrap();
+    let outcomes: Vec<_> = tail.rows.iter().map(|placed| placed.row.outcome.as_str()).collect();
+    assert_eq!(outcomes, ["exists", "done"]);
+    let earlier = operations::SearchJournal {
+        rows: 1,
+        before: Some(operations::JournalCursor::Index(tail.rows[0].index)),
+        ..Default::default()
+    };
+    assert_eq!(client.call(&earlier).await.unwrap().rows[..], tail.rows[1..]);
+}
+
+#[tokio::test]
+async fn shows_the_cluster_and_transfers_leadership() {
+    let node = Node::start().await;
+    let state = node.client.call(&ShowClusterStatus {}).await.unwrap();
+    assert_eq!((state.node, state.leader, state.members.len()), (1, Some(1), 2));
+    let report = node.client.call(&operations::CompareDigests { recompute: true }).await.unwrap();
+    assert_eq!((report.index, report.members[0].remark.as_deref()), (7, Some("recomputed: equal")));
+    assert_eq!(node.client.call(&operations::AcceptClock {}).await.unwrap().clock, "agrees");
+    let moved = node.client.call(&operations::TransferLeader { to: Some(2) }).await.unwrap();
+    assert_eq!(moved.leader, 2);
+    let failed = api_error(node.client.call(&operations::TransferLeader { to: Some(7) }).await);
+    assert_eq!(
+        (failed.reason.as_str(), failed.message.as_str()),
+        ("not_transferred", "node 7 is not a voter")
+    );
+}
+
+pub async fn raw(path: &Path, request: &str) -> String {
+    let mut stream = UnixStream::connect(path).await.unwrap();
+    stream.write_all(request.as_bytes()).await.unwrap();
+    let mut answer = Vec::new();
+    stream.read_to_end(&mut answer).await.unwrap();
+    String::from_utf8(answer).unwrap()
+}
+
+#[tokio::test]
+async fn rejects_malformed_requests() {
+    let node = Node::start().await;
+    let post = |path: &str, body: &str| {
+        let length = body.len();
+        format!(
+            "POST {path} HTTP/1.1\r\nhost: x\r\nconnection: close\r\ncontent-length: {length}\r\n\r\n{body}"
+        )
+    };
+    for (request, status, reason) in [
+        ("GET /v1/tld/list HTTP/1.1\r\nhost: x\r\nconnection: close\r\n\r\n".to_owned(), 405, "method"),
+        (post("/v1/tld/destroy", "{}"), 404, "no_such_operation"),
+        (post("/tld/list", "{}"), 404, "no_such_operation"),
+        (post("/v1/tld/list", ""), 400, "body"),
+        (post("/v1/tld/list", "{\"surprise\":1}"), 400, "body"),
+        (post("/v1/tld/show", "{}"), 400, "body"),
+        (post("/v1/tld/show", "{\"name\":\"nowhere\"}"), 404, "not_found"),
+        (
+            format!(
+                "POST /v1/tld/list HTTP/1.1\r\nhost: x\r\nconnection: close\r\ncontent-length: {}\r\n\r\n",
+                2 << 20
+            ),
+            413,
+            "body_too_large",
+        ),
+    ] {
+        let answer = raw(&node.socket, &request).await;
+        assert!(answer.starts_with(&format!("HTTP/1.1 {status} ")), "{request} -> {answer}");
+        assert!(answer.contains(&format!("\"reason\":\"{reason}\"")), "{request} -> {answer}");
+    }
+    assert!(raw(&node.socket, &post("/v1/tld/list", "{}")).await.ends_with("\r\n\r\n[]"));
+}
+
+#[tokio::test]
+async fn socket_is_open_to_all_users_and_bound_once() {
+    let node = Node::start().await;
+    assert_eq!(fs::metadata(&node.socket).unwrap().permissions().mode() & 0o777, 0o666);
+    assert!(matches!(UnixSocket::bind(&node.socket), Err(SocketError::InUse { .. })));
+
+    let dir = tempfile::tempdir().unwrap();
+    let dead = dir.path().join("admin.sock");
+    drop(std::os::unix::net::UnixListener::bind(&dead).unwrap());
+    assert!(dead.exists());
+    drop(UnixSocket::bind(&dead).unwrap());
+    assert!(!dead.exists());
+    fs::write(&dead, "precious").unwrap();
+    assert!(UnixSocket::bind(&dead).unwrap_err().to_string().contains("not a socket"));
+
+    let long = dir.path().join("x".repeat(108));
+    let error = UnixSocket::bind(&long).unwrap_err().to_string();
+    assert!(error.contains("has at most 107 octets and this has"), "{error}");
+    let error = Client::socket(&long).call(&ShowClusterStatus {}).await.unwrap_err().to_string();
+    assert!(error.contains("has at most 107 octets and this has"), "{error}");
+}
+
+#[tokio::test]
+async fn a_stopped_node_is_unreachable() {
+    let node = Node::start().await;
+    let (client, socket) = (node.client.clone(), node.socket.clone());
+    node.stop().await;
+    assert!(!socket.exists());
+    let Err(CallError::Unreachable { reason, .. }) = client.call(&ShowClusterStatus {}).await else {
+        panic!("the node still answers");
+    };
+    assert!(reason.contains("is the node running"), "{reason}");
+}
+
+#[tokio::test]
+async fn tls_requires_a_certificate_of_the_cluster() {
+    let node = Node::start().await;
+    let ours = Certificates::new();
+    let config = cluster::pki::tls::server_config(&ours.node()).unwrap();
+    let socket = TlsSocket::bind("127.0.0.1:0".parse().unwrap(), config).await.unwrap();
+    let url = format!("https://{}", socket.address());
+    let taken =
+        TlsSocket::bind(socket.address(), cluster::pki::tls::server_config(&ours.node()).unwrap()).await;
+    assert!(matches!(taken, Err(SocketError::InUse { .. })));
+    node.serve_tls(socket);
+
+    let client = Client::https(&url, &ours.admin()).unwrap();
+    assert_eq!(
+        api_error(client.call(&operations::ListTlds {}).await).reason,
+        "forbidden",
+        "nobody knows the certificate"
+    );
+    node.add_user("operator", Role::Administrator, &ours.admin());
+    let written = client.call(&tld("example", ContactModel::Minimum)).await.unwrap();
+    let outcome = client
+        .call(&operations::FindOutcome { svtrid: written.svtrid, since: operations::SearchStart::default() })
+        .await
+        .unwrap();
+    assert_eq!(outcome.row.unwrap().by, "operator (operator)");
+
+    // A node's certificate is genuine, but gives no access as an operator.
+    let as_node = Client::https(&url, &ours.node().credentials).unwrap();
+    let failed = api_error(as_node.call(&operations::ListTlds {}).await);
+    assert_eq!((failed.kind, failed.reason.as_str()), (ApiErrorKind::Forbidden, "forbidden"));
+
+    let stranger = Client::https(&url, &Certificates::new().admin()).unwrap();
+    assert!(matches!(stranger.call(&operations::ListTlds {}).await, Err(CallError::Unreachable { .. })));
+    for bad in ["http://127.0.0.1:1", "https://127.0.0.1", "https://127.0.0.1:x", "https://:1", "127.0.0.1:1"]
+    {
+        assert!(Client::https(bad, &ours.admin()).is_err(), "{bad}");
+    }
+}
+
+#[tokio::test]
+async fn idle_connections_do_not_lock_operators_out() {
+    let node = Node::start().await;
+    let ours = Certificates::new();
+    let address = ours.serve(&node).await;
+    let mut silent = Vec::new();
+    for source in [2, 3, 4] {
+        for _ in 0..20 {
+            silent.push(connect_from(source, address).await);
+        }
+    }
+    node.add_user("operator", Role::ReadOnly, &ours.admin());
+    let client = Client::https(&format!("https://{address}"), &ours.admin()).unwrap();
+    let answer = timeout(Duration::from_secs(5), client.call(&operations::ListTlds {})).await;
+    assert!(answer.expect("an answer before the silent ones are cut").is_ok());
+    // one source can have 16 connections; the others were closed at once
+    let mut closed = 0;
+    for tcp in &mut silent {
+        let end = timeout(Duration::from_millis(10), tcp.read(&mut [0])).await;
+        closed += usize::from(end.is_ok());
+    }
+    assert_eq!(closed, 12);
+}
+
+/// A connection to the endpoint from another local address.
+async fn connect_from(source: u8, address: std::net::SocketAddr) -> tokio::net::TcpStream {
+    let tcp = TcpSocket::new_v4().unwrap();
+    tcp.bind(format!("127.0.0.{source}:0").parse().unwrap()).unwrap();
+    tcp.connect(address).await.unwrap()
+}
+
+#[tokio::test]
+async fn node_certificates_take_no_operator_slot() {
+    let node = Node::start().await;
+    let ours = Certificates::new();
+    let address = ours.serve(&node).await;
+    let as_node =
+        tokio_rustls::TlsConnector::from(cluster::pki::tls::admin_config(&ours.node().credentials).unwrap());
+    let mut nodes = Vec::new();
+    for nth in 0..40 {
+        let tcp = connect_from(2 + nth / 14, address).await;
+        nodes.push(as_node.connect(address.ip().into(), tcp).await.unwrap());
+    }
+    node.add_user("operator", Role::ReadOnly, &ours.admin());
+    let client = Client::https(&format!("https://{address}"), &ours.admin()).unwrap();
+    let answer = timeout(Duration::from_secs(5), client.call(&operations::ListTlds {})).await;
+    assert!(answer.expect("an answer, whatever nodes come with a certificate of theirs").is_ok());
+    // each node is refused with an answer
+    let asking = b"POST /v1/tld.list HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n{}";
+    nodes[0].write_all(asking).await.unwrap();
+    let mut notified = String::new();
+    timeout(Duration::from_secs(5), nodes[0].read_to_string(&mut notified)).await.unwrap().unwrap();
+    assert!(notified.starts_with("HTTP/1.1 403 "), "{notified}");
+}
+
+#[tokio::test]
+async fn keys_are_listed_rotated_and_retired() {
+    let node = Node::start().await;
+    let early = api_error(node.client.call(&operations::RotateKey {}).await);
+    assert_eq!((early.kind, early.reason.as_str()), (ApiErrorKind::Unavailable, "no_key_epoch"));
+    let run =
+        |seq, command| node.backend.run(command, Actor::System, SvTrid { node: 7, boot: 7, seq }).unwrap();
+    run(1, Command::KeyPropose(keys::KeyPropose { epoch: 1, fingerprint: secret_of(1) }));
+    run(2, Command::KeyActivate(keys::KeyActivate { epoch: 1, fingerprint: secret_of(1) }));
+    let rotated = node.client.call(&operations::RotateKey {}).await.unwrap();
+    assert_eq!((rotated.epoch, rotated.nodes.as_slice()), (2, [1, 2].as_slice()));
+    let broken = api_error(node.client.call(&operations::RotateKey {}).await);
+    assert_eq!(broken.reason, "key_not_distributed");
+    let at = operations::DateTime(node.now().plus_ms(1000));
+    node.client.call(&operations::RetireKey { epoch: 1, at }).await.unwrap();
+    let refused = api_error(node.client.call(&operations::RetireKey { epoch: 2, at }).await);
+    assert_eq!(refused.reason, "key_epoch_invalid");
+
+    let view = node.client.call(&operations::ListKeys {}).await.unwrap();
+    assert_eq!(view.current, Some(2));
+    let stages: Vec<_> = view.epochs.iter().map(|e| (e.epoch, e.stage.as_str(), e.ends)).collect();
+    assert_eq!(stages, [(1, "retiring", Some(at)), (2, "active", None), (3, "proposed", None)]);
+    assert_eq!(
+        (view.epochs[0].held_by.as_slice(), view.epochs[1].differs_on.as_slice()),
+        ([1].as_slice(), [1].as_slice())
+    );
+    assert!(view.epochs[2].missing_on.is_empty(), "a proposal is not needed yet");
+    assert_eq!(view.silent, [operations::UnreachableNode { id: 2, why: "not reachable".into() }]);
+}
+
+#[tokio::test]
+async fn stalled_stream_ends_with_an_error() {
+    use tokio::io::{AsyncReadExt, AsyncWriteExt};
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("admin.sock");
+    let listener = tokio::net::UnixListener::bind(&path).unwrap();
+    tokio::spawn(async move {
+        let (mut stream, _) = listener.accept().await.unwrap();
+        assert!(stream.read(&mut [0; 4096]).await.unwrap() > 0);
+        stream.write_all(b"HTTP/1.1 200 OK\r\ncontent-length: 8\r\n\r\nhalf").await.unwrap();
+        std::future::pending::<()>().await;
+    });
+    let mut text = Vec::new();
+    let collect = |chunk: &[u8]| {
+        text.extend_from_slice(chunk);
+        // From here on, waiting takes no time.
+        tokio::time::pause();
+        Ok(())
+    };
+    let request = operations::ExportZone { zone: "example".into() };
+    let error = admin::Client::socket(&path).stream(&request, collect).await.unwrap_err();
+    assert!(
+        matches!(&error, admin::CallError::Broken { reason, .. } if reason == "no answer in time"),
+        "{error}"
+    );
+    assert_eq!(text, b"half");
+}

@@ -1,0 +1,260 @@
+//! Three nodes in memory that apply the same log, with a registrar that sends random commands.
+
+use registry::{
+    Actor, Command, HostId, Outcome, RegistrarId, Standalone, SvTridGenerator, Timestamp,
+    crypto::{password_hash, seal::Keys},
+    domain::{DomainAddRem, DomainCreate, DomainDelete, DomainUpdate, NameServers, SecDns},
+    engine::tables::{DOMAIN, HOST},
+    host::{HostAddRem, HostCreate, HostDelete, HostUpdate},
+    registrar::{RegistrarCreate, RegistrarProfile},
+    tld::{DnsPolicy, Percent, Policy, TldCreate, ZoneNameServer, repository_settings::RepositoryCreate},
+    types::{
+        authinfo::{AuthInfoStrength, NewAuthInfo},
+        ds_and_dnskey::Ds,
+    },
+    zone,
+    zone::{ProviderRemove, ProviderSet, ZoneFollower},
+};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    net::IpAddr,
+    sync::{
+        Arc,
+        atomic::{AtomicI64, Ordering},
+    },
+};
+use storage::{Read, View};
+
+pub const PROVIDER: &str = "quay";
+pub const SECRET: [u8; zone::TSIG_SECRET_LEN] = [9; zone::TSIG_SECRET_LEN];
+const TTL: u32 = 3600;
+
+pub struct Registrar {
+    /// The first one leads.
+    pub nodes: [Standalone; 3],
+    clock: Arc<AtomicI64>,
+    trids: SvTridGenerator,
+    follower: ZoneFollower,
+    random: u64,
+    by: Actor,
+}
+
+fn keys() -> Keys {
+    Keys::new(&BTreeMap::from([(1, [7; 64])]))
+}
+
+impl Registrar {
+    pub fn new() -> Registrar {
+        let clock = Arc::new(AtomicI64::new(1_800_000_000_000));
+        let nodes = [(); 3].map(|()| {
+            let read = clock.clone();
+            Standalone::memory(Arc::new(move || Timestamp(read.load(Ordering::Relaxed))))
+        });
+        let (trids, follower) = (SvTridGenerator::new(1, 0xb007), ZoneFollower::default());
+        let mut new =
+            Registrar { nodes, clock, trids, follower, random: 88_172_645_463_325_252, by: Actor::System };
+        new.bootstrap();
+        new.by = Actor::Registrar(RegistrarId(2));
+        new
+    }
+
+    fn bootstrap(&mut self) {
+        let found = RepositoryCreate {
+            name: "main".into(),
+            roid_suffix: "TEST".into(),
+            documentation_addresses: true,
+            still_clock: false,
+        };
+        let servers = ["a.nic.example 192.0.2.53", "ns.elsewhere.invalid"];
+        let servers =
+            servers.iter().map(|server| ZoneNameServer::try_from((*server).to_owned()).unwrap()).collect();
+        let policy = Policy {
+            dns: DnsPolicy { servers, ..DnsPolicy::default() },
+            dns_shrink_max: Percent(100),
+            ..Policy::default()
+        };
+        let password =
+            password_hash::seal(&keys(), "main", "alpha", ([1; 16], [1; 12]), "alpha-secret").unwrap();
+        let registrar = RegistrarCreate {
+            handle: "alpha".into(),
+            profile: RegistrarProfile { name: "Alpha".into(), ..RegistrarProfile::default() },
+            password,
+            certificate: None,
+            allow_from: Vec::new(),
+            sessions_max: 1,
+        };
+        let secret = zone::seal_secret(&keys(), "main", PROVIDER, [3; 12], &SECRET).unwrap();
+        let provider = ProviderSet { name: PROVIDER.into(), secret: Some(secret), secondaries: Vec::new() };
+        for command in [
+            Command::RepositoryCreate(found),
+            Command::TldCreate(Box::new(TldCreate {
+                name: "example".into(),
+                roid_suffix: "EX".into(),
+                policy,
+            })),
+            Command::RegistrarCreate(Box::new(registrar)),
+            Command::ProviderSet(provider),
+        ] {
+            assert!(matches!(self.run(command), Outcome::Done(_)));
+        }
+    }
+
+    pub fn keys(&self) -> Arc<Keys> {
+        Arc::new(keys())
+    }
+
+    pub fn view(&self) -> View {
+        self.nodes[0].store().view()
+    }
+
+    fn run(&mut self, command: Command) -> Outcome {
+        self.replicate(command, self.by.clone())
+    }
+
+    fn replicate(&self, command: Command, by: Actor) -> Outcome {
+        let svtrid = self.trids.next();
+        for follower in &self.nodes[1..] {
+            follower.run(command.clone(), by.clone(), svtrid).unwrap();
+        }
+        self.nodes[0].run(command, by, svtrid).unwrap()
+    }
+
+    /// Lets the next node lead. It remembers nothing of what the old leader published.
+    pub fn change_leader(&mut self) {
+        self.nodes.rotate_left(1);
+        self.follower = ZoneFollower::default();
+    }
+
+    pub fn add_secondary(&mut self, at: std::net::SocketAddr) {
+        let secondaries = vec![zone::Secondary { at, behind_signer: false }];
+        let set = ProviderSet { name: PROVIDER.into(), secret: None, secondaries };
+        assert!(matches!(self.replicate(Command::ProviderSet(set), Actor::System), Outcome::Done(_)));
+    }
+
+    pub fn remove_provider(&mut self) {
+        self.by = Actor::System;
+        self.run(Command::ProviderRemove(ProviderRemove { name: PROVIDER.into() }));
+    }
+
+    /// Publishes until there is nothing left to publish.
+    pub fn publish(&mut self) {
+        loop {
+            let step = self.follower.step(&self.view()).unwrap();
+            if step.publish.is_empty() && !step.more {
+                return;
+            }
+            for publish in step.publish {
+                let outcome = self.replicate(Command::ZonePublish(Box::new(publish)), Actor::System);
+                assert!(matches!(outcome, Outcome::Done(_)), "{outcome:?}");
+            }
+        }
+    }
+
+    /// A random number below `end`: xorshift, the same in every run.
+    fn random_below(&mut self, end: u64) -> u64 {
+        self.random ^= self.random << 13;
+        self.random ^= self.random >> 7;
+        self.random ^= self.random << 17;
+        self.random % end
+    }
+
+    fn domain(&mut self) -> String {
+        format!("d{}.example", self.random_below(40))
+    }
+
+    fn host(&mut self) -> String {
+        match self.random_below(4) {
+            0 => format!("ns{}.elsewhere.invalid", self.random_below(5)),
+            _ => format!("ns{}.{}", self.random_below(2), self.domain()),
+        }
+    }
+
+    fn addresses(&mut self) -> Vec<IpAddr> {
+        let n = u8::try_from(self.random_below(200)).unwrap();
+        let v6: IpAddr = [0x2001, 0xdb8, 0, 0, 0, 0, 0, u16::from(n)].into();
+        if n % 3 == 0 { vec![[192, 0, 2, n].into(), v6] } else { vec![[192, 0, 2, n].into()] }
+    }
+
+    /// Sends one command. Many are refused.
+    pub fn send_random_command(&mut self) {
+        let pause = self.random_below(300).try_into().unwrap();
+        self.clock.fetch_add(pause, Ordering::Relaxed);
+        let (domain, host) = (self.domain(), self.host());
+        let hosts = NameServers::Objects(vec![host.clone()]);
+        let part = DomainAddRem { hosts, ..DomainAddRem::default() };
+        let hold = DomainAddRem { statuses: vec!["clientHold".into()], ..DomainAddRem::default() };
+        let update = |add, rem| {
+            let name = domain.clone();
+            Command::DomainUpdate(Box::new(DomainUpdate { name, add, rem, ..DomainUpdate::default() }))
+        };
+        let addresses = if host.ends_with("example") { self.addresses() } else { Vec::new() };
+        let command = match self.random_below(16) {
+            0..4 => Command::DomainCreate(Box::new(self.create(domain, &host))),
+            4 | 5 => Command::HostCreate(Box::new(HostCreate { name: host, addresses, sponsor: None })),
+            6..9 => update(part, DomainAddRem::default()),
+            9 => update(DomainAddRem::default(), part),
+            10 => update(hold, DomainAddRem::default()),
+            11 => update(DomainAddRem::default(), hold),
+            12 => Command::DomainDelete(DomainDelete { name: domain, cltrid: None }),
+            13 => Command::HostDelete(HostDelete { name: host }),
+            14 => {
+                let add = HostAddRem { addresses, ..HostAddRem::default() };
+                Command::HostUpdate(Box::new(HostUpdate { name: host, add, ..HostUpdate::default() }))
+            }
+            _ => {
+                let new_name = Some(format!("ns{}.{domain}", self.random_below(2)));
+                Command::HostUpdate(Box::new(HostUpdate { name: host, new_name, ..HostUpdate::default() }))
+            }
+        };
+        let outcome = self.run(command);
+        assert!(!matches!(outcome, Outcome::Internal), "a defect");
+    }
+
+    fn create(&mut self, name: String, host: &str) -> DomainCreate {
+        let with_host = self.random_below(2) == 0;
+        let digest = [u8::try_from(self.random_below(250)).unwrap(); 32];
+        let ds = Ds { key_tag: 7, algorithm: 13, digest_type: 2, digest: digest.into() };
+        DomainCreate {
+            name,
+            period: None,
+            name_servers: NameServers::Objects(if with_host { vec![host.to_owned()] } else { Vec::new() }),
+            registrant: None,
+            contacts: Vec::new(),
+            authinfo: NewAuthInfo { strength: AuthInfoStrength::Empty, stored: None },
+            secdns: if with_host { SecDns { ds: vec![ds], ..SecDns::default() } } else { SecDns::default() },
+            sponsor: None,
+        }
+    }
+
+    /// The expected delegations and glue as lines, derived only from domains and hosts.
+    pub fn expected(&self) -> BTreeSet<String> {
+        let view = self.view();
+        let hosts: BTreeMap<HostId, _> = view.range(&HOST, ..).map(Result::unwrap).collect();
+        let mut lines = BTreeSet::new();
+        for item in view.range(&DOMAIN, ..) {
+            let (name, domain) = item.unwrap();
+            if domain.delegation().is_none() {
+                continue;
+            }
+            for host in domain.hosts.iter().map(|id| &hosts[id]) {
+                lines.insert(format!("{name}. {TTL} IN NS {}.", host.name));
+                if host.name.as_str().ends_with(".example") {
+                    lines.extend(host.addresses.iter().map(|address| {
+                        let kind = if address.is_ipv4() { "A" } else { "AAAA" };
+                        format!("{}. {TTL} IN {kind} {address}", host.name)
+                    }));
+                }
+            }
+            lines.extend(domain.ds.iter().map(|ds| {
+                format!(
+                    "{name}. {TTL} IN DS {} {} {} {}",
+                    ds.key_tag,
+                    ds.algorithm,
+                    ds.digest_type,
+                    ds.digest_hex()
+                )
+            }));
+        }
+        lines
+    }
+}

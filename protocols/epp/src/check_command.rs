@@ -1,0 +1,103 @@
+//! `check` for domains, hosts and contacts (RFC 5731, 5732 and 5733, section 3.1.1).
+
+use registry::{Refusal, RuleError};
+
+use crate::{
+    cooperative_yield::map_yielding,
+    error::{CommandError, EppError},
+    error_value_element::CommandSubject,
+    read_command::{ReadCommand, ReadContext},
+    response::ResponseBody,
+    result_code::ResultCode,
+    xml::{Ns, XmlWriter},
+};
+
+/// The XML names for a kind of object.
+pub(crate) struct ObjectMapping {
+    /// Such as `domain:check`.
+    pub command: &'static str,
+    pub ns: Ns,
+    /// The namespace prefix.
+    pub prefix: &'static str,
+    /// The element with the object's name.
+    pub name: &'static str,
+}
+
+/// Returns why an object can't be created, or `None` if it can.
+type Availability = fn(&ReadContext<'_>, &str) -> Result<Option<Refusal>, RuleError>;
+
+struct CheckResult {
+    /// The name exactly as in the command.
+    name: String,
+    /// Why it is not available. `None` if it is.
+    reason: Option<&'static str>,
+}
+
+pub(crate) fn command(mapping: ObjectMapping, names: Vec<String>, availability: Availability) -> ReadCommand {
+    let subject = CommandSubject::new(mapping.ns.clone(), names.first().cloned().unwrap_or_default());
+    ReadCommand::yielding(mapping.command, subject, move |ctx| {
+        Box::pin(execute(ctx, mapping, names, availability))
+    })
+}
+
+pub(crate) async fn execute(
+    ctx: &ReadContext<'_>,
+    mapping: ObjectMapping,
+    names: Vec<String>,
+    availability: impl Fn(&ReadContext<'_>, &str) -> Result<Option<Refusal>, RuleError> + Send + Sync,
+) -> Result<ResponseBody, CommandError> {
+    let max = ctx.service.limits.checks_max;
+    if names.len() > max {
+        let reason = format!("at most {max} objects can be checked in one command");
+        return Err(EppError::new(ResultCode::ParameterPolicy, reason).into());
+    }
+    let line = |name: String| {
+        let taken = availability(ctx, &name)?.map(|refusal| short_reason(&refusal));
+        Ok::<_, RuleError>(CheckResult { name, reason: taken })
+    };
+    let lines = map_yielding(names, line).await?;
+    Ok(ResponseBody::with_data(move |w| render(w, &mapping, &lines)))
+}
+
+/// Writes `chkDataType`.
+fn render(w: &mut XmlWriter, mapping: &ObjectMapping, lines: &[CheckResult]) {
+    let tag = |local: &str| format!("{}:{local}", mapping.prefix);
+    let (line, name, reason) = (tag("cd"), tag(mapping.name), tag("reason"));
+    w.element(&tag("chkData"), &[(&format!("xmlns:{}", mapping.prefix), mapping.ns.uri())], |w| {
+        for checked in lines {
+            w.element(&line, &[], |w| {
+                let is_free = if checked.reason.is_none() { "1" } else { "0" };
+                w.leaf_with(&name, &[("avail", is_free)], &checked.name);
+                if let Some(why) = checked.reason {
+                    w.leaf(&reason, why);
+                }
+            });
+        }
+    });
+}
+
+/// Returns a short reason: `reasonType` allows only 32 characters.
+fn short_reason(refusal: &Refusal) -> &'static str {
+    match refusal {
+        Refusal::Exists { .. } => "In use",
+        Refusal::Reserved { .. } => "Reserved",
+        Refusal::Blocked { .. } => "Blocked",
+        Refusal::NameSyntax { .. } => "Invalid name",
+        Refusal::NotServed { .. } => "Not in a zone served here",
+        Refusal::NotRegistrable { .. } => "Not one label below a zone",
+        Refusal::ReservedHyphens { .. } => "Hyphens in position 3 and 4",
+        Refusal::FakeALabel { .. } => "Invalid A-label",
+        Refusal::IdnUnsupported { .. } => "No IDN in this zone",
+        Refusal::FeeRequired { .. } => "Premium: ask with fee extension",
+        Refusal::NotForSale { .. } => "Not for sale",
+        Refusal::NoAccount { .. } => "No account for this zone",
+        Refusal::NotAdmitted { .. } => "Not admitted to this zone",
+        Refusal::PhaseClosed { .. } => "Not open yet",
+        Refusal::TokenWrong => "Not with this token",
+        Refusal::HandleSyntax { .. } => "Invalid identifier",
+        Refusal::HostNotAllowed { .. } => "Not allowed as a host",
+        Refusal::NotSponsor { .. } => "Superordinate is another's",
+        Refusal::TooManySubordinates { .. } => "Too many hosts below the domain",
+        _ => "Not available",
+    }
+}

@@ -1,0 +1,362 @@
+//! Parses a frame: the root element, the command with its extensions, and the client's transaction identifier.
+//!
+//! This checks only the form. `dispatch` checks whether the client may use the command.
+
+use crate::{
+    contact, domain,
+    ext::{Extensions, UsedExtensions, fee, funds_balance},
+    host,
+    login::{self, LoginCommand},
+    poll::{self, PollCommand},
+    read_command::ReadCommand,
+    result_code::ResultCode,
+    write_command::WriteCommand,
+    xml::{
+        Element, Ns, Seq, SyntaxError, XmlLimits, parse_document,
+        simple_types::{collapse, enumeration, token},
+    },
+};
+use registry::{billing::TokenHash, domain::TransferOp};
+
+/// A parsed frame. If possible, the client's identifier is known even if the rest is refused.
+#[derive(Debug)]
+pub struct ParsedFrame {
+    pub cltrid: Option<String>,
+    pub request: Result<EppRequest, SyntaxError>,
+}
+
+#[derive(Debug)]
+pub enum EppRequest {
+    Hello,
+    Command(Box<EppCommand>),
+}
+
+#[derive(Debug)]
+pub struct EppCommand {
+    pub body: CommandBody,
+    pub extension: UsedExtensions,
+}
+
+/// What a command asks for. Texts are those of the client, except for white space.
+#[derive(Debug)]
+pub enum CommandBody {
+    Login(Box<LoginCommand>),
+    Logout,
+    Poll(PollCommand),
+    /// A command on an object that only reads.
+    Read(Box<ReadCommand>),
+    /// A command on an object that changes something.
+    Write(Box<WriteCommand>),
+    /// A command on objects from an unknown namespace.
+    Foreign(Ns),
+}
+
+impl From<LoginCommand> for CommandBody {
+    fn from(login: LoginCommand) -> CommandBody {
+        CommandBody::Login(Box::new(login))
+    }
+}
+
+impl From<ReadCommand> for CommandBody {
+    fn from(read: ReadCommand) -> CommandBody {
+        CommandBody::Read(Box::new(read))
+    }
+}
+
+impl From<WriteCommand> for CommandBody {
+    fn from(write: WriteCommand) -> CommandBody {
+        CommandBody::Write(Box::new(write))
+    }
+}
+
+impl CommandBody {
+    /// The name for logs and metrics, from a fixed list.
+    pub fn name(&self) -> &'static str {
+        match self {
+            CommandBody::Login(_) => "login",
+            CommandBody::Logout => "logout",
+            CommandBody::Poll(PollCommand::Request) => "poll:req",
+            CommandBody::Poll(PollCommand::Acknowledge { .. }) => "poll:ack",
+            CommandBody::Read(read) => read.name,
+            CommandBody::Write(write) => write.name,
+            CommandBody::Foreign(_) => "foreign",
+        }
+    }
+
+    /// The name or handle of the command's object. Empty if there is none, or several.
+    pub(crate) fn object_name(&self) -> &str {
+        match self {
+            CommandBody::Read(read) => read.object_name(),
+            CommandBody::Write(write) => write.object_name(),
+            CommandBody::Login(_) | CommandBody::Logout | CommandBody::Poll(_) | CommandBody::Foreign(_) => {
+                ""
+            }
+        }
+    }
+
+    pub fn object(&self) -> Option<Ns> {
+        if let CommandBody::Foreign(ns) = self {
+            return Some(ns.clone());
+        }
+        let name = self.name();
+        match name.split_once(':').map_or(name, |(object, _)| object) {
+            "domain" => Some(Ns::Domain),
+            "host" => Some(Ns::Host),
+            "contact" => Some(Ns::Contact),
+            _ => None,
+        }
+    }
+}
+
+/// All commands in the metrics: the names from [`CommandBody::name`], and two for frames that are not commands.
+pub(crate) const METRIC_NAMES: &[&str] = &[
+    "hello",
+    "invalid",
+    "login",
+    "logout",
+    "poll:req",
+    "poll:ack",
+    "domain:check",
+    "domain:info",
+    "domain:create",
+    "domain:delete",
+    "domain:renew",
+    "domain:restore",
+    "domain:transfer",
+    "domain:update",
+    "host:check",
+    "host:info",
+    "host:create",
+    "host:delete",
+    "host:update",
+    "contact:check",
+    "contact:info",
+    "contact:create",
+    "contact:delete",
+    "contact:transfer",
+    "contact:update",
+    "funds:info",
+    "foreign",
+];
+
+/// The commands of RFC 5730.
+const COMMAND_NAMES: [&str; 10] =
+    ["check", "create", "delete", "info", "login", "logout", "poll", "renew", "transfer", "update"];
+
+pub fn parse(frame: &[u8]) -> ParsedFrame {
+    match parse_document(frame, &XmlLimits::default()) {
+        Ok(root) => {
+            ParsedFrame { cltrid: root.child("command").and_then(find_cltrid), request: request(&root) }
+        }
+        Err(syntax) => ParsedFrame { cltrid: recover_cltrid(frame), request: Err(syntax) },
+    }
+}
+
+fn request(root: &Element<'_>) -> Result<EppRequest, SyntaxError> {
+    if !root.is(&Ns::Epp, "epp") {
+        let uri = Ns::Epp;
+        return Err(SyntaxError::schema(
+            root,
+            format!("the root must be 'epp' of the namespace {}", uri.uri()),
+        ));
+    }
+    check_command_is_known(root)?;
+    root.seq(|s| match s.opt("hello", |_| Ok(EppRequest::Hello))? {
+        Some(hello) => Ok(hello),
+        None => s.one("command", command),
+    })
+}
+
+/// Refuses unknown commands before the schema is checked: they get code 2000, whatever they contain.
+fn check_command_is_known(root: &Element<'_>) -> Result<(), SyntaxError> {
+    let Some(first) = root.children.first() else { return Ok(()) };
+    if ["greeting", "response", "extension"].iter().any(|other| first.is(&Ns::Epp, other)) {
+        return Err(SyntaxError::unknown_command(first));
+    }
+    let element = if first.is(&Ns::Epp, "command") { first.children.first() } else { None };
+    let known = |element: &Element<'_>| element.ns == Ns::Epp && COMMAND_NAMES.contains(&element.local);
+    let missing =
+        |element: &Element<'_>| element.ns == Ns::Epp && matches!(element.local, "extension" | "clTRID");
+    match element {
+        Some(element) if !known(element) && !missing(element) => Err(SyntaxError::unknown_command(element)),
+        _ => Ok(()),
+    }
+}
+
+/// What a command contains besides its body.
+struct CommandExtras<'e, 'f> {
+    extensions: Extensions<'e, 'f>,
+    cltrid: Option<String>,
+}
+
+/// Parses `commandType`.
+fn command(element: &Element<'_>) -> Result<EppRequest, SyntaxError> {
+    let extensions = Extensions::from_element(element.child("extension"))?;
+    let mut extras = CommandExtras { extensions, cltrid: find_cltrid(element) };
+    element.seq(|s| {
+        let body = command_body(s, &mut extras)?;
+        let extension = extras.extensions.finish()?;
+        s.opt("extension", |_| Ok(()))?;
+        s.opt("clTRID", token(3, 64))?;
+        Ok(EppRequest::Command(Box::new(EppCommand { body, extension })))
+    })
+}
+
+fn command_body(s: &mut Seq<'_, '_>, extras: &mut CommandExtras<'_, '_>) -> Result<CommandBody, SyntaxError> {
+    let name = s.peek().map(|element| element.local);
+    let known = name.and_then(|name| COMMAND_NAMES.into_iter().find(|known| *known == name));
+    match known {
+        Some("login") => s.one("login", |e| login::parse(e, &mut extras.extensions).map(CommandBody::from)),
+        Some("logout") => s.one("logout", |_| Ok(CommandBody::Logout)),
+        Some("poll") => s.one("poll", |e| poll::parse(e).map(CommandBody::Poll)),
+        Some("transfer") => s.one("transfer", |e| transfer(e, extras)),
+        Some(name) => s.one(name, |e| read_write(e, extras)),
+        None => Err(s.expected("a command")),
+    }
+}
+
+/// Parses `readWriteType`: one element from another namespace.
+fn read_write(element: &Element<'_>, extras: &mut CommandExtras<'_, '_>) -> Result<CommandBody, SyntaxError> {
+    element.seq(|s| object_command(object(element, s)?, extras))
+}
+
+/// Parses `transferType`: the same with the attribute `op`.
+fn transfer(element: &Element<'_>, extras: &mut CommandExtras<'_, '_>) -> Result<CommandBody, SyntaxError> {
+    element.seq(|s| {
+        let op = enumeration(element, "the attribute op", &s.required_attr("op")?, &domain::transfer::OPS)?;
+        let object = object(element, s)?;
+        match &object.ns {
+            Ns::Domain => match domain::transfer::parse(object, op)? {
+                CommandBody::Write(write) if op == Some(TransferOp::Request) => {
+                    with_terms(*write, "transfer", extras)
+                }
+                other => Ok(other),
+            },
+            Ns::Contact => contact::transfer::parse(object, op),
+            _ => unsupported_object(object),
+        }
+    })
+}
+
+fn object<'e, 'f>(element: &Element<'f>, s: &mut Seq<'e, 'f>) -> Result<&'e Element<'f>, SyntaxError> {
+    let object = s.foreign().ok_or_else(|| s.expected("an object"))?;
+    // DEVIATION: the schema would take any element of the namespace here.
+    if matches!(object.ns, Ns::Domain | Ns::Host | Ns::Contact | Ns::Funds) && object.local != element.local {
+        let command = element.local;
+        return Err(SyntaxError::schema(
+            object,
+            format!("'{command}' must hold an element of the same name"),
+        ));
+    }
+    Ok(object)
+}
+
+/// Selects the parser for each object and command.
+fn object_command(
+    object: &Element<'_>,
+    extras: &mut CommandExtras<'_, '_>,
+) -> Result<CommandBody, SyntaxError> {
+    match (&object.ns, object.local) {
+        (Ns::Domain, "check") => domain::check::parse(object, &mut extras.extensions).map(CommandBody::from),
+        (Ns::Domain, "info") => info(object, extras),
+        (Ns::Domain, "create") => {
+            with_terms(domain::create::parse(object, &mut extras.extensions)?, "create", extras)
+        }
+        (Ns::Domain, "delete") => {
+            domain::delete::parse(object, extras.cltrid.as_deref()).map(CommandBody::from)
+        }
+        (Ns::Domain, "renew") => with_terms(domain::renew::parse(object)?, "renew", extras),
+        (Ns::Domain, "update") => {
+            with_terms(domain::update::parse(object, &mut extras.extensions)?, "update", extras)
+        }
+        (Ns::Host, "check") => host::check::parse(object).map(CommandBody::from),
+        (Ns::Host, "info") => host::info::parse(object).map(CommandBody::from),
+        (Ns::Host, "create") => host::create::parse(object).map(CommandBody::from),
+        (Ns::Host, "delete") => host::delete::parse(object).map(CommandBody::from),
+        (Ns::Host, "update") => host::update::parse(object).map(CommandBody::from),
+        (Ns::Contact, "check") => contact::check::parse(object).map(CommandBody::from),
+        (Ns::Contact, "info") => contact::info::parse(object).map(CommandBody::from),
+        (Ns::Contact, "create") => {
+            contact::create::parse(object, &mut extras.extensions).map(CommandBody::from)
+        }
+        (Ns::Contact, "delete") => contact::delete::parse(object).map(CommandBody::from),
+        (Ns::Contact, "update") => {
+            let cltrid = extras.cltrid.as_deref();
+            contact::update::parse(object, &mut extras.extensions, cltrid).map(CommandBody::from)
+        }
+        (Ns::Funds, "info") => funds_balance::parse(object).map(CommandBody::from),
+        _ => unsupported_object(object),
+    }
+}
+
+/// Adds to a command what the client says about its price: the fee (RFC 8748) and the token (RFC 8495).
+fn with_terms(
+    mut write: WriteCommand,
+    command: &str,
+    extras: &mut CommandExtras<'_, '_>,
+) -> Result<CommandBody, SyntaxError> {
+    write.terms.fee = extras.extensions.opt(Ns::Fee, command, fee::fee_limit)?;
+    if matches!(command, "create" | "transfer") {
+        let token = extras.extensions.opt(Ns::AllocationToken, "allocationToken", fee::allocation_token)?;
+        write.terms.token = token.as_deref().map(TokenHash::new);
+    }
+    Ok(write.into())
+}
+
+/// Refuses requests for allocation tokens, which nobody may read (RFC 8495 section 3.1.2).
+fn info(object: &Element<'_>, extras: &mut CommandExtras<'_, '_>) -> Result<CommandBody, SyntaxError> {
+    let asks = extras.extensions.opt(Ns::AllocationToken, "info", |e| e.empty(|_| Ok(())))?;
+    let info = domain::info::parse(object)?;
+    let info = match asks {
+        Some(()) => info.denied(ResultCode::Authorization, "allocation tokens are shown to nobody"),
+        None => info,
+    };
+    Ok(info.into())
+}
+
+/// Handles elements that are not a command on a known object.
+fn unsupported_object(object: &Element<'_>) -> Result<CommandBody, SyntaxError> {
+    match &object.ns {
+        Ns::Domain | Ns::Host | Ns::Contact => {
+            Err(SyntaxError::schema(object, format!("these objects have no '{}'", object.local)))
+        }
+        foreign => Ok(CommandBody::Foreign(foreign.clone())),
+    }
+}
+
+/// Returns the command's identifier, wherever it is in the command.
+fn find_cltrid(command: &Element<'_>) -> Option<String> {
+    token(3, 64)(command.child("clTRID")?).ok()
+}
+
+/// Finds the identifier in a frame that is not valid XML: the text in the only `clTRID` element, if it is plain.
+fn recover_cltrid(frame: &[u8]) -> Option<String> {
+    let text = std::str::from_utf8(frame).ok()?;
+    let (before, rest) = text.split_once("clTRID>")?;
+    let (value, after) = rest.split_once("</")?;
+    let tag = before.rsplit('<').next()?;
+    let plain =
+        !value.contains(['<', '>', '&']) && value.chars().all(|c| !c.is_control() || c.is_whitespace());
+    let only = after.matches("clTRID>").count() == 1 && !tag.contains(['/', '>', ' ']);
+    let value = collapse(value);
+    (plain && only && (3..=64).contains(&value.chars().count())).then(|| value.into_owned())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::{fs, path::Path};
+
+    #[test]
+    fn every_command_has_a_metric_name() {
+        let frames = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/wire/frames");
+        let mut read = 0;
+        for file in fs::read_dir(frames).unwrap() {
+            let frame = fs::read(file.unwrap().path()).unwrap();
+            let Ok(EppRequest::Command(command)) = parse(&frame).request else { continue };
+            assert!(METRIC_NAMES.contains(&command.body.name()), "{}", command.body.name());
+            read += 1;
+        }
+        assert!(read > 20, "only {read} frames were read");
+    }
+}

@@ -1,0 +1,316 @@
+//! Sends the mails of the journal, one after the other. Each result is recorded before the next mail is sent. So after a
+//! change of the leader at most one mail is sent twice, with the same `Message-ID`.
+
+use crate::{
+    DeliveryError, EncodedMail, MailError, MailSettings, SmtpConnection,
+    compose::{self, DraftOutcome, MailDraft},
+    pick_next_mail::Cursor,
+    verification_provider_backoff::ProviderClient,
+};
+use job::{Job, JobRegistry, JobSpec};
+use registry::{
+    Actor, Backend, Command, Freshness, RuleError, SvTridGenerator, Unavailable,
+    cluster::restore_hold,
+    crypto::seal::Keys,
+    engine::tables::OUTBOX,
+    mail::{
+        outbox,
+        outbox::{DeliveryResult, DueMail, MailAdvance, MailDone, MailKey, OutboxItem},
+    },
+};
+use std::{sync::Arc, time::Duration};
+use storage::{Read, View};
+use tokio::time::sleep;
+
+/// One run sends one mail. Its deadline is longer than the time limits of all its steps together.
+const MAIL: JobSpec = JobSpec {
+    every: Duration::from_millis(250),
+    deadline: Duration::from_mins(20),
+    retry: Duration::from_secs(5),
+    ..JobSpec::DEFAULT
+};
+const VERIFICATION: JobSpec = JobSpec {
+    every: Duration::from_millis(250),
+    retry: Duration::from_secs(10),
+    retry_max: Duration::from_mins(2),
+    ..JobSpec::DEFAULT
+};
+/// How often a mail waits for the verification provider.
+const PROVIDER_ATTEMPTS: u16 = 2;
+/// After this many log entries without a mail, the cursor is recorded, so that a new leader need not read them again.
+const RECORD_EVERY: u64 = 100_000;
+
+/// The jobs `mail` and `verification` of a node.
+pub struct MailDispatcher<B> {
+    pub backend: B,
+    pub keys: Arc<Keys>,
+    pub svtrids: Arc<SvTridGenerator>,
+    pub settings: MailSettings,
+}
+
+/// What the leader remembers between runs.
+#[derive(Default)]
+struct QueueState {
+    cursor: Cursor,
+    connection: Option<SmtpConnection>,
+    /// The result of the last mail, until it is recorded. It outlives a run that timed out.
+    unrecorded: Option<MailDone>,
+    /// The new mail whose first connection broke. It gets one more before it waits with the refused ones.
+    interrupted: Option<MailKey>,
+    /// The mail that waits because its connection broke, with the error, until the server answers about any mail.
+    unanswered: Option<(MailKey, DeliveryError)>,
+}
+
+/// A [`MailDispatcher`] while it runs.
+struct DispatchLoop<B, L> {
+    queue: MailDispatcher<B>,
+    provider: Option<ProviderClient>,
+    is_leader: L,
+}
+
+impl<B: Backend> MailDispatcher<B> {
+    /// Runs until the task is dropped. Works only while `is_leader` says so.
+    pub async fn run(
+        mut self,
+        job_registry: JobRegistry,
+        is_leader: impl Fn() -> bool + Clone + Send + Sync + 'static,
+    ) {
+        self.settings.server.speedup = job_registry.speedup("mail");
+        let provider = self.settings.provider.clone();
+        let provider =
+            provider.map(|provider| ProviderClient::new(provider, job_registry.speedup("verification")));
+        let runner = DispatchLoop { queue: self, provider, is_leader };
+        let register = |name, spec| job_registry.register(name, spec).only_while(runner.is_leader.clone());
+        let repeat = async {
+            if let Some(provider) = &runner.provider {
+                let mut job = register("verification", VERIFICATION);
+                loop {
+                    job.wait().await;
+                    job.run(runner.repeat_request(provider)).await;
+                }
+            }
+        };
+        tokio::join!(runner.send_all(register("mail", MAIL)), repeat);
+    }
+}
+
+impl<B: Backend, L: Fn() -> bool + Send + Sync> DispatchLoop<B, L> {
+    async fn send_all(&self, mut job: Job) {
+        let mut state = QueueState::default();
+        loop {
+            if job.wait().await.was_interrupted {
+                state = QueueState { unrecorded: state.unrecorded.take(), ..QueueState::default() };
+            }
+            match job.run(self.step(&mut state)).await {
+                Some(true) => job.next_in(Duration::ZERO),
+                // The cause may be one recipient, so the others must not wait long.
+                None if state.unanswered.is_some() => {
+                    job.next_in(MAIL.retry / self.queue.settings.server.speedup);
+                }
+                Some(false) | None => {}
+            }
+        }
+    }
+
+    /// Tries one mail. Returns whether there was one.
+    async fn step(&self, state: &mut QueueState) -> Result<bool, MailError> {
+        self.record_result(state).await?;
+        let (now, mut cursor) = (self.queue.backend.now(), std::mem::take(&mut state.cursor));
+        let pick = self.read(move |view| {
+            let next = if restore_hold::since(view)?.is_some() { None } else { cursor.next(view, now)? };
+            Ok((cursor, next))
+        });
+        let next;
+        (state.cursor, next) = pick.await?;
+        let Some(next) = next else { return self.idle(state).await.map(|()| false) };
+        let (mut provider, mut result) = (None, Ok(true));
+        let outcome = match self.draft_mail(&next).await? {
+            DraftOutcome::Outdated => DeliveryResult::Outdated,
+            DraftOutcome::Unreadable(reason) => DeliveryResult::Refused { error: reason.into() },
+            DraftOutcome::Ready(draft) => {
+                let mail;
+                (mail, provider) = self.add_provider_link(*draft, &next).await;
+                match mail {
+                    Ok(mail) => {
+                        let outcome = self.deliver(state, &next, &mail).await?;
+                        result = state.unanswered.clone().map_or(Ok(true), |(_, error)| Err(error.into()));
+                        outcome
+                    }
+                    Err(error) => DeliveryResult::Refused { error: error.to_string().into() },
+                }
+            }
+        };
+        state.unrecorded = Some(MailDone {
+            mail: next.key,
+            result: outcome,
+            tries: next.tries,
+            provider_responded: provider,
+        });
+        self.record_result(state).await?;
+        result
+    }
+
+    async fn record_result(&self, state: &mut QueueState) -> Result<(), MailError> {
+        if let Some(done) = state.unrecorded.clone() {
+            self.record(Command::MailDone(done)).await?;
+        }
+        state.unrecorded = None;
+        Ok(())
+    }
+
+    /// With nothing due, the job still fails while a mail waits for a server that has not answered since.
+    async fn idle(&self, state: &mut QueueState) -> Result<(), MailError> {
+        if let Some(connection) = state.connection.take() {
+            connection.close().await;
+        }
+        let view = self.view().await?;
+        let (from, to) = (outbox::load_cursor(&view)?.next, state.cursor.read);
+        state.unanswered.take_if(|(key, _)| matches!(view.has(&OUTBOX, key), Ok(false)));
+        drop(view);
+        if to.0.saturating_sub(from.0) > RECORD_EVERY {
+            self.record(Command::MailAdvance(MailAdvance { from, to, server_error: None })).await?;
+        }
+        state.unanswered.clone().map_or(Ok(()), |(_, error)| Err(error.into()))
+    }
+
+    /// Hands a mail to the server. After an error the mail keeps its place in the queue.
+    async fn deliver(
+        &self,
+        state: &mut QueueState,
+        next: &DueMail,
+        mail: &EncodedMail,
+    ) -> Result<DeliveryResult, MailError> {
+        let sent = self.send(state, mail).await;
+        state.unanswered = None;
+        let is_first_try = next.tries.is_none() && state.interrupted != Some(next.key);
+        let error = match sent {
+            Ok(()) => return Ok(DeliveryResult::Sent),
+            Err(DeliveryError::Refused(reason)) => {
+                return Ok(DeliveryResult::Refused { error: reason.into() });
+            }
+            Err(DeliveryError::NoMailbox(_)) => {
+                return self.bounce(&next.item).await.map(|()| DeliveryResult::NoMailbox);
+            }
+            Err(error @ DeliveryError::Unavailable(_)) => error,
+            Err(error @ DeliveryError::Interrupted(_)) if is_first_try => {
+                state.interrupted = Some(next.key);
+                error
+            }
+            Err(error @ (DeliveryError::Interrupted(_) | DeliveryError::Unknown(_))) => {
+                let result = DeliveryResult::Refused { error: error.to_string().into() };
+                state.unanswered = Some((next.key, error));
+                return Ok(result);
+            }
+        };
+        state.cursor.put_back(next.clone());
+        let cursor = outbox::load_cursor(&self.view().await?)?;
+        // What is recorded may be cut short.
+        let text = error.to_string();
+        if cursor.server_error.is_none_or(|(_, recorded)| !text.starts_with(&*recorded)) {
+            let server_error = Some(text.into());
+            self.record(Command::MailAdvance(MailAdvance {
+                from: cursor.next,
+                to: cursor.next,
+                server_error,
+            }))
+            .await?;
+        }
+        Err(error.into())
+    }
+
+    async fn send(&self, state: &mut QueueState, mail: &EncodedMail) -> Result<(), DeliveryError> {
+        let mut connection = match state.connection.take() {
+            Some(connection) => connection,
+            None => {
+                let opened = self.queue.settings.server.open().await;
+                opened.map_err(|error| DeliveryError::Unavailable(error.to_string()))?
+            }
+        };
+        let sent = connection.send(mail).await;
+        state.connection = Some(connection).filter(SmtpConnection::is_usable);
+        sent
+    }
+
+    /// Asks the verification provider for its link, if it verifies this registrant. After [`PROVIDER_ATTEMPTS`] tries the registrant
+    /// gets a link to our own page, so that it learns in time what is wanted. Also returns whether the provider responded.
+    async fn add_provider_link(
+        &self,
+        mut draft: MailDraft,
+        next: &DueMail,
+    ) -> (Result<EncodedMail, MailError>, Option<bool>) {
+        let mut responded = None;
+        if let Some((request, provider)) = draft.provider_request.take().zip(self.provider.as_ref()) {
+            match provider.request(next, &request, self.queue.backend.now()).await {
+                Ok(offer) => {
+                    draft.with_link(offer.link);
+                    responded = Some(true);
+                }
+                Err(reason) if next.tries.unwrap_or(0) < PROVIDER_ATTEMPTS => {
+                    return (Err(reason.into()), Some(false));
+                }
+                Err(_) => responded = Some(false),
+            }
+        }
+        (draft.compose(&self.queue.settings.sender).map_err(MailError::Compose), responded)
+    }
+
+    /// The request is written again each time, so that no data leaves once the registrant's case is closed.
+    async fn repeat_request(&self, provider: &ProviderClient) -> Result<(), MailError> {
+        let Some(mail) = provider.failed_mail() else { return Ok(()) };
+        let request = match self.draft_mail(&mail).await? {
+            DraftOutcome::Ready(draft) => draft.provider_request,
+            DraftOutcome::Outdated | DraftOutcome::Unreadable(_) => None,
+        };
+        Ok(provider.repeat(request, self.queue.backend.now()).await?)
+    }
+
+    /// The registrant has to name another address.
+    async fn bounce(&self, item: &OutboxItem) -> Result<(), MailError> {
+        let (keys, item) = (self.queue.keys.clone(), item.clone());
+        match self.read(move |view| outbox::bounced(view, &keys, &item)).await? {
+            Some(command) => self.record(command).await,
+            None => Ok(()),
+        }
+    }
+
+    async fn draft_mail(&self, next: &DueMail) -> Result<DraftOutcome, MailError> {
+        let (keys, settings, next) = (self.queue.keys.clone(), self.queue.settings.clone(), next.clone());
+        self.read(move |view| match compose::prepare(view, &keys, &settings, &next) {
+            Err(error @ RuleError::Storage(_)) => Err(error),
+            // This concerns one mail, which must not hold up the others.
+            Err(stop) => Ok(DraftOutcome::Unreadable(format!("{stop:?}"))),
+            Ok(written) => Ok(written),
+        })
+        .await
+    }
+
+    async fn view(&self) -> Result<View, MailError> {
+        Ok(self.queue.backend.view(Freshness::Local).await?)
+    }
+
+    /// Reads the state on another thread, so that it does not delay the servers.
+    async fn read<T: Send + 'static>(
+        &self,
+        read: impl FnOnce(&View) -> Result<T, RuleError> + Send + 'static,
+    ) -> Result<T, MailError> {
+        let view = self.view().await?;
+        let result = tokio::task::spawn_blocking(move || read(&view)).await?;
+        result.map_err(|error| MailError::Read(Box::new(error)))
+    }
+
+    /// Repeats a command until its outcome is known. What was sent must be recorded before anything else is sent.
+    async fn record(&self, command: Command) -> Result<(), MailError> {
+        while (self.is_leader)() {
+            match self.queue.backend.submit(command.clone(), Actor::System, self.queue.svtrids.next()).await {
+                Ok(_) => break,
+                // If it was carried out after all, the next try is superseded.
+                Err(Unavailable::Storage(reason)) => {
+                    return Err(MailError::Record(reason));
+                }
+                Err(reason) => tracing::debug!(%reason, "a mail's result is recorded later"),
+            }
+            sleep(MAIL.every).await;
+        }
+        Ok(())
+    }
+}

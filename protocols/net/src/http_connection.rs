@@ -1,0 +1,179 @@
+//! Serves one HTTP/1.1 connection with its limits: size of the request head, idle time, slow readers, graceful
+//! shutdown. The services that use it handle requests and responses.
+
+use std::{convert::Infallible, error::Error, io, pin::pin, time::Duration};
+
+use hyper::{
+    Request, Response,
+    body::{Body, Incoming},
+    server::conn::http1,
+};
+use hyper_util::rt::{TokioIo, TokioTimer};
+use tokio::{
+    io::{AsyncRead, AsyncWrite},
+    time::timeout,
+};
+use tracing::debug;
+
+use crate::{
+    connection_deadline::{ConnectionDeadline, Interrupted},
+    metrics::{CloseReason, Metrics, Service},
+    shutdown::Shutdown,
+    write_timeout::WriteTimeout,
+};
+
+#[derive(Clone, Copy, Debug)]
+pub struct HttpLimits {
+    /// Time for a complete request head, including the wait for the next request.
+    pub head_timeout: Duration,
+    /// Size of a request head in bytes. A larger one is answered with 431.
+    pub head_bytes: usize,
+    /// Header lines of a request. More are answered with 431.
+    pub headers: usize,
+    /// A client that reads nothing of its response for this long is disconnected.
+    pub write_timeout: Duration,
+    /// How long a connection may last. After that it ends with the current request.
+    pub max_age: Duration,
+    /// Time to finish that last request.
+    pub close_timeout: Duration,
+}
+
+/// The service that owns the connections, and the metrics that count how they end.
+#[derive(Clone, Debug)]
+pub struct ConnectionMetrics {
+    pub service: Service,
+    pub metrics: Metrics,
+}
+
+/// Serves one connection until either side ends it.
+pub async fn serve_connection<W, S, B>(
+    stream: W,
+    service: S,
+    limits: HttpLimits,
+    metrics: &ConnectionMetrics,
+    shutdown: Shutdown,
+) where
+    W: AsyncRead + AsyncWrite + Unpin + Send + 'static,
+    S: hyper::service::Service<Request<Incoming>, Response = Response<B>, Error = Infallible>,
+    B: Body + 'static,
+    B::Error: Into<Box<dyn Error + Send + Sync>>,
+{
+    let stream = TokioIo::new(WriteTimeout::new(stream, limits.write_timeout));
+    let mut http = http1::Builder::new();
+    http.timer(TokioTimer::new())
+        .header_read_timeout(limits.head_timeout)
+        .max_buf_size(limits.head_bytes)
+        .max_headers(limits.headers);
+    let mut connection = pin!(http.serve_connection(stream, service));
+    let mut deadline = ConnectionDeadline::new(shutdown, limits.max_age);
+    let interruption = match deadline.with_timeout_or_shutdown(connection.as_mut()).await {
+        Ok(ended) => return metrics.record_end(&ended),
+        Err(interruption) => interruption,
+    };
+    connection.as_mut().graceful_shutdown();
+    match timeout(limits.close_timeout, connection).await {
+        Ok(ended) => metrics.record_end(&ended),
+        Err(_) => {
+            // When the node is stopping, this is not counted.
+            if matches!(interruption, Interrupted::TimedOut) {
+                metrics.metrics.record_close(metrics.service, CloseReason::Stalled);
+            }
+            debug!(service = metrics.service.name(), "a connection did not end in time and was closed");
+        }
+    }
+}
+
+impl ConnectionMetrics {
+    fn record_end(&self, ended: &hyper::Result<()>) {
+        let Err(cause) = ended else { return };
+        debug!(service = self.service.name(), %cause, "connection ended");
+        if let Some(reason) = close_reason(cause) {
+            self.metrics.record_close(self.service, reason);
+        }
+    }
+}
+
+/// Returns the reason if the client caused the end. A broken connection is nobody's fault.
+fn close_reason(cause: &hyper::Error) -> Option<CloseReason> {
+    let failed = cause.source().and_then(|source| source.downcast_ref::<io::Error>());
+    if failed.is_some_and(|failed| failed.kind() == io::ErrorKind::TimedOut) {
+        Some(CloseReason::Stalled)
+    } else if cause.is_timeout() {
+        Some(CloseReason::Idle)
+    } else if cause.is_parse() {
+        Some(CloseReason::Malformed)
+    } else {
+        None
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use bytes::Bytes;
+    use http_body_util::Full;
+
+    use crate::{metrics::exposition, shutdown::shutdown};
+    use hyper::service::service_fn;
+    use prometheus_client::registry::Registry;
+    use tokio::{
+        io::{AsyncReadExt, AsyncWriteExt, DuplexStream, duplex},
+        task::JoinHandle,
+    };
+
+    const LIMITS: HttpLimits = HttpLimits {
+        head_timeout: Duration::from_secs(15),
+        head_bytes: 8192,
+        headers: 16,
+        write_timeout: Duration::from_secs(30),
+        max_age: Duration::from_secs(600),
+        close_timeout: Duration::from_secs(10),
+    };
+
+    /// Returns the client's end of a connection, and the metrics after it has ended. Responses have 4 KiB; the pipe
+    /// holds 1 KiB.
+    fn served() -> (DuplexStream, JoinHandle<String>) {
+        let (client, server) = duplex(1024);
+        let served = tokio::spawn(async move {
+            let mut registry = Registry::default();
+            let metrics =
+                ConnectionMetrics { service: Service::Rdap, metrics: Metrics::register(&mut registry) };
+            let (_trigger, shutdown) = shutdown();
+            let response =
+                service_fn(|_| async { Ok(Response::new(Full::new(Bytes::from(vec![b'x'; 4096])))) });
+            serve_connection(server, response, LIMITS, &metrics, shutdown).await;
+            exposition(&registry).unwrap()
+        });
+        (client, served)
+    }
+
+    async fn assert_counted(served: JoinHandle<String>, reason: &str) {
+        let text = served.await.unwrap();
+        let line = format!("namingo_connections_cut_total{{service=\"rdap\",reason=\"{reason}\"}} 1");
+        assert!(text.lines().any(|have| have == line), "{line} is missing in\n{text}");
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_client_that_does_not_read_its_answer_is_disconnected() {
+        let (mut client, served) = served();
+        client.write_all(b"GET / HTTP/1.1\r\nhost: x\r\n\r\n").await.unwrap();
+        assert_counted(served, "stalled").await;
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_slow_or_silent_client_is_disconnected() {
+        let (mut client, served) = served();
+        client.write_all(b"GET / HT").await.unwrap();
+        assert_counted(served, "idle").await;
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn input_that_is_not_http_gets_400() {
+        let (mut client, served) = served();
+        client.write_all(b"\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03 garbage\r\n\r\n").await.unwrap();
+        let mut response = String::new();
+        client.read_to_string(&mut response).await.unwrap();
+        assert!(response.starts_with("HTTP/1.1 400 "), "{response}");
+        assert_counted(served, "malformed").await;
+    }
+}

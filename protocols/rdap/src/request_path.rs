@@ -1,0 +1,159 @@
+//! Parses the path of a request (RFC 9082 section 3.1). Query strings are ignored (RFC 9082 section 4.3).
+
+use std::fmt;
+
+use registry::{DomainName, types::domain_name::NameError, view};
+
+/// Longest path in bytes. The longest name takes 253, or three times as many if percent-encoded.
+const PATH_MAX: usize = 1024;
+/// Longest entity handle in bytes.
+const HANDLE_MAX: usize = 255;
+
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) enum Query {
+    Domain(DomainName),
+    NameServer(DomainName),
+    Entity(String),
+    Help,
+}
+
+/// Why a path is not a valid query.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) enum RequestError {
+    TooLong,
+    /// This service has no such resource.
+    NotOffered,
+    /// A kind of query that RFC 9082 defines and this service doesn't support.
+    NotImplemented,
+    /// A `%` without two hexadecimal digits, or the decoded text is not UTF-8.
+    PercentEncoding,
+    Name(NameError),
+    Handle,
+}
+
+impl fmt::Display for RequestError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            RequestError::TooLong => write!(f, "The path is longer than {PATH_MAX} octets."),
+            RequestError::NotOffered => f.write_str("This service does not offer that resource."),
+            RequestError::NotImplemented => f.write_str("This service does not support that kind of query."),
+            RequestError::PercentEncoding => f.write_str("The path is not percent-encoded UTF-8."),
+            RequestError::Name(error) => write!(f, "The path has no valid domain name: {error}."),
+            RequestError::Handle => write!(f, "A handle has 1 to {HANDLE_MAX} printable characters."),
+        }
+    }
+}
+
+impl Query {
+    /// Parses a path that begins with a slash. Several slashes count as one, because some clients join the base URL and
+    /// the path with an extra slash. They would take the 404 for "this name is free".
+    ///
+    /// # Errors
+    /// Why the path is not a valid query.
+    pub(crate) fn parse(path: &str) -> Result<Query, RequestError> {
+        if path.len() > PATH_MAX {
+            return Err(RequestError::TooLong);
+        }
+        let path = path.trim_start_matches('/');
+        let (kind, object) = match path.split_once('/') {
+            Some((kind, object)) => (kind, Some(object.trim_start_matches('/'))),
+            None => (path, None),
+        };
+        match (kind, object) {
+            ("help", None) => Ok(Query::Help),
+            ("domain", Some(object)) => Ok(Query::Domain(name(object)?)),
+            ("nameserver", Some(object)) => Ok(Query::NameServer(name(object)?)),
+            ("entity", Some(object)) => Ok(Query::Entity(handle(object)?)),
+            ("ip" | "autnum", Some(_)) | ("domains" | "nameservers" | "entities", _) => {
+                Err(RequestError::NotImplemented)
+            }
+            _ => Err(RequestError::NotOffered),
+        }
+    }
+}
+
+fn name(object: &str) -> Result<DomainName, RequestError> {
+    view::parse_name(&percent_decode(object)?).map_err(RequestError::Name)
+}
+
+fn handle(object: &str) -> Result<String, RequestError> {
+    let handle = percent_decode(object)?;
+    let is_valid = (1..=HANDLE_MAX).contains(&handle.len()) && !handle.contains(char::is_control);
+    if is_valid { Ok(handle) } else { Err(RequestError::Handle) }
+}
+
+/// RFC 3986 section 2.1.
+fn percent_decode(text: &str) -> Result<String, RequestError> {
+    let mut decoded = Vec::with_capacity(text.len());
+    let mut bytes = text.bytes();
+    while let Some(byte) = bytes.next() {
+        decoded.push(match byte {
+            b'%' => match (bytes.next().and_then(hex), bytes.next().and_then(hex)) {
+                (Some(high), Some(low)) => high << 4 | low,
+                _ => return Err(RequestError::PercentEncoding),
+            },
+            byte => byte,
+        });
+    }
+    String::from_utf8(decoded).map_err(|_| RequestError::PercentEncoding)
+}
+
+fn hex(digit: u8) -> Option<u8> {
+    char::from(digit).to_digit(16).and_then(|value| u8::try_from(value).ok())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn domain(text: &str) -> Query {
+        Query::Domain(DomainName::parse(text).unwrap())
+    }
+
+    #[test]
+    fn reads_every_form() {
+        for (path, query) in [
+            ("/help", Query::Help),
+            ("/domain/example.test", domain("example.test")),
+            ("/domain/EXAMPLE.Test.", domain("example.test")),
+            ("/domain/ex%61mple%2Etest", domain("example.test")),
+            ("/domain/m%C3%BCnchen.test", domain("xn--mnchen-3ya.test")),
+            ("/domain/münchen.test", domain("xn--mnchen-3ya.test")),
+            ("//domain/example.test", domain("example.test")),
+            ("/domain///example.test", domain("example.test")),
+            ("//help", Query::Help),
+            ("/nameserver/ns1.a.test", Query::NameServer(DomainName::parse("ns1.a.test").unwrap())),
+            ("/entity/9995", Query::Entity("9995".into())),
+            ("/entity/a%20b", Query::Entity("a b".into())),
+        ] {
+            assert_eq!(Query::parse(path), Ok(query), "{path}");
+        }
+    }
+
+    #[test]
+    fn refuses_the_rest() {
+        let long = format!("/domain/{}", "a".repeat(1020));
+        for (path, error) in [
+            ("/", RequestError::NotOffered),
+            ("*", RequestError::NotOffered),
+            ("/help/more", RequestError::NotOffered),
+            ("/domain", RequestError::NotOffered),
+            ("/ip/192.0.2.1", RequestError::NotImplemented),
+            ("/domains", RequestError::NotImplemented),
+            ("/domain/", RequestError::Name(NameError::Empty)),
+            ("/domain//", RequestError::Name(NameError::Empty)),
+            ("/domain/a.test/b", RequestError::Name(NameError::LabelCharacter)),
+            ("/domain/a%2Fb.test", RequestError::Name(NameError::LabelCharacter)),
+            ("/domain/a%00.test", RequestError::Name(NameError::LabelCharacter)),
+            ("/domain/a..test", RequestError::Name(NameError::LabelEmpty)),
+            ("/domain/a%2", RequestError::PercentEncoding),
+            ("/domain/%+1.test", RequestError::PercentEncoding),
+            ("/domain/%FF.test", RequestError::PercentEncoding),
+            ("/entity/", RequestError::Handle),
+            ("/entity/a%0Ab", RequestError::Handle),
+            (&long, RequestError::TooLong),
+        ] {
+            assert_eq!(Query::parse(path), Err(error), "{path}");
+        }
+    }
+}

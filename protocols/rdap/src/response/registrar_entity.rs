@@ -1,0 +1,133 @@
+//! Registrars, on their own and inside other responses. Contacts can't be queried as entities: the responses for their
+//! domains show what they disclose.
+
+use registry::{
+    RuleError,
+    registrar::RegistrarProfile,
+    view::{self, PublicRegistrar},
+};
+use std::sync::Arc;
+use storage::{StorageError, View};
+
+use super::{RdapResponse, ResponseContext, Template, events, json_template::encode_onto};
+use crate::object::{Address, Entity, HTML, JCard, JSON, Link, PublicId};
+
+impl ResponseContext<'_> {
+    /// Finds a registrar by IANA ID or clID. `None` if there is none.
+    pub(super) fn entity(
+        &self,
+        db: &View,
+        handle: &str,
+        at: &str,
+    ) -> Result<Option<RdapResponse>, RuleError> {
+        let found = view::registrars(db, handle)?.into_iter().find(|found| is_handle_of(handle, found));
+        Ok(found.map(|found| {
+            let link = self.topmost_self("entity", &found.rdap_handle());
+            let mut object = self.registrar(&found, link);
+            let dated = [("registration", Some(found.created)), ("last changed", found.updated)];
+            object.events = events(&dated, at);
+            self.found(&object)
+        }))
+    }
+
+    /// Returns the registrar as it appears in the responses for its domains. Only the URI differs between them.
+    pub(super) fn registrar_template(
+        &self,
+        db: &View,
+        registrar: &PublicRegistrar,
+    ) -> Result<Arc<Template<1>>, StorageError> {
+        self.service.registrars.get(db, registrar.id.0, || {
+            Ok(Template::new(|[uri]| {
+                let context = ResponseContext::for_uri(self.service, uri.to_owned());
+                let mut json = Vec::new();
+                encode_onto(&mut json, &context.inner_registrar(registrar));
+                json
+            }))
+        })
+    }
+
+    /// Returns the registrar for use inside the response for another object.
+    pub(super) fn inner_registrar<'b>(&'b self, registrar: &'b PublicRegistrar) -> Entity<'b> {
+        self.registrar(registrar, self.inner_self("entity", &registrar.rdap_handle()))
+    }
+
+    /// Returns a registrar with its abuse contact.
+    fn registrar<'b>(&'b self, registrar: &'b PublicRegistrar, link: Link<'b>) -> Entity<'b> {
+        let profile = &registrar.profile;
+        let mut links = vec![link];
+        // Response profile, section 2.4.6: the registrar's RDAP base URL.
+        links.extend(profile.rdap_url.as_ref().map(|url| about(url)));
+        links.extend(profile.url.as_ref().map(|url| self.link("related", url, HTML)));
+        Entity {
+            object_class_name: "entity",
+            handle: Some(registrar.rdap_handle()),
+            roles: ["registrar"],
+            public_ids: Vec::from_iter(profile.iana_id.map(iana_id)),
+            vcard_array: card(profile),
+            entities: Vec::from_iter(abuse(registrar)),
+            events: Vec::new(),
+            links,
+        }
+    }
+}
+
+/// Links to the registrar's own RDAP service. The link starts from that base URL, not from the URI of the query.
+fn about(base_url: &str) -> Link<'_> {
+    Link { value: base_url.into(), rel: "about", href: base_url.into(), media: JSON }
+}
+
+/// Returns name, address, phone numbers and email address.
+fn card(profile: &RegistrarProfile) -> JCard<'_> {
+    let mut card = JCard::new(&profile.name);
+    if let Some(a) = &profile.address {
+        card.address(Address {
+            street: &a.street,
+            city: &a.city,
+            region: a.state.as_deref().unwrap_or_default(),
+            code: a.postal_code.as_deref().unwrap_or_default(),
+            country: &a.country,
+        });
+    }
+    for (kind, number) in [("voice", &profile.phone), ("fax", &profile.fax)] {
+        if let Some(number) = number {
+            card.telephone(kind, number);
+        }
+    }
+    if let Some(address) = &profile.email {
+        card.email(address);
+    }
+    card
+}
+
+/// Whether `text` is a handle of the registrar. [`view::registrars`] also finds full names, which are not handles.
+fn is_handle_of(text: &str, registrar: &PublicRegistrar) -> bool {
+    text.eq_ignore_ascii_case(&registrar.handle) || text == registrar.rdap_handle()
+}
+
+fn iana_id(id: u32) -> PublicId {
+    PublicId { kind: "IANA Registrar ID", identifier: id.to_string() }
+}
+
+fn abuse(registrar: &PublicRegistrar) -> Option<Entity<'_>> {
+    let profile = &registrar.profile;
+    if profile.abuse_email.is_none() && profile.abuse_phone.is_none() {
+        return None;
+    }
+    let mut card = JCard::new("Abuse contact");
+    if let Some(number) = &profile.abuse_phone {
+        card.telephone("voice", number);
+    }
+    if let Some(address) = &profile.abuse_email {
+        card.email(address);
+    }
+    Some(Entity {
+        object_class_name: "entity",
+        handle: None,
+        roles: ["abuse"],
+        public_ids: Vec::new(),
+        vcard_array: card,
+        entities: Vec::new(),
+        events: Vec::new(),
+        links: Vec::new(),
+    })
+}

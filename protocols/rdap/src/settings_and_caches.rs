@@ -1,0 +1,145 @@
+//! The operator's settings for the service.
+
+use std::fmt;
+
+use net::{Metrics, ResponseMetrics, Service};
+use registry::{engine::tables::REGISTRAR, view::ViewCache};
+use storage::RevisionCache;
+
+use crate::{
+    object::{HTML, JSON},
+    response::{METRIC_LABELS, Preambles, ResponseCache, Template, Terms},
+};
+
+/// What the responses need besides the registry's state.
+pub struct RdapService {
+    pub(crate) base_url: String,
+    /// The preambles for TLDs under contract with ICANN, then those for other TLDs.
+    icann_preambles: Preambles,
+    own_preambles: Preambles,
+    /// Encoded registrars for domains' responses.
+    pub(crate) registrars: RevisionCache<Template<1>>,
+    pub(crate) response_cache: ResponseCache,
+    pub(crate) cache: ViewCache,
+    pub(crate) responses: ResponseMetrics,
+    pub(crate) metrics: Metrics,
+}
+
+/// Most registrars in that cache.
+const REGISTRARS: usize = 1024;
+
+/// Why the settings are not valid. Each message names the setting.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RdapConfigError {
+    BaseUrl,
+    TermsUrl,
+}
+
+impl fmt::Display for RdapConfigError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            RdapConfigError::BaseUrl => {
+                "the RDAP base URL must begin with https:// or http:// and end with a slash, \
+                 for example https://rdap.nic.example/"
+            }
+            RdapConfigError::TermsUrl => {
+                "the URL of the terms of service must begin with https:// or http://"
+            }
+        })
+    }
+}
+
+impl std::error::Error for RdapConfigError {}
+
+impl RdapService {
+    /// `base_url` is what clients see before `domain/…`, even behind a proxy. It ends with a slash. `terms_url` leads
+    /// to the terms of service. `terms` is their summary, with one paragraph per line.
+    ///
+    /// # Errors
+    /// A URL is not valid.
+    pub fn new(
+        base_url: impl Into<String>,
+        terms_url: impl Into<String>,
+        terms: &str,
+        metrics: Metrics,
+    ) -> Result<RdapService, RdapConfigError> {
+        let (base_url, terms_url) = (base_url.into(), terms_url.into());
+        if !is_url(&base_url) || !base_url.ends_with('/') {
+            return Err(RdapConfigError::BaseUrl);
+        }
+        if !is_url(&terms_url) {
+            return Err(RdapConfigError::TermsUrl);
+        }
+        let lines = terms.lines().map(str::trim).filter(|line| !line.is_empty());
+        let mut terms: Vec<String> = lines.map(str::to_owned).collect();
+        if terms.is_empty() {
+            // RFC 9083 requires a description in every notice.
+            terms.push(format!("The terms of service are at {terms_url}"));
+        }
+        let terms = Terms { text: &terms, url: &terms_url, media: terms_type(&base_url, &terms_url) };
+        let [icann_preambles, own_preambles] =
+            [true, false].map(|icann| Preambles::new(&base_url, terms, icann));
+        let answers = metrics.responses(Service::Rdap, METRIC_LABELS);
+        let registrars = RevisionCache::new(&[REGISTRAR.meta()], REGISTRARS);
+        let popular = ResponseCache::default();
+        let cache = ViewCache::default();
+        Ok(RdapService {
+            base_url,
+            icann_preambles,
+            own_preambles,
+            registrars,
+            response_cache: popular,
+            cache,
+            responses: answers,
+            metrics,
+        })
+    }
+
+    pub(crate) fn preambles(&self, icann: bool) -> &Preambles {
+        if icann { &self.icann_preambles } else { &self.own_preambles }
+    }
+}
+
+/// Returns the media type of the terms: a web page, or this server's own help response.
+fn terms_type(base_url: &str, terms_url: &str) -> &'static str {
+    if terms_url.starts_with(base_url) { JSON } else { HTML }
+}
+
+fn is_url(text: &str) -> bool {
+    let rest = text.strip_prefix("https://").or_else(|| text.strip_prefix("http://"));
+    rest.is_some_and(|rest| {
+        !rest.is_empty() && !rest.starts_with('/') && rest.bytes().all(|b| b.is_ascii_graphic())
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use prometheus_client::registry::Registry;
+
+    fn service(base_url: &str, terms_url: &str) -> Result<RdapService, RdapConfigError> {
+        RdapService::new(base_url, terms_url, "", Metrics::register(&mut Registry::default()))
+    }
+
+    #[test]
+    fn urls_are_checked() {
+        assert!(service("http://127.0.0.1:7080/", "https://nic.example/terms").is_ok());
+        for base in ["", "/", "rdap.example/", "https://rdap.example", "https:///", "http://a b/"] {
+            assert_eq!(
+                service(base, "https://nic.example/terms").err(),
+                Some(RdapConfigError::BaseUrl),
+                "{base}"
+            );
+        }
+        assert_eq!(service("https://rdap.example/", "terms.html").err(), Some(RdapConfigError::TermsUrl));
+    }
+
+    #[test]
+    fn the_notice_is_never_empty() {
+        let service = service("https://rdap.example/", "https://nic.example/terms").unwrap();
+        let mut head = Vec::new();
+        service.preambles(true).other.fill(&mut head, [""]);
+        let head = String::from_utf8(head).unwrap();
+        assert!(head.contains(r#"["The terms of service are at https://nic.example/terms"]"#), "{head}");
+    }
+}

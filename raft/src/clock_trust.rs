@@ -1,0 +1,480 @@
+//! Decides whether a node's wall clock can be trusted.
+//!
+//! - If a voter's clock is more than 2 s off from a majority (itself included), it doesn't stand for election, hands
+//!   over leadership and is not ready. `eligibility.rs` does this.
+//! - If the wall clock jumps by more than 10 s against the monotonic clock, the operator must confirm it. The same
+//!   applies if state time would jump by more than 30 days.
+//! - A node with an unconfirmed jump can't vouch for a node that just started: two clocks that are wrong by the same
+//!   amount are no majority.
+//! - If all clocks are behind state time, because all were ahead before, nothing is proposed until they pass it. State
+//!   time never goes backwards.
+
+use crate::{network_trait::Network, openraft_type_config::TypeConfig, shared_node_state::Node};
+use openraft::type_config::TypeConfigExt;
+use registry::Timestamp;
+use serde::{Deserialize, Serialize};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fmt,
+    sync::{Mutex, MutexGuard, PoisonError},
+    time::Duration,
+};
+use storage::Read;
+
+/// The largest accepted difference between two clocks.
+pub const SKEW_MAX_MS: i64 = 2_000;
+/// The largest accepted jump of the wall clock against the monotonic clock.
+pub const JUMP_MAX_MS: i64 = 10_000;
+/// The longest gap in state time that the operator need not confirm.
+pub const GAP_MAX_MS: i64 = 30 * 24 * 3_600_000;
+/// How long a response stays valid.
+const REPORT_TTL: Duration = Duration::from_secs(10);
+
+/// How far the clock at `there` is ahead of the one at `here`. Never `i64::MIN`, so the result can be negated, whatever
+/// a peer sends.
+pub(crate) fn ahead_ms(there: Timestamp, here: Timestamp) -> i64 {
+    there.0.saturating_sub(here.0).max(-i64::MAX)
+}
+
+/// Which jumps and gaps are accepted without the operator.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ClockTolerance {
+    /// Jumps of up to 10 s, and gaps of up to 30 days.
+    Strict,
+    /// All. For development, on a machine that sleeps.
+    Any,
+}
+
+/// What is known about a node's clock.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ClockState {
+    /// Too few voters have reported their time.
+    #[default]
+    Unknown,
+    Agrees,
+    /// More than 2 s off from a majority of the voters.
+    Off,
+    /// The wall clock jumped; the operator must confirm it.
+    Jumped {
+        by_ms: i64,
+    },
+    /// The last command is this long ago; the operator must confirm it.
+    Gap {
+        by_ms: i64,
+    },
+    /// State time is this far ahead. The node waits until its clock has passed it.
+    Behind {
+        by_ms: i64,
+    },
+}
+
+impl ClockState {
+    /// Whether somebody must set or confirm the clock of this node, or wait for it.
+    pub fn is_wrong(self) -> bool {
+        match self {
+            ClockState::Unknown | ClockState::Agrees => false,
+            ClockState::Off
+            | ClockState::Jumped { .. }
+            | ClockState::Gap { .. }
+            | ClockState::Behind { .. } => true,
+        }
+    }
+}
+
+impl fmt::Display for ClockState {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let seconds = |ms: &i64| ms / 1000;
+        match self {
+            ClockState::Unknown => f.write_str("too few voters have reported their time yet"),
+            ClockState::Agrees => f.write_str("agrees with a majority of the voters"),
+            ClockState::Off => {
+                f.write_str("more than 2 s from a majority of the voters: set this machine's clock")
+            }
+            ClockState::Jumped { by_ms } => write!(
+                f,
+                "moved by {} s against the monotonic clock: check it, then `namingo-admin clock accept`",
+                seconds(by_ms)
+            ),
+            ClockState::Gap { by_ms } => write!(
+                f,
+                "{} days after the last command: check it, then `namingo-admin clock accept`",
+                by_ms / (24 * 3_600_000)
+            ),
+            ClockState::Behind { by_ms } => write!(
+                f,
+                "{} s behind the registry's last command: no writes until it has caught up",
+                seconds(by_ms)
+            ),
+        }
+    }
+}
+
+/// What this node knows about its own clock and those of others.
+#[derive(Debug)]
+pub(crate) struct ClockMonitor {
+    tolerance: ClockTolerance,
+    known: Mutex<MonitorState>,
+}
+
+#[derive(Debug, Default)]
+struct MonitorState {
+    state: ClockState,
+    /// A majority agreed once, and has not contradicted since.
+    vouched: bool,
+    latched: Option<ClockState>,
+    /// How far the clock is behind state time, if that is too much.
+    behind_ms: Option<i64>,
+    /// The operator accepted a gap, and no command has closed it yet.
+    gap_accepted: bool,
+    /// How far the wall clock has moved against the monotonic clock since the start: now, and when it was last
+    /// accepted.
+    drift_ms: i64,
+    accepted_ms: i64,
+    reports: BTreeMap<u64, PeerReport>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct PeerReport {
+    offset_ms: i64,
+    ineligible: bool,
+    jumped: bool,
+    /// Monotonic time since the start.
+    at: Duration,
+}
+
+impl ClockMonitor {
+    pub(crate) fn new(tolerance: ClockTolerance) -> ClockMonitor {
+        ClockMonitor { tolerance, known: Mutex::default() }
+    }
+
+    fn lock(&self) -> MutexGuard<'_, MonitorState> {
+        self.known.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(crate) fn state(&self) -> ClockState {
+        self.lock().state()
+    }
+
+    /// Whether this node's clock jumped and the operator has not confirmed it.
+    pub(crate) fn has_jumped(&self) -> bool {
+        matches!(self.lock().latched, Some(ClockState::Jumped { .. }))
+    }
+
+    /// How far each peer's clock is ahead of this one, in ms.
+    pub(crate) fn offsets(&self) -> BTreeMap<u64, i64> {
+        self.lock().reports.iter().map(|(id, report)| (*id, report.offset_ms)).collect()
+    }
+
+    /// Other voters that recently reported that they can't lead.
+    pub(crate) fn ineligible(&self) -> BTreeSet<u64> {
+        self.lock().reports.iter().filter(|(_, report)| report.ineligible).map(|(id, _)| *id).collect()
+    }
+
+    /// Other voters that answered within the last `limit`.
+    pub(crate) fn heard_within(&self, limit: Duration, now: Duration) -> BTreeSet<u64> {
+        let known = self.lock();
+        let reports = known.reports.iter().filter(|(_, report)| now.saturating_sub(report.at) <= limit);
+        reports.map(|(id, _)| *id).collect()
+    }
+
+    /// Whether a command can get the time `at`, given the current state time. If there are other voters (`others`),
+    /// this clock must have been compared with theirs. Once a majority has agreed with it, it counts as right even if
+    /// too many fall silent later, unless it jumps: the rest must be able to continue.
+    fn may_stamp(&self, at: Timestamp, state_time: i64, others: bool) -> bool {
+        let mut known = self.lock();
+        // if the others contradict this clock, it can't show whether there is a gap
+        let unsure = others && known.state == ClockState::Unknown && !known.vouched;
+        if known.state == ClockState::Off || unsure {
+            return false;
+        }
+        known.compare(at, state_time);
+        let by_ms = at.0.saturating_sub(state_time);
+        let gap = self.tolerance == ClockTolerance::Strict && state_time > 0 && by_ms > GAP_MAX_MS;
+        if gap && !known.gap_accepted {
+            // report a jump first: it may be the only reason for the gap
+            known.latched.get_or_insert(ClockState::Gap { by_ms });
+        } else if !gap {
+            known.gap_accepted = false;
+        }
+        known.latched.is_none() && known.behind_ms.is_none()
+    }
+
+    /// Records how far the wall clock is behind state time.
+    fn compare(&self, now: Timestamp, state_time: i64) {
+        self.lock().compare(now, state_time);
+    }
+
+    pub(crate) fn accept(&self) {
+        let mut known = self.lock();
+        known.gap_accepted |= matches!(known.latched, Some(ClockState::Gap { .. }));
+        known.accepted_ms = known.drift_ms;
+        known.latched = None;
+    }
+
+    /// Records how far the wall clock has moved against the monotonic clock.
+    fn record_drift(&self, ms: i64) {
+        let mut known = self.lock();
+        known.drift_ms = ms;
+        let by_ms = ms - known.accepted_ms;
+        let is_logged = matches!(known.latched, Some(ClockState::Jumped { .. }));
+        if self.tolerance == ClockTolerance::Strict && by_ms.abs() > JUMP_MAX_MS && !is_logged {
+            tracing::error!(
+                by_ms,
+                "the wall clock jumped; this node does not lead until the operator confirms the clock"
+            );
+            known.latched = Some(ClockState::Jumped { by_ms });
+        }
+    }
+
+    /// Evaluates the voters' responses. `own`: whether this node is a voter.
+    pub(crate) fn evaluate(
+        &self,
+        responses: &[ClockSample],
+        voters: usize,
+        own: bool,
+        at: Duration,
+    ) -> ClockState {
+        let mut known = self.lock();
+        known.reports.extend(responses.iter().map(|ClockSample { id, offset_ms, ineligible, jumped }| {
+            (*id, PeerReport { offset_ms: *offset_ms, ineligible: *ineligible, jumped: *jumped, at })
+        }));
+        known.reports.retain(|_, report| at.saturating_sub(report.at) <= REPORT_TTL);
+        let counting = || known.reports.values().filter(|report| known.vouched || !report.jumped);
+        let near = counting().filter(|report| report.offset_ms.abs() <= SKEW_MAX_MS).count();
+        let near = near + usize::from(own);
+        let majority = voters / 2 + 1;
+        let others = voters - usize::from(own);
+        let unheard = others - counting().count().min(others);
+        known.state = match near {
+            _ if voters == 0 => ClockState::Unknown,
+            near if near >= majority => ClockState::Agrees,
+            near if near + unheard < majority => ClockState::Off,
+            _ => ClockState::Unknown,
+        };
+        match known.state {
+            ClockState::Agrees => known.vouched = true,
+            ClockState::Off => known.vouched = false,
+            _ => {}
+        }
+        known.state()
+    }
+}
+
+impl MonitorState {
+    /// What the others say about the clock comes first, even if the operator should also confirm something.
+    fn state(&self) -> ClockState {
+        match self.state {
+            ClockState::Off => ClockState::Off,
+            state => {
+                let behind = self.behind_ms.map(|by_ms| ClockState::Behind { by_ms });
+                self.latched.or(behind).unwrap_or(state)
+            }
+        }
+    }
+
+    /// A gap ends with the next command, even if the operator confirmed it on another node.
+    fn compare(&mut self, now: Timestamp, state_time: i64) {
+        let is_closed = now.0.saturating_sub(state_time) <= GAP_MAX_MS;
+        self.latched.take_if(|latched| is_closed && matches!(latched, ClockState::Gap { .. }));
+        let by_ms = state_time.saturating_sub(now.0);
+        self.behind_ms = (by_ms > JUMP_MAX_MS).then_some(by_ms);
+    }
+}
+
+/// A voter's response to a question for its time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct ClockSample {
+    pub(crate) id: u64,
+    /// How far its clock is ahead of this node's.
+    pub(crate) offset_ms: i64,
+    /// It reports that it can't lead.
+    pub(crate) ineligible: bool,
+    /// Its clock jumped and the operator has not confirmed it.
+    pub(crate) jumped: bool,
+}
+
+impl ClockMonitor {
+    /// Checks the wall clock against the monotonic clock. Returns the monotonic time since the start.
+    pub(crate) fn check<C: TypeConfig, N: Network>(&self, node: &Node<C, N>) -> Duration {
+        let since = C::now() - node.started.monotonic;
+        let monotonic_ms = i64::try_from(since.as_millis()).unwrap_or(i64::MAX);
+        self.record_drift(node.now().0 - node.started.wall.0 - monotonic_ms);
+        self.compare(node.time(), node.store.view().header().state_time);
+        since
+    }
+
+    /// Whether `node` can give a command the time `at`, which was just read. Checks for a jump again, because a wrong
+    /// time would stay in the log for ever.
+    pub(crate) fn may_propose<C: TypeConfig, N: Network>(&self, node: &Node<C, N>, at: Timestamp) -> bool {
+        self.check(node);
+        let others = node.voters().iter().any(|id| *id != node.id);
+        self.may_stamp(at, node.store.view().header().state_time, others)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const SECOND: Duration = Duration::from_secs(1);
+
+    fn samples(offsets: &[(u64, i64)]) -> Vec<ClockSample> {
+        offsets
+            .iter()
+            .map(|(id, offset_ms)| ClockSample {
+                id: *id,
+                offset_ms: *offset_ms,
+                ineligible: false,
+                jumped: false,
+            })
+            .collect()
+    }
+
+    #[test]
+    fn a_majority_of_the_voters_decides() {
+        let clocks = ClockMonitor::new(ClockTolerance::Strict);
+        let verdict_for = |offsets: &[(u64, i64)]| {
+            ClockMonitor::new(ClockTolerance::Strict).evaluate(&samples(offsets), 3, true, SECOND)
+        };
+        assert_eq!(verdict_for(&[(2, 10), (3, -20)]), ClockState::Agrees);
+        assert_eq!(verdict_for(&[(2, 10), (3, 9_000)]), ClockState::Agrees);
+        assert_eq!(verdict_for(&[(2, 9_000), (3, -9_000)]), ClockState::Off);
+        // the third voter is silent: one that differs is no majority, and the silent one may still agree
+        assert_eq!(verdict_for(&[(2, 9_000)]), ClockState::Unknown);
+        assert_eq!(verdict_for(&[]), ClockState::Unknown);
+        assert_eq!(clocks.evaluate(&[], 1, true, SECOND), ClockState::Agrees);
+    }
+
+    #[test]
+    fn skewed_clock_blocks_proposals_and_reports_no_gap() {
+        let clocks = ClockMonitor::new(ClockTolerance::Strict);
+        let year = Timestamp(400 * 24 * 3_600_000);
+        assert_eq!(
+            clocks.evaluate(&samples(&[(2, -year.0), (3, -year.0)]), 3, true, SECOND),
+            ClockState::Off
+        );
+        assert!(!clocks.may_stamp(year, 1_000, true));
+        assert_eq!(clocks.state(), ClockState::Off, "not a gap that the operator could accept");
+        clocks.accept();
+        assert!(!clocks.may_stamp(year, 1_000, true));
+    }
+
+    #[test]
+    fn clock_behind_state_time_blocks_proposals() {
+        let clocks = ClockMonitor::new(ClockTolerance::Any);
+        let agrees = || clocks.evaluate(&samples(&[(2, 10), (3, -20)]), 3, true, SECOND);
+        assert_eq!(agrees(), ClockState::Agrees);
+        assert!(clocks.may_stamp(Timestamp(90_000), 100_000, true), "clocks differ a little, always");
+        assert!(!clocks.may_stamp(Timestamp(40_000), 100_000, true));
+        assert_eq!(agrees(), ClockState::Behind { by_ms: 60_000 });
+        assert!(clocks.state().to_string().starts_with("60 s behind"));
+        clocks.accept();
+        assert!(!clocks.may_stamp(Timestamp(40_000), 100_000, true), "nobody's word brings it back");
+        assert!(clocks.may_stamp(Timestamp(100_001), 100_000, true));
+        assert_eq!(clocks.state(), ClockState::Agrees);
+    }
+
+    #[test]
+    fn unchecked_clock_blocks_proposals_except_on_a_single_node() {
+        let clocks = ClockMonitor::new(ClockTolerance::Strict);
+        let at = Timestamp(1_000);
+        assert!(!clocks.may_stamp(at, 500, true), "just started");
+        assert!(clocks.may_stamp(at, 500, false), "a cluster of one");
+        assert_eq!(clocks.evaluate(&samples(&[(2, 0)]), 3, true, SECOND), ClockState::Agrees);
+        assert!(clocks.may_stamp(at, 500, true));
+        assert_eq!(clocks.evaluate(&[], 3, true, SECOND * 20), ClockState::Unknown);
+        assert!(clocks.may_stamp(at, 500, true), "it was right, did not jump, and too many are silent");
+        clocks.evaluate(&samples(&[(2, 9_000), (3, 9_000)]), 3, true, SECOND * 21);
+        assert_eq!(clocks.evaluate(&[], 3, true, SECOND * 40), ClockState::Unknown);
+        assert!(!clocks.may_stamp(at, 500, true), "what was heard last contradicts it");
+    }
+
+    #[test]
+    fn jumped_clock_does_not_confirm_a_new_node() {
+        let clocks = ClockMonitor::new(ClockTolerance::Strict);
+        let mut responses = samples(&[(2, 0), (3, 45_000)]);
+        responses[0].jumped = true;
+        assert_eq!(clocks.evaluate(&responses, 3, true, SECOND), ClockState::Unknown);
+        assert!(!clocks.may_stamp(Timestamp(1_000), 500, true));
+        responses[0].jumped = false;
+        assert_eq!(
+            clocks.evaluate(&responses, 3, true, SECOND * 2),
+            ClockState::Agrees,
+            "the operator knows better"
+        );
+        // a clock that was right and did not move is still right, whichever other clock jumped to its time
+        responses[0].jumped = true;
+        assert_eq!(clocks.evaluate(&responses, 3, true, SECOND * 3), ClockState::Agrees);
+        responses[0].offset_ms = 45_000;
+        assert_eq!(clocks.evaluate(&responses, 3, true, SECOND * 4), ClockState::Off);
+        responses[0].offset_ms = 0;
+        assert_eq!(
+            clocks.evaluate(&responses, 3, true, SECOND * 5),
+            ClockState::Unknown,
+            "contradicted since"
+        );
+    }
+
+    #[test]
+    fn a_voter_that_has_not_answered_lately_is_silent() {
+        let clocks = ClockMonitor::new(ClockTolerance::Strict);
+        clocks.evaluate(&samples(&[(2, 0), (3, 0)]), 3, true, SECOND);
+        clocks.evaluate(&samples(&[(3, 0)]), 3, true, SECOND * 4);
+        assert_eq!(clocks.heard_within(SECOND * 2, SECOND * 5), BTreeSet::from([3]));
+    }
+
+    #[test]
+    fn old_answers_do_not_count() {
+        let clocks = ClockMonitor::new(ClockTolerance::Strict);
+        assert_eq!(clocks.evaluate(&samples(&[(2, 0)]), 3, true, SECOND), ClockState::Agrees);
+        assert_eq!(clocks.evaluate(&[], 3, true, SECOND * 5), ClockState::Agrees);
+        assert_eq!(clocks.evaluate(&[], 3, true, SECOND * 20), ClockState::Unknown);
+    }
+
+    #[test]
+    fn ineligible_voters_are_remembered_for_a_while() {
+        let clocks = ClockMonitor::new(ClockTolerance::Strict);
+        let mut responses = samples(&[(2, 0), (3, 0)]);
+        responses[0].ineligible = true;
+        clocks.evaluate(&responses, 3, true, SECOND);
+        assert_eq!(clocks.ineligible(), BTreeSet::from([2]));
+        clocks.evaluate(&samples(&[(3, 0)]), 3, true, SECOND * 20);
+        assert!(clocks.ineligible().is_empty(), "what was said long ago does not count");
+    }
+
+    #[test]
+    fn jumps_and_gaps_wait_for_the_operator() {
+        let clocks = ClockMonitor::new(ClockTolerance::Strict);
+        clocks.record_drift(9_000);
+        assert!(clocks.may_stamp(Timestamp(1_000), 500, false));
+        clocks.record_drift(11_000);
+        assert_eq!(clocks.state(), ClockState::Jumped { by_ms: 11_000 });
+        assert!(!clocks.may_stamp(Timestamp(1_000), 500, false));
+        clocks.accept();
+        clocks.record_drift(11_500);
+        assert!(clocks.may_stamp(Timestamp(1_000), 500, false));
+
+        let late = Timestamp(GAP_MAX_MS + 1_000);
+        assert!(clocks.may_stamp(late, 0, false), "the first command of all has no gap before it");
+        assert!(clocks.may_stamp(late, 1_000, false));
+        assert!(!clocks.may_stamp(late, 999, false));
+        clocks.accept();
+        assert!(clocks.may_stamp(late, 999, false), "accepted until a command closes the gap");
+        assert!(clocks.may_stamp(late, 1_000, false));
+        assert!(!clocks.may_stamp(late, 999, false), "the next gap needs a word of its own");
+
+        // the operator may also confirm it on another node
+        assert!(!clocks.may_stamp(late, 999, false));
+        clocks.compare(late, late.0 - 1_000);
+        assert_eq!(clocks.state(), ClockState::Unknown);
+        // a jump is reported even if there is a gap too
+        assert!(!clocks.may_stamp(late, 999, false));
+        clocks.record_drift(30_000);
+        assert!(matches!(clocks.state(), ClockState::Jumped { .. }));
+        assert!(!clocks.may_stamp(late, 999, false) && clocks.has_jumped());
+
+        let any = ClockMonitor::new(ClockTolerance::Any);
+        any.record_drift(1_000_000);
+        assert!(any.may_stamp(late, 1, false));
+    }
+}

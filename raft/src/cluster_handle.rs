@@ -1,0 +1,393 @@
+//! One node of the cluster: everything that the process and its services call.
+
+use crate::{
+    backpressure::{Backpressure, BackpressureStats},
+    bootstrap::InitialMember,
+    clock_trust::ClockState,
+    config::RaftConfig,
+    leader_eligibility::{self, Eligibility, LeaderTransferError},
+    leader_peer_tracking::LeaderState,
+    linearizable_read_queue::ReadQueue,
+    log_store::{LogStore, LoggedEntry, read_commands},
+    membership::{Members, MembershipError},
+    network_trait::{Network, PeerCallError, RemoteError},
+    node_status::RaftStatus,
+    non_consensus_requests::{self, AppRequestError, Handler, RequestHandler},
+    openraft_type_config::{RaftRole, TypeConfig},
+    outgoing_snapshot_tracker::SnapshotSender,
+    peer_client::PeerClientFactory,
+    peer_messages::PeerRequest,
+    shared_node_state::{Node, StartTime},
+    snapshot_transfer::SnapshotReceiver,
+    startup_checks::{self, StartError},
+    state_digest_check::DigestChecker,
+    state_machine::{StateMachine, rebuild_outcomes, wait_until_flushed},
+    wait_for_apply::ApplyProgress,
+};
+use openraft::{Raft, async_runtime::WatchReceiver, type_config::TypeConfigExt};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    io,
+    sync::{Arc, OnceLock},
+    time::Duration,
+};
+use storage::{Log, Store};
+
+/// A handle on this node of the cluster.
+pub struct Cluster<C: TypeConfig, N: Network> {
+    pub(crate) inner: Arc<Inner<C, N>>,
+}
+
+impl<C: TypeConfig, N: Network> Clone for Cluster<C, N> {
+    fn clone(&self) -> Self {
+        Cluster { inner: self.inner.clone() }
+    }
+}
+
+pub(crate) struct Inner<C: TypeConfig, N: Network> {
+    pub(crate) node: Arc<Node<C, N>>,
+    pub(crate) members: Arc<Members<C, N>>,
+    pub(crate) eligibility: Arc<Eligibility<C, N>>,
+    pub(crate) backpressure: Backpressure,
+    pub(crate) reads: ReadQueue<C>,
+    pub(crate) digests: DigestChecker<C, N>,
+    pub(crate) inbox: Arc<SnapshotReceiver<C, N>>,
+    pub(crate) handler: Handler,
+}
+
+impl<C: TypeConfig, N: Network> Cluster<C, N> {
+    /// Starts consensus with an opened log and state. The caller must also run the log's writer, the flush and
+    /// [`Cluster::serve_reads`].
+    ///
+    /// # Errors
+    /// An error of the log or state, or a log that doesn't match the state.
+    pub async fn start(
+        config: RaftConfig,
+        store: Arc<Store>,
+        log: Arc<Log>,
+        net: N,
+    ) -> Result<Cluster<C, N>, StartError> {
+        startup_checks::ensure_own_log(config.id, &log, &store)?;
+        startup_checks::ensure_no_gap(config.id, &log, &store)?;
+        startup_checks::ensure_readable(&log, &store, &config.release)?;
+        rebuild_outcomes(&store)?;
+        let incarnation = startup_checks::load_incarnation(&log, config.incarnation).await?;
+        let progress = Arc::new(ApplyProgress::new(store.applied()));
+        let machine = StateMachine::new(store.clone(), progress.clone(), config.on_apply.clone())?
+            .with_release(config.release.clone());
+        let snapshot_sender = Arc::new(SnapshotSender::default());
+        let leader_state = Arc::new(LeaderState::new(config.id));
+        let peers = PeerClientFactory {
+            net: net.clone(),
+            snapshot_sender: snapshot_sender.clone(),
+            leader_state: leader_state.clone(),
+            work: config.work,
+        };
+        let entries = LogStore::<C>::new(log.clone());
+        let raft = Raft::build(config.id, config.to_openraft()?, peers, entries, machine)
+            .await
+            .map_err(|e| StartError::Raft(e.to_string()))?;
+        leader_state.set_metrics(raft.metrics());
+        let wall_at_start = (config.clock)();
+        let node = Arc::new(Node {
+            id: config.id,
+            incarnation,
+            release: config.release,
+            raft,
+            store,
+            log,
+            progress,
+            leader_state,
+            snapshot_sender,
+            net,
+            clock: config.clock,
+            time: config.time,
+            started: StartTime::now(wall_at_start),
+            services: OnceLock::new(),
+        });
+        let inner = Arc::new(Inner {
+            members: Arc::new(Members::new(node.clone())),
+            eligibility: Arc::new(Eligibility::new(node.clone(), config.tolerance)),
+            backpressure: Backpressure::new(config.bounds),
+            reads: ReadQueue::new(),
+            digests: DigestChecker::new(node.clone(), config.work),
+            inbox: Arc::new(SnapshotReceiver::new(node.clone(), config.work)),
+            handler: Handler::default(),
+            node,
+        });
+        // no election before the clock agrees with a majority of the voters
+        inner.node.raft.runtime_config().elect(false);
+        inner.node.raft.run();
+        // a log with entries is this node's own, because it contains its incarnation
+        if inner.node.raft.is_initialized().await.map_err(|e| StartError::Raft(e.to_string()))? {
+            inner.members.bootstrap.settle();
+        }
+        drop(C::spawn(leader_eligibility::watch(Arc::downgrade(&inner.eligibility))));
+        Ok(Cluster { inner })
+    }
+
+    /// Bootstraps the cluster together with the other initial members. Returns at once if the node has its log.
+    /// Otherwise a voter waits for the other initial voters, and a learner waits for the leader to add it.
+    ///
+    /// # Errors
+    /// The cluster was already bootstrapped without this log, this node was removed, or consensus has failed.
+    pub async fn bootstrap(&self, initial_members: &BTreeMap<u64, InitialMember>) -> Result<(), StartError> {
+        let Inner { node, members, .. } = &*self.inner;
+        members.bootstrap.set_initial_members(initial_members);
+        let own = initial_members.get(&node.id).cloned();
+        let own = own
+            .ok_or_else(|| StartError::Config(format!("node {} is not on the list of founders", node.id)))?;
+        let voters: BTreeMap<u64, InitialMember> = initial_members
+            .iter()
+            .filter(|(_, f)| f.role == RaftRole::Voter)
+            .map(|(id, f)| (*id, f.clone()))
+            .collect();
+        if own.role == RaftRole::Voter {
+            return members.bootstrap.run(node, &voters).await;
+        }
+        let contacts = voters.iter().map(|(id, member)| (*id, member.raft.clone())).collect();
+        self.join(own, contacts, initial_members).await
+    }
+
+    /// Joins the cluster with the role in `own`. `contacts` are the voters that this node knows about. Returns at once
+    /// if its own log shows that it already has that role. Otherwise waits as long as it takes.
+    ///
+    /// # Errors
+    /// The node was not allocated, was removed, or is a member with another log.
+    pub async fn join(
+        &self,
+        own: InitialMember,
+        contacts: BTreeMap<u64, String>,
+        initial_members: &BTreeMap<u64, InitialMember>,
+    ) -> Result<(), StartError> {
+        self.inner.members.join(own, contacts, initial_members).await
+    }
+
+    /// Tells the cluster that this node's address for its peers is `raft`, if the membership has another. `listed` says
+    /// where other nodes may be if they moved too. Returns once the membership is right.
+    pub async fn announce_address(&self, raft: &str, listed: &BTreeMap<u64, String>) {
+        self.inner.members.announce(raft, listed).await;
+    }
+
+    pub fn id(&self) -> u64 {
+        self.inner.node.id
+    }
+
+    pub fn store(&self) -> &Arc<Store> {
+        &self.inner.node.store
+    }
+
+    pub fn is_leader(&self) -> bool {
+        self.inner.node.is_leader()
+    }
+
+    /// The leader as far as this node knows. It may already be gone.
+    pub fn leader(&self) -> Option<u64> {
+        self.inner.node.leader().map(|(id, _)| id)
+    }
+
+    pub fn voters(&self) -> BTreeSet<u64> {
+        self.inner.node.voters().into_iter().collect()
+    }
+
+    pub fn incarnation(&self) -> u128 {
+        self.inner.node.incarnation
+    }
+
+    pub fn status(&self) -> RaftStatus {
+        self.inner.eligibility.status()
+    }
+
+    /// Sets the addresses that this node's [`Status`] reports for its services. Only the first call counts.
+    pub fn set_service_addresses(&self, services: BTreeMap<String, String>) {
+        self.inner.node.services.get_or_init(|| services);
+    }
+
+    /// A snapshot of everything that this node has applied. While it exists, the state file can't reuse the pages it
+    /// needs.
+    ///
+    /// # Errors
+    /// Consensus has stopped on this node.
+    pub async fn snapshot(&self) -> io::Result<storage::Snapshot> {
+        wait_until_flushed::<C>(&self.inner.node.store, &self.inner.node.progress).await?;
+        Ok(self.inner.node.store.snapshot())
+    }
+
+    /// The applied commands from entry `from` on, as many as fit in `max_bytes`. Begins later if the log was purged.
+    ///
+    /// # Errors
+    /// The log can't be read.
+    pub fn read_entries(&self, from: u64, max_bytes: usize) -> io::Result<Vec<LoggedEntry>> {
+        let end = self.inner.node.store.applied() + 1;
+        read_commands(&self.inner.node.log, from..end.max(from), max_bytes)
+    }
+
+    /// How many writes are in progress on this node, and how many were refused because of overload.
+    pub fn write_stats(&self) -> BackpressureStats {
+        self.inner.backpressure.stats()
+    }
+
+    /// Whether a write on this node waits for disk space.
+    pub fn disk_is_full(&self) -> bool {
+        self.inner.node.store.space().is_full()
+    }
+
+    pub fn clock_state(&self) -> ClockState {
+        self.inner.eligibility.clocks.state()
+    }
+
+    /// Accepts the clocks of this node and of the leader after a jump or a long gap.
+    ///
+    /// # Errors
+    /// The leader doesn't answer. This node's own clock is accepted anyway.
+    pub async fn accept_clock(&self) -> Result<(), PeerCallError> {
+        let Inner { node, eligibility, .. } = &*self.inner;
+        eligibility.clocks.accept();
+        match self.leader() {
+            Some(leader) if leader != node.id => {
+                node.call(leader, &PeerRequest::AcceptClock, Duration::from_secs(1)).await
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Accepts this node's own clock after a drill that changed it.
+    pub fn accept_own_clock(&self) {
+        // first updates what is known about the clock
+        self.inner.eligibility.clocks.check(&self.inner.node);
+        self.inner.eligibility.clocks.accept();
+    }
+
+    /// Asks a member for its status.
+    ///
+    /// # Errors
+    /// It doesn't answer within `limit`.
+    pub async fn status_of(&self, id: u64, limit: Duration) -> Result<RaftStatus, PeerCallError> {
+        if id == self.id() {
+            return Ok(self.status());
+        }
+        let status: RaftStatus = self.inner.node.call(id, &PeerRequest::Status, limit).await?;
+        match status.id == id {
+            true => Ok(status),
+            false => Err(PeerCallError::Lost(format!("node {id} returned the status of another node"))),
+        }
+    }
+
+    /// Hands leadership to the voter `to`. Works on any node. Returns once this node sees the new leader.
+    ///
+    /// # Errors
+    /// There is no leader, `to` is not a voter, or nothing changed within 5 s.
+    pub async fn transfer_leader(&self, to: u64) -> Result<(), LeaderTransferError> {
+        let Inner { node, eligibility, .. } = &*self.inner;
+        let (leader, _) = node.leader().ok_or(LeaderTransferError::NoLeader)?;
+        if leader == to {
+            return Ok(());
+        }
+        if !node.voters().contains(&to) {
+            return Err(LeaderTransferError::NotAVoter(to));
+        }
+        if leader == node.id {
+            eligibility.transfer_leader(to).await?;
+        } else {
+            let limit = Duration::from_secs(1);
+            node.call::<Result<(), RemoteError>>(leader, &PeerRequest::HandOver { to }, limit).await??;
+        }
+        for _ in 0..250 {
+            if self.leader() == Some(to) {
+                return Ok(());
+            }
+            C::sleep(Duration::from_millis(20)).await;
+        }
+        Err(LeaderTransferError::TimedOut(to))
+    }
+
+    /// Removes a node from consensus. Works on any node. Succeeds if it is not a member.
+    ///
+    /// # Errors
+    /// There is no leader, the node leads, it is the last voter, or the change took too long.
+    pub async fn remove(&self, id: u64) -> Result<(), MembershipError> {
+        self.inner.members.remove(id).await
+    }
+
+    /// On the leader: completes a change of voters that an earlier leader left unfinished.
+    pub async fn finish_membership_change(&self) {
+        if self.is_leader()
+            && let Err(reason) = self.inner.members.finish_change().await
+        {
+            tracing::debug!(%reason, "a change of the membership is not complete yet");
+        }
+    }
+
+    /// Purges the log except for the newest `keep_bytes`, as far as possible now. Call it regularly.
+    ///
+    /// # Errors
+    /// The log can't be read, or consensus has stopped.
+    pub async fn purge_log(&self, keep_bytes: u64) -> io::Result<()> {
+        self.inner.node.purge_log(keep_bytes).await
+    }
+
+    /// Serves linearizable reads until the node is gone. Without it no such read is answered. Run it on the readers'
+    /// runtime, because waking a reader from another runtime is slow. A second call does nothing.
+    pub fn serve_reads(&self) -> impl Future<Output = ()> + Send + use<C, N> {
+        self.inner.reads.serve(&self.inner.node)
+    }
+
+    /// Sets the handler for requests from other members. Only the first call counts.
+    pub fn set_request_handler(&self, handler: RequestHandler) {
+        self.inner.handler.set(handler);
+    }
+
+    /// Sends a request to a member and waits for its response, at most `limit`.
+    ///
+    /// # Errors
+    /// The request is too long, there is no response in time, or the member reports an error.
+    pub async fn request(
+        &self,
+        to: u64,
+        request: Vec<u8>,
+        limit: Duration,
+    ) -> Result<Vec<u8>, AppRequestError> {
+        non_consensus_requests::send(&self.inner.node, to, request, limit).await
+    }
+
+    /// Resolves when this node was removed from the cluster. Returns a message that says so.
+    pub async fn removed(&self) -> String {
+        self.inner.members.removed().await
+    }
+
+    /// Resolves when this node's state was found to differ from the cluster's. Returns the finding.
+    pub async fn quarantined(&self) -> String {
+        self.inner.digests.quarantined().await
+    }
+
+    /// Resolves with the reason when consensus has failed on this node for good. The process must then end.
+    pub async fn failed(&self) -> String {
+        let raft = &self.inner.node.raft;
+        let mut metrics = raft.server_metrics();
+        loop {
+            let running = raft.metrics().borrow_watched().running_state.clone();
+            if let Err(fatal) = running {
+                return self.inner.node.progress.unsupported_level().unwrap_or_else(|| fatal.to_string());
+            }
+            if metrics.changed().await.is_err() {
+                return "consensus has stopped".into();
+            }
+        }
+    }
+
+    /// Prepares a stop: from now on this node stands for no election and accepts no leadership.
+    pub fn begin_shutdown(&self) {
+        self.inner.eligibility.begin_shutdown();
+    }
+
+    /// Stops consensus on this node. Log and state stay usable. Peers that ask are told about it.
+    pub async fn stop(&self) {
+        self.begin_shutdown();
+        let node = &self.inner.node;
+        node.progress.begin_stop();
+        if node.raft.shutdown().await.is_err() {
+            tracing::warn!("consensus had already stopped");
+        }
+        node.progress.close();
+    }
+}

@@ -1,0 +1,79 @@
+//! Purges old log, but keeps enough for a node that was away to catch up.
+//!
+//! A purge never goes past the flushed state or the snapshot's metadata. On the leader it also keeps the log behind
+//! every snapshot transfer of the last hour whose receiver has not caught up. Every node purges its own log.
+
+use crate::{
+    log_store::purged, network_trait::Network, openraft_type_config::TypeConfig, shared_node_state::Node,
+};
+use openraft::{async_runtime::WatchReceiver, type_config::TypeConfigExt};
+use std::{collections::BTreeMap, io};
+use storage::Log;
+
+/// How many entries are read to estimate their size.
+const SAMPLE: u64 = 256;
+/// An entry that is written alone takes at least this many bytes in the log's files.
+const FRAME_MIN: u64 = 512;
+/// A purge must free at least this many entries, unless fewer are kept.
+const PURGE_MIN: u64 = 1_000;
+
+/// The entries in the log and their estimated size, based on the newest ones.
+struct LogSize {
+    first: u64,
+    count: u64,
+    bytes_each: u64,
+}
+
+impl<C: TypeConfig, N: Network> Node<C, N> {
+    /// Purges the log except for the newest `keep_bytes`, as far as possible now.
+    pub(crate) async fn purge_log(&self, keep_bytes: u64) -> io::Result<()> {
+        let Some(stored) = LogSize::estimate(&self.log)? else { return Ok(()) };
+        let retained = keep_bytes / stored.bytes_each.max(1);
+        let surplus = stored.count.saturating_sub(retained);
+        if surplus < PURGE_MIN.min(retained) {
+            return Ok(());
+        }
+        let purge_target = (stored.first + surplus - 1).min(self.store.flushed_index());
+        let (snapshot, matched) = self.snapshot_and_matched();
+        let purge_target =
+            match self.snapshot_sender.keep_from(matched.as_ref(), stored.first + stored.count - 1, C::now())
+            {
+                Some(index) => purge_target.min(index.saturating_sub(1)),
+                None => purge_target,
+            };
+        let stopped = |e| io::Error::other(format!("{e}"));
+        if snapshot.is_none_or(|at| at < purge_target) {
+            // the next call will find the snapshot and purge
+            return self.raft.trigger().snapshot().await.map_err(stopped);
+        }
+        if purge_target < stored.first {
+            return Ok(());
+        }
+        tracing::debug!(upto = purge_target, "purging the log");
+        self.raft.trigger().purge_log(purge_target).await.map_err(stopped)
+    }
+
+    /// The last index that the snapshot covers. On the leader also the index that each peer is known to have.
+    fn snapshot_and_matched(&self) -> (Option<u64>, Option<BTreeMap<u64, u64>>) {
+        let metrics = self.raft.metrics();
+        let m = metrics.borrow_watched();
+        let matched = m
+            .replication
+            .as_ref()
+            .map(|all| all.iter().map(|(id, at)| (*id, at.as_ref().map_or(0, |id| id.index))).collect());
+        (m.snapshot.as_ref().map(|id| id.index), matched)
+    }
+}
+
+impl LogSize {
+    fn estimate(log: &Log) -> io::Result<Option<LogSize>> {
+        let (_, last) = log.bounds()?;
+        let Some((last, _)) = last else { return Ok(None) };
+        let first = purged(log)?.map_or(0, |id| id.index + 1);
+        let sample = log.read(last.saturating_sub(SAMPLE - 1).max(first)..last + 1)?;
+        let bytes: usize = sample.iter().map(|entry| entry.len()).sum();
+        // in a quiet registry each entry is written alone and takes a whole sector; ignoring that would fill the disk
+        let bytes_each = ((bytes / sample.len().max(1)) as u64).max(FRAME_MIN);
+        Ok(Some(LogSize { first, count: (last + 1).saturating_sub(first), bytes_each }))
+    }
+}

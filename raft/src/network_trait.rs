@@ -1,0 +1,62 @@
+//! The interface to the network: send a request in bytes to a peer, get its response. `transport` implements it with
+//! sockets, a simulation with messages in memory.
+
+use crate::openraft_type_config::NodeInfo;
+use serde::{Deserialize, Serialize};
+use std::{fmt, future::Future, time::Duration};
+
+/// Requests of different urgency use separate connections.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum TrafficClass {
+    /// Votes, appends, heartbeats.
+    Raft,
+    /// Forwarded commands and status requests.
+    Forward,
+    /// Requests that readers wait for. Runs on the readers' runtime.
+    Read,
+    /// Parts of a snapshot.
+    Snapshot,
+}
+
+/// Why a call has no response.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum PeerCallError {
+    /// The request was not sent.
+    #[error("not reachable: {0}")]
+    Unreachable(String),
+    /// The peer may have received the request.
+    #[error("no answer: {0}")]
+    Lost(String),
+    /// The peer received the request but did not act on it.
+    #[error("refused: {0}")]
+    Refused(String),
+}
+
+/// An error as nodes send it to each other: only its message.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
+#[serde(transparent)]
+#[error("{0}")]
+pub struct RemoteError(pub(crate) String);
+
+impl RemoteError {
+    pub(crate) fn new(error: impl fmt::Display) -> RemoteError {
+        RemoteError(error.to_string())
+    }
+}
+
+pub trait Network: Clone + Send + Sync + 'static {
+    /// Sends `request` to the peer and waits for its response, at most `limit`.
+    fn call(
+        &self,
+        to: u64,
+        node: &NodeInfo,
+        lane: TrafficClass,
+        request: Vec<u8>,
+        limit: Duration,
+    ) -> impl Future<Output = Result<Vec<u8>, PeerCallError>> + Send;
+}
+
+pub trait PeerService: Clone + Send + Sync + 'static {
+    /// Answers a request from peer `from`, whose identity was verified.
+    fn handle(&self, from: u64, request: Vec<u8>) -> impl Future<Output = Vec<u8>> + Send;
+}

@@ -1,0 +1,105 @@
+//! Requests between nodes that don't concern consensus. This module carries them over the peers' connections; the
+//! handler interprets them.
+
+use crate::{
+    network_trait::{Network, PeerCallError, RemoteError},
+    openraft_type_config::{RaftRole, TypeConfig},
+    peer_messages::PeerRequest,
+    shared_node_state::Node,
+};
+use std::{
+    error::Error,
+    fmt,
+    future::Future,
+    pin::Pin,
+    sync::{Arc, OnceLock},
+    time::Duration,
+};
+
+/// The longest request or answer in bytes.
+const BYTES_MAX: usize = 64 << 10;
+
+/// Why a request to another node failed.
+#[derive(Debug, thiserror::Error)]
+pub enum AppRequestError {
+    #[error("a request has at most {BYTES_MAX} octets, this one {0}")]
+    RequestTooLong(usize),
+    #[error("the answer has {0} octets, at most {BYTES_MAX} are carried")]
+    ResponseTooLong(usize),
+    #[error(transparent)]
+    Call(#[from] PeerCallError),
+    /// The other node or its handler refused.
+    #[error(transparent)]
+    Remote(#[from] RemoteError),
+}
+
+/// Why a request did not reach the handler.
+#[derive(Debug, thiserror::Error)]
+enum DispatchError {
+    #[error("node {0} is not a member of the cluster")]
+    NotAMember(u64),
+    #[error("this node is still starting; try again")]
+    Starting,
+    #[error("a request has at most {BYTES_MAX} octets")]
+    TooLong,
+}
+
+/// The response to a request. Of an error, the sender gets the message.
+pub type HandlerResult = Result<Vec<u8>, Box<dyn Error + Send + Sync>>;
+pub type HandlerReply = Pin<Box<dyn Future<Output = HandlerResult> + Send>>;
+
+/// Answers requests. Gets the sender's node id, its role and the request.
+pub type RequestHandler = Arc<dyn Fn(u64, RaftRole, Vec<u8>) -> HandlerReply + Send + Sync>;
+
+/// The request handler of this node, once it is set.
+#[derive(Default)]
+pub(crate) struct Handler(OnceLock<RequestHandler>);
+
+impl fmt::Debug for Handler {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "Handler(is_set: {})", self.0.get().is_some())
+    }
+}
+
+impl Handler {
+    /// Sets the handler. Only the first call counts.
+    pub(crate) fn set(&self, handler: RequestHandler) {
+        // setting a second handler is a mistake of the caller
+        let _ = self.0.set(handler);
+    }
+
+    pub(crate) async fn run<C: TypeConfig, N: Network>(
+        &self,
+        node: &Node<C, N>,
+        from: u64,
+        request: Vec<u8>,
+    ) -> HandlerResult {
+        let member = node.members().remove(&from).ok_or(DispatchError::NotAMember(from))?;
+        let handler = self.0.get().ok_or(DispatchError::Starting)?;
+        if request.len() > BYTES_MAX {
+            return Err(DispatchError::TooLong.into());
+        }
+        Ok(check_length(handler(from, member.role, request).await?)?)
+    }
+}
+
+pub(crate) async fn send<C: TypeConfig, N: Network>(
+    node: &Node<C, N>,
+    to: u64,
+    request: Vec<u8>,
+    limit: Duration,
+) -> Result<Vec<u8>, AppRequestError> {
+    if request.len() > BYTES_MAX {
+        return Err(AppRequestError::RequestTooLong(request.len()));
+    }
+    let request = PeerRequest::Application { bytes: request };
+    check_length(node.call::<Result<Vec<u8>, RemoteError>>(to, &request, limit).await??)
+}
+
+/// Rejects a response that is too long.
+fn check_length(response: Vec<u8>) -> Result<Vec<u8>, AppRequestError> {
+    match response.len() {
+        0..=BYTES_MAX => Ok(response),
+        bytes => Err(AppRequestError::ResponseTooLong(bytes)),
+    }
+}

@@ -1,0 +1,283 @@
+//! Implements [`registry::Backend`] for the cluster: views, and commands that take effect exactly once.
+
+use crate::{
+    backpressure::{Overload, PERMIT_TIMEOUT},
+    clock_trust::ahead_ms,
+    cluster_handle::{Cluster, Inner},
+    linearizable_read_queue::READ_TIMEOUT,
+    network_trait::{Network, PeerCallError},
+    openraft_type_config::TypeConfig,
+    peer_messages::{PeerRequest, SubmitResponse},
+    state_digest_check::DigestComparison,
+    wait_for_apply::OutcomeWatch,
+};
+use futures_util::future::{Either, select};
+use openraft::{
+    errors::{ClientWriteError, RaftError},
+    type_config::{TypeConfigExt, alias::InstantOf},
+};
+use registry::{
+    Actor, Backend, Command, Freshness, Outcome, Reply, Request, StampedRequest, SvTrid, Timestamp,
+    Unavailable,
+    engine::{feature_level, trace_spans::TraceSpan},
+};
+use std::{pin::pin, time::Duration};
+use storage::{View, WritePressure};
+
+/// After this time the outcome of a command is reported as unknown.
+const SUBMIT_TIMEOUT: Duration = Duration::from_secs(15);
+/// How long to wait for one leader before the command is sent again.
+const SEND_TIMEOUT: Duration = Duration::from_secs(3);
+/// How often to check whether the leader has changed.
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
+/// Pause before a command is sent again.
+const RETRY: Duration = Duration::from_millis(20);
+/// The longest pause while the leader is overloaded. It doubles each time.
+const RETRY_MAX: Duration = Duration::from_millis(320);
+/// Estimated memory of remembered outcomes above which registrars must wait. It is enough for about 9,000 commands a
+/// second.
+const OUTCOMES_BYTES_MAX: usize = 512 << 20;
+/// The leader rejects commands from nodes whose clock differs by more than this.
+const CLOCK_MAX_MS: i64 = 10_000;
+
+impl<C: TypeConfig, N: Network> Backend for Cluster<C, N> {
+    fn now(&self) -> Timestamp {
+        self.inner.node.time()
+    }
+
+    async fn view(&self, freshness: Freshness) -> Result<View, Unavailable> {
+        if freshness == Freshness::Linearizable {
+            self.inner.catch_up().await.map_err(|reason| self.inner.explain(reason))?;
+        }
+        Ok(self.inner.node.store.view())
+    }
+
+    async fn submit(&self, command: Command, by: Actor, svtrid: SvTrid) -> Result<Outcome, Unavailable> {
+        let _span = TraceSpan::of("submit", &by, svtrid);
+        let request = Request { svtrid, issued: self.inner.node.time(), by, command };
+        if let Some(refusal) = feature_level::refusal_for(&self.inner.node.store.view(), &request)? {
+            return Ok(Outcome::Refused(refusal));
+        }
+        let backpressure = &self.inner.backpressure;
+        let permit_deadline = C::now() + PERMIT_TIMEOUT;
+        let _permit = backpressure.acquire_write::<C>(&request.by).await.map_err(|overload| {
+            backpressure.count_refusal(overload);
+            self.inner.explain(Unavailable::Busy)
+        })?;
+        let request = Request { issued: self.inner.node.time(), ..request };
+        let watch = self.inner.node.progress.watch(svtrid);
+        let mut submission = Submission { inner: &self.inner, watch, sent: false };
+        let sent = submission.run(&request, permit_deadline).await;
+        sent.map_err(|error| {
+            if let SubmitError::Overloaded(overload) = error {
+                backpressure.count_refusal(overload);
+            }
+            self.inner.explain(error.into())
+        })
+    }
+}
+
+impl<C: TypeConfig, N: Network> Cluster<C, N> {
+    /// Submits a checkpoint and compares all members' digests after it. Those that differ from the majority must
+    /// withdraw. With `recompute`, each member also hashes all its rows, which takes seconds per million.
+    ///
+    /// # Errors
+    /// The checkpoint could not be submitted.
+    pub async fn compare_digests(
+        &self,
+        svtrid: SvTrid,
+        recompute: bool,
+    ) -> Result<DigestComparison, Unavailable> {
+        match self.submit(Command::Checkpoint, Actor::System, svtrid).await? {
+            Outcome::Done(Reply::Checkpoint { index, .. }) => {
+                self.inner.digests.compare_all(index, recompute).await
+            }
+            outcome => Err(Unavailable::Storage(format!("a mark had the outcome {outcome:?}"))),
+        }
+    }
+}
+
+/// Why there is no outcome.
+enum SubmitError {
+    /// The leader stayed overloaded until the time limit. Nothing was proposed.
+    Overloaded(Overload),
+    Unavailable(Unavailable),
+}
+
+impl From<SubmitError> for Unavailable {
+    fn from(error: SubmitError) -> Unavailable {
+        match error {
+            SubmitError::Overloaded(_) => Unavailable::Busy,
+            SubmitError::Unavailable(reason) => reason,
+        }
+    }
+}
+
+/// Sends a command until its outcome is known or the time limit is reached.
+struct Submission<'a, C: TypeConfig, N: Network> {
+    inner: &'a Inner<C, N>,
+    watch: OutcomeWatch,
+    /// The command may have been proposed, so an outcome may exist.
+    sent: bool,
+}
+
+impl<C: TypeConfig, N: Network> Submission<'_, C, N> {
+    async fn run(
+        &mut self,
+        command: &Request,
+        permit_deadline: InstantOf<C>,
+    ) -> Result<Outcome, SubmitError> {
+        let until = C::now() + SUBMIT_TIMEOUT;
+        let mut refused = Unavailable::NoLeader;
+        let mut overloaded = None;
+        let mut pause = RETRY;
+        while C::now() < until {
+            let submitted = self.attempt(command).await;
+            overloaded = match submitted {
+                Some(SubmitResponse::Busy) => Some(Overload::Memory),
+                Some(SubmitResponse::TooManyProposals) => Some(Overload::Leader),
+                _ => None,
+            };
+            if overloaded.is_some() && !self.sent && C::now() >= permit_deadline {
+                break;
+            }
+            pause = if overloaded.is_some() { (pause * 2).min(RETRY_MAX) } else { RETRY };
+            match submitted {
+                Some(SubmitResponse::Outcome(outcome)) => return Ok(outcome),
+                Some(SubmitResponse::ClockHeld) => refused = Unavailable::ClockHeld,
+                Some(SubmitResponse::ClockOff { by_ms }) => {
+                    if !matches!(refused, Unavailable::ClockDiffers { .. }) {
+                        tracing::warn!(svtrid = %command.svtrid, by_ms, "not proposed: the leader's clock differs");
+                    }
+                    refused = Unavailable::ClockDiffers { by_ms };
+                }
+                Some(SubmitResponse::Busy | SubmitResponse::TooManyProposals | SubmitResponse::NotLeader)
+                | None => {}
+                Some(SubmitResponse::Unknown) => self.sent = true,
+            }
+            if let Some(outcome) = self.pause(pause).await {
+                return Ok(outcome);
+            }
+        }
+        Err(match overloaded {
+            _ if self.sent => SubmitError::Unavailable(Unavailable::Unknown { svtrid: command.svtrid }),
+            Some(overload) => SubmitError::Overloaded(overload),
+            None => SubmitError::Unavailable(refused),
+        })
+    }
+
+    /// Sends the command to the leader. Returns early if this node applies the command, or if the leader changes.
+    /// `None` if there is no leader.
+    async fn attempt(&mut self, command: &Request) -> Option<SubmitResponse> {
+        let node = &self.inner.node;
+        let (id, leader) = node.leader()?;
+        let outcome = &mut self.watch.outcome;
+        let request = PeerRequest::Submit { command: Box::new(command.clone()), sent: node.now() };
+        let send = async {
+            if id == node.id {
+                return self.inner.propose(command.clone(), node.now()).await;
+            }
+            match node.call_at(id, &leader, &request, SEND_TIMEOUT).await {
+                Ok(submitted) => submitted,
+                Err(PeerCallError::Unreachable(_) | PeerCallError::Refused(_)) => SubmitResponse::NotLeader,
+                Err(PeerCallError::Lost(_)) => SubmitResponse::Unknown,
+            }
+        };
+        let deposed = async {
+            loop {
+                C::sleep(POLL_INTERVAL).await;
+                if node.leader().is_some_and(|(now, _)| now != id) {
+                    break;
+                }
+            }
+        };
+        let answered = pin!(async {
+            match select(pin!(send), pin!(deposed)).await {
+                Either::Left((submitted, _)) => submitted,
+                Either::Right(((), _)) => SubmitResponse::Unknown,
+            }
+        });
+        match select(answered, outcome).await {
+            Either::Left((submitted, _)) => Some(submitted),
+            Either::Right((Ok(outcome), _)) => Some(SubmitResponse::Outcome(outcome)),
+            Either::Right((Err(_), answered)) => Some(answered.await),
+        }
+    }
+
+    async fn pause(&mut self, length: Duration) -> Option<Outcome> {
+        match select(&mut self.watch.outcome, pin!(C::sleep(length))).await {
+            Either::Left((Ok(outcome), _)) => Some(outcome),
+            Either::Left((Err(_), rest)) => {
+                rest.await;
+                None
+            }
+            Either::Right(_) => None,
+        }
+    }
+}
+
+impl<C: TypeConfig, N: Network> Inner<C, N> {
+    /// Waits until this node has applied everything that was acknowledged before, on any node.
+    async fn catch_up(&self) -> Result<(), Unavailable> {
+        let until = C::now() + READ_TIMEOUT;
+        let index = self.reads.index(until).await?;
+        if self.node.progress.applied() < index {
+            let reached = C::timeout(until - C::now(), self.node.progress.wait(index)).await;
+            reached.ok().and_then(Result::ok).ok_or(Unavailable::NoLeader)?;
+        }
+        Ok(())
+    }
+
+    /// If this node's disk is full, reports that as the reason: it can't follow a leader then.
+    fn explain(&self, reason: Unavailable) -> Unavailable {
+        match reason {
+            Unavailable::NoLeader | Unavailable::Busy if self.node.store.space().is_full() => {
+                Unavailable::DiskFull
+            }
+            reason => reason,
+        }
+    }
+
+    /// Adds the time to a command and proposes it, if this node leads.
+    pub(crate) async fn propose(&self, command: Request, sent: Timestamp) -> SubmitResponse {
+        let _span = TraceSpan::of("lead", &command.by, command.svtrid);
+        let by_ms = ahead_ms(sent, self.node.now());
+        if by_ms.abs() > CLOCK_MAX_MS {
+            return SubmitResponse::ClockOff { by_ms };
+        }
+        let is_full = || {
+            self.node.store.pressure() != WritePressure::Free
+                || self.eligibility.log_is_behind()
+                || (command.by.registrar().is_some() && self.node.store.volatile_bytes() > OUTCOMES_BYTES_MAX)
+        };
+        let permit = match self.backpressure.acquire_proposal::<C>(&command.by, is_full).await {
+            Ok(permit) => permit,
+            Err(Overload::Memory) => return SubmitResponse::Busy,
+            Err(Overload::Leader | Overload::Node) => return SubmitResponse::TooManyProposals,
+        };
+        // the command's own node has applied the new feature level, and this one has not yet
+        if !matches!(feature_level::refusal_for(&self.node.store.view(), &command), Ok(None)) {
+            return SubmitResponse::NotLeader;
+        }
+        let at = self.node.time();
+        if !self.eligibility.clocks.may_propose(&self.node, at) {
+            return SubmitResponse::ClockHeld;
+        }
+        let raft = self.node.raft.clone();
+        let mut write =
+            Box::pin(async move { raft.client_write(StampedRequest { at, request: command }).await });
+        let written = C::timeout(SEND_TIMEOUT, &mut write).await;
+        if written.is_err() {
+            // the proposal may still succeed, so it keeps its permit until it ends
+            drop(C::spawn(async move {
+                drop(write.await);
+                drop(permit);
+            }));
+        }
+        match written {
+            Ok(Ok(response)) => response.data.0.map_or(SubmitResponse::Unknown, SubmitResponse::Outcome),
+            Ok(Err(RaftError::APIError(ClientWriteError::ForwardToLeader(_)))) => SubmitResponse::NotLeader,
+            Ok(Err(_)) | Err(_) => SubmitResponse::Unknown,
+        }
+    }
+}

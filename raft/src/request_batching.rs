@@ -1,0 +1,221 @@
+//! Reduces the number of requests to a peer by combining them.
+//!
+//! Consensus sends an entry at once, and soon afterwards a commit notice. But a write only waits for a majority, few
+//! readers care when a peer learns of a commit, and a request costs far more than its content. So
+//!
+//! - if no write waits for a peer, it gets everything since the last request together, a few milliseconds later;
+//! - a commit notice waits equally long for entries to travel with.
+//!
+//! Neither waits if a reader at the peer needs it, or if there is much to send.
+
+use crate::{leader_peer_tracking::LeaderState, openraft_type_config::TypeConfig};
+use futures_util::{
+    Stream, StreamExt,
+    future::{Either, select},
+    stream::{self, Fuse},
+};
+use openraft::{
+    raft::AppendEntriesRequest,
+    type_config::{TypeConfigExt, alias::InstantOf},
+};
+use std::{pin::pin, sync::Arc, time::Duration};
+
+/// How long a request that nobody waits for is delayed.
+const DELAY: Duration = Duration::from_millis(5);
+/// After a request with this many entries, the next one is sent at once.
+const LARGE_BATCH: usize = 64;
+
+/// Combines the requests to `peer` where possible.
+pub(crate) fn batch_requests<C: TypeConfig>(
+    leader_state: Arc<LeaderState<C>>,
+    peer: u64,
+    requests: impl Stream<Item = AppendEntriesRequest<C>> + Send + Unpin + 'static,
+) -> impl Stream<Item = AppendEntriesRequest<C>> + Send + 'static {
+    let first = Batcher { leader_state, peer, requests: requests.fuse(), last: None };
+    stream::unfold(first, |mut batcher| async { Some((batcher.next().await?, batcher)) })
+}
+
+struct Batcher<C: TypeConfig, S> {
+    leader_state: Arc<LeaderState<C>>,
+    peer: u64,
+    requests: Fuse<S>,
+    last: Option<LastRequest<C>>,
+}
+
+struct LastRequest<C: TypeConfig> {
+    at: InstantOf<C>,
+    entries: usize,
+    /// The commit index that it contained.
+    announced: u64,
+}
+
+impl<C: TypeConfig, S: Stream<Item = AppendEntriesRequest<C>> + Unpin> Batcher<C, S> {
+    async fn next(&mut self) -> Option<AppendEntriesRequest<C>> {
+        // don't delay the first request: it may be a probe, and consensus waits for its response
+        let request = match self.last.take().filter(|last| last.entries < LARGE_BATCH) {
+            Some(last) if self.leader_state.needs(self.peer) => self.with_entries(last.announced).await?,
+            Some(last) => {
+                let until = pin!(C::sleep_until(last.at + DELAY));
+                select(pin!(self.leader_state.wants_more_than(last.announced)), until).await;
+                self.requests.next().await?
+            }
+            None => self.requests.next().await?,
+        };
+        let announced = request.leader_commit.map_or(0, |committed| committed.index);
+        self.last = Some(LastRequest { at: C::now(), entries: request.entries.len(), announced });
+        Some(request)
+    }
+
+    /// The next request. If it has no entries, waits a moment for some.
+    async fn with_entries(&mut self, announced: u64) -> Option<AppendEntriesRequest<C>> {
+        let mut request = self.requests.next().await?;
+        let mut time_is_up = pin!(C::sleep(DELAY));
+        while request.entries.is_empty() {
+            let is_wanted = pin!(self.leader_state.wants_more_than(announced));
+            match select(self.requests.next(), select(is_wanted, &mut time_is_up)).await {
+                Either::Left((Some(newer), _)) => request = newer,
+                Either::Left((None, _)) | Either::Right(_) => break,
+            }
+        }
+        Some(request)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        leader_peer_tracking::tests::leader_of,
+        openraft_type_config::{Leader, LiveConfig, LogId, Payload, RaftEntry, Vote},
+    };
+    use futures_util::stream::BoxStream;
+    use tokio::{
+        sync::mpsc,
+        time::{Instant, sleep},
+    };
+
+    type Request = AppendEntriesRequest<LiveConfig>;
+
+    const SOON: Duration = Duration::from_millis(1);
+
+    /// Node 1 leads three voters; node 9 is an edge. This is what it sends.
+    struct TestLeader {
+        leader_state: Arc<LeaderState<LiveConfig>>,
+        began: Instant,
+    }
+
+    /// The requests to one peer, before and after they are combined.
+    struct PeerLink<'w> {
+        leader: &'w TestLeader,
+        consensus: mpsc::UnboundedSender<Request>,
+        sent: BoxStream<'static, Request>,
+    }
+
+    fn id(index: u64) -> LogId {
+        LogId::new(Leader { term: 1, node_id: 1 }, index)
+    }
+
+    impl TestLeader {
+        fn new() -> TestLeader {
+            TestLeader { leader_state: Arc::new(leader_of(&[&[1, 2, 3]])), began: Instant::now() }
+        }
+
+        fn to(&self, peer: u64) -> PeerLink<'_> {
+            let (consensus, requests) = mpsc::unbounded_channel();
+            let requests = stream::unfold(requests, |mut r| async { Some((r.recv().await?, r)) });
+            let sent = batch_requests(self.leader_state.clone(), peer, Box::pin(requests)).boxed();
+            PeerLink { leader: self, consensus, sent }
+        }
+
+        /// A line whose first request was already sent.
+        async fn connected(&self, peer: u64) -> PeerLink<'_> {
+            let mut link = self.to(peer);
+            link.offer(0, 1, 0);
+            assert_eq!(link.sent().await, (1, 0, Duration::ZERO), "at once");
+            link
+        }
+    }
+
+    impl PeerLink<'_> {
+        /// Consensus passes on the entries after `prev` up to `last`, and the commit index.
+        fn offer(&self, prev: u64, last: u64, committed: u64) {
+            let entry = |index| RaftEntry { log_id: id(index), payload: Payload::Blank };
+            let request = AppendEntriesRequest {
+                vote: Vote::new_committed(1, 1),
+                prev_log_id: Some(id(prev)),
+                entries: (prev + 1..=last).map(entry).collect(),
+                leader_commit: Some(id(committed)),
+            };
+            self.consensus.send(request).unwrap();
+        }
+
+        /// The next request: its number of entries, its commit index, and when it was sent.
+        async fn sent(&mut self) -> (usize, u64, Duration) {
+            let request = self.sent.next().await.unwrap();
+            (request.entries.len(), request.leader_commit.unwrap().index, self.leader.began.elapsed())
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn commit_notice_travels_with_the_next_entries() {
+        let leader = TestLeader::new();
+        let mut link = leader.connected(2).await;
+        link.offer(1, 1, 1);
+        link.offer(1, 2, 1);
+        assert_eq!(link.sent().await, (1, 1, Duration::ZERO), "the news alone is not sent");
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn delayed_requests_are_sent_when_nothing_follows() {
+        let leader = TestLeader::new();
+        let link = leader.connected(2).await;
+        link.offer(1, 1, 1);
+        let PeerLink { consensus, mut sent, .. } = link;
+        drop(consensus);
+        assert_eq!(sent.next().await.unwrap().leader_commit, Some(id(1)));
+        assert!(sent.next().await.is_none());
+        assert_eq!(leader.began.elapsed(), Duration::ZERO);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn lone_commit_notice_is_sent_after_the_delay_or_for_a_reader() {
+        let leader = TestLeader::new();
+        let mut link = leader.connected(2).await;
+        link.offer(1, 1, 1);
+        assert_eq!(link.sent().await, (0, 1, DELAY));
+        link.offer(1, 1, 2);
+        let leader_state = leader.leader_state.clone();
+        tokio::spawn(async move {
+            sleep(SOON).await;
+            leader_state.want(1);
+            sleep(SOON).await;
+            leader_state.want(2);
+        });
+        assert_eq!(link.sent().await, (0, 2, DELAY + 2 * SOON), "1 was told already");
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_peer_that_no_write_waits_for_gets_combined_requests() {
+        for peer in [3, 9] {
+            let leader = TestLeader::new();
+            let mut link = leader.connected(peer).await;
+            link.offer(1, 4, 1);
+            assert_eq!(link.sent().await, (3, 1, DELAY));
+            link.offer(4, 5, 4);
+            leader.leader_state.want(4);
+            assert_eq!(link.sent().await, (1, 4, DELAY), "at once for a reader");
+            link.offer(5, 5 + LARGE_BATCH as u64, 5);
+            assert_eq!(link.sent().await, (LARGE_BATCH, 5, 2 * DELAY));
+            link.offer(5 + LARGE_BATCH as u64, 6 + LARGE_BATCH as u64, 5);
+            assert_eq!(link.sent().await, (1, 5, 2 * DELAY), "there is much to send");
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn the_first_request_is_never_delayed() {
+        let leader = TestLeader::new();
+        let mut link = leader.to(2);
+        link.offer(7, 7, 7);
+        assert_eq!(link.sent().await, (0, 7, Duration::ZERO));
+    }
+}

@@ -1,0 +1,162 @@
+//! The basis that all parts of a node share: its identity, consensus, log and state, and requests to peers.
+
+use crate::{
+    leader_peer_tracking::LeaderState,
+    network_trait::{Network, PeerCallError, TrafficClass},
+    node_version::NodeRelease,
+    openraft_type_config::{NodeInfo, TypeConfig},
+    outgoing_snapshot_tracker::SnapshotSender,
+    peer_messages::{self, PeerRequest},
+    state_machine::StateMachine,
+    wait_for_apply::ApplyProgress,
+};
+use openraft::{
+    Raft,
+    async_runtime::WatchReceiver,
+    type_config::{TypeConfigExt, alias::InstantOf},
+};
+use registry::{Timestamp, cluster::node, engine::backend_trait::Clock};
+use serde::de::DeserializeOwned;
+use std::{
+    collections::BTreeMap,
+    sync::{Arc, OnceLock},
+    time::Duration,
+};
+use storage::{Log, Store};
+
+pub(crate) struct Node<C: TypeConfig, N: Network> {
+    pub(crate) id: u64,
+    pub(crate) incarnation: u128,
+    pub(crate) release: NodeRelease,
+    pub(crate) raft: Raft<C, StateMachine<C>>,
+    pub(crate) store: Arc<Store>,
+    pub(crate) log: Arc<Log>,
+    pub(crate) progress: Arc<ApplyProgress>,
+    pub(crate) leader_state: Arc<LeaderState<C>>,
+    pub(crate) snapshot_sender: Arc<SnapshotSender<C>>,
+    pub(crate) net: N,
+    pub(crate) clock: Clock,
+    pub(crate) time: Clock,
+    pub(crate) started: StartTime<C>,
+    /// Where this node listens, by service. Part of its status.
+    pub(crate) services: OnceLock<BTreeMap<String, String>>,
+}
+
+/// When this node started, by both clocks.
+#[derive(Debug)]
+pub(crate) struct StartTime<C: TypeConfig> {
+    pub(crate) monotonic: InstantOf<C>,
+    pub(crate) wall: Timestamp,
+}
+
+impl<C: TypeConfig> StartTime<C> {
+    pub(crate) fn now(wall: Timestamp) -> StartTime<C> {
+        StartTime { monotonic: C::now(), wall }
+    }
+}
+
+impl<C: TypeConfig, N: Network> Node<C, N> {
+    pub(crate) fn is_leader(&self) -> bool {
+        self.leader().is_some_and(|(id, _)| id == self.id)
+    }
+
+    /// The time on this machine's clock.
+    pub(crate) fn now(&self) -> Timestamp {
+        (self.clock)()
+    }
+
+    /// The registry's time.
+    pub(crate) fn time(&self) -> Timestamp {
+        (self.time)()
+    }
+
+    /// The leader as far as this node knows, and how to reach it.
+    pub(crate) fn leader(&self) -> Option<(u64, NodeInfo)> {
+        let (id, mut node) = {
+            let metrics = self.raft.metrics();
+            let metrics = metrics.borrow_watched();
+            let id = metrics.current_leader?;
+            (id, metrics.membership_config.membership().get_node(&id)?.clone())
+        };
+        node.raft = self.leader_state.current_address(id, node.raft);
+        Some((id, node))
+    }
+
+    pub(crate) fn members(&self) -> BTreeMap<u64, NodeInfo> {
+        self.membership().1
+    }
+
+    /// The known members, and the index of the log entry with this membership.
+    pub(crate) fn membership(&self) -> (Option<u64>, BTreeMap<u64, NodeInfo>) {
+        let stored = self.raft.metrics().borrow_watched().membership_config.clone();
+        let members = stored.membership().nodes().map(|(id, node)| {
+            let raft = self.leader_state.current_address(*id, node.raft.clone());
+            (*id, NodeInfo { raft, ..node.clone() })
+        });
+        (stored.log_id().as_ref().map(|id| id.index), members.collect())
+    }
+
+    /// A member as the membership lists it, also after it has moved.
+    pub(crate) fn listed(&self, id: u64) -> Option<NodeInfo> {
+        self.raft.metrics().borrow_watched().membership_config.membership().get_node(&id).cloned()
+    }
+
+    pub(crate) fn voters(&self) -> Vec<u64> {
+        let metrics = self.raft.metrics();
+        let metrics = metrics.borrow_watched();
+        metrics.membership_config.membership().voter_ids().collect()
+    }
+
+    /// Whether the state here says that a node was removed permanently.
+    pub(crate) fn is_removed(&self, id: u64) -> bool {
+        node::is_removed(&self.store.view(), id).unwrap_or_else(|error| {
+            tracing::error!(%error, "the list of nodes can't be read");
+            false
+        })
+    }
+
+    pub(crate) fn last_log(&self) -> u64 {
+        self.raft.metrics().borrow_watched().last_log_index.unwrap_or(0)
+    }
+
+    /// On the leader: the index up to which a peer is known to have the log.
+    pub(crate) fn matched(&self, id: u64) -> u64 {
+        self.leader_state.matched(id).unwrap_or(0)
+    }
+
+    /// Sends a request to a member, on the lane for requests outside of consensus.
+    pub(crate) async fn call<T: DeserializeOwned>(
+        &self,
+        to: u64,
+        request: &PeerRequest<C>,
+        limit: Duration,
+    ) -> Result<T, PeerCallError> {
+        let node = self.members().remove(&to);
+        let node = node.ok_or_else(|| PeerCallError::Unreachable(format!("node {to} is not a member")))?;
+        self.call_at(to, &node, request, limit).await
+    }
+
+    pub(crate) async fn call_at<T: DeserializeOwned>(
+        &self,
+        to: u64,
+        node: &NodeInfo,
+        request: &PeerRequest<C>,
+        limit: Duration,
+    ) -> Result<T, PeerCallError> {
+        self.call_on(TrafficClass::Forward, to, node, request, limit).await
+    }
+
+    pub(crate) async fn call_on<T: DeserializeOwned>(
+        &self,
+        lane: TrafficClass,
+        to: u64,
+        node: &NodeInfo,
+        request: &PeerRequest<C>,
+        limit: Duration,
+    ) -> Result<T, PeerCallError> {
+        let response = self.net.call(to, node, lane, peer_messages::encode(request), limit).await?;
+        let response =
+            peer_messages::decode_response(&response).map_err(|e| PeerCallError::Lost(e.to_string()))?;
+        response.map_err(|refusal| PeerCallError::Refused(refusal.0))
+    }
+}

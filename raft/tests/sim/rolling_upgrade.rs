@@ -1,0 +1,117 @@
+//! Upgrades while everything goes wrong: machines change between two releases at any restart, until the operator raises
+//! the feature level. Until then nobody may use what the next release brings, and no old node may ever get an entry
+//! that it can't read (`invariants` checks that).
+
+use super::{
+    client_workload,
+    injected_bugs::Mutant,
+    run_scenario,
+    shared_run_state::{NODES, World},
+    under_load,
+};
+use raft::NodeRelease;
+use registry::{
+    Actor, Command, Outcome, Refusal,
+    engine::{
+        feature_level,
+        feature_level::{FIRST, LevelRaise},
+    },
+    tld::{ReservationType, ReserveLabel},
+};
+use std::{sync::Arc, time::Duration};
+
+const NEXT: u8 = feature_level::NEWEST + 1;
+
+/// A command of the next release. Other tests of this program don't use it.
+fn next_level_command(label: &str) -> Command {
+    let (tld, label, note) = ("example".into(), label.into(), "news".into());
+    Command::ReserveLabel(ReserveLabel { tld, label, kind: ReservationType::Blocked, note })
+}
+
+impl World {
+    fn install(&self, id: u64, reads: u8) {
+        self.lock().machines.get_mut(&id).unwrap().release =
+            NodeRelease { version: format!("level {reads}"), reads };
+    }
+
+    /// Restarts a machine, so that it runs the release that was installed. It may be off already.
+    fn restart(self: &Arc<Self>, id: u64) {
+        if !self.is_down(id) {
+            self.crash(id);
+            self.boot(id);
+        }
+    }
+
+    /// Whether every node runs and can read the next level.
+    fn all_read_it(&self) -> bool {
+        let nodes = self.nodes();
+        nodes.len() == NODES.len() && nodes.iter().all(|node| node.status().release.reads == NEXT)
+    }
+}
+
+async fn upgrade(world: &Arc<World>) -> Result<(), String> {
+    let begun = world.elapsed();
+    let mut raised = false;
+    for round in 0_u64.. {
+        let until = world.elapsed() + Duration::from_millis(900);
+        world.inject_faults(until).await?;
+        // the fault phase ends with machines that are off
+        NODES.iter().filter(|id| world.is_down(**id)).for_each(|id| world.boot(*id));
+        let (node, other) = {
+            let mut inner = world.lock();
+            (inner.rng.pick(&NODES).unwrap(), inner.rng.pick(&NODES).unwrap())
+        };
+        match client_workload::submit_once(world, other, next_level_command(&format!("news{round}"))).await {
+            Some(Outcome::Refused(Refusal::LevelNeeded { .. })) | None => {}
+            Some(Outcome::Done(_)) if raised => {}
+            other => return Err(format!("news before the level was raised came to {other:?}")),
+        }
+        if world.elapsed() < begun + Duration::from_secs(6) {
+            let reads = if world.lock().rng.permille(600) { NEXT } else { FIRST };
+            world.install(node, reads);
+            world.restart(node);
+        } else if !raised {
+            for id in NODES {
+                world.install(id, NEXT);
+                if world.node(id).is_none_or(|(node, _)| node.status().release.reads < NEXT) {
+                    world.restart(id);
+                }
+            }
+            if world.all_read_it() {
+                raised = true;
+                let operator = Actor::operator("simulation");
+                let outcome = client_workload::submit(
+                    world,
+                    node,
+                    operator,
+                    Command::LevelRaise(LevelRaise { to: NEXT }),
+                )
+                .await;
+                world.lock().note(format_args!("the level rises: {outcome:?}"));
+            }
+        } else if world.elapsed() > begun + Duration::from_secs(12) {
+            return Ok(());
+        }
+    }
+    Ok(())
+}
+
+#[test]
+fn nodes_of_two_releases_stay_equal_and_the_level_rises_only_for_all() {
+    feature_level::simulate_next_level(|command| match command {
+        Command::ReserveLabel(mark) if mark.kind == ReservationType::Blocked => NEXT,
+        _ => FIRST,
+    });
+    for seed in 0..super::number("NAMINGO_SEEDS").unwrap_or(3) {
+        let report = run_scenario(seed, Mutant::None, async |world: &Arc<World>| {
+            NODES.iter().for_each(|id| world.install(*id, FIRST));
+            under_load(world, upgrade).await?;
+            let used = client_workload::submit_once(world, 1, next_level_command("at-last")).await;
+            match used {
+                Some(Outcome::Done(_)) => Ok(()),
+                other => Err(format!("after the upgrade, news came to {other:?}")),
+            }
+        });
+        println!("seed {seed}: {}", report.unwrap_or_else(|failure| panic!("{failure}")));
+    }
+}

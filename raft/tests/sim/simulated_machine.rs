@@ -1,0 +1,312 @@
+//! A node's machine. Its two disks survive crashes. While it is up, it runs consensus, the log's writer, the flush and
+//! the purge as tasks. The seed decides how their steps interleave.
+
+use super::{
+    deterministic_runtime::{Group, Sim},
+    injected_bugs::{LyingDisk, Mutant, forget_outcomes},
+    shared_run_state::World,
+    simulated_network::SimNet,
+};
+use openraft::type_config::TypeConfigExt;
+use raft::{
+    ClockTolerance, Cluster, DiskWorkMode, NodeRelease, RaftConfig, StartError, TimingProfile, WriteLimits,
+};
+use registry::engine::{backend_trait::Clock, tables};
+use std::{sync::Arc, time::Duration};
+use storage::{
+    Disk, FlushOutcome, Log, LogOptions, MonotonicClock, Read, SimDisk, StorageError, Store, StoreOptions,
+};
+
+pub type Node = Cluster<Sim, SimNet>;
+
+/// How often the log's writer looks for work.
+const WRITER_POLL_INTERVAL: Duration = Duration::from_millis(1);
+
+pub struct Machine {
+    pub log_disk: SimDisk,
+    pub state_disk: SimDisk,
+    pub running: Option<Running>,
+    /// The last durable index of its log when it crashed.
+    durable_at_crash: Option<u64>,
+    /// The end of the last memtable that was flushed. Installed snapshots don't count.
+    drained: Option<u64>,
+    /// The longest time that a sync takes.
+    pub sync_ms: u64,
+    /// The disk is full.
+    pub full: bool,
+    pub boots: u64,
+    /// What it runs from its next start on.
+    pub release: NodeRelease,
+}
+
+pub struct Running {
+    pub group: Group,
+    pub log: Arc<Log>,
+    pub store: Arc<Store>,
+    /// `None` until consensus has started.
+    pub node: Option<Node>,
+    lying: Option<LyingDisk>,
+    pub release: NodeRelease,
+}
+
+impl Machine {
+    pub fn new(id: u64) -> Machine {
+        Machine {
+            log_disk: SimDisk::new(),
+            state_disk: SimDisk::new(),
+            running: None,
+            durable_at_crash: None,
+            drained: None,
+            sync_ms: 2 + id % 2,
+            full: false,
+            boots: 0,
+            release: NodeRelease::default(),
+        }
+    }
+
+    pub fn durable(&self) -> Option<u64> {
+        self.running.as_ref().map_or(self.durable_at_crash, |running| running.log.synced())
+    }
+
+    fn open(&self, mutant: Mutant, clock: &MonotonicClock) -> Result<Running, StorageError> {
+        let lying = (mutant == Mutant::AckBeforeSync).then(|| LyingDisk::new(self.log_disk.clone()));
+        let disk: Arc<dyn Disk> = match &lying {
+            Some(lying) => Arc::new(lying.clone()),
+            None => Arc::new(self.log_disk.clone()),
+        };
+        let options = LogOptions {
+            tail_bytes: 16 << 10,
+            segment_bytes: if self.boots.is_multiple_of(2) { 16 << 10 } else { 256 << 10 },
+            clock: clock.clone(),
+            ..LogOptions::default()
+        };
+        let log = Arc::new(Log::open_with(disk, options)?);
+        if let Some(lying) = &lying {
+            lying.settle();
+            lying.start_lying();
+        }
+        let options = StoreOptions {
+            assert_fresh: true,
+            freeze_rows: 60,
+            freeze_age: Duration::from_secs(2),
+            sync_every_bytes: 64 << 10,
+            cache_bytes: 1 << 20,
+            clock: clock.clone(),
+            ..StoreOptions::default()
+        };
+        let store = Arc::new(Store::open(Arc::new(self.state_disk.clone()), tables::ALL, options)?);
+        Ok(Running { group: Group::default(), log, store, node: None, lying, release: self.release.clone() })
+    }
+}
+
+/// Everything flushed must be in the log or purged from it. (A snapshot is installed before the log is purged.)
+fn check_log_covers_state(flushed: Option<u64>, log: &Log, store: &Store) -> Result<(), String> {
+    let index = store.view().header().index;
+    let covered = log.synced();
+    if flushed != Some(index) || covered.is_some_and(|last| last >= index) {
+        return Ok(());
+    }
+    Err(format!("the state was drained up to {index}, its log is durable only up to {covered:?}"))
+}
+
+impl World {
+    /// Switches a machine on. Consensus starts in a separate task.
+    pub fn boot(self: &Arc<Self>, id: u64) {
+        let world = self.clone();
+        let clock: MonotonicClock = Arc::new(move || world.elapsed());
+        let mut inner = self.lock();
+        let machine = inner.machines.get_mut(&id).unwrap();
+        machine.boots += 1;
+        let boots = machine.boots;
+        let (before, flushed) = (machine.durable_at_crash, machine.drained);
+        let running = match machine.open(self.mutant, &clock) {
+            Ok(running) => running,
+            Err(error) => return inner.violation(format!("node {id} can't open its files: {error}")),
+        };
+        let (group, log, store, lying) =
+            (running.group.clone(), running.log.clone(), running.store.clone(), running.lying.clone());
+        machine.running = Some(running);
+        inner.note(format_args!("{id} boots, life {boots}, log durable {:?}", log.synced()));
+        inner.check(check_log_covers_state(flushed, &log, &store).map_err(|e| format!("node {id}: {e}")));
+        // for this mutant, the clients' history must reveal the bug
+        if self.mutant != Mutant::AckBeforeSync && log.synced() < before {
+            inner.violation(format!(
+                "node {id}: {before:?} was durable before the crash, now {:?}",
+                log.synced()
+            ));
+        }
+        drop(inner);
+        drop(group.spawn(write_log(self.clone(), id, log.clone(), lying)));
+        drop(group.spawn(flush_loop(self.clone(), id, log.clone(), store.clone())));
+        drop(group.spawn(run(self.clone(), id, log, store)));
+    }
+
+    fn flushed(&self, id: u64, index: u64, rows: usize) {
+        let mut inner = self.lock();
+        inner.note(format_args!("{id} drained {rows} rows up to {index}"));
+        inner.machines.get_mut(&id).unwrap().drained = Some(index);
+    }
+
+    /// Switches a machine off and ends its tasks. Some or all unsynced data is lost.
+    pub fn crash(&self, id: u64) {
+        let mut inner = self.lock();
+        let how = inner.rng.below(4);
+        let (after, seed) = (inner.rng.below(12), inner.rng.next());
+        let machine = inner.machines.get_mut(&id).unwrap();
+        let Some(running) = machine.running.take() else { return };
+        running.group.abort();
+        match how {
+            0 => {
+                machine.log_disk.fail_writes_after(after);
+                running.log.write_step();
+            }
+            1 => {
+                machine.log_disk.fail_syncs_after(after % 2);
+                running.log.write_step();
+            }
+            2 => {
+                machine.state_disk.fail_writes_after(after);
+                running.store.freeze();
+                drop(running.store.commit_flush(running.log.synced()));
+            }
+            _ => {}
+        }
+        machine.durable_at_crash = running.log.synced();
+        machine.full = false;
+        // with this mutant a torn log may not open, which would reveal the bug in another way
+        if seed.is_multiple_of(3) || self.mutant == Mutant::AckBeforeSync {
+            machine.log_disk.crash();
+            machine.state_disk.crash();
+        } else {
+            machine.log_disk.crash_torn(seed);
+            machine.state_disk.crash_torn(seed.rotate_left(32));
+        }
+        let durable = machine.durable_at_crash;
+        inner.note(format_args!("{id} loses power ({how}), log durable {durable:?}"));
+    }
+}
+
+/// The log's writer. Each step is one durable commit and takes as long as a sync.
+async fn write_log(world: Arc<World>, id: u64, log: Arc<Log>, lying: Option<LyingDisk>) {
+    loop {
+        let sync = {
+            let mut inner = world.lock();
+            let machine = &inner.machines[&id];
+            let (full, sync_ms) = (machine.full, machine.sync_ms);
+            (!full && log.has_work()).then(|| Duration::from_millis(inner.rng.between(0, sync_ms)))
+        };
+        let Some(sync) = sync else {
+            Sim::sleep(WRITER_POLL_INTERVAL).await;
+            continue;
+        };
+        if let Some(lying) = &lying {
+            log.write_step();
+            Sim::sleep(2 * sync).await;
+            lying.settle();
+            continue;
+        }
+        Sim::sleep(sync).await;
+        log.write_step();
+    }
+}
+
+/// The flush. It also freezes at random times. Commit and publication are separate steps.
+async fn flush_loop(world: Arc<World>, id: u64, log: Arc<Log>, store: Arc<Store>) {
+    loop {
+        let pause = world.lock().rng.between(1, 120);
+        Sim::sleep(Duration::from_millis(pause)).await;
+        let (full, early, slow_ms) = {
+            let mut inner = world.lock();
+            let slow = inner.machines[&id].sync_ms >= 60;
+            let early = inner.rng.permille(if slow { 500 } else { 150 });
+            (inner.machines[&id].full, early, inner.rng.below(90))
+        };
+        if full {
+            continue;
+        }
+        if early {
+            store.freeze();
+        }
+        let synced = if world.mutant == Mutant::FlushPastLog { Some(u64::MAX) } else { log.synced() };
+        match store.commit_flush(synced) {
+            Ok(FlushOutcome::Done { header, rows }) => {
+                world.flushed(id, header.index, rows);
+                Sim::sleep(Duration::from_millis(slow_ms)).await;
+                store.publish_flush();
+            }
+            Ok(_) => {}
+            Err(error) => return world.lock().violation(format!("node {id} can't drain: {error}")),
+        }
+    }
+}
+
+/// Runs consensus and purges its log.
+async fn run(world: Arc<World>, id: u64, log: Arc<Log>, store: Arc<Store>) {
+    let node = match start(&world, id, &log, &store).await {
+        Ok(node) => node,
+        Err(e) => return world.lock().violation(format!("node {id} can't start: {e}")),
+    };
+    if world.mutant == Mutant::OutcomesForgotten {
+        forget_outcomes(&store);
+    }
+    let boots = {
+        let mut inner = world.lock();
+        let machine = inner.machines.get_mut(&id).unwrap();
+        machine.running.as_mut().unwrap().node = Some(node.clone());
+        machine.boots
+    };
+    // after a restart the node bootstraps or joins by itself; at the first start, the world does this for all nodes
+    if boots > 1 {
+        let (node, world) = (node.clone(), world.clone());
+        drop(Sim::spawn(async move {
+            if let Err(e) = node.bootstrap(&world.initial_members()).await {
+                world.lock().violation(format!("node {id} has no place in the cluster: {e}"));
+            }
+        }));
+    }
+    let watched = node.clone();
+    let purging = async {
+        loop {
+            Sim::sleep(Duration::from_millis(700)).await;
+            if let Err(e) = node.purge_log(KEEP_BYTES).await {
+                return e.to_string();
+            }
+        }
+    };
+    let reason = Sim::select2(watched.failed(), purging).await;
+    world.lock().violation(format!("consensus failed on node {id}: {reason:?}"));
+}
+
+/// So little that a node that was away needs a snapshot.
+const KEEP_BYTES: u64 = 12 << 10;
+
+async fn start(world: &Arc<World>, id: u64, log: &Arc<Log>, store: &Arc<Store>) -> Result<Node, StartError> {
+    let (clock, seen) = (world.clone(), world.clone());
+    let (l, s) = (Arc::downgrade(log), Arc::downgrade(store));
+    let clock: Clock = Arc::new(move || clock.clock(id));
+    let config = RaftConfig {
+        id,
+        release: world.lock().machines[&id]
+            .running
+            .as_ref()
+            .map(|running| running.release.clone())
+            .unwrap_or_default(),
+        cluster: "simulation".into(),
+        profile: TimingProfile::REGION,
+        incarnation: u128::from(id) + 100,
+        clock: clock.clone(),
+        time: clock,
+        on_apply: Arc::new(move |batch| {
+            if let (Some(log), Some(store)) = (l.upgrade(), s.upgrade()) {
+                seen.applied(id, batch.entries, &log, &store);
+            }
+        }),
+        work: DiskWorkMode::Inline,
+        tolerance: ClockTolerance::Strict,
+        bounds: WriteLimits::default(),
+    };
+    let net = SimNet { from: id, world: world.clone() };
+    let node = Cluster::start(config, store.clone(), log.clone(), net).await?;
+    drop(Sim::spawn(node.serve_reads()));
+    Ok(node)
+}

@@ -1,0 +1,203 @@
+//! The simulated network. It delays, loses and repeats messages, cuts connections in one or both directions, and makes
+//! peers hang. Each message has its own task, which survives a crash of the sender but not of the receiver.
+
+use super::{
+    deterministic_runtime::{Seeded, Sim},
+    shared_run_state::{Inner, World},
+};
+use openraft::{async_runtime::AsyncRuntime, type_config::TypeConfigExt};
+use raft::{
+    NodeInfo,
+    network_trait::{Network, PeerCallError, PeerService, TrafficClass},
+};
+use std::{collections::BTreeSet, sync::Arc, time::Duration};
+use tokio::sync::oneshot;
+
+/// How often a delayed message checks whether the peer still hangs.
+const HUNG_POLL_INTERVAL: Duration = Duration::from_millis(40);
+
+#[derive(Debug)]
+pub struct NetworkFaults {
+    /// Cut connections (from, to): nothing gets through.
+    pub cut: BTreeSet<(u64, u64)>,
+    /// Messages from and to these nodes are delayed.
+    pub hung: BTreeSet<u64>,
+    pub lost_permille: u64,
+    pub repeated_permille: u64,
+    pub delay_ms: u64,
+    /// The number of calls for snapshots.
+    pub snapshot_calls: u64,
+    /// How many more of them get through. `None`: all.
+    pub snapshot_calls_left: Option<u64>,
+    /// The first one that did not get through, and its sender.
+    pub withheld: Option<(u64, Vec<u8>)>,
+    /// A node whose key was stolen, and the thief's answers.
+    pub liar: Option<(u64, Vec<Vec<u8>>)>,
+    /// The number of such answers so far.
+    pub lies: u64,
+}
+
+impl Default for NetworkFaults {
+    fn default() -> NetworkFaults {
+        NetworkFaults {
+            cut: BTreeSet::new(),
+            hung: BTreeSet::new(),
+            lost_permille: 0,
+            repeated_permille: 0,
+            delay_ms: 2,
+            snapshot_calls: 0,
+            snapshot_calls_left: None,
+            withheld: None,
+            liar: None,
+            lies: 0,
+        }
+    }
+}
+
+impl NetworkFaults {
+    fn is_snapshot_withheld(&mut self, from: u64, request: &[u8]) -> bool {
+        match &mut self.snapshot_calls_left {
+            None => false,
+            Some(0) => {
+                self.withheld.get_or_insert_with(|| (from, request.to_vec()));
+                true
+            }
+            Some(left) => {
+                *left -= 1;
+                false
+            }
+        }
+    }
+}
+
+#[derive(Clone)]
+pub struct SimNet {
+    pub from: u64,
+    pub world: Arc<World>,
+}
+
+type CallResult = Result<Vec<u8>, PeerCallError>;
+
+enum Delivery {
+    Refused,
+    Lost,
+    Arrives { after_ms: u64, again_after_ms: Option<u64> },
+}
+
+impl SimNet {
+    fn plan_delivery(&self, to: u64, lane: TrafficClass, request: &[u8]) -> Delivery {
+        let bytes = request.len();
+        let mut inner = self.world.lock();
+        let Inner { rng, network, .. } = &mut *inner;
+        let fate = if network.cut.contains(&(self.from, to)) {
+            if rng.permille(500) { Delivery::Refused } else { Delivery::Lost }
+        } else if (lane == TrafficClass::Snapshot && network.is_snapshot_withheld(self.from, request))
+            || rng.permille(network.lost_permille)
+        {
+            Delivery::Lost
+        } else {
+            let mut after = || rng.between(0, network.delay_ms);
+            let (after_ms, later) = (after(), 3 * after() + 5);
+            let repeated = rng.permille(network.repeated_permille);
+            Delivery::Arrives { after_ms, again_after_ms: repeated.then_some(later) }
+        };
+        network.snapshot_calls += u64::from(lane == TrafficClass::Snapshot);
+        let from = self.from;
+        match &fate {
+            Delivery::Arrives { after_ms, .. } => {
+                inner.message(format_args!("{from} > {to} {lane:?} {bytes} octets, {after_ms} ms"));
+            }
+            Delivery::Lost | Delivery::Refused => inner.message(format_args!("{from} > {to} {lane:?} lost")),
+        }
+        fate
+    }
+
+    /// Delivers one copy of a message. Sends the response to `reply`, if set.
+    fn spawn_delivery(
+        &self,
+        to: u64,
+        request: Vec<u8>,
+        after_ms: u64,
+        reply: Option<oneshot::Sender<CallResult>>,
+    ) {
+        let net = self.clone();
+        drop(Seeded::spawn(async move {
+            Sim::sleep(Duration::from_millis(after_ms)).await;
+            while net.is_held(to) {
+                Sim::sleep(HUNG_POLL_INTERVAL).await;
+            }
+            let response = net.deliver(to, request).await;
+            let (back_ms, lost) = net.return_path(to);
+            Sim::sleep(Duration::from_millis(back_ms)).await;
+            if let (Some(reply), false) = (reply, lost) {
+                // the caller may have given up
+                let _ = reply.send(response);
+            }
+        }));
+    }
+
+    fn is_held(&self, to: u64) -> bool {
+        let inner = self.world.lock();
+        inner.network.hung.contains(&to) || inner.network.hung.contains(&self.from)
+    }
+
+    /// The response of a lying node.
+    fn forged_response(&self, to: u64) -> Option<Vec<u8>> {
+        let mut inner = self.world.lock();
+        let Inner { rng, network, .. } = &mut *inner;
+        let (_, responses) = network.liar.as_ref().filter(|(liar, _)| *liar == to)?;
+        network.lies += 1;
+        rng.pick(responses)
+    }
+
+    async fn deliver(&self, to: u64, request: Vec<u8>) -> CallResult {
+        if let Some(reason) = self.forged_response(to) {
+            return Ok(reason);
+        }
+        let Some((node, group)) = self.world.node(to) else {
+            return Err(PeerCallError::Unreachable("nobody listens there".into()));
+        };
+        let from = self.from;
+        let answering = group.spawn(async move { node.handle(from, request).await });
+        answering.await.map_err(|_| PeerCallError::Lost("the peer went away".into()))
+    }
+
+    fn return_path(&self, to: u64) -> (u64, bool) {
+        let mut inner = self.world.lock();
+        let Inner { rng, network, .. } = &mut *inner;
+        let lost = network.cut.contains(&(to, self.from)) || rng.permille(network.lost_permille);
+        (rng.between(0, network.delay_ms), lost)
+    }
+}
+
+impl Network for SimNet {
+    async fn call(
+        &self,
+        to: u64,
+        _: &NodeInfo,
+        lane: TrafficClass,
+        request: Vec<u8>,
+        limit: Duration,
+    ) -> Result<Vec<u8>, PeerCallError> {
+        let until = Sim::now() + limit;
+        let (reply, replied) = oneshot::channel();
+        match self.plan_delivery(to, lane, &request) {
+            Delivery::Refused => {
+                Sim::sleep(Duration::from_millis(1)).await;
+                return Err(PeerCallError::Unreachable("cut off".into()));
+            }
+            Delivery::Lost => {}
+            Delivery::Arrives { after_ms, again_after_ms } => {
+                if let Some(again) = again_after_ms {
+                    self.spawn_delivery(to, request.clone(), again, None);
+                }
+                self.spawn_delivery(to, request, after_ms, Some(reply));
+                if let Ok(Ok(response)) = Sim::timeout(limit, replied).await {
+                    return response;
+                }
+            }
+        }
+        Sim::sleep_until(until).await;
+        Err(PeerCallError::Lost("no answer in time".into()))
+    }
+}

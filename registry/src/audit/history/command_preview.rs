@@ -1,0 +1,131 @@
+//! Previews a command in the form of a history: each object that it would touch, with its fields before and after.
+
+use super::{ChangeKind, FieldChange, ObjectKind, changes};
+use crate::{
+    RegistrarId, auth,
+    billing::LedgerEntry,
+    contact, domain,
+    engine::{
+        actor::Actor,
+        apply,
+        command::Command,
+        event::{Event, Payment},
+        journal::JournalKey,
+        outcome::Outcome,
+        record_with_history::{FieldTexts, PreviousValues, RecordChange, RecordWithHistory},
+    },
+    host, registrar, tld,
+    types::time::Timestamp,
+};
+use storage::{StorageError, Tx, View};
+
+/// The effects that a command would have.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CommandPreview {
+    pub outcome: Outcome,
+    pub objects: Vec<ObjectDiff>,
+    /// What would be charged, and what would be refunded.
+    pub charges: Vec<Payment>,
+    pub refunds: Vec<Payment>,
+    /// Ledger entries.
+    pub entries: Vec<LedgerEntry>,
+    /// The numbers of the registrars that would get a message.
+    pub notices: Vec<RegistrarId>,
+}
+
+/// An object that would change.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ObjectDiff {
+    pub kind: ObjectKind,
+    pub name: String,
+    pub change_kind: ChangeKind,
+    pub changes: Vec<FieldChange>,
+    /// The journal row that last changed the object. If it differs later, the object has changed since the preview.
+    pub before: Option<JournalKey>,
+}
+
+/// Tries a command on a draft that is then discarded.
+pub fn preview_command(
+    view: &View,
+    by: &Actor,
+    command: &Command,
+    at: Timestamp,
+) -> Result<CommandPreview, StorageError> {
+    let (outcome, events, after) = apply::dry_run_with_state(view, by, command, at)?;
+    let mut found = CommandPreview {
+        outcome,
+        objects: Vec::new(),
+        charges: Vec::new(),
+        refunds: Vec::new(),
+        entries: Vec::new(),
+        notices: Vec::new(),
+    };
+    for event in events {
+        match event {
+            Event::Charge(payment) => found.charges.push(payment),
+            Event::Refund { payment, .. } => found.refunds.push(payment),
+            Event::LedgerEntry(entry) => found.entries.push(*entry),
+            Event::Notice { to, .. } => found.notices.push(to),
+            Event::Broadcast { to, .. } => found.notices.extend(to),
+            other => found.objects.extend(diff_event(&after, &other)?),
+        }
+    }
+    Ok(found)
+}
+
+fn diff_event(after: &Tx, event: &Event) -> Result<Option<ObjectDiff>, StorageError> {
+    Ok(Some(match event {
+        Event::Domain { name, change } => {
+            diff_record::<domain::Domain>(after, name, change, domain::by_name(after, name)?)?
+        }
+        Event::Host { name, change } => {
+            let now = host::by_name(after, name)?.map(|(_, host)| host);
+            diff_record::<host::Host>(after, name, change, now)?
+        }
+        Event::Contact { name, change } => {
+            let now = contact::by_handle(after, name)?.map(|(_, contact)| contact);
+            diff_record::<contact::Contact>(after, name, change, now)?
+        }
+        Event::Registrar { name, change } => {
+            let now = registrar::by_handle(after, name)?.map(|(_, registrar)| registrar);
+            diff_record::<registrar::Registrar>(after, name, change, now)?
+        }
+        Event::User { name, change } => {
+            diff_record::<auth::User>(after, name, change, auth::user_by_name(after, name)?)?
+        }
+        Event::RoleSet { name, change } => {
+            diff_record::<auth::RoleSet>(after, name, change, auth::changed_role(after, name)?)?
+        }
+        Event::Tld { name, change } => {
+            diff_record::<tld::Tld>(after, name, change, tld::by_name(after, name)?)?
+        }
+        _ => return Ok(None),
+    }))
+}
+
+fn diff_record<R: RecordWithHistory>(
+    db: &Tx,
+    name: &R::Name,
+    change: &RecordChange<R::Previous>,
+    now: Option<R>,
+) -> Result<ObjectDiff, StorageError> {
+    let now = now.map(|record| record.snapshot());
+    let (change_kind, previous, secrets, before) = match change {
+        RecordChange::Created => (ChangeKind::Created, None, Vec::new(), None),
+        RecordChange::Updated { was: previous, before } => {
+            let mut old = now.clone().unwrap_or_default();
+            previous.undo(&mut old);
+            (ChangeKind::Changed, Some(old), previous.secrets(), Some(*before))
+        }
+        RecordChange::Deleted { was: previous, before } => {
+            (ChangeKind::Deleted, Some((**previous).clone()), Vec::new(), Some(*before))
+        }
+    };
+    let fields = |values: &Option<R::Previous>| {
+        values.as_ref().map_or(Ok(FieldTexts::new()), |values| values.fields(db))
+    };
+    let now = now.filter(|_| change_kind != ChangeKind::Deleted);
+    let mut changes = changes(fields(&previous)?, fields(&now)?);
+    changes.extend(secrets.into_iter().map(|field| FieldChange { field, before: None, after: None }));
+    Ok(ObjectDiff { kind: R::KIND, name: name.to_string(), change_kind, changes, before })
+}

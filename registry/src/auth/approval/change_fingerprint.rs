@@ -1,0 +1,52 @@
+//! The state that a pending command is based on: the versions of everything that it would change, and its price.
+
+use crate::engine::{event::Event, journal::JournalKey, record_with_history::RecordChange};
+use ring::digest::{Context, SHA256};
+use storage::codec::encode;
+
+/// The fingerprint stays equal until somebody changes any of that. It leaves out dates, which move on while the
+/// approval is pending.
+pub(super) fn fingerprint(events: &[Event]) -> [u8; 32] {
+    let mut hash = Context::new(&SHA256);
+    events.iter().filter_map(version).for_each(|version| hash.update(&version));
+    let mut bytes = [0; 32];
+    bytes.copy_from_slice(hash.finish().as_ref());
+    bytes
+}
+
+fn version(event: &Event) -> Option<Vec<u8>> {
+    let of = |name: &str, row: Option<JournalKey>| Some(encode(&(name, row)));
+    match event {
+        Event::Domain { name, change } => of(name.as_str(), previous_row(change)),
+        Event::Host { name, change } => of(name.as_str(), previous_row(change)),
+        Event::Contact { name, change } => of(name, previous_row(change)),
+        Event::Registrar { name, change } => of(name, previous_row(change)),
+        Event::Tld { name, change } => of(name.as_str(), previous_row(change)),
+        Event::User { name, change } => of(name, previous_row(change)),
+        Event::RoleSet { name, change } => of(name, previous_row(change)),
+        Event::LabelEntry(was) => Some(encode(was)),
+        Event::KeyEpoch(was) => Some(encode(was)),
+        Event::Node(was) => Some(encode(was)),
+        Event::Settings(was) => Some(encode(was)),
+        Event::Seller(was) => Some(encode(was)),
+        Event::Charge(payment) => Some(encode(payment)),
+        Event::Refund { charge, payment } => Some(encode(&(charge, payment))),
+        Event::LedgerEntry(entry) => Some(encode(&(entry.kind, entry.money))),
+        // a new case takes its number from the log, which moves on too
+        Event::Case(step) => Some(encode(&(step.contact, &step.tld, step.step))),
+        Event::Delegation { .. }
+        | Event::Notice { .. }
+        | Event::Broadcast { .. }
+        | Event::TokenUsed { .. }
+        | Event::Mail(_)
+        | Event::StaffAlert(_) => None,
+    }
+}
+
+/// The journal key of the object's previous change.
+fn previous_row<W>(change: &RecordChange<W>) -> Option<JournalKey> {
+    match change {
+        RecordChange::Created => None,
+        RecordChange::Updated { before, .. } | RecordChange::Deleted { before, .. } => Some(*before),
+    }
+}

@@ -1,0 +1,367 @@
+//! What users may do. A role is a set of permissions, and only [`User::has_permission`] checks it: menus, pages, the operator's
+//! API and the rules all call it. The sets here are the defaults; [`super::custom_roles`] has those that were changed.
+
+use super::{User, custom_roles};
+use crate::RegistrarId;
+use serde::{Deserialize, Serialize};
+use std::{fmt, str::FromStr};
+use storage::{Read, StorageError};
+
+macro_rules! permissions {
+    ($($(#[$doc:meta])* $permission:ident $word:literal,)*) => {
+        /// What a user may do, or may not.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+        pub enum Permission {
+            $($(#[$doc])* $permission,)*
+        }
+
+        impl Permission {
+            pub const ALL: &[Permission] = &[$(Permission::$permission),*];
+
+            pub fn as_str(self) -> &'static str {
+                match self { $(Permission::$permission => $word,)* }
+            }
+        }
+    };
+}
+
+permissions! {
+    /// Domains, hosts and transfers, with their histories.
+    DomainRead "domain.read",
+    /// Registers, renews, changes, transfers, deletes and restores domains; the same for hosts.
+    DomainWrite "domain.write",
+    /// Takes a domain out of its zone, and puts it back.
+    DomainHold "domain.hold",
+    /// What everybody may see of a contact, and where it is used.
+    ContactRead "contact.read",
+    ContactWrite "contact.write",
+    /// Personal data, for a reason that the journal keeps.
+    ContactReveal "contact.reveal",
+    RegistrarRead "registrar.read",
+    /// Accredits, changes, suspends.
+    RegistrarManage "registrar.manage",
+    /// A registrar's certificates, networks and password.
+    RegistrarAccess "registrar.access",
+    /// Balances, entries, invoices.
+    AccountRead "account.read",
+    /// Posts manual ledger entries.
+    AccountCredit "account.credit",
+    /// TLDs: their policies, prices, reserved and blocked names.
+    RulesRead "rules.read",
+    RulesDraft "rules.draft",
+    ClusterRead "cluster.read",
+    /// Nodes, leadership, clocks, sealing keys.
+    ClusterOperate "cluster.operate",
+    /// Backups, and failures on purpose.
+    ClusterDrill "cluster.drill",
+    /// Commands that registrars sent, and their responses.
+    EppRead "epp.read",
+    /// The journal: who did what.
+    AuditRead "audit.read",
+    /// Verification cases.
+    VerificationRead "verification.read",
+    /// Reviews evidence, opens cases, extends deadlines.
+    VerificationJudge "verification.judge",
+    /// Suspends a registrant's domains now, or withdraws a case.
+    VerificationHold "verification.hold",
+    UserRead "person.read",
+    UserManage "person.manage",
+    /// Imports domains from another registry, and exports whole TLDs.
+    RegistryMove "registry.move",
+    /// Disclosure requests, without the data.
+    DisclosureRead "disclosure.read",
+    /// Reads what was asked for, for a reason that the journal keeps, and decides alone or as the first of two.
+    DisclosurePropose "disclosure.propose",
+    /// Decides as the second user, and opens accounts for requesters.
+    DisclosureApprove "disclosure.approve",
+}
+
+impl Permission {
+    /// Whether users of registrars can have it. The others are about the registry itself.
+    pub fn is_for_registrars(self) -> bool {
+        Role::Owner.permissions().contains(&self)
+    }
+}
+
+impl fmt::Display for Permission {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.as_str())
+    }
+}
+
+/// A named set of permissions. The order is replicated: append only.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Role {
+    ReadOnly,
+    Operator,
+    Administrator,
+    Finance,
+    Support,
+    Abuse,
+    Auditor,
+    // roles for users of registrars
+    Owner,
+    Engineer,
+    Accountant,
+    Reader,
+    /// Handles the registry's disclosure requests.
+    DisclosureDesk,
+    /// A role that the registry defined itself.
+    Custom {
+        number: u16,
+        is_staff: bool,
+    },
+}
+
+impl Role {
+    /// The number of the first custom role.
+    pub const FIRST_CUSTOM: u16 = 1000;
+
+    /// All built-in roles, those of the registry's staff first.
+    pub const ALL: [Role; 12] = [
+        Role::ReadOnly,
+        Role::Operator,
+        Role::Administrator,
+        Role::Finance,
+        Role::Support,
+        Role::Abuse,
+        Role::Auditor,
+        Role::DisclosureDesk,
+        Role::Owner,
+        Role::Engineer,
+        Role::Accountant,
+        Role::Reader,
+    ];
+
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Role::ReadOnly => "read-only",
+            Role::Operator => "operator",
+            Role::Administrator => "administrator",
+            Role::Finance => "finance",
+            Role::Support => "support",
+            Role::Abuse => "abuse",
+            Role::Auditor => "auditor",
+            Role::Owner => "owner",
+            Role::Engineer => "engineer",
+            Role::Accountant => "accountant",
+            Role::Reader => "reader",
+            Role::DisclosureDesk => "desk",
+            Role::Custom { .. } => "own",
+        }
+    }
+
+    /// The key of its row, if its permissions were changed. Numbers are never reused.
+    pub fn number(self) -> u16 {
+        match self {
+            Role::ReadOnly => 0,
+            Role::Operator => 1,
+            Role::Administrator => 2,
+            Role::Finance => 3,
+            Role::Support => 4,
+            Role::Abuse => 5,
+            Role::Auditor => 6,
+            Role::Owner => 7,
+            Role::Engineer => 8,
+            Role::Accountant => 9,
+            Role::Reader => 10,
+            Role::DisclosureDesk => 11,
+            Role::Custom { number, .. } => number,
+        }
+    }
+
+    /// Whether the role is for users of the registry. The others are for users of registrars.
+    pub fn is_staff(self) -> bool {
+        match self {
+            Role::Owner | Role::Engineer | Role::Accountant | Role::Reader => false,
+            Role::Custom { is_staff, .. } => is_staff,
+            _ => true,
+        }
+    }
+
+    /// The default permissions.
+    pub fn permissions(self) -> &'static [Permission] {
+        use Permission::*;
+        match self {
+            Role::ReadOnly => &[DomainRead, ContactRead, RegistrarRead, RulesRead, ClusterRead],
+            Role::Operator => &[
+                DomainRead,
+                ContactRead,
+                RegistrarRead,
+                RulesRead,
+                ClusterRead,
+                ClusterOperate,
+                ClusterDrill,
+                EppRead,
+                AuditRead,
+                UserRead,
+            ],
+            Role::Administrator => Permission::ALL,
+            Role::Finance => &[RegistrarRead, AccountRead, AccountCredit, RulesRead, RulesDraft],
+            Role::Support => &[
+                DomainRead,
+                DomainWrite,
+                DomainHold,
+                ContactRead,
+                ContactWrite,
+                ContactReveal,
+                RegistrarRead,
+                RulesRead,
+                EppRead,
+                VerificationRead,
+                VerificationJudge,
+            ],
+            Role::Abuse => &[
+                DomainRead,
+                DomainHold,
+                ContactRead,
+                ContactReveal,
+                RegistrarRead,
+                RulesRead,
+                EppRead,
+                VerificationRead,
+                VerificationJudge,
+                VerificationHold,
+            ],
+            Role::Auditor => &[
+                DomainRead,
+                ContactRead,
+                RegistrarRead,
+                AccountRead,
+                RulesRead,
+                ClusterRead,
+                EppRead,
+                AuditRead,
+                UserRead,
+                VerificationRead,
+                DisclosureRead,
+            ],
+            Role::Owner => &[
+                VerificationRead,
+                DomainRead,
+                DomainWrite,
+                ContactRead,
+                ContactWrite,
+                ContactReveal,
+                RegistrarRead,
+                RegistrarAccess,
+                AccountRead,
+                RulesRead,
+                EppRead,
+                AuditRead,
+                UserRead,
+                UserManage,
+            ],
+            Role::Engineer => &[
+                VerificationRead,
+                DomainRead,
+                DomainWrite,
+                ContactRead,
+                ContactWrite,
+                RegistrarRead,
+                RegistrarAccess,
+                RulesRead,
+                EppRead,
+                AuditRead,
+            ],
+            Role::Accountant => &[RegistrarRead, AccountRead, RulesRead],
+            Role::DisclosureDesk => &[
+                DomainRead,
+                ContactRead,
+                RegistrarRead,
+                RulesRead,
+                DisclosureRead,
+                DisclosurePropose,
+                DisclosureApprove,
+            ],
+            Role::Reader => &[DomainRead, ContactRead, RegistrarRead, RulesRead],
+            Role::Custom { .. } => &[],
+        }
+    }
+}
+
+impl fmt::Display for Role {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.as_str())
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{0:?} is no role; there are {known}", known = Role::ALL.map(Role::as_str).join(", "))]
+pub struct ParseRoleError(String);
+
+impl FromStr for Role {
+    type Err = ParseRoleError;
+
+    fn from_str(text: &str) -> Result<Role, ParseRoleError> {
+        let found = Role::ALL.into_iter().find(|role| role.as_str() == text);
+        found.ok_or_else(|| ParseRoleError(text.to_owned()))
+    }
+}
+
+/// Whose objects a user may work with.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Tenant {
+    /// All objects.
+    Registry,
+    /// Only those of one registrar, by its number. The user sees nothing of others.
+    Registrar(RegistrarId),
+}
+
+impl Tenant {
+    /// Whether this includes objects of `registrar`.
+    pub fn covers(self, registrar: RegistrarId) -> bool {
+        match self {
+            Tenant::Registry => true,
+            Tenant::Registrar(own) => own == registrar,
+        }
+    }
+}
+
+impl User {
+    pub fn tenant(&self) -> Tenant {
+        self.registrar.map_or(Tenant::Registry, Tenant::Registrar)
+    }
+
+    /// Whether the user may do this, with the objects of their [`User::tenant`].
+    pub fn has_permission(&self, db: &impl Read, permission: Permission) -> Result<bool, StorageError> {
+        Ok(custom_roles::permissions(db, self.role)?.contains(&permission))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_round_trip_and_are_unique() {
+        for role in Role::ALL {
+            assert_eq!(role.as_str().parse(), Ok(role));
+        }
+        assert!("root".parse::<Role>().is_err());
+        let mut words: Vec<&str> = Permission::ALL.iter().map(|permission| permission.as_str()).collect();
+        words.sort_unstable();
+        words.dedup();
+        assert_eq!(words.len(), Permission::ALL.len());
+    }
+
+    #[test]
+    fn registrar_roles_have_no_staff_permissions() {
+        use Permission::*;
+        for role in Role::ALL.into_iter().filter(|role| !role.is_staff()) {
+            for permission in
+                [RegistrarManage, AccountCredit, RulesDraft, ClusterRead, ClusterOperate, DomainHold]
+            {
+                assert!(!role.permissions().contains(&permission), "{role} may {permission}");
+            }
+        }
+    }
+
+    #[test]
+    fn read_only_roles_have_only_read_permissions() {
+        let reads = |p: &Permission| p.as_str().ends_with(".read");
+        for role in [Role::ReadOnly, Role::Auditor, Role::Reader, Role::Accountant] {
+            assert!(role.permissions().iter().all(reads), "{role}");
+        }
+    }
+}

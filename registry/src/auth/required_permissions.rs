@@ -1,0 +1,184 @@
+//! The permissions that a command needs. They are checked whenever a command is executed, so a right that was taken
+//! away is lost at once.
+//!
+//! Commands of the registry itself, of registrars over EPP, and of a node's owner need no permission.
+
+use super::{Permission, active_user, custom_roles};
+use crate::{
+    domain::DomainUpdate,
+    engine::{
+        actor::Actor,
+        command::Command,
+        feature_level,
+        refusal::{Refusal, RuleError},
+    },
+    types::time::Timestamp,
+    verification::CaseDecision,
+};
+use storage::{Read, StorageError};
+
+/// The permission that `by` needs for a command. `None`: every user may issue it, and the rule checks who owns the
+/// object.
+pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> {
+    use Permission::*;
+    let is_self = |name: &String| by.user_name() == Some(name);
+    match command {
+        Command::Heartbeat | Command::Tick { .. } | Command::Checkpoint => None,
+        Command::DomainUpdate(update) if is_hold(update) => Some(DomainHold),
+        Command::DomainCreate(_)
+        | Command::DomainRenew(_)
+        | Command::DomainDelete(_)
+        | Command::DomainRestore(_)
+        | Command::DomainTransfer(_)
+        | Command::DomainUpdate(_)
+        | Command::DomainMove(_)
+        | Command::HostCreate(_)
+        | Command::HostUpdate(_)
+        | Command::HostDelete(_)
+        | Command::PollAck(_) => Some(DomainWrite),
+        Command::ContactCreate(_)
+        | Command::ContactUpdate(_)
+        | Command::ContactDelete(_)
+        | Command::ContactTransfer(_) => Some(ContactWrite),
+        Command::ContactReveal(_) => Some(ContactReveal),
+        Command::RegistrarPassword(_) => Some(RegistrarAccess),
+        Command::RegistrarUpdate(update) if update.changes_only_access() => Some(RegistrarAccess),
+        Command::RegistrarCreate(_)
+        | Command::RegistrarDelete(_)
+        | Command::RegistrarUpdate(_)
+        | Command::RegistrarSuspend(_)
+        | Command::RegistrarResume(_)
+        | Command::RegistrarMoveAll(_) => Some(RegistrarManage),
+        Command::TldCreate(_)
+        | Command::TldDelete(_)
+        | Command::PolicySet(_)
+        | Command::PolicyApply(_)
+        | Command::ListStage(_)
+        | Command::ReserveLabel(_)
+        | Command::UnreserveLabel(_)
+        | Command::LabelBatch(_)
+        | Command::SetPremiumClass(_)
+        | Command::TokenCreate(_)
+        | Command::TokenRemove(_)
+        | Command::SettingsSet(_)
+        | Command::DraftSave(_)
+        | Command::DraftDrop(_) => Some(RulesDraft),
+        Command::CommandWithTerms(purchase) if !purchase.terms.waives_fee => Some(DomainWrite),
+        Command::CommandWithTerms(_)
+        | Command::DomainSetClass(_)
+        | Command::AccountSet(_)
+        | Command::RegistrarSetBilling(_)
+        | Command::RecordPayment(_)
+        | Command::ManualEntry(_)
+        | Command::ManualEntryBatch(_)
+        | Command::SellerSet(_)
+        | Command::MonthClose(_) => Some(AccountCredit),
+        Command::ExportBegin(_)
+        | Command::ImportBegin(_)
+        | Command::ImportBatch(_)
+        | Command::ImportEnd(_) => Some(RegistryMove),
+        Command::RepositoryCreate(_)
+        | Command::ClockAdvance(_)
+        | Command::KeyPropose(_)
+        | Command::KeyActivate(_)
+        | Command::Reseal(_)
+        | Command::ContactsCopy(_)
+        | Command::KeyRetire(_)
+        | Command::AuthInfoUnset(_)
+        | Command::KeyRetired(_)
+        | Command::NodeAllocate(_)
+        | Command::NodeCertify(_)
+        | Command::NodeRemove(_)
+        | Command::RestoreHold(_)
+        | Command::ZonePublish(_)
+        | Command::ZoneDecide(_)
+        | Command::ProviderSet(_)
+        | Command::ProviderRemove(_)
+        | Command::UsageCount(_)
+        | Command::LevelRaise(_)
+        | Command::RegistrantResponse(_)
+        | Command::MailBounced(_)
+        | Command::DrillRecord(_) => Some(ClusterOperate),
+        Command::VerificationReview(_) | Command::CaseOpen(_) => Some(VerificationJudge),
+        Command::CaseDecide(decide) if matches!(decide.decision, CaseDecision::Extend { .. }) => {
+            Some(VerificationJudge)
+        }
+        Command::MailDone(_)
+        | Command::MailAdvance(_)
+        | Command::MailQueueAction(_)
+        | Command::ProviderResult(_) => Some(ClusterOperate),
+        Command::CaseDecide(_) | Command::RevokeAttestations(_) => Some(VerificationHold),
+        Command::UserUpdate(update) if is_self(&update.name) && update.is_private() => None,
+        Command::UserSecrets(secrets) if is_self(&secrets.name) => None,
+        Command::SessionEnd(end) if is_self(&end.user) => None,
+        Command::UserAdd(_)
+        | Command::UserUpdate(_)
+        | Command::UserSecrets(_)
+        | Command::UserRemove(_)
+        | Command::RoleChange(_)
+        | Command::SessionEnd(_) => Some(UserManage),
+        Command::DisclosurePropose(_) | Command::DisclosureReveal(_) => Some(DisclosurePropose),
+        Command::DisclosureApprove(_)
+        | Command::RequesterOpen(_)
+        | Command::RequesterToken(_)
+        | Command::RequesterClose(_) => Some(DisclosureApprove),
+        // requesters and registrants are not users: the rules let only nodes issue these
+        Command::DisclosureSubmit(_)
+        | Command::DisclosureConfirm(_)
+        | Command::DisclosureObjection(_)
+        | Command::DisclosureCollect(_) => None,
+        Command::SessionBegin(_) | Command::SessionTouch(_) | Command::SessionStepUp(_) => None,
+        Command::ApprovalRequest(request) => required_permission(&request.command, by),
+        Command::ApprovalGrant(_) | Command::ApprovalReject(_) | Command::ListExport(_) => None,
+    }
+}
+
+/// Whether the update sets or removes `serverHold` and does nothing else.
+pub(super) fn is_hold(update: &DomainUpdate) -> bool {
+    let mut rest = update.clone();
+    let mut words = std::mem::take(&mut rest.add.statuses);
+    words.extend(std::mem::take(&mut rest.rem.statuses));
+    let only = DomainUpdate { name: update.name.clone(), ..DomainUpdate::default() };
+    !words.is_empty() && words.iter().all(|word| word == "serverHold") && rest == only
+}
+
+/// Checks that the user who issues a command exists, and that their role allows it.
+///
+/// # Errors
+/// [`Refusal::UserUnknown`], [`Refusal::NotPermitted`].
+pub(crate) fn ensure_permitted(
+    db: &impl Read,
+    by: &Actor,
+    command: &Command,
+    at: Timestamp,
+) -> Result<(), RuleError> {
+    let Some(name) = by.user_name() else { return Ok(()) };
+    let user = active_user(db, name, at)?.filter(|user| user.registrar == by.registrar());
+    let user = user.ok_or_else(|| Refusal::UserUnknown { name: name.into() })?;
+    for permission in required_permissions(db, command, by)? {
+        if !user.has_permission(db, permission)? {
+            let (role, permission) = (custom_roles::role_name(db, user.role)?, permission.to_string());
+            return Err(Refusal::NotPermitted { name: user.name, role, permission }.into());
+        }
+    }
+    Ok(())
+}
+
+/// A fee waiver or a cheaper class needs two permissions: for billing and for the command.
+pub(super) fn required_permissions(
+    db: &impl Read,
+    command: &Command,
+    by: &Actor,
+) -> Result<Vec<Permission>, StorageError> {
+    let requested = if let Command::ApprovalRequest(request) = command { &*request.command } else { command };
+    // nodes of older releases ask for this, and all nodes must decide alike
+    if matches!(requested, Command::RegistrarSetBilling(_)) && feature_level::current(db)? < 3 {
+        return Ok(vec![Permission::RegistrarManage]);
+    }
+    let is_fee_waiver = matches!(command, Command::CommandWithTerms(purchase) if purchase.terms.waives_fee)
+        || matches!(command, Command::DomainSetClass(_));
+    Ok(required_permission(command, by)
+        .into_iter()
+        .chain(is_fee_waiver.then_some(Permission::DomainWrite))
+        .collect())
+}

@@ -1,0 +1,202 @@
+//! Tax that is due when money comes in ([`super::VatAt::Payment`]). Each payment gets an advance invoice at once, and the
+//! monthly invoice deducts what was taxed already. A payment that the bank reverses gets a credit note.
+
+use super::{
+    invoice::{InvoiceItem, InvoiceItems, tax_on},
+    monthly_invoice_run::{issue, new_invoice, tax},
+    vat_number_syntax,
+};
+use crate::{
+    RegistrarId,
+    billing::{
+        AccountOwner, Currency, Invoice, InvoiceNumber, LedgerEntryKind, Money, STANDARD, TaxTreatment,
+        VatAt, ledger::account::AccountChanges,
+    },
+    engine::{
+        feature_level,
+        refusal::RuleError,
+        rule_and_context::RuleContext,
+        tables::{ADVANCE, SELLER},
+    },
+    registrar,
+};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use storage::{Read, Record, StorageError};
+
+/// How many advance invoices one reversed payment can correct.
+const REVERSED_MAX: usize = 100;
+
+/// What no monthly invoice has deducted yet.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AdvancePayment {
+    /// Without tax.
+    pub left: i64,
+    /// In hundredths of a percent.
+    pub rate: u16,
+}
+
+impl Record for AdvancePayment {}
+
+/// Registrar, currency, year and number of the advance invoice.
+pub type AdvanceKey = (RegistrarId, Currency, u32, u64);
+
+fn number(key: AdvanceKey) -> InvoiceNumber {
+    InvoiceNumber { is_credit: false, year: key.2, nth: key.3 }
+}
+
+/// The largest sum that fits into `gross` together with its tax. One unit may be left over, which is taxed with the month.
+fn without_tax(gross: i64, rate: u16) -> i64 {
+    let min = gross * 10_000 / (10_000 + i64::from(rate));
+    if min + 1 + tax_on(min + 1, rate) <= gross { min + 1 } else { min }
+}
+
+/// The advance invoices of an account that are not used up, oldest first.
+fn list_open(
+    db: &impl Read,
+    registrar: RegistrarId,
+    currency: Currency,
+) -> Result<Vec<(AdvanceKey, AdvancePayment)>, StorageError> {
+    db.range(&ADVANCE, (registrar, currency, 0, 0)..=(registrar, currency, u32::MAX, u64::MAX)).collect()
+}
+
+/// Invoices the tax of a payment that was just posted, or corrects earlier ones if it was reversed.
+pub(crate) fn invoice_payment(
+    ctx: &mut RuleContext<'_>,
+    accounts: &mut AccountChanges,
+    registrar: RegistrarId,
+    paid: Money,
+) -> Result<(), RuleError> {
+    let Some(seller) = ctx.get(&SELLER, &0)?.filter(|seller| seller.vat_at == VatAt::Payment) else {
+        return Ok(());
+    };
+    let Some(buyer) = registrar::by_id(ctx, registrar)? else { return Ok(()) };
+    if tax(&seller, &buyer) != Some(TaxTreatment::Standard)
+        || seller.currency.is_some_and(|tax_currency| tax_currency != paid.currency)
+    {
+        return Ok(());
+    }
+    let rate = seller.rate(ctx.at).unwrap_or_default();
+    let Some(mut invoice) = new_invoice(ctx.at, seller, (registrar, buyer), paid.currency) else {
+        return Ok(());
+    };
+    let item = |price, rate| InvoiceItem { rate, ..payment_item(price) };
+    if paid.units < 0 {
+        let mut gross = -paid.units;
+        for (key, advance) in list_open(ctx, registrar, paid.currency)?.into_iter().rev().take(REVERSED_MAX) {
+            let net = without_tax(gross, advance.rate).min(advance.left);
+            if net <= 0 {
+                break;
+            }
+            gross -= net + tax_on(net, advance.rate);
+            use_up(ctx, key, advance, net)?;
+            (invoice.corrects, invoice.number.is_credit) = (Some(number(key)), true);
+            invoice.items = InvoiceItems::from([(item(net, advance.rate), 1)]);
+            issue(ctx, accounts, &mut invoice)?;
+        }
+        return Ok(());
+    }
+    let net = without_tax(taxable_part(ctx, accounts, &invoice, paid.units)?, rate);
+    if net > 0 && rate > 0 {
+        invoice.items = InvoiceItems::from([(item(net, rate), 1)]);
+        let InvoiceNumber { year, nth, .. } = issue(ctx, accounts, &mut invoice)?;
+        ctx.insert(&ADVANCE, &(registrar, paid.currency, year, nth), &AdvancePayment { left: net, rate })?;
+    }
+    Ok(())
+}
+
+/// The part of a payment that its advance invoice covers. What pays an earlier invoice was taxed there.
+fn taxable_part(
+    ctx: &RuleContext<'_>,
+    accounts: &mut AccountChanges,
+    invoice: &Invoice,
+    paid: i64,
+) -> Result<i64, StorageError> {
+    let account = accounts.get_mut(ctx, AccountOwner::Registrar(invoice.registrar), invoice.currency)?;
+    let is_well_formed =
+        |number: &str| vat_number_syntax::is_well_formed(number, &invoice.buyer.address.country);
+    let max = if feature_level::current(ctx)? < 2 {
+        account.balance
+    } else if invoice.seller.has_vat_id() && invoice.buyer.vat_id.as_deref().is_none_or(is_well_formed) {
+        account.invoiced_balance()
+    } else {
+        // a payment can't wait for a VAT number, so the tax is left to the monthly invoice, which can
+        0
+    };
+    Ok(paid.min(max).max(0))
+}
+
+fn payment_item(price: i64) -> InvoiceItem {
+    let (tld, class) = (String::new(), STANDARD.into());
+    InvoiceItem { tld, kind: LedgerEntryKind::Payment, class, years: 0, price, rate: 0 }
+}
+
+fn use_up(
+    ctx: &mut RuleContext<'_>,
+    key: AdvanceKey,
+    old: AdvancePayment,
+    net: i64,
+) -> Result<(), StorageError> {
+    if old.left == net {
+        return ctx.remove(&ADVANCE, &key, &old);
+    }
+    ctx.replace(&ADVANCE, &key, &old, &AdvancePayment { left: old.left - net, ..old })
+}
+
+/// What a monthly invoice over `net` deducts, by advance invoice.
+pub(super) fn deductible(
+    db: &impl Read,
+    registrar: RegistrarId,
+    currency: Currency,
+    mut net: i64,
+) -> Result<BTreeMap<InvoiceNumber, i64>, StorageError> {
+    let mut all = BTreeMap::new();
+    for (key, advance) in list_open(db, registrar, currency)? {
+        let part = advance.left.min(net);
+        if part <= 0 {
+            break;
+        }
+        net -= part;
+        all.insert(number(key), part);
+    }
+    Ok(all)
+}
+
+/// Uses up advances, and returns their lines on the monthly invoice.
+///
+/// # Errors
+/// [`RuleError::Superseded`]: an advance has changed since.
+pub(super) fn deduct(
+    ctx: &mut RuleContext<'_>,
+    registrar: RegistrarId,
+    currency: Currency,
+    parts: &BTreeMap<InvoiceNumber, i64>,
+) -> Result<InvoiceItems, RuleError> {
+    let mut items = InvoiceItems::new();
+    for (number, net) in parts {
+        let key = (registrar, currency, number.year, number.nth);
+        let found = ctx.get(&ADVANCE, &key)?.filter(|advance| (1..=advance.left).contains(net));
+        let advance = found.ok_or(RuleError::Superseded)?;
+        use_up(ctx, key, advance, *net)?;
+        let item = InvoiceItem { class: number.to_string(), rate: advance.rate, ..payment_item(-net) };
+        items.insert(item, 1);
+    }
+    Ok(items)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn payment_splits_into_net_and_tax() {
+        for rate in [700, 810, 1900, 2100, 2550] {
+            for gross in (0..5000).chain([12_100, 999_999_999]) {
+                let net = without_tax(gross, rate);
+                let left = gross - net - tax_on(net, rate);
+                assert!((0..=1).contains(&left), "{gross} at {rate}: {net}, and {left} is left");
+            }
+        }
+        assert_eq!(without_tax(12_100, 2100), 10_000);
+    }
+}

@@ -1,0 +1,296 @@
+//! What an accountant checks at the end of a month: whether the accounts, the entries and the invoices agree, and what
+//! needs attention.
+
+use crate::{
+    RegistrarId, TldId,
+    billing::{
+        AccountKey, AccountOwner, Currency, ExchangeRates, Invoice, InvoiceNumber, LedgerAccount,
+        LedgerEntry, LedgerEntryKind, Money, PostedEntry, TaxTreatment, blocked_invoices, entries,
+    },
+    engine::{
+        event::{Event, EventKey},
+        journal::{JournalKey, JournalRow},
+        refusal::RuleError,
+        tables::{ACCOUNT, INVOICE, JOURNAL},
+    },
+    registrar, tld,
+    types::time::{Month, Timestamp},
+};
+use std::collections::{BTreeMap, BTreeSet};
+use storage::{Read, StorageError, View};
+
+/// How many entries are followed back to find out since when a balance is below zero.
+const BACK_MAX: usize = 10_000;
+
+/// An account in a month.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct AccountMonth {
+    /// `alpha`, `.example`, `bank`, `tax`, `corrections`.
+    pub name: String,
+    pub opening: Money,
+    /// The sum of its entries.
+    pub moved: Money,
+    pub closing: Money,
+}
+
+/// Sales to a registrar elsewhere in the European Union, for the sales list (VAT directive, article 262).
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct IntraEuSale {
+    pub registrar: String,
+    pub vat_id: String,
+    pub net: Money,
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct MonthReport {
+    pub accounts: Vec<AccountMonth>,
+    pub intra_eu_sales: Vec<IntraEuSale>,
+    /// Contradictions. Normally there are none.
+    pub mismatches: Vec<String>,
+    /// What an accountant should check.
+    pub warnings: Vec<String>,
+}
+
+/// What is added up from the journal.
+#[derive(Default)]
+struct Sums {
+    /// Entries in the month, and after it.
+    moved: BTreeMap<AccountKey, i64>,
+    later: BTreeMap<AccountKey, i64>,
+    /// The balances before the first and after the last entry of the month, as the entries have them.
+    stated: BTreeMap<AccountKey, (i64, i64)>,
+    tax: BTreeMap<Currency, i64>,
+    /// By registrar and currency: the entries that belong on the month's invoice.
+    sold: BTreeMap<(RegistrarId, Currency), i64>,
+}
+
+/// The index of the first journal row at or after an instant.
+fn first_since(db: &impl Read, at: Timestamp) -> Result<u64, StorageError> {
+    let (mut low, mut high) = (0, db.header().index + 1);
+    while low < high {
+        let middle = low + (high - low) / 2;
+        match db.range(&JOURNAL, (middle, 0)..).next().transpose()? {
+            Some((key, row)) if row.at < at => low = key.0 + 1,
+            _ => high = middle,
+        }
+    }
+    Ok(low)
+}
+
+type Row = Result<(JournalKey, JournalRow), StorageError>;
+
+/// The journal's rows of a month, oldest first.
+pub fn rows_of(db: &impl Read, month: Month) -> Result<impl Iterator<Item = Row>, StorageError> {
+    let end = first_since(db, month.next().start())?;
+    Ok(db.range(&JOURNAL, (first_since(db, month.start())?, 0)..(end, 0)))
+}
+
+/// The entries that were posted from the beginning of a month on, oldest first.
+pub fn posted_since(
+    db: &impl Read,
+    month: Month,
+) -> Result<impl Iterator<Item = Result<PostedEntry, StorageError>>, StorageError> {
+    let rows = db.range(&JOURNAL, (first_since(db, month.start())?, 0)..);
+    Ok(rows.flat_map(|item| {
+        let (row_key, row) = match item {
+            Ok(found) => found,
+            Err(error) => return vec![Err(error)],
+        };
+        let own = (0..).zip(&row.events).filter_map(|(n, event)| match event {
+            Event::LedgerEntry(entry) => Some((EventKey { row: row_key, n }, (**entry).clone())),
+            _ => None,
+        });
+        own.map(|(key, entry)| Ok(PostedEntry { key, entry, row: row.clone() })).collect()
+    }))
+}
+
+impl Sums {
+    fn add(&mut self, month: Month, posted: &PostedEntry) {
+        let LedgerEntry { registrar, money: Money { units, currency }, balance, .. } = posted.entry;
+        let own = AccountOwner::Registrar(registrar).key(currency);
+        let is_later = posted.row.at >= month.next().start();
+        let sums = if is_later { &mut self.later } else { &mut self.moved };
+        *sums.entry(own).or_default() += units;
+        *sums.entry(posted.entry.counterparty().key(currency)).or_default() -= units;
+        if !is_later {
+            self.stated.entry(own).or_insert((balance - units, balance)).1 = balance;
+            if posted.entry.kind == LedgerEntryKind::Vat {
+                *self.tax.entry(currency).or_default() -= units;
+            }
+        }
+        if posted.entry.kind.is_invoiced() && posted.entry.month == month {
+            *self.sold.entry((registrar, currency)).or_default() -= units;
+        }
+    }
+}
+
+pub fn month_report(view: &View, month: Month) -> Result<MonthReport, StorageError> {
+    let (mut sums, mut report) = (Sums::default(), MonthReport::default());
+    for posted in posted_since(view, month)? {
+        sums.add(month, &posted?);
+    }
+    report.compare_accounts(view, month, &sums)?;
+    let invoices: Vec<Invoice> = view
+        .range(&INVOICE, ..)
+        .map(|item| item.map(|(_, invoice)| invoice))
+        .filter(|invoice| invoice.as_ref().map_or(true, |i| i.month == month || Month::of(i.issued) == month))
+        .collect::<Result<_, _>>()?;
+    report.compare_invoices(view, month, &sums, &invoices)?;
+    report.compare_numbers(view, month)?;
+    report.warnings.extend(missing_tax_currency(&invoices));
+    match blocked_invoices(view, month, &ExchangeRates::new()) {
+        Ok(blocked) => {
+            for waiting in blocked {
+                let handle = registrar::handle_of(view, waiting.registrar)?;
+                report.warnings.push(format!(
+                    "{handle}: the invoice in {} waits: {}",
+                    waiting.currency, waiting.missing
+                ));
+            }
+        }
+        Err(RuleError::Storage(error)) => return Err(error),
+        Err(_) => report.warnings.push("nobody said yet who sells: namingo-admin billing seller".into()),
+    }
+    Ok(report)
+}
+
+/// Of several currencies with tax, at least one is not that of the tax office (VAT directive, article 230).
+fn missing_tax_currency(invoices: &[Invoice]) -> Option<String> {
+    let taxed = invoices.iter().filter(|one| one.seller.currency.is_none() && one.tax_amount() != 0);
+    let currencies: BTreeSet<_> = taxed.map(|invoice| invoice.currency).collect();
+    let remark = "invoices charge tax in several currencies; set that of your tax returns with `billing seller --currency`";
+    (currencies.len() > 1).then(|| remark.into())
+}
+
+fn name_of(view: &View, (kind, id, _): AccountKey) -> Result<String, StorageError> {
+    Ok(match kind {
+        0 => registrar::handle_of(view, RegistrarId(id))?,
+        1 => {
+            tld::by_id(view, TldId(id))?.map_or_else(|| format!("zone {id}"), |(name, _)| format!(".{name}"))
+        }
+        2 => "bank".into(),
+        3 => "tax".into(),
+        _ => "corrections".into(),
+    })
+}
+
+impl MonthReport {
+    fn compare_accounts(&mut self, view: &View, month: Month, sums: &Sums) -> Result<(), StorageError> {
+        let mut totals = BTreeMap::<Currency, i64>::new();
+        for item in view.range(&ACCOUNT, ..) {
+            let (key, LedgerAccount { balance, .. }) = item?;
+            let of = |sums: &BTreeMap<AccountKey, i64>| sums.get(&key).copied().unwrap_or_default();
+            let closing = balance - of(&sums.later);
+            let opening = closing - of(&sums.moved);
+            let money = |units| Money { units, currency: key.2 };
+            *totals.entry(key.2).or_default() += closing;
+            let name = name_of(view, key)?;
+            if let Some(stated) = sums.stated.get(&key).filter(|stated| **stated != (opening, closing)) {
+                let [from, to, first, last] = [opening, closing, stated.0, stated.1].map(money);
+                self.mismatches
+                    .push(format!("{name}: goes from {from} to {to}, its entries say {first} to {last}"));
+            }
+            if key.0 == 0 && closing < 0 {
+                let since = below_zero_since(view, RegistrarId(key.1), key.2, month.next().start())?;
+                self.warnings.push(format!("{name}: {} since {}", money(closing), since.date()));
+            }
+            if opening != 0 || closing != 0 || of(&sums.moved) != 0 {
+                let (opening, moved, closing) = (money(opening), money(of(&sums.moved)), money(closing));
+                self.accounts.push(AccountMonth { name, opening, moved, closing });
+            }
+        }
+        for (currency, units) in totals.into_iter().filter(|(_, units)| *units != 0) {
+            self.mismatches.push(format!("all accounts together are off by {}", Money { units, currency }));
+        }
+        Ok(())
+    }
+
+    /// Compares the invoices of the month with what was sold in it, and those issued in it with the tax that was posted.
+    fn compare_invoices(
+        &mut self,
+        view: &View,
+        month: Month,
+        sums: &Sums,
+        invoices: &[Invoice],
+    ) -> Result<(), StorageError> {
+        let (mut tax, mut sold) = (sums.tax.clone(), sums.sold.clone());
+        let mut union = BTreeMap::<(RegistrarId, String, Currency), i64>::new();
+        for invoice in invoices {
+            let sign = if invoice.number.is_credit { -1 } else { 1 };
+            if Month::of(invoice.issued) == month {
+                *tax.entry(invoice.currency).or_default() -= sign * invoice.tax_amount();
+            }
+            if invoice.month != month || invoice.is_advance() {
+                continue;
+            }
+            let account_key = (invoice.registrar, invoice.currency);
+            *sold.entry(account_key).or_default() -= sign * invoice.sold();
+            if invoice.tax == TaxTreatment::ReverseCharge {
+                let vat_id = invoice.buyer.vat_id.clone().unwrap_or_default();
+                *union.entry((invoice.registrar, vat_id, invoice.currency)).or_default() +=
+                    sign * invoice.net();
+            }
+            if invoice.number.is_credit && invoice.corrects.is_none() {
+                self.warnings.push(format!("the credit note {} names no invoice", invoice.number));
+            }
+        }
+        for (currency, units) in tax.into_iter().filter(|(_, units)| *units != 0) {
+            let difference = Money { units, currency };
+            self.mismatches
+                .push(format!("the tax that was booked and that on invoices differ by {difference}"));
+        }
+        for ((id, currency), units) in sold.into_iter().filter(|(_, units)| *units != 0) {
+            let (handle, difference) = (registrar::handle_of(view, id)?, Money { units, currency });
+            let account = crate::billing::account(view, id, currency)?.unwrap_or_default();
+            if account.open.iter().any(|(open, ..)| *open == month) {
+                self.warnings.push(format!("{handle}: {difference} is not invoiced yet"));
+            } else {
+                self.mismatches
+                    .push(format!("{handle}: what was sold and what was invoiced differ by {difference}"));
+            }
+        }
+        for ((id, vat_id, currency), units) in union {
+            let (registrar, net) = (registrar::handle_of(view, id)?, Money { units, currency });
+            self.intra_eu_sales.push(IntraEuSale { registrar, vat_id, net });
+        }
+        Ok(())
+    }
+
+    /// Checks that the invoices and credit notes of the year are numbered without a gap.
+    fn compare_numbers(&mut self, view: &View, month: Month) -> Result<(), StorageError> {
+        for is_credit in [false, true] {
+            let key = |nth| InvoiceNumber { is_credit, year: month.year(), nth }.key();
+            let numbers = view.row_keys(&INVOICE, key(0)..=key(u64::MAX));
+            for (expected, found) in (1..).zip(numbers) {
+                let (_, year, nth) = found?;
+                if nth != expected {
+                    let missing = InvoiceNumber { is_credit, year, nth: expected };
+                    self.mismatches.push(format!("{missing} is missing"));
+                    break;
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Since when an account that is below zero before an instant has been so.
+fn below_zero_since(
+    view: &View,
+    registrar: RegistrarId,
+    currency: Currency,
+    before: Timestamp,
+) -> Result<Timestamp, StorageError> {
+    let mut since = before;
+    for posted in entries(view, registrar, currency, None).take(BACK_MAX) {
+        let posted = posted?;
+        if posted.row.at >= before {
+            continue;
+        }
+        if posted.entry.balance >= 0 {
+            break;
+        }
+        since = posted.row.at;
+    }
+    Ok(since)
+}

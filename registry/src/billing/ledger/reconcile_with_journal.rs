@@ -1,0 +1,149 @@
+//! Recalculates the ledger from the journal alone, and compares it with the accounts and domains.
+
+use crate::{
+    billing::{AccountKey, AccountOwner, Currency, LedgerAccount, LedgerEntry, LedgerEntryKind, Money},
+    engine::{
+        event::{Event, EventKey},
+        journal::JournalKey,
+        tables::{ACCOUNT, DOMAIN, JOURNAL, REFUNDED},
+    },
+    types::time::Timestamp,
+};
+use std::collections::BTreeMap;
+use storage::{Read, StorageError};
+
+/// The totals from the journal so far.
+#[derive(Debug, Default)]
+pub struct Reconciliation {
+    /// The first row that was not read yet.
+    next: JournalKey,
+    accounts: BTreeMap<AccountKey, Sum>,
+    charges: BTreeMap<(u64, u16, u16), Charge>,
+    /// Charges that were partly refunded since the last call.
+    touched: Vec<(u64, u16, u16)>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+struct Sum {
+    balance: i64,
+    last: Option<EventKey>,
+    entries: u64,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+struct Charge {
+    paid: i64,
+    back: i64,
+}
+
+/// The key in [`REFUNDED`].
+pub(super) fn key(charge: EventKey) -> (u64, u16, u16) {
+    (charge.row.0, charge.row.1, charge.n)
+}
+
+impl Reconciliation {
+    /// Reads the rows written since the last call, and returns every mismatch.
+    pub fn advance(&mut self, db: &impl Read) -> Result<Vec<String>, StorageError> {
+        let mut mismatches = Vec::new();
+        for item in db.range(&JOURNAL, self.next..) {
+            let (row, found) = item?;
+            self.next = (row.0, row.1 + 1);
+            for (n, event) in (0..).zip(&found.events) {
+                if let Event::LedgerEntry(entry) = event {
+                    self.add(EventKey { row, n }, entry, &mut mismatches);
+                }
+            }
+        }
+        self.compare_accounts(db, &mut mismatches)?;
+        self.compare_domains(db, &mut mismatches)?;
+        Ok(mismatches)
+    }
+
+    fn add(&mut self, at: EventKey, entry: &LedgerEntry, mismatches: &mut Vec<String>) {
+        let Money { units, currency } = entry.money;
+        let registrar_sum =
+            self.accounts.entry(AccountOwner::Registrar(entry.registrar).key(currency)).or_default();
+        registrar_sum.balance += units;
+        registrar_sum.entries += 1;
+        if (entry.balance, entry.previous) != (registrar_sum.balance, registrar_sum.last) {
+            mismatches.push(format!("the entry {at:?} does not follow the one before: {entry:?}"));
+        }
+        registrar_sum.last = Some(at);
+        self.accounts.entry(entry.counterparty().key(currency)).or_default().balance -= units;
+        let Some(charge) = entry.charge_at(at) else { return };
+        let known = self.charges.entry(key(charge)).or_default();
+        if units <= 0 && entry.kind != LedgerEntryKind::Manual {
+            known.paid -= units;
+        } else {
+            known.back += units;
+            self.touched.push(key(charge));
+        }
+        if known.back < 0 {
+            mismatches.push(format!("more refunds of the charge {charge:?} were taken back than were made"));
+        }
+        if known.back > known.paid {
+            mismatches.push(format!("more was given back of the charge {charge:?} than was paid"));
+        }
+    }
+
+    fn compare_accounts(&self, db: &impl Read, mismatches: &mut Vec<String>) -> Result<(), StorageError> {
+        let mut sums = BTreeMap::<Currency, i64>::new();
+        let mut seen = 0;
+        for item in db.range(&ACCOUNT, ..) {
+            let (key, LedgerAccount { balance, last, entries, .. }) = item?;
+            let expected = self.accounts.get(&key).copied();
+            seen += usize::from(expected.is_some());
+            let expected = expected.unwrap_or_default();
+            if (Sum { balance, last, entries }) != expected {
+                mismatches.push(format!("the account {key:?} has {balance}, its entries make {expected:?}"));
+            }
+            *sums.entry(key.2).or_default() += balance;
+        }
+        if seen != self.accounts.len() {
+            mismatches.push("an account with entries is missing".into());
+        }
+        let off = sums.iter().filter(|(_, sum)| **sum != 0);
+        mismatches.extend(off.map(|(currency, sum)| format!("the accounts in {currency} are off by {sum}")));
+        Ok(())
+    }
+
+    /// Compares the reserved amounts, and what a delete would refund.
+    fn compare_domains(&mut self, db: &impl Read, mismatches: &mut Vec<String>) -> Result<(), StorageError> {
+        let now = Timestamp(db.header().state_time);
+        let mut held = BTreeMap::<AccountKey, i64>::new();
+        for item in db.range(&DOMAIN, ..) {
+            let (name, domain) = item?;
+            let pending = domain.pending_transfer().map(|transfer| transfer.gaining);
+            if let Some((gaining, quote)) = pending.zip(domain.transfer_quote.as_ref()) {
+                *held.entry(AccountOwner::Registrar(gaining).key(quote.money.currency)).or_default() +=
+                    quote.money.units;
+            } else if domain.transfer_quote.is_some() {
+                mismatches.push(format!("{name} holds money without a transfer"));
+            }
+            for grace in domain.open_graces(now) {
+                let Some(refundable) = grace.refundable else { continue };
+                let charge = self.charges.get(&key(grace.charge)).copied().unwrap_or_default();
+                if charge.paid - charge.back != refundable.units {
+                    mismatches.push(format!("{name} would give back {refundable}, left are {charge:?}"));
+                }
+            }
+        }
+        for item in db.range(&ACCOUNT, ..) {
+            let (key, account) = item?;
+            let expected = held.get(&key).copied().unwrap_or_default();
+            if account.held != expected {
+                mismatches
+                    .push(format!("the account {key:?} holds {}, transfers need {expected}", account.held));
+            }
+        }
+        for charge in std::mem::take(&mut self.touched) {
+            let expected = self.charges.get(&charge).map_or(0, |charge| charge.back);
+            let recorded = db.get(&REFUNDED, &charge)?.unwrap_or_default();
+            if i64::try_from(recorded) != Ok(expected) {
+                mismatches
+                    .push(format!("{recorded} is noted as given back of {charge:?}, it was {expected}"));
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,77 @@
+//! Results of drills: deliberate faults, and how the cluster coped. The watching node reports them, so that every node
+//! shows them.
+
+use crate::{
+    engine::{
+        outcome::Reply,
+        refusal::RuleError,
+        rule_and_context::{Rule, RuleContext},
+        tables::DRILL,
+    },
+    types::time::Timestamp,
+};
+use serde::{Deserialize, Serialize};
+use storage::{Read, Record, StorageError};
+
+/// How many drills are kept.
+const RETAINED_MAX: usize = 100;
+/// How many events, problems and tenths of a second a report can have.
+const ROWS_MAX: usize = 10_000;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Drill {
+    /// Its kind, as `kill-leader`.
+    pub kind: String,
+    /// The node that started the drill and watched it.
+    pub watched_by: u64,
+    pub is_running: bool,
+    pub has_passed: bool,
+    /// What was expected, and after how many milliseconds it happened; `None`: it did not.
+    pub milestones: Vec<(String, Option<u64>)>,
+    /// The longest time without a write, in ms.
+    pub write_gap_ms: u64,
+    pub writes: u64,
+    pub failed_writes: u64,
+    /// Writes in each tenth of a second.
+    pub write_rate: Vec<u32>,
+    pub problems: Vec<String>,
+}
+
+impl Record for Drill {}
+
+/// Stores a drill as it is now: first when it begins, then with its result.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DrillRecord {
+    pub began: Timestamp,
+    pub drill: Drill,
+}
+
+impl Rule for DrillRecord {
+    fn object(&self) -> String {
+        self.drill.kind.clone()
+    }
+
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        ctx.by.ensure_operator()?;
+        let mut new = self.drill.clone();
+        new.milestones.truncate(ROWS_MAX);
+        new.write_rate.truncate(ROWS_MAX);
+        new.problems.truncate(ROWS_MAX);
+        match ctx.get(&DRILL, &self.began.0)? {
+            Some(old) => ctx.replace(&DRILL, &self.began.0, &old, &new)?,
+            None => ctx.insert(&DRILL, &self.began.0, &new)?,
+        }
+        let all: Vec<i64> = ctx.row_keys(&DRILL, ..).collect::<Result<_, _>>()?;
+        for began in all.iter().take(all.len().saturating_sub(RETAINED_MAX)) {
+            if let Some(old) = ctx.get(&DRILL, began)? {
+                ctx.remove(&DRILL, began, &old)?;
+            }
+        }
+        Ok(Reply::Ok)
+    }
+}
+
+/// The last drills with the times at which they began, newest first.
+pub fn newest(db: &impl Read, limit: usize) -> Result<Vec<(Timestamp, Drill)>, StorageError> {
+    db.range_rev(&DRILL, ..).take(limit).map(|row| row.map(|(at, drill)| (Timestamp(at), drill))).collect()
+}

@@ -1,0 +1,35 @@
+//! Records that somebody reads the personal data of a contact. Nothing else changes. The journal keeps who did it, and
+//! the operator's reason.
+
+use super::load_sponsored;
+use crate::engine::{
+    actor::Actor,
+    outcome::Reply,
+    refusal::{Refusal, RuleError},
+    rule_and_context::{Rule, RuleContext},
+};
+use serde::{Deserialize, Serialize};
+
+/// Must be committed before the data is shown.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ContactReveal {
+    pub handle: String,
+}
+
+impl Rule for ContactReveal {
+    fn object(&self) -> String {
+        self.handle.clone()
+    }
+
+    /// A registrar's people may read their registrar's contacts and need no reason.
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        if matches!(ctx.by, Actor::Registrar(_)) {
+            return Err(Refusal::NotOperator.into());
+        }
+        load_sponsored(ctx, &self.handle)?;
+        match ctx.by {
+            Actor::Operator { reason, .. } if reason.is_empty() => Err(Refusal::ReasonMissing.into()),
+            _ => Ok(Reply::Ok),
+        }
+    }
+}

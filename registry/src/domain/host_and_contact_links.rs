@@ -1,0 +1,152 @@
+//! Which domains use a host or a contact. This decides who may change or delete it.
+
+use super::{by_name, find_without_hosts};
+use crate::{
+    ObjectId, RegistrarId,
+    engine::{
+        refusal::{Refusal, RuleError},
+        rule_and_context::RuleContext,
+        scheduler::TaskTarget,
+        tables::DOMAIN_SPONSOR,
+    },
+    types::domain_name::DomainName,
+};
+use std::collections::BTreeSet;
+use storage::{Index, Read, StorageError};
+
+/// The index of domains by one kind of object.
+type LinkIndex<I> = Index<(I, DomainName)>;
+
+/// How many links are counted at most.
+const COUNTED_MAX: usize = 100;
+/// How many links one command examines at most; this takes some hundredths of a second.
+const SCANNED_MAX: usize = 10_000;
+/// For how many domains one command runs overdue tasks at most, to find out whether other registrars use the object.
+const OVERDUE_MAX: usize = 10;
+/// Steps of a search for a domain that is in two indexes; this takes some milliseconds.
+const SEEKS_MAX: usize = 1000;
+
+fn links<I: ObjectId>(
+    ctx: &RuleContext<'_>,
+    index: &LinkIndex<I>,
+    id: I,
+) -> impl Iterator<Item = Result<DomainName, StorageError>> {
+    let all = ctx.keys(index, id.name_keys());
+    all.map(|link| link.map(|(_, name)| name))
+}
+
+/// Whether a domain uses the object. Domains with an overdue task that would end this still count.
+pub(crate) fn is_used<I: ObjectId>(
+    ctx: &RuleContext<'_>,
+    index: &LinkIndex<I>,
+    id: I,
+) -> Result<bool, StorageError> {
+    Ok(links(ctx, index, id).next().transpose()?.is_some())
+}
+
+/// Checks that no domain uses the object. A domain with an overdue task may no longer exist. That task runs only if
+/// no other domain uses the object.
+///
+/// # Errors
+/// How many domains use it; [`RuleError::Overdue`].
+pub(crate) fn ensure_unlinked<I: ObjectId>(
+    ctx: &RuleContext<'_>,
+    index: &LinkIndex<I>,
+    id: I,
+    object: &str,
+) -> Result<(), RuleError> {
+    let (mut domains, mut due) = (0, None);
+    for name in links(ctx, index, id).take(COUNTED_MAX) {
+        match find_without_hosts(ctx, &name?) {
+            Ok(_) => domains += 1,
+            Err(stop @ RuleError::Overdue(_)) => due = Some(stop),
+            Err(stop) => return Err(stop),
+        }
+    }
+    match due {
+        _ if domains > 0 => Err(Refusal::Linked { object: object.into(), domains }.into()),
+        Some(stop) => Err(stop),
+        None => Ok(()),
+    }
+}
+
+/// Checks that only domains of `sponsor` use the object. If there are too many links to examine, other registrars are
+/// assumed to use it, too.
+///
+/// # Errors
+/// Another registrar's domain uses it; [`RuleError::Overdue`].
+pub(crate) fn ensure_linked_only_by<I: ObjectId>(
+    ctx: &RuleContext<'_>,
+    index: &LinkIndex<I>,
+    id: I,
+    sponsor: RegistrarId,
+    object: &str,
+) -> Result<(), RuleError> {
+    let others = || RuleError::from(Refusal::LinkedByOthers { object: object.into() });
+    let (mut waits, mut first) = (0, None);
+    for (n, name) in links(ctx, index, id).enumerate() {
+        let name = name?;
+        let Some(domain) = by_name(ctx, &name)? else { continue };
+        let is_others = domain.sponsor != sponsor;
+        // an overdue task matters only if it may change the result: a purge of another registrar's domain, or a transfer of
+        // one of the sponsor's
+        let is_open = domain.is_due(ctx.at) && (is_others || domain.pending_transfer().is_some());
+        if n == SCANNED_MAX || is_others && !is_open {
+            return Err(others());
+        }
+        if is_open {
+            waits += 1;
+            first.get_or_insert(name);
+        }
+    }
+    match first {
+        // running a domain's task means examining all links again
+        Some(_) if waits > OVERDUE_MAX => Err(others()),
+        Some(name) => Err(RuleError::Overdue(TaskTarget::Domain(name))),
+        None => Ok(()),
+    }
+}
+
+/// The sponsors of the domains that use the object. Very long lists of links are not examined to the end.
+pub(crate) fn linking_sponsors<I: ObjectId>(
+    ctx: &RuleContext<'_>,
+    index: &LinkIndex<I>,
+    id: I,
+) -> Result<BTreeSet<RegistrarId>, StorageError> {
+    let mut sponsors = BTreeSet::new();
+    for name in links(ctx, index, id).take(SCANNED_MAX) {
+        sponsors.extend(by_name(ctx, &name?)?.map(|domain| domain.sponsor));
+    }
+    Ok(sponsors)
+}
+
+/// Whether a domain of this registrar uses the object. Both indexes are sorted by name, so each lookup skips to the
+/// next name that can be in both.
+pub(crate) fn is_linked_by<I: ObjectId>(
+    db: &impl Read,
+    index: &LinkIndex<I>,
+    id: I,
+    registrar: RegistrarId,
+) -> Result<bool, StorageError> {
+    let mut from = DomainName::lowest();
+    for _ in 0..SEEKS_MAX {
+        let Some(linked) = seek(db, index, id, from)? else { return Ok(false) };
+        match seek(db, &DOMAIN_SPONSOR, registrar, linked.clone())? {
+            None => return Ok(false),
+            Some(own) if own == linked => return Ok(true),
+            Some(own) => from = own,
+        }
+    }
+    Ok(false)
+}
+
+/// The first domain from `from` on that an index has for an id.
+fn seek<I: ObjectId>(
+    db: &impl Read,
+    index: &LinkIndex<I>,
+    id: I,
+    from: DomainName,
+) -> Result<Option<DomainName>, StorageError> {
+    let key = db.keys(index, (id, from)..id.name_keys().end).next();
+    key.transpose().map(|key| key.map(|(_, name)| name))
+}

@@ -1,0 +1,66 @@
+//! The only place where a domain's row changes. It also updates everything that depends on it: indexes, deadlines, the
+//! zone, the journal.
+
+use super::Domain;
+use crate::{
+    ContactId, HostId, RegistrarId,
+    engine::{
+        event::Event,
+        rule_and_context::RuleContext,
+        scheduler,
+        scheduler::TaskTarget,
+        tables::{DOMAIN, DOMAIN_CONTACT, DOMAIN_HOST, DOMAIN_SPONSOR, DOMAIN_TRANSFER},
+    },
+    types::domain_name::DomainName,
+};
+use storage::StorageError;
+
+/// Replaces `old` by `new`. `old` is `None` for a create, `new` for a purge.
+pub(crate) fn write(
+    ctx: &mut RuleContext<'_>,
+    name: &DomainName,
+    old: Option<&Domain>,
+    mut new: Option<&mut Domain>,
+) -> Result<(), StorageError> {
+    if let Some(new) = &mut new
+        && !new.is_due(ctx.at)
+    {
+        // only now: a task that is due before may still need them
+        new.graces.retain(|grace| grace.until > ctx.at);
+    }
+    let new = ctx.save(&DOMAIN, name, name, old, new)?;
+    let sponsor = |d: &Domain| (d.sponsor, name.clone());
+    let (contact, host) = (|id: ContactId| (id, name.clone()), |id: HostId| (id, name.clone()));
+    ctx.reindex(&DOMAIN_SPONSOR, old.map(sponsor), new.map(sponsor))?;
+    ctx.reindex(&DOMAIN_CONTACT, contacts(old).map(contact), contacts(new).map(contact))?;
+    ctx.reindex(&DOMAIN_HOST, hosts(old).map(host), hosts(new).map(host))?;
+    ctx.reindex(&DOMAIN_TRANSFER, transfer_keys(name, old), transfer_keys(name, new))?;
+    scheduler::reschedule(
+        ctx,
+        &TaskTarget::Domain(name.clone()),
+        old.and_then(Domain::next_task),
+        new.and_then(Domain::next_task),
+    )?;
+    if old.and_then(Domain::delegation) != new.and_then(Domain::delegation) {
+        ctx.emit(Event::Delegation { name: name.clone() });
+    }
+    Ok(())
+}
+
+fn contacts(domain: Option<&Domain>) -> impl Iterator<Item = ContactId> {
+    domain.into_iter().flat_map(|d| d.registrant.into_iter().chain(d.contacts.iter().map(|(_, id)| *id)))
+}
+
+fn hosts(domain: Option<&Domain>) -> impl Iterator<Item = HostId> {
+    domain.into_iter().flat_map(|d| d.hosts.iter().copied())
+}
+
+fn transfer_keys(
+    name: &DomainName,
+    domain: Option<&Domain>,
+) -> impl Iterator<Item = (RegistrarId, i64, DomainName)> {
+    let pending = domain.and_then(Domain::pending_transfer).into_iter();
+    pending.flat_map(|transfer| {
+        [RegistrarId::NONE, transfer.losing, transfer.gaining].map(|id| (id, transfer.action.0, name.clone()))
+    })
+}

@@ -1,0 +1,202 @@
+//! The interface between the protocol servers and the state, and an implementation without consensus.
+
+use crate::{
+    Actor, Command, Outcome, Request, StampedRequest, SvTrid, Timestamp,
+    engine::{apply, apply::CommittedEntry, tables, trace_spans::TraceSpan},
+};
+use std::{
+    fmt,
+    future::{Future, ready},
+    sync::{Arc, Mutex, PoisonError},
+};
+use storage::{Read, StorageError, Store, View};
+
+/// How fresh a view must be.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Freshness {
+    /// What this node has applied so far.
+    Local,
+    /// Includes everything that any node acknowledged before the call.
+    Linearizable,
+}
+
+/// Why there is no response.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Unavailable {
+    /// No leader was found in time; nothing was done.
+    NoLeader,
+    /// The command was sent, but its outcome is unknown: ask `outcome` later.
+    Unknown { svtrid: SvTrid },
+    /// Too many commands are waiting; nothing was done.
+    Busy,
+    /// This node's clock is `by_ms` ahead of the leader's; nothing was done.
+    ClockDiffers { by_ms: i64 },
+    /// The leader's clock jumped too far and waits for the operator, or it is behind state time; nothing was done.
+    ClockHeld,
+    /// This node's disk is full; nothing was done.
+    DiskFull,
+    /// This node's storage failed; the node stops.
+    Storage(String),
+}
+
+impl fmt::Display for Unavailable {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Unavailable::NoLeader => f.write_str("the cluster has no leader at the moment; try again"),
+            Unavailable::Unknown { svtrid } => {
+                write!(f, "the outcome of {svtrid} is unknown; ask again in a minute")
+            }
+            Unavailable::Busy => f.write_str("the cluster is busy; try again"),
+            Unavailable::DiskFull => f.write_str("this node's disk is full; use another node"),
+            Unavailable::ClockDiffers { by_ms } => {
+                write!(
+                    f,
+                    "this node's clock is {} s ahead of the leader's: set it, or use another node",
+                    by_ms / 1000
+                )
+            }
+            Unavailable::ClockHeld => {
+                f.write_str("the leader's clock moved too far, or is behind the registry's time; `namingo-admin cluster status` says more")
+            }
+            Unavailable::Storage(reason) => write!(f, "this node's storage failed: {reason}"),
+        }
+    }
+}
+
+impl std::error::Error for Unavailable {}
+
+impl From<StorageError> for Unavailable {
+    fn from(f: StorageError) -> Unavailable {
+        Unavailable::Storage(f.to_string())
+    }
+}
+
+/// What a protocol server needs from the state.
+pub trait Backend: Clone + Send + Sync + 'static {
+    /// The registry's time as this node knows it: the wall clock, or a test clock that stands still.
+    fn now(&self) -> Timestamp;
+
+    /// A view at least as fresh as requested. Waits up to five seconds for a leader if it needs one.
+    fn view(&self, freshness: Freshness) -> impl Future<Output = Result<View, Unavailable>> + Send;
+
+    /// Carries out a command exactly once, wherever the leader is. `svtrid` must be new.
+    fn submit(
+        &self,
+        command: Command,
+        by: Actor,
+        svtrid: SvTrid,
+    ) -> impl Future<Output = Result<Outcome, Unavailable>> + Send;
+}
+
+/// Submits a command, unless a dry run already shows that it would be refused. This keeps commands without effect out
+/// of the log.
+///
+/// # Errors
+/// There is no leader, or the outcome could not be found out.
+pub async fn execute<B: Backend>(
+    backend: &B,
+    command: Command,
+    by: Actor,
+    svtrid: SvTrid,
+) -> Result<Outcome, Unavailable> {
+    let refusal = {
+        let _span = TraceSpan::of("check", &by, svtrid);
+        precheck(backend, &command, &by).await?
+    };
+    match refusal {
+        Some(refused) => Ok(refused),
+        None => backend.submit(command, by, svtrid).await,
+    }
+}
+
+/// Refuses a command only if it would be refused both now on this node's own view and at state time on a linearizable
+/// view. The leader's time lies between the two. So nobody is refused a name that was already free when they asked for
+/// it.
+async fn precheck<B: Backend>(
+    backend: &B,
+    command: &Command,
+    by: &Actor,
+) -> Result<Option<Outcome>, Unavailable> {
+    let local = backend.view(Freshness::Local).await?;
+    if apply::early_refusal(&local, by, command, backend.now())?.is_none() {
+        return Ok(None);
+    }
+    drop(local);
+    let fresh = backend.view(Freshness::Linearizable).await?;
+    let at = Timestamp(fresh.header().state_time);
+    Ok(apply::early_refusal(&fresh, by, command, at)?.map(Outcome::Refused))
+}
+
+/// The wall clock, as a value that tests can replace.
+pub type Clock = Arc<dyn Fn() -> Timestamp + Send + Sync>;
+
+/// A single-process registry without consensus, for tests and measurements. Nothing is durable before a flush.
+#[derive(Clone)]
+pub struct Standalone {
+    store: Arc<Store>,
+    clock: Clock,
+    apply_lock: Arc<Mutex<()>>,
+}
+
+impl fmt::Debug for Standalone {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "Solo(index {})", self.store.view().header().index)
+    }
+}
+
+impl Standalone {
+    pub fn new(store: Arc<Store>, clock: Clock) -> Standalone {
+        Standalone { store, clock, apply_lock: Arc::default() }
+    }
+
+    /// Keeps everything in memory, with every table of the registry.
+    pub fn memory(clock: Clock) -> Standalone {
+        Standalone::new(Arc::new(Store::memory(tables::ALL)), clock)
+    }
+
+    pub fn store(&self) -> &Arc<Store> {
+        &self.store
+    }
+
+    pub fn now(&self) -> Timestamp {
+        (self.clock)()
+    }
+
+    /// Applies one command at the clock's current time.
+    pub fn run(&self, command: Command, by: Actor, svtrid: SvTrid) -> Result<Outcome, StorageError> {
+        let now = self.now();
+        self.run_entry(StampedRequest { at: now, request: Request { svtrid, issued: now, by, command } })
+    }
+
+    /// Applies one entry unchanged.
+    pub fn run_entry(&self, entry: StampedRequest) -> Result<Outcome, StorageError> {
+        let _guard = self.apply_lock.lock().unwrap_or_else(PoisonError::into_inner);
+        let index = self.store.view().header().index + 1;
+        let steps = [CommittedEntry { index, meta: Arc::from([].as_slice()), entry: Some(entry) }];
+        let mut outcomes = apply::apply_batch(&self.store, &steps)?;
+        if self.store.should_freeze() {
+            self.store.freeze();
+            self.store.flush(Some(index))?;
+        }
+        Ok(outcomes.pop().flatten().unwrap_or(Outcome::Internal))
+    }
+}
+
+impl Backend for Standalone {
+    fn now(&self) -> Timestamp {
+        (self.clock)()
+    }
+
+    fn view(&self, _: Freshness) -> impl Future<Output = Result<View, Unavailable>> + Send {
+        ready(Ok(self.store.view()))
+    }
+
+    fn submit(
+        &self,
+        command: Command,
+        by: Actor,
+        svtrid: SvTrid,
+    ) -> impl Future<Output = Result<Outcome, Unavailable>> + Send {
+        ready(self.run(command, by, svtrid).map_err(Unavailable::from))
+    }
+}

@@ -1,0 +1,129 @@
+//! Answers in one word whether a name can be registered.
+
+use crate::{
+    Actor, DomainName, Refusal, RuleError, Timestamp, TldId,
+    domain::{check, find_effective},
+    engine::{
+        scheduler,
+        tables::{DOMAIN, LABEL_ENTRY},
+    },
+    tld::{RegistrableRef, ReservationType, TldCache},
+    types::domain_name::has_reserved_hyphens,
+    view::ViewCache,
+};
+use std::sync::Arc;
+use storage::{KeyFilter, Read, StorageError, View};
+
+/// The answers of the domain availability service.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DasStatus {
+    Free,
+    Registered,
+    Reserved,
+    Blocked,
+    /// Not a name that can be registered here. This includes names in TLDs that are not served here.
+    Invalid,
+    /// Not looked up: the client's network sends too many queries.
+    Limited,
+}
+
+impl DasStatus {
+    /// All of them, in the order of their numeric values.
+    pub const ALL: [DasStatus; 6] = [
+        DasStatus::Free,
+        DasStatus::Registered,
+        DasStatus::Reserved,
+        DasStatus::Blocked,
+        DasStatus::Invalid,
+        DasStatus::Limited,
+    ];
+
+    pub fn as_str(self) -> &'static str {
+        match self {
+            DasStatus::Free => "free",
+            DasStatus::Registered => "registered",
+            DasStatus::Reserved => "reserved",
+            DasStatus::Blocked => "blocked",
+            DasStatus::Invalid => "invalid",
+            DasStatus::Limited => "limited",
+        }
+    }
+}
+
+/// The status of one name, from the rows.
+pub fn das(db: &View, name: &str) -> Result<DasStatus, StorageError> {
+    // the public has no special rights; the operator, for example, may register reserved names
+    match check::ensure_available(db, &Actor::System, name) {
+        Ok(_) => Ok(DasStatus::Free),
+        Err(RuleError::Refused(Refusal::Exists { .. })) => Ok(DasStatus::Registered),
+        Err(RuleError::Refused(Refusal::Reserved { .. } | Refusal::ImportInProgress { .. })) => {
+            Ok(DasStatus::Reserved)
+        }
+        Err(RuleError::Refused(Refusal::Blocked { .. })) => Ok(DasStatus::Blocked),
+        // names from another registry stay, although nobody can register another one
+        Err(RuleError::Refused(Refusal::IdnUnsupported { name })) => match DomainName::parse(&name) {
+            Ok(name) if find_effective(db, &name)?.is_some() => Ok(DasStatus::Registered),
+            _ => Ok(DasStatus::Invalid),
+        },
+        Err(RuleError::Refused(_) | RuleError::Superseded | RuleError::Overdue(_)) => Ok(DasStatus::Invalid),
+        Err(RuleError::Storage(error)) => Err(error),
+    }
+}
+
+/// Gives the same answers as [`das`], on one view, for very many names. It allocates nothing. If the store has
+/// fingerprints, it reads only the rows of marked labels. A registered name is always reported as registered. Sometimes
+/// a free name is, too, with the probability that [`KeyFilter`] states.
+pub struct DasLookup<'v> {
+    view: &'v View,
+    tlds: Arc<TldCache>,
+    domains: KeyFilter<'v, DomainName>,
+    labels: KeyFilter<'v, (TldId, String)>,
+    /// Whether there are overdue tasks, perhaps a purge.
+    is_due: bool,
+}
+
+impl<'v> DasLookup<'v> {
+    pub fn new(view: &'v View, cache: &ViewCache) -> Result<DasLookup<'v>, StorageError> {
+        let tlds = cache.tlds(view)?;
+        let is_due = scheduler::is_due(view, Timestamp(view.header().state_time))?;
+        Ok(DasLookup {
+            view,
+            tlds,
+            domains: view.key_filter(&DOMAIN)?,
+            labels: view.key_filter(&LABEL_ENTRY)?,
+            is_due,
+        })
+    }
+
+    fn is_gone(&self, name: &[u8]) -> Result<bool, StorageError> {
+        let name = DomainName::parse(&String::from_utf8_lossy(name));
+        name.map_or(Ok(false), |name| Ok(find_effective(self.view, &name)?.is_none()))
+    }
+
+    /// The status of a name in lower case. Reuse `scratch` for the next name.
+    pub fn status(&self, name: &[u8], scratch: &mut Vec<u8>) -> Result<DasStatus, StorageError> {
+        let Some(RegistrableRef { name: key, label, tld }) = self.tlds.registrable(name) else {
+            return Ok(DasStatus::Invalid);
+        };
+        if self.domains.may_contain(&key, scratch)? && !(self.is_due && self.is_gone(name)?) {
+            return Ok(DasStatus::Registered);
+        }
+        if has_reserved_hyphens(label) {
+            return Ok(DasStatus::Invalid);
+        }
+        if tld.import.is_some() {
+            return Ok(DasStatus::Reserved);
+        }
+        // a change to the lists that is being written is overdue work
+        let is_pending = self.is_due && crate::tld::pending_change(self.view, tld.id)?.is_some();
+        if !is_pending && !self.labels.may_contain(&(tld.id, label), scratch)? {
+            return Ok(DasStatus::Free);
+        }
+        let label = String::from_utf8_lossy(label);
+        Ok(match crate::tld::label_entry_by_id(self.view, tld.id, &label)?.and_then(|mark| mark.kind) {
+            Some(ReservationType::Reserved | ReservationType::Token) => DasStatus::Reserved,
+            Some(ReservationType::Blocked) => DasStatus::Blocked,
+            None => DasStatus::Free,
+        })
+    }
+}

@@ -1,0 +1,177 @@
+//! The public data of a domain. Of its contacts, it has only what they disclose.
+
+use super::{cache::ViewCache, public_registrar::PublicRegistrar};
+use crate::{
+    ContactId, DomainName, HostId, RuleError, Timestamp, contact,
+    contact::{Contact, ContactRole, DiscloseItem, PublicContact},
+    domain::{Domain, HostAttribute, find_effective},
+    host,
+    tld::{DnssecInterface, Policy, RegistrableRef},
+    types::{
+        ds_and_dnskey::{DnsKey, Ds},
+        roid,
+    },
+    verification,
+    verification::Claim,
+};
+use std::{collections::BTreeSet, net::IpAddr, sync::Arc};
+use storage::{Read, StorageError, View};
+
+/// The public data of a domain.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PublicDomain {
+    pub name: DomainName,
+    pub roid: String,
+    /// Whether its TLD is under contract with ICANN. Then responses also include ICANN's notices.
+    pub icann: bool,
+    /// The words of RFC 5731 and those of RFC 3915, each once; never empty.
+    pub statuses: Vec<&'static str>,
+    pub registrar: Arc<PublicRegistrar>,
+    pub created: Timestamp,
+    pub updated: Option<Timestamp>,
+    /// When the sponsor last changed.
+    pub transferred: Option<Timestamp>,
+    pub expiry: Timestamp,
+    /// When this view becomes outdated even if nobody changes the domain; `None`: never.
+    pub next_change: Option<Timestamp>,
+    pub registrant: Option<PublicDomainContact>,
+    pub contacts: Vec<(ContactRole, PublicDomainContact)>,
+    pub name_servers: Vec<NameServerView>,
+    pub ds: Vec<Ds>,
+    /// The keys from which the DS records were computed, in a TLD that accepts keys.
+    pub keys: Vec<DnsKey>,
+}
+
+/// A contact in a domain's response.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PublicDomainContact {
+    /// `None` if neither name nor organization is disclosed: the ROID would show which domains belong to the same
+    /// unnamed registrant.
+    pub roid: Option<String>,
+    pub public: PublicContact,
+}
+
+impl PublicDomainContact {
+    /// Whether an element is disclosed. If it is, but has no value, the contact has no such element.
+    pub fn shows(&self, item: DiscloseItem) -> bool {
+        self.public.disclose.as_ref().is_some_and(|d| d.show && d.items.contains(&item))
+    }
+}
+
+/// A name server in a domain's response.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NameServerView {
+    pub name: DomainName,
+    /// `None` in a TLD that uses host attributes.
+    pub object: Option<HostObject>,
+    pub addresses: Vec<IpAddr>,
+}
+
+/// The data of a name server that can also be queried by itself.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct HostObject {
+    pub roid: String,
+    pub statuses: Vec<&'static str>,
+}
+
+/// A registered domain as it is at the view's state time.
+pub fn domain(db: &View, cache: &ViewCache, name: &DomainName) -> Result<Option<PublicDomain>, RuleError> {
+    let tlds = cache.tlds(db)?;
+    let Some(RegistrableRef { tld, .. }) = tlds.registrable(name.as_str().as_bytes()) else {
+        return Ok(None);
+    };
+    let Some(domain) = find_effective(db, name)? else { return Ok(None) };
+    let (suffix, at) = (&cache.repository(db)?.roid_suffix, Timestamp(db.header().state_time));
+    Ok(Some(PublicDomain {
+        name: name.clone(),
+        roid: roid::domain(&domain, tld),
+        icann: tld.policy.icann,
+        statuses: statuses(db, name, &domain, &tld.policy)?,
+        registrar: cache.registrar(db, domain.sponsor)?,
+        created: domain.created,
+        updated: domain.updated,
+        transferred: domain.transferred,
+        expiry: domain.expiry,
+        next_change: next_change(&domain, &tld.policy, at)
+            .into_iter()
+            .chain(verification::next_date(db, name, &domain, &tld.policy)?)
+            .min(),
+        registrant: domain.registrant.map(|id| registrant_view(db, suffix, id, &tld.policy)).transpose()?,
+        contacts: contacts(db, suffix, &domain)?,
+        name_servers: name_servers(db, suffix, &domain)?,
+        ds: domain.ds,
+        keys: if tld.policy.dnssec == DnssecInterface::Key { domain.keys } else { Vec::new() },
+    }))
+}
+
+/// The statuses of RFC 5731 and RFC 3915, each once: both define `pendingDelete`.
+pub(super) fn statuses(
+    db: &View,
+    name: &DomainName,
+    domain: &Domain,
+    policy: &Policy,
+) -> Result<Vec<&'static str>, StorageError> {
+    let at = Timestamp(db.header().state_time);
+    let mut words = domain.status_names(policy, at, verification::is_suspended(db, name, domain, policy)?);
+    for status in domain.rgp_statuses(at) {
+        if !words.contains(&status.name) {
+            words.push(status.name);
+        }
+    }
+    Ok(words)
+}
+
+/// The next deadline, or the end of a grace period or lock. The latter two change the view but not the state.
+fn next_change(domain: &Domain, policy: &Policy, at: Timestamp) -> Option<Timestamp> {
+    let graces = domain.rgp_statuses(at).into_iter().map(|status| status.until);
+    let lock = Some(domain.locked_until(policy)).filter(|until| *until > at);
+    graces.chain(lock).chain(domain.next_task().map(|next| next.at)).min()
+}
+
+fn contacts(
+    db: &impl Read,
+    suffix: &str,
+    domain: &Domain,
+) -> Result<Vec<(ContactRole, PublicDomainContact)>, RuleError> {
+    domain.contacts.iter().map(|(role, id)| Ok((*role, contact_view(db, suffix, *id)?))).collect()
+}
+
+/// Of a registrant that is a legal entity, the TLD may publish more than its registrar discloses.
+fn registrant_view(
+    db: &impl Read,
+    suffix: &str,
+    id: ContactId,
+    policy: &Policy,
+) -> Result<PublicDomainContact, RuleError> {
+    Ok(view_of(suffix, id, &contact::load_linked(db, id)?, &policy.publish))
+}
+
+fn contact_view(db: &impl Read, suffix: &str, id: ContactId) -> Result<PublicDomainContact, RuleError> {
+    Ok(view_of(suffix, id, &contact::load_linked(db, id)?, &BTreeSet::new()))
+}
+
+fn view_of(suffix: &str, id: ContactId, contact: &Contact, publish: &BTreeSet<Claim>) -> PublicDomainContact {
+    let roid = roid::of_contact(id, contact, suffix);
+    let public = contact.public.in_tld(publish).without_blanks();
+    let is_named = public.postal.iter().any(|p| p.name.is_some() || p.org.is_some());
+    PublicDomainContact { roid: Some(roid).filter(|_| is_named), public }
+}
+
+fn name_servers(db: &impl Read, suffix: &str, domain: &Domain) -> Result<Vec<NameServerView>, RuleError> {
+    let own = |HostAttribute { name, addresses }: &HostAttribute| {
+        Ok(NameServerView { name: name.clone(), object: None, addresses: addresses.clone() })
+    };
+    let objects = domain.hosts.iter().map(|id| name_server(db, suffix, *id));
+    objects.chain(domain.attributes.iter().map(own)).collect()
+}
+
+/// The host is always `linked`, because this domain uses it.
+fn name_server(db: &impl Read, suffix: &str, id: HostId) -> Result<NameServerView, RuleError> {
+    let host = host::load_linked(db, id)?;
+    let statuses = host.statuses.words(false, true);
+    Ok(NameServerView {
+        object: Some(HostObject { roid: roid::of_host(id, &host, suffix), statuses }),
+        name: host.name,
+        addresses: host.addresses,
+    })
+}

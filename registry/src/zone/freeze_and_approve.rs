@@ -1,0 +1,88 @@
+//! The operator's decisions about the publication of a zone.
+
+use super::{PublicationHold, PublishedZone, ZoneCheckFailure, publish::write, soa_serial};
+use crate::engine::{
+    outcome::Reply,
+    refusal::{CommandField, Refusal, RuleError},
+    rule_and_context::{Rule, RuleContext},
+    tables::ZONE,
+};
+use serde::{Deserialize, Serialize};
+use storage::Read;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ZoneDecide {
+    pub zone: String,
+    pub decision: ZoneDecision,
+}
+
+/// The order is replicated: append only.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ZoneDecision {
+    /// Stops publication. The present version stays in service.
+    Freeze,
+    Unfreeze,
+    /// What the checks stopped is correct, including all changes in the registry until now.
+    Approve,
+    /// What the checks stopped is never published. The zone is built again from the present state of the registry, and
+    /// checked again.
+    Discard,
+    /// The next serial must be higher than this one, which a secondary has from before a restore.
+    RaiseSerial(u32),
+}
+
+impl Rule for ZoneDecide {
+    fn object(&self) -> String {
+        self.zone.clone()
+    }
+
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        ctx.by.ensure_operator()?;
+        let name = CommandField::Object.parse_name(&self.zone)?;
+        let missing = || self.refuse("it is not published: its policy's key dns names no name servers");
+        let old = ctx.get(&ZONE, &name)?.ok_or_else(missing)?;
+        let mut new = old.clone();
+        match (self.decision, &old.held) {
+            (ZoneDecision::Freeze, _) if old.frozen => {
+                return Err(self.refuse("it is frozen already").into());
+            }
+            (ZoneDecision::Unfreeze, _) if !old.frozen => return Err(self.refuse("it is not frozen").into()),
+            (ZoneDecision::Freeze | ZoneDecision::Unfreeze, _) => new.frozen = !old.frozen,
+            (ZoneDecision::Approve | ZoneDecision::Discard, None) => {
+                return Err(self.refuse("nothing was stopped that could be decided on").into());
+            }
+            (ZoneDecision::Approve, Some(PublicationHold { failure, .. })) => {
+                self.check_approval(failure)?;
+                (new.held, new.approved) = (None, Some(ctx.row));
+            }
+            (ZoneDecision::Discard, Some(_)) => new.held = None,
+            (ZoneDecision::RaiseSerial(min), _) => self.raise(&mut new, min, ctx)?,
+        }
+        write(ctx, &name, Some(&old), &new)?;
+        Ok(Reply::Ok)
+    }
+}
+
+impl ZoneDecide {
+    fn refuse(&self, reason: &str) -> Refusal {
+        Refusal::ZoneState { zone: self.zone.clone(), reason: reason.into() }
+    }
+
+    fn check_approval(&self, failure: &ZoneCheckFailure) -> Result<(), Refusal> {
+        if failure.is_approvable() {
+            return Ok(());
+        }
+        Err(self
+            .refuse(&format!("{failure}; that can't be approved: mend it, then discard what was stopped")))
+    }
+
+    fn raise(&self, zone: &mut PublishedZone, min: u32, ctx: &RuleContext<'_>) -> Result<(), Refusal> {
+        if !zone.serial.is_some_and(|serial| soa_serial::is_later(min, serial)) {
+            return Err(self.refuse("its serial is not below that one"));
+        }
+        zone.serial = Some(soa_serial::next(Some(min), ctx.at));
+        zone.at = ctx.at;
+        zone.force_full_transfer();
+        Ok(())
+    }
+}

@@ -1,0 +1,239 @@
+//! The leader's part of publication: reads the journal from where each zone left off, and decides what to publish next.
+//!
+//! Nothing here needs to be stored. A new leader starts at the zones' cursors, and finds that earlier changes are
+//! already published.
+
+use super::{
+    BATCH_MAX, PublishedZone, ZonePublish, affected_names::affected_names, next_version::ZoneDraft,
+    publication_checks, read_published::name_at,
+};
+use crate::{
+    ObjectId, TldId,
+    cluster::restore_hold,
+    engine::{
+        journal::JournalKey,
+        tables::{DOMAIN, JOURNAL, TLD, ZONE, ZONE_NODE},
+    },
+    tld::{DnsPolicy, Tld, TldCache},
+    types::domain_name::DomainName,
+};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    ops::Bound,
+};
+use storage::{Read, StorageError, View};
+
+/// How many journal rows or names one step examines.
+const ROWS_MAX: usize = 5_000;
+/// How many names can wait. Beyond that, the whole zone is checked instead.
+const WAITING_MAX: usize = 200_000;
+/// A cursor that is this many log entries behind is moved, even if there was nothing to publish.
+const CURSOR_LAG: u64 = 10_000;
+
+/// Follows the journal for all zones.
+#[derive(Debug, Default)]
+pub struct ZoneFollower {
+    /// How far the journal has been read.
+    read: Option<JournalKey>,
+    zones: BTreeMap<DomainName, PendingWork>,
+}
+
+/// The work that waits for one zone.
+#[derive(Debug, Default)]
+struct PendingWork {
+    names: BTreeSet<DomainName>,
+    /// Set while the whole zone is checked.
+    sweep: Option<Sweep>,
+}
+
+/// The progress of a check of a whole zone: first the registered names, then the published ones.
+#[derive(Clone, Debug)]
+enum Sweep {
+    Domains { after: Option<DomainName> },
+    Nodes { after: String },
+}
+
+const BEGIN: Sweep = Sweep::Domains { after: None };
+
+/// The result of one step.
+#[derive(Debug, Default)]
+pub struct FollowerStep {
+    /// At most one command for each zone.
+    pub publish: Vec<ZonePublish>,
+    /// Whether there is more to examine, even if nothing new happens.
+    pub more: bool,
+}
+
+impl ZoneFollower {
+    /// Reads on in the journal, and returns what to publish. Commands that were not carried out are returned again.
+    /// After a restore it returns nothing until a user has checked the registry.
+    pub fn step(&mut self, view: &View) -> Result<FollowerStep, StorageError> {
+        if restore_hold::since(view)?.is_some() {
+            return Ok(FollowerStep::default());
+        }
+        let tlds: BTreeMap<DomainName, PublishedZone> = view.range(&ZONE, ..).collect::<Result<_, _>>()?;
+        let policies = view.cached(TLD.meta(), TldCache::load)?;
+        self.zones.retain(|name, _| policies.get(name).is_some());
+        self.add_new_zones(&tlds, &policies, view.header().index);
+        let reads_on = self.read_journal(view)?;
+        let mut step = FollowerStep { more: reads_on, ..FollowerStep::default() };
+        for (name, pending) in &mut self.zones {
+            let Some(tld) = policies.get(name) else { continue };
+            let zone = tlds.get(name);
+            if zone.is_some_and(PublishedZone::is_stopped) || tld.import.is_some() {
+                continue;
+            }
+            let names = pending.next(view, name, tld)?;
+            step.more |= pending.sweep.is_some();
+            let upto = if pending.is_done(&names) && !reads_on { self.read } else { None };
+            if needs_publish(view, (name, tld), zone, &names, upto)? {
+                step.publish.push(ZonePublish { zone: name.clone(), names, upto });
+            }
+        }
+        Ok(step)
+    }
+
+    /// Adds zones that are new to the follower. A zone that was never complete is checked from the beginning.
+    fn add_new_zones(&mut self, tlds: &BTreeMap<DomainName, PublishedZone>, policies: &TldCache, index: u64) {
+        let served = policies
+            .names()
+            .filter(|(name, tld)| tlds.contains_key(name) || !tld.policy.dns.servers.is_empty());
+        for (name, _) in served {
+            if self.zones.contains_key(&name) {
+                continue;
+            }
+            let cursor = tlds.get(&name).filter(|zone| zone.serial.is_some()).map(|zone| zone.cursor);
+            let sweep = if cursor.is_none() { Some(BEGIN) } else { None };
+            let from = cursor.unwrap_or((index, u16::MAX));
+            self.read = Some(self.read.map_or(from, |read| read.min(from)));
+            self.zones.insert(name, PendingWork { names: BTreeSet::new(), sweep });
+        }
+    }
+
+    /// Reads more of the journal. Returns whether there is still more.
+    fn read_journal(&mut self, view: &View) -> Result<bool, StorageError> {
+        let Some(mut read) = self.read else { return Ok(false) };
+        let mut rows = 0;
+        for item in view.range(&JOURNAL, (Bound::Excluded(read), Bound::Unbounded)).take(ROWS_MAX) {
+            let (key, row) = item?;
+            (read, rows) = (key, rows + 1);
+            for event in &row.events {
+                match affected_names(view, event)? {
+                    Some(names) => names.iter().for_each(|name| self.enqueue(name)),
+                    None => self.zones.values_mut().for_each(|pending| pending.sweep = Some(BEGIN)),
+                }
+            }
+        }
+        let more = rows == ROWS_MAX;
+        self.read = Some(if more { read } else { read.max((view.header().index, u16::MAX)) });
+        Ok(more)
+    }
+
+    /// Marks a name in each zone above it, since it may have records there: a delegation in one, glue in others.
+    fn enqueue(&mut self, name: &DomainName) {
+        for above in name.suffixes().skip(1) {
+            let Some(pending) = self.zones.get_mut(&above) else { continue };
+            if pending.names.len() < WAITING_MAX {
+                pending.names.insert(name.clone());
+            } else {
+                *pending = PendingWork { names: BTreeSet::new(), sweep: Some(BEGIN) };
+            }
+        }
+    }
+}
+
+impl PendingWork {
+    /// The next names whose records differ from the published ones. Names without a difference are removed from the
+    /// list.
+    fn next(&mut self, view: &View, zone: &DomainName, tld: &Tld) -> Result<Vec<DomainName>, StorageError> {
+        if self.names.len() < BATCH_MAX {
+            self.advance_sweep(view, zone, tld.id)?;
+        }
+        let mut found = Vec::new();
+        let mut settled = Vec::new();
+        for name in self.names.iter().take(ROWS_MAX) {
+            let mut draft = ZoneDraft::new(view, zone, tld.id)?;
+            draft.visit(name)?;
+            if draft.is_changed() {
+                found.push(name.clone());
+            } else {
+                settled.push(name.clone());
+            }
+            if found.len() == BATCH_MAX {
+                break;
+            }
+        }
+        self.names.retain(|name| settled.binary_search(name).is_err());
+        Ok(found)
+    }
+
+    /// Whether only these names are left to do.
+    fn is_done(&self, names: &[DomainName]) -> bool {
+        self.sweep.is_none() && self.names.len() == names.len()
+    }
+
+    fn advance_sweep(&mut self, view: &View, zone: &DomainName, id: TldId) -> Result<(), StorageError> {
+        self.sweep = match self.sweep.take() {
+            None => None,
+            Some(Sweep::Domains { after }) => {
+                let from = after.map_or(Bound::Unbounded, Bound::Excluded);
+                let mut last = None;
+                for name in view.row_keys(&DOMAIN, (from, Bound::Unbounded)).take(ROWS_MAX) {
+                    let name = name?;
+                    if name.is_child_of(zone) {
+                        self.names.insert(name.clone());
+                    }
+                    last = Some(name);
+                }
+                Some(match last {
+                    Some(last) => Sweep::Domains { after: Some(last) },
+                    None => {
+                        self.names.extend(inner_zones(view, zone)?);
+                        Sweep::Nodes { after: String::new() }
+                    }
+                })
+            }
+            Some(Sweep::Nodes { after }) => {
+                let range = (Bound::Excluded((id, after)), Bound::Excluded((id.successor(), String::new())));
+                let mut last = None;
+                for key in view.row_keys(&ZONE_NODE, range).take(ROWS_MAX) {
+                    let (_, node_key) = key?;
+                    self.names.insert(name_at(zone, &node_key)?);
+                    last = Some(node_key);
+                }
+                last.map(|after| Sweep::Nodes { after })
+            }
+        };
+        Ok(())
+    }
+}
+
+fn inner_zones(view: &View, zone: &DomainName) -> Result<Vec<DomainName>, StorageError> {
+    let policies = view.cached(TLD.meta(), TldCache::load)?;
+    Ok(policies.names().map(|(name, _)| name).filter(|name| name.is_child_of(zone)).collect())
+}
+
+/// Whether a publish command would have any effect.
+fn needs_publish(
+    view: &View,
+    (name, tld): (&DomainName, &Tld),
+    zone: Option<&PublishedZone>,
+    names: &[DomainName],
+    upto: Option<JournalKey>,
+) -> Result<bool, StorageError> {
+    let dns = &tld.policy.dns;
+    match zone.filter(|zone| zone.serial.is_some()) {
+        Some(zone) => {
+            let lags =
+                upto.is_some_and(|upto| upto.0 > zone.cursor.0 + CURSOR_LAG || zone.approved.is_some());
+            Ok(!names.is_empty() || zone.dns != *dns || lags)
+        }
+        // a zone that was never in service waits until nothing is missing; nobody is alerted
+        None => Ok((!names.is_empty() || upto.is_some()) && may_open(view, name, tld.id, dns)?),
+    }
+}
+
+fn may_open(view: &View, name: &DomainName, id: TldId, dns: &DnsPolicy) -> Result<bool, StorageError> {
+    Ok(publication_checks::check_apex(&mut ZoneDraft::new(view, name, id)?, dns)?
+        .is_none_or(|failure| failure.is_approvable()))
+}

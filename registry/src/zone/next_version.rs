@@ -1,0 +1,118 @@
+//! Prepares the next version of a zone: recalculates names, and adds or removes glue as delegations need it.
+
+use super::{RecordsChange, ZoneNode, records_of_name, sort_key};
+use crate::{
+    TldId,
+    engine::tables::{TLD, ZONE_NODE},
+    tld::{DnsPolicy, TldCache},
+    types::domain_name::DomainName,
+};
+use std::{
+    collections::{BTreeMap, btree_map::Entry},
+    mem,
+    sync::Arc,
+};
+use storage::{Read, StorageError};
+
+/// A node before and after the change.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct NodeChange {
+    pub old: ZoneNode,
+    pub new: ZoneNode,
+}
+
+pub(super) struct ZoneDraft<'d, D> {
+    pub db: &'d D,
+    pub tlds: Arc<TldCache>,
+    pub zone: &'d DomainName,
+    id: TldId,
+    pub nodes: BTreeMap<DomainName, NodeChange>,
+}
+
+impl<'d, D: Read> ZoneDraft<'d, D> {
+    /// `id`: the zone's number.
+    pub fn new(db: &'d D, zone: &'d DomainName, id: TldId) -> Result<ZoneDraft<'d, D>, StorageError> {
+        Ok(ZoneDraft { db, tlds: db.cached(TLD.meta(), TldCache::load)?, zone, id, nodes: BTreeMap::new() })
+    }
+
+    pub fn node(&mut self, name: &DomainName) -> Result<&mut NodeChange, StorageError> {
+        match self.nodes.entry(name.clone()) {
+            Entry::Occupied(known) => Ok(known.into_mut()),
+            Entry::Vacant(new) => {
+                let old = self.db.get(&ZONE_NODE, &(self.id, sort_key(self.zone, name)))?.unwrap_or_default();
+                Ok(new.insert(NodeChange { new: old.clone(), old }))
+            }
+        }
+    }
+
+    /// Updates a name to the present state of the registry.
+    pub fn visit(&mut self, name: &DomainName) -> Result<(), StorageError> {
+        let (ns, ds) = records_of_name::delegation(self.db, &self.tlds, self.zone, name)?;
+        let records = &mut self.node(name)?.new.records;
+        records.ds = ds;
+        let old = mem::replace(&mut records.ns, ns.clone());
+        self.update_server_uses(&old, &ns)?;
+        self.refresh(name)
+    }
+
+    /// Updates the zone's own servers.
+    pub fn visit_apex(&mut self, old: &DnsPolicy, new: &DnsPolicy) -> Result<(), StorageError> {
+        let names =
+            |dns: &DnsPolicy| dns.servers.iter().map(|server| server.name.clone()).collect::<Vec<_>>();
+        let servers = names(new);
+        self.update_server_uses(&names(old), &servers)?;
+        servers
+            .iter()
+            .filter(|server| server.is_subdomain_of(self.zone))
+            .try_for_each(|server| self.refresh(server))
+    }
+
+    /// Updates the number of delegations that use each server.
+    fn update_server_uses(&mut self, old: &[DomainName], new: &[DomainName]) -> Result<(), StorageError> {
+        let lost = old.iter().filter(|server| !new.contains(server)).map(|server| (server, false));
+        let won = new.iter().filter(|server| !old.contains(server)).map(|server| (server, true));
+        for (server, is_used) in lost.chain(won).filter(|(server, _)| server.is_subdomain_of(self.zone)) {
+            let uses = &mut self.node(server)?.new.uses;
+            *uses = if is_used { *uses + 1 } else { uses.saturating_sub(1) };
+            self.refresh(server)?;
+        }
+        Ok(())
+    }
+
+    fn refresh(&mut self, server: &DomainName) -> Result<(), StorageError> {
+        let addresses = match self.node(server)?.new.uses {
+            0 => Some(Vec::new()),
+            _ => records_of_name::addresses(self.db, &self.tlds, server)?,
+        };
+        if let Some(addresses) = addresses {
+            self.node(server)?.new.records.addresses = addresses;
+        }
+        Ok(())
+    }
+
+    pub fn is_changed(&self) -> bool {
+        self.nodes.values().any(|pair| pair.old != pair.new)
+    }
+
+    /// The changes that name servers would see, in the order of the zone.
+    pub fn changes(&self) -> Vec<RecordsChange> {
+        let changed = self.nodes.iter().filter(|(_, pair)| pair.old.records != pair.new.records);
+        let mut changes: Vec<_> = changed
+            .map(|(name, pair)| RecordsChange {
+                name: name.clone(),
+                old: pair.old.records.clone(),
+                new: pair.new.records.clone(),
+            })
+            .collect();
+        changes.sort_by_cached_key(|change| sort_key(self.zone, &change.name));
+        changes
+    }
+
+    /// How many delegations the zone will have, given the number before.
+    pub fn delegations(&self, before: u64) -> u64 {
+        let count = |side: fn(&NodeChange) -> &ZoneNode| {
+            self.nodes.values().filter(|pair| !side(pair).records.ns.is_empty()).count() as u64
+        };
+        (before + count(|pair| &pair.new)).saturating_sub(count(|pair| &pair.old))
+    }
+}

@@ -1,0 +1,139 @@
+//! Refusals about verified registrants.
+
+use super::{Case, assert_cases};
+use crate::fixture::*;
+use registry::{
+    Actor, Command, CommandField, Refusal,
+    contact::{self, ContactCreate, ContactUpdate, ValueHash},
+    domain::{DomainDelete, DomainRestore, DomainUpdate, RestoreOp},
+    registrar::RegistrarUpdate,
+    tld::{PendingState, Policy, VerificationLevel},
+    verification::{
+        CaseDecide, CaseDecision, CaseOpen, Claim, Claims, Evidence, LinkResponse, RegistrantResponse,
+        VerificationMethod, VerificationReview, Verifier,
+    },
+};
+use std::collections::BTreeSet;
+
+/// A registry whose TLD `test` requires everybody's email address and telephone number. It trusts alpha.
+pub fn verifying(names: PendingState) -> Fixture {
+    let fixture = Fixture::new().with_contacts();
+    let want = BTreeSet::from([Claim::Email]);
+    let level = VerificationLevel { level: "all".into(), from: 0, want, names };
+    let contacts = [contact::ContactRole::Admin, contact::ContactRole::Tech].into();
+    let data = registry::tld::DataModel::Maximum;
+    let policy = Policy { data, contacts, verify: vec![level], needs_phone: true, ..Policy::default() };
+    fixture.done(&operator(), set_policy(&fixture, "test", policy));
+    let (handle, attests) = ("alpha".into(), Some(true));
+    fixture.done(&operator(), update_registrar(RegistrarUpdate { handle, attests, ..Default::default() }));
+    fixture
+}
+
+pub fn proof(claim: Claim, means: &str, fixture: &Fixture) -> Evidence {
+    let (method, at) = (VerificationMethod::Reach, fixture.now());
+    Evidence { claims: Claims::only(claim), method, means: means.into(), at, reference: None }
+}
+
+pub fn attest(handle: &str, evidence_items: Vec<Evidence>) -> Command {
+    Command::ContactUpdate(Box::new(ContactUpdate {
+        handle: handle.into(),
+        proofs: evidence_items,
+        ..Default::default()
+    }))
+}
+
+pub fn review(handle: &str, good: Claims, wrong: Claims) -> Command {
+    let handle = handle.into();
+    let (unclear, back, with, by, of) = (Claims::NONE, Claims::NONE, None, Verifier::Registry, None);
+    Command::VerificationReview(VerificationReview {
+        handle,
+        verified: good,
+        failed: wrong,
+        unclear,
+        insufficient: back,
+        method: with,
+        by,
+        case: of,
+    })
+}
+
+pub fn decide(handle: &str, decision: CaseDecision) -> Command {
+    Command::CaseDecide(CaseDecide { handle: handle.into(), tld: None, decision })
+}
+
+#[test]
+fn registrants_are_refused() {
+    assert_cases(cases());
+}
+
+pub fn cases() -> Vec<Case> {
+    let fixture = verifying(PendingState::None);
+    let email = Claims::only(Claim::Email);
+    let staff = operator().with_reason("ticket 1");
+    let mute = contact::ContactData { voice: None, ..contact_data() };
+    fixture.done(&ALPHA, create_contact(contact_of("mute", &mute)));
+    let open =
+        |name: &str, level: &str| Command::CaseOpen(CaseOpen { name: name.into(), level: level.into() });
+    let handle = || "reg-1".to_owned();
+    let link =
+        RegistrantResponse { handle: handle(), address: ValueHash::default(), answer: LinkResponse::Confirm };
+    let first = vec![
+        (
+            fixture.refused(&ALPHA, create(thick("a.test"))),
+            Refusal::NotVerified { about: CommandField::Registrant, object: handle(), claims: email },
+        ),
+        (
+            fixture.refused(
+                &ALPHA,
+                create(registry::domain::DomainCreate { registrant: Some("mute".into()), ..thick("a.test") }),
+            ),
+            Refusal::PhoneMissing { about: CommandField::Registrant, handle: "mute".into() },
+        ),
+        (fixture.refused(&Actor::System, Command::RegistrantResponse(link)), Refusal::LinkInvalid),
+        (
+            fixture.refused(&ALPHA, attest("reg-1", vec![proof(Claim::Email, "code", &fixture)])),
+            Refusal::EvidenceInsufficient { claims: email, means: "code".into() },
+        ),
+        (
+            fixture.refused(&staff, decide("reg-1", CaseDecision::Withdraw)),
+            Refusal::CaseMissing { registrant: handle() },
+        ),
+        (fixture.refused(&operator(), decide("reg-1", CaseDecision::Withdraw)), Refusal::ReasonMissing),
+    ];
+    let untrusted =
+        ContactCreate { proofs: vec![proof(Claim::Email, "link", &fixture)], ..contact("beta-1") };
+    let second = (fixture.refused(&BETA, create_contact(untrusted)), Refusal::NotTrusted);
+    fixture.done(&ALPHA, attest("reg-1", vec![proof(Claim::Email, "link", &fixture)]));
+    fixture.done(&ALPHA, create(thick("a.test")));
+    let unknown = "the zone has no level \"high\"; it has: all".to_owned();
+    let third = (fixture.refused(&staff, open("a.test", "high")), Refusal::CaseInvalid { reason: unknown });
+    fixture.done(&staff, review("reg-1", Claims::NONE, email));
+    let again = attest("reg-1", vec![proof(Claim::Email, "link", &fixture)]);
+    let fourth = (fixture.refused(&ALPHA, again), Refusal::ClaimFalse { claims: email });
+    first.into_iter().chain([second, third, fourth]).collect()
+}
+
+/// A domain that was deleted because its registrant was not verified.
+#[test]
+fn a_lapsed_name_is_restored_after_the_proof_alone() {
+    let fixture = verifying(PendingState::In);
+    fixture.done(&ALPHA, create(thick("a.test")));
+    fixture.advance(60 * DAY);
+    fixture.tick(500);
+    let restore = || {
+        let (name, op) = ("a.test".into(), RestoreOp::Request);
+        Command::DomainRestore(DomainRestore { name, op, report: None, change: None })
+    };
+    let claims = Claims::only(Claim::Email);
+    let object = "a.test".into();
+    assert_eq!(
+        fixture.refused(&ALPHA, restore()),
+        Refusal::NotVerified { about: CommandField::Object, object, claims }
+    );
+    fixture.done(&ALPHA, attest("reg-1", vec![proof(Claim::Email, "link", &fixture)]));
+    fixture.done(&ALPHA, restore());
+    let update = DomainUpdate { name: "a.test".into(), ..Default::default() };
+    assert_eq!(fixture.refused(&ALPHA, Command::DomainUpdate(Box::new(update))).reason(), "status_prohibits");
+    let delete = DomainDelete { name: "a.test".into(), cltrid: None };
+    assert_eq!(fixture.refused(&ALPHA, Command::DomainDelete(delete)).reason(), "status_prohibits");
+}

@@ -1,0 +1,333 @@
+//! The log's files: a write-ahead log in segments. Each write appends one frame and is synced before it is
+//! acknowledged.
+//!
+//! A segment begins with everything needed from earlier ones, so a purge can free whole segments. They are overwritten
+//! instead of deleted, because a sync is faster if the file's size doesn't change.
+//!
+//! After a power failure, only the last write of the last segment can be incomplete, and it was never acknowledged. If
+//! valid data follows damaged data, acknowledged data is lost, and the log refuses to open.
+
+use super::{
+    LogMetaKey, LogOptions,
+    frame_format::{self, FrameLocation, LogMetadata, Op, SegmentStart},
+    in_memory_state::WriteJob,
+    recover_on_open::{self, Recovered},
+    segment::{Positions, Segment},
+    segment_directory::{LogDirectory, SegmentFile},
+};
+use crate::{StorageError, disk::Disk, lock_ignoring_poison::lock};
+use std::{
+    collections::{BTreeMap, VecDeque},
+    io,
+    ops::Range,
+    sync::{Arc, Mutex, MutexGuard},
+};
+
+/// How many freed segments are kept for reuse. Others are deleted.
+pub(super) const SPARE_SEGMENTS_MAX: usize = 2;
+/// A write buffer that has grown larger than this is freed.
+const BUFFER_MAX: usize = 1 << 20;
+
+/// The content of the log when it is opened.
+pub(super) struct LogContents {
+    pub(super) purged: Option<(u64, Arc<[u8]>)>,
+    /// Indexes of the readable entries, if any.
+    pub(super) entries: Option<Range<u64>>,
+    pub(super) meta: BTreeMap<LogMetaKey, Arc<[u8]>>,
+}
+
+pub(super) struct LogFile {
+    dir: LogDirectory,
+    writer: Mutex<WriterState>,
+    /// Never locked during disk access.
+    index: Mutex<SegmentIndex>,
+}
+
+/// Data that only the writer uses.
+struct WriterState {
+    /// Where the next frame begins.
+    offset: u64,
+    metadata: LogMetadata,
+    spare: Vec<SegmentFile>,
+    buffer: Vec<u8>,
+}
+
+/// Which segment has which entries.
+pub(super) struct SegmentIndex {
+    /// Oldest first. New frames go to the last one.
+    pub(super) segments: VecDeque<IndexedSegment>,
+    /// Positions in the last segment.
+    pub(super) positions: Positions,
+}
+
+pub(super) struct IndexedSegment {
+    pub(super) segment: Arc<Segment>,
+    /// The entries to read from this segment: those that no later segment has replaced.
+    pub(super) live: Range<u64>,
+    /// The segment's length once it is full.
+    pub(super) bytes: u64,
+}
+
+impl IndexedSegment {
+    /// Entries from `end` on are no longer valid.
+    pub(super) fn cut(&mut self, end: u64) {
+        self.live = self.live.start.min(end)..self.live.end.min(end);
+    }
+}
+
+impl LogFile {
+    /// Opens the log, or creates an empty one.
+    ///
+    /// # Errors
+    /// Damage, another format, or disk errors.
+    pub(super) fn open(
+        disk: Arc<dyn Disk>,
+        options: &LogOptions,
+    ) -> Result<(LogFile, LogContents), StorageError> {
+        let dir = LogDirectory::new(disk, options);
+        let Recovered { metadata, index, offset, spare } = recover_on_open::recover(&dir)?;
+        let found = LogContents {
+            purged: metadata.purged.clone(),
+            entries: index.readable(metadata.keep_from()),
+            meta: metadata.meta.clone(),
+        };
+        let writer = Mutex::new(WriterState { offset, metadata, spare, buffer: Vec::new() });
+        Ok((LogFile { dir, writer, index: Mutex::new(index) }, found))
+    }
+
+    /// Collects what is needed to read `r` as it is now.
+    pub(super) fn reader(&self, r: Range<u64>) -> EntryReader {
+        let index = lock(&self.index);
+        let mut parts = Vec::new();
+        for (n, indexed) in index.segments.iter().enumerate() {
+            let range = r.start.max(indexed.live.start)..r.end.min(indexed.live.end);
+            if range.is_empty() {
+                continue;
+            }
+            let is_last = n + 1 == index.segments.len();
+            let positions = is_last.then(|| index.positions.slice(range.clone()));
+            parts.push(SegmentRange {
+                segment: indexed.segment.clone(),
+                range,
+                bytes: indexed.bytes,
+                positions,
+            });
+        }
+        EntryReader { parts, wanted: r }
+    }
+
+    /// Prepares the segment that follows the full one, and its first operation.
+    fn next_segment(&self, writer: &mut WriterState) -> Result<(Arc<Segment>, SegmentStart), StorageError> {
+        let (begin, number, names) = {
+            let mut index = lock(&self.index);
+            let previous = index.positions.summary(writer.offset);
+            index.current_mut().bytes = writer.offset;
+            let begin = SegmentStart { previous: Some(previous), metadata: writer.metadata.clone() };
+            let names: Vec<String> =
+                index.segments.iter().map(|indexed| indexed.segment.file.name.clone()).collect();
+            (begin, index.current().segment.number + 1, names)
+        };
+        let segment_file = match writer.spare.pop() {
+            Some(segment_file) => segment_file,
+            None => self.dir.create_file(&names)?,
+        };
+        Ok((Arc::new(Segment::new(segment_file, number)), begin))
+    }
+
+    /// Keeps a segment for reuse if nobody is reading it. Otherwise deletes its file, which lasts until its readers are
+    /// done.
+    fn recycle(&self, segment: Arc<Segment>, spare: &mut Vec<SegmentFile>) -> Result<(), StorageError> {
+        let name = segment.file.name.clone();
+        match Arc::into_inner(segment) {
+            Some(segment) if spare.len() < SPARE_SEGMENTS_MAX => spare.push(segment.file),
+            _ => self.dir.remove(&name)?,
+        }
+        Ok(())
+    }
+
+    /// Waits until no one else is writing.
+    pub(super) fn writer(&self) -> WriteGuard<'_> {
+        WriteGuard { file: self, writer: lock(&self.writer) }
+    }
+}
+
+pub(super) struct WriteGuard<'l> {
+    file: &'l LogFile,
+    writer: MutexGuard<'l, WriterState>,
+}
+
+impl WriteGuard<'_> {
+    /// Writes a batch and syncs it. Returns the last durable index, or the purge point if no entry is left.
+    pub(super) fn commit(&mut self, batch: &[WriteJob]) -> Result<Option<u64>, StorageError> {
+        let (file, writer) = (self.file, &mut *self.writer);
+        let mut ops: Vec<Op> = batch.iter().filter_map(op).collect();
+        let (current, bytes) = (lock(&file.index).current().segment.clone(), writer.offset);
+        let begun = if bytes >= file.dir.segment_bytes {
+            let (segment, begin) = file.next_segment(writer)?;
+            ops.insert(0, Op::SegmentStart(begin));
+            writer.offset = 0;
+            Some(segment)
+        } else {
+            None
+        };
+        let segment = begun.as_ref().unwrap_or(&current);
+        let location = FrameLocation { segment: segment.number, offset: writer.offset };
+        let mut buffer = std::mem::take(&mut writer.buffer);
+        buffer.clear();
+        let items = frame_format::write(&mut buffer, location, &ops, batch.iter().flat_map(entries));
+        writer.offset += buffer.len() as u64;
+        file.dir.write_and_sync(&segment.file, location.offset, &mut buffer)?;
+        if begun.is_some() {
+            file.dir.sync_dir()?;
+            file.dir.mark_full(&current, bytes)?;
+        }
+        if buffer.capacity() <= BUFFER_MAX {
+            writer.buffer = buffer;
+        }
+        ops.iter().for_each(|op| writer.metadata.apply(op));
+        let keep_from = writer.metadata.keep_from();
+        // otherwise `recycle` would think that somebody is reading it
+        drop(current);
+        let (last, freed) = {
+            let mut index = lock(&file.index);
+            if let Some(segment) = begun {
+                index.begin(segment);
+            }
+            index.apply(&ops, &items);
+            (index.last(), index.free(keep_from))
+        };
+        for segment in freed {
+            file.recycle(segment, &mut writer.spare)?;
+        }
+        Ok(last.max(keep_from.checked_sub(1)))
+    }
+}
+
+fn op(job: &WriteJob) -> Option<Op> {
+    Some(match job {
+        WriteJob::Append { entries, .. } => {
+            Op::Append { first: entries.first()?.0, count: entries.len() as u64 }
+        }
+        WriteJob::Truncate { last, .. } => Op::Truncate { last: *last },
+        WriteJob::Purge { upto, id, .. } => Op::Purge { upto: *upto, id: id.clone() },
+        WriteJob::Meta { key, v, .. } => Op::Meta { key: *key, value: v.clone() },
+    })
+}
+
+fn entries(job: &WriteJob) -> impl Iterator<Item = (u64, &[u8])> {
+    let entries = match job {
+        WriteJob::Append { entries, .. } => entries.as_slice(),
+        _ => &[],
+    };
+    entries.iter().map(|(index, bytes)| (*index, &**bytes))
+}
+
+impl SegmentIndex {
+    /// For a log with only this segment, before its first frame.
+    pub(super) fn new(segment: Arc<Segment>) -> SegmentIndex {
+        let segments = VecDeque::from([IndexedSegment { segment, live: 0..0, bytes: 0 }]);
+        SegmentIndex { segments, positions: Positions::default() }
+    }
+
+    pub(super) fn current(&self) -> &IndexedSegment {
+        self.segments.back().expect("a log has a segment that is written to")
+    }
+
+    pub(super) fn current_mut(&mut self) -> &mut IndexedSegment {
+        self.segments.back_mut().expect("a log has a segment that is written to")
+    }
+
+    /// Starts a new last segment. The previous one keeps the positions of its entries.
+    fn begin(&mut self, segment: Arc<Segment>) {
+        let positions = std::mem::take(&mut self.positions);
+        self.current().segment.set_positions(positions);
+        self.segments.push_back(IndexedSegment { segment, live: 0..0, bytes: 0 });
+    }
+
+    /// Updates the index after a frame was added to the last segment.
+    pub(super) fn apply(&mut self, ops: &[Op], items: &[u64]) {
+        self.positions.apply(ops, items);
+        let cut = self.positions.cut();
+        for indexed in &mut self.segments {
+            indexed.cut(cut);
+        }
+        self.current_mut().live = self.positions.range();
+    }
+
+    fn last(&self) -> Option<u64> {
+        self.segments
+            .iter()
+            .rev()
+            .find(|indexed| !indexed.live.is_empty())
+            .map(|indexed| indexed.live.end - 1)
+    }
+
+    /// The entries at the end of the log without a gap, from `keep_from` on.
+    fn readable(&self, keep_from: u64) -> Option<Range<u64>> {
+        let mut lives =
+            self.segments.iter().rev().map(|indexed| indexed.live.clone()).filter(|live| !live.is_empty());
+        let mut run = lives.next()?;
+        for live in lives {
+            if live.end != run.start {
+                break;
+            }
+            run.start = live.start;
+        }
+        run.start = run.start.max(keep_from);
+        (!run.is_empty()).then_some(run)
+    }
+
+    /// Removes and returns the oldest segments that have no needed entry left.
+    fn free(&mut self, keep_from: u64) -> Vec<Arc<Segment>> {
+        let mut freed = Vec::new();
+        while self.segments.len() > 1
+            && self.segments.front().is_some_and(|indexed| indexed.live.end <= keep_from)
+        {
+            freed.extend(self.segments.pop_front().map(|indexed| indexed.segment));
+        }
+        freed
+    }
+}
+
+/// Reads a range of entries as of one instant.
+pub(super) struct EntryReader {
+    parts: Vec<SegmentRange>,
+    wanted: Range<u64>,
+}
+
+struct SegmentRange {
+    segment: Arc<Segment>,
+    range: Range<u64>,
+    bytes: u64,
+    /// Only for the last segment.
+    positions: Option<Positions>,
+}
+
+impl EntryReader {
+    pub(super) fn entries(self) -> io::Result<Vec<Arc<[u8]>>> {
+        let mut found = Vec::new();
+        for part in self.parts {
+            if part.range.start != self.wanted.start + found.len() as u64 {
+                break;
+            }
+            let positions = match part.positions {
+                Some(positions) => positions,
+                None => part.segment.positions(part.bytes).map_err(into_io)?.slice(part.range),
+            };
+            part.segment.entries(&positions, &mut found).map_err(into_io)?;
+        }
+        let wanted = self.wanted;
+        if found.len() as u64 != wanted.end - wanted.start {
+            let text = format!("the log lacks index {} of {wanted:?}", wanted.start + found.len() as u64);
+            return Err(io::Error::new(io::ErrorKind::InvalidData, text));
+        }
+        Ok(found)
+    }
+}
+
+fn into_io(f: StorageError) -> io::Error {
+    match f {
+        StorageError::Io(e) => e,
+        other => io::Error::new(io::ErrorKind::InvalidData, other),
+    }
+}

@@ -1,0 +1,255 @@
+//! Methods for reading, the same for a published state (`View`) and an unfinished batch (`Tx`). A rule that takes
+//! `&impl Read` runs on both.
+
+use crate::{
+    Index, Key, Record, StateHeader, StorageError, Table, Tx, codec, key_encoding,
+    memtable::Memtable,
+    read_view::Layers,
+    state_file::StateFile,
+    table_definition::{CachedValue, TableCatalog, TableMeta, encode_key},
+    transaction::Draft,
+};
+use std::{any::Any, cell::Cell, ops::RangeBounds, sync::Arc};
+
+pub(crate) use crate::merge_iterator::{Bounds, Direction, MergedRows};
+
+/// What a reader reads from. Public only because a sealed trait uses it.
+pub struct ReadSource<'a> {
+    pub(crate) header: &'a StateHeader,
+    pub(crate) draft: Option<&'a Draft>,
+    pub(crate) active: &'a Memtable,
+    pub(crate) layers: &'a Layers,
+    pub(crate) in_storage: Option<&'a Cell<bool>>,
+}
+
+/// Whether the caller expects the row to exist.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum LookupHint {
+    /// Checking fingerprints first isn't worth it.
+    Present,
+    MaybeAbsent,
+}
+
+/// Prevents implementations of `Read` outside this crate, except through [`AsTx`].
+pub trait RawRead {
+    fn source(&self) -> ReadSource<'_>;
+}
+
+/// Something that contains a transaction and reads through it.
+pub trait AsTx {
+    fn tx(&self) -> &Tx;
+}
+
+impl<T: AsTx> RawRead for T {
+    fn source(&self) -> ReadSource<'_> {
+        self.tx().source()
+    }
+}
+
+impl<T: AsTx> Read for T {}
+
+impl<'a> ReadSource<'a> {
+    pub(crate) fn state_file(&self) -> &'a StateFile {
+        &self.layers.state_file
+    }
+
+    pub(crate) fn catalog(&self) -> &'a TableCatalog {
+        &self.layers.state_file.catalog
+    }
+
+    /// Runs `f` with the "inside storage" mark set. After a panic the mark stays set, to show where it happened.
+    fn within<T>(&self, f: impl FnOnce() -> T) -> T {
+        if let Some(mark) = self.in_storage {
+            mark.set(true);
+        }
+        let r = f();
+        if let Some(mark) = self.in_storage {
+            mark.set(false);
+        }
+        r
+    }
+
+    /// Finds a row and passes its bytes to `f`. Tries the memtables, then the state file; the first match counts. With
+    /// [`LookupHint::MaybeAbsent`] it checks the fingerprints before it reads the file.
+    pub(crate) fn find<T>(
+        &self,
+        meta: TableMeta,
+        key: &[u8],
+        hint: LookupHint,
+        f: impl FnOnce(&[u8]) -> Result<T, StorageError>,
+    ) -> Result<Option<T>, StorageError> {
+        let slot = self.catalog().slot(meta)?;
+        if let Some(hit) = self.draft.and_then(|draft| draft[slot].get(key)) {
+            return hit.as_deref().map(f).transpose();
+        }
+        let flushing = || self.layers.flushing.as_ref().and_then(|d| d.rows.map(slot).get(key));
+        if let Some(hit) = self.active.map(slot).get(key).or_else(flushing) {
+            return hit.as_deref().map(f).transpose();
+        }
+        let Some(table) = self.state_file().table(slot) else { return Ok(None) };
+        let fingerprints = self.layers.fingerprints.as_deref().filter(|_| hint == LookupHint::MaybeAbsent);
+        if fingerprints.is_some_and(|all| all.excludes(slot, key)) {
+            return Ok(None);
+        }
+        match table.get(key).map_err(|e| StorageError::from(e).with_row(meta.name, key))? {
+            Some(guard) => f(guard.value()).map(Some),
+            None => Ok(None),
+        }
+    }
+
+    fn look_up<T>(
+        &self,
+        meta: TableMeta,
+        key: impl FnOnce() -> Vec<u8>,
+        hint: LookupHint,
+        f: impl FnOnce(&[u8]) -> Result<T, StorageError>,
+    ) -> Result<Option<T>, StorageError> {
+        // a batch mostly looks for rows that it is about to create
+        let hint = if self.in_storage.is_some() { LookupHint::MaybeAbsent } else { hint };
+        self.within(|| {
+            let key = key();
+            self.find(meta, &key, hint, |b| f(b).map_err(|e| e.with_row(meta.name, &key)))
+        })
+        .inspect_err(|error| self.catalog().report(error))
+    }
+}
+
+type Row<K, V> = Result<(K, V), StorageError>;
+
+fn rows<'a, K: Key, T>(
+    source: ReadSource<'a>,
+    meta: TableMeta,
+    bounds: Bounds,
+    direction: Direction,
+    value: impl Fn(&[u8]) -> Result<T, StorageError>,
+) -> impl Iterator<Item = Row<K, T>> {
+    let catalog = source.catalog();
+    let (mut merged, mut error) = match MergedRows::new(&source, meta, bounds, direction) {
+        Ok(rows) => (Some(rows), None),
+        Err(e) => (None, Some(e)),
+    };
+    std::iter::from_fn(move || {
+        source.within(|| {
+            if let Some(e) = error.take() {
+                return Some(Err(e));
+            }
+            let row = merged.as_mut()?.next()?;
+            Some(row.and_then(|(k, v)| {
+                let at = |e: StorageError| e.with_row(meta.name, k.bytes());
+                Ok((key_encoding::from_bytes(k.bytes()).map_err(at)?, value(v.bytes()).map_err(at)?))
+            }))
+        })
+    })
+    .inspect(|row| {
+        if let Err(error) = row {
+            catalog.report(error);
+        }
+    })
+}
+
+fn bounds<K: Key>(r: &impl RangeBounds<K>) -> Bounds {
+    (r.start_bound().map(encode_key), r.end_bound().map(encode_key))
+}
+
+fn skip_value(_: &[u8]) -> Result<(), StorageError> {
+    Ok(())
+}
+
+/// Methods for reading. Ranges come in key order, merged from all layers. Every method returns a `StorageError` if the
+/// disk fails, if bytes can't be decoded, or if the store was opened without the table. A range ends after an error.
+pub trait Read: RawRead {
+    /// The value of a key.
+    fn get<K: Key, V: Record>(&self, t: &Table<K, V>, k: &K) -> Result<Option<V>, StorageError> {
+        self.source().look_up(t.meta(), || encode_key(k), LookupHint::Present, codec::decode_record)
+    }
+
+    /// Whether a key has a value. Cheaper than `get`, because nothing is decoded.
+    fn has<K: Key, V: Record>(&self, t: &Table<K, V>, k: &K) -> Result<bool, StorageError> {
+        Ok(self.source().look_up(t.meta(), || encode_key(k), LookupHint::MaybeAbsent, skip_value)?.is_some())
+    }
+
+    /// Whether an index has a key.
+    fn contains<K: Key>(&self, t: &Index<K>, k: &K) -> Result<bool, StorageError> {
+        Ok(self.source().look_up(t.meta(), || encode_key(k), LookupHint::MaybeAbsent, skip_value)?.is_some())
+    }
+
+    /// The rows with keys in `r`, in ascending order.
+    fn range<K: Key, V: Record>(
+        &self,
+        t: &Table<K, V>,
+        r: impl RangeBounds<K>,
+    ) -> impl Iterator<Item = Result<(K, V), StorageError>> {
+        rows(self.source(), t.meta(), bounds(&r), Direction::Ascending, codec::decode_record)
+    }
+
+    /// The rows with keys in `r`, in descending order.
+    fn range_rev<K: Key, V: Record>(
+        &self,
+        t: &Table<K, V>,
+        r: impl RangeBounds<K>,
+    ) -> impl Iterator<Item = Result<(K, V), StorageError>> {
+        rows(self.source(), t.meta(), bounds(&r), Direction::Descending, codec::decode_record)
+    }
+
+    /// The keys of a table in `r`, in ascending order. Cheaper than `range`, because values are not decoded.
+    fn row_keys<K: Key, V: Record>(
+        &self,
+        t: &Table<K, V>,
+        r: impl RangeBounds<K>,
+    ) -> impl Iterator<Item = Result<K, StorageError>> {
+        rows(self.source(), t.meta(), bounds(&r), Direction::Ascending, skip_value)
+            .map(|r| r.map(|(k, ())| k))
+    }
+
+    /// The keys of an index in `r`, in ascending order.
+    fn keys<K: Key>(
+        &self,
+        t: &Index<K>,
+        r: impl RangeBounds<K>,
+    ) -> impl Iterator<Item = Result<K, StorageError>> {
+        rows(self.source(), t.meta(), bounds(&r), Direction::Ascending, skip_value)
+            .map(|r| r.map(|(k, ())| k))
+    }
+
+    /// The keys of an index in `r`, in descending order.
+    fn keys_rev<K: Key>(
+        &self,
+        t: &Index<K>,
+        r: impl RangeBounds<K>,
+    ) -> impl Iterator<Item = Result<K, StorageError>> {
+        rows(self.source(), t.meta(), bounds(&r), Direction::Descending, skip_value)
+            .map(|r| r.map(|(k, ())| k))
+    }
+
+    /// Returns what `make` computes from a whole table, and caches it until the table changes. For tables that every
+    /// command reads and that rarely change.
+    fn cached<T: Any + Send + Sync>(
+        &self,
+        table: TableMeta,
+        make: impl FnOnce(&Self) -> Result<T, StorageError>,
+    ) -> Result<Arc<T>, StorageError> {
+        let source = self.source();
+        let slot = source.catalog().slot(table)?;
+        let revision = source.active.revision(slot);
+        // don't cache what an unfinished batch wrote: it may never be published, and its revision may later mean other
+        // rows
+        let published = revision == source.layers.active.revision(slot)
+            && source.draft.is_none_or(|draft| draft[slot].is_empty());
+        let cache = source.catalog().cached(slot);
+        if let Some(entry) = cache.load().as_ref().filter(|entry| published && entry.revision == revision)
+            && let Ok(value) = entry.value.clone().downcast()
+        {
+            return Ok(value);
+        }
+        let value = Arc::new(make(self)?);
+        if published {
+            cache.store(Some(Arc::new(CachedValue { revision, value: value.clone() })));
+        }
+        Ok(value)
+    }
+
+    /// Log position, state time, id counter and digest of the state.
+    fn header(&self) -> &StateHeader {
+        self.source().header
+    }
+}

@@ -1,0 +1,67 @@
+//! Everything a reader needs, in one immutable value behind one pointer. Never load a part of it separately: a newer
+//! state file contains rows from the future, and with an older one a whole memtable is missing.
+
+use crate::{
+    StorageError, Tx,
+    key_filter::Fingerprints,
+    memtable::Memtable,
+    read_trait::{RawRead, ReadSource},
+    state_file::StateFile,
+    state_header::StateHeader,
+    table_definition::TableMeta,
+};
+use std::sync::Arc;
+
+/// A memtable that waits for the flush, with its header from when it was frozen. The flush commits this header, never
+/// a newer one.
+#[derive(Clone)]
+pub(crate) struct FrozenMemtable {
+    pub(crate) rows: Arc<Memtable>,
+    pub(crate) header: StateHeader,
+}
+
+/// The layers of a state. A look-up tries the active memtable, the one being flushed, then the state file. The first
+/// match counts, even a tombstone.
+#[derive(Clone)]
+pub(crate) struct Layers {
+    pub(crate) header: StateHeader,
+    pub(crate) active: Memtable,
+    pub(crate) flushing: Option<FrozenMemtable>,
+    pub(crate) state_file: Arc<StateFile>,
+    /// Fingerprints of the keys in `state_file`. `None` while they are loading, or if there are none.
+    pub(crate) fingerprints: Option<Arc<Fingerprints>>,
+}
+
+/// The state at one instant. It is cheap to take and to clone. It keeps all its data in memory, so hold it only
+/// briefly.
+#[derive(Clone)]
+pub struct View {
+    pub(crate) layers: Arc<Layers>,
+}
+
+impl View {
+    /// A number that changes whenever the table's rows change. Something computed from the table stays valid for every
+    /// view with the same number, until the process ends.
+    ///
+    /// # Errors
+    /// `StorageError::Misuse` if the store was opened without the table.
+    pub fn revision(&self, table: TableMeta) -> Result<u64, StorageError> {
+        Ok(self.layers.active.revision(self.layers.state_file.catalog.slot(table)?))
+    }
+}
+
+impl View {
+    /// A transaction on this state that can't be published. It shows what a change would do.
+    pub fn draft(&self) -> Tx {
+        Tx::new(self.layers.clone(), false)
+    }
+}
+
+impl RawRead for View {
+    fn source(&self) -> ReadSource<'_> {
+        let layers = &self.layers;
+        ReadSource { header: &layers.header, draft: None, active: &layers.active, layers, in_storage: None }
+    }
+}
+
+impl crate::Read for View {}

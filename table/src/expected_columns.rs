@@ -1,0 +1,140 @@
+//! What a caller expects of a table.
+
+use crate::split_csv_cells::trim;
+
+/// The column of our own exports that names the cells of its row that are to be taken literally.
+pub(crate) const ESCAPED: &str = "escaped";
+
+/// A column that a table may have.
+#[derive(Clone, Copy, Debug)]
+pub struct ColumnSpec {
+    pub(crate) name: &'static str,
+    aliases: &'static [&'static str],
+    pub(crate) is_required: bool,
+}
+
+impl ColumnSpec {
+    /// The header must have this column. Its cells may still be empty.
+    pub const fn required(name: &'static str) -> ColumnSpec {
+        ColumnSpec { name, aliases: &[], is_required: true }
+    }
+
+    pub const fn optional(name: &'static str) -> ColumnSpec {
+        ColumnSpec { name, aliases: &[], is_required: false }
+    }
+
+    /// Other names for the column. One counts only if the header doesn't have the column's own name.
+    pub const fn aliases(self, aliases: &'static [&'static str]) -> ColumnSpec {
+        ColumnSpec { aliases, ..self }
+    }
+}
+
+/// The columns of a table, and what it may contain besides them.
+#[derive(Clone, Debug, Default)]
+pub struct TableLayout {
+    pub(crate) columns: Vec<ColumnSpec>,
+    pub(crate) ignores_unknown: bool,
+    pub(crate) is_header_optional: bool,
+    pub(crate) has_comments: bool,
+    pub(crate) has_nulls: bool,
+    pub(crate) has_short_rows: bool,
+    pub(crate) last_takes_rest: bool,
+    pub(crate) sheet: Option<String>,
+    /// Names that no column may have, with the reason.
+    pub(crate) refused: Vec<(&'static [&'static str], &'static str)>,
+}
+
+impl TableLayout {
+    /// A table with a header, which names only these columns, in any order.
+    pub fn new(columns: impl Into<Vec<ColumnSpec>>) -> TableLayout {
+        TableLayout { columns: columns.into(), ..TableLayout::default() }
+    }
+
+    /// Other columns get a notice instead of an error.
+    pub fn ignore_unknown_columns(self) -> TableLayout {
+        TableLayout { ignores_unknown: true, ..self }
+    }
+
+    /// Columns that can't be ignored. `reason` continues the sentence "the column X".
+    pub fn refuse_columns(mut self, names: &'static [&'static str], reason: &'static str) -> TableLayout {
+        self.refused.push((names, reason));
+        self
+    }
+
+    /// Without a header, the columns come in the layout's order.
+    pub fn optional_header(self) -> TableLayout {
+        TableLayout { is_header_optional: true, ..self }
+    }
+
+    /// Lines that begin with `#` are skipped. No value of the layout's first column may begin with it.
+    pub fn comments(self) -> TableLayout {
+        TableLayout { has_comments: true, ..self }
+    }
+
+    /// `NULL` and `\N`, which databases write, are no value for [`TableRow::value`](crate::TableRow::value).
+    pub fn nulls(self) -> TableLayout {
+        TableLayout { has_nulls: true, ..self }
+    }
+
+    /// A row may have fewer cells than the header.
+    pub fn short_rows(self) -> TableLayout {
+        TableLayout { has_short_rows: true, ..self }
+    }
+
+    /// If the layout's last column is also the file's last, its values need no quotes around separators.
+    pub fn last_takes_rest(self) -> TableLayout {
+        TableLayout { last_takes_rest: true, ..self }
+    }
+
+    /// The sheet to read if a workbook has one of this name.
+    pub fn sheet(self, name: &str) -> TableLayout {
+        TableLayout { sheet: Some(name.to_owned()), ..self }
+    }
+
+    pub(crate) fn required(&self) -> usize {
+        self.columns.iter().filter(|column| column.is_required).count()
+    }
+
+    /// For each cell of a header, the index of its column.
+    pub(crate) fn matches(&self, cells: &[String]) -> Vec<Option<usize>> {
+        let own = |cell: &String| self.columns.iter().position(|column| same_word(column.name, cell));
+        let mut found: Vec<_> = cells.iter().map(own).collect();
+        let taken: Vec<_> = (0..self.columns.len()).map(|index| found.contains(&Some(index))).collect();
+        for (found, cell) in found.iter_mut().zip(cells).filter(|(found, _)| found.is_none()) {
+            *found = self.columns.iter().zip(&taken).position(|(column, is_taken)| {
+                !is_taken && column.aliases.iter().any(|alias| same_word(alias, cell))
+            });
+        }
+        found
+    }
+}
+
+/// Whether two names differ only in case, spaces, underscores and hyphens.
+pub fn same_word(one: &str, other: &str) -> bool {
+    fn letters(text: &str) -> impl Iterator<Item = char> {
+        let counts = |c: &char| !c.is_whitespace() && !matches!(c, '_' | '-');
+        trim(text).chars().map(narrow).filter(counts).flat_map(char::to_lowercase)
+    }
+    letters(one).eq(letters(other))
+}
+
+/// The ASCII form of a full-width character, as East Asian keyboards type them.
+pub(crate) fn narrow(c: char) -> char {
+    match c {
+        '\u{ff01}'..='\u{ff5e}' => char::from_u32(u32::from(c) - 0xFEE0).unwrap_or(c),
+        _ => c,
+    }
+}
+
+/// What a spreadsheet shows for a formula that failed.
+pub(crate) const FORMULA_ERRORS: [&str; 8] =
+    ["#N/A", "#REF!", "#VALUE!", "#DIV/0!", "#NAME?", "#NUM!", "#NULL!", "#SPILL!"];
+
+pub(crate) fn is_comment(text: &str) -> bool {
+    let text = text.trim_start_matches([' ', '\u{feff}']);
+    text.starts_with('#') && !FORMULA_ERRORS.iter().any(|error| text.starts_with(error))
+}
+
+pub(crate) fn is_null(text: &str) -> bool {
+    matches!(text, "NULL" | "\\N")
+}

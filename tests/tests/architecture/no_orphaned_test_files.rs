@@ -1,0 +1,28 @@
+//! Checks that no test file is left out. Where a crate names its test program, Cargo finds no others.
+
+use super::{
+    assert_none,
+    source_scanner::{files, rust},
+};
+
+#[test]
+fn every_test_file_is_part_of_a_program() {
+    let sources = rust();
+    let manifests = files("Cargo.toml").into_iter().filter(|file| file.text.contains("autotests = false"));
+    let (mut checked, mut undeclared) = (0, Vec::new());
+    for manifest in manifests {
+        let folder = manifest.path.replace("Cargo.toml", "tests");
+        let own: Vec<_> = sources.iter().filter(|source| source.in_crate(&folder)).collect();
+        for source in own.iter().filter(|source| !source.path.ends_with("/main.rs")) {
+            let name =
+                source.path.trim_end_matches(".rs").trim_end_matches("/mod").rsplit('/').next().unwrap();
+            let is_program = manifest.text.contains(&format!("[[test]]\nname = \"{name}\""));
+            if !is_program && !own.iter().any(|other| other.text.contains(&format!("mod {name};"))) {
+                undeclared.push(source.path.clone());
+            }
+            checked += 1;
+        }
+    }
+    assert!(checked > 100, "only {checked} files were checked");
+    assert_none(&undeclared, "test files that no module declares");
+}

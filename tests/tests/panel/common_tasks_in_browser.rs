@@ -1,0 +1,190 @@
+//! Typical tasks of users. Each has a maximum number of steps: clicks and submitted texts.
+
+use crate::panel::browser_driver::Browser;
+use std::time::{Duration, Instant};
+use tests::test_cluster::TestCluster;
+
+/// A registrar's command that is refused.
+const FRAME: &str = r#"<renew><domain:renew xmlns:domain="urn:ietf:params:xml:ns:domain-1.0"><domain:name>example.test</domain:name><domain:curExpDate>2001-01-01</domain:curExpDate></domain:renew></renew>"#;
+
+#[tokio::test]
+async fn tasks_work_with_scripts() {
+    run_tasks(true).await;
+}
+
+#[tokio::test]
+async fn tasks_work_without_scripts() {
+    run_tasks(false).await;
+}
+
+#[tokio::test]
+async fn runs_a_drill() {
+    let registry = TestCluster::start(3, 0);
+    let Some(browser) = Browser::start(&registry, true).await else { return };
+    browser.log_in("staff").await;
+    let has_begun = async || {
+        browser.open("/cluster").await;
+        browser.press("See the preview").await;
+        browser.wait_for_text("How it ends").await;
+        browser.press("Begin now").await;
+        // It does not begin while a node is busy and answers late.
+        browser.contains("Last drill").await
+    };
+    browser.wait_until("a drill that begins", has_begun).await;
+}
+
+async fn run_tasks(has_scripts: bool) {
+    let registry = TestCluster::start(3, 0);
+    let Some(browser) = Browser::start(&registry, has_scripts).await else { return };
+    let browser = &browser;
+    browser.log_in("staff").await;
+    read_cluster_status(browser).await;
+    transfer_leadership(browser, &registry).await;
+    accredit_registrar(browser).await;
+    find_deleted_domain(browser).await;
+    read_history(browser).await;
+    change_policy_with_approval(browser).await;
+    browser.log_out().await;
+
+    browser.log_in("alpha").await;
+    register_domains(browser).await;
+    look_up_refusal(browser, &registry).await;
+    rotate_certificate(browser).await;
+    renew_by_keyboard(browser).await;
+    let broken = browser.csp_violations().await;
+    assert!(broken.is_empty(), "{broken:?}");
+}
+
+async fn read_cluster_status(browser: &Browser) {
+    browser.open("/").await;
+    browser.follow("Cluster").await;
+    browser.wait_for_text("Writes and queries work").await;
+    assert!(browser.steps() <= 1);
+}
+
+async fn transfer_leadership(browser: &Browser, registry: &TestCluster) {
+    let old = registry.leader();
+    browser.open("/").await;
+    browser.follow("Cluster").await;
+    browser.follow("Move the leader").await;
+    browser.press("Move the leader").await;
+    browser.wait_for_text("leads now").await;
+    assert!(browser.steps() <= 3);
+    let until = Instant::now() + Duration::from_secs(60);
+    while registry.leader() == old {
+        assert!(Instant::now() < until, "node {old} still leads");
+    }
+}
+
+async fn accredit_registrar(browser: &Browser) {
+    browser.open("/").await;
+    browser.follow("Registrars").await;
+    browser.follow("Accredit a registrar").await;
+    for (field, text) in [
+        ("name", "Names & Sons"),
+        ("handle", "names-sons"),
+        ("url", "https://names.example/"),
+        ("password", "Kq7.tR2_xW5+zD8"),
+        ("reason", "signed on Monday"),
+    ] {
+        browser.fill(field, text).await;
+    }
+    browser.press("See the preview").await;
+    browser.wait_for_text("Nothing has changed yet").await;
+    browser.press("Send for approval").await;
+    browser.wait_for_text("waits").await;
+    assert!(browser.steps() <= 6);
+}
+
+async fn find_deleted_domain(browser: &Browser) {
+    browser.open("/").await;
+    browser.search("example.test").await;
+    browser.wait_for_text("What happens next").await;
+    browser.wait_for_text("Life cycle").await;
+    assert!(browser.steps() <= 2);
+}
+
+async fn read_history(browser: &Browser) {
+    browser.open("/").await;
+    browser.follow("Audit trail").await;
+    browser.open("/journal?q=example.test").await;
+    browser.wait_for_text("Registered").await;
+    assert!(browser.steps() <= 2);
+}
+
+/// One user proposes the change and another approves it, because nobody can do both.
+async fn change_policy_with_approval(browser: &Browser) {
+    browser.open("/zones/example").await;
+    browser.follow("Change the policy").await;
+    browser.fill("transfer_pending_days", "7").await;
+    browser.fill("title", "registrars asked for it").await;
+    browser.press("See what changes").await;
+    browser.wait_for_text("nobody does this alone").await;
+    browser.press("Send for approval").await;
+    browser.wait_for_text("waits").await;
+    assert!(browser.steps() <= 5);
+    browser.log_out().await;
+
+    browser.log_in("colleague").await;
+    browser.approve("Registrar accredited").await;
+    browser.reload_until("/registrars", "Names & Sons").await;
+    browser.approve("Policy changed").await;
+    browser.open("/zones/example").await;
+    browser.wait_for_text("The old registrar has 7 days to answer").await;
+}
+
+async fn register_domains(browser: &Browser) {
+    browser.open("/").await;
+    browser.search("saltworks.example").await;
+    browser.follow("See whether the name is available").await;
+    browser.wait_for_text("available").await;
+    browser.press("See the preview").await;
+    browser.wait_for_text("Nothing has changed yet").await;
+    browser.press("Register it").await;
+    browser.wait_for_text("The number of this change is").await;
+    browser.wait_for_text("saltworks").await;
+    // several domains with one preview
+    browser.open("/domains/new?names=saltpan.example,saltmarsh.example").await;
+    browser.press("See the preview").await;
+    browser.wait_for_text("Nothing has changed yet").await;
+    browser.press("Register").await;
+    browser.wait_for_text("2 of 2 names are done").await;
+}
+
+async fn look_up_refusal(browser: &Browser, registry: &TestCluster) {
+    let mut session = registry.session(2, "alpha");
+    let response = session.command(FRAME).expect("an answer");
+    let number = response.text("svTRID").expect("an identifier").to_owned();
+    browser.open("/").await;
+    browser.steps();
+    // The node that answered writes its file within a second.
+    browser.search(&number).await;
+    browser.reload_until(&format!("/epp?q={number}"), "What to do").await;
+    browser.wait_for_text("If it has moved already, the name is renewed").await;
+    assert!(browser.steps() <= 2);
+}
+
+async fn rotate_certificate(browser: &Browser) {
+    let pem = || {
+        rcgen::generate_simple_self_signed(["client.example".to_owned()]).expect("a certificate").cert.pem()
+    };
+    for _ in 0..2 {
+        browser.open("/access").await;
+        browser.fill("certificate", &pem()).await;
+        browser.press("See the preview").await;
+        browser.wait_for_text("Nothing has changed yet").await;
+        browser.press("Save").await;
+        browser.wait_for_text("The number of this change is").await;
+    }
+    browser.press("Withdraw").await;
+    browser.wait_for_text("Nothing has changed yet").await;
+    browser.press("Save").await;
+    browser.wait_for_text("The number of this change is").await;
+}
+
+async fn renew_by_keyboard(browser: &Browser) {
+    for text in ["Domains", "example.test", "Renew", "See the preview", "Renew it"] {
+        browser.tab_to(text).await;
+    }
+    browser.wait_for_text("The number of this change is").await;
+}

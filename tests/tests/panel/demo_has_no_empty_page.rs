@@ -1,0 +1,81 @@
+//! The demonstration of `dev`, as a new user sees it: one click logs in, and no page of the menu is empty.
+//!
+//! With `UPDATE_SCREENSHOTS=1`, the test also takes the pictures in `docs/images/`.
+
+use crate::panel::browser_driver::Browser;
+use serde_json::json;
+use std::{env, path::Path};
+use tests::test_cluster::TestCluster;
+
+const TEXTS: &str = include_str!("../../../panel/lang/en.ftl");
+/// The ids of the texts that a page shows in place of its content.
+const EMPTY_STATES: [&str; 19] = [
+    "waiting-none",
+    "domains-none",
+    "contacts-none",
+    "hosts-none",
+    "transfers-none",
+    "cases-none",
+    "prices-none",
+    "reserved-none",
+    "drafts-none",
+    "invoices-none",
+    "account-none",
+    "entries-none",
+    "epp-none",
+    "approvals-none",
+    "desk-waiting-none",
+    "journal-none",
+    "messages-none",
+    "problem-fault",
+    "problem-missing",
+];
+/// The path of a page, and the name of its picture.
+type Screenshot = (&'static str, &'static str);
+/// Each role with its number of menu entries, and the pages that the manual shows.
+const ROLES: [(&str, usize, &[Screenshot]); 2] = [
+    ("as staff", 18, &[("/", "overview"), ("/domains", "domains"), ("/approvals", "approval")]),
+    ("as registrar", 15, &[("/account", "account")]),
+];
+
+#[tokio::test]
+async fn login_links_lead_to_a_panel_without_empty_pages() {
+    let registry = TestCluster::demo(1);
+    registry.wait_logged("Ctrl-C");
+    let Some(browser) = Browser::start(&registry, true).await else { return };
+    let (first_screen, mut empty) = (registry.log(), Vec::new());
+    for (role, entries, pictures) in ROLES {
+        let line = first_screen.lines().find(|line| line.trim_start().starts_with(role)).expect("a link");
+        browser.open(line[line.find("/login/link").expect("a login link")..].trim_end()).await;
+        let menu = browser.hrefs("nav.rail a").await;
+        assert!(menu.len() >= entries, "{role}: {menu:?}");
+        for path in menu {
+            browser.open(&path).await;
+            let text = browser.text().await;
+            let shown = EMPTY_STATES.into_iter().filter(|id| text.contains(english(id)));
+            empty.extend(shown.map(|id| format!("{role}, {path}: {id}")));
+        }
+        if env::var_os("UPDATE_SCREENSHOTS").is_some() {
+            take_pictures(&browser, pictures).await;
+        }
+    }
+    assert!(empty.is_empty(), "{}", empty.join("\n"));
+}
+
+fn english(id: &str) -> &'static str {
+    let text = TEXTS.lines().find_map(|line| line.strip_prefix(id)?.strip_prefix(" = "));
+    text.unwrap_or_else(|| panic!("there is no text {id}"))
+}
+
+async fn take_pictures(browser: &Browser, pictures: &[(&str, &str)]) {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/images");
+    let size = json!({ "width": 1280, "height": 1010, "deviceScaleFactor": 1, "mobile": false });
+    browser.devtools("Emulation.setDeviceMetricsOverride", &size).await;
+    for (path, name) in pictures {
+        browser.open(path).await;
+        if *path == "/approvals" {
+            browser.open(&browser.hrefs("main a.name").await[0]).await;
+        }
+        browser.save_screenshot(&folder.join(format!("{name}.png")), &json!({})).await;
+    }
+}

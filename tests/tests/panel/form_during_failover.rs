@@ -1,0 +1,50 @@
+//! Nobody loses work, or does it twice, when the leader dies while a form is being filled in.
+
+use crate::panel::browser_driver::Browser;
+use tests::test_cluster::{TestCluster, whois};
+
+const DONE: &str = "The number of this change is";
+
+fn year_of_expiry(registry: &TestCluster) -> u32 {
+    let reply = whois(registry.at(1, 7043), "example.test").expect("an answer");
+    let (_, date) = reply.split_once("Registry Expiry Date: ").expect("an expiry");
+    date[..4].parse().expect("a year")
+}
+
+#[tokio::test]
+async fn form_survives_leader_failure() {
+    let mut registry = TestCluster::start(3, 0);
+    let Some(browser) = Browser::start(&registry, true).await else { return };
+    browser.log_in("alpha").await;
+    // The browser uses node 1, so another node must lead.
+    let has_moved =
+        async || registry.admin(1, &["cluster", "transfer-leader", "2"]).0 || registry.leader() == 2;
+    browser.wait_until("node 2 as the leader", has_moved).await;
+    let before = year_of_expiry(&registry);
+    browser.open("/domains/example.test/renew").await;
+    browser.fill("years", "3").await;
+
+    // Node 3 dies too, so that the time without a leader lasts until the test ends it.
+    registry.kill(2);
+    registry.kill(3);
+    let read = async || {
+        browser.open("/domains/example.test").await;
+        browser.wait_for_text("Life cycle").await;
+    };
+    browser.in_new_tab(read).await;
+    browser.press("See the preview").await;
+    browser.wait_for_text("3 years").await;
+    browser.press("Renew it").await;
+    browser.wait_for_text("Your text is still here").await;
+    assert_eq!(year_of_expiry(&registry), before);
+
+    registry.start_node(3);
+    let renew = async || {
+        browser.press("Renew it").await;
+        browser.contains(DONE).await
+    };
+    browser.wait_until("the renewal", renew).await;
+    browser.back_and_resend().await;
+    browser.wait_for_text(DONE).await;
+    assert_eq!(year_of_expiry(&registry), before + 3);
+}
