@@ -2,7 +2,7 @@
 //!
 //! [`run`] takes the operator's [`RstInputs`] and returns a [`RstReport`]. It has one finding for each row of ICANN's sheets,
 //! and one for each further requirement in a case's text. The module `cases` has the cases, `harness` the sessions and
-//! verdicts. `tld_settings` finds out what a TLD accepts.
+//! verdicts. `detect_tld_settings` finds out what a TLD accepts.
 //!
 //! Not here: the test suites that are not about EPP (DNS, RDAP, IDN, escrow).
 

@@ -1,7 +1,7 @@
 //! `namingo-admin import …` and `namingo-admin export`: migrating a whole registry in or out.
 //!
-//! `source` reads the files for all three steps. `plan` decides what becomes of each object, `dry_run` prints that,
-//! `import` executes it, and `compare` checks the result.
+//! `read_source_files` serves all three steps. `import_plan` decides what becomes of each object, `dry_run` prints that,
+//! `send_import` executes it, and `compare` checks the result.
 
 mod batches;
 mod change_notes;
