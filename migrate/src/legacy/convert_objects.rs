@@ -1,4 +1,4 @@
-//! Writes the old objects in today's format, with the indexes and counts that came later. `journal` then gives each
+//! Writes the old objects in today's format, with the indexes and counts that came later. `convert_journal` then gives each
 //! object the row at which its history begins.
 
 use super::table_formats::{self as old, Origin};

@@ -1,8 +1,8 @@
 //! Reads and migrates the data of commit 19076b0, the last release before feature levels.
 //!
-//! 1. `source` applies the committed end of the old log to the old state, in memory and by the old rules (`replay`).
-//! 2. `convert` and `journal` write that state in the format of feature level 1, beside the old files.
-//! 3. `switch` puts the new files in the place of the old ones, which it keeps.
+//! 1. `load_old_data` applies the committed end of the old log to the old state, in memory and by the old rules (`replay`).
+//! 2. `convert_objects` and `convert_journal` write that state in the format of feature level 1, beside the old files.
+//! 3. `swap_files` puts the new files in the place of the old ones, which it keeps.
 //! 4. When the cluster runs again, its leader seals the [`reseal_contacts`] in today's form. Edges have no keys for that.
 //!
 //! The new rows depend on the old rows alone, so nodes at the same log position get equal states. Terms, votes and log

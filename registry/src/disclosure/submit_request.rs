@@ -35,7 +35,7 @@ pub struct DisclosureSubmit {
     pub code: CollectionCode,
     /// A [`super::Petition`].
     pub application: Sealed,
-    /// Needed if [`super::judge`] gives data at once.
+    /// Needed if the policy discloses the data at once.
     pub copy: Option<DisclosedData>,
 }
 

@@ -157,7 +157,7 @@ pub enum LinkResponse {
     Stop,
 }
 
-/// A registrant's response to a link. The accepting node has checked the link ([`super::open`]).
+/// A registrant's response to a link. The accepting node has checked the link ([`super::open_link`]).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RegistrantResponse {
     pub handle: String,

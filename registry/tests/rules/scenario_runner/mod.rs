@@ -1,5 +1,5 @@
 //! Executes the steps of scenarios, and compares their facts with the state and the journal. The test of the same
-//! scenarios over EPP uses it, too, so it needs nothing but `fixture` and `scenario_file`.
+//! scenarios over EPP uses it, too, so it needs nothing but `fixture` and `scenario_parser`.
 
 pub mod disclosure;
 pub mod lifecycle;
