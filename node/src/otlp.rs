@@ -15,7 +15,7 @@ use opentelemetry_sdk::{
     Resource,
     trace::{BatchSpanProcessor, SpanData, SpanEvents, SpanLinks, SpanProcessor},
 };
-use registry::trace::{ROOT, TARGET};
+use registry::engine::trace_spans::{ROOT, TARGET};
 use ring::digest::{SHA256, digest};
 use std::{
     env, fmt,
@@ -86,7 +86,7 @@ fn sender(node: Option<u64>) -> Result<Arc<BatchSpanProcessor>, Box<dyn std::err
 }
 
 /// Sends what is queued, because the process is about to end.
-pub fn end() {
+pub fn flush() {
     let sender = SENDER.try_lock().ok().and_then(|mut sender| sender.take());
     if let Some(sender) = sender {
         drop(sender.shutdown_with_timeout(Duration::from_secs(1)));

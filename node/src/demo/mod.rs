@@ -1,8 +1,8 @@
 //! The demonstration data of `dev`, made by ordinary commands.
 //!
-//! `minimal` is what every `dev` registry has. A new one without `--minimal` first gets a year of `history` in further
-//! TLDs and registrars (`setup`), and then something waiting in each of the staff's `queues`. `example.test` is registered
-//! last, so all nodes know by it that the data is complete.
+//! `minimal_data` is what every `dev` registry has. A new one without `--minimal` first gets `year_of_history`, with
+//! its own `tlds_and_registrars`, and then `pending_work` for staff. `example.test` is registered last, so all nodes know
+//! by it that the data is complete.
 
 mod fake_names;
 mod minimal_data;

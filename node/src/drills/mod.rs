@@ -1,7 +1,7 @@
 //! Drills: a node causes a fault in other nodes, and observes the effects while it writes continuously.
 //!
-//! `orders` has the messages between nodes, `probe` the writes, and `scenes` the steps of each drill. [`crate::fault_injection`]
-//! has the faults themselves. Every fault ends automatically. All nodes keep the result.
+//! `fault_requests` has the messages between nodes, `write_probe` the writes, and `scenarios` the steps of each drill.
+//! [`crate::fault_injection`] has the faults themselves. Every fault ends automatically. All nodes keep the result.
 
 mod error;
 mod fault_requests;

@@ -1,5 +1,5 @@
 //! Tests a three-node registry with programs of other authors: EPP libraries (`tests/clients/`), Debian's `whois`,
-//! curl, OpenSSL. `tests/run` installs them. If one is missing, its test prints SKIPPED. The module `instant` tests the
+//! curl, OpenSSL. `tests/run` installs them. If one is missing, its test prints SKIPPED. The module `instant_epp` tests the
 //! crate instant-epp.
 
 mod das_single_digit;

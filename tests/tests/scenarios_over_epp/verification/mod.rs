@@ -2,7 +2,7 @@
 //! is frozen until the operator advances it.
 //!
 //! Registrars send frames, and all that they can see is compared with the frames that they get. Staff, registrants and
-//! requesters give their commands to the backend. The server runs in this process, so that [`crate::player`] can also
+//! requesters give their commands to the backend. The server runs in this process, so that [`crate::scenario_runner`] can also
 //! compare what no registrar sees: mails, alerts, payments and requests for data.
 
 mod commands;
