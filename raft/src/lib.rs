@@ -8,17 +8,21 @@
 //! A module may only use modules in the lines below it, or after an arrow:
 //!
 //! ```text
-//! backend   service                                     what the registry and peers call on a node
-//! cluster                                               a node, assembled from its parts
-//! join, address_change ──► membership ──► bootstrap     who belongs to the cluster
-//! eligibility ──► status ──► clock                      who may lead
-//! digest, peer ──► snapshot   reads ──► read_index   requests   retention   recovery
-//! node                                                  identity, consensus, state, log, and requests to other nodes
-//! validate ──► wire   state_machine   log   net         the basis for consensus
-//! release
+//! registry_backend   peer_service                               what the registry and peers call on a node
+//! cluster_handle                                                a node, assembled from its parts
+//! join, member_address_change ──► membership ──► bootstrap      who belongs to the cluster
+//! leader_eligibility ──► node_status ──► clock_trust            who may lead
+//! state_digest_check, peer_client ──► snapshot_transfer
+//! linearizable_read_queue ──► read_index
+//! non_consensus_requests   log_retention   recover_lost_cluster
+//! shared_node_state                                             identity, consensus, state, log, requests to peers
+//! validate_peer_messages ──► peer_messages                      the basis for consensus
+//! state_machine   log_store   network_trait
+//! node_version
 //! ```
-//! Everything is generic over [`TypeConfig`] (openraft's configuration with its runtime) and [`net::Network`], so that
-//! a simulation can replace time and network. This crate knows nothing about domain names, EPP or the leader's jobs.
+//! Everything is generic over [`TypeConfig`] (openraft's configuration with its runtime) and
+//! [`network_trait::Network`], so that a simulation can replace time and network. This crate knows nothing about domain
+//! names, EPP or the leader's jobs.
 
 mod backpressure;
 pub mod bootstrap;

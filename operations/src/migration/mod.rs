@@ -1,5 +1,5 @@
-//! Imports and exports whole registries. `importer` converts the objects of a file for the registry, with personal data
-//! sealed; `exporter` does the reverse.
+//! Imports and exports whole registries. `convert_for_import` converts the objects of a file for the registry, with
+//! personal data sealed; `convert_for_export` does the reverse.
 
 mod convert_for_export;
 mod convert_for_import;
