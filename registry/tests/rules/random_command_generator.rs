@@ -58,7 +58,7 @@ pub fn event() -> impl Strategy<Value = Event> {
         1 => 300 * DAY..800 * DAY,
     ];
     prop_oneof![
-        12 => (0..15usize, 0..COMMAND_KINDS + users_and_sessions::COMMAND_KINDS + random_verification_commands::COMMAND_KINDS + disclosure::COMMAND_KINDS, 0..8usize).prop_map(|(actor, command, object)| Event::New { actor, command, object }),
+        12 => (0..15usize, 0..FIRST_DISCLOSURE + disclosure::COMMAND_KINDS, 0..8usize).prop_map(|(actor, command, object)| Event::New { actor, command, object }),
         3 => (0..6usize).prop_map(|back| Event::Again { back }),
         3 => jump.prop_map(|ms| Event::Clock { ms }),
         2 => (0..4u16).prop_map(|limit| Event::Tick { limit }),
@@ -86,6 +86,9 @@ fn sponsor(object: usize, view: &View) -> Actor {
 
 /// How many kinds of commands [`command`] can create.
 const COMMAND_KINDS: usize = 38;
+/// Where the numbers of the other modules' commands begin.
+const FIRST_VERIFICATION: usize = COMMAND_KINDS + users_and_sessions::COMMAND_KINDS;
+const FIRST_DISCLOSURE: usize = FIRST_VERIFICATION + random_verification_commands::COMMAND_KINDS;
 
 /// A command that has a good chance of success on this state.
 fn command(number: usize, object: usize, view: &View) -> Command {
@@ -284,25 +287,9 @@ pub fn log_of(events: &[Event]) -> Vec<CommittedEntry> {
                     {
                         (Actor::System, copy)
                     }
-                    v if v
-                        >= COMMAND_KINDS
-                            + users_and_sessions::COMMAND_KINDS
-                            + random_verification_commands::COMMAND_KINDS =>
-                    {
-                        disclosure::random(
-                            v - COMMAND_KINDS
-                                - users_and_sessions::COMMAND_KINDS
-                                - random_verification_commands::COMMAND_KINDS,
-                            *object,
-                            &view,
-                        )
-                    }
-                    v if v >= COMMAND_KINDS + users_and_sessions::COMMAND_KINDS => {
-                        random_verification_commands::random(
-                            v - COMMAND_KINDS - users_and_sessions::COMMAND_KINDS,
-                            *object,
-                            &view,
-                        )
+                    v if v >= FIRST_DISCLOSURE => disclosure::random(v - FIRST_DISCLOSURE, *object, &view),
+                    v if v >= FIRST_VERIFICATION => {
+                        random_verification_commands::random(v - FIRST_VERIFICATION, *object, &view)
                     }
                     COMMAND_KINDS.. => users_and_sessions::random(*v - COMMAND_KINDS, *object, &view),
                     _ if *a < 5 => (actor(*a), command(*v, *object, &view)),

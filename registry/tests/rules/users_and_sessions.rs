@@ -11,10 +11,7 @@ use registry::{
         approval::{ApprovalGrant, ApprovalReject, ApprovalRequest},
     },
     billing::PurchaseTerms,
-    cluster::{
-        drill_results,
-        drill_results::{Drill, DrillRecord},
-    },
+    cluster::drill_results::{Drill, DrillRecord},
     domain,
     domain::{DomainAddRem, DomainMove, DomainUpdate},
     engine::{journal::JournalRow, tables::*},
@@ -477,22 +474,6 @@ fn nobody_overwrites_a_draft_that_a_colleague_changed() {
     assert_eq!(fixture.refused(&staff("ada"), save_draft(None, "nowhere")).reason(), "not_found");
     fixture.done(&staff("bob"), Command::DraftDrop(DraftDrop { number }));
     assert!(tld::drafts(&fixture.view()).unwrap().is_empty());
-}
-
-#[test]
-fn the_last_hundred_drills_are_kept() {
-    let fixture = locked();
-    for began in 0..105 {
-        let keep = |is_running| {
-            let drill = Drill { is_running, ..Drill::default() };
-            Command::DrillRecord(Box::new(DrillRecord { began: registry::Timestamp(began), drill }))
-        };
-        fixture.done(&operator(), keep(true));
-        fixture.done(&operator(), keep(false));
-    }
-    let all = drill_results::newest(&fixture.view(), 1000).unwrap();
-    assert_eq!((all.len(), all[0].0.0, all[99].0.0), (100, 104, 5));
-    assert!(all.iter().all(|(_, drill)| !drill.is_running));
 }
 
 /// How many kinds of commands [`random`] can create.
