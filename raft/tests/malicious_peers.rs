@@ -1,7 +1,7 @@
 //! Peers that lie. An edge or a removed node has a valid certificate. Whatever it sends or answers, it must not depose
 //! a leader, crash a node or use up the terms. A single number from a voter must not do so either.
 
-use crate::support::{Harness, forged_messages};
+use crate::support::{Harness, forged_message_fixtures};
 use raft::RaftRole::{self, Edge, Standby, Voter};
 use registry::{Backend, Freshness, Outcome, cluster::node::NodeRole};
 use std::{
@@ -69,8 +69,9 @@ async fn the_answers_of_a_learner_depose_nobody() {
     for role in [Edge, Standby] {
         let stage = Scenario::new(&[Voter, Voter, Voter, role]).await;
         let leader = stage.harness.leader().await.id();
-        let all: Vec<_> =
-            terms(stage.term).flat_map(|term| forged_messages::forged_responses(4, leader, term)).collect();
+        let all: Vec<_> = terms(stage.term)
+            .flat_map(|term| forged_message_fixtures::forged_responses(4, leader, term))
+            .collect();
         let (count, sent) = (all.len(), Arc::new(AtomicUsize::new(0)));
         let next = sent.clone();
         stage
@@ -95,8 +96,9 @@ async fn the_answers_of_an_edge_to_a_snapshot_depose_nobody() {
     stage.harness.purge(0).await;
     let edge = stage.harness.add(NodeRole::Edge).await;
     let leader = stage.harness.leader().await.id();
-    let all: Vec<_> =
-        terms(stage.term).flat_map(|term| forged_messages::forged_responses(edge, leader, term)).collect();
+    let all: Vec<_> = terms(stage.term)
+        .flat_map(|term| forged_message_fixtures::forged_responses(edge, leader, term))
+        .collect();
     let (count, sent) = (all.len(), Arc::new(AtomicUsize::new(0)));
     let next = sent.clone();
     // each response twice: to the announcement and to what follows
@@ -121,7 +123,9 @@ async fn false_requests_change_no_leader() {
         (voter, vec![1 << 40, u64::MAX - 1]),
     ] {
         for to in (1..=4).filter(|to| *to != from) {
-            for request in terms.iter().flat_map(|term| forged_messages::forged_requests(from, to, *term)) {
+            for request in
+                terms.iter().flat_map(|term| forged_message_fixtures::forged_requests(from, to, *term))
+            {
                 stage.harness.send(from, to, request).await;
             }
         }
@@ -146,8 +150,8 @@ async fn a_new_node_ignores_edges_and_removed_nodes() {
             tokio::time::sleep(Duration::from_millis(100)).await;
             for liar in [4, 5] {
                 harness.restrict_access(new, Some(liar));
-                for request in
-                    terms(stage.term).flat_map(|term| forged_messages::forged_requests(liar, new, term))
+                for request in terms(stage.term)
+                    .flat_map(|term| forged_message_fixtures::forged_requests(liar, new, term))
                 {
                     harness.send(liar, new, request).await;
                 }

@@ -1,7 +1,7 @@
 //! A node that lost its log counts as another node: it takes no part in consensus, can't return under its old id, and
 //! is replaced by a node with a new id. Removed nodes get no answers.
 
-use crate::support::{Harness, Node, forged_messages::PeerRequest};
+use crate::support::{Harness, Node, forged_message_fixtures::PeerRequest};
 use raft::{RaftRole, StartError, network_trait::PeerCallError};
 use registry::{
     Backend, Freshness, Outcome,

@@ -1,7 +1,7 @@
 //! Three nodes in one process: forwarded commands, linearizable views, commands that take effect exactly once, leaders
 //! that die, and power failures.
 
-use crate::support::{Harness, forged_messages::PeerRequest};
+use crate::support::{Harness, forged_message_fixtures::PeerRequest};
 use raft::{ClockState, RaftRole};
 use registry::{
     Backend, Freshness, Outcome, Unavailable,

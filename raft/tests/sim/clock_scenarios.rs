@@ -3,7 +3,7 @@
 use super::{
     client_workload,
     deterministic_runtime::{Seeded, Sim},
-    forged_messages,
+    forged_message_fixtures,
     injected_bugs::Mutant,
     number, run_scenario,
     shared_run_state::{NODES, VOTERS, World},
@@ -245,8 +245,10 @@ fn a_learner_that_answers_anything_deposes_nobody_and_can_come_back() {
     simulate(async |world: &Arc<World>| {
         let leader = world.leader().ok_or("no leader")?;
         let term = leader.status().term;
-        let all =
-            TERMS.iter().flat_map(|term| forged_messages::forged_responses(4, leader.id(), *term)).collect();
+        let all = TERMS
+            .iter()
+            .flat_map(|term| forged_message_fixtures::forged_responses(4, leader.id(), *term))
+            .collect();
         world.lock().network.liar = Some((4, all));
         let mut round = 0;
         while world.lock().network.lies < LIES {
@@ -275,7 +277,7 @@ fn nodes_follow_only_voters_while_they_found_and_join() {
                         to,
                         TERMS
                             .iter()
-                            .flat_map(|term| forged_messages::forged_requests(from, to, *term))
+                            .flat_map(|term| forged_message_fixtures::forged_requests(from, to, *term))
                             .collect::<Vec<_>>(),
                     )
                 });

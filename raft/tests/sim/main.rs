@@ -13,8 +13,8 @@ mod deterministic_runtime;
 mod deterministic_watch_channel;
 mod event_trace;
 mod fault_injection;
-#[path = "../forged_messages/mod.rs"]
-mod forged_messages;
+#[path = "../forged_message_fixtures/mod.rs"]
+mod forged_message_fixtures;
 mod injected_bugs;
 mod invariants;
 mod ledger_consistency;

@@ -2,10 +2,10 @@
 
 #![allow(dead_code, reason = "each test program uses a part of it")]
 
-#[path = "../forged_messages/mod.rs"]
-pub mod forged_messages;
+#[path = "../forged_message_fixtures/mod.rs"]
+pub mod forged_message_fixtures;
 
-use forged_messages::PeerRequest;
+use forged_message_fixtures::PeerRequest;
 use openraft::type_config::TypeConfigExt;
 use raft::{
     ClockTolerance, Cluster, DiskWorkMode, LiveConfig, NodeInfo, NodeRelease, RaftConfig, RaftRole,

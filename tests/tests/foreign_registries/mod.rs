@@ -1,7 +1,7 @@
 //! Imports from the registry systems of `docs/how-to/migrate-from-namingo-or-cocca.md`, through to the values in the registry.
 
 mod cocca;
-mod mariadb;
+mod mariadb_server;
 mod php;
 
 use std::{fs, path::Path};

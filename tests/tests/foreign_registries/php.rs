@@ -1,6 +1,6 @@
 //! Runs `packaging/from-php-namingo` against a real MariaDB, and imports what it writes.
 
-use super::{NOW, admin, assert_contains, assert_row, mariadb::MariaDb};
+use super::{NOW, admin, assert_contains, assert_row, mariadb_server::MariaDb};
 use serde_json::{Value, json};
 use std::{env, fs, os::unix::fs::PermissionsExt, path::Path, process::Command};
 use tempfile::TempDir;
