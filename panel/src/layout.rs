@@ -173,7 +173,11 @@ pub fn render(ctx: &RequestContext, page: &Page) -> String {
     let tlds = || tld::all(&ctx.view).unwrap_or_default();
     let tagline = match &ctx.current_user {
         Some(_) if !ctx.is_staff() => ctx.t("portal"),
-        _ => tlds().iter().take(3).map(|(name, _)| format!(".{name}")).collect::<Vec<_>>().join(" "),
+        _ => {
+            let tlds = tlds();
+            let shown = tlds.iter().take(3).map(|(name, _)| format!(".{name}"));
+            shown.chain((tlds.len() > 3).then(|| "…".to_owned())).collect::<Vec<_>>().join(" ")
+        }
     };
     let badge = ctx.current_user.as_ref().map(|current| UserBadge {
         name: current.user.name.clone(),
