@@ -59,10 +59,15 @@ impl Dev {
         let (here, path) = (here.to_owned(), path.to_owned());
         let mut dev = Dev { child: child.spawn().unwrap(), here, path, output: String::new(), _ports: ports };
         let until = Instant::now() + Duration::from_secs(60);
-        while !http(status, "GET", "/readyz").is_ok_and(|(status, _)| status == 200) {
+        while !fs::read_to_string(&log).unwrap().contains("Ctrl-C") {
             assert!(Instant::now() < until, "not ready:\n{}", fs::read_to_string(&log).unwrap());
             sleep(Duration::from_millis(50));
         }
+        assert_eq!(
+            http(status, "GET", "/readyz").unwrap().0,
+            200,
+            "the first screen comes when dev is ready"
+        );
         dev.output = fs::read_to_string(&log).unwrap();
         dev
     }

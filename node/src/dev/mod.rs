@@ -51,12 +51,10 @@ pub fn run(options: &DevOptions) -> NodeResult {
     if history {
         say!("Creating a registry with a year of history. This takes a few seconds.");
     }
-    // With the full log, the screen comes first, so that it isn't buried.
-    match file.nodes.values().next().and_then(|node| node.addresses.metrics).filter(|_| !options.is_minimal) {
-        Some(status) => startup_banner::print_when_ready(status, screen),
-        None => {
-            say!("{}", screen());
-        }
+    if let Some(status) = file.nodes.values().next().and_then(|node| node.addresses.metrics) {
+        startup_banner::print_when_ready(status, screen);
+    } else {
+        say!("{}", screen());
     }
     if options.voters == 1 && options.edges == 0 {
         return start_and_stop::run(&file.path, 1, None, mode);
