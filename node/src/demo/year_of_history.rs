@@ -140,7 +140,7 @@ impl History<'_> {
         // 1 January 1970 was a Thursday
         let is_weekend = (daily_usage_counts::day_of(at) + 3) % 7 > 4;
         let growth = ((registry_clock::HISTORY_DAYS - days_ago) / 100) as usize;
-        for _ in 0..if is_weekend { 1 + self.below(3) } else { 3 + growth + self.below(5) } {
+        for _ in 0..if is_weekend { 1 + self.below(3) } else { 5 + growth + self.below(5) } {
             self.labels += 1;
             let (label, registrar) = (fake_names::label(self.labels), MARKET[self.below(MARKET.len())]);
             if self.below(8) == 0 {
