@@ -198,7 +198,10 @@ async fn attestations_are_accepted_and_revoked() {
     assert_shows(&harness.get("alpha-owner", "/registrars/alpha").await, &["may verify registrants"]);
     let sent =
         submit_and_confirm(&harness, "abuse", "/registrars/alpha/distrust", &[("since", "2025-03-17")]).await;
-    assert_shows(&harness.get("administrator", &sent.location).await, &["Revoke attestations since", "17 Mar"]);
+    assert_shows(
+        &harness.get("administrator", &sent.location).await,
+        &["Revoke attestations since", "17 Mar"],
+    );
     submit_and_confirm(&harness, "administrator", &sent.location, &[("say", "grant")]).await;
     assert!(!attests());
 }
