@@ -90,8 +90,9 @@ enum Benchmark {
     #[command(after_help = "Example:\n  bench under-write --seconds 4")]
     UnderWrite(reads_under_writes::Settings),
     /// The effect on others when a registrar sends the most expensive commands from twenty sessions
-    #[command(after_help = "Example:\n  bench crowd --names 2000 --slices 1")]
-    Crowd(noisy_neighbour::Settings),
+    #[command(after_help = "Example:\n  bench noisy-neighbour --names 2000 --slices 1")]
+    #[command(alias = "crowd")]
+    NoisyNeighbour(noisy_neighbour::Settings),
     /// How long a start takes, and how much disk space a name needs
     #[command(after_help = "Example:\n  bench start --names 1000000")]
     Start(restart_time::Settings),
@@ -134,7 +135,7 @@ fn main() -> ExitCode {
         Benchmark::Registrars(settings) => settings.run(),
         Benchmark::Pair(settings) => on_one_thread(settings.run()),
         Benchmark::UnderWrite(settings) => on_one_thread(settings.run()),
-        Benchmark::Crowd(settings) => on_one_thread(settings.run()),
+        Benchmark::NoisyNeighbour(settings) => on_one_thread(settings.run()),
         Benchmark::Start(settings) => on_one_thread(settings.run()),
         Benchmark::CatchUp(settings) => on_one_thread(settings.run()),
         Benchmark::Failover(settings) => on_one_thread(settings.run()),

@@ -5,7 +5,7 @@ use askama::Template;
 use std::borrow::Cow;
 
 #[derive(Clone, Debug, Default, Template)]
-#[template(path = "sheet.html")]
+#[template(path = "card.html")]
 pub struct Card {
     /// Unique on the page, for links and labels.
     id: Cow<'static, str>,
@@ -124,7 +124,7 @@ pub struct Search {
 }
 
 #[derive(Clone, Debug, Template)]
-#[template(path = "part.html")]
+#[template(path = "section.html")]
 pub enum Section {
     Table(Table),
     Properties(Vec<Property>),

@@ -67,7 +67,7 @@ impl Shape {
 
 /// An element of a [`Line`].
 #[derive(Clone, Debug, Template)]
-#[template(path = "bit.html")]
+#[template(path = "inline.html")]
 pub enum Inline {
     Text(String),
     Strong(String),
