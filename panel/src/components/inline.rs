@@ -97,6 +97,7 @@ pub enum Inline {
         value: String,
         is_checked: bool,
     },
+    QrCode(super::QrCode),
     /// A link that pauses live updates.
     Pause {
         text: String,

@@ -5,6 +5,7 @@ pub mod chart;
 mod form;
 mod inline;
 mod page;
+mod qr_code;
 mod table;
 
 pub use card::{Card, Property, Search, Section, StageBar, TodoItem};
@@ -12,6 +13,7 @@ pub use chart::Chart;
 pub use form::{Field, FieldKind, Form};
 pub use inline::{Icon, Inline, Line, Severity, Shape};
 pub use page::{Alert, Block, Button, Page, Stat, Tab};
+pub use qr_code::QrCode;
 pub use table::{Cell, Column, Row, Table};
 
 /// Marks these types as HTML that is escaped already.
@@ -19,4 +21,5 @@ macro_rules! html_safe {
     ($($type:ty),*) => { $(impl askama::filters::HtmlSafe for $type {})* };
 }
 
+html_safe!(QrCode);
 html_safe!(Inline, Icon, Line, Block, Button, Alert, Section, Card, Table, Chart, Form, Field, Shape);
