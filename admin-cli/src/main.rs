@@ -76,6 +76,9 @@ enum Command {
     /// The registry's time, and the nodes' clocks.
     #[command(subcommand)]
     Clock(crate::commands::clock::ClockCommand),
+    /// The registry's name, colour and logo in the control panel and on the look-up page.
+    #[command(subcommand)]
+    Branding(commands::branding::BrandingCommand),
     /// TLDs, their policy, their reserved and blocked names.
     #[command(subcommand)]
     Tld(crate::commands::tld::TldCommand),
@@ -195,6 +198,7 @@ async fn run(cli: Cli) -> Result<CommandOutput, CliError> {
         Command::Mail(command) => command.run(target).await,
         Command::Drill(drill) => drill.run(target).await,
         Command::Clock(command) => command.run(target).await,
+        Command::Branding(command) => command.run(target).await,
         Command::Tld(command) => command.run(target).await,
         Command::Zone(command) => command.run(target).await,
         Command::Billing(command) => command.run(target).await,

@@ -108,6 +108,7 @@ fn a_written_file_reads_back() {
         das_single_digit: true,
         state_cache_mib: 16,
         drills: true,
+        translations_dir: Some("texts".into()),
         repository: RepositoryConfig {
             name: "main-2".into(),
             roid_suffix: "X_1".into(),
@@ -190,7 +191,7 @@ fn each_error_names_file_line_and_key() {
         (
             "name = \"example\"",
             "colour = \"a\"",
-            ":2: cluster.colour: unknown key; valid keys are name, data_dir, profile, log_keep_mib, das_memory_mib, das_single_digit, state_cache_mib, drills",
+            ":2: cluster.colour: unknown key; valid keys are name, data_dir, profile, log_keep_mib, das_memory_mib, das_single_digit, state_cache_mib, drills, translations_dir",
         ),
         (
             "data_dir = \"data\"",

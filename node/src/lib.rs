@@ -37,6 +37,7 @@ mod self_restart;
 mod start_and_stop;
 mod stop_signal;
 mod tokio_runtimes;
+mod translation_files;
 mod zone_metrics;
 
 use clap::{Args, Parser, Subcommand};
@@ -71,6 +72,10 @@ enum Command {
     ///
     /// Example: namingo-node run --config cluster.toml --id 1
     Run(RunArgs),
+    /// Print the built-in texts as a basis for your own, or check your translation files.
+    ///
+    /// Example: namingo-node translations panel > texts/panel/is.ftl
+    Translations(translation_files::TranslationsArgs),
 }
 
 #[derive(Args)]
@@ -150,6 +155,7 @@ pub fn main() -> ExitCode {
     let (node, is_quiet) = match &cli.command {
         Command::Run(args) => (args.id().ok(), false),
         Command::Dev(args) => (None, !args.is_minimal()),
+        Command::Translations(_) => (None, true),
     };
     logging::start(node, &logging::filter(is_quiet));
     install_panic_hook();
@@ -168,6 +174,7 @@ pub fn main() -> ExitCode {
             clock: args.clock,
         }),
         Command::Run(args) => args.run(),
+        Command::Translations(args) => args.run(),
     };
     logging::flush();
     match result {

@@ -45,6 +45,9 @@ pub fn run(config: &Path, id: u64, socket_dir: Option<&Path>, demo: DevMode) -> 
     demo.exit_with_parent()?;
     let file = ClusterFile::load(config)?;
     hint_options(&file, id).install();
+    if let Some(dir) = file.translations_dir() {
+        crate::translation_files::load(&dir)?.iter().for_each(|warning| tracing::warn!("{warning}"));
+    }
     let bundle = load_bundle(&file, id)?;
     let threads = Runtimes::start()?;
     let result = threads.serve.block_on(serve(&file, &bundle, socket_dir, demo, threads.consensus.handle()));

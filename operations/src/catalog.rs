@@ -122,6 +122,8 @@ catalog! {
 
     Query "rules/show" => ShowSettings -> SettingsView, [RulesRead];
     Workflow "rules/set" => UpdateSettings -> SettingsView, [RulesDraft];
+    Query "branding/show" => ShowBranding -> BrandingView, [RulesRead];
+    Workflow "branding/set" => UpdateBranding -> BrandingView, [RulesDraft];
 
     Query "history" => ShowHistory -> HistoryView, [DomainRead];
     Workflow "outcome" => FindOutcome -> OutcomeView, [AuditRead];

@@ -34,11 +34,13 @@ pub const ASSETS: [Asset; 4] = [
 /// The digest of all files together.
 static VERSION: LazyLock<String> = LazyLock::new(|| {
     let all: String = ASSETS.iter().map(|asset| asset.text).collect();
-    digest(&SHA256, all.as_bytes()).as_ref()[..DIGEST_BYTES]
-        .iter()
-        .map(|byte| format!("{byte:02x}"))
-        .collect()
+    version_of(all.as_bytes())
 });
+
+/// A short digest, for the path of a file.
+pub fn version_of(content: &[u8]) -> String {
+    digest(&SHA256, content).as_ref()[..DIGEST_BYTES].iter().map(|byte| format!("{byte:02x}")).collect()
+}
 
 /// The path of a file.
 pub fn url(name: &str) -> String {

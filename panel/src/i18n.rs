@@ -1,64 +1,63 @@
-//! Translations, from one Fluent file in `lang/` for each language, and the format of numbers, dates and amounts.
+//! Translations, from the Fluent files in `lang/`, and the format of numbers, dates and amounts.
 
-use fluent_bundle::{FluentArgs, FluentResource, FluentValue, concurrent::FluentBundle};
 use registry::Timestamp;
-use std::sync::LazyLock;
-use unic_langid::LanguageIdentifier;
+use translations::{Catalog, Language};
 
-/// The tag and texts of each language. The first one is the default.
-const FILES: &[(&str, &str)] = &[("en", include_str!("../lang/en.ftl"))];
+pub use translations::Arg;
+
+/// The panel's texts. `build.rs` lists the files.
+pub static CATALOG: Catalog = Catalog::new("panel", include!(concat!(env!("OUT_DIR"), "/lang.rs")));
+
+tokio::task_local! {
+    /// The language of the request that this task answers.
+    static CURRENT: Texts;
+}
 
 const MINUTE_MS: i64 = 60_000;
 const HOUR_MS: i64 = 60 * MINUTE_MS;
 const DAY_MS: i64 = 24 * HOUR_MS;
 
-struct Language {
-    tag: &'static str,
-    bundle: FluentBundle<FluentResource>,
-}
-
-static LANGUAGES: LazyLock<Vec<Language>> =
-    LazyLock::new(|| FILES.iter().map(|(tag, text)| load(tag, text)).collect());
-
-/// # Panics
-/// A file has a syntax error. A test reads all files.
-fn load(tag: &'static str, text: &str) -> Language {
-    let id: LanguageIdentifier = tag.parse().expect("a language tag");
-    let resource = FluentResource::try_new(text.to_owned()).expect("a file of Fluent");
-    let mut bundle = FluentBundle::new_concurrent(vec![id]);
-    // templates isolate names that could change the direction of a line
-    bundle.set_use_isolating(false);
-    bundle.set_formatter(Some(|value, _| match value {
-        FluentValue::Number(number) => Some(group_digits(&format!("{:.0}", number.value))),
-        _ => None,
-    }));
-    bundle.add_resource(resource).expect("each text has a name of its own");
-    Language { tag, bundle }
-}
-
 /// The texts of one language.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Debug)]
 pub struct Texts(&'static Language);
 
-impl std::fmt::Debug for Texts {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "Texts({})", self.0.tag)
-    }
-}
-
-/// A value for a placeholder of a text.
-pub type Arg<'a> = (&'static str, FluentValue<'a>);
-
 impl Texts {
-    /// The first known language of an `Accept-Language` header.
+    /// The best language for an `Accept-Language` header.
     pub fn from_accept_language(header: &str) -> Texts {
-        let requested = header.split(',').filter_map(|item| item.split([';', '-']).next());
-        let find = |tag: &str| LANGUAGES.iter().find(|known| known.tag.eq_ignore_ascii_case(tag.trim()));
-        Texts(requested.filter_map(find).next().unwrap_or(&LANGUAGES[0]))
+        Texts(CATALOG.negotiate(header))
+    }
+
+    /// The language with this RFC 5646 tag, if the panel has it.
+    pub fn for_tag(tag: &str) -> Option<Texts> {
+        CATALOG.find(tag).map(Texts)
+    }
+
+    /// Every language, English first.
+    pub fn all() -> impl Iterator<Item = Texts> {
+        CATALOG.all().iter().map(Texts)
+    }
+
+    /// The language of the request that is being answered, or else English.
+    pub fn current() -> Texts {
+        CURRENT.try_with(|texts| *texts).unwrap_or_else(|_| Texts(CATALOG.default_language()))
+    }
+
+    /// Makes this the current language while a request is answered.
+    pub async fn scope<F: Future>(self, answer: F) -> F::Output {
+        CURRENT.scope(self, answer).await
     }
 
     pub fn tag(self) -> &'static str {
-        self.0.tag
+        self.0.tag()
+    }
+
+    /// What its speakers call it.
+    pub fn name(self) -> String {
+        self.0.name()
+    }
+
+    pub fn has_decimal_comma(self) -> bool {
+        self.0.has_decimal_comma()
     }
 
     /// A text without placeholders.
@@ -68,15 +67,13 @@ impl Texts {
 
     /// A text with values in its placeholders. A missing text shows its id; a test makes sure that there is none.
     pub fn t_args(self, id: &str, args: &[Arg<'_>]) -> String {
-        debug_assert!(self.0.bundle.has_message(id), "there is no text {id}");
+        debug_assert!(self.0.has(id), "there is no text {id}");
         self.find(id, args).unwrap_or_else(|| id.to_owned())
     }
 
     /// A text that may not exist.
     pub fn find(self, id: &str, args: &[Arg<'_>]) -> Option<String> {
-        let pattern = self.0.bundle.get_message(id)?.value()?;
-        let args: FluentArgs<'_> = args.iter().map(|(name, value)| (*name, value.clone())).collect();
-        Some(self.0.bundle.format_pattern(pattern, Some(&args), &mut Vec::new()).into_owned())
+        self.0.format(id, None, args)
     }
 
     /// `24 Nov 2026`
@@ -119,26 +116,20 @@ pub fn format_count(number: u64) -> String {
     group_digits(&number.to_string())
 }
 
-/// Groups digits by three. Sign and decimals stay as they are.
+/// Writes a number or amount with the separators of the current language.
 pub fn group_digits(digits: &str) -> String {
-    let unsigned = digits.trim_start_matches('-');
-    let (whole, part) = unsigned.split_at(unsigned.find('.').unwrap_or(unsigned.len()));
-    let mut out = String::with_capacity(digits.len() + 4);
-    if digits.starts_with('-') {
-        out.push('−');
-    }
-    for (at, digit) in whole.chars().enumerate() {
-        if at > 0 && (whole.len() - at).is_multiple_of(3) {
-            out.push(',');
-        }
-        out.push(digit);
-    }
-    out + part
+    Texts::current().0.number(digits)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[tokio::test]
+    async fn numbers_follow_the_language_of_the_request() {
+        let german = Texts::from_accept_language("de-DE, en;q=0.5");
+        assert_eq!(german.scope(async { group_digits("1234.50 EUR") }).await, "1.234,50 EUR");
+    }
 
     #[test]
     fn formats_numbers_dates_and_durations() {

@@ -19,6 +19,7 @@ const QUEUE_COUNT_MAX: usize = 100;
 #[template(path = "layout.html")]
 struct Layout<'a> {
     texts: Texts,
+    brand: crate::branding::Brand,
     title: &'a str,
     page: &'a Page,
     user: Option<UserBadge>,
@@ -191,6 +192,7 @@ pub fn render(ctx: &RequestContext, page: &Page) -> String {
     });
     let layout = Layout {
         texts: ctx.texts,
+        brand: crate::branding::Brand::load(&ctx.view, ctx.texts),
         title: &page.title,
         page,
         menu: if badge.is_some() { menu(ctx, page) } else { Vec::new() },

@@ -8,12 +8,13 @@
 
 mod asset;
 mod auth;
+mod branding;
 mod bulk_preview;
 mod components;
 mod csv_export;
 mod effect_cards;
 mod encrypted_form_field;
-mod i18n;
+pub mod i18n;
 mod layout;
 mod page_error;
 mod page_response;

@@ -46,9 +46,21 @@ impl Params {
         self.get(name).split(is_separator).filter(|word| !word.is_empty()).map(str::to_owned).collect()
     }
 
-    /// An amount in the smallest units of a currency. Commas may only separate thousands, so `9,50` is never read as 950.
+    /// An amount in the smallest units of a currency. In English, commas may only separate thousands, so `9,50` is never read
+    /// as 950. A language with a decimal comma takes `1.250,00` and `1250.00`.
     pub fn amount(&self, name: &str, currency: Currency) -> Option<i64> {
-        let text = self.get(name);
+        let text = self.get(name).replace([' ', '\u{a0}', '\u{202f}'], "");
+        let swap = |c| match c {
+            ',' => '.',
+            '.' => ',',
+            other => other,
+        };
+        // `1.250` could be a thousand times less than what was meant, so it is refused as badly grouped
+        let is_local = text.rsplit_once('.').is_none_or(|(_, end)| end.contains(',') || end.len() == 3);
+        let text: String = match Texts::current().has_decimal_comma() && is_local {
+            true => text.chars().map(swap).collect(),
+            false => text,
+        };
         let units = Decimal::parse(&text.replace(',', ""))?.units_of(currency)?;
         let is_grouped = text.split_once('.').is_some_and(|(whole, fraction)| {
             !fraction.contains(',') && whole.split(',').skip(1).all(|group| group.len() == 3)

@@ -82,6 +82,8 @@ pub fn app(panel: Arc<PanelContext>) -> Router {
         };
         router = router.route(route.path, on(filter, handler));
     }
+    let brand_panel = panel.clone();
+    router = router.route("/brand/{version}/{name}", get(move |path| serve_brand(brand_panel.clone(), path)));
     let callback_panel = panel.clone();
     let callback = move |peer: Option<Extension<PeerAddress>>, headers: HeaderMap, body: Bytes| {
         let peer = peer.map_or(IpAddr::from([127, 0, 0, 1]), |Extension(peer)| peer.0);
@@ -93,12 +95,25 @@ pub fn app(panel: Arc<PanelContext>) -> Router {
 }
 
 async fn serve_asset(Path((version, name)): Path<(String, String)>) -> Response<Body> {
-    let Some((media_type, bytes)) = asset::find(&version, &name) else {
+    immutable_file(asset::find(&version, &name))
+}
+
+async fn serve_brand(
+    panel: Arc<PanelContext>,
+    Path((version, name)): Path<(String, String)>,
+) -> Response<Body> {
+    let view = panel.services.backend.view(Freshness::Local).await.ok();
+    immutable_file(view.and_then(|view| crate::branding::find_file(&view, &version, &name)))
+}
+
+fn immutable_file(file: Option<(impl AsRef<str>, impl Into<Body>)>) -> Response<Body> {
+    let Some((media_type, bytes)) = file else {
         return text_response(StatusCode::NOT_FOUND, "there is no such file");
     };
-    let mut response = Response::new(Body::from(bytes));
+    let mut response: Response<Body> = Response::new(bytes.into());
     csrf_and_security_headers::add_security_headers(response.headers_mut(), true);
-    response.headers_mut().insert(header::CONTENT_TYPE, HeaderValue::from_static(media_type));
+    let media_type = HeaderValue::from_str(media_type.as_ref());
+    response.headers_mut().extend(media_type.map(|value| (header::CONTENT_TYPE, value)));
     response
 }
 
@@ -125,16 +140,19 @@ async fn handle(
         Ok(ctx) => ctx,
         Err(error) => return Ok(text_response(StatusCode::SERVICE_UNAVAILABLE, &error.to_string())),
     };
-    let answer = match route {
-        _ if !is_trusted => Err(PageError::CrossSite),
-        None if ctx.current_user.is_none() => Err(PageError::Unauthenticated),
-        None => Err(PageError::NotFound),
-        Some(route) => match route.access.check(&ctx) {
-            Ok(()) => (route.handler)(ctx.clone()).await,
-            Err(error) => Err(error),
-        },
+    let answer = async {
+        let answer = match route {
+            _ if !is_trusted => Err(PageError::CrossSite),
+            None if ctx.current_user.is_none() => Err(PageError::Unauthenticated),
+            None => Err(PageError::NotFound),
+            Some(route) => match route.access.check(&ctx) {
+                Ok(()) => (route.handler)(ctx.clone()).await,
+                Err(error) => Err(error),
+            },
+        };
+        respond(&ctx, answer)
     };
-    Ok(respond(&ctx, answer))
+    Ok(ctx.texts.scope(answer).await)
 }
 
 /// The body of an API request, as a field without a name.

@@ -5,6 +5,7 @@ pub(crate) mod approval;
 pub(crate) mod background_jobs;
 pub(crate) mod backup;
 pub(crate) mod billing;
+pub(crate) mod branding;
 pub(crate) mod clock;
 pub(crate) mod cluster;
 pub(crate) mod contact;

@@ -162,6 +162,7 @@ fn cluster_file(options: &DevOptions) -> Result<ClusterFile, FatalError> {
         das_single_digit: false,
         state_cache_mib: DEFAULT_STATE_CACHE_MIB,
         drills: true,
+        translations_dir: None,
         repository: RepositoryConfig {
             name: "main".into(),
             roid_suffix: "NAMINGO".into(),

@@ -2,6 +2,7 @@
 
 ## Everywhere
 
+countries = DE AT LI
 link = Mehr dazu, und die Knöpfe dafür, finden Sie auf dieser Seite. Sie braucht kein Passwort, und wir fragen nie nach einem:
 registrar = Der Name wurde über { $registrar } registriert. Auch dort hilft man Ihnen.
 end = Diese Mail hat ein Programm geschrieben. Antworten darauf liest niemand.

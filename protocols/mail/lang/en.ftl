@@ -6,6 +6,8 @@
 
 ## Everywhere
 
+# Registrants and registrars in these countries get this language. A country that no language names gets English.
+countries = GB US
 link = This page has more, and the buttons. It needs no password, and we never ask for one:
 registrar = The name was registered through { $registrar }. They can help you, too.
 end = A program wrote this mail, and nobody reads answers to it.

@@ -2,6 +2,7 @@
 
 ## Everywhere
 
+countries = FR MC
 link = Cette page vous en dit plus et contient les boutons. Elle ne demande pas de mot de passe, et nous n'en demandons jamais :
 registrar = Le nom a été enregistré par { $registrar }, qui peut aussi vous aider.
 end = Ce message a été écrit par un programme. Personne ne lit les réponses.

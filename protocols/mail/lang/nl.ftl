@@ -2,6 +2,7 @@
 
 ## Everywhere
 
+countries = NL SR
 link = Op deze pagina leest u meer en vindt u de knoppen. U hebt geen wachtwoord nodig, en wij vragen er nooit om:
 registrar = De naam is geregistreerd via { $registrar }. Ook zij kunnen u helpen.
 end = Deze mail is door een programma geschreven. Niemand leest antwoorden erop.

@@ -24,4 +24,5 @@ pub use mime_message::{EncodedMail, MailHeaders, MailSender, Mailbox, compose};
 pub use send_loop::MailDispatcher;
 pub use settings::MailSettings;
 pub use smtp::{DeliveryError, SmtpConnection, SmtpServer, SmtpTls};
+pub use template::CATALOG;
 pub use verification_provider::VerificationProvider;

@@ -3,90 +3,55 @@
 //! Nothing that a registrant typed appears in a mail, except the domain name. Otherwise somebody could use the registry to
 //! send their own words to strangers.
 
-use fluent_bundle::{FluentArgs, FluentResource, FluentValue, concurrent::FluentBundle};
-use std::{fmt::Write, sync::LazyLock};
-use unic_langid::LanguageIdentifier;
+use std::fmt::Write;
+use translations::{Arg, Catalog, FluentValue, Language};
 
 /// Maximum characters in a line, unless a word is longer.
 const WIDTH: usize = 72;
 
-/// Tag and texts of each language. The first one is for everybody else.
-const FILES: [(&str, &str); 4] = [
-    ("en", include_str!("../lang/en.ftl")),
-    ("de", include_str!("../lang/de.ftl")),
-    ("fr", include_str!("../lang/fr.ftl")),
-    ("nl", include_str!("../lang/nl.ftl")),
-];
-
-struct Translations {
-    tag: &'static str,
-    bundle: FluentBundle<FluentResource>,
-}
-
-static LANGUAGES: LazyLock<Vec<Translations>> =
-    LazyLock::new(|| FILES.iter().map(|(tag, text)| read(tag, text)).collect());
-
-/// # Panics
-/// If a file is not Fluent. A test reads them all.
-fn read(tag: &'static str, text: &str) -> Translations {
-    let id: LanguageIdentifier = tag.parse().expect("a language tag");
-    let resource = FluentResource::try_new(text.to_owned()).expect("a file of Fluent");
-    let mut bundle = FluentBundle::new_concurrent(vec![id]);
-    bundle.set_use_isolating(false);
-    bundle.add_resource(resource).expect("each text has a name of its own");
-    Translations { tag, bundle }
-}
+/// The texts of all mails.
+pub static CATALOG: Catalog = Catalog::new(
+    "mail",
+    &[
+        ("en", include_str!("../lang/en.ftl")),
+        ("de", include_str!("../lang/de.ftl")),
+        ("fr", include_str!("../lang/fr.ftl")),
+        ("nl", include_str!("../lang/nl.ftl")),
+    ],
+);
 
 /// A language that mails can be written in.
-#[derive(Clone, Copy)]
-pub struct MailLanguage(&'static Translations);
-
-impl std::fmt::Debug for MailLanguage {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str(self.0.tag)
-    }
-}
+#[derive(Clone, Copy, Debug)]
+pub struct MailLanguage(&'static Language);
 
 impl MailLanguage {
     /// The language with this RFC 5646 tag, or English.
     pub fn from_tag(tag: &str) -> MailLanguage {
-        let tag = tag.split('-').next().unwrap_or_default();
-        let known = LANGUAGES.iter().find(|language| language.tag.eq_ignore_ascii_case(tag));
-        MailLanguage(known.unwrap_or(&LANGUAGES[0]))
+        MailLanguage(CATALOG.find(tag).unwrap_or(CATALOG.default_language()))
     }
 
-    /// The language of a country (ISO 3166-1). A country with several of our languages gets English.
+    /// The language whose text `countries` names a country (ISO 3166-1), or English.
     pub fn from_country(code: &str) -> MailLanguage {
-        MailLanguage::from_tag(match code.to_ascii_uppercase().as_str() {
-            "DE" | "AT" | "LI" => "de",
-            "FR" | "MC" => "fr",
-            "NL" | "SR" => "nl",
-            _ => "en",
-        })
+        let is_spoken = |language: &&Language| {
+            let countries = language.text("countries").unwrap_or_default();
+            countries.split_whitespace().any(|country| country.eq_ignore_ascii_case(code))
+        };
+        MailLanguage(CATALOG.all().iter().find(is_spoken).unwrap_or(CATALOG.default_language()))
     }
 
     pub fn tag(self) -> &'static str {
-        self.0.tag
+        self.0.tag()
     }
 
     /// Formats a text, or one of its attributes.
     ///
     /// # Panics
-    /// In tests, if there is no such text.
+    /// In tests, if there is no such text, or a variable has no value.
     fn t_args(self, id: &str, attribute: Option<&str>, args: &[TemplateArg]) -> String {
-        let message = self.0.bundle.get_message(id);
-        let pattern = message.and_then(|message| match attribute {
-            Some(name) => message.get_attribute(name).map(|attribute| attribute.value()),
-            None => message.value(),
-        });
-        debug_assert!(pattern.is_some(), "there is no text {id} {attribute:?} in {self:?}");
-        let Some(pattern) = pattern else { return String::new() };
-        let args: FluentArgs<'_> =
-            args.iter().map(|(name, value)| (*name, FluentValue::from(value))).collect();
-        let mut errors = Vec::new();
-        let text = self.0.bundle.format_pattern(pattern, Some(&args), &mut errors).into_owned();
-        debug_assert!(errors.is_empty(), "{id} {attribute:?} in {self:?}: {errors:?}");
-        text
+        let args: Vec<Arg<'_>> = args.iter().map(|(name, value)| (*name, value.into())).collect();
+        let text = self.0.format(id, attribute, &args);
+        debug_assert!(text.as_ref().is_some_and(|text| !text.contains("{$")), "{id} {attribute:?}: {text:?}");
+        text.unwrap_or_default()
     }
 
     /// `1 March 2027`, from `2027-03-01`.
@@ -219,45 +184,16 @@ fn paragraphs(out: &mut String, text: &str) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::collections::BTreeSet;
-
-    /// The texts and attributes of a file, with their variables.
-    fn shape(text: &str) -> BTreeSet<String> {
-        let mut id = String::new();
-        let mut all = BTreeSet::new();
-        for line in text.lines().filter(|line| !line.starts_with('#')) {
-            let name = line.split_once(" =").map(|(name, _)| name.trim());
-            if let Some(name) =
-                name.filter(|name| name.chars().all(|c| c.is_ascii_alphanumeric() || "-.".contains(c)))
-            {
-                id = match name.strip_prefix('.') {
-                    Some(attribute) => format!("{}.{attribute}", id.split('.').next().unwrap_or_default()),
-                    None => name.to_owned(),
-                };
-                all.insert(id.clone());
-            }
-            let variables =
-                line.split('$').skip(1).map(|rest| rest.split(|c: char| !c.is_alphanumeric()).next());
-            all.extend(variables.flatten().map(|variable| format!("{id} ${variable}")));
-        }
-        all
-    }
 
     #[test]
-    fn all_languages_have_the_same_keys() {
-        let [(_, english), others @ ..] = FILES;
-        let (english, _) = english.split_once("## To the registry's staff").unwrap();
-        for (tag, text) in others {
-            let (own, expected) = (shape(text), shape(english));
-            let differ: Vec<_> = own.symmetric_difference(&expected).collect();
-            assert!(differ.is_empty(), "{tag}: {differ:?}");
-        }
+    fn all_languages_have_the_same_texts() {
+        assert_eq!(CATALOG.inconsistencies(), [""; 0]);
     }
 
     #[test]
     fn mail_has_one_link_and_short_lines() {
         let link = format!("https://registry.example/verify/{}", "a".repeat(60));
-        for (tag, _) in FILES {
+        for tag in ["en", "de", "fr", "nl"] {
             let language = MailLanguage::from_tag(tag);
             assert_eq!(language.tag(), tag);
             let args: Vec<TemplateArg> = vec![

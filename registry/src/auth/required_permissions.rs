@@ -61,6 +61,7 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
         | Command::TokenCreate(_)
         | Command::TokenRemove(_)
         | Command::SettingsSet(_)
+        | Command::BrandingSet(_)
         | Command::DraftSave(_)
         | Command::DraftDrop(_) => Some(RulesDraft),
         Command::CommandWithTerms(purchase) if !purchase.terms.waives_fee => Some(DomainWrite),

@@ -39,6 +39,7 @@ use crate::{
     tld::{
         DraftDrop, DraftSave, LabelBatch, ListStage, PolicyApply, PolicySet, ReserveLabel, SetPremiumClass,
         TldCreate, TldDelete, UnreserveLabel,
+        branding::BrandingSet,
         repository_settings::{RepositoryCreate, SettingsSet},
     },
     verification::{
@@ -192,6 +193,7 @@ commands! {
     LabelBatch(Box<LabelBatch>) "label_batch",
     TldDelete(TldDelete) "tld_delete",
     RegistrarDelete(RegistrarDelete) "registrar_delete",
+    BrandingSet(Box<BrandingSet>) "branding_set",
 }
 
 impl Command {

@@ -26,6 +26,7 @@ fn required_level(command: &Command) -> u8 {
     match command {
         Command::DomainSetClass(_) => 2,
         Command::ContactsCopy(_)
+        | Command::BrandingSet(_)
         | Command::ListStage(_)
         | Command::LabelBatch(_)
         | Command::TldDelete(_)

@@ -33,7 +33,7 @@ use crate::{
     poll::queue::PollQueue,
     registrar::{BulkMove, Registrar},
     tld::{
-        LabelEntry, LabelHistoryKey, ListChange, ListEntry, ListPart, PolicyDraft, Tld,
+        LabelEntry, LabelHistoryKey, ListChange, ListEntry, ListPart, PolicyDraft, Tld, branding::Branding,
         repository_settings::Repository,
     },
     types::{domain_name::DomainName, svtrid::SvTrid, time::Month},
@@ -44,6 +44,8 @@ use storage::{Index, Table, TableMeta};
 
 /// Policy of the repository; the only key is 0.
 pub const REPOSITORY: Table<u8, Repository> = Table::new(1, "repository");
+/// The only key is 0.
+pub const BRANDING: Table<u8, Branding> = Table::new(99, "branding");
 pub const TLD: Table<DomainName, Tld> = Table::new(2, "tld");
 /// Reserved and blocked labels: (TLD number, label).
 pub const LABEL_ENTRY: Table<(TldId, String), LabelEntry> = Table::new(3, "mark");
@@ -213,6 +215,7 @@ pub const FINGERPRINTED: &[TableMeta] = &[DOMAIN.meta(), LABEL_ENTRY.meta(), TLD
 /// All tables, for [`storage::Store::open`].
 pub const ALL: &[TableMeta] = &[
     REPOSITORY.meta(),
+    BRANDING.meta(),
     TLD.meta(),
     LABEL_ENTRY.meta(),
     FORMER_LABEL_ENTRY.meta(),

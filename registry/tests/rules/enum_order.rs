@@ -263,6 +263,7 @@ pinned! { commands Command {
     LabelBatch = crate::four_eyes_approval::label_batch(&["a"], None),
     TldDelete = crate::tld_and_registrar_deletion::delete_tld("test"),
     RegistrarDelete = crate::tld_and_registrar_deletion::delete_registrar("alpha"),
+    BrandingSet = Command::BrandingSet(Box::new(registry::tld::branding::BrandingSet { branding: Default::default() })),
 } }
 
 pinned! { requesters RequesterKind {

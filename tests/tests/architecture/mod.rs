@@ -41,7 +41,7 @@ const WRAPPED_CRATES: [(&str, &[&str]); 4] = [
 ];
 
 /// Which crates of this workspace each crate may use. `tests`, `bench` and `node` may use all.
-const MAY_USE: [(&str, &[&str]); 23] = [
+const MAY_USE: &[(&str, &[&str])] = &[
     ("storage", &[]),
     ("registry", &["storage"]),
     ("cluster", &[]),
@@ -49,6 +49,7 @@ const MAY_USE: [(&str, &[&str]); 23] = [
     ("migrate", &["storage", "registry"]),
     ("net", &[]),
     ("job", &[]),
+    ("translations", &[]),
     ("command-log", &[]),
     ("epp", &["command-log", "net", "registry", "storage"]),
     ("whois", &["net", "registry", "storage"]),
@@ -56,12 +57,12 @@ const MAY_USE: [(&str, &[&str]); 23] = [
     ("das", &["net", "registry", "storage"]),
     ("dns", &["net", "registry", "storage"]),
     ("backup", &["cluster", "migrate", "raft", "registry", "storage"]),
-    ("panel", &["command-log", "mail", "net", "operations", "registry", "storage", "table"]),
+    ("panel", &["command-log", "mail", "net", "operations", "registry", "storage", "table", "translations"]),
     ("operations", &["cluster", "command-log", "escrow", "net", "registry", "storage", "table"]),
     ("admin", &["cluster", "escrow", "net", "operations", "registry", "storage"]),
     ("table", &[]),
     ("escrow", &["table"]),
-    ("mail", &["job", "registry", "storage"]),
+    ("mail", &["job", "registry", "storage", "translations"]),
     ("epp-client", &[]),
     ("rst", &["epp-client"]),
     (
@@ -159,7 +160,7 @@ fn external_crates_stay_in_their_wrappers() {
 fn crates_use_only_what_is_below_them() {
     let manifests = manifests();
     let ours: BTreeSet<&str> = manifests.keys().map(String::as_str).collect();
-    for (name, allowed) in MAY_USE {
+    for &(name, allowed) in MAY_USE {
         let dependencies = manifests.get(name).unwrap_or_else(|| panic!("there is no crate {name}"));
         for (dependency, _) in dependencies {
             let fine = !ours.contains(dependency.as_str()) || allowed.contains(&dependency.as_str());

@@ -7,7 +7,6 @@ use serde_json::json;
 use std::{env, path::Path};
 use tests::test_cluster::TestCluster;
 
-const TEXTS: &str = include_str!("../../../panel/lang/en.ftl");
 /// The ids of the texts that a page shows in place of its content.
 const EMPTY_STATES: [&str; 19] = [
     "waiting-none",
@@ -52,7 +51,7 @@ async fn login_links_lead_to_a_panel_without_empty_pages() {
         for path in menu {
             browser.open(&path).await;
             let text = browser.text().await;
-            let shown = EMPTY_STATES.into_iter().filter(|id| text.contains(english(id)));
+            let shown = EMPTY_STATES.into_iter().filter(|id| text.contains(&english(id)));
             empty.extend(shown.map(|id| format!("{role}, {path}: {id}")));
         }
         if env::var_os("UPDATE_SCREENSHOTS").is_some() {
@@ -62,9 +61,8 @@ async fn login_links_lead_to_a_panel_without_empty_pages() {
     assert!(empty.is_empty(), "{}", empty.join("\n"));
 }
 
-fn english(id: &str) -> &'static str {
-    let text = TEXTS.lines().find_map(|line| line.strip_prefix(id)?.strip_prefix(" = "));
-    text.unwrap_or_else(|| panic!("there is no text {id}"))
+fn english(id: &str) -> String {
+    panel::i18n::CATALOG.default_language().text(id).unwrap_or_else(|| panic!("there is no text {id}"))
 }
 
 async fn take_pictures(browser: &Browser, pictures: &[(&str, &str)]) {

@@ -52,6 +52,8 @@ pub struct ClusterFile {
     pub state_cache_mib: u32,
     /// Whether `namingo-admin drill` may cause faults here.
     pub drills: bool,
+    /// The operator's own texts and languages.
+    pub translations_dir: Option<PathBuf>,
     pub repository: RepositoryConfig,
     pub terms: TermsOfUse,
     pub access: AccessConfig,
@@ -146,6 +148,10 @@ impl ClusterFile {
     /// The directory with all nodes' directories.
     pub fn data_dir(&self) -> PathBuf {
         self.resolve(&self.data_dir)
+    }
+
+    pub fn translations_dir(&self) -> Option<PathBuf> {
+        self.translations_dir.as_ref().map(|dir| self.resolve(dir))
     }
 
     pub fn node_dir(&self, id: u64) -> PathBuf {

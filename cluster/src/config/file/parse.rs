@@ -30,6 +30,7 @@ const CLUSTER: &[&str] = &[
     "das_single_digit",
     "state_cache_mib",
     "drills",
+    "translations_dir",
 ];
 const REPOSITORY: &[&str] = &["name", "roid_suffix", "documentation_addresses", "terms", "terms_url"];
 const NODE: &[&str] = &[
@@ -113,6 +114,7 @@ fn read_file(path: &Path, root: &Section<'_>) -> Result<ClusterFile, ConfigError
             .integer_in("state_cache_mib", &STATE_CACHE_MIB)?
             .unwrap_or(DEFAULT_STATE_CACHE_MIB),
         drills: cluster.flag("drills")?.unwrap_or(false),
+        translations_dir: cluster.optional_text("translations_dir")?.map(PathBuf::from),
         repository: RepositoryConfig {
             name: repository.text("name")?.to_owned(),
             roid_suffix: repository.text("roid_suffix")?.to_owned(),

@@ -33,6 +33,9 @@ impl Display for ClusterFile {
         if self.drills {
             key(f, "drills", "true", "`drill` may cause faults")?;
         }
+        if let Some(dir) = &self.translations_dir {
+            key(f, "translations_dir", &quoted(&dir.to_string_lossy()), "your own texts and languages")?;
+        }
         f.write_str("\n[repository]\n")?;
         let repository = &self.repository;
         key(f, "name", &quoted(&repository.name), "the directory of the data inside node-N/")?;

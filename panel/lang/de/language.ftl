@@ -1,0 +1,4 @@
+language-name = Deutsch
+text-direction = ltr
+thousands-separator = .
+decimal-separator = ,

@@ -1,0 +1,4 @@
+language-name = English
+text-direction = ltr
+thousands-separator = ,
+decimal-separator = .

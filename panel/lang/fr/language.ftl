@@ -1,0 +1,4 @@
+language-name = Français
+text-direction = ltr
+thousands-separator = { "\u202F" }
+decimal-separator = ,

@@ -1,0 +1,4 @@
+language-name = Nederlands
+text-direction = ltr
+thousands-separator = .
+decimal-separator = ,
