@@ -8,11 +8,8 @@ use crate::{
     request_context::RequestContext,
 };
 use registry::{
-    Command, DisclosureId, DomainName, Refusal, Reply as RegistryReply, auth,
-    disclosure::{
-        self, CollectionCode, DisclosureApplication, DisclosureSubmit, DocumentKind as Paper, REASON_MAX,
-        Requester, RequesterAccount,
-    },
+    Command, DisclosureId, DomainName, Refusal, Reply as RegistryReply,
+    disclosure::{self, AccountRequest, CollectionCode, REASON_MAX, RequesterAccount},
     verification::{Claim, Claims},
 };
 use serde::{Deserialize, Serialize};
@@ -61,7 +58,9 @@ fn json_error(status: u16, error: &str, message: impl Into<String>) -> PageResul
 
 pub async fn create(ctx: RequestContext) -> PageResult {
     let throttle_keys = [format!("disclosure account {}", net::source_block(ctx.peer))];
-    let Some((name, account)) = authenticate(&ctx)? else {
+    let Some((name, account)) =
+        disclosure::authenticate(&ctx.view, ctx.bearer.as_deref().unwrap_or_default())?
+    else {
         drop(ctx.panel.memory.login_throttle.acquire(&throttle_keys).await.ok_or(PageError::Busy)?);
         ctx.panel.memory.login_throttle.record_failure(&throttle_keys);
         return json_error(401, "token", "send the account's token as: Authorization: Bearer ACCOUNT.TOKEN");
@@ -87,16 +86,6 @@ pub async fn create(ctx: RequestContext) -> PageResult {
     json_error(503, "busy", "try again in a minute")
 }
 
-/// The account whose token came with the request.
-fn authenticate(ctx: &RequestContext) -> Result<Option<(String, RequesterAccount)>, PageError> {
-    let Some((name, secret)) = ctx.bearer.as_deref().and_then(|token| token.split_once('.')) else {
-        return Ok(None);
-    };
-    let found = disclosure::find_account(&ctx.view, name)?.filter(|account| account.closed.is_none());
-    let found = found.filter(|account| account.token == auth::token(secret.as_bytes()));
-    Ok(found.map(|account| (name.to_owned(), account)))
-}
-
 async fn execute(
     ctx: &RequestContext,
     name: &str,
@@ -106,39 +95,24 @@ async fn execute(
     let view = ctx.latest_view().await;
     let repository = ctx.panel.repository(&view)?;
     let keys = sealing_context(ctx, &repository);
-    let owner = disclosure::open_account(keys, name, &account.owner).map_err(seal_error)?;
-    let application = DisclosureApplication {
-        name: format!("{}, {}", account.organisation, owner.name),
-        reason: body.why.clone(),
-        ..owner
-    };
     let text = CollectionCode::format(ctx.panel.random_bytes());
     let (code, fields): (_, Claims) = (CollectionCode::hash(&text), body.fields.iter().copied().collect());
     let needed = match DomainName::parse(&body.name) {
         Ok(name) => disclosure::automatic_disclosure(&view, &name, (account.kind, &body.ground, fields))?,
         Err(_) => None,
     };
-    let copy = needed.map(|(registrant, fields)| {
-        disclosure::seal_copy(keys, &code, ctx.panel.random_bytes(), &registrant, fields)
-    });
     drop(view);
-    let command = DisclosureSubmit {
-        requester: Requester::Account(name.into()),
-        name: body.name.clone(),
-        legal_basis: body.ground.clone(),
+    let request = AccountRequest {
+        account: (name, account),
+        name: &body.name,
+        legal_basis: &body.ground,
         fields,
+        reason: &body.why,
         is_urgent: body.urgent,
         wants_secrecy: body.quiet,
-        code,
-        application: disclosure::seal(
-            keys,
-            (&code, Paper::Application),
-            ctx.panel.random_bytes(),
-            &application,
-        )
-        .map_err(seal_error)?,
-        copy: copy.transpose().map_err(seal_error)?,
     };
+    let nonces = [ctx.panel.random_bytes(), ctx.panel.random_bytes()];
+    let (command, application) = request.seal(keys, code, needed.as_ref(), nonces).map_err(seal_error)?;
     match submit(ctx, Command::DisclosureSubmit(Box::new(command))).await? {
         Ok(RegistryReply::Disclosure { number, state, due }) => {
             let link =

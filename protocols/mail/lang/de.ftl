@@ -83,6 +83,15 @@ objection =
     .subject = { $name }: Jemand fragt nach Ihren Daten
     .text =
         Jemand möchte wissen, wer der Inhaber der Domain { $name } ist, und hat uns gesagt, warum. Bevor wir entscheiden, können Sie sich dazu äußern, bis zum { $date }.
+registrant-message =
+    .subject = Nachricht zu { $name }
+    .text =
+        Jemand hat Ihnen als Inhaber von { $name } über unser Kontaktformular geschrieben. Ihre E-Mail-Adresse
+        erfährt diese Person nur, wenn Sie ihr antworten.
+
+        Wir haben weder den Absender noch die Nachricht geprüft. Sie stammt nicht von der Registry oder Ihrem
+        Registrar. Leisten Sie deswegen keine Zahlungen und geben Sie keine Passwörter oder Autorisierungscodes weiter.
+
 disclosed =
     .subject = { $name }: Jemand hat Ihre Daten bekommen
     .text =

@@ -88,6 +88,15 @@ objection =
     .subject = { $name }: somebody asks for your data
     .text =
         Somebody wants to know who the holder of { $name } is, and has told us why. Before we decide, you can say what you think of it, until { $date }.
+registrant-message =
+    .subject = Message about { $name }
+    .text =
+        Somebody has used our contact form to write to you as the registrant of { $name }. They can't see your
+        email address unless you reply to them.
+
+        We have not checked the sender or the message. It is not from the registry or your registrar. Don't pay or
+        share passwords or authorization codes because of it.
+
 disclosed =
     .subject = { $name }: somebody got your data
     .text =

@@ -83,6 +83,15 @@ objection =
     .subject = { $name } : quelqu'un demande vos données
     .text =
         Quelqu'un veut savoir qui est titulaire de { $name } et nous a dit pourquoi. Avant notre décision, vous pouvez donner votre avis jusqu'au { $date }.
+registrant-message =
+    .subject = Message concernant { $name }
+    .text =
+        Une personne a utilisé notre formulaire de contact pour vous écrire en tant que titulaire de { $name }.
+        Elle ne verra votre adresse e-mail que si vous lui répondez.
+
+        Nous n’avons vérifié ni l’expéditeur ni le message. Il ne provient ni du registre ni de votre bureau
+        d’enregistrement. N’effectuez aucun paiement et ne communiquez aucun mot de passe ni code d’autorisation.
+
 disclosed =
     .subject = { $name } : quelqu'un a reçu vos données
     .text =

@@ -83,6 +83,15 @@ objection =
     .subject = { $name }: iemand vraagt om uw gegevens
     .text =
         Iemand wil weten wie de houder van { $name } is, en heeft ons verteld waarom. Voordat wij beslissen, kunt u tot { $date } zeggen wat u ervan vindt.
+registrant-message =
+    .subject = Bericht over { $name }
+    .text =
+        Iemand heeft u als houder van { $name } geschreven via ons contactformulier. Die persoon ziet uw
+        e-mailadres alleen als u antwoordt.
+
+        Wij hebben de afzender en het bericht niet gecontroleerd. Het komt niet van het register of uw registrar.
+        Betaal niets en deel geen wachtwoorden of autorisatiecodes naar aanleiding van dit bericht.
+
 disclosed =
     .subject = { $name }: iemand heeft uw gegevens gekregen
     .text =

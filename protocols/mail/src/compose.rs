@@ -139,7 +139,11 @@ fn registrant_mail(
         }
         _ => None,
     };
-    let (parts, registrar) = (sections(view, &notices, language)?, common_registrar(view, &notices)?);
+    let (mut parts, registrar) = (sections(view, &notices, language)?, common_registrar(view, &notices)?);
+    parts.extend(crate::registrant_message::sections(view, keys, &notices)?);
+    if parts.is_empty() {
+        return Ok(Ok(None));
+    }
     Ok(Ok(Some((
         reader.address().to_owned(),
         Text { language, sections: parts, link, registrar },
@@ -214,6 +218,7 @@ fn template_name(notice: &MailNotice) -> &'static str {
         MailNoticeKind::Disclosed { .. } => "disclosed",
         MailNoticeKind::Confirm { .. } => "confirm",
         MailNoticeKind::Decision { .. } => "answer",
+        MailNoticeKind::Message { .. } => "registrant-message",
         MailNoticeKind::Unverified
         | MailNoticeKind::Transfer
         | MailNoticeKind::Balance
@@ -230,7 +235,9 @@ fn sections(
     let mut parts: Vec<TemplateSection> = Vec::new();
     for first in notices {
         let text = template_name(first);
-        if parts.iter().any(|part| part.template == text) {
+        if matches!(first.kind, MailNoticeKind::Message { .. })
+            || parts.iter().any(|part| part.template == text)
+        {
             continue;
         }
         let same = || notices.iter().filter(|notice| template_name(notice) == text);
@@ -309,6 +316,7 @@ fn purpose(notice: &MailNotice) -> Option<(LinkPurpose, &'static str, u64)> {
             (LinkPurpose::Stop, "verify/", notice.contact.0)
         }
         MailNoticeKind::OldAddress
+        | MailNoticeKind::Message { .. }
         | MailNoticeKind::Unverified
         | MailNoticeKind::Transfer
         | MailNoticeKind::Balance

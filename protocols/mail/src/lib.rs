@@ -12,6 +12,7 @@ mod compose;
 mod error;
 mod mime_message;
 mod pick_next_mail;
+mod registrant_message;
 mod send_loop;
 mod settings;
 pub mod smtp;

@@ -1,7 +1,7 @@
 //! The content of our mails: plain text in the recipient's language, with one link at most. All texts are in `lang/`.
 //!
 //! Nothing that a registrant typed appears in a mail, except the domain name. Otherwise somebody could use the registry to
-//! send their own words to strangers.
+//! send their own words to strangers. Only messages from the contact form are quoted, and marked as such.
 
 use std::fmt::Write;
 use translations::{Arg, Catalog, FluentValue, Language};
@@ -144,6 +144,9 @@ impl MailContent {
         let mut text = String::new();
         for part in sections {
             paragraphs(&mut text, &language.t_args(part.template, Some("text"), &part.args));
+            if let Some((_, TemplateValue::Text(words))) = part.args.iter().find(|(name, _)| *name == QUOTE) {
+                quote(&mut text, words);
+            }
         }
         if let Some(link) = &self.link {
             paragraphs(&mut text, &language.t("link"));
@@ -159,6 +162,21 @@ impl MailContent {
         paragraphs(&mut text, &language.t("end"));
         (subject.unwrap_or_default(), text.trim_end().to_owned() + "\n")
     }
+}
+
+/// The argument of a section with somebody else's words. They follow its text as a quotation.
+pub(crate) const QUOTE: &str = "quote";
+
+/// Marks every line, so that none can pass for the registry's.
+fn quote(out: &mut String, words: &str) {
+    for line in words.trim().lines() {
+        let mut wrapped = String::new();
+        paragraphs(&mut wrapped, line);
+        for line in wrapped.trim_end().split('\n') {
+            let _ = writeln!(out, "> {line}");
+        }
+    }
+    out.push('\n');
 }
 
 /// Adds paragraphs with lines of a readable length.

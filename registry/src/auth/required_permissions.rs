@@ -127,6 +127,7 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
         Command::DisclosureSubmit(_)
         | Command::DisclosureConfirm(_)
         | Command::DisclosureObjection(_)
+        | Command::RegistrantMessage(_)
         | Command::DisclosureCollect(_) => None,
         Command::SessionBegin(_) | Command::SessionTouch(_) | Command::SessionStepUp(_) => None,
         Command::ApprovalRequest(request) => required_permission(&request.command, by),

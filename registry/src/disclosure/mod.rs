@@ -5,6 +5,7 @@
 //! A missed deadline neither discloses nor refuses: staff must still decide. Everything that requesters, staff and
 //! registrants write is sealed ([`sealed_documents`]). Rules see only fields, dates and the legal basis.
 
+mod account_request;
 mod automatic_decision;
 mod collect_disclosed_data;
 mod record_data_access;
@@ -16,6 +17,7 @@ mod staff_decision;
 mod submit_request;
 mod yearly_statistics;
 
+pub use account_request::{AccountRequest, authenticate};
 pub use automatic_decision::{RegistrantContact, Triage, automatic_disclosure, evaluate, find_registrant};
 pub use collect_disclosed_data::DisclosureCollect;
 pub use record_data_access::DisclosureReveal;

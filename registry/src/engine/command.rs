@@ -30,7 +30,10 @@ use crate::{
     engine::{feature_level::LevelRaise, rule_and_context::Rule},
     host::{HostCreate, HostDelete, HostUpdate},
     import::{ExportBegin, ImportBatch, ImportBegin, ImportEnd},
-    mail::outbox::{MailAdvance, MailDone, MailQueueAction},
+    mail::{
+        outbox::{MailAdvance, MailDone, MailQueueAction},
+        registrant_message::RegistrantMessage,
+    },
     poll::queue::PollAck,
     registrar::{
         RegistrarCreate, RegistrarDelete, RegistrarMoveAll, RegistrarPassword, RegistrarResume,
@@ -194,6 +197,7 @@ commands! {
     TldDelete(TldDelete) "tld_delete",
     RegistrarDelete(RegistrarDelete) "registrar_delete",
     BrandingSet(Box<BrandingSet>) "branding_set",
+    RegistrantMessage(Box<RegistrantMessage>) "registrant_message",
 }
 
 impl Command {

@@ -27,6 +27,7 @@ fn required_level(command: &Command) -> u8 {
         Command::DomainSetClass(_) => 2,
         Command::ContactsCopy(_)
         | Command::BrandingSet(_)
+        | Command::RegistrantMessage(_)
         | Command::ListStage(_)
         | Command::LabelBatch(_)
         | Command::TldDelete(_)

@@ -209,6 +209,12 @@ pub const REVOCATION: Table<RegistrarId, AttestationRevocation> = Table::new(73,
 /// (TLD, year, what is counted) → a verification statistic.
 pub const VERIFY_COUNT: Table<CountKey, u64> = Table::new(74, "verify_count");
 
+/// Imported ROID in upper case → contact.
+pub const CONTACT_ROID: Table<String, ContactId> = Table::new(160, "contact_roid");
+/// Log index → a message to a registrant, until its mail is sent.
+pub const REGISTRANT_MESSAGE: Table<u64, crate::mail::registrant_message::StoredMessage> =
+    Table::new(161, "registrant_message");
+
 /// Tables in which most lookups find nothing: DAS does millions per second, and every create does some.
 pub const FINGERPRINTED: &[TableMeta] = &[DOMAIN.meta(), LABEL_ENTRY.meta(), TLD.meta()];
 
@@ -235,6 +241,8 @@ pub const ALL: &[TableMeta] = &[
     HOST_COUNT.meta(),
     CONTACT.meta(),
     CONTACT_HANDLE.meta(),
+    CONTACT_ROID.meta(),
+    REGISTRANT_MESSAGE.meta(),
     DUE.meta(),
     POLL.meta(),
     POLL_QUEUE.meta(),

@@ -5,6 +5,7 @@
 
 pub mod outbox;
 mod recipient_quota;
+pub mod registrant_message;
 
 pub use recipient_quota::RecipientQuota;
 pub(crate) use recipient_quota::{next_task, run_task, send_or_queue};
@@ -111,6 +112,8 @@ pub enum MailNoticeKind {
     Balance,
     /// To a registrar: its prices change.
     Prices,
+    /// Somebody wrote to the registrant: see [`registrant_message`].
+    Message { number: u64 },
 }
 
 impl MailNoticeKind {
@@ -142,6 +145,7 @@ impl MailNoticeKind {
             MailNoticeKind::Transfer => "transfer",
             MailNoticeKind::Balance => "balance",
             MailNoticeKind::Prices => "prices",
+            MailNoticeKind::Message { .. } => "message",
         }
     }
 }

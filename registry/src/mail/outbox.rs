@@ -182,6 +182,9 @@ impl Rule for MailDone {
             (Some(old), None) => ctx.remove(&OUTBOX, &self.mail, old)?,
             (None, None) => {}
         }
+        if waits.is_none() {
+            super::registrant_message::forget(ctx, self.mail)?;
+        }
         (cursor.counts, cursor.day) = (cursor.counts_of(ctx.at), day_of(ctx.at));
         match self.result {
             DeliveryResult::Sent => cursor.counts.sent += 1,

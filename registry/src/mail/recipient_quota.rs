@@ -24,6 +24,8 @@ const DAY_MS: i64 = 86_400_000;
 const NOTICES_MAX: usize = 50;
 /// How many notices wait at most, with those that nothing repeats.
 const WAITING_MAX: usize = 200;
+/// Messages from the public are dropped if this many notices wait. So they never displace the registry's own.
+const MESSAGES_MAX: usize = 20;
 /// How many outdated rows one mail removes. They have random keys, so their number stays small.
 const SWEPT_MAX: usize = 2;
 
@@ -92,6 +94,11 @@ impl RecipientQuota {
 /// When the notices that wait for an address are sent.
 pub(crate) fn next_task(db: &impl Read, address: ValueHash) -> Result<Option<ScheduledTask>, StorageError> {
     Ok(db.get(&RECIPIENT_QUOTA, &address)?.and_then(|quota| quota.next_task()))
+}
+
+/// Whether a mailbox can take another message from the public.
+pub(super) fn has_room_for_message(db: &impl Read, mailbox: ValueHash) -> Result<bool, StorageError> {
+    Ok(db.get(&RECIPIENT_QUOTA, &mailbox)?.is_none_or(|quota| quota.waiting.len() < MESSAGES_MAX))
 }
 
 /// Which notices go first.

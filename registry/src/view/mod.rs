@@ -9,10 +9,13 @@ mod domain_search;
 mod expiry_counts;
 mod idn;
 pub mod paged_lists;
+mod public_contact;
 mod public_domain;
 mod public_host;
 mod public_registrar;
+mod public_search;
 mod row_lookups;
+mod search_pattern;
 
 pub use cache::{PollHead, ViewCache};
 pub use das_availability::{DasLookup, DasStatus, das};
@@ -21,10 +24,15 @@ pub use domain_search::{
 };
 pub use expiry_counts::expiries_by_week;
 pub use idn::{parse_name, to_ascii, to_unicode};
+pub use public_contact::{PublicEntity, entity};
 pub use public_domain::{HostObject, NameServerView, PublicDomain, PublicDomainContact, domain};
 pub use public_host::{PublicHost, host};
-pub use public_registrar::{PublicRegistrar, registrars};
+pub use public_registrar::{PublicRegistrar, active_registrars, registrars};
+pub use public_search::{
+    NameServerFilter, PAGE_SIZE, SearchPage, SearchPosition, SearchQuery, SearchResult, search,
+};
 pub use row_lookups::{
     contact_by_id, domains_of_contact, domains_of_host, journal_outcomes, journal_row, log_index, seller,
     state_time, zone_state,
 };
+pub use search_pattern::{Pattern, PatternError};

@@ -35,6 +35,8 @@ pub struct PublicDomain {
     /// When this view becomes outdated even if nobody changes the domain; `None`: never.
     pub next_change: Option<Timestamp>,
     pub registrant: Option<PublicDomainContact>,
+    /// Whether anybody can write to the registrant through the registry.
+    pub has_contact_form: bool,
     pub contacts: Vec<(ContactRole, PublicDomainContact)>,
     pub name_servers: Vec<NameServerView>,
     pub ds: Vec<Ds>,
@@ -48,6 +50,8 @@ pub struct PublicDomainContact {
     /// `None` if neither name nor organization is disclosed: the ROID would show which domains belong to the same
     /// unnamed registrant.
     pub roid: Option<String>,
+    /// Whether [`super::entity`] finds it by that ROID.
+    pub is_queryable: bool,
     pub public: PublicContact,
 }
 
@@ -97,6 +101,7 @@ pub fn domain(db: &View, cache: &ViewCache, name: &DomainName) -> Result<Option<
             .chain(verification::next_date(db, name, &domain, &tld.policy)?)
             .min(),
         registrant: domain.registrant.map(|id| registrant_view(db, suffix, id, &tld.policy)).transpose()?,
+        has_contact_form: tld.policy.contact_form && domain.registrant.is_some(),
         contacts: contacts(db, suffix, &domain)?,
         name_servers: name_servers(db, suffix, &domain)?,
         ds: domain.ds,
@@ -143,18 +148,24 @@ fn registrant_view(
     id: ContactId,
     policy: &Policy,
 ) -> Result<PublicDomainContact, RuleError> {
-    Ok(view_of(suffix, id, &contact::load_linked(db, id)?, &policy.publish))
+    Ok(view_of(db, suffix, (id, &contact::load_linked(db, id)?), &policy.publish)?)
 }
 
 fn contact_view(db: &impl Read, suffix: &str, id: ContactId) -> Result<PublicDomainContact, RuleError> {
-    Ok(view_of(suffix, id, &contact::load_linked(db, id)?, &BTreeSet::new()))
+    Ok(view_of(db, suffix, (id, &contact::load_linked(db, id)?), &BTreeSet::new())?)
 }
 
-fn view_of(suffix: &str, id: ContactId, contact: &Contact, publish: &BTreeSet<Claim>) -> PublicDomainContact {
+pub(super) fn view_of(
+    db: &impl Read,
+    suffix: &str,
+    (id, contact): (ContactId, &Contact),
+    publish: &BTreeSet<Claim>,
+) -> Result<PublicDomainContact, StorageError> {
     let roid = roid::of_contact(id, contact, suffix);
     let public = contact.public.in_tld(publish).without_blanks();
     let is_named = public.postal.iter().any(|p| p.name.is_some() || p.org.is_some());
-    PublicDomainContact { roid: Some(roid).filter(|_| is_named), public }
+    let is_queryable = is_named && contact::is_found_by_roid(db, id, contact)?;
+    Ok(PublicDomainContact { roid: Some(roid).filter(|_| is_named), is_queryable, public })
 }
 
 fn name_servers(db: &impl Read, suffix: &str, domain: &Domain) -> Result<Vec<NameServerView>, RuleError> {

@@ -39,6 +39,14 @@ pub fn registrars(db: &impl Read, text: &str) -> Result<Vec<PublicRegistrar>, St
     Ok(registrar::search(db, text)?.into_iter().map(|(id, r)| PublicRegistrar::of(id, r)).collect())
 }
 
+/// The registrars that are not suspended, by name.
+pub fn active_registrars(db: &impl Read) -> Result<Vec<PublicRegistrar>, StorageError> {
+    let active = registrar::all(db)?.into_iter().filter(|(_, registrar)| registrar.suspended.is_none());
+    let mut all: Vec<_> = active.map(|(id, registrar)| PublicRegistrar::of(id, registrar)).collect();
+    all.sort_by_cached_key(|registrar| registrar.profile.name.to_lowercase());
+    Ok(all)
+}
+
 pub(super) fn by_id(db: &impl Read, id: RegistrarId) -> Result<PublicRegistrar, StorageError> {
     registrar::by_id(db, id)?.map(|r| PublicRegistrar::of(id, r)).ok_or_else(|| StorageError::Corrupt {
         table: crate::engine::tables::REGISTRAR.meta().name,

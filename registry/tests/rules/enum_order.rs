@@ -264,6 +264,7 @@ pinned! { commands Command {
     TldDelete = crate::tld_and_registrar_deletion::delete_tld("test"),
     RegistrarDelete = crate::tld_and_registrar_deletion::delete_registrar("alpha"),
     BrandingSet = Command::BrandingSet(Box::new(registry::tld::branding::BrandingSet { branding: Default::default() })),
+    RegistrantMessage = crate::registrant_message::message("shop.test", "Hello"),
 } }
 
 pinned! { requesters RequesterKind {
@@ -392,6 +393,7 @@ pinned! { mail_notices MailNoticeKind {
     Transfer = MailNoticeKind::Transfer,
     Balance = MailNoticeKind::Balance,
     Prices = MailNoticeKind::Prices,
+    Message = MailNoticeKind::Message { number: 1 },
 } }
 
 pinned! { replies Reply {

@@ -13,6 +13,7 @@ pub(crate) mod price_changes;
 pub(crate) mod price_list_gaps;
 pub(crate) mod price_validation;
 pub(crate) mod pricing_settings;
+pub(crate) mod search_access;
 pub(crate) mod set_policy;
 pub(crate) mod validation;
 pub(crate) mod value_with_file_position;
@@ -28,6 +29,7 @@ use crate::{
 use disclosure_settings::LegalBasis;
 use dns_settings::{DnsPolicy, Percent};
 use pricing_settings::{AdmittedRegistrars, Amounts, NoticeDays};
+use search_access::SearchAccess;
 use serde::{Deserialize, Deserializer, Serialize};
 use std::{collections::BTreeSet, fmt::Display};
 use verification_settings::{Countries, Hour, RiskRule, VerificationLevel, VerifyBy, VerifyOn, Weekdays};
@@ -206,6 +208,10 @@ policy! {
     authinfo_bits: MinStrength = MinStrength::LEGACY, Later, "storage::Since::<3>";
     /// "copy": the gaining registrar gets its own copies of a domain's contacts; "keep": it must replace them
     transfer_contacts: TransferContacts = TransferContacts::Keep, Later, "storage::Since::<3>";
+    /// who may search this TLD over RDAP, and so list it: "nobody", "everybody", or "token" for requester accounts
+    rdap_search: SearchAccess = SearchAccess::Nobody, None, "storage::Since::<3>";
+    /// true: anybody can write to a registrant through a form that doesn't show the email address
+    contact_form: bool = false, None, "storage::Since::<3>";
 }
 
 impl Policy {

@@ -1,0 +1,162 @@
+//! Messages from the public to a registrant whose address is hidden. The registry mails them on.
+//!
+//! A message is sealed, and kept only until its mail is sent. The sender never learns whether the mail has to wait or
+//! is dropped: that would show which domains share a mailbox.
+
+use super::{MailNotice, MailNoticeKind, MailRecipient, outbox, outbox::OutboxItem, recipient_quota};
+use crate::{
+    DomainName, Timestamp, contact,
+    contact::is_email,
+    crypto::seal::{Keys, NONCE_BYTES, SealContext, SealError, Sealed},
+    domain,
+    engine::{
+        actor::Actor,
+        outcome::Reply,
+        refusal::{CommandField, Refusal, RuleError},
+        rule_and_context::{Rule, RuleContext},
+        tables::REGISTRANT_MESSAGE,
+    },
+    tld,
+};
+use serde::{Deserialize, Serialize};
+use storage::{Read, Record, StorageError, codec};
+
+/// The longest name of a sender, and the longest text, in characters.
+pub const SENDER_MAX: usize = 100;
+pub const TEXT_MAX: usize = 2000;
+/// A message whose mail was never sent is deleted after this many days.
+const RETENTION_DAYS: u16 = 14;
+/// How many of those each new message deletes.
+const SWEPT_MAX: usize = 4;
+
+/// What somebody writes to a registrant. It is personal data.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Message {
+    pub sender: String,
+    /// Where the registrant can reply. Nobody has confirmed it.
+    pub email: String,
+    pub text: String,
+}
+
+impl Message {
+    /// The first field that can't be accepted: `sender`, `email` or `text`.
+    pub fn invalid_field(&self) -> Option<&'static str> {
+        let fits = |text: &str, max| !text.trim().is_empty() && text.chars().count() <= max;
+        let checks = [
+            (fits(&self.sender, SENDER_MAX) && !self.sender.contains(char::is_control), "sender"),
+            (is_email(&self.email), "email"),
+            (fits(&self.text, TEXT_MAX), "text"),
+        ];
+        checks.into_iter().find(|(is_valid, _)| !is_valid).map(|(_, field)| field)
+    }
+
+    /// Seals the message for the registrant of `name`; `nonce` must be random.
+    ///
+    /// # Errors
+    /// This node has no keys.
+    pub fn seal(
+        &self,
+        (keys, repository): (&Keys, &str),
+        name: &DomainName,
+        nonce: [u8; NONCE_BYTES],
+    ) -> Result<RegistrantMessage, SealError> {
+        let sealed = keys.seal(&context(repository, name), nonce, &codec::encode_record(self))?;
+        Ok(RegistrantMessage { name: name.clone(), sealed })
+    }
+}
+
+fn context<'a>(repository: &'a str, name: &'a DomainName) -> SealContext<'a> {
+    SealContext { repository, kind: "registrant message", handle: name.as_str() }
+}
+
+/// Passes a message on to the registrant of a domain. The node that served the form issues it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RegistrantMessage {
+    pub name: DomainName,
+    /// A [`Message`].
+    pub sealed: Sealed,
+}
+
+/// A message that waits for its mail.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StoredMessage {
+    received: Timestamp,
+    message: RegistrantMessage,
+}
+
+impl Record for StoredMessage {}
+
+impl Rule for RegistrantMessage {
+    fn object(&self) -> String {
+        self.name.to_string()
+    }
+
+    fn epochs(&self) -> [Option<u32>; 2] {
+        [Some(self.sealed.epoch), None]
+    }
+
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        if *ctx.by != Actor::System {
+            return Err(Refusal::NotOperator.into());
+        }
+        let object = format!("contact form of {}", self.name);
+        let missing = || Refusal::NotFound { about: CommandField::Object, object: object.clone() };
+        let id = domain::find(ctx, &self.name)?.and_then(|domain| domain.registrant).ok_or_else(missing)?;
+        if !tld::for_domain(ctx, &self.name)?.policy.contact_form {
+            return Err(missing().into());
+        }
+        sweep(ctx)?;
+        let registrant = contact::load_linked(ctx, id)?;
+        let hashes = registrant.hashes.mail_hashes();
+        if !recipient_quota::has_room_for_message(ctx, hashes.0)? {
+            return Ok(Reply::Ok);
+        }
+        let (number, stored) = (ctx.row.0, StoredMessage { received: ctx.at, message: self.clone() });
+        ctx.insert(&REGISTRANT_MESSAGE, &number, &stored)?;
+        let notice = MailNotice {
+            to: MailRecipient::registrant(&registrant),
+            contact: id,
+            kind: MailNoticeKind::Message { number },
+            name: Some(self.name.clone()),
+            names: 1,
+            registrar: None,
+            until: None,
+        };
+        super::send_or_queue(ctx, hashes, notice)?;
+        Ok(Reply::Ok)
+    }
+}
+
+fn sweep(ctx: &mut RuleContext<'_>) -> Result<(), StorageError> {
+    let oldest: Vec<_> = ctx.range(&REGISTRANT_MESSAGE, ..).take(SWEPT_MAX).collect::<Result<_, _>>()?;
+    for (number, stored) in oldest {
+        if stored.received.plus_days(RETENTION_DAYS) <= ctx.at {
+            ctx.remove(&REGISTRANT_MESSAGE, &number, &stored)?;
+        }
+    }
+    Ok(())
+}
+
+/// Deletes the messages of a mail that is not tried again.
+pub(super) fn forget(ctx: &mut RuleContext<'_>, mail: outbox::MailKey) -> Result<(), StorageError> {
+    let Some((OutboxItem::Mail(mail), _)) = outbox::in_journal(&*ctx, mail)? else { return Ok(()) };
+    for notice in &mail.notices {
+        if let MailNoticeKind::Message { number } = notice.kind
+            && let Some(stored) = ctx.get(&REGISTRANT_MESSAGE, &number)?
+        {
+            ctx.remove(&REGISTRANT_MESSAGE, &number, &stored)?;
+        }
+    }
+    Ok(())
+}
+
+/// Opens a message. `None`: it was deleted, or its key was retired.
+pub fn open(
+    db: &impl Read,
+    (keys, repository): (&Keys, &str),
+    number: u64,
+) -> Result<Option<Message>, StorageError> {
+    let Some(StoredMessage { message, .. }) = db.get(&REGISTRANT_MESSAGE, &number)? else { return Ok(None) };
+    let plain = keys.open(&context(repository, &message.name), &message.sealed).ok();
+    Ok(plain.and_then(|plain| codec::decode_record(&plain).ok()))
+}

@@ -1,0 +1,33 @@
+//! Who may search a TLD over RDAP: the policy key `rdap_search`.
+
+use super::{PolicyValue, quoted};
+use serde::{Deserialize, Serialize};
+
+/// Searches can list a whole TLD. The order is replicated: append only.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum SearchAccess {
+    #[default]
+    Nobody,
+    Everybody,
+    /// Holders of a requester account's token.
+    Token,
+}
+
+impl SearchAccess {
+    pub fn allows(self, has_token: bool) -> bool {
+        self == SearchAccess::Everybody || (self == SearchAccess::Token && has_token)
+    }
+}
+
+impl PolicyValue for SearchAccess {
+    const FORM: &'static str = "be \"nobody\", \"everybody\" or \"token\"";
+
+    fn text(&self) -> String {
+        quoted(match self {
+            SearchAccess::Nobody => "nobody",
+            SearchAccess::Everybody => "everybody",
+            SearchAccess::Token => "token",
+        })
+    }
+}

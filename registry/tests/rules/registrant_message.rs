@@ -1,0 +1,74 @@
+//! Messages from the public to a registrant.
+
+use crate::{fixture::*, scenario_runner::disclosure::name};
+use registry::{
+    Actor, Command, Refusal,
+    crypto::seal::NONCE_BYTES,
+    engine::tables::REGISTRANT_MESSAGE,
+    mail::{
+        MailNoticeKind,
+        outbox::{self, DeliveryResult, MailDone, OutboxItem},
+        registrant_message::{self, Message},
+    },
+    tld::{self, Policy, repository_settings},
+};
+use storage::Read;
+
+pub fn message(domain: &str, text: &str) -> Command {
+    let message = Message { sender: "Rita".into(), email: "rita@example.net".into(), text: text.into() };
+    let command = message.seal((&keys(), "main"), &name(domain), [4; NONCE_BYTES]).unwrap();
+    Command::RegistrantMessage(Box::new(command))
+}
+
+fn with_form(contact_form: bool) -> Fixture {
+    let fixture = Fixture::new().with_contacts();
+    let policy = tld::by_name(&fixture.view(), &name("test")).unwrap().unwrap().policy;
+    if contact_form {
+        fixture.done(&operator(), set_policy(&fixture, "test", Policy { contact_form, ..policy }));
+    }
+    fixture.done(&ALPHA, create(thick("shop.test")));
+    fixture
+}
+
+/// Sends the mails in the journal, and returns the texts of each.
+fn deliver(fixture: &Fixture) -> Vec<Vec<String>> {
+    let mut mails = Vec::new();
+    loop {
+        let view = fixture.view();
+        let next = outbox::next_in_journal(&view, outbox::load_cursor(&view).unwrap().next).unwrap();
+        let Ok(due) = next else { return mails };
+        let OutboxItem::Mail(mail) = &due.item else { panic!("{due:?}") };
+        let text = |kind| {
+            let MailNoticeKind::Message { number } = kind else { panic!("{kind:?}") };
+            registrant_message::open(&view, (&keys(), "main"), number).unwrap().unwrap().text
+        };
+        mails.push(mail.notices.iter().map(|notice| text(notice.kind)).collect());
+        let done =
+            MailDone { mail: due.key, result: DeliveryResult::Sent, tries: None, provider_responded: None };
+        fixture.done(&operator(), Command::MailDone(done));
+    }
+}
+
+#[test]
+fn needs_the_policy_a_registrant_and_a_node() {
+    let closed = with_form(false);
+    assert!(matches!(closed.refused(&Actor::System, message("shop.test", "a")), Refusal::NotFound { .. }));
+    let open = with_form(true);
+    assert!(matches!(open.refused(&Actor::System, message("free.test", "a")), Refusal::NotFound { .. }));
+    assert_eq!(open.refused(&ALPHA, message("shop.test", "a")), Refusal::NotOperator);
+}
+
+#[test]
+fn a_flood_keeps_the_mail_limit_and_leaves_no_message_behind() {
+    let fixture = with_form(true);
+    let per_day = usize::from(repository_settings::load(&fixture.view()).unwrap().settings.mails_a_day);
+    for n in 0..60 {
+        fixture.done(&Actor::System, message("shop.test", &format!("text {n}")));
+    }
+    let at_once = deliver(&fixture);
+    assert_eq!((at_once.len(), &*at_once[0][0]), (per_day, "text 0"));
+    fixture.advance(DAY);
+    fixture.tick(100);
+    assert_eq!(deliver(&fixture).iter().map(Vec::len).collect::<Vec<_>>(), [20]);
+    assert_eq!(fixture.view().range(&REGISTRANT_MESSAGE, ..).count(), 0);
+}
