@@ -10,6 +10,7 @@ use crate::{
     linearizable_read_queue::ReadQueue,
     log_store::{LogStore, LoggedEntry, read_commands},
     membership::{Members, MembershipError},
+    midnight_view::MidnightView,
     network_trait::{Network, PeerCallError, RemoteError},
     node_status::RaftStatus,
     non_consensus_requests::{self, AppRequestError, Handler, RequestHandler},
@@ -171,6 +172,11 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
 
     pub fn id(&self) -> u64 {
         self.inner.node.id
+    }
+
+    /// The state before the last midnight, if this node has kept it for deposits.
+    pub fn midnight(&self) -> &MidnightView {
+        &self.inner.node.progress.midnight
     }
 
     pub fn store(&self) -> &Arc<Store> {
@@ -389,5 +395,6 @@ impl<C: TypeConfig, N: Network> Cluster<C, N> {
             tracing::warn!("consensus had already stopped");
         }
         node.progress.close();
+        node.progress.midnight.release();
     }
 }

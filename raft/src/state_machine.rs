@@ -18,11 +18,7 @@ use openraft::{
 };
 use registry::{
     Command, Outcome, Reply, StampedRequest,
-    engine::{
-        apply::{CommittedEntry, apply_batch},
-        feature_level, journal, scheduler,
-        trace_spans::TraceSpans,
-    },
+    engine::{apply::CommittedEntry, feature_level, journal, scheduler, trace_spans::TraceSpans},
 };
 use std::{io, marker::PhantomData, sync::Arc, time::Duration};
 use storage::{Read, SnapshotError, StorageError, Store, WritePressure, codec};
@@ -112,7 +108,7 @@ impl<C: TypeConfig> StateMachine<C> {
             steps.push(step);
             responders.push(responder);
         }
-        let outcomes = apply_batch(&self.store, &steps).map_err(|error| {
+        let outcomes = progress.midnight.apply(&self.store, &steps).map_err(|error| {
             tracing::error!(%error, "the state can't be written; this node stops");
             io::Error::other(error)
         })?;

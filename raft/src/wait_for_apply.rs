@@ -2,6 +2,7 @@
 //!
 //! It uses ordered maps and wakes in order of arrival, so that a simulation can be repeated exactly.
 
+use crate::midnight_view::MidnightView;
 use futures_util::future::{Fuse, FutureExt};
 use registry::{Outcome, Reply, SvTrid};
 use std::{
@@ -25,6 +26,7 @@ pub struct ApplyProgress {
     stopping: AtomicBool,
     /// The cluster uses a feature level that this node can't read. Says so.
     unsupported_level: OnceLock<String>,
+    pub(crate) midnight: MidnightView,
 }
 
 #[derive(Debug, Default)]

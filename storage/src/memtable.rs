@@ -2,6 +2,7 @@
 //! dropping the clone undoes the batch.
 
 use crate::table_definition::{TableCatalog, TableKind};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::{sync::Arc, time::Duration};
 
 /// `None` is a tombstone: it hides the row of a lower layer.
@@ -58,6 +59,15 @@ impl Memtable {
 
     pub(crate) fn revision(&self, slot: usize) -> u64 {
         self.revisions[slot]
+    }
+
+    /// Gives each table that differs from `base` a revision that no other memtable has, so that a value which is cached
+    /// for this one is never taken for a published one.
+    pub(crate) fn fork_revisions(&mut self, base: &Memtable) {
+        static NEXT: AtomicU64 = AtomicU64::new(1 << 63);
+        for (own, _) in self.revisions.iter_mut().zip(&base.revisions).filter(|(own, base)| **own != **base) {
+            *own = NEXT.fetch_add(1 << 32, Ordering::Relaxed);
+        }
     }
 
     pub(crate) fn map(&self, slot: usize) -> &RowMap {

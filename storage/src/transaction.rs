@@ -4,7 +4,7 @@
 //! against it. A transaction on a [`View`] ([`View::draft`]) shows the result of a change without making it.
 
 use crate::{
-    Index, Key, Read, Record, StateHeader, StorageError, Store, Table, codec,
+    Index, Key, Read, Record, StateHeader, StorageError, Store, Table, View, codec,
     memtable::Memtable,
     read_trait::{AsTx, LookupHint, RawRead, ReadSource},
     read_view::Layers,
@@ -58,6 +58,14 @@ impl Tx {
             }
         }
         self.savepoint = (self.header.next_id, self.header.digest);
+    }
+
+    /// The state with what was kept, for readers that need a [`View`]. It is never published.
+    pub fn into_view(mut self) -> View {
+        self.active.fork_revisions(&self.layers.active);
+        View {
+            layers: Arc::new(Layers { header: self.header, active: self.active, ..(*self.layers).clone() }),
+        }
     }
 
     /// Discards what was written since the last [`Tx::keep`], including new object numbers. The state time stays.

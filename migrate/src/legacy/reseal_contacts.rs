@@ -79,14 +79,5 @@ pub fn next_command(
             parts: parts.map_err(|_| RuleError::Superseded)?,
         });
     }
-    Ok(Reseal {
-        epoch,
-        contacts,
-        passwords: Vec::new(),
-        reports: Vec::new(),
-        users: Vec::new(),
-        providers: Vec::new(),
-        requests: Vec::new(),
-        requesters: Vec::new(),
-    })
+    Ok(Reseal { epoch, contacts, ..Reseal::default() })
 }

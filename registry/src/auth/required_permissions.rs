@@ -74,6 +74,9 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
         | Command::ManualEntryBatch(_)
         | Command::SellerSet(_)
         | Command::MonthClose(_) => Some(AccountCredit),
+        // who sets a destination decides who gets all data
+        Command::DestinationSet(_) | Command::DestinationRemove(_) => Some(RegistryMove),
+        Command::DeliveryRecord(_) | Command::DeliveryResend(_) => Some(ClusterOperate),
         Command::ExportBegin(_)
         | Command::ImportBegin(_)
         | Command::ImportBatch(_)

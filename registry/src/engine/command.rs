@@ -19,6 +19,7 @@ use crate::{
     },
     contact::{ContactCreate, ContactDelete, ContactReveal, ContactTransfer, ContactUpdate},
     crypto::keys::{AuthInfoUnset, KeyActivate, KeyPropose, KeyRetire, KeyRetired, Reseal},
+    delivery::{DeliveryRecord, DeliveryResend, DestinationRemove, DestinationSet},
     disclosure::{
         DisclosureApprove, DisclosureCollect, DisclosureConfirm, DisclosureObjection, DisclosurePropose,
         DisclosureReveal, DisclosureSubmit, RequesterClose, RequesterOpen, RequesterToken,
@@ -198,6 +199,10 @@ commands! {
     RegistrarDelete(RegistrarDelete) "registrar_delete",
     BrandingSet(Box<BrandingSet>) "branding_set",
     RegistrantMessage(Box<RegistrantMessage>) "registrant_message",
+    DestinationSet(Box<DestinationSet>) "destination_set",
+    DestinationRemove(DestinationRemove) "destination_remove",
+    DeliveryRecord(Box<DeliveryRecord>) "delivery_record",
+    DeliveryResend(DeliveryResend) "delivery_resend",
 }
 
 impl Command {

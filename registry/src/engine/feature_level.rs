@@ -24,6 +24,10 @@ pub use storage::codec::{FIRST, NEWEST, readable};
 /// [`storage::Since`]. Sealed data and new variants of an enum inside a command can't, so they belong here too.
 fn required_level(command: &Command) -> u8 {
     match command {
+        Command::DestinationSet(_)
+        | Command::DestinationRemove(_)
+        | Command::DeliveryRecord(_)
+        | Command::DeliveryResend(_) => 3,
         Command::DomainSetClass(_) => 2,
         Command::ContactsCopy(_)
         | Command::BrandingSet(_)

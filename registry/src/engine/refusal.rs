@@ -410,6 +410,7 @@ refusals! {
         "requester_invalid", 2005, None, "{field} of the account: {reason}";
     RoleInvalid { role: String, reason: String } => "role_invalid", 2005, None, "the role {role} {reason}";
     DraftInvalid { reason: String } => "draft_invalid", 2005, None, "the draft {reason}";
+    DeliveryInvalid { reason: String } => "delivery_invalid", 2306, None, "{reason}";
 }
 
 /// Why a rule stops early: a refusal, an outdated state (the accepting node then rebuilds the command), or a storage

@@ -16,6 +16,7 @@ use crate::{
     cluster::{drill_results::Drill, node::Node},
     contact::{Contact, ValueHash},
     crypto::{keys::KeyEpoch, seal::Sealed},
+    delivery::{Channel, Delivery, DeliveryKey, Destination},
     disclosure,
     disclosure::DisclosureRequest,
     domain::Domain,
@@ -195,6 +196,12 @@ pub const OUTBOX_CURSOR: Table<u8, outbox::OutboxCursor> = Table::new(90, "outbo
 pub const OUTBOX: Table<MailKey, DeferredMail> = Table::new(91, "outbox");
 /// (case, beginning of the SHA-256 of the provider's reference) → when the provider responded, in ms.
 pub const PROVIDER_RESULT: Table<(u64, u64), u64> = Table::new(92, "service_answer");
+/// (TLD, channel) → where its deposits or reports go.
+pub const DESTINATION: Table<(DomainName, Channel), Destination> = Table::new(190, "destination");
+/// (TLD, kind, start of the period in ms) → a deposit or report with its receipt.
+pub const DELIVERY: Table<DeliveryKey, Delivery> = Table::new(191, "delivery");
+/// Reports that wait to be sent to ICANN.
+pub const REPORT_QUEUE: Index<DeliveryKey> = Index::new(192, "report_queue");
 /// Imports from other registries, by number.
 pub const IMPORT: Table<u64, Import> = Table::new(85, "import");
 /// Number → a role whose permissions are not the default ones.
@@ -292,6 +299,9 @@ pub const ALL: &[TableMeta] = &[
     OUTBOX.meta(),
     PROVIDER_RESULT.meta(),
     IMPORT.meta(),
+    DESTINATION.meta(),
+    DELIVERY.meta(),
+    REPORT_QUEUE.meta(),
     REVOCATION.meta(),
     VERIFY_COUNT.meta(),
     DISCLOSURE.meta(),

@@ -8,8 +8,8 @@ use crate::{
         rule_and_context::{Rule, RuleContext},
         scheduler,
         tables::{
-            ACCOUNT, CASE, DISCLOSURE, DOMAIN, DRAFT, HOST_NAME, LABEL_ENTRY, SUSPENSION_LIMIT, TLD, TOKEN,
-            ZONE,
+            ACCOUNT, CASE, DESTINATION, DISCLOSURE, DOMAIN, DRAFT, HOST_NAME, LABEL_ENTRY, SUSPENSION_LIMIT,
+            TLD, TOKEN, ZONE,
         },
     },
     zone,
@@ -91,6 +91,11 @@ fn first_use(db: &impl Read, name: &DomainName, tld: &Tld) -> Result<Option<Stri
         .chain(db.range(&DRAFT, ..).map(|row| {
             row.map(|(number, draft)| {
                 (draft.tld == name.as_str()).then(|| format!("policy draft {number} is for it"))
+            })
+        }))
+        .chain(db.row_keys(&DESTINATION, ..).map(|row| {
+            row.map(|(other, channel)| {
+                (other == *name).then(|| format!("it has the destination {}", channel.as_str()))
             })
         }))
         .chain(db.row_keys(&CASE, ..).map(|row| {

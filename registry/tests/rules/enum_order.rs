@@ -79,6 +79,7 @@ macro_rules! pinned {
 }
 
 mod billing;
+mod deliveries;
 mod object_fields;
 mod transfer;
 
@@ -265,6 +266,10 @@ pinned! { commands Command {
     RegistrarDelete = crate::tld_and_registrar_deletion::delete_registrar("alpha"),
     BrandingSet = Command::BrandingSet(Box::new(registry::tld::branding::BrandingSet { branding: Default::default() })),
     RegistrantMessage = crate::registrant_message::message("shop.test", "Hello"),
+    DestinationSet = crate::deliveries::set(registry::delivery::Channel::Escrow),
+    DestinationRemove = crate::deliveries::remove(registry::delivery::Channel::Escrow),
+    DeliveryRecord = crate::deliveries::start(0, 0),
+    DeliveryResend = crate::deliveries::resend(registry::delivery::DeliveryKind::Deposit, 0),
 } }
 
 pinned! { requesters RequesterKind {

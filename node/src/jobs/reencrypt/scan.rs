@@ -13,6 +13,7 @@ use registry::{
         password_hash,
         seal::{Keys, SealError},
     },
+    delivery::{self, ResealedDestination},
     disclosure,
     engine::{
         journal,
@@ -85,6 +86,7 @@ pub(super) struct Batch {
     pub(super) reports: Vec<ResealedReport>,
     pub(super) users: Vec<ResealedUser>,
     pub(super) providers: Vec<ResealedProvider>,
+    pub(super) destinations: Vec<ResealedDestination>,
     pub(super) requests: Vec<ResealedDisclosure>,
     pub(super) requesters: Vec<ResealedRequester>,
     /// Domains and contacts whose authInfo is removed, by epoch.
@@ -99,6 +101,7 @@ impl Batch {
         let unset: usize = self.unset.values().map(|(names, ids)| names.len() + ids.len()).sum();
         let others = self.reports.len() + self.users.len() + self.providers.len();
         let others = others + self.requests.len() + self.requesters.len();
+        let others = others + self.destinations.len();
         self.contacts.len() + self.passwords.len() + others + unset
     }
 
@@ -106,8 +109,20 @@ impl Batch {
     pub(super) fn into_commands(self, epoch: u32) -> (Option<Reseal>, AuthInfoRemovals) {
         let unset: usize = self.unset.values().map(|(names, ids)| names.len() + ids.len()).sum();
         let is_needed = self.object_count() > unset;
-        let Batch { contacts, passwords, reports, users, providers, requests, requesters, .. } = self;
-        let reseal = Reseal { epoch, contacts, passwords, reports, users, providers, requests, requesters };
+        let Batch {
+            contacts, passwords, reports, users, providers, requests, requesters, destinations, ..
+        } = self;
+        let reseal = Reseal {
+            epoch,
+            contacts,
+            passwords,
+            reports,
+            users,
+            providers,
+            requests,
+            requesters,
+            destinations,
+        };
         (is_needed.then_some(reseal), self.unset)
     }
 
@@ -197,6 +212,18 @@ fn scan_users(
                 batch.users.push(ResealedUser { name, row: found.row, password, totp_secret: code_secret });
             }
             Err(error) => batch.record_failure(&format!("what lets {name} log in"), error),
+        }
+    }
+    for (tld, channel, found) in delivery::destinations(view)? {
+        if found.credentials.epoch == goal.current || batch.object_count() >= BATCH {
+            continue;
+        }
+        let old = found.credentials;
+        match keys.reseal(&delivery::credentials_context(repository, &tld, channel), random(), &old) {
+            Ok(sealed) => batch.destinations.push(ResealedDestination { tld, channel, old, sealed }),
+            Err(error) => {
+                batch.record_failure(&format!("the destination {} of {tld}", channel.as_str()), error)
+            }
         }
     }
     for (provider, found) in zone::providers(view)? {

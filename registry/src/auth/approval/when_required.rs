@@ -142,6 +142,8 @@ pub fn requires_approval(
         Command::ContactUpdate(_) | Command::ContactDelete(_) | Command::ContactTransfer(_) => {
             Ok(by.is_operator() && feature_level::current(db)? >= 3)
         }
+        // all data goes there every night, or no longer
+        Command::DestinationSet(_) | Command::DestinationRemove(_) => Ok(true),
         // it lowers every later renewal, so its worth has no limit
         Command::DomainSetClass(_) => Ok(true),
         // a price group changes what a registrar pays

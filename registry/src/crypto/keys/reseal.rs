@@ -7,6 +7,7 @@ use crate::{
     auth::User,
     contact::ResealedParts,
     crypto::seal::Sealed,
+    delivery::ResealedDestination,
     disclosure::{DisclosureDocuments, DisclosureRequest, RequesterAccount},
     engine::{
         journal::JournalKey,
@@ -35,6 +36,8 @@ pub struct Reseal {
     pub providers: Vec<ResealedProvider>,
     pub requests: Vec<ResealedDisclosure>,
     pub requesters: Vec<ResealedRequester>,
+    #[serde(with = "storage::Since::<3>")]
+    pub destinations: Vec<ResealedDestination>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -104,6 +107,7 @@ impl Rule for Reseal {
         ctx.by.ensure_operator()?;
         let others = self.reports.len() + self.users.len() + self.providers.len();
         let others = others + self.requests.len() + self.requesters.len();
+        let others = others + self.destinations.len();
         ensure_batch_size(self.epoch, self.contacts.len() + self.passwords.len() + others)?;
         if current(ctx)? != Some(self.epoch) {
             return Err(RuleError::Superseded);
@@ -126,6 +130,7 @@ impl Rule for Reseal {
             let (password, totp_secret) = (password.clone(), totp_secret.clone());
             ctx.replace(&USER, name, &old, &User { password, totp_secret, ..old.clone() })?;
         }
+        self.destinations.iter().try_for_each(|resealed| resealed.apply(ctx))?;
         for ResealedProvider { provider, old: from, sealed } in &self.providers {
             let Some(old) = ctx.get(&PROVIDER, provider)?.filter(|p| p.secret == *from) else { continue };
             ctx.replace(&PROVIDER, provider, &old, &DnsProvider { secret: sealed.clone(), ..old.clone() })?;

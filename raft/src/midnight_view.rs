@@ -1,0 +1,58 @@
+//! Keeps the last view before midnight, for escrow deposits. Every node keeps it, because any of them may lead when the
+//! deposit is written.
+
+use registry::{
+    Outcome, Timestamp, delivery,
+    engine::apply::{CommittedEntry, apply_batch},
+};
+use std::{
+    fmt,
+    sync::{Mutex, MutexGuard, PoisonError},
+};
+use storage::{StorageError, Store, View};
+
+/// A view keeps memory and pages of the state file in use, so its user must release it.
+#[derive(Default)]
+pub struct MidnightView(Mutex<Option<(Timestamp, View)>>);
+
+impl fmt::Debug for MidnightView {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_tuple("MidnightView").field(&self.get().map(|(midnight, _)| midnight)).finish()
+    }
+}
+
+impl MidnightView {
+    /// The midnight, and the state before the first entry that was stamped at it or later.
+    pub fn get(&self) -> Option<(Timestamp, View)> {
+        self.slot().clone()
+    }
+
+    pub fn release(&self) {
+        // freed outside the lock, which apply needs
+        let _view = self.slot().take();
+    }
+
+    /// Releases the view only if it is that of `midnight`.
+    pub fn release_of(&self, midnight: Timestamp) {
+        let _view = self.slot().take_if(|(kept, _)| *kept == midnight);
+    }
+
+    /// Applies a batch; in two steps, if a midnight lies inside it.
+    pub(crate) fn apply(
+        &self,
+        store: &Store,
+        entries: &[CommittedEntry],
+    ) -> Result<Vec<Option<Outcome>>, StorageError> {
+        let Some((count, midnight)) = delivery::midnight_in(&store.view(), entries)? else {
+            return apply_batch(store, entries);
+        };
+        let mut outcomes = apply_batch(store, &entries[..count])?;
+        *self.slot() = Some((midnight, store.view()));
+        outcomes.extend(apply_batch(store, &entries[count..])?);
+        Ok(outcomes)
+    }
+
+    fn slot(&self) -> MutexGuard<'_, Option<(Timestamp, View)>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
