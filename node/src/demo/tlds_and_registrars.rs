@@ -72,7 +72,12 @@ pub async fn create(seeder: &Seeder<'_>) -> Result<Vec<Actor>, JobError> {
     }));
     let (name, secret) = ZONE_TRANSFER_KEY;
     let secret = Some(zone::seal_secret(seeder.keys(), &seeder.repository.name, name, random(), secret)?);
-    commands.push(Command::ProviderSet(ProviderSet { name: name.into(), secret, secondaries: Vec::new() }));
+    commands.push(Command::ProviderSet(ProviderSet {
+        name: name.into(),
+        secret,
+        secondaries: Vec::new(),
+        ..ProviderSet::default()
+    }));
     seeder.execute_all(commands).await?;
     let mut actors = Vec::new();
     for (number, (handle, name)) in (1..).zip(REGISTRARS) {

@@ -44,6 +44,7 @@ impl Workflow for AddProvider {
             name: self.name.clone(),
             secret: Some(sealed.map_err(|_| no_keys())?),
             secondaries,
+            ..ProviderSet::default()
         };
         let svtrid = context.write(Command::ProviderSet(set)).await?.svtrid;
         Ok(ProviderAdded {
@@ -80,7 +81,7 @@ pub struct UpdateProvider {
 impl Mutation for UpdateProvider {
     async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
         let secondaries = parse_secondaries(&self.servers)?;
-        let set = ProviderSet { name: self.name, secret: None, secondaries };
+        let set = ProviderSet { name: self.name, secret: None, secondaries, ..ProviderSet::default() };
         Ok(Prepared::new(Command::ProviderSet(set)))
     }
 }

@@ -42,6 +42,8 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
         | Command::ContactTransfer(_) => Some(ContactWrite),
         Command::ContactReveal(_) => Some(ContactReveal),
         Command::RegistrarPassword(_) => Some(RegistrarAccess),
+        Command::CdsOptOut(_) => Some(RegistrarAccess),
+        Command::CdsApply(_) | Command::DelegationReport(_) => Some(ClusterOperate),
         Command::RegistrarUpdate(update) if update.changes_only_access() => Some(RegistrarAccess),
         Command::RegistrarCreate(_)
         | Command::RegistrarDelete(_)

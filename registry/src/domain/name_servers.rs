@@ -44,6 +44,12 @@ impl Domain {
         !self.hosts.is_empty() || !self.attributes.is_empty()
     }
 
+    /// A domain has no name servers, or as many as its TLD requires.
+    pub(super) fn ensure_enough_name_servers(&self, policy: &Policy) -> Result<(), Refusal> {
+        let (count, min) = (self.hosts.len() + self.attributes.len(), policy.name_servers_min.0);
+        if (1..usize::from(min)).contains(&count) { Err(Refusal::TooFewHosts { min }) } else { Ok(()) }
+    }
+
     /// `domain_name`: the domain's name.
     pub(crate) fn add_name_servers(
         &mut self,
@@ -52,6 +58,13 @@ impl Domain {
         policy: &Policy,
         requested: &NameServers,
     ) -> Result<(), RuleError> {
+        let count = match requested {
+            NameServers::Objects(names) => names.len(),
+            NameServers::Attributes(servers) => servers.len(),
+        };
+        if count > 0 && policy.dns.has_records_in(domain_name.as_str().as_bytes()) {
+            return Err(Refusal::NameHasRecords { name: domain_name.to_string() }.into());
+        }
         match (policy.hosts, requested) {
             (HostModel::Objects, NameServers::Objects(names)) => add_objects(db, &mut self.hosts, names),
             (HostModel::Attributes, NameServers::Attributes(requested)) => {

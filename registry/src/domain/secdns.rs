@@ -6,8 +6,12 @@ use super::{
     contact_list_changes::{absent, present, remove},
 };
 use crate::{
-    engine::refusal::{CommandField, Refusal, RuleError},
-    tld::{DS_MAX, DnssecInterface},
+    engine::{
+        refusal::{CommandField, Refusal, RuleError},
+        rule_and_context::RuleContext,
+    },
+    poll::message::PollMessage,
+    tld::{self, DS_MAX, DnssecInterface},
     types::{
         domain_name::DomainName,
         ds_and_dnskey::{DnsKey, Ds, DsError},
@@ -39,6 +43,23 @@ impl SecDns {
 }
 
 impl Domain {
+    /// Replaces the DS records as the domain's CDS records ask, and tells the sponsor.
+    pub(crate) fn replace_ds(
+        &self,
+        ctx: &mut RuleContext<'_>,
+        name: &DomainName,
+        ds: &[Ds],
+        keys: &[DnsKey],
+    ) -> Result<(), RuleError> {
+        let tld = tld::for_domain(ctx, name)?;
+        let mut new = Domain { ds: ds.to_vec(), keys: keys.to_vec(), ..self.clone() };
+        new.touch(ctx);
+        super::write(ctx, name, Some(self), Some(&mut new))?;
+        let domain = new.state(ctx, name, &tld, ctx.at)?;
+        ctx.notify(new.sponsor, PollMessage::DsChanged { domain, ds: new.ds });
+        Ok(())
+    }
+
     /// Removes `rem`, then adds `add`. `owner`: the domain's name, which is part of every digest.
     pub(crate) fn change_dnssec(
         &mut self,

@@ -41,6 +41,9 @@ pub(crate) fn write(
         old.and_then(Domain::next_task),
         new.and_then(Domain::next_task),
     )?;
+    if let Some(old) = old {
+        crate::zone::on_domain_change(ctx, name, old, new)?;
+    }
     if old.and_then(Domain::delegation) != new.and_then(Domain::delegation) {
         ctx.emit(Event::Delegation { name: name.clone() });
     }

@@ -50,7 +50,7 @@ use crate::{
         CaseDecide, CaseOpen, MailBounced, RegistrantResponse, RevokeAttestations, VerificationReview,
         provider_result::ProviderResult,
     },
-    zone::{ProviderRemove, ProviderSet, ZoneDecide, ZonePublish},
+    zone::{CdsApply, CdsOptOut, DelegationReport, ProviderRemove, ProviderSet, ZoneDecide, ZonePublish},
 };
 use serde::{Deserialize, Serialize};
 
@@ -203,6 +203,9 @@ commands! {
     DestinationRemove(DestinationRemove) "destination_remove",
     DeliveryRecord(Box<DeliveryRecord>) "delivery_record",
     DeliveryResend(DeliveryResend) "delivery_resend",
+    CdsApply(Box<CdsApply>) "cds_apply",
+    CdsOptOut(CdsOptOut) "cds_opt_out",
+    DelegationReport(Box<DelegationReport>) "delegation_report",
 }
 
 impl Command {

@@ -29,6 +29,7 @@ fn required_level(command: &Command) -> u8 {
         | Command::DeliveryRecord(_)
         | Command::DeliveryResend(_) => 3,
         Command::DomainSetClass(_) => 2,
+        Command::CdsApply(_) | Command::CdsOptOut(_) | Command::DelegationReport(_) => 3,
         Command::ContactsCopy(_)
         | Command::BrandingSet(_)
         | Command::RegistrantMessage(_)

@@ -411,6 +411,10 @@ refusals! {
     RoleInvalid { role: String, reason: String } => "role_invalid", 2005, None, "the role {role} {reason}";
     DraftInvalid { reason: String } => "draft_invalid", 2005, None, "the draft {reason}";
     DeliveryInvalid { reason: String } => "delivery_invalid", 2306, None, "{reason}";
+    // delegations
+    TooFewHosts { min: u8 } => "too_few_hosts", 2306, None, "a domain in this TLD has at least {min} name servers, or none";
+    NameHasRecords { name: String } =>
+        "name_has_records", 2306, None, "{name} can't be delegated, because the policy's dns.records has records for it";
 }
 
 /// Why a rule stops early: a refusal, an outdated state (the accepting node then rebuilds the command), or a storage

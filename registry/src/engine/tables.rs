@@ -39,7 +39,7 @@ use crate::{
     },
     types::{domain_name::DomainName, svtrid::SvTrid, time::Month},
     verification::{AttestationRevocation, SuspensionLimit, VerificationCase, yearly_statistics::CountKey},
-    zone::{DnsProvider, PublishedZone, ZoneDiff, ZoneNode},
+    zone::{CdsRequest, DnsProvider, DomainFindings, PublishedZone, ScanProgress, ZoneDiff, ZoneNode},
 };
 use storage::{Index, Table, TableMeta};
 
@@ -137,6 +137,17 @@ pub const ZONE_DIFFERENCE: Table<(TldId, u64), ZoneDiff> = Table::new(42, "zone_
 pub const CATALOG_BASE: Table<u8, u64> = Table::new(44, "catalog_base");
 /// Providers that receive the zones, by name.
 pub const PROVIDER: Table<String, DnsProvider> = Table::new(43, "provider");
+/// The last CDS request of a domain, or of a TLD inside another one, that was accepted.
+pub const CDS_ACCEPTED: Table<DomainName, CdsRequest> = Table::new(150, "cds_accepted");
+/// Registrars that don't want DS automation.
+pub const CDS_OPT_OUT: Index<RegistrarId> = Index::new(151, "cds_opt_out");
+/// Domains whose last delegation check found something.
+pub const DELEGATION_FINDINGS: Table<DomainName, DomainFindings> = Table::new(152, "delegation_findings");
+/// (sponsor, name) of those domains.
+pub const DELEGATION_FINDINGS_SPONSOR: Index<(RegistrarId, DomainName)> =
+    Index::new(153, "delegation_findings_sponsor");
+/// 0 → how far the scan of all domains is.
+pub const DELEGATION_SCAN: Table<u8, ScanProgress> = Table::new(154, "delegation_scan");
 /// (registrar, day since 1970) → counts for charts.
 pub const USAGE: Table<DayKey, Usage> = Table::new(57, "usage");
 /// 0 → how far the journal has been counted for [`USAGE`].
@@ -283,6 +294,11 @@ pub const ALL: &[TableMeta] = &[
     ZONE_DIFFERENCE.meta(),
     CATALOG_BASE.meta(),
     PROVIDER.meta(),
+    CDS_ACCEPTED.meta(),
+    CDS_OPT_OUT.meta(),
+    DELEGATION_FINDINGS.meta(),
+    DELEGATION_FINDINGS_SPONSOR.meta(),
+    DELEGATION_SCAN.meta(),
     USAGE.meta(),
     USAGE_CURSOR.meta(),
     SELLER.meta(),

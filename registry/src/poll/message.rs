@@ -6,7 +6,7 @@ use crate::{
     domain::{DomainState, TransferInfo, TransferStatus},
     host,
     tld::PriceChange,
-    types::{domain_name::DomainName, svtrid::SvTrid, time::Timestamp},
+    types::{domain_name::DomainName, ds_and_dnskey::Ds, svtrid::SvTrid, time::Timestamp},
     verification::{Claims, RegistrantEvent, RegistrantState},
 };
 use serde::{Deserialize, Serialize};
@@ -109,6 +109,8 @@ pub enum PollMessage {
         /// Each original with its copy.
         handles: Vec<(String, String)>,
     },
+    /// `infData`, changePoll `update`: the domain's CDS or CDNSKEY records changed its DS records to `ds`.
+    DsChanged { domain: Box<DomainState>, ds: Vec<Ds> },
 }
 
 /// What the operator did with a registrar's object. The order is replicated: append only.
@@ -242,6 +244,7 @@ impl fmt::Display for PollMessage {
             PollMessage::FeeThresholdLowered { tld, sum } => {
                 write!(f, "from now on, a command in {tld} that costs more than {sum} must state its fee")
             }
+            PollMessage::DsChanged { domain, ds } => ds_changed(f, &domain.name, ds),
             PollMessage::DomainClassChanged { domain, class } => {
                 write!(f, "the registry moved {} to the price class {class}", domain.name)
             }
@@ -331,6 +334,14 @@ impl fmt::Display for AffectedDomains<'_> {
             None => write!(f, "names in {}", self.tld),
         }
     }
+}
+
+fn ds_changed(f: &mut fmt::Formatter<'_>, name: &DomainName, ds: &[Ds]) -> fmt::Result {
+    if ds.is_empty() {
+        return write!(f, "the DS records of {name} were removed, as its CDS records asked");
+    }
+    let records: Vec<_> = ds.iter().map(Ds::to_string).collect();
+    write!(f, "the DS records of {name} were changed, as its CDS records asked: {}", records.join(", "))
 }
 
 fn prices(f: &mut fmt::Formatter<'_>, tld: &str, changes: &[PriceChange], more: u32) -> fmt::Result {

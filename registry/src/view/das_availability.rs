@@ -116,14 +116,16 @@ impl<'v> DasLookup<'v> {
         }
         // a change to the lists that is being written is overdue work
         let is_pending = self.is_due && crate::tld::pending_change(self.view, tld.id)?.is_some();
+        let unlisted =
+            if tld.policy.dns.has_records_in(name) { DasStatus::Reserved } else { DasStatus::Free };
         if !is_pending && !self.labels.may_contain(&(tld.id, label), scratch)? {
-            return Ok(DasStatus::Free);
+            return Ok(unlisted);
         }
         let label = String::from_utf8_lossy(label);
         Ok(match crate::tld::label_entry_by_id(self.view, tld.id, &label)?.and_then(|mark| mark.kind) {
             Some(ReservationType::Reserved | ReservationType::Token) => DasStatus::Reserved,
             Some(ReservationType::Blocked) => DasStatus::Blocked,
-            None => DasStatus::Free,
+            None => unlisted,
         })
     }
 }

@@ -59,8 +59,14 @@ pub(super) fn affected_names(db: &impl Read, event: &Event) -> Result<Option<Vec
         Event::Tld { name, change } => {
             let was = if let RecordChange::Updated { was, .. } = change { was.policy.clone() } else { None };
             let is = tld::by_name(db, name)?.map(|tld| tld.policy);
-            let servers = was.into_iter().chain(is).flat_map(|policy| policy.dns.servers);
-            names.extend(servers.map(|server| server.name).chain([name.clone()]));
+            for dns in was.into_iter().chain(is).map(|policy| policy.dns) {
+                // own records can replace glue, or be the DS records of a zone inside this one
+                names.extend(
+                    dns.own_records(name).iter().filter_map(|own| DomainName::parse(&own.owner).ok()),
+                );
+                names.extend(dns.servers.into_iter().map(|server| server.name));
+            }
+            names.push(name.clone());
         }
         _ => {}
     }

@@ -6,9 +6,9 @@ use crate::{
         outcome::Reply,
         refusal::{CommandField, Refusal, RuleError},
         rule_and_context::{Rule, RuleContext},
-        tables::PROVIDER,
+        tables::{PROVIDER, TLD},
     },
-    types::time::Timestamp,
+    types::{domain_name::DomainName, time::Timestamp},
 };
 use serde::{Deserialize, Serialize};
 use std::net::SocketAddr;
@@ -17,18 +17,64 @@ use storage::{Read, Record, StorageError};
 /// How many providers there can be, and how many servers each can have.
 pub const PROVIDERS_MAX: usize = 16;
 pub const SECONDARIES_MAX: usize = 32;
-/// Length of a TSIG key's secret in bytes.
+/// Length of a generated TSIG secret in bytes.
 pub const TSIG_SECRET_LEN: usize = 32;
 
-/// A provider. Its name is the key of its row, and the name of its TSIG key (hmac-sha256).
+/// A provider. Its name is the key of its row, and the name of its TSIG key (hmac-sha256) unless it brought its own.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DnsProvider {
     pub created: Timestamp,
     pub secret: Sealed,
     pub secondaries: Vec<Secondary>,
+    #[serde(with = "storage::Since::<3>")]
+    pub own_key: Option<OwnKey>,
+    /// The zones that it may transfer; empty: all.
+    #[serde(with = "storage::Since::<3>")]
+    pub zones: Vec<DomainName>,
 }
 
 impl Record for DnsProvider {}
+
+impl DnsProvider {
+    pub fn serves(&self, zone: &DomainName) -> bool {
+        self.zones.is_empty() || self.zones.contains(zone)
+    }
+
+    /// The name and the algorithm of its key. `provider` is its own name.
+    pub fn key<'p>(&'p self, provider: &'p str) -> (&'p str, TsigAlgorithm) {
+        self.own_key
+            .as_ref()
+            .map_or((provider, TsigAlgorithm::Sha256), |key| (key.name.as_str(), key.algorithm))
+    }
+}
+
+/// A TSIG key that the provider chose.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OwnKey {
+    /// In lower case, without a final dot.
+    pub name: String,
+    pub algorithm: TsigAlgorithm,
+}
+
+/// The order is replicated: append only.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum TsigAlgorithm {
+    Sha256,
+    Sha384,
+    Sha512,
+}
+
+impl TsigAlgorithm {
+    pub const ALL: [TsigAlgorithm; 3] = [TsigAlgorithm::Sha256, TsigAlgorithm::Sha384, TsigAlgorithm::Sha512];
+
+    pub fn as_str(self) -> &'static str {
+        match self {
+            TsigAlgorithm::Sha256 => "hmac-sha256",
+            TsigAlgorithm::Sha384 => "hmac-sha384",
+            TsigAlgorithm::Sha512 => "hmac-sha512",
+        }
+    }
+}
 
 /// A server that is notified of each new serial.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -39,12 +85,18 @@ pub struct Secondary {
 }
 
 /// Adds a provider, or replaces the servers of an existing one.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ProviderSet {
     pub name: String,
     /// Only for a new provider.
     pub secret: Option<Sealed>,
     pub secondaries: Vec<Secondary>,
+    /// Only for a new provider.
+    #[serde(with = "storage::Since::<3>")]
+    pub own_key: Option<OwnKey>,
+    /// `None` keeps the zones.
+    #[serde(with = "storage::Since::<3>")]
+    pub zones: Option<Vec<DomainName>>,
 }
 
 /// Removes a provider. Its key is no longer accepted.
@@ -80,6 +132,11 @@ impl Rule for ProviderSet {
         if self.secondaries.len() > SECONDARIES_MAX {
             return Err(invalid(format!("it has {SECONDARIES_MAX} servers at most")).into());
         }
+        for zone in self.zones.iter().flatten() {
+            if !ctx.has(&TLD, zone)? {
+                return Err(invalid(format!("there is no zone {zone}")).into());
+            }
+        }
         let old = ctx.get(&PROVIDER, &self.name)?;
         match (old, &self.secret) {
             (None, None) => return Err(missing(&self.name)),
@@ -88,12 +145,31 @@ impl Rule for ProviderSet {
                 return Err(invalid(format!("there are {PROVIDERS_MAX} providers already")).into());
             }
             (None, Some(secret)) => {
-                let secondaries = self.secondaries.clone();
-                let new = DnsProvider { created: ctx.at, secret: secret.clone(), secondaries };
+                let new = DnsProvider {
+                    created: ctx.at,
+                    secret: secret.clone(),
+                    secondaries: self.secondaries.clone(),
+                    own_key: self.own_key.clone(),
+                    zones: self.zones.clone().unwrap_or_default(),
+                };
+                let (key, _) = new.key(&self.name);
+                let is_label = |label: &str| {
+                    (1..=63).contains(&label.len()) && label.bytes().all(|b| plain(b) || b == b'_')
+                };
+                if key.len() > 253 || !key.split('.').all(is_label) {
+                    return Err(invalid("the name of its key must be a domain name".into()).into());
+                }
+                if let Some((other, _)) = providers(ctx)?.iter().find(|(name, it)| it.key(name).0 == key) {
+                    return Err(invalid(format!("the key of {other} is called {key} already")).into());
+                }
                 ctx.insert(&PROVIDER, &self.name, &new)?;
             }
             (Some(old), None) => {
-                let new = DnsProvider { secondaries: self.secondaries.clone(), ..old.clone() };
+                let zones = self.zones.as_ref().unwrap_or(&old.zones).clone();
+                let new = DnsProvider { secondaries: self.secondaries.clone(), zones, ..old.clone() };
+                if new.zones != old.zones {
+                    super::remove::raise_catalog_serial(ctx)?;
+                }
                 ctx.replace(&PROVIDER, &self.name, &old, &new)?;
             }
         }
@@ -132,7 +208,7 @@ pub fn seal_secret(
     repository: &str,
     provider: &str,
     nonce: [u8; NONCE_BYTES],
-    secret: &[u8; TSIG_SECRET_LEN],
+    secret: &[u8],
 ) -> Result<Sealed, SealError> {
     keys.seal(&context(repository, provider), nonce, secret)
 }

@@ -4,32 +4,46 @@
 //! has its own tables, so that every node serves the same bytes for the same serial. The leader's [`ZoneFollower`] reads
 //! the journal, and [`ZonePublish`] updates the published version in batches. [`publication_checks`] checks each batch first.
 //!
+//! [`cds`] and [`mod@findings`] take in what the scanner sees at the name servers of domains.
+//!
 //! [`DnsProvider`]s receive the zones. The DNS protocol itself is not here.
 
 mod affected_names;
+mod cds;
 mod dns_provider;
+mod findings;
 mod freeze_and_approve;
 mod journal_follower;
 mod next_version;
+mod own_records;
 mod publication_checks;
 mod publish;
 mod read_published;
 mod records_of_name;
 mod remove;
+mod scan_targets;
 pub mod soa_serial;
 
+pub use cds::{CdsApply, CdsOptOut, CdsRequest, CdsVerdict, has_opted_out};
 pub use dns_provider::{
-    DnsProvider, ProviderRemove, ProviderSet, Secondary, TSIG_SECRET_LEN, open_secret, providers,
-    reseal_secret, seal_secret,
+    DnsProvider, OwnKey, ProviderRemove, ProviderSet, Secondary, TSIG_SECRET_LEN, TsigAlgorithm, open_secret,
+    providers, reseal_secret, seal_secret,
+};
+pub(crate) use findings::on_domain_change;
+pub use findings::{
+    CheckedDomain, DelegationReport, DomainFindings, FINDINGS_MAX, Finding, FindingKind, REPORT_MAX,
+    ScanProgress, faulty_domains, findings, scan_progress,
 };
 pub use freeze_and_approve::{ZoneDecide, ZoneDecision};
 pub use journal_follower::{FollowerStep, ZoneFollower};
+pub use own_records::{OWN_RECORDS_MAX, OwnRecord, RecordError};
 pub use publication_checks::ZoneCheckFailure;
 pub use publish::{BATCH_MAX, ZonePublish};
 pub use read_published::{
     NamedRecords, ZoneTransferKind, all, by_name, catalog, differences, missing_prerequisite, nodes, records,
 };
 pub(crate) use remove::remove;
+pub use scan_targets::{ScanTarget, has_scanned_tlds, scan_target, scan_targets};
 
 use crate::{
     TldId,

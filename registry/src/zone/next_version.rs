@@ -1,10 +1,10 @@
 //! Prepares the next version of a zone: recalculates names, and adds or removes glue as delegations need it.
 
-use super::{RecordsChange, ZoneNode, records_of_name, sort_key};
+use super::{RecordsChange, ZoneNode, own_records, records_of_name, sort_key};
 use crate::{
     TldId,
     engine::tables::{TLD, ZONE_NODE},
-    tld::{DnsPolicy, TldCache},
+    tld::{DnsPolicy, Tld, TldCache},
     types::domain_name::DomainName,
 };
 use std::{
@@ -80,8 +80,11 @@ impl<'d, D: Read> ZoneDraft<'d, D> {
     }
 
     fn refresh(&mut self, server: &DomainName) -> Result<(), StorageError> {
-        let addresses = match self.node(server)?.new.uses {
+        let uses = self.node(server)?.new.uses;
+        let is_own = |tld: &Arc<Tld>| own_records::answers_for(&tld.policy.dns, self.zone, server);
+        let addresses = match uses {
             0 => Some(Vec::new()),
+            _ if self.tlds.get(self.zone).is_some_and(is_own) => Some(Vec::new()),
             _ => records_of_name::addresses(self.db, &self.tlds, server)?,
         };
         if let Some(addresses) = addresses {

@@ -1,9 +1,9 @@
 //! Decides which records a name has in a zone, according to the present state of the registry.
 
 use crate::{
-    engine::tables::{DOMAIN, ZONE},
+    engine::tables::{CDS_ACCEPTED, DOMAIN, ZONE},
     host,
-    tld::{HostModel, NameLocation, TldCache},
+    tld::{HostModel, NameLocation, ParentDs, TldCache},
     types::{domain_name::DomainName, ds_and_dnskey::Ds},
     verification,
 };
@@ -21,10 +21,17 @@ pub(super) fn delegation(
     if !name.is_child_of(zone) {
         return Ok(Default::default());
     }
-    if tlds.get(name).is_some() {
+    if let Some(inner) = tlds.get(name) {
         let servers =
             db.get(&ZONE, name)?.filter(|inner| inner.serial.is_some()).map(|inner| inner.dns.servers);
-        return Ok((sorted(servers.into_iter().flatten().map(|server| server.name)), Vec::new()));
+        let servers = sorted(servers.into_iter().flatten().map(|server| server.name));
+        let own = tlds.get(zone).map(|outer| outer.policy.dns.own_records(zone)).unwrap_or_default();
+        let mut ds = sorted(own.iter().filter(|own| own.owner == name.as_str()).filter_map(|own| own.ds()));
+        // records in the policy win, so that the operator can always step in
+        if ds.is_empty() && inner.policy.parent_ds == ParentDs::Cds {
+            ds = db.get(&CDS_ACCEPTED, name)?.map(|accepted| accepted.ds).unwrap_or_default();
+        }
+        return Ok(if servers.is_empty() { Default::default() } else { (servers, ds) });
     }
     let Some(domain) = db.get(&DOMAIN, name)? else { return Ok(Default::default()) };
     let Some(delegation) = domain.delegation() else { return Ok(Default::default()) };

@@ -5,7 +5,7 @@ use crate::{
     DomainName,
     engine::{
         rule_and_context::RuleContext,
-        tables::{CATALOG_BASE, ZONE, ZONE_DIFFERENCE, ZONE_NODE},
+        tables::{CATALOG_BASE, CDS_ACCEPTED, ZONE, ZONE_DIFFERENCE, ZONE_NODE},
     },
 };
 use storage::{Read, StorageError};
@@ -24,10 +24,17 @@ pub(crate) fn remove(ctx: &mut RuleContext<'_>, name: &DomainName) -> Result<(),
     for (key, diff) in &diffs {
         ctx.remove(&ZONE_DIFFERENCE, key, diff)?;
     }
+    if let Some(accepted) = ctx.get(&CDS_ACCEPTED, name)? {
+        ctx.remove(&CDS_ACCEPTED, name, &accepted)?;
+    }
+    raise_catalog_serial(ctx)?;
+    ctx.remove(&ZONE, name, &zone)
+}
+
+pub(super) fn raise_catalog_serial(ctx: &mut RuleContext<'_>) -> Result<(), StorageError> {
     let base = u64::from(catalog(ctx)?.0.wrapping_add(1));
     match ctx.get(&CATALOG_BASE, &0)? {
-        Some(old) => ctx.replace(&CATALOG_BASE, &0, &old, &base)?,
-        None => ctx.insert(&CATALOG_BASE, &0, &base)?,
+        Some(old) => ctx.replace(&CATALOG_BASE, &0, &old, &base),
+        None => ctx.insert(&CATALOG_BASE, &0, &base),
     }
-    ctx.remove(&ZONE, name, &zone)
 }

@@ -270,6 +270,9 @@ pinned! { commands Command {
     DestinationRemove = crate::deliveries::remove(registry::delivery::Channel::Escrow),
     DeliveryRecord = crate::deliveries::start(0, 0),
     DeliveryResend = crate::deliveries::resend(registry::delivery::DeliveryKind::Deposit, 0),
+    CdsApply = crate::delegations::cds("a.test", (0, 0), &[], 0),
+    CdsOptOut = Command::CdsOptOut(Default::default()),
+    DelegationReport = Command::DelegationReport(Box::default()),
 } }
 
 pinned! { requesters RequesterKind {
@@ -496,6 +499,7 @@ pinned! { poll_message PollMessage {
     FeeThresholdLowered = PollMessage::FeeThresholdLowered { tld: String::new(), sum: euro() },
     DomainClassChanged = PollMessage::DomainClassChanged { domain: state(), class: String::new() },
     ContactsCopied = PollMessage::ContactsCopied { domain: state(), handles: Vec::new() },
+    DsChanged = PollMessage::DsChanged { domain: state(), ds: Vec::new() },
 } }
 
 pinned! { operations OperatorAction {

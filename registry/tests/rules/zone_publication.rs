@@ -501,7 +501,12 @@ pub fn decisions() -> Vec<Case> {
 
 /// With a secret, it is a new provider.
 pub fn provider(name: &str, secret: Option<Sealed>) -> Command {
-    Command::ProviderSet(ProviderSet { name: name.into(), secret, secondaries: Vec::new() })
+    Command::ProviderSet(ProviderSet {
+        name: name.into(),
+        secret,
+        secondaries: Vec::new(),
+        ..ProviderSet::default()
+    })
 }
 
 pub fn secret(name: &str) -> Sealed {

@@ -18,8 +18,10 @@ pub(crate) fn find(
     file: &PolicyFile,
 ) -> Result<Vec<FileDiagnostic>, ApiError> {
     let (new, now) = (&file.policy, Timestamp(view.header().state_time));
-    let mut diagnostics =
-        file.locate(&[new.conflicts(view, old, now)?, lints::check(old, new, now)].concat());
+    let mut diagnostics = file.locate(
+        &[new.conflicts(view, old, now)?, new.dns.record_errors(view, tld)?, lints::check(old, new, now)]
+            .concat(),
+    );
     let Some(old) = old else { return Ok(diagnostics) };
     if (old.icann || new.icann || by.ensure_reason().is_err())
         && file.is_parsed("price")

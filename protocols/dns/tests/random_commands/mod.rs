@@ -84,7 +84,12 @@ impl Registrar {
             sessions_max: 1,
         };
         let secret = zone::seal_secret(&keys(), "main", PROVIDER, [3; 12], &SECRET).unwrap();
-        let provider = ProviderSet { name: PROVIDER.into(), secret: Some(secret), secondaries: Vec::new() };
+        let provider = ProviderSet {
+            name: PROVIDER.into(),
+            secret: Some(secret),
+            secondaries: Vec::new(),
+            ..ProviderSet::default()
+        };
         for command in [
             Command::RepositoryCreate(found),
             Command::TldCreate(Box::new(TldCreate {
@@ -127,7 +132,7 @@ impl Registrar {
 
     pub fn add_secondary(&mut self, at: std::net::SocketAddr) {
         let secondaries = vec![zone::Secondary { at, behind_signer: false }];
-        let set = ProviderSet { name: PROVIDER.into(), secret: None, secondaries };
+        let set = ProviderSet { name: PROVIDER.into(), secret: None, secondaries, ..ProviderSet::default() };
         assert!(matches!(self.replicate(Command::ProviderSet(set), Actor::System), Outcome::Done(_)));
     }
 

@@ -30,6 +30,7 @@ fn change(event: &PollMessage) -> Option<Change> {
         PollMessage::NameServerLost { .. }
         | PollMessage::HostRenamed { .. }
         | PollMessage::DomainClassChanged { .. }
+        | PollMessage::DsChanged { .. }
         | PollMessage::ContactsCopied { .. } => (false, "update", None),
         PollMessage::DomainOperated { operation, .. } | PollMessage::HostOperated { operation, .. } => {
             match operation {

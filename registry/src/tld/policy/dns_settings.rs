@@ -1,7 +1,7 @@
-//! The DNS settings in a TLD's policy: name servers, contact, TTLs, and how fast the zone may shrink.
+//! The DNS settings in a TLD's policy: name servers, contact, TTLs, own records, and how fast the zone may shrink.
 
 use super::PolicyValue;
-use crate::{tld::HOSTS_MAX, types::domain_name::DomainName};
+use crate::{tld::HOSTS_MAX, types::domain_name::DomainName, zone::OWN_RECORDS_MAX};
 use serde::{Deserialize, Serialize};
 use std::{fmt, net::IpAddr};
 
@@ -22,6 +22,9 @@ pub struct DnsPolicy {
     pub contact: Option<String>,
     #[serde(default)]
     pub ttl_s: TtlPolicy,
+    /// The operator's own records, each a line of a zone file. See [`crate::zone::OwnRecord`].
+    #[serde(default, with = "storage::Since::<3>")]
+    pub records: Vec<String>,
 }
 
 /// How long resolvers may keep records, in seconds.
@@ -97,15 +100,19 @@ impl DnsPolicy {
 
 impl PolicyValue for DnsPolicy {
     const FORM: &'static str = "be such as { servers = [\"ns1.nic.example 192.0.2.1\", \"ns.example.net\"], contact = \
-        \"dns@nic.example\", ttl_s = { ns = 3600, ds = 3600, glue = 3600, negative = 900 } }, with 13 servers and a week at \
-        most";
+        \"dns@nic.example\", ttl_s = { ns = 3600, ds = 3600, glue = 3600, negative = 900 }, records = \
+        [\"www.nic A 192.0.2.80\"] }, with at most 13 servers, 200 records and a week";
 
     fn text(&self) -> String {
         let servers: Vec<_> = self.servers.iter().map(|server| format!("\"{server}\"")).collect();
         let contact = self.contact.as_ref().map(|contact| format!("contact = \"{contact}\", "));
         let TtlPolicy { ns, ds, glue, negative } = self.ttl_s;
+        // valid records are ASCII, which Rust and TOML escape alike
+        let lines: Vec<_> = self.records.iter().map(|line| format!("    {line:?},\n")).collect();
+        let records =
+            if lines.is_empty() { String::new() } else { format!(", records = [\n{}]", lines.concat()) };
         format!(
-            "{{ servers = [{}], {}ttl_s = {{ ns = {ns}, ds = {ds}, glue = {glue}, negative = {negative} }} }}",
+            "{{ servers = [{}], {}ttl_s = {{ ns = {ns}, ds = {ds}, glue = {glue}, negative = {negative} }}{records} }}",
             servers.join(", "),
             contact.unwrap_or_default()
         )
@@ -118,6 +125,7 @@ impl PolicyValue for DnsPolicy {
         self.servers.len() <= usize::from(HOSTS_MAX)
             && self.servers.iter().enumerate().all(is_once)
             && self.contact.as_deref().is_none_or(is_mailbox)
+            && self.records.len() <= OWN_RECORDS_MAX
             && [ns, ds, glue, negative].iter().all(|seconds| *seconds <= TTL_MAX)
     }
 }

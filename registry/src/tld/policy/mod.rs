@@ -3,6 +3,7 @@
 
 pub(crate) mod apply_with_name_lists;
 pub(crate) mod data_model_changes;
+pub(crate) mod delegation_settings;
 pub(crate) mod disclosure_settings;
 pub(crate) mod dns_settings;
 pub(crate) mod draft;
@@ -26,6 +27,7 @@ use crate::{
     types::{authinfo::MinStrength, time::Timestamp},
     verification::Claim,
 };
+use delegation_settings::{CdsPolicy, ParentDs, ServerCount};
 use disclosure_settings::LegalBasis;
 use dns_settings::{DnsPolicy, Percent};
 use pricing_settings::{AdmittedRegistrars, Amounts, NoticeDays};
@@ -166,7 +168,7 @@ policy! {
     phases: Vec<LaunchPhase> = Vec::new(), Later;
     /// a fee on top of a create, which falls in steps
     early_access: Option<EarlyAccess> = None, Later;
-    /// the zone's name servers, SOA mailbox and TTLs; without servers it is not published
+    /// the zone's name servers, SOA mailbox, TTLs and own records; without servers it is not published
     dns: DnsPolicy = DnsPolicy::default(), None;
     /// the percentage of delegations that may vanish in an hour before publication waits for the operator
     dns_shrink_max: Percent = Percent(1), None;
@@ -212,6 +214,14 @@ policy! {
     rdap_search: SearchAccess = SearchAccess::Nobody, None, "storage::Since::<3>";
     /// true: anybody can write to a registrant through a form that doesn't show the email address
     contact_form: bool = false, None, "storage::Since::<3>";
+    /// for a TLD inside another: its DS records come from the outer TLD's dns.records ("manual") or its own CDS ("cds")
+    parent_ds: ParentDs = ParentDs::Manual, None, "storage::Since::<3>";
+    /// CDS and CDNSKEY records of domains: "off"; "update": they change DS records; "bootstrap": they also add the first
+    cds: CdsPolicy = CdsPolicy::Off, None, "storage::Since::<3>";
+    /// true: domains are scanned for lame name servers and broken DNSSEC, even with cds = "off"
+    delegation_checks: bool = false, None, "storage::Since::<3>";
+    /// a domain that has name servers needs at least this many
+    name_servers_min: ServerCount = ServerCount(0), Later, "storage::Since::<3>";
 }
 
 impl Policy {

@@ -351,6 +351,7 @@ fn element(poll_message: &PollMessage) -> String {
         PollMessage::NameServerLost { .. }
         | PollMessage::HostRenamed { .. }
         | PollMessage::DomainClassChanged { .. }
+        | PollMessage::DsChanged { .. }
         | PollMessage::ContactsCopied { .. } => "update",
         PollMessage::ContactOperated { .. }
         | PollMessage::RegistrarMoved { .. }
