@@ -3,3 +3,4 @@
 pub mod keys;
 pub mod password_hash;
 pub mod seal;
+pub mod sealed_values;

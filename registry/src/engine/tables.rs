@@ -101,6 +101,8 @@ pub const KEY_EPOCH: Table<u32, KeyEpoch> = Table::new(24, "key_epoch");
 pub const NODE: Table<u64, Node> = Table::new(25, "node");
 /// Domain → the report of its last restore, sealed.
 pub const RESTORE_REPORT: Table<DomainName, Sealed> = Table::new(26, "restore_report");
+/// (kind, owner) → a sealed value of another table's row.
+pub const SEALED_VALUE: Table<(String, String), Sealed> = Table::new(120, "sealed_value");
 /// (kind, name, journal row): the last row of each removed object, where its history begins.
 pub const ENDED: Index<(u8, String, JournalKey)> = Index::new(27, "ended");
 /// Number → the name of a removed host, contact or registrar, for histories and the journal.
@@ -270,6 +272,7 @@ pub const ALL: &[TableMeta] = &[
     KEY_EPOCH.meta(),
     NODE.meta(),
     RESTORE_REPORT.meta(),
+    SEALED_VALUE.meta(),
     ENDED.meta(),
     FORMER_NAME.meta(),
     USER.meta(),

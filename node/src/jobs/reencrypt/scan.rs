@@ -8,16 +8,17 @@ use registry::{
         keys,
         keys::{
             EpochStage, Reseal, ResealedContact, ResealedDisclosure, ResealedPassword, ResealedProvider,
-            ResealedReport, ResealedRequester, ResealedUser,
+            ResealedReport, ResealedRequester, ResealedUser, ResealedValue,
         },
         password_hash,
         seal::{Keys, SealError},
+        sealed_values::{self, SealedKey},
     },
     delivery::{self, ResealedDestination},
     disclosure,
     engine::{
         journal,
-        tables::{CONTACT, DISCLOSURE, DOMAIN, REGISTRAR, RESTORE_REPORT, USER},
+        tables::{CONTACT, DISCLOSURE, DOMAIN, REGISTRAR, RESTORE_REPORT, SEALED_VALUE, USER},
     },
     registrar,
     types::authinfo::AuthInfo,
@@ -71,6 +72,7 @@ pub(super) enum ScanCursor {
     Registrars,
     Users,
     Reports { after: Option<DomainName> },
+    Values { after: Option<SealedKey> },
     Requests { after: Option<DisclosureId> },
     Domains { after: Option<DomainName> },
 }
@@ -89,6 +91,7 @@ pub(super) struct Batch {
     pub(super) destinations: Vec<ResealedDestination>,
     pub(super) requests: Vec<ResealedDisclosure>,
     pub(super) requesters: Vec<ResealedRequester>,
+    pub(super) values: Vec<ResealedValue>,
     /// Domains and contacts whose authInfo is removed, by epoch.
     pub(super) unset: AuthInfoRemovals,
     /// Records that can't be decrypted.
@@ -101,7 +104,7 @@ impl Batch {
         let unset: usize = self.unset.values().map(|(names, ids)| names.len() + ids.len()).sum();
         let others = self.reports.len() + self.users.len() + self.providers.len();
         let others = others + self.requests.len() + self.requesters.len();
-        let others = others + self.destinations.len();
+        let others = others + self.destinations.len() + self.values.len();
         self.contacts.len() + self.passwords.len() + others + unset
     }
 
@@ -110,7 +113,16 @@ impl Batch {
         let unset: usize = self.unset.values().map(|(names, ids)| names.len() + ids.len()).sum();
         let is_needed = self.object_count() > unset;
         let Batch {
-            contacts, passwords, reports, users, providers, requests, requesters, destinations, ..
+            contacts,
+            passwords,
+            reports,
+            users,
+            providers,
+            requests,
+            requesters,
+            destinations,
+            values,
+            ..
         } = self;
         let reseal = Reseal {
             epoch,
@@ -122,6 +134,7 @@ impl Batch {
             requests,
             requesters,
             destinations,
+            values,
         };
         (is_needed.then_some(reseal), self.unset)
     }
@@ -164,6 +177,7 @@ pub(super) fn scan(
         ScanCursor::Registrars => scan_passwords(view, (keys, repository), goal, &mut batch)?,
         ScanCursor::Users => scan_users(view, (keys, repository), goal, &mut batch)?,
         ScanCursor::Reports { after } => scan_reports(view, (keys, repository), goal, after, &mut batch)?,
+        ScanCursor::Values { after } => scan_values(view, (keys, repository), goal, after, &mut batch)?,
         ScanCursor::Requests { after } => scan_requests(view, (keys, repository), goal, after, &mut batch)?,
         ScanCursor::Domains { after } => scan_domains(view, goal, after, &mut batch)?,
     }
@@ -257,6 +271,32 @@ fn scan_reports(
         }
         if batch.object_count() >= BATCH || scanned + 1 >= SCAN_ROWS_MAX {
             batch.next = Some(ScanCursor::Reports { after: Some(domain) });
+            return Ok(());
+        }
+    }
+    batch.next = Some(ScanCursor::Values { after: None });
+    Ok(())
+}
+
+fn scan_values(
+    view: &View,
+    keys: (&Keys, &str),
+    goal: &ReencryptGoal,
+    after: Option<SealedKey>,
+    batch: &mut Batch,
+) -> Result<(), StorageError> {
+    let start = after.map_or(Bound::Unbounded, Bound::Excluded);
+    for (scanned, item) in view.range(&SEALED_VALUE, (start, Bound::Unbounded)).enumerate() {
+        let (key, old) = item?;
+        if old.epoch != goal.current {
+            let plain = sealed_values::open(keys, &key, &old).map(zeroize::Zeroizing::new);
+            match plain.and_then(|plain| sealed_values::seal(keys, &key, random(), &plain)) {
+                Ok(sealed) => batch.values.push(ResealedValue { key: key.clone(), old, sealed }),
+                Err(error) => batch.record_failure(&format!("{} {}", key.0, key.1), error),
+            }
+        }
+        if batch.object_count() >= BATCH || scanned + 1 >= SCAN_ROWS_MAX {
+            batch.next = Some(ScanCursor::Values { after: Some(key) });
             return Ok(());
         }
     }

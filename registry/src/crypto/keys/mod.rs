@@ -13,7 +13,7 @@ mod rotate;
 
 pub use reseal::{
     Reseal, ResealedContact, ResealedDisclosure, ResealedPassword, ResealedProvider, ResealedReport,
-    ResealedRequester, ResealedUser,
+    ResealedRequester, ResealedUser, ResealedValue,
 };
 pub use retire::{AuthInfoUnset, KeyRetire, KeyRetired};
 pub use rotate::{KeyActivate, KeyPropose};

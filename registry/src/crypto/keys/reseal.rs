@@ -6,7 +6,10 @@ use crate::{
     ContactId, DisclosureId, RegistrarId,
     auth::User,
     contact::ResealedParts,
-    crypto::seal::Sealed,
+    crypto::{
+        seal::Sealed,
+        sealed_values::{self, SealedKey},
+    },
     delivery::ResealedDestination,
     disclosure::{DisclosureDocuments, DisclosureRequest, RequesterAccount},
     engine::{
@@ -38,6 +41,16 @@ pub struct Reseal {
     pub requesters: Vec<ResealedRequester>,
     #[serde(with = "storage::Since::<3>")]
     pub destinations: Vec<ResealedDestination>,
+    #[serde(with = "storage::Since::<3>")]
+    pub values: Vec<ResealedValue>,
+}
+
+/// One of the [`sealed_values`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ResealedValue {
+    pub key: SealedKey,
+    pub old: Sealed,
+    pub sealed: Sealed,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -107,7 +120,7 @@ impl Rule for Reseal {
         ctx.by.ensure_operator()?;
         let others = self.reports.len() + self.users.len() + self.providers.len();
         let others = others + self.requests.len() + self.requesters.len();
-        let others = others + self.destinations.len();
+        let others = others + self.destinations.len() + self.values.len();
         ensure_batch_size(self.epoch, self.contacts.len() + self.passwords.len() + others)?;
         if current(ctx)? != Some(self.epoch) {
             return Err(RuleError::Superseded);
@@ -143,6 +156,11 @@ impl Rule for Reseal {
                 &old,
                 &DisclosureRequest { documents: documents.clone(), ..old.clone() },
             )?;
+        }
+        for ResealedValue { key, old, sealed } in &self.values {
+            if sealed_values::get(ctx, key)?.as_ref() == Some(old) {
+                sealed_values::set(ctx, key, Some(sealed))?;
+            }
         }
         for ResealedRequester { name, old: from, sealed } in &self.requesters {
             let Some(old) = ctx.get(&REQUESTER, name)?.filter(|r| r.owner == *from) else { continue };

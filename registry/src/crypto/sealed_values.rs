@@ -1,0 +1,48 @@
+//! Sealed values that belong to a row of another table. Key rotation seals them again without knowing what they are.
+
+use super::seal::{Keys, NONCE_BYTES, SealContext, SealError, Sealed};
+use crate::engine::{rule_and_context::RuleContext, tables::SEALED_VALUE};
+use storage::{Read, StorageError};
+
+/// What kind of value it is, such as `bank_transaction`, and whose.
+pub type SealedKey = (String, String);
+
+fn context<'a>(repository: &'a str, (kind, handle): &'a SealedKey) -> SealContext<'a> {
+    SealContext { repository, kind, handle }
+}
+
+/// `nonce` must be random.
+pub fn seal(
+    (keys, repository): (&Keys, &str),
+    key: &SealedKey,
+    nonce: [u8; NONCE_BYTES],
+    plain: &[u8],
+) -> Result<Sealed, SealError> {
+    keys.seal(&context(repository, key), nonce, plain)
+}
+
+pub fn open(
+    (keys, repository): (&Keys, &str),
+    key: &SealedKey,
+    sealed: &Sealed,
+) -> Result<Vec<u8>, SealError> {
+    keys.open(&context(repository, key), sealed)
+}
+
+pub fn get(db: &impl Read, key: &SealedKey) -> Result<Option<Sealed>, StorageError> {
+    db.get(&SEALED_VALUE, key)
+}
+
+/// Stores, replaces or removes a value. The rule must name its epoch in `Rule::epochs`.
+pub(crate) fn set(
+    ctx: &mut RuleContext<'_>,
+    key: &SealedKey,
+    new: Option<&Sealed>,
+) -> Result<(), StorageError> {
+    match (get(ctx, key)?, new) {
+        (Some(old), Some(new)) => ctx.replace(&SEALED_VALUE, key, &old, new),
+        (Some(old), None) => ctx.remove(&SEALED_VALUE, key, &old),
+        (None, Some(new)) => ctx.insert(&SEALED_VALUE, key, new),
+        (None, None) => Ok(()),
+    }
+}
