@@ -271,6 +271,7 @@ fn write_seller(f: &mut Formatter<'_>, seller: &Seller) -> fmt::Result {
         vat_at,
         payment_days,
         currency,
+        bank_accounts,
     } = seller;
     writeln!(f, "let one user post up to {} alone", format_amounts(&approval_threshold.0))?;
     writeln!(f, "issue invoices as {name}, {}", format_address(address))?;
@@ -285,6 +286,9 @@ fn write_seller(f: &mut Formatter<'_>, seller: &Seller) -> fmt::Result {
     writeln!(f, "charge VAT with {due}: {}", if rates.is_empty() { "none" } else { &rates })?;
     if let Some(currency) = currency {
         writeln!(f, "state VAT in {currency}")?;
+    }
+    for account in bank_accounts {
+        writeln!(f, "ask for payments in {} to {}", account.currency, account.printed_number())?;
     }
     write!(f, "invoice on day {invoice_day} of the month, payable within {payment_days} days")
 }

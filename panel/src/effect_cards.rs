@@ -202,10 +202,13 @@ fn seller_rows(ctx: &RequestContext, seller: Seller) -> Rows {
         vat_at,
         payment_days,
         currency,
+        bank_accounts,
     } = seller;
     let rates = rates.into_iter().map(|(from, rate)| {
         format!("{} {}", format_rate(rate), ctx.t_args("since", &[("date", ctx.texts.date(from).into())]))
     });
+    let banks =
+        bank_accounts.iter().map(|account| format!("{} {}", account.currency, account.printed_number()));
     let due = match vat_at {
         VatAt::Invoice => "seller-tax-invoice",
         VatAt::Payment => "seller-tax-payment",
@@ -221,6 +224,7 @@ fn seller_rows(ctx: &RequestContext, seller: Seller) -> Rows {
         ("currency", currency.map(|currency| currency.to_string()).unwrap_or_default()),
         ("seller-invoice-day", invoice_day.to_string()),
         ("seller-payment-days", payment_days.to_string()),
+        ("billing-bank-accounts", banks.collect::<Vec<_>>().join(", ")),
     ]
 }
 

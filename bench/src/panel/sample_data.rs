@@ -201,6 +201,7 @@ fn bootstrap(registry: &mut Registry) -> Done {
         invoice_day: 0,
         vat_at: VatAt::Invoice,
         payment_days: 14,
+        bank_accounts: Vec::new(),
         currency: None,
     };
     registry.execute_or_fail(&operator(), Command::SellerSet(Box::new(SellerSet { seller })))?;

@@ -122,6 +122,7 @@ fn seller() -> Seller {
         invoice_day: 1,
         vat_at: VatAt::Invoice,
         payment_days: 14,
+        bank_accounts: Vec::new(),
         currency: None,
     }
 }

@@ -272,6 +272,7 @@ mod tests {
                 invoice_day: 2,
                 vat_at: VatAt::Invoice,
                 payment_days: 14,
+                bank_accounts: Vec::new(),
                 currency: None,
             },
             buyer: BilledTo {

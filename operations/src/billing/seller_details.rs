@@ -36,6 +36,8 @@ impl Query for ShowSeller {
             vat_at_payment: seller.vat_at == VatAt::Payment,
             payment_days: seller.payment_days,
             currency: seller.currency.map(|currency| currency.to_string()),
+            bank_accounts: (!seller.bank_accounts.is_empty())
+                .then(|| seller.bank_accounts.into_iter().map(BankAccountView::from).collect()),
         }))
     }
 }
@@ -78,6 +80,44 @@ pub struct SetSeller {
     /// The currency in which the seller declares its tax. Invoices in other currencies also state the tax in this one.
     #[serde(default)]
     pub currency: Option<String>,
+    /// Where registrars pay, at most one for each currency. If this is left out, the accounts stay as they are.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub bank_accounts: Option<Vec<BankAccountView>>,
+}
+
+/// A bank account of the seller.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct BankAccountView {
+    /// The currency of the invoices that name it, such as `EUR`.
+    pub currency: String,
+    /// An IBAN, or a national account number. Spaces don't count.
+    pub number: String,
+    /// The bank's BIC (SWIFT code).
+    #[serde(default)]
+    pub bic: Option<String>,
+    /// The bank's name, with a routing number or branch where payers need one.
+    #[serde(default)]
+    pub bank: Option<String>,
+}
+
+impl From<billing::BankAccount> for BankAccountView {
+    fn from(billing::BankAccount { currency, number, bic, bank }: billing::BankAccount) -> BankAccountView {
+        BankAccountView { currency: currency.to_string(), number, bic, bank }
+    }
+}
+
+impl BankAccountView {
+    fn parse(self) -> Result<billing::BankAccount, ApiError> {
+        let code = |text: String| text.replace(char::is_whitespace, "").to_ascii_uppercase();
+        let currency = parse_currency(&code(self.currency))?;
+        Ok(billing::BankAccount {
+            currency,
+            number: code(self.number),
+            bic: self.bic.map(code),
+            bank: self.bank,
+        })
+    }
 }
 
 impl Default for SetSeller {
@@ -96,12 +136,17 @@ impl Default for SetSeller {
             vat_at_payment: false,
             payment_days: default_payment_days(),
             currency: None,
+            bank_accounts: None,
         }
     }
 }
 
 impl Mutation for SetSeller {
-    async fn prepare(self, _: &Context) -> Result<Prepared, ApiError> {
+    async fn prepare(self, context: &Context) -> Result<Prepared, ApiError> {
+        let bank_accounts = match self.bank_accounts {
+            Some(accounts) => accounts.into_iter().map(BankAccountView::parse).collect::<Result<_, _>>()?,
+            None => context.view().await?.get(&SELLER, &0)?.map(|old| old.bank_accounts).unwrap_or_default(),
+        };
         let rate = |(from, percent): (DateTime, String)| {
             let hundredths = Decimal::parse(&percent).and_then(|n| n.units_of(Currency::parse("EUR")?));
             let rate = hundredths.and_then(|n| u16::try_from(n).ok());
@@ -129,6 +174,7 @@ impl Mutation for SetSeller {
             vat_at: if self.vat_at_payment { VatAt::Payment } else { VatAt::Invoice },
             payment_days: self.payment_days,
             currency: self.currency.as_deref().map(parse_currency).transpose()?,
+            bank_accounts,
         };
         Ok(Prepared::new(Command::SellerSet(Box::new(billing::SellerSet { seller }))))
     }

@@ -262,6 +262,7 @@ impl Harness {
             invoice_day: 2,
             vat_at: VatAt::Invoice,
             payment_days: 14,
+            bank_accounts: Vec::new(),
             currency: None,
         };
         self.run_ok(&operator, Command::SellerSet(Box::new(SellerSet { seller })));

@@ -221,6 +221,7 @@ fn template_name(notice: &MailNotice) -> &'static str {
         MailNoticeKind::Message { .. } => "registrant-message",
         MailNoticeKind::Unverified
         | MailNoticeKind::Transfer
+        | MailNoticeKind::Invoice { .. }
         | MailNoticeKind::Balance
         | MailNoticeKind::Prices => notice.kind.as_str(),
     }
@@ -319,6 +320,7 @@ fn purpose(notice: &MailNotice) -> Option<(LinkPurpose, &'static str, u64)> {
         | MailNoticeKind::Message { .. }
         | MailNoticeKind::Unverified
         | MailNoticeKind::Transfer
+        | MailNoticeKind::Invoice { .. }
         | MailNoticeKind::Balance
         | MailNoticeKind::Prices => return None,
         MailNoticeKind::Objection { request } => (LinkPurpose::Objection, "holder/", request.0),

@@ -66,6 +66,12 @@ pub fn required_permission(command: &Command, by: &Actor) -> Option<Permission> 
         | Command::BrandingSet(_)
         | Command::DraftSave(_)
         | Command::DraftDrop(_) => Some(RulesDraft),
+        Command::BankImport(_)
+        | Command::BankAssign(_)
+        | Command::StaffFiguresSet(_)
+        | Command::AgpExempt(_)
+        | Command::ReportsSend(_) => Some(AccountCredit),
+        Command::FiguresCount(_) | Command::QueryCount(_) => Some(ClusterOperate),
         Command::CommandWithTerms(purchase) if !purchase.terms.waives_fee => Some(DomainWrite),
         Command::CommandWithTerms(_)
         | Command::DomainSetClass(_)

@@ -9,6 +9,7 @@
 pub(crate) mod invoicing;
 pub(crate) mod ledger;
 mod money;
+pub(crate) mod payments;
 pub mod pricing;
 
 pub use crate::billing::{
@@ -24,8 +25,8 @@ pub use crate::billing::{
             AccountMonth, IntraEuSale, MonthReport, month_report, posted_since, rows_of,
         },
         monthly_invoice_run::{
-            BlockedInvoice, ExchangeRates, MonthClose, blocked_invoices, draft_invoices, next_to_close,
-            overdue_invoices, prepare_month_end,
+            BlockedInvoice, ExchangeRates, MonthClose, blocked_invoices, draft_invoices, months_to_invoice,
+            next_to_close, overdue_invoices, prepare_month_end,
         },
         seller_settings::{Seller, SellerSet, VatAt},
     },
@@ -38,6 +39,16 @@ pub use crate::billing::{
         open_account::AccountSet,
         payment::RecordPayment,
         reconcile_with_journal::Reconciliation,
+    },
+    payments::{
+        bank_account::BankAccount,
+        bank_transaction::{
+            BANK_REFERENCE_MAX, BANK_TRANSACTIONS_MAX, BankAssign, BankBooking, BankImport, BankKey,
+            BankState, BankTransaction, NewBankTransaction, bank_transaction, bank_transactions,
+            unassigned_transactions,
+        },
+        open_invoices::{InvoiceStatus, Receivable, open_amount, receivables},
+        payment_reference::{Payer, PaymentReference, match_payment},
     },
     pricing::{
         allocation_token::{

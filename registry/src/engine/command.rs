@@ -8,8 +8,8 @@ use crate::{
         approval::{ApprovalGrant, ApprovalReject, ApprovalRequest},
     },
     billing::{
-        AccountSet, CommandWithTerms, ManualEntry, ManualEntryBatch, MonthClose, RecordPayment, SellerSet,
-        TokenCreate, TokenRemove,
+        self, AccountSet, CommandWithTerms, ManualEntry, ManualEntryBatch, MonthClose, RecordPayment,
+        SellerSet, TokenCreate, TokenRemove,
     },
     cluster::{
         drill_results::DrillRecord,
@@ -40,6 +40,7 @@ use crate::{
         RegistrarCreate, RegistrarDelete, RegistrarMoveAll, RegistrarPassword, RegistrarResume,
         RegistrarSetBilling, RegistrarSuspend, RegistrarUpdate,
     },
+    reports,
     tld::{
         DraftDrop, DraftSave, LabelBatch, ListStage, PolicyApply, PolicySet, ReserveLabel, SetPremiumClass,
         TldCreate, TldDelete, UnreserveLabel,
@@ -206,6 +207,13 @@ commands! {
     CdsApply(Box<CdsApply>) "cds_apply",
     CdsOptOut(CdsOptOut) "cds_opt_out",
     DelegationReport(Box<DelegationReport>) "delegation_report",
+    BankImport(Box<billing::BankImport>) "bank_import",
+    BankAssign(billing::BankAssign) "bank_assign",
+    FiguresCount(Box<reports::FiguresCount>) "figures_count",
+    QueryCount(Box<reports::QueryCount>) "query_count",
+    StaffFiguresSet(Box<reports::StaffFiguresSet>) "figures_set",
+    AgpExempt(Box<reports::AgpExempt>) "agp_exempt",
+    ReportsSend(Box<reports::ReportsSend>) "reports_send",
 }
 
 impl Command {

@@ -37,6 +37,13 @@ fn required_level(command: &Command) -> u8 {
         | Command::LabelBatch(_)
         | Command::TldDelete(_)
         | Command::RegistrarDelete(_) => 3,
+        Command::BankImport(_)
+        | Command::BankAssign(_)
+        | Command::FiguresCount(_)
+        | Command::QueryCount(_)
+        | Command::StaffFiguresSet(_)
+        | Command::AgpExempt(_)
+        | Command::ReportsSend(_) => 3,
         Command::ApprovalRequest(request) => required_level(&request.command),
         other => SIMULATED.get().map_or(FIRST, |since| since(other)),
     }

@@ -33,6 +33,7 @@ use crate::{
     },
     poll::queue::PollQueue,
     registrar::{BulkMove, Registrar},
+    reports,
     tld::{
         LabelEntry, LabelHistoryKey, ListChange, ListEntry, ListPart, PolicyDraft, Tld, branding::Branding,
         repository_settings::Repository,
@@ -203,6 +204,24 @@ pub const DUE_HEAD: Table<u8, QueueHead> = Table::new(63, "due_head");
 pub const PROMOTION_ENDED: Table<(TldId, String), Promotion> = Table::new(64, "promotion_ended");
 /// (registrar, currency, year, number) → what no monthly invoice has deducted of an advance invoice yet.
 pub const ADVANCE: Table<AdvanceKey, AdvancePayment> = Table::new(65, "advance");
+/// Invoice → the sum of the payments that named it.
+pub const INVOICE_PAID: Table<(u8, u32, u64), u64> = Table::new(121, "invoice_paid");
+/// Transactions from bank statements, by number.
+pub const BANK_TRANSACTION: Table<u64, billing::BankTransaction> = Table::new(122, "bank_transaction");
+/// (booking day in ms, currency, the bank's reference) → the number of the transaction.
+pub const BANK_REFERENCE: Table<billing::BankKey, u64> = Table::new(123, "bank_reference");
+/// Bank transactions that wait for staff.
+pub const BANK_UNASSIGNED: Index<u64> = Index::new(124, "bank_unassigned");
+/// (TLD, month, registrar) → what the journal says it did.
+pub const FIGURES: Table<reports::FiguresKey, reports::Figures> = Table::new(125, "figures");
+/// 0 → how far the journal has been counted for [`FIGURES`].
+pub const FIGURES_CURSOR: Table<u8, reports::FiguresCursor> = Table::new(126, "figures_cursor");
+/// (TLD or 0, month, node, its start) → the queries and commands that the process answered.
+pub const NODE_COUNTS: Table<reports::NodeKey, reports::NodeCounts> = Table::new(127, "node_counts");
+/// (TLD, month) → DNS queries and transfer disputes, as staff entered them.
+pub const STAFF_FIGURES: Table<(TldId, Month), reports::StaffFigures> = Table::new(128, "staff_figures");
+/// (TLD, month of the decision, log index) → a request for an exemption from the add grace limit.
+pub const AGP_EXEMPTION: Table<(TldId, Month, u64), reports::AgpExemption> = Table::new(129, "agp_exemption");
 /// How far the journal's mails have been sent; the only key is 0.
 pub const OUTBOX_CURSOR: Table<u8, outbox::OutboxCursor> = Table::new(90, "outbox_place");
 /// (log index, step, event) of a mail that the server refused → when it is tried again.
@@ -314,6 +333,15 @@ pub const ALL: &[TableMeta] = &[
     DUE_HEAD.meta(),
     PROMOTION_ENDED.meta(),
     ADVANCE.meta(),
+    INVOICE_PAID.meta(),
+    BANK_TRANSACTION.meta(),
+    BANK_REFERENCE.meta(),
+    BANK_UNASSIGNED.meta(),
+    FIGURES.meta(),
+    FIGURES_CURSOR.meta(),
+    NODE_COUNTS.meta(),
+    STAFF_FIGURES.meta(),
+    AGP_EXEMPTION.meta(),
     OUTBOX_CURSOR.meta(),
     OUTBOX.meta(),
     PROVIDER_RESULT.meta(),

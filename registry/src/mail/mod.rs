@@ -12,6 +12,7 @@ pub(crate) use recipient_quota::{next_task, run_task, send_or_queue};
 
 use crate::{
     ContactId, DisclosureId, RegistrarId,
+    billing::InvoiceNumber,
     contact::{Contact, ValueHash},
     crypto::seal::Sealed,
     engine::{event::Event, rule_and_context::RuleContext},
@@ -114,6 +115,8 @@ pub enum MailNoticeKind {
     Prices,
     /// Somebody wrote to the registrant: see [`registrant_message`].
     Message { number: u64 },
+    /// To a registrar: an invoice or credit note, as attachments.
+    Invoice { number: InvoiceNumber },
 }
 
 impl MailNoticeKind {
@@ -145,6 +148,7 @@ impl MailNoticeKind {
             MailNoticeKind::Transfer => "transfer",
             MailNoticeKind::Balance => "balance",
             MailNoticeKind::Prices => "prices",
+            MailNoticeKind::Invoice { .. } => "invoice",
             MailNoticeKind::Message { .. } => "message",
         }
     }
@@ -161,10 +165,29 @@ pub(crate) fn to_registrar(
     id: RegistrarId,
     kind: MailNoticeKind,
 ) -> Result<(), StorageError> {
-    if registrar::by_id(ctx, id)?.is_none_or(|found| found.profile.email.is_none()) {
-        return Ok(());
+    let Some(notice) = registrar_notice(ctx, id, kind)? else { return Ok(()) };
+    let key = ValueHash::of_registrar(id);
+    send_or_queue(ctx, (key, key), notice).map(drop)
+}
+
+/// Sends an invoice to a registrar, if its profile has an address. Each has a mail of its own, whatever the quota.
+pub(crate) fn send_invoice(
+    ctx: &mut RuleContext<'_>,
+    id: RegistrarId,
+    number: InvoiceNumber,
+) -> Result<(), StorageError> {
+    if let Some(notice) = registrar_notice(ctx, id, MailNoticeKind::Invoice { number })? {
+        ctx.emit(Event::Mail(Box::new(Mail { address: ValueHash::of_registrar(id), notices: vec![notice] })));
     }
-    let notice = MailNotice {
+    Ok(())
+}
+
+fn registrar_notice(
+    ctx: &RuleContext<'_>,
+    id: RegistrarId,
+    kind: MailNoticeKind,
+) -> Result<Option<MailNotice>, StorageError> {
+    Ok(registrar::by_id(ctx, id)?.and_then(|found| found.profile.email).map(|_| MailNotice {
         to: MailRecipient::Registrar { id },
         contact: ContactId::NONE,
         kind,
@@ -172,7 +195,5 @@ pub(crate) fn to_registrar(
         names: 0,
         registrar: None,
         until: None,
-    };
-    let key = ValueHash::of_registrar(id);
-    send_or_queue(ctx, (key, key), notice).map(drop)
+    }))
 }

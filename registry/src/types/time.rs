@@ -104,6 +104,11 @@ impl Month {
         Month(self.0.saturating_add(1))
     }
 
+    #[must_use]
+    pub fn previous(self) -> Month {
+        Month(self.0.saturating_sub(1))
+    }
+
     pub fn year(self) -> u32 {
         self.0 / 12
     }

@@ -489,6 +489,7 @@ pub fn seller() -> Seller {
         invoice_day: 2,
         vat_at: VatAt::Invoice,
         payment_days: 14,
+        bank_accounts: Vec::new(),
         currency: None,
     }
 }

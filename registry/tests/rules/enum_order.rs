@@ -273,6 +273,13 @@ pinned! { commands Command {
     CdsApply = crate::delegations::cds("a.test", (0, 0), &[], 0),
     CdsOptOut = Command::CdsOptOut(Default::default()),
     DelegationReport = Command::DelegationReport(Box::default()),
+    BankImport = Command::BankImport(Box::new(registry::billing::BankImport { transactions: Vec::new() })),
+    BankAssign = billing::bank_assign(),
+    FiguresCount = Command::FiguresCount(Box::default()),
+    QueryCount = Command::QueryCount(Box::default()),
+    StaffFiguresSet = billing::figures_set(),
+    AgpExempt = billing::agp_exempt(),
+    ReportsSend = billing::reports_send(),
 } }
 
 pinned! { requesters RequesterKind {
@@ -402,6 +409,7 @@ pinned! { mail_notices MailNoticeKind {
     Balance = MailNoticeKind::Balance,
     Prices = MailNoticeKind::Prices,
     Message = MailNoticeKind::Message { number: 1 },
+    Invoice = MailNoticeKind::Invoice { number: registry::billing::InvoiceNumber { is_credit: false, year: 2027, nth: 1 } },
 } }
 
 pinned! { replies Reply {

@@ -6,7 +6,7 @@ use crate::output::{
 };
 use admin::Client;
 use clap::Args;
-use operations::{DateTime, SetSeller, ShowSeller};
+use operations::{BankAccountView, DateTime, SetSeller, ShowSeller};
 
 #[derive(Debug, Default, PartialEq, Eq, Args)]
 pub struct SellerArgs {
@@ -51,6 +51,16 @@ pub struct SellerArgs {
     /// The currency of its tax returns: invoices in other currencies state their tax in this one, too; "" removes it
     #[arg(long, value_name = "CURRENCY")]
     currency: Option<String>,
+    /// The IBAN or account number for payments in a currency, as EUR=NL91ABNA0417164300. Other currencies stay; EUR=
+    /// removes one
+    #[arg(long, value_name = "CURRENCY=NUMBER")]
+    bank_account: Option<String>,
+    /// The BIC of that account's bank
+    #[arg(long, requires = "bank_account")]
+    bic: Option<String>,
+    /// The name of that account's bank, with a routing number or branch where payers need one
+    #[arg(long, value_name = "NAME", requires = "bank_account")]
+    bank: Option<String>,
 }
 
 impl SellerArgs {
@@ -73,6 +83,20 @@ impl SellerArgs {
 
     fn apply_to(self, old: SetSeller) -> Result<SetSeller, CliError> {
         let edited = |new: Option<String>, old| new.or(old).filter(|text| !text.is_empty());
+        let mut bank_accounts = old.bank_accounts;
+        if let Some(text) = &self.bank_account {
+            let form = || CliError::Usage("a bank account is written as EUR=NL91ABNA0417164300".into());
+            let (currency, number) = text.split_once('=').ok_or_else(form)?;
+            let accounts = bank_accounts.get_or_insert_default();
+            accounts.retain(|old| !old.currency.eq_ignore_ascii_case(currency));
+            let new = BankAccountView {
+                currency: currency.into(),
+                number: number.into(),
+                bic: self.bic,
+                bank: self.bank,
+            };
+            accounts.extend((!number.is_empty()).then_some(new));
+        }
         Ok(SetSeller {
             name: self.name.unwrap_or(old.name),
             street: if self.street.is_empty() { old.street } else { self.street },
@@ -87,6 +111,7 @@ impl SellerArgs {
             vat_at_payment: self.vat_at_payment.unwrap_or(old.vat_at_payment),
             payment_days: self.payment_days.unwrap_or(old.payment_days),
             currency: edited(self.currency, old.currency),
+            bank_accounts,
         })
     }
 }
@@ -122,6 +147,10 @@ fn render(seller: &SetSeller) -> String {
     let address = seller.street.iter().chain(&seller.postal_code).chain([&seller.city, &seller.country]);
     let rates = seller.rates.iter().map(|(from, percent)| format!("{percent} % from {}", from.0.date()));
     let no_rate = seller.rates.is_empty().then_some("none, so invoices within the country wait");
+    let banks = seller.bank_accounts.iter().flatten().map(|account| {
+        let parts = [&account.currency, &account.number].into_iter().chain(&account.bic).chain(&account.bank);
+        parts.map(String::as_str).collect::<Vec<_>>().join(" ")
+    });
     KeyValues::default()
         .with("name", &seller.name)
         .with_each("address", address)
@@ -133,6 +162,7 @@ fn render(seller: &SetSeller) -> String {
         .with("tax currency", &or_dash(seller.currency.as_ref()))
         .with("invoice day", &seller.invoice_day)
         .with("days to pay", &seller.payment_days)
+        .with_each("bank account", banks)
         .with_each("approval above", &seller.alone)
         .text()
 }

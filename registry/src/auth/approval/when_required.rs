@@ -14,7 +14,7 @@ use crate::{
         LedgerEntryKind, Money, Purchase, exceeds_approval_threshold, token_exceeds_approval_threshold,
         waived_fees,
     },
-    engine::{event::Event, feature_level, rule_and_context::RuleContext},
+    engine::{event::Event, feature_level, rule_and_context::RuleContext, tables::SELLER},
     verification::{CaseReason, CaseTransition},
 };
 use storage::{Read, StorageError};
@@ -118,6 +118,13 @@ pub fn requires_approval(
     match command {
         Command::ManualEntry(entry) => exceeds_approval_threshold(db, entry.money),
         Command::ManualEntryBatch(batch) => exceeds_any_threshold(db, batch.totals()),
+        // otherwise somebody could redirect the registrars' payments
+        Command::SellerSet(set)
+            if db.get(&SELLER, &0)?.map(|old| old.bank_accounts).unwrap_or_default()
+                != set.seller.bank_accounts =>
+        {
+            Ok(true)
+        }
         // otherwise somebody could raise their own threshold
         Command::SellerSet(set) => {
             let thresholds = set.seller.approval_threshold.0.iter();

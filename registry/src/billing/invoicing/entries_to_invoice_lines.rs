@@ -8,7 +8,7 @@ use crate::{
     RegistrarId, TldId,
     billing::{
         Currency, ExchangeRates, InvoiceItem, InvoiceItems, InvoiceNumber, MissingInvoiceData, MonthClose,
-        PostedEntry, STANDARD, Seller, TaxTreatment, charge_of, entries, load_entry,
+        PostedEntry, STANDARD, Seller, TaxTreatment, account, charge_of, entries, load_entry,
     },
     engine::{
         event::EventKey,
@@ -63,6 +63,21 @@ pub(super) fn sum_month(
     let advances = if is_taxed { deductible(db, registrar, currency, net(&items))? } else { BTreeMap::new() };
     let rate = rates.get(&currency).copied();
     Ok(Ok(MonthClose { registrar, currency, month, items, credits, advances, rate }))
+}
+
+/// Whether an invoice of this month would have no line: all that was bought was free, or refunded.
+pub(super) fn is_empty_month(db: &impl Read, key: AccountMonthKey) -> Result<bool, StorageError> {
+    let (registrar, currency, month) = key;
+    let open = account(db, registrar, currency)?.unwrap_or_default().open;
+    if open.iter().any(|(known, sum, _)| *known == month && *sum != 0) {
+        return Ok(false);
+    }
+    let mut is_empty = true;
+    for_each_price(db, key, |_, _| {
+        is_empty = false;
+        Ok(())
+    })?;
+    Ok(is_empty)
 }
 
 /// Visits the charges and manual entries of a month, each with what it costs in the end. What was refunded or reversed

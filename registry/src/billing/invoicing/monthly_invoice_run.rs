@@ -4,7 +4,7 @@
 
 use super::{
     advance_invoice::deduct,
-    entries_to_invoice_lines::{AccountMonthKey, sum_month},
+    entries_to_invoice_lines::{AccountMonthKey, is_empty_month, sum_month},
     invoice::{BilledTo, InvoiceItem, InvoiceItems, InvoiceNumber, TaxTreatment, by_number, tax_of},
 };
 use crate::{
@@ -71,14 +71,11 @@ pub fn prepare_month_end(
     month: Month,
     rates: &ExchangeRates,
 ) -> Result<Vec<MonthClose>, RuleError> {
-    let seller = load_seller(view)?;
     let mut all = Vec::new();
-    for item in open_accounts(view) {
-        let (registrar, currency, first) = item?;
-        if first > month {
-            continue;
-        }
-        match sum_month(view, &seller, (registrar, currency, first), rates)? {
+    for OpenAccount { empty, first } in open_accounts(view, month)? {
+        all.extend(empty.into_iter().map(MonthClose::empty));
+        let Some(key @ (.., first)) = first else { continue };
+        match sum_month(view, &load_seller(view)?, key, rates)? {
             Ok(_) if first < month => return Err(Refusal::MonthOpen { month: first.to_string() }.into()),
             Ok(sums) => all.push(sums),
             Err(_) => {}
@@ -125,20 +122,11 @@ pub fn blocked_invoices(
     month: Month,
     rates: &ExchangeRates,
 ) -> Result<Vec<BlockedInvoice>, RuleError> {
-    let mut accounts: Vec<_> = open_accounts(view).collect::<Result<_, _>>()?;
-    accounts.retain(|(.., first)| *first <= month);
-    Ok(blocked(view, &load_seller(view)?, accounts, rates)?)
-}
-
-fn blocked(
-    view: &View,
-    seller: &Seller,
-    accounts: Vec<AccountMonthKey>,
-    rates: &ExchangeRates,
-) -> Result<Vec<BlockedInvoice>, StorageError> {
     let mut found = Vec::new();
-    for key @ (registrar, currency, _) in accounts {
-        if let Err(missing) = sum_month(view, seller, key, rates)? {
+    for key @ (registrar, currency, _) in
+        open_accounts(view, month)?.into_iter().filter_map(|open| open.first)
+    {
+        if let Err(missing) = sum_month(view, &load_seller(view)?, key, rates)? {
             found.push(BlockedInvoice { registrar, currency, missing });
         }
     }
@@ -147,43 +135,76 @@ fn blocked(
 
 /// The oldest month that can be closed automatically now; `None`: there is none, or the seller closes months manually.
 pub fn next_to_close(view: &View) -> Result<Option<Month>, StorageError> {
-    let Some((seller, mut accounts)) = past_invoice_day(view)? else { return Ok(None) };
-    accounts.sort_by_key(|(.., month)| *month);
-    for key in accounts {
+    let Some((seller, accounts)) = past_invoice_day(view)? else { return Ok(None) };
+    let empty = accounts.iter().filter_map(|open| open.empty.first()).map(|(.., month)| *month).min();
+    let mut keys: Vec<_> = accounts.into_iter().filter_map(|open| open.first).collect();
+    keys.sort_by_key(|(.., month)| *month);
+    for key in keys.into_iter().filter(|(.., month)| empty.is_none_or(|empty| *month < empty)) {
         if sum_month(view, &seller, key, &ExchangeRates::new())?.is_ok() {
             return Ok(Some(key.2));
         }
     }
-    Ok(None)
+    Ok(empty)
 }
 
 /// Accounts whose invoice day has come, but whose invoice is blocked by missing data.
 pub fn overdue_invoices(view: &View) -> Result<Vec<BlockedInvoice>, StorageError> {
     let Some((seller, accounts)) = past_invoice_day(view)? else { return Ok(Vec::new()) };
-    blocked(view, &seller, accounts, &ExchangeRates::new())
+    let mut found = Vec::new();
+    for key @ (registrar, currency, _) in accounts.into_iter().filter_map(|open| open.first) {
+        if let Err(missing) = sum_month(view, &seller, key, &ExchangeRates::new())? {
+            found.push(BlockedInvoice { registrar, currency, missing });
+        }
+    }
+    Ok(found)
+}
+
+/// The past months in which an account has its oldest entries that need an invoice, with the number of such accounts.
+pub fn months_to_invoice(view: &View) -> Result<BTreeMap<Month, usize>, StorageError> {
+    let last = Month::of(Timestamp(view.header().state_time)).previous();
+    let mut months = BTreeMap::new();
+    for (.., month) in open_accounts(view, last)?.into_iter().filter_map(|open| open.first) {
+        *months.entry(month).or_default() += 1;
+    }
+    Ok(months)
 }
 
 /// The seller, and the open months whose invoice day has come. `None`: months don't close automatically.
-fn past_invoice_day(view: &View) -> Result<Option<(Seller, Vec<AccountMonthKey>)>, StorageError> {
-    let now = Timestamp(view.header().state_time);
+fn past_invoice_day(view: &View) -> Result<Option<(Seller, Vec<OpenAccount>)>, StorageError> {
     let Some(seller) = view.get(&SELLER, &0)?.filter(|seller| seller.invoice_day > 0) else {
         return Ok(None);
     };
-    let mut accounts: Vec<_> = open_accounts(view).collect::<Result<_, _>>()?;
-    let days = u16::from(seller.invoice_day - 1);
-    accounts.retain(|(.., month)| month.next().start().plus_days(days) <= now);
-    Ok(Some((seller, accounts)))
+    let earlier =
+        Timestamp(view.header().state_time).plus_ms(-i64::from(seller.invoice_day - 1) * 86_400_000);
+    Ok(Some((seller, open_accounts(view, Month::of(earlier).previous())?)))
 }
 
-/// The accounts with entries that are not invoiced, and their first month.
-fn open_accounts(view: &View) -> impl Iterator<Item = Result<AccountMonthKey, StorageError>> {
-    let registrars = view.range(&ACCOUNT, ..(AccountOwner::Tld(TldId::NONE).key(Currency::default())));
-    registrars.filter_map(|item| match item {
-        Ok(((_, registrar, currency), account)) => {
-            account.open.first().map(|(first, ..)| Ok((RegistrarId(registrar), currency, *first)))
+/// The oldest months of an account that are not closed.
+#[derive(Default)]
+struct OpenAccount {
+    /// Those with nothing to invoice. They need no data of the seller or the buyer.
+    empty: Vec<AccountMonthKey>,
+    /// The next one after them.
+    first: Option<AccountMonthKey>,
+}
+
+/// The accounts with months up to `last` that are not closed.
+fn open_accounts(view: &View, last: Month) -> Result<Vec<OpenAccount>, StorageError> {
+    let (mut all, skips_empty) = (Vec::new(), feature_level::current(view)? >= 3);
+    for item in view.range(&ACCOUNT, ..(AccountOwner::Tld(TldId::NONE).key(Currency::default()))) {
+        let ((_, registrar, currency), account) = item?;
+        let mut open = OpenAccount::default();
+        for (month, ..) in account.open.into_iter().filter(|(month, ..)| *month <= last) {
+            let key = (RegistrarId(registrar), currency, month);
+            if !skips_empty || !is_empty_month(view, key)? {
+                open.first = Some(key);
+                break;
+            }
+            open.empty.push(key);
         }
-        Err(error) => Some(Err(error)),
-    })
+        all.push(open);
+    }
+    Ok(all)
 }
 
 fn load_seller(db: &impl Read) -> Result<Seller, RuleError> {
@@ -217,7 +238,8 @@ impl Rule for MonthClose {
         }
         // charges that are still due in that month come first
         scheduler::ensure_none_overdue(ctx)?;
-        let seller = load_seller(ctx)?;
+        let is_empty = self.items.is_empty() && self.credits.is_empty() && feature_level::current(ctx)? >= 3;
+        let seller = (!is_empty).then(|| load_seller(ctx)).transpose()?;
         let buyer = registrar::by_id(ctx, self.registrar)?.ok_or(RuleError::Superseded)?;
         let mut accounts = AccountChanges::default();
         let account = accounts.get_mut(ctx, AccountOwner::Registrar(self.registrar), self.currency)?;
@@ -227,6 +249,10 @@ impl Rule for MonthClose {
             _ => return Err(RuleError::Superseded),
         };
         account.closed = Some(self.month);
+        let Some(seller) = seller else {
+            accounts.write(ctx)?;
+            return Ok(Reply::Invoiced { numbers: Vec::new() });
+        };
         let blank = new_invoice(ctx.at, seller, (self.registrar, buyer), self.currency);
         let blank = Invoice { month: self.month, rate: self.rate, ..blank.ok_or(RuleError::Superseded)? };
         let mut documents = self.own_documents(ctx, &blank)?;
@@ -250,6 +276,11 @@ impl Rule for MonthClose {
 }
 
 impl MonthClose {
+    fn empty((registrar, currency, month): AccountMonthKey) -> MonthClose {
+        let (items, credits, advances) = Default::default();
+        MonthClose { registrar, currency, month, items, credits, advances, rate: None }
+    }
+
     /// The month's invoice, without a number. Uses up the advances that it deducts. Rebates that exceed the purchases get
     /// a credit note, which names that invoice.
     fn own_documents(&self, ctx: &mut RuleContext<'_>, blank: &Invoice) -> Result<Vec<Invoice>, RuleError> {
@@ -363,5 +394,8 @@ pub(super) fn issue(
     let is_settled = is_credit || invoice.is_advance();
     invoice.payable = if is_settled { 0 } else { (-balance).clamp(0, (invoice.net() + tax).max(0)) };
     ctx.insert(&INVOICE, &invoice.number.key(), invoice)?;
+    if feature_level::current(ctx)? >= 3 {
+        crate::mail::send_invoice(ctx, invoice.registrar, invoice.number)?;
+    }
     Ok(invoice.number)
 }

@@ -3,7 +3,7 @@
 
 use super::vat_number_syntax;
 use crate::{
-    billing::{Currency, ledger::payment::invalid},
+    billing::{BankAccount, Currency, ledger::payment::invalid, payments::bank_account},
     engine::{
         event::Event,
         feature_level,
@@ -39,6 +39,9 @@ pub struct Seller {
     /// The currency of its tax returns. Invoices in other currencies also state their tax in this one (VAT directive,
     /// article 230). `None`: they don't.
     pub currency: Option<Currency>,
+    /// Where registrars pay, at most one for each currency.
+    #[serde(with = "storage::Since::<3>")]
+    pub bank_accounts: Vec<BankAccount>,
 }
 
 impl Record for Seller {}
@@ -61,6 +64,10 @@ impl Seller {
     pub fn rate(&self, at: Timestamp) -> Option<u16> {
         let begun = self.rates.iter().filter(|(from, _)| *from <= at);
         begun.max_by_key(|(from, _)| *from).map(|(_, rate)| *rate)
+    }
+
+    pub fn bank_account(&self, currency: Currency) -> Option<&BankAccount> {
+        self.bank_accounts.iter().find(|account| account.currency == currency)
     }
 
     pub(super) fn highest_rate(&self, month: Month) -> Option<u16> {
@@ -146,6 +153,7 @@ impl Rule for SellerSet {
         }
         if feature_level::current(ctx)? >= 3 {
             self.seller.ensure_xml_safe()?;
+            bank_account::validate_all(&self.seller.bank_accounts)?;
         }
         Ok(Reply::Ok)
     }

@@ -37,7 +37,7 @@ pub(crate) fn invalid(field: &str, reason: &str) -> RuleError {
     Refusal::MoneyInvalid { field: field.into(), reason: reason.into() }.into()
 }
 
-pub(super) fn validate_amount(units: i64) -> Result<(), RuleError> {
+pub(crate) fn validate_amount(units: i64) -> Result<(), RuleError> {
     if (-Money::MAX..=Money::MAX).contains(&units) { Ok(()) } else { Err(invalid("amount", "too large")) }
 }
 
@@ -48,7 +48,7 @@ pub(super) fn registrar_id(ctx: &RuleContext<'_>, handle: &str) -> Result<Regist
 }
 
 /// The id of a registrar with an account.
-pub(super) fn account_owner(
+pub(crate) fn account_owner(
     ctx: &RuleContext<'_>,
     handle: &str,
     currency: Currency,

@@ -2,13 +2,16 @@
 
 use crate::{compatibility, fixture::*};
 use registry::{
+    Command, RegistrarId,
     billing::{
-        BalanceAlert, Discount, LedgerEntryKind, Price, PriceScope, PricedBy, PricedCommand, Purchase,
-        TaxTreatment, VatAt,
+        BalanceAlert, BankAssign, BankState, Discount, LedgerEntryKind, Payer, Price, PriceScope, PricedBy,
+        PricedCommand, Purchase, TaxTreatment, VatAt,
     },
     domain::{DomainRenew, DomainRestore, DomainTransfer, RestoreOp, TransferOp},
+    reports::{AgpExempt, Counter, Figure, ReportsSend, StaffFiguresChange, StaffFiguresSet},
     tld::AdmittedRegistrars,
     types::authinfo::AuthProof,
+    types::time::Month,
 };
 use storage::codec::{encode, encode_record};
 
@@ -65,3 +68,102 @@ pinned! { purchases Purchase {
 } }
 
 pinned! { admitted AdmittedRegistrars { All = AdmittedRegistrars::All, These = AdmittedRegistrars::These(Vec::new()), } }
+
+pinned! { figures Figure {
+    Domains = Figure::Domains,
+    NameServers = Figure::NameServers,
+    Adds = Figure::Adds(1),
+    Renews = Figure::Renews(1),
+    TransfersGained = Figure::TransfersGained,
+    TransfersGainingRejected = Figure::TransfersGainingRejected,
+    TransfersLost = Figure::TransfersLost,
+    TransfersLosingRejected = Figure::TransfersLosingRejected,
+    DisputesWon = Figure::DisputesWon,
+    DisputesLost = Figure::DisputesLost,
+    DisputesUndecided = Figure::DisputesUndecided,
+    DeletedInGrace = Figure::DeletedInGrace,
+    DeletedAfterGrace = Figure::DeletedAfterGrace,
+    Restored = Figure::Restored,
+    RestoredWithoutReport = Figure::RestoredWithoutReport,
+    ExemptionRequests = Figure::ExemptionRequests,
+    ExemptionsGranted = Figure::ExemptionsGranted,
+    ExemptedDomains = Figure::ExemptedDomains,
+    AttemptedAdds = Figure::AttemptedAdds,
+    Registrars = Figure::Registrars,
+} }
+
+pinned! { counters Counter {
+    Whois = Counter::Whois,
+    WebWhois = Counter::WebWhois,
+    Rdap = Counter::Rdap,
+    DomainCheck = Counter::DomainCheck,
+    DomainCreate = Counter::DomainCreate,
+    DomainDelete = Counter::DomainDelete,
+    DomainInfo = Counter::DomainInfo,
+    DomainRenew = Counter::DomainRenew,
+    RestoreReport = Counter::RestoreReport,
+    RestoreRequest = Counter::RestoreRequest,
+    DomainTransferApprove = Counter::DomainTransferApprove,
+    DomainTransferCancel = Counter::DomainTransferCancel,
+    DomainTransferQuery = Counter::DomainTransferQuery,
+    DomainTransferReject = Counter::DomainTransferReject,
+    DomainTransferRequest = Counter::DomainTransferRequest,
+    DomainUpdate = Counter::DomainUpdate,
+    HostCheck = Counter::HostCheck,
+    HostCreate = Counter::HostCreate,
+    HostDelete = Counter::HostDelete,
+    HostInfo = Counter::HostInfo,
+    HostUpdate = Counter::HostUpdate,
+    ContactCheck = Counter::ContactCheck,
+    ContactCreate = Counter::ContactCreate,
+    ContactDelete = Counter::ContactDelete,
+    ContactInfo = Counter::ContactInfo,
+    ContactTransferApprove = Counter::ContactTransferApprove,
+    ContactTransferCancel = Counter::ContactTransferCancel,
+    ContactTransferQuery = Counter::ContactTransferQuery,
+    ContactTransferReject = Counter::ContactTransferReject,
+    ContactTransferRequest = Counter::ContactTransferRequest,
+    ContactUpdate = Counter::ContactUpdate,
+} }
+
+pinned! { bank_states BankState {
+    Unassigned = BankState::Unassigned,
+    PossibleDuplicate = BankState::PossibleDuplicate(Payer { registrar: RegistrarId(1), invoices: Vec::new() }),
+    Posted = BankState::Posted(Payer { registrar: RegistrarId(1), invoices: Vec::new() }),
+    Ignored = BankState::Ignored,
+} }
+
+pinned! { staff_figures StaffFiguresChange {
+    Dns = StaffFiguresChange::Dns { provider: String::new(), counts: None },
+    Disputes = StaffFiguresChange::Disputes { registrar: String::new(), counts: Default::default() },
+} }
+
+pub fn bank_assign() -> Command {
+    Command::BankAssign(BankAssign { transaction: 1, registrar: None, invoices: Vec::new() })
+}
+
+pub fn figures_set() -> Command {
+    let change = StaffFiguresChange::Dns { provider: "quay".into(), counts: None };
+    Command::StaffFiguresSet(Box::new(StaffFiguresSet {
+        tld: "test".into(),
+        month: Month::default(),
+        change,
+    }))
+}
+
+pub fn agp_exempt() -> Command {
+    let (tld, registrar, month) = ("test".into(), "alpha".into(), Month::default());
+    Command::AgpExempt(Box::new(AgpExempt {
+        tld,
+        registrar,
+        month,
+        requested: 1,
+        granted: 0,
+        charges: Vec::new(),
+    }))
+}
+
+pub fn reports_send() -> Command {
+    let (tld, month) = ("test".into(), Month::default());
+    Command::ReportsSend(Box::new(ReportsSend { tld, month, transactions: None, activity: None }))
+}

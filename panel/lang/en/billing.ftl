@@ -1,0 +1,1 @@
+billing-bank-accounts = Bank accounts

@@ -1,0 +1,290 @@
+//! Transactions from bank statements. Each is imported once, however often statements overlap. One that names an invoice
+//! or an account is posted at once. Staff assign or ignore the others.
+
+use super::{
+    open_invoices::apply_payment,
+    payment_reference::{INVOICES_MAX, Payer},
+};
+use crate::{
+    Timestamp,
+    billing::{
+        Currency, InvoiceNumber, Money, RecordPayment, account, invoice,
+        ledger::payment::{account_owner, invalid, validate_amount},
+    },
+    crypto::{
+        seal::Sealed,
+        sealed_values::{self, SealedKey},
+    },
+    engine::{
+        outcome::Reply,
+        refusal::{CommandField, Refusal, RuleError},
+        rule_and_context::{Rule, RuleContext},
+        tables::{BANK_REFERENCE, BANK_TRANSACTION, BANK_UNASSIGNED, PAYMENT},
+    },
+    registrar,
+};
+use serde::{Deserialize, Serialize};
+use storage::{Read, Record, StorageError};
+
+/// How many new transactions one statement can have.
+pub const BANK_TRANSACTIONS_MAX: usize = 2000;
+/// The longest reference of a bank, in characters.
+pub const BANK_REFERENCE_MAX: usize = 100;
+
+/// The booking day in ms, the currency, and the bank's reference. Some banks use a reference again on another day.
+pub type BankKey = (i64, Currency, String);
+
+/// What identifies a transaction on a statement.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BankBooking {
+    pub day: Timestamp,
+    /// Negative for a payment that was returned.
+    pub money: Money,
+    pub reference: String,
+}
+
+impl BankBooking {
+    pub fn key(&self) -> BankKey {
+        (self.day.0, self.money.currency, self.reference.clone())
+    }
+
+    /// Where the payer's name and text are kept while the transaction is unassigned.
+    pub fn sealed_key(&self) -> SealedKey {
+        ("bank_transaction".into(), format!("{} {} {}", self.day.date(), self.money.currency, self.reference))
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BankTransaction {
+    pub booking: BankBooking,
+    pub state: BankState,
+}
+
+impl Record for BankTransaction {}
+
+/// The order is replicated: append only.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum BankState {
+    Unassigned,
+    /// Unassigned although it matches, because it looks like a payment that is posted already.
+    PossibleDuplicate(Payer),
+    Posted(Payer),
+    /// Not a payment of a registrar.
+    Ignored,
+}
+
+impl BankState {
+    pub fn is_unassigned(&self) -> bool {
+        matches!(self, BankState::Unassigned | BankState::PossibleDuplicate(_))
+    }
+
+    pub fn payer(&self) -> Option<&Payer> {
+        match self {
+            BankState::PossibleDuplicate(payer) | BankState::Posted(payer) => Some(payer),
+            BankState::Unassigned | BankState::Ignored => None,
+        }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NewBankTransaction {
+    pub booking: BankBooking,
+    /// Whom its text names.
+    pub payer: Option<Payer>,
+    /// The payer's name and text. They may be personal data.
+    pub details: Sealed,
+}
+
+/// Imports the transactions of a statement, all or none. Known ones are skipped.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BankImport {
+    pub transactions: Vec<NewBankTransaction>,
+}
+
+impl BankImport {
+    /// What becomes of each transaction. `None`: it was imported before.
+    pub fn plan(&self, db: &impl Read) -> Result<Vec<Option<BankState>>, StorageError> {
+        let state = |new: &NewBankTransaction| {
+            if db.has(&BANK_REFERENCE, &new.booking.key())? {
+                return Ok(None);
+            }
+            let currency = new.booking.money.currency;
+            Ok(Some(match &new.payer {
+                Some(payer) if account(db, payer.registrar, currency)?.is_none() => BankState::Unassigned,
+                Some(payer) if self.resembles_posted(db, &new.booking, payer)? => {
+                    BankState::PossibleDuplicate(payer.clone())
+                }
+                Some(payer) => BankState::Posted(payer.clone()),
+                None => BankState::Unassigned,
+            }))
+        };
+        self.transactions.iter().map(state).collect()
+    }
+
+    /// Whether its reference was posted by hand, or another statement had the same amount from the same registrar on the
+    /// same day. A bank's CSV and camt.053 files often name one transaction differently.
+    fn resembles_posted(
+        &self,
+        db: &impl Read,
+        booking: &BankBooking,
+        payer: &Payer,
+    ) -> Result<bool, StorageError> {
+        let (day, currency) = (booking.day.0, booking.money.currency);
+        if db.has(&PAYMENT, &(currency, booking.reference.clone()))? {
+            return Ok(true);
+        }
+        for item in db.range(&BANK_REFERENCE, (day, currency, String::new())..) {
+            let (key, number) = item?;
+            if (key.0, key.1) != (day, currency) {
+                break;
+            }
+            let Some(other) = bank_transaction(db, number)? else { continue };
+            if other.booking.money == booking.money
+                && other.state.payer().is_some_and(|known| known.registrar == payer.registrar)
+                && self.transactions.iter().all(|listed| listed.booking != other.booking)
+            {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+}
+
+impl Rule for BankImport {
+    fn object(&self) -> String {
+        "bank statement".into()
+    }
+
+    fn epochs(&self) -> [Option<u32>; 2] {
+        [self.transactions.first(), self.transactions.last()].map(|new| new.map(|new| new.details.epoch))
+    }
+
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        ctx.by.ensure_operator()?;
+        if self.transactions.len() > BANK_TRANSACTIONS_MAX {
+            let reason =
+                format!("at most {BANK_TRANSACTIONS_MAX} payments at a time; export a shorter period");
+            return Err(invalid("statement", &reason));
+        }
+        let mut number = ctx.range_rev(&BANK_TRANSACTION, ..).next().transpose()?.map_or(0, |(last, _)| last);
+        for (new, state) in self.transactions.iter().zip(self.plan(ctx)?) {
+            let booking = &new.booking;
+            validate(ctx, booking)?;
+            let Some(state) = state else { continue };
+            if ctx.has(&BANK_REFERENCE, &booking.key())? {
+                continue;
+            }
+            number += 1;
+            if let BankState::Posted(payer) = &state {
+                post(ctx, number, booking, payer)?;
+            } else {
+                ctx.add(&BANK_UNASSIGNED, &number)?;
+                sealed_values::set(ctx, &booking.sealed_key(), Some(&new.details))?;
+            }
+            ctx.insert(&BANK_REFERENCE, &booking.key(), &number)?;
+            ctx.insert(&BANK_TRANSACTION, &number, &BankTransaction { booking: booking.clone(), state })?;
+        }
+        Ok(Reply::Ok)
+    }
+}
+
+fn validate(db: &impl Read, booking: &BankBooking) -> Result<(), RuleError> {
+    let BankBooking { day, money, reference } = booking;
+    validate_amount(money.units)?;
+    if !(1..=BANK_REFERENCE_MAX).contains(&reference.chars().count()) || reference.contains(char::is_control)
+    {
+        return Err(invalid("reference", "one line of 1 to 100 characters"));
+    }
+    let Some(number) = db.get(&BANK_REFERENCE, &booking.key())? else { return Ok(()) };
+    match bank_transaction(db, number)?.map(|known| known.booking.money).filter(|known| known != money) {
+        Some(known) => {
+            let reason = format!("{reference} of {} was imported as {known}, and is now {money}", day.date());
+            Err(invalid("statement", &reason))
+        }
+        None => Ok(()),
+    }
+}
+
+fn post(
+    ctx: &mut RuleContext<'_>,
+    number: u64,
+    booking: &BankBooking,
+    payer: &Payer,
+) -> Result<(), RuleError> {
+    let money = booking.money;
+    if payer.invoices.len() > INVOICES_MAX {
+        return Err(invalid("invoice", &format!("a payment names at most {INVOICES_MAX} invoices")));
+    }
+    let mut invoices = Vec::new();
+    for named in &payer.invoices {
+        let found = invoice(ctx, *named)?
+            .filter(|it| (it.registrar, it.currency) == (payer.registrar, money.currency));
+        let missing = || {
+            invalid("invoice", &format!("{named} is not an invoice of this registrar in {}", money.currency))
+        };
+        invoices.push(found.filter(|_| !named.is_credit).ok_or_else(missing)?);
+    }
+    let mut reference = booking.reference.clone();
+    if ctx.has(&PAYMENT, &(money.currency, reference.clone()))? {
+        reference = format!("{reference} (transaction {number})");
+    }
+    RecordPayment { registrar: registrar::handle_of(ctx, payer.registrar)?, money, reference }.apply(ctx)?;
+    Ok(apply_payment(ctx, &invoices, money.units)?)
+}
+
+/// Posts a transaction to a registrar's account, or ignores it. Either way the payer's name and text are erased.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BankAssign {
+    pub transaction: u64,
+    /// The clID. `None`: ignore the transaction.
+    pub registrar: Option<String>,
+    pub invoices: Vec<InvoiceNumber>,
+}
+
+impl Rule for BankAssign {
+    fn object(&self) -> String {
+        format!("bank transaction {}", self.transaction)
+    }
+
+    fn apply(&self, ctx: &mut RuleContext<'_>) -> Result<Reply, RuleError> {
+        ctx.by.ensure_operator()?;
+        let number = self.transaction;
+        let missing = || Refusal::NotFound { about: CommandField::Object, object: self.object() };
+        let old = bank_transaction(ctx, number)?.ok_or_else(missing)?;
+        let state = match (&old.state, &self.registrar) {
+            (BankState::Posted(_), _) => {
+                return Err(invalid("transaction", &format!("{number} is posted already")));
+            }
+            (_, None) => BankState::Ignored,
+            (_, Some(handle)) => {
+                let registrar = account_owner(ctx, handle, old.booking.money.currency)?;
+                let payer = Payer { registrar, invoices: self.invoices.clone() };
+                post(ctx, number, &old.booking, &payer)?;
+                BankState::Posted(payer)
+            }
+        };
+        if old.state.is_unassigned() {
+            ctx.remove_key(&BANK_UNASSIGNED, &number)?;
+            sealed_values::set(ctx, &old.booking.sealed_key(), None)?;
+        }
+        ctx.replace(&BANK_TRANSACTION, &number, &old, &BankTransaction { state, ..old.clone() })?;
+        Ok(Reply::Ok)
+    }
+}
+
+pub fn bank_transaction(db: &impl Read, number: u64) -> Result<Option<BankTransaction>, StorageError> {
+    db.get(&BANK_TRANSACTION, &number)
+}
+
+/// The transactions before a number, newest first.
+pub fn bank_transactions(
+    db: &impl Read,
+    before: u64,
+) -> impl Iterator<Item = Result<(u64, BankTransaction), StorageError>> {
+    db.range_rev(&BANK_TRANSACTION, ..before)
+}
+
+/// The numbers of the transactions that wait for staff, oldest first.
+pub fn unassigned_transactions(db: &impl Read) -> impl Iterator<Item = Result<u64, StorageError>> {
+    db.keys(&BANK_UNASSIGNED, ..)
+}

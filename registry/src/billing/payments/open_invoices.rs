@@ -1,0 +1,141 @@
+//! What is still open of an invoice. It follows from the account, so the two can't disagree.
+//!
+//! A payment that names an invoice pays that one. Everything else that raises the balance pays the oldest first. So what
+//! an account owes for closed months belongs to its newest invoices that no payment has named.
+
+use crate::{
+    RegistrarId, Timestamp,
+    billing::{AccountOwner, Currency, Invoice, InvoiceNumber, LedgerAccount, Money, account, invoice},
+    engine::{
+        rule_and_context::RuleContext,
+        tables::{ACCOUNT, BILLED, INVOICE_PAID},
+    },
+    types::time::Month,
+};
+use storage::{Read, StorageError};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum InvoiceStatus {
+    Paid,
+    Open,
+    Overdue,
+}
+
+impl InvoiceStatus {
+    pub fn as_str(self) -> &'static str {
+        match self {
+            InvoiceStatus::Paid => "paid",
+            InvoiceStatus::Open => "open",
+            InvoiceStatus::Overdue => "overdue",
+        }
+    }
+}
+
+impl Invoice {
+    /// The status if `open` is still to pay. The due date itself is not too late.
+    pub fn status(&self, open: i64, now: Timestamp) -> InvoiceStatus {
+        match open {
+            ..=0 => InvoiceStatus::Paid,
+            _ if now.date() > self.due().date() => InvoiceStatus::Overdue,
+            _ => InvoiceStatus::Open,
+        }
+    }
+}
+
+/// A registrar's account, with what it owes.
+#[derive(Clone, Debug)]
+pub struct Receivable {
+    pub registrar: RegistrarId,
+    pub currency: Currency,
+    pub account: LedgerAccount,
+    /// The invoices that are not paid in full, newest first, each with its open amount.
+    pub invoices: Vec<(Invoice, i64)>,
+}
+
+impl Receivable {
+    pub fn open(&self) -> i64 {
+        self.invoices.iter().map(|(_, open)| open).sum()
+    }
+
+    pub fn overdue(&self, now: Timestamp) -> i64 {
+        let late =
+            self.invoices.iter().filter(|(one, open)| one.status(*open, now) == InvoiceStatus::Overdue);
+        late.map(|(_, open)| open).sum()
+    }
+
+    pub fn money(&self, units: i64) -> Money {
+        Money { units, currency: self.currency }
+    }
+}
+
+/// The accounts of all registrars.
+pub fn receivables(db: &impl Read) -> Result<Vec<Receivable>, StorageError> {
+    let end = AccountOwner::Tld(crate::TldId::NONE).key(Currency::default());
+    db.range(&ACCOUNT, ..end)
+        .map(|item| {
+            let ((_, id, currency), account) = item?;
+            let registrar = RegistrarId(id);
+            let invoices = allocate(db, registrar, currency, -account.invoiced_balance())?;
+            Ok(Receivable { registrar, currency, account, invoices })
+        })
+        .collect()
+}
+
+/// What is still to pay of an invoice.
+pub fn open_amount(db: &impl Read, of: &Invoice) -> Result<i64, StorageError> {
+    if of.payable == 0 {
+        return Ok(0);
+    }
+    let debt = -account(db, of.registrar, of.currency)?.unwrap_or_default().invoiced_balance();
+    let open = allocate(db, of.registrar, of.currency, debt)?;
+    Ok(open.iter().find(|(one, _)| one.number == of.number).map_or(0, |(_, open)| *open))
+}
+
+/// Spreads a debt over the invoices of an account.
+fn allocate(
+    db: &impl Read,
+    registrar: RegistrarId,
+    currency: Currency,
+    mut debt: i64,
+) -> Result<Vec<(Invoice, i64)>, StorageError> {
+    let months = (registrar, currency, Month::default())..=(registrar, currency, Month::of(Timestamp::LAST));
+    let mut all = Vec::new();
+    for item in db.range_rev(&BILLED, months) {
+        if debt <= 0 {
+            break;
+        }
+        let Some(found) = invoice(db, item?.1)? else { continue };
+        let open = (found.payable - named_payments(db, found.number)?).clamp(0, debt);
+        debt -= open;
+        all.push((found, open));
+    }
+    // a payment was reversed without naming its invoice
+    for (found, open) in &mut all {
+        let more = (found.payable - *open).min(debt).max(0);
+        (*open, debt) = (*open + more, debt - more);
+    }
+    all.retain(|(_, open)| *open > 0);
+    Ok(all)
+}
+
+fn named_payments(db: &impl Read, number: InvoiceNumber) -> Result<i64, StorageError> {
+    Ok(db.get(&INVOICE_PAID, &number.key())?.map_or(0, u64::cast_signed))
+}
+
+/// Records that a payment names these invoices. A negative one was returned.
+pub(super) fn apply_payment(
+    ctx: &mut RuleContext<'_>,
+    invoices: &[Invoice],
+    mut units: i64,
+) -> Result<(), StorageError> {
+    for found in invoices {
+        let (key, old) = (found.number.key(), named_payments(ctx, found.number)?);
+        let new = (old + units).clamp(0, found.payable);
+        units -= new - old;
+        match ctx.get(&INVOICE_PAID, &key)? {
+            Some(old) => ctx.replace(&INVOICE_PAID, &key, &old, &new.unsigned_abs())?,
+            None => ctx.insert(&INVOICE_PAID, &key, &new.unsigned_abs())?,
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,44 @@
+//! Monthly figures by TLD and registrar, and ICANN's two monthly reports (registry agreement, Specification 3).
+//!
+//! Transactions are counted from the journal, queries by the nodes that answer them. Staff enter what only others know.
+//! Both go through the log, so every node has the same figures.
+
+mod add_grace_exemption;
+mod count_journal;
+mod figures;
+mod icann_csv;
+mod month_end_totals;
+mod query_counts;
+mod send_report;
+mod staff_figures;
+
+pub use add_grace_exemption::{AgpExempt, AgpExemption, agp_exemptions, exemptable_charges};
+pub use count_journal::count_journal;
+pub use figures::{
+    Figure, Figures, FiguresCount, FiguresCursor, FiguresKey, is_closed, last_closed, month_figures,
+};
+pub use icann_csv::{IcannReport, MissingReportData, activity_report, transactions_report};
+pub use month_end_totals::close_months;
+pub use query_counts::{Counter, NodeCounts, NodeKey, QueryCount, QueryCounters, RunningTotal, query_totals};
+pub use send_report::ReportsSend;
+pub use staff_figures::{
+    DisputeCounts, DnsCounts, StaffFigures, StaffFiguresChange, StaffFiguresSet, staff_figures,
+};
+
+use crate::{
+    DomainName,
+    engine::refusal::{CommandField, Refusal, RuleError},
+    tld::{self, Tld},
+};
+use storage::Read;
+
+/// The TLD that staff name.
+///
+/// # Errors
+/// There is no such TLD.
+pub fn load_tld(db: &impl Read, text: &str) -> Result<(DomainName, Tld), RuleError> {
+    let name = CommandField::Object.parse_name(text)?;
+    let missing = || Refusal::NotFound { about: CommandField::Object, object: name.to_string() };
+    let found = tld::by_name(db, &name)?.ok_or_else(missing)?;
+    Ok((name, found))
+}
